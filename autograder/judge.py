@@ -139,18 +139,18 @@ class GuardedChannel:
         message = self._worker.receive(max(0.0, min(timeout_s, left)))
         if message is None:
             return None
-        self._left -= 1
+        if not _well_formed(message):
+            raise SubjectLost(_("its process answers with something that is no answer"))
+        self._left -= 1 + len(message.get("scripted", ()))
         if self._left < 0:
             raise SubjectLost(_("it calls back without end"))
         if self._worker.received_bytes > self._bytes_max:
             raise SubjectLost(_("its answers are more than can be looked at"))
-        if not _well_formed(message):
-            raise SubjectLost(_("its process answers with something that is no answer"))
         return message
 
 
 def _well_formed(message: Any) -> bool:
-    if not isinstance(message, dict):
+    if not isinstance(message, dict) or not isinstance(message.get("scripted", []), list):
         return False
     # What packs the outcomes of steps is looked through when it is unpacked.
     if deeper_than(MESSAGE_DEPTH_MAX, {k: v for k, v in message.items() if k != "outcomes"}):

@@ -13,6 +13,7 @@ from __future__ import annotations
 import concurrent.futures
 import contextlib
 import json
+import math
 import os
 import select
 import shutil
@@ -207,7 +208,7 @@ class SandboxedProcess:
 
     def send(self, message: Mapping[str, Any], timeout_s: float = 10.0) -> None:
         """Send one message. ProcessEnded if the process is gone, or does not read for `timeout_s`."""
-        data = json.dumps(message, ensure_ascii=False).encode("utf-8", "surrogatepass") + b"\n"
+        data = _ENCODER.encode(message).encode("utf-8", "surrogatepass") + b"\n"
         self._write(data, time.monotonic() + timeout_s)
 
     def receive(self, timeout_s: float) -> Message | None:
@@ -232,10 +233,10 @@ class SandboxedProcess:
                 self._end("protocol", "does not read its messages")
                 raise ProcessEnded(self._reason or "protocol", self._detail)
             try:
-                if select.select([], [self._in], [], min(left_s, 0.5))[1]:
+                try:
                     view = view[os.write(self._in, view) :]
-            except BlockingIOError:
-                continue
+                except BlockingIOError:
+                    select.select([], [self._in], [], min(left_s, 0.5))
             except (OSError, ValueError):
                 raise self._gone() from None
 
@@ -434,7 +435,7 @@ class SandboxedProcess:
 
 def parse_message(line: bytes) -> Message:
     """One line as a message. ValueError for anything but a JSON object of bounded depth without infinities."""
-    message = json.loads(line, parse_constant=_no_constant, parse_float=_finite)
+    message = _DECODER.decode(line.decode("utf-8", "surrogatepass"))
     if not isinstance(message, dict):
         raise ValueError("not an object")
     if line.count(b"[") + line.count(b"{") > JSON_DEPTH_MAX and deeper_than(JSON_DEPTH_MAX, message):
@@ -448,9 +449,14 @@ def _no_constant(text: str) -> float:
 
 def _finite(text: str) -> float:
     number = float(text)
-    if number in (float("inf"), float("-inf")):
+    if math.isinf(number):
         raise ValueError("number out of range")
     return number
+
+
+# Made once: `json.loads` and `json.dumps` with options make a new one for each message.
+_DECODER = json.JSONDecoder(parse_constant=_no_constant, parse_float=_finite)
+_ENCODER = json.JSONEncoder(ensure_ascii=False, check_circular=False, separators=(",", ":"))
 
 
 def deeper_than(levels: int, data: Any) -> bool:

@@ -71,7 +71,8 @@ def build_kit() -> Path:
     shutil.copytree(HERE / "stub" / "faultlab", kit / "faultlab", ignore=without_caches)
     shutil.copytree(course / "sim", kit / "faultlab" / "sim", ignore=without_caches)
     shutil.copy(course / "errors.py", kit / "faultlab")
-    shutil.copy(course / "checks" / "judging" / "servant.py", kit / "faultlab" / "checks" / "judging")
+    for name in ("servant.py", "scripts.py"):
+        shutil.copy(course / "checks" / "judging" / name, kit / "faultlab" / "checks" / "judging")
     for name in ("worker.py", "launch.py"):
         shutil.copy(HERE / name, kit)
     for cache in matplotlib_cache().glob("fontlist-*.json"):

@@ -6,7 +6,8 @@ beside a learner's code.
    the protocol.
 2. {"op": "run_cell", "id", "source"} runs a cell as a notebook would (IPython, with magics and top-level await) and
    answers {"ev": "cell", "id", "ok", "error": {"type", "message", "traceback"} or None, "stdout", "stderr"}. All
-   texts are bounded.
+   texts are bounded. IPython takes longer to start than many submissions take to grade, so plain Python runs without
+   it, up to the first cell that needs it.
 3. {"op": "put", "name", "data"} appends data (base64) to a file in the folder in which the cells run.
 4. Every other operation goes to the servant (`faultlab.checks.judging.servant`), which calls the objects that the cells
    defined.
@@ -19,25 +20,33 @@ fork, replace builtins or raise strange exceptions.
 
 from __future__ import annotations
 
+import ast
 import base64
 import contextlib
 import importlib
 import io
 import json
+import linecache
 import os
+import re
 import shutil
 import signal
 import sys
 import threading
 import traceback
+import types
 from typing import Any
 
 # Taken before any code of a learner runs: it may replace the originals, and means no harm.
 _write, _getpid, _exit, _dumps, _loads = os.write, os.getpid, os._exit, json.dumps, json.loads
+_encode = json.JSONEncoder(ensure_ascii=False, check_circular=False, separators=(",", ":")).encode
 _str, _type, _len, _isinstance, _BaseException = str, type, len, isinstance, BaseException
 FRAMES_MAX, TRACEBACK_CHARS_MAX, MESSAGE_CHARS_MAX = 12, 4_000, 2_000
 CELL = "<cell "
 BROKEN = 70
+# Names that IPython brings, a line that it may take for a magic without the sign, and what it carries across cells.
+OF_IPYTHON = frozenset({"get_ipython", "display", "In", "Out", "exit", "quit", "__IPYTHON__"})
+NOT_PLAIN = re.compile(r"IPython|__future__|\A\s*\w+(\s+[-./].*)?\s*\Z")
 
 
 class Bounded(io.RawIOBase):
@@ -90,7 +99,8 @@ class Link:
         data = self._encode(message)
         if _len(data) > self._line_bytes:
             error = {"types": ["ValueError", "Exception"], "message": "the value is too large to be looked at"}
-            data = self._encode({"ev": message["ev"], "id": message["id"], "error": error})
+            kept = {key: message[key] for key in ("ev", "id", "scripted", "before") if key in message}
+            data = self._encode({**kept, "error": error})
         with self._lock:
             view = memoryview(data)
             while view:
@@ -99,7 +109,7 @@ class Link:
     @staticmethod
     def _encode(message: dict[str, Any]) -> bytes:
         # A lone surrogate is a str but no UTF-8: it goes as an escape.
-        text = _dumps(message, ensure_ascii=False)
+        text = _encode(message)
         try:
             return text.encode() + b"\n"
         except UnicodeEncodeError:
@@ -153,16 +163,15 @@ class Cells:
 
     def __init__(self, out: Bounded, err: Bounded) -> None:
         self._out, self._err = out, err
-        self._shell = make_shell()
-        self.namespace = self._shell.user_ns
+        self._shell: Any = None
+        self._module = sys.modules["__main__"] = types.ModuleType("__main__")
+        self.namespace = vars(self._module)
 
     def run(self, id_: str, source: str) -> dict[str, Any]:
         name = f"{CELL}{id_}>"
-        # Frames are told by the name of the cell they come from.
-        self._shell.compile.get_code_name = lambda raw_code, transformed_code, number: name
         try:
-            result = self._shell.run_cell(source, store_history=False)
-            error = result.error_before_exec or result.error_in_exec
+            codes = None if self._shell or _has_modules() else plain_python(name, source)
+            error = self._run_in_shell(name, source) if codes is None else self._run_plain(codes)
         except _BaseException as strange:
             error = strange
         for stream in (sys.stdout, sys.stderr):
@@ -177,8 +186,45 @@ class Cells:
             "stderr": self._err.take(),
         }
 
+    def _run_plain(self, codes: list[types.CodeType]) -> None:
+        for code in codes:
+            if (value := eval(code, self.namespace)) is not None:
+                # As in a notebook, a value that cannot be shown does not fail its cell.
+                with contextlib.suppress(Exception):
+                    print(repr(value))
 
-def make_shell() -> Any:
+    def _run_in_shell(self, name: str, source: str) -> BaseException | None:
+        if self._shell is None:
+            defined = dict(self.namespace)
+            self._shell = make_shell(self._module)
+            self.namespace.update(defined)
+        # Frames are told by the name of the cell they come from.
+        self._shell.compile.get_code_name = lambda raw_code, transformed_code, number: name
+        result = self._shell.run_cell(source, store_history=False)
+        return result.error_before_exec or result.error_in_exec
+
+
+def _has_modules() -> bool:
+    """Whether files lie beside the cells: code in them may count on IPython, and is not looked at."""
+    return bool(os.listdir())
+
+
+def plain_python(name: str, source: str) -> list[types.CodeType] | None:
+    """A cell compiled: its statements, then the expression whose value it shows. None if it needs IPython."""
+    try:
+        tree = ast.parse(source, name)
+        if NOT_PLAIN.search(source) or any(getattr(node, "id", "") in OF_IPYTHON for node in ast.walk(tree)):
+            return None
+        shows = tree.body and _isinstance(tree.body[-1], ast.Expr) and not source.rstrip().endswith(";")
+        last = [compile(ast.Expression(tree.body.pop().value), name, "eval", dont_inherit=True)] if shows else []
+        codes = [compile(tree, name, "exec", dont_inherit=True), *last]
+    except Exception:
+        return None
+    linecache.cache[name] = (_len(source), None, [f"{line}\n" for line in source.split("\n")], name)
+    return codes
+
+
+def make_shell(module: types.ModuleType) -> Any:
     """An IPython shell that keeps no history, reads no configuration, draws no colours and prints no tracebacks."""
     from IPython.core.interactiveshell import InteractiveShell
     from traitlets.config import Config
@@ -189,15 +235,18 @@ def make_shell() -> Any:
     config.InteractiveShell.cache_size = 0
     config.InteractiveShell.colors = "nocolor"
     config.InteractiveShell.enable_tip = False
-    shell = InteractiveShell.instance(config=config)
+    shell = InteractiveShell.instance(config=config, user_module=module)
     for name in ("showtraceback", "showsyntaxerror", "showindentationerror"):
         setattr(shell, name, lambda *args, **kwargs: None)
     shell.system = run_program
+    return shell
+
+
+def find_own_modules_last() -> None:
     # A learner's own modules are found, but after every library: a file networkx.py shadows nothing. `faultlab` is
     # imported by now; the other files beside this one are nobody's library, and a learner may well have a worker.py.
     here, cwd = os.path.dirname(os.path.abspath(__file__)), os.getcwd()
     sys.path[:] = [p for p in sys.path if p not in ("", here, cwd)] + [cwd]
-    return shell
 
 
 def run_program(command: str) -> None:
@@ -245,12 +294,8 @@ def begin() -> tuple[Link, Cells, Any]:
     threading.stack_size(1 << 20)
     from faultlab.checks.judging.servant import Servant
 
-    real_stderr = sys.stderr
-    try:
-        cells = Cells(*replace_streams(options["output_bytes"]))
-    except BaseException:
-        traceback.print_exc(file=real_stderr)
-        raise
+    find_own_modules_last()
+    cells = Cells(*replace_streams(options["output_bytes"]))
     signal.signal(signal.SIGINT, signal.default_int_handler)
     return link, cells, Servant(link.send, cells.namespace.__getitem__)
 

@@ -50,23 +50,36 @@ BUGS = ("TypeError", "AttributeError", "NameError", "LookupError", "ArithmeticEr
 
 @dataclass(frozen=True)
 class Made:
-    """A call through the breaker: how it ended, and the numbers of the requests that it sent."""
+    """A call through the breaker: how it ended, and the numbers of the requests that it sent. Of a repeated call
+    this is the last one; those `before` it sent a request each."""
 
     outcome: Outcome
     requests: tuple[int, ...]
+    before: int = 0
 
     @property
     def ran(self) -> bool:
         return bool(self.requests)
 
 
-def answer(kind: Any) -> Any:
+def outcome_of(kind: Any) -> Any:
     """What a request of this kind returns or raises: an HTTP status, the name of an error, "ok", or one of `EMPTY`."""
     if isinstance(kind, int):
-        raise HTTPError(kind)
+        return HTTPError(kind)
     if kind and kind.endswith("Error"):
-        raise getattr(builtins, kind)("the request failed")
+        return getattr(builtins, kind)("the request failed")
     return kind
+
+
+def answer(kind: Any) -> Any:
+    """End as a request of this kind does."""
+    if isinstance(outcome := outcome_of(kind), Exception):
+        raise outcome
+    return outcome
+
+
+def _named(kind: Any) -> str:
+    return f"HTTPError({kind})" if isinstance(kind, int) else kind or f"return {kind!r}"
 
 
 class Rig:
@@ -80,6 +93,7 @@ class Rig:
         self.t = t
         self._rounds = max(STUCK_SETTLES, math.ceil(STUCK_S_MIN / t.subject.settle_s))
         self._lanes: list[Pending] = []
+        self._repeats = t.subject.scripted and not hold_clock
         if not hold_clock:
             self.breaker = t.new(t.clock, **settings)
             return
@@ -107,8 +121,10 @@ class Rig:
 
     # Calls
 
-    def call(self, kind: Any = "ok", lasts_s: float = 0.0, send: Callable[[], Any] | None = None) -> Made:
-        """One call whose request lasts so long and ends like `answer(kind)`, or is `send()`."""
+    def call(
+        self, kind: Any = "ok", lasts_s: float = 0.0, send: Callable[[], Any] | None = None, times: int = 1
+    ) -> Made:
+        """One call whose request lasts so long and ends like `answer(kind)`, or is `send()`; or up to `times`."""
         requests = []
 
         def request() -> Any:
@@ -117,11 +133,30 @@ class Rig:
                 self.t.advance(lasts_s)
             return send() if send else answer(kind)
 
-        lane = self.t.start(self.breaker, "call", request)
+        if send is None:
+            request.script = ("outcomes", [outcome_of(kind)], times, lasts_s)
+        told = len(self.t.story.events)
+        lane = self.t.subject.start_repeating(times, self.breaker, "call", request)
         if self.settle(lane) != "done":
             self._stuck()
+        before = min(lane.before, len(requests), times - 1)
+        if before:
+            # Each of them has left a request and its reply between the call and the outcome of the last one.
+            call = self.t.story.events[told]
+            self.sum_up(told, f"{_named(kind)} × {before}", keep=told + 1 + 2 * before)
+            self.t.story.events.insert(told + 1, call)
         self._raise_bug(lane.outcome)
-        return Made(lane.outcome, tuple(requests))
+        return Made(lane.outcome, tuple(requests[before:]), before)
+
+    def calls(self, kind: Any, most: int) -> tuple[int, Outcome]:
+        """Calls at one moment until one sends no request: how many did, and how the last one ended."""
+        ran, outcome = 0, Outcome()
+        while ran < most:
+            made = self.call(kind, times=most - ran if self._repeats else 1)
+            ran, outcome = ran + made.before + made.ran, made.outcome
+            if not made.ran:
+                break
+        return ran, outcome
 
     def runs(self, kind: Any = "ok", why: str = "", **options: Any) -> Made:
         """A call that must go through; `why` says why."""
@@ -140,17 +175,17 @@ class Rig:
     def fails(self, times: int, why: str) -> None:
         """Failing calls at one moment, all of which must go through; the story says it in one line."""
         told = len(self.t.story.events)
-        for _failure in range(times):
-            self.runs(503, why)
+        ran, outcome = self.calls(503, times)
+        if ran < times:
+            self._refused(outcome, why)
         self.sum_up(told, f"HTTPError(503) × {times}")
 
     def trip(self) -> int:
         """Open the breaker with failures at one moment; returns how many that took. The story says it in one line."""
         told = len(self.t.story.events)
-        for failures in range(FAILURES_TRIED + 1):
-            last = len(self.t.story.events)
-            if self.call(503).ran:
-                continue
+        failures, _outcome = self.calls(503, FAILURES_TRIED)
+        last = len(self.t.story.events)
+        if failures < FAILURES_TRIED or not self.call(503).ran:
             if failures == 0:
                 self._fail(N_("At {at} s the first call was refused. A new breaker is CLOSED."))
             self.sum_up(told, _("{n} requests fail, and the next call is refused", n=failures))
@@ -493,10 +528,8 @@ def failures(t: Trial, schedule: Schedule) -> None:
     for kind in schedule:
         rig = Rig(t)
         told = len(t.story.events)
-        ran = 0
-        while ran < FAILURES_TRIED and rig.call(kind).ran:
-            ran += 1
-        name = f"HTTPError({kind})" if isinstance(kind, int) else kind or f"return {kind!r}"
+        ran, _outcome = rig.calls(kind, FAILURES_TRIED)
+        name = _named(kind)
         rig.sum_up(told, f"{name} × {ran}")
         if kind in FAILURES:
             told = _(

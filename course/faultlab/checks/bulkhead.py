@@ -28,6 +28,7 @@ from faultlab.models.bulkhead import (
     REJECTED,
     SERVED,
     TIMED_OUT,
+    Arrival,
     ClassResult,
     Design,
     Machine,
@@ -35,6 +36,7 @@ from faultlab.models.bulkhead import (
     RequestClass,
     Result,
     Scenario,
+    arrivals_of,
     simulate,
 )
 
@@ -151,9 +153,14 @@ def _within_the_machine(t: Trial, design: Design) -> None:
 # Objectives
 
 
+@lru_cache(maxsize=64)  # the public seeds: every design of a class gets the same requests
+def _arrivals(name: str, seed: int) -> list[Arrival]:
+    return arrivals_of(SCENARIOS[name], seed)
+
+
 @lru_cache(maxsize=8)  # a result holds every request: megabytes
 def _run(pools: tuple[PoolSpec, ...], routes: tuple[tuple[str, str], ...], name: str, seed: int) -> Result:
-    return simulate(Design(pools, dict(routes)), SCENARIOS[name], seed)
+    return simulate(Design(pools, dict(routes)), SCENARIOS[name], seed, _arrivals(name, seed))
 
 
 @dataclass

@@ -96,14 +96,14 @@ class Made:
 class Rig:
     """A learner's Retry, the operation that it calls, and the words to judge it by.
 
-    `draw()` is the random number from 0 to 1 behind each `uniform`.
+    `draw` is the number from 0 to 1 behind each `uniform`, or a function that gives the next one.
     """
 
     def __init__(
         self,
         t: Trial,
         *,
-        draw: Callable[[], float] = lambda: 1.0,
+        draw: float | Callable[[], float] = 1.0,
         is_retryable: Any = None,
         quiet: bool = False,
         **own: Any,
@@ -111,18 +111,22 @@ class Rig:
         self.t = t
         self.made = Made(0.0)
         self.settings = {"attempts_max": PLENTY, "base_s": 1.0, "cap_s": 64.0, "deadline_s": FAR_S, **own}
-        self._draw = draw
+        self._draw = draw if callable(draw) else lambda: draw
         self._quiet = quiet
-        given = {"clock": t.clock, "sleep": self._callback(self._sleep), "uniform": self._callback(self._uniform)}
-        given["is_retryable"] = is_retryable or self._callback(_is_passing)
+        given = {
+            "clock": t.clock,
+            "sleep": self._callback(self._sleep, ("sleep",)),
+            "uniform": self._callback(self._uniform, None if callable(draw) else ("uniform", draw)),
+            "is_retryable": is_retryable or self._callback(_is_passing, ("none_of", FINAL)),
+        }
         self.retry = t.new(**self.settings, **given)
 
-    def _callback(self, function: Callable[..., Any]) -> Callable[..., Any]:
+    def _callback(self, function: Callable[..., Any], script: tuple[Any, ...] | None) -> Callable[..., Any]:
         def callback(*args: Any) -> Any:
             return function(*args)
 
         callback.name = function.__name__.lstrip("_").replace("is_passing", "is_retryable")
-        callback.quiet = self._quiet
+        callback.quiet, callback.script = self._quiet, script
         return callback
 
     def _sleep(self, seconds: Any) -> None:
@@ -165,6 +169,9 @@ class Rig:
             return result
 
         operation.quiet = self._quiet
+        if send is None:
+            outcomes = [*map(failure, failures), *([] if always else [result])]
+            operation.script = ("outcomes", outcomes, most if always else min(most, len(outcomes)), lasts_s)
         made.outcome = self.t.attempt(self.retry, "call", operation)
         made.over_s = self.t.clock()
         error = made.outcome.error
@@ -355,7 +362,7 @@ def jitter(t: Trial, schedule: Schedule) -> None:
         few = _("Only {different} of {n} waits are different. Call uniform for each wait.", n=len(waits),
                 different=different)  # fmt: skip
         t.expect(different >= 0.75 * len(waits), few)
-    rig = Rig(t, draw=lambda: 0.0, base_s=JITTER_S, cap_s=JITTER_S)
+    rig = Rig(t, draw=0.0, base_s=JITTER_S, cap_s=JITTER_S)
     rig.call(["TimeoutError"] * 2)
     rig.ran(3, _("the first {n} fail, and the wait between two attempts may be 0 s", n=2))
 
@@ -403,7 +410,7 @@ def backoff(t: Trial, schedule: Schedule) -> None:
 def cap(t: Trial, schedule: Schedule) -> None:
     """The schedule: [base_s, cap_s, the draw]. Only the waits that the cap has reached are looked at."""
     for base_s, cap_s, draw in [*schedule, [1.0, 4.0, 1.0], [1.0, 4.0, 0.75]]:
-        rig = Rig(t, base_s=base_s, cap_s=cap_s, draw=lambda u=draw: u)
+        rig = Rig(t, base_s=base_s, cap_s=cap_s, draw=draw)
         waits = 9
         rig.call(["TimeoutError"] * waits)
         why = _("cap_s is {cap}, and uniform(0, {cap}) gives {wait}", cap=cap_s, wait=draw * cap_s)
@@ -419,7 +426,7 @@ def long(t: Trial, schedule: Schedule) -> None:
     """The schedule: the draw."""
     t.note(_("{n} attempts fail; only what goes wrong is shown", n=LONG_ATTEMPTS))
     draw = schedule[0] if schedule else 0.5
-    rig = Rig(t, base_s=0.5, cap_s=8.0, attempts_max=LONG_ATTEMPTS + 1, draw=lambda: draw, quiet=True)
+    rig = Rig(t, base_s=0.5, cap_s=8.0, attempts_max=LONG_ATTEMPTS + 1, draw=draw, quiet=True)
     made = rig.call(["TimeoutError"] * LONG_ATTEMPTS)
     told = _("After {n} attempts the call ended with {how}.", n=made.attempts, how=made.outcome)
     t.expect(made.attempts == LONG_ATTEMPTS + 1, told)
@@ -533,15 +540,17 @@ def tokens(t: Trial, schedule: Schedule) -> None:
     for ratio, initial in ((0.25, 1.0), (0.75, 0.0)):  # the second one meets tokens_max in the middle of a deposit
         budget = t.new(ratio=ratio, initial=initial, tokens_max=2.0)
         there = initial
-        for step in [*schedule, *controls]:
+        for step, same in itertools.groupby([*schedule, *controls]):
+            times = len(list(same))
             if step == "deposit":
-                t.call(budget, "deposit")
-                there = min(2.0, there + ratio)
+                t.subject.repeat(times, budget, "deposit")
+                there = min(2.0, there + times * ratio)
                 continue
-            told = _("spend() with ratio={ratio}, initial={initial}, tokens_max=2, while {n} tokens are there",
-                     ratio=ratio, initial=f"{initial:g}", n=f"{there:g}")  # fmt: skip
-            t.equal(t.call(budget, "spend"), there >= 1, told)
-            there -= there >= 1
+            for _spend in range(times):
+                told = _("spend() with ratio={ratio}, initial={initial}, tokens_max=2, while {n} tokens are there",
+                         ratio=ratio, initial=f"{initial:g}", n=f"{there:g}")  # fmt: skip
+                t.equal(t.call(budget, "spend"), there >= 1, told)
+                there -= there >= 1
 
 
 @register(
@@ -554,8 +563,7 @@ def tenths(t: Trial, schedule: Schedule) -> None:
     """The schedule: [ratio, how many deposits], which together are whole tokens."""
     for ratio, deposits in [*schedule, [0.1, 10]]:
         budget = t.new(ratio=ratio, initial=0.0, tokens_max=5.0)
-        for _deposit in range(deposits):
-            t.call(budget, "deposit")
+        t.subject.repeat(deposits, budget, "deposit")
         whole = round(ratio * deposits)
         got = [t.call(budget, "spend") for _retry in range(whole + 1)]
         t.equal(got, [True] * whole + [False], _("{n} deposits of {ratio}, then spend()", n=deposits, ratio=ratio))
@@ -1043,7 +1051,7 @@ def _call_service(
     """One call of a new Retry, and how often the server carried its operation out."""
     server, proxy = _service(name)
     key, disturbed, sent = f"receipt-{next(_keys)}", [], []
-    rig = Rig(t, draw=lambda: MIDDLE, is_retryable=t.objects[1], **own)
+    rig = Rig(t, draw=MIDDLE, is_retryable=t.objects[1], **own)
     done_before, connections_before = done(server, key), proxy.connections
 
     def send(attempt: int) -> Any:

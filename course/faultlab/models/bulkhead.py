@@ -42,7 +42,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field, fields
 from heapq import heappop, heappush
 from math import inf
-from operator import attrgetter, itemgetter
+from operator import itemgetter
 from typing import Any
 
 from faultlab.errors import BulkheadFullError
@@ -385,9 +385,6 @@ class _Cpu:
         self.next_s = now_s + left_s / self._speed if left_s > 0 else now_s  # rounding may leave less than nothing
 
 
-_next_s = attrgetter("next_s")
-
-
 class _Memory:
     """A limit and the pools under it."""
 
@@ -483,7 +480,10 @@ class _Simulation:
         """What happens before the next request comes; the answer is the moment of the last of it."""
         answers_s, asked, cpu, others = self.answers_s, self.asked, self.cpu, self.own_cpus
         while True:
-            first = min(cpu, *others, key=_next_s) if others else cpu
+            first = cpu
+            for other in others:  # `min` with a key takes several times as long
+                if other.next_s < first.next_s:
+                    first = other
             if first.next_s < answers_s[0]:
                 if first.next_s >= until_s:
                     return now_s
@@ -624,7 +624,8 @@ class _Simulation:
         started = [r for r in self.ended if r.slot >= 0]
         slots = [(r.pool.spec.name, r.slot, r.started_s, r.ended_s, r.kind.name, r.outcome) for r in started]
         for request in started:
-            in_scenario_s = min(request.ended_s, self.duration_s) - request.started_s
+            ended_s = request.ended_s
+            in_scenario_s = (ended_s if ended_s < self.duration_s else self.duration_s) - request.started_s
             if in_scenario_s > 0:
                 request.pool.result.busy_slot_s += in_scenario_s
         return Result(

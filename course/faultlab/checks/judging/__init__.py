@@ -19,6 +19,7 @@ Where to read on
     card        the verdict, as learners see it; `story` and the trace player draw what happened
     cell        `check` in a notebook, and how the grader reads it
     subject     the judge's view of the learner's code; `servant` is the other end, `nodes` and `outcomes` are for nodes
+    scripts     callbacks that the servant answers by itself, which saves most messages
     runs        searches and runs of nodes, judged; `replicas` does it for replicated data
     forms       plans that people fill in, read entry by entry; `quantities` reads their durations and shares
     sheet       what such a plan achieves, as a table

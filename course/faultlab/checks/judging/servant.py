@@ -20,6 +20,10 @@ both, so what a learner sees is what the grader sees:
    same on a busy machine. Code that means to can defeat it; all that it wins is to be slow.
 6. Steps of a node (`faultlab.sim.host`) come many at once, packed tightly. Each fails alone; what would be too large
    for one answer, or takes too long, is left to the next.
+7. A callback with a script (`scripts.py`) is answered here, and the next message reports the call.
+8. A call with "repeat": [times, callbacks] is made again as long as nothing comes of it that the judge must see: it
+   made exactly so many scripted callbacks, and raised no error of its own. The answer is that of the last call, and
+   says in "before" how many went before it.
 
 Only the standard library and `faultlab.sim` are used: this file is copied into the sandbox. It believes nothing and
 decides nothing; scores are made elsewhere.
@@ -37,6 +41,8 @@ Messages from the servant
     {"ev": "ask", "ask", "id", "handle", "args", "kwargs"}       lane `id` (None: a foreign thread) called a callback
     {"ev": "done", "id", "value"} or {..., "error"}              a call ended
     {"ev": "done", "id", "outcomes"} or {..., "error"}           outcomes, packed, of the first one or more of the steps
+Any message to the servant may have "now", the trial's time. Any from it may have "scripted", the calls that scripts
+have answered since the last one, each as [lane, ask, handle, args].
 """
 
 from __future__ import annotations
@@ -55,12 +61,14 @@ from contextlib import suppress
 from typing import Any
 
 from faultlab import errors
+from faultlab.checks.judging.scripts import Script, Scripts
 from faultlab.sim import lanes, ticks
 
 DEPTH_MAX = 40
 ITEMS_MAX = 250_000
 TEXT_MAX = 4_000_000
 TRACEBACK_CHARS_MAX = 4_000
+FORMATTED_MAX = 256
 # A step's outcome may be as deep as plain data of the laboratory (60), in a list of effects of an outcome.
 PACK_DEPTH_MAX = 64
 PACK_ROOM = 1_000_000
@@ -70,7 +78,13 @@ KEYS_MAX = 10_000
 # One answer to steps ends when it has used so much room, or taken so many seconds.
 ANSWER_ROOM, ANSWER_SECONDS = 1_000_000, 0.5
 IDLE_S = 1.0  # after which a lane without work ends
+# After so many answers by scripts the judge is asked all the same: an endless loop must come to a halt without it.
+SCRIPTED_MAX = 256
+REPEAT_S = 0.01  # well below the silence that the judge takes for a blocked lane
 LIMIT_S = 10.0 / ticks.SLOWER
+
+# Taken now: a learner may put a clock of their own in its place.
+_monotonic = time.monotonic
 
 Message = dict[str, Any]
 CONTAINERS = (list, tuple, set, frozenset, dict)
@@ -86,6 +100,8 @@ class NotPlain(ValueError):
 def encode(value: Any, keep: Callable[[Any], int], made: bool = False) -> Any:
     """`value` as JSON data; objects that are not plain data are handed to `keep`, which returns the number of their
     reference. With `made` it is what a class has made: an object, even if the class extends dict."""
+    if value is None or type(value) is bool or (type(value) is float and math.isfinite(value)):
+        return value
     budget = [ITEMS_MAX]
 
     def refer(item: Any) -> Message:
@@ -268,11 +284,25 @@ def describe_exception(error: BaseException, keep: Callable[[Any], int]) -> Mess
 def learner_frames(error: BaseException) -> str:
     """The traceback without the frames of this file, shortened from the top."""
     try:
-        frames = [f for f in traceback.extract_tb(error.__traceback__) if f.filename != __file__]
-        text = "".join(traceback.format_list(frames))
+        # Code fails in the same few places thousands of times, and to format one takes longer than the call did.
+        places, step = [], error.__traceback__
+        while step is not None:
+            code = step.tb_frame.f_code
+            if code.co_filename != __file__:
+                places.append((code.co_filename, code, step.tb_lasti))
+            step = step.tb_next
+        text = _formatted.get(tuple(places))
+        if text is None:
+            if len(_formatted) >= FORMATTED_MAX:
+                _formatted.clear()
+            frames = [f for f in traceback.extract_tb(error.__traceback__) if f.filename != __file__]
+            text = _formatted[tuple(places)] = "".join(traceback.format_list(frames))[-TRACEBACK_CHARS_MAX:]
     except Exception:
         return ""
-    return text[-TRACEBACK_CHARS_MAX:]
+    return text
+
+
+_formatted: dict[tuple[Any, ...], str] = {}
 
 
 class TooManyLines(RuntimeError):
@@ -327,7 +357,11 @@ class Servant:
     name."""
 
     def __init__(self, send: Callable[[Message], None], lookup: Callable[[str], Any]) -> None:
-        self._send = send
+        self._deliver = send
+        self._scripts = Scripts()
+        self._scripted: list[list[Any]] = []
+        self._unasked = self._callbacks = 0
+        self._sending = threading.RLock()
         self._lookup = lookup
         self._objects: dict[int, Any] = {}
         self._hosts: dict[str, Any] = {}
@@ -340,6 +374,8 @@ class Servant:
 
     def handle(self, message: Message) -> None:
         """Take one message; returns at once, whatever the learner's code does."""
+        if "now" in message:
+            self._scripts.now_s = message["now"]
         match message["op"]:
             case "reply":
                 with self._lock:
@@ -349,10 +385,19 @@ class Servant:
             case "forget":
                 self._objects = {}
                 self._hosts = {}
+                self._scripts = Scripts()
             case _ if message.get("alone"):
                 self._send_if_any(self._answer(message))
             case _:
                 self._work_queue().put(message)
+
+    def _send(self, message: Message) -> None:
+        # Under a lock, or the end of a call could overtake another lane's message that reports its callbacks.
+        with self._sending:
+            self._unasked = 0
+            if self._scripted:
+                message["scripted"], self._scripted = self._scripted, []
+            self._deliver(message)
 
     def _work_queue(self) -> Any:
         with self._lock:
@@ -401,14 +446,14 @@ class Servant:
             if message["op"] == "steps":
                 answer["outcomes"] = self._steps(message["target"], message["steps"])
             else:
-                answer["value"] = self._carry_out(message)
+                answer["value"] = self._carry_out(message, answer)
         except _TooLate:
             raise
         except BaseException as error:
             answer["error"] = describe_exception(error, self._keep)
         return answer
 
-    def _carry_out(self, message: Message) -> Any:
+    def _carry_out(self, message: Message, answer: Message) -> Any:
         """What comes of a call, of reading an attribute or the object itself, encoded."""
         target = self._reference(message["target"])
         if message["op"] == "get":
@@ -420,9 +465,27 @@ class Servant:
         kwargs = {k: decode(v, self._reference) for k, v in message["kwargs"].items()}
         if "lines_max" in message:
             result = bounded(lambda: function(*args, **kwargs), message["lines_max"])
+        elif "repeat" in message:
+            result = self._repeat(lambda: function(*args, **kwargs), *message["repeat"], answer)
         else:
             result = function(*args, **kwargs)
         return encode(result, self._keep, made="makes" in message or isinstance(function, type))
+
+    def _repeat(self, call: Callable[[], Any], times: int, callbacks: int, answer: Message) -> Any:
+        """Rule 8."""
+        until_s = _monotonic() + REPEAT_S
+        for before in range(1, times):
+            expected = self._callbacks + callbacks
+            try:
+                result = call()
+            except Exception as error:
+                if not hasattr(error, "_faultlab_ask") or self._callbacks != expected or _monotonic() > until_s:
+                    raise
+            else:
+                if self._callbacks != expected or _monotonic() > until_s:
+                    return result
+            answer["before"] = before
+        return call()
 
     def _steps(self, target: Message, steps: Sequence[Any]) -> list[Any]:
         """The outcomes of the first steps, packed: as many as one answer holds, and at least one."""
@@ -462,7 +525,7 @@ class Servant:
             except KeyError:
                 raise UnknownName(data["$name"]) from None
         if "$cb" in data:
-            return self._proxy(data["$cb"], data.get("name", "callback"))
+            return self._proxy(data["$cb"], data.get("name", "callback"), data.get("script", ()))
         if "$served" in data:
             proxies = {name: staticmethod(self._proxy(handle, name)) for name, handle in data["$served"].items()}
             return type(data["name"], (), proxies)()
@@ -470,29 +533,36 @@ class Servant:
             return self._build(data["$error"])
         return self._objects[data["$ref"]]
 
-    def _proxy(self, handle: int, name: str) -> Callable[..., Any]:
+    def _proxy(self, handle: int, name: str, spec: Sequence[Any] = ()) -> Callable[..., Any]:
+        scripts = self._scripts
+        script: Script | None = getattr(scripts, spec[0])(*spec[1:]) if spec else None
+
         def proxy(*args: Any, **kwargs: Any) -> Any:
-            ask = next(self._asks)
-            box = lanes.Queue()
-            with self._lock:
-                self._waiting[ask] = box
-            self._send(
-                {
-                    "ev": "ask",
-                    "ask": ask,
-                    "id": getattr(self._lane, "id", None),
-                    "handle": handle,
-                    "args": [encode(a, self._keep) for a in args],
-                    "kwargs": {k: encode(v, self._keep) for k, v in kwargs.items()},
-                }
-            )
-            reply = box.get()
+            ask, lane = next(self._asks), getattr(self._lane, "id", None)
+            given = [encode(a, self._keep) for a in args]
+            reply = script(args) if script and not kwargs and scripts is self._scripts else None
+            is_event = script is not None and spec[0] != "clock"
+            self._callbacks += is_event
+            self._unasked += 1
+            if reply is None or self._unasked > SCRIPTED_MAX:
+                named = {k: encode(v, self._keep) for k, v in kwargs.items()}
+                reply = self._ask({"ask": ask, "id": lane, "handle": handle, "args": given, "kwargs": named})
+            elif is_event:
+                with self._sending:
+                    self._scripted.append([lane, ask, handle, given])
             if "error" in reply:
                 raise self._build(reply["error"], ask)
             return decode(reply["value"], self._reference)
 
         proxy.__name__ = proxy.__qualname__ = name
         return proxy
+
+    def _ask(self, question: Message) -> Message:
+        box = lanes.Queue()
+        with self._lock:
+            self._waiting[question["ask"]] = box
+        self._send({"ev": "ask", **question})
+        return box.get()
 
     def _build(self, spec: Message, ask: int | None = None) -> Exception:
         arguments = [decode(a, self._reference) for a in spec.get("args", [])]

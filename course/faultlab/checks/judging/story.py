@@ -11,8 +11,8 @@ from __future__ import annotations
 
 import html
 from collections.abc import Mapping
-from dataclasses import asdict, dataclass, field
-from typing import Any
+from dataclasses import dataclass, field
+from typing import Any, NamedTuple
 
 from faultlab.i18n import _, number
 from faultlab.sim.plain import Plain, literal
@@ -29,8 +29,7 @@ ROWS_SHOWN_MAX = 50
 LANES_PX = {"check": 200, "code": 440, "world": 680}
 
 
-@dataclass(frozen=True)
-class Event:
+class Event(NamedTuple):
     """One line of a story: at `at_s` of virtual time, in lane `lane`, an event of `kind` call, done, ask, reply, time,
     note or wrong."""
 
@@ -51,7 +50,7 @@ class Story:
         self.events.append(Event(round(at_s, 6), lane or 0, kind, text[:200], failed))
 
     def to_json(self) -> list[dict[str, Any]]:
-        return [asdict(e) for e in self.events]
+        return [e._asdict() for e in self.events]
 
     @classmethod
     def from_json(cls, data: list[dict[str, Any]]) -> Story:

@@ -165,6 +165,7 @@ class Pending:
         self.of_steps = of_steps
         self.outcome: Outcome | None = None
         self.held: str | None = None
+        self.before = 0  # of a repeated call: how often it was made before the one whose outcome this is
         self._ask: int | None = None
 
     def settle(self) -> str:
@@ -185,7 +186,8 @@ class Pending:
 class Subject:
     """Calls into a learner's code over a `Channel`. `watch(kind, **what)` is told of everything that happens, for the
     story. `elsewhere(target, steps)` has steps run by other processes with the same code, each with another hash seed,
-    if there are such.
+    if there are such. `clock` is the trial's. The scripts (`scripts.py`) of quiet callbacks are always sent, the others
+    only if `scripted`: a call that hangs reports nothing, and its story then lacks the last callbacks.
     """
 
     def __init__(self, channel: Channel, *, answer_timeout_s: float = 10.0, settle_s: float = 0.25) -> None:
@@ -199,6 +201,8 @@ class Subject:
         self._handles: dict[int, Any] = {}
         self._pending: dict[int, Pending] = {}
         self.asks = 0
+        self.clock: Callable[[], float] | None = None
+        self.scripted = False
         if isinstance(channel, LocalChannel):
             channel.take = self._take
 
@@ -241,6 +245,24 @@ class Subject:
         return self._begin(
             self._call(method, args, kwargs), target, _call_shown(target, method, args, kwargs), waits=False
         )
+
+    def start_repeating(self, times: int, target: Ref, method: str, callback: Callable[[], Any]) -> Pending:
+        """`start`, and the call is made up to so many times, as long as each one calls the scripted `callback` once and
+        raises no error of its own. It may stop sooner: see `Pending.before`."""
+        message = {**self._call(method, [callback], {}), "repeat": [times, 1]}
+        return self._begin(message, target, _call_shown(target, method, [callback], {}), waits=False)
+
+    def repeat(self, times: int, target: Ref, method: str) -> None:
+        """Call a method without arguments so many times, as one event of the story; SubjectError if it raises."""
+        label, watch = f"{method}()" + (f" × {times}" if times > 1 else ""), self.watch
+        try:
+            while times > 0:
+                pending = self._begin({**self._call(method, [], {}), "repeat": [times, 0]}, target, label)
+                self._value(self._wait(pending))
+                times -= pending.before + 1
+                self.watch = lambda kind, **what: None
+        finally:
+            self.watch = watch
 
     def _call(self, method: str, args: Sequence[Any], kwargs: Mapping[str, Any]) -> Message:
         given = {k: self._encode(v) for k, v in kwargs.items()}
@@ -295,8 +317,13 @@ class Subject:
         pending = self._pending[number] = Pending(self, number, label, of_steps=of_steps)
         if not of_steps:
             self.watch("call", lane=number, label=label)
-        self._channel.send({**message, "id": number, "target": target.wire()})
+        self._send({**message, "id": number, "target": target.wire()})
         return pending
+
+    def _send(self, message: Message) -> None:
+        if self.clock is not None:
+            message["now"] = self.clock()
+        self._channel.send(message)
 
     def _wait(self, pending: Pending) -> Outcome:
         end = time.monotonic() + self.answer_timeout_s
@@ -353,13 +380,17 @@ class Subject:
             of_steps = waits is not None and waits.of_steps
             outcome = self._outcome(message, of_steps) if kind == "done" else None
             asked = self._asked(message) if kind == "ask" else None
+            scripted = [self._reported(*call) for call in message.get("scripted", ())]
+            before = max(0, int(message.get("before", 0)))
         except NOT_AN_ANSWER as error:
             raise _no_answer() from error
+        for call in scripted:
+            self._replay(*call)
         if outcome is not None:
             pending = self._pending.pop(lane, None)
             if pending is None:
                 return
-            pending.outcome = outcome
+            pending.outcome, pending.before = outcome, before
             if not of_steps:
                 self.watch("done", lane=lane, label=pending.label, outcome=outcome)
         elif asked is not None:
@@ -369,6 +400,29 @@ class Subject:
         args = [self._decode(a) for a in message["args"]]
         kwargs = {k: self._decode(v) for k, v in message["kwargs"].items()}
         return int(message["ask"]), int(message["handle"]), args, kwargs
+
+    def _reported(self, lane: Any, ask: Any, handle: Any, args: Any) -> tuple[int | None, int, int, list[Any]]:
+        return None if lane is None else int(lane), int(ask), int(handle), [self._decode(a) for a in args]
+
+    def _replay(self, lane: int | None, ask: int, handle: int, args: list[Any]) -> None:
+        """Run a callback that its script has answered already, for the check and for the story."""
+        name, function = self._handles.get(handle, ("", None))
+        if function is None:
+            return
+        if getattr(function, "script", None) is None:
+            raise _no_answer()
+        self.asks = ask
+        quiet = getattr(function, "quiet", False)
+        if not quiet:
+            self.watch("ask", lane=lane, name=name, args=args)
+        try:
+            value = function(*args)
+        except ANSWERABLE as error:
+            if not quiet:
+                self.watch("reply", lane=lane, name=name, value=None, error=error)
+        else:
+            if not quiet:
+                self.watch("reply", lane=lane, name=name, value=value, error=None)
 
     def _answer(self, lane: int | None, ask: int, handle: int, args: list[Any], kwargs: dict[str, Any]) -> None:
         name, function = self._handles.get(handle, ("", None))
@@ -397,7 +451,7 @@ class Subject:
         body = {"value": self._encode(value)} if error is None else {"error": _raise_by_name(error, self._encode)}
         if not quiet:
             self.watch("reply", lane=lane, name=name, value=value, error=error)
-        self._channel.send({"op": "reply", "ask": ask, **body})
+        self._send({"op": "reply", "ask": ask, **body})
 
     def _outcome(self, message: Message, of_steps: bool) -> Outcome:
         if "error" not in message and of_steps:
@@ -429,7 +483,7 @@ class Subject:
                 if isinstance(value, Gate)
                 else getattr(value, "name", getattr(value, "__name__", "callback"))
             )
-            return {"$cb": self._handle(name, value), "name": name}
+            return {"$cb": self._handle(name, value), "name": name, **self._script(value)}
         if isinstance(value, list):
             return [self._encode(v) for v in value]
         if isinstance(value, tuple):
@@ -438,13 +492,31 @@ class Subject:
             return {"$d": [[self._encode(k), self._encode(v)] for k, v in value.items()]}
         return encode(value, _no_reference)
 
+    def _script(self, callback: Any) -> Message:
+        script = getattr(callback, "script", None)
+        if script is None or self.clock is None or not (self.scripted or getattr(callback, "quiet", False)):
+            return {}
+        if script[0] == "clock" and callback is not self.clock:
+            return {}
+        if script[0] == "outcomes":
+            replies = [
+                {"error": _raise_by_name(o, self._encode)} if isinstance(o, Exception) else {"value": self._encode(o)}
+                for o in script[1]
+            ]
+            script = ("outcomes", replies, *script[2:])
+        return {"script": script}
+
     def _handle(self, name: str, function: Any) -> int:
         number = next(self._handle_numbers)
         self._handles[number] = (name, function)
         return number
 
     def _decode(self, data: Any) -> Any:
-        return decode(data, lambda d: Ref(("$ref", d["$ref"]), d.get("type", "")))
+        return decode(data, _ref)
+
+
+def _ref(data: Message) -> Ref:
+    return Ref(("$ref", data["$ref"]), data.get("type", ""))
 
 
 def _batch(steps: Sequence[host.Step], position: int, most: int) -> list[Any]:

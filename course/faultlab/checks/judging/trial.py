@@ -38,6 +38,7 @@ class TrialClock(VirtualClock):
     __slots__ = ()
     name = "clock"
     quiet = True
+    script = ("clock",)
 
 
 class Trial:
@@ -55,7 +56,7 @@ class Trial:
         self.at: int | None = None
         self.traceback = ""
         self.remark = ""  # what to say of a check that earns a part of its points
-        subject.watch = self._watch
+        subject.watch, subject.clock, subject.scripted = self._watch, self.clock, hidden
 
     # Calls
 
