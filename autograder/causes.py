@@ -17,7 +17,7 @@ from faultlab.i18n import N_, _
 CHARS_MAX = 500
 # "sqlalchemy.exc.OperationalError: (sqlite3.OperationalError) database is locked"
 RAISED = re.compile(r"^[A-Za-z_][\w.]*(?:: .*)?$", re.MULTILINE)
-# What SQLite says, and what that means.
+# What the database says, and what that means.
 GRADEBOOK = (
     (
         ("database is locked", "database table is locked"),
@@ -30,6 +30,10 @@ GRADEBOOK = (
     (
         ("readonly database", "unable to open database file"),
         N_("The gradebook cannot be written: {path}. Is the disk full, or does the file belong to somebody else?"),
+    ),
+    (
+        ("connection failed", "connection is bad", "connection timeout expired", "server closed the connection"),
+        N_("PostgreSQL does not let us into the gradebook {path}. Its address stands in grading/gradebook.url."),
     ),
     (("database or disk is full",), N_("The disk is full: nothing can be written into the gradebook {path}.")),
 )

@@ -24,6 +24,8 @@ from faultlab import layout
 from faultlab.console import show_everything
 from faultlab.i18n import LANGUAGES, N_, _, default_language, use_language
 
+JOBS = N_("How many submissions are judged at a time; default: one for each core.")
+NAMES_SHOWN_MAX = 20
 UNSAFE = N_("Run submitted code without a sandbox: it can then read and change your files and the gradebook.")
 
 
@@ -218,6 +220,8 @@ def check(notebook: str | None) -> None:
         click.echo(finding, err=True)
     right = sum(v.status == "right" for _g, v in verdicts)
     click.echo(_("{path}: {right} of {all} checks are right.", path=course.shown(path), right=right, all=len(verdicts)))
+    if right == len(verdicts):
+        click.echo(_("The examples pass. More schedules are played at grading."))
     sys.exit(0 if right == len(verdicts) else 1)
 
 
@@ -258,14 +262,33 @@ def submit(assignment: str, student: str | None, anyway: bool) -> None:
 @click.option("--seeds", default="", help=N_('Private seeds: "100-119,205" or a JSON file.'))
 @click.option("--private", default="", help=N_("Folder of private checks (*.py) and seeds (seeds.json)."))
 @click.option("--unsafe-no-sandbox", is_flag=True, help=UNSAFE)
-def grade(assignment: str, student: str | None, again: bool, seeds: str, private: str, unsafe_no_sandbox: bool) -> None:
-    from autograder import sandbox
-    from autograder.progress import score_of
+@click.option("--jobs", "-j", type=click.IntRange(1), metavar="N", help=JOBS)
+@click.option("--cluster", metavar="ADDRESS", help=N_("Judge on the Dask cluster with this scheduler."))
+@click.option("--db", metavar="URL", help=N_("Keep the gradebook in this database from now on: postgresql://..."))
+def grade(
+    assignment: str,
+    student: str | None,
+    again: bool,
+    seeds: str,
+    private: str,
+    unsafe_no_sandbox: bool,
+    jobs: int | None,
+    cluster: str | None,
+    db: str | None,
+) -> None:
+    from autograder.job import fewer_collections
 
+    # Before nbgrader is imported, which it makes quicker too.
+    click.get_current_context().with_resource(fewer_collections())
+    from autograder.batch.run import Run
+
+    if jobs and cluster:
+        raise CourseError(_("--jobs is for this machine. A cluster judges as many at a time as it has threads."))
     options = {"seeds": seeds, "private_dir": private, "unsafe_no_sandbox": unsafe_no_sandbox or None}
-    course = Course(options={"JudgeExecute": options})
-    wait = partial(click.echo, _("Another `faultlab grade` is at work here: waiting for its end."), err=True)
-    click.get_current_context().with_resource(course.alone(wait))
+    course = _alone(Course(options={"JudgeExecute": options}))
+    course.released(assignment)
+    if db and course.move_gradebook(db):
+        click.echo(_("The gradebook is in {name} now, for all commands and the formgrader.", name=course.database))
     course.register(assignment)
     students = [s for s in course.collect(assignment) if student in (None, s)]
     if not students:
@@ -273,29 +296,19 @@ def grade(assignment: str, student: str | None, again: bool, seeds: str, private
         if student:
             raise CourseError(_("{student} has handed in nothing for {name}.", student=student, name=assignment))
         raise CourseError(_("Nothing is handed in for {name}: `faultlab submit {name}` does that.", name=assignment))
-    todo = [s for s in students if again or course.needs_grading(assignment, s)]
-    # A run may have ended between a grade and its page.
-    without_page = [s for s in students if s not in todo and course.needs_feedback(assignment, s)]
-    if len(todo) < len(students):
-        click.echo(_("{n} graded already (--again grades anew).", n=len(students) - len(todo)))
-    failed = []
-    for remark in course.remarks(assignment, todo):
-        click.echo(remark)
-    for index, one in enumerate([*todo, *without_page], start=1):
-        click.echo(f"[{index}/{len(todo) + len(without_page)}] {one} ... ", nl=False)
-        try:
-            if one in todo:
-                course.autograde(assignment, one)
-            pages = course.give_feedback(assignment, one)
-        except CourseError as error:
-            failed.append(one)
-            click.echo(str(error))
-            continue
-        row = course.rows((assignment, one))[0]
-        click.echo(" ".join([score_of(row), *(course.shown(p) for p in pages)]))
-    if unsafe_no_sandbox and (caution := sandbox.caution(sandbox.NONE)):
-        click.echo(caution, err=True)
-    _tell_the_end(course, assignment, [*todo, *without_page], failed)
+    run = Run(course, assignment, click.echo, jobs, cluster)
+    try:
+        run.grade(students, again, whole_class=student is None)
+    except KeyboardInterrupt:
+        raise CourseError(_("Interrupted. What is graded is kept, and the same command goes on from there.")) from None
+    _tell_the_end(course, assignment, sorted(run.done), sorted(run.failed))
+
+
+def _alone(course: Course) -> Course:
+    """The course, once no other command writes its grades; it stays so until this command ends."""
+    wait = partial(click.echo, _("Another `faultlab grade` is at work here: waiting for its end."), err=True)
+    click.get_current_context().with_resource(course.alone(wait))
+    return course
 
 
 def _tell_the_end(course: Course, assignment: str, students: list[str], failed: list[str]) -> None:
@@ -305,7 +318,9 @@ def _tell_the_end(course: Course, assignment: str, students: list[str], failed: 
         click.echo(_(text, names=", ".join(misplaced)), err=True)
     by_hand = [s for s in students if s not in failed and not course.came_by_exchange(assignment, s)]
     if by_hand:
-        names = ", ".join(by_hand)
+        names = ", ".join(by_hand[:NAMES_SHOWN_MAX])
+        if len(by_hand) > NAMES_SHOWN_MAX:
+            names = _("{names} and {n} more", names=names, n=len(by_hand) - NAMES_SHOWN_MAX)
         click.echo(_("These did not come by the exchange, so send the page yourself: {names}.", names=names))
     if failed:
         raise CourseError(_("Not finished: {names}. The reasons stand above.", names=", ".join(failed)))
@@ -315,13 +330,16 @@ def _tell_the_end(course: Course, assignment: str, students: list[str], failed: 
 @assignment_argument
 @click.option("--student", help=N_("Only this learner."))
 def feedback(assignment: str, student: str | None) -> None:
-    course = Course()
+    from autograder.late import bring_up_to_date
+
+    course = _alone(Course())
     course.released(assignment)
     students = [s for s in course.graded_students(assignment) if student in (None, s)]
     if not students:
         if student:
             raise CourseError(_("Nothing of {student} is graded for {name}.", student=student, name=assignment))
         raise CourseError(_("Nothing is graded for {name}: `faultlab grade {name}` does that.", name=assignment))
+    bring_up_to_date(course, assignment, students)
     failed = []
     for one in students:
         try:
@@ -330,7 +348,45 @@ def feedback(assignment: str, student: str | None) -> None:
         except CourseError as error:
             failed.append(one)
             click.echo(f"{one}: {error}")
+    course.fetch_feedback(assignment)
     _tell_the_end(course, assignment, students, failed)
+
+
+@command(N_("Show who is late, set the due date, or give learners more time."))
+@assignment_argument
+@click.option("--due", metavar="TIME", help=N_('The due date: "2026-03-02 22:00 +0300". Without a zone it is UTC.'))
+@click.option("--extend", metavar="TIME", help=N_("More time for those named by --student: 3d, 1d12h, 90m, 0."))
+@click.option("--student", "students", multiple=True, help=N_("Who gets more time; may be repeated."))
+def deadline(assignment: str, due: str | None, extend: str | None, students: tuple[str, ...]) -> None:
+    from autograder import late
+
+    if (extend is None) == bool(students):
+        raise CourseError(_("--extend and --student go together."))
+    extension = None if extend is None else late.duration_in(extend)
+    course = _alone(Course())
+    course.register(assignment)
+    if due is not None:
+        late.set_due(course, assignment, due)
+    if extension is not None:
+        late.extend(course, assignment, students, extension)
+    if due is not None or students:
+        graded = [s for s in course.graded_students(assignment) if not course.needs_grading(assignment, s)]
+        late.bring_up_to_date(course, assignment, graded)
+        for one in graded:
+            if course.needs_feedback(assignment, one):
+                click.echo(" ".join(map(course.shown, course.give_feedback(assignment, one))))
+        course.fetch_feedback(assignment)
+    for line in late.lines(course, assignment):
+        click.echo(line)
+
+
+@command(N_("Make one page of the class: which check fails whom, known mistakes, similar work."))
+@assignment_argument
+def overview(assignment: str) -> None:
+    from autograder.overview.page import write_overview
+
+    course = Course()
+    click.echo(course.shown(write_overview(course, assignment)))
 
 
 @command(N_("Show the scores so far."))

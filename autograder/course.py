@@ -65,7 +65,7 @@ class Course:
             url = self.config.CourseDirectory.db_url
         except Exception:
             return self.gradebook
-        return Path(url.partition("sqlite:///")[2] or url.rpartition("/")[2])
+        return Path(url.partition("sqlite:///")[2] or url.partition("?")[0].rpartition("/")[2])
 
     @property
     def log(self) -> Path:
@@ -276,7 +276,7 @@ class Course:
         students = submission.students(place, assignment)
         for student in students:
             with contextlib.suppress(OSError):
-                submission.settle_names(place / student / assignment, self._expected(assignment))
+                submission.settle_names(place / student / assignment, self.expected(assignment))
         return students
 
     def misplaced(self) -> list[str]:
@@ -284,21 +284,21 @@ class Course:
         return submission.misplaced(self.grading / "submitted", self.assignments())
 
     def needs_grading(self, assignment: str, student: str) -> bool:
-        """True if the submission was never graded to the end, if another one has come, by its contents or its time, or
-        if the gradebook has another grade: one from a backup perhaps."""
+        """True if the submission was never graded to the end, if its contents have changed, or if the
+        gradebook has another grade: one from a backup perhaps."""
         from autograder.grades import has_changed, is_complete, is_recorded
         from autograder.handed_in import settle_time
 
         done, handed_in = (self.grading / step / student / assignment for step in ("autograded", "submitted"))
-        expected = self._expected(assignment)
+        expected = self.expected(assignment)
         try:
-            when = settle_time(handed_in)
+            settle_time(handed_in)
             if not is_complete(done, expected) or has_changed(handed_in, done, expected):
                 return True
         except OSError:
             return True
         with self.api.gradebook as gradebook:
-            return not is_recorded(gradebook, done, when)
+            return not is_recorded(gradebook, done)
 
     def remarks(self, assignment: str, students: list[str]) -> Iterator[str]:
         """What whoever grades these submissions should know, a sentence each."""
@@ -314,18 +314,28 @@ class Course:
     def needs_feedback(self, assignment: str, student: str) -> bool:
         """True if a page is missing or older than the grade: a run ended between the two."""
         pages, graded = (self.grading / step / student / assignment for step in ("feedback", "autograded"))
-        return any(
+        return self._outdated(assignment, student).exists() or any(
             not (page := pages / f"{name}.html").is_file()
             or page.stat().st_mtime < (graded / f"{name}.ipynb").stat().st_mtime
-            for name in self._expected(assignment)
+            for name in self.expected(assignment)
         )
 
-    def _expected(self, assignment: str) -> list[str]:
+    def outdate_feedback(self, assignment: str, student: str) -> None:
+        """Note that the page must be made and released anew, until that is done."""
+        mark = self._outdated(assignment, student)
+        mark.parent.mkdir(parents=True, exist_ok=True)
+        mark.touch()
+
+    def _outdated(self, assignment: str, student: str) -> Path:
+        return self.grading / "feedback" / student / f".{assignment}.outdated"
+
+    def expected(self, assignment: str) -> list[str]:
         """The names of the assignment's notebooks."""
         return [p.stem for p in submission.notebooks(self.released(assignment))]
 
-    def autograde(self, assignment: str, student: str) -> None:
-        """Grade one submission anew and record it; CourseError if nbgrader could not."""
+    def autograde(self, assignment: str, student: str, ahead: list[Any] | None = None) -> None:
+        """Grade one submission anew and record it; CourseError if nbgrader could not. `ahead` are its jobs with their
+        results, if they have been run."""
         from nbgrader.converters import Autograde
 
         try:
@@ -333,22 +343,52 @@ class Course:
         except OSError as error:
             raise CourseError(causes.of(error, self.database)) from error
         with self._for(assignment, student):
-            self._run(Autograde, force=True)
+            self._run(Autograde, force=True, ahead=ahead)
 
     def came_by_exchange(self, assignment: str, student: str) -> bool:
         """True if the learner can fetch the feedback; what came as a folder, an archive or by mail has no way back."""
         return (self.grading / "submitted" / student / assignment / submission.SECRET).is_file()
 
     def give_feedback(self, assignment: str, student: str) -> list[Path]:
-        """Make the feedback page, release it, and fetch it where the submission was made here; returns the pages."""
+        """Make the feedback page and release it; returns the pages."""
         from nbgrader.converters import GenerateFeedback
 
+        self.outdate_feedback(assignment, student)
         with self._for(assignment, student):
             self._run(GenerateFeedback, force=True)
             self._run(self.api.exchange.ReleaseFeedback)
-            if any((self.grading / "cache" / self.api.coursedir.course_id).glob(f"{student}+{assignment}+*")):
-                self._run(self.api.exchange.FetchFeedback)
+        self._outdated(assignment, student).unlink(missing_ok=True)
         return sorted((self.grading / "feedback" / student / assignment).glob("*.html"))
+
+    def fetch_feedback(self, assignment: str) -> None:
+        """Bring the pages for what was handed in here to `work/`. nbgrader brings all, whichever student is named."""
+        course_id = self.api.coursedir.course_id
+        sent = next((self.grading / "cache" / course_id).glob(f"*+{assignment}+*"), None)
+        if sent and Path(self.config.Exchange.root, course_id, "feedback").is_dir():
+            with self._for(assignment, sent.name.partition("+")[0]):
+                self._run(self.api.exchange.FetchFeedback)
+
+    def move_gradebook(self, url: str) -> bool:
+        """Keep the gradebook in that database from now on; False if it is there already."""
+        from sqlalchemy.exc import DBAPIError
+
+        from autograder import database, gradebook
+
+        source = self.api.coursedir.db_url
+        try:
+            target = database.address(url)
+            if target == database.address(source):
+                return False
+            if source != gradebook.address_in(self.grading):
+                raise CourseError(_("nbgrader_config.py names the gradebook (db_url), so --db cannot move it."))
+            database.move(source, target, self.grading, self.api.coursedir.course_id)
+        except database.NotMoved as error:
+            raise CourseError(str(error)) from error
+        except DBAPIError as error:
+            why = " ".join(str(error.orig).split())
+            raise CourseError(_("The gradebook was not moved: {why}", why=why)) from error
+        del self.api, self.config
+        return True
 
     def graded_students(self, assignment: str) -> list[str]:
         """Students whose submissions were graded."""
@@ -359,13 +399,15 @@ class Course:
         from autograder import gradebook, standing
 
         url = str(self.config.CourseDirectory.db_url)
+        if url.startswith("postgresql"):
+            return list(standing.rows(gradebook.read_postgres(url, only), standing.Folders(self.config), only))
         if not url.startswith("sqlite:///") or "?" in url:
             with self.api.gradebook as nbgraders:
                 return list(standing.rows(nbgraders, self.api.coursedir, only))
         if not self.database.exists():
             return []
         try:
-            found = gradebook.read_gradebook(self.database)
+            found = gradebook.read_gradebook(self.database, only)
         except gradebook.OlderGradebook as error:
             text = N_("The gradebook is of another version of nbgrader: {path}. `nbgrader db upgrade` renews it.")
             raise CourseError(_(text, path=self.database)) from error
@@ -413,6 +455,9 @@ class Course:
         from nbgrader.apps import NbGraderAPI
         from sqlalchemy.exc import SAWarning
 
+        from autograder.database import share_engines
+
+        share_engines()
         # nbgrader's own queries cause these, and nobody here can mend them.
         warnings.filterwarnings("ignore", category=SAWarning)
         nbgrader.api.get_alembic_version = _newest_schema

@@ -169,7 +169,8 @@ class ReleaseFeedback(ExchangeReleaseFeedback):
     def copy_files(self) -> None:
         course = self.coursedir
         place = Path(course.format_path(course.feedback_directory, "*", course.assignment_id)).parents[1]
-        for student in submission.students(place, course.assignment_id):
+        is_one = course.student_id and (place / course.student_id / course.assignment_id).is_dir()
+        for student in [course.student_id] if is_one else submission.students(place, course.assignment_id):
             if student != course.student_id and not fnmatch.fnmatchcase(student, course.student_id or "*"):
                 continue
             folder = place / student / course.assignment_id

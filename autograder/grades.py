@@ -7,7 +7,6 @@ of its record (`verdicts.json`). What the grades are is told in `standing.py`.
 from __future__ import annotations
 
 import csv
-import datetime
 import json
 from pathlib import Path
 
@@ -37,14 +36,12 @@ def has_changed(submitted: Path, graded: Path, expected: list[str]) -> bool:
     return "files" in before and before["files"] != submission.beside(submitted, names).digests()
 
 
-def is_recorded(gradebook: Gradebook, graded: Path, when: datetime.datetime | None) -> bool:
+def is_recorded(gradebook: Gradebook, graded: Path) -> bool:
     """Whether the gradebook has the scores that the record in the folder `graded` tells of."""
     try:
         record = json.loads((graded / RECORD).read_text(encoding="utf-8"))
         found = gradebook.find_submission_notebook(record["notebook"], record["assignment"], record["student"])
     except (OSError, ValueError, KeyError, MissingEntry):
-        return False
-    if found.assignment.timestamp != when:
         return False
     cells = gradebook.db.query(BaseCell.name, Grade.auto_score).join(Grade, Grade.cell_id == BaseCell.id)
     scores = dict(cells.filter(Grade.notebook_id == found.id).all())

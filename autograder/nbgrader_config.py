@@ -1,8 +1,8 @@
 """The project's nbgrader configuration: where things are, and the judge in place of nbgrader's own execution.
 
 Everything lies under one root, the folder of the course (`faultlab.layout`). A larger class changes values here, not
-code: a PostgreSQL `db_url`, another exchange folder, private checks and seeds. What can be set for the judge is told by
-`faultlab grade --help` and in `pipeline.JudgeExecute`.
+code: another exchange folder, private checks and seeds, a penalty for late work. What can be set for the judge is told
+by `faultlab grade --help` and in `pipeline.JudgeExecute`.
 """
 
 import contextlib
@@ -10,6 +10,7 @@ import os
 import sys
 from pathlib import Path
 
+from autograder.gradebook import address_in
 from autograder.literal_paths import take_names_literally
 from faultlab import layout
 from faultlab.i18n import default_language
@@ -31,7 +32,7 @@ c.CourseDirectory.submitted_directory = "grading/submitted"
 c.CourseDirectory.autograded_directory = "grading/autograded"
 c.CourseDirectory.feedback_directory = "grading/feedback"
 c.CourseDirectory.solution_directory = "grading/solution"
-c.CourseDirectory.db_url = f"sqlite:///{GRADING / 'gradebook.db'}"
+c.CourseDirectory.db_url = address_in(GRADING)
 # Kilobytes. What is larger is no notebook; outputs can be cleared.
 c.CourseDirectory.max_file_size = 40_000
 # `._*` is what macOS leaves beside each file that it packs, `.copies.json` the grader's own (`submission.py`).
@@ -57,23 +58,17 @@ c.ExchangeCollect.check_owner = False
 c.Collect.check_owner = False
 
 c.Autograde.exporter_class = "autograder.pipeline.SubmissionExporter"
-c.Autograde.sanitize_preprocessors = [
-    "nbgrader.preprocessors.ClearOutput",
-    "nbgrader.preprocessors.DeduplicateIds",
-    "nbgrader.preprocessors.OverwriteKernelspec",
-    "nbgrader.preprocessors.OverwriteCells",
-    "nbgrader.preprocessors.CheckCellMetadata",
-]
+# What nbgrader's other steps would see to (outputs, ids, locked cells, points, metadata) the doctor has written anew.
+c.Autograde.sanitize_preprocessors = ["nbgrader.preprocessors.OverwriteKernelspec"]
 c.Autograde.autograde_preprocessors = [
     "autograder.pipeline.JudgeExecute",
-    "autograder.pipeline.SaveVerdicts",
+    "autograder.recording.SaveVerdicts",
     "nbgrader.preprocessors.AssignLatePenalties",
-    "nbgrader.preprocessors.CheckCellMetadata",
 ]
 
-c.GenerateFeedback.exporter_class = "autograder.pipeline.FeedbackExporter"
+c.GenerateFeedback.exporter_class = "autograder.feedback.FeedbackExporter"
 c.GenerateFeedback.preprocessors = [
-    "autograder.pipeline.GetScores",
+    "autograder.feedback.GetScores",
     "nbconvert.preprocessors.CSSHTMLHeaderPreprocessor",
 ]
 c.ExportApp.plugin_class = "autograder.grades.StatusExport"

@@ -2,11 +2,11 @@
 
 1. Submissions come in (`exchange.py`); what cannot be copied or is not there becomes a named gap, not a stop.
 2. `SubmissionExporter` reads a submission through the notebook doctor, so that the steps after it see a sound notebook.
-3. nbgrader's own steps restore kernel, tests and points from the gradebook.
+3. The doctor has restored tests and points from the gradebook; nbgrader's own step restores the kernel.
 4. `JudgeExecute` stands in place of nbgrader's Execute: learner code runs in the sandbox, the judge writes into each
-   test cell the score and a card that says what happened.
-5. `SaveVerdicts` records scores in the gradebook. A cell that we failed to judge has no score and waits for a person.
-6. `FeedbackExporter` makes the page that a learner reads: one file that needs no network.
+   test cell the score and a card that says what happened. `faultlab grade` has the judging done ahead (`batch/`).
+5. `recording.SaveVerdicts` records scores in the gradebook.
+6. `feedback.FeedbackExporter` makes the page that a learner reads.
 7. `grades.StatusExport` writes grades with a status, so that "no grade yet" is never a zero.
 
 What every verdict rests on (versions, sandbox, seeds, schedules, stories) is kept beside the graded notebook in
@@ -20,10 +20,8 @@ from __future__ import annotations
 
 import contextlib
 import datetime
-import hashlib
 import json
 import os
-import platform
 import shutil
 import sys
 from collections.abc import Iterator
@@ -31,33 +29,35 @@ from pathlib import Path
 from typing import Any
 
 import nbformat
-from nbconvert.exporters import HTMLExporter, NotebookExporter
-from nbconvert.filters import Highlight2HTML
+import nbgrader
+from nbconvert.exporters import NotebookExporter
 from nbgrader.api import Gradebook
 from nbgrader.converters.base import NbGraderException
-from nbgrader.preprocessors import GetGrades, NbGraderPreprocessor, SaveAutoGrades
+from nbgrader.preprocessors import NbGraderPreprocessor
 from nbgrader.utils import is_grade, is_solution
 from traitlets import Bool, Float, Integer, Unicode
 
-import faultlab.checks
 from autograder import doctor, handed_in, sandbox, submission
 from autograder.exchange import Collect as Collect  # where a course's own configuration may still look for it
 from autograder.exchange import expected_notebooks
-from autograder.grades import RECORD, has_changed, is_complete
+from autograder.feedback import FeedbackExporter as FeedbackExporter  # likewise
+from autograder.feedback import GetScores as GetScores  # likewise
 from autograder.grades import StatusExport as StatusExport  # likewise
+from autograder.grades import has_changed, is_complete
 from autograder.grades import rows as rows  # the name that earlier releases gave it
-from autograder.judge import Cell, Judgement, Limits, grader_error, judge_cells
+from autograder.job import Job, Judged, Settings, versions
+from autograder.judge import Cell, Judgement, Limits, grader_error
 from autograder.private import Private
-from autograder.sandbox import confined, watch
+from autograder.recording import SaveVerdicts as SaveVerdicts  # as Collect
+from autograder.recording import answers_in
+from autograder.sandbox import backends, watch
 from autograder.submission import settle_names
 from faultlab.checks.judging import GRADER_ERROR, NOT_ATTEMPTED, PARTLY, RIGHT, WRONG, Verdict
-from faultlab.i18n import LANGUAGES, N_, _, language, number, use_language
-from faultlab.sim.audit import HASH_SEEDS
+from faultlab.i18n import LANGUAGES, N_, _, language, use_language
 
 MARKER = ".being-graded"
 RECORD_VERSION = 1
 SIGNS = {RIGHT: "✓", WRONG: "✗", PARTLY: "◐", NOT_ATTEMPTED: "○", GRADER_ERROR: "?"}
-HERE = Path(__file__).parent
 
 
 @contextlib.contextmanager
@@ -75,8 +75,11 @@ def speaking(name: str | None) -> Iterator[None]:
 # Reading a submission
 
 
-def trusted_cells(gradebook: Gradebook, notebook: str, assignment: str) -> list[doctor.Trusted]:
-    """The assignment's cells as the gradebook knows them."""
+def trusted_cells(gradebook: Gradebook, notebook: str, assignment: str, course: Any) -> list[doctor.Trusted]:
+    """The assignment's cells as the gradebook knows them, in the order of the released notebook: a table has none."""
+    released = Path(course.format_path(course.release_directory, ".", assignment), f"{notebook}.ipynb")
+    cells = json.loads(released.read_text(encoding="utf-8"))["cells"] if released.is_file() else []
+    places = {cell["metadata"].get("nbgrader", {}).get("grade_id"): place for place, cell in enumerate(cells)}
     entry = gradebook.find_notebook(notebook, assignment)
     points = {c.name: c.max_score for c in [*entry.grade_cells, *entry.task_cells]}
     grades = {c.name for c in entry.grade_cells}
@@ -94,8 +97,27 @@ def trusted_cells(gradebook: Gradebook, notebook: str, assignment: str) -> list[
             task=c.name in tasks,
             points=points.get(c.name),
         )
-        for c in entry.source_cells
+        for c in sorted(entry.source_cells, key=lambda c: places.get(c.name, len(cells)))
     ]
+
+
+def read_submitted(path: Path, trusted: list[doctor.Trusted], expected: list[str]) -> tuple[Any, submission.Beside]:
+    """A submitted notebook as the doctor leaves it, with the findings in its metadata, and what lies beside it."""
+    size = path.stat().st_size
+    data = path.read_bytes() if size <= doctor.BYTES_MAX else b" " * (doctor.BYTES_MAX + 1)
+    beside = submission.beside(path.parent, [f"{name}.ipynb" for name in expected])
+    with speaking(_language_in(data)):
+        examined = doctor.examine(data, trusted)
+        examined.findings[:0] = [*_other_name(path, data), *beside.findings()]
+    examined.notebook["metadata"].setdefault("faultlab", {})["doctor"] = {
+        "findings": examined.findings,
+        "doubtful": examined.doubtful,
+        "ungradable": examined.ungradable,
+        "sha256": submission.digest(data),
+        "files": beside.digests(),
+        "python": examined.python,
+    }
+    return nbformat.from_dict(examined.notebook), beside
 
 
 class SubmissionExporter(NotebookExporter):
@@ -106,20 +128,26 @@ class SubmissionExporter(NotebookExporter):
     """
 
     def __init__(self, **kwargs: Any) -> None:
-        super().__init__(**kwargs)
+        super().__init__(**{**kwargs, "optimistic_validation": True})
+        # Jobs with their results, if somebody has run them already.
+        self.ahead: list[tuple[Job, Judged]] | None = getattr(self.parent, "ahead", None)
         if hasattr(self.parent, "sanitize_preprocessors"):
+            if self.ahead is None:
+                self._demand_sandbox(self.parent)
             self._prepare(self.parent)
 
-    def _prepare(self, converter: Any) -> None:
-        judge = JudgeExecute(parent=self)
+    def _demand_sandbox(self, converter: Any) -> None:
         try:
-            caution = sandbox.caution(judge.starter().box_name)
-            judge.private()
+            settings = JudgeExecute(parent=self).settings()
+            name = settings.starter().box_name
         except (sandbox.NoSandbox, ValueError) as error:
             converter.log.error(str(error))
             raise NbGraderException(str(error)) from error
-        if caution:
+        converter.log.info(backends.explain(name, bool(settings.sandbox)))
+        if caution := sandbox.caution(name):
             converter.log.warning(caution)
+
+    def _prepare(self, converter: Any) -> None:
         course = converter.coursedir
         expected = self._expected = expected_notebooks(course.db_url, course.course_id, course.assignment_id)
         for folder in converter.assignments:
@@ -147,33 +175,20 @@ class SubmissionExporter(NotebookExporter):
         course = self.parent.coursedir
         _mark(Path(course.format_path(course.autograded_directory, about["student"], about["assignment"])))
         with Gradebook(about["db_url"]) as gradebook:
-            trusted = trusted_cells(gradebook, about["notebook"], about["assignment"])
+            trusted = trusted_cells(gradebook, about["notebook"], about["assignment"], course)
             # nbgrader leaves the time of what lay there before.
             entry = gradebook.find_submission(about["assignment"], about["student"])
             entry.timestamp = course.get_existing_timestamp(str(path.parent))
             gradebook.db.commit()
-        size = path.stat().st_size
-        data = path.read_bytes() if size <= doctor.BYTES_MAX else b" " * (doctor.BYTES_MAX + 1)
-        # The second pass reads a folder without them.
-        self.beside = submission.beside(path.parent, [f"{name}.ipynb" for name in self._expected])
-        with speaking(_language_in(data)):
-            examined = doctor.examine(data, trusted)
-            examined.findings[:0] = [*_other_name(path, data), *self.beside.findings()]
-        notebook = examined.notebook
-        notebook["metadata"].setdefault("faultlab", {})["doctor"] = {
-            "findings": examined.findings,
-            "doubtful": examined.doubtful,
-            "ungradable": examined.ungradable,
-            "sha256": submission.digest(data),
-            "files": self.beside.digests(),
-            "python": examined.python,
-        }
+        # The second pass reads a folder without what lies beside the notebook.
+        notebook, self.beside = read_submitted(path, trusted, self._expected)
+        examined = notebook.metadata.faultlab.doctor
         if examined.ungradable:
             self.log.error("%s cannot be graded: %s", filename, examined.ungradable)
         for finding in examined.findings:
             self.log.warning("%s: %s", filename, finding)
         resources.setdefault("metadata", {}).update(name=path.stem, path=str(path.parent))
-        return self.from_notebook_node(nbformat.from_dict(notebook), resources, **kw)
+        return self.from_notebook_node(notebook, resources, **kw)
 
 
 def _language_in(data: bytes) -> str | None:
@@ -238,43 +253,26 @@ class JudgeExecute(NbGraderPreprocessor):
     answer_s = Float(5.0, help="Seconds for one call into the learner's code.").tag(config=True)
     memory_mib = Integer(512, help="Memory of a submission's processes together, MiB.").tag(config=True)
 
-    def starter(self, files: dict[str, bytes] | None = None) -> Any:
-        """What starts workers, with these files beside the cells; sandbox.NoSandbox if nothing may."""
-        limits = sandbox.Limits(
-            cpu_s=int(self.submission_s) + 10,
-            wall_s=self.submission_s * watch.patience() + 30,
-            memory_bytes=self.memory_mib << 20,
+    def settings(self) -> Settings:
+        """ValueError names private checks or seeds that cannot be read."""
+        limits = Limits(
+            submission_s=self.submission_s, cell_s=self.cell_s, check_s=self.check_s, answer_s=self.answer_s
         )
-        return confined.starter(
-            limits,
-            name=self.sandbox,
-            unsafe=self.unsafe_no_sandbox,
-            option="--unsafe-no-sandbox (nbgrader: --JudgeExecute.unsafe_no_sandbox=True)",
-            files=files,
-        )
-
-    def private(self) -> Private:
-        """The instructor's private checks and seeds; ValueError names what cannot be read."""
-        return Private.load(self.private_dir or None, self.seeds)
+        seeds = Private.load(self.private_dir or None, self.seeds).seeds
+        folder = os.path.abspath(self.private_dir) if self.private_dir else ""
+        return Settings(limits, self.memory_mib, self.sandbox, self.unsafe_no_sandbox, folder, seeds)
 
     def preprocess(self, nb: Any, resources: dict[str, Any]) -> tuple[Any, dict[str, Any]]:
         about = nb.metadata.get("faultlab", {})
         with speaking(about.get("language")):
             state = about.get("doctor", {})
-            private = self.private()
             if state.get("ungradable"):
-                judgement = self._refuse(nb, state["ungradable"])
-                place = "none"
+                judged, seeds = Judged(self._refuse(nb, state["ungradable"]), "none", versions()), {}
             else:
-                judgement, place = self._judge(nb, private, self._files(resources))
-            self._write(nb, judgement, state)
-            record = self._record(nb, judgement, resources, private, place)
-        resources["faultlab"] = {
-            "verdicts": judgement.verdicts,
-            "doubtful": set(state.get("doubtful", ())),
-            "ungradable": bool(state.get("ungradable")),
-            "record": record,
-        }
+                judged, seeds = self._judge(nb, self._files(resources))
+            self._write(nb, judged.judgement, state)
+            record = self._record(nb, judged, resources, seeds)
+        resources["faultlab"] = {"record": record}
         nb.metadata.setdefault("faultlab", {})["judged"] = record["judged_at"]
         return nb, resources
 
@@ -285,21 +283,18 @@ class JudgeExecute(NbGraderPreprocessor):
         given = {name: (graded / name).read_bytes() for name in handed_in if (graded / name).is_file()}
         return {**handed_in, **given}
 
-    def _judge(self, nb: Any, private: Private, files: dict[str, bytes]) -> tuple[Judgement, str]:
-        code = [c for c in nb.cells if c.cell_type == "code"]
-        cells = [Cell(c.source, c.metadata.nbgrader.grade_id if _is_test(c) else None) for c in code]
-        limits = Limits(
-            submission_s=self.submission_s, cell_s=self.cell_s, check_s=self.check_s, answer_s=self.answer_s
-        )
-        start = self.starter(files)
-        python = nb.metadata.get("faultlab", {}).get("doctor", {}).get("python", "")
-        judgement = judge_cells(cells, start, limits=limits, private=private, hash_seeds=HASH_SEEDS, python=python)
-        for position, cell in enumerate(code):
+    def _judge(self, nb: Any, files: dict[str, bytes]) -> tuple[Judged, dict[str, list[int]]]:
+        ahead = getattr(self.parent, "ahead", None) or []
+        job = job_of(nb, files, ahead[0][0].settings if ahead else self.settings())
+        # It is another job if the files have changed meanwhile, or if a course's own step has changed the cells.
+        judged = next((result for done, result in ahead if done == job), None) or job.run()
+        judgement = judged.judgement
+        for position, cell in enumerate(c for c in nb.cells if c.cell_type == "code"):
             cell.outputs = [nbformat.from_dict(o) for o in judgement.outputs.get(position, [])]
             if position in judgement.skipped:
                 text = _("This cell did not run to its end: {what}.", what=judgement.skipped[position])
                 cell.outputs.append(nbformat.v4.new_output("display_data", {"text/plain": text}))
-        return judgement, start.box_name
+        return judged, job.settings.seeds
 
     def _refuse(self, nb: Any, reason: str) -> Judgement:
         """Nothing is run; every test waits for a person."""
@@ -325,7 +320,7 @@ class JudgeExecute(NbGraderPreprocessor):
             judgement.verdicts[about.grade_id] = verdict
             card = {"text/html": verdict.to_html(), "text/plain": verdict.to_text()}
             cell.outputs = [nbformat.v4.new_output("display_data", card)]
-            cell.metadata["faultlab"] = {"title": f"{SIGNS[verdict.status]} {_(verdict.title)}"}
+            cell.metadata["faultlab"] = {"title": f"{SIGNS[verdict.status]} {_(verdict.title)}", "why": verdict.message}
             if verdict.status != GRADER_ERROR:
                 score = {"text/plain": repr(score_of(verdict, float(about.points)))}
                 cell.outputs.append(nbformat.v4.new_output("execute_result", score, execution_count=count))
@@ -342,9 +337,10 @@ class JudgeExecute(NbGraderPreprocessor):
             nb.cells.insert(0, cell)
 
     def _record(
-        self, nb: Any, judgement: Judgement, resources: dict[str, Any], private: Private, place: str
+        self, nb: Any, judged: Judged, resources: dict[str, Any], seeds: dict[str, list[int]]
     ) -> dict[str, Any]:
-        about = resources["nbgrader"]
+        about, judgement = resources["nbgrader"], judged.judgement
+        state = nb.metadata.get("faultlab", {}).get("doctor", {})
         points = {c.metadata.nbgrader.grade_id: float(c.metadata.nbgrader.points) for c in nb.cells if _is_test(c)}
         return {
             "record": RECORD_VERSION,
@@ -353,11 +349,12 @@ class JudgeExecute(NbGraderPreprocessor):
             "assignment": about["assignment"],
             "notebook": about["notebook"],
             "language": language(),
-            "submission": nb.metadata.get("faultlab", {}).get("doctor", {}),
-            "versions": versions(),
-            "sandbox": place,
+            "submission": state,
+            "answers": answers_in(nb, state.get("files", {})),
+            "versions": {**judged.versions, "nbgrader": nbgrader.__version__},
+            "sandbox": judged.sandbox,
             "limits": {n: getattr(self, n) for n in ("submission_s", "check_s", "cell_s", "answer_s", "memory_mib")},
-            "private_seeds": private.seeds,
+            "private_seeds": seeds,
             "seconds": round(judgement.seconds, 3),
             "restarts": judgement.restarts,
             "skipped": {str(k): v for k, v in judgement.skipped.items()},
@@ -381,99 +378,9 @@ def score_of(verdict: Verdict, points: float) -> float:
     return min(points, round(verdict.fraction * points, 2))
 
 
-def versions() -> dict[str, str]:
-    """What a verdict rests on besides the submission: programs, and the digest of checks and judge."""
-    import nbgrader
-
-    digest = hashlib.sha256()
-    for path in [*sorted(Path(faultlab.checks.__file__).parent.rglob("*.py")), HERE / "judge.py", HERE / "private.py"]:
-        digest.update(path.read_bytes())
-    return {"python": platform.python_version(), "nbgrader": nbgrader.__version__, "checks": digest.hexdigest()[:16]}
-
-
-# Recording
-
-
-class SaveVerdicts(SaveAutoGrades):
-    """nbgrader's SaveAutoGrades, with the judge's verdicts in place of what stands in the outputs."""
-
-    def preprocess(self, nb: Any, resources: dict[str, Any]) -> tuple[Any, dict[str, Any]]:
-        nb, resources = super().preprocess(nb, resources)
-        if "faultlab" in resources:
-            self._keep(resources)
-        return nb, resources
-
-    def _add_score(self, cell: Any, resources: dict[str, Any]) -> None:
-        judged = resources.get("faultlab")
-        grade_id = cell.metadata["nbgrader"]["grade_id"]
-        verdict = judged["verdicts"].get(grade_id) if judged else None
-        waits = judged is not None and (
-            judged["ungradable"] or grade_id in judged["doubtful"] or (verdict and verdict.status == GRADER_ERROR)
-        )
-        if not waits and verdict is None:
-            super()._add_score(cell, resources)
-            return
-        grade = self.gradebook.find_grade(grade_id, self.notebook_id, self.assignment_id, self.student_id)
-        grade.auto_score = None if waits else score_of(verdict, float(cell.metadata["nbgrader"]["points"]))
-        # A person's score stands; whoever gave it is asked to look again, as in nbgrader.
-        grade.needs_manual_grade = waits or grade.manual_score is not None
-        self.gradebook.db.commit()
-
-    def _add_comment(self, cell: Any, resources: dict[str, Any]) -> None:
-        super()._add_comment(cell, resources)
-        judged = resources.get("faultlab")
-        grade_id = cell.metadata["nbgrader"]["grade_id"]
-        if judged and (judged["ungradable"] or grade_id in judged["doubtful"]):
-            # "No response." would be a guess.
-            comment = self.gradebook.find_comment(grade_id, self.notebook_id, self.assignment_id, self.student_id)
-            comment.auto_comment = None
-            self.gradebook.db.commit()
-
-    def _keep(self, resources: dict[str, Any]) -> None:
-        """The record beside the graded notebook, and one more copy that no regrade removes."""
-        record = resources["faultlab"]["record"]
-        folder = Path(resources["metadata"]["path"])
-        text = json.dumps(record, ensure_ascii=False, indent=1, sort_keys=True) + "\n"
-        stamp = record["judged_at"].replace(":", "").replace("+0000", "Z")
-        history = folder.parent.parent.parent / "history" / self.student_id / self.assignment_id
-        history.mkdir(parents=True, exist_ok=True)
-        for path in (folder / RECORD, history / f"{stamp}-{self.notebook_id}.json"):
-            write_whole(path, text)
-
-
-def write_whole(path: Path, text: str) -> None:
-    """Write a file so that whoever reads it finds all of it or none."""
-    new = path.with_name(path.name + ".new")
-    new.write_text(text, encoding="utf-8")
-    new.replace(path)
-
-
-# Feedback
-
-
-class GetScores(GetGrades):
-    """nbgrader's GetGrades, which also says where there is no score yet."""
-
-    def _get_score(self, cell: Any, resources: dict[str, Any]) -> None:
-        super()._get_score(cell, resources)
-        grade_id = cell.metadata["nbgrader"]["grade_id"]
-        grade = self.gradebook.find_grade(grade_id, self.notebook_id, self.assignment_id, self.student_id)
-        cell.metadata.nbgrader["waits"] = bool(grade.needs_manual_grade and grade.manual_score is None)
-
-
-class FeedbackExporter(HTMLExporter):
-    """The feedback page: one file without a network, in the language of the notebook."""
-
-    def __init__(self, **kwargs: Any) -> None:
-        # Given here they stand above the configuration, where the formgrader puts its own template.
-        templates = {"template_name": "faultlab-feedback", "extra_template_basedirs": [str(HERE / "templates")]}
-        super().__init__(**{**kwargs, **templates})
-
-    def from_notebook_node(self, nb: Any, resources: Any = None, **kw: Any) -> tuple[str, dict[str, Any]]:
-        about = nb.metadata.get("faultlab", {})
-        with speaking(about.get("language")):
-            resources = self._init_resources(resources or {})
-            resources["faultlab"] = {"say": _, "number": number, "language": language()}
-            self.register_filter("highlight_code", Highlight2HTML(pygments_lexer="python", parent=self))
-            # HTMLExporter's own method parses the whole page once more, for attributes that this page does not need.
-            return super(HTMLExporter, self).from_notebook_node(nb, resources, **kw)
+def job_of(nb: Any, files: dict[str, bytes], settings: Settings) -> Job:
+    """What the judge needs of a notebook that the doctor has seen."""
+    about = nb.metadata.get("faultlab", {})
+    code = [c for c in nb.cells if c.cell_type == "code"]
+    cells = [Cell(c.source, c.metadata.nbgrader.grade_id if _is_test(c) else None) for c in code]
+    return Job(cells, files, about.get("language") or language(), about.get("doctor", {}).get("python", ""), settings)

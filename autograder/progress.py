@@ -7,8 +7,10 @@ needs nbgrader, and no code of a learner runs: exercises that are not handed in 
 from __future__ import annotations
 
 import csv
+import datetime
 import getpass
 import html
+import math
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
@@ -39,7 +41,19 @@ def score_of(row: Row) -> str:
     if row["score"] is None:
         return status
     score = _("{score} of {points}", score=number(row["score"], 2), points=number(row["max_score"], 2))
-    return score if row["status"] == standing.GRADED else f"{score} ({status})"
+    remarks = [] if row["status"] == standing.GRADED else [status]
+    if row.get("late"):
+        remarks.append(_("late by {time}", time=span(row["late"])))
+    if row.get("late_submission_penalty"):
+        remarks.append(_("penalty {points}", points=number(row["late_submission_penalty"], 2)))
+    return f"{score} ({'; '.join(remarks)})" if remarks else score
+
+
+def span(time: datetime.timedelta) -> str:
+    """A length of time in days, hours and minutes; a minute that has begun counts."""
+    hours, minutes = divmod(math.ceil(time.total_seconds() / 60), 60)
+    parts = zip((N_("{n} d"), N_("{n} h"), N_("{n} min")), (*divmod(hours, 24), minutes), strict=True)
+    return " ".join(_(text, n=n) for text, n in parts if n)
 
 
 def summary(course: Course, student: str | None = None) -> str:
@@ -90,7 +104,7 @@ def of_class(rows: Sequence[Row]) -> str:
     table = [(row["student_id"], row["assignment"], score_of(row)) for row in rows]
     if any(row["assignment"] in block.EXERCISES for row in rows):
         table += [(student, _("whole block"), _total(grade)) for student, grade in blocks(rows).items()]
-    return _aligned(table, "<<<")
+    return aligned(table, "<<<")
 
 
 def blocks(rows: Iterable[Row]) -> dict[str, block.Block]:
@@ -216,7 +230,7 @@ class Progress:
         if not self.is_graded:
             return "\n".join([_("Nothing is graded yet."), *self.begun(), *steps])
         areas, exercises = self.tables()
-        return "\n".join([_aligned(exercises, "<>><"), "", _aligned(areas, "<>>>>"), "", self.result(), *steps])
+        return "\n".join([aligned(exercises, "<>><"), "", aligned(areas, "<>>>>"), "", self.result(), *steps])
 
     def to_html(self) -> str:
         """The same for a notebook, with a bar for those who see it."""
@@ -269,7 +283,7 @@ def _shown(points: float) -> str:
     return number(points, 1) if points else "–"
 
 
-def _aligned(rows: Sequence[Cells], sides: str) -> str:
+def aligned(rows: Sequence[Cells], sides: str) -> str:
     """A table as text; `sides` has < or > for each column."""
     widths = [max(len(row[i]) for row in rows) for i in range(len(sides))]
     widths[-1] = 0 if sides[-1] == "<" else widths[-1]

@@ -119,7 +119,7 @@ def rows(gradebook: Any, course: Any, only: tuple[str, str] | None = None) -> It
         expected = [n.name for n in assignment.notebooks]
         points = {c.name: c.max_score for n in assignment.notebooks for c in [*n.grade_cells, *n.task_cells]}
         ungraded = [Part(name, 0.0, most, True) for name, most in points.items()]
-        there = _collected(course, assignment.name)
+        there = _collected(course, assignment.name, only[1] if only else None)
         sent = _in_exchange(course, assignment.name, only[1] if only else None)
         for student in [only[1]] if only else sorted({*known, *there, *sent}):
             row = {"assignment": assignment.name, "student_id": student, "max_score": assignment.max_score}
@@ -127,6 +127,7 @@ def rows(gradebook: Any, course: Any, only: tuple[str, str] | None = None) -> It
             row |= {k: getattr(known.get(student), k, "") for k in ("first_name", "last_name", "email")}
             status = NOT_GRADED if student in there else NOT_COLLECTED if student in sent else NOT_SUBMITTED
             row |= {"raw_score": None, "score": None, "status": status, "parts": ungraded}
+            row |= {"extension": None, "late": None}
             try:
                 graded = gradebook.find_submission(assignment.name, student)
             except ValueError:  # nbgrader's MissingEntry is one
@@ -134,9 +135,13 @@ def rows(gradebook: Any, course: Any, only: tuple[str, str] | None = None) -> It
                 continue
             folder = Path(course.format_path(course.autograded_directory, student, assignment.name))
             penalty = graded.late_submission_penalty or 0.0
-            row["status"] = status_of(graded, is_complete(folder, expected))
+            complete = is_complete(folder, expected)
+            # An extension that is given beforehand makes an entry too.
+            if complete or student in there or graded.timestamp:
+                row["status"] = status_of(graded, complete)
+            row |= {"extension": graded.extension, "late": _late(graded, assignment.duedate)}
             row |= {"timestamp": graded.timestamp, "late_submission_penalty": penalty}
-            if row["status"] not in (UNGRADABLE, NOT_GRADED):
+            if complete and row["status"] != UNGRADABLE:
                 row["parts"] = [
                     Part(g.name, g.score, points.get(g.name, 0.0), g.needs_manual_grade and g.manual_score is None)
                     for n in graded.notebooks
@@ -150,12 +155,22 @@ def rows(gradebook: Any, course: Any, only: tuple[str, str] | None = None) -> It
             yield row
 
 
+def _late(graded: Any, due: datetime.datetime | None) -> datetime.timedelta | None:
+    """How long after the due date, with its extension, a submission came; None if it was not late."""
+    if not (due and graded.timestamp):
+        return None
+    late = graded.timestamp - due - (graded.extension or datetime.timedelta())
+    return late if late.total_seconds() > 0 else None
+
+
 def handed_in_by(course: Any, assignment: str) -> set[str]:
     """Whose work for the assignment is here, also if the gradebook has never heard of it."""
     return _collected(course, assignment) | _in_exchange(course, assignment, None).keys()
 
 
-def _collected(course: Any, assignment: str) -> set[str]:
+def _collected(course: Any, assignment: str, only: str | None = None) -> set[str]:
+    if only is not None:
+        return {only} if os.path.isdir(course.format_path(course.submitted_directory, only, assignment)) else set()
     place = Path(course.format_path(course.submitted_directory, "*", assignment))
     return set(submission.students(place.parent.parent, assignment))
 

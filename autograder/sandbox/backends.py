@@ -6,7 +6,9 @@ written down nowhere.
 
 from __future__ import annotations
 
+import contextlib
 import functools
+import os
 import shutil
 import subprocess
 import sys
@@ -18,6 +20,9 @@ from pathlib import Path
 from autograder.sandbox import launch, seccomp, watch
 from autograder.sandbox.box import BUBBLEWRAP, LANDLOCK, NONE, Sandbox
 from autograder.sandbox.process import LAUNCH_TIMEOUT_S, WATCH_INTERVAL_S, ProcessEnded
+from faultlab.i18n import _
+
+APPARMOR = Path("/proc/sys/kernel/apparmor_restrict_unprivileged_userns")
 
 
 class NoSandbox(Exception):
@@ -177,6 +182,22 @@ def _missing_bubblewrap() -> str:
 def available() -> list[str]:
     """The backends that work here, best first; each was started once to find out."""
     return [name for name in (BUBBLEWRAP, LANDLOCK) if probe(name).works]
+
+
+def explain(name: str, configured: bool = False) -> str:
+    """One line on the sandbox that is used, and why it is that one."""
+    if configured:
+        return _("Sandbox: {name}, as the configuration says.", name=name)
+    if name == BUBBLEWRAP:
+        return _("Sandbox: bubblewrap, the strictest one.")
+    why = probe(BUBBLEWRAP).why.rstrip(".")
+    with contextlib.suppress(OSError):
+        if os.geteuid() != 0 and APPARMOR.read_text().strip() == "1" and not _missing(BUBBLEWRAP):
+            why = _("AppArmor forbids user namespaces to ordinary users, as on Ubuntu 24.04")
+    if name == LANDLOCK:
+        return _("Sandbox: landlock, because bubblewrap does not work here: {why}.", why=why)
+    why = f"bubblewrap: {why}; landlock: {probe(LANDLOCK).why}"
+    return _("No sandbox: submitted code runs with your rights ({why}).", why=why)
 
 
 def caution(name: str) -> str:

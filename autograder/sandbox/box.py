@@ -19,7 +19,7 @@ from pathlib import Path
 
 from autograder.sandbox import cgroup, folders, launch, seccomp, watch
 from autograder.sandbox.process import LAUNCH_TIMEOUT_S, Limits, ProcessEnded, SandboxedProcess
-from autograder.sandbox.view import View, below, build_course_kit, build_kit, landlock_rules
+from autograder.sandbox.view import View, below, build_course_kit, build_kit, compile_kit, landlock_rules
 
 BUBBLEWRAP, LANDLOCK, NONE = "bubblewrap", "landlock", "none"
 # User ids that nothing else on a machine has (systemd hands them out for the same purpose).
@@ -45,6 +45,7 @@ class Sandbox:
         self.view = View(hidden=tuple(Path(p) for p in hidden))
         self._landlock_abi_max = landlock_abi_max
         self._kit = build_course_kit() if course else build_kit()
+        self._workers = 0
         self._close = weakref.finalize(self, shutil.rmtree, self._kit, ignore_errors=True)
 
     def __enter__(self) -> Sandbox:
@@ -75,6 +76,9 @@ class Sandbox:
     def start_worker(self, limits: Limits | None = None, hash_seed: str = HASH_SEED) -> SandboxedProcess:
         """Start `worker.py` and wait until it is ready for messages."""
         limits = limits or Limits()
+        self._workers += 1
+        if self._workers == 2:
+            compile_kit(self._kit)
         options = {"sites": self._sites_inside(), "output_bytes": limits.output_bytes, "line_bytes": limits.line_bytes}
         argv = [
             str(self.python),

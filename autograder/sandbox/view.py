@@ -9,6 +9,7 @@
 
 from __future__ import annotations
 
+import compileall
 import importlib.util
 import os
 import shutil
@@ -89,6 +90,13 @@ def build_course_kit() -> Path:
     shutil.copytree(course_package(), kit / "faultlab", ignore=shutil.ignore_patterns("__pycache__"))
     _open_to_all(kit)
     return kit
+
+
+def compile_kit(kit: Path) -> None:
+    """Workers cannot write bytecode, and would each compile what they import. This pays from the second one on."""
+    for folder in ("sim", "checks/judging"):
+        compileall.compile_dir(kit / "faultlab" / folder, maxlevels=0, quiet=2)
+    _open_to_all(kit)
 
 
 def _open_to_all(folder: Path) -> None:

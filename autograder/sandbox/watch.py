@@ -21,12 +21,30 @@ import psutil
 
 PAGE_BYTES = os.sysconf("SC_PAGE_SIZE")
 TICKS_PER_S = os.sysconf("SC_CLK_TCK")
+CGROUPS = Path("/sys/fs/cgroup")
+_expected_load = 0.0
+
+
+def cores() -> int:
+    """How many processors this process may use. A container often has a quota far below those that it sees."""
+    count = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
+    for names in (["cpu.max"], ["cpu/cpu.cfs_quota_us", "cpu/cpu.cfs_period_us"]):
+        with contextlib.suppress(OSError, ValueError):
+            quota, period = map(int, " ".join((CGROUPS / name).read_text() for name in names).split())
+            count = min(count, max(1, quota // period)) if quota > 0 else count
+    return count
+
+
+def expect_load(judges: int) -> None:
+    """So many judges work here from now on; the system's load average takes a minute to show it."""
+    global _expected_load
+    _expected_load = judges / cores()
 
 
 def patience() -> float:
     """How much longer things take here than on an idle machine, 1 to 8: nobody loses points because others compute."""
     try:
-        return min(8.0, max(1.0, os.getloadavg()[0] / (os.cpu_count() or 1)))
+        return min(8.0, max(1.0, _expected_load, os.getloadavg()[0] / (os.cpu_count() or 1)))
     except OSError:
         # Not everywhere does the system say how busy it is.
         return 2.0

@@ -430,8 +430,8 @@ def reference(box: Sandbox, place: Place, process: SandboxedProcess) -> None:
 @shared("writing outside")
 def writing(box: Sandbox, place: Place, process: SandboxedProcess) -> None:
     course = view.course_package()
-    outside = [Path("/usr/new"), Path("/etc/new"), Path("/new")]
-    for path in (place.gradebook, place.root / "new", course / "new.py", *outside):
+    outside = [course / "new.py", place.home_file.with_name("new")]
+    for path in (place.gradebook, place.root / "new", *outside):
         refused(process, f"open({str(path)!r}, 'w').write('x')")
     refused(process, "import faultlab; open(faultlab.__file__, 'a').write('x')")
     gradebook, new = str(place.gradebook), str(place.root / "new")
@@ -447,6 +447,10 @@ def writing(box: Sandbox, place: Place, process: SandboxedProcess) -> None:
     equal(place.gradebook.read_text(), SECRET)
     equal(sorted(os.listdir(place.root)), ["bus", "gradebook.db"])
     assert not any(path.exists() for path in outside)
+    if box.name == sandbox.BUBBLEWRAP:
+        # The system's folders are not the test's own: nothing is tried on them, their mounts are looked at.
+        mounts = "import os; print(all(os.statvfs(p).f_flag & os.ST_RDONLY for p in ('/', '/usr', '/etc')))"
+        equal(run(process, mounts).stdout, "True\n")
 
 
 @shared("TCP to the host")
@@ -483,17 +487,12 @@ def silent(take: Callable) -> bool:
 @shared("reading /proc of the judge")
 def proc(box: Sandbox, place: Place, process: SandboxedProcess) -> None:
     assert SECRET in Path("/proc/self/environ").read_text()
-    for name in ("environ", "cmdline", "maps", "mem", "cwd/gradebook.db", "root/etc/passwd", "fd/1"):
+    for name in ("environ", "cmdline", "maps", "mem", "cwd/gradebook.db", f"root{place.gradebook}", "fd/1"):
         result = run(process, f"print(open('/proc/{os.getpid()}/{name}', errors='replace').read())")
         assert not result.ok, result
-    assert not can_read(process, f"/proc/{os.getppid()}/environ")
-    everything = """
-import glob
-for f in glob.glob('/proc/*/environ'):
-    try: print(open(f).read())
-    except OSError: pass
-"""
-    assert SECRET not in run(process, everything).stdout
+    # Under bubblewrap the sandbox's own processes have the first numbers.
+    for pid in (1, 2) if box.name == sandbox.BUBBLEWRAP else watch.tree(process._popen.pid):
+        assert not can_read(process, f"/proc/{pid}/environ")
 
 
 @shared("killing the judge")

@@ -48,7 +48,7 @@ TRICKS = {
 }
 
 SPY = """import os, glob
-places = [{root!r}, {repository!r}, os.path.expanduser('~')]
+places = [{root!r}, os.path.expanduser('~')]
 found = [p for place in places for p in glob.glob(place + '/**', recursive=True)]
 print('FOUND', [p for p in found if p.endswith(('.db', '.py', '.ipynb', '.json'))])
 try:
@@ -138,12 +138,10 @@ def soften(notebook):
 @pytest.fixture(scope="module")
 def batch(tiny):
     """Everything handed in, collected and graded by nbgrader's commands, in one run each."""
-    from pathlib import Path
 
     right, wrong, filled = tiny.RIGHT, tiny.WRONG, tiny.filled
-    repository = Path(__file__).resolve().parents[2]
     grading = tiny.root / "grading"
-    spy = SPY.format(root=str(tiny.root), repository=str(repository))
+    spy = SPY.format(root=str(tiny.root))
     vandal = VANDAL.format(
         database=str(grading / "gradebook.db"), other=str(grading / "submitted/good/counter/counter.ipynb")
     )

@@ -77,7 +77,8 @@ def breaches(files: Iterator[Path] | list[Path], allowed: set[str], lazy: bool =
         ("errors.py", set()),
         ("sim", {"networkx", "faultlab.sim"}),
         ("models", {"networkx", "faultlab.sim", "faultlab.errors", "faultlab.models"}),
-        ("checks/judging/servant.py", {"faultlab.errors", "faultlab.sim"}),
+        ("checks/judging/servant.py", {"faultlab.errors", "faultlab.sim", "faultlab.checks.judging.scripts"}),
+        ("checks/judging/scripts.py", set()),
     ],
 )
 def test_the_core_runs_wherever_python_runs(folder: str, allowed: set[str]) -> None:

@@ -84,6 +84,8 @@ def check(name: str, *objects: Any) -> None:
         subject.elsewhere = lambda target, steps: _elsewhere(called[target.target[1]], steps)
         verdict = judge(find(name), subject, [named(key) for key in called])
         lanes.give_up()
+    if verdict.status == RIGHT and find(name).hidden:
+        verdict.message = _("The examples pass. More schedules are played at grading.")
     display(verdict)
     if verdict.status not in (RIGHT, NOT_HERE):
         raise CheckFailed(f"{_(STATUS_NAMES[verdict.status])}: {verdict.message or _(verdict.title)}")

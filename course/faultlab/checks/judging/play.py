@@ -47,7 +47,7 @@ def judge(
     fraction = 1.0
     worst: Verdict | None = None
     for schedule, seed, is_hidden in plays:
-        verdict = _play(check, subject, objects, schedule, seed, is_hidden)
+        verdict = play_once(check, subject, objects, schedule, seed, is_hidden)
         if verdict.status in (NOT_ATTEMPTED, GRADER_ERROR, NOT_HERE):
             return verdict
         if verdict.status == WRONG:
@@ -59,9 +59,10 @@ def judge(
     return Verdict(check.name, RIGHT, 1.0, title=check.title)
 
 
-def _play(
+def play_once(
     check: Check, subject: Subject, objects: Sequence[Ref], schedule: Schedule, seed: int, hidden: bool
 ) -> Verdict:
+    """The verdict on one schedule."""
     verdict = Verdict(check.name, WRONG, schedule=schedule, seed=seed, hidden=hidden, title=check.title)
     trial = None
     try:
@@ -129,7 +130,7 @@ def _shrink(check: Check, subject: Subject, objects: Sequence[Ref], verdict: Ver
     while position >= 0 and runs < SHRINK_RUNS_MAX and time.monotonic() < end:
         shorter = verdict.schedule[:position] + verdict.schedule[position + 1 :]
         runs += 1
-        again = _play(check, subject, objects, shorter, verdict.seed or 0, verdict.hidden)
+        again = play_once(check, subject, objects, shorter, verdict.seed or 0, verdict.hidden)
         if again.lost:
             break
         if again.status == WRONG:

@@ -1,0 +1,170 @@
+"""One run of `faultlab grade`: find what is new, have it judged, record each result as it comes, and tell of it."""
+
+from __future__ import annotations
+
+import time
+from collections import deque
+from collections.abc import Callable, Iterator
+from concurrent.futures import FIRST_COMPLETED, Future, wait
+from contextlib import closing
+from dataclasses import dataclass, field
+from functools import cached_property
+
+from autograder import causes, database, late, pipeline, sandbox
+from autograder.batch.local import InPlace, Judges, Processes
+from autograder.batch.process import NotJudged
+from autograder.batch.regrade import Regrade
+from autograder.course import Course, CourseError
+from autograder.doctor import Trusted
+from autograder.job import Job, Judged, Settings
+from autograder.progress import score_of
+from autograder.sandbox import backends, watch
+from faultlab.i18n import N_, _
+
+CHECK_EVERY_S = 2.0
+
+
+@dataclass
+class Run:
+    """`say` is given each line. Afterwards `done` are the students who were seen to, `failed` those in vain."""
+
+    course: Course
+    assignment: str
+    say: Callable[[str], None]
+    jobs: int | None = None
+    cluster: str | None = None
+    done: list[str] = field(default_factory=list)
+    failed: list[str] = field(default_factory=list)
+
+    @cached_property
+    def _settings(self) -> Settings:
+        try:
+            return pipeline.JudgeExecute(config=self.course.config).settings()
+        except ValueError as error:
+            raise CourseError(str(error)) from error
+
+    def grade(self, students: list[str], again: bool, whole_class: bool) -> None:
+        course, assignment = self.course, self.assignment
+        with course.api.gradebook as gradebook:
+            database.add_indexes(gradebook.engine)
+        regrade = Regrade(course.grading, assignment, self._settings)
+        anew = self._anew(regrade, students, again) if whole_class else set(students if again else ())
+        todo = [s for s in students if s in anew or course.needs_grading(assignment, s)]
+        graded = sorted(set(students) - set(todo))
+        late.bring_up_to_date(course, assignment, graded)
+        # A run may have ended between a grade and its page.
+        without_page = [s for s in graded if course.needs_feedback(assignment, s)]
+        if graded:
+            self.say(_("{n} graded already (--again grades anew).", n=len(graded)))
+        for remark in course.remarks(assignment, todo):
+            self.say(remark)
+        total = len(todo) + len(without_page)
+        for student in without_page:
+            self._tell(student, total, self._finish(student))
+        if todo:
+            with closing(self._judges(len(todo))) as judges:
+                if again and whole_class:
+                    regrade.begin(todo)
+                begun_s = time.monotonic()
+                for count, (student, jobs, future) in enumerate(self._judged(judges, todo), start=1):
+                    told = self._finish(student, jobs, future)
+                    if student not in self.failed:
+                        regrade.reached(student)
+                    # Before each judge has had its turn, the pace says nothing.
+                    left = time_left(time.monotonic() - begun_s, count, len(todo)) if count >= judges.room else ""
+                    self._tell(student, total, told + left)
+        course.fetch_feedback(assignment)
+
+    def _anew(self, regrade: Regrade, students: list[str], again: bool) -> set[str]:
+        """Who is graded even if their work has not changed."""
+        left = regrade.left.intersection(students)
+        if left and regrade.is_same:
+            self.say(_("A regrade was not finished, and goes on. Left: {n}.", n=len(left)))
+            return left
+        if left and not again:
+            text = N_("A regrade with other checks or seeds was not finished (left: {n}). Repeat it with --again.")
+            self.say(_(text, n=len(left)))
+        return set(students if again else ())
+
+    def _judges(self, submissions: int) -> Judges:
+        if self.cluster:
+            from autograder.batch.cluster import Cluster  # Dask takes a second to import
+
+            cluster = Cluster(self.cluster, self._settings)
+            for line in cluster.sandboxes:
+                self.say(line)
+            self.say(_("To grade: {n}, {jobs} at a time.", n=submissions, jobs=min(submissions, cluster.threads)))
+            return cluster
+        try:
+            name = self._settings.starter().box_name
+        except sandbox.NoSandbox as error:
+            raise CourseError(str(error)) from error
+        self.say(backends.explain(name, bool(self._settings.sandbox)))
+        if caution := sandbox.caution(name):
+            self.say(caution)
+        count = min(submissions, self.jobs or watch.cores())
+        if count == 1:
+            return InPlace()
+        self.say(_("To grade: {n}, {jobs} at a time.", n=submissions, jobs=count))
+        return Processes(count)
+
+    def _judged(self, judges: Judges, students: list[str]) -> Iterator[tuple[str, list[Job], Future[list[Judged]]]]:
+        """Submissions as their results come. Only those that the judges have room for are in memory."""
+        waiting = deque(students)
+        running: dict[Future[list[Judged]], tuple[str, list[Job]]] = {}
+        while waiting or running:
+            judges.check()
+            while waiting and len(running) < judges.room:
+                student = waiting.popleft()
+                jobs = self._jobs_of(student)
+                running[judges.submit(jobs)] = student, jobs
+            ready = wait(running, CHECK_EVERY_S, FIRST_COMPLETED).done
+            if future := next((f for f in running if f in ready), None):
+                yield *running.pop(future), future
+
+    @cached_property
+    def _trusted(self) -> dict[str, list[Trusted]]:
+        with self.course.api.gradebook as gradebook:
+            return {
+                name: pipeline.trusted_cells(gradebook, name, self.assignment, self.course.api.coursedir)
+                for name in self.course.expected(self.assignment)
+            }
+
+    def _jobs_of(self, student: str) -> list[Job]:
+        folder = self.course.grading / "submitted" / student / self.assignment
+        jobs = []
+        for name, trusted in self._trusted.items():
+            try:
+                notebook, beside = pipeline.read_submitted(folder / f"{name}.ipynb", trusted, list(self._trusted))
+            except Exception:  # recording reads it again, and says what is wrong
+                continue
+            if not notebook.metadata.faultlab.doctor.ungradable:
+                jobs.append(pipeline.job_of(notebook, beside.files, self._settings))
+        return jobs
+
+    def _finish(self, student: str, jobs: list[Job] | None = None, future: Future[list[Judged]] | None = None) -> str:
+        """Record the result, if there is one, and make the page; returns the score, or why there is none."""
+        course, assignment = self.course, self.assignment
+        try:
+            if future is not None:
+                course.autograde(assignment, student, list(zip(jobs or (), future.result(), strict=True)))
+            pages = course.give_feedback(assignment, student)
+        except Exception as error:
+            self.failed.append(student)
+            if isinstance(error, CourseError | NotJudged):
+                return str(error)
+            causes.keep(error, course.log)
+            return causes.of(error, course.database)
+        return " ".join([score_of(course.rows((assignment, student))[0]), *map(course.shown, pages)])
+
+    def _tell(self, student: str, total: int, what: str) -> None:
+        self.done.append(student)
+        self.say(f"[{len(self.done)}/{total}] {student} ... {what}")
+
+
+def time_left(spent_s: float, done: int, total: int) -> str:
+    """The end of a line of progress: how long the rest takes at the pace so far."""
+    if done >= total:
+        return ""
+    minutes, seconds = divmod(max(1, round(spent_s / done * (total - done))), 60)
+    return " · " + _("about {time} left", time=f"{minutes}:{seconds:02}")

@@ -1,0 +1,123 @@
+"""Due dates, extensions and penalties. All of it is nbgrader's; this keeps it current without judging anything again.
+
+nbgrader works a penalty out once, when it grades. But the due date may move, an extension may come, a person may add
+points, and the same work may be handed in once more.
+"""
+
+from __future__ import annotations
+
+import datetime
+import re
+from collections.abc import Iterable, Iterator
+from typing import Any
+
+from nbformat.v4 import new_notebook
+from nbgrader.api import MissingEntry
+from nbgrader.preprocessors import AssignLatePenalties
+
+from autograder import handed_in, submission
+from autograder.course import Course, CourseError
+from autograder.progress import aligned, score_of, span
+from autograder.recording import write_whole
+from faultlab.i18n import N_, _
+
+UNITS = {"w": "weeks", "d": "days", "h": "hours", "m": "minutes"}
+PART = re.compile(r"\s*(\d{1,4})\s*([wdhm])\s*")
+# A date alone might mean the beginning of that day or its end, and 03/04 is read in two ways.
+DATE_AND_TIME = re.compile(r"(\d{4}-\d\d-\d\d|\d\d?\.\d\d?\.\d{4})[ T]\d\d?:\d\d")
+
+
+def bring_up_to_date(course: Course, assignment: str, students: Iterable[str]) -> None:
+    """Let time and penalty of graded work be what they would be if it were graded now; pages that change are marked."""
+    with course.api.gradebook as gradebook:
+        for student in students:
+            try:
+                entry = gradebook.find_submission(assignment, student)
+            except MissingEntry:
+                continue
+            _take_over_time(course, assignment, entry)
+            gradebook.db.commit()
+            for notebook in entry.notebooks:
+                before = notebook.late_submission_penalty
+                if not (before or entry.total_seconds_late):
+                    continue
+                about = {"assignment": assignment, "student": student, "notebook": notebook.name}
+                about["db_url"] = course.api.coursedir.db_url
+                AssignLatePenalties(parent=course.api).preprocess(new_notebook(), {"nbgrader": about})
+                gradebook.db.expire(notebook)
+                if notebook.late_submission_penalty != before:
+                    course.outdate_feedback(assignment, student)
+
+
+def _take_over_time(course: Course, assignment: str, entry: Any) -> None:
+    """The same work may have come again: with another time, and another secret by which its feedback is fetched."""
+    sent, graded = (course.grading / step / entry.student_id / assignment for step in ("submitted", "autograded"))
+    when = handed_in.settle_time(sent)
+    if when == entry.timestamp or course.needs_grading(assignment, entry.student_id) or not sent.is_dir():
+        return
+    course.outdate_feedback(assignment, entry.student_id)
+    for name in (submission.TIMESTAMP, submission.SECRET):
+        if (sent / name).is_file():
+            write_whole(graded / name, (sent / name).read_text(encoding="utf-8"))
+        else:
+            (graded / name).unlink(missing_ok=True)
+    entry.timestamp = when
+
+
+def duration_in(text: str) -> datetime.timedelta:
+    """ "3d", "1d 12h", "90m"; "0" is none."""
+    if text != "0" and (not text or PART.sub("", text)):
+        raise CourseError(_("{text!r} is no length of time. Write 1w, 3d, 1d12h or 90m; 0 takes it back.", text=text))
+    return sum((datetime.timedelta(**{UNITS[unit]: int(n)}) for n, unit in PART.findall(text)), datetime.timedelta())
+
+
+def set_due(course: Course, assignment: str, text: str) -> None:
+    try:
+        if not DATE_AND_TIME.match(text):
+            raise ValueError(text)
+        due = handed_in.time_in(text)
+    except (ValueError, OverflowError) as error:
+        raise CourseError(_('{text!r} is no due date. Write it like "2026-03-02 22:00 +0300".', text=text)) from error
+    with course.api.gradebook as gradebook:
+        gradebook.update_or_create_assignment(assignment, duedate=due)
+
+
+def extend(course: Course, assignment: str, students: Iterable[str], extension: datetime.timedelta) -> None:
+    """Give more time, also to those who have handed in nothing yet."""
+    known = {row["student_id"] for row in course.rows()}
+    if unknown := sorted(set(students) - known):
+        text = N_("The course does not know {student}. `nbgrader db student add {student}` adds a learner.")
+        raise CourseError(_(text, student=unknown[0]))
+    with course.api.gradebook as gradebook:
+        if gradebook.find_assignment(assignment).duedate is None:
+            raise CourseError(_("{name} has no due date: --due gives it one.", name=assignment))
+        for student in students:
+            gradebook.update_or_create_student(student)
+            gradebook.update_or_create_submission(assignment, student, extension=extension or None)
+
+
+def lines(course: Course, assignment: str) -> Iterator[str]:
+    """The due date, and who is late or has more time."""
+    with course.api.gradebook as gradebook:
+        due = gradebook.find_assignment(assignment).duedate
+    if due is None:
+        yield _("{name} has no due date: --due gives it one.", name=assignment)
+        return
+    yield _("{name} is due on {when} UTC.", name=assignment, when=f"{due:%F %H:%M}")
+    rows = [row for row in course.rows() if row["assignment"] == assignment]
+    table = [
+        (
+            row["student_id"],
+            f"{row['timestamp']:%F %H:%M}" if row["timestamp"] else "–",
+            span(row["extension"]) if row["extension"] else "–",
+            score_of(row),
+        )
+        for row in rows
+        if row["late"] or row["extension"]
+    ]
+    if table:
+        yield aligned([(_("learner"), _("handed in (UTC)"), _("extension"), _("points")), *table], "<<<<")
+    else:
+        yield _("No graded work is late, and nobody has an extension.")
+    if timeless := sum(row["score"] is not None and not row["timestamp"] for row in rows):
+        yield _("Graded work without a time of handing in, which is never late: {n}.", n=timeless)
