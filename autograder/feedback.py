@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from functools import lru_cache
 from pathlib import Path
 from typing import Any, ClassVar
@@ -41,8 +40,8 @@ class GetScores(GetGrades):
         return nb, resources
 
 
-def summary(nb: Any) -> Iterator[dict[str, Any]]:
-    """For each task its sum, and the cells that lost points or wait for a person. Tasks with such cells come first."""
+def summary(nb: Any) -> list[dict[str, Any]]:
+    """For each task its sum, and the cells that lost points or wait for a person. What failed comes first."""
     tasks = []
     for title, cells in tasks_in(nb.cells).items():
         scores = [cell.metadata.nbgrader for cell in cells]
@@ -52,7 +51,7 @@ def summary(nb: Any) -> Iterator[dict[str, Any]]:
         task["blank"] = [cell for cell in cells if _has_failed(cell) and _is_blank(cell)]
         task["waiting"] = [cell for cell in cells if cell.metadata.nbgrader.get("waits")]
         tasks.append(task)
-    yield from sorted(tasks, key=lambda task: (not task["failed"], not task["blank"], not task["waiting"]))
+    return sorted(tasks, key=lambda task: (not task["failed"], not task["blank"]))
 
 
 def _has_failed(cell: Any) -> bool:

@@ -66,7 +66,7 @@ UNUSED = re.compile(
     r"(^|/)(tests?|labextension|sphinxext)/|\.(pyi|typed|h|c|js\.map)$|\.data/|\.dist-info/(?!METADATA$)"
 )
 # Of the grader: what only instructors run stays away.
-GRADER = re.compile(r"autograder/(right|wrong|sandbox|templates)/|autograder/gates\.py")
+GRADER = re.compile(r"autograder/(right|wrong|sandbox|templates|batch|overview|lms)/|autograder/(gates|blind)\.py")
 
 
 def build(target: Path) -> Path:

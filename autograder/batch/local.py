@@ -3,26 +3,30 @@
 from __future__ import annotations
 
 import queue
+from abc import ABC, abstractmethod
 from concurrent.futures import Future, ThreadPoolExecutor
-from typing import Protocol
 
 from autograder.batch.process import JudgeProcess
 from autograder.job import Job, Judged
 
 
-class Judges(Protocol):
+class Judges(ABC):
     """Whoever runs the jobs of submissions. `room` is how many submissions to hand over before the first is back."""
 
     @property
+    @abstractmethod
     def room(self) -> int: ...
 
+    @abstractmethod
     def submit(self, jobs: list[Job]) -> Future[list[Judged]]: ...
 
     def check(self) -> None:
         """Called while results are waited for; CourseError if none can come any more."""
+        return
 
     def close(self) -> None:
         """Give up what is not finished."""
+        return
 
 
 class InPlace(Judges):

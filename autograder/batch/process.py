@@ -64,7 +64,7 @@ class JudgeProcess:
         self._closed = True
         self._stop()
 
-    def _start(self) -> subprocess.Popen[bytes]:
+    def _start(self) -> Any:
         command = [sys.executable, "-c", MAIN, str(self._judges), *sys.path]
         # In a session of its own, so that Ctrl-C reaches the owner alone.
         return subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, start_new_session=True)

@@ -12,7 +12,8 @@ from autograder.recording import write_whole
 
 
 class Regrade:
-    """`left` are the students whom an earlier regrade did not reach; `is_same` if it had these settings and checks."""
+    """`left` are the students whom an earlier regrade did not reach; `is_same` if it had these settings and checks.
+    If it `has_ended`, it tried them and failed."""
 
     def __init__(self, grading: Path, assignment: str, settings: Settings) -> None:
         self._path = grading / f".regrade-{assignment}.json"
@@ -21,11 +22,12 @@ class Regrade:
         try:
             noted = json.loads(self._path.read_text(encoding="utf-8"))
             self.left, self.is_same = set(noted["left"]), noted["key"] == self._key
+            self.has_ended = bool(noted["ended"])
         except (OSError, ValueError, KeyError, TypeError):
-            self.left, self.is_same = set(), False
+            self.left, self.is_same, self.has_ended = set(), False, True
 
     def begin(self, students: list[str]) -> None:
-        self.left, self.is_same = set(students), True
+        self.left, self.is_same, self.has_ended = set(students), True, False
         self._save()
 
     def reached(self, student: str) -> None:
@@ -33,8 +35,13 @@ class Regrade:
             self.left.remove(student)
             self._save()
 
+    def end(self) -> None:
+        if self.is_same:
+            self.has_ended = True
+            self._save()
+
     def _save(self) -> None:
         if self.left:
-            write_whole(self._path, json.dumps({"key": self._key, "left": sorted(self.left)}))
+            write_whole(self._path, json.dumps({"key": self._key, "left": sorted(self.left), "ended": self.has_ended}))
         else:
             self._path.unlink(missing_ok=True)

@@ -65,20 +65,25 @@ class Run:
             with closing(self._judges(len(todo))) as judges:
                 if again and whole_class:
                     regrade.begin(todo)
-                begun_s = time.monotonic()
-                for count, (student, jobs, future) in enumerate(self._judged(judges, todo), start=1):
-                    told = self._finish(student, jobs, future)
-                    if student not in self.failed:
-                        regrade.reached(student)
-                    # Before each judge has had its turn, the pace says nothing.
-                    left = time_left(time.monotonic() - begun_s, count, len(todo)) if count >= judges.room else ""
-                    self._tell(student, total, told + left)
+                self._grade_all(judges, todo, total, regrade)
+        if whole_class:
+            regrade.end()
         course.fetch_feedback(assignment)
+
+    def _grade_all(self, judges: Judges, students: list[str], total: int, regrade: Regrade) -> None:
+        begun_s = time.monotonic()
+        for count, (student, jobs, future) in enumerate(self._judged(judges, students), start=1):
+            told = self._finish(student, jobs, future)
+            if student not in self.failed:
+                regrade.reached(student)
+            # Before each judge has had its turn, the pace says nothing.
+            left = time_left(time.monotonic() - begun_s, count, len(students)) if count >= judges.room else ""
+            self._tell(student, total, told + left)
 
     def _anew(self, regrade: Regrade, students: list[str], again: bool) -> set[str]:
         """Who is graded even if their work has not changed."""
         left = regrade.left.intersection(students)
-        if left and regrade.is_same:
+        if left and regrade.is_same and not (again and regrade.has_ended):
             self.say(_("A regrade was not finished, and goes on. Left: {n}.", n=len(left)))
             return left
         if left and not again:

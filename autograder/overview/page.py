@@ -73,8 +73,8 @@ class Overview:
         except (OSError, ValueError, KeyError, TypeError, AttributeError):
             return _("verdicts.json cannot be read")
         for name, verdict in verdicts.items():
-            check = self.checks[name]
-            check.title = check.title or _(verdict["title"])
+            check, title = self.checks[name], verdict["title"]
+            check.title = check.title or _(title)
             check.blank += verdict["status"] == NOT_ATTEMPTED
             if verdict["status"] in (WRONG, PARTLY):
                 like = tuple(self.mistakes.like(verdict, record["language"]))
@@ -102,7 +102,8 @@ class Overview:
         students = [row["student_id"] for row in self.learners]
         own = {s: [self._graded(s) / self._released.name, *sorted(self._graded(s).rglob("*.py"))] for s in students}
         runs = {student: _runs(paths, kind) - given for student, paths in own.items()}
-        shares = {student: similarity.share(theirs, solution) for student, theirs in runs.items()}
+        # The solution's prose is in both languages, and a copy of it has one.
+        shares = {s: similarity.share(r, solution if kind == "code" else solution & r) for s, r in runs.items()}
         close = {student: share for student, share in shares.items() if share >= similarity.ALIKE_MIN}
         pairs = [pair for pair in similarity.pairs(runs) if not (pair.one in close and pair.other in close)]
         return pairs, sorted(close.items(), key=lambda one: (-one[1], one[0]))

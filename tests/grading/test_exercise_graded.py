@@ -19,7 +19,9 @@ from click.testing import CliRunner
 
 from autograder import gates
 from autograder.cli import main
+from autograder.course import Course
 from autograder.judge import Private
+from autograder.overview.page import Overview
 from faultlab import build
 from faultlab.sim.trace import Trace
 from tests.sampling import THOROUGH, sampled
@@ -137,7 +139,7 @@ class Graded:
         if THOROUGH:
             self.hand_in("blank", fetched)
             self.hand_in("wrong", self.with_a_mistake(solved, solved))
-        faultlab("grade", self.name)
+        faultlab("grade", self.name, "--jobs", "1")  # in this process, which plays fewer seeds
 
     def with_a_mistake(self, notebook, solved):
         """The notebook, with the solution of one task, in which there is one mistake."""
@@ -269,6 +271,25 @@ def test_the_feedback_tells_in_the_language_of_the_notebook_what_happened(graded
     text = graded.page("begun").read_text(encoding="utf-8")
     assert '<html lang="ru">' in text and "неверно" in text
     assert "fl-story" in text or "<iframe srcdoc" in text
+
+
+def test_the_feedback_begins_with_the_task_that_failed_and_its_sum(resilience):
+    head = resilience.page("begun").read_text(encoding="utf-8").partition("<main>")[0]
+    found = resilience.verdicts("begun")
+    score = sum(v["score"] for name, v in found.items() if name.startswith("breaker"))
+    first, second, _third = head.split('<tr class="task">')[1:]
+    assert f"{score:g} из 40" in first and found["breaker-threshold"]["message"] in first
+    assert "#breaker-window" not in first
+    assert "0 из 35" in second and "Тестов без ответа: 29" in second
+
+
+def test_the_page_of_the_class_names_the_mistake_and_who_has_the_published_solution(resilience):
+    overview = Overview(Course(resilience.root), resilience.name)
+    ((like, theirs),) = overview.checks["breaker-threshold"].groups.items()
+    assert "begun" in dict(theirs) and any("above the threshold" in mistake for mistake in like)
+    assert not overview.checks["breaker-window"].groups
+    close = dict(overview.similar("code")[1])
+    assert close["solved"] == 1 and "begun" not in close
 
 
 def test_a_schedule_that_breaks_a_protocol_is_kept_with_the_grade(disaster):

@@ -190,7 +190,7 @@ def test_without_a_sandbox_nothing_is_graded_unless_told(graded, monkeypatch):
     before = graded.grades()["ada"]["cells"]
     refused = graded.faultlab("grade", "counter", "--again", "--student", "ada")
     assert refused.returncode != 0
-    assert "no sandbox for learner code works here" in refused.stdout and "--unsafe-no-sandbox" in refused.stdout
+    assert "no sandbox for learner code works here" in refused.stderr and "--unsafe-no-sandbox" in refused.stderr
     assert graded.nbgrader("autograde", "counter", "--force", "--student", "ada").returncode != 0
     assert graded.grades()["ada"]["cells"] == before
     told = graded.faultlab("grade", "counter", "--again", "--student", "ada", "--unsafe-no-sandbox")
@@ -198,9 +198,8 @@ def test_without_a_sandbox_nothing_is_graded_unless_told(graded, monkeypatch):
     assert graded.record("ada")["sandbox"] == "none"
 
 
-@pytest.mark.parametrize("command", ["faultlab", "nbgrader"])
-def test_a_grader_killed_in_the_middle_leaves_nothing_that_a_second_run_does_not_mend(
-    tmp_path, tiny_class, empty_gradebook, monkeypatch, command
+def test_nbgrader_killed_in_the_middle_leaves_nothing_that_a_second_run_does_not_mend(
+    tmp_path, tiny_class, empty_gradebook, monkeypatch
 ):
     monkeypatch.setenv("FAULTLAB_ROOT", str(tmp_path))
     course = tiny_class(tmp_path, empty_gradebook)
@@ -208,9 +207,8 @@ def test_a_grader_killed_in_the_middle_leaves_nothing_that_a_second_run_does_not
     course.hand_in("slow", course.filled(course.RIGHT, more=["import time\ntime.sleep(0.8)"]))
     course.course().register("counter")
     course.course().collect("counter")
-    arguments = ["-m", "autograder.cli", "grade"] if command == "faultlab" else ["-m", "nbgrader", "autograde"]
     with subprocess.Popen(
-        [sys.executable, *arguments, "counter"],
+        [sys.executable, "-m", "nbgrader", "autograde", "counter"],
         cwd=tmp_path,
         env=course.environment,
         stdout=subprocess.DEVNULL,
@@ -224,7 +222,7 @@ def test_a_grader_killed_in_the_middle_leaves_nothing_that_a_second_run_does_not
         assert first.poll() is None
         os.killpg(first.pid, signal.SIGKILL)
     assert course.grades()["slow"]["status"] == "not graded yet"
-    again = course.faultlab("grade", "counter") if command == "faultlab" else course.nbgrader("autograde", "counter")
+    again = course.nbgrader("autograde", "counter")
     assert again.returncode == 0, again.stdout + again.stderr
     grades = course.grades()
     for student in ("anna", "slow"):

@@ -7,7 +7,7 @@ solution is graded in `test_exercise_graded.py`.) `make thorough` takes them all
 
 import pytest
 
-from autograder import gates
+from autograder import blind, gates
 from faultlab.checks import judging
 from tests.sampling import THOROUGH, sampled
 from tests.touched import changed
@@ -142,6 +142,18 @@ def test_the_report_counts_what_was_missed():
     assert missed.missed and alarm.missed
     assert "MISSED" in text and "kill rate     0.0% (0 of 1" in text and "seed 3" in text
     assert gates.unguarded(TASK, []) == ["counter.limit"]
+
+
+def test_a_blind_test_counts_misses_and_false_alarms(tmp_path, capsys):
+    task = next(task for task in TASKS if task.name == "objectives")
+    for kind in ("right", "wrong"):
+        (tmp_path / task.title / kind).mkdir(parents=True)
+        (tmp_path / task.title / kind / "solved.py").write_text(task.reference, encoding="utf-8")
+        (tmp_path / task.title / kind / "blank.py").touch()
+    assert blind.main([str(tmp_path)]) == 1
+    told = capsys.readouterr().out
+    assert "right/blank: FALSE ALARM, loses 15 of 15" in told and "wrong/solved: MISS" in told
+    assert "false alarms: 1 of 2" in told and "misses: 1 of 2" in told
 
 
 def test_an_unknown_name_is_refused_in_one_line(capsys):

@@ -250,6 +250,13 @@ def test_what_cannot_be_graded_has_no_score_waits_for_a_person_and_says_why(batc
     assert reason and reason in batch.page(student)
 
 
+def test_every_graded_notebook_is_sound_by_nbgrader_s_own_rules(batch, grades):
+    from nbgrader.nbgraderformat import read
+
+    for student in grades:
+        read(str(batch.root / "grading/autograded" / student / "counter/counter.ipynb"), as_version=4)
+
+
 def test_a_zero_and_a_missing_grade_differ_in_the_export(batch):
     with (batch.root / "grades.csv").open() as file:
         rows = {row["student_id"]: row for row in csv.DictReader(file)}

@@ -55,6 +55,23 @@ def test_cells_share_one_namespace_and_understand_magics_and_await(shared: Sandb
     assert (result.ok, result.stdout) == (True, "21\nfrom a program\n")
 
 
+def test_ipython_starts_with_the_first_cell_that_needs_it_and_finds_what_was_defined(worker: SandboxedProcess) -> None:
+    plain = "import pickle, sys\nclass A: pass\ndef f(): return x\n_ = x = 1\n'IPy' + 'thon' in sys.modules"
+    assert run(worker, plain).stdout == "False\n"
+    assert run(worker, "x = 2\ndisplay(f(), _, type(pickle.loads(pickle.dumps(A()))) is A)").stdout == "2\n1\nTrue\n"
+
+
+def test_the_line_on_the_sandbox_says_why_it_is_not_bubblewrap(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+    monkeypatch.setattr(backends, "probe", lambda name: sandbox.Probe(False, "uid map: Permission denied"))
+    monkeypatch.setattr(backends, "APPARMOR", tmp_path / "restricts")
+    monkeypatch.setattr(backends, "_missing", lambda name: "")
+    monkeypatch.setattr(backends.os, "geteuid", lambda: 1000)
+    assert backends.explain("landlock").endswith("bubblewrap does not work here: uid map: Permission denied.")
+    (tmp_path / "restricts").write_text("1\n")
+    assert "Ubuntu 24.04" in backends.explain("landlock")
+    assert backends.explain("none").startswith("No sandbox")
+
+
 def test_an_error_shows_the_frames_of_the_cells_only_and_the_next_cell_runs(shared: SandboxedProcess) -> None:
     sandbox.run_cell(shared, "first", "import json\ndef f(text):\n    return json.loads(text)", WALL_S)
     result = run(shared, "f('no')")

@@ -24,7 +24,7 @@ def judged(name, kind, **how):
 
 def played(name, kind, *schedule):
     subject = Subject(LocalChannel({"Mine": kind}))
-    return play._play(judging.find(name), subject, [named("Mine")], list(schedule), 1, False)
+    return play.play_once(judging.find(name), subject, [named("Mine")], list(schedule), 1, False)
 
 
 class Broken(Raft):
