@@ -15,12 +15,13 @@ from faultlab.checks.judging import Schedule, Trial, register
 from faultlab.checks.judging.quantities import brief
 from faultlab.i18n import N_, _
 
-BROKEN = ("a\nb", "a\r\nb", "a\rb", "a\u2028b")
+BREAKS = ("\n", "\r\n", "\r", "\u2028")
 FIELDS = ("when", "who", "what", "object", "result", "from")
-CARD = re.compile(r"\d(?:[ -]?\d){12,18}")
+CARD = re.compile(r"\d(?:(?:\r\n|[ \r\n-])?\d){12,18}")
 ROW = re.compile(r"\d(?:[ -]?\d)*")
 SHORTEST = 13
 FIRST, LAST = 6, 4  # digits that may be shown
+LINE_CHARS_MAX = 400
 
 
 def _event(**values: str) -> dict[str, str]:
@@ -34,6 +35,17 @@ def _line(t: Trial, event: dict[str, str]) -> str:
     if not isinstance(got, str):
         t.fail(_("audit_line returned {got}; it should be a text.", got=brief(got)))
     return str(got)
+
+
+def _shown(line: str) -> str:
+    """A line with its end, where the note usually stands; `brief` would cut that off."""
+    return repr(line[:LINE_CHARS_MAX]) + "…" * (len(line) > LINE_CHARS_MAX)
+
+
+def _is_about(t: Trial, event: dict[str, str], line: str) -> None:
+    """A line that says nothing has no card and no break either. A single field that is missing is left to `fields`."""
+    there = sum(event[name].lower() in line.lower() for name in FIELDS)
+    t.expect(2 * there >= len(FIELDS), _("The line {line} leaves out most of the event.", line=_shown(line)))
 
 
 def _events(rng: random.Random) -> Schedule:
@@ -52,6 +64,9 @@ def _events(rng: random.Random) -> Schedule:
         [_event()],
         [_event(who="zoë", result="refused", what="transfer 1200.50 USD", note='says "call me back"')],
         [_event(object="order 123456789012")],
+        [_event(object="C:\\bank\\rates 2027.03.01.093000", note="two  spaces; a|b, c=d, it's <50%")],
+        [_event(note="the customer called again, " * 10 + "and gave up")],
+        [_event(result="blocked 4111111111111111", note="lost 5555555555554444 on Monday\nwants a new one")],
     ],
     generate=_events,
     hidden=4,
@@ -60,8 +75,12 @@ def fields(t: Trial, schedule: Schedule) -> None:
     for event in schedule or [_event()]:
         line = _line(t, event)
         for name in (*FIELDS, "note"):
-            t.expect(event[name] in line, _("The line {line} lacks “{field}”: {value}.", line=brief(line), field=name,
-                                            value=event[name]))  # fmt: skip
+            # Rules 2 and 3 change cards and line breaks, and nothing around them.
+            for piece in CARD.sub("\n", event[name]).splitlines():
+                told = _(
+                    "The line {line} lacks “{field}”: {value}.", line=_shown(line), field=name, value=piece.strip()
+                )
+                t.expect(piece.strip() in line, told)
 
 
 def _card(rng: random.Random) -> str:
@@ -83,6 +102,9 @@ def _typed(rng: random.Random) -> Schedule:
         [_event(note="customer says 5555 5555 5555 4444, not 3782-822463-10005")],
         [_event(who="PAN6304000000000000000")],
         [_event(note="4222 2222\n22222")],
+        [_event(note="4012 8888\r\n8888 1881")],
+        [_event(note="2200123456789019exp, 1354-1234-5678-9-11, 8600 4929 3175 60 42")],
+        [_event(**{name: "4929317560428853"}) for name in FIELDS],
     ],
     generate=_typed,
     hidden=8,
@@ -92,18 +114,28 @@ def cards(t: Trial, schedule: Schedule) -> None:
         line = _line(t, event)
         rows = [re.sub(r"\D", "", row) for row in ROW.findall(line)]
         whole = next((row for row in rows if len(row) >= SHORTEST), None)
-        t.expect(whole is None, _("The line {line} has a card number: {card}.", line=brief(line), card=whole))
-        for typed in (found for value in event.values() for found in CARD.findall(value)):
-            card = re.sub(r"\D", "", typed)
-            t.expect(any(row.endswith(card[-LAST:]) for row in rows),
-                     _("The line {line} should keep the last four digits of {card}.", line=brief(line),
-                       card=typed))  # fmt: skip
-            told = _("The line {line} shows more of {card} than the first six and the last four digits.",
-                     line=brief(line), card=typed)  # fmt: skip
-            t.expect(
-                not any(row in card and len(row) > (FIRST if card.startswith(row) else LAST) for row in rows), told
-            )
-        t.expect(event["when"] in line, _("The line {line} does not say when it was.", line=brief(line)))
+        t.expect(whole is None, _("The line {line} has a card number: {card}.", line=_shown(line), card=whole))
+        for typed in (found for value in event.values() for found in CARD.finditer(value)):
+            _masked(t, typed, line, rows)
+        _is_about(t, event, line)
+
+
+def _masked(t: Trial, typed: re.Match[str], line: str, rows: list[str]) -> None:
+    """Rule 2 for one card. Its spaces may stay, and the digits of the next field may follow it after a space."""
+    card, tight, shown = re.sub(r"\D", "", typed[0]), re.sub("[ -]", "", line), _shown(line)
+    t.expect(
+        card not in re.sub(r"[^\d*]", "", line), _("The line {line} has a card number: {card}.", line=shown, card=card)
+    )
+    t.expect(
+        card[-LAST:] in tight, _("The line {line} should keep the last four digits of {card}.", line=shown, card=card)
+    )
+    more = any(row in card and len(row) > (FIRST if card.startswith(row) else LAST) for row in rows)
+    told = _("The line {line} shows more of {card} than the first six and the last four digits.", line=shown, card=card)
+    t.expect(not more, told)
+    told = _("The line {line} should have stars, and then the last four digits of {card}.", line=shown, card=card)
+    # Any sign may serve as a star: notebooks that learners may still have ask for "anything but digits".
+    before = typed.string[: typed.start()]
+    t.expect(not before or before + card[-LAST:] not in line or card.startswith(card[-LAST:]), told)
 
 
 @register(
@@ -112,15 +144,15 @@ def cards(t: Trial, schedule: Schedule) -> None:
     examples=[
         [_event(note="fine\n2027-03-01T09:31:00Z boss approve account 8812 done 10.0.0.1")],
         [_event(who="ann\rboss", note="one\r\ntwo")],
+        [_event(note="one\ntwo\n\nthree\u2028four")],
+        [_event(**{name: "a\nb"}) for name in FIELDS],
     ],
-    generate=lambda rng: [
-        _event(**{rng.choice(["note", "object", "who", "from"]): rng.choice(["a\nb", "a\r\nb", "a\rb", "a\u2028b"])})
-    ],
+    generate=lambda rng: [_event(**{rng.choice(["note", "object", "who", "from"]): f"a{rng.choice(BREAKS)}b"})],
     hidden=4,
 )
 def lines(t: Trial, schedule: Schedule) -> None:
     for event in schedule or [_event(note="a\nb")]:
         line = _line(t, event)
         t.expect(len(line.splitlines()) == 1, _("One event made {n} lines: {line}.", n=len(line.splitlines()),
-                                                line=brief(line)))  # fmt: skip
-        t.expect(event["when"] in line, _("The line {line} does not say when it was.", line=brief(line)))
+                                                line=_shown(line)))  # fmt: skip
+        _is_about(t, event, line)

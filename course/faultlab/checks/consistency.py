@@ -12,8 +12,8 @@ from itertools import permutations
 from typing import Any, NamedTuple
 
 from faultlab.checks.judging import Schedule, Trial, register
-from faultlab.checks.judging.bank_plans import places_in
-from faultlab.checks.judging.forms import plan_of
+from faultlab.checks.judging.bank_plans import each_in, places_in
+from faultlab.checks.judging.forms import NotAPlan, plan_of
 from faultlab.checks.judging.quantities import brief
 from faultlab.checks.judging.sheet import Report, Row, Sheet, report_of
 from faultlab.i18n import N_, _, number
@@ -69,16 +69,17 @@ def findings(name: str, place: str) -> list[tuple[bool, str]]:
 @register("consistency.reads", title=N_("each kind of data is read where it may be"), examples=[list(NEEDS)])
 def reads(t: Trial, schedule: Schedule) -> float:
     """The schedule: kinds of data."""
-    places = plan_of(t, lambda data: places_in(data, tuple(NEEDS)))
+    names = tuple(NEEDS)
+    places = plan_of(t, lambda data: each_in(data, names, lambda one: places_in(one, names)))
     listed = []
     for name in schedule:
-        if name not in places:
-            listed.append((False, _("{name} has no plan yet.", name=name)))
-            continue
-        found = findings(name, places[name])
+        place = places[name]
+        found = [(False, str(place))] if isinstance(place, NotAPlan) else findings(name, place)
         wrong = next((told for met, told in found if not met), None)
         listed.append((wrong is None, wrong or found[0][1]))
-    return t.part_of(listed, needs_first=True)
+    # "session" for everything would be right four times without a thought.
+    one_word = len({place for place in places.values() if isinstance(place, str)}) == 1
+    return t.part_of(listed, needs_first=one_word)
 
 
 def reads_report(data: Any) -> Report:
@@ -104,15 +105,28 @@ def entry(value: Any, by: str, at_s: float) -> Entry:
     return {"value": value, "by": by, "at_s": at_s}
 
 
-def _newest(entries: Sequence[Entry]) -> Entry:
-    """The one that counts."""
-    return max(entries, key=lambda e: (RANKS.index(e["by"]), e["at_s"]))
+def _weight(one: Entry) -> tuple[int, float]:
+    return RANKS.index(one["by"]), one["at_s"]
 
 
-def _merged(t: Trial, versions: Sequence[dict[str, Entry]], why: str) -> None:
+def _decided(t: Trial, field: str, got: Any, entries: Sequence[Entry]) -> None:
+    """The entry that counts is left; of two with the same rank and time, either. Else the card names the rule."""
+    expected = max(entries, key=_weight)
+    if got not in entries:
+        why = _("Each field of both versions keeps one of its entries, unchanged.")
+    elif got["by"] != expected["by"]:
+        why = _("An admin stands above a customer, and a customer above the system.")
+    elif got["at_s"] != expected["at_s"]:
+        why = _("Each field is decided for itself, and the later change stays.")
+    else:
+        return
+    told = _("{field}: {got} is left; it should be {expected}.", field=field, got=brief(got), expected=brief(expected))
+    t.fail(f"{told} {why}")
+
+
+def _merged(t: Trial, versions: Sequence[dict[str, Entry]]) -> None:
     """All versions merged, in any order, have for each field the entry that counts."""
     fields = {field for version in versions for field in version}
-    expected = {field: _newest([version[field] for version in versions if field in version]) for field in fields}
     for order in permutations(versions):
         got = order[0]
         for other in order[1:]:
@@ -120,10 +134,9 @@ def _merged(t: Trial, versions: Sequence[dict[str, Entry]], why: str) -> None:
             if not isinstance(got, dict):
                 t.fail(_("merge returned {got}; it should be a profile.", got=brief(got)))
         for field in sorted(fields):
-            if got.get(field) != expected[field]:
-                t.fail(_("{field}: {got} is left; it should be {expected}.", field=field,
-                         got=brief(got.get(field)), expected=brief(expected[field])) + " " + _(why))  # fmt: skip
-        t.expect(set(got) == fields, _("The merged profile has the fields {got}.", got=", ".join(map(str, got))))
+            _decided(t, field, got.get(field), [version[field] for version in versions if field in version])
+        extra = [field for field in got if field not in fields]
+        t.expect(not extra, _("The merged profile has fields that neither version has: {got}.", got=brief(extra)))
 
 
 def _versions(by: Sequence[str]) -> Callable[[random.Random], Schedule]:
@@ -144,14 +157,26 @@ def _versions(by: Sequence[str]) -> Callable[[random.Random], Schedule]:
     examples=[
         [{"language": entry("ru", USER, 5.0)}, {"phone": entry("+1 555 0100", USER, 4.0)}],
         [{"language": entry("ru", USER, 5.0), "limit": entry(500, USER, 1.0)}, {"language": entry("en", USER, 9.0)}],
+        # Several fields change: within one second, from the moment 0, and to the value that was there.
+        [
+            {"language": entry("ru", USER, 5.1), "phone": entry("1", USER, 0.0), "limit": entry(500, USER, 9.0)},
+            {"language": entry("en", USER, 5.2), "phone": entry("2", USER, 1.0), "limit": entry(500, USER, 10.0)},
+        ],
+        # An empty value is a value.
+        [
+            {"limit": entry(500, USER, 1.0), "phone": entry("+1 555 0100", USER, 1.0)},
+            {"limit": entry(0, USER, 2.0), "phone": entry(None, USER, 2.0), "address": entry("", USER, 2.0)},
+        ],
+        # Nobody has touched the limit. Either language may stay.
+        [{"limit": entry(500, USER, 1.0), "language": entry(language, USER, 5.0)} for language in ("ru", "en")],
+        [{}, {"language": entry("ru", USER, 5.0)}],
     ],
     generate=_versions([USER]),
     hidden=6,
 )
 def devices(t: Trial, schedule: Schedule) -> None:
     """The schedule: versions of a profile."""
-    _merged(t, schedule or [{"limit": entry(1, USER, 1.0)}, {"phone": entry("2", USER, 2.0)}],
-            N_("Each field is decided for itself, and the later change stays."))  # fmt: skip
+    _merged(t, schedule or [{"limit": entry(1, USER, 1.0)}, {"phone": entry("2", USER, 2.0)}])
 
 
 @register(
@@ -161,10 +186,12 @@ def devices(t: Trial, schedule: Schedule) -> None:
         [{"limit": entry(500, ADMIN, 3.0)}, {"limit": entry(2000, USER, 8.0)}],
         [{"language": entry("en", SYSTEM, 9.0)}, {"language": entry("ru", USER, 2.0)}],
         [{"limit": entry(500, ADMIN, 3.0), "language": entry("en", USER, 1.0)}, {"language": entry("ru", USER, 5.0)}],
+        *([{"limit": entry(500, by, 3.0)}, {"limit": entry(1000, by, 8.0)}] for by in (ADMIN, SYSTEM)),
+        # No time is late enough to make up for a rank.
+        [{"limit": entry(500, ADMIN, 3.0)}, {"limit": entry(2000, SYSTEM, 4e9)}],
     ],
     generate=_versions([USER, ADMIN, SYSTEM]),
     hidden=8,
 )
 def ranks(t: Trial, schedule: Schedule) -> None:
-    _merged(t, schedule or [{"limit": entry(1, ADMIN, 1.0)}, {"limit": entry(2, USER, 2.0)}],
-            N_("An admin stands above a customer, and a customer above the system."))  # fmt: skip
+    _merged(t, schedule or [{"limit": entry(1, ADMIN, 1.0)}, {"limit": entry(2, USER, 2.0)}])

@@ -9,10 +9,11 @@ from __future__ import annotations
 import datetime
 from dataclasses import replace
 from itertools import pairwise
+from math import inf
 from typing import Any
 
 from faultlab.checks.judging import Schedule, Trial, register
-from faultlab.checks.judging.bank_plans import keeping_in, recovery_in
+from faultlab.checks.judging.bank_plans import each_in, keeping_in, recovery_in
 from faultlab.checks.judging.forms import NotAPlan, list_of, one_of, plan_of
 from faultlab.checks.judging.quantities import MINUTE_S, against, brief, lost, spoken
 from faultlab.checks.judging.sheet import Report, Row, Sheet, report_of
@@ -34,6 +35,9 @@ def store_findings(name: str, keeping: stores.Keeping) -> list[tuple[bool, str]]
         cases.append((_("deleted by mistake"), stores.after_mistake(store, keeping), store.mistake_min))
     found = []
     for what, loss, (down_min, loss_min) in cases:
+        if loss.down_min == inf:
+            found.append((False, _("{name}, {what}: there is no copy, so the data are gone.", name=name, what=what)))
+            continue
         told = _("{name}, {what}: away for {down} of {down_max}, {loss} of work lost of {loss_max}.", name=name,
                  what=what, down=against(loss.down_min * MINUTE_S, down_min * MINUTE_S),
                  down_max=spoken(down_min * MINUTE_S), loss=lost(loss.loss_min * MINUTE_S, loss_min * MINUTE_S),
@@ -49,13 +53,11 @@ def store_findings(name: str, keeping: stores.Keeping) -> list[tuple[bool, str]]
 )
 def kept(t: Trial, schedule: Schedule) -> float:
     """The schedule: kinds of data."""
-    keepings = plan_of(t, keeping_in)
+    keepings = plan_of(t, lambda data: each_in(data, tuple(stores.STORES), keeping_in))
     found = []
     for name in schedule:
-        if name not in keepings:
-            found.append((False, _("{name} has no plan yet.", name=name)))
-            continue
-        of_store = store_findings(name, keepings[name])
+        keeping = keepings[name]
+        of_store = [(False, str(keeping))] if isinstance(keeping, NotAPlan) else store_findings(name, keeping)
         found.append((all(met for met, _told in of_store), next((told for met, told in of_store if not met),
                                                                 of_store[0][1])))  # fmt: skip
     return t.part_of(found)
@@ -88,6 +90,7 @@ def _kept_sheets(keepings: dict[str, stores.Keeping]) -> list[Sheet]:
 # ---------------------------------------------------------------- two scenarios
 
 SILENT_S, UNTIL_S = 12, 900
+UNFENCED = N_("Nothing cuts the old primary off: when it is back, there are two primaries.")
 
 
 def run_with(recovery: Recovery, *faults: Fault) -> Run:
@@ -98,9 +101,10 @@ def run_with(recovery: Recovery, *faults: Fault) -> Run:
 def server_findings(recovery: Recovery) -> list[tuple[bool, str]]:
     """Scenario 1: the primary's server dies; and a primary that is only silent for a moment."""
     dies, silent = run_with(recovery, Fault(DATABASE, 60)), run_with(recovery, Fault(STUTTER, 60, SILENT_S))
+    met, told = _forgotten(dies)
     return [
         _away(dies),
-        _forgotten(dies),
+        (met, told if recovery.server.fence else told + " " + _(UNFENCED)),
         _right(dies),
         (len(silent.roles.starts) == 0, _("A primary that is silent for {n} s is replaced: {yes}.", n=SILENT_S,
                                           yes=_("yes") if silent.roles.starts else _("no"))),
@@ -111,12 +115,15 @@ def region_findings(recovery: Recovery) -> list[tuple[bool, str]]:
     """Scenario 2: the regions are cut from each other; and then one of them is lost."""
     gone, parted = run_with(recovery, Fault(REGION, 60)), run_with(recovery, Fault(CUT, 60, 800))
     second = bool(parted.roles.astray)
+    told = _("While the regions are cut from each other there are two primaries: {yes}.",
+             yes=_("yes") if second else _("no"))  # fmt: skip
+    if not second and not recovery.region.fence:  # us-east-1 is back the next day, when the run is long over
+        second, told = True, _(UNFENCED)
     return [
         _away(gone),
         _forgotten(gone),
         _right(gone),
-        (not second, _("While the regions are cut from each other there are two primaries: {yes}.",
-                       yes=_("yes") if second else _("no"))),
+        (not second, told),
         (not parted.roles.down, _("While they are cut, payments can be entered in us-east-1: {yes}.",
                                   yes=_("no") if parted.roles.down else _("yes"))),
     ]  # fmt: skip
@@ -140,12 +147,12 @@ def _right(run: Run) -> tuple[bool, str]:
 
 @register("recovery.server", title=N_("scenario 1: the primary's server dies"), examples=[[]])
 def server(t: Trial, schedule: Schedule) -> float:
-    return t.part_of(server_findings(plan_of(t, recovery_in)), needs_first=True)
+    return t.part_of(server_findings(plan_of(t, lambda data: recovery_in(data, "server"))), needs_first=True)
 
 
 @register("recovery.region", title=N_("scenario 2: the regions are cut, and one is lost"), examples=[[]])
 def region(t: Trial, schedule: Schedule) -> float:
-    return t.part_of(region_findings(plan_of(t, recovery_in)), needs_first=True)
+    return t.part_of(region_findings(plan_of(t, lambda data: recovery_in(data, "region"))), needs_first=True)
 
 
 def recovery_report(data: Any) -> Report:

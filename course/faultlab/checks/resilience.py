@@ -17,7 +17,7 @@ from faultlab.checks.judging.bank_design import my_bank
 from faultlab.checks.judging.bank_plans import bulkheads_in, wait_in
 from faultlab.checks.judging.bank_run import TheirDesk, demand_right
 from faultlab.checks.judging.forms import plan_of, understood
-from faultlab.checks.judging.processor import PAY, REFUSES, RESTART, SILENT, WAIT, WORKS, Processor
+from faultlab.checks.judging.processor import BURST, PAY, REFUSES, RESTART, SILENT, WAIT, WORKS, Processor
 from faultlab.checks.judging.sheet import Report, Row, Sheet, report_of
 from faultlab.i18n import N_, _, number
 from faultlab.models.bank.demand import DATABASE, LINES, SILENCE, SLOW_BUREAU, SLOW_FRAUD, STUTTER, SURGE, Fault
@@ -72,6 +72,11 @@ def _trouble(kinds: list[str]) -> Any:
             [PAY, 1],
         ],
         [[PAY, 1], [WAIT, 3], [RESTART], [REFUSES], [PAY, 6], [WAIT, 5]],
+        # The fifth failure comes just within 30 s of the first, and just too late.
+        *([[REFUSES], [PAY, 1], [WORKS], [WAIT, wait_s], [REFUSES], [PAY, 4]] for wait_s in (29.3, 29.8)),
+        # Questions that fail count too, and so does each of five failures at one moment.
+        [[SILENT], [PAY, 1], [REFUSES], [WAIT, 20]],
+        [[REFUSES], [BURST, 5]],
     ],
     generate=_trouble([REFUSES]),
     hidden=HIDDEN,
@@ -100,6 +105,10 @@ OPENED = [[PAY, 1], [REFUSES], [PAY, 5]]
         [*OPENED, [WORKS], [WAIT, 70], [REFUSES], [PAY, 1], [WORKS], [WAIT, 2], [PAY, 1]],
         # Half of these have not been paid. That is an answer, and no failure.
         [[SILENT], [PAY, 12], [WAIT, 20], [WORKS], [WAIT, 60], [PAY, 1]],
+        # The one question is answered with "unpaid", which closes it.
+        [[SILENT], [PAY, 1], [WORKS], [WAIT, 15], [SILENT], [PAY, 1], [REFUSES], [WAIT, 20], [WORKS], [WAIT, 60]],
+        # It opens and closes a second time.
+        [*OPENED, [WORKS], [WAIT, 70], *OPENED],
     ],
     generate=_opened,
     hidden=HIDDEN,
@@ -138,7 +147,11 @@ def loses_nothing(t: Trial, schedule: Schedule) -> None:
     examples=[
         [[SILENT], [PAY, 1], [WAIT, 3], [WORKS], [WAIT, 15]],
         [[SILENT], [PAY, 2], [WAIT, 3], [WORKS]],
-        [[SILENT], [PAY, 1], [WAIT, 10.5], [REFUSES], [WAIT, 3], [WORKS]],
+        [[SILENT], [PAY, 1], [REFUSES], [WAIT, 12], [WORKS]],
+        # What goes out first after the 60 s may have been paid too.
+        [[SILENT], [PAY, 1], [REFUSES], [WAIT, 20], [WORKS], [WAIT, 60]],
+        # So may what fails when the breaker is open already.
+        [[SILENT], [PAY, 8], [WAIT, 12], [WORKS]],
     ],
     generate=_trouble([SILENT, SILENT, REFUSES]),
     hidden=HIDDEN,
@@ -164,6 +177,10 @@ def _stops(rng: random.Random) -> Schedule:
         [[REFUSES], [PAY, 7], [WAIT, 5], [RESTART], [WAIT, 5], [RESTART], [WORKS]],
         [[SILENT], [PAY, 1], [WAIT, 12], [RESTART], [WORKS]],
         [[REFUSES], [PAY, 6], [SILENT], [WAIT, 62], [RESTART], [WORKS]],
+        # It stops twice in a row; right after a tick; and while it is open, with questions and a new payment waiting.
+        [[REFUSES], [PAY, 1], [RESTART], [RESTART], [WORKS]],
+        [[REFUSES], [PAY, 1], [WORKS], [WAIT, 1], [RESTART]],
+        [[SILENT], [PAY, 5], [WAIT, 12], [PAY, 1], [RESTART], [WORKS]],
     ],
     generate=_stops,
     hidden=HIDDEN,

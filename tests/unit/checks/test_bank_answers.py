@@ -90,3 +90,30 @@ def test_who_is_to_wait_for_years_gives_up():
 )
 def test_a_number_without_end_is_only_a_wrong_one(name, answer):
     assert verdict_on(name, answer).status == judging.WRONG
+
+
+@pytest.mark.parametrize(
+    ("name", "answer", "fraction"),
+    [
+        ("cap.history", {"history": {"changes": "accept", "answers": True, "merge": "all"}, "preference": 1}, 1),
+        ("recovery.region", RECOVERY | {"server": {"misses": 0}}, 1),
+        ("recovery.stores", {"sessions": {"copies": "10 min"}, "accounts": {"copies": "often"}}, 1 / 5),
+        ("consistency.reads", {"withdrawal": "any", "credit limit": "primary", "offers": "replica"}, 1 / 6),
+    ],
+)
+def test_a_slip_in_one_entry_of_a_plan_costs_the_others_nothing(name, answer, fraction):
+    assert verdict_on(name, answer).fraction == pytest.approx(fraction)
+
+
+def test_a_silent_processor_answers_within_ten_seconds():
+    def answer(self, now_s, payment, answer):
+        assert now_s - sent_s.pop(payment, now_s) <= 10
+        return PaymentBreaker.answer(self, now_s, payment, answer)
+
+    def pay(self, now_s, payment):
+        actions = PaymentBreaker.pay(self, now_s, payment)
+        sent_s.update({sent: now_s for _action, sent in actions})
+        return actions
+
+    sent_s = {}
+    assert verdict_on("resilience.doubles_nothing", desk(pay=pay, answer=answer)).status == judging.RIGHT

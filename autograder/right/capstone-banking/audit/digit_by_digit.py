@@ -4,7 +4,7 @@ KEYS = ["when", "who", "from", "what", "object", "result", "note"]
 
 
 def audit_line(event):
-    return ";".join(hidden(" ".join(event[key].split())) for key in KEYS)
+    return ";".join(hidden(" ".join(event[key].splitlines())) for key in KEYS)
 
 
 def hidden(text):

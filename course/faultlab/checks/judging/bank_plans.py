@@ -7,11 +7,11 @@ one line that says where and what is wrong.
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping, Sequence
 from math import inf
 from typing import Any
 
-from faultlab.checks.judging.forms import NotAPlan, dict_of, known, one_of, read
+from faultlab.checks.judging.forms import Found, NotAPlan, dict_of, known, one_of, read
 from faultlab.checks.judging.quantities import MINUTE_S, brief
 from faultlab.i18n import _, number
 from faultlab.models.bank import cut, reads, stores
@@ -35,7 +35,7 @@ from faultlab.models.bank.recovery import (
 # More than any limit of the exercise, and little enough to reckon with.
 MOST = 10**9
 TAKEOVER_KEYS = ("check", "misses", "decides", "fence", "clients")
-AMOUNT = re.compile(r"(?:\$|usd)?\s*(\d{1,3}(?:[, ]\d{3})+|\d+)(?:\.0+)?\s*(?:\$|usd|dollars?|долл\w*)?")
+AMOUNT = re.compile(r"(?:\$|usd)?\s*(\d{1,3}(?:[, ]\d{3})+|\d+)(\.\d{1,2}|\.0+)?\s*(?:\$|usd|dollars?|долл\w*)?")
 
 
 def yes(where: str, value: Any) -> bool:
@@ -64,12 +64,35 @@ def entries(name: str, data: Any, keys: tuple[str, ...]) -> dict[str, dict[Any, 
     return found if any(found.values()) else None
 
 
+def alone(data: Any, key: str) -> Any:
+    """One entry of a plan, so that a slip in another costs it nothing. Where it is missing, the whole plan: its reader
+    then names a key that is misspelt."""
+    return {key: data[key]} if isinstance(data, dict) and data.get(key) else data
+
+
+def each_in(
+    data: Any, names: Sequence[str], read_in: Callable[[Any], dict[str, Found] | None]
+) -> dict[str, Found | NotAPlan] | None:
+    """What `read_in` makes of each entry alone, or why it cannot be run."""
+    found: dict[str, Found | NotAPlan] = {}
+    for name in names:
+        try:
+            plan = read_in(alone(data, name))
+        except NotAPlan as wrong:
+            found[name] = wrong
+            continue
+        if plan is None:
+            return None
+        found[name] = plan.get(name, NotAPlan(_("{name} has no plan yet.", name=name)))
+    return found
+
+
 # ---------------------------------------------------------------- task 1
 
 
 def choice_in(data: Any, kind: str) -> cut.Choice | None:
     """What `CAP` says of one kind of data."""
-    found = entries("CAP", data, cut.KINDS)
+    found = entries("CAP", alone(data, kind), cut.KINDS)
     if found is None:
         return None
     entry = found[kind]
@@ -77,6 +100,9 @@ def choice_in(data: Any, kind: str) -> cut.Choice | None:
         raise NotAPlan(_("{name} has no plan yet.", name=kind))
     known(kind, entry, ("changes", "answers", "merge"))
     accept_usd = _accepted_usd(f"{kind}, changes", entry.get("changes"), kind == cut.BALANCES)
+    # Without the key the newest version stays. That suits preferences only; elsewhere the card names the cause.
+    if accept_usd and "merge" not in entry and kind != cut.PREFERENCES:
+        raise NotAPlan(_("{part} is missing.", part=f"{kind}, merge"))
     return cut.Choice(accept_usd, yes(f"{kind}, answers", entry.get("answers")),
                       one_of(f"{kind}, merge", entry.get("merge", cut.LAST), cut.MERGES))  # fmt: skip
 
@@ -87,7 +113,7 @@ def _accepted_usd(where: str, value: Any, is_money: bool) -> float:
         return 0.0 if text == "refuse" else inf
     amount = AMOUNT.fullmatch(text) if isinstance(text, str) else None
     if is_money and amount:
-        return float(re.sub(r"\D", "", amount[1]))
+        return float(re.sub(r"\D", "", amount[1]) + (amount[2] or ""))
     if is_money and isinstance(value, int | float) and not isinstance(value, bool) and 0 <= value < inf:
         return float(min(value, MOST))
     choices = _('"refuse", "accept" or a sum such as "$50"') if is_money else '"refuse", "accept"'
@@ -168,20 +194,21 @@ def keeping_in(data: Any) -> dict[str, stores.Keeping] | None:
     return kept
 
 
-def recovery_in(data: Any) -> Recovery | None:
-    """`RECOVERY`: who takes over, when a server is lost and when a region is."""
+def recovery_in(data: Any, only: str | None = None) -> Recovery | None:
+    """`RECOVERY`: who takes over, when a server is lost and when a region is. With `only` ("server" or "region") the
+    other takeover is not read, and stays as it is today."""
     keys = ("server", "region", "confirmed", "reconcile")
     if not isinstance(data, dict):
         raise NotAPlan(_("{name} should be a dict with the keys {keys}.", name="RECOVERY", keys=", ".join(keys)))
     known("RECOVERY", data, keys)
-    server, region = (dict_of(key, data.get(key)) for key in ("server", "region"))
+    server, region = (dict_of(key, data.get(key)) if only in (None, key) else {} for key in ("server", "region"))
     if not server and not region:
         return None
     known("server", server, TAKEOVER_KEYS)
     known("region", region, (*TAKEOVER_KEYS, "witness"))
     return Recovery(
-        _takeover("server", server),
-        _takeover("region", region),
+        Takeover() if only == "region" else _takeover("server", server),
+        Takeover() if only == "server" else _takeover("region", region),
         yes("region, witness", region.get("witness")),
         one_of("confirmed", data.get("confirmed"), (HERE, ZONE, FAR, EITHER)),
         yes("reconcile", data.get("reconcile")),

@@ -4,6 +4,7 @@ It runs a desk for payments (capstone, task 2) second by second: new payments, a
 each full second. A schedule is a list of events:
 
     ["pay", n]            n payments come, a tenth of a second apart
+    ["burst", n]          n payments come at one moment, and so do their answers
     ["wait", seconds]     time passes
     ["works"]             from now on it pays and answers
     ["refuses"]           it answers everything with an error
@@ -39,10 +40,12 @@ from faultlab.models.bank.desk import (
 )
 
 PAY, WAIT, RESTART, WORKS, REFUSES, SILENT = "pay", "wait", "restart", "works", "refuses", "silent"
+BURST = "burst"
 # To pay takes longer than to refuse, so a payment may be answered after five failures that began later.
-ANSWERS_S = {WORKS: 1.0, REFUSES: 0.1, SILENT: 10.0}
+ANSWERS_S = {WORKS: 1.0, REFUSES: 0.1, SILENT: 9.5}
 # No two answers are a whole number of seconds apart, so that no window ends at the very moment of a failure.
 APART_S = 0.000_7
+APART_STEPS = 700  # together less than half a second: rule 4 promises each answer within 10 s
 QUIET_S = 150
 STATES = {
     WORKS: N_("The processor works."),
@@ -68,6 +71,17 @@ class Rules:
             if len(self.failures) >= FAILURES:
                 self.failures, self.open_until_s = [], now_s + OPEN_S
 
+    def told(self, now_s: float) -> str:
+        """The numbers that decide what may go out now."""
+        now = number(now_s, 2)
+        if self.open_until_s is None:
+            recent = sum(at_s > now_s - WINDOW_S for at_s in self.failures)
+            return _("Failures that count at {now} s: {n}.", now=now, n=recent)
+        if self.probe is not None:
+            return _("Nothing else may go out until the answer about {payment} is there.", payment=self.probe)
+        return _("It is {now} s. The failure at {at} s opened it until the first tick after {until} s.", now=now,
+                 at=number(self.open_until_s - OPEN_S, 2), until=number(self.open_until_s, 2))  # fmt: skip
+
     def room(self, now_s: float) -> int:
         """How many actions a tick may have."""
         if self.open_until_s is None:
@@ -89,6 +103,7 @@ class Processor:
         self.paid: dict[str, int] = {}
         self.silent_ones = 0
         self.desks = 0
+        self.burst = False
         self.desk: Ref = self.start()
 
     def start(self) -> Ref:
@@ -108,6 +123,11 @@ class Processor:
                 for _payment in range(more[0]):
                     self.pay(f"p{next(payments)}")
                     self.until(self.now_s + 0.1)
+            elif what == BURST:
+                self.burst = True
+                for _payment in range(more[0]):
+                    self.pay(f"p{next(payments)}")
+                self.burst = False
             elif what == WAIT:
                 self.until(self.now_s + more[0])
             elif what == RESTART:
@@ -116,10 +136,16 @@ class Processor:
             elif what != self.state:
                 self.state = what
                 self.tell(_(STATES[what]))
+        if not all(self.paid.values()):  # a desk may take one tick to ask about a payment, and another to send it
+            self.until(self.now_s + 2 * len(self.paid))
 
     def tell(self, text: str) -> None:
         self.t.clock.advance_to(self.now_s)
         self.t.note(text)
+
+    def fail(self, told: str) -> None:
+        """Fail, and say why the breaker is as it is."""
+        self.t.fail(f"{told} {self.rules.told(self.now_s)}")
 
     def until(self, end_s: float) -> None:
         """Let time pass: answers come when they are due, ticks at full seconds."""
@@ -144,7 +170,7 @@ class Processor:
         closed = self.rules.open_until_s is None
         actions = self.ask("pay", payment)
         if self.strict and closed and (SEND, payment) not in actions:
-            self.t.fail(_("{payment} was not sent at once, though the breaker is closed.", payment=payment))
+            self.fail(_("{payment} was not sent at once, though the breaker is closed.", payment=payment))
         self.do(actions, int(closed))
 
     def answer(self, payment: str, answer: str) -> None:
@@ -162,7 +188,7 @@ class Processor:
             told = _(
                 "Nothing goes out with this tick, though the breaker lets payments pass. Waiting: {n}.", n=len(waiting)
             )
-            self.t.fail(told)
+            self.fail(told)
         if self.rules.open_until_s is not None and room and actions:
             self.rules.probe = actions[0][1]
         self.do(actions, room)
@@ -181,12 +207,14 @@ class Processor:
                 self.t.fail(_("{n} payments go out at once; {most} may.", n=len(actions), most=room))
             if self.rules.open_until_s is None:
                 self.t.fail(_("{payment} should wait for the next tick.", payment=actions[-1][1]))
-            self.t.fail(_("{payment} goes out, though the breaker is open.", payment=actions[-1][1]))
+            self.fail(_("{payment} goes out, though the breaker is open.", payment=actions[-1][1]))
         for action, payment in actions:
             if payment in self.out:
                 self.t.fail(_("{payment} goes out again before its answer is there.", payment=payment))
             self.out[payment] = action
-            heappush(self.due, (self.now_s + ANSWERS_S[self.state] + APART_S * next(self.serial), next(self.serial),
+            step = next(self.serial) % APART_STEPS
+            apart_s = APART_S * (1 if self.burst else step)
+            heappush(self.due, (self.now_s + ANSWERS_S[self.state] + apart_s, next(self.serial),
                                 payment, self.carry_out(action, payment), self.desks))  # fmt: skip
 
     def carry_out(self, action: str, payment: str) -> str:
@@ -197,7 +225,7 @@ class Processor:
             self.silent_ones += self.state == SILENT
             if self.state == WORKS or self.silent_ones % 2:
                 self.paid[payment] += 1
-                if self.paid[payment] > 1:
+                if self.paid[payment] > 1 and not self.strict:  # rule 5 has checks of its own
                     self.t.fail(_("{payment} was paid twice.", payment=payment))
             return PAID if self.state == WORKS else SILENCE
         return SILENCE if self.state == SILENT else PAID if self.paid[payment] else UNPAID

@@ -1,0 +1,4 @@
+"""Two spaces become one, along with the line breaks."""
+
+CHECK = "audit.fields"
+REPLACE = [(".splitlines()", ".split()")]

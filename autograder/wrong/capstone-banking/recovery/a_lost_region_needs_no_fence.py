@@ -1,0 +1,4 @@
+"""A region that is lost is taken never to come back."""
+
+CHECK = "recovery.region"
+REPLACE = [('True, "clients": "address"', 'False, "clients": "address"')]
