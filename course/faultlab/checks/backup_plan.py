@@ -11,7 +11,7 @@ the learner's runs.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 
 from faultlab.checks.judging import Schedule, Trial, register
 from faultlab.checks.judging.backup_plans import (
@@ -23,9 +23,9 @@ from faultlab.checks.judging.backup_plans import (
     plan_in,
     told,
 )
-from faultlab.checks.judging.forms import plan_of
+from faultlab.checks.judging.forms import NotAPlan, plan_of
 from faultlab.i18n import N_, _, number
-from faultlab.models.backup_plan import BANK, DISASTERS, Plan, bill, kept_years, suffer, total_usd_month
+from faultlab.models.backup_plan import BANK, DISASTERS, RESTORE, Plan, bill, kept_years, suffer, total_usd_month
 
 __all__ = ["backup_report"]
 
@@ -37,15 +37,40 @@ def read_of(t: Trial, names: Sequence[str] = tuple(BANK)) -> Plan:
     return plan_of(t, lambda data: plan_in(data, names))
 
 
+def each(t: Trial, cases: Iterable[tuple[str, str]], judged: Callable[[Plan, str, str], tuple[bool, str]]) -> float:
+    """The share of these cases, each a kind of data and a disaster, of which `judged` says that all is well.
+
+    Each kind of data is read by itself, so a slip of the pen in one costs nothing in the others.
+    """
+    data = t.value(t.objects[0])
+    found, attempted = [], False
+    for name, disaster in cases:
+        try:
+            plan = plan_in(data, [name])
+        except NotAPlan as wrong:
+            attempted = True
+            found.append((False, str(wrong)))
+        else:
+            attempted = attempted or plan is not None
+            found.append(judged(plan or Plan({}), name, disaster))
+    if not attempted:
+        t.not_attempted()
+    return t.part_of(found)
+
+
+def _survives(plan: Plan, name: str, disaster: str) -> tuple[bool, str]:
+    needs = needs_of(name, disaster)
+    outcome = suffer(plan, BANK[name], DISASTERS[disaster], needs)
+    met, said = is_met(outcome, needs), f"{name}: {told(disaster, outcome, needs)}"
+    if not met and outcome.way == RESTORE:
+        n = plan.copies[name].index(outcome.copy) + 1
+        said += " " + _("Of the copies that are left and reach back far enough, copy {n} loses least.", n=n)
+    return met, said
+
+
 def survive(t: Trial, cases: Iterable[tuple[str, str]]) -> float:
     """The share of these cases, each a kind of data and a disaster, that end as they should."""
-    cases = list(cases)
-    plan = read_of(t, list(dict.fromkeys(name for name, _disaster in cases)))
-    found = []
-    for name, disaster in cases:
-        outcome, needs = suffer(plan, BANK[name], DISASTERS[disaster]), needs_of(name, disaster)
-        found.append((is_met(outcome, needs), f"{name}: {told(disaster, outcome, needs)}"))
-    return t.part_of(found)
+    return each(t, cases, _survives)
 
 
 def _register(name: str, title: str) -> None:
@@ -64,14 +89,14 @@ _register("journal", N_("the journal survives the same"))
 @register("backup_plan.years", title=N_("every kind of data is there for seven years back"), examples=[list(BANK)])
 def years(t: Trial, schedule: Schedule) -> float:
     """The schedule: kinds of data."""
-    plan = read_of(t)
-    found = []
-    for name in schedule:
+
+    def judged(plan: Plan, name: str, _disaster: str) -> tuple[bool, str]:
         kept = kept_years(plan, BANK[name])
         said = _("{data}: a state of each month is kept elsewhere for {n} years; it should be {min}.",
-                 data=name, n=number(kept, 1), min=YEARS)  # fmt: skip
-        found.append((kept >= YEARS, said))
-    return t.part_of(found)
+                 data=name, n=number(kept, 2), min=YEARS)  # fmt: skip
+        return kept >= YEARS, said
+
+    return each(t, ((name, "") for name in schedule), judged)
 
 
 @register(
@@ -79,9 +104,7 @@ def years(t: Trial, schedule: Schedule) -> float:
 )
 def budget(t: Trial, schedule: Schedule) -> None:
     plan = read_of(t)
-    bare = [
-        name for name in BANK if not is_met(suffer(plan, BANK[name], DISASTERS["region"]), needs_of(name, "region"))
-    ]
+    bare = [name for name in BANK if not _survives(plan, name, "region")[0]]
     for name, copy, cost in bill(plan):
         t.note(_("{data}, {copy} in {place}: ${usd} a month", data=name, copy=copy.kind, place=copy.place,
                  usd=number(cost)))  # fmt: skip

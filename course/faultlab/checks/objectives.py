@@ -83,9 +83,14 @@ def _register(name: str, title: str, which: int, log: bool, examples: list[Sched
 
 
 WITH_LOG = {**DAILY, "log_every": 0.25}
+# No two parts of the sum are equal here, and no interval divides another.
+UNEVEN = {**DAILY, "every": 6, "takes": 0.625, "size": 500, "speed": 400, "decide": 0, "check": 0.5}
+OVERLAPPING = {**DAILY, "every": 2, "takes": 5}  # the next backup starts before this one is complete
+LOGGED: list[Schedule] = [[WITH_LOG], [{**UNEVEN, "log_every": 1.125}], [{**OVERLAPPING, "log_every": 2}]]
 
 _register("loss", N_("what is lost at the worst moment, without a log"), LOSS, False,
-          [[DAILY], [{**DAILY, "every": 4, "takes": 1}]])  # fmt: skip
-_register("log", N_("what is lost at the worst moment, with a log"), LOSS, True, [[WITH_LOG]])
-_register("downtime", N_("how long it takes until work goes on, without a log"), DOWNTIME, False, [[DAILY]])
-_register("replay", N_("how long it takes when a log has to be replayed"), DOWNTIME, True, [[WITH_LOG]])
+          [[DAILY], [{**DAILY, "every": 4, "takes": 1}], [UNEVEN], [OVERLAPPING]])  # fmt: skip
+_register("log", N_("what is lost at the worst moment, with a log"), LOSS, True, LOGGED)
+_register("downtime", N_("how long it takes until work goes on, without a log"), DOWNTIME, False, [[DAILY], [UNEVEN]])
+_register("replay", N_("how long it takes when a log has to be replayed"), DOWNTIME, True,
+          [*LOGGED, [{**WITH_LOG, "log_size": 0}]])  # fmt: skip

@@ -20,6 +20,7 @@ from faultlab.i18n import N_, _, number
 from faultlab.models.backup import Backup, recovery
 
 HIDDEN = 10
+NAMES_SHOWN = 20
 NAMES = ("ash", "birch", "cedar", "elm", "fir", "hazel", "larch", "maple", "oak", "pine", "rowan", "willow")
 Heap = list[Any]
 
@@ -32,14 +33,14 @@ def expected(heap: Heap) -> tuple[list[str], float] | None:
     return None if found is None else ([link.name for link in found.links], found.moment_h)
 
 
-def judge(t: Trial, schedule: Schedule) -> None:
-    """Hand each heap over, and compare the plan that comes back."""
+def judge(t: Trial, schedule: Schedule, names_only: bool = False) -> None:
+    """Hand each heap over, and compare the plan that comes back; `names_only` leaves the moment to other checks."""
     for heap in schedule:
         backups, logs, target = heap
         given = [{"name": name, "base": base, "state": state, "ok": ok} for name, base, state, ok in backups]
         _tell(t, heap)
         got = t.call(t.objects[0], "", given, [tuple(piece) for piece in logs], target)
-        _compare(t, got, expected(heap))
+        _compare(t, got, expected(heap), names_only)
 
 
 def _tell(t: Trial, heap: Heap) -> None:
@@ -54,7 +55,7 @@ def _tell(t: Trial, heap: Heap) -> None:
     t.note(_("target: {h} h", h=number(target, 1)))
 
 
-def _compare(t: Trial, got: Any, wanted: tuple[list[str], float] | None) -> None:
+def _compare(t: Trial, got: Any, wanted: tuple[list[str], float] | None, names_only: bool) -> None:
     if wanted is None:
         t.expect(got is None, _("Nothing here can be restored, so the answer is None; it was {got}.", got=brief(got)))
         return
@@ -65,11 +66,19 @@ def _compare(t: Trial, got: Any, wanted: tuple[list[str], float] | None) -> None
     t.expect(right, _("The answer should be (names, moment) or None; it was {got}.", got=brief(got)))
     plan = list(got[0])
     if plan != names:
-        t.fail(_("Restored were {got}; it should be {names}.", got=brief(plan), names=", ".join(names)))
+        t.fail(_("Restored were {got}; it should be {names}.", got=_listed(plan), names=", ".join(names)))
+    if names_only:
+        return
     exact = type(got[1]) in (int, float) and got[1] == moment
     t.expect(
         exact, _("The moment that is reached was {got}; it should be {h}.", got=brief(got[1]), h=number(moment, 1))
     )
+
+
+def _listed(names: list[Any]) -> str:
+    """Name by name: `brief` of the whole would cut a long chain off before the link that is wrong."""
+    shown = ", ".join(map(brief, names[:NAMES_SHOWN]))
+    return f"[{shown}, …]" if len(names) > NAMES_SHOWN else f"[{shown}]"
 
 
 def heaps(chains: bool = False, damage: float = 0.0, logs: bool = False) -> Callable[[random.Random], Schedule]:
@@ -129,6 +138,11 @@ SINCE_FULL: list[list[Any]] = [
 ]
 # In no order, one inside another, and the target within a piece.
 LOG: list[list[Any]] = [[55, 70], [50, 55], [40, 50], [41, 42]]
+# The newest is neither listed first nor last, and shares its hour with another.
+CLOSE: list[list[Any]] = [["ash", None, 6, True], ["elm", None, 6.5, True], ["oak", None, 5.5, True]]
+# The newest builds on the older of two full backups, and its chain is not the longest.
+BRANCHES: list[list[Any]] = [*WEEK[:3], ["thu", None, 72, True], ["fri", "mon", 96, True]]
+FORTNIGHT: list[list[Any]] = [[f"d{n}", f"d{n - 1}" if n else None, 24 * n, True] for n in range(14)]
 
 
 def _with(backups: list[list[Any]], name: str) -> list[list[Any]]:
@@ -138,19 +152,21 @@ def _with(backups: list[list[Any]], name: str) -> list[list[Any]]:
 register(
     "restore.newest",
     title=N_("the newest full backup that is not after the target"),
-    examples=[[[FULLS, [], 30], [FULLS, [], 48], [FULLS, [], 200]]],
+    examples=[[[FULLS, [], 30], [FULLS, [], 48], [FULLS, [], 200]], [[CLOSE, [], 7], [CLOSE[::-1], [], 7]]],
     generate=heaps(),
     hidden=HIDDEN,
 )(judge)
 
 
-register(
+@register(
     "restore.chain",
     title=N_("a backup with all that it builds on, the full one first"),
-    examples=[[[WEEK, [], 60], [SINCE_FULL, [], 60]]],
+    examples=[[[WEEK, [], 60], [SINCE_FULL, [], 60]], [[BRANCHES, [], 100]], [[FORTNIGHT, [], 320]]],
     generate=heaps(chains=True),
     hidden=HIDDEN,
-)(judge)
+)
+def chain(t: Trial, schedule: Schedule) -> None:
+    judge(t, schedule, names_only=True)
 
 
 @register(
@@ -165,7 +181,7 @@ register(
 )
 def damaged(t: Trial, schedule: Schedule) -> None:
     # With everything readable there has to be a plan too.
-    judge(t, [*schedule, [WEEK, [], 72]])
+    judge(t, [*schedule, [WEEK, [], 72]], names_only=True)
 
 
 @register(
@@ -186,6 +202,7 @@ register(
         [[FULLS, LOG, 60]],
         [[FULLS, [[56, 70], [47, 55]], 60]],
         [[FULLS, [[0, 30]], 60]],
+        [[FULLS, [[48, 50], [48, 57.5], [48, 52]], 60]],
     ],
     generate=heaps(logs=True),
     hidden=HIDDEN,
@@ -195,7 +212,7 @@ register(
 register(
     "restore.together",
     title=N_("all of it together: chains, damage and the log"),
-    examples=[[[_with(WEEK, "thu"), [[50, 66], [70, 80], [24, 50]], 75]]],
+    examples=[[[_with(WEEK, "thu"), [[50, 66], [70, 80], [24, 50]], 75]], [[WEEK, [], 60]]],
     generate=heaps(chains=True, damage=0.15, logs=True),
     hidden=HIDDEN,
 )(judge)

@@ -11,7 +11,7 @@ Copies
 3. A copy holds the state of the moment at which it was begun, and is of use only when it is complete. At the worst
    moment the newest one is therefore an interval and a copying time old.
 4. A *log* has every change in its order, and is shipped piece by piece. With it a restored copy is brought forward to
-   any moment that both still cover.
+   any moment that both still cover. People wait for its store as they do for the copy's, for both at the same time.
 5. A copy that lies in a store without a wait can be served from where it is, if the data are files. A database has to
    be loaded first.
 
@@ -33,6 +33,7 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
+from functools import partial
 
 from faultlab.models.prices import (
     BETWEEN_REGIONS_USD_GB,
@@ -170,8 +171,13 @@ def nothing(reason: str) -> Outcome:
     return Outcome(math.inf, math.inf, reason=reason)
 
 
-def suffer(plan: Plan, component: Component, disaster: Disaster) -> Outcome:
-    """What the disaster does to a component at the worst moment, and how the plan brings it back."""
+def suffer(
+    plan: Plan, component: Component, disaster: Disaster, needs_h: tuple[float, float] = (math.inf, math.inf)
+) -> Outcome:
+    """What the disaster does to a component at the worst moment, and how the plan brings it back.
+
+    People restore in the way that loses least, among those that keep within `needs_h` (downtime, loss) if any does.
+    """
     if component.files and disaster.lost == (HERE,):
         return UNTOUCHED  # a store of files spans the zones of its region
     copies = plan.copies.get(component.name, ())
@@ -190,19 +196,21 @@ def suffer(plan: Plan, component: Component, disaster: Disaster) -> Outcome:
         return nothing("never restored" if any(copy.kind in (FULL, CHANGES) for copy in copies) else "no copy")
     tried = first == SWITCH and any(copy.kind == STANDBY for copy in copies)
     wrong = (("try the standby", WRONG_WAY_H),) if tried else ()
-    found = list(_restores(plan, component, copies, disaster, (*unplanned, *wrong)))
+    worth = partial(_worth, needs_h)
+    found = [min(ways, key=worth) for ways in _restores(plan, component, copies, disaster, (*unplanned, *wrong))]
     usable = [outcome for outcome in found if not outcome.reason]
     if disaster.unreadable and usable:
-        usable.remove(min(usable, key=_worth))
+        usable.remove(min(usable, key=worth))
     if not usable:
         reasons = [outcome.reason for outcome in found if outcome.reason]
         return nothing(max(reasons, key=REASONS.index) if reasons else "no copy")
-    best = min(usable, key=_worth)
+    best = min(usable, key=worth)
     return replace(best, remark=_unheard(plan, component, copies)) if disaster.stopped_h else best
 
 
-def _worth(outcome: Outcome) -> tuple[float, float]:
-    return (outcome.loss_h, outcome.downtime_h)
+def _worth(needs_h: tuple[float, float], outcome: Outcome) -> tuple[bool, float, float]:
+    misses = outcome.downtime_h > needs_h[0] + 1e-9 or outcome.loss_h > needs_h[1] + 1e-9
+    return (misses, outcome.loss_h, outcome.downtime_h)
 
 
 def _sum(steps: tuple[tuple[str, float], ...]) -> float:
@@ -215,8 +223,9 @@ def _restores(
     copies: tuple[Copy, ...],
     disaster: Disaster,
     before: tuple[tuple[str, float], ...],
-) -> Iterator[Outcome]:
-    """Each way to restore: every copy that holds the whole, and every older state of it that stands by itself."""
+) -> Iterator[list[Outcome]]:
+    """For every copy that holds the whole, and every older state of it that stands by itself, the ways to restore it:
+    with each log that reaches it, and with none."""
     stopped_h = _noticed_h(plan, component, copies, disaster)
     left = [copy for copy in copies if copy.place not in disaster.lost and copy.kind != STANDBY]
     logs = [copy for copy in left if copy.kind == LOG and (copy.locked or not disaster.intruder)]
@@ -224,17 +233,16 @@ def _restores(
         if copy.kind == LOG:
             continue
         if disaster.intruder and not copy.locked:
-            yield nothing("not locked")
+            yield [nothing("not locked")]
             continue
         # A full copy has an older one beside it. A copy that is kept up to date is a single one.
         for older in range(2 if copy.kind == FULL else 1):
             age_h = copy.age_h(component) + older * copy.every_h + max(0.0, stopped_h - disaster.since_h)
             if disaster.since_h + age_h > copy.keep_d * DAY_H:
-                yield nothing("too short")
+                yield [nothing("too short")]
                 continue
             reaching = [log for log in logs if disaster.since_h + age_h <= log.keep_d * DAY_H]
-            log = min(reaching, key=lambda log: log.age_h(component), default=None)
-            yield _restored(component, copy, log, age_h, disaster, stopped_h, before)
+            yield [_restored(component, copy, log, age_h, disaster, stopped_h, before) for log in (*reaching, None)]
 
 
 def _restored(
@@ -246,11 +254,13 @@ def _restored(
     if log is not None:
         loss_h = min(age_h, max(0.0, max(log.age_h(component), stopped_h) - disaster.since_h))
         replayed_h = (age_h - loss_h) * component.log_gb_day / DAY_H / REPLAY_GB_H
+    wait_s = max(copy.store.wait_s, log.store.wait_s if log else 0)
+    waiting = "wait for the archived log" if wait_s > copy.store.wait_s else "wait for the archive"
     in_place = component.files and not copy.store.wait_s
     steps = (
         *((("notice", NOTICE_H),) if disaster.lost else ()),
         *before,
-        *((("wait for the archive", copy.store.wait_s / 3600),) if copy.store.wait_s else ()),
+        *(((waiting, wait_s / 3600),) if wait_s else ()),
         ("open the copy", OPEN_H) if in_place else ("load", component.size_gb / LOAD_GB_H),
         *((("replay the log", replayed_h),) if replayed_h else ()),
         ("check", CHECK_H),

@@ -66,6 +66,7 @@ STEPS = {
     "promote": N_("promote"), "clients follow": N_("clients follow"), "try the standby": N_("try the standby"),
     "wait for the archive": N_("wait for the archive"), "open the copy": N_("open the copy"), "load": N_("load"),
     "replay the log": N_("replay the log"), "check": N_("check"),
+    "wait for the archived log": N_("wait for the archived log"),
 }  # fmt: skip
 REMARKS = {
     "not practised": N_("nobody has practised it, so people take three times as long"),
@@ -193,7 +194,8 @@ def backup_report(data: Any) -> Report:
             continue
         rows = []
         for key, disaster in DISASTERS.items():
-            outcome, needs = suffer(plan, component, disaster), needs_of(name, key)
+            needs = needs_of(name, key)
+            outcome = suffer(plan, component, disaster, needs)
             rto_s, rpo_s = (hours * HOUR_S for hours in needs)
             achieved = (f"{against(outcome.downtime_h * HOUR_S, rto_s)} / {spoken(rto_s)}",
                         f"{lost(outcome.loss_h * HOUR_S, rpo_s)} / {spoken(rpo_s)}")  # fmt: skip
