@@ -9,11 +9,14 @@ from __future__ import annotations
 
 import math
 import random
+from collections.abc import Callable
 from itertools import pairwise
 from typing import Any
 
 from faultlab.checks.judging import Schedule, Trial, register
 from faultlab.checks.judging.quantities import brief
+from faultlab.checks.judging.subject import SubjectError
+from faultlab.checks.judging.trial import Failed
 from faultlab.i18n import N_, _, number
 
 HIDDEN = 10
@@ -72,16 +75,49 @@ APART = [["fence", 2, ["decide"]], ["promote", 1, ["fence"]], ["tell", 30, []], 
 # A part of the steps can be done in both.
 CIRCLE = [["notice", 1, []], ["fence", 1, ["notice", "promote"]], ["promote", 2, ["start"]], ["start", 6, ["fence"]]]
 UNKNOWN = [["notice", 1, []], ["check", 3, ["notice", "redirect"]]]
+ITSELF = [["notice", 1, []], ["fence", 1, ["notice", "fence"]]]
+# No step leads into the circle, or out of it.
+ASIDE = [["notice", 1, []], ["fence", 1, ["promote"]], ["promote", 2, ["fence"]]]
+LINE = [["notice", 1, []], ["fence", 1, ["notice"]], ["promote", 2, ["fence"]]]
+BACKWARDS = [["check", 3, ["redirect"]], ["redirect", 0.5, ["promote"]], *LINE[::-1]]
+# Two paths are the longest. They come late in "after", and steps that have no part in them end at the same time.
+TIED = [["tell", 5, []], ["notice", 1, []], ["decide", 2, []], ["start", 5, []], ["build", 5, []], ["fence", 5, []],
+        ["check", 3, ["notice", "decide", "start", "build"]]]  # fmt: skip
+# Steps that take no time, and minutes that floats do not keep exactly.
+CORNERS: Schedule = [
+    [["notice", 0, []], ["decide", 3, ["notice"]], ["fence", 0, ["decide"]], ["promote", 2, ["fence"]]],
+    [["notice", 0, []]],
+    [["fence", 0.1, []], ["promote", 0.2, ["fence"]]],
+]
+WITHOUT_CORNERS = 5 / 6
+EXAMPLES: list[Schedule] = [[BOOK], [SHORT_FIRST], [APART], [BACKWARDS], [TIED], CORNERS]
+
+
+def _earned(t: Trial, schedule: Schedule, judge: Callable[[Trial, Schedule], None]) -> float:
+    """The part of the points: an answer that fails only `CORNERS` has understood the task, and keeps most of them."""
+    try:
+        judge(t, schedule)
+    except (Failed, SubjectError) as why:
+        if schedule != CORNERS:
+            raise
+        said = _("Your code raised {error}.", error=why.error) if isinstance(why, SubjectError) else str(why)
+        t.remark = " ".join([said, _("A step may take 0 min, or a fraction such as 0.1.")])
+        return WITHOUT_CORNERS
+    return 1.0
 
 
 @register(
     "critical.length",
     title=N_("how long the whole takes, when everything begins as early as it can"),
-    examples=[[BOOK], [SHORT_FIRST], [APART]],
+    examples=EXAMPLES,
     generate=books,
     hidden=HIDDEN,
 )
-def length(t: Trial, schedule: Schedule) -> None:
+def length(t: Trial, schedule: Schedule) -> float:
+    return _earned(t, schedule, _length)
+
+
+def _length(t: Trial, schedule: Schedule) -> None:
     for book in schedule:
         steps = given(book)
         minutes, _names = _answer(t, steps)
@@ -93,11 +129,15 @@ def length(t: Trial, schedule: Schedule) -> None:
 @register(
     "critical.path",
     title=N_("the steps that decide it, in order, from one that waits for nothing to the last end"),
-    examples=[[BOOK], [SHORT_FIRST], [APART]],
+    examples=EXAMPLES,
     generate=books,
     hidden=HIDDEN,
 )
-def path(t: Trial, schedule: Schedule) -> None:
+def path(t: Trial, schedule: Schedule) -> float:
+    return _earned(t, schedule, _path)
+
+
+def _path(t: Trial, schedule: Schedule) -> None:
     for book in schedule:
         steps = given(book)
         _minutes, names = _answer(t, steps)
@@ -119,10 +159,9 @@ def path(t: Trial, schedule: Schedule) -> None:
 @register(
     "critical.circle",
     title=N_("ValueError where steps wait for each other, or for one that does not exist"),
-    examples=[[CIRCLE, UNKNOWN]],
+    examples=[[CIRCLE, UNKNOWN, ITSELF, ASIDE]],
 )
 def circle(t: Trial, schedule: Schedule) -> None:
-    length(t, [BOOK])  # who refuses everything refuses nothing
     for book in schedule:
         steps = given(book)
         _told(t, steps)
@@ -130,3 +169,5 @@ def circle(t: Trial, schedule: Schedule) -> None:
         refused = outcome.error is not None and outcome.error.is_a("ValueError")
         t.expect(refused, _("These steps can never all be done; the answer should be a ValueError, and was {got}.",
                             got=str(outcome)))  # fmt: skip
+    # Who refuses everything refuses nothing. This comes last, so it also meets what an error has left behind.
+    _length(t, [LINE])

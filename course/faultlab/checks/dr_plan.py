@@ -7,12 +7,14 @@ is practised. The course's simulator (`faultlab.models.dr_plan`) runs it, in the
 from __future__ import annotations
 
 from collections.abc import Callable
+from typing import Any
 
 from faultlab.checks.judging import Schedule, Trial, register
 from faultlab.checks.judging.dr_plans import (
     BUDGET_USD_MONTH,
     MISTAKE_MIN,
     RUNBOOK_MIN,
+    Read,
     dr_report,
     is_met,
     plan_in,
@@ -28,11 +30,19 @@ from faultlab.models.dr_plan import PLATFORM, Plan, cost_usd_month, expected_usd
 __all__ = ["System", "contradictions", "dr_report"]
 
 
-def each(t: Trial, names: Schedule, judged: Callable[[Plan, str], tuple[bool, str]]) -> float:
+def _without_failover(data: Any) -> Read | None:
+    """The plan for checks that play no failover: a slip in the runbook or the region costs nothing there."""
+    return plan_in({**data, "runbook": [], "region": {}} if isinstance(data, dict) else data)
+
+
+def each(t: Trial, names: Schedule, judged: Callable[[Plan, str], tuple[bool, str]], failover: bool = False) -> float:
     """The share of the components of which `judged` says that all is well; one without a plan is not."""
-    read = plan_of(t, plan_in)
-    return t.part_of((False, read.problems[name]) if name in read.problems else judged(read.plan, name)
-                     for name in names)  # fmt: skip
+    read = plan_of(t, plan_in if failover else _without_failover)
+    share = t.part_of((False, read.problems[name]) if name in read.problems else judged(read.plan, name)
+                      for name in names)  # fmt: skip
+    if failover and share < 1:
+        t.remark = " ".join([t.remark, *troubles(read.plan)])
+    return share
 
 
 @register(
@@ -66,7 +76,7 @@ def region(t: Trial, schedule: Schedule) -> float:
         limits = min(choice.rto_min, component.rto_min_max), min(choice.rpo_min, component.rpo_min_max)
         return is_met(outcome, *limits), told(plan, name, outcome, *limits)
 
-    return each(t, schedule, judged)
+    return each(t, schedule, judged, failover=True)
 
 
 @register(
@@ -100,7 +110,7 @@ def runbook(t: Trial, schedule: Schedule) -> None:
     late = _(
         "Clients are in the other region after {n} min, {ttl} of them until old addresses have run out; it should be "
         "{max} min. The critical path: {path}.",
-        n=number(after, 1), ttl=ttl, max=number(RUNBOOK_MIN), path=path,
+        n=number(after, 2), ttl=ttl, max=number(RUNBOOK_MIN), path=path,
     )  # fmt: skip
     t.expect(after <= RUNBOOK_MIN, late)
 

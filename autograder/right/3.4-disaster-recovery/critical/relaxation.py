@@ -10,7 +10,7 @@ def critical_path(steps):
             for before in step["after"]:
                 if before not in steps:
                     raise ValueError(before)
-                if end[before] + step["minutes"] > end[name]:
+                if via[name] is None or end[before] + step["minutes"] > end[name]:
                     end[name], via[name], moved = end[before] + step["minutes"], before, True
         if not moved:
             break

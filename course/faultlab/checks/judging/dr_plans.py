@@ -16,6 +16,7 @@ from faultlab.models.dr_plan import (
     ALONE,
     PLATFORM,
     Choice,
+    Failover,
     Outcome,
     Plan,
     cost_usd_month,
@@ -36,6 +37,12 @@ COMPONENT_KEYS = ("way", "rto", "rpo", "copies")
 MISTAKE_MIN = {name: (240.0, 60.0) for name, component in PLATFORM.items() if component.data_gb}
 MISTAKE_MIN["analytics"] = (1440.0, 1440.0)
 
+# For each kind of trouble: the steps that bring it about if the second does not wait for the first.
+ORDER = {
+    "notice": [("notice", step) for step in ACTIONS if step != "notice"],
+    "decide": [("decide", "fence"), ("decide", "promote")],
+    "check": [("redirect", "check")],
+}
 TROUBLE = {
     "notice": N_("Nothing notices the outage: customers call after {min}. Let notice come first."),
     "decide": N_("Nobody has decided when the standby is promoted: {min} go by until somebody dares."),
@@ -166,10 +173,19 @@ def is_met(outcome: Outcome, down_max: float, loss_max: float) -> bool:
     return outcome.down_min <= down_max + 1e-9 and outcome.loss_min <= loss_max + 1e-9
 
 
+def _trouble(failover: Failover, name: str, late_min: float) -> str:
+    """Name the step that comes too early; if there is none, a step is missing."""
+    timed, late = failover.timed, spoken(late_min * MINUTE_S)
+    for before, step in ORDER.get(name, ()):
+        if before in timed and step in timed and timed[step].begin < timed[before].end:
+            return _("{step} begins before {before} is done, which costs {min}.", step=step, before=before, min=late)
+    return _(TROUBLE[name], min=late)
+
+
 def troubles(plan: Plan) -> list[str]:
     """What goes wrong when the runbook is followed; a sentence for each."""
     failover = run_book(plan)
-    found = [_(TROUBLE[name], min=spoken(late * MINUTE_S)) for name, late in failover.trouble]
+    found = [_trouble(failover, name, late) for name, late in failover.trouble]
     if failover.two_primaries:
         found.append(
             _("The standby is promoted before the old primary is fenced: both take writes, and one side's are lost.")
