@@ -18,14 +18,16 @@ import random
 from functools import lru_cache
 
 from faultlab.checks.judging import Schedule, Trial, register
-from faultlab.checks.judging.strategies import NotAStrategy, demanded, measured, strategy_in
+from faultlab.checks.judging.strategies import NotAStrategy, demanded, graded, measured, strategy_in
 from faultlab.checks.judging.strategy_report import strategy_report
 from faultlab.i18n import N_, _
-from faultlab.models.cap_strategy import KINDS, Finding, Kind, Result, Strategy, findings, simulate
+from faultlab.models.cap_strategy import KINDS, Finding, Kind, Result, Strategy, simulate
 
 __all__ = ["strategy_report"]
 
 SEEDS = [1, 2, 3]
+# With this seed a read follows a write so closely that a cache of 0.1 s misses it.
+MORE_SEEDS = {"allergies": [5]}
 HIDDEN = 2
 
 
@@ -55,7 +57,7 @@ def judge(t: Trial, name: str, schedule: Schedule) -> None:
     kind = KINDS[name]
     strategy = strategy_of(t, kind)
     for seed in schedule or SEEDS[:1]:
-        found = findings(_run(name, strategy, seed))
+        found = graded(_run(name, strategy, seed))
         t.note(_("seed {seed}:", seed=seed))
         for finding in found:
             t.note(f"{'✓' if finding.met else '✗'} {told(kind, finding)}")
@@ -71,7 +73,9 @@ def _seeds(rng: random.Random) -> Schedule:
 
 
 def _register(name: str, title: str) -> None:
-    @register(f"cap_strategy.{name}", title=title, examples=[SEEDS], generate=_seeds, hidden=HIDDEN)
+    seeds = SEEDS + MORE_SEEDS.get(name, [])
+
+    @register(f"cap_strategy.{name}", title=title, examples=[seeds], generate=_seeds, hidden=HIDDEN)
     def one(t: Trial, schedule: Schedule) -> None:
         judge(t, name, schedule)
 

@@ -171,11 +171,11 @@ def test_what_misses_a_need_by_little_is_not_rounded_to_what_is_demanded(shown, 
 
 def test_a_failure_names_the_seed_and_each_need_that_was_missed_with_what_was_measured():
     verdict = verdict_on(with_trade(merge="last_writer"))
-    assert verdict.message.startswith("With seed 1, needs missed: 2 of 7. (1) nothing goes to two people")
+    assert verdict.message.startswith("With seed 1, needs missed: 2 of 7. (1) nothing is sold twice")
     assert "measured: things for which this is not so:" in verdict.message
     assert "(2) nothing that was accepted is lost; measured:" in verdict.message
 
 
 def test_a_failure_notes_the_needs_that_were_met_too():
     text = verdict_on(with_trade(merge="last_writer")).to_text()
-    assert "✓ 95 of 100 reads take 4 s at most" in text and "✗ nothing goes to two people" in text
+    assert "✓ 95 of 100 reads take 4 s at most" in text and "✗ nothing is sold twice" in text

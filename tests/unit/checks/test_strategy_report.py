@@ -34,7 +34,7 @@ def test_each_need_stands_with_its_sign_and_what_was_measured():
     assert "    ✓ 95 of 100 reads take 30 ms at most [eu: 1 ms]" in text
     assert "✗ trade: needs missed, 2 of 7" in text
     assert re.search(
-        r"✗ nothing goes to two people.* \[things for which this is not so: \d+; the first at [\d.]+ s in \w+\]", text
+        r"✗ nothing is sold twice \[things for which this is not so: \d+; the first at [\d.]+ s in \w+\]", text
     )
 
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable
+from dataclasses import replace
 from typing import Any
 
 from faultlab.checks.judging.quantities import brief
@@ -22,12 +23,15 @@ from faultlab.models.cap_strategy import (
     MARK,
     MERGES,
     NONE,
+    READ,
     REFUSE,
     SERVE,
     SET,
     Finding,
     Kind,
+    Result,
     Strategy,
+    findings,
 )
 
 CHOICES = {
@@ -74,12 +78,12 @@ def strategy_in(data: Any, kind: Kind) -> Strategy | None:
 
 def _copies(kind: Kind, value: Any) -> tuple[str, ...]:
     regions = kind.system.regions
-    right = isinstance(value, list | tuple) and value and all(type(region) is str for region in value)
+    right = isinstance(value, list | tuple | set) and value and all(type(region) is str for region in value)
     if not right or len(set(value)) < len(value) or not set(value) <= set(regions):
         raise NotAStrategy(
             _("{kind}: copies is {value}; it should be a list of different regions out of {regions}.", kind=kind.name,
               value=brief(value), regions=", ".join(regions)))  # fmt: skip
-    return tuple(value)
+    return tuple(sorted(value) if isinstance(value, set) else value)
 
 
 def _hold_numbers(kind: Kind, entry: dict[str, Any], n: int) -> None:
@@ -109,6 +113,20 @@ def _hold_words(kind: Kind, entry: dict[str, Any]) -> None:
     if merge not in possible:
         raise NotAStrategy(_("{kind}: {merge} cannot merge this shape of data; {merges} can.", kind=kind.name,
                              merge=repr(merge), merges=", ".join(possible)))  # fmt: skip
+
+
+# What is graded
+
+
+def graded(result: Result) -> list[Finding]:
+    """What a run shows of the needs that the assignment states. It lets a read of `trade` show an old offer, so there
+    only the sales must have one order."""
+    found = findings(result)
+    if result.kind.name != "trade":
+        return found
+    sales = replace(result, operations=[op for op in result.operations if op.kind != READ])
+    of_sales = next(finding for finding in findings(sales) if finding.need == "one_order")
+    return [of_sales if finding.need == "one_order" else finding for finding in found]
 
 
 # Needs in words
@@ -149,6 +167,8 @@ def demanded(kind: Kind, finding: Finding) -> str:
             return _("no read misses anything that is older than {max}", max=seconds(wanted))
         case "fresh":
             return _("an answer without a mark has everything that was confirmed before")
+        case "one_order" if kind.name == "trade":
+            return _("nothing is sold twice")
         case "one_order":
             return _("nothing goes to two people, and an answer without a mark is right")
         case "none_lost":
@@ -202,7 +222,8 @@ def measured(finding: Finding) -> str:
         "none_lost": lambda: _("lost writes: {n}", n=n),
         "regions_min": lambda: _("writes stored in fewer regions: {n}", n=n),
     }
-    return told[finding.need]() + _since(finding)
+    by_a_read = finding.need == "one_order" and finding.first is not None and finding.first.kind == READ
+    return told[finding.need]() + _since(finding) + (_(", where a read gets a wrong answer") if by_a_read else "")
 
 
 def _in_regions(finding: Finding) -> str:

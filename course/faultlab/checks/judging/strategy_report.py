@@ -17,7 +17,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import Any
 
-from faultlab.checks.judging.strategies import NotAStrategy, demanded, measured, strategy_in
+from faultlab.checks.judging.strategies import NotAStrategy, demanded, graded, measured, strategy_in
 from faultlab.i18n import _, number
 from faultlab.models.cap_strategy import (
     ANSWERED,
@@ -29,7 +29,6 @@ from faultlab.models.cap_strategy import (
     Kind,
     Operation,
     Result,
-    findings,
     simulate,
 )
 
@@ -117,7 +116,7 @@ def _entry(strategies: Any, kind: Kind, seed: int) -> Entry:
     if strategy is None:
         return Entry(kind)
     result = simulate(kind, strategy, seed)
-    return Entry(kind, "", result, findings(result))
+    return Entry(kind, "", result, graded(result))
 
 
 # As HTML

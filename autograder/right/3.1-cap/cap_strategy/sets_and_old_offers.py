@@ -1,0 +1,16 @@
+"""Copies are sets, and a player may see an offer that is gone: nothing is sold twice all the same."""
+
+GAME, CLINICS = {"eu", "us", "asia", "oce"}, {"city", "second", "west", "north"}
+AGREED = {"read": 2, "write": 3, "merge": "none"}
+
+CAP_STRATEGY = {
+    "position": {"copies": GAME},
+    "score": {"copies": GAME, "merge": "counter"},
+    "trade": {"copies": GAME, **AGREED, "partition_read": "serve", "cache_s": 20},
+    "allergies": {"copies": CLINICS, **AGREED, "merge": "set", "partition_read": "mark", "partition_write": "accept"},
+    "results": {"copies": CLINICS, "write": 2, "merge": "set", "partition_write": "accept"},
+    "dispensing": {"copies": CLINICS, **AGREED, "partition_read": "mark"},
+    "files": {"copies": GAME},
+    "pages": {"copies": GAME},
+    "takedowns": {"copies": GAME, "merge": "set", "stale_s": 45},
+}
