@@ -9,12 +9,15 @@ asked which node for what, what was answered, and when. That is enough, because 
    for CP, convergence for AP, and that somebody is answered.
 3. A refused call had no effect. This is judged by the history: a value that was refused, and is read, fits in no order.
 4. The searches lead three nodes to the middle of a write, and try every order of messages from there.
+5. The form of an AP answer (None for a write, no stamp with a value) is judged in `ap_at_once`. The other runs look
+   past it, so that one slip does not cost every point.
 """
 
 from __future__ import annotations
 
 import random
 from collections.abc import Iterable, Sequence
+from dataclasses import replace
 from itertools import pairwise
 
 from faultlab.checks.judging import Schedule, Trial, register
@@ -59,19 +62,29 @@ def write(at_s: float, node: str, value: Plain, key: str = "x") -> Ask:
 
 def played(
     t: Trial, names: Sequence[str], asks: Iterable[Ask], until_s: float, faults: Faults = (), network: Network = STEADY,
-    seed: int = 1,
+    seed: int = 1, any_form: bool = False,
 ) -> tuple[Trace, list[Op]]:  # fmt: skip
     """The run of the learner's class under these names, and what became of each call, in the order of asking. Calls to
-    a node that is down reach nobody, and are none."""
+    a node that is down reach nobody, and are none. `any_form`: see rule 5."""
     clients = [
         Client(f"c{i}", [call], node, at_s, timeout_s=until_s) for i, (at_s, node, call) in enumerate(sorted_(asks), 1)
     ]
     handlers_max = max(HANDLERS_MIN, round(HANDLERS_MAX_PER_S * len(names) * until_s))
     scenario = Scenario(until_s, seed=seed, network=network, faults=faults, clients=clients, events_max=handlers_max)
     trace = run(t, dict.fromkeys(names, t.objects[0]), scenario)
-    ops = operations(trace)
+    ops = [_in_form(op) if any_form else op for op in operations(trace)]
     _informed(t, trace, ops)
     return trace, ops
+
+
+def _has_stamp(value: Plain) -> bool:
+    return isinstance(value, list | tuple) and len(value) == 2 and isinstance(value[0], list | tuple)
+
+
+def _in_form(op: Op) -> Op:
+    if op.call[0] == WRITE:
+        return replace(op, value=None)
+    return replace(op, value=op.value[1]) if _has_stamp(op.value) else op
 
 
 def sorted_(asks: Iterable[Ask]) -> list[Ask]:
@@ -123,7 +136,8 @@ def _moment(trace: Trace, at_s: float) -> int:
 
 def one_register(t: Trial, trace: Trace, ops: Sequence[Op]) -> None:
     """Fail unless the clients' history is that of one register: linearizable, refused calls left out."""
-    refused_values = [op for op in ops if op.kind == "refuse" and op.call[0] == WRITE]
+    taken = [op.call for op in ops if op.kind != "refuse"]  # another write may have brought the same value
+    refused_values = [op for op in ops if op.kind == "refuse" and op.call[0] == WRITE and op.call not in taken]
     for op in ops:
         if op.kind != "reply":
             continue
@@ -146,9 +160,18 @@ def one_register(t: Trial, trace: Trace, ops: Sequence[Op]) -> None:
     bad = next((op for op in ops if op.client == blamed and op.kind), None)
     if bad is None:
         wrong(t, trace, _("The clients' history is not linearizable."))
-    wrong(t, trace, _("{node} was asked for {call} at {at} s and answers {result}. That contradicts what other "
-                      "clients were told.",
-                      node=bad.node, call=bad.text, result=repr(bad.value), at=bad.at), bad.index)  # fmt: skip
+    said = _("{node} was asked for {call} at {at} s and answers {result}. That contradicts what other "
+             "clients were told.", node=bad.node, call=bad.text, result=repr(bad.value), at=bad.at)  # fmt: skip
+    wrong(t, trace, said + _told_before(ops, bad), bad.index)
+
+
+def _told_before(ops: Iterable[Op], bad: Op) -> str:
+    before = [op for op in ops if op.kind == "reply" and op.call[1] == bad.call[1] and op.index < bad.index]
+    told = [
+        f"{op.text} → {op.value!r} ({op.node})" if op.call[0] == READ else f"{op.text} ({op.node})"
+        for op in before[-3:]
+    ]
+    return " " + _("The last calls that were answered before it: {calls}.", calls=", ".join(told)) if told else ""
 
 
 def _informed(t: Trial, trace: Trace, ops: Iterable[Op]) -> None:
@@ -158,7 +181,7 @@ def _informed(t: Trial, trace: Trace, ops: Iterable[Op]) -> None:
     for op in ops:
         if op.kind != "reply" or op.call[0] != READ or op.value is None:
             continue
-        if isinstance(op.value, list | tuple) and len(op.value) == 2 and isinstance(op.value[0], list | tuple):
+        if _has_stamp(op.value):
             wrong(t, trace, _("{node} answers {call} at {at} s with {result}. That is the stamp and the value. "
                               "A client expects the value alone.", node=op.node, call=op.text, at=op.at,
                               result=repr(op.value)), op.index)  # fmt: skip
@@ -171,13 +194,13 @@ def _informed(t: Trial, trace: Trace, ops: Iterable[Op]) -> None:
                               result=repr(op.value)), op.index)  # fmt: skip
 
 
-def says(t: Trial, trace: Trace, op: Op, expected: Plain) -> None:
+def says(t: Trial, trace: Trace, op: Op, expected: Plain, because: str = "") -> None:
     """Fail unless this read was answered with that value."""
     if op.kind != "reply" or not same(op.value, expected):
         _at_once(t, trace, op)
-        wrong(t, trace, _("{node} answers {call} at {at} s with {result}; it should be {expected}.", node=op.node,
-                          call=op.text, at=op.at, result=repr(op.value), expected=repr(expected)),
-              op.index)  # fmt: skip
+        said = _("{node} answers {call} at {at} s with {result}; it should be {expected}.", node=op.node,
+                 call=op.text, at=op.at, result=repr(op.value), expected=repr(expected))  # fmt: skip
+        wrong(t, trace, f"{said} {because}".rstrip(), op.index)
 
 
 def apart(names: Sequence[str], *groups: Iterable[str]) -> list[list[str]]:
@@ -319,6 +342,41 @@ def cp_begun(t: Trial, schedule: Schedule) -> None:
         answered(t, trace, [op for op in begun if op.kind != "refuse"], REFUSE_MAX_S, 5.0)
 
 
+# Stories of three nodes, step by step. A step names the nodes that can talk; a client asks the first of them. "begins"
+# is a write that is cut off after its first round, and "repeats" lets its second round through at last.
+STEPS = {
+    "tie at the loser": "AC begins a, BC writes b, AB reads, CB reads",
+    "tie at the winner": "AC begins a, BC writes b, BA reads, CB reads",
+    "tie half written": "CA begins c, BA writes b, AC reads, AB reads",
+    "tie comes late": "AC begins a, BC begins b, AC reads, BC reads, AC repeats, CA reads",
+    "same again": "CB writes same, AB writes other, CB writes same, CA reads",
+    "same half written": "CB writes same, AB writes other, AB begins same, CA reads, CB reads",
+    "same twice": "AB begins same, CA writes same, CB reads",
+    "two digits": ", ".join([*(f"AC writes v{i}" for i in range(1, 10)), "AB writes v10", "CB reads"]),
+}
+STEPS_WITH_CRASHES = {
+    "own": "AB writes mine, ABC crash, AC reads",
+    "old comes late": "AB begins old, AB reads, BC writes new, ABC repeats, ABC crash, BC reads",
+}
+
+
+def _stepped(steps: str) -> tuple[list[Ask], list[Faults]]:
+    """Calls and faults. A step lasts as long as `TwoRounds` waits before it asks again. A write that stays half done
+    begins in the second half of its step, so that it is always repeated while the links are cut."""
+    asks: list[Ask] = [write(0.1, "A", "first", "y")]
+    faults: list[Faults] = []
+    for i, step in enumerate(steps.split(", ")):
+        group, does, *value = step.split()
+        at_s = round(0.4 + 0.2 * i + (0.1 if does in ("begins", "repeats") else 0.0), 1)
+        faults.append([heal(at_s - 0.005)] if len(group) == 3 else partition(apart("ABC", group), at_s - 0.005))
+        faults.append(partition("A | B | C", at_s + (0.025 if does == "begins" else 0.085)))
+        if does == "crash":
+            faults += [[crash(name, at_s), restart(name, at_s + 0.05)] for name in group]
+        elif does != "repeats":
+            asks.append(write(at_s, group[0], value[0]) if value else read(at_s, group[0]))
+    return asks, [*faults, [heal(at_s + 0.2)]]
+
+
 OF_THREE = ("late", "two writers", "beside")
 STORIES = ("writer", "third", "seldom", *OF_THREE)
 
@@ -333,6 +391,7 @@ STORIES = ("writer", "third", "seldom", *OF_THREE)
         [["seldom", 3, 3]],
         [["two writers", 3, 1]],
         [["beside", 3, 1]],
+        *([[story, 3, 1]] for story in STEPS),
     ],
     generate=lambda rng: [[rng.choice(STORIES), rng.choice([3, 5]), rng.randint(1, 10**6)]],
     hidden=5,
@@ -354,6 +413,8 @@ def _stories(story: str, names: str, rng: random.Random) -> tuple[list[Ask], lis
     heard nothing. In "late" it is the write itself that is late. "two writers" choose the same number. "beside" a write
     a read finds an older value, and must not put it above the new one. Where one node alone has the new value this is
     0, which is a value to be passed on like any other."""
+    if story in STEPS:
+        return _stepped(STEPS[story])
     last = rng.choice(names[2:] if len(names) == 3 else names[3:])
     asks = [write(0.3, last, "old"), write(1.0, "A", 0 if story in ("writer", "third") else "new")]
     if story == "writer":  # nobody but A itself has it
@@ -415,6 +476,7 @@ def _make_memory(rng: random.Random) -> Schedule:
         [["begun", 3, 0]],
         [["stale read", 3, 0]],
         [["stale write", 3, 0]],
+        *([[story, 3, 0]] for story in STEPS_WITH_CRASHES),
     ],
     generate=_make_memory,
     hidden=6,
@@ -438,6 +500,8 @@ def cp_memory(t: Trial, schedule: Schedule) -> None:
 
 def _crashes(how: str, names: str, rng: random.Random) -> tuple[list[Ask], list[Faults], Network]:
     """Calls, faults and a network of one kind of crash."""
+    if how in STEPS_WITH_CRASHES:
+        return *_stepped(STEPS_WITH_CRASHES[how]), STEADY
     asks = [write(0.3, "B", 0, "y"), write(0.6, "A", "x1")]
     if how == "all":
         # A, which has written, is back later than the others.
@@ -570,7 +634,7 @@ def _make_storm(rng: random.Random) -> Schedule:
 STORM_S, STORM_ENDS_S, STORM_CALLS = 12.0, 20.0, 6
 
 
-def _storm(t: Trial, count: int, seed: int, end: Faults = ()) -> tuple[Trace, list[Op]]:
+def _storm(t: Trial, count: int, seed: int, end: Faults = (), any_form: bool = False) -> tuple[Trace, list[Op]]:
     """Crashes, partitions, losses and doubles until STORM_S; clients at every node; and when all is well again, and
     `end` has come, each node is asked for each key."""
     names, rng = NAMES[:count], random.Random(seed)
@@ -585,7 +649,7 @@ def _storm(t: Trial, count: int, seed: int, end: Faults = ()) -> tuple[Trace, li
     calm = [loss(0.1, 0.0), loss(0.0, STORM_S), heal(STORM_S)]
     asks += [read(STORM_ENDS_S - 3.0 + 0.1 * i, name, key) for i, name in enumerate(names) for key in "xy"]
     network = Network(Uniform(0.005, 0.05), duplicate=0.1)
-    return played(t, names, asks, STORM_ENDS_S, [faults, calm, end], network, seed)
+    return played(t, names, asks, STORM_ENDS_S, [faults, calm, end], network, seed, any_form)
 
 
 @register(
@@ -703,7 +767,7 @@ def ap_spreads(t: Trial, schedule: Schedule) -> None:
             key, value, at_s = rng.choice("xy"), rng.choice([*ODD_VALUES, f"v{i}"]), 0.2 + 0.4 * i
             asks += [write(at_s, rng.choice(names), value, key), *(read(at_s + 0.05, name, key) for name in names)]
             expected += [value] * count
-        trace, ops = played(t, names, asks, 5.0, network=QUICK, seed=seed)
+        trace, ops = played(t, names, asks, 3.5, network=QUICK, seed=seed, any_form=True)
         always_answered(t, trace, ops)
         for op, value in zip([op for op in ops if op.call[0] == READ], expected, strict=True):
             says(t, trace, op, value)
@@ -712,13 +776,18 @@ def ap_spreads(t: Trial, schedule: Schedule) -> None:
 @register(
     "cap_register.ap_heals",
     title=N_("2 s after the end of a cut all nodes give the same answers"),
-    examples=[[[3, "A", 1]], [[5, "BD", 2]], [[2, "A", 3]]],
+    examples=[[[3, "A", 1]], [[5, "BD", 2]], [[2, "A", 3]], ["long"], ["many keys"], ["busy"], ["one way"]],
     generate=_make_cuts,
     hidden=5,
 )
 def ap_heals(t: Trial, schedule: Schedule) -> None:
-    """The schedule: for each run how many nodes there are, which of them are cut off from 0.5 s to 4 s, and a seed."""
-    for count, cut_off, seed in schedule or [[3, "A", 1]]:
+    """The schedule: for each run how many nodes there are, which of them are cut off from 0.5 s to 4 s, and a seed;
+    or the name of a story of `_catches_up`."""
+    for step in schedule or [[3, "A", 1]]:
+        if isinstance(step, str):
+            _catches_up(t, step)
+            continue
+        count, cut_off, seed = step
         names, rng = NAMES[:count], random.Random(seed)
         rest = [name for name in names if name not in cut_off]
         asks = [write(0.2, names[0], "old")]
@@ -728,13 +797,30 @@ def ap_heals(t: Trial, schedule: Schedule) -> None:
         asks += [write(1.0, cut_off[0], 0, "here"), write(1.0, rest[0], "there", "there")]
         end_s = 4.0 + CONVERGE_S
         asks += [read(end_s, name, key) for name in names for key in ("x", "here", "there")]
-        trace, ops = played(t, names, asks, end_s + 1.0, partition(apart(names, cut_off), 0.5, 4.0), QUICK, seed)
+        faults = partition(apart(names, cut_off), 0.5, 4.0)
+        trace, ops = played(t, names, asks, end_s + 0.1, faults, QUICK, seed, any_form=True)
         always_answered(t, trace, ops)
         last = [op for op in ops if op.at_s >= end_s]
         for op in last:
             if op.call[1] != "x":
                 says(t, trace, op, 0 if op.call[1] == "here" else "there")
         later_wins(t, trace, ops, agreed(t, trace, last, 4.0))
+
+
+def _catches_up(t: Trial, story: str) -> None:
+    """B misses what A writes, and must have it after the cut. "long" and "many keys" say what the cut is like. "busy":
+    A goes on writing another key. "one way": A can still hear what B says to the write before."""
+    healed_s = 30.0 if story == "long" else 1.2
+    keys = [f"k{i}" for i in range(12)] if story == "many keys" else ["x"]
+    asks = [write(0.3, "A", "old", keys[0]), *(write(0.315, "A", "new", key) for key in keys)]
+    if story == "busy":
+        asks += [write(0.4 + 0.2 * i, "A", i + 1, "y") for i in range(14)]
+    asks += [read(healed_s + CONVERGE_S, "B", key) for key in keys]
+    faults: Faults = [cut("A", "B", 0.312) if story == "one way" else partition("A | B", 0.312), heal(healed_s)]
+    trace, ops = played(t, "AB", asks, healed_s + CONVERGE_S + 0.1, faults, any_form=True)
+    because = _("A wrote it during a cut that ended at {at} s.", at=number(healed_s, 1))
+    for op in ops[-len(keys) :]:
+        says(t, trace, op, "new", because)
 
 
 @register(
@@ -754,7 +840,7 @@ def ap_relay(t: Trial, schedule: Schedule) -> None:
             faults.append(partition(groups, 2.0 * i))
         faults.append(crash(chain[0], 2.0))
         asks.append(read(end_s, chain[-1]))
-        trace, ops = played(t, sorted(chain), asks, end_s + 0.5, faults, QUICK)
+        trace, ops = played(t, sorted(chain), asks, end_s + 0.1, faults, QUICK, any_form=True)
         says(t, trace, ops[-1], "news")
 
 
@@ -775,6 +861,10 @@ def _make_writers(rng: random.Random) -> Schedule:
         [["after", 3, ["C", "A", 3]]],
         [["late", 2, []]],
         [["same", 3, []]],
+        [["same heard", 2, []]],
+        [["one above", 2, []]],
+        [["passed on", 4, []]],
+        [["apart", 2, [["A", 10], ["B", 9]]]],
     ],
     generate=_make_writers,
     hidden=5,
@@ -782,7 +872,9 @@ def _make_writers(rng: random.Random) -> Schedule:
 def ap_last_writer(t: Trial, schedule: Schedule) -> None:
     """The schedule: for each run a story, how many nodes there are, and who writes how often. "apart": all are alone.
     "after": one writes, and the other, who has heard of it, writes once, with a clock that is slow. "late": an old
-    message comes at last. "same": the last node writes what stands there already, while A writes something else."""
+    message comes at last. "same": the last node writes what stands there already, while A writes something else.
+    "same heard": a node hears its own value with a higher stamp. "one above": A has heard and read more than B, and
+    its value is later in the alphabet, but none of that counts. "passed on": a stamp keeps its writer's name."""
     for story, count, who in schedule or [["apart", 2, [["A", 2], ["B", 1]]]]:
         names = NAMES[:count]
         if story == "apart":
@@ -790,37 +882,50 @@ def ap_last_writer(t: Trial, schedule: Schedule) -> None:
                       for place, (name, times) in enumerate(who)]  # fmt: skip
             asks = [ask for one in writes for ask in one]
             name, times = max(who, key=lambda pair: (pair[1], pair[0])) if who else ("A", 0)
-            expected = f"{name}{times - 1}"
+            expected, stamp = f"{name}{times - 1}", (times, name)
             faults: list[Faults] = [partition([[name] for name in names], 0.0, 3.0)]
         elif story == "after":
             first, second, times = who
             asks = [write(0.3 + 0.1 * i, first, f"old {i}") for i in range(times)] + [write(2.0, second, "new")]
             expected, faults = "new", [skew(second, 0.0, -30.0), partition(apart(names, second), 1.5, 3.0)]
+            stamp = (times + 1, second)
         elif story == "same":
             asks = [write(0.3, "A", "same"), write(1.2, "A", "other"), write(1.4, names[-1], "same")]
             expected, faults = "same", [partition([[name] for name in names], 1.0, 3.0)]
+            stamp = (2, names[-1])
+        elif story == "same heard":
+            asks = [write(0.3, "A", "same"), write(1.3, "B", "same"), write(2.3, "A", "new")]
+            expected, stamp, faults = "new", (3, "A"), []
+        elif story == "one above":
+            asks = [write(0.3, "B", "old"), read(0.4, "A"), write(1.2, "B", "apple"), write(1.8, "A", "pear")]
+            expected, stamp, faults = "apple", (2, "B"), [partition("A | B", 0.315, 3.0)]
+        elif story == "passed on":
+            asks, expected, stamp = [write(0.3, "A", "of A"), write(0.3, "C", "of C")], "of C", (1, "C")
+            faults = [partition("A D | B | C", 0.0), partition("A | B D | C", 0.9, 3.0)]
         else:
             # The first message of all is late, also if the nodes talk to each other by a timer, too.
             asks, expected = [write(0.3, "A", "old"), write(0.8, "A", "new"), read(2.33, "B")], "new"
-            faults = [delay("A", "B", 1, 2.0)]
+            stamp, faults = (2, "A"), [delay("A", "B", 1, 2.0)]
         asks += [read(3.0 + CONVERGE_S, name) for name in names]
-        trace, ops = played(t, names, asks, 6.0, faults)
+        trace, ops = played(t, names, asks, 5.1, faults, any_form=True)
         always_answered(t, trace, ops)
+        because = _("By the rules that write has the highest stamp, {stamp}.", stamp=repr(stamp))
         for op in ops:
-            if op.call[0] == READ:
-                says(t, trace, op, expected)
+            if op.call[0] == READ and op.at_s > 2.0:
+                says(t, trace, op, expected, because)
 
 
 @register(
     "cap_register.ap_memory",
     title=N_("After a crash a node still has what it wrote and what it heard"),
-    examples=[[["own", "A"]], [["heard", "B"]], [["stamp", "A"]]],
+    examples=[[["own", "A"]], [["heard", "B"]], [["stamp", "A"]], [["own", "C"]], [["both", "B"]]],
     generate=lambda rng: [[rng.choice(["own", "heard", "stamp"]), rng.choice("ABC")]],
     hidden=4,
 )
 def ap_memory(t: Trial, schedule: Schedule) -> None:
     """The schedule: for each run what should be remembered, and by which of three nodes. It crashes at 1 s, or right
-    after it has acknowledged a write, and is back at 2 s, alone until 3 s."""
+    after it has acknowledged a write, and is back at 2 s, alone until 3 s. "both": it writes one key, which nobody
+    hears of, and then hears of another."""
     for what, node in schedule or [["own", "A"]]:
         names, other = "ABC", "ABC"[("ABC".index(node) + 1) % 3]
         alone = partition(apart(names, node), 0.0 if what == "own" else 0.9, 3.0)
@@ -829,8 +934,14 @@ def ap_memory(t: Trial, schedule: Schedule) -> None:
         asks += [write(0.46, other, f"more {i}") for i in range(3)] if what == "stamp" else []
         asks += [write(2.5, node, "new")] if what == "stamp" else [read(2.5, node)]
         asks += [read(3.0 + CONVERGE_S, name) for name in names]
-        trace, ops = played(t, names, asks, 6.0, [alone, crash(node, crash_s), restart(node, 2.0)])
+        faults: list[Faults] = [alone, [crash(node, crash_s), restart(node, 2.0)]]
+        if what == "both":
+            asks += [write(0.3, node, "mine", "y"), read(2.6, node, "y")]
+            faults.append([cut(node, name, 0.25) for name in names if name != node])
+        trace, ops = played(t, names, asks, 5.1, faults, any_form=True)
         always_answered(t, trace, ops)
+        if what == "both":
+            says(t, trace, next(op for op in ops if op.at_s == 2.6), "mine")
         if what != "stamp":
             says(t, trace, next(op for op in ops if op.at_s == 2.5), 0)
         last = [op for op in ops if op.at_s >= 3.0 + CONVERGE_S]
@@ -849,6 +960,8 @@ def ap_memory(t: Trial, schedule: Schedule) -> None:
 def ap_orders(t: Trial, schedule: Schedule) -> None:
     """The schedule: seeds of random ways through the orders of messages of three nodes, two of which are asked to
     write, and read."""
+    # The search would take a value that comes with its stamp for an old one; a run names the real mistake.
+    played(t, "AB", [write(0.1, "A", 1), read(0.2, "A")], 0.3)
     for seed in schedule or [1]:
         clients = [
             Client("ann", [(WRITE, "x", 1), (WRITE, "x", 2)], "A"),
@@ -877,7 +990,7 @@ def ap_storm(t: Trial, schedule: Schedule) -> None:
     for count, seed in schedule or [[3, 1]]:
         down_s = STORM_S + CONVERGE_S + 0.5
         all_down: list[Faults] = [[crash(name, down_s), restart(name, down_s + 0.5)] for name in NAMES[:count]]
-        trace, ops = _storm(t, count, seed, all_down)
+        trace, ops = _storm(t, count, seed, all_down, any_form=True)
         always_answered(t, trace, ops)
         final = agreed(t, trace, [op for op in ops if op.at_s >= STORM_ENDS_S - 3.1], STORM_S)
         later_wins(t, trace, ops, final)

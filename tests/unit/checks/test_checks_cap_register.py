@@ -176,7 +176,7 @@ class ReadsOnlyItself(model.CPRegister):
 def test_the_trace_opens_at_the_answer_that_fits_in_no_order():
     verdict = verdict_on("cap_register.cp_reads", ReadsOnlyItself)
     said = "C was asked for read x at 1.1 s and answers 'old'. That contradicts what other clients were told."
-    assert verdict.message == said
+    assert verdict.message == f"{said} The last calls that were answered before it: write x='old' (C), read x → 0 (A)."
     event = Trace.from_json(verdict.trace)[verdict.at]
     assert (event.kind, event.node, event.detail[1]) == ("reply", "C", "old")
 
@@ -204,7 +204,18 @@ def test_a_value_that_comes_with_its_stamp_is_told_from_one_that_nobody_has_sent
             else:
                 super().on_request(ctx, request, call)
 
-    assert "That is the stamp and the value." in verdict_on("cap_register.ap_spreads", TellsTheStamp).message
+    assert "That is the stamp and the value." in verdict_on("cap_register.ap_at_once", TellsTheStamp).message
+
+
+def test_the_form_of_an_answer_is_not_held_against_the_way_news_spreads():
+    class EchoesWrites(model.APRegister):
+        def on_request(self, ctx, request, call):
+            if call[0] == "write":
+                ctx.reply(request, call[2])
+            super().on_request(ctx, request, call)
+
+    for name, status in (("cap_register.ap_at_once", judging.WRONG), ("cap_register.ap_spreads", judging.RIGHT)):
+        assert verdict_on(name, EchoesWrites, with_schedule(name, [])).status == status
 
 
 def test_every_sentence_is_said_in_russian():

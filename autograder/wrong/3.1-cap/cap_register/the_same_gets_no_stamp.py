@@ -4,7 +4,7 @@ CHECK = "cap_register.ap_last_writer"
 REPLACE = [
     (
         "        highest = max((stamp[0] for",
-        "        if self.known.get(call[1], (NO_STAMP, None))[1] == call[2]:\n"
+        "        if self.store.get(call[1], NOTHING)[1] == call[2]:\n"
         "            ctx.reply(request)\n"
         "            return\n"
         "        highest = max((stamp[0] for",
