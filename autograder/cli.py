@@ -398,20 +398,43 @@ def progress(student: str | None) -> None:
 
 
 @command(N_("Write the grades as CSV, with a status that tells a missing grade from a zero."))
-@click.argument("path", default="grades.csv", type=click.Path(dir_okay=False, path_type=Path))
+@click.argument("path", required=False, type=click.Path(dir_okay=False, path_type=Path))
 @click.option("--block", is_flag=True, help=N_("The grade of the whole block instead: a row for each learner."))
-def export(path: Path, block: bool) -> None:
-    from autograder.progress import write_blocks
+@click.option(
+    "--for",
+    "target",
+    type=click.Choice(["moodle", "canvas", "csv"], case_sensitive=False),
+    help=N_("A table for Moodle, Canvas or a spreadsheet. Without PATH it goes to grading/export/."),
+)
+@click.option("--assignment", help=N_("Only this assignment."))
+def export(path: Path | None, block: bool, target: str | None, assignment: str | None) -> None:
+    from autograder.lms.exporting import export_grades
 
     course = Course()
-    rows = course.rows()
-    if not rows:
-        raise CourseError(_("Nothing is graded yet."))
-    if block:
-        write_blocks(rows, path)
-    else:
-        course.export(path)
-    click.echo(str(path))
+    written, remarks = export_grades(course, path, target, assignment, block)
+    click.echo(str(path or course.shown(written)))
+    for remark in remarks:
+        click.echo(remark, err=True)
+
+
+@main.command("import", cls=TranslatedCommand, help=N_("Take in work from Moodle, Canvas, an archive or a folder."))
+@click.argument("source", required=False, metavar="ARCHIVE|FOLDER|NOTEBOOK", type=click.Path(path_type=Path))
+@click.option("--roster", type=click.Path(path_type=Path), help=N_("The list of the class, as CSV."))
+@click.option("--assignment", help=N_("Only this assignment."))
+@click.option("--student", help=N_("All of it is the work of the learner with this id."))
+@_mended
+def import_(source: Path | None, roster: Path | None, assignment: str | None, student: str | None) -> None:
+    from autograder.lms.importing import import_work
+
+    def wait() -> None:
+        click.echo(_("Another `faultlab grade` is at work here: waiting for its end."), err=True)
+
+    done = import_work(Course(), source, roster, assignment, student, wait)
+    for line in done.told:
+        click.echo(line)
+    for line in done.left:
+        click.echo(line, err=True)
+    sys.exit(1 if done.left else 0)
 
 
 if __name__ == "__main__":

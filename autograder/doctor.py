@@ -22,7 +22,6 @@ from __future__ import annotations
 
 import base64
 import binascii
-import codecs
 import json
 import re
 from collections.abc import Iterable
@@ -162,9 +161,8 @@ def read(data: bytes) -> Data:
     if not data.strip():
         raise Ungradable(_("The file is empty. Save the notebook in JupyterLab and submit again."))
     try:
-        # Windows writes UTF-16 where a program's output goes into a file, and marks it.
-        encoding = "utf-16" if data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)) else "utf-8-sig"
-        raw = json.loads(data.decode(encoding))
+        # Windows writes UTF-16 where a program's output goes into a file.
+        raw = json.loads(data.decode(json.detect_encoding(data)))
     except UnicodeDecodeError as error:
         raise Ungradable(_("The file is not text, so it is no notebook. Submit the .ipynb file itself.")) from error
     except ValueError as error:
@@ -206,12 +204,22 @@ def claims(raw: Data) -> set[str]:
     return {cell.claim for cell in _cells(raw) if cell.claim}
 
 
+def marks(raw: Data) -> set[str]:
+    """All that the cells of a notebook may be recognised by: grade_ids, cell ids and texts."""
+    return {mark for cell in _cells(raw) for mark in (cell.claim, cell.id, cell.source.strip()) if mark}
+
+
+def shared_cells(found: set[str], trusted: list[Trusted]) -> int:
+    """How many of an assignment's cells a notebook with these `marks` has."""
+    return sum(t.grade_id in found or (t.is_test and t.source.strip() in found) for t in trusted)
+
+
 def _cells(raw: Data) -> Iterable[_Cell]:
     """Cells of any notebook format. Before format 4 they stood in worksheets, with the code as `input`."""
     found = raw.get("cells")
     if found is None:
         sheets = [s for s in raw["worksheets"] if isinstance(s, dict)]
-        found = [c for s in sheets for c in s.get("cells", []) if isinstance(s.get("cells"), list)]
+        found = [c for s in sheets if isinstance(s.get("cells"), list) for c in s["cells"]]
     for cell in found[:CELLS_MAX]:
         if not isinstance(cell, dict):
             continue

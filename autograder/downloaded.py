@@ -29,11 +29,11 @@ def take_in(course: Course, path: Path) -> tuple[str, Path | None]:
         raise CourseError(_("{path}: no such notebook.", path=path))
     try:
         data = path.read_bytes()
-        claimed = doctor.claims(doctor.read(data))
+        marks = doctor.marks(doctor.read(data))
     except (doctor.Ungradable, OSError, RecursionError) as error:
         raise CourseError(_("{path} was not handed in. {why}", path=path, why=error)) from error
     cells = {name: trusted_in(course.released_notebook(name)) for name in course.assignments()}
-    shared = {name: len(claimed & {cell.grade_id for cell in found}) for name, found in cells.items()}
+    shared = {name: doctor.shared_cells(marks, found) for name, found in cells.items()}
     name = max(shared, key=lambda one: (shared[one], path.stem.startswith(one)), default="")
     if not shared.get(name):
         why = _("It belongs to no assignment. There are: {known}.", known=", ".join(cells))

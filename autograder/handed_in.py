@@ -7,6 +7,7 @@ May. With a deadline that costs points. So what it would misread is written anew
 from __future__ import annotations
 
 import datetime
+import json
 import re
 from pathlib import Path
 
@@ -42,6 +43,15 @@ def settle_time(folder: Path) -> datetime.datetime | None:
         new.write_text(f"{when} UTC", encoding="utf-8")
         new.replace(path)
     return when
+
+
+def written_in(path: Path) -> str:
+    """The time in a timestamp file, in a form that nbgrader reads; "" if there is none. The file stays as it is."""
+    try:
+        data = path.read_bytes()
+        return f"{time_in(data.decode(json.detect_encoding(data)).strip())} UTC"
+    except (OSError, ValueError, OverflowError):
+        return ""
 
 
 def unreadable(folder: Path) -> Path:

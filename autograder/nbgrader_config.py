@@ -81,3 +81,7 @@ if (programs := str(Path(sys.executable).parent)) not in os.environ.get("PATH", 
 for needed in (GRADING / "exchange", ROOT / "work") if FOUND else ():
     with contextlib.suppress(OSError):
         needed.mkdir(parents=True, exist_ok=True)
+
+# `nbgrader zip_collect` unpacks learners' files, which belong below grading/. A course that has nbgrader's own folder
+# keeps its archives there.
+c.ZipCollectApp.downloaded_directory = "downloaded" if (ROOT / "downloaded").is_dir() else "grading/downloaded"

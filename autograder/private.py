@@ -11,6 +11,13 @@ from pathlib import Path
 from faultlab.checks import judging
 from faultlab.checks.judging import registry
 
+RANGES = re.compile(r"\s*\d+(-\d+)?(\s*,\s*\d+(-\d+)?)*\s*")
+RANGE_MAX = 1_000_000
+# What people and their editors put into JSON. The first group is a string, in which it means nothing.
+COMMENT = re.compile(r'("(?:[^"\\]|\\.)*")|//[^\n]*|/\*.*?\*/', re.DOTALL)
+LAST_COMMA = re.compile(r'("(?:[^"\\]|\\.)*")|,(?=\s*[]}])')
+TYPOGRAPHY = str.maketrans("“”«»–\xa0\x1a", '""""-  ')
+
 
 @dataclass(frozen=True)
 class Private:
@@ -62,15 +69,38 @@ def _import_file(path: Path) -> None:
 
 
 def _read_seeds(text: str) -> dict[str, list[int]]:
-    if re.fullmatch(r"\s*\d+(-\d+)?(\s*,\s*\d+(-\d+)?)*\s*", text):
-        numbers: list[int] = []
-        for part in text.split(","):
-            first, _dash, last = part.strip().partition("-")
-            numbers += range(int(first), int(last or first) + 1)
-        return {"*": numbers}
     try:
-        data = json.loads(Path(text).read_text(encoding="utf-8"))
-        return {str(name): [int(n) for n in numbers] for name, numbers in data.items()}
-    except (OSError, ValueError, AttributeError, TypeError) as error:
+        if RANGES.fullmatch(text):
+            return {"*": _numbers(text)}
+        data = Path(text).read_bytes()
+        plain = data.decode(json.detect_encoding(data), "replace").translate(TYPOGRAPHY)
+        for extra in (COMMENT, LAST_COMMA):
+            plain = extra.sub(lambda match: match[1] or "\n" * match[0].count("\n"), plain)
+        # As pairs, so that a check which is named twice keeps all its seeds.
+        read = json.loads(plain, object_pairs_hook=tuple)
+        found: dict[str, list[int]] = {}
+        for name, value in read if isinstance(read, tuple) else [("*", read)]:
+            found.setdefault(name.strip(), []).extend(_numbers(value))
+        return found
+    except (OSError, ValueError, RecursionError) as error:
         what = f'{text}: seeds are "7", "100-119,205" or a JSON file {{"<check or *>": [numbers]}}'
-        raise ValueError(what) from error
+        raise ValueError(f"{what} ({getattr(error, 'strerror', error)})") from error
+
+
+def _numbers(value: object) -> list[int]:
+    """The seeds in 7, "7", "100-119,205" or a list of these."""
+    if isinstance(value, list):
+        return [number for one in value for number in _numbers(one)]
+    if type(value) is int or (isinstance(value, float) and value.is_integer()):
+        return [int(value)]
+    if not isinstance(value, str):
+        raise ValueError(f"{json.dumps(value)[:50]} is no whole number")
+    if not RANGES.fullmatch(value):
+        return [int(value)]
+    numbers: list[int] = []
+    for part in value.split(","):
+        first, _dash, last = part.strip().partition("-")
+        if not 0 <= int(last or first) - int(first) < RANGE_MAX:
+            raise ValueError(f"{part.strip()} must run upwards, over at most {RANGE_MAX} seeds")
+        numbers += range(int(first), int(last or first) + 1)
+    return numbers

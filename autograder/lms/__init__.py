@@ -1,0 +1,12 @@
+"""Work comes from Moodle, Canvas or a person, and grades go back: `faultlab import` and `faultlab export`.
+
+The way in, which `importing` leads:
+
+1. `archives` lists the files that came, and unpacks within limits.
+2. `layouts` reads from their names who sent each.
+3. `notebooks` reads from the cells which assignment they answer.
+4. `people` finds the learner and the id, by `names` and a `roster`; `records` keeps what it has learnt.
+5. `placing` puts the work into `grading/submitted/`.
+
+The way out is `exporting`. `text` reads bytes that do not name their encoding.
+"""

@@ -1,0 +1,238 @@
+"""`faultlab export`: the grades as a table for Moodle, for Canvas, for a spreadsheet, or as nbgrader writes them.
+
+1. An LMS gets finished grades only. It has no place for a status, so a part that waits would look like a zero.
+2. It gets only learners whom it can match: Moodle gives up the whole file at any other. Those are named.
+3. What it matches by is written as it is. Any other name that a spreadsheet would compute gets an apostrophe.
+
+Sources: Moodle's "Grade import" and grade/import/csv/classes/load_data.php; Canvas's lib/gradebook_importer.rb.
+"""
+
+from __future__ import annotations
+
+import csv
+import io
+import re
+from collections import Counter
+from dataclasses import dataclass, field, replace
+from pathlib import Path
+from typing import Any
+
+from autograder import block, progress, standing, submission
+from autograder.course import Course, CourseError
+from autograder.lms.people import Person
+from autograder.lms.records import COLUMNS, Records
+from faultlab.i18n import N_, _, language
+
+OUR_PLUGIN = "autograder.grades.StatusExport"
+PLUGIN_SETTINGS = ("ExportPlugin", "CsvExportPlugin", "StatusExport")
+NAMES = ("student_id", "last_name", "first_name", "email")
+SCORES = ("raw_score", "late_submission_penalty", "score", "max_score", "status")
+PLAIN = ("assignment", "duedate", "timestamp", *NAMES, *SCORES)
+# A key, the title of its column, and what Moodle's "Map to" calls it.
+MOODLE_KEYS = (
+    ("email", "Email address", "useremail"),
+    ("login", "Username", "username"),
+    ("number", "ID number", "useridnumber"),
+)
+BLOCK = "block"
+# What a spreadsheet takes for a number or a date: 007, 1e5, 3-2.
+NUMERIC = re.compile(r"\d[\d .,:/-]*([eE][+-]?\d+)?")
+
+Rows = list[dict[str, Any]]
+Table = list[list[Any]]
+
+
+@dataclass
+class Grades:
+    """The columns with their points, the finished grades by student and column, and whose grades are `waiting`."""
+
+    points: dict[str, float] = field(default_factory=dict)
+    scores: dict[str, dict[str, float]] = field(default_factory=dict)
+    waiting: set[str] = field(default_factory=set)
+
+    def of(self, person: Person, missing: str) -> list[str]:
+        scores = self.scores[person.id]
+        return [_number(scores[column]) if column in scores else missing for column in self.points]
+
+
+def export_grades(
+    course: Course, path: Path | None, target: str | None, assignment: str | None = None, whole: bool = False
+) -> tuple[Path, list[str]]:
+    """Write the table for `target`, of one assignment, of all, or of the `whole` block. Returns where it is, and what
+    the instructor should know."""
+    if assignment and whole:
+        raise CourseError(_("--block counts all assignments, so it does not go with --assignment."))
+    rows = [row for row in course.rows() if assignment in (None, row["assignment"])]
+    if not rows:
+        if assignment:
+            course.released(assignment)
+        raise CourseError(_("Nothing is graded yet."))
+    if target is None:
+        path = path or Path("grades.csv")
+        _write_plain(course, rows, path, assignment, whole)
+        return path, []
+    if whole:
+        rows += _never_graded(course, rows)
+    # A Russian Excel splits at semicolons, and reads 12.5 as the 12th of May.
+    separator, point = (";", ",") if target == "csv" and language() == "ru" else (",", ".")
+    remarks: list[str] = []
+    if target == "csv":
+        table = [[_cell(value, point) for value in row] for row in (_of_block if whole else _of_assignments)(rows)]
+    else:
+        table = _for_lms(course, rows, target, whole, remarks)
+    if path is None:
+        path = course.grading / "export" / f"{target}-{BLOCK if whole else assignment or 'all'}.csv"
+        path.parent.mkdir(parents=True, exist_ok=True)
+    # Excel knows UTF-8 by its mark only, and both LMSs pass over it.
+    _write(path, table, "utf-8-sig", separator)
+    return path, remarks
+
+
+def _write_plain(course: Course, rows: Rows, path: Path, assignment: str | None, whole: bool) -> None:
+    config = course.config
+    if whole:
+        progress.write_blocks(rows, path)
+    elif config.ExportApp.plugin_class != OUR_PLUGIN or any(config.get(section) for section in PLUGIN_SETTINGS):
+        if assignment:
+            config.ExportPlugin.assignment = [assignment]
+        course.export(path)
+    else:
+        _write(path, [list(PLAIN), *([standing.as_text(row[key]) for key in PLAIN] for row in rows)], "utf-8", ",")
+
+
+def _write(path: Path, table: Table, encoding: str, separator: str) -> None:
+    text = io.StringIO()
+    csv.writer(text, delimiter=separator).writerows(table)
+    path.write_bytes(text.getvalue().encode(encoding, "replace"))
+
+
+def _never_graded(course: Course, rows: Rows) -> Rows:
+    """Rows for work on assignments that the gradebook has not heard of: the block waits for that too."""
+    people = {row["student_id"]: row for row in rows}
+    return [
+        {**people[student], "assignment": name, "status": standing.NOT_GRADED, "score": None}
+        for name in set(block.EXERCISES) - {row["assignment"] for row in rows}
+        for student in submission.students(course.grading / "submitted", name)
+        if student in people
+    ]
+
+
+def _in_block(rows: Rows) -> set[str]:
+    """Who has any grade that counts for the block."""
+    return {row["student_id"] for row in rows if row["score"] is not None and row["assignment"] in block.EXERCISES}
+
+
+def _number(value: float) -> str:
+    return f"{value:.2f}".rstrip("0").rstrip(".")
+
+
+def _cell(value: str | float | None, point: str = ".") -> str:
+    if isinstance(value, str):
+        return f"'{value}" if NUMERIC.fullmatch(value) else standing.as_text(value)
+    return "" if value is None else _number(value).replace(".", point)
+
+
+# For a spreadsheet
+
+
+def _of_assignments(rows: Rows) -> Table:
+    found = {(row["student_id"], row["assignment"]): [row["score"], row["status"]] for row in rows}
+    assignments = sorted({row["assignment"] for row in rows})
+    table = [[*NAMES, *(title for name in assignments for title in (name, f"{name} status"))]]
+    for student, row in sorted({row["student_id"]: row for row in rows}.items()):
+        grades = (found.get((student, name), [None, standing.NOT_SUBMITTED]) for name in assignments)
+        table.append([*(row[name] for name in NAMES), *(value for grade in grades for value in grade)])
+    return table
+
+
+def _of_block(rows: Rows) -> Table:
+    people, graded = {row["student_id"]: row for row in rows}, _in_block(rows)
+    table: Table = [[*NAMES, *(area.key for area in block.AREAS), "total", "not_graded", "passed"]]
+    for student, grade in progress.blocks(rows).items():
+        areas = [(grade.areas[area.key], area.points) for area in block.AREAS]
+        points = [got.earned if got.earned or got.possible < most else None for got, most in areas]
+        total = grade.total.earned if student in graded else None
+        names = [people[student][name] for name in NAMES]
+        table.append([*names, *points, total, grade.total.waiting, "yes" if grade.passed else "no"])
+    return table
+
+
+# For an LMS
+
+
+def _for_lms(course: Course, rows: Rows, target: str, whole: bool, remarks: list[str]) -> Table:
+    grades = _finished_blocks(rows) if whole else _finished(rows)
+    if not grades.scores:
+        raise CourseError(_("No grade is finished yet. `faultlab progress` shows what waits, for you or the grader."))
+    known = Records.read(course).people.known
+    people = [
+        replace(known.get(student) or Person(student), **{column: row[column] for column in COLUMNS if row[column]})
+        for student, row in sorted({row["student_id"]: row for row in rows}.items())
+        if student in grades.scores
+    ]
+    table, matched = _moodle(people, grades, remarks) if target == "moodle" else _canvas(people, grades)
+    if unmatched := sorted(grades.scores.keys() - {person.id for person in matched}):
+        text = N_("Left out, because {lms} could not match them: {names}. Give its list to `faultlab import --roster`.")
+        remarks.append(_(text, lms=target.title(), names=", ".join(unmatched)))
+        if not matched:
+            raise CourseError(remarks[-1])
+    if grades.waiting:
+        text = N_("Grades that are not finished are left out: {names}. `faultlab progress` shows what waits.")
+        remarks.append(_(text, names=", ".join(sorted(grades.waiting))))
+    return table
+
+
+def _finished(rows: Rows) -> Grades:
+    grades = Grades()
+    for row in rows:
+        if row["status"] == standing.GRADED:
+            grades.points[row["assignment"]] = row["max_score"]
+            grades.scores.setdefault(row["student_id"], {})[row["assignment"]] = row["score"]
+        elif row["status"] != standing.NOT_SUBMITTED:
+            grades.waiting.add(row["student_id"])
+    return grades
+
+
+def _finished_blocks(rows: Rows) -> Grades:
+    grades, graded = Grades({BLOCK: block.POINTS}), _in_block(rows)
+    for student, grade in progress.blocks(rows).items():
+        if grade.total.waiting:
+            grades.waiting.add(student)
+        elif student in graded:
+            grades.scores[student] = {BLOCK: grade.total.earned}
+    return grades
+
+
+def _keys(people: list[Person], key: str) -> dict[str, str]:
+    """By id, the values that an LMS can match: nobody else has them, and they call nothing in a spreadsheet."""
+    values = {person.id: getattr(person, key) for person in people}
+    times = Counter(value.casefold() for value in values.values())
+    harmless = re.compile(r"\w.*|[\w.@+-]+")
+    return {one: value for one, value in values.items() if times[value.casefold()] == 1 and harmless.fullmatch(value)}
+
+
+def _moodle(people: list[Person], grades: Grades, remarks: list[str]) -> tuple[Table, list[Person]]:
+    key, title, map_to = max(MOODLE_KEYS, key=lambda one: len(_keys(people, one[0])))
+    keys = _keys(people, key)
+    matched = [person for person in people if person.id in keys]
+    remarks.append(_('In Moodle, map from "{column}" to "{field}".', column=title, field=map_to))
+    if any(score > 100 for scores in grades.scores.values() for score in scores.values()):
+        remarks.append(_("Some grades are above 100. Moodle takes these only if the site allows unlimited grades."))
+    # For a new grade item, only a dash is no grade.
+    lines = [[keys[p.id], _cell(p.first_name), _cell(p.last_name), *grades.of(p, "-")] for p in matched]
+    return [[title, "First name", "Last name", *grades.points], *lines], matched
+
+
+def _canvas(people: list[Person], grades: Grades) -> tuple[Table, list[Person]]:
+    """Canvas would match by the name too, and give the grade to the first of two namesakes."""
+    keys = [_keys(people, key) for key in ("canvas", "number", "login")]
+    matched = [person for person in people if any(person.id in found for found in keys)]
+    table = [
+        ["Student", "ID", "SIS User ID", "SIS Login ID", "Section", *grades.points],
+        ["Points Possible", "", "", "", "", *map(_number, grades.points.values())],
+    ]
+    for person in matched:
+        name = ", ".join(filter(None, (person.last_name, person.first_name))) or person.id
+        ids = [found.get(person.id, "") for found in keys]
+        table.append([_cell(name), *ids, _cell(person.section), *grades.of(person, "")])
+    return table, matched

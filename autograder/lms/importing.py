@@ -1,0 +1,196 @@
+"""`faultlab import`: from what came to submissions that `faultlab grade` finds.
+
+Everything is read and decided before anything is written. Then the learners are recorded, and only then their work is
+placed, so that an import which was cut off gives the same ids when it is called again.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import errno
+import shutil
+from collections import Counter, defaultdict
+from collections.abc import Callable, Iterable, Iterator
+from dataclasses import dataclass, field, replace
+from pathlib import Path
+
+from autograder.course import NAME, Course, CourseError
+from autograder.lms import records
+from autograder.lms.archives import File, files_of
+from autograder.lms.layouts import Parcel, Sorter
+from autograder.lms.notebooks import Reader, Work
+from autograder.lms.people import VALUE_CHARS_MAX, People, Person
+from autograder.lms.placing import Outcome, place
+from autograder.lms.roster import read_roster
+from faultlab.i18n import N_, _
+
+NAMES_MAX = 30
+OUTCOMES = {
+    Outcome.REPLACED: N_("The earlier work of these is kept in grading/replaced/: {names}."),
+    Outcome.SUPERSEDED: N_(
+        "Imported before and changed here since, so left as it is (--student takes it all the same): {names}."
+    ),
+}
+# By student and assignment, what claims that folder.
+Plan = dict[tuple[str, str], list[tuple[Parcel, Work]]]
+
+
+@dataclass
+class Report:
+    """What was done, and what was `left` out: a line each."""
+
+    told: list[str] = field(default_factory=list)
+    left: list[str] = field(default_factory=list)
+
+    def leave(self, parcel: Parcel, why: object) -> None:
+        self.left.append(_("Not placed: {name}. {why}", name=parcel.where, why=why))
+
+    def name(self, text: str, ids: Iterable[str], most: int | None = None) -> None:
+        if names := sorted(ids):
+            more = f", ... ({len(names)})" if most and len(names) > most else ""
+            self.told.append(_(text, names=", ".join(names[:most]) + more))
+
+
+def import_work(
+    course: Course,
+    source: Path | None,
+    roster: Path | None = None,
+    assignment: str | None = None,
+    student: str | None = None,
+    wait: Callable[[], None] = lambda: None,
+) -> Report:
+    """Take in work, a roster or both. CourseError if either is refused as a whole; nothing has changed then."""
+    if source is None and roster is None:
+        raise CourseError(_("Name an archive, a folder or a notebook, or give --roster."))
+    if assignment:
+        course.released(assignment)
+    rows = read_roster(roster) if roster else []
+    report = Report()
+    with course.alone(wait), _scratch(course) as scratch:
+        files = _files(course, source, scratch) if source else []
+        kept, entered = records.Records.read(course), records.students(course)
+        people = kept.people = records.everybody(kept.people, entered, course.grading / "submitted")
+        before = set(people.known)
+        report.left += [f"{roster}: {line}" for line in people.enrol(rows)]
+        if roster:
+            report.told.append(_("Learners in the roster: {n}.", n=len(rows)))
+        reader = Reader(course)
+        parcels = Sorter(course.assignments(), people.knows, reader.answers).parcels(files)
+        if student is not None and files:
+            parcels = [_all_of(student, people, parcels, files)]
+        plan = _plan(parcels, reader, people, report, assignment, student, only_known=bool(roster))
+        kept.write(course)
+        records.enter(course, people, entered)
+        report.name(N_("New learners: {names}."), people.known.keys() - before, NAMES_MAX)
+        report.name(N_("Recognised by the name alone: {names}."), people.by_name, NAMES_MAX)
+        report.told += people.told
+        try:
+            _place_all(course, plan, kept, scratch, report, force=student is not None)
+        finally:
+            kept.write(course)
+    return report
+
+
+@contextlib.contextmanager
+def _scratch(course: Course) -> Iterator[Path]:
+    """On the disk of the submissions, and under one name: the next import clears what a killed one has left."""
+    folder = course.grading / ".importing"
+    shutil.rmtree(folder, ignore_errors=True)
+    folder.mkdir(parents=True)
+    try:
+        yield folder
+    finally:
+        shutil.rmtree(folder, ignore_errors=True)
+
+
+def _files(course: Course, source: Path, scratch: Path) -> list[File]:
+    try:
+        if not source.is_dir() and not source.is_file():
+            raise CourseError(_("There is no such file."))
+        if course.grading.resolve().is_relative_to(source.resolve()):
+            raise CourseError(_("The course's own grading/ is in it. Name a folder with the learners' work only."))
+        if not (files := files_of(source, scratch)):
+            raise CourseError(_("There are no files in it."))
+    except CourseError as error:
+        raise CourseError(f"{source}: {error}") from error
+    return files
+
+
+def _all_of(student: str, people: People, parcels: list[Parcel], files: list[File]) -> Parcel:
+    """Everything as one learner's."""
+    if student not in people.known and not (NAME.fullmatch(student) and len(student) <= VALUE_CHARS_MAX):
+        raise CourseError(_("{name!r}: a student id is made of letters, digits and . _ @ -", name=student))
+    of_lms = [parcel for parcel in parcels if parcel.from_lms]
+    if len(of_lms) > 1:
+        raise CourseError(_("--student is for one learner's work, and this is the download of a class."))
+    if of_lms:
+        return replace(of_lms[0], files=[file for parcel in parcels for file in parcel.files])
+    return Parcel(files[0].parts[0], None, [replace(file, parts=file.parts[1:] or file.parts) for file in files])
+
+
+def _plan(
+    parcels: list[Parcel],
+    reader: Reader,
+    people: People,
+    report: Report,
+    assignment: str | None,
+    student: str | None,
+    only_known: bool,
+) -> Plan:
+    downloads = defaultdict(list)
+    for parcel in parcels:
+        if parcel.from_lms and parcel.sender:
+            downloads[parcel.where.rpartition("/")[0]].append(parcel.sender)
+    for senders in downloads.values():
+        people.meet(senders)
+    plan: Plan = defaultdict(list)
+    for parcel in parcels:
+        try:
+            works = {work.assignment: work for work in reader.works(parcel)}
+            for other in sorted(works.keys() - {assignment}) if assignment else ():
+                report.leave(parcel, _("It answers {other}, not {name}.", other=other, name=assignment))
+                del works[other]
+            if not works:
+                continue
+            if student:
+                person = people.assign(student, parcel.sender or Person(), works)
+            elif parcel.sender:
+                person = people.identify(parcel.sender, works, only_known)
+            else:
+                raise CourseError(_("Its name does not say whose it is. Import it alone with --student."))
+        except CourseError as error:
+            report.leave(parcel, error)
+            continue
+        for name, work in works.items():
+            plan[person.id, name].append((parcel, work))
+    return plan
+
+
+def _place_all(course: Course, plan: Plan, kept: records.Records, scratch: Path, report: Report, force: bool) -> None:
+    done: dict[str, dict[str, Outcome]] = defaultdict(dict)
+    for (student, assignment), claims in plan.items():
+        if len(claims) > 1:
+            text = N_("Other work here seems to be of {student} too. Import each alone with --student.")
+            for parcel, _work in claims:
+                report.leave(parcel, _(text, student=student))
+            continue
+        parcel, work = claims[0]
+        target = course.grading / "submitted" / student / assignment
+        before = kept.imported.setdefault(f"{student}/{assignment}", [])
+        try:
+            done[assignment][student] = place(work, target, scratch, before, force)
+        except OSError as error:
+            if error.errno == errno.ENOSPC:
+                raise
+            report.leave(parcel, f"{Path(error.filename or target).name[:100]}: {error.strerror}")
+            continue
+        report.told += [f"{student}: {remark}" for remark in work.remarks]
+    for assignment, outcomes in sorted(done.items()):
+        times = Counter(outcomes.values())
+        new, replaced = times[Outcome.NEW], times[Outcome.REPLACED]
+        text = N_("{name}: {new} new, {replaced} replaced, {same} unchanged. `faultlab grade {name}` grades them.")
+        report.told.append(_(text, name=assignment, new=new, replaced=replaced, same=len(outcomes) - new - replaced))
+        for outcome, text in OUTCOMES.items():
+            report.name(text, (student for student in outcomes if outcomes[student] is outcome))
+        late = (student for student in outcomes if plan[student, assignment][0][0].late)
+        report.name(N_("Canvas calls these late, but gives no time, so they lose nothing here: {names}."), late)

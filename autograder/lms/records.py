@@ -1,0 +1,81 @@
+"""What one import leaves for the next, and for the export.
+
+Names and addresses stand in the gradebook, where the formgrader may correct them. `grading/lms.json` has what the
+gradebook has no column for: the learners' keys in Moodle and Canvas, and the digests of the work that was imported.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+from dataclasses import asdict, dataclass, field
+from pathlib import Path
+
+from autograder.course import Course, CourseError
+from autograder.lms.people import People, Person
+from faultlab.i18n import _
+
+FILE = "lms.json"
+COLUMNS = ("first_name", "last_name", "email")
+
+
+@dataclass
+class Records:
+    people: People = field(default_factory=People)
+    # By "<student>/<assignment>".
+    imported: dict[str, list[str]] = field(default_factory=dict)
+
+    @classmethod
+    def read(cls, course: Course) -> Records:
+        path = course.grading / FILE
+        try:
+            data = json.loads(path.read_bytes())
+            return cls(People((Person(**one) for one in data["people"]), data["shared"]), dict(data["imported"]))
+        except FileNotFoundError:
+            return cls()
+        except (ValueError, KeyError, TypeError, AttributeError) as error:
+            raise CourseError(_("{path} is damaged. Put your last backup in its place.", path=path)) from error
+
+    def write(self, course: Course) -> None:
+        people = [asdict(person) for _id, person in sorted(self.people.known.items())]
+        data = {"people": people, "shared": sorted(self.people.shared), "imported": self.imported}
+        half = course.grading / f".{FILE}"
+        with half.open("w", encoding="utf-8", errors="backslashreplace") as file:
+            json.dump(data, file, ensure_ascii=False, indent=1)
+            file.flush()
+            os.fsync(file.fileno())
+        half.replace(course.grading / FILE)
+
+
+def students(course: Course) -> dict[str, dict[str, str | None]]:
+    """The gradebook's names and addresses, by id. Whole `Student`s would each bring a sum over all grades."""
+    with course.api.gradebook as gradebook:
+        from nbgrader.api import Student
+
+        rows = gradebook.db.query(Student.id, *(getattr(Student, column) for column in COLUMNS))
+        return {row[0]: dict(zip(COLUMNS, row[1:], strict=True)) for row in rows}
+
+
+def everybody(recorded: People, entered: dict[str, dict[str, str | None]], submitted: Path) -> People:
+    """Those who are `entered` in the gradebook or have a folder. Whoever was removed from both is forgotten."""
+    folders = [p.name for p in submitted.glob("*") if p.is_dir() and not p.name.startswith((".", "__MACOSX"))]
+    found = [recorded.known.get(one) or Person(one) for one in sorted({*entered, *filter(str.isprintable, folders)})]
+    for person in found:
+        if any(entered.get(person.id, {}).values()):
+            for column, value in entered[person.id].items():
+                setattr(person, column, value or "")
+    return People(found, recorded.shared)
+
+
+def enter(course: Course, people: People, entered: dict[str, dict[str, str | None]]) -> None:
+    """Write what is new into the gradebook, in one transaction."""
+    now = {one: {c: getattr(person, c) or None for c in COLUMNS} for one, person in people.known.items()}
+    changed = [{"id": one, **values} for one, values in now.items() if values != entered.get(one)]
+    if not changed:
+        return
+    with course.api.gradebook as gradebook:
+        from nbgrader.api import Student
+
+        gradebook.db.bulk_insert_mappings(Student, [row for row in changed if row["id"] not in entered])
+        gradebook.db.bulk_update_mappings(Student, [row for row in changed if row["id"] in entered])
+        gradebook.db.commit()
