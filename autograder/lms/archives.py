@@ -163,6 +163,9 @@ def _of_zip(path: Path, room: _Room) -> Iterator[Member]:
         page = encoding_of(b"/".join(name for name in names if not _is_utf8(name)), OF_FILE_NAMES)
         members: list[Member] = []
         for info, name in zip(infos, names, strict=True):
+            # A damaged length makes the next entries a part of this one, and zipfile does not miss them.
+            if b"PK\1\2" in name + info.extra + info.comment:
+                raise zipfile.BadZipFile
             parts = _parts(_decoded(name, page))
             if name.endswith((b"/", b"\\")) or _is_litter(parts):
                 continue

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import contextlib
 import errno
+import os
 import shutil
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator
@@ -68,6 +69,7 @@ def import_work(
     report = Report()
     with course.alone(wait), _scratch(course) as scratch:
         files = _files(course, source, scratch) if source else []
+        files = [file for file in files if not roster or os.path.abspath(file.path) != os.path.abspath(roster)]
         kept, entered = records.Records.read(course), records.students(course)
         people = kept.people = records.everybody(kept.people, entered, course.grading / "submitted")
         before = set(people.known)

@@ -103,6 +103,9 @@ class People:
         """The learner who sent work for these assignments: a new one if need be, unless `only_known`. Else Unclear."""
         is_label = not (sender.canvas or sender.participants)
         found = self._of_label(sender) if is_label else self._one(self._keyed(sender))
+        if found and sender.canvas and not found.listed and not names.agree(found.name, sender.name):
+            # ann_2026_101_work.ipynb only looks like Canvas's.
+            raise Unclear(_("The id or address belongs to another learner, {student}.", student=found.id))
         found = found or self._of_name(sender, assignments)
         if found is None and only_known:
             raise Unclear(_("The roster has nobody of this name. Add them, or import this work alone with --student."))
@@ -112,6 +115,8 @@ class People:
 
     def assign(self, student: str, sender: Person, assignments: Collection[str]) -> Person:
         """Note that the sender is the learner with this id."""
+        for other in self._index.pop(("canvas", sender.canvas), ()):
+            self.known[other].canvas = ""
         person = self._learn(self.known.get(student) or Person(student), sender)
         for number in sender.participants:
             person.participants[number] = sorted({*person.participants[number], *assignments})

@@ -40,7 +40,9 @@ FIELDS = {title: field for field, titles in TITLES.items() for title in titles.s
 PARTICIPANT = re.compile(r"(?:participant|участник) ?(\d+)", re.IGNORECASE)
 EMAIL = re.compile(r"[^\s@<>,;:]+@[^\s@<>,;:]+")
 NOTHING = {"-", "–", "—", "N/A", "n/a", "#N/A", "#Н/Д", "NULL", "null", "нет"}
-NOBODY = re.compile(r"points possible|student, test|test student|(total|итого|всего)\b[\s:\d]*|#.*", re.IGNORECASE)
+CANVAS_OWN = {"Points Possible", "Student, Test", "Test Student"}
+# A whole row: a rule, a comment, a sum.
+NOBODY = re.compile(r"\W*|#(?![\dNН]).*|(total|итого|всего)[\W\d]*", re.IGNORECASE)
 DESTROYED = re.compile(r"^\d([.,]\d+)?E\+\d+$|\?\?|\ufffd", re.IGNORECASE)
 
 
@@ -65,7 +67,7 @@ def parse(data: bytes) -> list[Person]:
     people = []
     seen: dict[tuple[str, str], tuple[int, Person]] = {}
     for line, row in _rows(text, separator):
-        if line <= header_line or row == header or NOBODY.fullmatch(next(filter(None, row), "#")):
+        if line <= header_line or row == header or NOBODY.fullmatch("".join(row)) or CANVAS_OWN.intersection(row):
             continue
         if any(row[len(header) :]):
             why = N_("Line {line} has more cells than the header. Put a value with {sign!r} in quotes.")

@@ -25,14 +25,15 @@ def encoding_of(data: bytes, pages: Sequence[str] = OF_TABLES) -> str:
     marked = json.detect_encoding(data)
     if marked != "utf-8":
         return marked
-    if b"\0" in data:
+    # Every second byte of UTF-16 is 0 for Latin letters, and 4 for Cyrillic ones.
+    if data.count(0) + data.count(4) > len(data) / 3:
         return "utf-16-le" if data[1::2].count(0) > data[::2].count(0) else "utf-16-be"
-    try:
-        data.decode("utf-8")
-    except UnicodeDecodeError:
-        words = [word[:50] for word in WORD.findall(data) if not word.isascii()][:WORDS_MAX]
-        return max(pages, key=lambda page: sum(_sense(word.decode(page, "replace")) for word in words))
-    return "utf-8"
+    # A few bad bytes among good letters are damage, which another encoding would only hide.
+    text = data.decode("utf-8", "replace")
+    if 2 * text.count("\ufffd") <= len(re.findall("[À-žЀ-џ]", text)):
+        return "utf-8"
+    words = [word[:50] for word in WORD.findall(data) if not word.isascii()][:WORDS_MAX]
+    return max(pages, key=lambda page: sum(_sense(word.decode(page, "replace")) for word in words))
 
 
 def _sense(text: str) -> int:

@@ -68,6 +68,11 @@ def test_a_roster_that_would_be_misread_is_refused(text, cause):
         roster.parse(text.encode())
 
 
+def test_rows_that_are_nobody_are_passed_over():
+    data = b"```\nHW,Section,ID,Student\n100,,,Points Possible\n1,A,5,Ann\0\n# left\n1,,,\n,,,Total: 1\n```"
+    assert [(person.name, person.canvas) for person in roster.parse(data)] == [("Ann", "5")]
+
+
 def test_different_learners_get_different_ids_and_keep_them():
     for rng in chances(50):
         named = [" ".join(rng.sample(["Ли", "Li", "李", "../", "Ann"], 2)) for _n in range(8)]
