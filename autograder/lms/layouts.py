@@ -69,7 +69,7 @@ class Sorter:
             return stem
         left = tidy(self.noise.sub(" ", re.sub(r"\(\d+\)$", "", stem))).strip(" _-—.,()[]")
         # The 1 of counter-1.ipynb is nobody.
-        return "" if left != stem and re.fullmatch(r"[\d.]{1,2}", left) else left
+        return "" if left != stem and re.fullmatch(r"[1-9]\d?", left) else left
 
     def parcels(self, files: list[File]) -> list[Parcel]:
         """The files by sender. A sender's files are together wherever they lay."""
