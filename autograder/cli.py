@@ -11,7 +11,7 @@ from __future__ import annotations
 import os
 import sys
 from collections.abc import Callable
-from functools import partial, wraps
+from functools import wraps
 from pathlib import Path
 from threading import Thread
 from typing import Any
@@ -304,10 +304,13 @@ def grade(
     _tell_the_end(course, assignment, sorted(run.done), sorted(run.failed))
 
 
+def _tell_of_waiting() -> None:
+    click.echo(_("Another `faultlab grade` is at work here: waiting for its end."), err=True)
+
+
 def _alone(course: Course) -> Course:
     """The course, once no other command writes its grades; it stays so until this command ends."""
-    wait = partial(click.echo, _("Another `faultlab grade` is at work here: waiting for its end."), err=True)
-    click.get_current_context().with_resource(course.alone(wait))
+    click.get_current_context().with_resource(course.alone(_tell_of_waiting))
     return course
 
 
@@ -426,10 +429,7 @@ def export(path: Path | None, block: bool, target: str | None, assignment: str |
 def import_(source: Path | None, roster: Path | None, assignment: str | None, student: str | None) -> None:
     from autograder.lms.importing import import_work
 
-    def wait() -> None:
-        click.echo(_("Another `faultlab grade` is at work here: waiting for its end."), err=True)
-
-    done = import_work(Course(), source, roster, assignment, student, wait)
+    done = import_work(Course(), source, roster, assignment, student, _tell_of_waiting)
     for line in done.told:
         click.echo(line)
     for line in done.left:

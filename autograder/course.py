@@ -286,8 +286,9 @@ class Course:
     def needs_grading(self, assignment: str, student: str) -> bool:
         """True if the submission was never graded to the end, if its contents have changed, or if the
         gradebook has another grade: one from a backup perhaps."""
-        from autograder.grades import has_changed, is_complete, is_recorded
+        from autograder.grades import is_recorded
         from autograder.handed_in import settle_time
+        from autograder.standing import has_changed, is_complete
 
         done, handed_in = (self.grading / step / student / assignment for step in ("autograded", "submitted"))
         expected = self.expected(assignment)

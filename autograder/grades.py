@@ -13,27 +13,9 @@ from pathlib import Path
 from nbgrader.api import BaseCell, Grade, Gradebook, MissingEntry
 from nbgrader.plugins import CsvExportPlugin
 
-from autograder import submission
-from autograder.standing import as_text
+from autograder.standing import RECORD, as_text
 from autograder.standing import is_complete as is_complete  # they stood here once, and still answer
 from autograder.standing import rows as rows
-
-RECORD = "verdicts.json"
-
-
-def has_changed(submitted: Path, graded: Path, expected: list[str]) -> bool:
-    """True if what lies in the folder `submitted` is not what the grade in `graded` was given for."""
-    try:
-        record = json.loads((graded / RECORD).read_text(encoding="utf-8"))
-        before = record["submission"]
-        notebook = (submitted / f"{record['notebook']}.ipynb").read_bytes()
-    except (OSError, ValueError, KeyError, TypeError):
-        return False
-    if before.get("sha256", "") != submission.digest(notebook):
-        return True
-    # Records did not always tell of the other files.
-    names = [f"{name}.ipynb" for name in expected]
-    return "files" in before and before["files"] != submission.beside(submitted, names).digests()
 
 
 def is_recorded(gradebook: Gradebook, graded: Path) -> bool:

@@ -43,7 +43,6 @@ from autograder.exchange import expected_notebooks
 from autograder.feedback import FeedbackExporter as FeedbackExporter  # likewise
 from autograder.feedback import GetScores as GetScores  # likewise
 from autograder.grades import StatusExport as StatusExport  # likewise
-from autograder.grades import has_changed, is_complete
 from autograder.grades import rows as rows  # the name that earlier releases gave it
 from autograder.job import Job, Judged, Settings, versions
 from autograder.judge import Cell, Judgement, Limits, grader_error
@@ -51,6 +50,7 @@ from autograder.private import Private
 from autograder.recording import SaveVerdicts as SaveVerdicts  # as Collect
 from autograder.recording import answers_in
 from autograder.sandbox import backends, watch
+from autograder.standing import has_changed, is_complete
 from autograder.submission import settle_names
 from faultlab.checks.judging import GRADER_ERROR, NOT_ATTEMPTED, PARTLY, RIGHT, WRONG, Verdict
 from faultlab.i18n import LANGUAGES, N_, _, language, use_language

@@ -17,7 +17,7 @@ from nbgrader.api import BaseCell, Comment, Grade, Gradebook
 from nbgrader.preprocessors import SaveAutoGrades
 from nbgrader.utils import compute_checksum, determine_grade, is_grade, is_solution, is_task
 
-from autograder.grades import RECORD
+from autograder.standing import RECORD
 from autograder.submission import digest
 
 

@@ -21,6 +21,8 @@ UNGRADABLE, WAITING, PENDING, GRADED = "ungradable", "grader error", "manual gra
 NOT_GRADED, NOT_COLLECTED, NOT_SUBMITTED = "not graded yet", "not collected yet", "not submitted"
 OUTDATED = "newer work waits"
 
+RECORD = "verdicts.json"
+
 STATUSES = {
     UNGRADABLE: N_("cannot be graded by the machine: a person must look"),
     WAITING: N_("the grader failed on a part: a person must look"),
@@ -72,6 +74,31 @@ def is_complete(folder: Path, expected: list[str]) -> bool:
         except (OSError, ValueError, KeyError, TypeError):
             return False
     return True
+
+
+def has_changed(submitted: Path, graded: Path, expected: list[str]) -> bool:
+    """True if what lies in the folder `submitted` is not what the grade in `graded` was given for."""
+    try:
+        record = json.loads((graded / RECORD).read_text(encoding="utf-8"))
+        before = record["submission"]
+        notebook = (submitted / f"{record['notebook']}.ipynb").read_bytes()
+    except (OSError, ValueError, KeyError, TypeError):
+        return False
+    if before.get("sha256", "") != submission.digest(notebook):
+        return True
+    # Records did not always tell of the other files.
+    names = [f"{name}.ipynb" for name in expected]
+    return "files" in before and before["files"] != submission.beside(submitted, names).digests()
+
+
+def _is_replaced(submitted: Path, graded: Path, expected: list[str]) -> bool:
+    """`has_changed`, without reading every submission of a class: only what was touched since its grade."""
+    try:
+        graded_ns = (graded / RECORD).stat().st_mtime_ns
+        is_touched = any(p.lstat().st_ctime_ns > graded_ns for p in (submitted, *submission.entries(submitted)))
+        return is_touched and has_changed(submitted, graded, expected)
+    except OSError:
+        return False
 
 
 def _metadata(path: Path) -> Any:
@@ -150,7 +177,9 @@ def rows(gradebook: Any, course: Any, only: tuple[str, str] | None = None) -> It
                 # nbgrader's own sum, `graded.score`, reads every grade of the course.
                 score = sum(part.score for part in row["parts"])
                 row |= {"raw_score": score, "score": max(0.0, score - penalty)}
-                if graded.timestamp and sent.get(student, graded.timestamp) > graded.timestamp:
+                submitted = Path(course.format_path(course.submitted_directory, student, assignment.name))
+                is_newer = graded.timestamp and sent.get(student, graded.timestamp) > graded.timestamp
+                if is_newer or _is_replaced(submitted, folder, expected):
                     row["status"] = OUTDATED
             yield row
 

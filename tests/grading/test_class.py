@@ -219,6 +219,16 @@ def test_the_same_work_once_more_gets_its_new_time_and_is_not_judged_again(cours
     assert "2026-02-02" in (course.root / "grading/feedback/ann/counter/timestamp.txt").read_text()
 
 
+def test_a_grade_is_not_final_once_other_work_has_been_imported(course):
+    faultlab("grade", "counter", "--student", "bob")
+    (course.root / "grading/submitted/bob/counter/counter.ipynb").touch()
+    assert course.grades()["bob"]["status"] == "manual grading pending"
+    course.write(course.root / "mended.ipynb", course.filled())
+    faultlab("import", str(course.root / "mended.ipynb"), "--student", "bob")
+    assert course.grades()["bob"]["status"] == "newer work waits"
+    assert "5 of 10 (a part waits" in faultlab("grade", "counter", "--student", "bob")
+
+
 def test_a_person_s_grade_stays_settled_until_its_answer_changes(course):
     def waiting():
         faultlab("grade", "counter", "--student", "bob", "--again")
