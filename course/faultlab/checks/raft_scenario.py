@@ -61,12 +61,17 @@ def is_blank(value: Any) -> bool:
     return value is None or (isinstance(value, list | tuple | set) and all(map(is_blank, value)))
 
 
+def _attempted(entry: Any) -> bool:
+    """An entry that is the empty set says "no node"."""
+    return entry == set() or not is_blank(entry)
+
+
 def answer_at(t: Trial, path: Path) -> Any:
     """What stands at this place; fails with one line if there is no such place, or nothing in it."""
     value = t.value(t.objects[0])
     if not isinstance(value, dict):
         t.fail(_("PREDICTION should be a dict, as in the template."))
-    if is_blank(value.get(path[0])):
+    if not _attempted(value.get(path[0])):
         raise SubjectError(RemoteError(("NotImplementedError",)))
     for depth, key in enumerate(path, 1):
         if not isinstance(value, dict):
@@ -276,7 +281,7 @@ QUESTIONS = {
 def is_short(t: Trial, name: str) -> bool:
     """Is this entry one of the short answers, and not a dict as in earlier copies of the exercise?"""
     value = t.value(t.objects[0])
-    return isinstance(value, dict) and not is_blank(value.get(name)) and not isinstance(value[name], dict)
+    return isinstance(value, dict) and _attempted(value.get(name)) and not isinstance(value[name], dict)
 
 
 def expect_short(t: Trial, name: str) -> None:

@@ -265,3 +265,8 @@ def test_a_short_answer_is_judged_and_a_wrong_one_gets_the_run_up_to_what_decide
 def test_a_short_answer_of_another_kind_gets_one_line(entry, value, said):
     verdict = verdict_on({**SHORT, entry: value}, f"raft_scenario.{entry}")
     assert verdict.status == judging.WRONG and said in verdict.message and "\n" not in verdict.message
+
+
+def test_no_node_is_an_answer_to_a_short_question():
+    verdict = verdict_on({"returner": set()}, "raft_scenario.returner")
+    assert verdict.status == judging.WRONG and "is not right" in verdict.message
