@@ -16,11 +16,13 @@ from collections.abc import Callable, Iterable, Sequence
 from functools import partial
 
 from faultlab.checks.judging import Schedule, Trial, register
+from faultlab.checks.judging.nodes import Remote
 from faultlab.checks.judging.paxos_rules import (
     ANSWER,
     BALLOT,
     FORM,
     MAJORITY,
+    NACK,
     OPEN,
     REFUSAL,
     REPORT,
@@ -29,6 +31,7 @@ from faultlab.checks.judging.paxos_rules import (
     VALUE,
     WAIT,
     WASTE,
+    Breach,
     breaches,
     chosen,
     handled,
@@ -37,7 +40,7 @@ from faultlab.checks.judging.paxos_rules import (
     promises,
     words,
 )
-from faultlab.checks.judging.runs import run, search, wrong
+from faultlab.checks.judging.runs import run, search, sound, wrong
 from faultlab.checks.judging.subject import Ref
 from faultlab.i18n import N_, _, number
 from faultlab.models.commit import names
@@ -58,6 +61,7 @@ from faultlab.models.paxos import (
     phase_1,
     remembered,
 )
+from faultlab.models.raft_stages import Stuck, story
 from faultlab.sim.cluster import LASTING
 from faultlab.sim.faults import Schedule as Faults
 from faultlab.sim.faults import crash, partition, random_faults, restart
@@ -117,16 +121,26 @@ def all_answered(t: Trial, trace: Trace, clients: Iterable[str]) -> None:
     told, seconds = {event.other for event in trace.of("reply")}, number(trace.end_s, 1)
     for name in clients:
         if name not in told:
-            wrong(t, trace, _("{client} is not answered within {seconds} s.", client=name, seconds=seconds))
+            _stalled(t, trace, _("{client} is not answered within {seconds} s.", client=name, seconds=seconds))
     if not chosen(remembered(trace)):
-        wrong(t, trace, _("No value is chosen within {seconds} s.", seconds=seconds))
+        _stalled(t, trace, _("No value is chosen within {seconds} s.", seconds=seconds))
+
+
+def _stalled(t: Trial, trace: Trace, said: str) -> None:
+    """Fail with this sentence, and with the step of a proposer that explains it, if there is one."""
+    for breach in breaches(trace, [node for node in trace.nodes if node.startswith("p")]):
+        if breach.about in (OPEN, MAJORITY, ANSWER):
+            wrong(t, trace, f"{said} {breach.message}", breach.at)
+    wrong(t, trace, said)
 
 
 # The acceptor, and couriers
 
 STEP_S, LATENCY_S = 0.1, 0.01
 COURIERS = names("p", 3)
-CONTROL = [["prepare", "p3", 9], ["accept", "p3", 9]]
+# Whoever accepts anything accepts one of the two: the ballot that it has promised, or a higher one.
+CONTROL = [["prepare", "p3", 9], ["accept", "p3", 9], ["accept", "p3", 10]]
+SAME_VALUE = [["prepare", "p1", 1], ["accept", "p1", 1, "x"], ["prepare", "p2", 2], ["accept", "p2", 2, "x"]]
 STEADY = Network(Constant(LATENCY_S))
 
 
@@ -135,13 +149,13 @@ def value_of(name: str, round_: int) -> str:
     return f"{'xyz'[COURIERS.index(name)]}{round_}"
 
 
-def carried(t: Trial, schedule: Schedule, learners: int = 0) -> tuple[Trace, float]:
-    """The run in which couriers take these messages to the acceptor a1, one after the other, and then those of CONTROL;
+def carried(t: Trial, schedule: Schedule, learners: int = 0, control: Schedule = CONTROL) -> tuple[Trace, float]:
+    """The run in which couriers take these messages to the acceptor a1, one after the other, then those of `control`;
     and the moment at which the latter begin. A step is ["prepare", courier, round], ["accept", courier, round] or
     ["restart"]; an accept may name its value."""
     plans: dict[str, list[tuple[float, Plain]]] = {name: [] for name in COURIERS}
     faults: list[Faults] = []
-    for place, (word, *ballot) in enumerate([*schedule, *CONTROL]):
+    for place, (word, *ballot) in enumerate([*schedule, *control]):
         at_s = (place + 1) * STEP_S
         if word == "restart":
             faults += [crash("a1", at_s), restart("a1", at_s + LATENCY_S)]
@@ -151,9 +165,27 @@ def carried(t: Trial, schedule: Schedule, learners: int = 0) -> tuple[Trace, flo
             plans[name].append((at_s, (word, (round_, name), *value)))
     nodes = {name: partial(Courier, "a1", plan) for name, plan in plans.items()}
     nodes |= {"a1": t.objects[0]} | dict.fromkeys(names("l", learners), partial(Learner, ["a1"]))
-    end_s = (len(schedule) + len(CONTROL) + 1) * STEP_S
+    end_s = (len(schedule) + len(control) + 1) * STEP_S
     trace = run(t, nodes, Scenario(end_s, network=STEADY, faults=faults))
     return trace, (len(schedule) + 1) * STEP_S
+
+
+def _apart_from_accepting(t: Trial, schedule: Schedule, learners: int = 0) -> tuple[Trace, list[Breach]]:
+    """A run and its breaches, for the checks that leave it to `paxos.accept` which ballots are accepted. An accept
+    that the acceptor wrongly passes over ends the list: what it holds from there on is not known. The trial fails if
+    it promises nothing or accepts nothing of CONTROL."""
+    trace, control_s = carried(t, schedule, learners)
+    accepts = [
+        step for step in handled(trace) if (step.node, step.kind) == ("a1", "deliver") and step.given[0] == "accept"
+    ]
+    passed_over = {step.at for step in accepts if not step.sends} if any(s.sends for s in accepts[-2:]) else set()
+    found = list(breaches(trace, ["a1"]))
+    for breach in found:
+        silent = breach.about == SILENT and trace[breach.at].at_s >= control_s and breach.at not in passed_over
+        if breach.about == FORM or silent:
+            wrong(t, trace, breach.message, breach.at)
+    end = min((breach.at for breach in found if breach.at in passed_over), default=len(trace))
+    return trace, [breach for breach in found if breach.at < end or breach.about == TOLD]
 
 
 def _steps(rng: random.Random, words_: Sequence[str], count: int) -> Schedule:
@@ -171,14 +203,16 @@ def _steps(rng: random.Random, words_: Sequence[str], count: int) -> Schedule:
     examples=[
         [["prepare", "p1", 1], ["prepare", "p2", 1], ["prepare", "p3", 2]],
         [["prepare", "p2", 2], ["prepare", "p1", 2], ["prepare", "p3", 1]],
+        [["prepare", "p1", 3], ["prepare", "p2", 1], ["prepare", "p3", 2]],
+        [["prepare", "p1", 9], ["prepare", "p1", 10]],
     ],
     generate=lambda rng: _steps(rng, ["prepare"], 6),
     hidden=4,
 )
 def promise(t: Trial, schedule: Schedule) -> None:
     """The schedule: the prepares that arrive."""
-    trace, control_s = carried(t, schedule)
-    judged(t, trace, ["a1"], [SILENT, REFUSAL], control_s)
+    trace, control_s = carried(t, schedule, control=CONTROL[:1])
+    judged(t, trace, ["a1"], [SILENT, REFUSAL, NACK], control_s)
 
 
 @register(
@@ -195,8 +229,10 @@ def promise(t: Trial, schedule: Schedule) -> None:
 )
 def report(t: Trial, schedule: Schedule) -> None:
     """The schedule: the messages that arrive."""
-    trace, control_s = carried(t, schedule)
-    judged(t, trace, ["a1"], [REPORT], control_s)
+    trace, found = _apart_from_accepting(t, schedule)
+    for breach in found:
+        if breach.about == REPORT:
+            wrong(t, trace, breach.message, breach.at)
 
 
 @register(
@@ -206,6 +242,8 @@ def report(t: Trial, schedule: Schedule) -> None:
         [["prepare", "p1", 1], ["accept", "p1", 1]],
         [["prepare", "p1", 1], ["prepare", "p2", 1], ["accept", "p1", 1], ["accept", "p2", 1]],
         [["accept", "p2", 2], ["accept", "p1", 1], ["prepare", "p3", 1]],
+        SAME_VALUE,
+        [["prepare", "p1", 1], ["restart"], ["accept", "p1", 1], ["restart"], ["accept", "p2", 2]],
     ],
     generate=lambda rng: [*_steps(rng, ["prepare", "accept", "accept"], 6), ["accept", "p2", 4], ["accept", "p1", 4]],
     hidden=4,
@@ -213,7 +251,7 @@ def report(t: Trial, schedule: Schedule) -> None:
 def accept(t: Trial, schedule: Schedule) -> None:
     """The schedule: the messages that arrive."""
     trace, control_s = carried(t, schedule)
-    judged(t, trace, ["a1"], [SILENT, REFUSAL], control_s)
+    judged(t, trace, ["a1"], [SILENT, REFUSAL, NACK], control_s)
 
 
 @register(
@@ -226,8 +264,10 @@ def accept(t: Trial, schedule: Schedule) -> None:
 def told(t: Trial, schedule: Schedule) -> None:
     """The schedule: how many learners there are, and the messages that arrive."""
     learners = next((step for step in schedule if isinstance(step, int)), 1)
-    trace, control_s = carried(t, [step for step in schedule if not isinstance(step, int)], learners)
-    judged(t, trace, ["a1"], [TOLD], control_s)
+    trace, found = _apart_from_accepting(t, [step for step in schedule if not isinstance(step, int)], learners)
+    for breach in found:
+        if breach.about == TOLD:
+            wrong(t, trace, breach.message, breach.at)
 
 
 def _make_memory(rng: random.Random) -> Schedule:
@@ -248,19 +288,18 @@ def _make_memory(rng: random.Random) -> Schedule:
         [["prepare", "p1", 1], ["accept", "p1", 1], ["restart"], ["prepare", "p2", 2]],
         [["accept", "p3", 2], ["restart"], ["accept", "p1", 1], ["prepare", "p2", 3]],
         [["accept", "p1", 1, ""], ["restart"], ["prepare", "p2", 1]],
+        [*SAME_VALUE, ["restart"]],
     ],
     generate=_make_memory,
     hidden=5,
 )
 def memory(t: Trial, schedule: Schedule) -> None:
     """The schedule: the messages that arrive, and restarts. Before the first restart nothing is judged."""
-    trace, control_s = carried(t, schedule)
+    trace, found = _apart_from_accepting(t, schedule)
     again = next((i for i, row in enumerate(trace.rows) if row[1] == "start" and row[5] == "again"), len(trace))
-    for breach in breaches(trace, ["a1"]):
-        if breach.at > again:
+    for breach in found:
+        if breach.at > again and breach.about not in (TOLD, NACK):
             wrong(t, trace, _("After a restart: {what}", what=breach.message), breach.at)
-        if breach.about == SILENT and trace[breach.at].at_s >= control_s:
-            wrong(t, trace, breach.message, breach.at)
 
 
 # The proposer, and acceptors with a past
@@ -301,6 +340,49 @@ def client(number_: int, at_s: float = 0.0, to: str = "p1", *, timeout_s: float 
     return Client(name or f"c{number_}", [call], to, at_s, timeout_s=timeout_s, retry=True)
 
 
+def _exchange(acceptor: str, question: str, answer_: str) -> list[tuple[str, ...]]:
+    return [("deliver", "p1", acceptor, question), ("deliver", acceptor, "p1", answer_)]
+
+
+PROPOSES = [("ask", "c1", "p1"), *_exchange("a1", "prepare", "promise"), *_exchange("a2", "prepare", "promise")]
+# Orders of events that seeded runs seldom have, as scripts of `models/raft_stages.py`.
+SCRIPTS = {
+    "a second client in phase 2": [*PROPOSES, ("ask", "c2", "p1"), ("talk", "p1 a1 a2")],
+    "promises after a restart": [("ask", "c1", "p1"), ("crash", "p1"), ("restart", "p1"), ("talk", "p1 a1 a2 a3")],
+    "a vote before the retry": [
+        *PROPOSES,
+        *_exchange("a1", "accept", "accepted"),
+        ("silence",),
+        ("timer", "p1", RETRY),
+        ("talk", "p1 a2 a3"),
+    ],
+    "a vote after the retry": [
+        *PROPOSES,
+        ("deliver", "p1", "a1", "accept"),
+        ("silence", "a1", "p1"),
+        ("timer", "p1", RETRY),
+        *_exchange("a2", "prepare", "promise"),
+        *_exchange("a3", "prepare", "promise"),
+        ("deliver", "a1", "p1", "accepted"),
+        ("talk", "p1 a2 a3"),
+    ],
+}
+
+
+def scripted(t: Trial, schedule: Schedule, about: Sequence[str]) -> Schedule:
+    """Judge the steps that name a script, as far as the proposer follows it, and return the other steps. Both clients
+    want the same value, and two nodes that are no acceptors stand by."""
+    nodes = dict.fromkeys(["p1", "p2", "l1"], Node) | dict.fromkeys(names("a", 3), Elder)
+    asking = [client(1), client(1, name="c2")]
+    for name in (step for step in schedule if isinstance(step, str)):
+        try:
+            trace = story(nodes, SCRIPTS[name], asking, steppers={"p1": Remote(t.subject, t.objects[0])})
+        except Stuck as stuck:
+            trace = stuck.trace
+        judged(t, sound(t, trace), ["p1"], about)
+    return [step for step in schedule if not isinstance(step, str)]
+
+
 def _make_ballots(rng: random.Random) -> Schedule:
     crashes = sorted(rng.uniform(0.02, 1.2) for _crash in range(rng.randint(1, 3)))
     return [[round(at_s, 3) for at_s in crashes] + [rng.randint(1, 10**6)]]
@@ -309,14 +391,14 @@ def _make_ballots(rng: random.Random) -> Schedule:
 @register(
     "paxos.ballots",
     title=N_("Each ballot has its proposer's name, and is higher than all that it has used, also before a crash"),
-    examples=[[[1]], [[0.05, 1]], [[0.25, 0.9, 2]]],
+    examples=[[[1]], [[0.05, 1]], [[0.25, 0.9, 2]], ["a second client in phase 2"]],
     generate=_make_ballots,
     hidden=4,
 )
 def ballots(t: Trial, schedule: Schedule) -> None:
     """The schedule: for each run the moments at which the proposer crashes, and a seed. It hears nothing until
     1.5 s."""
-    for *crashes, seed in schedule or [[1]]:
+    for *crashes, seed in scripted(t, schedule, [BALLOT, OPEN]) or [[1]]:
         faults = [partition("p1 | a1 a2 a3", 0, 1.5)]
         faults += [[crash("p1", at_s), restart("p1", at_s + 0.05)] for at_s in crashes]
         trace = proposed(t, [None] * 3, seed, QUICK, clients=[client(1, timeout_s=0.3)], faults=faults, until_s=8.0)
@@ -332,14 +414,14 @@ def _make_majority(rng: random.Random) -> Schedule:
 @register(
     "paxos.majority",
     title=N_("A proposer proposes a value as soon as a majority has promised its ballot, and not before"),
-    examples=[[[1, 0, 1]], [[3, 1, 1]], [[4, 0, 2]], [[4, 1, 3]], [[5, 2, 4]]],
+    examples=[[[1, 0, 1]], [[3, 1, 1]], [[4, 0, 2]], [[4, 1, 3]], [[5, 2, 4]], ["a vote after the retry"]],
     generate=_make_majority,
     hidden=5,
 )
 def majority(t: Trial, schedule: Schedule) -> None:
     """The schedule: for each run how many acceptors there are, how many are down, and a seed. Messages are so late that
     promises of an abandoned ballot arrive in the next; some come twice, some never."""
-    for acceptors, down, seed in schedule or [[3, 0, 1]]:
+    for acceptors, down, seed in scripted(t, schedule, [MAJORITY]) or [[3, 0, 1]]:
         faults = [crash(f"a{i + 1}", 0.0) for i in range(down)]
         how = {"faults": faults, "loss": 0.05, "duplicate": 0.3}
         trace = proposed(t, [None] * acceptors, seed, SLOW, clients=[client(1)], **how)
@@ -371,14 +453,14 @@ def _make_pasts(rng: random.Random) -> list[list[Plain] | None]:
 @register(
     "paxos.adopt",
     title=N_("A ballot has one value: the one reported with the highest ballot, or else one that a client wants"),
-    examples=[[[pasts, seed]] for seed, pasts in enumerate(PASTS)],
+    examples=[*([[pasts, seed]] for seed, pasts in enumerate(PASTS)), ["promises after a restart"]],
     generate=lambda rng: [[_make_pasts(rng), rng.randint(1, 10**6)]],
     hidden=8,
 )
 def adopt(t: Trial, schedule: Schedule) -> None:
     """The schedule: for each run what each acceptor has accepted before ([round, name, value] or nothing), and a seed.
     A second client asks while the first ballot is under way."""
-    for pasts, seed in schedule or [[[None] * 3, 1]]:
+    for pasts, seed in scripted(t, schedule, [VALUE]) or [[[None] * 3, 1]]:
         second_s = random.Random(seed).uniform(0.01, 0.08)
         asking = [client(1, to=HEIR), client(2, second_s, HEIR)]
         trace = proposed(t, pasts, seed, QUICK, clients=asking, until_s=8.0)
@@ -394,29 +476,36 @@ def adopt(t: Trial, schedule: Schedule) -> None:
         [[[None, OLD, OLD], 2]],
         [[[None, None, None, None], 3]],
         [[[EMPTY, EMPTY, None], 4]],
+        ["a second client in phase 2", "a vote before the retry", "a vote after the retry"],
     ],
     generate=lambda rng: [[rng.choice([_make_pasts(rng), [None] * rng.randint(2, 5)]), rng.randint(1, 10**6)]],
     hidden=6,
 )
 def answer(t: Trial, schedule: Schedule) -> None:
     """The schedule as in `adopt`. The network is slow and loses votes; the third client comes when all is over."""
-    for pasts, seed in schedule or [[[None] * 3, 1]]:
+    for pasts, seed in scripted(t, schedule, [ANSWER]) or [[[None] * 3, 1]]:
         asking = [client(1, to=HEIR), client(2, 0.05, HEIR), client(3, ANSWERED_S - 1, HEIR)]
         trace = proposed(t, pasts, seed, SLOW, clients=asking, loss=0.15, duplicate=0.3)
         judged(t, trace, [HEIR], [ANSWER])
         all_answered(t, trace, ["c1", "c2", "c3"])
 
 
+LONG_CUT = "a long cut"
+
+
 @register(
     "paxos.retry",
     title=N_("If a ballot fails, another one follows after a random wait, which doubles each time"),
-    examples=[[[0.0, 1]], [[4.0, 2]]],
+    examples=[[[0.0, 1]], [[4.0, 2]], [LONG_CUT]],
     generate=lambda rng: [[round(rng.uniform(1.0, 6.0), 2), rng.randint(1, 10**6)]],
     hidden=4,
 )
 def retry(t: Trial, schedule: Schedule) -> None:
     """The schedule: for each run until when no acceptor can be reached, and a seed. A run of 6 s is always among them:
     a few ballots would not show whether there is chance in the waits."""
+    if schedule == [LONG_CUT]:
+        _long_cut(t)
+        return
     for cut_s, seed in [*schedule, [6.0, 1]]:
         faults = partition("p1 p2 | a1 a2 a3", 0, cut_s) if cut_s else ()
         asking = [client(1), client(2, to="p2")]
@@ -424,6 +513,27 @@ def retry(t: Trial, schedule: Schedule) -> None:
         judged(t, trace, ["p1", "p2"], [WAIT, WASTE])
         all_answered(t, trace, ["c1", "c2"])
     _by_chance(t, trace)
+
+
+def _long_cut(t: Trial) -> None:
+    """Rules 8 and 9 over sixty ballots and more. The proposer restarts, clients ask meanwhile, and when the cut is
+    over every message comes twice."""
+    cut_s = 200.0
+    faults = [partition("p1 | a1 a2 a3", 0, cut_s), crash("p1", 1.0), restart("p1", 1.1), crash("a3", 0.0)]
+    asking = [client(1), client(2, 1.2), client(3, 3.0)]
+    played = partial(proposed, t, [None] * 3, 1, QUICK, clients=asking, faults=faults, duplicate=1.0)
+    begun, trace = played(until_s=3.5), played(until_s=cut_s + 4)
+    judged(t, trace, ["p1"], [WAIT, WASTE])
+    all_answered(t, trace, ["c2"])
+    first, waits = ([s.waits_s.get(RETRY) for s in handled(one) if s.named("prepare")] for one in (begun, trace))
+    if first != waits[: len(first)]:
+        wrong(t, trace, _("The same run has other waits when it is played again. Draw them from ctx.random."))
+    # Of 55 even draws none is in a given third of the range less than once in 10 to the power of 9.
+    last, least_s = waits[-55:], least_wait_s(len(waits))
+    if min(last) > least_s * 4 / 3 or max(last) < least_s * 5 / 3:
+        shown = {"low": min(last), "high": max(last), "least": least_s, "most": 2 * least_s}
+        said = N_("The last {n} waits lie between {low} and {high} s. They should be spread from {least} to {most} s.")
+        wrong(t, trace, _(said, n=len(last), **{name: number(s, 2) for name, s in shown.items()}))
 
 
 CHANCE = 0.2

@@ -176,6 +176,16 @@ def test_a_way_that_the_nodes_do_not_follow_is_worded():
     assert verdict.status == judging.WRONG and "Yours do not take them" in verdict.message
 
 
+def test_an_acceptor_that_is_too_strict_keeps_the_points_of_the_other_rules():
+    class Strict(RIGHT["Acceptor"]):
+        def on_message(self, ctx, sender, message):
+            if message[1] > self.memory[0]:
+                super().on_message(ctx, sender, message)
+
+    verdicts = {name: verdict_on(f"paxos.{name}", acceptor=Strict) for name in OF_ACCEPTOR[:-1]}
+    assert [name for name, verdict in verdicts.items() if verdict.status != judging.RIGHT] == ["accept"]
+
+
 def test_every_sentence_is_said_in_russian():
     use_language("ru")
     verdict = verdict_on("paxos.promise", acceptor=PromisesAll)
@@ -307,6 +317,7 @@ def test_what_the_contract_leaves_open_to_a_proposer_is_no_breach(rows):
         ([*ONWARD, *[("send", "p1", a, ("accept", B1, "z")) for a in ("a1", "a2", "a3")]], "value"),
         ([*ONWARD, *PROPOSED, promised("a3"), ("send", "p1", "a3", ("accept", B1, "y"))], "value"),
         (WON, "answer"),
+        ([*WON, ("reply", "p1", "c1", ("c1.1", ["x"]))], "answer"),
         ([*ONWARD, *PROPOSED, voted("a1"), TOLD], "answer"),
         ([*ONWARD, *PROPOSED, voted("a1"), voted("a1"), TOLD], "answer"),
         ([*ONWARD, *PROPOSED, voted("a1"), voted("a2", (0, "p1")), TOLD], "answer"),

@@ -18,7 +18,7 @@ The rules have the numbers of the assignment.
 
 What the contract leaves open is no breach: whether an acceptor answers a second time what it has answered, whether an
 accept goes to all or only to those that have promised, whether votes of an abandoned ballot count, what a proposer
-keeps of its knowledge over a crash, and messages with other names.
+keeps of its knowledge over a crash, and messages with other names, unless they answer a lower ballot.
 """
 
 from __future__ import annotations
@@ -43,7 +43,7 @@ ROUNDING_S = 1e-6
 Sent = tuple[int, str, Plain]
 
 # What a breach is about; a check asks for those of its rule.
-FORM, SILENT, REFUSAL, REPORT, TOLD = "form", "silent", "refusal", "report", "told"
+FORM, SILENT, REFUSAL, REPORT, TOLD, NACK = "form", "silent", "refusal", "report", "told", "nack"
 BALLOT, OPEN, MAJORITY, VALUE, ANSWER, WAIT, WASTE = "ballot", "open", "majority", "value", "answer", "wait", "waste"
 
 
@@ -178,6 +178,8 @@ class AcceptorWatch(_Watch):
     def see(self, step: Handled) -> Iterator[Breach]:
         said = [s for s in step.sends if _name(s[2]) in LENGTHS]
         match step.given if step.kind == "deliver" else None:
+            case ("prepare" | "accept", ballot, *_) if ballot < self.promised:
+                yield from self._lower(ballot, said or [s for s in step.sends if s[1] == step.other])
             case ("prepare", ballot):
                 yield from self._prepare(step, ballot, said)
             case ("accept", ballot, value):
@@ -194,13 +196,11 @@ class AcceptorWatch(_Watch):
         """Rule 2."""
         for at, _to, message in said[:1]:
             text = N_("{node} has promised {promised}, but still answers {ballot} with {sent}.")
-            yield self.breach(REFUSAL, at, text, promised=self.promised, ballot=ballot, sent=repr(message))
+            about = REFUSAL if _name(message) in LENGTHS else NACK
+            yield self.breach(about, at, text, promised=self.promised, ballot=ballot, sent=repr(message))
 
     def _prepare(self, step: Handled, ballot: Ballot, said: Sequence[Sent]) -> Iterator[Breach]:
         """Rule 1."""
-        if ballot < self.promised:
-            yield from self._lower(ballot, said)
-            return
         promise = ("promise", ballot, *self.accepted)
         if ballot > self.promised and not said:
             text = N_("{node} has promised no ballot as high as {ballot}, so it should promise this one. It does not.")
@@ -215,9 +215,6 @@ class AcceptorWatch(_Watch):
 
     def _accept(self, step: Handled, ballot: Ballot, value: Plain, said: Sequence[Sent]) -> Iterator[Breach]:
         """Rule 3."""
-        if ballot < self.promised:
-            yield from self._lower(ballot, said)
-            return
         again = self.accepted == (ballot, value)
         self.promised, self.accepted = ballot, (ballot, value)
         if said:
@@ -360,13 +357,16 @@ class ProposerWatch(_Watch):
             elif ballot != self.ballot:
                 text = N_("{node} proposes in ballot {ballot}, which is not the one that it has opened last.")
                 yield self.breach(MAJORITY, at, text, ballot=ballot)
+            elif self.known is not None:
+                text = N_("{node} knows what is chosen, but still sends {sent}.")
+                yield self.breach(MAJORITY, at, text, sent=repr(("accept", ballot, value)))
             elif not enough:
                 text = N_(
                     "{node} proposes in ballot {ballot}, but only {n} of {of} acceptors have promised it, which "
                     "is not a majority."
                 )
                 yield self.breach(MAJORITY, at, text, ballot=ballot, **count)
-            elif self.live:
+            elif self.live or value is None:
                 yield from self._choice(at, ballot, value)
             self.values.setdefault(ballot, value)
         missing = set(self.promises) - {to for _at, to, _message in proposed}
@@ -391,7 +391,7 @@ class ProposerWatch(_Watch):
         """Rule 7."""
         won = {value: ballot for (ballot, value), who in self.votes.items() if len(who) >= self.majority}
         for at, _request, value in step.answers:
-            if value in won or value in self.told:
+            if value in (*won, *self.told):  # an answer may be a list, which no dict can look up
                 self.known = value
                 self.told.append(value)
             else:
