@@ -11,6 +11,8 @@ A check takes the class of its step, runs three to five nodes of it in the judge
 3. A promise never to do something is paired with something that must happen. Whoever does nothing passes no check.
 4. A step of a schedule is (name of a situation, order of the nodes) or (name of a run, seed). Grading adds other orders
    and other seeds.
+5. Cases (`judging/raft_decisions.py`) hold single decisions to the contract. Most come first among the examples,
+   because their cards name the decision and not the harm that comes of it later.
 """
 
 from __future__ import annotations
@@ -21,8 +23,9 @@ from itertools import takewhile
 from random import Random
 from typing import Any
 
-from faultlab.checks.judging import Failed, Schedule, Trial, raft_view, register, runs
+from faultlab.checks.judging import Failed, Schedule, Trial, raft_decisions, raft_view, register, runs
 from faultlab.checks.judging.nodes import Remote, RemoteNode
+from faultlab.checks.judging.raft_decisions import CASES, ENTRIES
 from faultlab.checks.judging.raft_situations import ELECTABLE, SITUATIONS, STORIES, Situation
 from faultlab.checks.judging.raft_view import ELECTION, RAFT, REPLICATION, Reader, frozen, in_form, promises
 from faultlab.checks.judging.subject import SubjectError, SubjectLost
@@ -127,6 +130,22 @@ def told(t: Trial, step: str, name: str, order: str) -> tuple[Trace, Trace]:
     except stages.Stuck as stuck:
         _not_led(t, stuck)
     return trace, in_form(t, Reader(step), runs.sound(t, trace))
+
+
+def decided(t: Trial, step: str, case: raft_decisions.Case) -> None:
+    """Play a case as far as the nodes follow it, and judge it by its rule."""
+    names, clients = case.nodes.split(), stages.asking(*(word[1] for word in case.script if word[0] == "ask"))
+    steppers = dict.fromkeys(names, Remote(t.subject, t.objects[0]))
+    try:
+        trace = stages.story(dict.fromkeys(names, Node), case.script, clients, steppers=steppers)
+    except stages.Stuck as stuck:
+        trace = stuck.trace
+    _obeyed(t, case.rule, trace, in_form(t, Reader(step), runs.sound(t, trace)))
+
+
+def _obeyed(t: Trial, rule: raft_decisions.Rule, trace: Trace, formed: Trace) -> None:
+    for event, said in rule(formed):
+        runs.wrong(t, trace, said, event)
 
 
 def orders(rng: random.Random, *situations: str) -> Schedule:
@@ -280,7 +299,10 @@ def _by_step(step: str) -> Callable[[Callable[[Trial, str, Any], None]], Callabl
                 if not schedule:
                     explored(t, "one timeout", NAMES, *_united(step))
                 for name, value in schedule:
-                    play(t, name, value)
+                    if name in CASES:
+                        decided(t, step, CASES[name])
+                    else:
+                        play(t, name, value)
             except Failed:
                 if _majority_is_none(t):
                     t.fail(_("`is_majority` returned None. It should return True or False."))
@@ -344,7 +366,7 @@ def _all_hold_entries(count: int) -> Reached:
     title=N_(
         "A node whose election timer runs out begins a new term, votes for itself and asks all others for their votes"
     ),
-    examples=shown("start"),
+    examples=shown("start", "a voter stands twice"),
     generate=lambda rng: orders(rng, "start"),
     hidden=1,
 )
@@ -396,7 +418,10 @@ def _as_it_should(s: Snapshot) -> bool | str:
 @register(
     "raft.elected",
     title=N_("A node with the votes of a majority leads, and all others follow it"),
-    examples=[*shown("one timeout"), [["two are down", 1]]],
+    examples=[
+        *shown("late questions", "a no before the yeses", "votes for a follower", "one timeout"),
+        [["two are down", 1]],
+    ],
     generate=lambda rng: [*orders(rng, "one timeout"), ["two are down", rng.randrange(10**6)]],
     hidden=1,
 )
@@ -427,7 +452,7 @@ def election_safety(t: Trial, situation: str, order: str) -> None:
 @register(
     "raft.vote_kept",
     title=N_("A crash does not let a node vote twice"),
-    examples=shown("a leader restarts", "rivals and a crash"),
+    examples=shown("a candidate restarts", "a term without a vote", "a leader restarts", "rivals and a crash"),
     generate=lambda rng: orders(rng, "a leader restarts", "rivals and a crash"),
     hidden=1,
 )
@@ -446,7 +471,7 @@ OF_TERMS = (promised.ONE_VOTE, promised.TERMS_GROW, promised.TERMS_EXCHANGED)
 @register(
     "raft.terms",
     title=N_("A node takes over every higher term that it hears of, and its term never goes down"),
-    examples=shown("an old question", "an old leader"),
+    examples=shown("a candidate is two terms behind", "an old question", "an old leader"),
     generate=lambda rng: [*orders(rng, "an old question", "an old leader"), ["faults", rng.randrange(10**6)]],
     hidden=1,
 )
@@ -541,6 +566,7 @@ def _asked_twice(t: Trial, seed: int) -> None:
             runs.wrong(t, trace, said, event)
         if granted:
             given.add(question)
+    _obeyed(t, raft_decisions.wins, trace, formed)
 
 
 @register(
@@ -645,14 +671,13 @@ def _draws(t: Trial, trace: Trace, formed: Trace) -> None:
 
 # Step 2: the log
 
-# What stands in the log when A leads in term 1, and Ann and Bob have asked it.
-ENTRIES = (1, ("ann.1", ("write", "x", 1))), (1, ("bob.1", ("write", "x", 2)))
-
 
 @register(
     "raft.replicated",
     title=N_("An entry reaches every log and is committed, and all nodes learn that it is"),
-    examples=shown("a call on its way", "two entries at once", "two of five are down", "a leader"),
+    examples=shown(
+        "followers hold different parts", "a call on its way", "two entries at once", "two of five are down", "a leader"
+    ),
     generate=lambda rng: orders(rng, "five nodes", "two entries at once", "two of five are down", "a leader"),
     hidden=1,
 )
@@ -694,7 +719,7 @@ MATCHING = {"two calls": 2, "stale leader": 2, "third leader": 3, "the first ent
 @register(
     "raft.log_matching",
     title=N_("If two logs have the same entry, everything before it is the same too"),
-    examples=shown(*MATCHING),
+    examples=shown("old messages", "a longer tail differs", "an older entry wins", *MATCHING),
     generate=lambda rng: orders(rng, *rng.sample([*MATCHING], 3)),
     hidden=1,
 )
@@ -716,7 +741,7 @@ UP_TO_DATE = {"stale leader": 2, "rejoin": 1, "a leader": 1}
 @register(
     "raft.up_to_date",
     title=N_("A node that lacks committed entries is not elected, and a node whose log is up to date can be"),
-    examples=shown(*UP_TO_DATE, *ELECTABLE),
+    examples=shown("the second candidate is better", "older and longer", *UP_TO_DATE, *ELECTABLE),
     generate=lambda rng: orders(rng, rng.choice(["stale leader", "rejoin"]), rng.choice([*ELECTABLE])),
     hidden=1,
 )
@@ -748,7 +773,7 @@ DURABLE = {
 @register(
     "raft.durability",
     title=N_("What a node takes for committed is on the disks of a majority"),
-    examples=shown(*DURABLE),
+    examples=shown("a log is replaced by one as long", *DURABLE),
     generate=lambda rng: orders(rng, *rng.sample([*DURABLE], 3)),
     hidden=1,
 )
@@ -760,7 +785,7 @@ def durability(t: Trial, situation: str, order: str) -> None:
 @register(
     "raft.figure_8",
     title=N_("An entry of an older term is not committed just because a majority has it (Figure 8 of the paper)"),
-    examples=shown("Figure 8", "an old entry"),
+    examples=shown("Figure 8", "an old entry", "an old entry before a new one"),
     generate=lambda rng: orders(rng, "Figure 8", "an old entry"),
     hidden=1,
 )
@@ -1089,14 +1114,20 @@ AGAIN = ("impatient", "answers are lost", "the leader is lost", "too late", "an 
 @register(
     "raft.sessions",
     title=N_("A call that comes several times is carried out once and answered each time"),
-    examples=[[[name, 1]] for name in AGAIN],
+    examples=[*shown("a number is skipped"), *([[name, 1]] for name in (*AGAIN, "a third time"))],
     generate=lambda rng: [[name, rng.randrange(10**6)] for name in AGAIN],
     hidden=1,
 )
 @_by_step(RAFT)
-def sessions(t: Trial, name: str, seed: int) -> None:
-    ways = (_impatient, _answers_lost, _leader_lost, _too_late, _old_copy)
-    dict(zip(AGAIN, ways, strict=True))[name](t, seed)
+def sessions(t: Trial, name: str, value: Any) -> None:
+    if name in STORIES:
+        trace, _formed = told(t, RAFT, name, value)
+        _answered(t, trace, _replies(trace), "ann.3", ("read", "x"), 1)
+    elif name == "a third time":
+        _third_time(t, value)
+    else:
+        ways = (_impatient, _answers_lost, _leader_lost, _too_late, _old_copy)
+        dict(zip(AGAIN, ways, strict=True))[name](t, value)
 
 
 def _impatient(t: Trial, seed: int) -> None:
@@ -1241,6 +1272,43 @@ def _old_copy(t: Trial, seed: int) -> None:
         made_by=lambda: _Overtaken(behind, come),
     )
     _answered(t, trace, _replies(trace), LAST, OVERTAKEN[-1], 2)
+
+
+class _UnheardTwice(_Overtaken):
+    """A learner's node whose first two answers to `LAST` get lost. The old copy comes after the first of them."""
+
+    __slots__ = ("_lost",)
+
+    def __init__(self, behind: Remote) -> None:
+        super().__init__(behind, {LAST})
+        self._lost = 0
+
+    def _run(self, ctx: Context, *event: Plain) -> None:
+        super()._run(ctx, *event)
+        for place, effect in enumerate(ctx.effects):
+            if effect[0] == REPLY and effect[1] == LAST and self._lost < 2:
+                if not self._lost:
+                    self._come.clear()
+                self._lost += 1
+                ctx.effects[place] = (NOTE, _("The answer to {request} is lost.", request=LAST))
+
+
+def _third_time(t: Trial, seed: int) -> None:
+    """Neither an old call nor a repeated one may change what the nodes remember of a client's last call."""
+    asked_s, order = _leader_first(t, seed)
+    calls, behind = [*OVERTAKEN[:2], ("cas", "x", 2, 3)], Remote(t.subject, t.objects[0])
+    trace, _formed = ran(
+        t,
+        RAFT,
+        seed,
+        asked_s + LEADER_WITHIN_S,
+        3,
+        clients=[Client("ann", calls, order, asked_s, pause_s=0.01, timeout_s=0.05, retry=True)],
+        latency=EVEN,
+        done=lambda _up, trace: LAST in _replies(trace),
+        made_by=lambda: _UnheardTwice(behind),
+    )
+    _answered(t, trace, _replies(trace), LAST, calls[-1], True)
 
 
 def _leader_lost(t: Trial, seed: int) -> None:

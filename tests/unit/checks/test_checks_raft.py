@@ -9,6 +9,7 @@ from faultlab.checks import judging, raft
 from faultlab.checks.judging import play, raft_view
 from faultlab.checks.judging.raft_situations import ELECTABLE
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
+from faultlab.models import raft_stages
 from faultlab.models.raft import LEADER, Raft
 from faultlab.sim.node import Node
 from faultlab.sim.properties import NodeView, Snapshot
@@ -361,13 +362,21 @@ def test_while_nobody_leads_a_refusal_names_nobody():
 # Schedules
 
 
+@pytest.mark.parametrize("name", raft.CASES)
+def test_correct_nodes_follow_each_case_to_its_end(name):
+    """A check passes over a script that gets stuck, so only this shows that a case reaches its decision."""
+    case = raft.CASES[name]
+    clients = raft_stages.asking(*(word[1] for word in case.script if word[0] == "ask"))
+    assert raft_stages.staged(dict.fromkeys(case.nodes.split(), Raft), case.script, clients).prefix
+
+
 @pytest.mark.parametrize("name", NAMES)
 def test_every_step_of_a_schedule_is_a_known_situation_story_or_run(name):
     check = judging.find(name)
     made = [check.generate(random.Random(f"{name}/{seed}")) for seed in SEEDS]
     assert made == [check.generate(random.Random(f"{name}/{seed}")) for seed in SEEDS]
     for what, value in (step for schedule in [*check.examples, *made] for step in schedule):
-        if what in raft.SITUATIONS or what in raft.STORIES:
+        if what in raft.SITUATIONS or what in raft.STORIES or what in raft.CASES:
             assert sorted(value) == list(raft.NAMES)
         else:
             assert type(what) is str and type(value) is int

@@ -310,6 +310,11 @@ STORIES: dict[str, tuple[Sequence[tuple[Any, ...]], Sequence[Client]]] = {
         ),
         stages.asking("ann", "bob"),
     ),
+    # B refuses Ann's second call, so the log holds her numbers 1 and 3.
+    "a number is skipped": (
+        (("timeout", "A"), ALL, ("ask", "ann", "A"), ALL, ("ask", "ann", "B"), ("ask", "ann", "A"), ALL),
+        [Client("ann", [("write", "x", 1), ("read", "y"), ("read", "x")], to="A B C")],
+    ),
     # A has been replaced by B without knowing it. A and C are asked what x is.
     "an old leader is asked": (
         (
