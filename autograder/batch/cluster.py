@@ -15,7 +15,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-import distributed
+from dask import distributed
 
 from autograder import submission
 from autograder.batch.local import Judges, Processes

@@ -1,4 +1,4 @@
-"""How long a class takes to grade: whole commands, sandbox on, each in a course of its own.
+"""How long a class takes to grade: whole commands, sandbox on, each in a course of its own, on a quiet machine.
 
 1. A correct 3.2 costs at most 8 s of processor time in a class. The start of the command is told beside it.
 2. 60 mixed submissions of 3.2 take at most a sixth of the time of the serial grader (commit SERIAL), with its points.
@@ -13,9 +13,7 @@ named: `python tests/bench/bench_grading.py 1 4`.
 from __future__ import annotations
 
 import contextlib
-import ctypes
 import os
-import resource
 import shutil
 import sqlite3
 import subprocess
@@ -26,6 +24,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 import nbformat
+import psutil
 from nbformat.v4 import new_code_cell, new_notebook
 from nbgrader.utils import compute_checksum
 
@@ -34,7 +33,6 @@ from faultlab.build import ROOT, build_instructors_version
 
 SERIAL = "039cfe6"
 NAME, TEN = "3.2-resilience", "ten"
-PR_SET_CHILD_SUBREAPER = 36
 SLIPS = [
     (">= self._failure_threshold", "> self._failure_threshold"),
     ("error.status >= 500", "error.status >= 400"),
@@ -62,7 +60,7 @@ def measured(root: Path, *arguments: str, code: Path = ROOT) -> Cost:
     """What a module of Python costs in that folder, with all the processes that it starts."""
     own = {"FAULTLAB_ROOT": str(root), "FAULTLAB_LANGUAGE": "en", "PYTHONPATH": f"{code}:{code / 'course'}"}
     environment = {k: v for k, v in os.environ.items() if k != "PYTHONDONTWRITEBYTECODE"} | own
-    before_s, begun_s, most = _children_s(), time.monotonic(), 0
+    before_s, begun_s, most = _others_s(), time.monotonic(), 0
     with (root / "said.txt").open("w") as said:
         process = subprocess.Popen([sys.executable, *arguments], cwd=root, env=environment, stdout=said, stderr=said)
         while process.poll() is None:
@@ -71,14 +69,13 @@ def measured(root: Path, *arguments: str, code: Path = ROOT) -> Cost:
     wall_s = time.monotonic() - begun_s
     if process.returncode:
         sys.exit((root / "said.txt").read_text()[-2000:])
-    return Cost(wall_s, _children_s() - before_s, most / 1e6)
+    return Cost(wall_s, _others_s() - before_s, most / 1e6)
 
 
-def _children_s() -> float:
-    with contextlib.suppress(ChildProcessError):
-        while os.waitpid(-1, os.WNOHANG)[0]:
-            pass
-    return sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
+def _others_s() -> float:
+    """Processor time of the whole machine without this process: that of a killed sandbox is counted for no parent."""
+    spent = psutil.cpu_times()
+    return spent.user + spent.nice + spent.system - time.process_time()
 
 
 def grade(root: Path, name: str, code: Path = ROOT) -> Cost:
@@ -193,8 +190,6 @@ def growth(place: Path) -> bool:
 
 
 def main() -> int:
-    # The time of a sandbox that outlives its parent would be counted for nobody.
-    ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)
     status = 0
     for number, part in enumerate((one_correct, mixed_class, free_tests, growth), start=1):
         if str(number) in sys.argv[1:] or not sys.argv[1:]:
