@@ -9,6 +9,7 @@ all others:
 3. A call that sends no request counts as refused, whatever it raises; only `breaker.open` asks for the right error.
 4. Every check demands a call that passes and a call that is refused: neither a breaker that lets everything through nor
    one that refuses everything passes any of them.
+5. Code may take the moment 0 for "never". Only `breaker.recovery_edge` opens a breaker then.
 
 Moments are sums of numbers that binary fractions hold exactly, so that "exactly 10 s" means the same to every
 implementation. Races are made by holding calls at the only places where the judge can: inside the request, and at a
@@ -27,19 +28,23 @@ from typing import Any
 
 from faultlab.checks.judging import Failed, Schedule, Trial, register
 from faultlab.checks.judging.subject import Outcome, Pending, Ref, SubjectError, SubjectLost
-from faultlab.errors import HTTPError
+from faultlab.errors import CircuitOpenError, HTTPError, S3Error
 from faultlab.i18n import N_, _
 
 THRESHOLD, WINDOW_S, RECOVERY_S = 5, 10.0, 30.0
 FAILURES_TRIED = 12
 LONG_S = 45.0
+START_S = 100.0
 HANG_S = 0.05  # real time: how long a client waits for a server that is known to hang
 PINGS = 5
 STUCK_SETTLES, STUCK_S_MIN = 8, 0.4  # a call is stuck after so many settles without a sound, and so much real time
 
-STATUSES_4XX, STATUSES_5XX = (400, 401, 403, 404, 409, 422, 429, 499), (500, 501, 502, 503, 504, 507, 599)
+STATUSES_4XX, STATUSES_5XX = (400, 401, 403, 404, 408, 409, 422, 429, 499), (500, 501, 502, 503, 504, 507, 599)
 BROKEN = ("ConnectionError", "ConnectionResetError", "ConnectionRefusedError", "BrokenPipeError")
 OTHERS = ("ValueError", "KeyError", "PermissionError", "RuntimeError")
+# They look like failures, and rule 3 does not name them. None ends a probe: to the breaker of the chapter another
+# breaker's refusal says nothing about the service.
+LOOKALIKES = {"S3Error(503)": lambda: S3Error(503, "SlowDown"), "CircuitOpenError": CircuitOpenError}
 FAILURES = (*STATUSES_5XX, *BROKEN, "TimeoutError")
 EMPTY = (None, "")  # results that are easily taken for none
 ANSWERS = (*STATUSES_4XX, *OTHERS)
@@ -66,6 +71,8 @@ def outcome_of(kind: Any) -> Any:
     """What a request of this kind returns or raises: an HTTP status, the name of an error, "ok", or one of `EMPTY`."""
     if isinstance(kind, int):
         return HTTPError(kind)
+    if kind in LOOKALIKES:
+        return LOOKALIKES[kind]()
     if kind and kind.endswith("Error"):
         return getattr(builtins, kind)("the request failed")
     return kind
@@ -89,7 +96,9 @@ class Rig:
     there. Use it with `with`: calls still held at the end are let go.
     """
 
-    def __init__(self, t: Trial, hold_clock: bool = False, **settings: Any) -> None:
+    def __init__(self, t: Trial, hold_clock: bool = False, from_zero: bool = False, **settings: Any) -> None:
+        if t.clock() == 0 and not from_zero:
+            t.clock.advance(START_S)
         self.t = t
         self._rounds = max(STUCK_SETTLES, math.ceil(STUCK_S_MIN / t.subject.settle_s))
         self._lanes: list[Pending] = []
@@ -180,8 +189,11 @@ class Rig:
             self._refused(outcome, why)
         self.sum_up(told, f"HTTPError(503) × {times}")
 
-    def trip(self) -> int:
-        """Open the breaker with failures at one moment; returns how many that took. The story says it in one line."""
+    def trip(self, counted: bool = False) -> int:
+        """Open the breaker with failures at one moment; returns how many that took. The story says it in one line.
+
+        Unless the check needs them `counted`, failures at different moments will do as well.
+        """
         told = len(self.t.story.events)
         failures, _outcome = self.calls(503, FAILURES_TRIED)
         last = len(self.t.story.events)
@@ -191,11 +203,19 @@ class Rig:
             self.sum_up(told, _("{n} requests fail, and the next call is refused", n=failures))
             return failures
         self.sum_up(told, f"HTTPError(503) × {FAILURES_TRIED}", keep=last)
-        self._fail(
-            N_("At {at} s {n} requests in a row failed, and the next one was still sent. The breaker should be OPEN."),
+        message = _(
+            "At {at} s {n} requests in a row failed, and the next one was still sent. The breaker should be OPEN.",
+            at=f"{self.t.clock():g}",
             n=FAILURES_TRIED,
         )
-        raise AssertionError
+        told = len(self.t.story.events)
+        if all(self.call(503, lasts_s=0.25).ran for _call in range(FAILURES_TRIED)):
+            self.sum_up(told, f"HTTPError(503) × {FAILURES_TRIED}")
+            self.t.fail(message)
+        later = _("It opened only after further failures at later moments.")
+        self.sum_up(told, later)
+        self.t.expect(not counted, f"{message} {later}")
+        return failures
 
     def sum_up(self, told: int, text: str, keep: int | None = None) -> None:
         """Put one line in place of the story's events from number `told` to number `keep` (default: the end)."""
@@ -321,7 +341,7 @@ class Rig:
 def needed(t: Trial, **settings: Any) -> int:
     """How many failures at one moment this implementation takes to open; told only if it is not what it should be."""
     told = len(t.story.events)
-    failures = Rig(t, **settings).trip()
+    failures = Rig(t, **settings).trip(counted=True)
     del t.story.events[told:]
     if failures != THRESHOLD:
         t.note(_("This breaker should open after {n} failures at the same moment.", n=failures))
@@ -520,7 +540,11 @@ def _make_failures(rng: random.Random) -> Schedule:
 @register(
     "breaker.failures",
     title=N_("Rule 3: 5xx, broken connections and timeouts are failures; 4xx and all other exceptions are answers"),
-    examples=[[500, "ConnectionResetError", "TimeoutError", 404, "ValueError", None], [502, 504, 429]],
+    examples=[
+        [500, "ConnectionResetError", "TimeoutError", 404, "ValueError", None],
+        [502, 504, 429],
+        [599, 408, "PermissionError", *LOOKALIKES],
+    ],
     generate=_make_failures,
 )
 def failures(t: Trial, schedule: Schedule) -> None:
@@ -541,7 +565,7 @@ def failures(t: Trial, schedule: Schedule) -> None:
             t.expect(ran == FAILURES_TRIED, told)
     rig = Rig(t)
     rig.trip()
-    for kind in (k for k in schedule if k not in FAILURES):
+    for kind in (k for k in schedule if k not in FAILURES and k not in LOOKALIKES):
         rig.recovered()
         rig.runs(kind, _("it is a probe"))
         why = _("the probe was answered with {kind}, and that closes the breaker", kind=kind)
@@ -586,16 +610,16 @@ def _refused_properly(rig: Rig, why: str) -> Outcome:
 @register(
     "breaker.retry_after",
     title=N_("Rule 4: retry_after_s says in how many seconds a probe may go"),
-    examples=[[0, 10, 15]],
+    examples=[[0, 10, 15], [{"recovery_time_s": 60.0}, 0.25]],
     generate=lambda rng: [rng.randint(0, 12) * 0.5 for _wait in range(rng.randint(2, 4))],
 )
 def retry_after(t: Trial, schedule: Schedule) -> None:
-    """The schedule: as in `breaker.open`."""
-    t.advance(7)  # opened at moment 0, it could do without remembering when
-    rig = Rig(t)
+    """The schedule: as in `breaker.open`; a dict holds settings."""
+    own = next((step for step in schedule if isinstance(step, dict)), {})
+    rig = Rig(t, **own)
     rig.trip()
-    left_s = RECOVERY_S
-    for wait_s in [*schedule, 0]:
+    left_s = own.get("recovery_time_s", RECOVERY_S)
+    for wait_s in [*(step for step in schedule if step != own), 0]:
         t.advance(wait_s)
         left_s -= wait_s
         outcome = _refused_properly(rig, _("the breaker is OPEN"))
@@ -622,13 +646,14 @@ def _make_recovery(rng: random.Random) -> Schedule:
 @register(
     "breaker.recovery",
     title=N_("Rule 5: 30 s after the opening a call goes through, even if others were refused meanwhile"),
-    examples=[[29, 31], [5, 10, 15, 20, 25, 31]],
+    examples=[[29.75, 30.25], [5, 10, 15, 20, 25, 31]],
     generate=_make_recovery,
 )
 def recovery(t: Trial, schedule: Schedule) -> None:
     """The schedule: how long after the opening calls come. The first one after the recovery time must go through."""
-    t.advance(7)  # as in `breaker.retry_after`
     rig = Rig(t)
+    rig.runs(503, _("a new breaker is CLOSED"))
+    t.advance(5)  # the recovery time begins with the last failure, not with the first
     rig.trip()
     opened_s = t.clock()
     for after_s in [*schedule, RECOVERY_S + 1]:
@@ -650,8 +675,8 @@ def recovery_edge(t: Trial, schedule: Schedule) -> None:
     """The schedule: for each wait in seconds a new breaker, which opens after it."""
     for wait_s in [*schedule, 0]:
         t.advance(wait_s)
-        rig = Rig(t)
-        rig.trip()
+        rig = Rig(t, from_zero=True)
+        rig.trip(counted=True)
         t.advance(RECOVERY_S)
         rig.runs("ok", _("the breaker opened exactly 30 s ago"))
 
@@ -692,12 +717,10 @@ def state(t: Trial, schedule: Schedule) -> None:
 def closes(t: Trial, schedule: Schedule) -> None:
     """The schedule: waits in seconds before the failures that follow the probe.
 
-    The window is longer than the recovery time, else the failures from before the probe would be too old anyway. The
-    first outage does not begin at moment 0, which code may take for "never".
+    The window is longer than the recovery time, else the failures from before the probe would be too old anyway.
     """
     settings = {"window_s": 120.0}
     limit = needed(t, **settings)
-    t.advance(1)
     rig = Rig(t, **settings)
     rig.trip()
     rig.recovered()
@@ -739,12 +762,15 @@ def reopens(t: Trial, schedule: Schedule) -> None:
 @register(
     "breaker.probes",
     title=N_("Rule 9: at most probes_max probes run at once; further calls are refused at once"),
-    examples=[[1], [2]],
+    examples=[[1], [2], ["again"]],
     generate=lambda rng: [rng.choice([2, 3]), rng.choice([1, 4])],
 )
 def probes(t: Trial, schedule: Schedule) -> None:
-    """The schedule: values of probes_max, each tried on a new breaker."""
+    """The schedule: values of probes_max, each tried on a new breaker; "again" is several rounds of probes."""
     for probes_max in schedule or [1]:
+        if probes_max == "again":
+            _probes_again(t)
+            continue
         with Rig(t, probes_max=probes_max) as rig:
             rig.trip()
             rig.recovered()
@@ -759,6 +785,19 @@ def probes(t: Trial, schedule: Schedule) -> None:
             for _call in range(probes_max):  # with those that are still running more than there may be probes
                 rig.hold(_("a probe succeeded"))
             rig.runs("ok", _("a probe succeeded"))
+
+
+def _probes_again(t: Trial) -> None:
+    """The limit is the same after a probe that failed, and in the next outage."""
+    with Rig(t, probes_max=2) as rig:
+        for kinds in ([503, "ok"], ["ok"]):
+            rig.trip()
+            for kind in kinds:
+                rig.recovered(2 * LONG_S)
+                lanes = [rig.hold(_("{n} of {max} probes are running", n=running, max=2)) for running in range(2)]
+                rig.refused(_("{n} of {max} probes are running", n=2, max=2))
+                for lane in lanes:
+                    rig.finish(lane, kind)
 
 
 # Several calls at once
@@ -783,19 +822,23 @@ def unlocked(t: Trial, schedule: Schedule) -> None:
 
 
 def _make_late(rng: random.Random) -> Schedule:
-    return [[name, rng.randint(20, 100) * 0.25] for name in rng.sample(sorted(LATE), len(LATE))]
+    # The race takes real time, and its example says all.
+    names = sorted(name for name, play in LATE.items() if play is not _probes_end_together)
+    return [[name, rng.randint(20, 100) * 0.25] for name in rng.sample(names, 7)]
 
 
 @register(
     "breaker.late",
     title=N_("Rule 11: the outcome of a call changes nothing if the state has changed since the call began"),
     examples=[
-        [["failure while open", 20]],
+        [["failure while open", 20], ["failure while open", 5]],
+        [["both probes fail", 5]],
         [["success while half-open", 5]],
         [["failures while closed again", 5]],
         [["success while open", 5], ["failure while half-open", 5]],
         [["the second probe's success", 5], ["the second probe's failure", 5]],
         [["the success of a probe from before the last opening", 5]],
+        [["two probes end at the same moment", 5]],
     ],
     generate=_make_late,
 )
@@ -893,6 +936,19 @@ def _late_probe_failure(t: Trial, wait_s: float) -> None:
         rig.runs("ok", why)
 
 
+def _late_probe_fails_too(t: Trial, wait_s: float) -> None:
+    # In so long a window the failures that opened the breaker could open it once more.
+    with Rig(t, probes_max=2, window_s=120.0) as rig:
+        rig.trip()
+        rig.recovered()
+        first, second = (rig.hold(_("fewer than 2 probes are running")) for _lane in range(2))
+        rig.finish(first, 503)
+        t.advance(wait_s)
+        rig.finish(second, 503)
+        t.advance(RECOVERY_S + 1 - wait_s)
+        rig.runs("ok", _("the breaker opened 31 s ago, and the late failure prolongs nothing"))
+
+
 def _late_probe_of_before(t: Trial, wait_s: float) -> None:
     with Rig(t, probes_max=2) as rig:
         rig.trip()
@@ -907,6 +963,23 @@ def _late_probe_of_before(t: Trial, wait_s: float) -> None:
         rig.refused(_("the probe failed"))
 
 
+def _probes_end_together(t: Trial, wait_s: float) -> None:
+    """Either may be the first. Without a lock both find the state unchanged, and both count."""
+    limit = needed(t)
+    with Rig(t, hold_clock=True, probes_max=2) as rig:
+        rig.trip()
+        rig.recovered()
+        lanes = [rig.hold(_("fewer than 2 probes are running")) for _lane in range(2)]
+        t.advance(wait_s)
+        for lane, kind in zip(lanes, ("ok", 503), strict=True):
+            rig.to_the_clock(lane, kind, 1)
+        rig.let_go(lanes)
+        if rig.call().ran:
+            why = _("two probes ended in two threads at once; one closed the breaker, so the other does not count")
+            rig.fails(limit - 1, why)
+            rig.runs("ok", why)
+
+
 LATE = {
     N_("failure while open"): _late_failure_while_open,
     N_("success while open"): _late_success_while_open,
@@ -915,6 +988,8 @@ LATE = {
     N_("failures while closed again"): _late_failures_while_closed_again,
     N_("the second probe's success"): _late_probe_success,
     N_("the second probe's failure"): _late_probe_failure,
+    N_("both probes fail"): _late_probe_fails_too,
+    N_("two probes end at the same moment"): _probes_end_together,
     N_("the success of a probe from before the last opening"): _late_probe_of_before,
 }
 
@@ -982,7 +1057,7 @@ def _make_settings(rng: random.Random) -> Schedule:
 @register(
     "breaker.settings",
     title=N_("Rule 12: each breaker has its own settings and its own state"),
-    examples=[[[3, 40.0, 90.0]]],
+    examples=[[[3, 40.0, 90.0], [8, 20.0, 60.0]]],
     generate=_make_settings,
 )
 def settings(t: Trial, schedule: Schedule) -> None:
@@ -993,7 +1068,7 @@ def settings(t: Trial, schedule: Schedule) -> None:
         other = Rig(t)
         own = {"failure_threshold": threshold, "window_s": window_s, "recovery_time_s": recovery_s}
         rig = Rig(t, **own)
-        limit = rig.trip()
+        limit = rig.trip(counted=True)
         t.equal(limit - usual + THRESHOLD, threshold, _("Failures to open it, with failure_threshold={n}", n=threshold))
         other.runs("ok", _("another breaker is open, not this one"))
         t.advance(recovery_s * 0.75)
