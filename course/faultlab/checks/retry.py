@@ -122,8 +122,8 @@ class Rig:
         self.retry = t.new(**self.settings, **given)
 
     def _callback(self, function: Callable[..., Any], script: tuple[Any, ...] | None) -> Callable[..., Any]:
-        def callback(*args: Any) -> Any:
-            return function(*args)
+        def callback(*args: Any, **kwargs: Any) -> Any:
+            return function(*args, **kwargs)
 
         callback.name = function.__name__.lstrip("_").replace("is_passing", "is_retryable")
         callback.quiet, callback.script = self._quiet, script
@@ -134,7 +134,8 @@ class Rig:
             raise ValueError(f"sleep({seconds!r}): not a number of seconds")
         self.t.clock.sleep(seconds)
 
-    def _uniform(self, low: Any, high: Any) -> float:
+    def _uniform(self, a: Any, b: Any) -> float:
+        low, high = a, b  # the arguments have the names of `random.uniform`
         if not all(type(end) in (int, float) and math.isfinite(end) for end in (low, high)):
             raise ValueError(f"uniform({low!r}, {high!r}): not two numbers")
         return low + self._draw() * (high - low)
@@ -321,15 +322,27 @@ def _named(kind: Any) -> str:
 @register(
     "retry.retryable",
     title=N_("Rule 4: if is_retryable returns False for an error, there is no further attempt"),
-    examples=[[[0, "ValueError"]], [[2, "KeyError"]]],
+    examples=[[[0, "ValueError"]], [[2, "KeyError"]], [[0, [403, 5]]]],
     generate=lambda rng: [[rng.randint(0, 4), kind] for kind in rng.sample(FINAL[:3], 2)],
 )
 def retryable(t: Trial, schedule: Schedule) -> None:
     """The schedule: [how many attempts fail in a way that may pass, how the next one fails]."""
     for passing, kind in [*schedule, [1, "ValueError"]]:
+        if isinstance(kind, list):
+            _final_with_retry_after(t, kind)
+            continue
         rig = Rig(t)
         rig.call([*["TimeoutError"] * passing, kind], always=True)
         rig.ran(passing + 1, _("is_retryable is True for TimeoutError and False for {kind}", kind=kind))
+
+
+def _final_with_retry_after(t: Trial, kind: list[int]) -> None:
+    def is_retryable(error: Any) -> bool:
+        return False
+
+    rig = Rig(t, attempts_max=3, is_retryable=is_retryable)
+    rig.call([kind], always=True)
+    rig.ran(1, _("is_retryable is False, though the error has retry_after_s={s}", s=kind[1]))
 
 
 # Waits
@@ -402,7 +415,7 @@ def backoff(t: Trial, schedule: Schedule) -> None:
 @register(
     "retry.cap",
     title=N_("Rule 5: no wait is longer than cap_s, and at the cap the waits are still random"),
-    examples=[[[1.0, 4.0, 1.0]], [[1.0, 4.0, 0.5]]],
+    examples=[[[1.0, 4.0, 1.0]], [[1.0, 4.0, 0.5]], [[8.0, 6.0, 0.0625]]],
     generate=lambda rng: [
         [rng.choice([0.5, 1.0, 2.0]), rng.choice([4.0, 6.0]), rng.randint(1, 16) / 16] for _case in range(2)
     ],
@@ -414,7 +427,7 @@ def cap(t: Trial, schedule: Schedule) -> None:
         waits = 9
         rig.call(["TimeoutError"] * waits)
         why = _("cap_s is {cap}, and uniform(0, {cap}) gives {wait}", cap=cap_s, wait=draw * cap_s)
-        rig.waited([draw * cap_s] * waits, why, skip=5)
+        rig.waited([draw * cap_s] * waits, why, skip=5 if base_s < cap_s else 0)
 
 
 @register(
@@ -436,17 +449,33 @@ def long(t: Trial, schedule: Schedule) -> None:
 @register(
     "retry.retry_after",
     title=N_("Rule 6: the wait is at least as long as Retry-After says, even if that is more than cap_s"),
-    examples=[[[503, 30], [503, 1]]],
+    examples=[[[503, 30], [503, 1]], [[503, 5.5], [503, None], ["CircuitOpenError", 7], "short draw"]],
     generate=lambda rng: [[503, rng.choice([None, 0, 0.5, 3, 5, 17, 120])] for _error in range(3)],
 )
 def retry_after(t: Trial, schedule: Schedule) -> None:
-    """The schedule: errors with their Retry-After. Without one each wait would be 4 s."""
-    failures = [*schedule, [429, 20], "TimeoutError", ["S3Error", 503, "SlowDown", 9]]
+    """The schedule: errors with their Retry-After. Without one each wait would be 4 s. Or "short draw"."""
+    failures = [
+        *(step for step in schedule if step != "short draw"),
+        [429, 20],
+        "TimeoutError",
+        ["S3Error", 503, "SlowDown", 9],
+    ]
     rig = Rig(t, base_s=4.0, cap_s=4.0)
     rig.call(failures)
     asked = [getattr(failure(kind), "retry_after_s", None) for kind in failures]
     why = _("by itself each wait would be 4 s, and the errors had Retry-After {asked}", asked=asked)
     rig.waited([max(4.0, s or 0.0) for s in asked], why)
+    if "short draw" in schedule:
+        _retry_after_meets_the_draw(t)
+
+
+def _retry_after_meets_the_draw(t: Trial) -> None:
+    """Retry-After is compared with the wait that was drawn, not with the longest. Rule 5 judges the draw itself."""
+    rig = Rig(t, base_s=4.0, cap_s=4.0, draw=0.5)
+    asked = [None, 1, 3]
+    drawn_s = next(iter(rig.call([[503, s] for s in asked]).waits), 2.0)
+    why = _("the random wait is {s} s, and the errors had Retry-After {asked}", s=f"{drawn_s:g}", asked=asked)
+    rig.waited([max(drawn_s, s or 0.0) for s in asked], why)
 
 
 @register(
@@ -485,14 +514,15 @@ def _make_deadline(rng: random.Random) -> Schedule:
 @register(
     "retry.deadline",
     title=N_("Rule 8: if a wait would end after the deadline, the call raises the last error at once"),
-    examples=[[[10.25, 0.0, 4.0, None]], [[10.25, 3.0, 4.0, None]], [[30.25, 0.0, 4.0, 40]]],
+    examples=[[[10.25, 0.0, 4.0, None]], [[10.25, 3.0, 4.0, None]], [[30.25, 0.0, 4.0, 40]], ["random waits"]],
     generate=_make_deadline,
 )
 def deadline(t: Trial, schedule: Schedule) -> None:
-    """The schedule: [deadline_s, how long each attempt lasts, each wait, Retry-After or None], each on a new Retry."""
+    """The schedule: [deadline_s, how long each attempt lasts, each wait, Retry-After or None], each on a new Retry.
+    Or "random waits"."""
     # The first attempt may end exactly at the deadline, or after it.
     controls = [[10.25, 0.0, 4.0, None], [4.0, 4.0, 4.0, None], [3.0, 4.0, 4.0, None]]
-    for deadline_s, lasts_s, wait_s, asked_s in [*schedule, *controls]:
+    for deadline_s, lasts_s, wait_s, asked_s in [*(step for step in schedule if step != "random waits"), *controls]:
         rig = Rig(t, base_s=wait_s, cap_s=wait_s, deadline_s=deadline_s)
         for _call in range(2):
             t.advance(50)
@@ -504,9 +534,25 @@ def deadline(t: Trial, schedule: Schedule) -> None:
                 lasts=f"{lasts_s:g}",
                 wait=f"{max(wait_s, asked_s or 0):g}",
             )
-            rig.ran(expected_attempts(deadline_s, lasts_s, max(wait_s, asked_s or 0)), why)
+            asked = "" if asked_s is None else " " + _("(the error has Retry-After: {s})", s=asked_s)
+            rig.ran(expected_attempts(deadline_s, lasts_s, max(wait_s, asked_s or 0)), why + asked)
             rig.did_not_wait(_("a wait would have ended after the deadline, at {at} s",
-                               at=f"{made.began_s + deadline_s:g}"))  # fmt: skip
+                               at=f"{made.began_s + deadline_s:g}") + asked)  # fmt: skip
+    if "random waits" in schedule:
+        _random_waits_end_in_time(t)
+
+
+def _random_waits_end_in_time(t: Trial) -> None:
+    """The wait that is compared with the deadline is the one that is slept, which equal draws cannot show."""
+    rig = Rig(t, base_s=4.0, cap_s=4.0, deadline_s=2.0, draw=random.Random(1).random)
+    told = len(t.story.events)
+    for _call in range(16):
+        del t.story.events[told:]
+        made = rig.call([503])
+        took_s = made.over_s - made.began_s
+        late = _("deadline_s is 2, and the call waited {s} s. Each call of uniform gives another number.",
+                 s=f"{took_s:.3g}")  # fmt: skip
+        t.expect(took_s <= 2.0 + 1e-9, late)
 
 
 @register(
@@ -556,15 +602,15 @@ def tokens(t: Trial, schedule: Schedule) -> None:
 @register(
     "retry.tenths",
     title=N_("Rule 9: ten deposits of 0.1 make a whole token"),
-    examples=[[[0.1, 10]]],
+    examples=[[[0.1, 10]], [[0.125, 8], [0.04, 24]]],
     generate=lambda rng: [rng.choice([[0.1, 10], [0.1, 30], [0.05, 20], [0.2, 5], [0.01, 100]]) for _case in range(2)],
 )
 def tenths(t: Trial, schedule: Schedule) -> None:
-    """The schedule: [ratio, how many deposits], which together are whole tokens."""
+    """The schedule: [ratio, how many deposits]. A part of a token buys nothing."""
     for ratio, deposits in [*schedule, [0.1, 10]]:
         budget = t.new(ratio=ratio, initial=0.0, tokens_max=5.0)
         t.subject.repeat(deposits, budget, "deposit")
-        whole = round(ratio * deposits)
+        whole = int(ratio * deposits + 1e-9)
         got = [t.call(budget, "spend") for _retry in range(whole + 1)]
         t.equal(got, [True] * whole + [False], _("{n} deposits of {ratio}, then spend()", n=deposits, ratio=ratio))
 
@@ -580,6 +626,8 @@ def _make_budget(rng: random.Random) -> Schedule:
     examples=[
         [["initial", 3], ["fails", 0], ["fails", 0], ["fails", 1], ["succeeds", 0], ["fails", 0]],
         [["initial", 0], ["fails", 0]],
+        [["initial", 1], ["no time", 0]],
+        [["initial", 1], ["final", 0]],
     ],
     generate=_make_budget,
 )
@@ -596,6 +644,7 @@ def budget(t: Trial, schedule: Schedule) -> None:
     settings = {"attempts_max": most, "base_s": 4.0, "cap_s": 4.0, "budget": shared}
     rigs = [Rig(t, **settings), Rig(t, **settings)]
     hurried = Rig(t, **settings, deadline_s=3.0)
+    free = ""
     for what, which in calls:
         there += ratio
         expected = 1
@@ -606,7 +655,9 @@ def budget(t: Trial, schedule: Schedule) -> None:
             retries = min(most - 1, int(there))
             there, expected = there - retries, 1 + retries
         made = rig.call(failures, always=bool(failures))
-        rig.ran(expected, why)
+        rig.ran(expected, why + free)
+        if what in ("no time", "final"):
+            free = "; " + _("an earlier call ended by rule {n}, which spends nothing", n=4 if what == "final" else 8)
         rig.did_not_wait(_("no attempt follows"))
         if failures:
             _got_last_error(t, made, failures)
@@ -618,7 +669,7 @@ PASS, KEEP = True, False  # a retry may help, a retry cannot help
 LOST = [[kind] for kind in ("ConnectionResetError", "ConnectionRefusedError", "TimeoutError", "ConnectionError")]
 BUG = [["ValueError", "bad address"], ["KeyError", "amount"], ["PermissionError", "no"], ["HTTPError", 404]]
 SMTP_ERRORS = {
-    PASS: [*LOST, *(["SMTPError", code, stage] for code in (0, 421, 450, 451, 452)
+    PASS: [*LOST, *(["SMTPError", code, stage] for code in (0, 400, 421, 450, 451, 452, 499)
                     for stage in ("connect", "rcpt", "data"))],
     KEEP: [*BUG, *(["SMTPError", code, stage] for code in (500, 501, 530, 550, 552, 553, 554)
                    for stage in ("rcpt", "data")), ["SMTPError", 0, "after_data"]],
@@ -641,8 +692,13 @@ REDIS_ERRORS = {
 
 def _classify(t: Trial, kinds: Schedule, expected: dict[bool, list[Any]]) -> None:
     for kind in kinds:
-        told = _("Is {error} worth a retry", error=repr(failure(kind)))
+        told = _("Is {error} worth a retry", error=f"{kind[0]}({', '.join(map(repr, kind[1:]))})")
         t.equal(t.call(t.objects[0], "", failure(kind)), kind in expected[PASS], told)
+
+
+def _all_errors(expected: dict[bool, list[Any]]) -> Schedule:
+    """The example that leaves to hidden schedules nothing but another order."""
+    return [*expected[PASS], *expected[KEEP]]
 
 
 def _make_errors(expected: dict[bool, list[Any]]) -> Callable[[random.Random], Schedule]:
@@ -655,8 +711,12 @@ def _make_errors(expected: dict[bool, list[Any]]) -> Callable[[random.Random], S
 @register(
     "retry.smtp_errors",
     title=N_("Rule 11: e-mail is retried if the error may pass and the message cannot have arrived"),
-    examples=[[["SMTPError", 451, "rcpt"], ["SMTPError", 550, "rcpt"], ["SMTPError", 0, "after_data"]]],
+    examples=[
+        [["SMTPError", 451, "rcpt"], ["SMTPError", 550, "rcpt"], ["SMTPError", 0, "after_data"]],
+        _all_errors(SMTP_ERRORS),
+    ],
     generate=_make_errors(SMTP_ERRORS),
+    hidden=2,
 )
 def smtp_errors(t: Trial, schedule: Schedule) -> None:
     """The schedule: errors. A connection lost before the message was complete is safe, after it is not."""
@@ -668,8 +728,12 @@ def smtp_errors(t: Trial, schedule: Schedule) -> None:
 @register(
     "retry.s3_errors",
     title=N_("Rule 12: S3 is retried after overload, server errors and RequestTimeout, and after no other answer"),
-    examples=[[["S3Error", 503, "SlowDown"], ["S3Error", 403, "AccessDenied"], ["TimeoutError"]]],
+    examples=[
+        [["S3Error", 503, "SlowDown"], ["S3Error", 403, "AccessDenied"], ["TimeoutError"]],
+        _all_errors(S3_ERRORS),
+    ],
     generate=_make_errors(S3_ERRORS),
+    hidden=2,
 )
 def s3_errors(t: Trial, schedule: Schedule) -> None:
     """The schedule: errors."""
@@ -681,8 +745,12 @@ def s3_errors(t: Trial, schedule: Schedule) -> None:
 @register(
     "retry.redis_errors",
     title=N_("Rule 13: Redis is retried after LOADING, BUSY and a lost connection, and after no other answer"),
-    examples=[[["RedisError", "LOADING"], ["RedisError", "WRONGTYPE"], ["ConnectionRefusedError"]]],
+    examples=[
+        [["RedisError", "LOADING"], ["RedisError", "WRONGTYPE"], ["ConnectionRefusedError"]],
+        _all_errors(REDIS_ERRORS),
+    ],
     generate=_make_errors(REDIS_ERRORS),
+    hidden=2,
 )
 def redis_errors(t: Trial, schedule: Schedule) -> None:
     """The schedule: errors."""
@@ -707,6 +775,7 @@ def policy(t: Trial, name: str) -> dict[str, Any]:
     if set(own) != set(KEYS):
         keys, got = ", ".join(KEYS), ", ".join(map(str, own))
         t.fail(_('POLICIES["{name}"] should have the keys {keys}; it has {got}.', name=name, keys=keys, got=got))
+    own = {**own, **{key: FAR_S for key in ("cap_s", "deadline_s") if own[key] == math.inf}}  # no limit is a choice too
     for key, value in own.items():
         whole = key == "attempts_max"
         number = type(value) is int or (type(value) is float and math.isfinite(value) and not whole)

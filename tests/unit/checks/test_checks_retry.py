@@ -270,6 +270,11 @@ def test_the_deadline_decides_how_many_attempts_begin():
     assert checks.expected_attempts(deadline_s=8.0, lasts_s=0.5, wait_s=4.0) == 2
 
 
+def test_the_card_of_the_deadline_shows_the_retry_after_that_decided():
+    verdict = verdict_on(NOTHING, "retry.deadline", with_schedule("retry.deadline", [[30.25, 0, 4, 10]]), shorten=False)
+    assert "Retry-After: 10" in verdict.message
+
+
 def test_a_verdict_speaks_the_language_of_the_learner():
     use_language("ru")
     verdict = verdict_on(NOTHING, "retry.attempts")

@@ -1,4 +1,7 @@
-"""Draws before the attempt the wait that would follow it, and now and then a number that it does not need."""
+"""Draws before the attempt the wait that would follow it, and now and then a number that it does not need.
+
+It also names the arguments of that needless draw, and has no cap where the base and the deadline are limit enough.
+"""
 
 from fractions import Fraction
 
@@ -29,7 +32,7 @@ class Retry:
         self._attempts_max, self._base_s, self._cap_s, self._deadline_s = attempts_max, base_s, cap_s, deadline_s
         self._is_retryable, self._clock, self._sleep, self._uniform = is_retryable, clock, sleep, uniform
         self._budget = budget
-        uniform(0, 1)
+        uniform(a=0, b=1)
 
     def call(self, operation):
         deadline_s = self._clock() + self._deadline_s
@@ -68,5 +71,5 @@ def redis_retryable(error):
 POLICIES = {
     "smtp": {"attempts_max": 10, "base_s": 140.0, "cap_s": 140.0, "deadline_s": 890.0},
     "s3": {"attempts_max": 10, "base_s": 1.8, "cap_s": 20.0, "deadline_s": 60.0},
-    "redis": {"attempts_max": 5, "base_s": 0.05, "cap_s": 0.1, "deadline_s": 0.2},
+    "redis": {"attempts_max": 5, "base_s": 0.03, "cap_s": float("inf"), "deadline_s": 0.2},
 }
