@@ -4,12 +4,15 @@ The learner hands in data: pools, and for each function of the service the pool 
 (`faultlab.models.bulkhead`) puts it through scenarios, in the judge's process, and the numbers that come out are held
 to the objectives of the assignment. Nothing of the learner's runs.
 
-1. Each scenario is a check with points of its own. A design that cannot be built (bad data, or more than the machine
-   has) fails all of them, with one line that says why.
+1. Each scenario is a check with points of its own. A design that cannot be built (bad data, or far more than the
+   machine has) fails all of them, with one line that says why.
 2. A schedule is a list of seeds. The same seed sends the same requests to every design, and the objectives hold for
    each seed alone; only the idle capacity is a mean over them.
 3. How a design reaches the objectives is its own affair: few threads for the reports isolate as well as a share of the
    processor.
+4. A slip is paid for in full once. A design that is a little too large fails `budget`, and the other checks play it cut
+   to size. One function that is a little short on an ordinary day fails `day`, and the other checks ask whether their
+   trouble makes it worse. If all else is met, they give `SLIP_FRACTION` of their points.
 """
 
 from __future__ import annotations
@@ -17,8 +20,8 @@ from __future__ import annotations
 import math
 import random
 from collections.abc import Callable
-from dataclasses import dataclass
-from functools import lru_cache
+from dataclasses import dataclass, replace
+from functools import lru_cache, partial
 from typing import Any
 
 from faultlab.checks.judging import Schedule, Trial, register
@@ -48,8 +51,13 @@ TROUBLE_S = (10.0, 30.0)
 SURGE_S = (15.0, 25.0)
 API_HANGS_S = (10.0, 20.0)
 USED_SHARE_MIN = 0.3
+DAY_PERCENT_MIN = {API: 99.5, REPORTS: 95, ADMIN: 99}
 SEEDS = [1, 2, 3]
 HIDDEN = 2
+SLIP_FRACTION = 0.75
+SLIP_EXCESS_MAX = 1 / 16  # one connection
+SLIP_SERVED_MIN = 0.75  # on an ordinary day; pools of equal size, chosen without a thought, serve less
+SAME_SHARE, SAME_TIME = 0.01, 1.1  # served less by this much, or slower by this factor, is no worse
 
 TRAFFIC = {
     API: RequestClass(API, 100.0, cpu_s=0.04, wait_s=0.03, memory_mb=10, timeout_s=1.0, fixed_wait=True),
@@ -85,8 +93,11 @@ KEYS = {
 MOST = {"threads": 10_000, "queue": 1_000_000_000, "connections": 10_000, "cpu_share": 1.0, "memory_mb": 1e9}
 
 
-def design_of(t: Trial) -> Design:
-    """The learner's data as a design that the machine can hold; fails with one line otherwise."""
+def design_of(t: Trial, slips: list[str] | None = None) -> Design:
+    """The learner's data as a design that the machine can hold; fails with one line otherwise.
+
+    With `slips` a small excess is cut off, and told there.
+    """
     data = t.value(t.objects[0])
     if not isinstance(data, dict) or set(data) != {"pools", "routes"}:
         t.fail(_('BULKHEAD should be a dict with the keys "pools" and "routes".'))
@@ -113,9 +124,7 @@ def design_of(t: Trial) -> Design:
             t.fail(
                 _('"{function}" is routed to {pool}, and no pool has that name.', function=function, pool=repr(pool))
             )
-    design = Design(specs, dict(routes))
-    _within_the_machine(t, design)
-    return design
+    return _within_the_machine(t, Design(specs, dict(routes)), slips)
 
 
 def _pool(t: Trial, place: int, entry: Any) -> PoolSpec:
@@ -142,12 +151,23 @@ def _pool(t: Trial, place: int, entry: Any) -> PoolSpec:
     return PoolSpec(name, **limits)
 
 
-def _within_the_machine(t: Trial, design: Design) -> None:
+def _within_the_machine(t: Trial, design: Design, slips: list[str] | None) -> Design:
     promised = {"threads": (sum(pool.threads for pool in design.pools), THREADS_MAX), **MACHINE.overcommitted(design)}
     for key, (wanted, there) in promised.items():
-        if wanted > there:
-            t.fail(_("The pools together have {key} = {wanted}; the machine has {there}.", key=key,
-                     wanted=f"{wanted:g}", there=f"{there:g}"))  # fmt: skip
+        if wanted <= there:
+            continue
+        told = _("The pools together have {key} = {wanted}; the machine has {there}.", key=key,
+                 wanted=f"{wanted:g}", there=f"{there:g}")  # fmt: skip
+        most, name = max((getattr(pool, key) or 0, pool.name) for pool in design.pools)
+        left = most - (wanted - there)
+        if slips is None or wanted > there * (1 + SLIP_EXCESS_MAX) or left < KEYS[key][0]:
+            t.fail(told)
+        cut = _("This check gives pool {name} only {left}.", name=repr(name), left=f"{left:g}")
+        slips.append(f"{told} {cut}")
+        t.note(slips[-1])
+        pools = (replace(pool, **{key: left}) if pool.name == name else pool for pool in design.pools)
+        design = Design(tuple(pools), design.routes)
+    return design
 
 
 # Objectives
@@ -165,26 +185,35 @@ def _run(pools: tuple[PoolSpec, ...], routes: tuple[tuple[str, str], ...], name:
 
 @dataclass
 class Judged:
-    """One run of one design, and the words to judge it by."""
+    """One run of one design, and the words to judge it by.
+
+    `day` plays the ordinary day with the same seed, for a check that forgives what is missed there too.
+    """
 
     t: Trial
     seed: int
     result: Result
+    slips: list[str]
+    day: Callable[[], Result] | None
 
     def served(self, function: str, percent_min: float) -> None:
         """So many of the function's requests are answered in time."""
         got = self.result.classes[function]
         if got.share(SERVED) * 100 < percent_min:
+            usual = self._usual(function)
+            same = usual is not None and usual.share(SERVED) < min(percent_min / 100, got.share(SERVED) + SAME_SHARE)
             self._fail(_("{function}: at least {percent}% of the requests should be served; {how}", function=function,
-                         percent=number(percent_min, 1), how=_fate(got)), function)  # fmt: skip
+                         percent=number(percent_min, 1), how=_fate(got)), function, same)  # fmt: skip
 
     def fast(self, function: str, seconds_max: float) -> None:
         """95 of 100 of the function's answers come within so many seconds."""
         slow_s = self.result.classes[function].percentile_s(95)
         if slow_s is None or slow_s > seconds_max:
             told = _("none came") if slow_s is None else _("they take {s} s", s=number(slow_s, 3))
+            usual = self._usual(function)
+            same = bool(usual and slow_s and usual.percentile_s(95) > max(seconds_max, slow_s / SAME_TIME))
             self._fail(_("{function}: 95 of 100 answers should come within {max} s; {told}.", function=function,
-                         max=number(seconds_max, 3), told=told))  # fmt: skip
+                         max=number(seconds_max, 3), told=told), as_usual=same)  # fmt: skip
 
     def in_time(self, function: str, percent_max: float) -> None:
         """Hardly any request of the function waits until its client gives up."""
@@ -195,15 +224,30 @@ class Judged:
 
     def no_kills(self) -> None:
         """No pool runs out of memory."""
-        for pool in self.result.pools.values():
-            if pool.kills:
-                self._fail(_("Pool {name} needed more memory than it has, and was killed. This happened {n} times.",
-                             name=repr(pool.name), n=pool.kills))  # fmt: skip
+        if kills := self._kills():
+            self._fail(kills[0])
 
-    def _fail(self, message: str, function: str = "") -> None:
+    def _kills(self) -> list[str]:
+        told = N_("Pool {name} needed more memory than it has, and was killed. This happened {n} times.")
+        return [_(told, name=repr(pool.name), n=pool.kills) for pool in self.result.pools.values() if pool.kills]
+
+    def _usual(self, function: str) -> ClassResult | None:
+        """The function on an ordinary day; None if nothing is forgiven, or if that day shows more than a slip."""
+        if self.day is None:
+            return None
+        classes = self.day().classes
+        least = {**DAY_PERCENT_MIN, function: SLIP_SERVED_MIN * 100}
+        return classes[function] if all(classes[name].share(SERVED) * 100 >= least[name] for name in least) else None
+
+    def _fail(self, message: str, function: str = "", as_usual: bool = False) -> None:
+        if function and self.result.classes[function].share(LOST):
+            message = " ".join([message, *self._kills()])
         bad = [at_s for name, at_s, fate, _s in self.result.requests if name == function and fate != SERVED]
         first = " " + _("The first that was not served came at {at} s.", at=number(min(bad), 1)) if bad else ""
-        self.t.fail(_("With seed {seed}: {what}", seed=self.seed, what=message) + first)
+        told = _("With seed {seed}: {what}", seed=self.seed, what=message) + first
+        if not as_usual:
+            self.t.fail(told)
+        self.slips.append(told + " " + _("This happens even on an ordinary day, so begin there."))
 
 
 def _fate(got: ClassResult) -> str:
@@ -222,17 +266,29 @@ def _percent(share: float) -> str:
     return f"{number(share * 100, 2)}%"
 
 
-def _judge(t: Trial, name: str, schedule: Schedule, objectives: Callable[[Judged], None]) -> list[Result]:
-    """Play the scenario with each seed, note what came of it, and hold it to the objectives."""
-    design = design_of(t)
-    results = []
+def _judge(
+    t: Trial,
+    name: str,
+    schedule: Schedule,
+    objectives: Callable[[Judged], None],
+    forgives: bool = True,
+) -> float:
+    """Play the scenario with each seed, note what came of it, and hold it to the objectives; returns the part earned.
+
+    With `forgives`, what is missed on an ordinary day too is a slip (rule 4).
+    """
+    slips: list[str] = []
+    design = design_of(t, slips)
+    run = partial(_run, design.pools, tuple(design.routes.items()))
     for seed in schedule or SEEDS[:1]:
-        result = _run(design.pools, tuple(design.routes.items()), name, seed)
+        result = run(name, seed)
         for function, got in result.classes.items():
             t.note(_("seed {seed}, {function}: {how}", seed=seed, function=function, how=_fate(got)))
-        objectives(Judged(t, seed, result))
-        results.append(result)
-    return results
+        objectives(Judged(t, seed, result, slips, partial(run, "day", seed) if forgives else None))
+    if not slips:
+        return 1.0
+    t.remark = slips[0]
+    return SLIP_FRACTION
 
 
 def _seeds(rng: random.Random) -> Schedule:
@@ -240,10 +296,10 @@ def _seeds(rng: random.Random) -> Schedule:
 
 
 def _ordinary(run: Judged) -> None:
-    run.served(API, 99.5)
+    run.served(API, DAY_PERCENT_MIN[API])
     run.fast(API, 0.18)
-    run.served(REPORTS, 95)
-    run.served(ADMIN, 99)
+    run.served(REPORTS, DAY_PERCENT_MIN[REPORTS])
+    run.served(ADMIN, DAY_PERCENT_MIN[ADMIN])
 
 
 @register(
@@ -258,7 +314,18 @@ def budget(t: Trial, schedule: Schedule) -> None:
         for function in FUNCTIONS:
             run.served(function, 50)
 
-    _judge(t, "day", schedule, some)
+    _something_is_left(t, design_of(t))
+    _judge(t, "day", schedule, some, forgives=False)
+
+
+def _something_is_left(t: Trial, design: Design) -> None:
+    """The run would show only that a function is not served, and not why."""
+    for key, there in (("connections", MACHINE.connections), ("cpu_share", 1), ("memory_mb", MACHINE.memory_mb)):
+        taken = sum(getattr(pool, key) or 0 for pool in design.pools)
+        for pool in design.pools:
+            if getattr(pool, key) is None and pool.name in design.routes.values() and math.isclose(taken, there):
+                t.fail(_("Pool {name} has no {key} of its own, and the other pools leave nothing.",
+                         name=repr(pool.name), key=key))  # fmt: skip
 
 
 @register(
@@ -268,9 +335,9 @@ def budget(t: Trial, schedule: Schedule) -> None:
     generate=_seeds,
     hidden=HIDDEN,
 )
-def day(t: Trial, schedule: Schedule) -> None:
+def day(t: Trial, schedule: Schedule) -> float:
     """The schedule: seeds."""
-    _judge(t, "day", schedule, _ordinary)
+    return _judge(t, "day", schedule, _ordinary, forgives=False)
 
 
 @register(
@@ -280,7 +347,7 @@ def day(t: Trial, schedule: Schedule) -> None:
     generate=_seeds,
     hidden=HIDDEN,
 )
-def reports_hang(t: Trial, schedule: Schedule) -> None:
+def reports_hang(t: Trial, schedule: Schedule) -> float:
     """The schedule: seeds."""
 
     def unharmed(run: Judged) -> None:
@@ -288,7 +355,7 @@ def reports_hang(t: Trial, schedule: Schedule) -> None:
         run.fast(API, 0.18)
         run.served(ADMIN, 99)
 
-    _judge(t, "reports_hang", schedule, unharmed)
+    return _judge(t, "reports_hang", schedule, unharmed)
 
 
 @register(
@@ -298,7 +365,7 @@ def reports_hang(t: Trial, schedule: Schedule) -> None:
     generate=_seeds,
     hidden=HIDDEN,
 )
-def report_storm(t: Trial, schedule: Schedule) -> None:
+def report_storm(t: Trial, schedule: Schedule) -> float:
     """The schedule: seeds."""
 
     def unharmed(run: Judged) -> None:
@@ -308,7 +375,7 @@ def report_storm(t: Trial, schedule: Schedule) -> None:
         run.served(ADMIN, 99)
         run.served(REPORTS, 20)
 
-    _judge(t, "report_storm", schedule, unharmed)
+    return _judge(t, "report_storm", schedule, unharmed)
 
 
 @register(
@@ -320,7 +387,7 @@ def report_storm(t: Trial, schedule: Schedule) -> None:
     generate=_seeds,
     hidden=HIDDEN,
 )
-def api_surge(t: Trial, schedule: Schedule) -> None:
+def api_surge(t: Trial, schedule: Schedule) -> float:
     """The schedule: seeds."""
 
     def shed(run: Judged) -> None:
@@ -330,7 +397,7 @@ def api_surge(t: Trial, schedule: Schedule) -> None:
         run.served(REPORTS, 95)
         run.served(ADMIN, 99)
 
-    _judge(t, "api_surge", schedule, shed)
+    return _judge(t, "api_surge", schedule, shed)
 
 
 @register(
@@ -340,14 +407,14 @@ def api_surge(t: Trial, schedule: Schedule) -> None:
     generate=_seeds,
     hidden=HIDDEN,
 )
-def incident(t: Trial, schedule: Schedule) -> None:
+def incident(t: Trial, schedule: Schedule) -> float:
     """The schedule: seeds."""
 
     def works(run: Judged) -> None:
         run.served(ADMIN, 99)
         run.fast(ADMIN, 1.5)
 
-    _judge(t, "incident", schedule, works)
+    return _judge(t, "incident", schedule, works)
 
 
 @register(
@@ -357,12 +424,19 @@ def incident(t: Trial, schedule: Schedule) -> None:
     generate=_seeds,
     hidden=HIDDEN,
 )
-def idle(t: Trial, schedule: Schedule) -> None:
+def idle(t: Trial, schedule: Schedule) -> float:
     """The schedule: seeds; the share used is their mean."""
-    results = _judge(t, "day", schedule, _ordinary)
+    results: list[Result] = []
+
+    def kept(run: Judged) -> None:
+        _ordinary(run)
+        results.append(run.result)
+
+    earned = _judge(t, "day", schedule, kept)
     pools = [pool for result in results for pool in result.pools.values()]
     used = sum(pool.busy_slot_s for pool in pools) / sum(pool.threads * pool.duration_s for pool in pools)
     threads = sum(pool.threads for pool in results[0].pools.values())
     told = _("There are {n} threads, and {used} of their time is used. It should be at least {min}.", n=threads,
              used=_percent(used), min=f"{USED_SHARE_MIN:.0%}")  # fmt: skip
     t.expect(used >= USED_SHARE_MIN, told)
+    return earned

@@ -116,6 +116,29 @@ def test_an_object_among_the_data_gets_one_line():
     assert verdict.status == judging.WRONG and "it should be a whole number from 1 on" in verdict.message
 
 
+@pytest.mark.parametrize(
+    ("design", "paid_in", "said"),
+    [
+        (changed(["pools", 0, "connections"], 9), "bulkhead.budget", "gives pool 'api' only 8"),
+        (changed(["pools", 0, "queue"], 0), "bulkhead.day", "even on an ordinary day"),
+    ],
+)
+def test_a_slip_is_paid_for_in_full_once(design, paid_in, said):
+    paid, other = (verdict_on(design, check=with_schedule(name, [])) for name in (paid_in, "bulkhead.reports_hang"))
+    assert (paid.fraction, other.fraction) == (0, checks.SLIP_FRACTION) and said in other.message
+
+
+def test_a_slip_does_not_excuse_a_missing_wall():
+    shared = {**LEAST, "pools": [{"name": "all", "threads": 16}]}
+    assert verdict_on(shared, check=with_schedule("bulkhead.reports_hang", [])).fraction == 0
+
+
+def test_a_pool_for_which_nothing_is_left_is_named():
+    design = changed(["pools", 0, "connections"], 10)
+    del design["pools"][2]["connections"]
+    assert "Pool 'admin' has no connections of its own" in verdict_on(design).message
+
+
 def test_limits_may_be_left_out():
     bare = [{"name": pool["name"], "threads": pool["threads"]} for pool in RIGHT["pools"]]
     assert verdict_on({**RIGHT, "pools": bare}).status == judging.RIGHT
