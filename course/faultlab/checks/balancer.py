@@ -2,7 +2,7 @@
 
 A schedule is a list of events: "request" (the balancer chooses), ["done", n] and ["failed", n] (of the requests that
 are open, the one at place n, counted from the oldest, ends), and ["wait", seconds]. The judge counts the open requests
-itself.
+itself. ["workers", names] begins anew with these workers, and "other" makes a second balancer beside the first.
 """
 
 from __future__ import annotations
@@ -18,6 +18,7 @@ HIDDEN = 8
 WORKERS = ["A", "B", "C", "D"]
 FAILURE_S = 10.0
 REQUEST, DONE, FAILED, WAIT = "request", "done", "failed", "wait"
+ANEW, OTHER = "workers", "other"
 DRAWS = 600
 
 
@@ -41,6 +42,20 @@ class _Count:
     def told(self) -> str:
         return ", ".join(f"{worker} {self.load(worker)}" for worker in sorted(self.turns))
 
+    def failures_told(self) -> str:
+        """A further sentence for a card, if anything has failed."""
+        if not self.failed:
+            return ""
+        ages = "; ".join(f"{name} {number(self.now_s - at_s, 3)}" for name, at_s in self.failed)
+        return " " + _("These numbers include the failures of the last 10 s. Seconds since each failure: {ages}.",
+                       ages=ages)  # fmt: skip
+
+
+def _is_one_of(t: Trial, chosen: Any, workers: list[str]) -> None:
+    if chosen not in workers:
+        t.fail(_("choose returned {got}; it should be one of {names}.", got=brief(chosen),
+                 names=", ".join(sorted(workers))))  # fmt: skip
+
 
 def _play(t: Trial, schedule: Schedule, ties: bool) -> None:
     """Play the events against a new balancer; with `ties` the choice among equals is held to rule 2 too."""
@@ -49,18 +64,21 @@ def _play(t: Trial, schedule: Schedule, ties: bool) -> None:
     for event in [*schedule, REQUEST]:
         if event == REQUEST:
             chosen, right = t.call(balancer, "choose", count.now_s), count.fewest()
-            if chosen not in WORKERS:
-                t.fail(_("choose returned {got}; it should be one of {names}.", got=brief(chosen),
-                         names=", ".join(WORKERS)))  # fmt: skip
-            t.expect(chosen in right, _("Open requests: {open}. {got} gets the next one; {right} has fewer.",
-                                        open=count.told(), got=chosen, right=right[0]))  # fmt: skip
-            if ties:
-                t.expect(chosen == right[0], _("Open requests: {open}. {got} gets the next one, but {right} has "
-                                               "waited longest for its turn.", open=count.told(), got=chosen,
-                                               right=right[0]))  # fmt: skip
+            _is_one_of(t, chosen, count.turns)
+            if chosen not in right:
+                t.fail(_("Open requests: {open}. {got} gets the next one; {right} has fewer.", open=count.told(),
+                         got=chosen, right=right[0]) + count.failures_told())  # fmt: skip
+            if ties and chosen != right[0]:
+                t.fail(_("Open requests: {open}. {got} gets the next one, but {right} has waited longest for its turn.",
+                         open=count.told(), got=chosen, right=right[0]) + count.failures_told())  # fmt: skip
             count.open.append(chosen)
             count.turns.remove(chosen)
             count.turns.append(chosen)
+        elif event == OTHER:
+            t.note(_("a second balancer is made; the calls go on to the first"))
+            t.new(list(count.turns))
+        elif event[0] == ANEW:
+            balancer, count = t.new(list(event[1])), _Count(event[1])
         elif event[0] == WAIT:
             count.now_s += event[1]
             t.note(_("{seconds} s pass", seconds=number(event[1], 3)))
@@ -82,7 +100,13 @@ def _events(rng: random.Random, failures: bool = False) -> Schedule:
 @register(
     "balancer.fewest",
     title=N_("a request goes to a worker with the fewest open requests"),
-    examples=[[REQUEST] * 7, [*[REQUEST] * 4, [DONE, 2]], [*[REQUEST] * 8, [DONE, 1], [DONE, 1], REQUEST]],
+    examples=[
+        [REQUEST] * 7,
+        [*[REQUEST] * 4, [DONE, 2]],
+        [*[REQUEST] * 8, [DONE, 1], [DONE, 1], REQUEST],
+        [*[REQUEST] * 8, [DONE, 0], [DONE, -1], [DONE, 2]],
+        [*[REQUEST] * 4, [DONE, 2], OTHER],
+    ],
     generate=_events,
     hidden=HIDDEN,
 )
@@ -93,7 +117,16 @@ def fewest(t: Trial, schedule: Schedule) -> None:
 @register(
     "balancer.turns",
     title=N_("among equals it goes to the one that has waited longest for its turn"),
-    examples=[[REQUEST, [DONE, 0], REQUEST, [DONE, 0]], [*[REQUEST] * 5, [DONE, 0], [DONE, 0], [DONE, 2]]],
+    examples=[
+        [REQUEST, [DONE, 0], REQUEST, [DONE, 0]],
+        [*[REQUEST] * 5, [DONE, 0], [DONE, 0], [DONE, 2]],
+        [[ANEW, ["C", "A", "B"]], REQUEST],
+        [*[REQUEST] * 4, [DONE, 1], [DONE, 0]],
+        # B has two requests out of turn, and A one after them. Neither totals nor the list decide from then on.
+        [*[REQUEST] * 4, [DONE, 1], REQUEST, [DONE, -1], REQUEST, [DONE, 0], *[REQUEST] * 3],
+        # A failure does not move a worker's turn.
+        [*[REQUEST] * 4, [FAILED, 0]],
+    ],
     generate=_events,
     hidden=HIDDEN,
 )
@@ -112,6 +145,14 @@ def turns(t: Trial, schedule: Schedule) -> None:
         [*[REQUEST] * 4, [FAILED, 0], REQUEST, [FAILED, -1], [WAIT, 10.5]],
         # It fails three times, and each failure counts.
         [*[REQUEST] * 4, [FAILED, 0], REQUEST, [FAILED, -1], *[REQUEST] * 4, [FAILED, -1], *[REQUEST] * 3],
+        # The 10 s begin at the very moment at which the request fails.
+        [REQUEST, [WAIT, 2.875], [FAILED, 0], *[REQUEST, [DONE, 0]] * 3, [WAIT, 9.875]],
+        # Each failure has its own 10 s, at one worker and at two.
+        [*[REQUEST] * 8, [FAILED, 3], [WAIT, 6], [FAILED, -1], [WAIT, 6], REQUEST],
+        [*[REQUEST] * 4, [FAILED, 3], [WAIT, 6], [FAILED, 2], [WAIT, 6]],
+        # A failure counts beside what is open, and a success does not end it.
+        [*[REQUEST] * 8, [FAILED, 0], [DONE, -1], REQUEST, [DONE, 3], *[REQUEST] * 3],
+        [*[REQUEST] * 8, [FAILED, 0], [DONE, 3], [DONE, -1], [DONE, 2]],
     ],
     generate=lambda rng: _events(rng, failures=True),
     hidden=HIDDEN,
@@ -132,18 +173,34 @@ def failures(t: Trial, schedule: Schedule) -> None:
 def two_choices(t: Trial, schedule: Schedule) -> None:
     """The schedule: how many requests are open at each worker. Many further requests come, each of which ends at
     once."""
+    _both_are_drawn(t)
     for loads in schedule or [[0, 1, 2, 3]]:
         balancer = t.new(list(WORKERS))
         _load(t, balancer, loads)
         drawn = dict.fromkeys(WORKERS, 0)
         for request in range(DRAWS):
             chosen = t.call(balancer, "choose", 0.0)
-            if chosen not in WORKERS:
-                t.fail(_("choose returned {got}; it should be one of {names}.", got=brief(chosen),
-                         names=", ".join(WORKERS)))  # fmt: skip
+            _is_one_of(t, chosen, WORKERS)
             drawn[chosen] += 1
             t.call(balancer, "done", chosen, 0.0, request % 2 == 0)
         _as_expected(t, loads, drawn)
+
+
+def _both_are_drawn(t: Trial) -> None:
+    """Two workers leave nothing to chance. A mistake in counting shows here at one request, and not as a share."""
+    pair = WORKERS[:2]
+    balancer, count = t.new(list(pair)), _Count(pair)
+    for request in range(18):
+        chosen = t.call(balancer, "choose", 0.0)
+        _is_one_of(t, chosen, pair)
+        if chosen not in count.fewest():
+            t.fail(_("There are two workers, so both are drawn. Open requests: {open}. {got} gets the next one, "
+                     "although it has more.", open=count.told(), got=chosen))  # fmt: skip
+        count.open.append(chosen)
+        if request % 6 == 5:
+            for _ended in range(2):
+                count.open.remove(chosen)
+                t.call(balancer, "done", chosen, 0.0, request < 6)
 
 
 def _load(t: Trial, balancer: Any, loads: list[int]) -> None:

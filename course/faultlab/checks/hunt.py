@@ -93,7 +93,8 @@ def _random(case: Case, values: Callable[[random.Random, str], Sequence[Any]], r
 
 
 def _tasks(rng: random.Random, name: str) -> Sequence[Any]:
-    return [f"task {rng.randint(1, 99)}"] if name == "submit" else [rng.choice("AB")]
+    # The contract leaves open whether two tasks of one name are two, so the names differ.
+    return [f"task {rng.getrandbits(32):08x}"] if name == "submit" else [rng.choice("AB")]
 
 
 def _replica(rng: random.Random, name: str) -> Sequence[Any]:
@@ -126,27 +127,33 @@ TITLES = {
     "client": (N_("a schedule after which writes are lost, doubled or out of order"),
                N_("no write is lost or doubled, and they stay in their order")),
 }  # fmt: skip
-# What each repaired class is shown first. The given one fails all of these.
+# What each repaired class is shown first.
 EXAMPLES: dict[str, list[Schedule]] = {
     "tasks": [
         [["submit", "a"], ["submit", "b"], ["submit", "c"]],
         [["submit", "a"], ["submit", "b"], ["died", "A"]],
         [["died", "B"], ["submit", "a"], ["submit", "b"], ["submit", "c"]],
+        [["submit", "a"], ["submit", "b"], ["submit", "c"], ["died", "A"]],
+        *([["submit", "a"], ["died", worker]] for worker in "AB"),
+        *([["submit", "a"], ["finished", worker], ["died", worker]] for worker in "AB"),
     ],
     "replica": [
         [["write", "x", 1], ["write", "y", 2]],
         [["write", "x", 1], ["write", "x", 2], ["again", 1]],
         [["write", "x", 1], ["write", "x", 2], ["wait", 1], ["write", "x", 3], ["again", 1], ["again", 2]],
+        [*(["write", "x", value] for value in (1, 1, 0, 1, 2)), ["again", 1]],
     ],
     "lag": [
         [["write"], ["replay"], ["wait", 3600], ["write"]],
         [["write"], ["wait", 4], ["write"], ["wait", 10], ["replay"], ["wait", 5]],
+        [["write"], ["write"], ["wait", 0.5], ["write"], ["replay"], ["replay"], ["replay"]],
     ],
-    "text": [[["finished", 2]], [["finished", 1], ["finished", 1]]],
+    "text": [[["finished", 2]], [["finished", 1], ["finished", 1]], [["finished", 3], ["finished", 2]]],
     "client": [
         [["down"], ["write", "x", 1], ["up"], ["write", "x", 2]],
         [["down"], ["write", "x", 1], ["write", "x", 1]],
         [["down"], ["write", "x", 1], ["write", "x", 2], ["write", "y", 3], ["down after", 1], ["write", "y", 4]],
+        [["down"], *(["write", key, value] for value, key in enumerate("zyx" * 4))],
     ],
 }
 VALUES = {"tasks": _tasks, "replica": _replica, "lag": _lag, "text": _text, "client": _client}

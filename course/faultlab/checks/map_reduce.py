@@ -3,30 +3,45 @@
 The learner's function gets the parts of a text, a number of workers, and two functions of the judge's: `ask(worker,
 part)` gives the pairs that a worker makes of a part, or raises ConnectionError, from which moment on that worker is
 dead; `reduce(key, values)`.
+
+What a worker makes of a part is the *job*. Where workers die the job is the plainest one, so that a mistake in
+grouping the pairs fails only the check of the result.
 """
 
 from __future__ import annotations
 
 import random
+from collections.abc import Callable
 from typing import Any
 
 from faultlab.checks.judging import Schedule, Trial, register
 from faultlab.checks.judging.quantities import brief
+from faultlab.checks.judging.subject import SubjectError
 from faultlab.i18n import N_, _
 
 HIDDEN = 5
 TEXTS = [["to be or", "not to be"], ["a a", "b", "a c", "c b a"], ["one"], ["x y", "", "y x x"], ["a b", "a b", "b"]]
+LETTERS = list("abcdefghijkl")
+PLACES, LENGTHS, WHOLE = "places", "lengths", "whole"
+DONE = "done"  # the one key of the plainest job
+Pairs = list[tuple[Any, Any]]
+JOBS: dict[str, Callable[[str], Pairs]] = {
+    PLACES: lambda part: [(word, place) for place, word in enumerate(part.split(), 1)],
+    # The empty text has one word here: its key, its value and its result are all false.
+    LENGTHS: lambda part: [(len(word), word) for word in part.split(" ")],
+    WHOLE: lambda part: [(DONE, part)],
+}
 
 
 class _Workers:
     """The judge's workers: how many parts each still does before it dies, and what was asked of them."""
 
-    def __init__(self, parts: list[str], last: dict[int, int], count: int) -> None:
-        self.parts, self.left, self.count = parts, dict(last), count
+    def __init__(self, parts: list[str], last: dict[int, int], count: int, job: str = WHOLE) -> None:
+        self.parts, self.left, self.count, self.job = parts, dict(last), count, job
         self.dead: set[int] = set()
         self.disturbed: int | None = None  # the first dead worker that was asked again
 
-    def ask(self, worker: Any, part: Any) -> list[tuple[str, int]]:
+    def ask(self, worker: Any, part: Any) -> Pairs:
         if type(worker) is not int or not 0 <= worker < self.count:
             raise ValueError(f"there is no worker {worker!r}: they are numbered from 0 to {self.count - 1}")
         if part not in self.parts:
@@ -38,30 +53,45 @@ class _Workers:
             self.dead.add(worker)
             raise ConnectionError(f"worker {worker} is gone")
         self.left[worker] = self.left.get(worker, 99) - 1
-        return [(word, place) for place, word in enumerate(str(part).split(), 1)]
+        return JOBS[self.job](part)
 
 
 def reduce_all(key: Any, values: Any) -> str:
     """Not commutative on purpose: the values in their order."""
-    return f"{key}:" + "-".join(map(str, values))
+    if key != DONE and not isinstance(values, list):
+        raise TypeError(f"reduce takes a list of values, not {brief(values)}")
+    return (f"{key}:" if key else "") + "-".join(map(str, values))
 
 
-def wanted(parts: list[str]) -> dict[str, str]:
-    found: dict[str, list[int]] = {}
+def wanted(parts: list[str], job: str = PLACES) -> dict[Any, str]:
+    found: dict[Any, list[Any]] = {}
     for part in parts:
-        for place, word in enumerate(part.split(), 1):
-            found.setdefault(word, []).append(place)
-    return {word: reduce_all(word, places) for word, places in found.items()}
+        for key, value in JOBS[job](part):
+            found.setdefault(key, []).append(value)
+    return {key: reduce_all(key, values) for key, values in found.items()}
 
 
-def _play(t: Trial, parts: list[str], count: int, last: dict[int, int]) -> None:
-    workers = _Workers(parts, last, count)
-    got = t.call(t.objects[0], "", list(parts), count, workers.ask, reduce_all)
+def _play(t: Trial, parts: list[str], count: int, last: dict[int, int], job: str = PLACES) -> None:
+    workers = _Workers(parts, last, count, job)
+    outcome = t.attempt(t.objects[0], "", list(parts), count, workers.ask, reduce_all)
     if workers.disturbed is not None:
         t.fail(_("Worker {n} is dead, and was asked again.", n=workers.disturbed))
-    if got != wanted(parts):
-        t.fail(_("For {parts} the result should be {wanted}; it was {got}.", parts=brief(parts), wanted=wanted(parts),
-                 got=brief(got)))  # fmt: skip
+    if outcome.error is not None:
+        if not outcome.error.is_a("RuntimeError"):
+            raise SubjectError(outcome.error)
+        t.traceback = outcome.error.traceback
+        t.fail(_("Worker {n} is alive, but your code raised {error}.", n=min(set(range(count)) - workers.dead),
+                 error=outcome.error))  # fmt: skip
+    got, right = outcome.value, wanted(parts, job)
+    if got == right:
+        return
+    # A long result is cut short on the card, perhaps before the place that matters.
+    if isinstance(got, dict) and got.keys() == right.keys():
+        key = next(key for key in right if got[key] != right[key])
+        t.fail(_("For {parts} the result at key {key} should be {wanted}; it was {got}.", parts=brief(parts),
+                 key=repr(key), wanted=repr(right[key]), got=brief(got[key])))  # fmt: skip
+    t.fail(_("For {parts} the result should be {wanted}; it was {got}.", parts=brief(parts), wanted=right,
+             got=brief(got)))  # fmt: skip
 
 
 def _words(rng: random.Random) -> list[str]:
@@ -71,49 +101,56 @@ def _words(rng: random.Random) -> list[str]:
 @register(
     "map_reduce.result",
     title=N_("the values of each key, reduced in the order of the parts"),
-    examples=[[[text, 2]] for text in TEXTS],
+    examples=[
+        *([[text, 2]] for text in TEXTS),
+        [[["to be", "", "or", "to be"], 2, LENGTHS]],
+        [[LETTERS, 3, WHOLE]],
+        [[[], 2]],
+    ],
     generate=lambda rng: [[_words(rng), rng.randint(1, 4)]],
     hidden=HIDDEN,
 )
 def result(t: Trial, schedule: Schedule) -> None:
-    """The schedule: texts, and for each the number of workers. Nobody dies."""
-    for parts, count in schedule or [[TEXTS[0], 2]]:
-        _play(t, parts, count, {})
+    """The schedule: texts, and for each the number of workers, and perhaps a job. Nobody dies."""
+    for parts, count, *job in schedule or [[TEXTS[0], 2]]:
+        _play(t, parts, count, {}, *job)
 
 
 def _deaths(rng: random.Random) -> Schedule:
     count = rng.randint(2, 4)
     dying = rng.sample(range(count), rng.randint(1, count - 1))
-    return [[_words(rng), count, [[worker, rng.randint(0, 2)] for worker in dying]]]
+    return [[LETTERS[: rng.randint(2, 7)], count, [[worker, rng.randint(0, 2)] for worker in dying]]]
 
 
 @register(
     "map_reduce.death",
     title=N_("the part of a worker that dies is given to another one, and the dead are not asked again"),
     examples=[
-        [[TEXTS[1], 2, [[0, 1]]]],
-        [[TEXTS[1], 3, [[0, 0], [1, 1]]]],
-        [[TEXTS[0], 2, [[1, 0]]]],
+        [[LETTERS[:4], 2, [[0, 1]]]],
+        [[LETTERS[:4], 3, [[0, 0], [1, 1]]]],
+        [[LETTERS[:2], 2, [[1, 0]]]],
+        # One of seven is left, whichever end the search for it begins at.
+        *([[LETTERS[:2], 7, [[worker, 0] for worker in range(7) if worker != left]]] for left in (6, 0)),
     ],
     generate=_deaths,
     hidden=HIDDEN,
 )
 def death(t: Trial, schedule: Schedule) -> None:
     """The schedule: texts, the number of workers, and which of them die after how many parts."""
-    for parts, count, dying in schedule or [[TEXTS[1], 2, [[0, 1]]]]:
-        _play(t, parts, count, dict(dying))
+    for parts, count, dying in schedule or [[LETTERS[:4], 2, [[0, 1]]]]:
+        _play(t, parts, count, dict(dying), WHOLE)
 
 
 @register(
     "map_reduce.nobody_left",
     title=N_("RuntimeError when every worker is dead and parts are left"),
-    examples=[[[TEXTS[1], 2]]],
+    examples=[[[TEXTS[1], 2]], [[LETTERS[:3], 2]], [[LETTERS[:2], 1]]],
 )
 def nobody_left(t: Trial, schedule: Schedule) -> None:
-    _play(t, TEXTS[1], 2, {0: 1})  # who refuses everything refuses nothing
+    _play(t, LETTERS[:4], 2, {0: 1}, WHOLE)  # who refuses everything refuses nothing
     for parts, count in schedule or [[TEXTS[1], 2]]:
         workers = _Workers(parts, dict.fromkeys(range(count), 1), count)
         outcome = t.attempt(t.objects[0], "", list(parts), count, workers.ask, reduce_all)
         refused = outcome.error is not None and outcome.error.is_a("RuntimeError")
-        t.expect(refused, _("Every worker is dead, and {n} parts are left. It should raise RuntimeError; it came to "
+        t.expect(refused, _("Every worker is dead; parts left: {n}. It should raise RuntimeError; it came to "
                             "{got}.", n=len(parts) - count, got=str(outcome)))  # fmt: skip

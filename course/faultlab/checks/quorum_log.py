@@ -11,14 +11,16 @@ asked for its log, and when a write is acknowledged.
 from __future__ import annotations
 
 import random
+from collections import Counter
 from collections.abc import Iterable, Sequence
 from itertools import pairwise
 
 from faultlab.checks.judging import Schedule, Trial, register
 from faultlab.checks.judging.calls import READ, WRITE, Op, operations
+from faultlab.checks.judging.quantities import brief
 from faultlab.checks.judging.runs import run, wrong
 from faultlab.i18n import N_, _, number
-from faultlab.sim.faults import Fault, crash, loss, partition, restart
+from faultlab.sim.faults import Fault, crash, cut, delay, heal, loss, partition, restart
 from faultlab.sim.faults import Schedule as Faults
 from faultlab.sim.latency import Constant, Uniform
 from faultlab.sim.plain import Plain
@@ -28,6 +30,7 @@ from faultlab.sim.trace import Trace
 NAMES = "ABCDE"
 PRIMARY = "A"
 ANSWER_S, CATCH_UP_S = 1.0, 1.0
+REPEATS_A_SECOND_MAX = 10
 STEADY, QUICK = Network(Constant(0.01)), Network(Uniform(0.005, 0.05))
 VALUES = ("one", 0, "", "one", False, 2, "one")
 Ask = tuple[float, str, Plain]
@@ -49,9 +52,10 @@ def played(
     faults: Faults = (),
     network: Network = STEADY,
     seed: int = 1,
+    compared: bool = True,
 ) -> tuple[Trace, list[Op]]:
     """The run of the learner's class, and what became of each call. What every read must show is looked at here: it is
-    answered at once, with the beginning of the primary's log."""
+    answered at once, with the beginning of the primary's log. Runs that only ask the disks are not `compared`."""
     names = NAMES[:count]
     calls = sorted(asks, key=lambda ask: ask[0])
     clients = [Client(f"c{i}", [call], node, at_s, timeout_s=until_s) for i, (at_s, node, call) in enumerate(calls, 1)]
@@ -59,7 +63,8 @@ def played(
     scenario = Scenario(until_s, seed=seed, network=network, faults=faults, clients=clients, events_max=handlers_max)
     trace = run(t, dict.fromkeys(names, t.objects[0]), scenario)
     found = operations(trace)
-    _one_log(t, trace, found)
+    if compared:
+        _one_log(t, trace, found)
     return trace, found
 
 
@@ -68,6 +73,9 @@ def _one_log(t: Trial, trace: Trace, ops: Sequence[Op]) -> None:
     told = [op for op in ops if op.call[0] == READ]
     for op in told:
         if op.kind != "reply" or op.back_s > op.at_s or not isinstance(op.value, list):
+            if op.kind == "reply" and op.back_s <= op.at_s:
+                wrong(t, trace, _("{node} is read at {at} s. It should answer with a list, not {got}.", node=op.node,
+                                  at=op.at, got=brief(op.value)), op.index)  # fmt: skip
             wrong(t, trace, _("{node} was asked to read at {at} s; it should answer at once with a list.",
                               node=op.node, at=op.at), _moment(trace, op.at_s))  # fmt: skip
         if len(op.value) > len(longest):
@@ -88,16 +96,13 @@ def _moment(trace: Trace, at_s: float) -> int:
 
 
 def answered(t: Trial, trace: Trace, ops: Iterable[Op], after_s: float = 0.0) -> None:
-    """Fail unless each of these writes is acknowledged in time, with its place in the log."""
+    """Fail unless each of these writes is acknowledged in time."""
     for op in ops:
         end_s = max(op.at_s, after_s) + ANSWER_S
         if op.kind != "reply" or op.back_s > end_s + 0.01:
             wrong(t, trace, _("A was asked for {call} at {at} s, and has not acknowledged it by {end} s, although a "
                               "majority can be reached.", call=op.text, at=op.at, end=number(end_s, 2)),
                   _moment(trace, end_s))  # fmt: skip
-        if type(op.value) is not int or op.value < 1:
-            wrong(t, trace, _("{call} was acknowledged with {value}; it should be its place in the log, from 1 on.",
-                              call=op.text, value=repr(op.value)), op.index)  # fmt: skip
 
 
 def holds(t: Trial, trace: Trace, op: Op, log: Sequence[Plain]) -> None:
@@ -108,11 +113,22 @@ def holds(t: Trial, trace: Trace, op: Op, log: Sequence[Plain]) -> None:
 
 
 def in_place(t: Trial, trace: Trace, writes: Iterable[Op], log: Sequence[Plain]) -> None:
-    """Fail unless every acknowledged write stands in its place of this log."""
+    """Fail unless each of these acknowledged writes stands in its place of this log."""
     for op in writes:
-        if op.kind == "reply" and not _alike(log[op.value - 1 : op.value], [op.call[1]]):
+        if type(op.value) is not int or op.value < 1:
+            wrong(t, trace, _("{call} was acknowledged with {value}; it should be its place in the log, from 1 on.",
+                              call=op.text, value=repr(op.value)), op.index)  # fmt: skip
+        if not _alike(log[op.value - 1 : op.value], [op.call[1]]):
             wrong(t, trace, _("{call} was acknowledged as number {place}. The log is {log}.", call=op.text,
                               place=op.value, log=repr(list(log))), op.index)  # fmt: skip
+
+
+def in_a_row(t: Trial, trace: Trace, writes: Iterable[Op]) -> None:
+    """Fail unless the places of these writes follow each other. Where the count begins is for `copies` to judge."""
+    for earlier, later in pairwise(writes):
+        if type(earlier.value) is int and later.value != earlier.value + 1:
+            wrong(t, trace, _("{call} is number {place} in the log, after number {before}.", call=later.text,
+                              place=later.value, before=earlier.value), later.index)  # fmt: skip
 
 
 def _make_counts(rng: random.Random) -> Schedule:
@@ -174,14 +190,14 @@ def majority(t: Trial, schedule: Schedule) -> None:
         small, large = list(names[:alone]), list(names[alone:])
         faults = [partition([near, list(away)], 1.0, 3.0), partition([small, large], 4.0, 6.0)]
         asks = [write(1.2, "first"), write(4.2, "second"), read(5.0, PRIMARY)]
-        trace, ops = played(t, count, asks, 8.0, faults)
+        trace, ops = played(t, count, asks, 6.0, faults)
         holds(t, trace, ops[2], ["first", "second"])
         answered(t, trace, ops[:1])
         if ops[1].kind == "reply" and ops[1].back_s < 6.0:
             wrong(t, trace, _("A reaches {n} of {count} nodes, itself included, and acknowledges {call} all the same.",
                               n=alone, count=count, call=ops[1].text), ops[1].index)  # fmt: skip
-        answered(t, trace, ops[1:2], after_s=6.0)
-        _stands_on_a_majority(t, count)
+        if not t.hidden:  # it depends on the count alone, and the examples have every count
+            _stands_on_a_majority(t, count)
 
 
 def _stands_on_a_majority(t: Trial, count: int) -> None:
@@ -193,15 +209,29 @@ def _stands_on_a_majority(t: Trial, count: int) -> None:
         # The answer of each is here before the next one has heard of the write.
         links[PRIMARY, name] = links[name, PRIMARY] = Link(Constant(0.012 * 2.5**i), duplicate=1.0)
     far = Network(Constant(0.01), links=links)
-    trace, ops = played(t, count, [write(0.5, "first"), write(0.9, "second")], 3.0, network=far)
-    answered(t, trace, ops)
-    for op in ops:
+    _power_fails(t, count, far, 0.9, ["first", "second"])
+    if count == 3:
+        # The answer about the first write comes while the second is under way.
+        _power_fails(t, count, far, 0.55, ["second"])
+        # The first write is lost on its way, and the second gets through.
+        _power_fails(t, count, STEADY, 0.55, ["first"], partition("A | B C", 0.49, 0.54))
+
+
+def _power_fails(
+    t: Trial, count: int, network: Network, second_s: float, values: list[str], before: Faults = ()
+) -> None:
+    """Two writes; for each of `values` the run is played again, and the power fails when it is acknowledged."""
+    names, writes = NAMES[:count], [write(0.5, "first"), write(second_s, "second")]
+    trace, ops = played(t, count, writes, 2.0, before, network)
+    if len(values) == len(writes):  # other checks judge whether writes that overlap, or were lost, get an answer
+        answered(t, trace, ops)
+    for op in (op for op in ops if op.kind == "reply" and op.call[1] in values):
         off_s = op.back_s + 1e-6
-        faults = [partition([[name] for name in names], off_s)]
+        faults = [before, partition([[name] for name in names], off_s)]
         faults += [[crash(name, off_s), restart(name, off_s + 0.1)] for name in names]
-        asks = [write(0.5, "first"), write(0.9, "second"), *(read(off_s + 0.2, name) for name in names)]
-        again, found = played(t, count, asks, off_s + 0.3, faults, far)
-        having = [one.node for one in found if one.call[0] == READ and op.call[1] in one.value]
+        asks = [*writes, *(read(off_s + 0.2, name) for name in names)]
+        again, found = played(t, count, asks, off_s + 0.3, faults, network, compared=False)
+        having = [one.node for one in found if one.call[0] == READ and repr(op.call[1]) in repr(one.value)]
         if 2 * len(having) <= count:
             if not having:
                 wrong(t, again, _("When {call} is acknowledged, at {at} s, it stands on no disk: after a power failure "
@@ -212,6 +242,41 @@ def _stands_on_a_majority(t: Trial, count: int) -> None:
                               nodes=", ".join(having), count=count), _moment(again, op.back_s))  # fmt: skip
 
 
+def _away_for_long(t: Trial, count: int) -> None:
+    """One write, which the last replica misses. Nothing else happens, so whatever is sent again is a mere repeat."""
+    *near, away = list(NAMES[:count])
+    asks = [write(0.5, "a"), read(15.1 + CATCH_UP_S, away)]
+    trace, ops = played(t, count, asks, 16.2, partition([near, [away]], 0.4, 15.0))
+    from_s, span_s = 2.0, 5
+    sent = Counter((e.node, e.other, repr(e.detail)) for e in trace.of("send") if 0 <= e.at_s - from_s < span_s)
+    for (node, other, message), times in sent.items():
+        if times > REPEATS_A_SECOND_MAX * span_s + 1:
+            wrong(t, trace, _("{node} sends {what} to {other} {n} times a second; ten times are allowed.", node=node,
+                              what=message, other=other, n=number(times / span_s, 1)),
+                  _moment(trace, from_s))  # fmt: skip
+    holds(t, trace, ops[-1], ["a"])
+
+
+def _writes_go_on(t: Trial, count: int) -> None:
+    """The first write is lost on its way. No later one takes its place, or puts off its next try."""
+    asks = [write(0.5 + 0.09 * i, i + 1) for i in range(13)] + [read(0.61, "B"), read(0.61, PRIMARY)]
+    trace, ops = played(t, count, asks, 1.7, partition([[PRIMARY], list(NAMES[1:count])], 0.4, 0.55))
+    answered(t, trace, ops[:1], after_s=0.55)
+
+
+def _comes_late(t: Trial, count: int) -> None:
+    """A's first message to B comes after all others. In a second run only the answers are lost."""
+    asks = [write(0.3, "a"), write(0.5, "b"), read(3.0, "B")]
+    trace, ops = played(t, count, asks, 3.1, [delay(PRIMARY, "B", 1, 1.0)])
+    holds(t, trace, ops[-1], ["a", "b"])
+    unheard = [*(cut(name, PRIMARY, 0.2) for name in NAMES[1:count]), heal(1.0)]
+    trace, ops = played(t, count, [write(0.3 + 0.1 * i, value) for i, value in enumerate("abcde")], 2.1, unheard)
+    answered(t, trace, ops, after_s=1.0)
+
+
+STAGED = {"long": _away_for_long, "busy": _writes_go_on, "late": _comes_late}
+
+
 def _make_troubles(rng: random.Random) -> Schedule:
     return [[rng.randint(3, 5), rng.choice(["lost", "down", "cut"]), rng.randint(2, 10**6)]]
 
@@ -219,14 +284,24 @@ def _make_troubles(rng: random.Random) -> Schedule:
 @register(
     "quorum_log.catches_up",
     title=N_("Rules 3 and 4: whoever has missed something gets it within 1 s, in order, and nothing twice"),
-    examples=[[[3, "down", 1]], [[4, "lost", 2]], [[5, "cut", 3]]],
+    examples=[
+        [[3, "down", 1]],
+        [[4, "lost", 2]],
+        [[5, "cut", 3]],
+        [[3, "long", 1]],
+        [[3, "busy", 1]],
+        [[3, "late", 1]],
+    ],
     generate=_make_troubles,
     hidden=5,
 )
 def catches_up(t: Trial, schedule: Schedule) -> None:
     """The schedule: for each run how many nodes there are, what befalls them from 0.5 s to 4 s or a little later, and a
-    seed."""
+    seed. Those of `STAGED` have their own times."""
     for count, what, seed in schedule or [[3, "down", 1]]:
+        if what in STAGED:
+            STAGED[what](t, count)
+            continue
         names, rng = NAMES[:count], random.Random(seed)
         # At another moment for each seed: who sends again too seldom must not always be lucky.
         healed_s = 4.0 + 1.6 * (0.63 * seed % 1)
@@ -249,7 +324,7 @@ def catches_up(t: Trial, schedule: Schedule) -> None:
         for op in ops:
             if op.at_s == healed_s + 0.2 + CATCH_UP_S:
                 holds(t, trace, op, values)
-        in_place(t, trace, writes, values)
+        in_a_row(t, trace, writes)
 
 
 def _make_crashes(rng: random.Random) -> Schedule:
@@ -278,14 +353,28 @@ def remembers(t: Trial, schedule: Schedule) -> None:
         trace, ops = played(t, count, asks, back_s + 3.0, faults)
         writes = [op for op in ops if op.call[0] == WRITE]
         answered(t, trace, writes)
-        for earlier, later in pairwise(writes):
-            if later.value != earlier.value + 1:
-                wrong(t, trace, _("{call} is number {place} in the log, after number {before}.", call=later.text,
-                                  place=later.value, before=earlier.value), later.index)  # fmt: skip
+        in_a_row(t, trace, writes)
         for op in ops:
             if op.call[0] == READ:
                 holds(t, trace, op, old if op.at_s < back_s + 1.0 else [*old, "d"])
-    _fails_while_others_lack_something(t)
+    if not t.hidden:
+        _fails_while_others_lack_something(t)
+        _fail_twice(t)
+
+
+def _fail_twice(t: Trial) -> None:
+    """A log whose places have two digits, and a message that comes after all others. Then everybody fails twice, each
+    on its own."""
+    faults: list[Fault | Faults] = [delay(PRIMARY, "B", 1, 1.3), partition("A | B | C", 2.4)]
+    faults += [[crash(name, at_s), restart(name, at_s + 0.1)] for at_s in (2.6, 2.8) for name in "ABC"]
+    asks = [write(0.1 + 0.1 * i, value) for i, value in enumerate("abcdefghijk")]
+    asks += [read(at_s, name) for at_s in (2.55, 3.0) for name in "ABC"]
+    trace, ops = played(t, 3, asks, 3.1, faults, compared=False)
+    before = {op.node: op.value for op in ops if op.at_s == 2.55}
+    for op in ops:
+        if op.at_s == 3.0 and repr(op.value) != repr(before[op.node]):
+            wrong(t, trace, _("{node} has {log}. It crashes twice, and then it has {got}.", node=op.node,
+                              log=repr(before[op.node]), got=repr(op.value)), _moment(trace, op.at_s))  # fmt: skip
 
 
 def _fails_while_others_lack_something(t: Trial) -> None:

@@ -2,6 +2,7 @@
 
 A schedule is a list of events: ["wrote", epoch, index], ["read", epoch, index], and ["choose", [[replica, epoch,
 index], ...]]. The judge keeps the two promises itself, and holds each choice to them. Several replicas may be right.
+["other", epoch, index] is a write of another person, in a session of their own.
 """
 
 from __future__ import annotations
@@ -16,16 +17,24 @@ from faultlab.i18n import N_, _
 HIDDEN = 10
 PRIMARY = "primary"
 NAMES = ("B", "C", "D")
-WROTE, READ, CHOOSE = "wrote", "read", "choose"
+WROTE, READ, CHOOSE, OTHER = "wrote", "read", "choose", "other"
 Position = tuple[int, int]
+BEHIND = {
+    WROTE: N_("The session has written up to {seen}, and reads from {name}, which is at {position}."),
+    READ: N_("The session has read what stands at {seen}, and now reads from {name}, which is at {position}."),
+}
 
 
 def _play(t: Trial, schedule: Schedule, counts: str = "") -> None:
-    """Play the events against a new session. Its choices must not be behind what it has seen, and `counts` says whether
-    only its own writes are looked at, or only its reads."""
+    """Play the events against a new session. Its choices must not be behind what `counts`: its own writes, or its
+    reads. Without that they are held to rule 3 alone, so that one mistake fails one check."""
     session = t.new()
     seen: dict[str, Position] = {WROTE: (0, 0), READ: (0, 0)}
     for what, *rest in schedule:
+        if what == OTHER:
+            t.note(_("another person begins a session, and writes"))
+            t.call(t.new(), WROTE, tuple(rest))
+            continue
         if what != CHOOSE:
             position = (rest[0], rest[1])
             seen[what] = max(seen[what], position)
@@ -33,22 +42,31 @@ def _play(t: Trial, schedule: Schedule, counts: str = "") -> None:
             continue
         replicas = {name: (epoch, index) for name, epoch, index in rest[0]}
         chosen = t.call(session, CHOOSE, dict(replicas))
-        if chosen != PRIMARY and (not isinstance(chosen, str) or chosen not in replicas):
-            t.fail(_("choose returned {got}; it should be one of {names}, or \"primary\".", got=brief(chosen),
-                     names=", ".join(replicas) or "-"))  # fmt: skip
-        bound = max(position for kind, position in seen.items() if counts in ("", kind))
-        if chosen == PRIMARY:
-            able = [name for name, position in replicas.items() if position >= max(seen.values())]
-            if able and not counts:
-                t.fail(_("{name} is far enough, but the session asks the primary.", name=able[0]))
-            continue
-        if replicas[chosen] < bound:
-            told = _("The session has written up to {seen}, and reads from {name}, which is at {position}.")
-            if seen[READ] == bound:
-                told = _(
-                    "The session has read what stands at {seen}, and now reads from {name}, which is at {position}."
-                )
-            t.fail(told.format(seen=bound, name=chosen, position=replicas[chosen]))
+        if isinstance(chosen, str) and chosen in replicas:
+            if counts and replicas[chosen] < seen[counts]:
+                t.fail(_(BEHIND[counts], seen=seen[counts], name=chosen, position=replicas[chosen]))
+        elif not counts:
+            _needs_primary(t, chosen, replicas, max(seen.values()))
+
+
+def _needs_primary(t: Trial, chosen: Any, replicas: dict[str, Position], seen: Position) -> None:
+    if chosen != PRIMARY:
+        t.fail(_("choose returned {got}; it should be one of {names}, or \"primary\".", got=brief(chosen),
+                 names=", ".join(replicas) or "-"))  # fmt: skip
+    for name, position in replicas.items():
+        if position >= seen:
+            t.fail(_("The session has seen nothing beyond {seen}. {name} is at {position}, but the session asks the "
+                     "primary.", seen=seen, name=name, position=position))  # fmt: skip
+
+
+def _newest_counts(kind: str) -> list[Schedule]:
+    """What writes and reads have in common: the newest position counts, for good, and its epoch decides first."""
+    return [
+        [[kind, 1, 9], [kind, 1, 10], [CHOOSE, [["B", 1, 10]]], [CHOOSE, [["C", 1, 9]]]],
+        [[kind, 1, 9], [kind, 2, 3], [CHOOSE, [["B", 2, 2]]], [CHOOSE, [["C", 1, 5_000_000]]]],
+        [[kind, 2, 3], [kind, 1, 9], [kind, 1, 8], [CHOOSE, [["B", 1, 9]]]],
+        [[CHOOSE, [["B", 1, 4]]], [kind, 1, 5], [CHOOSE, [["B", 1, 4], ["C", 1, 5]]]],
+    ]
 
 
 def _replicas(rng: random.Random, epoch: int, index: int) -> list[list[Any]]:
@@ -81,8 +99,11 @@ def _story(rng: random.Random, kinds: list[str]) -> Schedule:
         [[WROTE, 1, 7], [CHOOSE, [["B", 1, 6], ["C", 1, 5]]], [CHOOSE, [["B", 1, 6], ["C", 1, 7]]]],
         [[WROTE, 2, 4], [CHOOSE, [["B", 1, 9], ["C", 2, 3]]]],
         [[WROTE, 1, 8], [WROTE, 1, 6], [CHOOSE, [["B", 1, 7]]]],
+        [[WROTE, 1, 6], [READ, 1, 4], [CHOOSE, [["B", 1, 5]]]],
+        [[WROTE, 1, 6], [OTHER, 1, 2], [CHOOSE, [["B", 1, 5]]]],
+        *_newest_counts(WROTE),
     ],
-    generate=lambda rng: _story(rng, [WROTE]),
+    generate=lambda rng: _story(rng, [WROTE, WROTE, READ]),
     hidden=HIDDEN,
 )
 def own_writes(t: Trial, schedule: Schedule) -> None:
@@ -98,8 +119,9 @@ def own_writes(t: Trial, schedule: Schedule) -> None:
         [[WROTE, 1, 3], [READ, 1, 6], [CHOOSE, [["C", 1, 4]]]],
         [[READ, 2, 3], [WROTE, 2, 2], [CHOOSE, [["C", 2, 2]]]],
         [[READ, 1, 9], [READ, 1, 7], [CHOOSE, [["B", 1, 8]]]],
+        *_newest_counts(READ),
     ],
-    generate=lambda rng: _story(rng, [READ]),
+    generate=lambda rng: _story(rng, [READ, READ, WROTE]),
     hidden=HIDDEN,
 )
 def no_way_back(t: Trial, schedule: Schedule) -> None:
@@ -109,9 +131,14 @@ def no_way_back(t: Trial, schedule: Schedule) -> None:
 
 def _serves(t: Trial) -> None:
     """Who never reads from a replica keeps every promise, and needs no replicas."""
-    chosen = t.call(t.new(), CHOOSE, {"B": (1, 5), "C": (1, 5)})
-    t.expect(chosen in ("B", "C"), _("A new session has seen nothing, so any replica will do. It chose {got}.",
-                                     got=brief(chosen)))  # fmt: skip
+    session, replicas = t.new(), {"B": (99, 5), "C": (99, 5)}
+    if t.call(session, CHOOSE, dict(replicas)) in ("B", "C"):
+        return
+    t.call(session, WROTE, (1, 1))
+    t.call(session, READ, (1, 1))
+    chosen = t.call(session, CHOOSE, dict(replicas))
+    if chosen not in ("B", "C"):
+        _needs_primary(t, chosen, replicas, (1, 1))
 
 
 @register(
@@ -122,9 +149,14 @@ def _serves(t: Trial) -> None:
         [[WROTE, 1, 5], [CHOOSE, [["B", 1, 4]]], [CHOOSE, []], [CHOOSE, [["B", 1, 5]]]],
         [[WROTE, 1, 9], [CHOOSE, [["B", 2, 3]]]],
         [[WROTE, 1, 6], [READ, 1, 4], [CHOOSE, [["B", 1, 5], ["C", 1, 6]]]],
+        *([[kind, 1, 9], [kind, 2, 3], [CHOOSE, [["B", 2, 3], ["C", 1, 9]]]] for kind in (WROTE, READ)),
+        [[WROTE, 1, 2], [CHOOSE, [["B", 1, 8]]], [CHOOSE, [["C", 1, 3]]]],
+        [[WROTE, 1, 2], [OTHER, 1, 8], [CHOOSE, [["B", 1, 3]]]],
     ],
     generate=lambda rng: _story(rng, [WROTE, READ]),
     hidden=HIDDEN,
 )
 def spares_primary(t: Trial, schedule: Schedule) -> None:
     _play(t, schedule)
+    # Who takes any replica spares the primary too.
+    _play(t, [[READ, 2, 5], [WROTE, 2, 5], [CHOOSE, [["B", 1, 1]]]], WROTE)

@@ -1,6 +1,6 @@
 """After a read only that counts."""
 
-CHECK = "session.spares_primary"
+CHECK = "session.own_writes"
 REPLACE = [
     ("        self.seen = (0, 0)\n", "        self.seen = self.own = (0, 0)\n"),
     (

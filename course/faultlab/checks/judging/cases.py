@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
+from types import UnionType
 from typing import Any
 
 from faultlab.checks.judging.given import LagMonitor, PatientClient, Replica, TaskController, TextJoiner
@@ -28,7 +29,7 @@ class Case:
     how the promise is broken, or ""; events that are impossible are refused, or left out if `lenient`."""
 
     given: type
-    events: dict[str, tuple[type, ...]]
+    events: dict[str, tuple[type | UnionType, ...]]
     play: Callable[[Make, Sequence[Event], bool], str]
 
 
@@ -62,15 +63,13 @@ def play_tasks(make: Make, events: Sequence[Event], lenient: bool) -> str:
         for worker, task in orders.items():
             if worker not in WORKERS or worker in dead or worker in busy:
                 return _("Worker {worker} gets task {task}, but is not free.", worker=repr(worker), task=repr(task))
-            if task not in open_tasks or task in busy.values():
+            if open_tasks.count(task) <= list(busy.values()).count(task):
                 return _("Task {task} is handed out, but was not waiting.", task=repr(task))
             busy[worker] = task
         return ""
 
     def happen(what: str, who: Any) -> str:
         if what == "submit":
-            if who in open_tasks:
-                raise Impossible(_("task {task} is submitted twice", task=repr(who)))
             open_tasks.append(who)
             return ordered(call("submit", who))
         if who not in WORKERS or who in dead:
@@ -153,7 +152,7 @@ def play_lag(make: Make, events: Sequence[Event], lenient: bool) -> str:
 
 
 PARTS = ("To be, ", "or not ", "to be.")
-REFRAIN = ("Row, ", "row, ", "row, ")  # two parts may have the same translation
+REFRAIN = ("row, ", "row, ", "boat")  # two parts may have the same translation, and the alphabet is not their order
 
 
 def play_text(make: Make, events: Sequence[Event], lenient: bool) -> str:
@@ -177,8 +176,11 @@ def _play_text(make: Make, events: Sequence[Event], lenient: bool, parts: Sequen
     for part in range(1, len(parts) + 1):
         if part not in finished:
             happen("finished", part)
-    got = call("result")
-    return "" if got == "".join(parts) else _("The result is {got}.", got=repr(got))
+    for _asked in range(2):
+        got = call("result")
+        if got != "".join(parts):
+            return _("The result is {got}; it should be {wanted}.", got=repr(got), wanted=repr("".join(parts)))
+    return ""
 
 
 def play_client(make: Make, events: Sequence[Event], lenient: bool) -> str:
@@ -226,10 +228,12 @@ def _seconds(value: Any) -> float:
 
 CASES: dict[str, Case] = {
     "tasks": Case(TaskController, {"submit": (str,), "finished": (str,), "died": (str,)}, play_tasks),
-    "replica": Case(Replica, {"write": (str, object), "wait": (object,), "again": (int,)}, play_replica),
+    "replica": Case(Replica, {"write": (str | int, object), "wait": (object,), "again": (int,)}, play_replica),
     "lag": Case(LagMonitor, {"write": (), "replay": (), "wait": (object,)}, play_lag),
     "text": Case(TextJoiner, {"finished": (int,)}, play_text),
-    "client": Case(PatientClient, {"write": (str, object), "down": (), "down after": (object,), "up": ()}, play_client),
+    "client": Case(
+        PatientClient, {"write": (str | int, object), "down": (), "down after": (object,), "up": ()}, play_client
+    ),
 }
 
 HOLDS = N_("With these events the class keeps its promise.")

@@ -1,0 +1,4 @@
+"""Returns None for no parts."""
+
+CHECK = "map_reduce.result"
+REPLACE = [("items()}", "items()} or None")]

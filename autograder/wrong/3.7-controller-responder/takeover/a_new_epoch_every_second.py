@@ -1,0 +1,4 @@
+"""Begins another epoch instead of sealing again."""
+
+CHECK = "takeover.late"
+REPLACE = [("self.primary is not None and ", "")]
