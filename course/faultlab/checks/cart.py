@@ -100,7 +100,7 @@ class Carts(Group):
         return super().attempt(name, method, *args)
 
     def reason(self) -> str:
-        if self.changed and len(self.names) > 1:
+        if self.changed and (len(self.names) > 1 or self.why == EXACTLY):
             if RESTART not in self.happened:
                 return OWN[self.changed]
             # The device could add before its restart. A setting may be wrong without one.
@@ -111,7 +111,20 @@ class Carts(Group):
         return SET_ANEW if set_here else self.why
 
     def read(self, name: str) -> Any:
-        return self.t.call(self.refs[name], "items")
+        got = self.t.call(self.refs[name], "items")
+        # Entries of 0 cost the points of the checks that are about them, not of all in which something is removed.
+        return got if len(self.names) == 1 or self.why == REMOVAL else without_zeros(got)
+
+    def explain(self, name: str, before: Any) -> str:
+        got, expected = self.shown[name], self.should(name)
+        if without_zeros(got) == expected:
+            return _("items() has no entries of 0 (rule 1).")
+        if self.sender() and isinstance(got, dict):
+            for item in sorted({self.changes[n].item for n in self.gone[name]} - expected.keys()):
+                if got.get(item):
+                    return _("One of the two devices knew that {item} was removed, so it must be gone after the merge "
+                             "(rules 5 and 7).", item=shown(item))  # fmt: skip
+        return super().explain(name, before)
 
     def should(self, name: str) -> dict[str, int]:
         found: dict[str, int] = {}
@@ -138,6 +151,10 @@ class Carts(Group):
             message = _("conflicts() on the {replica} returns {got}; it should return {expected}.", replica=name,
                         got=shown(got), expected=shown(expected))  # fmt: skip
             self.fail(f"{message} {_(self.why)}" if self.since in self.happened else message)
+
+
+def without_zeros(items: Any) -> Any:
+    return {item: n for item, n in items.items() if n != 0} if isinstance(items, dict) else items
 
 
 def begun(t: Trial, why: str, **how: Any) -> Carts:
@@ -176,7 +193,10 @@ def _change(rng: random.Random, name: str = PHONE, items: tuple[str, ...] = ITEM
 @register(
     "cart.local",
     title=N_("on one device, add, remove and items work as in an ordinary cart"),
-    examples=[[[ADD, "milk", 2], [ADD, "milk", 1], [ADD, "bread", 1], [REMOVE, "milk"], [REMOVE, "tea"]]],
+    examples=[
+        [[ADD, "milk", 2], [ADD, "milk", 1], [ADD, "bread", 1], [REMOVE, "milk"], [REMOVE, "tea"]],
+        [[ADD, "milk", 2], [REMOVE, "milk"], [ADD, "milk", 1], [REMOVE, "milk"], [ADD, "milk", 3]],
+    ],
     generate=lambda rng: [_change(rng, TABLET) for _step in range(rng.randint(4, 10))],
     hidden=10,
 )
@@ -191,7 +211,10 @@ def local(t: Trial, schedule: Schedule) -> None:
 @register(
     "cart.sets",
     title=N_("set_quantity sets the quantity, and 0 removes the item"),
-    examples=[[[ADD, "milk", 2], [SET, "milk", 5], [ADD, "milk", 1], [SET, "milk", 0], [SET, "tea", 2]]],
+    examples=[
+        [[ADD, "milk", 2], [SET, "milk", 5], [ADD, "milk", 1], [SET, "milk", 0], [SET, "tea", 2]],
+        [[SET, "milk", 2], [REMOVE, "milk"], [REMOVE, "milk"], [SET, "milk", 1]],
+    ],
     generate=lambda rng: [_change(rng) for _step in range(rng.randint(4, 12))],
     hidden=10,
 )
@@ -273,6 +296,7 @@ def _removals(rng: random.Random) -> Schedule:
         # A setting removes what others have put in, and is an addition even if the quantity stays the same.
         [["do", TABLET, SET, "milk", 5]],
         [["do", TABLET, SET, "milk", 2], ["do", PHONE, REMOVE, "milk"], ["sync", PHONE, TABLET]],
+        [["do", TABLET, SET, "milk", 0], ["sync", PHONE, TABLET]],
     ],
     generate=_removals,
     hidden=12,
@@ -303,10 +327,14 @@ def _settings(rng: random.Random) -> Schedule:
         [["do", PHONE, SET, "milk", 3], ["do", TABLET, SET, "milk", 5], ["sync", PHONE, TABLET]],
         # An addition is no setting, and changes none.
         [["do", PHONE, SET, "milk", 3], ["do", PHONE, ADD, "milk", 1], ["do", TABLET, SET, "milk", 5]],
+        # Three quantities for one item, two for another, and an addition is no answer.
+        [["do", PHONE, SET, "milk", 10], ["do", TABLET, SET, "milk", 9], ["do", LAPTOP, SET, "milk", 3],
+         ["do", PHONE, SET, "tea", 1], ["do", TABLET, SET, "tea", 2], ["sync", PHONE, TABLET],
+         ["do", TABLET, ADD, "tea", 1]],
     ],
     generate=_settings,
     hidden=12,
-)
+)  # fmt: skip
 def conflicts(t: Trial, schedule: Schedule) -> None:
     why = N_(
         "Until the customer answers, conflicts() lists the different quantities, and the greatest counts (rule 6)."
@@ -352,10 +380,14 @@ def _offline(rng: random.Random) -> Schedule:
     examples=[
         [["send", PHONE, TABLET, 1], ["do", PHONE, REMOVE, "milk"], ["sync", PHONE, TABLET], ["deliver", 1]],
         [["do", TABLET, ADD, "milk", 2], ["sync", TABLET, LAPTOP], ["sync", LAPTOP, PHONE], ["sync", TABLET, PHONE]],
+        # The removal overtakes the addition.
+        [["do", PHONE, REMOVE, "milk"], ["sync", PHONE, LAPTOP], ["sync", TABLET, LAPTOP]],
+        [["do", PHONE, SET, "milk", 5], ["send", PHONE, TABLET, 1], ["do", PHONE, SET, "milk", 3],
+         ["sync", PHONE, TABLET], ["deliver", 1], ["do", TABLET, REMOVE, "milk"], ["deliver", 1]],
     ],
     generate=_offline,
     hidden=12,
-)
+)  # fmt: skip
 def offline(t: Trial, schedule: Schedule) -> None:
     with begun(t, N_("Each change counts once, in whatever order and however often states come (rule 7).")) as group:
         group.play([["send", PHONE, LAPTOP, "old"], *schedule])
@@ -399,6 +431,20 @@ def state_size(t: Trial, schedule: Schedule) -> None:
                     group.note(name, method, *args)
         group.meet()
         _fits(group, group.state(PHONE), len(group.pairs), len(group.changes))
+    if not schedule:
+        _no_pairs(t)
+
+
+def _no_pairs(t: Trial) -> None:
+    """A removal of what was never there and a refused call make no pair, and so get no room in the state."""
+    with Carts(t, names=(PHONE,)) as group:
+        group.often(PHONE, _("{n} items that were never there: remove, and add of 0", n=ROUNDS))
+        for n in range(ROUNDS):
+            # Other checks say which of these may raise.
+            t.attempt(group.refs[PHONE], REMOVE, f"item {n}")
+            if t.attempt(group.refs[PHONE], ADD, f"item {n}", 0).ok:
+                group.pairs.add((f"item {n}", PHONE))
+        _fits(group, group.state(PHONE), len(group.pairs), 2 * ROUNDS)
 
 
 def _fits(group: Carts, state: Any, pairs: int, changes: int) -> None:
@@ -430,7 +476,7 @@ def large(t: Trial, schedule: Schedule) -> None:
         _worked(group, LINES_EACH * LARGE_ITEMS, second, "merge", everything)
         _worked(group, LINES_ONE, second, ADD, "item 0", 5)
         _worked(group, LINES_ONE, second, REMOVE, "item 1")
-        got = _worked(group, LINES_EACH * LARGE_ITEMS, second, "items")
+        got = without_zeros(_worked(group, LINES_EACH * LARGE_ITEMS, second, "items"))
         expected = {f"item {n}": 1 + n % 3 + 5 * (n == 0) for n in range(LARGE_ITEMS) if n != 1}
         if got != expected:
             if not isinstance(got, dict) or len(got) != len(expected):

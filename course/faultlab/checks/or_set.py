@@ -4,6 +4,10 @@ The contract stands in the assignment; the rules here have its numbers. An item 
 that no known removal has seen (`judging/replicas.py`). Every check begins with an addition that is seen elsewhere and a
 removal, which a set that does nothing fails.
 
+A set can show too much or too little. A check that is about one of the two leaves the other to other checks, or a `>=`
+for a `>` would cost nearly all points. It does so only for a set that gets the simplest case right: a plain union never
+loses an item, and earns nothing by that.
+
 How much metadata is allowed: with r replicas and i items there are at most r * i additions that nobody has replaced. An
 addition needs an item, a replica and a number; a bound of `NUMBERS_EACH` for each of r * (i + 1) leaves room for other
 shapes, and none for a tombstone for each removal.
@@ -15,20 +19,31 @@ import random
 from typing import Any
 
 from faultlab.checks.judging import Schedule, Trial, register
-from faultlab.checks.judging.replicas import Change, Group, gossip, names_of, shown, size
+from faultlab.checks.judging.replicas import Change, Group, anew, gossip, names_of, shown, size, surplus
+from faultlab.checks.judging.subject import SubjectError
 from faultlab.i18n import N_, _
 
 ADD, REMOVE = "add", "remove"
 ITEMS = ("ant", "bee", "cat", "dog")
 NUMBERS, NUMBERS_EACH = 20, 8
 ROUNDS = 60
+TOO_MUCH, TOO_LITTLE = "too much", "too little"
+MANY_ITEMS, RESTARTS = 80, 30
+ORDINARY = N_("On one replica it is an ordinary set (rule 1).")
 
 
 class Sets(Group):
     """Replicas of a set."""
 
+    # Only the checks of rule 1 mind an error from removing what is not there: nearly every schedule does that.
+    strict = False
+    forgives: tuple[str, ...] = ()
+
     def do(self, name: str, method: str, *args: Any) -> None:
-        self.call(name, method, *args)
+        if method == REMOVE and not self.strict and args[0] not in self.should(name):
+            self.attempt(name, method, *args)
+        else:
+            self.call(name, method, *anew(args))
         self.note(name, method, args[0])
 
     def note(self, name: str, method: str, item: str) -> None:
@@ -45,6 +60,48 @@ class Sets(Group):
 
     def should(self, name: str) -> list[str]:
         return sorted({change.item for change in self.live(name, kind=ADD).values()})
+
+    def excused(self, got: Any, expected: Any) -> bool:
+        found = {TOO_MUCH: surplus(got, expected), TOO_LITTLE: surplus(expected, got)}
+        return all(fault in self.forgives and self._simplest(fault) for fault, items in found.items() if items)
+
+    def _simplest(self, fault: str) -> bool:
+        """Do two new replicas pass on a removal (TOO_MUCH), or keep the additions of both (TOO_LITTLE)?"""
+        t, told = self.t, len(self.t.story.events)
+        try:
+            a, b = t.new("A"), t.new("B")
+            t.call(a, ADD, "emu")
+            t.call(a if fault == TOO_MUCH else b, ADD, "ox")
+            t.call(b, "merge", t.call(a, "state"))
+            if fault == TOO_MUCH:
+                t.call(a, REMOVE, "emu")
+                t.call(b, "merge", t.call(a, "state"))
+            got = t.call(b, "items")
+        except SubjectError:
+            return False
+        finally:
+            del t.story.events[told:]
+        return isinstance(got, list | tuple | set) and "ox" in got and ("emu" in got) == (fault == TOO_LITTLE)
+
+    def explain(self, name: str, before: Any) -> str:
+        got, expected = self.shown[name], self.should(name)
+        removed = [self.changes[n].item for n in self.gone[name]]
+        stale = [item for item in surplus(got, expected) if item in removed]
+        if stale and self.diagram.rows[-1][1] == "note":
+            return _("remove takes out all additions of {item} that this replica knows, whoever has made them "
+                     "(rule 2).", item=shown(stale[0]))  # fmt: skip
+        if not self.sender():
+            return _(self.why if self.has_restarted() else ORDINARY)
+        if stale and stale[0] in (before or []):
+            return _("{other} knew that {item} was removed, but the merge has kept it (rule 3).",
+                     other=self.sender(), item=shown(stale[0]))  # fmt: skip
+        if stale:
+            return _("{item} was removed, and the merge has brought it back. An addition that is known to be removed "
+                     "is not new (rules 3 and 4).", item=shown(stale[0]))  # fmt: skip
+        if (lost := surplus(expected, got)) and not self.has_restarted():
+            return _("{item} is missing, although one of its additions was not removed. Each add is a new addition, "
+                     "and a merge keeps it until it is removed (rules 2 and 3).", item=shown(lost[0]))  # fmt: skip
+        return _(self.why)
 
 
 def begun(t: Trial, why: str, names: str = "ABC") -> Sets:
@@ -64,13 +121,15 @@ def _change(rng: random.Random, items: tuple[str, ...] = ITEMS) -> list[Any]:
     "or_set.local",
     title=N_("on one replica, add and remove work as in an ordinary set"),
     examples=[
-        [["do", "A", ADD, "ant"], ["do", "A", ADD, "ant"], ["do", "A", REMOVE, "ant"], ["do", "A", REMOVE, "bee"]]
+        [["do", "A", ADD, "ant"], ["do", "A", ADD, "ant"], ["do", "A", REMOVE, "ant"], ["do", "A", REMOVE, "bee"]],
+        [["do", "A", ADD, "fox"], ["do", "A", ADD, "o"], ["do", "A", ADD, "Ox"], ["do", "A", ADD, ""]],
     ],
     generate=lambda rng: [["do", "A", *_change(rng, ITEMS[:2])] for _step in range(rng.randint(4, 10))],
     hidden=10,
 )
 def local(t: Trial, schedule: Schedule) -> None:
-    group = Sets(t, "A", N_("On one replica it is an ordinary set (rule 1)."))
+    group = Sets(t, "A", ORDINARY)
+    group.strict = True
     with group:
         group.look("A")
         group.play([["do", "A", REMOVE, "ox"], ["do", "A", ADD, "ox"], *schedule, ["do", "A", REMOVE, "ox"]])
@@ -86,10 +145,12 @@ def local(t: Trial, schedule: Schedule) -> None:
 def contains(t: Trial, schedule: Schedule) -> None:
     # C has had nothing to do, and hears of nothing.
     with begun(t, N_("A merge drops only the additions that one side knows to be removed (rule 3).")) as group:
+        group.strict, group.forgives = True, (TOO_MUCH, TOO_LITTLE)
         group.play(schedule)
         for name in group.names:
+            listed = group.read(name)
             for item in ("ox", "emu", *ITEMS):
-                got, expected = t.call(group.refs[name], "contains", item), item in group.should(name)
+                got, expected = t.call(group.refs[name], "contains", item), item in listed
                 if got is not expected:
                     group.fail(_("{replica}.contains({item}) is {got}; it should be {expected}.",
                                  replica=name, item=repr(item), got=shown(got), expected=expected))  # fmt: skip
@@ -108,12 +169,18 @@ def _concurrent(rng: random.Random) -> Schedule:
 @register(
     "or_set.concurrent",
     title=N_("an item stays if it was added while another replica removed it"),
-    examples=[[["do", "A", ADD, "ox"], ["do", "B", REMOVE, "ox"], ["sync", "A", "B"], ["sync", "B", "A"]]],
+    examples=[
+        [["do", "A", ADD, "ox"], ["do", "B", REMOVE, "ox"], ["sync", "A", "B"], ["sync", "B", "A"]],
+        # Two additions of one item meet, and a removal knows only one of them: the first, then the second.
+        [["do", "C", ADD, "ox"], ["sync", "C", "B"], ["do", "A", REMOVE, "ox"], ["sync", "A", "B"]],
+        [["do", "C", ADD, "ox"], ["sync", "C", "B"], ["do", "C", REMOVE, "ox"], ["sync", "C", "B"]],
+    ],
     generate=_concurrent,
     hidden=10,
 )
 def concurrent(t: Trial, schedule: Schedule) -> None:
     with begun(t, N_("A removal removes the additions that its replica knows, and no others (rule 2).")) as group:
+        group.forgives = (TOO_MUCH,)
         group.play(schedule)
         group.play([["do", "C", ADD, "fox"], ["sync", "C", "A"], ["do", "A", REMOVE, "fox"], ["do", "C", ADD, "fox"]])
         group.play([["sync", "A", "C"], ["sync", "C", "A"]])
@@ -133,12 +200,16 @@ def _observed(rng: random.Random) -> Schedule:
 @register(
     "or_set.observed",
     title=N_("a replica can remove what others have added, and every replica learns of the removal"),
-    examples=[[["do", "B", REMOVE, "ox"], ["sync", "B", "C"], ["sync", "C", "A"]]],
+    examples=[
+        [["do", "B", REMOVE, "ox"], ["sync", "B", "C"], ["sync", "C", "A"]],
+        [["do", "C", ADD, "ox"], ["sync", "C", "B"], ["do", "B", REMOVE, "ox"], ["sync", "B", "C"]],
+    ],
     generate=_observed,
     hidden=10,
 )
 def observed(t: Trial, schedule: Schedule) -> None:
     with begun(t, N_("A removal removes the additions that its replica knows, and no others (rule 2).")) as group:
+        group.forgives = (TOO_LITTLE,)
         group.play(schedule)
         group.play([["do", "C", ADD, "fox"], ["sync", "C", "B"], ["do", "B", REMOVE, "fox"], ["sync", "B", "C"]])
 
@@ -160,6 +231,7 @@ def _again(rng: random.Random) -> Schedule:
 )
 def again(t: Trial, schedule: Schedule) -> None:
     with begun(t, N_("An item that was removed can be added again (rule 2).")) as group:
+        group.forgives = (TOO_MUCH,)
         group.play(schedule)
         group.play([["do", "A", REMOVE, "ox"], ["sync", "A", "B"], ["do", "B", ADD, "ox"], ["sync", "B", "A"]])
 
@@ -170,10 +242,13 @@ def again(t: Trial, schedule: Schedule) -> None:
     examples=[
         [["send", "A", "B", 1], ["do", "B", REMOVE, "ox"], ["deliver", 1], ["sync", "B", "A"]],
         [["send", "A", "B", 1], ["do", "A", REMOVE, "ox"], ["do", "A", ADD, "ox"], ["sync", "A", "B"], ["deliver", 1]],
+        # The removal overtakes the addition.
+        [["do", "A", ADD, "ant"], ["send", "A", "B", 1], ["do", "A", REMOVE, "ant"], ["sync", "A", "B"],
+         ["deliver", 1]],
     ],
     generate=lambda rng: gossip(rng, "ABC", lambda _name: _change(rng, ITEMS[:3]), 26),
     hidden=10,
-)
+)  # fmt: skip
 def old(t: Trial, schedule: Schedule) -> None:
     with begun(
         t, N_("An old or repeated state brings nothing removed back, and removes nothing new (rule 4).")
@@ -186,10 +261,20 @@ def old(t: Trial, schedule: Schedule) -> None:
 @register(
     "or_set.converges",
     title=N_("replicas that know of the same changes show the same items"),
-    examples=[[["do", "B", ADD, "ant"], ["do", "C", ADD, "ant"], ["sync", "B", "A"], ["do", "A", REMOVE, "ant"]]],
+    examples=[
+        [["do", "B", ADD, "ant"], ["do", "C", ADD, "ant"], ["sync", "B", "A"], ["do", "A", REMOVE, "ant"]],
+        # The one who removes knows fewer additions than the other.
+        [["do", "B", REMOVE, "ox"], ["do", "A", ADD, "ant"], ["sync", "A", "B"]],
+        [["do", "B", REMOVE, "ox"], ["do", "A", ADD, "ant"], ["sync", "B", "A"]],
+        # Each of two additions is removed by a replica that does not know the other removal.
+        [["do", "C", ADD, "ox"], ["do", "A", REMOVE, "ox"], ["sync", "C", "A"], ["sync", "A", "B"],
+         ["do", "C", REMOVE, "ox"], ["sync", "C", "B"]],
+        # An empty text is an item, and the tenth addition comes after the second.
+        [*(["do", "A", ADD, ""] for _time in range(8)), ["sync", "A", "B"]],
+    ],
     generate=lambda rng: gossip(rng, names_of(rng), lambda _name: _change(rng, ITEMS[:3]), 30),
     hidden=10,
-)
+)  # fmt: skip
 def converges(t: Trial, schedule: Schedule) -> None:
     with begun(t, N_("A merge drops only the additions that one side knows to be removed (rule 3)."), "ABCD") as group:
         group.play(schedule)
@@ -224,14 +309,19 @@ def _busy(rng: random.Random) -> Schedule:
 @register(
     "or_set.size",
     title=N_("the state grows with the items in the set, not with the number of changes"),
-    examples=[[["A", "A", "ant"]]],
+    examples=[[["A", "A", "ant"], ["many items", "C"]]],
     generate=_busy,
     hidden=2,
 )
 def state_size(t: Trial, schedule: Schedule) -> None:
     with begun(t, N_("A merge drops only the additions that one side knows to be removed (rule 3).")) as group:
-        for adder, remover, item in [*schedule, ["A", "B", "ox"]]:
-            _add_and_remove(group, adder, remover, item)
+        group.forgives = (TOO_MUCH, TOO_LITTLE)
+        for step in [*schedule, ["A", "B", "ox"]]:
+            match step:
+                case ["many items", name]:
+                    _many_items(group, name)
+                case [adder, remover, item]:
+                    _add_and_remove(group, adder, remover, item)
         group.play([["do", "A", ADD, "ant"], ["do", "B", ADD, "bee"], ["do", "C", ADD, "ant"]])
         group.often("A", f"add('ant') × {ROUNDS}")
         for _round in range(ROUNDS):
@@ -239,12 +329,28 @@ def state_size(t: Trial, schedule: Schedule) -> None:
             group.note("A", ADD, "ant")
         group.meet()
         for name in group.names:
-            state, there = group.state(name), len(group.should(name))
-            most = NUMBERS + NUMBERS_EACH * len(group.names) * (there + 1)
-            if size(state) > most:
-                group.fail(_("After {n} changes there are {there} items on {replica}, and its state has {size} "
-                             "numbers and texts; at most {most} are allowed: {state}", n=len(group.changes),
-                             replica=name, there=there, size=size(state), most=most, state=shown(state)))  # fmt: skip
+            _fits(group, name)
+
+
+def _fits(group: Sets, name: str) -> None:
+    state, there = group.state(name), len(group.should(name))
+    most = NUMBERS + NUMBERS_EACH * len(group.names) * (there + 1)
+    if size(state) > most:
+        group.fail(_("After {n} changes there are {there} items on {replica}, and its state has {size} "
+                     "numbers and texts; at most {most} are allowed: {state}", n=len(group.changes),
+                     replica=name, there=there, size=size(state), most=most, state=shown(state)))  # fmt: skip
+
+
+def _many_items(group: Sets, name: str) -> None:
+    """Neither an item that is gone nor a restart may leave anything behind."""
+    group.often(name, _("{n} different items are added and removed, with restarts in between", n=MANY_ITEMS))
+    for n in range(MANY_ITEMS):
+        for method in (ADD, REMOVE):
+            group.t.call(group.refs[name], method, f"item {n}")
+            group.note(name, method, f"item {n}")
+        if n < RESTARTS:
+            group.renew(name)
+    _fits(group, name)
 
 
 def _add_and_remove(group: Sets, adder: str, remover: str, item: str) -> None:

@@ -11,7 +11,7 @@ import random
 from typing import Any
 
 from faultlab.checks.judging import Schedule, Trial, register
-from faultlab.checks.judging.replicas import Change, Group, gossip, is_plain, shown
+from faultlab.checks.judging.replicas import Change, Group, gossip, is_plain, shown, surplus
 from faultlab.i18n import N_, _
 
 WRITERS = ("A", "B", "C", "D")
@@ -39,7 +39,7 @@ def _held(t: Trial, schedule: Schedule, why: str) -> None:
             got = t.call(t.objects[0], "", versions)
             if type(got) is not type(expected) or got != expected:
                 message = _("For {versions} last_writer returns {got}; it should return {expected}.",
-                            versions=shown(versions), got=shown(got), expected=shown(expected))  # fmt: skip
+                            versions=repr(versions), got=shown(got), expected=shown(expected))  # fmt: skip
                 t.fail(f"{message} {_(why)}")
             t.rng.shuffle(versions)
 
@@ -47,7 +47,11 @@ def _held(t: Trial, schedule: Schedule, why: str) -> None:
 @register(
     "resolution.latest",
     title=N_("the version with the greatest time_s wins, wherever it stands in the list"),
-    examples=[[[[5, 1.0, "A"], [7, 3.0, "B"], [2, 2.0, "C"]]]],
+    examples=[
+        [[[5, 1.0, "A"], [7, 3.0, "B"], [2, 2.0, "C"]]],
+        # Moments that are close, and a writer with two versions.
+        [[["new", 3.0002, "A"], ["old", 3.0001, "B"]], [["new", 5.0, "A"], ["old", 4.0, "A"]]],
+    ],
     generate=lambda rng: [writes(rng) for _step in range(5)],
     hidden=8,
 )
@@ -61,7 +65,11 @@ def latest(t: Trial, schedule: Schedule) -> None:
 @register(
     "resolution.ties",
     title=N_("if several versions have the same time_s, the greater writer wins"),
-    examples=[[[["left", 4.0, "A"], ["right", 4.0, "B"]]]],
+    examples=[
+        [[["left", 4.0, "A"], ["right", 4.0, "B"]]],
+        # Python compares texts letter by letter, and capitals come first.
+        [[["x", 1.0, "node10"], ["y", 1.0, "node9"]], [["x", 1.0, "B"], ["y", 1.0, "a"]]],
+    ],
     generate=lambda rng: [writes(rng, 3, tied=True) for _step in range(5)],
     hidden=8,
 )
@@ -81,7 +89,10 @@ def ties(t: Trial, schedule: Schedule) -> None:
 @register(
     "resolution.sums",
     title=N_("the merged counter contains the changes of all copies"),
-    examples=[[[10, [13, 15]]]],
+    examples=[
+        [[10, [13, 15]]],
+        [[2, [0, -1, 1]]],
+    ],
     generate=lambda rng: [[rng.randint(-9, 30), _copies(rng)] for _step in range(6)],
     hidden=8,
 )
@@ -123,11 +134,13 @@ class Registers(Group):
         """A client reads, and keeps what it got."""
         values, context = self._answer(name)
         self.diagram.add("note", name, detail=f"read() → {shown(values)}")
-        self.contexts[n] = (context, self.known[name])
+        # A replica may know of a write only from the context that has replaced it, and passes that on too.
+        self.contexts[n] = (context, self.known[name] | self.gone[name])
 
     def _answer(self, name: str) -> tuple[Any, Any]:
         got = self.t.call(self.refs[name], "read")
-        if not isinstance(got, tuple) or len(got) != 2 or not isinstance(got[0], list) or not is_plain(got):
+        is_pair = isinstance(got, tuple | list) and len(got) == 2
+        if not is_pair or not isinstance(got[0], tuple | list) or not is_plain(got):
             self.fail(_("read() of {replica} should return a list of values and a context, both of plain data. It "
                         "returns {got}.",
                         replica=name, got=shown(got)))  # fmt: skip
@@ -138,6 +151,23 @@ class Registers(Group):
 
     def should(self, name: str) -> list[Any]:
         return sorted((change.amount for change in self.live(name).values()), key=repr)
+
+    def explain(self, name: str, before: Any) -> str:
+        got, expected = self.shown[name], self.should(name)
+        replaced = [self.changes[n].amount for n in self.gone[name]]
+        stale, lost = [value for value in surplus(got, expected) if value in replaced], surplus(expected, got)
+        if lost and self.has_restarted():
+            return _("{value} is missing, although no write has replaced it. A replica has restarted before: it must "
+                     "go on from its own last state (rules 4 to 6).", value=shown(lost[0]))  # fmt: skip
+        if self.sender() and stale:
+            return _("One of the two replicas knew that {value} was replaced, so it must be gone after the merge "
+                     "(rule 5).", value=shown(stale[0]))  # fmt: skip
+        if self.sender() and lost:
+            return _("Neither replica knows a write that replaces this {value}, so it must be there after the "
+                     "merge (rule 5).", value=shown(lost[0]))  # fmt: skip
+        if stale:
+            return _("A write replaces the values that its context knows (rule 4).")
+        return _("A write does not replace values that its context does not know (rule 4).") if lost else _(self.why)
 
     def update(self, name: str, value: Any) -> None:
         """What a client does that has read first."""
@@ -169,7 +199,11 @@ def _updates(rng: random.Random, names: str = "AB") -> Schedule:
 @register(
     "resolution.replaces",
     title=N_("a write replaces the values that its client has read, on every replica"),
-    examples=[[["do", "B", "read", 1], ["do", "B", "write", "new", 1], ["sync", "B", "A"]]],
+    examples=[
+        [["do", "B", "read", 1], ["do", "B", "write", "new", 1], ["sync", "B", "A"]],
+        # The client writes at a replica that has not heard of what it has read.
+        [["do", "A", "read", 1], ["do", "C", "write", "new", 1], ["do", "C", "read", 2], ["do", "A", "write", "z", 2]],
+    ],
     generate=_updates,
     hidden=10,
 )
@@ -251,10 +285,24 @@ def _write(rng: random.Random) -> list[Any]:
 @register(
     "resolution.merges",
     title=N_("old, repeated and reordered states bring no replaced value back, and lose none"),
-    examples=[[["send", "A", "B", 1], ["do", "B", "read", 1], ["do", "B", "write", "new", 1], ["deliver", 1]]],
+    examples=[
+        [["send", "A", "B", 1], ["do", "B", "read", 1], ["do", "B", "write", "new", 1], ["deliver", 1]],
+        [["restart", "A"], ["do", "A", "write", "new", None], ["sync", "A", "B"]],
+        # An old state does not make a replica forget the newer writes that it knew.
+        [["do", "A", "write", "x", None], ["send", "A", "B", 1], ["sync", "A", "B"], ["do", "B", "read", 1],
+         ["do", "B", "write", "y", 1], ["deliver", "old"], ["deliver", 1]],
+        # The write that replaces a value overtakes it.
+        [["do", "B", "read", 1], ["do", "B", "write", "new", 1], ["sync", "B", "C"], ["sync", "A", "C"]],
+        # 0 is a value, and the tenth write comes after the second.
+        [*(["do", "A", "write", n, None] for n in range(8)), ["sync", "A", "B"], ["sync", "A", "B"]],
+        # Of two writes of an equal value only one is replaced.
+        [["do", "B", "read", 1], ["do", "B", "write", "start", 1], ["sync", "B", "A"]],
+        # C knows of the replaced value from a context only.
+        [["do", "A", "read", 1], ["do", "C", "write", "new", 1], ["sync", "A", "C"]],
+    ],
     generate=lambda rng: gossip(rng, "ABC", lambda _name: _write(rng), 24, restarts=True),
     hidden=15,
-)
+)  # fmt: skip
 def merges(t: Trial, schedule: Schedule) -> None:
     with begun(t, N_("The order of merges does not matter, nor does a state that comes twice (rule 5).")) as group:
         group.play([["send", "A", "B", "old"], *schedule])

@@ -8,10 +8,11 @@ may be kept or left out; they are compared without.
 from __future__ import annotations
 
 import random
+from collections.abc import Sequence
 from typing import Any, NoReturn
 
 from faultlab.checks.judging import Failed, Schedule, Trial, register
-from faultlab.checks.judging.replicas import Diagram, shown
+from faultlab.checks.judging.replicas import Diagram, anew, shown
 from faultlab.checks.judging.subject import SubjectError
 from faultlab.i18n import N_, _
 
@@ -19,12 +20,17 @@ PROCESSES = "ABC"
 BEFORE, AFTER, EQUAL, CONCURRENT = "before", "after", "equal", "concurrent"
 # The events of the figure in the chapter: at a process, and for a message its number on the way out and in.
 FIGURE = [["A"], ["B"], ["C"], ["A"], ["A", "to", 1], ["C"], ["B", "from", 1], ["B", "to", 2], ["A", "from", 2]]
+RULES = {
+    "tick": N_("An event adds 1 to the entry of its own process, and changes no other entry (rule 2)."),
+    "send": N_("Sending is an event too (rule 3)."),
+    "receive": N_("On arrival, take the greater number of each entry, then add 1 for the arrival itself (rule 4)."),
+}
 
 
 class Processes:
     """Processes with a learner's clock each, and what these should say. Use it with `with`, for the diagram."""
 
-    def __init__(self, t: Trial, names: str = PROCESSES, why: str = "") -> None:
+    def __init__(self, t: Trial, names: Sequence[str] = PROCESSES, why: str = "") -> None:
         self.t, self.why = t, why
         self.diagram = Diagram(list(names))
         self.should: dict[str, dict[str, int]] = {name: {} for name in names}
@@ -47,13 +53,16 @@ class Processes:
 
     def play(self, schedule: Schedule) -> None:
         """Steps: ["A"] an event, ["A", "to", n] message n leaves A, ["A", "from", n] it arrives, if it was sent,
-        ["A", "anew"] A starts again."""
+        ["A", "anew"] A starts again, ["A", "gets", vector] a message with this vector arrives."""
         for step in schedule:
             match step:
                 case [name]:
                     self.event(name)
                 case [name, "anew"]:
                     self.begin_anew(name)
+                case [name, "gets", vector]:
+                    self.diagram.add("note", name, detail=f"receive({shown(vector)})")
+                    self.arrive(name, vector, vector)
                 case [name, "to", n]:
                     self.send(name, n)
                 case [name, "from", n] if n in self.mail and self.mail[n][0] != name:
@@ -92,6 +101,9 @@ class Processes:
     def receive(self, name: str, n: Any) -> None:
         source, vector, known, index = self.mail[n]
         self.diagram.add("deliver", name, source, self.diagram.sent_at(index, name, vector))
+        self.arrive(name, vector, known)
+
+    def arrive(self, name: str, vector: Any, known: dict[str, int]) -> None:
         for process, count in known.items():
             self.should[name][process] = max(count, self.should[name].get(process, 0))
         self.tick(name)
@@ -106,8 +118,14 @@ class Processes:
         self.stamps.append((name, dict(expected)))
         kept = self.t.call(self.clocks[name], "vector")
         self.diagram.shows(vector=kept)
+        why = RULES[call.partition("(")[0]]
+        if same(kept, expected):
+            why = N_("The clock is right, but the method must also return the whole new vector.")
+        elif isinstance(kept, dict) and expected.keys() - kept.keys() - self.clocks.keys():
+            why = N_("New processes may turn up at any time (rule 1).")
         for got, what in ((kept, "vector()"), (answer, call)):
             if not same(got, expected):
+                self.why = why
                 self.fail(_("After {call} of process {name}, {what} is {got}; it should be {expected}.", call=call,
                             name=name, what=what, got=shown(got), expected=shown(expected)))  # fmt: skip
 
@@ -143,11 +161,9 @@ def _ticks(rng: random.Random) -> Schedule:
     hidden=8,
 )
 def tick(t: Trial, schedule: Schedule) -> None:
-    with Processes(
-        t, why=N_("An event adds 1 to the entry of its own process, and changes no other entry (rule 2).")
-    ) as processes:
+    with Processes(t, [*PROCESSES, "node 1"]) as processes:
         processes.look_at_new()
-        processes.play([["B"], *schedule, ["A"]])
+        processes.play([["B"], *schedule, ["A"], ["node 1"]])
 
 
 @register(
@@ -158,7 +174,7 @@ def tick(t: Trial, schedule: Schedule) -> None:
     hidden=8,
 )
 def send(t: Trial, schedule: Schedule) -> None:
-    with Processes(t, why=N_("Sending is an event too (rule 3).")) as processes:
+    with Processes(t) as processes:
         processes.play([["A"], *schedule, ["B", "to", "last"]])
 
 
@@ -174,14 +190,18 @@ def _mail(rng: random.Random) -> Schedule:
 @register(
     "vector_clock.receive",
     title=N_("receive takes the greater number of each entry, then adds 1 to the process's own"),
-    examples=[FIGURE],
+    examples=[
+        FIGURE,
+        # Old entries and a new one in one message.
+        [["C"], ["C", "to", 1], ["A", "from", 1]],
+        # An arrival is an event even if it tells nothing new: the clock's own vector, the same twice, an old one.
+        [["A", "gets", {"A": 2, "B": 2, "C": 2}], ["A", "from", "c"], ["A", "from", "c"], ["A", "from", "b"]],
+    ],
     generate=_mail,
     hidden=12,
 )
 def receive(t: Trial, schedule: Schedule) -> None:
-    with Processes(
-        t, why=N_("On arrival, take the greater number of each entry, then add 1 for the arrival itself (rule 4).")
-    ) as processes:
+    with Processes(t) as processes:
         # All have heard of all.
         processes.play([["A", "to", "a"], ["B", "from", "a"], ["B", "to", "b"], ["C", "from", "b"], ["C", "to", "c"]])
         processes.play([["A", "from", "c"], ["B", "from", "c"], *schedule])
@@ -200,7 +220,7 @@ def receive(t: Trial, schedule: Schedule) -> None:
     hidden=8,
 )
 def unknown(t: Trial, schedule: Schedule) -> None:
-    with Processes(t, "AB", N_("New processes may turn up at any time (rule 1).")) as processes:
+    with Processes(t, "AB") as processes:
         heard: dict[str, int] = {}
         for name, count in [*schedule, ["Z", 2]]:
             # Of one process two states, of which the second may be the older one.
@@ -210,6 +230,7 @@ def unknown(t: Trial, schedule: Schedule) -> None:
             processes.mail["far"] = (name, {name: count}, {name: count}, index)
             processes.receive("A", "far")
         processes.play([["A", "to", 1], ["B", "from", 1]])
+        processes.play([["B", "gets", {"Y": 0}], ["B", "gets", {}]])
 
 
 def pair(rng: random.Random) -> list[dict[str, int]]:
@@ -231,7 +252,7 @@ def compared(t: Trial, pairs: Schedule, why: str, of_equal: bool = False) -> Non
     """Each pair, both ways round. `of_equal`: `why` is told of equal vectors only."""
     for vectors in pairs:
         for first, second in (vectors, vectors[::-1]):
-            got, expected = t.call(t.objects[0], "compare", first, second), order(first, second)
+            got, expected = t.call(t.objects[0], "compare", first, anew(second)), order(first, second)
             if got != expected:
                 message = _("compare({first}, {second}) is {got}; it should be {expected}.", first=shown(first),
                             second=shown(second), got=shown(got), expected=shown(expected))  # fmt: skip
@@ -241,7 +262,11 @@ def compared(t: Trial, pairs: Schedule, why: str, of_equal: bool = False) -> Non
 @register(
     "vector_clock.compare",
     title=N_("compare tells before, after and concurrent apart"),
-    examples=[[[{"A": 1, "B": 2}, {"A": 2, "B": 2}], [{"A": 3, "B": 1}, {"A": 1, "B": 2}]]],
+    examples=[
+        [[{"A": 1, "B": 2}, {"A": 2, "B": 2}], [{"A": 3, "B": 1}, {"A": 1, "B": 2}]],
+        # Equal sums, keys in another order, and numbers of different lengths.
+        [[{"A": 1, "B": 2}, {"B": 1, "A": 2}], [{"A": 9, "B": 1000}, {"A": 10, "B": 1000}]],
+    ],
     generate=lambda rng: [pair(rng) for _step in range(8)],
     hidden=8,
 )

@@ -100,8 +100,30 @@ def test_a_union_brings_back_what_was_removed_and_the_shortest_run_shows_it():
     trace = trace_of(verdict)
     assert len(trace) < 25 and trace[len(trace) - 1].kind == "deliver"
     assert "it should show []" in verdict.message
+    assert "the merge has brought it back" in verdict.message
 
 
 def test_the_size_of_tombstones_is_told_with_its_bound():
     verdict = verdict_on(Naive, "or_set.size")
     assert "numbers and texts; at most 92 are allowed" in verdict.message
+
+
+def test_an_error_from_removing_what_is_not_there_is_left_to_the_checks_of_rule_1():
+    class Raises(Model):
+        def remove(self, item):
+            self.items().remove(item)
+            super().remove(item)
+
+    assert "KeyError" in verdict_on(Raises, "or_set.local").message
+    right(Raises, "or_set.concurrent", [])
+
+
+@pytest.mark.parametrize("name", ["or_set.concurrent", "or_set.again"])
+def test_a_removal_that_one_slip_misses_is_left_to_other_checks_but_a_union_earns_nothing(name):
+    class SkipsEmptyStates(Model):
+        def merge(self, state):
+            if state[0]:
+                super().merge(state)
+
+    right(SkipsEmptyStates, name, [])
+    assert verdict_on(Union, name, hidden=True, shorten=False).status == judging.WRONG

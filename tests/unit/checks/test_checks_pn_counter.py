@@ -152,3 +152,12 @@ def test_a_change_by_0_is_neither_refused_nor_counted():
         assert [name for name in NAMES if verdict_on(wrong, name, hidden=True).status != judging.RIGHT] == [
             verdict.check
         ]
+
+
+def test_a_counter_that_stops_at_0_keeps_the_points_of_the_other_rules():
+    class Stops(Model):
+        def value(self):
+            return max(0, super().value())
+
+    found = [verdict_on(Stops, name, hidden=True, seeds=[0], shorten=False) for name in NAMES]
+    assert [v.check for v in found if v.status != judging.RIGHT] == ["pn_counter.local", "pn_counter.merge"]

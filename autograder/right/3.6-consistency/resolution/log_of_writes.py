@@ -5,12 +5,15 @@ class Register:
     def __init__(self, replica):
         self._replica, self._writes = replica, {}
 
+    def _replaced(self):
+        return {name for _value, names in self._writes.values() for name in names}
+
     def _left(self):
-        replaced = {name for _value, names in self._writes.values() for name in names}
+        replaced = self._replaced()
         return {name: value for name, (value, _names) in self._writes.items() if name not in replaced}
 
     def read(self):
-        return [*self._left().values()], [*self._writes]
+        return [*self._left().values()], sorted({*self._writes, *self._replaced()})
 
     def write(self, value, context):
         # Also the names of writes that are known elsewhere only: they may come later.

@@ -22,6 +22,7 @@ A schedule is a list of plain steps:
 
 from __future__ import annotations
 
+import json
 import random
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
@@ -95,6 +96,16 @@ def shown(value: Any) -> str:
     except (TypeError, ValueError):
         text = repr(value)
     return text if len(text) <= SHOWN_CHARS_MAX else text[: SHOWN_CHARS_MAX - 1] + "…"
+
+
+def anew(value: Any) -> Any:
+    """Equal JSON data in other objects, as the grader's pipe makes it: `is` for `==` must fail in a notebook too."""
+    return json.loads(json.dumps(value))
+
+
+def surplus(these: Sequence[Any], those: Sequence[Any]) -> list[Any]:
+    """The values that the first list has more often than the second."""
+    return [value for value in these if these.count(value) > those.count(value)]
 
 
 def _small(value: Any) -> bool:
@@ -288,6 +299,13 @@ class Group:
         self.t.call(self.refs[name], "merge", state)
         self.look(name)
 
+    def renew(self, name: str) -> Any:
+        """One of many restarts that the diagram tells in one line; the state that it went on from."""
+        state = self.state(name)
+        self.refs[name] = self.t.new(name)
+        self.t.call(self.refs[name], "merge", state)
+        return state
+
     # Judgement
 
     def live(self, name: str, item: Any = None, kind: str = "") -> dict[int, Change]:
@@ -298,12 +316,28 @@ class Group:
     def look(self, name: str) -> None:
         """Does the replica show what it should?"""
         got, expected = self.read(name), self.should(name)
-        self.shown[name] = got
+        before, self.shown[name] = self.shown.get(name), got
         self.diagram.shows(shows=got)
-        if type(got) is not type(expected) or got != expected:
+        if (type(got) is not type(expected) or got != expected) and not self.excused(got, expected):
             message = _("{replica} shows {got}; it should show {expected}.", replica=name, got=shown(got),
                         expected=shown(expected))  # fmt: skip
-            self.fail(f"{message} {_(self.reason())}" if self.reason() else message)
+            self.fail(f"{message} {self.explain(name, before)}".rstrip())
+
+    def excused(self, got: Any, expected: Any) -> bool:
+        """Is this difference left to another check?"""
+        return False
+
+    def explain(self, name: str, before: Any) -> str:
+        """What to say of a replica that shows something wrong now, and showed `before` (None: it was not asked)."""
+        return _(self.reason()) if self.reason() else ""
+
+    def sender(self) -> str:
+        """Whose state was merged in the last event; "" if that event was no arrival of a state."""
+        _at_s, kind, _node, other, *_rest = self.diagram.rows[-1]
+        return other if kind == "deliver" else ""
+
+    def has_restarted(self) -> bool:
+        return any(row[1] == "crash" for row in self.diagram.rows)
 
     def reason(self) -> str:
         """The rule that the last event breaks; "" where the story cannot tell."""

@@ -1,0 +1,10 @@
+"""An addition ends a conflict."""
+
+CHECK = "cart.conflicts"
+REPLACE = [
+    (
+        'self._entry(item, self._device)["put"]',
+        "if item in self.conflicts():\n            self.set_quantity(item, self.items()[item])\n"
+        '        self._entry(item, self._device)["put"]',
+    )
+]

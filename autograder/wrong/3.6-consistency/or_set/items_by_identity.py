@@ -1,0 +1,4 @@
+"""Items are compared with `is`."""
+
+CHECK = "or_set.local"
+REPLACE = [("kept != item", "kept is not item")]

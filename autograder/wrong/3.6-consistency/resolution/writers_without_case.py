@@ -1,0 +1,4 @@
+"""Writers are compared in lower case."""
+
+CHECK = "resolution.ties"
+REPLACE = [('version["writer"]', 'version["writer"].lower()')]
