@@ -16,6 +16,7 @@ nothing is jailed: read the answers first.
 from __future__ import annotations
 
 import argparse
+import contextlib
 import dataclasses
 import fnmatch
 import json
@@ -55,7 +56,8 @@ def report(task: gates.Task, answers: list[Path], counts: Counter[str]) -> Itera
     points = points_of(task)
     for path in answers:
         kind = path.parent.name
-        failed = failures(task, gates.Candidate(path.stem, path.read_text(encoding="utf-8")))
+        with contextlib.redirect_stdout(None):  # answers may print
+            failed = failures(task, gates.Candidate(path.stem, path.read_text(encoding="utf-8")))
         if any(v.status == judging.GRADER_ERROR for v in failed):
             outcome = "GRADER ERROR"
         elif kind == "right":

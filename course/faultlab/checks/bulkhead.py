@@ -159,7 +159,7 @@ def _within_the_machine(t: Trial, design: Design, slips: list[str] | None) -> De
         told = _("The pools together have {key} = {wanted}; the machine has {there}.", key=key,
                  wanted=f"{wanted:g}", there=f"{there:g}")  # fmt: skip
         most, name = max((getattr(pool, key) or 0, pool.name) for pool in design.pools)
-        left = most - (wanted - there)
+        left: Any = most - (wanted - there)
         if slips is None or wanted > there * (1 + SLIP_EXCESS_MAX) or left < KEYS[key][0]:
             t.fail(told)
         cut = _("This check gives pool {name} only {left}.", name=repr(name), left=f"{left:g}")
@@ -211,7 +211,7 @@ class Judged:
         if slow_s is None or slow_s > seconds_max:
             told = _("none came") if slow_s is None else _("they take {s} s", s=number(slow_s, 3))
             usual = self._usual(function)
-            same = bool(usual and slow_s and usual.percentile_s(95) > max(seconds_max, slow_s / SAME_TIME))
+            same = bool(usual and slow_s and (usual.percentile_s(95) or 0) > max(seconds_max, slow_s / SAME_TIME))
             self._fail(_("{function}: 95 of 100 answers should come within {max} s; {told}.", function=function,
                          max=number(seconds_max, 3), told=told), as_usual=same)  # fmt: skip
 

@@ -143,7 +143,7 @@ class Trial:
         """The learner's data is still what the notebook began with."""
         raise SubjectError(RemoteError(("NotImplementedError",)))
 
-    def fail(self, message: str) -> None:
+    def fail(self, message: str) -> NoReturn:
         self.story.add(self.clock(), 0, "wrong", message)
         raise Failed(message)
 
