@@ -65,7 +65,14 @@ class SaveVerdicts(SaveAutoGrades):
         history = folder.parents[2] / "history" / about["student"] / about["assignment"]
         with Gradebook(about["db_url"]) as gradebook:
             _notebook, grades, comments = entries(gradebook, about)
-            self._save(nb, record, grades, comments, unchanged(record, _last_record(history, about["notebook"])))
+            before = _last_record(history, about["notebook"])
+            # A gradebook from a backup may have a person's grades for still older work.
+            is_current = all(
+                grades[name].auto_score == v["score"]
+                for name, v in before.get("verdicts", {}).items()
+                if name in grades
+            )
+            self._save(nb, record, grades, comments, unchanged(record, before) if is_current else set())
             gradebook.db.commit()
         text = json.dumps(record, ensure_ascii=False, indent=1, sort_keys=True) + "\n"
         stamp = record["judged_at"].replace(":", "").replace("+0000", "Z")

@@ -23,7 +23,7 @@ from autograder.batch.process import NotJudged
 from autograder.course import CourseError
 from autograder.job import Job, Judged, Settings, versions
 from autograder.sandbox import backends, folders
-from faultlab.i18n import N_, _
+from faultlab.i18n import N_, _, language, speaking
 
 CONNECT_S = 10.0
 # A worker that died may be on its way back.
@@ -49,7 +49,9 @@ class Cluster(Judges):
             raise self._unusable(error) from error
         try:
             self._client.wait_for_workers(1, timeout=CONNECT_S)
-            self.sandboxes = sorted(set(self._client.run(_inspect, settings, versions()["checks"]).values()))
+            self.sandboxes = sorted(
+                set(self._client.run(_inspect, settings, versions()["checks"], language()).values())
+            )
             self.threads = sum(self._client.nthreads().values())
         except Exception as error:
             self._client.close()
@@ -84,10 +86,11 @@ class Cluster(Judges):
 # On a worker
 
 
-def _inspect(settings: Settings, checks: str) -> str:
+def _inspect(settings: Settings, checks: str, spoken: str) -> str:
     """The line on this worker's sandbox."""
-    _demand_version(checks)
-    return backends.explain(settings.starter().box_name, bool(settings.sandbox))
+    with _lock, speaking(spoken):
+        _demand_version(checks)
+        return backends.explain(settings.starter().box_name, bool(settings.sandbox))
 
 
 def _demand_version(checks: str) -> None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 from dataclasses import dataclass
 
-from autograder.sandbox.process import Message, ProcessEnded, SandboxedProcess
+from autograder.sandbox.process import LAUNCH_TIMEOUT_S, Message, ProcessEnded, SandboxedProcess
 
 
 @dataclass
@@ -22,12 +22,16 @@ class CellResult:
 def run_cell(process: SandboxedProcess, id_: str, source: str, cell_wall_s: float) -> CellResult:
     """Run one cell. ProcessEnded if it hangs, ends the process or answers nonsense."""
     deadline_s = time.monotonic() + cell_wall_s
+    # The start of IPython is not the cell's time. Each word counts once: the learner's code can say them too.
+    allowances_s = {"starting": cell_wall_s + LAUNCH_TIMEOUT_S, "started": cell_wall_s}
     process.send({"op": "run_cell", "id": id_, "source": source})
     while True:
         message = process.receive(max(0.0, deadline_s - time.monotonic()))
         if message is None:
             process.kill("killed: wall time", f"the cell ran longer than {cell_wall_s:g} s")
             raise ProcessEnded(process.reason() or "killed: wall time", process.detail())
+        if (allowed_s := allowances_s.pop(str(message.get("ev")), None)) is not None:
+            deadline_s = time.monotonic() + allowed_s
         # Threads of an earlier cell may speak too; only the answer to this cell counts.
         if message.get("ev") == "cell" and message.get("id") == id_:
             return _cell_result(id_, message)

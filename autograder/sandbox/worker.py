@@ -7,7 +7,8 @@ beside a learner's code.
 2. {"op": "run_cell", "id", "source"} runs a cell as a notebook would (IPython, with magics and top-level await) and
    answers {"ev": "cell", "id", "ok", "error": {"type", "message", "traceback"} or None, "stdout", "stderr"}. All
    texts are bounded. IPython takes longer to start than many submissions take to grade, so plain Python runs without
-   it, up to the first cell that needs it.
+   it, up to the first cell that needs it. Then {"ev": "starting"} and {"ev": "started"} say
+   what time is not the cell's.
 3. {"op": "put", "name", "data"} appends data (base64) to a file in the folder in which the cells run.
 4. Every other operation goes to the servant (`faultlab.checks.judging.servant`), which calls the objects that the cells
    defined.
@@ -161,8 +162,10 @@ def error_text(error: BaseException) -> dict[str, str]:
 class Cells:
     """Runs cells in one namespace."""
 
-    def __init__(self, out: Bounded, err: Bounded) -> None:
-        self._out, self._err = out, err
+    def __init__(self, link: Link, out: Bounded, err: Bounded) -> None:
+        self._link, self._out, self._err = link, out, err
+        # Modules beside the cells may count on IPython too, and are not looked through.
+        self.has_modules = False
         self._shell: Any = None
         self._module = sys.modules["__main__"] = types.ModuleType("__main__")
         self.namespace = vars(self._module)
@@ -170,7 +173,7 @@ class Cells:
     def run(self, id_: str, source: str) -> dict[str, Any]:
         name = f"{CELL}{id_}>"
         try:
-            codes = None if self._shell or _has_modules() else plain_python(name, source)
+            codes = None if self._shell or self.has_modules else plain_python(name, source)
             error = self._run_in_shell(name, source) if codes is None else self._run_plain(codes)
         except _BaseException as strange:
             error = strange
@@ -196,17 +199,14 @@ class Cells:
     def _run_in_shell(self, name: str, source: str) -> BaseException | None:
         if self._shell is None:
             defined = dict(self.namespace)
+            self._link.send({"ev": "starting"})
             self._shell = make_shell(self._module)
+            self._link.send({"ev": "started"})
             self.namespace.update(defined)
         # Frames are told by the name of the cell they come from.
         self._shell.compile.get_code_name = lambda raw_code, transformed_code, number: name
         result = self._shell.run_cell(source, store_history=False)
         return result.error_before_exec or result.error_in_exec
-
-
-def _has_modules() -> bool:
-    """Whether files lie beside the cells: code in them may count on IPython, and is not looked at."""
-    return bool(os.listdir())
 
 
 def plain_python(name: str, source: str) -> list[types.CodeType] | None:
@@ -299,7 +299,7 @@ def begin() -> tuple[Link, Cells, Any]:
 
     del sys.modules["faultlab.sim"]
     find_own_modules_last()
-    cells = Cells(*replace_streams(options["output_bytes"]))
+    cells = Cells(link, *replace_streams(options["output_bytes"]))
     signal.signal(signal.SIGINT, signal.default_int_handler)
     return link, cells, Servant(link.send, cells.namespace.__getitem__)
 
@@ -316,6 +316,7 @@ def main() -> None:
                 link.send(cells.run(message["id"], message["source"]))
             elif message["op"] == "put":
                 put(message["name"], message["data"])
+                cells.has_modules |= message["name"].endswith(".py")
             else:
                 servant.handle(message)
         except _BaseException as error:

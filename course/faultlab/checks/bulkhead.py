@@ -137,7 +137,7 @@ def _pool(t: Trial, place: int, entry: Any) -> PoolSpec:
                  keys=", ".join(KEYS)))  # fmt: skip
     limits = {}
     for key, (least, whole, optional) in KEYS.items():
-        value = entry.get(key)
+        value: Any = entry.get(key)
         if value is None and optional:
             continue
         right = type(value) is int or (type(value) is float and math.isfinite(value) and not whole)
