@@ -45,7 +45,8 @@ OTHERS = ("ValueError", "KeyError", "PermissionError", "RuntimeError")
 # They look like failures, and rule 3 does not name them. None ends a probe: to the breaker of the chapter another
 # breaker's refusal says nothing about the service.
 LOOKALIKES = {"S3Error(503)": lambda: S3Error(503, "SlowDown"), "CircuitOpenError": CircuitOpenError}
-FAILURES = (*STATUSES_5XX, *BROKEN, "TimeoutError")
+WITH_RETRY_AFTER = {"HTTPError(429, retry_after_s=5)": 429, "HTTPError(503, retry_after_s=5)": 503}
+FAILURES = (*STATUSES_5XX, 600, "HTTPError(503, retry_after_s=5)", *BROKEN, "TimeoutError")
 EMPTY = (None, "")  # results that are easily taken for none
 ANSWERS = (*STATUSES_4XX, *OTHERS)
 
@@ -71,6 +72,8 @@ def outcome_of(kind: Any) -> Any:
     """What a request of this kind returns or raises: an HTTP status, the name of an error, "ok", or one of `EMPTY`."""
     if isinstance(kind, int):
         return HTTPError(kind)
+    if kind in WITH_RETRY_AFTER:
+        return HTTPError(WITH_RETRY_AFTER[kind], 5)
     if kind in LOOKALIKES:
         return LOOKALIKES[kind]()
     if kind and kind.endswith("Error"):
@@ -469,7 +472,7 @@ def _times(moments: list[float]) -> str:
 @register(
     "breaker.window_edge",
     title=N_("Rule 2: a failure that is exactly 10 s old no longer counts"),
-    examples=[[10.0], [9.75]],
+    examples=[[10.0], [9.96875]],
     generate=lambda rng: [rng.choice([10.0, 10.0, 9.75, 9.5]), 10.0],
 )
 def window_edge(t: Trial, schedule: Schedule) -> None:
@@ -544,8 +547,10 @@ def _make_failures(rng: random.Random) -> Schedule:
         [500, "ConnectionResetError", "TimeoutError", 404, "ValueError", None],
         [502, 504, 429],
         [599, 408, "PermissionError", *LOOKALIKES],
+        [304, 501, 600, *WITH_RETRY_AFTER],
     ],
     generate=_make_failures,
+    hidden=18,
 )
 def failures(t: Trial, schedule: Schedule) -> None:
     """The schedule: ways in which a request can end. Each is tried on a new breaker, and an answer as a probe too."""
@@ -610,16 +615,19 @@ def _refused_properly(rig: Rig, why: str) -> Outcome:
 @register(
     "breaker.retry_after",
     title=N_("Rule 4: retry_after_s says in how many seconds a probe may go"),
-    examples=[[0, 10, 15], [{"recovery_time_s": 60.0}, 0.25]],
+    examples=[[0, 10, 15], [{"recovery_time_s": 60.0}, 0.25, 59.5], ["failed probe", 10]],
     generate=lambda rng: [rng.randint(0, 12) * 0.5 for _wait in range(rng.randint(2, 4))],
 )
 def retry_after(t: Trial, schedule: Schedule) -> None:
-    """The schedule: as in `breaker.open`; a dict holds settings."""
+    """The schedule: as in `breaker.open`; a dict holds settings. With "failed probe" the waits follow one."""
     own = next((step for step in schedule if isinstance(step, dict)), {})
     rig = Rig(t, **own)
     rig.trip()
+    if "failed probe" in schedule:
+        rig.recovered()
+        rig.runs(503, _("the breaker opened long ago"))
     left_s = own.get("recovery_time_s", RECOVERY_S)
-    for wait_s in [*(step for step in schedule if step != own), 0]:
+    for wait_s in [*(step for step in schedule if step not in (own, "failed probe")), 0]:
         t.advance(wait_s)
         left_s -= wait_s
         outcome = _refused_properly(rig, _("the breaker is OPEN"))
@@ -684,7 +692,7 @@ def recovery_edge(t: Trial, schedule: Schedule) -> None:
 @register(
     "breaker.state",
     title=N_("Rule 6: state is CLOSED, OPEN or HALF_OPEN, and reading it changes nothing"),
-    examples=[[0, 29, 2]],
+    examples=[[0, 29, 2, 600]],
     generate=lambda rng: [rng.randint(0, 120) * 0.25 for _read in range(rng.randint(2, 5))],
 )
 def state(t: Trial, schedule: Schedule) -> None:
@@ -1057,8 +1065,9 @@ def _make_settings(rng: random.Random) -> Schedule:
 @register(
     "breaker.settings",
     title=N_("Rule 12: each breaker has its own settings and its own state"),
-    examples=[[[3, 40.0, 90.0], [8, 20.0, 60.0]]],
+    examples=[[[3, 40.0, 90.0], [8, 20.0, 60.0]], [[11, 40.0, 4.0], [2, 20.0, 0.0]]],
     generate=_make_settings,
+    hidden=18,
 )
 def settings(t: Trial, schedule: Schedule) -> None:
     """The schedule: [failure_threshold, window_s, recovery_time_s]."""
@@ -1068,6 +1077,9 @@ def settings(t: Trial, schedule: Schedule) -> None:
         other = Rig(t)
         own = {"failure_threshold": threshold, "window_s": window_s, "recovery_time_s": recovery_s}
         rig = Rig(t, **own)
+        if recovery_s == 0:
+            rig.fails(FAILURES_TRIED, _("with recovery_time_s=0 a probe may go at once"))
+            continue
         limit = rig.trip(counted=True)
         t.equal(limit - usual + THRESHOLD, threshold, _("Failures to open it, with failure_threshold={n}", n=threshold))
         other.runs("ok", _("another breaker is open, not this one"))

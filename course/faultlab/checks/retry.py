@@ -235,14 +235,16 @@ def _make_answers(rng: random.Random) -> Schedule:
 @register(
     "retry.answers",
     title=N_("Rule 1: the first attempt that succeeds ends the call, and the call returns its result"),
-    examples=[[[0, {"etag": "abc"}], [2, "sent"]], [[1, None], [0, False]]],
+    examples=[[[0, {"etag": "abc"}], [2, "sent"]], [[1, None], [0, False]], [[0, "late"]]],
     generate=_make_answers,
+    hidden=16,
 )
 def answers(t: Trial, schedule: Schedule) -> None:
-    """The schedule: [how many attempts fail first, what the next one returns]."""
+    """The schedule: [how many attempts fail first, what the next one returns]. "late" comes after the deadline."""
     for failing, value in [*schedule, [1, "done"]]:
-        rig = Rig(t)
-        made = rig.call(["TimeoutError"] * failing, value)
+        deadline_s, lasts_s = (3.0, 4.0) if value == "late" else (FAR_S, 0.0)
+        rig = Rig(t, deadline_s=deadline_s)
+        made = rig.call(["TimeoutError"] * failing, value, lasts_s=lasts_s)
         rig.ran(failing + 1, _("the first {n} fail, the next one returns {value}", n=failing, value=repr(value)))
         told = _("The operation returned {value}, but the call raised {error}.", value=repr(value), error=made.outcome)
         t.expect(made.outcome.ok, told)
@@ -259,7 +261,7 @@ def attempts(t: Trial, schedule: Schedule) -> None:
     """The schedule: values of attempts_max."""
     for most in [*schedule, 2]:
         rig = Rig(t, attempts_max=most)
-        rig.call(["TimeoutError"], always=True)
+        rig.call(["TimeoutError", "TimeoutError", [503, 1]], always=True)
         rig.ran(most, _("attempts_max is {n}, and all of them fail", n=most))
         rig.call(["TimeoutError"] * (most - 1))
         rig.ran(most, _("attempts_max is {n}, and only the last one succeeds", n=most))
@@ -322,27 +324,30 @@ def _named(kind: Any) -> str:
 @register(
     "retry.retryable",
     title=N_("Rule 4: if is_retryable returns False for an error, there is no further attempt"),
-    examples=[[[0, "ValueError"]], [[2, "KeyError"]], [[0, [403, 5]]]],
+    examples=[[[0, "ValueError"]], [[2, "KeyError"]], [[0, [403, 5]], [0, ["ConnectionError"]]]],
     generate=lambda rng: [[rng.randint(0, 4), kind] for kind in rng.sample(FINAL[:3], 2)],
 )
 def retryable(t: Trial, schedule: Schedule) -> None:
     """The schedule: [how many attempts fail in a way that may pass, how the next one fails]."""
     for passing, kind in [*schedule, [1, "ValueError"]]:
         if isinstance(kind, list):
-            _final_with_retry_after(t, kind)
+            _final_against_its_looks(t, kind)
             continue
         rig = Rig(t)
         rig.call([*["TimeoutError"] * passing, kind], always=True)
         rig.ran(passing + 1, _("is_retryable is True for TimeoutError and False for {kind}", kind=kind))
 
 
-def _final_with_retry_after(t: Trial, kind: list[int]) -> None:
+def _final_against_its_looks(t: Trial, kind: list[Any]) -> None:
     def is_retryable(error: Any) -> bool:
         return False
 
     rig = Rig(t, attempts_max=3, is_retryable=is_retryable)
     rig.call([kind], always=True)
-    rig.ran(1, _("is_retryable is False, though the error has retry_after_s={s}", s=kind[1]))
+    if len(kind) == 1:
+        rig.ran(1, _("is_retryable is False for {kind}", kind=kind[0]))
+    else:
+        rig.ran(1, _("is_retryable is False, though the error has retry_after_s={s}", s=kind[1]))
 
 
 # Waits
@@ -399,8 +404,9 @@ def _are_drawn_evenly(t: Trial, waits: Sequence[float]) -> None:
 @register(
     "retry.backoff",
     title=N_("Rule 5: the longest wait begins with base_s and doubles with each attempt"),
-    examples=[[[1.0, 4]]],
+    examples=[[[1.0, 4]], [[0.0, 2]]],
     generate=lambda rng: [[rng.choice([0.25, 0.5, 1.0, 3.0]), rng.randint(3, 7)]],
+    hidden=16,
 )
 def backoff(t: Trial, schedule: Schedule) -> None:
     """The schedule: [base_s, how many waits]. All draws are 1: the longest wait that jitter allows."""
@@ -514,7 +520,12 @@ def _make_deadline(rng: random.Random) -> Schedule:
 @register(
     "retry.deadline",
     title=N_("Rule 8: if a wait would end after the deadline, the call raises the last error at once"),
-    examples=[[[10.25, 0.0, 4.0, None]], [[10.25, 3.0, 4.0, None]], [[30.25, 0.0, 4.0, 40]], ["random waits"]],
+    examples=[
+        [[10.25, 0.0, 4.0, None]],
+        [[10.25, 3.0, 4.0, None]],
+        [[30.25, 0.0, 4.0, 40], [0.0, 0.0, 4.0, None]],
+        ["random waits"],
+    ],
     generate=_make_deadline,
 )
 def deadline(t: Trial, schedule: Schedule) -> None:
@@ -558,7 +569,7 @@ def _random_waits_end_in_time(t: Trial) -> None:
 @register(
     "retry.deadline_edge",
     title=N_("Rule 8: a wait may end exactly at the deadline"),
-    examples=[[[4.0, 2, 0.0]]],
+    examples=[[[4.0, 2, 0.0], [0.0, 1, 2.0]]],
     generate=lambda rng: [[rng.randint(1, 8) * 0.5, rng.randint(1, 4), rng.choice([0.0, 0.25, 2.0])]],
 )
 def deadline_edge(t: Trial, schedule: Schedule) -> None:
@@ -602,7 +613,7 @@ def tokens(t: Trial, schedule: Schedule) -> None:
 @register(
     "retry.tenths",
     title=N_("Rule 9: ten deposits of 0.1 make a whole token"),
-    examples=[[[0.1, 10]], [[0.125, 8], [0.04, 24]]],
+    examples=[[[0.1, 10]], [[0.125, 8], [0.04, 24]], [[0.3, 10], [0.0625, 16], [0.333, 3]]],
     generate=lambda rng: [rng.choice([[0.1, 10], [0.1, 30], [0.05, 20], [0.2, 5], [0.01, 100]]) for _case in range(2)],
 )
 def tenths(t: Trial, schedule: Schedule) -> None:
@@ -628,8 +639,10 @@ def _make_budget(rng: random.Random) -> Schedule:
         [["initial", 0], ["fails", 0]],
         [["initial", 1], ["no time", 0]],
         [["initial", 1], ["final", 0]],
+        [["initial", 0.75], ["Retry-After", 0], ["no wait", 0]],
     ],
     generate=_make_budget,
+    hidden=18,
 )
 def budget(t: Trial, schedule: Schedule) -> None:
     """The schedule: [what the calls do, which of two Retry with the same budget]; and ["initial", tokens]."""
@@ -650,8 +663,10 @@ def budget(t: Trial, schedule: Schedule) -> None:
         expected = 1
         why = _("the budget holds {n} tokens, attempts_max is {max}", n=f"{there:g}", max=most)
         rig = hurried if what == "no time" else rigs[which]
-        failures = {"final": ["ValueError"], "succeeds": []}.get(what, ["TimeoutError"])
-        if what == "fails":
+        if what == "no wait":
+            rig = Rig(t, **settings, draw=0.0)
+        failures = {"final": ["ValueError"], "succeeds": [], "Retry-After": [[503, 5]]}.get(what, ["TimeoutError"])
+        if what in ("fails", "Retry-After", "no wait"):
             retries = min(most - 1, int(there))
             there, expected = there - retries, 1 + retries
         made = rig.call(failures, always=bool(failures))
@@ -681,7 +696,7 @@ S3_ERRORS = {
            ["S3Error", 503, "503"]],  # an answer without a body: the client says the status twice
     KEEP: [*BUG, ["S3Error", 403, "AccessDenied"], ["S3Error", 404, "NoSuchBucket"], ["S3Error", 400, "InvalidRequest"],
            ["S3Error", 400, "ExpiredToken"], ["S3Error", 501, "NotImplemented"], ["S3Error", 400, "EntityTooLarge"],
-           ["S3Error", 408, "408"]],
+           ["S3Error", 408, "408"], ["S3Error", 403, "RequestTimeTooSkewed"]],
 }  # fmt: skip
 REDIS_KEEPS = ("WRONGTYPE", "OOM", "READONLY", "NOAUTH", "ERR", "NOPERM", "BUSYKEY", "BUSYGROUP", "TRYAGAIN")
 REDIS_ERRORS = {
