@@ -174,6 +174,8 @@ def _concurrent(rng: random.Random) -> Schedule:
         # Two additions of one item meet, and a removal knows only one of them: the first, then the second.
         [["do", "C", ADD, "ox"], ["sync", "C", "B"], ["do", "A", REMOVE, "ox"], ["sync", "A", "B"]],
         [["do", "C", ADD, "ox"], ["sync", "C", "B"], ["do", "C", REMOVE, "ox"], ["sync", "C", "B"]],
+        # B adds what it already has from A.
+        [["do", "B", ADD, "ox"], ["do", "A", REMOVE, "ox"], ["sync", "A", "B"]],
     ],
     generate=_concurrent,
     hidden=10,
@@ -245,6 +247,8 @@ def again(t: Trial, schedule: Schedule) -> None:
         # The removal overtakes the addition.
         [["do", "A", ADD, "ant"], ["send", "A", "B", 1], ["do", "A", REMOVE, "ant"], ["sync", "A", "B"],
          ["deliver", 1]],
+        # A replica's own addition comes back to it.
+        [["do", "A", REMOVE, "ox"], ["sync", "B", "A"]],
     ],
     generate=lambda rng: gossip(rng, "ABC", lambda _name: _change(rng, ITEMS[:3]), 26),
     hidden=10,
@@ -323,10 +327,10 @@ def state_size(t: Trial, schedule: Schedule) -> None:
                 case [adder, remover, item]:
                     _add_and_remove(group, adder, remover, item)
         group.play([["do", "A", ADD, "ant"], ["do", "B", ADD, "bee"], ["do", "C", ADD, "ant"]])
-        group.often("A", f"add('ant') × {ROUNDS}")
-        for _round in range(ROUNDS):
-            t.call(group.refs["A"], ADD, "ant")
-            group.note("A", ADD, "ant")
+        group.often("A", f"(add('ant'), add('bee')) × {ROUNDS // 2}")
+        for item in ("ant", "bee") * (ROUNDS // 2):
+            t.call(group.refs["A"], ADD, item)
+            group.note("A", ADD, item)
         group.meet()
         for name in group.names:
             _fits(group, name)

@@ -11,6 +11,7 @@ negative values and replicas that take away more than they have added.
 from __future__ import annotations
 
 import random
+from collections.abc import Sequence
 from itertools import pairwise
 from typing import Any
 
@@ -49,7 +50,7 @@ class Counters(Group):
         return self.why
 
 
-def begun(t: Trial, why: str, names: str = "ABC") -> Counters:
+def begun(t: Trial, why: str, names: Sequence[str] = "ABC") -> Counters:
     """Counters of which the first has counted 2 up."""
     group = Counters(t, names, why)
     with group:
@@ -79,12 +80,15 @@ def _local(rng: random.Random) -> Schedule:
 @register(
     "pn_counter.local",
     title=N_("increment adds to the value, decrement takes away from it"),
-    examples=[[["do", "A", ADD], ["do", "A", TAKE, 5], ["do", "B", ADD, 2]]],
+    examples=[
+        [["do", "A", ADD], ["do", "A", TAKE, 5], ["do", "B", ADD, 2]],
+        [["do", "west", ADD, 3], ["do", "west", TAKE, 1]],
+    ],
     generate=_local,
     hidden=10,
 )
 def local(t: Trial, schedule: Schedule) -> None:
-    with begun(t, N_("Until it merges, a replica shows only its own changes (rule 1).")) as group:
+    with begun(t, N_("Until it merges, a replica shows only its own changes (rule 1)."), [*"ABC", "west"]) as group:
         group.look("C")  # nobody has counted there yet
         group.play(schedule)
         group.look("B")
@@ -133,6 +137,10 @@ def _merges(rng: random.Random) -> Schedule:
         [["sync", "A", "B"], ["do", "A", TAKE, 2], ["sync", "A", "B"], ["do", "A", TAKE, 1], ["sync", "A", "B"]],
         # A counter at 0 is not a new one.
         [["sync", "A", "B"], ["do", "B", TAKE, 2], ["sync", "A", "B"]],
+        # Nor is one that has only taken away.
+        [["do", "D", TAKE, 1], ["sync", "A", "D"]],
+        # A number grows from 2 to 10.
+        [["sync", "A", "B"], ["do", "A", ADD, 8], ["sync", "A", "B"]],
     ],
     generate=_merges,
     hidden=10,
@@ -148,6 +156,10 @@ def merge(t: Trial, schedule: Schedule) -> None:
         value = group.should("B")
         group.play([["do", "B", TAKE if value > 0 else ADD, abs(value)]] if value else [])
         group.play([["sync", "B", "D"], ["sync", "D", "A"]])
+        # A state may hold a 0. Whether a change by 0 is accepted, and changes nothing, is left to `refuses`.
+        group.attempt("C", TAKE, 0)
+        if group.read("C") == group.should("C"):
+            group.sync("C", "A")
 
 
 @register(
@@ -158,6 +170,8 @@ def merge(t: Trial, schedule: Schedule) -> None:
         [["do", "B", TAKE, 4], ["sync", "A", "B"], ["sync", "B", "A"], ["sync", "A", "B"]],
         [["do", "A", TAKE, 1], ["send", "A", "B", 1], ["do", "A", TAKE, 2], ["sync", "A", "B"], ["deliver", 1]],
         [["send", "A", "B", 1], ["do", "C", TAKE, 1], ["sync", "C", "B"], ["deliver", 1]],
+        # An old number and a new one in one state.
+        [["sync", "A", "B"], ["do", "B", ADD, 1], ["do", "A", ADD, 1], ["sync", "B", "A"]],
     ],
     generate=lambda rng: gossip(rng, "ABC", lambda _name: _change(rng), 24),
     hidden=15,

@@ -51,6 +51,8 @@ def _held(t: Trial, schedule: Schedule, why: str) -> None:
         [[[5, 1.0, "A"], [7, 3.0, "B"], [2, 2.0, "C"]]],
         # Moments that are close, and a writer with two versions.
         [[["new", 3.0002, "A"], ["old", 3.0001, "B"]], [["new", 5.0, "A"], ["old", 4.0, "A"]]],
+        # None is a value, and a moment may be negative.
+        [[["old", 1.0, "B"], [None, 2.0, "A"]], [["old", -3.0, "B"], ["new", -2.0, "A"]]],
     ],
     generate=lambda rng: [writes(rng) for _step in range(5)],
     hidden=8,
@@ -265,7 +267,11 @@ def _stale(rng: random.Random) -> Schedule:
 @register(
     "resolution.stale",
     title=N_("if two clients have read the same value and both write, both new values stay, even at one replica"),
-    examples=[[["do", "A", "read", 1], ["do", "A", "write", "ann", 1], ["do", "A", "write", "bob", 1]]],
+    examples=[
+        [["do", "A", "read", 1], ["do", "A", "write", "ann", 1], ["do", "A", "write", "bob", 1]],
+        # The client knows one of two values.
+        [["do", "A", "read", 1], ["do", "A", "write", "ann", None], ["do", "A", "write", "bob", 1]],
+    ],
     generate=_stale,
     hidden=10,
 )
@@ -299,6 +305,10 @@ def _write(rng: random.Random) -> list[Any]:
         [["do", "B", "read", 1], ["do", "B", "write", "start", 1], ["sync", "B", "A"]],
         # C knows of the replaced value from a context only.
         [["do", "A", "read", 1], ["do", "C", "write", "new", 1], ["sync", "A", "C"]],
+        # None is a value.
+        [["do", "A", "write", None, None], ["sync", "A", "B"], ["sync", "A", "B"]],
+        # Two replicas show the same, but by different writes.
+        [["do", "C", "write", "start", None], ["sync", "A", "C"]],
     ],
     generate=lambda rng: gossip(rng, "ABC", lambda _name: _write(rng), 24, restarts=True),
     hidden=15,

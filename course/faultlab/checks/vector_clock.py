@@ -196,6 +196,8 @@ def _mail(rng: random.Random) -> Schedule:
         [["C"], ["C", "to", 1], ["A", "from", 1]],
         # An arrival is an event even if it tells nothing new: the clock's own vector, the same twice, an old one.
         [["A", "gets", {"A": 2, "B": 2, "C": 2}], ["A", "from", "c"], ["A", "from", "c"], ["A", "from", "b"]],
+        # An entry grows from 9 to 10, and does not go back.
+        [["A", "gets", {"C": 9}], ["A", "gets", {"C": 10}], ["A", "gets", {"C": 9}]],
     ],
     generate=_mail,
     hidden=12,
@@ -209,7 +211,7 @@ def receive(t: Trial, schedule: Schedule) -> None:
             [["A"], ["A"], ["A", "to", "x"], ["B"], ["B", "from", "x"], ["B", "to", "y"], ["A", "from", "y"]]
         )
         # B knows more of A than A itself does: only here does it matter which comes first, the maximum or the event.
-        processes.play([["A", "anew"], ["A", "from", "y"]])
+        processes.play([["A", "anew"], ["A", "from", "y"], ["A"]])
 
 
 @register(
@@ -299,7 +301,10 @@ def _gaps(rng: random.Random) -> list[dict[str, int]]:
 @register(
     "vector_clock.missing",
     title=N_("in a comparison, a process that is missing in a vector has 0"),
-    examples=[[[{"A": 1}, {"B": 1}], [{"A": 1}, {"A": 1, "B": 1}], [{"A": 1, "B": 0}, {"A": 1}]]],
+    examples=[
+        [[{"A": 1}, {"B": 1}], [{"A": 1}, {"A": 1, "B": 1}], [{"A": 1, "B": 0}, {"A": 1}]],
+        [[{}, {"A": 0}], [{"A": 1, "B": 0}, {"A": 1, "p7": 2}]],
+    ],
     generate=lambda rng: [_gaps(rng) for _step in range(8)],
     hidden=8,
 )
