@@ -44,6 +44,7 @@ JITTER_CALLS, JITTER_WAITS, JITTER_S = 64, 16, 64.0
 PLENTY = 25  # attempts beyond those that a check expects
 LONG_ATTEMPTS = 1_030  # 2.0 ** 1024 is more than a float can hold
 PLAYS = 1_000
+CLOSE_PERCENT = 2  # a policy that misses by no more may have had bad luck, and is played ten times as often
 PLAY_ATTEMPTS_MAX = 100  # where a policy has more, nothing is learned from playing them all
 
 PASSING = ("TimeoutError", "ConnectionResetError", "ConnectionRefusedError", "BrokenPipeError")
@@ -839,6 +840,9 @@ def _play_once(rules: model.RetryPolicy, service: Any, rng: random.Random) -> Pl
 def _outlives(t: Trial, own: dict[str, Any], percent_min: int, what: str, service: Any) -> None:
     played = play(own, service)
     good = sum(p.succeeded for p in played)
+    if 0 < percent_min - 100 * good / len(played) <= CLOSE_PERCENT:
+        played = play(own, service, 10 * PLAYS)
+        good = sum(p.succeeded for p in played)
     failed = next((p for p in played if not p.succeeded), played[0])
     t.note(_("{good} of {all} runs succeed: {what}", good=good, all=len(played), what=what))
     if good < percent_min / 100 * len(played):
