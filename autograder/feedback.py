@@ -12,7 +12,7 @@ from nbconvert.filters import Highlight2HTML
 from nbgrader.api import Gradebook
 from nbgrader.preprocessors import GetGrades
 
-from autograder.recording import entries
+from autograder.recording import NO_RESPONSE, entries
 from autograder.tasks import tasks_in
 from faultlab.i18n import LANGUAGES, _, language, number, speaking
 
@@ -51,7 +51,7 @@ def summary(nb: Any) -> list[dict[str, Any]]:
         task["blank"] = [cell for cell in cells if _has_failed(cell) and _is_blank(cell)]
         task["waiting"] = [cell for cell in cells if cell.metadata.nbgrader.get("waits")]
         tasks.append(task)
-    return sorted(tasks, key=lambda task: (not task["failed"], not task["blank"]))
+    return sorted(tasks, key=lambda task: not task["failed"])
 
 
 def _has_failed(cell: Any) -> bool:
@@ -60,7 +60,8 @@ def _has_failed(cell: Any) -> bool:
 
 
 def _is_blank(cell: Any) -> bool:
-    return cell.metadata.get("faultlab", {}).get("title", "").startswith("○")
+    title = cell.metadata.get("faultlab", {}).get("title", "")
+    return title.startswith("○") or cell.metadata.nbgrader.get("comment") == NO_RESPONSE
 
 
 class _Compiled(jinja2.BytecodeCache):

@@ -20,6 +20,8 @@ from nbgrader.utils import compute_checksum, determine_grade, is_grade, is_solut
 from autograder.standing import RECORD
 from autograder.submission import digest
 
+NO_RESPONSE = "No response."  # as nbgrader writes it
+
 
 def entries(gradebook: Gradebook, about: dict[str, str]) -> tuple[Any, dict[str, Any], dict[str, Any]]:
     """A submitted notebook, with its grades and its comments by cell. nbgrader's steps make a query for each cell."""
@@ -99,7 +101,7 @@ class SaveVerdicts(SaveAutoGrades):
                     grade.needs_manual_grade = True
             if is_solution(cell) or is_task(cell):
                 is_blank = is_solution(cell) and cell.metadata.nbgrader.get("checksum") == compute_checksum(cell)
-                comments[name].auto_comment = "No response." if is_blank and not unknown else None
+                comments[name].auto_comment = NO_RESPONSE if is_blank and not unknown else None
 
 
 def _last_record(history: Path, notebook: str) -> dict[str, Any]:
