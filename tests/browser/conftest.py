@@ -59,6 +59,15 @@ READY = """() => {
   const loaded = k && w.context.isReady && w.sessionContext.isReady;
   return Boolean(loaded && k.connectionStatus === 'connected' && k.status === 'idle');
 }"""
+RUN_ALL = """() => {
+  for (const cell of jupyterapp.shell.currentWidget.content.widgets) cell.model.executionCount = null;
+  jupyterapp.commands.execute('notebook:run-all-cells');
+}"""
+BEGUN = """() => {
+  const w = window.jupyterapp.shell.currentWidget;
+  const code = w.content.widgets.filter((c) => c.model.type === 'code' && c.model.sharedModel.source.trim());
+  return w.sessionContext.session.kernel.status !== 'idle' || !code.length || code.some((c) => c.model.executionCount);
+}"""
 FINISHED = """() => {
   const w = window.jupyterapp.shell.currentWidget;
   const code = w.content.widgets.filter((c) => c.model.type === 'code' && c.model.sharedModel.source.trim());
@@ -234,13 +243,16 @@ class Notebook:
 
     def run_all(self, patience_s: float = 180, errors: bool = False) -> None:
         """Run every cell and wait until the kernel is idle; without `errors`, fails if a cell shows one."""
-        self.page.evaluate(
-            """() => {
-              const cells = jupyterapp.shell.currentWidget.content.widgets;
-              for (const cell of cells) cell.model.executionCount = null;
-              jupyterapp.commands.execute('notebook:run-all-cells');
-            }"""
-        )
+        from playwright.sync_api import TimeoutError as TimedOut
+
+        self.page.evaluate(RUN_ALL)
+        try:
+            self.page.wait_for_function(BEGUN, timeout=30_000, polling=LOOK_MS)
+        except TimedOut:
+            # Now and then nothing comes of what is run right after a kernel's start.
+            self.page.evaluate("() => jupyterapp.shell.currentWidget.sessionContext.restartKernel()")
+            self.wait_until_ready()
+            self.page.evaluate(RUN_ALL)
         self.page.wait_for_function(FINISHED, timeout=patience_s * 1000, polling=LOOK_MS)
         if errors:
             return
@@ -254,6 +266,8 @@ class Notebook:
         theme = "JupyterLab Dark" if dark else "JupyterLab Light"
         self.page.evaluate("(theme) => { jupyterapp.commands.execute('apputils:change-theme', {theme}) }", theme)
         self.page.wait_for_selector(f'body[data-jp-theme-name="{theme}"]', state="attached")
+        # Lab removes its splash screen a moment later, and twice, with an error, if the theme changes again before.
+        self.page.wait_for_function("() => !document.getElementById('jupyterlab-splash')", polling=LOOK_MS)
 
     def put(self, source: str, errors: bool = False) -> None:
         """Put `source` into the first cell and run all cells; without `errors`, fails if a cell shows one."""
