@@ -1078,7 +1078,9 @@ def settings(t: Trial, schedule: Schedule) -> None:
         own = {"failure_threshold": threshold, "window_s": window_s, "recovery_time_s": recovery_s}
         rig = Rig(t, **own)
         if recovery_s == 0:
-            rig.fails(FAILURES_TRIED, _("with recovery_time_s=0 a probe may go at once"))
+            for _failure in range(threshold + 2):
+                t.advance(0.25)  # the edge itself is another check
+                rig.runs(503, _("with recovery_time_s=0 a probe may go at once"))
             continue
         limit = rig.trip(counted=True)
         t.equal(limit - usual + THRESHOLD, threshold, _("Failures to open it, with failure_threshold={n}", n=threshold))
