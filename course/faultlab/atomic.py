@@ -1,0 +1,50 @@
+"""Atomic file writes: a full disk or a killed process never leaves a truncated file under its final name."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import secrets
+import shutil
+from collections.abc import Iterator
+from pathlib import Path
+
+
+@contextlib.contextmanager
+def atomic_path(path: Path | str) -> Iterator[Path]:
+    """Yield a temporary path to write to, then rename it to `path`. On failure, `path` keeps its old contents.
+
+    The new file inherits the old one's permissions. A symlink at `path` is replaced, not followed, because a
+    submission could point one anywhere. For a path the user typed, see `output_path`.
+    """
+    path = Path(path)
+    temporary = path.with_name(f".{secrets.token_hex(6)}.tmp")
+    try:
+        if path.is_file() and not path.is_symlink():
+            temporary.touch(0o600)
+            shutil.copymode(path, temporary)
+        yield temporary
+        temporary.replace(path)
+    except OSError as error:
+        if error.filename in (None, temporary, str(temporary)):
+            error.filename, error.filename2 = str(path), None
+        raise
+    finally:
+        with contextlib.suppress(OSError):
+            temporary.unlink()
+
+
+def atomic_write(path: Path | str, data: bytes | str) -> None:
+    """Replace the file at `path` with `data`. A string is written as UTF-8."""
+    with atomic_path(path) as temporary:
+        temporary.write_bytes(data if isinstance(data, bytes) else data.encode("utf-8", "backslashreplace"))
+
+
+@contextlib.contextmanager
+def output_path(path: Path | str) -> Iterator[Path]:
+    """Like `atomic_path`, for a path the user chose: follow symlinks, and write directly to a pipe or a device."""
+    if os.path.exists(path) and not os.path.isfile(path):
+        yield Path(path)
+        return
+    with atomic_path(os.path.realpath(path) if os.path.islink(path) else path) as temporary:
+        yield temporary
