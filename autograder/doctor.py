@@ -28,7 +28,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 from typing import Any
 
-from faultlab.i18n import LANGUAGES, _
+from faultlab.i18n import LANGUAGES, N_, _, number
 
 BYTES_MAX = 32_000_000
 CELLS_MAX = 2_000
@@ -147,17 +147,24 @@ def is_blank(examined: Examined, trusted: list[Trusted]) -> bool:
 # Reading
 
 
+def too_large(size_bytes: int) -> str:
+    """Why a notebook of this size is rejected."""
+    text = N_(
+        "The file is {mb} MB, and the limit is {limit} MB. Clear the outputs (Edit > Clear Outputs of All Cells), "
+        "remove large images, save, and submit again."
+    )
+    return _(text, mb=megabytes(size_bytes, BYTES_MAX), limit=BYTES_MAX // 1_000_000)
+
+
+def megabytes(size_bytes: int, limit_bytes: int) -> str:
+    """Format a size that exceeds a limit, so that rounding never makes the two look equal."""
+    return number(max(size_bytes, limit_bytes + 100_000) / 1_000_000, 1 if size_bytes < limit_bytes + 1_000_000 else 0)
+
+
 def read(data: bytes) -> Data:
     """The file as plain data; Ungradable says what is wrong with it."""
     if len(data) > BYTES_MAX:
-        raise Ungradable(
-            _(
-                "The file has {mb} MB, more than {limit} MB. Clear the outputs (Kernel, Restart and Clear Outputs), "
-                "save it, and submit again.",
-                mb=len(data) // 1_000_000,
-                limit=BYTES_MAX // 1_000_000,
-            )
-        )
+        raise Ungradable(too_large(len(data)))
     if not data.strip():
         raise Ungradable(_("The file is empty. Save the notebook in JupyterLab and submit again."))
     try:
@@ -212,6 +219,15 @@ def marks(raw: Data) -> set[str]:
 def shared_cells(found: set[str], trusted: list[Trusted]) -> int:
     """How many of an assignment's cells a notebook with these `marks` has."""
     return sum(t.grade_id in found or (t.is_test and t.source.strip() in found) for t in trusted)
+
+
+def inputs(data: bytes) -> bytes:
+    """What the learner wrote in a notebook, without outputs or empty cells. Any other file is returned as is."""
+    try:
+        cells = [(c.type, c.claim, c.source.rstrip(), c.attachments) for c in _cells(read(data)) if c.source.strip()]
+    except (Ungradable, RecursionError):
+        return data
+    return json.dumps(cells, sort_keys=True).encode()
 
 
 def _cells(raw: Data) -> Iterable[_Cell]:

@@ -3,7 +3,8 @@
 1. The notebook is the one with the assignment's name, else the only one there. Hidden files are nobody's work: macOS
    leaves `._name.ipynb` beside each file that it packs.
 2. What lies beside the notebook (the learner's own modules, data, other notebooks) goes along to where the code runs,
-   up to `BYTES_MAX` and `FILES_MAX`. Modules go first and small files before large ones. What stays behind is named.
+   up to `BYTES_MAX` and `FILES_MAX`. Modules come before data, nearer files before deeper ones, and small files before
+   large ones. Bulk folders come last, and virtual environments are skipped. The learner is told what didn't fit.
 3. Whether a submission was graded is told by its contents, not by times: a corrected file may be older than the grade.
 4. Nothing that somebody handed in is ever removed.
 """
@@ -15,6 +16,7 @@ import json
 import os
 import sys
 import unicodedata
+from collections import Counter, deque
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass, field
 from importlib.machinery import PathFinder
@@ -26,11 +28,16 @@ from faultlab.i18n import N_, _
 # More than people hand in: modules, tables, a small data set. The sandbox has room for four times as much.
 BYTES_MAX = 16_000_000
 FILES_MAX = 500
+# A folder with more files than this is probably a data set or a vendored library.
+BULK_FILES = 100
 # A notebook may lie in a folder of downloads, and a link may lead back up. So many entries are looked at.
 ENTRIES_MAX = 5_000
 # What the exchange, the grader and Python put beside a notebook. With the secret a learner finds the feedback again.
 TIMESTAMP, SECRET = "timestamp.txt", "submission_secret.txt"
 NOT_HANDED_IN = frozenset({TIMESTAMP, SECRET, "verdicts.json", "feedback", "__pycache__"})
+# Installed packages are never the learner's work, and there can be enough of them to crowd it out.
+PACKAGE_FOLDERS = frozenset({"site-packages", "dist-packages", "node_modules", "__pypackages__"})
+ENVIRONMENT_MARKERS = frozenset({"pyvenv.cfg", "conda-meta"})
 # Says which notebooks here are copies that `settle_names` made, and of what.
 COPIES = ".copies.json"
 
@@ -131,7 +138,7 @@ def beside(folder: Path, without: Collection[str] = (), links: bool = False) -> 
     found = [p for p in entries(folder, links) if str(p.relative_to(folder)) not in without]
     kept = Beside()
     room = BYTES_MAX
-    for path in sorted(found, key=lambda p: (p.suffix != ".py", p.lstat().st_size, str(p))):
+    for path in _by_priority(folder, found):
         name = path.relative_to(folder).as_posix()
         is_file = path.is_file() and (links or not path.is_symlink())
         if not is_file or readable(name) != name or path.stat().st_size > room or len(kept.files) >= FILES_MAX:
@@ -148,23 +155,63 @@ def beside(folder: Path, without: Collection[str] = (), links: bool = False) -> 
     return kept
 
 
+def _by_priority(folder: Path, paths: list[Path]) -> list[Path]:
+    """The order in which files use up the limits (rule 2)."""
+    parts = {path: path.relative_to(folder).parts for path in paths}
+    group = {path: (parts[path][0] if len(parts[path]) > 1 else "", path.suffix != ".py") for path in paths}
+    sizes = Counter(group.values())
+    return sorted(
+        paths, key=lambda p: (sizes[group[p]] > BULK_FILES, p.suffix != ".py", len(parts[p]), p.lstat().st_size, str(p))
+    )
+
+
+def is_environment(name: str, children: Collection[str]) -> bool:
+    """Whether a folder with this name and these entries is a virtual environment or holds installed packages."""
+    return name in PACKAGE_FOLDERS or any(marker in children for marker in ENVIRONMENT_MARKERS)
+
+
 def entries(folder: Path, links: bool = False) -> Iterator[Path]:
-    """What somebody may have handed in below `folder`, and the folder at which there was too much to look further."""
+    """The submitted files below `folder`, nearest first, skipping environments.
+
+    After `ENTRIES_MAX` entries, yields the folder where the search stopped."""
     seen = 0
-    for place, folders, names in os.walk(folder, followlinks=links):
-        folders[:] = sorted(n for n in folders if not n.startswith(".") and n not in NOT_HANDED_IN)
-        if not links:
-            yield from (Path(place, name) for name in folders if Path(place, name).is_symlink())
-        for name in sorted(names):
+    queue = deque([folder])
+    while queue:
+        place = queue.popleft()
+        try:
+            names = sorted(n for n in os.listdir(place) if not n.startswith(".") and n not in NOT_HANDED_IN)
+        except OSError:
+            continue
+        if place != folder and is_environment(place.name, names):
+            continue
+        # Code goes first, in case the limit falls inside this folder.
+        for name in sorted(names, key=lambda name: not name.endswith((".py", ".ipynb"))):
             seen += 1
             if seen > ENTRIES_MAX:
-                yield Path(place)
+                yield place
                 return
-            path = Path(place, name)
-            # A link into nothing is how some editors lock a file; a named pipe never ends.
-            is_work = path.is_symlink() or path.is_file()
-            if is_work and not name.startswith(".") and name not in NOT_HANDED_IN and not name.endswith(".pyc"):
+            path = place / name
+            if name.endswith(".pyc"):
+                continue
+            if os.path.isdir(path) and (links or not path.is_symlink()):
+                queue.append(path)
+            # Some editors lock a file with a dangling symlink. Reading a named pipe would block forever.
+            elif os.path.islink(path) or os.path.isfile(path):
                 yield path
+
+
+def fingerprint(folder: Path) -> str:
+    """A digest of the work in a folder. Rerunning or resaving a notebook doesn't change it, nor do the files that
+    `settle_names` adds."""
+    generated = copies(folder)
+    parts = {}
+    for path in entries(folder):
+        if path.is_symlink() or not path.is_file() or (is_notebook(path) and is_gap(path)):
+            continue
+        data = path.read_bytes()
+        if generated.get(path.name) != digest(data):
+            parts[readable(path.relative_to(folder))] = digest(doctor.inputs(data) if is_notebook(path) else data)
+    return digest(json.dumps(parts, sort_keys=True).encode())
 
 
 def digest(data: bytes) -> str:

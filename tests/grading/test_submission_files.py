@@ -35,7 +35,7 @@ def test_a_folder_of_downloads_is_not_read_to_its_end(tmp_path, monkeypatch):
     monkeypatch.setattr(submission, "ENTRIES_MAX", 10)
     fill(tmp_path, *(f"{i:02}.txt" for i in range(8)), *(f"more/{i:02}.txt" for i in range(8)))
     found = beside(tmp_path)
-    assert len(found.files) == 10 and found.left == ["more"]
+    assert len(found.files) == 9 and found.left == ["more"]
 
 
 def test_a_link_in_a_submission_leads_nowhere(tmp_path):
@@ -91,3 +91,23 @@ def test_what_lies_in_the_wrong_folder_is_named(tmp_path):
     fill(tmp_path, "petrov.ipynb", "ann/3.2.ipynb", "bob/3.2 resilience/x.ipynb", "eve/3.2-resilience/x.ipynb")
     fill(tmp_path, "__MACOSX/._x.ipynb", "dan/notes/todo.txt")
     assert submission.misplaced(tmp_path, ["3.2-resilience"]) == ["ann/3.2.ipynb", "bob/3.2 resilience", "petrov.ipynb"]
+
+
+@pytest.mark.parametrize("marker", ["env/pyvenv.cfg", "my tools/conda-meta/history", "sub/node_modules/a.js"])
+def test_an_environment_is_skipped_whatever_its_name(tmp_path, marker):
+    fill(tmp_path, "helpers.py", marker, f"{marker.partition('/')[0]}/lib/site-packages/p/__init__.py")
+    assert beside(tmp_path) == submission.Beside({"helpers.py": b"x"}, [])
+
+
+@pytest.mark.parametrize("bulk", ["aaa/p{}/__init__.py", "data/{}.csv", "{}.csv"])
+def test_bulk_files_do_not_crowd_out_the_learners_own(tmp_path, bulk):
+    fill(tmp_path, *(bulk.format(i) for i in range(submission.FILES_MAX + 10)), size=0)
+    own = {"helpers.py", "pkg/sub/module.py", "plans/plan.json"}
+    fill(tmp_path, *own, size=50)
+    assert own <= beside(tmp_path).files.keys()
+
+
+def test_the_search_reaches_nearby_files_before_it_gives_up(tmp_path, monkeypatch):
+    monkeypatch.setattr(submission, "ENTRIES_MAX", 20)
+    fill(tmp_path, *(f"aaa/deep/{i}.py" for i in range(30)), "zzz/own.py")
+    assert "zzz/own.py" in beside(tmp_path).files
