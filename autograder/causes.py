@@ -12,6 +12,7 @@ import re
 import traceback
 from pathlib import Path
 
+from faultlab.console import escape_controls
 from faultlab.i18n import N_, _
 
 CHARS_MAX = 500
@@ -66,8 +67,8 @@ def keep(error: BaseException, log: Path) -> bool:
     lines = "".join(traceback.format_exception(error))
     try:
         log.parent.mkdir(parents=True, exist_ok=True)
-        with log.open("a", encoding="utf-8") as file:
-            file.write(f"{datetime.datetime.now():%Y-%m-%d %H:%M:%S} ERROR {lines}")
+        with log.open("a", encoding="utf-8", errors="backslashreplace") as file:
+            file.write(f"{datetime.datetime.now():%Y-%m-%d %H:%M:%S} ERROR {escape_controls(lines)}")
     except OSError:
         return False
     return True

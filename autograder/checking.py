@@ -8,7 +8,7 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from autograder import doctor, submission
+from autograder import doctor, preflight, submission
 from autograder.course import Course, CourseError, _read, trusted_in
 from autograder.judge import Cell, Judgement, Limits, judge_cells
 from autograder.sandbox import confined
@@ -28,6 +28,13 @@ class Checked(NamedTuple):
 def check_notebook(course: Course, path: Path) -> list[tuple[str, Verdict]]:
     """Verdicts of the visible tests by grade_id, in the notebook's order; CourseError if it is no such notebook."""
     return list(run_notebook(course, path).judgement.verdicts.items())
+
+
+def warnings_for(course: Course, path: Path) -> list[str]:
+    """What `faultlab submit` would warn about in this notebook."""
+    original = original_of(course, path)
+    released = course.released_versions(original.parent.name, original.stem)
+    return preflight.inspect(path, trusted_in(_read(original)), released).findings
 
 
 def run_notebook(course: Course, path: Path, limits: Limits | None = None) -> Checked:

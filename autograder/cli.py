@@ -21,7 +21,7 @@ import click
 from autograder import causes, submission
 from autograder.course import Course, CourseError
 from faultlab import layout
-from faultlab.console import show_everything
+from faultlab.console import escape_controls, show_everything
 from faultlab.i18n import LANGUAGES, N_, _, default_language, use_language
 
 JOBS = N_("How many submissions are judged at a time; default: one for each core.")
@@ -55,6 +55,11 @@ def _translate(command: click.Command, ctx: click.Context) -> None:
                 each.short_help = _(each.help).partition(".")[0]
 
 
+def _echo(message: object, err: bool = False) -> None:
+    """All output goes through here, because messages quote learners' exceptions and file names."""
+    click.echo(escape_controls(str(message)), err=err)
+
+
 def _mended(function: Callable[..., Any]) -> Callable[..., Any]:
     """What a user can mend becomes one line on stderr and exit status 1."""
 
@@ -63,11 +68,11 @@ def _mended(function: Callable[..., Any]) -> Callable[..., Any]:
         try:
             return function(*args, **kwargs)
         except CourseError as error:
-            raise click.ClickException(str(error)) from error
+            raise click.ClickException(escape_controls(str(error))) from error
         except (click.ClickException, click.exceptions.Exit, click.Abort):
             raise
         except Exception as error:
-            raise click.ClickException(_one_line(error)) from error
+            raise click.ClickException(escape_controls(_one_line(error))) from error
 
     return run
 
@@ -124,9 +129,9 @@ def _ready() -> Course:
     try:
         root, remarks = layout.ready()
     except (layout.LayoutError, OSError) as error:
-        raise click.ClickException(str(error)) from error
+        raise click.ClickException(escape_controls(str(error))) from error
     for remark in remarks:
-        click.echo(remark, err=True)
+        _echo(remark, err=True)
     return Course(root)
 
 
@@ -167,9 +172,9 @@ def _see_to(course: Course, do: Callable[[str], None]) -> None:
         try:
             do(name)
         except CourseError as error:
-            click.echo(error, err=True)
+            _echo(error, err=True)
         except Exception as error:
-            click.echo(_one_line(error), err=True)
+            _echo(_one_line(error), err=True)
 
 
 @command(N_("Build the notebooks from their text sources."))
@@ -197,31 +202,31 @@ def fetch(assignment: str, language: str | None, again: bool) -> None:
     existed = (course.work / assignment).exists()
     folder, kept = course.fetch(assignment, language or current(), again)
     if kept:
-        click.echo(_("Your copy is kept in {path}.", path=course.shown(kept)))
+        _echo(_("Your copy is kept in {path}.", path=course.shown(kept)))
     if existed and not kept:
         where = course.shown(folder)
-        click.echo(_("{path} is there already and was left as it is; --again starts afresh and keeps it.", path=where))
+        _echo(_("{path} is there already and was left as it is; --again starts afresh and keeps it.", path=where))
     else:
         for path in sorted(folder.glob("*.ipynb")):
-            click.echo(course.shown(path))
+            _echo(course.shown(path))
 
 
 @command(N_("Run the visible tests of a notebook. The grader runs the same and more."))
 @click.argument("notebook", required=False)
 def check(notebook: str | None) -> None:
-    from autograder.checking import check_notebook
+    from autograder.checking import check_notebook, warnings_for
 
     course = Course()
     path = course.notebook(notebook)
     verdicts = check_notebook(course, path)
     for grade_id, verdict in verdicts:
-        click.echo(f"{verdict.check or grade_id}  {verdict.to_text()}\n")
-    for finding in submission.beside(path.parent, {path.name}, links=True).shadowed():
-        click.echo(finding, err=True)
+        _echo(f"{verdict.check or grade_id}  {verdict.to_text()}\n")
+    for finding in [*warnings_for(course, path), *submission.beside(path.parent, {path.name}, links=True).shadowed()]:
+        _echo(finding, err=True)
     right = sum(v.status == "right" for _g, v in verdicts)
-    click.echo(_("{path}: {right} of {all} checks are right.", path=course.shown(path), right=right, all=len(verdicts)))
+    _echo(_("{path}: {right} of {all} checks are right.", path=course.shown(path), right=right, all=len(verdicts)))
     if right == len(verdicts):
-        click.echo(_("The examples pass. More schedules are played at grading."))
+        _echo(_("The examples pass. More schedules are played at grading."))
     sys.exit(0 if right == len(verdicts) else 1)
 
 
@@ -232,7 +237,7 @@ def report(notebook: str | None, name: str) -> None:
     from autograder.report import write_report
 
     for line in write_report(Course(), notebook, name):
-        click.echo(line)
+        _echo(line)
 
 
 @command(N_("Hand in your solution of an assignment from work/, or a notebook that you have downloaded."))
@@ -241,15 +246,22 @@ def report(notebook: str | None, name: str) -> None:
 @click.option("--anyway", is_flag=True, help=N_("Hand in even what cannot be graded."))
 def submit(assignment: str, student: str | None, anyway: bool) -> None:
     from autograder.downloaded import is_file_name, take_in
+    from autograder.late import submission_warning
 
     course = Course()
     if is_file_name(assignment):
         assignment, kept = take_in(course, Path(assignment))
         if kept:
-            click.echo(_("Your copy is kept in {path}.", path=course.shown(kept)))
+            _echo(_("Your copy is kept in {path}.", path=course.shown(kept)))
     for finding in course.submit(assignment, student, anyway):
-        click.echo(finding, err=True)
-    click.echo(_("Handed in: {name}. `faultlab grade {name}` grades it on this machine.", name=assignment))
+        _echo(_("Warning: {what}", what=finding), err=True)
+    try:
+        if warning := submission_warning(course, assignment, student):
+            _echo(_("Warning: {what}", what=warning), err=True)
+    except Exception as error:
+        # The work is already submitted, and a learner may have no access to the gradebook.
+        causes.keep(error, course.log)
+    _echo(_("Handed in: {name}. `faultlab grade {name}` grades it on this machine.", name=assignment))
 
 
 # An instructor's side
@@ -288,24 +300,30 @@ def grade(
     course = _alone(Course(options={"JudgeExecute": options}))
     course.released(assignment)
     if db and course.move_gradebook(db):
-        click.echo(_("The gradebook is in {name} now, for all commands and the formgrader.", name=course.database))
+        _echo(_("The gradebook is in {name} now, for all commands and the formgrader.", name=course.database))
     course.register(assignment)
-    students = [s for s in course.collect(assignment) if student in (None, s)]
+    students = course.collect(assignment)
+    blocked = [s for s in course.renamed.blocked if student in (None, s)]
+    for line in [*course.renamed.notes, *(course.renamed.blocked[s] for s in blocked)]:
+        _echo(line, err=True)
+    if student is not None:
+        student = student if student in (*students, *blocked) else course.student_id(student)
+        students = [s for s in students if s == student]
     if not students:
-        _tell_the_end(course, assignment, [], [])
+        _tell_the_end(course, assignment, [], blocked)
         if student:
             raise CourseError(_("{student} has handed in nothing for {name}.", student=student, name=assignment))
         raise CourseError(_("Nothing is handed in for {name}: `faultlab submit {name}` does that.", name=assignment))
-    run = Run(course, assignment, click.echo, jobs, cluster)
+    run = Run(course, assignment, _echo, jobs, cluster)
     try:
         run.grade(students, again, whole_class=student is None)
     except KeyboardInterrupt:
         raise CourseError(_("Interrupted. What is graded is kept, and the same command goes on from there.")) from None
-    _tell_the_end(course, assignment, sorted(run.done), sorted(run.failed))
+    _tell_the_end(course, assignment, sorted(run.done), sorted([*run.failed, *blocked]))
 
 
 def _tell_of_waiting() -> None:
-    click.echo(_("Another `faultlab grade` is at work here: waiting for its end."), err=True)
+    _echo(_("Another `faultlab grade` is at work here: waiting for its end."), err=True)
 
 
 def _alone(course: Course) -> Course:
@@ -318,13 +336,13 @@ def _tell_the_end(course: Course, assignment: str, students: list[str], failed: 
     """What was not looked at, whose pages have to be sent by hand, and whose could not be made."""
     if misplaced := course.misplaced():
         text = N_("Not looked at, because it is not in <student>/<assignment>/: {names}.")
-        click.echo(_(text, names=", ".join(misplaced)), err=True)
+        _echo(_(text, names=", ".join(misplaced)), err=True)
     by_hand = [s for s in students if s not in failed and not course.came_by_exchange(assignment, s)]
     if by_hand:
         names = ", ".join(by_hand[:NAMES_SHOWN_MAX])
         if len(by_hand) > NAMES_SHOWN_MAX:
             names = _("{names} and {n} more", names=names, n=len(by_hand) - NAMES_SHOWN_MAX)
-        click.echo(_("These did not come by the exchange, so send the page yourself: {names}.", names=names))
+        _echo(_("These did not come by the exchange, so send the page yourself: {names}.", names=names))
     if failed:
         raise CourseError(_("Not finished: {names}. The reasons stand above.", names=", ".join(failed)))
 
@@ -337,6 +355,7 @@ def feedback(assignment: str, student: str | None) -> None:
 
     course = _alone(Course())
     course.released(assignment)
+    student = student and course.student_id(student)
     students = [s for s in course.graded_students(assignment) if student in (None, s)]
     if not students:
         if student:
@@ -347,10 +366,10 @@ def feedback(assignment: str, student: str | None) -> None:
     for one in students:
         try:
             for page in course.give_feedback(assignment, one):
-                click.echo(course.shown(page))
+                _echo(course.shown(page))
         except CourseError as error:
             failed.append(one)
-            click.echo(f"{one}: {error}")
+            _echo(f"{one}: {error}")
     course.fetch_feedback(assignment)
     _tell_the_end(course, assignment, students, failed)
 
@@ -371,16 +390,16 @@ def deadline(assignment: str, due: str | None, extend: str | None, students: tup
     if due is not None:
         late.set_due(course, assignment, due)
     if extension is not None:
-        late.extend(course, assignment, students, extension)
+        late.extend(course, assignment, [course.student_id(one) for one in students], extension)
     if due is not None or students:
         graded = [s for s in course.graded_students(assignment) if not course.needs_grading(assignment, s)]
         late.bring_up_to_date(course, assignment, graded)
         for one in graded:
             if course.needs_feedback(assignment, one):
-                click.echo(" ".join(map(course.shown, course.give_feedback(assignment, one))))
+                _echo(" ".join(map(course.shown, course.give_feedback(assignment, one))))
         course.fetch_feedback(assignment)
     for line in late.lines(course, assignment):
-        click.echo(line)
+        _echo(line)
 
 
 @command(N_("Make one page of the class: which check fails whom, known mistakes, similar work."))
@@ -389,7 +408,7 @@ def overview(assignment: str) -> None:
     from autograder.overview.page import write_overview
 
     course = Course()
-    click.echo(course.shown(write_overview(course, assignment)))
+    _echo(course.shown(write_overview(course, assignment)))
 
 
 @command(N_("Show the scores so far."))
@@ -397,7 +416,7 @@ def overview(assignment: str) -> None:
 def progress(student: str | None) -> None:
     from autograder.progress import summary
 
-    click.echo(summary(Course(), student))
+    _echo(summary(Course(), student))
 
 
 @command(N_("Write the grades as CSV, with a status that tells a missing grade from a zero."))
@@ -415,9 +434,9 @@ def export(path: Path | None, block: bool, target: str | None, assignment: str |
 
     course = Course()
     written, remarks = export_grades(course, path, target, assignment, block)
-    click.echo(str(path or course.shown(written)))
+    _echo(str(path or course.shown(written)))
     for remark in remarks:
-        click.echo(remark, err=True)
+        _echo(remark, err=True)
 
 
 @main.command("import", cls=TranslatedCommand, help=N_("Take in work from Moodle, Canvas, an archive or a folder."))
@@ -431,9 +450,9 @@ def import_(source: Path | None, roster: Path | None, assignment: str | None, st
 
     done = import_work(Course(), source, roster, assignment, student, _tell_of_waiting)
     for line in done.told:
-        click.echo(line)
+        _echo(line)
     for line in done.left:
-        click.echo(line, err=True)
+        _echo(line, err=True)
     sys.exit(1 if done.left else 0)
 
 

@@ -20,8 +20,10 @@ from functools import cached_property
 from pathlib import Path
 from typing import Any
 
-from autograder import causes, submission
+from autograder import causes, student_ids, submission
+from autograder.logs import LogFile
 from faultlab import layout, material
+from faultlab.atomic import atomic_folder
 from faultlab.i18n import LANGUAGES, N_, _, default_language
 
 HERE = Path(__file__).resolve().parent
@@ -43,6 +45,8 @@ class Course:
         self.options = options or {}
         # By student, which of two versions `collect` took.
         self.told: dict[str, str] = {}
+        # What `collect` did about misspelled folder names.
+        self.renamed = student_ids.Renamed()
 
     # Folders
 
@@ -95,6 +99,11 @@ class Course:
         found = self.originals(assignment)
         return _read(found[0]) if found else {"cells": []}
 
+    def released_versions(self, assignment: str, notebook: str) -> list[dict[str, Any]]:
+        """One of an assignment's released notebooks, in every language."""
+        paths = [self.root / "exercises" / language / assignment / f"{notebook}.ipynb" for language in LANGUAGES]
+        return [_read(path) for path in paths if path.is_file()]
+
     def shown(self, path: Path) -> str:
         """A path as messages give it."""
         try:
@@ -117,10 +126,8 @@ class Course:
             kept = self.work / "kept" / f"{assignment}-{_stamp()}"
             kept.parent.mkdir(parents=True, exist_ok=True)
             target.rename(kept)
-        half = self.work / f".{assignment}.new"
-        shutil.rmtree(half, ignore_errors=True)
-        shutil.copytree(source, half)
-        half.rename(target)
+        with atomic_folder(target) as temporary:
+            shutil.copytree(source, temporary)
         return target, kept
 
     def notebook(self, path: str | None) -> Path:
@@ -145,7 +152,7 @@ class Course:
         raise CourseError(_("Name a notebook. In work/ there are: {names}.", names=names))
 
     def submit(self, assignment: str, student: str | None = None, anyway: bool = False) -> list[str]:
-        """Hand in `work/<assignment>`; returns what the doctor noticed. CourseError if it could not be graded."""
+        """Hand in `work/<assignment>`; returns warnings. CourseError if it could not be graded."""
         released = self.released(assignment)
         folder = self.work / assignment
         if not folder.is_dir():
@@ -156,7 +163,7 @@ class Course:
         findings = submission.beside(folder, {o.name for o in originals}, links=True).findings()
         for original in originals:
             path = submission.notebook_named(folder, original.stem) or folder / original.name
-            found, bad = _examined(path, original)
+            found, bad = _examined(path, original, self.released_versions(assignment, original.stem))
             findings += found
             if bad and not anyway:
                 where = self.shown(path)
@@ -165,6 +172,16 @@ class Course:
         with self._for(assignment, student):
             self._run(self.api.exchange.Submit)
         return findings
+
+    def student_id(self, student: str | None) -> str:
+        """The course's spelling of an ID that somebody typed; without one, of the current user's."""
+        from autograder.exchange import known_students
+
+        # Opening a SQLite gradebook creates it, and a learner who only submits needs none.
+        is_missing = self.config.CourseDirectory.db_url.startswith("sqlite") and not self.database.exists()
+        known = [] if is_missing else known_students(self.api.coursedir)
+        known += submission.students(self.grading / "submitted", "*")
+        return student_ids.Spellings(known).of(student or self._student(None))
 
     def _student(self, student: str | None) -> str:
         from nbgrader.utils import get_username
@@ -269,11 +286,14 @@ class Course:
     def collect(self, assignment: str) -> list[str]:
         """Bring in what was handed in; returns the students whose submissions are there, those included whose folder
         cannot be read: grading says so."""
+        from autograder.exchange import known_students
+
+        place = self.grading / "submitted"
+        self.renamed = student_ids.rename_folders(place, assignment, known_students(self.api.coursedir))
         if (self.grading / "exchange" / self.api.coursedir.course_id / "inbound").is_dir():
             with self._for(assignment, "*"):
                 self.told = dict(getattr(self._run(self.api.exchange.Collect, update=True), "told", {}))
-        place = self.grading / "submitted"
-        students = submission.students(place, assignment)
+        students = [s for s in submission.students(place, assignment) if s not in self.renamed.blocked]
         for student in students:
             with contextlib.suppress(OSError):
                 submission.settle_names(place / student / assignment, self.expected(assignment))
@@ -456,12 +476,14 @@ class Course:
         from nbgrader.apps import NbGraderAPI
         from sqlalchemy.exc import SAWarning
 
+        from autograder import nbgrader_patches
         from autograder.database import share_engines
 
+        nbgrader_patches.apply()
         share_engines()
         # nbgrader's own queries cause these, and nobody here can mend them.
         warnings.filterwarnings("ignore", category=SAWarning)
-        nbgrader.api.get_alembic_version = _newest_schema
+        nbgrader_patches.replace(nbgrader.api, "get_alembic_version", _newest_schema)
         return NbGraderAPI(config=self.config)
 
     def _log_to_file(self) -> None:
@@ -472,7 +494,7 @@ class Course:
         log.propagate = False
         if not os.access(self.log if self.log.exists() else self.grading, os.W_OK):
             return
-        handler = logging.FileHandler(self.log, encoding="utf-8", delay=True, errors="backslashreplace")
+        handler = LogFile(self.log, encoding="utf-8", delay=True, errors="backslashreplace")
         handler.setFormatter(logging.Formatter("%(asctime)s %(levelname)s %(message)s"))
         log.addHandler(handler)
         # The gradebook logs whole tracebacks there.
@@ -553,16 +575,16 @@ def _errors_kept(log: logging.Logger) -> Iterator[list[str]]:
         log.removeHandler(handler)
 
 
-def _examined(path: Path, original: Path) -> tuple[list[str], str | None]:
+def _examined(path: Path, original: Path, released: list[dict[str, Any]]) -> tuple[list[str], str | None]:
     """What the doctor says about a notebook, before it is handed in."""
-    from autograder import doctor
+    from autograder import doctor, preflight
 
     if not path.is_file():
         others = ", ".join(p.name for p in submission.notebooks(path.parent))
         found = " " + _("There is: {names}.", names=others) if others else ""
         return [], _("There is no such file.") + found
     trusted = trusted_in(_read(original))
-    examined = doctor.examine(path.read_bytes(), trusted)
+    examined = preflight.inspect(path, trusted, released)
     if not examined.ungradable and doctor.is_blank(examined, trusted):
         # "Save As" leaves the empty notebook where it was.
         for other in submission.notebooks(path.parent):

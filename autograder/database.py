@@ -13,6 +13,7 @@ import sqlalchemy
 from nbgrader.api import Assignment, Base, Gradebook, Student
 
 from autograder.gradebook import ADDRESS
+from autograder.nbgrader_patches import replace
 from faultlab.i18n import _
 
 CONNECT_S = 10
@@ -26,8 +27,8 @@ class NotMoved(Exception):
 def share_engines() -> None:
     """Each of nbgrader's steps opens the gradebook with a new engine, which compiles every query again: that takes
     longer than a simple submission takes to judge. Connections are still closed after each step."""
-    nbgrader.api.create_engine = _engine
-    Base.metadata.create_all = _create_missing
+    replace(nbgrader.api, "create_engine", _engine)
+    replace(Base.metadata, "create_all", _create_missing)
 
 
 def _create_missing(bind: Any, **options: Any) -> None:

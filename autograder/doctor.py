@@ -8,11 +8,11 @@ gives each its true metadata:
    score, a person looks at it, and the reason is shown. It is never a zero.
 2. An assignment's cell is recognised by its grade_id, else by its cell id, else (test cells) by its text, else by its
    place among cells whose id was changed.
-3. Of several cells with one grade_id one is kept: the answer that was changed, the test that was not; the last of
-   these. The others stay in the notebook as plain cells.
+3. If several cells share a grade_id, `cell_copies.py` picks the one that counts. The others become ordinary cells.
 4. A test cell that is missing, edited, of another type or above the answer it tests is restored. A written answer that
-   cannot be found is left to a person.
+   cannot be found is left to a person. Instructions and rubrics come from the release (`instructions.py`).
 5. Text that a browser would take for HTML is shown as text: these pages are opened by the person who grades.
+   Images are embedded where possible (`images.py`).
 6. Everything repaired is said, in the learner's language.
 
 Only data goes in and out: no file, no gradebook, no execution.
@@ -20,74 +20,34 @@ Only data goes in and out: no file, no gradebook, no execution.
 
 from __future__ import annotations
 
-import base64
-import binascii
 import json
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Any
 
+from autograder import cell_copies, images, instructions
+from autograder.images import ATTACHMENT_CHARS_MAX as ATTACHMENT_CHARS_MAX  # released under these names
+from autograder.images import ATTACHMENT_NAME as ATTACHMENT_NAME
+from autograder.images import IMAGE_TYPES as IMAGE_TYPES
+from autograder.images import is_base64 as is_base64
+from autograder.notebook_cells import Data, SubmittedCell
+from autograder.notebook_cells import Trusted as Trusted
 from faultlab.i18n import LANGUAGES, N_, _, number
 
 BYTES_MAX = 32_000_000
 CELLS_MAX = 2_000
 SOURCE_CHARS_MAX = 1_000_000
-ATTACHMENT_CHARS_MAX = 3_000_000
 # The key of the file that stands for a notebook which is not in the submission (`submission.settle_names`).
 MISSING = "faultlab_missing"
 
 CELL_ID = re.compile(r"[A-Za-z0-9_-]{1,64}")
 PYTHON_VERSION = re.compile(r"3\.\d{1,3}(\.\w{1,20})?")
-IMAGE_TYPES = ("image/png", "image/jpeg", "image/gif")
-ATTACHMENT_NAME = re.compile(r"[\w.-]{1,100}")
 TAG_LIKE = re.compile(r"<(?=[A-Za-z/!?])")
 SCRIPT_LINK = re.compile(r"(?i)(javascript|vbscript|data)(\s*(?::|&colon;?|&#0*58;?|&#x0*3a;?))")
-
-Data = dict[str, Any]
 
 
 class Ungradable(ValueError):
     """What was handed in cannot be graded; the message says why, and what to do."""
-
-
-@dataclass(frozen=True)
-class Trusted:
-    """A cell of the assignment as the gradebook knows it."""
-
-    grade_id: str
-    cell_type: str
-    source: str
-    checksum: str | None = None
-    locked: bool = False
-    grade: bool = False
-    solution: bool = False
-    task: bool = False
-    points: float | None = None
-
-    @property
-    def is_test(self) -> bool:
-        return self.grade and not self.solution and self.cell_type == "code"
-
-    @property
-    def is_written(self) -> bool:
-        return self.cell_type == "markdown" and (self.solution or self.task)
-
-    def metadata(self) -> Data:
-        about: Data = {
-            "grade": self.grade,
-            "grade_id": self.grade_id,
-            "locked": self.locked,
-            "schema_version": 3,
-            "solution": self.solution,
-            "task": self.task,
-            "cell_type": self.cell_type,
-        }
-        if self.checksum:
-            about["checksum"] = self.checksum
-        if self.points is not None:
-            about["points"] = self.points
-        return about
 
 
 @dataclass
@@ -100,26 +60,19 @@ class Examined:
     doubtful: list[str] = field(default_factory=list)
     ungradable: str | None = None
     python: str = ""
+    # For each written answer with learner text around it, a digest of that text.
+    nearby: dict[str, str] = field(default_factory=dict)
 
 
-@dataclass
-class _Cell:
-    """One cell as it was handed in; `claim` is the grade_id it says it has, `id` its own."""
+def examine(
+    data: bytes, trusted: list[Trusted], released: Sequence[Data] = (), files: Mapping[str, bytes] | None = None
+) -> Examined:
+    """Sanitize the submission `data` for the assignment `trusted`. Never raises because of what the bytes hold.
 
-    type: str
-    source: str
-    claim: str | None
-    id: str | None
-    about: Data
-    attachments: Data
-    is_assignment: Trusted | None = None
-
-
-def examine(data: bytes, trusted: list[Trusted]) -> Examined:
-    """Heal the submission `data` for the assignment `trusted`; never raises for what the bytes hold."""
+    `released` has the released notebook in each language, and `files` the submission's supporting files."""
     try:
         raw = read(data)
-        cells = list(_cells(raw))
+        cells = list(cells_in(raw))
         if not cells:
             raise Ungradable(_("The notebook has no cells. Submit the notebook in which you worked."))
         findings: list[str] = []
@@ -128,13 +81,24 @@ def examine(data: bytes, trusted: list[Trusted]) -> Examined:
             raise Ungradable(
                 _("The notebook holds none of this assignment's cells. Submit the notebook of this assignment.")
             )
+        findings += cell_copies.keep_disabled(cells, trusted)
         doubtful = _restore(cells, trusted, findings)
+        restored = instructions.restore(cells, released, language_of(raw))
+        cells = restored.cells
+        findings += [*restored.findings, *images.embed(cells, files or {})]
     except Ungradable as error:
         return Examined(_notebook([_blank(t) for t in trusted], None), ungradable=str(error))
     except RecursionError:
         reason = _("The file is nested too deeply to be a notebook. Submit the notebook in which you worked.")
         return Examined(_notebook([_blank(t) for t in trusted], None), ungradable=reason)
-    return Examined(_notebook(cells, language_of(raw)), findings, doubtful, python=python_of(raw))
+    return Examined(
+        _notebook(cells, language_of(raw)),
+        findings,
+        [*doubtful, *restored.misplaced],
+        None,
+        python_of(raw),
+        restored.nearby,
+    )
 
 
 def is_blank(examined: Examined, trusted: list[Trusted]) -> bool:
@@ -208,12 +172,12 @@ def python_of(raw: Data) -> str:
 
 def claims(raw: Data) -> set[str]:
     """The grade_ids that the cells of a notebook say they have."""
-    return {cell.claim for cell in _cells(raw) if cell.claim}
+    return {cell.claim for cell in cells_in(raw) if cell.claim}
 
 
 def marks(raw: Data) -> set[str]:
     """All that the cells of a notebook may be recognised by: grade_ids, cell ids and texts."""
-    return {mark for cell in _cells(raw) for mark in (cell.claim, cell.id, cell.source.strip()) if mark}
+    return {mark for cell in cells_in(raw) for mark in (cell.claim, cell.id, cell.source.strip()) if mark}
 
 
 def shared_cells(found: set[str], trusted: list[Trusted]) -> int:
@@ -224,19 +188,19 @@ def shared_cells(found: set[str], trusted: list[Trusted]) -> int:
 def inputs(data: bytes) -> bytes:
     """What the learner wrote in a notebook, without outputs or empty cells. Any other file is returned as is."""
     try:
-        cells = [(c.type, c.claim, c.source.rstrip(), c.attachments) for c in _cells(read(data)) if c.source.strip()]
+        cells = [(c.type, c.claim, c.source.rstrip(), c.attachments) for c in cells_in(read(data)) if c.source.strip()]
     except (Ungradable, RecursionError):
         return data
     return json.dumps(cells, sort_keys=True).encode()
 
 
-def _cells(raw: Data) -> Iterable[_Cell]:
+def cells_in(raw: Data) -> Iterable[SubmittedCell]:
     """Cells of any notebook format. Before format 4 they stood in worksheets, with the code as `input`."""
     found = raw.get("cells")
     if found is None:
         sheets = [s for s in raw["worksheets"] if isinstance(s, dict)]
         found = [c for s in sheets if isinstance(s.get("cells"), list) for c in s["cells"]]
-    for cell in found[:CELLS_MAX]:
+    for position, cell in enumerate(found[:CELLS_MAX], start=1):
         if not isinstance(cell, dict):
             continue
         kind = {"code": "code", "raw": "raw"}.get(str(cell.get("cell_type")), "markdown")
@@ -246,58 +210,25 @@ def _cells(raw: Data) -> Iterable[_Cell]:
         metadata = cell.get("metadata") if isinstance(cell.get("metadata"), dict) else {}
         about = metadata.get("nbgrader") if isinstance(metadata.get("nbgrader"), dict) else {}
         claim, own = about.get("grade_id"), cell.get("id")
-        yield _Cell(
+        attachments = cell.get("attachments")
+        yield SubmittedCell(
             kind,
-            str(source)[:SOURCE_CHARS_MAX].replace("\r\n", "\n"),
+            # Markdown may hold inline images, so it's truncated after they've been extracted.
+            str(source)[: None if kind == "markdown" else SOURCE_CHARS_MAX].replace("\r\n", "\n"),
             claim if isinstance(claim, str) else None,
             own if isinstance(own, str) and CELL_ID.fullmatch(own) else None,
             about,
-            _images(cell.get("attachments")),
+            attachments if isinstance(attachments, dict) else {},
+            number=position,
         )
-
-
-def _images(attachments: Any) -> Data:
-    """Pasted pictures, if that is what they are."""
-    kept: Data = {}
-    size = 0
-    for name, bundle in attachments.items() if isinstance(attachments, dict) else ():
-        if not ATTACHMENT_NAME.fullmatch(str(name)) or not isinstance(bundle, dict):
-            continue
-        for kind in IMAGE_TYPES:
-            text = bundle.get(kind)
-            if isinstance(text, str) and is_base64(text) and size + len(text) <= ATTACHMENT_CHARS_MAX:
-                size += len(text)
-                kept[name] = {kind: text}
-    return kept
-
-
-def is_base64(text: str) -> bool:
-    """True if a page can hold `text` as a picture's data and nothing else."""
-    try:
-        base64.b64decode("".join(text.split()), validate=True)
-    except (binascii.Error, ValueError):
-        return False
-    return True
 
 
 # Which cell is which
 
 
-def _recognise(cells: list[_Cell], trusted: list[Trusted], findings: list[str]) -> None:
+def _recognise(cells: list[SubmittedCell], trusted: list[Trusted], findings: list[str]) -> None:
     known = {t.grade_id: t for t in trusted}
-    for grade_id, cell in known.items():
-        claimed = [c for c in cells if c.claim == grade_id]
-        if claimed:
-            best = _best(claimed, cell)
-            best.is_assignment = cell
-            if len(claimed) > 1:
-                findings.append(
-                    _(
-                        "{n} cells had the id {id}; one of them counts, the others are plain cells.",
-                        n=len(claimed),
-                        id=grade_id,
-                    )
-                )
+    findings += cell_copies.choose(cells, trusted)
     for grade_id, cell in known.items():
         if any(c.is_assignment is cell for c in cells):
             continue
@@ -312,7 +243,7 @@ def _recognise(cells: list[_Cell], trusted: list[Trusted], findings: list[str]) 
     _recognise_renamed(cells, trusted, findings)
 
 
-def _recognise_renamed(cells: list[_Cell], trusted: list[Trusted], findings: list[str]) -> None:
+def _recognise_renamed(cells: list[SubmittedCell], trusted: list[Trusted], findings: list[str]) -> None:
     """Cells with an unknown grade_id are those that are missing, if kind and number agree."""
     present = {c.is_assignment.grade_id for c in cells if c.is_assignment}
     for written in (True, False):
@@ -334,18 +265,10 @@ def _recognise_renamed(cells: list[_Cell], trusted: list[Trusted], findings: lis
                 findings.append(_("The id of the cell {id} had been changed; it was restored.", id=cell.grade_id))
 
 
-def _best(claimed: list[_Cell], cell: Trusted) -> _Cell:
-    def is_original(one: _Cell) -> bool:
-        return one.source.strip() == cell.source.strip()
-
-    preferred = [c for c in claimed if is_original(c) is cell.locked]
-    return (preferred or claimed)[-1]
-
-
 # Restoring
 
 
-def _restore(cells: list[_Cell], trusted: list[Trusted], findings: list[str]) -> list[str]:
+def _restore(cells: list[SubmittedCell], trusted: list[Trusted], findings: list[str]) -> list[str]:
     """Give the assignment's cells their true text, type and place; return the written answers that are missing."""
     doubtful = []
     for cell in (c for c in cells if c.is_assignment):
@@ -374,7 +297,7 @@ def _restore(cells: list[_Cell], trusted: list[Trusted], findings: list[str]) ->
     return doubtful
 
 
-def _restore_one(cell: _Cell, true: Trusted, findings: list[str]) -> None:
+def _restore_one(cell: SubmittedCell, true: Trusted, findings: list[str]) -> None:
     if cell.type != true.cell_type:
         findings.append(_("The type of the cell {id} had been changed; it was restored.", id=true.grade_id))
         cell.type = true.cell_type
@@ -387,8 +310,8 @@ def _restore_one(cell: _Cell, true: Trusted, findings: list[str]) -> None:
         findings.append(_("The points of the cell {id} had been changed; they were restored.", id=true.grade_id))
 
 
-def _blank(cell: Trusted) -> _Cell:
-    return _Cell(cell.cell_type, cell.source, cell.grade_id, cell.grade_id, {}, {}, cell)
+def _blank(cell: Trusted) -> SubmittedCell:
+    return SubmittedCell(cell.cell_type, cell.source, cell.grade_id, cell.grade_id, {}, {}, cell)
 
 
 # Writing
@@ -399,7 +322,7 @@ def harmless(text: str) -> str:
     return SCRIPT_LINK.sub("\\1\u200b\\2", TAG_LIKE.sub("<\u200b", text))
 
 
-def _notebook(cells: list[_Cell], language: str | None) -> Data:
+def _notebook(cells: list[SubmittedCell], language: str | None) -> Data:
     seen: set[str] = set()
     metadata: Data = {"language_info": {"name": "python"}}
     if language:
@@ -412,13 +335,14 @@ def _notebook(cells: list[_Cell], language: str | None) -> Data:
     }
 
 
-def _written(cell: _Cell, index: int, seen: set[str]) -> Data:
+def _written(cell: SubmittedCell, index: int, seen: set[str]) -> Data:
     own = cell.is_assignment.grade_id if cell.is_assignment else cell.id
     if own is None or own in seen or not CELL_ID.fullmatch(own):
         own = f"cell-{index}"
         while own in seen:
             own += "x"
     seen.add(own)
+    source = cell.source[:SOURCE_CHARS_MAX]
     metadata = {"nbgrader": cell.is_assignment.metadata()} if cell.is_assignment else {}
     if cell.type == "code":
         return {
@@ -427,13 +351,15 @@ def _written(cell: _Cell, index: int, seen: set[str]) -> Data:
             "id": own,
             "metadata": metadata,
             "outputs": [],
-            "source": cell.source,
+            "source": source,
         }
-    original = cell.is_assignment is not None and cell.source == cell.is_assignment.source
-    source = cell.source if original else harmless(cell.source)
+    if not cell.is_released and not (cell.is_assignment and source == cell.is_assignment.source):
+        source = harmless(source)
     if cell.type == "raw":
         # A page shows a raw cell as it is, so it becomes text.
-        source = "\n".join("    " + line for line in source.split("\n"))
+        source = "\n".join("    " + line for line in re.split("[\r\n]", source))
+    if cell.is_note:
+        source = instructions.quoted(source)
     written: Data = {"cell_type": "markdown", "id": own, "metadata": metadata, "source": source}
     if cell.attachments:
         written["attachments"] = cell.attachments

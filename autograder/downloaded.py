@@ -8,11 +8,11 @@
 
 from __future__ import annotations
 
-import shutil
 from pathlib import Path
 
 from autograder import doctor
 from autograder.course import Course, CourseError, trusted_in
+from faultlab.atomic import atomic_write
 from faultlab.i18n import _
 
 
@@ -44,5 +44,5 @@ def take_in(course: Course, path: Path) -> tuple[str, Path | None]:
     if path.resolve().parent == target.parent.resolve() or (target.is_file() and target.read_bytes() == data):
         return name, None
     _folder, kept = course.fetch(name, doctor.language_of(doctor.read(data)), again=True)
-    shutil.copyfile(path, target)
+    atomic_write(target, data)
     return name, kept

@@ -3,6 +3,7 @@
 1. Somebody's editor lock, unreadable file or endless link does not keep the others from handing in, nor a half copy in
    the exchange.
 2. Collecting replaces a submission only by a newer one, and never without keeping what somebody laid there by hand.
+   Unchanged work keeps its first timestamp (`versions.py`), and IDs ignore case (`student_ids.py`).
 3. Feedback goes back to those who handed in by the exchange; those who did not are named in the log.
 """
 
@@ -14,17 +15,20 @@ import fnmatch
 import glob
 import os
 import shutil
+from collections import defaultdict
 from collections.abc import Mapping
 from pathlib import Path
 from types import MappingProxyType
 from typing import Any
 
-from nbgrader.api import Gradebook, MissingEntry
+from nbgrader.api import Gradebook, MissingEntry, Student
 from nbgrader.exchange import ExchangeError
-from nbgrader.exchange.default import ExchangeCollect, ExchangeReleaseFeedback, ExchangeSubmit
-from nbgrader.utils import ignore_patterns
+from nbgrader.exchange.default import ExchangeCollect, ExchangeFetchFeedback, ExchangeReleaseFeedback, ExchangeSubmit
+from nbgrader.utils import ignore_patterns, notebook_hash
 
-from autograder import handed_in, submission
+from autograder import handed_in, submission, versions
+from autograder.student_ids import Spellings, key
+from faultlab.atomic import atomic_folder, atomic_write
 from faultlab.i18n import N_, _
 
 # Beside the submitted folder: what collecting has put away.
@@ -38,6 +42,12 @@ def expected_notebooks(db_url: str, course_id: str, assignment: str) -> list[str
             return [n.name for n in gradebook.find_assignment(assignment).notebooks]
         except MissingEntry:
             return []
+
+
+def known_students(course: Any) -> list[str]:
+    """The IDs in the gradebook. `course` is nbgrader's CourseDirectory."""
+    with Gradebook(course.db_url, course.course_id) as gradebook:
+        return sorted(row.id for row in gradebook.db.query(Student.id))
 
 
 class Submit(ExchangeSubmit):
@@ -54,14 +64,14 @@ class Submit(ExchangeSubmit):
         if size > limit:
             text = N_("{path} has {mb} MB, and at most {limit} MB can be handed in. Move what is not needed out of it.")
             raise ExchangeError(_(text, path=src, mb=size // 1_000_000, limit=limit // 1_000_000))
-        try:
+        with atomic_folder(dest) as temporary:
+            temporary.mkdir()
             for path in files:
-                target = Path(dest) / path.relative_to(folder)
+                target = temporary / path.relative_to(folder)
                 target.parent.mkdir(parents=True, exist_ok=True)
                 shutil.copyfile(path, target)
-        except BaseException:
-            shutil.rmtree(dest, ignore_errors=True)
-            raise
+            # nbgrader writes this afterward, but work without it would never be late.
+            (temporary / submission.TIMESTAMP).write_text(self.timestamp, encoding="utf-8")
 
 
 class Collect(ExchangeCollect):
@@ -82,15 +92,34 @@ class Collect(ExchangeCollect):
         ignored = ignore_patterns(self.coursedir.ignore, self.coursedir.include, self.coursedir.max_file_size, self.log)
 
         def ignore(directory: str, names: list[str]) -> list[str]:
+            if directory != src and submission.is_environment(os.path.basename(directory), names):
+                return names
             # A link may lead anywhere on this machine, a named pipe never ends.
             plain = [n for n in names if _is_plain(os.path.join(directory, n))]
             return [*set(names).difference(plain), *ignored(directory, plain)]
 
         # Whole or not at all: what is half there counts as collected.
-        half = Path(dest).with_name(f".{Path(dest).name}.new")
-        shutil.rmtree(half, ignore_errors=True)
-        shutil.copytree(src, half, ignore=ignore)
-        half.rename(dest)
+        with atomic_folder(dest) as temporary:
+            shutil.copytree(src, temporary, ignore=ignore)
+
+    def init_src(self) -> None:
+        """Choose the version to collect for each learner."""
+        super().init_src()
+        course = self.coursedir
+        submitted = Path(course.format_path(course.submitted_directory, "*", course.assignment_id)).parents[1]
+        spellings = Spellings([*known_students(course), *submission.students(submitted, "*")])
+        sent = versions.by_student(versions.in_exchange(Path(self.inbound_path), course.assignment_id), spellings)
+        self.src_records = []
+        for student, theirs in sent.items():
+            if not fnmatch.fnmatchcase(key(student), key(course.student_id or "*")):
+                continue
+            on_time = [version for version in theirs if self.duedate and version.time <= self.duedate]
+            latest = (on_time if self.before_duedate and on_time else theirs)[-1]
+            first = versions.same_work(latest.path, theirs)[0]
+            if on_time and first not in on_time:
+                self.log.warning("%s: a late submission replaces the on-time one in %s", student, on_time[-1].path)
+            record = {"username": student, "filename": first.path.name, "timestamp": first.time}
+            self.src_records.append(record | {"version": first, "all": theirs})
 
     def copy_files(self) -> None:
         self.src_records = [r for r in self.src_records if self._makes_room(r)]
@@ -117,8 +146,15 @@ class Collect(ExchangeCollect):
         if not folder.is_dir() or not os.access(folder, os.R_OK | os.X_OK):
             return not folder.exists()
         here = handed_in.settle_time(folder)
-        if here is not None and (here == record["timestamp"] or self._still_has(folder, here)):
+        if here == record["timestamp"]:
             return True
+        if any(version.time == here and _is_part(folder, version.path) for version in record["all"]):
+            if self.update and here > record["timestamp"]:
+                # The learner went back to earlier work, and nbgrader would only replace this with something newer.
+                shutil.rmtree(folder)
+            return True
+        if (here is None or here < record["timestamp"]) and versions.same_work(folder, [record["version"]]):
+            return False
         # A time without a secret was written down by a person; with one, a person has changed files since.
         is_told = here is not None and not (folder / submission.SECRET).is_file()
         here_s = _seconds(here) if is_told else handed_in.handed_in_s(folder)
@@ -133,12 +169,6 @@ class Collect(ExchangeCollect):
         text = N_("{student}: what came by the exchange is newer, and counts. The other work was put away: {path}.")
         self._tell(student, _(text, student=student, path=kept))
         return True
-
-    def _still_has(self, folder: Path, when: datetime.datetime) -> bool:
-        """Whether the exchange still has all that lies in the folder, among what came at that time."""
-        name = f"{folder.parent.name}+{folder.name}+"
-        sent = [p for p in Path(self.inbound_path).iterdir() if p.name.startswith(name)]
-        return any(self._path_to_record(str(p))["timestamp"] == when and _is_part(folder, p) for p in sent)
 
     def _tell(self, student: str, text: str) -> None:
         self.log.warning("%s", text)
@@ -169,6 +199,9 @@ class ReleaseFeedback(ExchangeReleaseFeedback):
     def copy_files(self) -> None:
         course = self.coursedir
         place = Path(course.format_path(course.feedback_directory, "*", course.assignment_id)).parents[1]
+        sent = defaultdict(list)
+        for version in versions.in_exchange(Path(self.course_path, "inbound"), course.assignment_id):
+            sent[key(version.student)].append(version)
         is_one = course.student_id and (place / course.student_id / course.assignment_id).is_dir()
         for student in [course.student_id] if is_one else submission.students(place, course.assignment_id):
             if student != course.student_id and not fnmatch.fnmatchcase(student, course.student_id or "*"):
@@ -179,6 +212,34 @@ class ReleaseFeedback(ExchangeReleaseFeedback):
                 super().copy_files()
             else:
                 self.log.warning("%s did not hand in by the exchange, which has no way back: send %s", student, folder)
+            if student not in course.student_id_exclude.split(","):
+                self._release_to_resubmissions(student, folder, sent[key(student)])
+
+    def _release_to_resubmissions(self, student: str, pages: Path, sent: list[versions.Version]) -> None:
+        """Unchanged work isn't collected again, but the learner looks for feedback on the latest submission."""
+        course = self.coursedir
+        submitted = Path(course.format_path(course.submitted_directory, student, course.assignment_id))
+        time = handed_in.written_in(pages / submission.TIMESTAMP)
+        # If the timestamps differ, these pages are about older work than what's in the submitted folder.
+        if time != handed_in.written_in(submitted / submission.TIMESTAMP):
+            return
+        for version in versions.same_work(submitted, [v for v in sent if f"{v.time} UTC" != time]):
+            path = version.path / submission.SECRET
+            if path.is_file() and (secret := path.read_text(encoding="utf-8", errors="replace")):
+                for page in pages.glob("*.html"):
+                    name = notebook_hash(secret=secret, notebook_id=page.stem)
+                    atomic_write(Path(self.dest_path, f"{name}.html"), page.read_bytes())
+
+
+class FetchFeedback(ExchangeFetchFeedback):
+    """nbgrader's fetch of feedback, with each page written completely or not at all."""
+
+    def do_copy(self, src: str, dest: str, log: Any = None) -> None:
+        for notebook, timestamp, page in self.feedback_files:
+            target = Path(dest, timestamp, f"{notebook}.html")
+            target.parent.mkdir(parents=True, exist_ok=True)
+            atomic_write(target, Path(page).read_bytes())
+            self.log.info("Fetched feedback: %s", target)
 
 
 def _is_plain(path: str) -> bool:

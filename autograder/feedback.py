@@ -12,6 +12,7 @@ from nbconvert.filters import Highlight2HTML
 from nbgrader.api import Gradebook
 from nbgrader.preprocessors import GetGrades
 
+from autograder.markdown_html import markdown_to_html
 from autograder.recording import NO_RESPONSE, entries
 from autograder.tasks import tasks_in
 from faultlab.i18n import LANGUAGES, _, language, number, speaking
@@ -96,5 +97,6 @@ class FeedbackExporter(HTMLExporter):
             resources["faultlab"] = {"say": _, "number": number, "language": language(), "summary": summary}
             self.environment.bytecode_cache = _Compiled()
             self.register_filter("highlight_code", lambda source, metadata=None: _highlighted(source))
+            self.register_filter("markdown2html", markdown_to_html)
             # HTMLExporter's own method parses the whole page once more, for attributes that this page does not need.
             return super(HTMLExporter, self).from_notebook_node(nb, resources, **kw)

@@ -16,6 +16,7 @@ from nbgrader.plugins import CsvExportPlugin
 from autograder.standing import RECORD, as_text
 from autograder.standing import is_complete as is_complete  # they stood here once, and still answer
 from autograder.standing import rows as rows
+from faultlab.atomic import output_path
 
 
 def is_recorded(gradebook: Gradebook, graded: Path) -> bool:
@@ -52,7 +53,7 @@ class StatusExport(CsvExportPlugin):
         path = self.to or "grades.csv"
         self.log.info("Exporting grades to %s", path)
         students, assignments = ({str(x) for x in chosen} for chosen in (self.student, self.assignment))
-        with open(path, "w", encoding="utf-8", newline="") as file:
+        with output_path(path) as temporary, open(temporary, "w", encoding="utf-8", newline="") as file:
             writer = csv.DictWriter(file, self.KEYS)
             writer.writeheader()
             for row in rows(gradebook, self.parent.coursedir):

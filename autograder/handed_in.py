@@ -12,6 +12,7 @@ import re
 from pathlib import Path
 
 from autograder.submission import TIMESTAMP, copies, entries, is_gap, is_notebook
+from faultlab.atomic import atomic_write
 
 # As nbgrader's exchange writes it, in the names of its folders too.
 AS_SUBMITTED = re.compile(r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{6} UTC")
@@ -39,9 +40,7 @@ def settle_time(folder: Path) -> datetime.datetime | None:
         path.replace(unreadable(folder))
         return None
     if is_misread or data.startswith(b"\xef\xbb\xbf"):
-        new = folder / f".{TIMESTAMP}"
-        new.write_text(f"{when} UTC", encoding="utf-8")
-        new.replace(path)
+        atomic_write(path, f"{when} UTC")
     return when
 
 

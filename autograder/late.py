@@ -1,24 +1,26 @@
 """Due dates, extensions and penalties. All of it is nbgrader's; this keeps it current without judging anything again.
 
 nbgrader works a penalty out once, when it grades. But the due date may move, an extension may come, a person may add
-points, and the same work may be handed in once more.
+points, and a timestamp may be corrected.
 """
 
 from __future__ import annotations
 
 import datetime
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
+from pathlib import Path
 from typing import Any
 
 from nbformat.v4 import new_notebook
 from nbgrader.api import MissingEntry
 from nbgrader.preprocessors import AssignLatePenalties
 
-from autograder import handed_in, submission
+from autograder import handed_in, submission, versions
 from autograder.course import Course, CourseError
-from autograder.progress import aligned, score_of, span
+from autograder.progress import Row, aligned, score_of, span
 from autograder.recording import write_whole
+from autograder.student_ids import Spellings, key
 from faultlab.i18n import N_, _
 
 UNITS = {"w": "weeks", "d": "days", "h": "hours", "m": "minutes"}
@@ -50,7 +52,7 @@ def bring_up_to_date(course: Course, assignment: str, students: Iterable[str]) -
 
 
 def _take_over_time(course: Course, assignment: str, entry: Any) -> None:
-    """The same work may have come again: with another time, and another secret by which its feedback is fetched."""
+    """Graded work may get another timestamp, and with it another secret by which its feedback is fetched."""
     sent, graded = (course.grading / step / entry.student_id / assignment for step in ("submitted", "autograded"))
     when = handed_in.settle_time(sent)
     if when == entry.timestamp or course.needs_grading(assignment, entry.student_id) or not sent.is_dir():
@@ -119,5 +121,49 @@ def lines(course: Course, assignment: str) -> Iterator[str]:
         yield aligned([(_("learner"), _("handed in (UTC)"), _("extension"), _("points")), *table], "<<<<")
     else:
         yield _("No graded work is late, and nobody has an extension.")
+    yield from replaced_on_time(course, assignment, rows)
     if timeless := sum(row["score"] is not None and not row["timestamp"] for row in rows):
         yield _("Graded work without a time of handing in, which is never late: {n}.", n=timeless)
+
+
+def replaced_on_time(course: Course, assignment: str, rows: Sequence[Row]) -> Iterator[str]:
+    """A line for each learner whose late submission replaced one that was on time."""
+    late = [row for row in rows if row["assignment"] == assignment and row["late"]]
+    if not late:
+        return
+    inbound = Path(course.config.Exchange.root, course.api.coursedir.course_id, "inbound")
+    sent = versions.by_student(versions.in_exchange(inbound, assignment), Spellings(r["student_id"] for r in rows))
+    text = N_(
+        "{student}: this late submission replaced an on-time one from {when} UTC, which is kept in {path}. "
+        "To accept the late one, use `faultlab deadline` with --extend."
+    )
+    for row in late:
+        student = row["student_id"]
+        earlier = [*sent[student], *versions.replaced(course.grading, student, assignment)]
+        if on_time := [version for version in earlier if version.time <= _deadline(row)]:
+            last = max(on_time)
+            yield _(text, student=student, when=f"{last.time:%F %H:%M}", path=course.shown(last.path))
+
+
+def submission_warning(course: Course, assignment: str, student: str | None) -> str | None:
+    """What to tell a learner who has just submitted, if the deadline has passed."""
+    name = course.student_id(student)
+    row = next(iter(course.rows((assignment, name))), None)
+    cache = Path(course.config.Exchange.cache, course.api.coursedir.course_id)
+    sent = [version for version in versions.in_exchange(cache, assignment) if key(version.student) == key(name)]
+    if not (row and row["duedate"] and sent) or sent[-1].time <= (deadline := _deadline(row)):
+        return None
+    first, due = versions.same_work(sent[-1].path, sent)[0], f"{deadline:%F %H:%M}"
+    if first.time <= deadline:
+        text = N_("The deadline was {due} UTC, but this work hasn't changed since {when} UTC, so it's still on time.")
+        return _(text, due=due, when=f"{first.time:%F %H:%M}")
+    text = N_("The deadline was {due} UTC. This submission is {time} late and may lose points.")
+    warning = _(text, due=due, time=span(first.time - deadline))
+    if sent[0].time <= deadline and not course.config.ExchangeCollect.get("before_duedate"):
+        warning += " " + _("It replaces your on-time submission. To undo that, submit the earlier version again.")
+    return warning
+
+
+def _deadline(row: Row) -> datetime.datetime:
+    deadline: datetime.datetime = row["duedate"] + (row["extension"] or datetime.timedelta())
+    return deadline

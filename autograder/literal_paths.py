@@ -8,21 +8,35 @@ there is taken for that name. What a caller has escaped is no such name, and is 
 from __future__ import annotations
 
 import glob
+import importlib
 import os
+from types import SimpleNamespace
 from typing import Any
 
-_glob = glob.glob
+# Every module of nbgrader that calls `glob.glob`.
+MODULES = (
+    "apps.api",
+    "apps.validateapp",
+    "converters.base",
+    "exchange.default.collect",
+    "exchange.default.exchange",
+    "exchange.default.fetch_feedback",
+    "exchange.default.list",
+    "exchange.default.release_feedback",
+    "utils",
+)
 
 
 def take_names_literally() -> None:
-    """Let `glob.glob` do so from now on, in this process."""
-    glob.glob = _find
+    """Give nbgrader its own `glob` module that does this. The standard library's stays as it is."""
+    for name in MODULES:
+        importlib.import_module(f"nbgrader.{name}").glob = SimpleNamespace(**vars(glob) | {"glob": _find})
 
 
 def _find(pathname: Any, *args: Any, **kwargs: Any) -> list[Any]:
     if isinstance(pathname, str) and "[" in pathname:
         pathname = _escaped(pathname)
-    return _glob(pathname, *args, **kwargs)
+    return glob.glob(pathname, *args, **kwargs)
 
 
 def _escaped(pattern: str) -> str:

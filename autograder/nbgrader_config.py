@@ -11,7 +11,6 @@ import sys
 from pathlib import Path
 
 from autograder.gradebook import address_in
-from autograder.literal_paths import take_names_literally
 from faultlab import layout
 from faultlab.i18n import default_language
 
@@ -22,7 +21,11 @@ FOUND = layout.find()
 ROOT = FOUND or Path.cwd()
 LANGUAGE = default_language()
 GRADING = ROOT / "grading"
-take_names_literally()
+# `faultlab progress` reads this file without nbgrader, which takes seconds to import. `Course.api` patches it later.
+if "nbgrader" in sys.modules:
+    from autograder import nbgrader_patches
+
+    nbgrader_patches.apply()
 
 c.CourseDirectory.root = str(ROOT)
 c.CourseDirectory.course_id = "reliability"
@@ -52,6 +55,7 @@ c.Exchange.cache = str(GRADING / "cache")
 c.Exchange.assignment_dir = str(ROOT / "work")
 c.ExchangeFactory.submit = "autograder.exchange.Submit"
 c.ExchangeFactory.collect = "autograder.exchange.Collect"
+c.ExchangeFactory.fetch_feedback = "autograder.exchange.FetchFeedback"
 c.ExchangeFactory.release_feedback = "autograder.exchange.ReleaseFeedback"
 # One person may submit for several students; on a server with real accounts set this to True.
 c.ExchangeCollect.check_owner = False

@@ -24,7 +24,7 @@ import json
 import os
 import shutil
 import sys
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -32,7 +32,7 @@ import nbformat
 import nbgrader
 from nbconvert.exporters import NotebookExporter
 from nbgrader.api import Gradebook
-from nbgrader.converters.base import NbGraderException
+from nbgrader.converters.base import BaseConverter, NbGraderException
 from nbgrader.preprocessors import NbGraderPreprocessor
 from nbgrader.utils import is_grade, is_solution
 from traitlets import Bool, Float, Integer, Unicode
@@ -101,19 +101,31 @@ def trusted_cells(gradebook: Gradebook, notebook: str, assignment: str, course: 
     ]
 
 
-def read_submitted(path: Path, trusted: list[doctor.Trusted], expected: list[str]) -> tuple[Any, submission.Beside]:
+def released_versions(course: Any, assignment: str, notebook: str) -> list[dict[str, Any]]:
+    """The released notebook in every language. `course` is nbgrader's CourseDirectory."""
+    steps = dict.fromkeys([course.release_directory, *(f"exercises/{name}" for name in LANGUAGES)])
+    paths = [Path(course.format_path(step, ".", assignment), f"{notebook}.ipynb") for step in steps]
+    return [json.loads(path.read_text(encoding="utf-8")) for path in paths if path.is_file()]
+
+
+def read_submitted(
+    path: Path, trusted: list[doctor.Trusted], expected: list[str], released: Sequence[dict[str, Any]] = ()
+) -> tuple[Any, submission.Beside]:
     """A submitted notebook as the doctor leaves it, with the findings in its metadata, and what lies beside it."""
     size = path.stat().st_size
-    data = path.read_bytes() if size <= doctor.BYTES_MAX else b" " * (doctor.BYTES_MAX + 1)
+    data = path.read_bytes() if size <= doctor.BYTES_MAX else b""
     beside = submission.beside(path.parent, [f"{name}.ipynb" for name in expected])
     with speaking(_language_in(data)):
-        examined = doctor.examine(data, trusted)
+        examined = doctor.examine(data, trusted, released, beside.files)
+        if size > doctor.BYTES_MAX:
+            examined.ungradable = doctor.too_large(size)
         examined.findings[:0] = [*_other_name(path, data), *beside.findings()]
     examined.notebook["metadata"].setdefault("faultlab", {})["doctor"] = {
         "findings": examined.findings,
         "doubtful": examined.doubtful,
+        "nearby": examined.nearby,
         "ungradable": examined.ungradable,
-        "sha256": submission.digest(data),
+        "sha256": submission.file_digest(path) if size > doctor.BYTES_MAX else submission.digest(data),
         "files": beside.digests(),
         "python": examined.python,
     }
@@ -131,10 +143,20 @@ class SubmissionExporter(NotebookExporter):
         super().__init__(**{**kwargs, "optimistic_validation": True})
         # Jobs with their results, if somebody has run them already.
         self.ahead: list[tuple[Job, Judged]] | None = getattr(self.parent, "ahead", None)
-        if hasattr(self.parent, "sanitize_preprocessors"):
+        # The sanitized copy that nbgrader will ask for next. Every other file gets sanitized.
+        self._sanitized: Path | None = None
+        if isinstance(self.parent, BaseConverter):
+            self._demand_settings(self.parent)
             if self.ahead is None:
                 self._demand_sandbox(self.parent)
             self._prepare(self.parent)
+
+    def _demand_settings(self, converter: Any) -> None:
+        """If nbgrader renamed these settings, it would ignore ours and run submissions outside the sandbox."""
+        if not all(converter.has_trait(f"{step}_preprocessors") for step in ("sanitize", "autograde")):
+            text = N_("nbgrader {version} isn't supported, so nothing was graded. Reinstall the course to fix this.")
+            converter.log.error(message := _(text, version=nbgrader.__version__))
+            raise NbGraderException(message)
 
     def _demand_sandbox(self, converter: Any) -> None:
         try:
@@ -168,12 +190,13 @@ class SubmissionExporter(NotebookExporter):
     def from_filename(
         self, filename: str, resources: dict[str, Any] | None = None, **kw: Any
     ) -> tuple[Any, dict[str, Any]]:
-        if not getattr(self.parent, "_sanitizing", False) or resources is None:
+        path, sanitized, self._sanitized = Path(filename), self._sanitized, None
+        if path == sanitized or self.parent is None:
             return super().from_filename(filename, resources, **kw)
-        path = Path(filename)
         about = resources["nbgrader"]
         course = self.parent.coursedir
-        _mark(Path(course.format_path(course.autograded_directory, about["student"], about["assignment"])))
+        graded = Path(course.format_path(course.autograded_directory, about["student"], about["assignment"]))
+        _mark(graded)
         with Gradebook(about["db_url"]) as gradebook:
             trusted = trusted_cells(gradebook, about["notebook"], about["assignment"], course)
             # nbgrader leaves the time of what lay there before.
@@ -181,14 +204,17 @@ class SubmissionExporter(NotebookExporter):
             entry.timestamp = course.get_existing_timestamp(str(path.parent))
             gradebook.db.commit()
         # The second pass reads a folder without what lies beside the notebook.
-        notebook, self.beside = read_submitted(path, trusted, self._expected)
+        released = released_versions(course, about["assignment"], about["notebook"])
+        notebook, self.beside = read_submitted(path, trusted, self._expected, released)
         examined = notebook.metadata.faultlab.doctor
         if examined.ungradable:
             self.log.error("%s cannot be graded: %s", filename, examined.ungradable)
         for finding in examined.findings:
             self.log.warning("%s: %s", filename, finding)
         resources.setdefault("metadata", {}).update(name=path.stem, path=str(path.parent))
-        return self.from_notebook_node(notebook, resources, **kw)
+        exported = self.from_notebook_node(notebook, resources, **kw)
+        self._sanitized = graded / path.name
+        return exported
 
 
 def _language_in(data: bytes) -> str | None:
@@ -316,8 +342,9 @@ class JudgeExecute(NbGraderPreprocessor):
             if not _is_test(cell):
                 continue
             about = cell.metadata.nbgrader
-            verdict = judgement.verdicts.get(about.grade_id) or grader_error(about.grade_id, "no verdict")
-            judgement.verdicts[about.grade_id] = verdict
+            if about.grade_id not in judgement.verdicts:
+                judgement.verdicts[about.grade_id] = grader_error(about.grade_id, "no verdict")
+            verdict = judgement.verdicts[about.grade_id]
             card = {"text/html": verdict.to_html(), "text/plain": verdict.to_text()}
             cell.outputs = [nbformat.v4.new_output("display_data", card)]
             cell.metadata["faultlab"] = {"title": f"{SIGNS[verdict.status]} {_(verdict.title)}", "why": verdict.message}
@@ -329,7 +356,7 @@ class JudgeExecute(NbGraderPreprocessor):
             head = (
                 _("**This submission cannot be graded; a person will look at it.**")
                 if state.get("ungradable")
-                else (_("**What was repaired before grading**"))
+                else _("**Notes on this submission**")
             )
             text = "\n".join([head, "", *(f"- {doctor.harmless(line)}" for line in lines)])
             cell = nbformat.v4.new_markdown_cell(text)
@@ -350,7 +377,7 @@ class JudgeExecute(NbGraderPreprocessor):
             "notebook": about["notebook"],
             "language": language(),
             "submission": state,
-            "answers": answers_in(nb, state.get("files", {})),
+            "answers": answers_in(nb, state.get("files", {}), state.get("nearby", {})),
             "versions": {**judged.versions, "nbgrader": nbgrader.__version__},
             "sandbox": judged.sandbox,
             "limits": {n: getattr(self, n) for n in ("submission_s", "check_s", "cell_s", "answer_s", "memory_mib")},

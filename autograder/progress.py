@@ -21,6 +21,8 @@ from autograder import block, causes, standing, submission
 from autograder.block import Points
 from autograder.course import Course, CourseError
 from autograder.last_run import LastRun, last_run
+from autograder.student_ids import Spellings
+from faultlab.atomic import output_path
 from faultlab.i18n import N_, _, number, use_language
 from faultlab.sim import ticks
 
@@ -60,11 +62,13 @@ def summary(course: Course, student: str | None = None) -> str:
     """What `faultlab progress` says: about one learner if there is one or one is named, else about everybody."""
     rows = course.rows()
     students = {row["student_id"] for row in rows}
+    spellings = Spellings(sorted(students))
+    student = student and spellings.of(student)
     if student is None and len(students) > 1:
         return of_class(rows)
     if student not in (None, *students):
         return _("Nothing is graded yet.")
-    is_theirs = len(students) < 2 or student == _user()
+    is_theirs = len(students) < 2 or student == spellings.of(_user())
     return str(of_one(course, [row for row in rows if student in (None, row["student_id"])], is_theirs))
 
 
@@ -79,10 +83,11 @@ def where_am_i(language: str | None = None) -> Progress | Sorry:
         course = Course()
         rows = course.rows()
         students = {row["student_id"] for row in rows}
-        if len(students) > 1 and _user() not in students:
+        user = Spellings(sorted(students)).of(_user())
+        if len(students) > 1 and user not in students:
             text = N_("Here are the grades of {n} learners. In a terminal, `faultlab progress` shows them.")
             return Sorry(_(text, n=len(students)))
-        return of_one(course, [row for row in rows if len(students) == 1 or row["student_id"] == _user()])
+        return of_one(course, [row for row in rows if len(students) == 1 or row["student_id"] == user])
     except CourseError as error:
         return Sorry(str(error))
     except Exception as error:  # whatever a course's own configuration does
@@ -128,7 +133,7 @@ def write_blocks(rows: Sequence[Row], path: Path) -> None:
     """The grade of each learner's block as CSV. `not_graded` is what may still come from what was handed in."""
     people = {row["student_id"]: row for row in rows}
     names = ("student_id", "last_name", "first_name", "email")
-    with path.open("w", encoding="utf-8", newline="") as file:
+    with output_path(path) as temporary, temporary.open("w", encoding="utf-8", newline="") as file:
         writer = csv.writer(file)
         writer.writerow([*names, *(area.key for area in block.AREAS), "total", "not_graded", "passed"])
         for student, grade in blocks(rows).items():

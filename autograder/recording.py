@@ -2,7 +2,8 @@
 
 1. A cell that we failed to judge has no score, and waits for a person.
 2. A person's score is never replaced. They are asked to look again only if the answer has changed. The answer of a
-   written cell is its text and pictures; that of a test is all code above it, and the files beside the notebook.
+   written cell is its text, its images, and any text the learner added around it. The answer of a test is all code
+   above it, and the files beside the notebook.
 3. The scores of a notebook are saved together or not at all.
 """
 
@@ -19,6 +20,7 @@ from nbgrader.utils import compute_checksum, determine_grade, is_grade, is_solut
 
 from autograder.standing import RECORD
 from autograder.submission import digest
+from faultlab.atomic import atomic_write
 
 NO_RESPONSE = "No response."  # as nbgrader writes it
 
@@ -34,7 +36,7 @@ def entries(gradebook: Gradebook, about: dict[str, str]) -> tuple[Any, dict[str,
     return notebook, by_cell(Grade), by_cell(Comment)
 
 
-def answers_in(nb: Any, files: dict[str, str]) -> dict[str, str]:
+def answers_in(nb: Any, files: dict[str, str], nearby: dict[str, str] | None = None) -> dict[str, str]:
     """For each graded cell a digest of the answer (rule 2)."""
     code = hashlib.sha256(json.dumps(files, sort_keys=True).encode())
     found = {}
@@ -42,8 +44,10 @@ def answers_in(nb: Any, files: dict[str, str]) -> dict[str, str]:
         if cell.cell_type == "code" and cell.source.strip():
             code.update(json.dumps(cell.source).encode())
         if is_grade(cell):
+            name = cell.metadata.nbgrader.grade_id
             own = json.dumps([cell.source, cell.get("attachments", {})], sort_keys=True).encode()
-            found[cell.metadata.nbgrader.grade_id] = (digest(own) if is_solution(cell) else code.hexdigest())[:16]
+            own += (nearby or {}).get(name, "").encode()
+            found[name] = (digest(own) if is_solution(cell) else code.hexdigest())[:16]
     return found
 
 
@@ -113,6 +117,4 @@ def _last_record(history: Path, notebook: str) -> dict[str, Any]:
 
 def write_whole(path: Path, text: str) -> None:
     """Write a file so that whoever reads it finds all of it or none."""
-    new = path.with_name(path.name + ".new")
-    new.write_text(text, encoding="utf-8", errors="backslashreplace")
-    new.replace(path)
+    atomic_write(path, text)

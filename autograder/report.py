@@ -26,6 +26,7 @@ from autograder.judge import Cell, Limits, judge_cells
 from autograder.sandbox import Limits as Bounds
 from autograder.sandbox import confined
 from faultlab import badge
+from faultlab.atomic import atomic_write
 from faultlab.i18n import LANGUAGES, N_, _, language, speaking
 from faultlab.widgets.kit.page import Recording, page
 
@@ -220,10 +221,8 @@ def put(course: Course, path: Path, data: bytes) -> Iterator[str]:
         path.rename(kept)
         yield _("Your copy is kept in {path}.", path=course.shown(kept))
     # In the record before it is in its place: interrupted in between, the next run finds a file that it does not know.
-    written.write_text(json.dumps(known | {path.name: _digest(data)}), encoding="utf-8")
-    half = path.with_name(f".{path.name}.half")
-    half.write_bytes(data)
-    half.replace(path)
+    atomic_write(written, json.dumps(known | {path.name: _digest(data)}))
+    atomic_write(path, data)
     yield course.shown(path)
 
 

@@ -7,14 +7,15 @@ to the same names, and this file needs neither.
 from __future__ import annotations
 
 import datetime
-import glob
 import json
 import os
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from autograder import handed_in, submission
+from autograder import submission, versions
+from autograder.student_ids import Spellings
+from faultlab.console import escape_controls
 from faultlab.i18n import N_
 
 UNGRADABLE, WAITING, PENDING, GRADED = "ungradable", "grader error", "manual grading pending", "graded"
@@ -133,7 +134,9 @@ def status_of(submission: Any, complete: bool) -> str:
 
 def as_text(value: Any) -> Any:
     """A name for a table that a spreadsheet opens: it takes what begins with one of these signs for a formula."""
-    return f"'{value}" if isinstance(value, str) and value.startswith(("=", "+", "-", "@", "\t", "\r")) else value
+    if not isinstance(value, str):
+        return value
+    return escape_controls(f"'{value}" if value.startswith(("=", "+", "-", "@", "\t", "\r")) else value)
 
 
 def rows(gradebook: Any, course: Any, only: tuple[str, str] | None = None) -> Iterator[dict[str, Any]]:
@@ -147,7 +150,8 @@ def rows(gradebook: Any, course: Any, only: tuple[str, str] | None = None) -> It
         points = {c.name: c.max_score for n in assignment.notebooks for c in [*n.grade_cells, *n.task_cells]}
         ungraded = [Part(name, 0.0, most, True) for name, most in points.items()]
         there = _collected(course, assignment.name, only[1] if only else None)
-        sent = _in_exchange(course, assignment.name, only[1] if only else None)
+        spellings = Spellings([*known, *sorted(there)])
+        sent = _in_exchange(course, assignment.name, spellings)
         for student in [only[1]] if only else sorted({*known, *there, *sent}):
             row = {"assignment": assignment.name, "student_id": student, "max_score": assignment.max_score}
             row |= {"duedate": assignment.duedate, "timestamp": "", "late_submission_penalty": 0.0}
@@ -178,7 +182,8 @@ def rows(gradebook: Any, course: Any, only: tuple[str, str] | None = None) -> It
                 score = sum(part.score for part in row["parts"])
                 row |= {"raw_score": score, "score": max(0.0, score - penalty)}
                 submitted = Path(course.format_path(course.submitted_directory, student, assignment.name))
-                is_newer = graded.timestamp and sent.get(student, graded.timestamp) > graded.timestamp
+                is_sent = graded.timestamp and student in sent
+                is_newer = is_sent and _is_superseded(course, submitted, graded.timestamp, sent[student])
                 if is_newer or _is_replaced(submitted, folder, expected):
                     row["status"] = OUTDATED
             yield row
@@ -194,7 +199,8 @@ def _late(graded: Any, due: datetime.datetime | None) -> datetime.timedelta | No
 
 def handed_in_by(course: Any, assignment: str) -> set[str]:
     """Whose work for the assignment is here, also if the gradebook has never heard of it."""
-    return _collected(course, assignment) | _in_exchange(course, assignment, None).keys()
+    there = _collected(course, assignment)
+    return there | _in_exchange(course, assignment, Spellings(sorted(there))).keys()
 
 
 def _collected(course: Any, assignment: str, only: str | None = None) -> set[str]:
@@ -204,21 +210,14 @@ def _collected(course: Any, assignment: str, only: str | None = None) -> set[str
     return set(submission.students(place.parent.parent, assignment))
 
 
-def _in_exchange(course: Any, assignment: str, student: str | None) -> dict[str, datetime.datetime]:
-    """Whose work lies in the exchange, collected or not, and when it came that counts: the last."""
-    inbound = Path(str(course.config.Exchange.root)) / course.course_id / "inbound"
-    last: dict[str, str] = {}
-    # <student>+<assignment>+<time>+<random text>
-    for path in inbound.glob(f"{glob.escape(student) if student else '*'}+{assignment}+*"):
-        one, _assignment, rest = path.name.partition(f"+{assignment}+")
-        last[one] = max(last.get(one, ""), rest.partition("+")[0])
-    found = {}
-    for one, time in last.items():
-        try:
-            found[one] = handed_in.time_in(time)
-        except (ValueError, OverflowError):
-            found[one] = datetime.datetime.min
+def _in_exchange(course: Any, assignment: str, spellings: Spellings) -> dict[str, versions.Version]:
+    """Each learner's latest submission in the exchange, collected or not."""
+    sent = versions.in_exchange(Path(str(course.config.Exchange.root), course.course_id, "inbound"), assignment)
+    return {student: theirs[-1] for student, theirs in versions.by_student(sent, spellings).items()}
+
+
+def _is_superseded(course: Any, submitted: Path, time: datetime.datetime, latest: versions.Version) -> bool:
+    """Whether the exchange has newer, different work that the next collection will take."""
     if course.config.ExchangeCollect.get("before_duedate"):
-        # Then a later one does not count, and the grade is of the right one.
-        found = dict.fromkeys(found, datetime.datetime.min)
-    return found
+        return False
+    return latest.time > time and not versions.same_work(submitted, [latest])

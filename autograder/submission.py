@@ -23,6 +23,7 @@ from importlib.machinery import PathFinder
 from pathlib import Path
 
 from autograder import doctor
+from faultlab.atomic import atomic_write
 from faultlab.i18n import N_, _
 
 # More than people hand in: modules, tables, a small data set. The sandbox has room for four times as much.
@@ -218,6 +219,12 @@ def digest(data: bytes) -> str:
     return hashlib.sha256(data).hexdigest()
 
 
+def file_digest(path: Path) -> str:
+    """Like `digest`, without holding the file in memory."""
+    with path.open("rb") as file:
+        return hashlib.file_digest(file, "sha256").hexdigest()
+
+
 # Names
 
 
@@ -240,13 +247,13 @@ def settle_names(folder: Path, expected: list[str]) -> None:
             if not is_copy or not others:
                 continue
         if only is not None:
-            path.write_bytes(only.read_bytes())
+            atomic_write(path, only.read_bytes())
             known[path.name] = digest(path.read_bytes())
-            (folder / COPIES).write_text(json.dumps(known), encoding="utf-8")
+            atomic_write(folder / COPIES, json.dumps(known))
         else:
             there = others or [p for p in entries(folder) if p.name != path.name or p.parent != folder]
             found = [readable(p.relative_to(folder)) for p in there]
-            path.write_text(json.dumps({doctor.MISSING: found}), encoding="utf-8")
+            atomic_write(path, json.dumps({doctor.MISSING: found}))
 
 
 def copies(folder: Path) -> dict[str, str]:

@@ -68,6 +68,9 @@ class Run:
                 self._grade_all(judges, todo, total, regrade)
         if whole_class:
             regrade.end()
+        rows = course.rows(None if whole_class else (assignment, students[0]))
+        for line in late.replaced_on_time(course, assignment, rows):
+            self.say(line)
         course.fetch_feedback(assignment)
 
     def _grade_all(self, judges: Judges, students: list[str], total: int, regrade: Regrade) -> None:

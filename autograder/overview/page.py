@@ -18,6 +18,7 @@ from autograder.overview import similarity
 from autograder.overview.mistakes import Mistakes
 from autograder.progress import score_of
 from autograder.tasks import tasks_in
+from faultlab.atomic import atomic_write
 from faultlab.checks.judging import NOT_ATTEMPTED, PARTLY, STATUS_NAMES, WRONG
 from faultlab.i18n import _, language, number
 
@@ -135,5 +136,5 @@ def write_overview(course: Course, assignment: str) -> Path:
     )
     path = course.grading / "overview" / f"{assignment}.html"
     path.parent.mkdir(exist_ok=True)
-    path.write_text(page, encoding="utf-8", errors="replace")
+    atomic_write(path, page.encode("utf-8", "replace"))
     return path

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import hashlib
 import os
 import secrets
 import shutil
@@ -48,3 +49,18 @@ def output_path(path: Path | str) -> Iterator[Path]:
         return
     with atomic_path(os.path.realpath(path) if os.path.islink(path) else path) as temporary:
         yield temporary
+
+
+@contextlib.contextmanager
+def atomic_folder(path: Path | str) -> Iterator[Path]:
+    """Yield a hidden path at which to create a folder, then rename it to `path`, which must not exist yet."""
+    # The name is the same on every attempt, so the next one removes what a killed process left. It doesn't contain
+    # the real name, which nbgrader would mistake for a submission.
+    temporary = Path(path).with_name(f".{hashlib.sha256(os.fsencode(path)).hexdigest()[:12]}.tmp")
+    shutil.rmtree(temporary, ignore_errors=True)
+    temporary.parent.mkdir(parents=True, exist_ok=True)
+    try:
+        yield temporary
+        temporary.rename(path)
+    finally:
+        shutil.rmtree(temporary, ignore_errors=True)

@@ -30,6 +30,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from faultlab import layout
+from faultlab.atomic import atomic_write
 from faultlab.console import show_everything
 
 if TYPE_CHECKING:
@@ -343,7 +344,7 @@ def build_instructors_version(text: Path, root: Path) -> None:
     for language in LANGUAGES:
         path = root / "build" / "source" / language / source.name / f"{source.name}.ipynb"
         path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_text(as_text(in_language(source, language)), encoding="utf-8", newline="\n")
+        atomic_write(path, as_text(in_language(source, language)))
 
 
 def build_all(root: Path | str = ROOT, check: bool = False) -> Report:
@@ -365,7 +366,7 @@ def build_all(root: Path | str = ROOT, check: bool = False) -> Report:
         report.written.append(name)
         if not check:
             path.parent.mkdir(parents=True, exist_ok=True)
-            path.write_text(text, encoding="utf-8", newline="\n")
+            atomic_write(path, text)
     if not check:
         for name in report.stale:
             (root / name).unlink()

@@ -7,6 +7,7 @@ then stops with an error in the middle of a result. Here such a character is rep
 from __future__ import annotations
 
 import codecs
+import re
 import sys
 
 INSTEAD = {
@@ -26,6 +27,15 @@ INSTEAD = {
     "\u202f": " ",
     "\u2009": " ",
 }
+
+
+# Control characters other than tab and newline, and the Unicode overrides that reverse the direction of text.
+CONTROL = re.compile("[\x00-\x08\x0b-\x1f\x7f-\x9f\u202a-\u202e\u2066-\u2069]")
+
+
+def escape_controls(text: str) -> str:
+    """Spell out control characters, so that a learner's text or file name can't send commands to a terminal."""
+    return CONTROL.sub(lambda match: ascii(match[0])[1:-1], text.replace("\r\n", "\n"))
 
 
 def _replace(error: UnicodeError) -> tuple[str, int]:

@@ -24,6 +24,8 @@ from dataclasses import dataclass, field
 from enum import Enum, auto
 from pathlib import Path, PurePosixPath
 
+from faultlab.atomic import atomic_path
+
 VERSION = 1
 
 
@@ -232,15 +234,8 @@ def _numbered(folder: PurePosixPath, stem: str, suffix: str) -> Iterator[str]:
 def _write(path: Path, data: bytes, like: Path | None = None) -> None:
     """Write a whole file or none; with `like`, as old as that one."""
     path.parent.mkdir(parents=True, exist_ok=True)
-    half = path.with_name(f".{path.name}.half")
-    try:
-        half.write_bytes(data)
+    with atomic_path(path) as temporary:
+        temporary.write_bytes(data)
         if like is not None:
             about = like.stat()
-            os.utime(half, ns=(about.st_atime_ns, about.st_mtime_ns))
-        half.replace(path)
-    except OSError as error:
-        with contextlib.suppress(OSError):
-            half.unlink()
-        error.filename, error.filename2 = str(path), None
-        raise
+            os.utime(temporary, ns=(about.st_atime_ns, about.st_mtime_ns))

@@ -11,14 +11,13 @@ from concurrent.futures import ThreadPoolExecutor
 
 import psutil
 import pytest
-from click.testing import CliRunner
 
 from autograder import late
 from autograder.batch.run import time_left
-from autograder.cli import main
 from autograder.course import CourseError
 from autograder.sandbox import watch
 from faultlab.checks.judging import registry
+from tests.commands import faultlab
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.slow]
 
@@ -38,12 +37,6 @@ def cue(t, schedule):
         time.sleep(120)
 """
 SCORES = {"ann": 5, "bob": 1, "cyd": 5}
-
-
-def faultlab(*arguments, ok=True):
-    result = CliRunner().invoke(main, ["--language", "en", *arguments])
-    assert (result.exit_code == 0) is ok, result.output
-    return result.output
 
 
 @pytest.fixture
@@ -211,12 +204,12 @@ def test_a_gradebook_moves_to_postgresql_and_back_with_all_that_people_gave(cour
 # What has changed
 
 
-def test_the_same_work_once_more_gets_its_new_time_and_is_not_judged_again(course):
+def test_the_same_work_once_more_keeps_its_first_timestamp_and_is_not_judged_again(course):
     faultlab("grade", "counter", "--student", "ann")
+    first = course.grades()["ann"]["timestamp"]
     course.hand_in("ann", course.filled(), when="2026-02-02 00:00:00")
-    assert "[1/1] ann" in faultlab("grade", "counter", "--student", "ann")
-    assert course.grades()["ann"]["timestamp"] == datetime.datetime(2026, 2, 2) and times_judged(course, "ann") == 1
-    assert "2026-02-02" in (course.root / "grading/feedback/ann/counter/timestamp.txt").read_text()
+    assert "1 graded already" in faultlab("grade", "counter", "--student", "ann")
+    assert course.grades()["ann"]["timestamp"] == first and times_judged(course, "ann") == 1
 
 
 def test_a_grade_is_not_final_once_other_work_has_been_imported(course):

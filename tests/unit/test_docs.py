@@ -99,6 +99,14 @@ def test_the_limits_of_the_sandbox_are_those_that_are_told():
     }
 
 
+def test_the_limits_on_written_answers_match_the_code():
+    from autograder import doctor, images, instructions
+
+    assert f"up to {images.IMAGE_MB_MAX} MB each and {images.IMAGES_PER_CELL_MAX} per cell" in TEXTS["docs/learners.md"]
+    assert f"must fit in {doctor.BYTES_MAX // 1_000_000} MB" in TEXTS["docs/learners.md"]
+    assert f"wrote {instructions.ESSAY_WORDS} words or more" in TEXTS["docs/instructors.md"]
+
+
 def test_the_private_check_that_is_shown_judges(monkeypatch):
     monkeypatch.setattr(registry, "CHECKS", dict(registry.CHECKS))
     (source,) = (code for _language, code in CODE_BLOCK.findall(TEXTS["docs/instructors.md"]) if "@register" in code)

@@ -1,0 +1,12 @@
+"""Run `faultlab` commands in the test's own process, which saves importing nbgrader for each one."""
+
+from click.testing import CliRunner
+
+from autograder.cli import main
+
+
+def faultlab(*arguments, ok=True):
+    # Without `color`, click strips escape codes that a real terminal would receive.
+    result = CliRunner().invoke(main, ["--language", "en", *arguments], color=True)
+    assert (result.exit_code == 0) is ok, result.output
+    return result.output
