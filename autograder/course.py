@@ -398,18 +398,20 @@ class Course:
         source = self.api.coursedir.db_url
         try:
             target = database.address(url)
-            if target == database.address(source):
-                return False
+            is_there = target == database.address(source)
             if source != gradebook.address_in(self.grading):
+                if is_there:
+                    return False
                 raise CourseError(_("nbgrader_config.py names the gradebook (db_url), so --db cannot move it."))
-            database.move(source, target, self.grading, self.api.coursedir.course_id)
+            # Even if it's there already: an interrupted move may have its last step left.
+            database.move(source, source if is_there else target, self.grading, self.api.coursedir.course_id)
         except database.NotMoved as error:
             raise CourseError(str(error)) from error
         except DBAPIError as error:
             why = " ".join(str(error.orig).split())
             raise CourseError(_("The gradebook was not moved: {why}", why=why)) from error
         del self.api, self.config
-        return True
+        return not is_there
 
     def graded_students(self, assignment: str) -> list[str]:
         """Students whose submissions were graded."""
