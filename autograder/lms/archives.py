@@ -4,7 +4,7 @@
 2. An archive is refused whole if it is damaged, encrypted or beyond the limits, or has a link or a path that leaves it.
    If it lies in something else it becomes a file with a `problem`, so that it costs only its sender.
 3. An inner archive with notebooks or modules counts as a folder. Any other may be data, and stays as it is.
-4. Hidden files, and what systems and Python leave behind, are nobody's work.
+4. Files that `skipping` ignores, and files too large to unpack, don't count toward the limits.
 """
 
 from __future__ import annotations
@@ -20,13 +20,17 @@ import unicodedata
 import zipfile
 import zlib
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field, replace
 from functools import partial
 from itertools import count
 from pathlib import Path
 from typing import Any
 
+from autograder import doctor
 from autograder.course import CourseError
+from autograder.lms import skipping
+from autograder.lms.canvas_names import UUID
+from autograder.lms.skipping import LITTER as LITTER
 from autograder.lms.text import OF_FILE_NAMES, encoding_of
 from faultlab.i18n import N_, _
 
@@ -36,8 +40,11 @@ INNER_BYTES_MAX, INNER_FILES_MAX = 200 * MB, 10_000
 FILE_BYTES_MAX = 100 * MB
 DEPTH_MAX = 4
 FOLDERS_MAX = 30
-ARCHIVE = re.compile(r"\.(zip|tar|tgz|tbz2|txz|tar(-\d+| ?\(\d+\))?\.(gz|bz2|xz))$", re.IGNORECASE)
-LITTER = {"__macosx", "__pycache__", "thumbs.db", "desktop.ini", "venv"}
+# Skipping a tar's member still means decompressing it, so ignored files have a limit too, this many times higher.
+TAR_SCAN_FACTOR = 10
+ARCHIVE = re.compile(rf"\.(zip|tar|tgz|tbz2|txz|tar(-\d+|-{UUID}| ?\(\d+\))*\.(gz|bz2|xz))(?:{UUID})?$", re.IGNORECASE)
+# Browsers, Notepad, and Canvas add endings of their own.
+NOTEBOOK = re.compile(rf"\.ipynb(\.json|\.txt)?({UUID})?$", re.IGNORECASE)
 BROKEN = (zipfile.BadZipFile, tarfile.TarError, zlib.error, lzma.LZMAError, EOFError, ValueError, NotImplementedError)
 NO_ARCHIVE = N_("The archive is damaged, or is neither zip nor tar. Download it again, or unpack it yourself.")
 LINK = N_("{name} is a link or a special file. Only plain files are taken.")
@@ -62,19 +69,22 @@ class File:
 
     @property
     def is_notebook(self) -> bool:
-        # Browsers and Notepad add an ending of their own.
-        return self.parts[-1].lower().endswith((".ipynb", ".ipynb.json", ".ipynb.txt"))
+        return bool(NOTEBOOK.search(self.parts[-1]))
 
 
 @dataclass
 class _Room:
-    """How much may be unpacked; it counts for the room that this one lies `within` too."""
+    """How much may be unpacked; it counts for the room that this one lies `within` too.
+
+    `scanned` limits what is read from tars, ignored or not. `environments` lists the folders that were skipped."""
 
     bytes_max: int
     files_max: int
     within: _Room | None = None
     size: int = 0
     files: int = 0
+    scanned: _Room | None = None
+    environments: list[str] = field(default_factory=list)
 
     def take(self, size: int, files: int = 1) -> None:
         if self.size + size > self.bytes_max or self.files + files > self.files_max:
@@ -85,39 +95,53 @@ class _Room:
         self.size += size
         self.files += files
 
+    def scan_limit(self) -> _Room:
+        return self.scanned or _Room(TAR_SCAN_FACTOR * self.bytes_max, TAR_SCAN_FACTOR * self.files_max)
 
-def files_of(source: Path, scratch: Path) -> list[File]:
+    def inner(self) -> _Room:
+        """The limits of a nested archive. Archives inside it share its scan limit."""
+        room = _Room(INNER_BYTES_MAX, INNER_FILES_MAX, self, scanned=self.scanned, environments=self.environments)
+        room.scanned = room.scan_limit()
+        return room
+
+
+def files_of(source: Path, scratch: Path, environments: list[str] | None = None) -> list[File]:
     """All files of a folder, an archive or a notebook; their `parts` begin with its name. CourseError if it is refused.
 
-    What is unpacked lies in `scratch`."""
+    What is unpacked lies in `scratch`. The paths of skipped virtual environments are appended to `environments`."""
     places = (scratch / str(n) for n in count())
-    room = _Room(BYTES_MAX, FILES_MAX)
+    room = _Room(BYTES_MAX, FILES_MAX, environments=[] if environments is None else environments)
     whole = File((_decoded(os.fsencode(Path(os.path.abspath(source)).name)),), source)
     if source.is_dir():
-        found = [file for one in list(_walked(whole, room)) for file in _opened(one, places, room, 0)]
+        found = [
+            file for one in list(_walked(whole, os.listdir(source), room)) for file in _opened(one, places, room, 0)
+        ]
     else:
         is_plain = whole.is_notebook and not zipfile.is_zipfile(source)
         found = [whole] if is_plain else _unpacked(whole, places, room, 1)
     return sorted(found, key=lambda file: file.parts)
 
 
-def _walked(folder: File, room: _Room) -> Iterator[File]:
-    for path in sorted(folder.path.iterdir()):
-        parts = (*folder.parts, _decoded(os.fsencode(path.name)))
-        if _is_litter(parts[-1:]):
-            continue
-        room.take(0)
+def _walked(folder: File, names: list[str], room: _Room) -> Iterator[File]:
+    has_notebook = skipping.has_notebook(names)
+    for name in sorted(skipping.wanted(names)):
+        file = File((*folder.parts, _decoded(os.fsencode(name))), folder.path / name)
         try:
-            about = path.lstat()
+            about = file.path.lstat()
+            inside = os.listdir(file.path) if stat.S_ISDIR(about.st_mode) else []
+            if inside and skipping.is_environment(name, inside, has_notebook):
+                room.environments.append(file.name)
+                continue
+            room.take(0)
             if stat.S_ISDIR(about.st_mode):
-                yield from _walked(File(parts, path), room)
+                yield from _walked(file, inside, room)
             elif stat.S_ISREG(about.st_mode):
-                path.open("rb").close()
-                yield File(parts, path, problem="" if ARCHIVE.search(path.name) else _too_large(parts, about.st_size))
+                file.path.open("rb").close()
+                yield replace(file, problem="" if ARCHIVE.search(name) else _too_large(file.parts, about.st_size))
             else:
-                yield File(parts, path, problem=_(LINK, name=parts[-1]))
+                yield replace(file, problem=_(LINK, name=file.parts[-1]))
         except OSError as error:
-            yield File(parts, path, problem=f"{parts[-1]}: {error.strerror}")
+            yield replace(file, problem=f"{file.parts[-1]}: {error.strerror}")
 
 
 def _opened(file: File, places: Iterator[Path], room: _Room, depth: int) -> list[File]:
@@ -127,10 +151,12 @@ def _opened(file: File, places: Iterator[Path], room: _Room, depth: int) -> list
     try:
         if depth >= DEPTH_MAX:
             raise CourseError(_("More than {n} archives lie one inside another.", n=DEPTH_MAX))
-        inside = _unpacked(file, places, _Room(INNER_BYTES_MAX, INNER_FILES_MAX, room) if depth else room, depth + 1)
+        inside = _unpacked(file, places, room.inner() if depth else room, depth + 1)
     except CourseError as error:
         return [File(file.parts, file.path, file.packed, f"{file.parts[-1]}: {error}")]
-    return inside if any(one.is_notebook or one.problem or one.name.endswith(".py") for one in inside) else [file]
+    if any(one.is_notebook or one.problem or one.name.endswith(".py") for one in inside):
+        return inside
+    return [replace(file, problem=_too_large(file.parts, file.path.stat().st_size)) if file.packed else file]
 
 
 def _unpacked(archive: File, places: Iterator[Path], room: _Room, depth: int) -> list[File]:
@@ -139,8 +165,9 @@ def _unpacked(archive: File, places: Iterator[Path], room: _Room, depth: int) ->
         # By its beginning: `is_zipfile` says yes to a tar whose last member is a zip.
         members = _of_zip if stream.read(4) in (b"PK\3\4", b"PK\5\6") else _of_tar
     try:
-        for parts, size, opened in members(archive.path, room):
-            file = File((*archive.parts, *parts), next(places), True, _too_large(parts, size))
+        for parts, size, opened in members(archive, room):
+            problem = "" if _is_unpacked(parts, size, room) else _too_large(parts, size)
+            file = File((*archive.parts, *parts), next(places), True, problem)
             if not file.problem:
                 with opened() as packed, file.path.open("wb") as target:
                     shutil.copyfileobj(packed, target)
@@ -153,22 +180,22 @@ def _unpacked(archive: File, places: Iterator[Path], room: _Room, depth: int) ->
     return [file for one in found for file in _opened(one, places, room, depth)]
 
 
-def _of_zip(path: Path, room: _Room) -> Iterator[Member]:
-    """A zip has a table of contents, so it is refused before anything is unpacked."""
-    with zipfile.ZipFile(path) as archive:
+def _of_zip(file: File, room: _Room) -> Iterator[Member]:
+    with zipfile.ZipFile(file.path) as archive:
         infos = archive.infolist()
-        room.take(sum(info.file_size for info in infos), len(infos))
         # Bit 11 promises UTF-8. Without it zipfile assumes cp437, and Windows has used the code page of its country.
         names = [info.orig_filename.encode("utf-8" if info.flag_bits & 0x800 else "cp437") for info in infos]
         page = encoding_of(b"/".join(name for name in names if not _is_utf8(name)), OF_FILE_NAMES)
-        members: list[Member] = []
+        listed = []
         for info, name in zip(infos, names, strict=True):
             # A damaged length makes the next entries a part of this one, and zipfile does not miss them.
             if b"PK\1\2" in name + info.extra + info.comment:
                 raise zipfile.BadZipFile
-            parts = _parts(_decoded(name, page))
-            if name.endswith((b"/", b"\\")) or _is_litter(parts):
-                continue
+            listed.append(
+                (_parts(_decoded(name, page)), None if name.endswith((b"/", b"\\")) else info.file_size, info)
+            )
+        members: list[Member] = []
+        for parts, size, info in _selected(file, listed, room):
             if info.flag_bits & 1:
                 raise CourseError(_("The archive has a password. Unpack it yourself, and import the folder."))
             if stat.S_ISLNK(info.external_attr >> 16):
@@ -176,32 +203,49 @@ def _of_zip(path: Path, room: _Room) -> Iterator[Member]:
             # zipfile lacks Deflate64, and unpacks bzip2 and LZMA without a bound on memory.
             if info.compress_type not in (zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED):
                 raise CourseError(_("The zip is not packed by Deflate. Unpack it yourself, and import the folder."))
-            members.append((parts, info.file_size, partial(archive.open, info)))
+            members.append((parts, size, partial(archive.open, info)))
         yield from members
 
 
-def _of_tar(path: Path, room: _Room) -> Iterator[Member]:
-    with tarfile.open(path, encoding="utf-8") as archive:
+def _of_tar(file: File, room: _Room) -> Iterator[Member]:
+    """Reads the tar twice, because the file that marks an environment may come after the environment's other files."""
+    scanned = room.scan_limit()
+    with tarfile.open(file.path, encoding="utf-8") as archive:
+        listed = []
         for info in archive:
-            room.take(max(0, info.size))
+            scanned.take(max(0, info.size))
             parts = _parts(_decoded(info.name.encode("utf-8", "surrogateescape")))
-            if info.isdir() or _is_litter(parts):
-                continue
-            if not info.isfile():
-                raise CourseError(_(LINK, name="/".join(parts)))
-            yield parts, info.size, partial(archive.extractfile, info)
+            listed.append((parts, None if info.isdir() else max(0, info.size), info))
         # tarfile takes a damaged header for the end, and stops before gzip's checksum. A whole tar ends in zeros.
         rest = archive.fileobj.read(MB) if archive.fileobj else b""
         if not rest or any(rest):
             raise tarfile.ReadError
+        for parts, size, info in _selected(file, listed, room):
+            if not info.isfile():
+                raise CourseError(_(LINK, name="/".join(parts)))
+            yield parts, size, partial(archive.extractfile, info)
+
+
+def _selected(archive: File, listed: list[tuple[Parts, int | None, Any]], room: _Room) -> list[tuple[Parts, int, Any]]:
+    """The members that aren't ignored or folders (size None). Checks the limits before anything is unpacked."""
+    listing = skipping.Listing((parts for parts, _size, _info in listed), FOLDERS_MAX)
+    kept = [(parts, size, info) for parts, size, info in listed if size is not None and listing.keeps(parts)]
+    room.environments += ["/".join((*archive.parts, *parts)) for parts in listing.environments]
+    if any(len(parts) > FOLDERS_MAX for parts, _size, _info in kept):
+        raise CourseError(_("More than {n} folders lie one inside another.", n=FOLDERS_MAX))
+    room.take(sum(size for parts, size, _info in kept if _is_unpacked(parts, size, room)), len(kept))
+    return kept
+
+
+def _is_unpacked(parts: Parts, size: int, room: _Room) -> bool:
+    """A nested archive may exceed the limit for one file, since most of it may turn out to be ignored."""
+    return size <= FILE_BYTES_MAX or (bool(ARCHIVE.search(parts[-1])) and size <= room.bytes_max)
 
 
 def _parts(name: str) -> Parts:
     parts = tuple(part for part in re.split(r"[/\\]", name) if part not in ("", "."))
     if ".." in parts or (parts and re.match(r"[/\\]|[A-Za-z]:", name)):
         raise CourseError(_("The path {name} leaves the archive's folder.", name=name[:200]))
-    if len(parts) > FOLDERS_MAX:
-        raise CourseError(_("More than {n} folders lie one inside another.", n=FOLDERS_MAX))
     return parts
 
 
@@ -214,11 +258,10 @@ def _decoded(name: bytes, page: str = "") -> str:
     return "".join(c if c.isprintable() else " " for c in unicodedata.normalize("NFC", text))
 
 
-def _is_litter(parts: Parts) -> bool:
-    return not parts or parts[-1].endswith(".pyc") or any(p.startswith(".") or p.lower() in LITTER for p in parts)
-
-
 def _too_large(parts: Parts, size: int) -> str:
     if size <= FILE_BYTES_MAX:
         return ""
-    return f"{parts[-1]}: " + _("The file has more than {mb} MB.", mb=FILE_BYTES_MAX // MB)
+    if NOTEBOOK.search(parts[-1]):
+        return f"{parts[-1]}: {doctor.too_large(size)}"
+    text = N_("The file is {mb} MB, and the limit is {limit} MB. Import the work without it.")
+    return f"{parts[-1]}: " + _(text, mb=doctor.megabytes(size, FILE_BYTES_MAX), limit=FILE_BYTES_MAX // MB)

@@ -4,7 +4,8 @@
 2. It gets only learners whom it can match: Moodle gives up the whole file at any other. Those are named.
 3. What it matches by is written as it is. Any other name that a spreadsheet would compute gets an apostrophe.
 
-Sources: Moodle's "Grade import" and grade/import/csv/classes/load_data.php; Canvas's lib/gradebook_importer.rb.
+Sources: Moodle's "Grade import", grade/import/csv/classes/load_data.php, grade/import/grade_import_form.php;
+Canvas's lib/gradebook_importer.rb.
 """
 
 from __future__ import annotations
@@ -12,6 +13,8 @@ from __future__ import annotations
 import csv
 import io
 import re
+import shutil
+import tempfile
 from collections import Counter
 from dataclasses import dataclass, field, replace
 from pathlib import Path
@@ -19,8 +22,10 @@ from typing import Any
 
 from autograder import block, progress, standing, submission
 from autograder.course import Course, CourseError
+from autograder.lms import case_variants
 from autograder.lms.people import Person
 from autograder.lms.records import COLUMNS, Records
+from faultlab.atomic import output_path
 from faultlab.i18n import N_, _, language
 
 OUR_PLUGIN = "autograder.grades.StatusExport"
@@ -30,9 +35,9 @@ SCORES = ("raw_score", "late_submission_penalty", "score", "max_score", "status"
 PLAIN = ("assignment", "duedate", "timestamp", *NAMES, *SCORES)
 # A key, the title of its column, and what Moodle's "Map to" calls it.
 MOODLE_KEYS = (
-    ("email", "Email address", "useremail"),
-    ("login", "Username", "username"),
-    ("number", "ID number", "useridnumber"),
+    ("email", "Email address", N_("Email address")),
+    ("login", "Username", N_("Username")),
+    ("number", "ID number", N_("ID number")),
 )
 BLOCK = "block"
 # What a spreadsheet takes for a number or a date: 007, 1e5, 3-2.
@@ -91,19 +96,35 @@ def export_grades(
 def _write_plain(course: Course, rows: Rows, path: Path, assignment: str | None, whole: bool) -> None:
     config = course.config
     if whole:
-        progress.write_blocks(rows, path)
+        with output_path(path) as temporary:
+            progress.write_blocks(rows, temporary)
     elif config.ExportApp.plugin_class != OUR_PLUGIN or any(config.get(section) for section in PLUGIN_SETTINGS):
         if assignment:
             config.ExportPlugin.assignment = [assignment]
-        course.export(path)
+        _write_with_plugin(course, path)
     else:
         _write(path, [list(PLAIN), *([standing.as_text(row[key]) for key in PLAIN] for row in rows)], "utf-8", ",")
+
+
+def _write_with_plugin(course: Course, path: Path) -> None:
+    """Run the plugin in a scratch folder, under the real file name: it may check the extension or write other files."""
+    with tempfile.TemporaryDirectory() as scratch:
+        if path.is_file():
+            shutil.copyfile(path, Path(scratch, path.name))
+        course.export(Path(scratch, path.name))
+        for written in Path(scratch).iterdir():
+            if written.is_dir():
+                shutil.copytree(written, path.with_name(written.name), dirs_exist_ok=True)
+            else:
+                with output_path(path.with_name(written.name)) as temporary:
+                    temporary.write_bytes(written.read_bytes())
 
 
 def _write(path: Path, table: Table, encoding: str, separator: str) -> None:
     text = io.StringIO()
     csv.writer(text, delimiter=separator).writerows(table)
-    path.write_bytes(text.getvalue().encode(encoding, "replace"))
+    with output_path(path) as temporary:
+        temporary.write_bytes(text.getvalue().encode(encoding, "replace"))
 
 
 def _never_graded(course: Course, rows: Rows) -> Rows:
@@ -161,15 +182,17 @@ def _of_block(rows: Rows) -> Table:
 
 
 def _for_lms(course: Course, rows: Rows, target: str, whole: bool, remarks: list[str]) -> Table:
+    known = Records.read(course).people.known
+    everybody = {
+        student: replace(known.get(student) or Person(student), **{name: row[name] for name in COLUMNS if row[name]})
+        for student, row in {row["student_id"]: row for row in rows}.items()
+    }
+    rows = case_variants.merge(rows, everybody, course.grading / "submitted", remarks)
     grades = _finished_blocks(rows) if whole else _finished(rows)
     if not grades.scores:
-        raise CourseError(_("No grade is finished yet. `faultlab progress` shows what waits, for you or the grader."))
-    known = Records.read(course).people.known
-    people = [
-        replace(known.get(student) or Person(student), **{column: row[column] for column in COLUMNS if row[column]})
-        for student, row in sorted({row["student_id"]: row for row in rows}.items())
-        if student in grades.scores
-    ]
+        text = N_("No grade is finished yet. `faultlab progress` shows what waits, for you or the grader.")
+        raise CourseError(remarks[0] if remarks else _(text))
+    people = [everybody[student] for student in sorted(grades.scores)]
     table, matched = _moodle(people, grades, remarks) if target == "moodle" else _canvas(people, grades)
     if unmatched := sorted(grades.scores.keys() - {person.id for person in matched}):
         text = N_("Left out, because {lms} could not match them: {names}. Give its list to `faultlab import --roster`.")
@@ -215,7 +238,11 @@ def _moodle(people: list[Person], grades: Grades, remarks: list[str]) -> tuple[T
     key, title, map_to = max(MOODLE_KEYS, key=lambda one: len(_keys(people, one[0])))
     keys = _keys(people, key)
     matched = [person for person in people if person.id in keys]
-    remarks.append(_('In Moodle, map from "{column}" to "{field}".', column=title, field=map_to))
+    text = N_(
+        'In Moodle, set "Map from" to "{column}" and "Map to" to "{field}". Under "Grade item mappings", choose a '
+        'grade item or "New grade item" for {names}. Columns left at the default, "Ignore", aren\'t imported.'
+    )
+    remarks.append(_(text, column=title, field=_(map_to), names=", ".join(grades.points)))
     if any(score > 100 for scores in grades.scores.values() for score in scores.values()):
         remarks.append(_("Some grades are above 100. Moodle takes these only if the site allows unlimited grades."))
     # For a new grade item, only a dash is no grade.

@@ -1,7 +1,8 @@
 """`faultlab import`: from what came to submissions that `faultlab grade` finds.
 
-Everything is read and decided before anything is written. Then the learners are recorded, and only then their work is
-placed, so that an import which was cut off gives the same ids when it is called again.
+Everything is read and decided before anything is written. Then the learners and the planned work are recorded, and only
+then is the work placed. After a kill, the next import assigns the same ids and can tell which submissions have been
+corrected in the meantime.
 """
 
 from __future__ import annotations
@@ -21,16 +22,18 @@ from autograder.lms.archives import File, files_of
 from autograder.lms.layouts import Parcel, Sorter
 from autograder.lms.notebooks import Reader, Work
 from autograder.lms.people import VALUE_CHARS_MAX, People, Person
-from autograder.lms.placing import Outcome, place
+from autograder.lms.placing import Outcome, finish_swaps, place, state_of, version_of
 from autograder.lms.roster import read_roster
 from faultlab.i18n import N_, _
 
 NAMES_MAX = 30
+ENVIRONMENTS_MAX = 10
 OUTCOMES = {
     Outcome.REPLACED: N_("The earlier work of these is kept in grading/replaced/: {names}."),
     Outcome.SUPERSEDED: N_(
         "Imported before and changed here since, so left as it is (--student takes it all the same): {names}."
     ),
+    Outcome.RESUBMITTED: N_("Unchanged work keeps its earlier time (use --student to change the time): {names}."),
 }
 # By student and assignment, what claims that folder.
 Plan = dict[tuple[str, str], list[tuple[Parcel, Work]]]
@@ -68,7 +71,8 @@ def import_work(
     rows = read_roster(roster) if roster else []
     report = Report()
     with course.alone(wait), _scratch(course) as scratch:
-        files = _files(course, source, scratch) if source else []
+        finish_swaps(course.grading / "submitted")
+        files = _files(course, source, scratch, report) if source else []
         files = [file for file in files if not roster or os.path.abspath(file.path) != os.path.abspath(roster)]
         kept, entered = records.Records.read(course), records.students(course)
         people = kept.people = records.everybody(kept.people, entered, course.grading / "submitted")
@@ -79,9 +83,10 @@ def import_work(
         reader = Reader(course)
         parcels = Sorter(course.assignments(), people.knows, reader.answers).parcels(files)
         if student is not None and files:
+            student = people.spelling(student)
             parcels = [_all_of(student, people, parcels, files)]
         plan = _plan(parcels, reader, people, report, assignment, student, only_known=bool(roster))
-        kept.write(course)
+        _record_plan(course, plan, kept, force=student is not None)
         records.enter(course, people, entered)
         report.name(N_("New learners: {names}."), people.known.keys() - before, NAMES_MAX)
         report.name(N_("Recognised by the name alone: {names}."), people.by_name, NAMES_MAX)
@@ -105,16 +110,18 @@ def _scratch(course: Course) -> Iterator[Path]:
         shutil.rmtree(folder, ignore_errors=True)
 
 
-def _files(course: Course, source: Path, scratch: Path) -> list[File]:
+def _files(course: Course, source: Path, scratch: Path, report: Report) -> list[File]:
+    environments: list[str] = []
     try:
         if not source.is_dir() and not source.is_file():
             raise CourseError(_("There is no such file."))
         if course.grading.resolve().is_relative_to(source.resolve()):
             raise CourseError(_("The course's own grading/ is in it. Name a folder with the learners' work only."))
-        if not (files := files_of(source, scratch)):
+        if not (files := files_of(source, scratch, environments)):
             raise CourseError(_("There are no files in it."))
     except CourseError as error:
         raise CourseError(f"{source}: {error}") from error
+    report.name(N_("Skipped virtual environments and installed packages: {names}."), environments, ENVIRONMENTS_MAX)
     return files
 
 
@@ -168,6 +175,24 @@ def _plan(
     return plan
 
 
+def _record_plan(course: Course, plan: Plan, kept: records.Records, force: bool) -> None:
+    """Write the records once, ahead of all placing. Writing them after each learner would be quadratic."""
+    submitted = course.grading / "submitted"
+    for key in kept.pending:
+        kept.resolve_pending(key, state_of(submitted / key))
+    for (student, assignment), claims in plan.items():
+        key = f"{student}/{assignment}"
+        if force:
+            # The instructor's choice overrides whatever a killed import meant to place.
+            kept.resolve_pending(key, None)
+        if len(claims) == 1:
+            versions = kept.pending.setdefault(key, {})
+            # An unreadable file is reported when the work is placed.
+            with contextlib.suppress(OSError):
+                versions[version_of(claims[0][1])] = state_of(submitted / key)
+    kept.write(course)
+
+
 def _place_all(course: Course, plan: Plan, kept: records.Records, scratch: Path, report: Report, force: bool) -> None:
     done: dict[str, dict[str, Outcome]] = defaultdict(dict)
     for (student, assignment), claims in plan.items():
@@ -178,14 +203,17 @@ def _place_all(course: Course, plan: Plan, kept: records.Records, scratch: Path,
             continue
         parcel, work = claims[0]
         target = course.grading / "submitted" / student / assignment
-        before = kept.imported.setdefault(f"{student}/{assignment}", [])
+        key = f"{student}/{assignment}"
+        before = kept.imported.setdefault(key, [])
         try:
             done[assignment][student] = place(work, target, scratch, before, force)
         except OSError as error:
             if error.errno == errno.ENOSPC:
                 raise
+            del kept.pending[key]
             report.leave(parcel, f"{Path(error.filename or target).name[:100]}: {error.strerror}")
             continue
+        kept.pending[key] = {version: state for version, state in kept.pending[key].items() if version not in before}
         report.told += [f"{student}: {remark}" for remark in work.remarks]
     for assignment, outcomes in sorted(done.items()):
         times = Counter(outcomes.values())

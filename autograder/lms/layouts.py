@@ -5,7 +5,7 @@ Moodle (mod/assign/classes/downloader.php), with folders and without:
     <full name>_<participant number>_assignsubmission_file[_]/<file>
     <full name>_<participant number>_assignsubmission_file_<file>
 
-Canvas (lib/content_zipper.rb), where a second upload of a name gets -1:
+Canvas (lib/content_zipper.rb), where a repeated upload gets a suffix (see `canvas_names`):
 
     <lastfirst>[_LATE]_<user id>_<file id>_<file>
 
@@ -27,7 +27,7 @@ from autograder.lms.text import tidy
 MOODLE = re.compile(r"(?P<name>.+?)_(?P<number>\d+)_assignsubmission_[a-z]+(?:_|$|(?=\.))(?P<file>.*)")
 # A file id has three digits or more, or ann_3_2_resilience.ipynb would be the work of user 3.
 CANVAS = re.compile(
-    r"(?:(?P<name>[^\WA-ZА-Я]*?)_)??(?P<late>LATE_|late_)?(?:anon_[^\W_]+|(?P<number>[1-9]\d*))_"
+    r"(?:(?P<name>[^\WA-ZА-Я]*?)_)??(?P<late>LATE_|late_)?(?:(?P<anonymous>anon_[^\W_]+)|(?P<number>[1-9]\d*))_"
     r"(?:[1-9]\d{2,}_|(?=(?:text|link)\.html$))(?P<file>.+)"
 )
 ANONYMOUS = {"Participant", "Участник"}
@@ -50,6 +50,8 @@ class Parcel:
     files: list[File] = field(default_factory=list)
     from_lms: bool = False
     late: bool = False
+    from_canvas: bool = False
+    anonymous_id: str = ""
 
 
 class Sorter:
@@ -76,7 +78,7 @@ class Sorter:
         found: dict[str, Parcel] = {}
         for parcel in self._split(files, ()):
             # A person's folders stay apart: two groups may each have an Ivanov.
-            key = repr(parcel.sender) if parcel.from_lms and parcel.sender else parcel.where
+            key = repr(parcel.sender) if parcel.from_lms and parcel.sender else parcel.anonymous_id or parcel.where
             if found.setdefault(key, parcel) is not parcel:
                 found[key].files += parcel.files
         return list(found.values())
@@ -150,8 +152,9 @@ def _from_lms(where: str, match: re.Match[str], files: list[File]) -> Parcel:
     if match.re is MOODLE:
         sender = Person(last_name=name, participants={number: []})
         return Parcel(where, None if name in ANONYMOUS else sender, files, from_lms=True)
-    sender = Person(last_name=name, canvas=number)
-    return Parcel(where, sender if number else None, files, from_lms=True, late=bool(match["late"]))
+    known = Person(last_name=name, canvas=number) if number else None
+    late, anonymous_id = bool(match["late"]), match["anonymous"] or ""
+    return Parcel(where, known, files, from_lms=True, late=late, from_canvas=True, anonymous_id=anonymous_id)
 
 
 def _joins(file: File, flat: dict[str, Parcel]) -> bool:

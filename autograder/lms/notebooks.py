@@ -9,19 +9,19 @@
 
 from __future__ import annotations
 
-import re
 from collections import defaultdict
 from dataclasses import dataclass, field
 from pathlib import Path
 
 from autograder import doctor, handed_in, submission
 from autograder.course import Course, CourseError, trusted_in
-from autograder.lms.archives import ARCHIVE, FILE_BYTES_MAX, File, Parts
+from autograder.lms.archives import ARCHIVE, NOTEBOOK, File, Parts
+from autograder.lms.canvas_names import SUFFIX, earlier_names
 from autograder.lms.layouts import Parcel
 from faultlab.i18n import N_, _
 
 # What Canvas adds to a name that the learner has uploaded before.
-AGAIN = re.compile(r"-\d{1,2}(?=\.\w+$)")
+AGAIN = SUFFIX
 
 
 @dataclass
@@ -60,7 +60,7 @@ class Reader:
         homes = {}
         for original, files in versions.items():
             work = works[original.parent.name]
-            chosen = self._choose(files, original, work)
+            chosen = self._choose(files, original, work, parcel.from_canvas)
             work.files[original.name] = chosen.path
             homes[work.assignment] = chosen.parts[:-1]
         for work in works.values():
@@ -73,8 +73,9 @@ class Reader:
         if file.path not in self._originals:
             self._originals[file.path] = None
             try:
-                with file.path.open("rb") as stream:
-                    marks = doctor.marks(doctor.read(stream.read(FILE_BYTES_MAX)))
+                if (size := file.path.stat().st_size) > doctor.BYTES_MAX:
+                    raise doctor.Ungradable(doctor.too_large(size))
+                marks = doctor.marks(doctor.read(file.path.read_bytes()))
             except (doctor.Ungradable, RecursionError) as error:
                 self._causes[file.path] = f"{file.parts[-1]}: {error}"
                 return None
@@ -91,12 +92,14 @@ class Reader:
                 return _("{name} is neither zip nor tar. Unpack it yourself.", name=file.name)
         return _("No notebook here has the cells of an assignment. There is: {names}.", names=_listed(files))
 
-    def _choose(self, files: list[File], original: Path, work: Work) -> File:
+    def _choose(self, files: list[File], original: Path, work: Work, from_canvas: bool) -> File:
         if len(files) == 1:
             return files[0]
         cells = self.cells[original]
         filled = [f for f in files if not doctor.is_blank(doctor.examine(f.path.read_bytes(), cells), cells)] or files
         named = [file for file in filled if file.parts[-1].lower() == original.name.lower()]
+        if from_canvas and not named:
+            named = [file for file in filled if original.name.lower() in earlier_names(file.parts[-1].lower())]
         best, *rivals = named or filled
         if not all(_same(best.path, file.path) for file in rivals):
             text = N_("Several notebooks answer {name}: {names}. Import the one that counts with --student.")
@@ -126,15 +129,20 @@ class Reader:
                 name = f"other-{name}" if name.lower() in map(str.lower, counting) else name
                 if not _same(work.files.setdefault(name, file.path), file.path):
                     raise CourseError(_("Two different files have the name {name}.", name=name))
-        if parcel.sender and parcel.sender.canvas:
-            _add_first_names(work)
+        if parcel.from_canvas:
+            _add_first_names(work, list(counting.values()))
 
 
-def _add_first_names(work: Work) -> None:
-    """The notebook imports helpers, not helpers-1. Both names stay, since run-1.csv may be the learner's own."""
-    for name in sorted(work.files, key=lambda name: (len(name), name), reverse=True):
-        first = AGAIN.sub("", name)
-        if "/" not in name and not name.lower().endswith(".ipynb") and first.lower() not in submission.NOT_HANDED_IN:
+def _add_first_names(work: Work, notebooks: list[Path]) -> None:
+    """The notebook imports helpers, not helpers-1. Both names stay, since run-1.csv may be the learner's own.
+
+    If several files could have had a name, the one with the fewest suffixes gets it, then the latest upload."""
+    names = sorted((name for name in work.files if "/" not in name), key=lambda name: (len(name), name), reverse=True)
+    candidates = [(removed, first, name) for name in names for removed, first in enumerate(earlier_names(name))]
+    for _removed, first, name in sorted(candidates, key=lambda candidate: candidate[0]):
+        # A second copy of a notebook is clutter, unless the submitted notebook runs it by that name.
+        is_needed = not NOTEBOOK.search(first) or any(first.encode() in path.read_bytes() for path in notebooks)
+        if is_needed and first.lower() not in submission.NOT_HANDED_IN:
             work.files.setdefault(first, work.files[name])
 
 

@@ -5,6 +5,7 @@
    a new one with each assignment, and only that assignment's grading worksheet says whose it is.
 3. Without a key the name decides, if only one learner is known to have it. Namesakes are `Unclear`.
 4. A part of a name ("Sidorov") counts only beside a roster, if it fits one learner, and is always told.
+5. Ids that differ only in case belong to one learner. If a course has several spellings, the exact one wins.
 """
 
 from __future__ import annotations
@@ -64,6 +65,14 @@ class Person:
         return any(theirs.get(key, value) != value for key, value in self.keys)
 
 
+def same_learner(people: Collection[Person], exact: str = "") -> Person | None:
+    """If these are all spellings of one id, the entry to use: the `exact` one, or else the one from the roster."""
+    if len({person.id.casefold() for person in people}) != 1:
+        return None
+    best = min(people, key=lambda p: (p.id != exact, not p.listed, p.id != p.given, -len(p.keys), p.id))
+    return best if best.id == exact or not any(best.contradicts(person) for person in people) else None
+
+
 class People:
     """Everybody whom the course knows. `shared` has the forms of names that were seen on two people, `told` a sentence
     for each match that somebody should look at, and `by_name` the ids that nothing but the name has led to."""
@@ -80,6 +89,11 @@ class People:
     def knows(self, label: str) -> bool:
         """Whether the name of a file or folder is somebody's id, key or whole name."""
         return bool(self._labelled(label) or self._named(Person(last_name=label)))
+
+    def spelling(self, student: str) -> str:
+        """The id as the course already spells it, or unchanged if it's new."""
+        found = self._one(self._with("id", student.casefold()), exact=student)
+        return found.id if found else student
 
     def meet(self, different: Iterable[Person]) -> None:
         """Note the namesakes among people who are known to be different ones."""
@@ -125,7 +139,7 @@ class People:
     # Matching
 
     def _of_row(self, row: Person, taken: set[str]) -> Person | None:
-        if found := self._one(self._keyed(row)):
+        if found := self._one(self._keyed(row), exact=row.given):
             same = {key for key, _value in set(row.keys) & set(found.keys)}
             # The rosters of two groups may both count from 1.
             is_same = same - {"given"} or (names.agree(row.name, found.name) and not row.contradicts(found))
@@ -144,7 +158,8 @@ class People:
         if others := named - taken:
             text = N_("{name} has another address or id than {names}, and is taken for a namesake.")
             self.told.append(_(text, name=row.name, names=", ".join(sorted(others))))
-        alike = self._alike(row) | self._with("id", row.email.partition("@")[0].casefold())
+        usernames = (key.partition("@")[0].casefold() for key in (row.email, row.login))
+        alike = self._alike(row) | self._with("id", *usernames)
         free = [p for p in map(self.known.__getitem__, alike) if p.id not in taken and not row.contradicts(p)]
         free = [p for p in free if names.agree(p.name, row.name) and not row.forms() & self.shared]
         return self._likely(row, {p.id for p in free})
@@ -166,7 +181,7 @@ class People:
         before = {name for one in alike for sent in self.known[one].participants.values() for name in sent}
         if sender.participants and before.intersection(assignments):
             self.shared |= sender.forms()
-        if sender.forms() & self.shared or len(named) > 1:
+        if sender.forms() & self.shared or len({one.casefold() for one in named}) > 1:
             raise Unclear(_(NAMESAKES))
         self.by_name |= named
         return self._one(named) or self._likely(sender, alike)
@@ -178,8 +193,10 @@ class People:
             self.told.append(_(text, name=who.name or who.email, student=student))
         return found
 
-    def _one(self, ids: set[str]) -> Person | None:
+    def _one(self, ids: set[str], exact: str = "") -> Person | None:
         if len(ids) > 1:
+            if found := same_learner([self.known[one] for one in ids], exact):
+                return found
             raise Unclear(_("This fits several learners: {names}. Say who by the id.", names=", ".join(sorted(ids))))
         return next((self.known[one] for one in ids), None)
 
@@ -192,7 +209,8 @@ class People:
         found = {one for key in who.keys for one in self._with(*key)} | self._with("id", who.given.casefold())
         # Canvas's login is often the address.
         found |= self._with("email", who.login.casefold()) | self._with("login", who.email.casefold())
-        weaker = self._with("id", who.login.casefold(), who.number) | self._with("participant", *who.participants)
+        weaker = self._with("id", who.login.casefold(), who.number.casefold())
+        weaker |= self._with("participant", *who.participants)
         fitting = (p for p in map(self.known.__getitem__, weaker) if not who.contradicts(p))
         return found or {p.id for p in fitting if names.agree(p.name, who.name)}
 

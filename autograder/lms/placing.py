@@ -1,14 +1,15 @@
 """Work goes into `grading/submitted/<student>/<assignment>/`.
 
 1. The folder is made elsewhere and then renamed, so a grader finds it whole or not at all.
-2. The same contents change nothing.
-3. What lay there moves to `grading/replaced/`.
+2. The same work changes nothing, even if it was rerun or has a later time.
+3. What lay there moves to `grading/replaced/`. If that swap is interrupted, `finish_swaps` completes it.
 4. Work that was imported once does not come back over what has replaced it: the next download of the class still has
    the version that a learner has since corrected by mail.
 """
 
 from __future__ import annotations
 
+import contextlib
 import datetime
 import enum
 import json
@@ -18,7 +19,11 @@ from itertools import count
 from pathlib import Path
 
 from autograder import handed_in, submission
+from autograder.lms.canvas_names import earlier_names
 from autograder.lms.notebooks import Work
+
+# The suffix of a hidden folder next to the submission that it's about to replace.
+INCOMING = ".incoming"
 
 
 class Outcome(enum.Enum):
@@ -26,23 +31,84 @@ class Outcome(enum.Enum):
     REPLACED = enum.auto()
     SAME = enum.auto()
     SUPERSEDED = enum.auto()
+    RESUBMITTED = enum.auto()
 
 
 def place(work: Work, target: Path, scratch: Path, before: list[str], force: bool) -> Outcome:
-    """`before` has the digests of what was imported to `target`, and gets this one. `force` sets rule 4 aside."""
-    contents = _digest(work.files)
-    version = f"{contents} {work.time}".strip()
-    if not target.exists():
-        outcome = Outcome.NEW
-    elif _digest(_files(target)) == contents and work.time in ("", handed_in.written_in(target / submission.TIMESTAMP)):
+    """`before` lists the versions that were imported to `target`, and gains this one.
+
+    `force` overrides rules 2 and 4: any difference in bytes or time replaces what's there."""
+    version = version_of(work)
+    time = handed_in.written_in(target / submission.TIMESTAMP)
+    is_same_time = work.time in ("", time)
+    if target.exists() and is_same_time and _digest(_files(target)) == version.partition(" ")[0]:
         outcome = Outcome.SAME
     else:
-        outcome = Outcome.SUPERSEDED if version in before and not force else Outcome.REPLACED
-    if outcome in (Outcome.NEW, Outcome.REPLACED):
-        _swap(_made(work, scratch), target)
+        new = _made(work, scratch)
+        is_later = bool(time and work.time) and handed_in.time_in(work.time) > handed_in.time_in(time)
+        if not target.exists():
+            outcome = Outcome.NEW
+        elif force:
+            outcome = Outcome.REPLACED
+        elif (is_same_time or is_later) and submission.fingerprint(new) == submission.fingerprint(target):
+            outcome = Outcome.RESUBMITTED if is_later else Outcome.SAME
+        elif version in before or any(_was_imported_as(work, kept, before) for kept in _replaced(target)):
+            outcome = Outcome.SUPERSEDED
+        else:
+            outcome = Outcome.REPLACED
+        if outcome in (Outcome.NEW, Outcome.REPLACED):
+            _swap(new, target)
+        else:
+            shutil.rmtree(new)
     if version not in before:
         before.append(version)
     return outcome
+
+
+def version_of(work: Work) -> str:
+    """Identifies the work and its time in the import records."""
+    return f"{_digest(work.files)} {work.time}".strip()
+
+
+def state_of(target: Path) -> str:
+    """Changes whenever the submission in `target` is replaced or corrected. Empty if there's none that can be read."""
+    with contextlib.suppress(OSError):
+        if target.is_dir():
+            return f"{submission.fingerprint(target)} {handed_in.written_in(target / submission.TIMESTAMP)}"
+    return ""
+
+
+def finish_swaps(submitted: Path) -> None:
+    """Clean up after a killed import, which may have moved a submission away without putting the new one in place."""
+    for incoming in submitted.glob(f"*/.*{INCOMING}"):
+        target = incoming.with_name(incoming.name[1:].removesuffix(INCOMING))
+        if target.exists():
+            shutil.rmtree(incoming)
+        else:
+            incoming.rename(target)
+
+
+def _shelf(target: Path) -> Path:
+    return target.parents[2] / "replaced" / target.parent.name
+
+
+def _replaced(target: Path) -> list[Path]:
+    return list(_shelf(target).glob(f"{target.name}-*"))
+
+
+def _was_imported_as(work: Work, kept: Path, before: list[str]) -> bool:
+    """Whether the replaced folder `kept` came from this same upload, recorded under a different digest.
+
+    Existing records may cover a virtual environment that's now skipped, or lack a name that Canvas had changed."""
+    if handed_in.written_in(kept / submission.TIMESTAMP) != work.time:
+        return False
+    files = _files(kept)
+    restored = {first for name in files for first in earlier_names(name)} - files.keys()
+    if _digest(files) != _digest({name: path for name, path in work.files.items() if name not in restored}):
+        return False
+    everything = {path.relative_to(kept).as_posix(): path for path in kept.rglob("[!.]*") if path.is_file()}
+    everything.pop(submission.TIMESTAMP, None)
+    return f"{_digest(everything)} {work.time}".strip() in before
 
 
 def _files(folder: Path) -> dict[str, Path]:
@@ -70,13 +136,15 @@ def _swap(new: Path, target: Path) -> None:
     if not target.exists():
         new.rename(target)
         return
-    shelf = target.parents[2] / "replaced" / target.parent.name
+    shelf = _shelf(target)
     shelf.mkdir(parents=True, exist_ok=True)
     name = f"{target.name}-{datetime.datetime.now():%Y-%m-%d-%H%M%S}"
     kept = next(path for n in count() if not (path := shelf / (f"{name}-{n}" if n else name)).exists())
+    incoming = new.rename(target.with_name(f".{target.name}{INCOMING}"))
     try:
         target.rename(kept)
-        new.rename(target)
+        incoming.rename(target)
     finally:
         if not target.exists():
             kept.rename(target)
+        shutil.rmtree(incoming, ignore_errors=True)

@@ -13,6 +13,7 @@ from pathlib import Path
 
 from autograder.course import Course, CourseError
 from autograder.lms.people import People, Person
+from faultlab.atomic import atomic_path
 from faultlab.i18n import _
 
 FILE = "lms.json"
@@ -24,13 +25,17 @@ class Records:
     people: People = field(default_factory=People)
     # By "<student>/<assignment>".
     imported: dict[str, list[str]] = field(default_factory=dict)
+    # Same keys: the versions that an import was about to place, each with the state of the submission at that time.
+    pending: dict[str, dict[str, str]] = field(default_factory=dict)
 
     @classmethod
     def read(cls, course: Course) -> Records:
         path = course.grading / FILE
         try:
             data = json.loads(path.read_bytes())
-            return cls(People((Person(**one) for one in data["people"]), data["shared"]), dict(data["imported"]))
+            people = People((Person(**one) for one in data["people"]), data["shared"])
+            pending = {key: dict(versions) for key, versions in data.get("pending", {}).items()}
+            return cls(people, dict(data["imported"]), pending)
         except FileNotFoundError:
             return cls()
         except (ValueError, KeyError, TypeError, AttributeError) as error:
@@ -38,13 +43,23 @@ class Records:
 
     def write(self, course: Course) -> None:
         people = [asdict(person) for _id, person in sorted(self.people.known.items())]
-        data = {"people": people, "shared": sorted(self.people.shared), "imported": self.imported}
-        half = course.grading / f".{FILE}"
-        with half.open("w", encoding="utf-8", errors="backslashreplace") as file:
+        data: dict[str, object] = {"people": people, "shared": sorted(self.people.shared), "imported": self.imported}
+        data["pending"] = {key: versions for key, versions in self.pending.items() if versions}
+        with (
+            atomic_path(course.grading / FILE) as temporary,
+            temporary.open("w", encoding="utf-8", errors="backslashreplace") as file,
+        ):
             json.dump(data, file, ensure_ascii=False, indent=1)
             file.flush()
             os.fsync(file.fileno())
-        half.replace(course.grading / FILE)
+
+    def resolve_pending(self, key: str, state: str | None) -> None:
+        """Count a pending version as imported if the submission has changed since: it was placed, or corrected."""
+        for version, then in list(self.pending.get(key, {}).items()):
+            if then != state:
+                del self.pending[key][version]
+                if version not in self.imported.setdefault(key, []):
+                    self.imported[key].append(version)
 
 
 def students(course: Course) -> dict[str, dict[str, str | None]]:

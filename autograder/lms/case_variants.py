@@ -1,0 +1,57 @@
+"""Ids that differ only in case, such as AB1234 from a roster and ab1234 from the exchange.
+
+A gradebook may contain both. An LMS knows one learner, so an export gives that learner the grades of both ids.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+from autograder import standing
+from autograder.lms.people import KEYS, Person, same_learner
+from autograder.lms.records import COLUMNS
+from faultlab.i18n import N_, _
+
+Row = dict[str, Any]
+CONFLICT = N_(
+    "{names} are one learner, and each has work for {name}, so that grade wasn't exported. Move the {name} folder "
+    "that shouldn't count out of grading/submitted/<student>/, then export again."
+)
+
+
+def merge(rows: list[Row], people: dict[str, Person], submitted: Path, remarks: list[str]) -> list[Row]:
+    """The rows, with one id for each learner. That id's entry in `people` gains the keys of the other spellings."""
+    groups = defaultdict(list)
+    for person in people.values():
+        groups[person.id.casefold()].append(person)
+    main_ids = {}
+    for group in groups.values():
+        if main := same_learner(group):
+            main_ids.update({person.id: main.id for person in group})
+            fields = (*KEYS, *COLUMNS, "section")
+            values = {key: value for p in (*group, main) for key in fields if (value := getattr(p, key))}
+            people[main.id] = replace(main, **values)
+    versions = defaultdict(list)
+    for row in rows:
+        versions[main_ids.get(row["student_id"], row["student_id"]), row["assignment"]].append(row)
+    return [{**_counting(found, submitted, remarks), "student_id": one} for (one, _name), found in versions.items()]
+
+
+def _counting(rows: list[Row], submitted: Path, remarks: list[str]) -> Row:
+    """Choose among one learner's rows for an assignment. If that's ambiguous, the grade is withheld."""
+    with_work = [row for row in rows if row["status"] != standing.NOT_SUBMITTED] or rows
+    if len({(row["status"], row["score"]) for row in with_work}) == 1:
+        return with_work[0]
+    present = [
+        row
+        for row in with_work
+        if row["status"] == standing.NOT_COLLECTED or (submitted / row["student_id"] / row["assignment"]).is_dir()
+    ]
+    if len(present) == 1:
+        return present[0]
+    first = with_work[0]
+    remarks.append(_(CONFLICT, names=", ".join(sorted(r["student_id"] for r in with_work)), name=first["assignment"]))
+    return {**first, "status": standing.NOT_GRADED, "score": None}
