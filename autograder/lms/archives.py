@@ -108,7 +108,7 @@ class _Room:
 def files_of(source: Path, scratch: Path, environments: list[str] | None = None) -> list[File]:
     """All files of a folder, an archive or a notebook; their `parts` begin with its name. CourseError if it is refused.
 
-    What is unpacked lies in `scratch`. The paths of skipped virtual environments are appended to `environments`."""
+    Archives are unpacked into `scratch`. The paths of skipped virtual environments are appended to `environments`."""
     places = (scratch / str(n) for n in count())
     room = _Room(BYTES_MAX, FILES_MAX, environments=[] if environments is None else environments)
     whole = File((_decoded(os.fsencode(Path(os.path.abspath(source)).name)),), source)

@@ -183,16 +183,16 @@ def _of_block(rows: Rows) -> Table:
 
 def _for_lms(course: Course, rows: Rows, target: str, whole: bool, remarks: list[str]) -> Table:
     known = Records.read(course).people.known
-    everybody = {
+    by_id = {
         student: replace(known.get(student) or Person(student), **{name: row[name] for name in COLUMNS if row[name]})
         for student, row in {row["student_id"]: row for row in rows}.items()
     }
-    rows = case_variants.merge(rows, everybody, course.grading / "submitted", remarks)
+    rows = case_variants.merge(rows, by_id, course.grading / "submitted", remarks)
     grades = _finished_blocks(rows) if whole else _finished(rows)
     if not grades.scores:
         text = N_("No grade is finished yet. `faultlab progress` shows what waits, for you or the grader.")
         raise CourseError(remarks[0] if remarks else _(text))
-    people = [everybody[student] for student in sorted(grades.scores)]
+    people = [by_id[student] for student in sorted(grades.scores)]
     table, matched = _moodle(people, grades, remarks) if target == "moodle" else _canvas(people, grades)
     if unmatched := sorted(grades.scores.keys() - {person.id for person in matched}):
         text = N_("Left out, because {lms} could not match them: {names}. Give its list to `faultlab import --roster`.")
