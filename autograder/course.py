@@ -287,8 +287,10 @@ class Course:
         """Bring in what was handed in; returns the students whose submissions are there, those included whose folder
         cannot be read: grading says so."""
         from autograder.exchange import known_students
+        from autograder.lms.placing import finish_swaps
 
         place = self.grading / "submitted"
+        finish_swaps(place)
         self.renamed = student_ids.rename_folders(place, assignment, known_students(self.api.coursedir))
         if (self.grading / "exchange" / self.api.coursedir.course_id / "inbound").is_dir():
             with self._for(assignment, "*"):

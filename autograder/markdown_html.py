@@ -35,7 +35,7 @@ class Renderer(IPythonRenderer):
                 return _note(_(note, mb=IMAGE_MB_MAX))
             if self._uses[name] > USES_MAX:
                 return _note(_("Same image as above."))
-        return str(super().image(text, url, title))
+        return str(super().image(text or _("image"), url, title))
 
     def link(self, text: str, url: str, title: str | None = None) -> str:
         # Checked after parsing, because character references can spell "javascript:".

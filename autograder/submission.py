@@ -139,10 +139,13 @@ def beside(folder: Path, without: Collection[str] = (), links: bool = False) -> 
     found = [p for p in entries(folder, links) if str(p.relative_to(folder)) not in without]
     kept = Beside()
     room = BYTES_MAX
+    # An import keeps a file that Canvas renamed under both names, so the second copy of any file is free.
+    unpaired: dict[int, bytes] = {}
     for path in _by_priority(folder, found):
         name = path.relative_to(folder).as_posix()
         is_file = path.is_file() and (links or not path.is_symlink())
-        if not is_file or readable(name) != name or path.stat().st_size > room or len(kept.files) >= FILES_MAX:
+        may_fit = is_file and (path.stat().st_size <= room or path.stat().st_size in unpaired)
+        if not may_fit or readable(name) != name or len(kept.files) >= FILES_MAX:
             kept.left.append(readable(name))
             continue
         try:
@@ -150,7 +153,12 @@ def beside(folder: Path, without: Collection[str] = (), links: bool = False) -> 
         except OSError:
             kept.left.append(name)
             continue
-        room -= len(data)
+        if unpaired.pop(len(data), None) != data:
+            if len(data) > room:
+                kept.left.append(name)
+                continue
+            room -= len(data)
+            unpaired[len(data)] = data
         # macOS may take a letter with its accent for two characters, and finds the file by either name.
         kept.files.update(dict.fromkeys((name, unicodedata.normalize("NFC", name)), data))
     return kept

@@ -111,3 +111,9 @@ def test_the_search_reaches_nearby_files_before_it_gives_up(tmp_path, monkeypatc
     monkeypatch.setattr(submission, "ENTRIES_MAX", 20)
     fill(tmp_path, *(f"aaa/deep/{i}.py" for i in range(30)), "zzz/own.py")
     assert "zzz/own.py" in beside(tmp_path).files
+
+
+def test_a_file_that_is_kept_under_two_names_counts_once(tmp_path):
+    fill(tmp_path, "data-1.csv", "data.csv", "third.csv", size=submission.BYTES_MAX - 5)
+    found = beside(tmp_path)
+    assert (sorted(found.files), found.left) == (["data-1.csv", "data.csv"], ["third.csv"])
