@@ -5,6 +5,7 @@ from __future__ import annotations
 import math
 import random
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from itertools import chain, combinations, permutations
 
 import pytest
@@ -14,6 +15,7 @@ from hypothesis import strategies as st
 from faultlab.sim import stream
 from faultlab.sim.history import (
     ANY,
+    MODELS,
     NOT_ALLOWED,
     Counter,
     ListAppend,
@@ -379,3 +381,71 @@ def test_a_violation_of_one_object_is_certain_though_the_budget_ends_at_another(
     assert linearizable(noise, steps_max=1000).status == "unknown"
     verdict = linearizable([*bad, *noise], steps_max=1000)
     assert (verdict.status, verdict.operations) == ("violated", (1,))
+
+
+# The order of the list
+
+
+def hard_key(key: str, writers: int = 14) -> list[Operation]:
+    """Unanswered writes and an impossible read: the search must try every subset of the writes."""
+    writes = [Operation(f"{key}{n}", ("write", key, n), None, 0, None) for n in range(writers)]
+    return [*writes, op(f"{key} reader", ("read", key), 99, 1, 2)]
+
+
+def stale_read(key: str) -> list[Operation]:
+    return [op("A", ("write", key, 1), None, 5, 6), op("B", ("read", key), None, 7, 8)]
+
+
+@pytest.mark.parametrize(("hard", "easy"), [("a", "z"), ("z", "a")])
+@pytest.mark.parametrize("steps_max", [100, 1_000_000])
+def test_a_hard_key_does_not_hide_a_violation_wherever_it_is_listed(hard, easy, steps_max):
+    for history in (hard_key(hard) + stale_read(easy), stale_read(easy) + hard_key(hard)):
+        verdict = linearizable(history, steps_max=steps_max)
+        assert verdict.status == "violated" and history[verdict.operations[0]].client == "B"
+        assert verdict.tried <= min(steps_max, 5_000)
+
+
+def test_a_key_gets_the_steps_that_the_others_did_not_need():
+    history = hard_key("h", writers=9)
+    needed = linearizable(history).tried
+    history += [op(f"c{n}", ("write", n, 1), None, 0, 1) for n in range(20)]
+    assert needed > 5_000
+    assert linearizable(history, steps_max=needed + 21).status == "violated"
+    assert linearizable(history, steps_max=needed + 19).status == "unknown"
+
+
+def tied_history(rng: random.Random) -> list[Operation]:
+    """Four clients and two keys in lockstep, so almost every operation ties with another."""
+    history, values = [], {"x": [None], "y": [None]}
+    for tick in range(3):
+        for client in "ABCD":
+            key = rng.choice("xy")
+            if rng.random() < 0.6:
+                values[key].append(len(history))
+                history.append(op(client, ("write", key, len(history)), None, 2 * tick, 2 * tick + 1))
+            else:
+                history.append(op(client, ("read", key), rng.choice(values[key][-3:]), 2 * tick, 2 * tick + 1))
+    return history
+
+
+@pytest.mark.parametrize("checker", [linearizable, sequential])
+def test_no_budget_makes_a_search_depend_on_the_order_of_the_list_or_the_names_of_keys(checker):
+    statuses = set()
+    for seed in range(60):
+        rng = stream(seed, "ties")
+        history = tied_history(rng)
+        renamed = [replace(o, call=(o.call[0], {"x": "z", "y": "a"}[o.call[1]], *o.call[2:])) for o in history]
+        for steps_max in (1, 15, 40, 1_000):
+            variants = history, history[::-1], rng.sample(renamed, len(renamed))
+            verdicts = [checker(variant, steps_max=steps_max) for variant in variants]
+            assert len({(v.status, v.tried) for v in verdicts}) == 1, (seed, steps_max)
+            statuses.add(verdicts[0].status)
+    assert statuses == {"ok", "violated", "unknown"}
+
+
+def test_no_checker_changes_its_status_when_the_list_is_shuffled():
+    for seed in range(40):
+        rng = stream(seed, "models")
+        history = tied_history(rng)
+        for name, checker in MODELS.items():
+            assert checker(rng.sample(history, len(history))).status == checker(history).status, (name, seed)

@@ -16,12 +16,14 @@ The search (Wing and Gong; Lowe)
 4. A read (any operation that changes nothing wherever its answer is allowed) may as well stand at the first place where
    it is allowed: if that leads nowhere, nothing does. So reads are never a choice. An operation that was never answered
    and would change nothing here is left out.
-5. Different objects are searched one by one (locality): the history is linearizable if each of them is.
+5. Different objects are searched separately (locality): the history is linearizable if each of them is. The searches
+   run in rounds, with the same budget for each object and twice as much in every round. One hard object therefore can't
+   hide a violation in another, and the status doesn't depend on the order of the list or the names of the objects.
 
 Where it fails: the latest return at which an attempt ends. Up to it there is an order of the operations called so far
 (those that have not returned may be missing from it), with it there is none, whatever is tried; so the operation named
 does not depend on the order in which the search tries things. (Of several that return at one moment it is the one that
-was called first.)
+was called first.) If several objects fail, the verdict names the earliest failure of the first round that finds one.
 
 Sources: M. Herlihy, J. Wing, ACM TOPLAS 12(3), 1990; J. Wing, C. Gong, "Testing and verifying concurrent objects",
 JPDC 17, 1993; G. Lowe, "Testing for linearizability", CCPE 29(4), 2017; A. Horn, D. Kroening, FORTE 2015. The doubly
@@ -30,16 +32,18 @@ linked list is that of porcupine (A. Athalye), the checker that made this quick.
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Sequence
+from collections.abc import Generator, Hashable, Sequence
 from graphlib import CycleError, TopologicalSorter
 from itertools import pairwise
 from typing import Any, NamedTuple
 
-from faultlab.sim.history.operations import History, Operation, by_client, checked, named
+from faultlab.sim.history.operations import History, Operation, by_client, checked, moments, named
 from faultlab.sim.history.specs import ANY, NOT_ALLOWED, REGISTER, Spec, Together, is_query
 from faultlab.sim.history.verdict import BUDGET, OK, STEPS_MAX, UNKNOWN, VIOLATED, Verdict
 
 MODEL = "linearizable"
+# Enough to finish every object of a short history, so its verdict names the earliest failure of all.
+FIRST_ROUND_STEPS = 4_096
 
 
 def linearizable(history: History, spec: Spec = REGISTER, steps_max: int = STEPS_MAX) -> Verdict:
@@ -57,14 +61,23 @@ def linearizable(history: History, spec: Spec = REGISTER, steps_max: int = STEPS
     for index, operation in enumerate(operations):
         if not operation.failed:
             objects.setdefault(spec.key(operation.call), []).append(index)
-    searches: list[_Search] = []
-    steps_left = steps_max
-    for indices in objects.values():
-        search = _Search(operations, indices, spec, steps_left)
-        search.run()
-        steps_left -= search.steps
-        searches.append(search)
+    searches = [_Search(operations, indices, spec) for indices in objects.values()]
+    _run_in_rounds(searches, steps_max)
     return _judge(operations, spec, searches, steps_max)
+
+
+def _run_in_rounds(searches: Sequence[_Search], steps_left: int) -> None:
+    """Rule 5. A round always runs to its end: stopping halfway would favor the objects that come first."""
+    unfinished, round_steps = list(searches), FIRST_ROUND_STEPS
+    while unfinished:
+        share = max(0, min(round_steps, steps_left // len(unfinished)))
+        steps_left -= sum(search.advance(share) for search in unfinished)
+        if not share or any(search.status == VIOLATED for search in unfinished):
+            break
+        unfinished = [search for search in unfinished if search.status == UNKNOWN]
+        round_steps *= 2
+    for search in unfinished:
+        search.close()
 
 
 def _judge(operations: Sequence[Operation], spec: Spec, searches: list[_Search], steps_max: int) -> Verdict:
@@ -73,13 +86,13 @@ def _judge(operations: Sequence[Operation], spec: Spec, searches: list[_Search],
     if broken:
         return _violated(operations, min(broken, key=lambda search: search.failure), tried)
     if any(search.status == UNKNOWN for search in searches):
-        longest = max(searches, key=lambda search: len(search.best))
-        because = f"the search stopped after {tried} steps; the longest order found has {len(longest.best)} operations"
-        return Verdict(MODEL, UNKNOWN, because, tried=tried, pattern=BUDGET, partial=longest.best)
+        longest = max((search.longest for search in searches), key=len)
+        because = f"the search stopped after {tried} steps; the longest order found has {len(longest)} operations"
+        return Verdict(MODEL, UNKNOWN, because, tried=tried, pattern=BUDGET, partial=longest)
     order = _merged(operations, [search.order for search in searches])
     if order is None:  # objects that fit only by themselves; it takes equal moments
-        whole = _Search(operations, [i for search in searches for i in search.indices], spec, steps_max - tried, True)
-        whole.run()
+        whole = _Search(operations, [i for search in searches for i in search.indices], spec, together=True)
+        _run_in_rounds([whole], steps_max - tried)
         return _judge(operations, spec, [whole], steps_max)
     return Verdict(MODEL, OK, f"one order explains all {len(order)} operations", order=order, tried=tried)
 
@@ -91,6 +104,13 @@ def _violated(operations: Sequence[Operation], search: _Search, tried: int) -> V
         f"{search.failure[0]:g} s, but none explains this one too"
     )
     return Verdict(MODEL, VIOLATED, because, (blocked,), tried=tried, partial=search.best)
+
+
+def _call_order(operation: Operation) -> tuple[float, float, str, str]:
+    """The order in which the search tries operations. It decides how many steps the search takes, so ties in time are
+    broken by content, never by the position in the list or by the key (`call[1]`)."""
+    content = repr((operation.call[0], operation.call[2:], operation.result))
+    return *moments(operation), content, operation.client
 
 
 class _Taken(NamedTuple):
@@ -110,31 +130,32 @@ class _Search:
         operations: Sequence[Operation],
         indices: Sequence[int],
         spec: Spec,
-        steps_max: int,
         together: bool = False,
     ) -> None:
-        self.indices = tuple(sorted(indices, key=lambda i: (operations[i].called_s, i)))
+        self.indices = tuple(sorted(indices, key=lambda i: _call_order(operations[i])))
         self.status = UNKNOWN
         self.steps = 0
         self.order: tuple[int, ...] = ()
         self.best: tuple[int, ...] = ()
+        self.longest: tuple[int, ...] = ()
         self.blocked = -1
         self._operations = operations
-        self._steps_max = steps_max
+        self._steps_max = 0
         self._spec: Spec = Together(spec, (spec.key(operations[i].call) for i in indices)) if together else spec
         chosen = [operations[i] for i in self.indices]
         self._is_query = [not o.pending and is_query(self._spec, o.call, o.result) for o in chosen]
         self._needs = self._predecessors()
         self._list_events()
+        self._running = self._run()
 
     def _predecessors(self) -> list[int]:
         """For each operation a mask with the one before it of the same client: the clock need not tell (rule 5 of
         `operations`)."""
         number = {index: n for n, index in enumerate(self.indices)}
+        listed = sorted(self.indices)
         needs = [0] * len(self.indices)
-        for indices in by_client(self._operations).values():
-            mine = [number[i] for i in indices if i in number]
-            for first, second in pairwise(mine):
+        for places in by_client([self._operations[i] for i in listed]).values():
+            for first, second in pairwise(number[listed[place]] for place in places):
                 needs[second] = 1 << first
         return needs
 
@@ -142,8 +163,9 @@ class _Search:
         """Calls and returns in a doubly linked list by time, calls first; entry 0 is its head, the last one its end."""
         chosen = [self._operations[i] for i in self.indices]
         events = [(operation.called_s, 0, n) for n, operation in enumerate(chosen)]
-        events += [(o.returned_s, 1, n) for n, o in enumerate(chosen) if o.returned_s is not None]
-        events.sort()
+        by_call = sorted(enumerate(chosen), key=lambda pair: (pair[1].called_s, self.indices[pair[0]]))
+        events += [(o.returned_s, 1, n) for n, o in by_call if o.returned_s is not None]
+        events.sort(key=lambda event: event[:2])
         self._operation = [-1, *(n for _, _, n in events), -1]
         self._is_call = [False, *(not kind for _, kind, _ in events), False]
         size = len(self._operation)
@@ -158,8 +180,19 @@ class _Search:
         assert operation.returned_s is not None
         return operation.returned_s, operation.called_s, self.blocked
 
-    def run(self) -> None:
-        """Search until there is an order, or none is left to try, or the budget is used up."""
+    def advance(self, steps: int) -> int:
+        """Continue the search for at most `steps` steps, and return how many it took."""
+        before = self.steps
+        self._steps_max = before + steps
+        next(self._running, None)
+        return self.steps - before
+
+    def close(self) -> None:
+        """Free the visited states now. A paused search refers to itself, so it would wait for the garbage collector."""
+        self._running.close()
+
+    def _run(self) -> Generator[None, None, None]:
+        """Search until there is an order or nothing is left to try. Pauses whenever the budget runs out."""
         mask, state, entry, to_place = 0, self._spec.initial(), self._next[0], len(self._return_of)
         path: list[_Taken] = []
         seen: set[tuple[int, int, Any]] = set()
@@ -167,8 +200,9 @@ class _Search:
         while to_place:
             if self._is_call[entry]:
                 n = self._operation[entry]
-                if self.steps >= self._steps_max:
-                    break
+                while self.steps >= self._steps_max:
+                    self.longest = max(self.best, self._placed(path), key=len)
+                    yield
                 after = self._after(n, mask, state)
                 if after is NOT_ALLOWED:
                     entry = self._next[entry]
@@ -196,9 +230,8 @@ class _Search:
             else:
                 self.status = VIOLATED
                 return
-        self.status = UNKNOWN if to_place else OK
-        self.order = self._placed(path)
-        self.best = max(self.best, self.order, key=len)
+        self.status = OK
+        self.longest = self.order = self._placed(path)
 
     def _after(self, n: int, mask: int, state: Any) -> Any:
         """The state after operation `n`, if it can come next and is worth placing; else NOT_ALLOWED."""

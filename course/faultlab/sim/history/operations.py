@@ -14,6 +14,7 @@ Rules
    is stuck for good; to go on, it takes a new name. (Jepsen gives a crashed process a new number for the same reason.)
 5. Where one operation returns at the very moment at which another client calls, either order is possible, so neither
    counts as earlier. Of two operations of one client the one that was called first is earlier, whatever the clock says.
+   If both were called and returned at the same instant, only their order in the list tells which that is.
 
 Left out: transactions of several operations, and anything the system knows of itself, such as versions or replicas.
 
@@ -132,7 +133,7 @@ def _require_apart(operations: Sequence[Operation], first: int, second: int) -> 
 
 def by_client(operations: Sequence[Operation], with_failed: bool = False) -> dict[str, list[int]]:
     """Program order: for each client the indices of its operations, first to last; refused ones only on request."""
-    order = sorted(range(len(operations)), key=lambda i: _moments(operations[i]))
+    order = sorted(range(len(operations)), key=lambda i: moments(operations[i]))
     clients: dict[str, list[int]] = {}
     for index in order:
         if with_failed or not operations[index].failed:
@@ -140,7 +141,8 @@ def by_client(operations: Sequence[Operation], with_failed: bool = False) -> dic
     return clients
 
 
-def _moments(operation: Operation) -> tuple[float, float]:
+def moments(operation: Operation) -> tuple[float, float]:
+    """A sort key: the time of the call, then the time of the return (infinite if there was none)."""
     return operation.called_s, math.inf if operation.returned_s is None else operation.returned_s
 
 

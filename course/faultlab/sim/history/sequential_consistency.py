@@ -32,7 +32,7 @@ from typing import Any
 
 from faultlab.sim.history.causality import causal_convergence, causal_memory
 from faultlab.sim.history.linearizability import linearizable
-from faultlab.sim.history.operations import History, Operation, by_client, checked, named
+from faultlab.sim.history.operations import History, Operation, by_client, checked, moments, named
 from faultlab.sim.history.specs import ANY, NOT_ALLOWED, REGISTER, Register, Spec, Together, is_query
 from faultlab.sim.history.verdict import BUDGET, OK, STEPS_MAX, UNKNOWN, VIOLATED, Verdict
 
@@ -92,7 +92,10 @@ class _Search:
         self.longest: tuple[int, ...] = ()
         self.stuck: tuple[int, ...] = ()
         self._operations = operations
-        self._clients = list(by_client(operations).values())
+        # Ties between clients affect the number of steps, so the order of the list must not decide them.
+        sessions = by_client(operations)
+        names = sorted(sessions, key=lambda name: ([moments(operations[i]) for i in sessions[name]], name))
+        self._clients = [sessions[name] for name in names]
         taking_part = [index for indices in self._clients for index in indices]
         self._spec = Together(spec, (spec.key(operations[i].call) for i in taking_part))
         self._steps_max = steps_max
