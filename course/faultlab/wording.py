@@ -80,8 +80,16 @@ NAMES = (
 SENTENCES = (
     # Any property
     N_("a run ends, and it has never held"),
+    N_("the property depends on an inconclusive result: {why}"),
+    N_("the property returned a function ({kind}) instead of its result; call it"),
+    N_("the property returned several values ({kind}) instead of one; combine them with all() or any()"),
+    N_("the property returned an object that is always true ({kind}); return True or False"),
+    N_("the clients' calls weren't recorded; pass history=True to explore"),
+    N_("two properties are named {name}; give each its own name"),
     N_("{error} in the property: {what}"),
+    N_("the property {name} is undecided"),
     # What happens in a run
+    N_("{nodes} crashed: {error} in on_{handler}: {what}"),
     N_("{node}: {error} in on_{handler}: {what}"),
     N_("{error} in on_{handler}: {what}"),
     N_("{handler} did not return and was cut off: is there an endless loop?"),

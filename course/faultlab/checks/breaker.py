@@ -297,7 +297,7 @@ class Rig:
         for _call in range(PINGS):
             self.t.value(self.t.objects[0])
         del self.t.story.events[told:]
-        return "done" if lane.outcome else "held" if lane.held else "blocked"
+        return "done" if lane.outcome is not None else "held" if lane.held else "blocked"
 
     def _wave(self, lane: Pending, status: str) -> str:
         while status == "held" and lane.held == "clock":
@@ -334,7 +334,7 @@ class Rig:
 
     @staticmethod
     def _raise_bug(outcome: Outcome | None) -> None:
-        error = outcome.error if outcome else None
+        error = outcome.error if outcome is not None else None
         if error is None or error.raised_by is not None:
             return
         if error.is_a("NotImplementedError") or any(map(error.is_a, BUGS)):

@@ -810,6 +810,9 @@ class Played:
     attempts: int
     took_s: float
 
+    def __bool__(self) -> bool:
+        return self.succeeded
+
 
 def play(own: dict[str, Any], service: Callable[[int, float], Exception | None], plays: int = PLAYS) -> list[Played]:
     """The policy against `service(attempt from 0, seconds since the first)`, which says how that attempt fails."""

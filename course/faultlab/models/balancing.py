@@ -231,6 +231,9 @@ class Served(NamedTuple):
     end_s: float
     ok: bool
 
+    def __bool__(self) -> bool:
+        return self.ok
+
 
 @dataclass
 class Tally:

@@ -652,6 +652,9 @@ class Finding:
     faults: int = 0
     first: Operation | None = None
 
+    def __bool__(self) -> bool:
+        return self.met
+
 
 def percentile(values: Iterable[float], percent: float) -> float:
     """What `percent` % of the values do not exceed; 0 if there are none."""

@@ -30,9 +30,9 @@ from typing import Any
 from faultlab.sim.faults import partition
 from faultlab.sim.latency import Constant
 from faultlab.sim.node import Context, Node
-from faultlab.sim.scenario import Client, Network
+from faultlab.sim.scenario import Client, Network, Scenario
 from faultlab.sim.trace import Trace
-from faultlab.sim.world import simulate
+from faultlab.sim.world import World
 
 BANK = "bank"
 PATIENCE_S = 3.0
@@ -157,8 +157,8 @@ def day(
     listed = sorted(wishes, key=lambda wish: wish[1])
     away = list(far)
     near = [BANK, *dict.fromkeys(name for name, _at_s, _amount in listed if name not in away)]
-    trace = simulate(
-        {BANK: partial(Bank, opening)} | dict.fromkeys([*near[1:], *away], partial(machine, limit)),
+    nodes = {BANK: partial(Bank, opening)} | dict.fromkeys([*near[1:], *away], partial(machine, limit))
+    scenario = Scenario(
         until_s,
         network=Network(Constant(WAY_S)),
         clients=[
@@ -167,6 +167,8 @@ def day(
         faults=partition([near, away], *dead_s) if away and dead_s[0] < dead_s[1] else (),
         events_max=EVENTS_MAX,
     )
+    # Not `simulate`, which would warn about every exception that the panel already shows.
+    trace = World(nodes, scenario).run().trace()
     withdrawals, balance = _paid_out(trace, opening)
     return Day(withdrawals, balance, _known(trace, opening), trace)
 

@@ -583,7 +583,7 @@ def _telling_moments(trace: Trace, acceptors: set[str]) -> Iterator[tuple[int, i
 def broken(trace: Trace, properties: Iterable[Property]) -> list[Finding]:
     """Which `always` properties a trace breaks, judged by all that happened in it."""
     looks = [(p, p.look(remembered(trace))) for p in properties]
-    return [Finding(p.name, p.kind, VIOLATED, because) for p, (holds, because) in looks if not holds]
+    return [Finding(p.name, p.kind, VIOLATED, because) for p, (holds, because) in looks if holds is False]
 
 
 # For pictures

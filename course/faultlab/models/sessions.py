@@ -180,6 +180,9 @@ class Read:
     length: int
     broken: str = ""
 
+    def __bool__(self) -> bool:
+        return not self.broken
+
 
 def browse(reader: Reader, run: Replay, own: Iterable[int], reads_s: Iterable[float]) -> list[Read]:
     """Somebody made the changes with the indexes `own`, and reads at these moments; `reader` says where."""

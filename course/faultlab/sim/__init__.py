@@ -24,6 +24,7 @@ from faultlab.sim.faults import (
     resume,
     skew,
 )
+from faultlab.sim.handler_errors import HandlerWarning
 from faultlab.sim.latency import Constant, Exponential, LogNormal, Mixture, Pareto, Uniform
 from faultlab.sim.loop import Loop
 from faultlab.sim.node import Context, Node
@@ -44,6 +45,7 @@ __all__ = [
     "Exponential",
     "Fault",
     "Finding",
+    "HandlerWarning",
     "Link",
     "LogNormal",
     "Loop",

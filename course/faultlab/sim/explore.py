@@ -19,6 +19,7 @@ from dataclasses import dataclass, replace
 from faultlab.sim import search
 from faultlab.sim.audit import suspect
 from faultlab.sim.cluster import NO_FAILURE, UNORDERED, Budget, Cluster, Stepper
+from faultlab.sim.handler_errors import HandlerError, location
 from faultlab.sim.host import Host
 from faultlab.sim.limit import Watchdog
 from faultlab.sim.node import Factory
@@ -26,6 +27,7 @@ from faultlab.sim.properties import EVENTUALLY, OK, VIOLATED, Property, Snapshot
 from faultlab.sim.scenario import Client
 from faultlab.sim.search import Action, Bounds, BrokenSymmetry, Result
 from faultlab.sim.trace import Trace
+from faultlab.sim.truth import inconclusive
 
 
 @dataclass
@@ -39,9 +41,19 @@ class Exploration(Result):
     properties: tuple[Property, ...] = ()
 
     @property
+    def ok(self) -> bool:
+        """As for `Result`, and the nodes aren't suspicious: a search of nondeterministic handlers proves nothing."""
+        return inconclusive(self.suspicions[0]) if self.suspicions else super().ok
+
+    @property
     def handled(self) -> int:
         """How many handlers were run; everything else was looked up."""
         return self.cluster.handled if self.cluster else 0
+
+    @property
+    def errors(self) -> list[HandlerError]:
+        """The exceptions on the schedule that violates "no handler fails", if there is one."""
+        return self.cluster.trace(self.paths[NO_FAILURE]).errors if self.cluster and NO_FAILURE in self.paths else []
 
     def trace(self, name: str = "") -> Trace:
         """The schedule that decides a property, with what all properties came to on it. Without a name: that of the
@@ -58,11 +70,13 @@ class Exploration(Result):
             return judge(trace, self.properties, finished)
         # As in the search: what held on the staged way has been held, everything else is asked from its end on.
         staged = self.cluster.trace([])
-        held = [f for f in judge(staged, self.properties).findings if f.kind == EVENTUALLY and f.status == OK]
+        on_the_way = judge(staged, self.properties).findings
+        held = [replace(f, unknown_at=-1) for f in on_the_way if f.kind == EVENTUALLY and f.status == OK]
         return judge(trace, self.properties, finished, since=len(staged), before=held)
 
     def __str__(self) -> str:
-        lines = [super().__str__(), *(f"  suspicious: {text}" for text in self.suspicions)]
+        raised = [f"    {where}" for error in self.errors[:1] if (where := location(error.traceback))]
+        lines = [super().__str__(), *raised, *(f"  suspicious: {text}" for text in self.suspicions)]
         return "\n".join(lines + [f"  not tried in another process: {self.unchecked}"] * bool(self.unchecked))
 
     __repr__ = __str__

@@ -181,6 +181,8 @@ def _traceback(error: BaseException) -> str:
     while frame is not None and frame.tb_frame.f_code.co_filename.startswith(HERE + os.sep):
         frame = frame.tb_next
     try:
-        return "".join(traceback.format_exception(type(error), error, frame))
+        # A long message must not push the frames out of the part that is kept.
+        parts = traceback.format_exception(type(error), error, frame)
+        return "".join(part if len(part) <= 1_000 else f"{part[:1_000]}...\n" for part in parts)
     except Exception:
         return ""

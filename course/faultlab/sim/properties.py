@@ -5,7 +5,13 @@
    "Some node leads."
 3. `eventually(p)`: on every run, p has held by the time at which the run has ended. "The value is chosen." A run that
    was stopped before its end decides nothing.
-4. A property answers True or False, or a sentence that says what is wrong: the sentence is what a learner reads.
+4. A property answers True or False, or a sentence that says what is wrong: the sentence is what a learner reads. It
+   may also return a checker's verdict: `always("linearizable", lambda s: linearizable(s.history()))`.
+5. A predicate that tests an "unknown" verdict (its truth value or its `ok`) is inconclusive in that state, whatever it
+   returns. Such a state is neither a counterexample nor a witness, and it rules out a proof: the property stays open
+   unless another state decides it. To handle "unknown" yourself, compare `verdict.status`.
+6. A value that is true whatever it holds, such as a generator or a function that wasn't called, is a mistake. It
+   violates an `always` and leaves the other kinds open.
 
 The three kinds are those of stateright (always, sometimes, eventually). The same property is checked by the model
 checker, in every state that it reaches, and on a trace, after every event.
@@ -13,14 +19,16 @@ checker, in every state that it reaches, and on a trace, after every event.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Iterator, Mapping, Sequence, ValuesView
+from dataclasses import dataclass, replace
 from typing import Any
 
 from faultlab.sim.history.operations import Operation
 from faultlab.sim.history.recorded import recorded
+from faultlab.sim.history.verdict import UNKNOWN, Verdict
 from faultlab.sim.plain import Plain
 from faultlab.sim.trace import GONE, Finding, Trace
+from faultlab.sim.truth import doubts, inconclusive
 
 ALWAYS, SOMETIMES, EVENTUALLY = "always", "sometimes", "eventually"
 OK, VIOLATED, OPEN = "ok", "violated", "open"
@@ -79,6 +87,8 @@ class Snapshot:
 
     def history(self) -> tuple[Operation, ...]:
         """What the clients have seen so far, for the checkers of `sim/history`; moments count what passed."""
+        if self.told and self.told[0][0] != "call":
+            raise ValueError("the clients' calls weren't recorded; pass history=True to explore")
         return recorded((float(moment), *entry) for moment, entry in enumerate(self.told))
 
     @property
@@ -97,13 +107,79 @@ class Property:
     kind: str
     predicate: Predicate
 
-    def look(self, snapshot: Snapshot) -> tuple[bool, str]:
-        """Does the predicate hold, and the sentence that it gave if not. A predicate that raises does not hold."""
+    def look(self, snapshot: Snapshot) -> tuple[bool | None, str]:
+        """Whether the predicate holds (None if it's inconclusive), and if not, why. One that raises doesn't hold."""
+        reasons: list[str] = []
+        token = doubts.set(reasons)
         try:
             answer = self.predicate(snapshot)
+            if answer is True:  # by far the most common answer
+                holds, because = True, ""
+            elif mistake := _mistake(answer):
+                return (False if self.kind == ALWAYS else None), mistake
+            else:
+                holds, because = _meaning(answer)
         except Exception as error:
-            return False, f"{type(error).__name__} in the property: {error}"
-        return (False, answer) if isinstance(answer, str) else (bool(answer), "")
+            holds, because = False, f"{type(error).__name__} in the property: {error}"
+        finally:
+            doubts.reset(token)
+        return (None, f"the property depends on an inconclusive result: {reasons[0]}") if reasons else (holds, because)
+
+
+def _meaning(answer: Any) -> tuple[bool, str]:
+    """Whether a predicate's answer means that it holds, and the reason if it doesn't."""
+    if not isinstance(answer, str):
+        holds = bool(answer)
+        return holds, answer.because if not holds and isinstance(answer, Verdict | Finding) else ""
+    if answer in (UNKNOWN, OPEN):  # `verdict.status` stands for its verdict
+        return inconclusive(answer), ""
+    return (True, "") if answer == OK else (False, answer)
+
+
+def _mistake(answer: Any) -> str:
+    """Rule 6: what's wrong with an answer that is true by accident, or ""."""
+    if answer is False or isinstance(answer, str):
+        return ""
+    kind = type(answer).__name__
+    if callable(answer):
+        return f"the property returned a function ({kind}) instead of its result; call it"
+    if isinstance(answer, Iterator) or _hides_failure(answer):
+        return f"the property returned several values ({kind}) instead of one; combine them with all() or any()"
+    if isinstance(answer, Awaitable | AsyncIterator | Property | Snapshot):
+        return f"the property returned an object that is always true ({kind}); return True or False"
+    return ""
+
+
+def _hides_failure(answer: Any) -> bool:
+    """Whether this is a collection of conditions that aren't all true, such as `[True, False]` or `(False, "why")`.
+
+    A collection of data, such as the names of the leaders, is fine: it holds if it isn't empty.
+    """
+    items = answer.values() if isinstance(answer, dict) else answer
+    if not isinstance(items, list | tuple | set | frozenset | ValuesView):
+        return False
+    if any(_is_result(item) and not item for item in items):
+        return True
+    # Conditions are written as True, False, or a sentence. Strings alone are more likely names.
+    kinds = {type(item) for item in items}
+    return bool in kinds and kinds <= {bool, str} and any(item is not True and item != "" for item in items)
+
+
+def _is_result(item: Any) -> bool:
+    """Whether this is one of the course's result objects: they define their own truth value."""
+    return type(item).__module__.startswith("faultlab.") and hasattr(type(item), "__bool__")
+
+
+def distinct(properties: Iterable[Property]) -> list[Property]:
+    """The properties as a list. Findings go by name, so a shared name would let one property pass for another:
+    ValueError, unless both are invariants, which then count as one."""
+    listed = list(properties)
+    first: dict[str, Property] = {}
+    for p in listed:
+        other = first.setdefault(p.name, p)
+        if other != p and not other.kind == p.kind == ALWAYS:
+            raise ValueError(f"two properties are named {p.name!r}; give each its own name")
+    return listed
 
 
 def always(name: str, predicate: Predicate) -> Property:
@@ -210,9 +286,11 @@ def judge(
     `finished` says that nothing could have happened after its end; only then can an `eventually` be violated. Where
     another trace has the same first `since` events and came to the findings `before`, only the rest is looked at.
     """
-    watched = list(properties)
-    since = _last_handler(trace, since)
+    watched, before = distinct(properties), list(before)
+    # A finding keeps only the position of an inconclusive answer, so that state is evaluated again.
+    since = _last_handler(trace, min([since, *(f.unknown_at + 1 for f in before if f.unknown_at >= 0)]))
     found = {f.name: f for f in before if 0 <= f.event < since}
+    unsure: dict[str, Finding] = {}
     waiting = set(trace.nodes) - {row[2] for row in trace.rows[:since] if row[1] == "start"}
     handled, course = since, _Course(trace)
     for index in range(since):
@@ -230,13 +308,16 @@ def judge(
             if p.name in found:
                 continue
             holds, sentence = p.look(snapshot)
-            if p.kind == ALWAYS and not holds:
+            if holds is None:
+                unsure.setdefault(p.name, Finding(p.name, p.kind, OPEN, sentence, unknown_at=handled))
+            elif p.kind == ALWAYS and not holds:
                 found[p.name] = Finding(p.name, p.kind, VIOLATED, sentence, handled)
             elif p.kind != ALWAYS and holds:
                 found[p.name] = Finding(p.name, p.kind, OK, "", handled)
     for p in watched:
         undecided = OK if p.kind == ALWAYS else VIOLATED if p.kind == EVENTUALLY and finished else OPEN
-        found.setdefault(p.name, Finding(p.name, p.kind, undecided))
+        otherwise = unsure.get(p.name, Finding(p.name, p.kind, undecided))
+        found[p.name] = replace(found.get(p.name, otherwise), unknown_at=otherwise.unknown_at)
     return trace.with_findings(*(found[p.name] for p in watched))
 
 

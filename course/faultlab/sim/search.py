@@ -13,6 +13,8 @@ A model is a set of initial states and a function from a state to its successors
 6. `always` and `sometimes` are decided by single states. `eventually` belongs to whole runs: its bit travels with the
    state, so a state that is reached with and without it counts twice. A run may end where no action that must happen
    is left: faults never must. Cycles are not taken for endless runs; there is no fairness here.
+7. A state in which a predicate is inconclusive (`sim/properties.py`, rule 5) decides nothing, and the property stays
+   open even if the search is exhausted, unless another state decides it.
 
 Source: the classic explicit-state search (Holzmann, "The SPIN Model Checker", 2003); the three kinds of properties are
 those of stateright.
@@ -28,12 +30,15 @@ from dataclasses import dataclass, field
 from random import Random
 from typing import Any, Protocol
 
-from faultlab.sim.properties import ALWAYS, EVENTUALLY, OK, OPEN, SOMETIMES, VIOLATED, Property
-from faultlab.sim.trace import Finding
+from faultlab.sim.properties import ALWAYS, EVENTUALLY, OK, OPEN, SOMETIMES, VIOLATED, Property, distinct
+from faultlab.sim.trace import Finding, all_ok
+from faultlab.sim.truth import inconclusive
 
 State = Hashable
 Action = Any
 CHUNK = 256
+# HELD includes MAYBE_HELD, so `|` keeps the stronger of the two along a run.
+MAYBE_HELD, HELD = 0b01, 0b11
 
 
 class Model(Protocol):
@@ -93,8 +98,16 @@ class Result:
 
     @property
     def ok(self) -> bool:
-        """Nothing is violated, and nothing is left open."""
-        return all(f.status == OK for f in self.findings)
+        """Nothing is violated, and nothing is left open. This is also the result's truth value.
+
+        Only a `sometimes` can be established without exhausting the search: its witness is the proof.
+        """
+        if not all_ok(self.findings):
+            return False
+        return self.exhausted or {f.kind for f in self.findings} == {SOMETIMES} or inconclusive(self.stopped)
+
+    def __bool__(self) -> bool:
+        return self.ok
 
     def __str__(self) -> str:
         how = "exhausted" if self.exhausted else f"not exhausted: {self.stopped}"
@@ -112,7 +125,7 @@ class _Book:
 
     def __init__(self, model: Model, properties: Iterable[Property], bounds: Bounds, stop_early: bool) -> None:
         self.model, self.bounds, self.stop_early = model, bounds, stop_early
-        self.properties = list(properties)
+        self.properties = distinct(properties)
         self.single = [p for p in self.properties if p.kind != EVENTUALLY]
         self.eventually = [p for p in self.properties if p.kind == EVENTUALLY]
         self.decided: dict[str, tuple[str, str, Any]] = {}
@@ -120,6 +133,9 @@ class _Book:
         self.ended_runs = 0
         self.begun = time.monotonic()
         self._held: dict[State, int] = {}
+        # By name: why a predicate was first inconclusive, and the properties that can't be proved because of it.
+        self._doubts: dict[str, str] = {}
+        self._unproved: set[str] = set()
 
     def look(self, state: State, node: Any) -> None:
         """Ask the properties of single states about one that was reached as `node`."""
@@ -130,7 +146,10 @@ class _Book:
             if p.name in self.decided:
                 continue
             holds, sentence = p.look(snapshot)
-            if holds == (p.kind == SOMETIMES):
+            if holds is None:
+                self._doubts.setdefault(p.name, sentence)
+                self._unproved.add(p.name)
+            elif holds == (p.kind == SOMETIMES):
                 self._decide(p, OK if holds else VIOLATED, sentence, node)
 
     def _decide(self, p: Property, status: str, because: str, node: Any) -> None:
@@ -145,17 +164,25 @@ class _Book:
         return "a property is violated" if violated else "every property is decided"
 
     def held(self, state: State) -> int:
-        """A bit for each `eventually` that holds in this state."""
+        """Two bits for each `eventually`: HELD if it holds in this state, MAYBE_HELD if it's inconclusive."""
         if state not in self._held:
-            snapshot = self.model.snapshot(state)
-            self._held[state] = sum(1 << i for i, p in enumerate(self.eventually) if p.look(snapshot)[0])
+            snapshot, bits = self.model.snapshot(state), 0
+            for position, p in enumerate(self.eventually):
+                holds, sentence = p.look(snapshot)
+                if holds is None:
+                    self._doubts.setdefault(p.name, sentence)
+                bits |= (MAYBE_HELD if holds is None else HELD if holds else 0) << 2 * position
+            self._held[state] = bits
         return self._held[state]
 
     def end_of_run(self, bits: int, node: Any) -> None:
         """A run may end here."""
         self.ended_runs += 1
         for position, p in enumerate(self.eventually):
-            if not bits >> position & 1 and p.name not in self.decided:
+            seen = bits >> 2 * position & HELD
+            if seen == MAYBE_HELD:
+                self._unproved.add(p.name)
+            elif not seen and p.name not in self.decided:
                 self._decide(p, VIOLATED, "a run ends, and it has never held", node)
 
     def out_of_bounds(self, states: int) -> str:
@@ -172,7 +199,9 @@ class _Book:
         """Write down what the properties came to."""
         findings = []
         for p in self.properties:
-            status, because, node = self.decided.get(p.name, (self._undecided(p, result.exhausted), "", None))
+            doubt = self._doubts[p.name] if p.name in self._unproved else ""
+            undecided = OPEN if doubt else self._undecided(p, result.exhausted)
+            status, because, node = self.decided.get(p.name, (undecided, doubt, None))
             if node is not None:
                 result.paths[p.name] = path_of(node)
             findings.append(Finding(p.name, p.kind, status, because))
@@ -478,8 +507,8 @@ def _decides(model: Model, actions: Sequence[Action], p: Property) -> bool:
     if p.kind == EVENTUALLY:
         last = states[-1]
         over = not any(model.must(a) for a, after in model.successors(last) if after != last)
-        return over and not any(holds)
-    return not all(holds) if p.kind == ALWAYS else any(holds)
+        return over and all(answer is False for answer in holds)
+    return False in holds if p.kind == ALWAYS else any(holds)
 
 
 def _up_to_the_decision(model: Model, actions: list[Action], p: Property) -> list[Action]:

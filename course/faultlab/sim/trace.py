@@ -32,14 +32,16 @@ Source of the form: porcupine and Jepsen for histories, ShiViz and DSLabs for wh
 from __future__ import annotations
 
 from bisect import bisect_right
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from types import MappingProxyType
 from typing import Any, NamedTuple
 
+from faultlab.sim.handler_errors import HandlerError, with_location
 from faultlab.sim.history.operations import Operation
 from faultlab.sim.history.recorded import CALL, REFUSE, REPLY, recorded
 from faultlab.sim.plain import Plain, from_literal, literal, plain
+from faultlab.sim.truth import inconclusive
 
 SCHEMA = 1
 KINDS = ("start", "send", "duplicate", "deliver", "lose", "timer", "request", "reply", "refuse", "give up", "crash")
@@ -67,13 +69,25 @@ class Event(NamedTuple):
 @dataclass(frozen=True)
 class Finding:
     """What a property came to: `kind` always, sometimes or eventually; `status` ok, violated, or open (not decided by
-    what was run); `event` the index at which it was decided, or -1; `because` a sentence."""
+    what was run); `event` the index at which it was decided, or -1; `because` a sentence. `unknown_at` is the index
+    of the first event at which the predicate was inconclusive, or -1. As a condition, only ok is true."""
 
     name: str
     kind: str
     status: str
     because: str = ""
     event: int = -1
+    unknown_at: int = field(default=-1, repr=False)
+
+    def __bool__(self) -> bool:
+        if self.status == "open":
+            return inconclusive(self.because or f"the property {self.name!r} is undecided")
+        return self.status == "ok"
+
+
+def all_ok(findings: Iterable[Finding]) -> bool:
+    """Whether every finding is ok. Violations are tested first, because one of them settles the answer."""
+    return all(sorted(findings, key=lambda finding: finding.status != "violated"))
 
 
 @dataclass(frozen=True, eq=False)
@@ -81,7 +95,9 @@ class Trace:
     """A finished run. `changes[i]` holds the new fields of the node of event `i`, `timers[i]` the timers that it set:
     name to due moment in seconds, None for a cancelled one. `findings` is what the properties of the run came to. In a
     `lasting` network messages stay on their way when they are delivered. `tracebacks[i]` belongs to the error of event
-    `i`; it names files, and so may differ between equal runs on two machines: equal traces may differ in it."""
+    `i`; it names files, and so may differ between equal runs on two machines: equal traces may differ in it.
+
+    As a condition, a trace is true only if it has events, no handler raised, and all of its findings are ok."""
 
     nodes: tuple[str, ...]
     rows: Sequence[Row]
@@ -108,6 +124,9 @@ class Trace:
     def __len__(self) -> int:
         return len(self.rows)
 
+    def __bool__(self) -> bool:
+        return bool(self.rows) and not self.errors and all_ok(self.findings)
+
     def __getitem__(self, index: int) -> Event:
         return Event(*self.rows[index])
 
@@ -116,7 +135,8 @@ class Trace:
 
     def __repr__(self) -> str:
         unit = "steps" if self.untimed else "s"
-        return f"Trace({len(self.nodes)} nodes, {len(self)} events, {self.end_s:g} {unit})"
+        error = "".join(f"; {first}" for first in self.errors[:1])
+        return f"Trace({len(self.nodes)} nodes, {len(self)} events, {self.end_s:g} {unit}{error})"
 
     def __eq__(self, other: object) -> bool:
         return isinstance(other, Trace) and self._shallow(but="tracebacks") == other._shallow(but="tracebacks")
@@ -130,6 +150,12 @@ class Trace:
     def violated(self) -> list[str]:
         """The names of the properties that this run violates."""
         return [finding.name for finding in self.findings if finding.status == "violated"]
+
+    @property
+    def errors(self) -> list[HandlerError]:
+        """The exceptions that handlers raised, in order. Each one crashed its node."""
+        raised = ((index, row) for index, row in enumerate(self.rows) if row[1] == "error")
+        return [HandlerError(index, row[2], str(row[5]), self.tracebacks.get(index, "")) for index, row in raised]
 
     def of(self, *kinds: str) -> list[Event]:
         """The events of these kinds, in their order."""
@@ -278,7 +304,8 @@ class Trace:
         for row in self.rows:
             if row[1] in ("send", "duplicate"):
                 sent[row[4]] = row[5] if row[1] == "send" else sent.get(row[5])
-        return "\n".join(_line(Event(*row), sent, self.untimed) for row in self.rows)
+        lines = (_line(Event(*row), sent, self.untimed) for row in self.rows)
+        return "\n".join(with_location(line, self.tracebacks.get(index, "")) for index, line in enumerate(lines))
 
 
 def _row(data: Any, names: set[str]) -> Row:

@@ -30,6 +30,7 @@ from typing import Any
 
 from faultlab.sim import faults as fault
 from faultlab.sim.faults import Fault, Schedule
+from faultlab.sim.handler_errors import warn
 from faultlab.sim.host import FAILURES, Abort, Elsewhere, Step, failure, made_by
 from faultlab.sim.latency import Constant
 from faultlab.sim.limit import Watchdog
@@ -666,8 +667,12 @@ def simulate(
     `properties` came to. ValueError in one line for a scenario that speaks of a node which is not there. A run that
     does not end by itself ends after `events_max` handlers. Without `states` the trace has the events alone, which is
     quicker where many runs are counted.
+
+    A handler that raises crashes its node, and the run continues. A `HandlerWarning` then shows the exception and its
+    line, and `trace.errors` has the tracebacks. A `World` records the same errors without a warning.
     """
     scenario = Scenario(until_s, seed=seed, network=network, faults=faults, clients=clients, events_max=events_max)
     trace = World(nodes, scenario, states=states).run().trace(title)
+    warn(trace.errors)
     watched = list(properties)
     return judge(trace, watched) if watched else trace

@@ -128,7 +128,7 @@ def test_a_run_that_ends_too_early_is_told_in_words():
 def test_a_suspicious_result_is_not_to_be_believed_even_if_all_holds():
     Remembers.log.clear()
     result = search(Remembers, audit=True)
-    assert result.exhausted and result.ok
+    assert result.exhausted and all(result.findings) and not result.ok
     text = result_card(result).text
     assert text.splitlines()[0] == "⚠ Suspicious: do not believe this result"
     assert "⚠ suspicious: Remembers.log belongs to the class: all nodes share it" in text

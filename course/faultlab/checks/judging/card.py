@@ -30,7 +30,7 @@ Schedule = list[Any]
 class Verdict:
     """What a check found. `fraction` of its points is earned; `story` and `schedule` show the failure, `seed` repeats
     it. Of nodes that ran in a world or a search it is `trace` (as `Trace.to_json` writes it) that shows the failure, at
-    its event `at`."""
+    its event `at`. As a condition, it's true only if the check passed in full."""
 
     check: str
     status: str
@@ -45,6 +45,9 @@ class Verdict:
     lost: bool = False
     trace: dict[str, Any] | None = None
     at: int | None = None
+
+    def __bool__(self) -> bool:
+        return self.status == RIGHT
 
     def to_json(self) -> dict[str, Any]:
         return {**vars(self), "story": self.story.to_json()}

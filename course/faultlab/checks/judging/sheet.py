@@ -24,6 +24,9 @@ class Row:
     met: bool | None = None
     why: str = ""
 
+    def __bool__(self) -> bool:
+        return self.met is None or bool(self.met)
+
     @property
     def sign(self) -> str:
         return "" if self.met is None else "✓" if self.met else "✗"
@@ -37,6 +40,10 @@ class Sheet:
     columns: Sequence[str]
     rows: Sequence[Row] = ()
     last: str = ""
+
+    def __bool__(self) -> bool:
+        """False if a row isn't met, or if the title's sign reports a problem (✗) or a missing answer (○)."""
+        return not self.title.startswith(("✗", "○")) and all(self.rows)
 
     def __str__(self) -> str:
         lines = [self.title, "  ".join(self.columns)] if self.rows else [self.title]
@@ -59,6 +66,9 @@ class Report:
     """Several sheets under each other, shown by Jupyter as tables and by `print` as text."""
 
     sheets: Sequence[Sheet] = field(default_factory=list)
+
+    def __bool__(self) -> bool:
+        return all(self.sheets)
 
     def __str__(self) -> str:
         return "\n\n".join(map(str, self.sheets))

@@ -48,6 +48,9 @@ class Entry:
     result: Result | None = None
     found: list[Finding] = field(default_factory=list)
 
+    def __bool__(self) -> bool:
+        return self.result is not None and all(self.found)
+
     @property
     def sign(self) -> str:
         if self.result is None:
@@ -71,6 +74,9 @@ class Report:
 
     seed: int
     entries: list[Entry]
+
+    def __bool__(self) -> bool:
+        return all(self.entries)
 
     def __str__(self) -> str:
         lines = [_("This is one run, with seed {seed}. The checks play more of them.", seed=self.seed)]

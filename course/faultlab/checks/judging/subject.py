@@ -100,6 +100,9 @@ class Outcome:
     def ok(self) -> bool:
         return self.error is None
 
+    def __bool__(self) -> bool:
+        return self.ok
+
     def __str__(self) -> str:
         return repr(self.value) if self.error is None else str(self.error)
 

@@ -32,6 +32,9 @@ class Failback:
     def safe(self) -> bool:
         return not (self.unsaved or self.behind or self.two_primaries or self.nobody)
 
+    def __bool__(self) -> bool:
+        return self.safe
+
 
 def fail_back(order: Sequence[str]) -> Failback:
     """Carry out the steps in this order; each of them once. ValueError if one is missing."""

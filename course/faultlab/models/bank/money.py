@@ -93,6 +93,9 @@ class Count:
         """No money was made, lost, or moved twice."""
         return not any(self.wrong(what) for what in (TWICE, LOST, MADE))
 
+    def __bool__(self) -> bool:
+        return self.right
+
     @cached_property
     def _by_wrong(self) -> dict[str, list[Payment]]:
         found: dict[str, list[Payment]] = {}

@@ -147,6 +147,9 @@ class Run:
             "money": self.money.right,
         }
 
+    def __bool__(self) -> bool:
+        return all(self.kept.values())
+
 
 def longest(found: Iterable[bool]) -> int:
     """The length of the longest row of True."""

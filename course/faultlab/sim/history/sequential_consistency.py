@@ -50,7 +50,7 @@ def sequential(history: History, spec: Spec = REGISTER, steps_max: int = STEPS_M
     """
     operations = checked(history)
     by_the_clock = linearizable(operations, spec, steps_max // 2)
-    if by_the_clock.ok:
+    if by_the_clock.status == OK:  # not `.ok`: an unknown here must not make a calling property inconclusive
         return replace(by_the_clock, model=MODEL)
     for weaker in (causal_memory, causal_convergence) if isinstance(spec, Register) else ():
         verdict = weaker(operations, spec.initial_value)

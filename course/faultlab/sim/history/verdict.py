@@ -9,6 +9,8 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from faultlab.sim.truth import inconclusive
+
 OK, VIOLATED, UNKNOWN = "ok", "violated", "unknown"
 
 STEPS_MAX = 1_000_000  # a few seconds of a search that finds no end
@@ -31,6 +33,8 @@ class Verdict:
     the model allows and that explains every answer, None if there is none or if the model needs more than one order.
     `partial` is the longest such order that was found when there is no complete one. `tried` counts the steps of the
     search, or the operations judged where nothing is searched.
+
+    As a condition, a verdict is true only if its status is ok (see `sim/truth.py`).
     """
 
     model: str
@@ -44,4 +48,7 @@ class Verdict:
 
     @property
     def ok(self) -> bool:
-        return self.status == OK
+        return inconclusive(self.because) if self.status == UNKNOWN else self.status == OK
+
+    def __bool__(self) -> bool:
+        return self.ok

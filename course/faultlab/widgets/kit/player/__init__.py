@@ -36,6 +36,7 @@ from typing import Any, NamedTuple
 from faultlab import i18n
 from faultlab.i18n import _
 from faultlab.sim.faults import Fault, Schedule, flat
+from faultlab.sim.handler_errors import with_location
 from faultlab.sim.node import Factory, label
 from faultlab.sim.plain import Plain, literal
 from faultlab.sim.properties import Property, judge
@@ -126,7 +127,11 @@ class Wire:
         names = {name: i for i, name in enumerate((*trace.nodes, *trace.clients))} | {"": -1}
         rows = trace.rows[start:]
         at_s, kinds, nodes, others, numbers, details = zip(*rows, strict=True) if rows else ((),) * 6
-        pairs = self._details(kinds, details)
+        shown = list(details)
+        for index, traceback in trace.tracebacks.items():
+            if start <= index < len(trace):
+                shown[index - start] = with_location(shown[index - start], traceback)
+        pairs = self._details(kinds, shown)
         changed = [(i, self._place(f), v) for i, fs in trace.changes.items() if i >= start for f, v in fs.items()]
         timers = [(i, self._place(n), due) for i, ts in trace.timers.items() if i >= start for n, due in ts.items()]
         return {
@@ -491,6 +496,9 @@ class WorldPanel(PlayerPanel):
     def answers(self, trace: Trace, params: Mapping[str, Json]) -> Mapping[str, Mapping[str, str]]:
         return self._answers(trace) if self._answers else {}
 
+    def extra(self, trace: Trace, params: Mapping[str, Json]) -> Mapping[str, Json]:
+        return error_notice(trace)
+
     def first_faults(self) -> Schedule:
         return self._faults
 
@@ -523,7 +531,7 @@ class TracePanel(Panel):
         return still_spec(self.trace, given["title"], given["question"], given["fields"], given["start"], given["hide"])
 
     def compute(self, params: Mapping[str, Json]) -> dict[str, Json]:
-        return still_view(self.trace, self._answers)
+        return still_view(self.trace, self._answers) | error_notice(self.trace)
 
 
 def view_names() -> dict[str, str]:
@@ -558,6 +566,12 @@ def still_spec(
 def still_view(trace: Trace, answers: Answers | None = None) -> dict[str, Json]:
     told = dict(answers(trace)) if answers else {}
     return {"summary": summary(trace), "answers": told, "trace": Wire().message(trace)}
+
+
+def error_notice(trace: Trace) -> dict[str, Json]:
+    """The first exception in a handler, for the panel's status line. In the log alone it's easy to miss."""
+    errors = trace.errors
+    return {"notice": said(str(errors[0]))} if errors else {}
 
 
 def summary(trace: Trace) -> str:

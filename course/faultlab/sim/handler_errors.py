@@ -1,0 +1,71 @@
+"""Exceptions in handlers, as a learner sees them: the type, the message, and the line that raised.
+
+A trace records an exception as a crash, and the run continues. The event holds only the type and the message, because
+it must be the same on every machine. The line comes from the traceback, which is stored beside it as text.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import warnings
+from collections.abc import Iterable
+from typing import NamedTuple
+
+FRAME = re.compile(r'^  File "(.+)", line (\d{1,9}), in .*(?:\n    (\S.*))?', re.MULTILINE)
+# The simulator and the standard library: if they raise, the mistake is in the line that called them.
+LIBRARIES = tuple(os.path.dirname(file) + os.sep for file in (__file__, warnings.__file__))
+LOCATION_CHARS_MAX = 160
+WARNINGS_MAX = 3
+
+
+class HandlerWarning(RuntimeWarning):
+    """A handler raised an exception during `simulate`. Filter this category if your nodes fail on purpose."""
+
+
+class Location(NamedTuple):
+    """A line of code; `source` is "" if Python doesn't have its text."""
+
+    file: str
+    line: int
+    source: str
+
+    def __str__(self) -> str:
+        return f"{os.path.basename(self.file)}:{self.line}: {self.source}".removesuffix(": ")[:LOCATION_CHARS_MAX]
+
+
+class HandlerError(NamedTuple):
+    """An exception in a trace: the index of its event, the node, the one-line description, and the traceback."""
+
+    event: int
+    node: str
+    error: str
+    traceback: str
+
+    def __str__(self) -> str:
+        return f"{self.node}: {with_location(self.error, self.traceback)}"
+
+
+def location(traceback: str) -> Location | None:
+    """The innermost line of the protocol's own code in a traceback, or None if it has no frames."""
+    frames = [Location(file, int(line), source) for file, line, source in FRAME.findall(traceback)]
+    own = [f for f in frames if f.source and not f.file.startswith(LIBRARIES) and "site-packages" not in f.file]
+    return own[-1] if own else next(iter(frames), None)
+
+
+def with_location(error: str, traceback: str) -> str:
+    """`error`, followed by where it was raised: `... [ping.py:7: self.count += 1]`."""
+    found = location(traceback)
+    return error if found is None else f"{error} [{found}]"
+
+
+def warn(errors: Iterable[HandlerError]) -> None:
+    """Issue a `HandlerWarning` for each of the first few lines that raised, however many nodes crashed there."""
+    by_cause: dict[Location | str, list[HandlerError]] = {}
+    for error in errors:
+        by_cause.setdefault(location(error.traceback) or error.error, []).append(error)
+    for cause, same in list(by_cause.items())[:WARNINGS_MAX]:
+        nodes = ", ".join(dict.fromkeys(error.node for error in same))
+        file, line = (cause.file, cause.line) if isinstance(cause, Location) else ("<simulate>", 0)
+        # `warnings.warn` reports a line only once, so rerunning a notebook cell would hide the error again.
+        warnings.warn_explicit(f"{nodes} crashed: {same[0].error}", HandlerWarning, file, line)
