@@ -268,7 +268,7 @@ class Trace:
             "timers": {str(i): dict(set_) for i, set_ in self.timers.items()},
             "tracebacks": {str(i): text for i, text in self.tracebacks.items()},
             "scenario": self.scenario,
-            "findings": [vars(f) for f in self.findings],
+            "findings": [_finding_json(f) for f in self.findings],
         }
 
     @classmethod
@@ -306,6 +306,11 @@ class Trace:
                 sent[row[4]] = row[5] if row[1] == "send" else sent.get(row[5])
         lines = (_line(Event(*row), sent, self.untimed) for row in self.rows)
         return "\n".join(with_location(line, self.tracebacks.get(index, "")) for index, line in enumerate(lines))
+
+
+def _finding_json(finding: Finding) -> dict[str, Any]:
+    """`unknown_at` is written only if it's set, so a stored trace is saved again exactly as it was."""
+    return {name: value for name, value in vars(finding).items() if name != "unknown_at" or value >= 0}
 
 
 def _row(data: Any, names: set[str]) -> Row:

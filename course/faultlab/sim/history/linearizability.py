@@ -163,6 +163,7 @@ class _Search:
         """Calls and returns in a doubly linked list by time, calls first; entry 0 is its head, the last one its end."""
         chosen = [self._operations[i] for i in self.indices]
         events = [(operation.called_s, 0, n) for n, operation in enumerate(chosen)]
+        # Simultaneous returns stay in the order of their calls: it decides which one is blamed, not the steps taken.
         by_call = sorted(enumerate(chosen), key=lambda pair: (pair[1].called_s, self.indices[pair[0]]))
         events += [(o.returned_s, 1, n) for n, o in by_call if o.returned_s is not None]
         events.sort(key=lambda event: event[:2])
