@@ -20,7 +20,6 @@ Left out: how a process is confined (`sandbox/`), what happens to the score (`pi
 
 from __future__ import annotations
 
-import ast
 import platform
 import time
 from collections.abc import Callable, Iterable, Iterator, Sequence
@@ -30,6 +29,7 @@ from typing import Any, Protocol
 from autograder import missing_names
 from autograder.private import Private
 from autograder.sandbox.process import deeper_than
+from autograder.sandbox.statements import statements
 from autograder.sandbox.watch import patience
 from faultlab.checks import judging
 from faultlab.checks.judging import GRADER_ERROR, RIGHT, WRONG, Verdict
@@ -41,6 +41,7 @@ from faultlab.sim.host import Outcome, Step
 
 EVENTS_KEPT_MAX = 300
 TEXT_KEPT_MAX = 4_000
+FIRST_LINE_CHARS_MAX = 80
 MESSAGE_DEPTH_MAX = 120
 # Of two verdicts on one cell the one further to the left stands.
 WORST_FIRST = (GRADER_ERROR, WRONG, judging.NOT_ATTEMPTED, judging.PARTLY, RIGHT)
@@ -223,7 +224,7 @@ class _Stage:
             reason = self.judgement.skipped[position] = _("the time for a submission was over")
             return CellRun(lost=reason)
         run = self._attempt(position, source)
-        parts = _statements(source) if run.lost else []
+        parts = statements(source) if run.lost else []
         losses = 0
         for part in parts if len(parts) > 1 else ():
             one = self._attempt(position, part)
@@ -285,14 +286,6 @@ class _Stage:
             if worker is not None:
                 worker.close()
         self._worker, self._others = None, {}
-
-
-def _statements(source: str) -> list[str]:
-    """The top-level statements of a cell; none for a cell that is not plain Python."""
-    try:
-        return [ast.unparse(node) for node in ast.parse(source).body]
-    except (SyntaxError, ValueError, RecursionError):
-        return []
 
 
 def judge_cells(
@@ -372,14 +365,18 @@ def _with_reason(verdict: Verdict, objects: list[str], stage: _Stage) -> Verdict
     the learner's own Python, which is newer than this one, is left to a person."""
     missing = next((o for o in objects if verdict.message == _("`{name}` is not defined.", name=o)), None)
     failures = {**stage.judgement.errors, **stage.judgement.skipped}
-    what = missing_names.cause(missing, failures, stage.sources) if missing else ""
-    if what:
+    name = missing or missing_names.undefined_in(verdict.message)
+    position = missing_names.failed_cell(name, failures, stage.sources)
+    if position is not None:
+        what = failures[position]
         reason = _("A cell above did not run to its end: {what}.", what=what.rstrip("."))
+        line = stage.sources[position].strip().partition("\n")[0].strip()[:FIRST_LINE_CHARS_MAX]
+        reason += " " + _("Look at code cell {number}, which starts with `{line}`.", number=position + 1, line=line)
         if what.startswith(("SyntaxError", "IndentationError")):
             reason += " " + _("This is Python {version}.", version=platform.python_version())
         elif what.startswith("ModuleNotFoundError"):
             reason += " " + _("You can import the course's libraries, and what lies beside the notebook.")
-        verdict = replace(verdict, status=WRONG, message=f"{verdict.message} {reason}")
+        verdict = replace(verdict, status=WRONG if missing else verdict.status, message=f"{verdict.message} {reason}")
     if verdict.status == WRONG and missing_names.is_of_newer_python(verdict.message, stage.python):
         why = f"{verdict.message} The notebook is of Python {stage.python}, this is {platform.python_version()}"
         return grader_error(verdict.check, why, verdict.title)

@@ -11,27 +11,40 @@ import sys
 from collections.abc import Mapping
 
 # What can define a name that does not stand in the cell.
-UNSEEN = re.compile(r"import \*|\bexec\(|\bglobals\(|^\s*%", re.MULTILINE)
-MISSING = re.compile(r"NameError: name '(\w+)' is not defined")
+UNSEEN = re.compile(r"import \*|\bexec\(|\bglobals\(|^\s*%?(run|pylab)\b(?!\s*[(=])", re.MULTILINE)
+MISSING = re.compile(r"NameError(?: in \w+)?: name '(\w+)' is not defined")
 NEWER = re.compile(r"\b(SyntaxError|IndentationError|ImportError|ModuleNotFoundError|AttributeError: module '[\w.]+')")
 
 
-def cause(name: str, failures: Mapping[int, str], sources: Mapping[int, str]) -> str:
-    """What became of the first failed cell that has `name` in it, and so on if that one missed another name in turn.
+def undefined_in(message: str) -> str:
+    """The name that a NameError in `message` is about, or "" if there's none."""
+    missing = MISSING.search(message)
+    return missing[1] if missing else ""
 
-    `failures` and `sources` are by the position of the cell. "" if none of the failed cells can have defined the name:
-    then nobody has, or under another name."""
-    in_order = sorted(failures.items())
-    what = next((text for position, text in in_order if UNSEEN.search(sources[position])), "")
+
+def failed_cell(name: str, failures: Mapping[int, str], sources: Mapping[int, str]) -> int | None:
+    """The position of the first failed cell that mentions `name`, or of the cell that made that one fail in turn.
+
+    `failures` and `sources` are keyed by position. Returns None if no failed cell could have defined the name."""
+    if not name:
+        return None
+    in_order = sorted(failures)
+    blamed = next((position for position in in_order if UNSEEN.search(sources[position])), None)
     asked: set[str] = set()
     while name and name not in asked:
         asked.add(name)
         word = re.compile(rf"\b{re.escape(name)}\b")
-        found = next((text for position, text in in_order if word.search(sources[position])), "")
-        what = found or what
-        missing = MISSING.search(found)
-        name = missing[1] if missing else ""
-    return what
+        found = next((position for position in in_order if word.search(sources[position])), None)
+        if found is None:
+            break
+        blamed, name = found, undefined_in(failures[found])
+    return blamed
+
+
+def cause(name: str, failures: Mapping[int, str], sources: Mapping[int, str]) -> str:
+    """The error of the `failed_cell`, or "" if there's none."""
+    position = failed_cell(name, failures, sources)
+    return "" if position is None else failures[position]
 
 
 def is_of_newer_python(error: str, python: str) -> bool:

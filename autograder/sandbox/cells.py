@@ -3,20 +3,25 @@
 from __future__ import annotations
 
 import time
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
+from autograder.sandbox.kernel import NOTE_CHARS_MAX, NOTES_MAX
 from autograder.sandbox.process import LAUNCH_TIMEOUT_S, Message, ProcessEnded, SandboxedProcess
 
 
 @dataclass
 class CellResult:
-    """What became of one cell. `error` holds type, message and traceback."""
+    """What became of one cell. `error` holds type, message and traceback.
+
+    `notes` has (kind, what, error) for each magic or shell command that ran differently than in a kernel.
+    """
 
     id: str
     ok: bool = False
     error: dict[str, str] | None = None
     stdout: str = ""
     stderr: str = ""
+    notes: list[tuple[str, ...]] = field(default_factory=list)
 
 
 def run_cell(process: SandboxedProcess, id_: str, source: str, cell_wall_s: float) -> CellResult:
@@ -24,7 +29,7 @@ def run_cell(process: SandboxedProcess, id_: str, source: str, cell_wall_s: floa
     deadline_s = time.monotonic() + cell_wall_s
     # The start of IPython is not the cell's time. Each word counts once: the learner's code can say them too.
     allowances_s = {"starting": cell_wall_s + LAUNCH_TIMEOUT_S, "started": cell_wall_s}
-    process.send({"op": "run_cell", "id": id_, "source": source})
+    process.send({"op": "run_cell", "id": id_, "source": source, "timeout_s": cell_wall_s})
     while True:
         message = process.receive(max(0.0, deadline_s - time.monotonic()))
         if message is None:
@@ -50,4 +55,11 @@ def _cell_result(id_: str, message: Message) -> CellResult:
         error,
         str(message.get("stdout", "")),
         str(message.get("stderr", "")),
+        _notes(message.get("notes")),
     )
+
+
+def _notes(notes: object) -> list[tuple[str, ...]]:
+    kept = notes[:NOTES_MAX] if isinstance(notes, list) else []
+    well_formed = [note for note in kept if isinstance(note, list) and len(note) == 3]
+    return [tuple(str(part)[:NOTE_CHARS_MAX] for part in note) for note in well_formed]

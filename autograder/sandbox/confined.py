@@ -28,6 +28,12 @@ REASONS = {
     "protocol": N_("its process answers with something that is no answer"),
     "stopped": N_("its process was stopped"),
 }
+NOTES = {
+    "skipped": N_("The grader skipped `{what}` and continued."),
+    "failed": N_("`{what}` failed in the grader ({error}). The cell continued."),
+    "stopped": N_("`{what}` took too long, so the grader stopped it and continued."),
+    "once": N_("The grader ran `{what}` only once, so the timing is an estimate."),
+}
 LINES_MAX = 400
 # Of a file, in one message.
 PART_BYTES = 1 << 20
@@ -93,7 +99,8 @@ class ConfinedWorker:
 def _outputs(result: sandbox.CellResult) -> list[dict[str, Any]]:
     """What the cell printed and raised: text only, because a page shows it to the person who grades."""
     outputs: list[dict[str, Any]] = []
-    for name, text in (("stdout", result.stdout), ("stderr", result.stderr)):
+    notes = "".join(_(NOTES[kind], what=what, error=why) + "\n" for kind, what, why in result.notes if kind in NOTES)
+    for name, text in (("stdout", result.stdout), ("stderr", notes + result.stderr)):
         if text:
             outputs.append({"output_type": "stream", "name": name, "text": _shortened(text)})
     if result.error is not None:

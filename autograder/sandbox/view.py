@@ -1,7 +1,8 @@
 """What a learner's process can see: a Python, its libraries, and a small *kit* in place of the course.
 
-1. The kit holds the worker, the launcher and a stub package `faultlab`: the real `errors`, `sim` and servant of the
-   checks, and stand-ins for everything else. Reference models, hidden checks and the repository are not in it.
+1. The kit holds the worker, the launcher, `kernel/`, and a stub package `faultlab`: the real `errors`, `sim` and
+   servant of the checks, and stand-ins for everything else. Reference models, hidden checks and the repository are not
+   in it.
 2. The libraries are the site-packages folders of the running Python, without `faultlab` and `autograder`. Their
    `.pth` files are not processed, so an editable install does not lead back into the repository.
 3. Everything is read-only.
@@ -70,6 +71,7 @@ def build_kit() -> Path:
     course = course_package()
     without_caches = shutil.ignore_patterns("__pycache__")
     shutil.copytree(HERE / "stub" / "faultlab", kit / "faultlab", ignore=without_caches)
+    shutil.copytree(HERE / "kernel", kit / "faultlab_kernel", ignore=without_caches)
     shutil.copytree(course / "sim", kit / "faultlab" / "sim", ignore=without_caches)
     shutil.copy(course / "errors.py", kit / "faultlab")
     for name in ("servant.py", "scripts.py"):

@@ -4,11 +4,11 @@ beside a learner's code.
 1. It reads messages from standard input and writes answers to standard output as `launch.py` gave them, but moves
    both away first: the learner's code finds an empty standard input and a standard output that leads nowhere near
    the protocol.
-2. {"op": "run_cell", "id", "source"} runs a cell as a notebook would (IPython, with magics and top-level await) and
-   answers {"ev": "cell", "id", "ok", "error": {"type", "message", "traceback"} or None, "stdout", "stderr"}. All
-   texts are bounded. IPython takes longer to start than many submissions take to grade, so plain Python runs without
-   it, up to the first cell that needs it. Then {"ev": "starting"} and {"ev": "started"} say
-   what time is not the cell's.
+2. {"op": "run_cell", "id", "source", "timeout_s"} runs a cell as a notebook would (IPython, with magics and top-level
+   await; see `kernel/`) and answers {"ev": "cell", "id", "ok", "error": {"type", "message", "traceback"} or None,
+   "stdout", "stderr", "notes"}. All texts are bounded. IPython takes longer to start than many submissions take to
+   grade, so plain Python runs without it, up to the first cell that needs it. Then {"ev": "starting"} and
+   {"ev": "started"} say what time is not the cell's.
 3. {"op": "put", "name", "data"} appends data (base64) to a file in the folder in which the cells run.
 4. Every other operation goes to the servant (`faultlab.checks.judging.servant`), which calls the objects that the cells
    defined.
@@ -45,6 +45,7 @@ _str, _type, _len, _isinstance, _BaseException = str, type, len, isinstance, Bas
 FRAMES_MAX, TRACEBACK_CHARS_MAX, MESSAGE_CHARS_MAX = 12, 4_000, 2_000
 CELL = "<cell "
 BROKEN = 70
+DEFAULT_TIMEOUT_S = 10.0
 # Names that IPython brings, a line that it may take for a magic without the sign, and what it carries across cells.
 OF_IPYTHON = frozenset({"get_ipython", "display", "In", "Out", "exit", "quit", "__IPYTHON__"})
 NOT_PLAIN = re.compile(r"IPython|__future__|\A\s*\w+(\s+[-./].*)?\s*\Z")
@@ -167,16 +168,19 @@ class Cells:
         # Modules beside the cells may count on IPython too, and are not looked through.
         self.has_modules = False
         self._shell: Any = None
+        self._kernel = sys.modules["faultlab_kernel"]
         self._module = sys.modules["__main__"] = types.ModuleType("__main__")
         self.namespace = vars(self._module)
 
-    def run(self, id_: str, source: str) -> dict[str, Any]:
+    def run(self, id_: str, source: str, timeout_s: float = DEFAULT_TIMEOUT_S) -> dict[str, Any]:
         name = f"{CELL}{id_}>"
         try:
             codes = None if self._shell or self.has_modules else plain_python(name, source)
-            error = self._run_in_shell(name, source) if codes is None else self._run_plain(codes)
+            error = self._run_in_shell(name, source, timeout_s) if codes is None else self._run_plain(codes)
         except _BaseException as strange:
             error = strange
+        with contextlib.suppress(Exception):
+            self._kernel.close_figures()
         for stream in (sys.stdout, sys.stderr):
             with contextlib.suppress(_BaseException):
                 stream.flush()
@@ -187,6 +191,7 @@ class Cells:
             "error": None if error is None else error_text(error),
             "stdout": self._out.take(),
             "stderr": self._err.take(),
+            "notes": self._shell.notes if self._shell else [],
         }
 
     def _run_plain(self, codes: list[types.CodeType]) -> None:
@@ -196,17 +201,14 @@ class Cells:
                 with contextlib.suppress(Exception):
                     print(repr(value))
 
-    def _run_in_shell(self, name: str, source: str) -> BaseException | None:
+    def _run_in_shell(self, name: str, source: str, timeout_s: float) -> BaseException | None:
         if self._shell is None:
             defined = dict(self.namespace)
             self._link.send({"ev": "starting"})
-            self._shell = make_shell(self._module)
+            self._shell = importlib.import_module("faultlab_kernel.shell").start(self._module)
             self._link.send({"ev": "started"})
             self.namespace.update(defined)
-        # Frames are told by the name of the cell they come from.
-        self._shell.compile.get_code_name = lambda raw_code, transformed_code, number: name
-        result = self._shell.run_cell(source, store_history=False)
-        return result.error_before_exec or result.error_in_exec
+        return self._shell.execute(name, source, timeout_s)
 
 
 def plain_python(name: str, source: str) -> list[types.CodeType] | None:
@@ -224,40 +226,11 @@ def plain_python(name: str, source: str) -> list[types.CodeType] | None:
     return codes
 
 
-def make_shell(module: types.ModuleType) -> Any:
-    """An IPython shell that keeps no history, reads no configuration, draws no colours and prints no tracebacks."""
-    from IPython.core.interactiveshell import InteractiveShell
-    from traitlets.config import Config
-
-    config = Config()
-    config.HistoryManager.enabled = False
-    config.HistoryManager.hist_file = ":memory:"
-    config.InteractiveShell.cache_size = 0
-    config.InteractiveShell.colors = "nocolor"
-    config.InteractiveShell.enable_tip = False
-    shell = InteractiveShell.instance(config=config, user_module=module)
-    for name in ("showtraceback", "showsyntaxerror", "showindentationerror"):
-        setattr(shell, name, lambda *args, **kwargs: None)
-    shell.system = run_program
-    return shell
-
-
 def find_own_modules_last() -> None:
     # A learner's own modules are found, but after every library: a file networkx.py shadows nothing. `faultlab` is
     # imported by now; the other files beside this one are nobody's library, and a learner may well have a worker.py.
     here, cwd = os.path.dirname(os.path.abspath(__file__)), os.getcwd()
     sys.path[:] = [p for p in sys.path if p not in ("", here, cwd)] + [cwd]
-
-
-def run_program(command: str) -> None:
-    """`!command` in a cell: its output becomes the cell's."""
-    import subprocess
-
-    done = subprocess.run(
-        command, shell=True, stdin=subprocess.DEVNULL, capture_output=True, text=True, errors="replace"
-    )
-    print(done.stdout, end="")
-    print(done.stderr, end="", file=sys.stderr)
 
 
 def put(name: str, data: str) -> None:
@@ -298,6 +271,8 @@ def begin() -> tuple[Link, Cells, Any]:
     from faultlab.checks.judging.servant import Servant
 
     del sys.modules["faultlab.sim"]
+    # Imported while the kit is still on the path, so that its modules can be found later.
+    os.environ["MPLBACKEND"] = importlib.import_module("faultlab_kernel").MATPLOTLIB_BACKEND
     find_own_modules_last()
     cells = Cells(link, *replace_streams(options["output_bytes"]))
     signal.signal(signal.SIGINT, signal.default_int_handler)
@@ -313,7 +288,7 @@ def main() -> None:
             if message is None:
                 _exit(0)
             if message["op"] == "run_cell":
-                link.send(cells.run(message["id"], message["source"]))
+                link.send(cells.run(message["id"], message["source"], message.get("timeout_s", DEFAULT_TIMEOUT_S)))
             elif message["op"] == "put":
                 put(message["name"], message["data"])
                 cells.has_modules |= message["name"].endswith(".py")

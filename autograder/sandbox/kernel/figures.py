@@ -1,0 +1,14 @@
+"""A matplotlib backend that closes figures when Jupyter's inline backend would, without rendering them.
+
+With plain Agg, figures stay open after `plt.show()`: they use up memory, and the next plot lands on the old axes.
+"""
+
+from matplotlib.backends.backend_agg import FigureCanvasAgg
+
+from . import close_figures
+
+FigureCanvas = FigureCanvasAgg
+
+
+def show(*args: object, **kwargs: object) -> None:
+    close_figures()

@@ -1,0 +1,33 @@
+"""Splits a cell into its top-level statements, so the judge can keep the others when one of them hangs."""
+
+from __future__ import annotations
+
+import ast
+import re
+
+# Cell magics that run their body in the notebook's namespace.
+WRAPPERS = re.compile(r"\A(?:\s*%%(?:capture|debug|prun|time)\b.*\n)+")
+MAYBE_MAGIC = re.compile(r"[%!?]|^[ \t]*[,;/]|\Z", re.MULTILINE)
+# IPython tokenizes the whole cell again for each magic. This runs outside the sandbox, so the work has to be bounded.
+TRANSFORM_CHARS_MAX = 5_000_000
+
+
+def statements(source: str) -> list[str]:
+    """The top-level statements of a cell as plain Python, or none if the cell can't be parsed."""
+    try:
+        try:
+            tree = ast.parse(source)
+        except SyntaxError:
+            tree = ast.parse(_without_magics(WRAPPERS.sub("", source)))
+        return [ast.unparse(node) for node in tree.body]
+    except Exception:
+        # IPython's transformer raises all kinds of errors on malformed input.
+        return []
+
+
+def _without_magics(source: str) -> str:
+    from IPython.core.inputtransformer2 import TransformerManager
+
+    if len(source) * len(MAYBE_MAGIC.findall(source)) > TRANSFORM_CHARS_MAX:
+        return ""
+    return TransformerManager().transform_cell(source)
