@@ -71,7 +71,7 @@ def build_kit() -> Path:
     course = course_package()
     without_caches = shutil.ignore_patterns("__pycache__")
     shutil.copytree(HERE / "stub" / "faultlab", kit / "faultlab", ignore=without_caches)
-    shutil.copytree(HERE / "kernel", kit / "faultlab_kernel", ignore=without_caches)
+    shutil.copytree(HERE / "kernel", kit / "kernel", ignore=without_caches)
     shutil.copytree(course / "sim", kit / "faultlab" / "sim", ignore=without_caches)
     shutil.copy(course / "errors.py", kit / "faultlab")
     for name in ("servant.py", "scripts.py"):

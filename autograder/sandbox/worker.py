@@ -25,6 +25,7 @@ import ast
 import base64
 import contextlib
 import importlib
+import importlib.util
 import io
 import json
 import linecache
@@ -46,6 +47,7 @@ FRAMES_MAX, TRACEBACK_CHARS_MAX, MESSAGE_CHARS_MAX = 12, 4_000, 2_000
 CELL = "<cell "
 BROKEN = 70
 DEFAULT_TIMEOUT_S = 10.0
+KERNEL = "autograder.sandbox.kernel"
 # Names that IPython brings, a line that it may take for a magic without the sign, and what it carries across cells.
 OF_IPYTHON = frozenset({"get_ipython", "display", "In", "Out", "exit", "quit", "__IPYTHON__"})
 NOT_PLAIN = re.compile(r"IPython|__future__|\A\s*\w+(\s+[-./].*)?\s*\Z")
@@ -168,7 +170,7 @@ class Cells:
         # Modules beside the cells may count on IPython too, and are not looked through.
         self.has_modules = False
         self._shell: Any = None
-        self._kernel = sys.modules["faultlab_kernel"]
+        self._kernel = importlib.import_module(KERNEL)
         self._module = sys.modules["__main__"] = types.ModuleType("__main__")
         self.namespace = vars(self._module)
 
@@ -205,7 +207,7 @@ class Cells:
         if self._shell is None:
             defined = dict(self.namespace)
             self._link.send({"ev": "starting"})
-            self._shell = importlib.import_module("faultlab_kernel.shell").start(self._module)
+            self._shell = make_shell(self._module)
             self._link.send({"ev": "started"})
             self.namespace.update(defined)
         return self._shell.execute(name, source, timeout_s)
@@ -226,11 +228,31 @@ def plain_python(name: str, source: str) -> list[types.CodeType] | None:
     return codes
 
 
+def make_shell(module: types.ModuleType) -> Any:
+    """Start IPython on the namespace of `module`."""
+    return importlib.import_module(f"{KERNEL}.shell").start(module)
+
+
+def load_kernel(folder: str) -> None:
+    """Import `kernel/` under its full name. Its parent packages, the grader, don't exist in the sandbox."""
+    spec = importlib.util.spec_from_file_location(KERNEL, f"{folder}/__init__.py")
+    kernel = sys.modules[KERNEL] = importlib.util.module_from_spec(spec)
+    spec.loader.exec_module(kernel)
+    os.environ["MPLBACKEND"] = kernel.MATPLOTLIB_BACKEND
+
+
 def find_own_modules_last() -> None:
     # A learner's own modules are found, but after every library: a file networkx.py shadows nothing. `faultlab` is
     # imported by now; the other files beside this one are nobody's library, and a learner may well have a worker.py.
     here, cwd = os.path.dirname(os.path.abspath(__file__)), os.getcwd()
     sys.path[:] = [p for p in sys.path if p not in ("", here, cwd)] + [cwd]
+
+
+def run_program(command: str) -> None:
+    """Run a shell command and print its output. Kept for compatibility: cells use `GraderShell.system`."""
+    done = importlib.import_module(f"{KERNEL}.commands").run(["/bin/sh", "-c", command], None)
+    print(done.stdout, end="")
+    print(done.stderr, end="", file=sys.stderr)
 
 
 def put(name: str, data: str) -> None:
@@ -271,8 +293,7 @@ def begin() -> tuple[Link, Cells, Any]:
     from faultlab.checks.judging.servant import Servant
 
     del sys.modules["faultlab.sim"]
-    # Imported while the kit is still on the path, so that its modules can be found later.
-    os.environ["MPLBACKEND"] = importlib.import_module("faultlab_kernel").MATPLOTLIB_BACKEND
+    load_kernel(f"{here}/kernel")
     find_own_modules_last()
     cells = Cells(link, *replace_streams(options["output_bytes"]))
     signal.signal(signal.SIGINT, signal.default_int_handler)

@@ -149,6 +149,7 @@ def test_what_the_sandbox_denies_stays_denied_and_the_cell_continues(start, back
             server.accept()
     assert [run.error for run in runs] == [""] * len(cells)
     assert printed(runs[-1]) == "5 3 one\n"
+    assert worker.run_cell("import autograder", CELL_S).error.startswith("ModuleNotFoundError")
     assert "leaked" not in "".join(map(printed, runs))
     assert os.listdir(tmp_path) == ["helper.py"]
     assert "failed in the grader" in printed(runs[3], "stderr")

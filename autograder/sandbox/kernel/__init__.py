@@ -1,7 +1,8 @@
 """What the worker offers in place of a Jupyter kernel: an IPython shell, magics, shell commands, and figures.
 
-This package runs inside the sandbox, where it's named `faultlab_kernel`, so it can't import the rest of the grader.
-Its modules load on first use: a notebook of plain Python pays for none of them.
+This package runs inside the sandbox, so it can't import the rest of the grader.
+For the same reason, import names from its modules: `from autograder.sandbox.kernel import magics` fails there.
+The modules load on first use: a notebook of plain Python pays for none of them.
 """
 
 import sys

@@ -21,7 +21,7 @@ class Finished(NamedTuple):
     stderr: str
 
 
-def run(argv: Sequence[str], timeout_s: float, stdin: str = "") -> Finished:
+def run(argv: Sequence[str], timeout_s: float | None, stdin: str = "") -> Finished:
     """Run a program, then kill whatever it left in the background, which would otherwise slow down the checks."""
     # Files rather than pipes: a background process that holds a pipe open would block the read.
     with tempfile.TemporaryFile() as source, tempfile.TemporaryFile() as out, tempfile.TemporaryFile() as err:

@@ -5,7 +5,7 @@ With plain Agg, figures stay open after `plt.show()`: they use up memory, and th
 
 from matplotlib.backends.backend_agg import FigureCanvasAgg
 
-from . import close_figures
+from autograder.sandbox.kernel import close_figures
 
 FigureCanvas = FigureCanvasAgg
 

@@ -49,7 +49,7 @@ def skip(call: Call) -> None:
 
 
 def unknown(call: Call) -> Any:
-    """A typo fails as it does in a kernel, unless the magic may belong to an extension that we don't have."""
+    """A typo fails as it does in a kernel, unless the magic may belong to a missing extension."""
     if not call.shell.extension_missing:
         return call.original(call.line)
     skip(call)
@@ -75,7 +75,7 @@ def profile(call: Call) -> Any:
 
 
 def timeit(call: Call) -> Any:
-    from .timing import single_run
+    from autograder.sandbox.kernel.timing import single_run
 
     with single_run(call.shell.allowance_s(call.shell.timeit_share)) as timer:
         result = call.original(call.line)
@@ -98,7 +98,7 @@ def change_directory(call: Call) -> Any:
         try:
             os.listdir()
         except OSError:
-            # Landlock lets a process enter a folder that it can't read, which would break every relative path.
+            # Landlock lets a process enter an unreadable folder, which would break every relative path.
             os.chdir(before)
             raise
         return result

@@ -18,7 +18,9 @@ from IPython.core.magic import MagicAlias
 from IPython.utils.text import LSString, SList
 from traitlets.config import Config
 
-from . import MATPLOTLIB_BACKEND, NOTE_CHARS_MAX, NOTES_MAX, commands, magics
+from autograder.sandbox.kernel import MATPLOTLIB_BACKEND, NOTE_CHARS_MAX, NOTES_MAX
+from autograder.sandbox.kernel.commands import Finished, run
+from autograder.sandbox.kernel.magics import HANDLERS, KERNEL_ONLY, Call, tolerant, unchanged, unknown
 
 # Shell commands and %timeit may use this much of a cell's time limit. The remainder is for the learner's definitions.
 WAITING_SHARE = 0.8
@@ -44,7 +46,7 @@ class GraderShell(InteractiveShell):
         self.set_hook("show_in_pager", lambda *args, **kwargs: None)
         # The default writes terminal escape codes.
         self.display_pub.clear_output = lambda wait=False: None
-        for name in magics.KERNEL_ONLY:
+        for name in KERNEL_ONLY:
             self.register_magic_function(lambda line: None, "line", name)
         self.magics_manager.register_lazy("store", "storemagic")
         # As in a kernel, imports follow %cd.
@@ -64,7 +66,7 @@ class GraderShell(InteractiveShell):
             self.notes.append(entry)
 
     def allowance_s(self, share: float) -> float:
-        """A share of the waiting time that the cell has left, so several slow lines still fit in one cell."""
+        """A fraction of the cell's remaining waiting time, so several slow lines still fit in one cell."""
         return max(WAIT_MIN_S, (self._wait_until_s - time.monotonic()) * share)
 
     @contextlib.contextmanager
@@ -84,12 +86,12 @@ class GraderShell(InteractiveShell):
         name, line = self._resolve_alias("line", magic_name, line)
         # IPython finds the caller's variables by counting frames. This method and the handler add two.
         original = functools.partial(super().run_line_magic, name, _stack_depth=_stack_depth + 2)
-        return self._handler("line", name)(magics.Call(self, name, line, None, original))
+        return self._handler("line", name)(Call(self, name, line, None, original))
 
     def run_cell_magic(self, magic_name: str, line: str, cell: str) -> Any:
         name, line = self._resolve_alias("cell", magic_name, line)
         original = functools.partial(super().run_cell_magic, name, cell=cell)
-        return self._handler("cell", name)(magics.Call(self, name, line, cell, original))
+        return self._handler("cell", name)(Call(self, name, line, cell, original))
 
     def _resolve_alias(self, kind: str, name: str, line: str) -> tuple[str, str]:
         alias = self.magics_manager.magics[kind].get(name)
@@ -97,30 +99,30 @@ class GraderShell(InteractiveShell):
             return alias.magic_name, f"{alias.magic_params or ''} {line}".strip()
         return name, line
 
-    def _handler(self, kind: str, name: str) -> Callable[[magics.Call], Any]:
+    def _handler(self, kind: str, name: str) -> Callable[[Call], Any]:
         magic = self.magics_manager.magics[kind].get(name)
         if magic is None and name not in self.magics_manager.lazy_magics:
-            return magics.unknown
+            return unknown
         if magic is not None and not str(getattr(magic, "__module__", "")).startswith(("IPython.", __name__)):
             # The learner defined this magic, so its errors are theirs.
-            return magics.unchanged
-        return magics.HANDLERS.get(name, magics.tolerant)
+            return unchanged
+        return HANDLERS.get(name, tolerant)
 
     # Shell commands
 
-    def run_program(self, what: str, argv: Sequence[str], stdin: str = "") -> commands.Finished:
-        finished = commands.Finished(127, "", "")
+    def run_program(self, what: str, argv: Sequence[str], stdin: str = "") -> Finished:
+        finished = Finished(127, "", "")
         with self.tolerating(what):
-            finished = commands.run(argv, self.allowance_s(self.command_share), stdin)
+            finished = run(argv, self.allowance_s(self.command_share), stdin)
         if finished.code is None:
             self.note("stopped", what)
             self.command_share /= 2
         return finished
 
-    def _run_command(self, command: str) -> commands.Finished:
+    def _run_command(self, command: str) -> Finished:
         if INSTALL.fullmatch(command):
             self.note("skipped", f"!{command}")
-            return commands.Finished(0, "", "")
+            return Finished(0, "", "")
         return self.run_program(f"!{command}", [shutil.which("bash") or "/bin/sh", "-c", command])
 
     def system(self, cmd: str) -> None:
