@@ -19,6 +19,7 @@ from typing import Any
 
 from faultlab.build import ROOT
 from faultlab.i18n import _, speaking
+from faultlab.lab import LABEXTENSIONS
 from web import tools
 from web.tools import BUILD
 
@@ -123,6 +124,7 @@ def configuration(work: Path) -> dict[str, object]:
     """What JupyterLite's builder is told."""
     installed = Path(sys.prefix) / "share/jupyter/labextensions"
     folders = [tools.TOOLS / "share/jupyter/labextensions" / KERNEL, *(installed / name for name in EXTENSIONS)]
+    folders.append(LABEXTENSIONS / "faultlab")
     return {
         "apps": APPS,
         "contents": ["files"],

@@ -8,6 +8,8 @@
 4. Installing the project puts three files of `faultlab/settings` into its environment (pyproject.toml, `shared-data`):
    the switch for that extension, Lab's settings (no news popup over the first page), and the loader of the nbgrader
    configuration. There is nothing to run after an installation, and `pip uninstall` takes them away.
+5. The server extension also registers the front-end extension in `widgets/labextensions`, which tells the reader to
+   rerun a panel's cell when a notebook is reopened without its kernel.
 """
 
 from __future__ import annotations
@@ -25,6 +27,7 @@ from faultlab.chapters import show_own_copies
 from faultlab.i18n import LANGUAGES, default_language
 
 ROOT = Path(__file__).resolve().parents[2]
+LABEXTENSIONS = Path(__file__).resolve().parent / "widgets" / "labextensions"
 
 
 def lab_command(language: str, arguments: tuple[str, ...] = (), root: Path = ROOT) -> list[str]:
@@ -67,6 +70,17 @@ def send_at_once(handler: type) -> None:
     handler.open = open_without_delay
 
 
+def add_labextensions(server: Any) -> None:
+    """Serve our front-end extension in JupyterLab and Notebook, straight from the package so it's never stale.
+
+    Both apps read this path when they load. Server extensions load in alphabetical order, so ours comes first.
+    """
+    for apps in server.extension_manager.extension_apps.values():
+        for app in apps:
+            if app.has_trait("extra_labextensions_path"):
+                app.extra_labextensions_path = [*app.extra_labextensions_path, str(LABEXTENSIONS)]
+
+
 def _jupyter_server_extension_points() -> list[dict[str, str]]:
     return [{"module": "faultlab.lab"}]
 
@@ -76,6 +90,7 @@ def _load_jupyter_server_extension(server: Any) -> None:
 
     send_at_once(KernelWebsocketHandler)
     show_own_copies(server)
+    add_labextensions(server)
 
 
 def main(arguments: list[str] | None = None) -> int:

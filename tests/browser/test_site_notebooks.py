@@ -47,7 +47,7 @@ def open_in_site(site, window):
         page.close()
 
 
-def test_a_chapter_runs_and_its_panel_answers(open_in_site):
+def test_a_chapter_runs_and_its_panel_answers_and_asks_for_a_rerun_after_a_reload(open_in_site):
     page = open_in_site("course/ru/start-here.ipynb")
     assert page.get_by_role("menuitem", name="Файл").count()
     assert page.evaluate(RUN, "from faultlab.widgets import breaker_panel") == []
@@ -59,6 +59,11 @@ def test_a_chapter_runs_and_its_panel_answers(open_in_site):
         "(before) => document.querySelector('.fl-panel svg').innerHTML !== before", arg=before, timeout=60_000
     )
     assert not panel.get_by_text("Error").count()
+
+    page.evaluate("jupyterapp.commands.execute('docmanager:save')")
+    page.reload()
+    notice = page.locator(".fl-rerun").text_content(timeout=120_000)
+    assert "интерактивная панель. Чтобы её увидеть, выполните" in notice
 
 
 def test_an_exercise_is_checked_and_the_work_stays_and_can_be_taken_away(open_in_site, tmp_path):

@@ -86,7 +86,7 @@ def test_without_a_widget_the_notebook_shows_the_title():
     doubler = Doubler()
     bundle = doubler._repr_mimebundle_()
     data = bundle[0] if isinstance(bundle, tuple) else bundle
-    assert data["text/plain"] == "Doubler: an interactive panel. Run this cell to see it."
+    assert data["text/plain"] == "Doubler: an interactive panel. Run the cells above, then run this cell to see it."
 
 
 def test_every_panel_gets_its_own_front_end_and_nothing_from_a_network():

@@ -256,7 +256,11 @@ class Panel(anywidget.AnyWidget):
         if not bundle:
             return bundle
         data = bundle[0] if isinstance(bundle, tuple) else bundle
-        data["text/plain"] = _("{title}: an interactive panel. Run this cell to see it.", title=self.spec["title"])
+        # `widgets/labextensions` recognizes this wording and shows the line when the panel's kernel is gone.
+        data["text/plain"] = _(
+            "{title}: an interactive panel. Run the cells above, then run this cell to see it.",
+            title=self.spec["title"],
+        )
         return bundle
 
 
