@@ -36,3 +36,12 @@ def test_a_failed_check_plays_the_schedule_that_breaks_the_protocol(notebook_pag
     card.locator("summary").last.click()
     assert "voted_for" in card.locator("pre").last.inner_text()
     assert not [text for text in notebook.complaints if "sandbox" not in text.lower()]
+
+
+def test_an_untrusted_card_asks_for_a_rerun_where_the_player_was(notebook_page):
+    notebook_page.put(CODE.format(language="en"), errors=True)
+    page, line = notebook_page.page, "Run the cells above, then run this cell to see the trace."
+    assert line not in page.locator(".fl-card").inner_text()
+    page.evaluate("() => { jupyterapp.shell.currentWidget.content.widgets[0].model.trusted = false }")
+    page.locator(".fl-card iframe").wait_for(state="detached")
+    assert line in page.locator(".fl-card").inner_text()

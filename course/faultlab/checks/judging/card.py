@@ -100,10 +100,12 @@ def _played(trace: Trace, at: int | None, where: str, title: str) -> str:
     from faultlab.widgets.kit.player import page
 
     text = html.escape(trace_text(trace, at))
+    # Browsers never display an iframe's own text, but it's what remains when an untrusted notebook strips the tag.
+    fallback = html.escape(_("Run the cells above, then run this cell to see the trace."))
     return (
         f"<details open><summary>{html.escape(where)}</summary>"
         f'<iframe srcdoc="{html.escape(page(trace, start=at))}" sandbox="allow-scripts" loading="lazy" title="{title}" '
-        f'style="width:100%;height:{PLAYER_PX}px;border:1px solid #999;resize:vertical"></iframe></details>'
+        f'style="width:100%;height:{PLAYER_PX}px;border:1px solid #999;resize:vertical">{fallback}</iframe></details>'
         f"<details><summary>{html.escape(_('The same as text'))}</summary><pre>{text}</pre></details>"
     )
 
