@@ -49,8 +49,11 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from itertools import permutations, product
+from itertools import combinations, permutations, product
+from random import Random
 from typing import Any, TypeVar
+
+from faultlab.sim.streams import stream
 
 ATTACK, RETREAT = "attack", "retreat"
 ORDERS = (ATTACK, RETREAT)
@@ -448,6 +451,31 @@ def all_lies(
     most = m if traitors_max is None else traitors_max
     cases = product(camps(count, most), ORDERS)
     return verdict(outcome for traitors, order in cases for outcome in runs(count, m, traitors, order))
+
+
+def random_lies(count: int, m: int, traitors_max: int, tries: int, seed: int = 1) -> Verdict:
+    """Run the oral messages algorithm against random lies, `tries` times for each set of traitors and each order.
+
+    This can find a counterexample, but finding none doesn't prove that the algorithm is correct.
+    """
+
+    def runs() -> Iterator[Outcome]:
+        for (number, traitors), order in product(enumerate(camps(count, traitors_max)), ORDERS):
+            draw = stream(seed, "lies", number, order)
+            for _ in range(tries):
+                # Fair coin flips tend to cancel out, so the traitors in each run share a random bias.
+                yield oral(count, m, traitors, order, _biased(draw, draw.random()))
+
+    return verdict(runs())
+
+
+def _biased(draw: Random, bias: float) -> Lie:
+    return lambda _path, _to, _truth: ATTACK if draw.random() < bias else RETREAT
+
+
+def traitor_sets(count: int, size: int) -> list[frozenset[str]]:
+    """Every way to choose exactly `size` traitors from `count` generals."""
+    return [frozenset(chosen) for chosen in combinations(generals(count), size)]
 
 
 # Three generals

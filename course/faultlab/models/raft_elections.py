@@ -24,6 +24,7 @@ Figure 16.
 from __future__ import annotations
 
 import math
+from collections.abc import Iterable
 
 from faultlab.models.raft import Raft
 from faultlab.sim.faults import crash
@@ -96,3 +97,9 @@ def _time_s(timeout_s: tuple[float, float], seed: str, latency: Latency, until_s
         if elected:
             return elected[0] - crash_s
     return math.inf
+
+
+def share_elected(times_s: Iterable[float], by_s: float) -> float:
+    """The fraction of runs that elected a leader within `by_s` seconds: one point on the curve in Figure 16."""
+    counted = list(times_s)
+    return sum(s <= by_s for s in counted) / len(counted)

@@ -426,6 +426,39 @@ def one_run(case: Case, seed: int = 1) -> tuple[dict[str, Factory], Scenario]:
 _PUNCTUAL = punctual({})
 
 
+def outage_of(trace: Trace) -> tuple[int, int]:
+    """Total downtime and longest outage, in seconds, over the first 35 s of a trace of these nodes.
+
+    The cluster is sampled in the middle of each second. Raises ValueError if the trace is shorter than 35 s.
+    """
+    if trace.end_s < END_S:
+        raise ValueError(f"the trace ends at {trace.end_s:g} s; run the scenario for at least {END_S} s")
+    fields: dict[str, dict[str, Any]] = {name: {} for name in trace.nodes}
+    up: set[str] = set()
+    cuts: set[tuple[str, str]] = set()
+    total = longest = now = event = 0
+    for at_s in range(END_S):
+        for index in range(event, trace.index_at(at_s + 1 / 2) + 1):
+            _at_s, kind, node, _other, _number, detail = trace.rows[index]
+            if kind == "cut":
+                cuts = set(detail)
+            elif kind in ("start", "crash"):
+                up = up | {node} if kind == "start" else up - {node}
+                fields[node] = {}
+            fields.get(node, {}).update(trace.changes.get(index, {}))
+        event = trace.index_at(at_s + 1 / 2) + 1
+        now = 0 if any(_serves(name, fields[name], up, cuts, len(fields)) for name in up) else now + 1
+        total, longest = total + (now > 0), max(longest, now)
+    return total, longest
+
+
+def _serves(name: str, fields: Mapping[str, Any], up: set[str], cuts: set[tuple[str, str]], nodes: int) -> bool:
+    if fields.get("role") != LEADER or not fields["commit_index"]:
+        return False
+    linked = [n for n in up if not {(name, n), (n, name)} & cuts]
+    return fields["log"][fields["commit_index"] - 1][0] == fields["term"] and 2 * len(linked) > nodes
+
+
 # ---------------------------------------------------------------- the search
 
 # (number of the case, seconds without service so far, the longest stretch of them, the stretch that is going on)

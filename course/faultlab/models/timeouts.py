@@ -64,6 +64,14 @@ LISTED = (
     Level("socket", 10),
     Level("database", 15),
 )
+# The same chain, with each timeout shorter than its caller's.
+MENDED = (
+    Level("client", 30),
+    Level("balancer", 25),
+    Level("application", 20),
+    Level("socket", 15),
+    Level("database", 10),
+)
 
 FITS, RACE, TOO_LONG, TOO_MANY_ATTEMPTS = "fits", "race", "too long", "too many attempts"
 
@@ -103,6 +111,11 @@ def _compare(outer: Level, inner: Level) -> Finding:
     orphan_s = max(0.0, inner.takes_s - outer.timeout_s)
     never_fires = inner.name if kind == TOO_LONG else None
     return Finding(kind, outer.name, inner.name, outer.timeout_s, inner.takes_s, orphan_s, never_fires)
+
+
+def first_to_fire(chain: Sequence[Level]) -> Level:
+    """The level that times out first when the innermost call hangs. A tie goes to the innermost level."""
+    return min(reversed(chain), key=lambda level: level.timeout_s)
 
 
 # One call through the chain
