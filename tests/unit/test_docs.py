@@ -11,11 +11,11 @@ import pytest
 from autograder.cli import main
 from autograder.pipeline import JudgeExecute
 from autograder.sandbox import Limits
+from faultlab import parity
 from faultlab.build import ROOT
 from faultlab.checks import check
 from faultlab.checks.judging import CheckFailed, registry
 from faultlab.models.breaker import BreakerConfig, CircuitBreaker
-from tests import parity
 
 PAGES = sorted([*ROOT.glob("*.md"), *ROOT.glob("docs/*.md")])
 TEXTS = {path.relative_to(ROOT).as_posix(): path.read_text("utf-8") for path in PAGES}

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from faultlab.build import read_source
-from tests.parity import compare, differences
+from faultlab.parity import compare, differences
 
 
 @pytest.mark.parametrize(
