@@ -8,17 +8,24 @@
 
 A package lists its own in its `__init__`, so that they are known before anything in it is imported. The project itself
 uses the new names only.
+
+A function whose parameters have changed keeps accepting its old calls through `old_signature` or `old_parameter`.
 """
 
 from __future__ import annotations
 
+import functools
 import importlib
 import importlib.util
+import inspect
 import sys
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from importlib.abc import InspectLoader, Loader, MetaPathFinder
 from importlib.machinery import ModuleSpec
 from types import CodeType, ModuleType
+from typing import Any, TypeVar, cast
+
+F = TypeVar("F", bound=Callable[..., Any])
 
 
 class Moved(Loader):
@@ -71,3 +78,59 @@ def old_names(table: Mapping[str, str]) -> None:
     _OLD_NAMES.new.update(table)
     if _OLD_NAMES not in sys.meta_path:
         sys.meta_path.insert(0, _OLD_NAMES)
+
+
+def old_signature(adapter: Callable[..., Any], when: Callable[..., bool] | None = None) -> Callable[[F], F]:
+    """Send calls written for an earlier signature to `adapter`, which has that signature.
+
+    A call is old if it fits only the adapter. Where a call can fit both, `when` gets its arguments and decides.
+    """
+
+    def decorate(function: F) -> F:
+        old, new = inspect.signature(adapter), inspect.signature(function)
+
+        @functools.wraps(function)
+        def dispatch(*args: Any, **kwargs: Any) -> Any:
+            is_old = when(*args, **kwargs) if when else not _fits(new, args, kwargs) and _fits(old, args, kwargs)
+            return (adapter if is_old else function)(*args, **kwargs)
+
+        return _also_accepts(cast(F, dispatch), old)
+
+    return decorate
+
+
+def old_parameter(name: str, convert: Callable[[Any], Any] = lambda value: value) -> Callable[[F], F]:
+    """Accept the first parameter under its old `name` too.
+
+    If its type has changed as well, `convert` gets every value, old or new, and returns the new type.
+    """
+
+    def decorate(function: F) -> F:
+        new = inspect.signature(function)
+        first, *rest = new.parameters.values()
+
+        @functools.wraps(function)
+        def dispatch(*args: Any, **kwargs: Any) -> Any:
+            if args:
+                args = (convert(args[0]), *args[1:])
+            elif name in kwargs:
+                args = (convert(kwargs.pop(name)),)
+            return function(*args, **kwargs)
+
+        return _also_accepts(cast(F, dispatch), new.replace(parameters=[first.replace(name=name), *rest]))
+
+    return decorate
+
+
+def _fits(signature: inspect.Signature, args: Sequence[Any], kwargs: Mapping[str, Any]) -> bool:
+    try:
+        signature.bind(*args, **kwargs)
+    except TypeError:
+        return False
+    return True
+
+
+def _also_accepts(function: F, old: inspect.Signature) -> F:
+    # The compatibility tests read this attribute.
+    vars(function)["old_signatures"] = (*vars(function).get("old_signatures", ()), old)
+    return function

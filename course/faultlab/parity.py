@@ -51,7 +51,7 @@ def differences(source: Source) -> list[str]:
     for index, cell in enumerate(cells[:-1]):
         twin = cells[index + 1]
         if language_of(cell) and language_of(twin) and _is_first_of_pair(cells, index):
-            for problem in compare(**{language_of(one): one.source for one in (cell, twin)}):
+            for problem in compare(**{str(language_of(one)): one.source for one in (cell, twin)}):
                 found.append(str(source.error(index, problem)))
     return found
 

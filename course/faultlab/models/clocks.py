@@ -181,7 +181,7 @@ def trace_stamps(trace: Trace) -> dict[int, Stamp]:
     Every event ticks the clock, even if one handler produces several. Clients don't count as processes. A duplicated
     message carries the timestamp of the original send.
     """
-    origin: dict[int, int] = {}
+    origin: dict[int, object] = {}
     events, indexes = [], []
     for index, row in enumerate(trace.rows):
         _at_s, kind, node, _other, number, detail = row
