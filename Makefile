@@ -2,6 +2,7 @@
 
 PYTHON ?= python3
 VENV := .venv
+UV ?= $(VENV)/bin/uv
 RUN := PATH="$(CURDIR)/$(VENV)/bin:$$PATH" $(VENV)/bin/python
 
 # `make lab LANGUAGE=ru`. The environment may hold LANGUAGE too (gettext's list of languages, "ru_RU:en"): it means the same.
@@ -91,10 +92,10 @@ lint: setup ## Check the style and the types of the code, and that the built not
 	@$(RUN) -m faultlab.build --check
 
 lock: setup ## Lock the requirements of pyproject.toml with their hashes.
-	@$(VENV)/bin/uv pip compile pyproject.toml --all-extras --universal --python-version 3.11 --generate-hashes \
+	@$(UV) pip compile pyproject.toml --all-extras --universal --python-version 3.11 --generate-hashes \
 	  --no-header --quiet -o requirements.txt
 	@for list in 'tools --universal --python-version 3.11' 'wheels --python-version 3.14'; do set -- $$list; name=$$1; shift; \
-	  $(VENV)/bin/uv pip compile web/$$name.in -c requirements.txt --no-deps "$$@" --generate-hashes --no-header --no-annotate \
+	  $(UV) pip compile web/$$name.in -c requirements.txt --no-deps "$$@" --generate-hashes --no-header --no-annotate \
 	    --quiet -o web/$$name.txt || exit 1; \
 	done
 

@@ -246,6 +246,11 @@ class EtcdCluster:
         self._members: dict[str, _Member] = {}
         self._names_by_id: dict[str, str] = {}
 
+    @property
+    def endpoints(self) -> str:
+        """Every member's address, in the format of `etcdctl --endpoints=...`."""
+        return ",".join(f"{HOST}:{member.client_port}" for member in self._members.values())
+
     # -------- life
 
     def __enter__(self) -> Self:
@@ -439,3 +444,13 @@ class EtcdCluster:
         if reply.status != 200:
             raise parse_refusal(reply.status, answer)
         return answer
+
+
+# Unused here, but part of an earlier release's API. `keeper.KEEPER` takes different arguments.
+KEEPER = """
+begin() { etcd "$@" >> "$FAULTLAB_LOG" 2>&1 & echo $!; }
+begin "$@"
+while read -r _; do kill -9 $! 2> /dev/null; wait; begin "$@"; done
+exec > /dev/null 2>&1
+kill -9 $!; wait; rm -rf "$FAULTLAB_FOLDER"; rmdir "${FAULTLAB_FOLDER%/*}"
+"""

@@ -296,6 +296,11 @@ class PoolResult:
         """The price of isolation: threads that stood by, for nobody else to use."""
         return self.threads * self.duration_s - self.busy_slot_s
 
+    @property
+    def utilisation(self) -> float:
+        """The fraction of the pool's thread time that was spent on requests."""
+        return self.busy_slot_s / (self.threads * self.duration_s)
+
 
 @dataclass
 class Result:

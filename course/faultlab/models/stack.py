@@ -117,6 +117,11 @@ class ServiceModel:
     failure_share: float = 0.0
     drops_abandoned: bool = False
 
+    @property
+    def capacity_per_s(self) -> float:
+        """Requests per second that the service can handle when it's healthy."""
+        return self.workers / self.service_s
+
 
 @dataclass(frozen=True)
 class Workload:

@@ -234,3 +234,8 @@ def result_card(result: Result, name: str = "result") -> ResultCard:
     on with the result, use the result itself.
     """
     return ResultCard(result, name)
+
+
+def named(found: Finding) -> str:
+    """The name of the property behind a finding, translated if the course defines it."""
+    return said(found.name)

@@ -15,7 +15,7 @@ import math
 import random
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
-from functools import lru_cache
+from functools import cache, lru_cache
 from typing import Any
 
 from faultlab.i18n import _, number
@@ -76,6 +76,12 @@ def make_strategy(key: str, base_s: float, cap_s: float) -> Delays:
     if key == "none":
         return Fixed(0.0)
     return STRATEGIES[key](base_s if key in ("decorrelated", "fixed") else 2 * base_s, cap_s)
+
+
+@cache
+def cost(key: str) -> tuple[backoff.Averages, ...]:
+    """Simulate the curve that `COSTS` stores for this strategy: mean calls and time for each number of clients."""
+    return tuple(backoff.curve(make_strategy(key, PUBLISHED_BASE_S, PUBLISHED_CAP_S), CLIENTS, runs=2))
 
 
 class WaitsOf:

@@ -40,6 +40,7 @@ from faultlab.models.bulkhead import (
     simulate,
     three_pools,
 )
+from faultlab.moved import old_parameter, old_signature
 from faultlab.widgets.kit.panel import Panel, choice, explain, group, outcome, preset, question, slider, toggle
 from faultlab.widgets.kit.panel import number as row
 
@@ -120,6 +121,16 @@ class Run:
     lost: list[tuple[str, float]]
 
 
+def _run_without_busy_and_lost(
+    self: Run, key: str, name: str, design: Design, scenario: Scenario, result: Result, bars: Any, waiting: Any
+) -> None:
+    Run.__init__(self, key, name, design, scenario, result, bars, _busy(result), waiting, _lost(result))
+
+
+# The dataclass generates __init__, so the decorator can't be written above it.
+Run.__init__ = old_signature(_run_without_busy_and_lost)(Run.__init__)  # type: ignore[method-assign]
+
+
 def run(key: str, name: str, design: Design, scenario: Scenario, seed: int) -> Run:
     """One run. What was computed is kept: a control that does not concern it costs nothing."""
     kept = _computed(design.pools, tuple(sorted(design.routes.items())), scenario, seed)
@@ -131,19 +142,37 @@ def _computed(
     pools: tuple[PoolSpec, ...], routes: tuple[tuple[str, str], ...], scenario: Scenario, seed: int
 ) -> dict[str, Any]:
     result = simulate(Design(pools, dict(routes)), scenario, seed, _requests(scenario, seed))
-    held: dict[tuple[str, str], list[tuple[float, float]]] = defaultdict(list)
-    for pool, _slot, from_s, to_s, kind, _fate in result.slots:
-        held[pool, kind].append((from_s, to_s))
-    waits: dict[str, list[tuple[float, float]]] = {name: [] for name in result.pools}
-    for pool, from_s, to_s in result.waits:
-        waits[pool].append((from_s, to_s))
+    waits = _waits(result)
     return {
         "result": replace(result, slots=[], requests=[], waits=[]),
         "bars": bars_of(result, scenario),
-        "busy": {pool_and_kind: at_steps(stays) for pool_and_kind, stays in held.items()},
+        "busy": _busy(result),
         "waiting": {pool: at_steps(stays) for pool, stays in waits.items()},
-        "lost": [(kind, at_s) for kind, at_s, fate, _latency in result.requests if fate != SERVED],
+        "lost": _lost(result),
     }
+
+
+def _busy(result: Result) -> dict[tuple[str, str], list[int]]:
+    held: dict[tuple[str, str], list[tuple[float, float]]] = defaultdict(list)
+    for pool, _slot, from_s, to_s, kind, _fate in result.slots:
+        held[pool, kind].append((from_s, to_s))
+    return {pool_and_kind: at_steps(stays) for pool_and_kind, stays in held.items()}
+
+
+def _waits(result: Result) -> dict[str, list[tuple[float, float]]]:
+    waits: dict[str, list[tuple[float, float]]] = {name: [] for name in result.pools}
+    for pool, from_s, to_s in result.waits:
+        waits[pool].append((from_s, to_s))
+    return waits
+
+
+def _lost(result: Result) -> list[tuple[str, float]]:
+    return [(kind, at_s) for kind, at_s, fate, _latency in result.requests if fate != SERVED]
+
+
+def waiting_of(result: Result, design: Design, scenario: Scenario) -> dict[str, list[tuple[float, float]]]:
+    """For each pool, when each queued request entered and left the queue. Only `result` is needed."""
+    return {pool: sorted(stay for stay in stays if stay[1] > stay[0]) for pool, stays in _waits(result).items()}
 
 
 _requests = lru_cache(maxsize=4)(arrivals_of)  # both designs get the same
@@ -420,9 +449,11 @@ def erlang_view(lanes: list[dict[str, Json]], params: Mapping[str, Json]) -> dic
     }
 
 
-def first_lost_s(one: Run, kind: str) -> float | None:
+@old_parameter("result")
+def first_lost_s(one: Run | Result, kind: str) -> float | None:
     """When the first request of that kind came that was not served."""
-    return min((at_s for name, at_s in one.lost if name == kind), default=None)
+    lost = one.lost if isinstance(one, Run) else _lost(one)
+    return min((at_s for name, at_s in lost if name == kind), default=None)
 
 
 def moments(

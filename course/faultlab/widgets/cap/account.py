@@ -399,3 +399,8 @@ def _apart_in_time(one: Operation, other: Operation) -> bool:
         return a.returned_s is not None and a.returned_s < b.called_s
 
     return before(one, other) or before(other, one)
+
+
+# Unused here, but part of an earlier release's API.
+UNKNOWN_TEXT = "?"
+NOT_KNOWN = (UNKNOWN_TEXT, "")

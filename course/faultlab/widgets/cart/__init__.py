@@ -23,6 +23,7 @@ from typing import Any
 from faultlab.i18n import N_, _
 from faultlab.models.cart import CounterCart, LastWriterCart, UnionCart
 from faultlab.models.clocks import VectorClock
+from faultlab.moved import old_signature
 from faultlab.widgets.kit.panel import choice, number, outcome, preset, question, slider
 from faultlab.widgets.kit.steps import Step, StepsPanel
 
@@ -564,6 +565,7 @@ def summary(run: Run, yardstick: Run) -> str:
     return " ".join([*parts, _("Open questions: {n}.", n=open_)])
 
 
+@old_signature(lambda n, step, frame: f"{n}. {in_words(step, frame)}")
 def in_words(step: Mapping[str, Any], frame: Mapping[str, Any]) -> str:
     """A step, and what the devices show after it."""
     shown = "; ".join(f"{_(DEVICE_TITLES[name])}: {contents(frame[name]['items'])}" for name in DEVICES)

@@ -167,9 +167,9 @@ class HistoryPanel(Panel):
 
     topic = "consistency"
 
-    def __init__(self, **params: Any) -> None:
+    def __init__(self, *, seed: int = 1, reveal: bool = False, **params: Any) -> None:
         self.sessions = params.get("part") == "sessions"
-        super().__init__(**params)
+        super().__init__(seed=seed, reveal=reveal, **params)
 
     def describe(self) -> dict[str, Any]:
         return {

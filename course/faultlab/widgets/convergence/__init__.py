@@ -43,6 +43,7 @@ from faultlab.models.convergence import (
     unequal,
     unequal_spans,
 )
+from faultlab.moved import old_parameter
 from faultlab.widgets.kit.panel import (
     Panel,
     choice,
@@ -287,6 +288,19 @@ class Seen:
         return sum(end - start for start, end in self.unequal)
 
 
+_accepts_run = old_parameter("run", lambda given: Seen.of(given) if isinstance(given, Run) else given)
+
+
+def spans(run: Run) -> list[list[float]]:
+    """The intervals during which two replicas had received the same updates but showed different values."""
+    return [list(span) for span in unequal_spans(run)]
+
+
+def took_s(run: Run) -> float | None:
+    """Seconds from the last write to convergence, or None if the replicas never converge."""
+    return Seen.of(run).took_s
+
+
 def bands(run: Run) -> dict[str, list[Json]]:
     """What each replica shows, from when to when."""
     found = {}
@@ -320,6 +334,7 @@ def cut_of(setup: Setup) -> Json | None:
     return {"from_s": start, "to_s": end, "one": ", ".join(setup.names[:half]), "other": ", ".join(setup.names[half:])}
 
 
+@_accepts_run
 def pair_of(seen: Seen) -> Json | None:
     """Two replicas with the same updates: in different states if there are such, else in one after another order."""
     pair = seen.pair
@@ -348,6 +363,7 @@ def _said(shown: str) -> str:
 # -------- predictions, numbers and words
 
 
+@_accepts_run
 def answers(seen: Seen, others: Mapping[str, Any], quicker: Mapping[str, Any]) -> Json:
     took, at_s = seen.took_s, seen.converged_s
     when = "never" if took is None else "soon" if took <= 1 else "later" if took <= 4 else "late"
@@ -377,6 +393,7 @@ def seconds(value: float | None) -> str:
     return "–" if value is None else text_number(value, 1)
 
 
+@_accepts_run
 def converged_text(seen: Seen) -> str:
     run = seen.run
     if seen.converged_s is None:
@@ -386,18 +403,21 @@ def converged_text(seen: Seen) -> str:
              at=seconds(seen.converged_s), took=seconds(seen.took_s))  # fmt: skip
 
 
+@_accepts_run
 def delivered_text(seen: Seen) -> str:
     if seen.delivered_s is None:
         return _("Not every update has reached every replica.")
     return _("Every update has reached every replica by {at} s.", at=seconds(seen.delivered_s))
 
 
+@_accepts_run
 def promise_text(seen: Seen) -> str:
     if seen.pair is not None:
         return pair_text(seen.pair)
     return _("Here no two replicas received the same updates in different orders.")
 
 
+@_accepts_run
 def numbers(seen: Seen, others: Mapping[str, Any], quicker: Mapping[str, Any]) -> list[Json]:
     run, many_runs, most = seen.run, (others, quicker), max(count for _at_s, count in seen.curve)
     converged = _("no") if seen.converged_s is None else _("yes")
@@ -414,6 +434,7 @@ def numbers(seen: Seen, others: Mapping[str, Any], quicker: Mapping[str, Any]) -
     ]  # fmt: skip
 
 
+@_accepts_run
 def summary(seen: Seen, others: Mapping[str, Any]) -> str:
     agreed = _("With other seeds, {converged} of {n} runs end in agreement.", n=RUNS, converged=others["converged"])
     strong = _("This rule is strongly eventual: the same updates give the same state, in any order.")

@@ -21,6 +21,7 @@ from typing import Any
 
 from faultlab.i18n import N_, _
 from faultlab.models.crdt import TYPES
+from faultlab.moved import old_signature
 from faultlab.widgets.kit.panel import choice, number, outcome, preset, question, slider
 from faultlab.widgets.kit.steps import Step, StepsPanel
 
@@ -624,6 +625,7 @@ SENTENCES = {
 }
 
 
+@old_signature(lambda kind, n, step: f"{n}. {in_words(kind, step)}")
 def in_words(kind: str, step: Mapping[str, Any]) -> str:
     values = {"at": step.get("at"), "what": label_of(kind, step), "source": step.get("from")}
     sentence = SENTENCES[step["do"]]
@@ -638,7 +640,9 @@ def in_words(kind: str, step: Mapping[str, Any]) -> str:
     return _("{text} Nothing new.", text=text) if still else text
 
 
-def notice(run: Run) -> str | None:
+def notice(run: Run, given: Sequence[Any] = ()) -> str | None:
+    if len(given) > STEPS_MAX:
+        return _("At most {n} steps are played; the rest is left out.", n=STEPS_MAX)
     left_out = [(i, step["note"]) for i, step in enumerate(run.done, 1) if step["note"]]
     if left_out:
         listed = "; ".join(f"{i} – {note}" for i, note in left_out)

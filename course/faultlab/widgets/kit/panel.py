@@ -26,7 +26,7 @@ again).
 from __future__ import annotations
 
 import gc
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
@@ -35,7 +35,11 @@ import anywidget
 import traitlets
 
 from faultlab.i18n import _, language
+from faultlab.moved import old_parameter
 from faultlab.widgets.kit import modules, theme
+from faultlab.widgets.kit.learner import LEARNER_TIME_MAX_S as LEARNER_TIME_MAX_S  # re-exported for compatibility
+from faultlab.widgets.kit.learner import LEARNER_WAIT_MAX_S as LEARNER_WAIT_MAX_S  # re-exported for compatibility
+from faultlab.widgets.kit.learner import PACKAGE as PACKAGE  # re-exported for compatibility
 from faultlab.widgets.kit.learner import LearnerTimeout, explain, time_limit
 from faultlab.widgets.kit.parts import (
     SEED_MAX,
@@ -124,12 +128,27 @@ def shell_labels() -> dict[str, str]:
 # ---------------------------------------------------------------- the panel
 
 
+def _picture_of(parts: Path | Iterable[str]) -> Path:
+    """The picture module for a list of script names. Only the last name matters, since a module imports the rest."""
+    if isinstance(parts, Path):
+        return parts
+    *_imported, name = parts
+    return HERE / "player" / "player.js" if name == "player" else WIDGETS / name / "picture.js"
+
+
+def script(parts: Iterable[str]) -> str:
+    """A panel's JavaScript without the widget entry point. It defines `mountPanel` and `picture`."""
+    return modules.joined([HERE / "shell.js", _picture_of(parts)], "")
+
+
+@old_parameter("parts", _picture_of)
 def front_end(picture: Path) -> str:
     """The script of a widget: the shell, and the picture that the module in this file exports."""
     render = "export default { render: ({ model, el }) => mountPanel(model, el, picture) };\n"
     return modules.joined([HERE / "shell.js", picture], render)
 
 
+@old_parameter("parts", _picture_of)
 def style(picture: Path) -> str:
     """The style sheet of a panel: the theme's variables, the common rules, and those of the picture's modules."""
     paths = [HERE / "theme.css", *modules.styles([picture])]
@@ -165,6 +184,8 @@ class Panel(anywidget.AnyWidget):
 
     topic = ""
     picture: Path | None = None
+    # Another way to set `picture`: by the name of a built-in one, as in `parts = ("breaker",)`.
+    parts: tuple[str, ...] = ()
     # Controls to which a recording gives other values, because with its own a panel takes too long.
     recorded_with: Mapping[str, Json] = {}
 
@@ -174,8 +195,10 @@ class Panel(anywidget.AnyWidget):
 
     def __init_subclass__(cls, **kwargs: Any) -> None:
         own = WIDGETS / cls.topic / "picture.js"
-        if cls.topic and own.exists():
-            cls.picture = own
+        if isinstance(cls.__dict__.get("parts"), tuple | list) and cls.parts and "picture" not in cls.__dict__:
+            cls.picture = _picture_of(cls.parts)
+        elif cls.topic and own.exists():
+            cls.picture, cls.parts = own, (cls.topic,)
         if cls.picture and "_esm" not in cls.__dict__:
             cls._esm, cls._css = front_end(cls.picture), style(cls.picture)
         super().__init_subclass__(**kwargs)

@@ -39,7 +39,11 @@ ROLES = {
 # On a dark ground sky stands in for blue, which would have to be bleached to be seen.
 ROLES_DARK = ROLES | {"accent": "sky", "a": "sky"}
 
-LIGHT, DARK = {"ground": "#FFFFFF"}, {"ground": "#212121"}
+STATE_SHAPES = {"CLOSED": "circle", "OPEN": "square", "HALF_OPEN": "diamond"}
+CALL_SHAPES = {"ok": "dot", "failed": "cross", "rejected": "box"}
+
+LIGHT = {"ground": "#FFFFFF", "text": "#212121", "text_2": "#5F5F5F", "line": "#BDBDBD"}
+DARK = {"ground": "#212121", "text": "#F0F0F0", "text_2": "#BDBDBD", "line": "#616161"}
 
 CONTRAST_MARK_MIN = 3.0
 CONTRAST_TEXT_MIN = 4.5
@@ -100,3 +104,33 @@ def css_variables() -> str:
         lines += [f"  --fl-fill-{name}: {hue};" for name, hue in OKABE_ITO.items()]
         blocks.append(selector + " {\n" + "\n".join(lines) + "\n}")
     return "\n".join(blocks) + "\n"
+
+
+def matplotlib_style(dark: bool = False) -> dict[str, object]:
+    """matplotlib rcParams that make a figure match the panels: thin axes, no frame, and the same palette."""
+    from matplotlib.rcsetup import cycler
+
+    colours = DARK if dark else LIGHT
+    return {
+        "figure.facecolor": "none",
+        "axes.facecolor": "none",
+        "savefig.facecolor": "none",
+        "axes.edgecolor": colours["line"],
+        "axes.labelcolor": colours["text_2"],
+        "axes.titlecolor": colours["text"],
+        "axes.linewidth": 0.8,
+        "axes.spines.top": False,
+        "axes.spines.right": False,
+        "axes.prop_cycle": cycler(color=[mark_colour(n, dark) for n in OKABE_ITO if n != "yellow"]),
+        "axes.titlesize": 11,
+        "axes.labelsize": 10,
+        "xtick.color": colours["text_2"],
+        "ytick.color": colours["text_2"],
+        "text.color": colours["text"],
+        "grid.color": colours["line"],
+        "grid.linewidth": 0.4,
+        "legend.frameon": False,
+        "lines.linewidth": 1.8,
+        "font.size": 10,
+        "svg.fonttype": "none",
+    }

@@ -24,6 +24,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import partial
 from typing import Any
 
+from faultlab import wording
 from faultlab.i18n import N_, _
 from faultlab.models import paxos as model
 from faultlab.models.paxos import LEFT_OUT, PHASES, Ballot, BallotView
@@ -633,3 +634,12 @@ def paxos_panel(
 
 
 __all__ = ["PaxosPanel", "paxos_panel"]
+
+
+# Unused here, but part of an earlier release's API. The two tables pair a regular expression with its message.
+HUES = 4
+REASONS = tuple((form.pattern, template) for form, template in wording._forms())
+PARTS_OF_REASONS = (
+    (re.compile(r"(?P<value>\S+) in ballot (?P<ballot>\S+)"), N_("{value} in ballot {ballot}")),
+    (re.compile(r"(?P<value>\S+) according to (?P<who>\S+)"), N_("{value}, as {who} says")),
+)

@@ -39,7 +39,7 @@ from faultlab.sim.trace import GONE, Finding, Trace
 from faultlab.widgets.kit import panel as shell
 from faultlab.widgets.kit.panel import Json, choice, hidden_list, outcome, part, preset, question, text_number, toggle
 from faultlab.widgets.kit.player import PlayerPanel, Setup
-from faultlab.wording import said
+from faultlab.wording import SENTENCES, said
 
 ASKS_MAX = 12
 RANDOM_TIMEOUT_S = (0.15, 0.3)
@@ -863,3 +863,11 @@ def raft_panel(node: Callable[..., Any] | None = None, *, preset: str = "", **pa
 
 
 __all__ = ["FLAWS", "STORIES", "RaftPanel", "raft_panel"]
+
+
+REASONS = SENTENCES  # the name in an earlier release
+
+
+def reason(text: str) -> str:
+    """Translate a message from `raft_properties` into the learner's language. Other text is returned unchanged."""
+    return said(text)

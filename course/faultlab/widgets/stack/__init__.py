@@ -611,3 +611,7 @@ def stack_panel(**params: Any) -> StackPanel:
     it does not have. `reveal=True` shows the outcome without asking for a prediction.
     """
     return StackPanel(**params)
+
+
+# Unused here, but part of an earlier release's API.
+KNOWN_FOR = {"retry-breaker": "resilience4j, .NET"}

@@ -47,6 +47,7 @@ from faultlab.widgets.kit.panel import Json, Panel, assemble_spec, hidden_list, 
 from faultlab.wording import said
 
 SCRIPT = Path(__file__).parent / "player.js"
+PARTS = ("trace", "space", "player")
 TEXT_MAX = 2000
 FAULTS_MAX = 200
 NAMES_MAX = 127
@@ -372,6 +373,7 @@ class PlayerPanel(Panel):
 
     topic = ""
     picture = SCRIPT
+    parts: tuple[str, ...] = PARTS
     first_fields: tuple[str, ...] = ()
     role_fields: tuple[str, ...] = ROLE_FIELDS
     hide_after_s = 0.0
@@ -500,6 +502,7 @@ class TracePanel(Panel):
 
     topic = "player"
     picture = SCRIPT
+    parts: tuple[str, ...] = PARTS
 
     def __init__(
         self,
