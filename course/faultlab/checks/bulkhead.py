@@ -20,7 +20,7 @@ from __future__ import annotations
 import math
 import random
 from collections.abc import Callable
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from functools import lru_cache, partial
 from typing import Any
 
@@ -193,8 +193,8 @@ class Judged:
     t: Trial
     seed: int
     result: Result
-    slips: list[str]
-    day: Callable[[], Result] | None
+    slips: list[str] = field(default_factory=list)
+    day: Callable[[], Result] | None = None
 
     def served(self, function: str, percent_min: float) -> None:
         """So many of the function's requests are answered in time."""

@@ -33,6 +33,7 @@ from faultlab.i18n import N_, _, number
 from faultlab.models import raft_properties as promised
 from faultlab.models import raft_stages as stages
 from faultlab.models.raft import CANDIDATE, FOLLOWER, LEADER
+from faultlab.moved import old_signature
 from faultlab.sim.cluster import Budget, Cluster
 from faultlab.sim.faults import Schedule as Faults
 from faultlab.sim.faults import crash, partition, random_faults, restart
@@ -188,6 +189,23 @@ Look = Callable[[Mapping[str, NodeView], Trace], bool]
 Reached = tuple[Callable[[Snapshot], bool], str]
 
 
+def _ran_without_twice(
+    t: Trial,
+    step: str,
+    seed: int | str,
+    until_s: float,
+    nodes: int = 5,
+    rough: bool = False,
+    faults: Faults = (),
+    clients: Iterable[Client] = (),
+    latency: Uniform = LATENCY,
+    done: Look | None = None,
+    made_by: Factory | None = None,
+) -> tuple[Trace, Trace]:
+    return ran(t, step, seed, until_s, nodes, rough, False, faults, clients, latency, done, made_by)
+
+
+@old_signature(_ran_without_twice, when=lambda *args, **_kwargs: len(args) > 6 and not isinstance(args[6], int))
 def ran(
     t: Trial,
     step: str,
@@ -1432,3 +1450,7 @@ def recovery(t: Trial, _name: str, seed: int) -> None:
             end=number(calm_s + LEADER_WITHIN_S, 1),
         )
         runs.wrong(t, trace, said, trace.index_at(calm_s + LEADER_WITHIN_S))
+
+
+# Unused here, but part of an earlier release's API.
+ENTRY = (1, ("ann.1", ("write", "x", 1)))

@@ -97,7 +97,8 @@ class Made:
 class Rig:
     """A learner's Retry, the operation that it calls, and the words to judge it by.
 
-    `draw` is the number from 0 to 1 behind each `uniform`, or a function that gives the next one.
+    `draw` is the number from 0 to 1 behind each `uniform`, or a function that gives the next one. Alternatively,
+    `draws` has one number for each wait of a call, and repeats when it runs out.
     """
 
     def __init__(
@@ -105,6 +106,7 @@ class Rig:
         t: Trial,
         *,
         draw: float | Callable[[], float] = 1.0,
+        draws: Sequence[float] = (),
         is_retryable: Any = None,
         quiet: bool = False,
         **own: Any,
@@ -112,6 +114,7 @@ class Rig:
         self.t = t
         self.made = Made(0.0)
         self.settings = {"attempts_max": PLENTY, "base_s": 1.0, "cap_s": 64.0, "deadline_s": FAR_S, **own}
+        draw = (lambda: draws[max(0, self.made.attempts - 1) % len(draws)]) if draws else draw
         self._draw = draw if callable(draw) else lambda: draw
         self._quiet = quiet
         given = {

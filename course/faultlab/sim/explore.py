@@ -18,7 +18,20 @@ from dataclasses import dataclass, replace
 
 from faultlab.sim import search
 from faultlab.sim.audit import suspect
+from faultlab.sim.cluster import AGAIN as AGAIN  # re-exported for compatibility
+from faultlab.sim.cluster import CRASH as CRASH  # re-exported for compatibility
+from faultlab.sim.cluster import DELIVER as DELIVER  # re-exported for compatibility
+from faultlab.sim.cluster import FIFO as FIFO  # re-exported for compatibility
+from faultlab.sim.cluster import FIRE as FIRE  # re-exported for compatibility
+from faultlab.sim.cluster import LASTING as LASTING  # re-exported for compatibility
+from faultlab.sim.cluster import LOSE as LOSE  # re-exported for compatibility
+from faultlab.sim.cluster import MUST as MUST  # re-exported for compatibility
+from faultlab.sim.cluster import NETWORKS as NETWORKS  # re-exported for compatibility
 from faultlab.sim.cluster import NO_FAILURE, UNORDERED, Budget, Cluster, Stepper
+from faultlab.sim.cluster import REQUEST as REQUEST  # re-exported for compatibility
+from faultlab.sim.cluster import RESTART as RESTART  # re-exported for compatibility
+from faultlab.sim.cluster import State as State  # re-exported for compatibility
+from faultlab.sim.cluster import rename as rename  # re-exported for compatibility
 from faultlab.sim.host import Host
 from faultlab.sim.limit import Watchdog
 from faultlab.sim.node import Factory

@@ -37,7 +37,13 @@ from faultlab.checks.judging.card import (
     Schedule,
     Verdict,
 )
+from faultlab.checks.judging.card import PLAYER_PX as PLAYER_PX  # re-exported for compatibility
 from faultlab.checks.judging.cell import CheckFailed, check
+from faultlab.checks.judging.play import EVENTS_AFTER as EVENTS_AFTER  # re-exported for compatibility
+from faultlab.checks.judging.play import SHRINK_RUNS_MAX as SHRINK_RUNS_MAX  # re-exported for compatibility
+from faultlab.checks.judging.play import SHRINK_SECONDS_MAX as SHRINK_SECONDS_MAX  # re-exported for compatibility
+from faultlab.checks.judging.play import TRACE_CHARS_MAX as TRACE_CHARS_MAX  # re-exported for compatibility
+from faultlab.checks.judging.play import TRACE_EVENTS_MAX as TRACE_EVENTS_MAX  # re-exported for compatibility
 from faultlab.checks.judging.play import judge
 from faultlab.checks.judging.registry import Check, find, names, register
 from faultlab.checks.judging.trial import Failed, Trial, TrialClock

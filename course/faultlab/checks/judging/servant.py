@@ -579,3 +579,7 @@ class Servant:
         error = exception_class(spec["type"])(*arguments, **keywords)
         error._faultlab_ask = ask
         return error
+
+
+# Unused here, but part of an earlier release's API.
+DICTS = (Counter, OrderedDict, defaultdict)

@@ -12,6 +12,7 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import Any
 
+from faultlab.checks.judging.quantities import SHOWN_CHARS_MAX as SHOWN_CHARS_MAX  # re-exported for compatibility
 from faultlab.checks.judging.quantities import brief
 from faultlab.i18n import _, number
 from faultlab.models.cap_strategy import (

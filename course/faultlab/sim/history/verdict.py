@@ -10,6 +10,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 OK, VIOLATED, UNKNOWN = "ok", "violated", "unknown"
+STATUSES = (OK, VIOLATED, UNKNOWN)
 
 STEPS_MAX = 1_000_000  # a few seconds of a search that finds no end
 
