@@ -447,3 +447,10 @@ def bounded(verdict: Verdict) -> Verdict:
         message=verdict.message[:TEXT_KEPT_MAX],
         traceback=verdict.traceback[-TEXT_KEPT_MAX:],
     )
+
+
+def replay(verdict: Verdict, subject: Subject, objects: list[str]) -> Verdict:
+    """Rerun the test case of a saved verdict, for example on appeal. The same code gets the same verdict."""
+    schedule = list(verdict.schedule or [])
+    one = replace(judging.find(verdict.check), examples=[], generate=lambda rng: schedule)
+    return judging.judge(one, subject, [named(o) for o in objects], hidden=True, seeds=[verdict.seed or 0])

@@ -49,13 +49,24 @@ from autograder.judge import Cell, Judgement, Limits, grader_error
 from autograder.private import Private
 from autograder.recording import SaveVerdicts as SaveVerdicts  # as Collect
 from autograder.recording import answers_in
+from autograder.recording import write_whole as write_whole
 from autograder.sandbox import backends, watch
+from autograder.standing import GRADED as GRADED
+from autograder.standing import NOT_GRADED as NOT_GRADED
+from autograder.standing import NOT_SUBMITTED as NOT_SUBMITTED
+from autograder.standing import PENDING as PENDING
+from autograder.standing import RECORD as RECORD
+from autograder.standing import STATUSES as STATUSES
+from autograder.standing import UNGRADABLE as UNGRADABLE
+from autograder.standing import WAITING as WAITING
 from autograder.standing import has_changed, is_complete
+from autograder.standing import status_of as status_of
 from autograder.submission import settle_names
 from faultlab.checks.judging import GRADER_ERROR, NOT_ATTEMPTED, PARTLY, RIGHT, WRONG, Verdict
 from faultlab.i18n import LANGUAGES, N_, _, language, use_language
 
 MARKER = ".being-graded"
+HERE = Path(__file__).parent
 RECORD_VERSION = 1
 SIGNS = {RIGHT: "✓", WRONG: "✗", PARTLY: "◐", NOT_ATTEMPTED: "○", GRADER_ERROR: "?"}
 
@@ -75,10 +86,10 @@ def speaking(name: str | None) -> Iterator[None]:
 # Reading a submission
 
 
-def trusted_cells(gradebook: Gradebook, notebook: str, assignment: str, course: Any) -> list[doctor.Trusted]:
+def trusted_cells(gradebook: Gradebook, notebook: str, assignment: str, course: Any = None) -> list[doctor.Trusted]:
     """The assignment's cells as the gradebook knows them, in the order of the released notebook: a table has none."""
-    released = Path(course.format_path(course.release_directory, ".", assignment), f"{notebook}.ipynb")
-    cells = json.loads(released.read_text(encoding="utf-8"))["cells"] if released.is_file() else []
+    released = course and Path(course.format_path(course.release_directory, ".", assignment), f"{notebook}.ipynb")
+    cells = json.loads(released.read_text(encoding="utf-8"))["cells"] if released and released.is_file() else []
     places = {cell["metadata"].get("nbgrader", {}).get("grade_id"): place for place, cell in enumerate(cells)}
     entry = gradebook.find_notebook(notebook, assignment)
     points = {c.name: c.max_score for c in [*entry.grade_cells, *entry.task_cells]}
@@ -261,6 +272,14 @@ class JudgeExecute(NbGraderPreprocessor):
         seeds = Private.load(self.private_dir or None, self.seeds).seeds
         folder = os.path.abspath(self.private_dir) if self.private_dir else ""
         return Settings(limits, self.memory_mib, self.sandbox, self.unsafe_no_sandbox, folder, seeds)
+
+    def starter(self) -> Any:
+        """A function that starts sandboxed workers. Raises sandbox.NoSandbox if no sandbox is available."""
+        return self.settings().starter()
+
+    def private(self) -> Private:
+        """The instructor's private checks and seeds. Raises ValueError if they can't be read."""
+        return Private.load(self.private_dir or None, self.seeds)
 
     def preprocess(self, nb: Any, resources: dict[str, Any]) -> tuple[Any, dict[str, Any]]:
         about = nb.metadata.get("faultlab", {})

@@ -33,7 +33,9 @@ from autograder.sandbox.backends import (
     probe,
 )
 from autograder.sandbox.box import BUBBLEWRAP, HASH_SEED, LANDLOCK, NONE, Sandbox
-from autograder.sandbox.cells import CellResult, run_cell
+from autograder.sandbox.box import OTHER_TASKS as OTHER_TASKS  # re-exported for compatibility
+from autograder.sandbox.box import UIDS as UIDS  # re-exported for compatibility
+from autograder.sandbox.cells import CellResult, NotebookRun, run_cell, run_notebook_cells
 from autograder.sandbox.process import REASONS, Limits, ProcessEnded, SandboxedProcess
 
 __all__ = [
@@ -47,6 +49,7 @@ __all__ = [
     "Description",
     "Limits",
     "NoSandbox",
+    "NotebookRun",
     "Probe",
     "ProcessEnded",
     "Sandbox",
@@ -57,4 +60,5 @@ __all__ = [
     "describe",
     "probe",
     "run_cell",
+    "run_notebook_cells",
 ]

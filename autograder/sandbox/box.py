@@ -38,11 +38,17 @@ class Sandbox:
     INSIDE = "/opt/faultlab"
 
     def __init__(
-        self, name: str, *, hidden: Iterable[Path] = (), landlock_abi_max: int = 99, course: bool = False
+        self,
+        name: str,
+        view: View | None = None,
+        *,
+        hidden: Iterable[Path] = (),
+        landlock_abi_max: int = 99,
+        course: bool = False,
     ) -> None:
         """`course`: the code finds all of the course, not what graded code may see of it."""
         self.name = name
-        self.view = View(hidden=tuple(Path(p) for p in hidden))
+        self.view = view or View(hidden=tuple(Path(p) for p in hidden))
         self._landlock_abi_max = landlock_abi_max
         self._kit = build_course_kit() if course else build_kit()
         self._workers = 0

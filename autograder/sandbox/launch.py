@@ -377,13 +377,14 @@ def ended(child: int) -> int | None:
         os.waitpid(dead.si_pid, 0)
 
 
-def supervise(config: dict[str, Any], lifeline: int) -> None:
+def supervise(config: dict[str, Any], lifeline: int | None = None) -> None:
     """Start the program as a child, adopt its orphans, and leave no process behind. Ends with the child's exit code.
 
     The end comes with the child's, with a word or the end of the lifeline, with the judge's death (something else may
     hold the lifeline open), or with a signal to this process.
     """
     judge, abi_max = os.getppid(), config["landlock_abi_max"]
+    lifeline = config["lifeline_fd"] if lifeline is None else lifeline
     signals: list[int] = []
     for number in (signal.SIGTERM, signal.SIGINT, signal.SIGHUP):
         signal.signal(number, lambda number, _: signals.append(number))
@@ -413,7 +414,7 @@ def supervise(config: dict[str, Any], lifeline: int) -> None:
     os._exit(status if status >= 0 else 128 - status)
 
 
-def read_config(lifelines: list[int]) -> dict[str, Any]:
+def read_config(lifelines: list[int] | tuple[int, ...] = ()) -> dict[str, Any]:
     def exactly(count: int) -> bytes:
         data = b""
         while len(data) < count:

@@ -288,6 +288,14 @@ class SandboxedProcess:
         """
         return self._detail
 
+    def usage(self) -> watch.Usage:
+        """The most recent sample of the process's resource usage."""
+        return self._usage
+
+    def channel(self) -> WorkerChannel:
+        """Wrap the process as a channel for a `Subject`."""
+        return WorkerChannel(self)
+
     def raw_output(self) -> str:
         """What was written past the protocol to standard output and error (the first `output_bytes`)."""
         return bytes(self._raw).decode("utf-8", "replace")
@@ -472,3 +480,25 @@ def deeper_than(levels: int, data: Any) -> bool:
         if not level:
             return False
     return True
+
+
+class WorkerChannel:
+    """Carries a `Subject`'s messages to a worker, and raises `SubjectLost` once the worker has exited."""
+
+    def __init__(self, process: SandboxedProcess) -> None:
+        from faultlab.checks.judging.subject import SubjectLost
+
+        self.process = process
+        self._lost = SubjectLost
+
+    def send(self, message: Message) -> None:
+        try:
+            self.process.send(message)
+        except ProcessEnded as ended:
+            raise self._lost(str(ended)) from ended
+
+    def receive(self, timeout_s: float) -> Message | None:
+        try:
+            return self.process.receive(timeout_s)
+        except ProcessEnded as ended:
+            raise self._lost(str(ended)) from ended

@@ -184,3 +184,7 @@ def program(host: bool, signals: bool) -> bytes:
         rules.export_bpf(file)
         file.seek(0)
         return first + file.read()
+
+
+# Unused here, but part of an earlier release's API.
+FIOSETOWN, SIOCSPGRP = 0x8901, 0x8902

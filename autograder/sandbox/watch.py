@@ -50,6 +50,11 @@ def patience() -> float:
         return 2.0
 
 
+def patience_s(seconds: float) -> float:
+    """Scale a timeout for an idle machine to the current load."""
+    return seconds * patience()
+
+
 def born(pid: int | str) -> str:
     """When a process was started, in ticks since boot: tells it from a later one with the same number. "" if gone."""
     with contextlib.suppress(OSError, IndexError):

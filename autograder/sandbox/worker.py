@@ -162,8 +162,10 @@ def error_text(error: BaseException) -> dict[str, str]:
 class Cells:
     """Runs cells in one namespace."""
 
-    def __init__(self, link: Link, out: Bounded, err: Bounded) -> None:
-        self._link, self._out, self._err = link, out, err
+    def __init__(self, link: Link | None = None, out: Bounded | None = None, err: Bounded | None = None) -> None:
+        if link is not None and not isinstance(link, Link):  # an earlier release's Cells(out, err)
+            link, out, err = None, link, out or err
+        self._link, self._out, self._err = link or types.SimpleNamespace(send=lambda message: None), out, err
         # Modules beside the cells may count on IPython too, and are not looked through.
         self.has_modules = False
         self._shell: Any = None
@@ -224,7 +226,7 @@ def plain_python(name: str, source: str) -> list[types.CodeType] | None:
     return codes
 
 
-def make_shell(module: types.ModuleType) -> Any:
+def make_shell(module: types.ModuleType | None = None) -> Any:
     """An IPython shell that keeps no history, reads no configuration, draws no colours and prints no tracebacks."""
     from IPython.core.interactiveshell import InteractiveShell
     from traitlets.config import Config
