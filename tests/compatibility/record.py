@@ -1,7 +1,6 @@
 """Write down what a release promises to those who use it: run once, by that release's own code, before it goes out.
 
-    git worktree add ../release e7b4640 && cd ../release
-    PYTHONPATH=course:. python ../faultlab/tests/compatibility/record.py ../faultlab/tests/compatibility/e7b4640
+docs/compatibility.md has the commands. `record_api.py` then adds the list of public names to the same folder.
 
 used.txt        what code of chapters, exercises and CONTRIBUTING takes from the package, a use a line. The cells run,
                 and each call and attribute is noted where it happens: `Trace.at(1)` has one argument by position.
@@ -11,6 +10,8 @@ solved.json     the exercises with their answers: the cells that nbgrader knows,
 scenarios.json  a scenario of each panel, as "Share this scenario" writes it, and the numbers that it showed
 traces.json     a run with faults and clients, and the shortest run that breaks a promise
 course/         a course with one small assignment: handed in, graded, a point given by hand
+imported/       an archive and a roster, and the gradebook and lms.json after importing them
+copies/         a reader's copies of two notebooks, one of them edited, and the record of both
 """
 
 from __future__ import annotations
@@ -26,6 +27,7 @@ import sqlite3
 import subprocess
 import sys
 from collections.abc import Iterator
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -36,6 +38,7 @@ from faultlab.sim import Node
 ROOT = Path(faultlab.__file__).resolve().parents[2]
 PACKAGES = ("faultlab", "autograder")
 SMALL = "likes"
+UNTOUCHED, EDITED = "course/en/untouched.ipynb", "course/en/edited.ipynb"
 # Python that stands in CONTRIBUTING as text: what a protocol, a check and a panel are made of.
 CONTRIBUTING = """
 import faultlab
@@ -213,6 +216,8 @@ def scenarios() -> list[dict[str, Any]]:
         if any(p.default is p.empty and p.kind < 2 for p in inspect.signature(open_panel).parameters.values()):
             continue
         panel = open_panel()
+        if not hasattr(panel, "params"):  # a table
+            continue
         params = {k: v for k, v in panel.params.items() if k not in ("seq", "have")}
         params |= panel.spec["presets"][-1]["params"] | {"seed": 7}
         panel.params = {**params, "seq": 1}
@@ -271,6 +276,12 @@ def small_assignment() -> Any:
     return notebook
 
 
+def run_faultlab(root: Path, *arguments: str) -> str:
+    environment = {**os.environ, "FAULTLAB_ROOT": str(root), "FAULTLAB_LANGUAGE": "en"}
+    command = [sys.executable, "-m", "autograder.cli", *arguments]
+    return subprocess.run(command, env=environment, cwd=root, check=True, stdout=subprocess.PIPE, text=True).stdout
+
+
 def course(root: Path) -> None:
     """Ada is right and has written an answer, Bob counts twice what he hears twice; a person has given points."""
     import nbformat
@@ -282,12 +293,7 @@ def course(root: Path) -> None:
         place.parent.mkdir(parents=True)
         released.metadata["faultlab"]["language"] = language
         place.write_text(nbformat.writes(released) + "\n", encoding="utf-8")
-    environment = {**os.environ, "FAULTLAB_ROOT": str(root), "FAULTLAB_LANGUAGE": "en"}
-
-    def run(*arguments: str) -> str:
-        command = [sys.executable, "-m", "autograder.cli", *arguments]
-        return subprocess.run(command, env=environment, cwd=root, check=True, stdout=subprocess.PIPE, text=True).stdout
-
+    run = partial(run_faultlab, root)
     work = root / "work" / SMALL / f"{SMALL}.ipynb"
     run("fetch", SMALL)
     answers = {c.metadata.nbgrader.grade_id: c.source for c in instructor.cells if "nbgrader" in c.metadata}
@@ -305,12 +311,49 @@ def course(root: Path) -> None:
         connection.execute("UPDATE grade SET manual_score = 1.5, needs_manual_grade = 0 WHERE auto_score IS NULL")
     (root / "progress.txt").write_text(run("progress"), encoding="utf-8")
     run("export", str(root / "grades.csv"))
-    with sqlite3.connect(database) as connection:
+    keep_only_data(root)
+
+
+def keep_only_data(root: Path) -> None:
+    """Dump the gradebook as text, and delete the files that the tests don't read."""
+    with sqlite3.connect(root / "grading" / "gradebook.db") as connection:
         lines = "\n".join(connection.iterdump())
     (root / "grading" / "gradebook.sql").write_text(lines + "\n", encoding="utf-8")
     for path in [root / "work", *(root / "grading").iterdir()]:
-        if path.name not in ("submitted", "autograded", "gradebook.sql"):
-            shutil.rmtree(path) if path.is_dir() else path.unlink()
+        if path.name not in ("submitted", "autograded", "gradebook.sql", "lms.json"):
+            shutil.rmtree(path) if path.is_dir() else path.unlink(missing_ok=True)
+    # Each failure card embeds the trace player, which would add most of a megabyte to the fixture.
+    for path in (root / "grading").glob("autograded/*/*/*.ipynb"):
+        notebook = json.loads(path.read_text("utf-8"))
+        for output in (output for cell in notebook["cells"] for output in cell.get("outputs", ())):
+            output.get("data", {}).pop("text/html", None)
+        path.write_text(json.dumps(notebook, indent=1, ensure_ascii=False) + "\n", encoding="utf-8")
+
+
+def imported(root: Path, graded: Path) -> None:
+    """Import Ada's notebook from a folder laid out like a Moodle download."""
+    shutil.copytree(graded / "exercises", root / "exercises")
+    download = root / "download" / "Ada Lovelace_101_assignsubmission_file"
+    download.mkdir(parents=True)
+    shutil.copy(graded / "grading" / "submitted" / "ada" / SMALL / f"{SMALL}.ipynb", download)
+    (root / "class.csv").write_text("id,first_name,last_name,email\nada,Ada,Lovelace,ada@example.org\n", "utf-8")
+    run_faultlab(root, "import", "download", "--roster", "class.csv")
+    keep_only_data(root)
+    shutil.rmtree(root / "exercises")
+
+
+def copies(root: Path) -> None:
+    """Copy two notebooks for a reader, who then edits one."""
+    import nbformat
+
+    from faultlab.copies import Copies
+
+    root.mkdir()
+    original = root / "original.ipynb"
+    nbformat.write(nbformat.v4.new_notebook(cells=[nbformat.v4.new_code_cell("first version", id="a")]), original)
+    Copies(root, root / ".faultlab.json", dict.fromkeys((UNTOUCHED, EDITED), original)).update()
+    (root / EDITED).write_text(original.read_text("utf-8").replace("first version", "my work"), "utf-8")
+    original.unlink()
 
 
 def write(path: Path, data: Any) -> None:
@@ -332,6 +375,8 @@ def main(target: Path) -> None:
     write(target / "scenarios.json", scenarios())
     write(target / "traces.json", traces())
     course(target / "course")
+    imported(target / "imported", target / "course")
+    copies(target / "copies")
     used = Used()
     for cells in [*map(code, [*chapters.values(), *answers.values()]), [CONTRIBUTING]]:
         used.run(cells)

@@ -106,7 +106,10 @@ def test_lab_opens_without_the_command_too(release, capsys):
 
 CHAPTERS = [
     pytest.param(
-        path, name, marks=[] if name == "laboratory" else pytest.mark.thorough, id=f"{path.parent.name}-{name}"
+        path,
+        name,
+        marks=[] if (path.parent.name, name) == ("e7b4640", "laboratory") else pytest.mark.thorough,
+        id=f"{path.parent.name}-{name}",
     )
     for path in sorted(Path(__file__).parent.glob("*/chapters.json"))
     for name in json.loads(path.read_text("utf-8"))

@@ -12,12 +12,14 @@ from click.testing import CliRunner
 
 from autograder.cli import main
 from autograder.course import Course, trusted_in
+from autograder.lms.records import Records
 from faultlab import widgets
+from faultlab.copies import Copies
 from faultlab.sim.history import linearizable
 from faultlab.sim.scenario import Scenario
 from faultlab.sim.trace import Trace
 from faultlab.sim.world import World
-from tests.compatibility.record import Keeper
+from tests.compatibility.record import EDITED, UNTOUCHED, Keeper
 
 REPOSITORY = Path(__file__).resolve().parents[2]
 
@@ -82,13 +84,17 @@ def faultlab(*arguments: str) -> str:
     return result.output
 
 
+def restore_gradebook(root: Path) -> None:
+    with sqlite3.connect(root / "grading" / "gradebook.db") as database:
+        database.executescript((root / "grading" / "gradebook.sql").read_text("utf-8"))
+
+
 @pytest.fixture(scope="module")
 def old_course(release, tmp_path_factory):
     """The course of that time, its gradebook made from the text that is kept."""
     root = tmp_path_factory.mktemp("old") / "course"
     shutil.copytree(release / "course", root)
-    with sqlite3.connect(root / "grading" / "gradebook.db") as database:
-        database.executescript((root / "grading" / "gradebook.sql").read_text("utf-8"))
+    restore_gradebook(root)
     before = os.environ.get("FAULTLAB_ROOT")
     os.environ["FAULTLAB_ROOT"] = str(root)
     yield root
@@ -148,3 +154,38 @@ def test_every_exercise_of_that_time_still_has_full_marks(release, tmp_path, mon
         faultlab("grade", name)
         verdicts = read(tmp_path / "grading" / "autograded" / "ada" / name / "verdicts.json")["verdicts"]
         assert {k: v["message"] for k, v in verdicts.items() if v["score"] != v["points"]} == {}, name
+
+
+# Records of imports and of the reader's copies, which the first release didn't have
+
+
+def with_fixture(name: str):
+    folders = sorted(Path(__file__).parent.glob(f"*/{name}"))
+    return pytest.mark.parametrize("saved", folders, ids=[folder.parent.name for folder in folders])
+
+
+@pytest.mark.slow
+@with_fixture("imported")
+def test_an_import_is_remembered(saved, tmp_path, monkeypatch):
+    root = shutil.copytree(saved, tmp_path / "course")
+    shutil.copytree(saved.parent / "course" / "exercises", root / "exercises")
+    restore_gradebook(root)
+    monkeypatch.setenv("FAULTLAB_ROOT", str(root))
+    records = Records.read(Course())
+    assert (list(records.people.known), list(records.imported)) == (["ada"], ["ada/likes"])
+    # The instructor has since corrected the submission. Only the record keeps the old download from overwriting it.
+    work = root / "grading" / "submitted" / "ada" / "likes" / "likes.ipynb"
+    work.write_text(work.read_text("utf-8").replace("ada: because", "corrected: because"), "utf-8")
+    faultlab("import", str(root / "download"))
+    assert "corrected: because" in work.read_text("utf-8")
+
+
+@with_fixture("copies")
+def test_an_update_replaces_only_the_copy_that_the_reader_did_not_edit(saved, tmp_path):
+    root = shutil.copytree(saved, tmp_path / "copies")
+    original = tmp_path / "original.ipynb"
+    original.write_text((root / UNTOUCHED).read_text("utf-8").replace("first", "second"), "utf-8")
+    done = Copies(root, root / ".faultlab.json", dict.fromkeys((UNTOUCHED, EDITED), original)).update()
+    assert (root / UNTOUCHED).read_bytes() == original.read_bytes()
+    assert (root / EDITED).read_bytes() == (saved / EDITED).read_bytes()
+    assert list(done.new) == [EDITED]
