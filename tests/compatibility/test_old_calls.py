@@ -134,7 +134,7 @@ def test_run_notebook_cells_continues_after_a_cell_kills_the_worker():
 
 @pytest.mark.slow
 def test_the_helpers_inside_the_sandbox_take_their_old_arguments():
-    """These take over the process that they run in, so they get one of their own."""
+    """These take over their process, so run them in a subprocess."""
     program = """
 from autograder.sandbox_launch import read_config
 from autograder.worker import Bounded, Cells

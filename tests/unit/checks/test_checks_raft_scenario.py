@@ -10,9 +10,8 @@ from faultlab.checks import judging
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from faultlab.i18n import use_language
 from faultlab.models import raft_story
-from faultlab.models.raft_scenario import all_runs, answer_key
+from faultlab.models.raft_scenario import all_runs, answer_key, outage_of
 from faultlab.sim.trace import Trace
-from tests.outages import outage_of
 
 NAMES = judging.names("raft_scenario")
 RIGHT = answer_key()

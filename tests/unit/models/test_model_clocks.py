@@ -6,10 +6,9 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from faultlab.models import clocks
-from faultlab.models.clocks import LOCAL, RECEIVE, SEND, Event, VectorClock, possible_order, stamps
+from faultlab.models.clocks import LOCAL, RECEIVE, SEND, Event, VectorClock, possible_order, stamps, trace_stamps
 from faultlab.models.raft import Raft
 from faultlab.sim import simulate
-from faultlab.sim.trace import AT_NODE
 
 vectors = st.dictionaries(st.sampled_from("ABCD"), st.integers(0, 4)).map(VectorClock)
 
@@ -122,26 +121,6 @@ def test_messages_that_cannot_have_been_are_refused():
         stamps([Event("B", RECEIVE, "m")])
     with pytest.raises(ValueError, match="sent twice"):
         stamps([Event("A", SEND, "m"), Event("B", SEND, "m")])
-
-
-def trace_stamps(trace):
-    """Both clocks for what happened at the nodes of a run, by the index of the event.
-
-    Each event of a node is an event here, also several of one handler; clients are not processes. A copy that the
-    network made carries the clock of the sending it is a copy of.
-    """
-    origin: dict[int, int] = {}
-    events, indexes = [], []
-    for index, row in enumerate(trace.rows):
-        _at_s, kind, node, _other, number, detail = row
-        if kind == "duplicate":
-            origin[number] = origin.get(detail, detail)
-        if kind not in AT_NODE or not node:
-            continue
-        form = {"send": SEND, "deliver": RECEIVE}.get(kind, LOCAL)
-        events.append(Event(node, form, str(origin.get(number, number)) if form != LOCAL else ""))
-        indexes.append(index)
-    return dict(zip(indexes, stamps(events), strict=True))
 
 
 def test_a_run_s_clocks_agree_with_its_causal_past():

@@ -27,13 +27,13 @@ from faultlab.models.raft_scenario import (
     all_runs,
     answer_key,
     one_run,
+    outage_of,
     possible_leaders,
 )
 from faultlab.sim.faults import crash, partition
 from faultlab.sim.latency import Constant, Uniform
 from faultlab.sim.scenario import Link, Network, Scenario
 from faultlab.sim.world import World
-from tests.outages import outage_of
 
 SECONDS = range(STAND_S, END_S + 1)
 LEAST_S, MOST_S = TIMEOUT_S

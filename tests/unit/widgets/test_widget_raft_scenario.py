@@ -6,9 +6,8 @@ import pytest
 from faultlab.widgets.raft_scenario import leaders_at, raft_scenario_panel
 
 from faultlab.i18n import use_language
-from faultlab.models.raft_scenario import END_S, all_runs, answer_key
+from faultlab.models.raft_scenario import END_S, all_runs, answer_key, outage_of
 from faultlab.sim.faults import crash
-from tests.outages import outage_of
 
 
 @pytest.fixture(autouse=True)
