@@ -279,7 +279,7 @@ def test_the_search_has_nothing_before_5_s():
 
 
 def test_a_run_that_ends_too_early_has_no_outage():
-    with pytest.raises(ValueError, match="the run ends at"):
+    with pytest.raises(ValueError, match="the trace ends at"):
         outage_of(all_runs().run_to(next(all_runs().moments(20))))
 
 
