@@ -27,13 +27,13 @@ from faultlab.models.raft_scenario import (
     all_runs,
     answer_key,
     one_run,
+    outage_of,
     possible_leaders,
 )
 from faultlab.sim.faults import crash, partition
 from faultlab.sim.latency import Constant, Uniform
 from faultlab.sim.scenario import Link, Network, Scenario
 from faultlab.sim.world import World
-from tests.outages import outage_of
 
 SECONDS = range(STAND_S, END_S + 1)
 LEAST_S, MOST_S = TIMEOUT_S
@@ -279,7 +279,7 @@ def test_the_search_has_nothing_before_5_s():
 
 
 def test_a_run_that_ends_too_early_has_no_outage():
-    with pytest.raises(ValueError, match="the run ends at"):
+    with pytest.raises(ValueError, match="the trace ends at"):
         outage_of(all_runs().run_to(next(all_runs().moments(20))))
 
 

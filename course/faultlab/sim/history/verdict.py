@@ -12,6 +12,7 @@ from dataclasses import dataclass
 from faultlab.sim.truth import inconclusive
 
 OK, VIOLATED, UNKNOWN = "ok", "violated", "unknown"
+STATUSES = (OK, VIOLATED, UNKNOWN)
 
 STEPS_MAX = 1_000_000  # a few seconds of a search that finds no end
 

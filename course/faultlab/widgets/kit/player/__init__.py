@@ -48,6 +48,7 @@ from faultlab.widgets.kit.panel import Json, Panel, assemble_spec, hidden_list, 
 from faultlab.wording import said
 
 SCRIPT = Path(__file__).parent / "player.js"
+PARTS = ("trace", "space", "player")
 TEXT_MAX = 2000
 FAULTS_MAX = 200
 NAMES_MAX = 127
@@ -377,6 +378,7 @@ class PlayerPanel(Panel):
 
     topic = ""
     picture = SCRIPT
+    parts: tuple[str, ...] = PARTS
     first_fields: tuple[str, ...] = ()
     role_fields: tuple[str, ...] = ROLE_FIELDS
     hide_after_s = 0.0
@@ -508,6 +510,7 @@ class TracePanel(Panel):
 
     topic = "player"
     picture = SCRIPT
+    parts: tuple[str, ...] = PARTS
 
     def __init__(
         self,
