@@ -161,7 +161,7 @@ class GraderShell(InteractiveShell):
         """In a kernel, `exit()` lets its cell finish."""
 
 
-def start(module: types.ModuleType) -> GraderShell:
+def start(module: types.ModuleType | None) -> GraderShell:
     """A shell on the namespace of `module` that keeps no history, reads no configuration, and prints no colors."""
     config = Config()
     config.HistoryManager.enabled = False

@@ -48,7 +48,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from itertools import combinations, permutations, product
 from random import Random
 from typing import Any, TypeVar
@@ -128,6 +128,11 @@ class Outcome:
     decisions: Mapping[str, str]
     conclusions: Mapping[tuple[Path, str], Conclusion] = field(default_factory=dict)
     known: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
+    # Set on `Verdict.failure`, so that `if verdict.failure:` still detects one.
+    is_counterexample: bool = field(default=False, compare=False, repr=False)
+
+    def __bool__(self) -> bool:
+        return self.holds or self.is_counterexample
 
     @property
     def loyal_decisions(self) -> dict[str, str]:
@@ -429,6 +434,9 @@ class Verdict:
     tried: int
     failure: Outcome | None
 
+    def __bool__(self) -> bool:
+        return self.failure is None
+
 
 def verdict(runs: Iterable[Outcome]) -> Verdict:
     """Look at runs until one fails."""
@@ -436,7 +444,7 @@ def verdict(runs: Iterable[Outcome]) -> Verdict:
     for outcome in runs:
         tried += 1
         if not outcome.holds:
-            return Verdict(tried, outcome)
+            return Verdict(tried, replace(outcome, is_counterexample=True))
     return Verdict(tried, None)
 
 

@@ -93,6 +93,9 @@ class Finding:
     orphan_s: float
     never_fires: str | None
 
+    def __bool__(self) -> bool:
+        return self.kind == FITS
+
 
 def analyse(chain: Sequence[Level]) -> list[Finding]:
     """Rules 2 to 4 for each pair of neighbours, from the outside in."""

@@ -21,6 +21,8 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from faultlab.i18n import N_, _, number
+from faultlab.sim.cluster import NO_FAILURE
+from faultlab.sim.handler_errors import with_location
 from faultlab.sim.properties import ALWAYS, EVENTUALLY, OK, OPEN, SOMETIMES, VIOLATED
 from faultlab.sim.search import Result
 from faultlab.sim.trace import Finding
@@ -136,6 +138,9 @@ class ResultCard:
     result: Result
     name: str = "result"
 
+    def __bool__(self) -> bool:
+        return bool(self.result)
+
     @property
     def status(self) -> str:
         if getattr(self.result, "suspicions", ()):
@@ -171,9 +176,12 @@ class ResultCard:
         if found.name in self.result.paths:
             steps = _("steps: {n}", n=len(self.result.paths[found.name]))
             text += f" ({steps})"
-        if not found.because or found.kind == EVENTUALLY:
+        if not found.because or (found.kind, found.status) == (EVENTUALLY, VIOLATED):
             return text  # what never happened has no further reason
-        return f"{text}. {_sentence(said(translated(found.because, REASONS)))}"
+        reason = _sentence(said(translated(found.because, REASONS)))
+        if found.name == NO_FAILURE and (errors := getattr(self.result, "errors", None)):
+            reason = with_location(reason, errors[0].traceback)
+        return f"{text}. {reason}"
 
     def warnings(self) -> Iterator[str]:
         """What is suspicious, and what could not be tried."""

@@ -1,12 +1,16 @@
 """Only success is true, and a property never reports a proof, counterexample, or witness that it doesn't have."""
 
+from dataclasses import replace
+
 import pytest
 
 from faultlab import i18n, said
+from faultlab.models import generals, timeouts
 from faultlab.sim import Client, Finding, Node, Trace, always, eventually, explore, judge, search, simulate, sometimes
 from faultlab.sim.cluster import Cluster
 from faultlab.sim.history import Operation, Verdict, causal, linearizable, sequential
 from faultlab.sim.properties import Snapshot
+from faultlab.widgets.results import result_card
 
 GOOD, BAD, UNKNOWN = (Verdict("model", status, f"it is {status}") for status in ("ok", "violated", "unknown"))
 KINDS = (always, sometimes, eventually)
@@ -204,3 +208,24 @@ def test_a_history_that_the_search_did_not_record_is_not_judged():
     prop = always("causal", lambda s: causal(s.history()))
     finding = explore({"A": Amnesiac}, [prop], clients=WRITE_AND_READ, audit=False).findings[0]
     assert finding.status == "violated" and "pass history=True" in finding.because
+
+
+def test_the_generals_results_are_true_only_on_success_and_a_failure_is_still_detected():
+    broken = generals.all_lies(3, 1)
+    assert generals.all_lies(4, 1) and not broken and broken.failure
+    assert not replace(broken.failure, is_counterexample=False)
+
+
+def test_a_pair_of_timeouts_is_true_only_if_it_fits():
+    assert all(timeouts.analyse(timeouts.MENDED)) and not all(timeouts.analyse(timeouts.LISTED))
+
+
+def test_a_result_card_is_true_only_on_success_and_shows_the_line_that_raised():
+    class Typo(Node):
+        def on_start(self, ctx):
+            self.count = self.cuont + 1
+
+    card = result_card(explore({"A": Typo}, []))
+    assert not card and "self.cuont + 1" in card.text
+    assert result_card(explore({"A": Store}, []))
+    assert "inconclusive" in result_card(explore({"A": Store}, [eventually("p", lambda s: UNKNOWN)])).text
