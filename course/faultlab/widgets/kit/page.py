@@ -25,6 +25,7 @@ from hashlib import sha256
 from html import escape
 from pathlib import Path
 
+from faultlab.atomic import output_path
 from faultlab.i18n import language
 from faultlab.widgets.kit import modules, theme
 from faultlab.widgets.kit.panel import HERE, WIDGETS, Json, Panel
@@ -175,5 +176,6 @@ def policy(*scripts: str) -> str:
 def save_page(path: str | Path, title: str, *panels: Panel) -> Path:
     """Write a page with these panels; returns its path."""
     target = Path(path)
-    target.write_text(page(title, [record(panel) for panel in panels]), encoding="utf-8", newline="\n")
+    with output_path(target) as temporary:
+        temporary.write_text(page(title, [record(panel) for panel in panels]), encoding="utf-8", newline="\n")
     return target

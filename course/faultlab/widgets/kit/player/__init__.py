@@ -34,6 +34,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from faultlab import i18n
+from faultlab.atomic import output_path
 from faultlab.i18n import _
 from faultlab.sim.faults import Fault, Schedule, flat
 from faultlab.sim.handler_errors import with_location
@@ -710,7 +711,8 @@ def page(
 def save_page(trace: Trace, path: str | Path, language: str | None = None, **options: Any) -> Path:
     """Write `page(trace)` into a file and return its path."""
     target = Path(path)
-    target.write_text(page(trace, language, **options), encoding="utf-8")
+    with output_path(target) as temporary:
+        temporary.write_text(page(trace, language, **options), encoding="utf-8")
     return target
 
 
