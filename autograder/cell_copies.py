@@ -2,15 +2,19 @@
 
 1. Code runs top to bottom, so the answer is the last code copy above its tests. Later copies don't move the tests.
 2. A raw or Markdown copy of a code cell never runs.
-3. If the only copy is raw or Markdown, it was probably changed by accident, so it runs, unless a code cell replaces it.
+3. If the only copy is raw or Markdown, it was probably changed by accident, so it runs, unless code cells above its
+   tests define everything that the tests need from it.
 4. If the copies above the tests are untouched and an edited one sits below them, the edited one is the answer.
+5. A copy of a test further down counts if the learner redefined what it tests in between.
 """
 
 from __future__ import annotations
 
+import math
 import re
 import sys
 from collections import defaultdict
+from collections.abc import Mapping
 
 from autograder.notebook_cells import SubmittedCell, Trusted
 from faultlab.i18n import N_, _
@@ -28,51 +32,60 @@ def choose(cells: list[SubmittedCell], trusted: list[Trusted]) -> list[str]:
     for cell in cells:
         claimed[cell.claim].append(cell)
     findings = []
-    # Going bottom to top tells us where the next test is.
-    next_test = cells[-1].number + 1
+    # Going bottom to top tells us where an answer's tests are, and where the next test is.
+    tests: list[float] = [math.inf]
+    next_test, is_new_group = math.inf, True
     for original in reversed(trusted):
-        if not (copies := claimed[original.grade_id]):
-            continue
-        chosen = _choose_one(copies, original, next_test)
-        chosen.is_assignment = original
-        if original.is_test:
-            next_test = chosen.number
-        if len(copies) > 1:
-            findings.append(_describe(copies, chosen, original))
+        if copies := claimed[original.grade_id]:
+            if original.locked:
+                chosen = _choose_test(_runnable(copies, original), original, next_test, cells)
+                next_test = chosen.number
+                tests = [next_test] if is_new_group else [*tests, next_test]
+            else:
+                chosen = _choose_answer(_runnable(copies, original), original, min(tests))
+            chosen.is_assignment = original
+            if len(copies) > 1:
+                findings.append(_describe(copies, chosen, original, max(tests)))
+        is_new_group = original.solution or (is_new_group and not copies)
     return findings[::-1]
 
 
-def _choose_one(copies: list[SubmittedCell], original: Trusted, next_test: int) -> SubmittedCell:
-    if original.cell_type == "code":
-        copies = [cell for cell in copies if cell.type == "code"] or copies
-    # We expect a learner to edit an answer and to leave a test alone.
-    expected = [
-        c for c in copies if c.source.strip() and (c.source.strip() == original.source.strip()) is original.locked
-    ]
-    if original.is_written:
-        return (expected or copies)[-1]
-    if original.locked:
-        copies = expected or copies
-        return next((cell for cell in reversed(copies) if cell.number < next_test), copies[0])
-    above = [cell for cell in copies if cell.number < next_test]
-    if expected and expected[0].number > next_test:
-        return expected[-1]
-    return (above or copies)[-1]
+def _runnable(copies: list[SubmittedCell], original: Trusted) -> list[SubmittedCell]:
+    return [cell for cell in copies if cell.type == "code" == original.cell_type] or copies
 
 
-def _describe(copies: list[SubmittedCell], chosen: SubmittedCell, original: Trusted) -> str:
+def _choose_test(
+    copies: list[SubmittedCell], original: Trusted, next_test: float, cells: list[SubmittedCell]
+) -> SubmittedCell:
+    copies = [cell for cell in copies if cell.source.strip() == original.source.strip()] or copies
+    chosen = next((cell for cell in reversed(copies) if cell.number < next_test), copies[0])
+    between = (cell for cell in cells if cell.type == "code" and chosen.number < cell.number < copies[-1].number)
+    tested = _names_in(original)
+    return copies[-1] if any(defined_names(cell.source) & tested for cell in between) else chosen
+
+
+def _choose_answer(copies: list[SubmittedCell], original: Trusted, first_test: float) -> SubmittedCell:
+    edited = [cell for cell in copies if cell.source.strip() not in ("", original.source.strip())]
+    if original.is_written or (edited and edited[0].number > first_test):
+        return (edited or copies)[-1]
+    return ([cell for cell in copies if cell.number < first_test] or copies)[-1]
+
+
+def _describe(copies: list[SubmittedCell], chosen: SubmittedCell, original: Trusted, last_test: float) -> str:
     numbers = ", ".join(str(cell.number) for cell in copies[:NUMBERS_SHOWN_MAX])
     if len(copies) > NUMBERS_SHOWN_MAX:
         numbers += ", ..."
-    text = N_("Cells {numbers} are all copies of `{id}`. Cell {n} counts.")
-    finding = _(text, numbers=numbers, id=original.grade_id, n=chosen.number)
-    if original.solution and original.cell_type == "code":
-        finding += " " + _("Code cells run from top to bottom; raw and Markdown copies don't run.")
+    finding = _("`{id}` appears in cells {numbers}.", id=original.grade_id, numbers=numbers)
+    if not (original.solution and original.cell_type == "code"):
+        return finding + " " + _("Cell {n} counts.", n=chosen.number)
+    finding += " " + _("Cell {n} counts, because it's the last of them to run before the tests.", n=chosen.number)
+    if later := [cell for cell in copies if cell.type == "code" and chosen.number < cell.number < last_test]:
+        finding += " " + _("Tests below cell {n} use that copy instead.", n=later[-1].number)
     return finding
 
 
-def keep_disabled(cells: list[SubmittedCell], trusted: list[Trusted]) -> list[str]:
-    """Apply rule 3: leave a disabled answer cell disabled if a code cell defines what the tests need from it."""
+def keep_disabled(cells: list[SubmittedCell], trusted: list[Trusted], files: Mapping[str, bytes]) -> list[str]:
+    """Apply rule 3. `files` are the submission's supporting files, which `import *` and `%run` may load."""
     disabled = [
         (cell, original)
         for cell in cells
@@ -80,18 +93,29 @@ def keep_disabled(cells: list[SubmittedCell], trusted: list[Trusted]) -> list[st
     ]
     if not disabled:
         return []
-    tested = {name for test in trusted if test.is_test for name in re.findall(r"\w+", test.source)}
+    tests = [(c.number, _names_in(c.is_assignment)) for c in cells if c.is_assignment and c.is_assignment.is_test]
+    tested = {name for test in trusted if test.is_test for name in _names_in(test)}
+    modules = (data.decode(errors="replace") for name, data in files.items() if name.endswith(".py"))
+    loadable = {name for module in modules for name in defined_names(module)}
     live = [(cell.number, defined_names(cell.source)) for cell in cells if cell.type == "code"]
+    live = [(number, names | loadable if "*" in names else names) for number, names in live]
     findings = []
     for cell, original in disabled:
-        needed = (defined_names(cell.source) | defined_names(original.source)) & tested
-        replacements = [number for number, names in live if names & needed]
-        replacements = replacements or [number for number, names in live if "*" in names]
-        if replacements:
+        needed = defined_names(cell.source) & tested or defined_names(original.source) & tested
+        replacements = []
+        for name in needed:
+            first_test = min((number for number, names in tests if name in names), default=math.inf)
+            replacements.append(max((n for n, names in live if name in names and n < first_test), default=0))
+        if replacements and all(replacements):
             cell.is_assignment = None
             text = N_("Answer cell `{id}` isn't a code cell, so it doesn't run. The code in cell {n} counts instead.")
-            findings.append(_(text, id=original.grade_id, n=replacements[-1]))
+            findings.append(_(text, id=original.grade_id, n=max(replacements)))
     return findings
+
+
+def _names_in(test: Trusted) -> set[str]:
+    """The names a test uses. The quoted name of its check isn't one of them."""
+    return set(re.findall(r"\w+", re.sub(r'"[^"]*"', "", test.source)))
 
 
 def defined_names(source: str) -> set[str]:

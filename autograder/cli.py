@@ -310,7 +310,7 @@ def grade(
         student = student if student in (*students, *blocked) else course.student_id(student)
         students = [s for s in students if s == student]
     if not students:
-        _tell_the_end(course, assignment, [], blocked)
+        _tell_the_end(course, assignment, [], [*map(repr, blocked)])
         if student:
             raise CourseError(_("{student} has handed in nothing for {name}.", student=student, name=assignment))
         raise CourseError(_("Nothing is handed in for {name}: `faultlab submit {name}` does that.", name=assignment))
@@ -319,7 +319,7 @@ def grade(
         run.grade(students, again, whole_class=student is None)
     except KeyboardInterrupt:
         raise CourseError(_("Interrupted. What is graded is kept, and the same command goes on from there.")) from None
-    _tell_the_end(course, assignment, sorted(run.done), sorted([*run.failed, *blocked]))
+    _tell_the_end(course, assignment, sorted(run.done), sorted([*run.failed, *map(repr, blocked)]))
 
 
 def _tell_of_waiting() -> None:

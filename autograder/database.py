@@ -122,8 +122,8 @@ def _retire_file(current: str, grading: Path, course_id: str) -> None:
         (grading / MOVE_RECORD).unlink(missing_ok=True)
     if diverged:
         text = N_(
-            "The gradebook has moved, but both the old and the new one were edited since. The old one is now {path}. "
-            "Reenter the grades you added there, then run the command again."
+            "The gradebook has moved, but both the old and the new one have been edited since then. The old one is "
+            "now {path}. Reenter the grades you added there, then run the command again."
         )
         raise NotMoved(_(text, path=kept))
 

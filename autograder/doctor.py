@@ -81,7 +81,7 @@ def examine(
             raise Ungradable(
                 _("The notebook holds none of this assignment's cells. Submit the notebook of this assignment.")
             )
-        findings += cell_copies.keep_disabled(cells, trusted)
+        findings += cell_copies.keep_disabled(cells, trusted, files or {})
         doubtful = _restore(cells, trusted, findings)
         restored = instructions.restore(cells, released, language_of(raw))
         cells = restored.cells
@@ -209,7 +209,8 @@ def cells_in(raw: Data) -> Iterable[SubmittedCell]:
             source = "".join(str(line) for line in source)
         metadata = cell.get("metadata") if isinstance(cell.get("metadata"), dict) else {}
         about = metadata.get("nbgrader") if isinstance(metadata.get("nbgrader"), dict) else {}
-        claim, own = about.get("grade_id"), cell.get("id")
+        # Colab keeps a cell's id in its metadata.
+        claim, own = about.get("grade_id"), cell.get("id") or metadata.get("id")
         attachments = cell.get("attachments")
         yield SubmittedCell(
             kind,
@@ -291,10 +292,15 @@ def _restore(cells: list[SubmittedCell], trusted: list[Trusted], findings: list[
                 )
             else:
                 findings.append(_("The cell {id} was missing; it was put back.", id=one.grade_id))
-        elif at is not None and one.is_test and at < place:
+        elif at is not None and one.is_test and any(_is_answer(c, before) for c in cells[at : place + 1]):
             cells.insert(place, cells.pop(at))
             findings.append(_("The test {id} stood above what it tests; it was put in its place.", id=one.grade_id))
     return doubtful
+
+
+def _is_answer(cell: SubmittedCell, grade_ids: list[str]) -> bool:
+    true = cell.is_assignment
+    return true is not None and not true.is_test and true.cell_type == "code" and true.grade_id in grade_ids
 
 
 def _restore_one(cell: SubmittedCell, true: Trusted, findings: list[str]) -> None:

@@ -119,7 +119,7 @@ class Collect(ExchangeCollect):
             if on_time and first not in on_time:
                 self.log.warning("%s: a late submission replaces the on-time one in %s", student, on_time[-1].path)
             record = {"username": student, "filename": first.path.name, "timestamp": first.time}
-            self.src_records.append(record | {"version": first, "all": theirs})
+            self.src_records.append(record | {"latest": latest, "all": theirs})
 
     def copy_files(self) -> None:
         self.src_records = [r for r in self.src_records if self._makes_room(r)]
@@ -153,13 +153,13 @@ class Collect(ExchangeCollect):
                 # The learner went back to earlier work, and nbgrader would only replace this with something newer.
                 shutil.rmtree(folder)
             return True
-        if (here is None or here < record["timestamp"]) and versions.same_work(folder, [record["version"]]):
+        if (here is None or here < record["timestamp"]) and versions.same_work(folder, [record["latest"]]):
             return False
         # A time without a secret was written down by a person; with one, a person has changed files since.
         is_told = here is not None and not (folder / submission.SECRET).is_file()
         here_s = _seconds(here) if is_told else handed_in.handed_in_s(folder)
         student, place = record["username"], folder.parents[2] / REPLACED / folder.parent.name
-        if here_s > _seconds(record["timestamp"]):
+        if here_s > _seconds(record["latest"].time):
             text = N_("{student}: what lies in {path} is newer than what came by the exchange, and counts.")
             self._tell(student, _(text, student=student, path=folder))
             return False

@@ -34,12 +34,11 @@ ATTACHMENT_NAME = re.compile(r"[A-Za-z0-9_.-]{1,100}")
 DATA_URL = re.compile(r"data:(image/[\w.+-]{1,30});base64,([A-Za-z0-9+/=]+)")
 IMG_TAG = re.compile(r"""<img\s[^<>]{0,500}?\bsrc\s*=\s*(?:"([^"<>]*)"|'([^'<>]*)'|([^\s"'<>]+))[^<>]{0,500}>""", re.I)
 IMAGE = re.compile(
-    r"!\[(?P<alt>[^\[\]\n]{0,500})\]"
-    r"""\( ?<?(?P<url>(?:[^()<>"\n]|\([^()\n]{0,50}\)){1,500}?)>?(?: "[^"\n]{0,500}")? ?\)"""
+    r"!\[(?P<alt>(?:[^\[\]\n]|\[[^\[\]\n]{0,50}\]){0,500})\]"
+    r"""\( ?<?(?P<url>(?:[^()<>"\n]|\([^()\n]{0,50}\)){1,500}?)>?(?: "[^"\n]{0,500}"| '[^'\n]{0,500}')? ?\)"""
 )
-REFERENCE = re.compile(
-    r"^(?P<label> {0,3}\[[^\[\]\n]{1,200}\]: *)<?(?P<url>attachment:[^<>\n\"]{1,500})>?", re.MULTILINE
-)
+REFERENCE = re.compile(r"^(?P<label> {0,3}\[[^\[\]\n]{1,200}\]: *)<?(?P<url>[^<>\n\"]{1,500})>?", re.MULTILINE)
+CODE = re.compile(r"(```.*?```|`[^`\n]*`)", re.DOTALL)
 
 
 def is_base64(text: str) -> bool:
@@ -84,12 +83,19 @@ class _Embedder:
             # Plain names stay, so an unchanged answer keeps its digest and its manual grade.
             if ATTACHMENT_NAME.fullmatch(name) and isinstance(bundle, dict) and SVG not in bundle:
                 self._keep(name, bundle)
-        source = DATA_URL.sub(self._extract, cell.source)
-        source = IMG_TAG.sub(_tag_to_markdown, source)
-        source = IMAGE.sub(self._image, source)
-        cell.source = REFERENCE.sub(lambda match: match["label"] + self._attach(match["url"].strip()), source)
+        parts = CODE.split(cell.source)
+        parts[::2] = map(self._rewrite_text, parts[::2])
+        cell.source = "".join(parts)
         cell.attachments = self._kept
         return all(name in self._kept for name in self._names.values())
+
+    def _rewrite_text(self, text: str) -> str:
+        text = IMG_TAG.sub(_tag_to_markdown, DATA_URL.sub(self._extract, text))
+        return REFERENCE.sub(self._reference, IMAGE.sub(self._image, text))
+
+    def _reference(self, match: re.Match[str]) -> str:
+        url = match["url"].strip()
+        return f"{match['label']}{self._attach(url)} " if _is_image(url) and "://" not in url else match[0]
 
     def _extract(self, match: re.Match[str]) -> str:
         name = self._new_name()
@@ -143,5 +149,8 @@ class _Embedder:
 
 def _tag_to_markdown(match: re.Match[str]) -> str:
     url = match[1] or match[2] or match[3] or ""
-    is_image = url.startswith("attachment:") or PurePosixPath(url).suffix.lower() in TYPES_BY_SUFFIX
-    return f"![]({url})" if is_image else match[0]
+    return f"![]({url})" if _is_image(url) else match[0]
+
+
+def _is_image(url: str) -> bool:
+    return url.startswith("attachment:") or PurePosixPath(url).suffix.lower() in TYPES_BY_SUFFIX

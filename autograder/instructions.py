@@ -14,11 +14,12 @@ from __future__ import annotations
 import hashlib
 import json
 import re
-from collections import deque
+from collections import Counter, deque
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import PurePosixPath
 
+from autograder.cell_copies import defined_names
 from autograder.notebook_cells import Data, SubmittedCell
 from faultlab.i18n import N_, _
 
@@ -27,8 +28,11 @@ DISTINCTIVE_CHARS = 30
 # Text far from every written answer is taken for a misplaced answer if it has this many words.
 ESSAY_WORDS = 30
 WORD = re.compile(r"[^\W\d_]+")
-# Six words in a row: a sentence rather than Python.
-SENTENCE = re.compile(r"(?<!\w)(?:[^\W\d_]{1,40}[,.:;]? ){5}[^\W\d_]")
+# Prose in a code cell: a triple-quoted string, a comment line, or a line with six words in a row.
+PROSE = re.compile(
+    r"(?s:\"\"\".*?\"\"\"|'''.*?''')|^ *#.*|^.*?(?<!\w)(?:[^\W\d_]{1,40}[,.:;]? ){5}[^\W\d_].*", re.MULTILINE
+)
+CODE_PROSE_WORDS = 6
 
 
 @dataclass
@@ -62,7 +66,9 @@ class Release:
                 continue
             source, kind = _source(cell), "code" if cell["cell_type"] == "code" else "text"
             keys = [cell.get("id"), _normalized(source)]
-            keys += [line for line in _lines(source) if kind == "text" and len(line) >= DISTINCTIVE_CHARS]
+            # If the released cell is still there, any other cell with its lines is the learner quoting it.
+            if kind == "text" and _normalized(source) not in texts:
+                keys += [line for line in _lines(source) if len(line) >= DISTINCTIVE_CHARS]
             for key in filter(None, keys):
                 self._positions.setdefault((kind, key), position)
 
@@ -70,9 +76,18 @@ class Release:
         """The index of the released cell that this one came from, if any."""
         if cell.is_assignment:
             return self._positions.get(("grade_id", cell.is_assignment.grade_id))
+        return next(iter(self._origins(cell)), None)
+
+    def _origins(self, cell: SubmittedCell) -> list[int]:
+        """A cell can have several origins, because learners merge cells."""
         kind = "code" if cell.type == "code" else "text"
         keys = (cell.id, _normalized(cell.source), *_lines(cell.source))
-        return next((self._positions[kind, key] for key in keys if (kind, key) in self._positions), None)
+        return list(dict.fromkeys(self._positions[kind, key] for key in keys if (kind, key) in self._positions))
+
+    def is_code(self, cell: SubmittedCell) -> bool:
+        """Whether this is a code cell, or a disabled copy of one of the assignment's."""
+        position = self._positions.get(("grade_id", cell.claim))
+        return cell.type == "code" or (position is not None and self.cells[position]["cell_type"] == "code")
 
     def is_text(self, position: int) -> bool:
         cell = self.cells[position]
@@ -84,8 +99,15 @@ class Release:
         return SubmittedCell("markdown", _source(cell), id=cell.get("id"), attachments=attachments, is_released=True)
 
     def new_lines(self, cell: SubmittedCell) -> str:
-        """The lines of a cell that aren't in the release."""
-        kept = (line for line in cell.source.splitlines() if _normalized(line) not in self._lines)
+        """The lines that the learner added to the released text in this cell."""
+        if self._lines.issuperset(_lines(cell.source)):
+            return ""
+        released = Counter(line for origin in self._origins(cell) for line in _lines(_source(self.cells[origin])))
+        kept = []
+        for line in cell.source.splitlines():
+            released[_normalized(line)] -= 1
+            if released[_normalized(line)] < 0:
+                kept.append(line)
         return re.sub(r"\n{3,}", "\n\n", "\n".join(kept)).strip()
 
     def is_unedited(self, cell: SubmittedCell) -> bool:
@@ -120,7 +142,7 @@ def restore(cells: list[SubmittedCell], versions: Sequence[Data], language: str 
         )
     if edited:
         text = N_(
-            "The assignment's text was edited in cell {numbers}. Graders see the original, with the edits quoted."
+            "The assignment's text was edited (cells: {numbers}). Graders see the original, with the edits quoted."
         )
         result.findings.append(_(text, numbers=", ".join(map(str, edited[:10]))))
     result.cells = list(_merge(cells, positions, notes, release))
@@ -164,18 +186,22 @@ def _merge(
 def _find_misplaced(cells: list[SubmittedCell], release: Release, result: Restored) -> None:
     """Rule 3. A cell is near a written answer if no other assignment cell lies between them."""
     gaps: list[dict[int, str]] = [{}]
-    code_ids = {cell.is_assignment.grade_id for cell in cells if cell.is_assignment and cell.type == "code"}
+    programs = set()
     for cell in cells:
         if cell.is_assignment:
             gaps.append({})
-        elif cell.claim not in code_ids and not release.is_unedited(cell):
-            text = release.new_lines(cell)
-            if (SENTENCE if cell.type == "code" else WORD).search(text):
+        elif not release.is_unedited(cell):
+            text, words_min = release.new_lines(cell), 1
+            if release.is_code(cell) and (cell.type == "code" or defined_names(cell.source)):
+                text, words_min = "\n".join(PROSE.findall(text)), CODE_PROSE_WORDS
+            if len(WORD.findall(text)) >= words_min:
                 gaps[-1][cell.number] = text
+            if release.is_code(cell) and defined_names(cell.source):
+                programs.add(cell.number)
     assigned = [(cell, cell.is_assignment) for cell in cells if cell.is_assignment]
     nearby = {cell: gaps[i] | gaps[i + 1] for i, (cell, original) in enumerate(assigned) if original.is_written}
-    taken = {number for texts in nearby.values() for number in texts}
-    taken |= {cell.number for cell in cells if cell.type == "code"}
+    # Far from an answer, the comments in a working program are just comments.
+    taken = programs | {number for texts in nearby.values() for number in texts}
     essays = {n: text for gap in gaps for n, text in gap.items() if n not in taken and _is_essay(text)}
     for cell, original in assigned:
         if not (original.is_written and original.solution):

@@ -135,7 +135,7 @@ def replaced_on_time(course: Course, assignment: str, rows: Sequence[Row]) -> It
     sent = versions.by_student(versions.in_exchange(inbound, assignment), Spellings(r["student_id"] for r in rows))
     text = N_(
         "{student}: this late submission replaced an on-time one from {when} UTC, which is kept in {path}. "
-        "To accept the late one, use `faultlab deadline` with --extend."
+        "To waive the late penalty, run `faultlab deadline` with --extend."
     )
     for row in late:
         student = row["student_id"]

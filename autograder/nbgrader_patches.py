@@ -85,7 +85,7 @@ def _reporting_duplicates(validate: Callable[[Any, str], Any]) -> Callable[[Any,
             notebook = doctor.read(Path(filename).read_bytes())
         except doctor.Ungradable:
             return validate(self, filename)
-        text = N_("Cell {n} is a copy of cell {first} (`{id}`). Delete the one you don't need, then validate again.")
+        text = N_("Cell {n} is a copy of cell {first} (`{id}`). Merge them or delete one, then validate again.")
         first: dict[str, int] = {}
         failed = []
         with speaking(doctor.language_of(notebook)):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+import keyword
 import re
 import warnings
 from collections.abc import Sequence
@@ -15,7 +16,7 @@ from faultlab.i18n import N_, _
 
 SYNTAX_ERRORS_MAX = 5
 # In a one-line cell, IPython accepts a magic without its "%".
-AUTOMAGIC = re.compile(r"(pip|conda|ls|cd|cat|run|time|timeit|matplotlib|load_ext|env) .*")
+AUTOMAGIC = re.compile(rf"(?!(?:print|{'|'.join(keyword.kwlist)})\b)[a-z_]+ [\w./~-][^()\n]*")
 
 
 def inspect(path: Path, trusted: list[Trusted], released: Sequence[Data]) -> doctor.Examined:

@@ -210,14 +210,17 @@ def _collected(course: Any, assignment: str, only: str | None = None) -> set[str
     return set(submission.students(place.parent.parent, assignment))
 
 
-def _in_exchange(course: Any, assignment: str, spellings: Spellings) -> dict[str, versions.Version]:
-    """Each learner's latest submission in the exchange, collected or not."""
+def _in_exchange(course: Any, assignment: str, spellings: Spellings) -> dict[str, list[versions.Version]]:
+    """Each learner's submissions in the exchange, collected or not."""
     sent = versions.in_exchange(Path(str(course.config.Exchange.root), course.course_id, "inbound"), assignment)
-    return {student: theirs[-1] for student, theirs in versions.by_student(sent, spellings).items()}
+    return versions.by_student(sent, spellings)
 
 
-def _is_superseded(course: Any, submitted: Path, time: datetime.datetime, latest: versions.Version) -> bool:
+def _is_superseded(course: Any, submitted: Path, time: datetime.datetime, sent: list[versions.Version]) -> bool:
     """Whether the exchange has newer, different work that the next collection will take."""
     if course.config.ExchangeCollect.get("before_duedate"):
         return False
-    return latest.time > time and not versions.same_work(submitted, [latest])
+    if sent[-1].time <= time or versions.same_work(submitted, sent[-1:]):
+        return False
+    # The instructor may have corrected the collected copy of this same work.
+    return versions.same_work(sent[-1].path, sent)[0].time != time

@@ -54,7 +54,10 @@ def rename_folders(submitted: Path, assignment: str, known: Iterable[str]) -> Re
             student = name
         # nbgrader strips spaces from an ID and then can't find the folder.
         if student != student.strip():
-            text = N_("Can't grade {path!r}: the folder's name begins or ends with a space. Rename it and run again.")
+            text = N_(
+                "Can't grade {path!r}: its name begins or ends with a space, and it couldn't be renamed. "
+                "Rename it, or if it duplicates another folder, keep only one."
+            )
             result.blocked[student] = _(text, path=str(source.parent))
         else:
             by_key[key(student)].append(student)

@@ -131,7 +131,79 @@ def test_the_only_answer_runs_even_if_its_type_was_changed(notebook):
     assert definition_under_test(notebook.examine()) == ANSWER
 
 
+@pytest.mark.parametrize(
+    ("position", "other", "helpers", "runs"),
+    [
+        (2, "from helpers import *", "def show(): pass", True),
+        (2, "%run helpers.py", "def show(): pass", True),
+        (99, DRAFT, "", True),
+        (2, "from helpers import *", DRAFT, False),
+    ],
+)
+def test_only_a_real_replacement_keeps_an_answer_disabled(notebook, position, other, helpers, runs):
+    notebook["restore"]["cell_type"] = "raw"
+    notebook.add(position, other, "code")
+    assert (ANSWER in sources(notebook.examine({"helpers.py": helpers.encode()}))) is runs
+
+
+def test_an_answer_that_is_only_partly_replaced_still_runs():
+    notebook = Notebook("3.6-consistency")
+    answer = notebook["resolution"]
+    answer["cell_type"] = "raw"
+    notebook.add(2, "def last_writer(versions): pass", "code")
+    assert answer["source"] in sources(notebook.examine())
+
+
+@pytest.mark.parametrize("like", ["restore", None])
+def test_work_redone_at_the_end_with_copies_of_its_tests_counts(notebook, like):
+    notebook["restore"]["source"] = DRAFT
+    notebook.add(99, ANSWER, "code", like=like)
+    tests = [t for t in notebook.trusted if t.grade_id.startswith("restore-")]
+    for test in tests:
+        notebook.add(99, test.source, "code", like=test.grade_id)
+    cells = notebook.examine().notebook["cells"]
+    below = cells[[cell["source"] for cell in cells].index(ANSWER) :]
+    assert {t.grade_id for t in tests} <= {cell["metadata"].get("nbgrader", {}).get("grade_id") for cell in below}
+
+
+def test_a_draft_at_the_end_with_a_copy_of_one_test_affects_only_that_test(notebook):
+    test = next(t for t in notebook.trusted if t.is_test)
+    notebook.add(99, DRAFT, "code", like="restore")
+    notebook.add(99, test.source, "code", like=test.grade_id)
+    examined = notebook.examine()
+    code = [cell["source"] for cell in examined.notebook["cells"] if cell["cell_type"] == "code"]
+    assert code[-2:] == [DRAFT, test.source] and "Tests below cell 41" in examined.findings[0]
+
+
 # Misplaced written answers
+
+
+@pytest.mark.parametrize(
+    ("position", "kind", "like", "text"),
+    [
+        (99, "markdown", "a test", PROSE),
+        (99, "code", None, "# Для каждого товара храним счётчики — по одному на устройство"),
+        (99, "code", None, '"""It\'s off-site, so\nit can\'t be deleted."""'),
+        (2, "code", None, f"# {PROSE}\n" * 3),
+    ],
+)
+def test_an_answer_in_a_comment_or_a_converted_cell_is_graded_manually(notebook, position, kind, like, text):
+    notebook.add(position, text, kind, like=like and next(t.grade_id for t in notebook.trusted if t.is_test))
+    assert notebook.examine().doubtful == [WRITTEN]
+
+
+@pytest.mark.parametrize("in_question", [True, False])
+def test_the_learners_text_keeps_lines_that_also_occur_in_the_release(notebook, in_question):
+    question = notebook.cells[notebook.at(WRITTEN) - 1]
+    lines = [*question["source"].splitlines()[-6:-2], "```", "def worst_case(policy):", "```", PROSE]
+    if in_question:
+        question["source"] += "\n\n" + "\n".join(lines)
+    else:
+        notebook.add(99, "\n".join(lines))
+    examined = notebook.examine()
+    visible = [source.replace("\u200b", "") for source in sources(examined)]
+    assert any("\n".join(f"> {line}" for line in lines) in source for source in visible)
+    assert any("was edited" in finding for finding in examined.findings) is in_question
 
 
 @pytest.mark.parametrize("offset", [0, 1])
@@ -186,11 +258,14 @@ def test_the_grader_sees_the_released_rubric(edit, language):
     assert unquoted[-2:] == [rubric, PROSE] and "Any answer" not in "".join(unquoted)
 
 
-def test_text_from_an_earlier_release_is_not_taken_for_the_learners(notebook):
+@pytest.mark.parametrize("from_colab", [False, True])
+def test_text_from_an_earlier_release_is_not_taken_for_the_learners(notebook, from_colab):
     for cell in notebook.cells:
         if cell["cell_type"] == "markdown" and cell["id"] != WRITTEN:
             cell["source"] = f"Earlier wording of {cell['id']}. {PROSE * 3}"
             cell["id"] = build._cell_id(NAME, nbformat.v4.new_markdown_cell(cell["source"]), {})
+            if from_colab:
+                cell["metadata"]["id"] = cell.pop("id")
     examined = notebook.examine()
     assert examined.doubtful == [] and "another version" in examined.findings[0]
     # Only the question that the learner answered remains, next to the current one.
@@ -240,6 +315,10 @@ def rendered(notebook, text, attachments=None, files=None):
         (f"![plan](data:image/png;base64,{PNG})", "unused"),
         (f"![plan][1]\n\n[1]: <data:image/png;base64,{PNG}>", "unused"),
         (f"<img src='data:image/png;base64,{PNG}'/>", "unused"),
+        ("![plan](attachment:a.png 'The plan')", "a.png"),
+        ("![Shot [1].png](<attachment:Shot [1].png>)", "Shot [1].png"),
+        ("![plan][1]\n\n[1]: figures/my%20plan.png", "unused"),
+        ("`![x](y.png)` ![plan](attachment:a.png)\n```\n![x](z.png)\n```", "a.png"),
         ("![plan](./figures/my%20plan.png)", "unused"),
     ],
 )
@@ -294,6 +373,9 @@ def test_random_markup_always_renders_without_raw_html(notebook):
         ("%matplotlib inline\nfiles = !ls\nlen?\nawait sleep(1)", None),
         ("%%bash\necho $HOME", None),
         ("pip install numpy", None),
+        ("mkdir plans", None),
+        ("print x", 1),
+        ("def f", 1),
         ("def f(:\n    pass", 1),
         ("\n\n%time 1\nif True\n    pass", 4),
         ("x = 1\nreturn x", 2),

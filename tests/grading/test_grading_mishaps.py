@@ -91,6 +91,18 @@ def test_emailed_work_keeps_its_timestamp_when_it_arrives_again_through_the_exch
     assert (folder / "timestamp.txt").read_text() == ON_TIME
 
 
+def test_resubmitting_earlier_work_replaces_what_was_emailed_in_between(course):
+    course.hand_in("ann", course.filled(), when=ON_TIME)
+    folder = place(course, "ann", course.assignment())
+    (folder / "timestamp.txt").write_text(LATE)
+    course.hand_in("ann", course.filled(), when=LATER)
+    grade()
+    assert scores(course) == {"ann": 5} and (folder / "timestamp.txt").read_text().startswith(ON_TIME)
+    place(course, "ann", course.filled(why="Corrected by the instructor."))
+    grade()
+    assert course.grades()["ann"]["status"] == "manual grading pending"
+
+
 def test_a_changed_module_is_changed_work(course):
     for when, code in ((ON_TIME, "x = 1"), (LATE, "x = 2")):
         course.hand_in("ann", course.filled(), when=when)
@@ -104,7 +116,7 @@ def test_submit_warns_about_what_will_cost_points_and_submits_anyway(course):
     notebook = course.filled(course.RIGHT + "\n  oops(", why=course.WRITTEN)
     notebook.cells += [new_markdown_cell("Because memory is finite."), notebook.cells[2] | {"id": "copy"}]
     said = submit(course, notebook)
-    for warning in ("Cell 3 has a syntax error", "Cells 3, 8 are all copies", "but cell 7 has text"):
+    for warning in ("Cell 3 has a syntax error", "appears in cells 3, 8", "but cell 7 has text"):
         assert warning in said
     assert len(list(course.root.glob("grading/exchange/*/inbound/ann+*"))) == 2
 
