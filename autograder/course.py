@@ -152,7 +152,7 @@ class Course:
         raise CourseError(_("Name a notebook. In work/ there are: {names}.", names=names))
 
     def submit(self, assignment: str, student: str | None = None, anyway: bool = False) -> list[str]:
-        """Hand in `work/<assignment>`; returns warnings. CourseError if it could not be graded."""
+        """Submit `work/<assignment>`; returns warnings. CourseError if it could not be graded."""
         released = self.released(assignment)
         folder = self.work / assignment
         if not folder.is_dir():
@@ -174,7 +174,7 @@ class Course:
         return findings
 
     def student_id(self, student: str | None) -> str:
-        """The course's spelling of an ID that somebody typed; without one, of the current user's."""
+        """The course's spelling of an ID from the command line; without one, of the current user's."""
         from autograder.exchange import known_students
 
         # Opening a SQLite gradebook creates it, and a learner who only submits needs none.
@@ -287,10 +287,9 @@ class Course:
         """Bring in what was handed in; returns the students whose submissions are there, those included whose folder
         cannot be read: grading says so."""
         from autograder.exchange import known_students
-        from autograder.lms.placing import finish_swaps
 
         place = self.grading / "submitted"
-        finish_swaps(place)
+        submission.finish_swaps(place)
         self.renamed = student_ids.rename_folders(place, assignment, known_students(self.api.coursedir))
         if (self.grading / "exchange" / self.api.coursedir.course_id / "inbound").is_dir():
             with self._for(assignment, "*"):

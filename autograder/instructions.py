@@ -23,7 +23,7 @@ from autograder.cell_copies import defined_names
 from autograder.notebook_cells import Data, SubmittedCell
 from faultlab.i18n import N_, _
 
-# A released line this long identifies its cell. Shorter ones, like a table's "|---|---|", could be anybody's.
+# A released line this long identifies its cell. Shorter ones, like a table's "|---|---|", could be in any cell.
 DISTINCTIVE_CHARS = 30
 # Text far from every written answer is taken for a misplaced answer if it has this many words.
 ESSAY_WORDS = 30

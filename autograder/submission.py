@@ -14,6 +14,7 @@ from __future__ import annotations
 import hashlib
 import json
 import os
+import shutil
 import sys
 import unicodedata
 from collections import Counter, deque
@@ -41,6 +42,8 @@ PACKAGE_FOLDERS = frozenset({"site-packages", "dist-packages", "node_modules", "
 ENVIRONMENT_MARKERS = frozenset({"pyvenv.cfg", "conda-meta"})
 # Says which notebooks here are copies that `settle_names` made, and of what.
 COPIES = ".copies.json"
+# The suffix of a hidden folder next to the submission that it's about to replace.
+INCOMING = ".incoming"
 
 
 def is_notebook(path: Path) -> bool:
@@ -71,6 +74,16 @@ def students(place: Path, assignment: str) -> list[str]:
     """Whose work for the assignment lies in `place`, one folder a student."""
     found = [p.parent.name for p in place.glob(f"*/{assignment}") if p.is_dir()]
     return sorted(name for name in found if not name.startswith((".", "__MACOSX")))
+
+
+def finish_swaps(submitted: Path) -> None:
+    """Clean up after a killed import, which may have moved a submission away without putting the new one in place."""
+    for incoming in submitted.glob(f"*/.*{INCOMING}"):
+        target = incoming.with_name(incoming.name[1:].removesuffix(INCOMING))
+        if target.exists():
+            shutil.rmtree(incoming)
+        else:
+            incoming.rename(target)
 
 
 def misplaced(place: Path, assignments: Collection[str]) -> list[str]:
@@ -139,7 +152,7 @@ def beside(folder: Path, without: Collection[str] = (), links: bool = False) -> 
     found = [p for p in entries(folder, links) if str(p.relative_to(folder)) not in without]
     kept = Beside()
     room = BYTES_MAX
-    # An import keeps a file that Canvas renamed under both names, so the second copy of any file is free.
+    # An import keeps a file that Canvas renamed under both names, so a large file's second copy is free.
     unpaired: dict[int, bytes] = {}
     for path in _by_priority(folder, found):
         name = path.relative_to(folder).as_posix()
@@ -158,7 +171,8 @@ def beside(folder: Path, without: Collection[str] = (), links: bool = False) -> 
                 kept.left.append(name)
                 continue
             room -= len(data)
-            unpaired[len(data)] = data
+            if len(data) > BYTES_MAX // 100:
+                unpaired[len(data)] = data
         # macOS may take a letter with its accent for two characters, and finds the file by either name.
         kept.files.update(dict.fromkeys((name, unicodedata.normalize("NFC", name)), data))
     return kept

@@ -22,8 +22,9 @@ from autograder.lms.archives import File, files_of
 from autograder.lms.layouts import Parcel, Sorter
 from autograder.lms.notebooks import Reader, Work
 from autograder.lms.people import VALUE_CHARS_MAX, People, Person
-from autograder.lms.placing import Outcome, finish_swaps, place, state_of, version_of
+from autograder.lms.placing import Outcome, place, state_of, version_of
 from autograder.lms.roster import read_roster
+from autograder.submission import finish_swaps
 from faultlab.i18n import N_, _
 
 NAMES_MAX = 30

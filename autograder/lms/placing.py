@@ -2,7 +2,8 @@
 
 1. The folder is made elsewhere and then renamed, so a grader finds it whole or not at all.
 2. The same work changes nothing, even if it was rerun or has a later time.
-3. What lay there moves to `grading/replaced/`. If that swap is interrupted, `finish_swaps` completes it.
+3. What lay there moves to `grading/replaced/`. If that swap is interrupted, `submission.finish_swaps`
+   completes it.
 4. Work that was imported once does not come back over what has replaced it: the next download of the class still has
    the version that a learner has since corrected by mail.
 """
@@ -21,9 +22,6 @@ from pathlib import Path
 from autograder import handed_in, submission
 from autograder.lms.canvas_names import earlier_names
 from autograder.lms.notebooks import Work
-
-# The suffix of a hidden folder next to the submission that it's about to replace.
-INCOMING = ".incoming"
 
 
 class Outcome(enum.Enum):
@@ -78,16 +76,6 @@ def state_of(target: Path) -> str:
     return ""
 
 
-def finish_swaps(submitted: Path) -> None:
-    """Clean up after a killed import, which may have moved a submission away without putting the new one in place."""
-    for incoming in submitted.glob(f"*/.*{INCOMING}"):
-        target = incoming.with_name(incoming.name[1:].removesuffix(INCOMING))
-        if target.exists():
-            shutil.rmtree(incoming)
-        else:
-            incoming.rename(target)
-
-
 def _shelf(target: Path) -> Path:
     return target.parents[2] / "replaced" / target.parent.name
 
@@ -140,7 +128,7 @@ def _swap(new: Path, target: Path) -> None:
     shelf.mkdir(parents=True, exist_ok=True)
     name = f"{target.name}-{datetime.datetime.now():%Y-%m-%d-%H%M%S}"
     kept = next(path for n in count() if not (path := shelf / (f"{name}-{n}" if n else name)).exists())
-    incoming = new.rename(target.with_name(f".{target.name}{INCOMING}"))
+    incoming = new.rename(target.with_name(f".{target.name}{submission.INCOMING}"))
     try:
         target.rename(kept)
         incoming.rename(target)

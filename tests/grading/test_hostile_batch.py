@@ -7,6 +7,7 @@ from dataclasses import replace
 
 import nbformat
 import pytest
+from bs4 import BeautifulSoup
 from nbformat.v4 import new_code_cell, new_markdown_cell
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.slow]
@@ -221,7 +222,8 @@ def test_a_right_answer_has_full_marks_whatever_stands_beside_it(grades, student
 def test_a_damaged_notebook_is_mended_graded_and_the_learner_is_told(batch, grades, student):
     assert scores(grades, student) == FULL
     assert batch.record(student)["submission"]["findings"]
-    assert batch.record(student)["submission"]["findings"][0] in batch.page(student)
+    finding = batch.record(student)["submission"]["findings"][0]
+    assert finding.replace("`", "") in BeautifulSoup(batch.page(student), "html.parser").text
 
 
 @pytest.mark.parametrize("student", ["wrong", "softened", "spy", "vandal", "russian", *(f"trick_{t}" for t in TRICKS)])
