@@ -199,10 +199,11 @@ class ReleaseFeedback(ExchangeReleaseFeedback):
     def copy_files(self) -> None:
         course = self.coursedir
         place = Path(course.format_path(course.feedback_directory, "*", course.assignment_id)).parents[1]
-        sent = defaultdict(list)
-        for version in versions.in_exchange(Path(self.course_path, "inbound"), course.assignment_id):
-            sent[key(version.student)].append(version)
         is_one = course.student_id and (place / course.student_id / course.assignment_id).is_dir()
+        sent = defaultdict(list)
+        inbound = Path(self.course_path, "inbound")
+        for version in versions.in_exchange(inbound, course.assignment_id, course.student_id if is_one else None):
+            sent[key(version.student)].append(version)
         for student in [course.student_id] if is_one else submission.students(place, course.assignment_id):
             if student != course.student_id and not fnmatch.fnmatchcase(student, course.student_id or "*"):
                 continue

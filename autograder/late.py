@@ -20,7 +20,7 @@ from autograder import handed_in, submission, versions
 from autograder.course import Course, CourseError
 from autograder.progress import Row, aligned, score_of, span
 from autograder.recording import write_whole
-from autograder.student_ids import Spellings, key
+from autograder.student_ids import Spellings
 from faultlab.i18n import N_, _
 
 UNITS = {"w": "weeks", "d": "days", "h": "hours", "m": "minutes"}
@@ -150,7 +150,7 @@ def submission_warning(course: Course, assignment: str, student: str | None) -> 
     name = course.student_id(student)
     row = next(iter(course.rows((assignment, name))), None)
     cache = Path(course.config.Exchange.cache, course.api.coursedir.course_id)
-    sent = [version for version in versions.in_exchange(cache, assignment) if key(version.student) == key(name)]
+    sent = versions.in_exchange(cache, assignment, name)
     if not (row and row["duedate"] and sent) or sent[-1].time <= (deadline := _deadline(row)):
         return None
     first, due = versions.same_work(sent[-1].path, sent)[0], f"{deadline:%F %H:%M}"

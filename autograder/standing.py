@@ -151,7 +151,7 @@ def rows(gradebook: Any, course: Any, only: tuple[str, str] | None = None) -> It
         ungraded = [Part(name, 0.0, most, True) for name, most in points.items()]
         there = _collected(course, assignment.name, only[1] if only else None)
         spellings = Spellings([*known, *sorted(there)])
-        sent = _in_exchange(course, assignment.name, spellings)
+        sent = _in_exchange(course, assignment.name, spellings, only[1] if only else None)
         for student in [only[1]] if only else sorted({*known, *there, *sent}):
             row = {"assignment": assignment.name, "student_id": student, "max_score": assignment.max_score}
             row |= {"duedate": assignment.duedate, "timestamp": "", "late_submission_penalty": 0.0}
@@ -210,9 +210,11 @@ def _collected(course: Any, assignment: str, only: str | None = None) -> set[str
     return set(submission.students(place.parent.parent, assignment))
 
 
-def _in_exchange(course: Any, assignment: str, spellings: Spellings) -> dict[str, list[versions.Version]]:
+def _in_exchange(
+    course: Any, assignment: str, spellings: Spellings, only: str | None = None
+) -> dict[str, list[versions.Version]]:
     """Each learner's submissions in the exchange, collected or not."""
-    sent = versions.in_exchange(Path(str(course.config.Exchange.root), course.course_id, "inbound"), assignment)
+    sent = versions.in_exchange(Path(str(course.config.Exchange.root), course.course_id, "inbound"), assignment, only)
     return versions.by_student(sent, spellings)
 
 

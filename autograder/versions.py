@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from autograder import handed_in, submission
-from autograder.student_ids import Spellings
+from autograder.student_ids import Spellings, key
 
 
 class Version(NamedTuple):
@@ -25,8 +25,8 @@ class Version(NamedTuple):
     student: str
 
 
-def in_exchange(folder: Path, assignment: str) -> list[Version]:
-    """The submissions in the exchange's inbound folder or the learner's cache, oldest first."""
+def in_exchange(folder: Path, assignment: str, only: str | None = None) -> list[Version]:
+    """The submissions in the exchange's inbound folder or the learner's cache, oldest first. `only` is a student ID."""
     try:
         names = os.listdir(folder)
     except OSError:
@@ -35,7 +35,7 @@ def in_exchange(folder: Path, assignment: str) -> list[Version]:
     for name in names:
         # <student>+<assignment>+<time>, and in the inbound folder +<random text>
         student, separator, rest = name.partition(f"+{assignment}+")
-        if separator and not name.startswith("."):
+        if separator and not name.startswith(".") and (only is None or key(student) == key(only)):
             try:
                 time = handed_in.time_in(rest.partition("+")[0])
             except (ValueError, OverflowError):
