@@ -207,11 +207,11 @@ def test_the_learners_text_keeps_lines_that_also_occur_in_the_release(notebook, 
 
 
 @pytest.mark.parametrize("offset", [0, 1])
-@pytest.mark.parametrize(("kind", "text"), [("markdown", PROSE), ("raw", PROSE), ("code", f"# {PROSE}")])
+@pytest.mark.parametrize(("kind", "text"), [("markdown", "Backups."), ("raw", PROSE), ("code", f"# {PROSE}")])
 def test_an_answer_next_to_its_blank_cell_is_shown_and_graded_manually(notebook, offset, kind, text):
     notebook.add(notebook.at(WRITTEN) + offset, text, kind)
     examined = notebook.examine()
-    assert examined.doubtful == [WRITTEN] and any(PROSE in source for source in sources(examined))
+    assert examined.doubtful == [WRITTEN] and any(text in source for source in sources(examined))
 
 
 @pytest.mark.parametrize("keeps_ids", [True, False])
