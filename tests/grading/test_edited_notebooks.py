@@ -227,10 +227,10 @@ def test_an_answer_typed_into_the_question_is_shown_below_it(notebook, keeps_ids
 
 
 def test_far_from_a_blank_answer_only_a_long_text_is_taken_for_one(notebook):
-    notebook.add(1, "Remember to sort the backups first.")
+    notebook.add(1, "word " * 29)
     notebook.add(99, "print(plan_restore([], [], 0))", "code")
     assert notebook.examine().doubtful == []
-    notebook.add(1, PROSE * 3)
+    notebook.add(1, "word " * 30)
     assert notebook.examine().doubtful == [WRITTEN]
 
 
