@@ -106,7 +106,7 @@ def test_a_move_resumes_with_the_grades_entered_in_the_new_gradebook_meanwhile(u
 def test_edits_to_both_gradebooks_are_kept_and_reported(url, file):
     interrupted_move(url, "gradebook-until")
     score(file, 2), score(url, 4)
-    with pytest.raises(CourseError, match="both the old and the new one were edited"):
+    with pytest.raises(CourseError, match="both the old and the new one have been edited"):
         Course().move_gradebook(url)
     finish(url, file)
     (kept,) = file.parent.glob("gradebook-until-*")
