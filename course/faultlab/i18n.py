@@ -1,8 +1,12 @@
-"""Messages in the learner's language.
+"""Translation of user-facing text.
 
-The message id is the English sentence itself, so English needs no catalogue. Russian stands in `locale/ru/*.po`, one
-file per area of the package; they are read as text (Babel), so nothing has to be compiled. Use `_("...")` where the
-sentence is shown, and `N_("...")` where it is only written down and shown later.
+The English text is the message id, so English needs no catalog. The Russian catalogs are `locale/ru/*.po`, one for
+each area of the package. Babel reads them as text, so there's no compile step.
+
+    _("Node {name} is down.", name="A")               translate now
+    N_("Leader")                                      mark for translation, and call `_` on it later
+    ngettext("{n} retry", "{n} retries", 3)           pick the plural form for a count
+    plural_forms("{n} retry", "{n} retries")          every form, for a panel that counts in the browser
 """
 
 from __future__ import annotations
@@ -12,6 +16,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from functools import cache
 from pathlib import Path
+from typing import Any
 
 LANGUAGES = ("en", "ru")
 LOCALE_DIR = Path(__file__).parent / "locale"
@@ -53,15 +58,21 @@ def speaking(name: str | None) -> Iterator[None]:
 
 
 @cache
-def catalogue(name: str) -> dict[str, str]:
-    """All translations into `name`, English message id to text."""
+def _entries(name: str) -> dict[Any, Any]:
+    """Every translated entry for a language. A plural entry has tuples for both its id and its text."""
     from babel.messages.pofile import read_po
 
-    texts: dict[str, str] = {}
+    entries: dict[Any, Any] = {}
     for path in sorted((LOCALE_DIR / name).glob("*.po")):
         with path.open("rb") as file:
-            texts.update({m.id: m.string for m in read_po(file) if m.id and m.string})
-    return texts
+            entries.update({m.id: m.string for m in read_po(file) if m.id and m.string})
+    return entries
+
+
+@cache
+def catalogue(name: str) -> dict[str, str]:
+    """The translations for a language by message id, without the plural entries."""
+    return {message: text for message, text in _entries(name).items() if isinstance(message, str)}
 
 
 def _(message: str, **values: object) -> str:
@@ -75,6 +86,25 @@ def N_(message: str) -> str:
     return message
 
 
+def plural_forms(singular: str, plural: str) -> dict[str, str]:
+    """A message's templates in the current language, by CLDR plural category. In a panel, `ctx.say` picks one."""
+    forms = _entries("ru").get((singular, plural)) if language() == "ru" else None
+    if forms is None:
+        return {"one": singular, "other": plural}
+    one, few, many = forms
+    # gettext has no form for fractions. Russian uses the same ending for them as for 2 to 4.
+    return {"one": one, "few": few, "many": many, "other": few}
+
+
+def ngettext(singular: str, plural: str, count: float, /, **values: object) -> str:
+    """The form of a message that agrees with `count`, which fills its {n}. Round `count` first if it's a fraction."""
+    from babel import Locale
+
+    forms = plural_forms(singular, plural)
+    category = Locale.parse(language() if "few" in forms else "en").plural_form(round(count, 3))
+    return forms[category].format(n=number(count, 3), **values)
+
+
 def number(value: float, digits: int = 0) -> str:
     """`value` as the language writes it, with at most `digits` decimals: 2,430.5 in English, 2 430,5 in Russian."""
     from babel.numbers import format_decimal
@@ -83,9 +113,9 @@ def number(value: float, digits: int = 0) -> str:
     return format_decimal(round(value, digits), format=pattern, locale=language())
 
 
-FEW_YEARS = {1: N_("1 year"), 2: N_("2 years"), 3: N_("3 years"), 4: N_("4 years")}
+FEW_YEARS = {1: "1 year", 2: "2 years", 3: "3 years", 4: "4 years"}  # unused; earlier releases exported it
 
 
 def years(count: float) -> str:
-    """So many years. Russian has forms of its own for the first four of them."""
-    return _(FEW_YEARS[int(count)]) if count in FEW_YEARS else _("{n} years", n=number(count, 1))
+    """A number of years, such as "7 years" or "1.5 years"."""
+    return ngettext("{n} year", "{n} years", round(count, 1))

@@ -31,7 +31,7 @@ def prose(language: str) -> Iterator[tuple[str, str]]:
             for message in read_po(file):
                 if message.id:
                     text = message.id if language == "en" else message.string if path.parent.name == language else ""
-                    yield f"{path.name}:{message.lineno}: ", str(text)
+                    yield f"{path.name}:{message.lineno}: ", text if isinstance(text, str) else "\n".join(text)
 
 
 def test_every_term_has_both_languages_and_says_what_it_means() -> None:

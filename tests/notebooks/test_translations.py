@@ -6,15 +6,16 @@ import string
 from collections.abc import Iterator
 from pathlib import Path
 
+import pytest
 from babel.messages import Message
 from babel.messages.extract import extract_from_dir
 from babel.messages.pofile import read_po
 
-from faultlab import build
+from faultlab import build, i18n
 
 ROOT = build.ROOT
 # In a page's template the translation is called `say`.
-KEYWORDS = {"_": None, "N_": None, "say": None}
+KEYWORDS = {"_": None, "N_": None, "say": None, "ngettext": (1, 2), "plural_forms": (1, 2)}
 METHODS = [("**.py", "python"), ("**.j2", "jinja2")]
 
 
@@ -43,8 +44,13 @@ def placeholders(text: str) -> set[tuple[str, str | None, str | None]]:
     return {(name, form, conversion) for _literal, name, form, conversion in parts if name is not None}
 
 
+def texts_of(value):
+    """A message id or a translation as a tuple, whether or not it has plural forms."""
+    return (value,) if isinstance(value, str) else tuple(value)
+
+
 def test_every_message_has_a_russian_translation() -> None:
-    there = {message.id for _path, message in translated() if message.string and not message.fuzzy}
+    there = {message.id for _path, message in translated() if all(texts_of(message.string)) and not message.fuzzy}
     missing = [f"{place}: {text!r}" for text, place in marked().items() if text not in there]
     assert not missing, "\n" + "\n".join(missing)
 
@@ -59,7 +65,8 @@ def test_no_catalogue_translates_what_the_code_no_longer_says() -> None:
 
 def test_a_translation_fills_in_the_same_values() -> None:
     for path, message in translated():
-        assert placeholders(message.id) == placeholders(message.string), f"{path.name}:{message.lineno}"
+        for text in texts_of(message.string):
+            assert placeholders(texts_of(message.id)[-1]) == placeholders(text), f"{path.name}:{message.lineno}"
 
 
 def test_no_message_is_translated_in_two_ways() -> None:
@@ -71,6 +78,31 @@ def test_no_message_is_translated_in_two_ways() -> None:
 
 def test_a_russian_translation_is_russian() -> None:
     for path, message in translated():
-        words = [word for word in message.string.split() if word.isalpha() and len(word) > 3]
-        if len(words) >= 3:
-            assert any("а" <= letter <= "я" for letter in message.string.lower()), f"{path.name}:{message.lineno}"
+        for text in texts_of(message.string):
+            words = [word for word in text.split() if word.isalpha() and len(word) > 3]
+            if len(words) >= 3:
+                assert any("а" <= letter <= "я" for letter in text.lower()), f"{path.name}:{message.lineno}"
+
+
+@pytest.mark.parametrize(
+    ("count", "english", "russian"),
+    [
+        (0, "0 years", "0 лет"),
+        (1, "1 year", "1 год"),
+        (1.04, "1 year", "1 год"),
+        (1.5, "1.5 years", "1,5 года"),
+        (3, "3 years", "3 года"),
+        (11, "11 years", "11 лет"),
+        (21, "21 years", "21 год"),
+        (1022, "1,022 years", "1\u00a0022 года"),
+    ],
+)
+def test_a_noun_agrees_with_its_count(count, english, russian):
+    for language, expected in (("en", english), ("ru", russian)):
+        with i18n.speaking(language):
+            assert i18n.years(count) == expected
+
+
+def test_an_untranslated_plural_follows_english_rules():
+    with i18n.speaking("ru"):
+        assert [i18n.ngettext("{n} yak", "{n} yaks", n) for n in (1, 3, 21)] == ["1 yak", "3 yaks", "21 yaks"]

@@ -29,6 +29,7 @@
 //   add(step)         one more step in the list that the learner builds      redraw()  after a change that Python need not know
 //   ask()             ask the question again, because what it is about was chosen anew
 //   number(x, digits) a number in the learner's language     say(text, values) a text with its {placeholders} filled in
+//   If `text` came from Python's `plural_forms`, `say` picks the form for the number `values.n` and formats that number.
 
 import { clamp, fill, html, OWN_KEYS, same } from "./drawing.js";
 import { makeActions, makeControls, button } from "./controls.js";
@@ -97,6 +98,7 @@ class FaultlabPanel {
     const locale = this.spec.language;
     const motion = window.matchMedia("(prefers-reduced-motion: reduce)");
     const formats = new Map();
+    const plurals = new Intl.PluralRules(locale);
     return {
       spec: this.spec, words: this.spec.words,
       get params() { return panel.params; },
@@ -111,7 +113,10 @@ class FaultlabPanel {
       redraw: () => panel.redraw(),
       seek: (time) => { panel.player?.pause(); panel.timeline.seek(time); },
       id: (name) => panel.id(name),
-      say: fill,
+      say(text, values) {
+        if (typeof text === "string") return fill(text, values);
+        return fill(text[plurals.select(values.n)] ?? text.other, { ...values, n: panel.ctx.number(values.n, 3) });
+      },
       number(value, digits = 0, fixed = false) {
         const key = `${digits}${fixed}`;
         if (!formats.has(key)) {
