@@ -93,7 +93,7 @@ LOSS, CUT, COUNT_TWICE, DELAY = 1, 2, 4, 5
 
 
 def the_puzzles_of_the_laboratory_are_solved_by_hand(notebook, language: str) -> None:
-    right = {"en": "Right.", "ru": "Верно."}[language]
+    right = {"en": "Correct.", "ru": "Верно."}[language]
     for place, option in ((LOSS, "stuck"), (CUT, "both")):
         panel = player(notebook, place)
         panel.locator(f'[data-option="{option}"]').click()

@@ -61,7 +61,7 @@ def test_a_panel_is_made_anew_when_a_source_changes_and_a_mistake_is_told_with_i
     picture = clone / "course" / "faultlab" / "widgets" / "copies" / "picture.js"
     written = picture.read_text("utf-8")
     page.locator('[data-option="99"]').click()
-    page.locator(".fl-finding", has_text="Right. At least one answers 99.0% of the time.").wait_for()
+    page.locator(".fl-finding", has_text="Correct. At least one answers 99.0% of the time.").wait_for()
     page.locator('[data-control="copies"] input').press("ArrowRight")
     page.locator(".fl-finding", has_text="99.9%").wait_for()
 

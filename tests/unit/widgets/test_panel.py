@@ -78,7 +78,7 @@ def test_a_part_opens_with_its_own_scenario_and_offers_only_what_it_names():
     assert [control["name"] for control in part.spec["controls"] if not control["hidden"]] == ["n"]
     assert Doubler(part="five", n=2).params["kind"] == "b"
     assert Doubler().params.keys() == part.params.keys()
-    with pytest.raises(ValueError, match=r"There is no part “six” here. Known: five\.$"):
+    with pytest.raises(ValueError, match=r"no part named “six”. Available parts: five\.$"):
         Doubler(part="six")
 
 

@@ -68,4 +68,4 @@ def test_the_picture_is_told_when_there_is_room_for_no_other_step():
 
 def test_more_steps_than_a_panel_takes_are_played_as_far_as_it_does_and_that_is_said():
     view = ask(Counter(), steps=[{"add": 1}] * 4)
-    assert view["sum"] == 3 and view["notice"] == "At most 3 steps are played; the rest is left out."
+    assert view["sum"] == 3 and view["notice"] == "Only the first 3 steps are simulated."

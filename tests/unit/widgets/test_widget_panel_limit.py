@@ -44,5 +44,5 @@ def test_a_message_in_another_thread_is_answered_although_the_code_never_returns
     asked = Hanging()
     view = told_in_another_thread(asked, n)
     assert view["seq"] == n
-    assert view["error"].startswith("Stopped: is there an endless loop") and "in Hanging.compute" in view["error"]
+    assert view["error"].startswith("Your code timed out") and "in Hanging.compute" in view["error"]
     assert told_in_another_thread(asked, 1) == {"seq": 1, "n": 1}

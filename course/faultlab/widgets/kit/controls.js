@@ -26,7 +26,7 @@ function makeControl(control, panel) {
   return made;
 }
 
-const withUnit = (text, unit) => (unit ? `${text}\u00a0${unit}` : text);
+const withUnit = (text, unit) => (unit && unit !== "%" ? `${text}\u00a0${unit}` : `${text}${unit ?? ""}`);
 
 // Where there is no Python to ask, a control is its value.
 function makeFixed(control, panel) {

@@ -27,7 +27,7 @@ def time_limit(work_s: float = LEARNER_TIME_MAX_S, wait_s: float = LEARNER_WAIT_
 def explain(error: BaseException) -> str:
     """An exception as one line for the learner: what, where in their code, and the text of that line."""
     if isinstance(error, LearnerTimeout):
-        what = _("Stopped: is there an endless loop, or a lock that is never released?")
+        what = _("Your code timed out. Check for an endless loop or a lock that's never released.")
     else:
         what = f"{type(error).__name__}: {error}" if str(error) else type(error).__name__
         what = " ".join(what.split())[:300]

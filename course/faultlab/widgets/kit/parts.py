@@ -151,7 +151,7 @@ def part_of(described: Mapping[str, Json], name: str) -> dict[str, Json]:
     """What a topic described, as far as this part offers it. ValueError in one line for one that it does not have."""
     if name not in described["parts"]:
         known = ", ".join(described["parts"])
-        raise ValueError(_("There is no part “{name}” here. Known: {known}.", name=name, known=known))
+        raise ValueError(_("This panel has no part named “{name}”. Available parts: {known}.", name=name, known=known))
     offered = described["parts"][name]
     presets = {one["name"]: one for one in described["presets"]}
     # A control that is not offered keeps its value, so that a scenario is the same in the part and in the whole.
@@ -185,7 +185,11 @@ def clean(spec: Mapping[str, Json], values: Mapping[str, Json]) -> dict[str, Jso
     for name, value in values.items():
         if name not in controls:
             raise ValueError(
-                _("There is no control “{name}” here. Known: {known}.", name=name, known=", ".join(controls))
+                _(
+                    "This panel has no control named “{name}”. Available controls: {known}.",
+                    name=name,
+                    known=", ".join(controls),
+                )
             )
         result[name] = _checked(controls[name], value)
     return result

@@ -27,8 +27,8 @@ function makeScenarios(panel) {
       buttons[i].setAttribute("aria-pressed", String(preset === panel.preset));
       buttons[i].setAttribute("aria-label", `${labels.presets} ${name}`);
       buttons[i].title = known ? preset.label : "";
-      if (panel.spec.recorded && known) setText(buttons[i], preset.label);
-      else setText(buttons[i], panel.answered.has(preset.name) ? `${i + 1}✓` : `${i + 1}`);
+      buttons[i].classList.toggle("fl-scenario-seen", panel.answered.has(preset.name));
+      setText(buttons[i], panel.spec.recorded && known ? preset.label : `${i + 1}`);
     });
   }
   return { node, update };
@@ -99,13 +99,16 @@ function showFinding(node, panel) {
   }
   const untouched = panel.revealedFor === panel.scenarioKey();
   const verdict = !untouched || prediction === null || answer === undefined ? "" : prediction === answer ? "right" : "wrong";
-  const lead = !untouched ? labels.now : { right: labels.right, wrong: ctx.say(labels.not_quite, { said: labelOf(prediction) }), "": labels.shown }[verdict];
-  const shown = `${verdict} ${answer} ${lead} ${because}`;
+  const shown = `${verdict} ${untouched} ${prediction} ${answer} ${because}`;
   if (node.flShown === shown) return;
   node.flShown = shown;
   node.dataset.verdict = verdict;
   node.dataset.answer = answer ?? "";
-  const truth = labelOf(answer);
-  node.replaceChildren(...[truth ? html("span", { class: "fl-truth" }, `✓ ${sentence(truth)}`) : null, truth ? " " : null, html("strong", {}, lead), ` ${because}`]
-    .filter((part) => part !== null));
+  const pill = (look, sign, label, value) =>
+    html("span", { class: `fl-pill fl-pill-${look}` }, sign + ctx.say(label, { option: sentence(labelOf(value)) }));
+  // The check mark and the cross only ever judge a prediction, so a result without one gets neither.
+  const parts = verdict === "right" ? [pill("right", "✓ ", labels.predicted, prediction), html("strong", {}, labels.right)]
+    : verdict === "wrong" ? [pill("wrong", "✗ ", labels.predicted, prediction), pill("right", "", labels.correct, answer)]
+    : labelOf(answer) ? [pill("plain", "", untouched ? labels.shown : labels.now, answer)] : [];
+  node.replaceChildren(...parts.flatMap((part) => [part, " "]), because);
 }

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from faultlab.i18n import _
+from faultlab.i18n import ngettext
 from faultlab.widgets.kit.panel import Json, Panel, hidden_list
 
 Step = dict[str, Any]
@@ -45,6 +45,8 @@ class StepsPanel(Panel):
         given = len(values.get("steps", ()))
         view["full"] = given >= self.steps_max
         if given > self.steps_max:
-            left_out = _("At most {n} steps are played; the rest is left out.", n=self.steps_max)
+            left_out = ngettext(
+                "Only the first {n} step is simulated.", "Only the first {n} steps are simulated.", self.steps_max
+            )
             view["notice"] = " ".join(filter(None, (left_out, view.get("notice"))))
         return view

@@ -1,0 +1,41 @@
+"""What the shell adds to every panel: feedback on a prediction, and plural forms."""
+
+import pytest
+
+from faultlab.i18n import plural_forms, speaking
+from tests.panels import act_and_wait, opened
+
+
+def pills(panel):
+    return panel.locator(".fl-pill").evaluate_all("(all) => all.map((pill) => [pill.classList[1], pill.textContent])")
+
+
+@pytest.mark.parametrize("choice", ["most", "none", None])
+def test_the_feedback_tells_the_prediction_from_the_result(notebook_page, choice):
+    panel = opened(notebook_page, "regions_panel")
+    most, none = (panel.locator(f'[data-option="{value}"]').inner_text() for value in ("most", "none"))
+    panel.locator(f'[data-option="{choice}"]' if choice else '[data-action="show"]').click()
+    expected = {
+        "most": [["fl-pill-right", f"✓ You predicted: {most}"]],
+        "none": [["fl-pill-wrong", f"✗ You predicted: {none}"], ["fl-pill-right", f"Correct: {most}"]],
+        None: [["fl-pill-plain", f"Result: {most}"]],
+    }
+    assert pills(panel) == expected[choice]
+    assert ("✓" in panel.locator(".fl-head").inner_text()) == (choice == "most")
+    act_and_wait(panel, panel.locator('[data-control="sheds"] input').click)
+    assert pills(panel) == [["fl-pill-plain", f"With these settings: {none}"]]
+
+
+@pytest.mark.parametrize(
+    ("language", "expected"),
+    [
+        ("en", ["1 year", "1.5 years", "3 years", "11 years", "21 years"]),
+        ("ru", ["1 год", "1,5 года", "3 года", "11 лет", "21 год"]),
+    ],
+)
+def test_a_picture_picks_the_plural_form_for_its_count(notebook_page, language, expected):
+    panel = opened(notebook_page, "regions_panel", language=language)
+    with speaking(language):
+        forms = plural_forms("{n} year", "{n} years")
+    say = "(p, forms) => [1, 1.5, 3, 11, 21].map((n) => p.faultlab.ctx.say(forms, { n }))"
+    assert panel.evaluate(say, forms) == expected
