@@ -17,6 +17,7 @@ from pathlib import Path
 from string import Template
 from typing import Any
 
+from faultlab.badge import with_site_links
 from faultlab.build import ROOT
 from faultlab.i18n import _, speaking
 from faultlab.lab import LABEXTENSIONS
@@ -67,7 +68,7 @@ def chapter(notebook: dict[str, Any], name: str, language: str) -> dict[str, Any
             # If matplotlib can't be downloaded, Run All should still reach the rest of the chapter.
             cells.append(cell | {"metadata": cell["metadata"] | {"tags": [*tags, "raises-exception"]}})
         elif "installed-only" not in tags:
-            cells.append(cell)
+            cells.append(cell | {"source": with_site_links("".join(cell["source"]))})
         elif (ROOT / path).exists():
             with speaking(language):
                 cells.append(cell | {"source": f"[{_('Open the exercise')}](../../{path})"})

@@ -29,7 +29,7 @@ from pygments import highlight
 from pygments.formatters import HtmlFormatter
 from pygments.lexers import PythonLexer
 
-from faultlab.badge import repository, site_url
+from faultlab.badge import with_site_links
 from faultlab.build import CHAPTERS, LANGUAGES, ROOT
 from faultlab.i18n import _, speaking
 from faultlab.widgets.kit import modules, theme
@@ -112,7 +112,7 @@ def page(chapter: Chapter) -> str:
     with speaking(chapter.language):
         body = "\n".join(parts(chapter))
         if chapter.name == "index":
-            body = you_are_here(with_exercises(body, chapter.language))
+            body = with_exercises(body, chapter.language)
         return _templates.get_template("page.html.j2").render(
             chapter=chapter,
             body=Markup(body),
@@ -155,13 +155,6 @@ def with_exercises(table: str, language: str) -> str:
     return ROW.sub(linked, table)
 
 
-def you_are_here(table: str) -> str:
-    """The course map names the ways to work. The site is one of them, and a link from it to itself leads nowhere."""
-    link = re.compile(rf'<a href="{re.escape(site_url(repository()))}">(.*?)</a>')
-    here = escape(_("you are here"))
-    return link.sub(lambda found: f"{found[1]}</strong> ({here})<strong>", table)
-
-
 def parts(chapter: Chapter) -> Iterator[str]:
     """The cells as HTML. What JupyterLab folds is folded here too, up to the next heading of the same level."""
     fold = 0
@@ -194,7 +187,7 @@ def parts(chapter: Chapter) -> Iterator[str]:
 
 def text(source: str) -> str:
     """Markdown as JupyterLab shows it; links to chapters lead to their pages. Letters are letters, not numbers."""
-    html = LINK.sub(r'href="\1.html\2"', markdown2html_mistune(source))
+    html = LINK.sub(r'href="\1.html\2"', markdown2html_mistune(with_site_links(source)))
     html = ANCHOR.sub(lambda found: f'{found[1]}{escape(unquote(found[2]))}"', html)
     return NUMBER.sub(lambda found: chr(int(found[1])), html)
 
@@ -203,11 +196,12 @@ def code(number: int, cell: Cell, asked: bool = False) -> str:
     """A cell of code with what it shows, which the text above may have `asked` for. Scripts find it by its number."""
     source = highlight(cell.source, PythonLexer(), HtmlFormatter(cssclass="source"))
     if cell.hidden or cell.setup:
-        label = _("Preparation") if cell.setup else _("Code")
+        label = _("Setup") if cell.setup else _("Code")
         source = f"<details><summary>{escape(label)}</summary>{source}</details>"
     shown = "".join(output(one) for one in cell.outputs)
     if asked and shown and not any(isinstance(one, Recording) or LISTING in one.text for one in cell.outputs):
-        shown = f'<details class="guess"><summary>{escape(_("Predict first, then look"))}</summary>{shown}</details>'
+        prompt = _("Make your prediction, then click to see the output")
+        shown = f'<details class="guess"><summary>{escape(prompt)}</summary>{shown}</details>'
     slow = "" if not cell.slow else ' data-slow="apart"' if cell.apart else " data-slow"
     when = " data-figure" if cell.figure else slow
     return f'<section class="code" data-cell="{number}"{when}>{source}<div class="shown">{shown}</div></section>'

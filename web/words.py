@@ -10,19 +10,21 @@ from faultlab.i18n import _
 def words() -> dict[str, Any]:
     return {
         "states": {
-            "starting": _("Python is starting. The panels play already."),
-            "ready": _("Python is ready: all controls answer."),
-            "working": _("Python is working …"),
-            "failed": _("Python does not start in this browser. Text and recorded scenarios work without it."),
+            "starting": _("Starting Python… You can already play the recorded scenarios."),
+            "ready": _("Python is ready. All controls are live."),
+            "working": _("Running…"),
+            "failed": _(
+                "Python couldn't start in this browser. You can still read the chapter and play the recorded scenarios."
+            ),
         },
-        "start": _("Change the values: start Python here"),
-        "size": _("{n} MB, a few seconds"),
-        "code": _("Code of this cell"),
-        "keys": _("Shift+Enter runs it, Esc leaves it"),
-        "run": _("Run the code"),
+        "start": _("Start Python to change the settings"),
+        "size": _("Downloads {n} MB and takes a few seconds"),
+        "code": _("Cell code"),
+        "keys": _("Shift+Enter to run, Esc to leave the editor"),
+        "run": _("Run code"),
         "stop": _("Stop"),
-        "back": _("As it was"),
+        "back": _("Revert changes"),
         "stopped": _("Stopped."),
-        "failed": _("This needs Python, which does not start in this browser."),
-        "gone": _("This panel is no longer there. Run its cell again."),
+        "failed": _("This requires Python, which couldn't start in this browser."),
+        "gone": _("This panel was closed. Run its cell again to reopen it."),
     }

@@ -1,21 +1,25 @@
-"""The repository's public address, and those that follow from it: the Binder badges, and the course's own site.
+"""The repository's public address, and the links that depend on it: the course site, Binder, and `git clone`.
 
-The address stands in one place, `[tool.faultlab] repository` in pyproject.toml. The READMEs, the index of the course
-and the pages under docs/ repeat it in links and commands. `make set-repository URL=...` writes all of them, and a test
-compares them.
+The address is `[tool.faultlab] repository` in pyproject.toml, and it's empty until someone publishes the course. Pages
+don't spell it out. Each has a block that `make set-repository URL=...` regenerates, so an unpublished copy has no dead
+links:
+
+    <!-- links: readme en -->
+    <!-- /links -->
 """
 
 from __future__ import annotations
 
 import argparse
 import importlib.metadata
+import os
 import re
 import sys
 import tomllib
 from pathlib import Path
 from urllib.parse import quote, urlsplit
 
-from faultlab.i18n import LANGUAGES
+from faultlab.i18n import N_, _, speaking
 
 ROOT = Path(__file__).resolve().parents[2]
 
@@ -25,21 +29,42 @@ INDEX = "course/src/index.md"
 PROVIDERS = {"github.com": "gh", "gitlab.com": "gl"}
 # Where they publish the sites of their projects.
 SITES = {"github.com": "github.io", "gitlab.com": "gitlab.io"}
+BINDER_BADGE = "https://mybinder.org/badge_logo.svg"
+
+BLOCK = re.compile(r"^<!-- links: (\w+) (\w+) -->\n.*?^<!-- /links -->$", re.DOTALL | re.MULTILINE)
+# What each kind of block says once there's an address, and what it says until then.
+PUBLISHED = {
+    "readme": N_(
+        "**[Open the course in your browser]({site})** · [![Launch on Binder]({badge})]({binder}) · "
+        "`git clone {address}`"
+    ),
+    "index": N_("Open [the course site]({site}), launch [Binder]({binder}), or clone [the repository]({address})."),
+    "site": N_(
+        "You're on the course site now. You can also launch [Binder]({binder}) or clone [the repository]({address})."
+    ),
+    "pip": N_('To install without a checkout, pass pip `"faultlab[lab] @ git+{address}"` instead of the path.'),
+}
+UNPUBLISHED = {
+    "index": N_(
+        "The site and Binder need a published copy of the course. Ask your instructor for a link, or see "
+        "`docs/publishing.md` to publish your own."
+    ),
+    "site": N_("You're on the course site now."),
+}
 
 
 def repository(root: Path = ROOT) -> str:
-    """The public address, as pyproject.toml has it."""
+    """The public address in pyproject.toml, or "" if the course isn't published."""
     return tomllib.loads((root / "pyproject.toml").read_text(encoding="utf-8"))["tool"]["faultlab"]["repository"]
 
 
 def public_address() -> str:
     """The same wherever the course is installed; "" as long as nobody has published it."""
     try:
-        address = repository()
+        return repository()
     except OSError:
         urls = importlib.metadata.metadata("faultlab").get_all("Project-URL") or []
-        address = next((url.partition(", ")[2] for url in urls if url.startswith("Repository, ")), "")
-    return "" if "/OWNER/" in address else address
+        return next((url.partition(", ")[2] for url in urls if url.startswith("Repository, ")), "")
 
 
 def launch_url(address: str, language: str) -> str:
@@ -65,21 +90,43 @@ def site_url(address: str) -> str:
     return f"https://{owner}.{SITES[parts.netloc]}/{project}/"
 
 
+def with_links(text: str, address: str, kind: str | None = None) -> str:
+    """Regenerate the link blocks in some Markdown. `kind` overrides the kind that each block names."""
+
+    def block(found: re.Match[str]) -> str:
+        line = (PUBLISHED if address else UNPUBLISHED).get(kind or found[1], "")
+        links = {"site": site_url(address), "binder": launch_url(address, found[2]), "badge": BINDER_BADGE}
+        with speaking(found[2]):
+            body = f"\n{_(line, address=address, **links)}\n\n" if line else ""
+        return f"<!-- links: {found[1]} {found[2]} -->\n{body}<!-- /links -->"
+
+    return BLOCK.sub(block, text)
+
+
+def with_site_links(text: str) -> str:
+    """The link blocks as the static site shows them. GitHub Actions knows the address, even in a fork."""
+    server, name = os.environ.get("GITHUB_SERVER_URL"), os.environ.get("GITHUB_REPOSITORY")
+    return with_links(text, f"{server}/{name}" if server and name else repository(), "site")
+
+
+def _with_address(pyproject: str, address: str) -> str:
+    pyproject = re.sub(r'(?m)^repository = ".*"$', f'repository = "{address}"', pyproject)
+    urls = f'[project.urls]\nRepository = "{address}"\n'
+    return re.sub(r'(?m)^\[project\.urls\]\n(?:Repository = ".*"\n)?', urls, pyproject)
+
+
 def set_repository(address: str, root: Path = ROOT) -> list[str]:
-    """Write a new address wherever the old one stands; returns the names of the files that changed."""
-    parts = urlsplit(address)
-    if parts.scheme != "https" or not parts.netloc or not parts.path.strip("/"):
-        raise ValueError(f"not the https address of a repository: {address!r}")
-    address, old = address.rstrip("/").removesuffix(".git"), repository(root)
+    """Record the address and regenerate every link to it. Returns the names of the files that changed."""
+    # The address goes into TOML, Markdown, and shell commands, so it can't contain anything that they'd interpret.
+    if not re.fullmatch(r"https://[\w.-]+(?::\d+)?(?:/[\w.~%+-]+)+/?", address):
+        raise ValueError(f"{address!r} is not the https address of a repository. Use URL=https://github.com/you/repo.")
+    address = address.rstrip("/").removesuffix(".git")
     changed = []
     pages = [path.relative_to(root).as_posix() for path in sorted(root.glob("docs/*.md"))]
     for name in ("pyproject.toml", *READMES, INDEX, *pages):
         path = root / name
         text = path.read_text(encoding="utf-8")
-        new = re.sub(rf"{re.escape(site_url(old))}(?![\w/-])", lambda _found: site_url(address), text)
-        for language in LANGUAGES:
-            new = new.replace(launch_url(old, language), launch_url(address, language))
-        new = re.sub(rf"{re.escape(old)}(?![\w/-])", lambda _found: address, new)
+        new = _with_address(text, address) if name == "pyproject.toml" else with_links(text, address)
         if new != text:
             path.write_text(new, encoding="utf-8")
             changed.append(name)
@@ -95,7 +142,7 @@ def main(arguments: list[str] | None = None) -> int:
     except ValueError as error:
         print(error, file=sys.stderr)
         return 1
-    print(f"changed: {', '.join(changed) or 'nothing'}")
+    print(f"Updated {', '.join(changed)}." if changed else "The address is already set; nothing changed.")
     return 0
 
 

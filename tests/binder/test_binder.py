@@ -31,13 +31,14 @@ import pytest
 import uv
 from repo2docker.app import Repo2Docker
 
-from faultlab.badge import READMES, ROOT, launch_url, repository
+from faultlab.badge import READMES, ROOT, launch_url, with_links
 from install import uv_settings
 from tests.browser.conftest import CHROMIUM_OPTIONS, Notebook
 from tests.sampling import THOROUGH
 
 # In Binder's base these come first, and the course must live with the versions that are there.
 BASE = ("pip", "jupyterlab", "notebook", "jupyter_server", "jupyterlab_server", "ipywidgets", "ipykernel", "nbclient")
+PUBLISHED_AT = "https://github.com/some/where"
 TOKEN = "t"
 ASSIGNMENT = "3.2-resilience"
 ENDLESS = """
@@ -207,8 +208,8 @@ def test_binders_own_jupyter_is_not_pinned() -> None:
 
 @pytest.mark.parametrize(("name", "language"), READMES.items())
 def test_the_badge_opens_an_index_that_exists(name: str, language: str) -> None:
-    url = launch_url(repository(), language)
-    assert url in (ROOT / name).read_text(encoding="utf-8")
+    url = launch_url(PUBLISHED_AT, language)
+    assert url in with_links((ROOT / name).read_text(encoding="utf-8"), PUBLISHED_AT)
     (path,) = parse_qs(urlsplit(url).query)["urlpath"]
     assert (ROOT / path.removeprefix("lab/tree/")).is_file()
 
@@ -260,7 +261,7 @@ def reader(image: Image, address: str) -> Iterator[Notebook]:
 
 def badge_path(language: str) -> str:
     """The page that a README's badge asks Binder for."""
-    (path,) = parse_qs(urlsplit(launch_url(repository(), language)).query)["urlpath"]
+    (path,) = parse_qs(urlsplit(launch_url(PUBLISHED_AT, language)).query)["urlpath"]
     return path
 
 

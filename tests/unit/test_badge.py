@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import re
+import tomllib
 from pathlib import Path
 
 import pytest
 
-from faultlab.badge import INDEX, READMES, ROOT, launch_url, repository, set_repository, site_url
+from faultlab.badge import BLOCK, INDEX, READMES, ROOT, launch_url, repository, set_repository, site_url, with_links
 
 FILES = ("pyproject.toml", *READMES, INDEX, "docs/learners.md", "docs/learners.ru.md")
 
@@ -44,33 +45,37 @@ def test_the_site_is_where_the_host_publishes_it(address: str, site: str) -> Non
     assert site_url(address) == site
 
 
-@pytest.mark.parametrize("name", [*READMES, INDEX])
-def test_who_reads_the_readme_or_the_index_finds_the_site(name: str) -> None:
-    assert f"({site_url(repository())}" in (ROOT / name).read_text(encoding="utf-8")
-
-
-@pytest.mark.parametrize(("name", "language"), READMES.items())
-def test_each_readme_has_the_badge_of_its_language_and_no_other(name: str, language: str) -> None:
+@pytest.mark.parametrize("name", FILES[1:])
+def test_the_committed_links_match_the_configured_address(name):
     text = (ROOT / name).read_text(encoding="utf-8")
-    assert set(re.findall(r"https://mybinder\.org/v2/[^)\s]+", text)) == {launch_url(repository(), language)}
+    assert BLOCK.search(text) and with_links(text, repository()) == text
 
 
-@pytest.mark.parametrize("new", ["https://gitlab.com/some/where", "https://git.example.org/some/where"])
-def test_a_new_address_reaches_every_place_and_the_way_back_restores_them(copy: Path, new: str) -> None:
-    before = {name: (copy / name).read_bytes() for name in FILES}
-    old = repository(copy)
-    assert set_repository(f"{new}.git", copy) == list(before)
+@pytest.mark.parametrize("name", FILES[1:])
+def test_an_unpublished_copy_links_to_no_site_or_repository(name):
+    text = with_links((ROOT / name).read_text(encoding="utf-8"), "")
+    assert not re.search(r"OWNER|github\.io|mybinder\.org/v2|git clone|git\+https", text)
+
+
+@pytest.mark.parametrize("new", ["https://gitlab.com/some/where", "https://git.example.org:8443/some/where"])
+def test_a_new_address_replaces_the_old_one_everywhere(copy, new):
+    set_repository("https://github.com/first/place", copy)
+    assert set_repository(f"{new}.git", copy) == list(FILES)
+    texts = {name: (copy / name).read_text(encoding="utf-8") for name in FILES}
     assert repository(copy) == new
-    assert not [name for name in FILES if old in (copy / name).read_text(encoding="utf-8")]
+    assert tomllib.loads(texts["pyproject.toml"])["project"]["urls"] == {"Repository": new}
+    assert all(new in text and "first/place" not in text for text in texts.values())
     for name, language in READMES.items():
-        text = (copy / name).read_text(encoding="utf-8")
-        assert launch_url(new, language) in text and launch_url(old, language) not in text
-        assert site_url(new) in text and site_url(old) not in text
-    set_repository(old, copy)
-    assert {name: (copy / name).read_bytes() for name in before} == before
+        assert re.findall(r"https://mybinder\.org/v2/[^)]+", texts[name]) == [launch_url(new, language)]
+        assert f"({site_url(new)})" in texts[name] and f"git clone {new}" in texts[name]
+        assert launch_url(new, language) in texts[INDEX]
+    assert "Открыть курс в браузере" in texts["README.ru.md"]
+    assert set_repository(new, copy) == []
 
 
-@pytest.mark.parametrize("address", ["", "github.com/a/b", "git@github.com:a/b", "https://github.com/"])
+@pytest.mark.parametrize(
+    "address", ["", "github.com/a/b", "git@github.com:a/b", "https://github.com/", 'https://a.org/b"c']
+)
 def test_what_is_no_address_is_refused_and_changes_nothing(copy: Path, address: str) -> None:
     with pytest.raises(ValueError, match="not the https address"):
         set_repository(address, copy)

@@ -5,6 +5,7 @@ No cell is run.
 
 from __future__ import annotations
 
+import json
 import re
 from html import unescape
 from itertools import pairwise
@@ -12,9 +13,10 @@ from urllib.parse import unquote
 
 import pytest
 
-from faultlab.badge import repository, site_url
+from faultlab import badge
+from faultlab.badge import launch_url, site_url
 from faultlab.build import LANGUAGES, ROOT
-from web import pages
+from web import lite, pages
 from web.chapters import Cell, Chapter, Shown, names_of, read
 
 LINK = re.compile(r'<(?:a|link|script)\b[^>]*? (?:href|src)="([^"]+)"')
@@ -101,10 +103,24 @@ def test_what_the_text_asks_for_is_covered_until_the_reader_looks():
 
 
 @pytest.mark.parametrize("language", LANGUAGES)
-def test_the_course_map_does_not_send_readers_of_the_site_to_the_site(site, language):
-    address = site_url(repository())
-    assert any(address in cell.source for cell in read("index", language).cells)
-    assert address not in site[f"{language}/index.html"]
+def test_in_github_actions_the_site_takes_its_address_from_the_environment(monkeypatch, language):
+    monkeypatch.setenv("GITHUB_SERVER_URL", "https://github.com")
+    monkeypatch.setenv("GITHUB_REPOSITORY", "some/fork")
+    address = "https://github.com/some/fork"
+    notebook = json.loads((ROOT / "course" / language / "index.ipynb").read_text("utf-8"))
+    in_lite = "".join("".join(cell["source"]) for cell in lite.chapter(notebook, "index", language)["cells"])
+    page = pages.page(read("index", language))
+    assert f'href="{address}"' in page
+    for text in (page, in_lite):
+        assert launch_url(address, language) in text
+        assert site_url(address) not in text and "publishing" not in text
+
+
+def test_the_site_of_an_unpublished_course_has_no_links_to_binder(monkeypatch):
+    monkeypatch.delenv("GITHUB_REPOSITORY", raising=False)
+    monkeypatch.setattr(badge, "repository", lambda: "")
+    page = pages.page(read("index", "en"))
+    assert "on the course site now" in page and "mybinder" not in page
 
 
 def test_a_prediction_hides_every_output_up_to_the_next_text():
