@@ -109,6 +109,6 @@ def test_where_python_cannot_start_the_page_says_what_works(reader, browser, sit
     page = reader("en/start-here.html", viewport={"width": 360, "height": 740})
     page.route("**/pyodide.asm.wasm", lambda route: route.abort())
     page.locator(".start").first.click()
-    page.locator('.python[data-state="failed"]', has_text="Text and recorded scenarios work without it").wait_for()
+    page.locator('.python[data-state="failed"]', has_text="You can still read the chapter").wait_for()
     page.locator(".fl-option").first.click()
     assert page.locator(".fl-finding").first.inner_text()
