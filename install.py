@@ -57,12 +57,12 @@ def main() -> int:
         if found[0] != wanted[0]:
             found = ("", "", "")
             make_environment()
-            print("Setting up .venv; this takes about half a minute, once.", flush=True)
+            print("Setting up .venv. The first run takes about 30 seconds.", flush=True)
         READY.unlink(missing_ok=True)
         try:
             install_by_uv(found[2], wanted[2])
         except Failed as problem:
-            print(f"uv could not do it ({problem}), so pip does, which takes a few minutes.", flush=True)
+            print(f"uv failed ({problem}). Falling back to pip, which takes a few minutes.", flush=True)
             make_environment()
             # Where uv has no wheel, pip would try to build it.
             install_by_pip(*LOCKED, kept("packages.txt", ENTRY_OF_UV.sub("", wanted[2])))
@@ -96,7 +96,7 @@ def make_environment() -> None:
         base = sys._base_executable
         os.execv(base, [base, __file__])
     if not find_spec("pip") and not find_spec("ensurepip"):
-        raise Failed("Python has no pip for new environments; on Debian and Ubuntu: apt install python3-venv")
+        raise Failed("Can't create .venv because pip is missing. On Debian or Ubuntu, run `apt install python3-venv`.")
     venv.create(VENV, clear=True, symlinks=True)
 
 
@@ -112,7 +112,7 @@ def pip() -> list[str]:
 def install_by_pip(*arguments: str) -> None:
     command = [*pip(), "install", "-qq", "--disable-pip-version-check", "--no-input", *arguments]
     if subprocess.run(command, cwd=ROOT).returncode:
-        raise Failed("pip could not install the packages: see above.")
+        raise Failed("pip couldn't install the packages. Fix the error above, then run `make setup` again.")
 
 
 def kept(name: str, packages: str) -> str:

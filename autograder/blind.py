@@ -71,9 +71,14 @@ def report(task: gates.Task, answers: list[Path], counts: Counter[str]) -> Itera
 
 
 def main(arguments: list[str] | None = None) -> int:
-    parser = argparse.ArgumentParser(prog="python -m autograder.blind", description="Count misses and false alarms.")
+    parser = argparse.ArgumentParser(
+        prog="python -m autograder.blind",
+        description="Run the checks on held-out solutions, and count misses and false alarms.",
+    )
     parser.add_argument("folder", type=Path)
-    parser.add_argument("--only", nargs="+", default=["*"], help="answers whose path matches, such as 'breaker/wrong'")
+    parser.add_argument(
+        "--only", nargs="+", default=["*"], help="run only solutions with a matching path, such as 'breaker/wrong'"
+    )
     options = parser.parse_args(arguments)
     counts: Counter[str] = Counter()
     try:
@@ -83,12 +88,12 @@ def main(arguments: list[str] | None = None) -> int:
             for line in report(task, chosen, counts):
                 print(line, flush=True)
         if not counts:
-            raise gates.GateError(f"{options.folder}: no answers in <assignment>/<task>/right or wrong")
+            raise gates.GateError(f"{options.folder}: no solutions found in <assignment>/<task>/right or wrong")
     except gates.GateError as error:
         print(error, file=sys.stderr)
         return 2
     print(f"false alarms: {counts['FALSE ALARM']} of {counts['right']}")
-    print(f"misses: {counts['MISS']} of {counts['wrong']}; found by hidden schedules only: {counts['hidden only']}")
+    print(f"misses: {counts['MISS']} of {counts['wrong']}; found by hidden cases only: {counts['hidden only']}")
     return int(any(counts[outcome] for outcome in ("FALSE ALARM", "MISS", "GRADER ERROR")))
 
 

@@ -44,12 +44,12 @@ class Area:
 AREAS = (
     Area("cap", N_("CAP analysis"), "cap-", 15, {"3.1-cap": 10}),
     Area(
-        "resilience", N_("resilience patterns"), "resilience-", 15, {"3.2-resilience": 8, "3.7-controller-responder": 2}
+        "resilience", N_("Resilience patterns"), "resilience-", 15, {"3.2-resilience": 8, "3.7-controller-responder": 2}
     ),
-    Area("recovery", N_("recovery"), "recovery-", 15, {"3.3-backup": 5, "3.4-disaster-recovery": 5}),
-    Area("consistency", N_("consistency"), "consistency-", 9, {"3.5-consensus": 3, "3.6-consistency": 3}),
-    Area("documentation", N_("documentation"), "documents-", 10),
-    Area("bonus", N_("bonus"), "bonus-", 10),
+    Area("recovery", N_("Recovery"), "recovery-", 15, {"3.3-backup": 5, "3.4-disaster-recovery": 5}),
+    Area("consistency", N_("Consistency"), "consistency-", 9, {"3.5-consensus": 3, "3.6-consistency": 3}),
+    Area("documentation", N_("Documentation"), "documents-", 10),
+    Area("bonus", N_("Bonus"), "bonus-", 10),
 )
 BONUS = AREAS[-1]
 EXERCISES = (*sorted(name for area in AREAS for name in area.exercises), CAPSTONE)

@@ -22,21 +22,33 @@ RAISED = re.compile(r"^[A-Za-z_][\w.]*(?:: .*)?$", re.MULTILINE)
 GRADEBOOK = (
     (
         ("database is locked", "database table is locked"),
-        N_("The gradebook is in use by another program: {path}. Close that program, or wait for it, and try again."),
+        N_(
+            "The gradebook {path} is locked by another program. Close that program or wait for it to finish, then "
+            "try again."
+        ),
     ),
     (
         ("file is not a database", "database disk image is malformed", "file is encrypted"),
-        N_("The gradebook is damaged: {path}. Put your last backup in its place, and grade anew what has come since."),
+        N_(
+            "The gradebook {path} is corrupted. Restore it from your latest backup, then run `faultlab grade` to "
+            "grade any newer submissions."
+        ),
     ),
     (
         ("readonly database", "unable to open database file"),
-        N_("The gradebook cannot be written: {path}. Is the disk full, or does the file belong to somebody else?"),
+        N_("Can't write to the gradebook {path}. Check the file's permissions and the free disk space."),
     ),
     (
         ("connection failed", "connection is bad", "connection timeout expired", "server closed the connection"),
-        N_("PostgreSQL does not let us into the gradebook {path}. Its address stands in grading/gradebook.url."),
+        N_(
+            "Can't connect to the PostgreSQL gradebook {path}. Check that the server is running and that the URL in "
+            "grading/gradebook.url is correct."
+        ),
     ),
-    (("database or disk is full",), N_("The disk is full: nothing can be written into the gradebook {path}.")),
+    (
+        ("database or disk is full",),
+        N_("Can't write to the gradebook {path} because the disk is full. Free up some space and try again."),
+    ),
 )
 
 
@@ -44,7 +56,10 @@ def of(error: BaseException, gradebook: Path) -> str:
     """One line on an exception."""
     if isinstance(error, OSError) and error.strerror:
         if error.errno == errno.ENOSPC:
-            return _("The disk is full: {path}.", path=error.filename or gradebook.parent)
+            return _(
+                "Can't write to {path} because the disk is full. Free up some space and try again.",
+                path=error.filename or gradebook.parent,
+            )
         return f"{error.filename}: {error.strerror}" if error.filename else error.strerror
     return of_text(f"{type(error).__name__}: {error}", gradebook)
 
@@ -55,7 +70,9 @@ def of_text(text: str, gradebook: Path) -> str:
         if any(w in text for w in words):
             return _(meaning, path=gradebook)
     if "No space left on device" in text:
-        return _("The disk is full: {path}.", path=gradebook.parent)
+        return _(
+            "Can't write to {path} because the disk is full. Free up some space and try again.", path=gradebook.parent
+        )
     if "Traceback (most recent call last)" in text:
         raised = RAISED.findall(text.rpartition("Traceback (most recent call last)")[2])
         text = raised[0] if raised else text.splitlines()[-1]

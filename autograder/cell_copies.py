@@ -75,12 +75,12 @@ def _describe(copies: list[SubmittedCell], chosen: SubmittedCell, original: Trus
     numbers = ", ".join(str(cell.number) for cell in copies[:NUMBERS_SHOWN_MAX])
     if len(copies) > NUMBERS_SHOWN_MAX:
         numbers += ", ..."
-    finding = _("`{id}` appears in cells {numbers}.", id=original.grade_id, numbers=numbers)
+    finding = _("Cell `{id}` is duplicated (cells {numbers}).", id=original.grade_id, numbers=numbers)
     if not (original.solution and original.cell_type == "code"):
-        return finding + " " + _("Cell {n} counts.", n=chosen.number)
-    finding += " " + _("Cell {n} counts, because it's the last of them to run before the tests.", n=chosen.number)
+        return finding + " " + _("The grader uses cell {n}.", n=chosen.number)
+    finding += " " + _("The grader uses cell {n}, the last copy that runs before the checks.", n=chosen.number)
     if later := [cell for cell in copies if cell.type == "code" and chosen.number < cell.number < last_test]:
-        finding += " " + _("Tests below cell {n} use that copy instead.", n=later[-1].number)
+        finding += " " + _("Checks below cell {n} use the copy in that cell instead.", n=later[-1].number)
     return finding
 
 
@@ -108,7 +108,9 @@ def keep_disabled(cells: list[SubmittedCell], trusted: list[Trusted], files: Map
             replacements.append(max((n for n, names in live if name in names and n < first_test), default=0))
         if replacements and all(replacements):
             cell.is_assignment = None
-            text = N_("Answer cell `{id}` isn't a code cell, so it doesn't run. The code in cell {n} counts instead.")
+            text = N_(
+                "Answer cell `{id}` isn't a code cell, so it doesn't run. The grader uses the code in cell {n} instead."
+            )
             findings.append(_(text, id=original.grade_id, n=max(replacements)))
     return findings
 

@@ -77,4 +77,6 @@ def original_of(course: Course, path: Path) -> Path:
             return original
     known = ", ".join(released)
     where = course.shown(path)
-    raise CourseError(_("{path} is no assignment's notebook. There are: {known}.", path=where, known=known))
+    raise CourseError(
+        _("{path} doesn't match any assignment. Available assignments: {known}.", path=where, known=known)
+    )

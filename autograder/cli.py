@@ -9,6 +9,7 @@ if all went well.
 from __future__ import annotations
 
 import os
+import shlex
 import sys
 from collections.abc import Callable
 from functools import wraps
@@ -19,40 +20,18 @@ from typing import Any
 import click
 
 from autograder import causes, submission
+from autograder.command_help import Translated, TranslatedCommand
 from autograder.course import Course, CourseError
 from faultlab import layout
 from faultlab.console import escape_controls, show_everything
-from faultlab.i18n import LANGUAGES, N_, _, default_language, use_language
+from faultlab.i18n import LANGUAGES, N_, _, default_language, ngettext, use_language
 
-JOBS = N_("How many submissions are judged at a time; default: one for each core.")
+JOBS = N_("Number of submissions to grade in parallel (default: one per CPU core).")
 NAMES_SHOWN_MAX = 20
-UNSAFE = N_("Run submitted code without a sandbox: it can then read and change your files and the gradebook.")
-
-
-class Translated(click.Group):
-    """A group whose help speaks the user's language: click reads the texts when the help is shown."""
-
-    def get_help(self, ctx: click.Context) -> str:
-        _translate(self, ctx)
-        return super().get_help(ctx)
-
-
-class TranslatedCommand(click.Command):
-    def get_help(self, ctx: click.Context) -> str:
-        _translate(self, ctx)
-        return super().get_help(ctx)
-
-
-def _translate(command: click.Command, ctx: click.Context) -> None:
-    if command.help:
-        command.help = _(command.help)
-    for option in command.get_params(ctx):
-        if isinstance(option, click.Option) and option.help:
-            option.help = _(option.help)
-    if isinstance(command, click.Group):
-        for each in command.commands.values():
-            if each.help:
-                each.short_help = _(each.help).partition(".")[0]
+UNSAFE = N_(
+    "Allow grading without a sandbox if none is available. Submitted code can then read and modify your "
+    "files, including the gradebook."
+)
 
 
 def _echo(message: object, err: bool = False) -> None:
@@ -86,7 +65,7 @@ def _one_line(error: Exception) -> str:
     why = causes.of(error, course.database)
     if isinstance(error, OSError) or not causes.keep(error, course.log):
         return why
-    return _("{why} (more in {log})", why=why, log=course.shown(course.log))
+    return _("{why} (see {log} for details)", why=why, log=course.shown(course.log))
 
 
 def _speak(_context: click.Context, _option: click.Parameter, language: str | None) -> None:
@@ -94,7 +73,13 @@ def _speak(_context: click.Context, _option: click.Parameter, language: str | No
     use_language(language or default_language())
 
 
-@click.group(cls=Translated, help=N_("The course on reliable systems: open it, check, hand in and grade exercises."))
+@click.group(
+    cls=Translated,
+    help=N_(
+        "Faultlab is a hands-on course on reliable distributed systems. Use this "
+        "command to open the course and to check, submit, and grade exercises."
+    ),
+)
 @click.option(
     "--language",
     "-l",
@@ -102,8 +87,9 @@ def _speak(_context: click.Context, _option: click.Parameter, language: str | No
     is_eager=True,  # before --help is answered
     callback=_speak,
     expose_value=False,
-    help=N_("Language of messages and notebooks."),
+    help=N_("Language for messages and notebooks."),
 )
+@click.version_option(package_name="faultlab", message="faultlab %(version)s", help=N_("Show the version and exit."))
 def main() -> None:
     pass
 
@@ -118,7 +104,7 @@ def command(text: str) -> Callable[[Callable[..., Any]], click.Command]:
 
 
 assignment_argument = click.argument("assignment")
-student_option = click.option("--student", help=N_("Id of the learner; default: your user name."))
+student_option = click.option("--student", help=N_("Student ID to submit as (default: your username)."))
 
 
 # The course
@@ -138,8 +124,9 @@ def _ready() -> Course:
 @main.command(
     cls=TranslatedCommand,
     help=N_(
-        "Open the course in JupyterLab. Further arguments go to JupyterLab. Outside of a clone the course is laid out "
-        "first: in the current folder, or in a new folder faultlab if there are other things in it."
+        "Open the course in JupyterLab.\n\nAny extra arguments are passed to JupyterLab. If you aren't working in a "
+        "clone of the repository, the first run copies the course into the current folder, or into ./faultlab if "
+        "the current folder isn't empty."
     ),
     context_settings={"ignore_unknown_options": True},
 )
@@ -177,24 +164,30 @@ def _see_to(course: Course, do: Callable[[str], None]) -> None:
             _echo(_one_line(error), err=True)
 
 
-@command(N_("Build the notebooks from their text sources."))
-@click.option("--check", is_flag=True, help=N_("Change nothing; fail if anything is out of date."))
+@command(N_("Build the notebooks from their Markdown sources."))
+@click.option(
+    "--check", is_flag=True, help=N_("Don't write any files; exit with an error if a notebook is out of date.")
+)
 def build(check: bool) -> None:
     from faultlab.build import main as build_notebooks
 
     root = Course().root
     if (root / layout.RECORD).exists() and not (root / "solutions").exists():
-        raise CourseError(_("There is nothing to build in {folder}: text sources are in a clone.", folder=root))
+        raise CourseError(
+            _("{folder} has no Markdown sources to build. Run this command in a clone of the repository.", folder=root)
+        )
     sys.exit(build_notebooks([*(["--check"] if check else []), "--root", str(root)]))
 
 
 # A learner's side
 
 
-@command(N_("Copy an assignment to work/, where you solve it. Your own copy is never overwritten."))
+@command(N_("Copy an assignment into work/ so you can start on it.\n\nAn existing copy is never overwritten."))
 @assignment_argument
-@click.option("--language", "-l", type=click.Choice(LANGUAGES), help=N_("Language of the notebook."))
-@click.option("--again", is_flag=True, help=N_("Start afresh; your copy is moved to work/kept/."))
+@click.option("--language", "-l", type=click.Choice(LANGUAGES), help=N_("Language of the notebook to fetch."))
+@click.option(
+    "--again", is_flag=True, help=N_("Start over with a fresh copy, and move your current one to work/kept/.")
+)
 def fetch(assignment: str, language: str | None, again: bool) -> None:
     from faultlab.i18n import language as current
 
@@ -202,19 +195,28 @@ def fetch(assignment: str, language: str | None, again: bool) -> None:
     existed = (course.work / assignment).exists()
     folder, kept = course.fetch(assignment, language or current(), again)
     if kept:
-        _echo(_("Your copy is kept in {path}.", path=course.shown(kept)))
+        _echo(_("Moved your previous copy to {path}.", path=course.shown(kept)))
     if existed and not kept:
         where = course.shown(folder)
-        _echo(_("{path} is there already and was left as it is; --again starts afresh and keeps it.", path=where))
+        _echo(_("{path} already exists. Use --again to start over; your copy will move to work/kept/.", path=where))
     else:
         for path in sorted(folder.glob("*.ipynb")):
             _echo(course.shown(path))
+        text = N_(
+            "Fetched {name}. Open the notebook in JupyterLab, and run `faultlab check {path}` to test your answers."
+        )
+        _echo(_(text, name=assignment, path=course.shown(folder)), err=True)
 
 
-@command(N_("Run the visible tests of a notebook. The grader runs the same and more."))
+@command(
+    N_(
+        "Run a notebook's checks on the example cases.\n\nNOTEBOOK is an .ipynb file or its folder. You can omit "
+        "it if you've fetched only one assignment. Grading runs the same checks on hidden cases too."
+    )
+)
 @click.argument("notebook", required=False)
 def check(notebook: str | None) -> None:
-    from autograder.checking import check_notebook, warnings_for
+    from autograder.checking import check_notebook, original_of, warnings_for
 
     course = Course()
     path = course.notebook(notebook)
@@ -224,15 +226,36 @@ def check(notebook: str | None) -> None:
     for finding in [*warnings_for(course, path), *submission.beside(path.parent, {path.name}, links=True).shadowed()]:
         _echo(finding, err=True)
     right = sum(v.status == "right" for _g, v in verdicts)
-    _echo(_("{path}: {right} of {all} checks are right.", path=course.shown(path), right=right, all=len(verdicts)))
+    _echo(
+        ngettext(
+            "{path}: {passed} of {n} check passed.",
+            "{path}: {passed} of {n} checks passed.",
+            len(verdicts),
+            path=course.shown(path),
+            passed=right,
+        )
+    )
     if right == len(verdicts):
-        _echo(_("The examples pass. More schedules are played at grading."))
+        name = original_of(course, path).parent.name
+        # Submitting by assignment name would send the copy in work/, which may not be the notebook that was checked.
+        if path.resolve().parent != (course.work / name).resolve():
+            name = shlex.quote(course.shown(path))
+        text = N_(
+            "All example cases passed, but grading also runs hidden cases. When you're ready, run `faultlab submit "
+            "{name}`."
+        )
+        _echo(_(text, name=name))
     sys.exit(0 if right == len(verdicts) else 1)
 
 
-@command(N_("Make a page of your work to show to others, and a PDF. Without NOTEBOOK: of the online bank."))
+@command(
+    N_(
+        "Create a shareable HTML and PDF report of your work.\n\nNOTEBOOK defaults to the capstone project. The "
+        "report is saved in work/reports/."
+    )
+)
 @click.argument("notebook", required=False)
-@click.option("--name", default="", help=N_("Your name, as the page gives it."))
+@click.option("--name", default="", help=N_("Author name to show in the report."))
 def report(notebook: str | None, name: str) -> None:
     from autograder.report import write_report
 
@@ -240,10 +263,15 @@ def report(notebook: str | None, name: str) -> None:
         _echo(line)
 
 
-@command(N_("Hand in your solution of an assignment from work/, or a notebook that you have downloaded."))
+@command(
+    N_(
+        "Submit an assignment for grading.\n\nPass an assignment name to submit your copy in work/, or the path "
+        "to a notebook that you downloaded from the browser version of the course."
+    )
+)
 @click.argument("assignment", metavar="ASSIGNMENT|NOTEBOOK")
 @student_option
-@click.option("--anyway", is_flag=True, help=N_("Hand in even what cannot be graded."))
+@click.option("--anyway", is_flag=True, help=N_("Submit even if the notebook can't be autograded."))
 def submit(assignment: str, student: str | None, anyway: bool) -> None:
     from autograder.downloaded import is_file_name, take_in
     from autograder.late import submission_warning
@@ -252,7 +280,7 @@ def submit(assignment: str, student: str | None, anyway: bool) -> None:
     if is_file_name(assignment):
         assignment, kept = take_in(course, Path(assignment))
         if kept:
-            _echo(_("Your copy is kept in {path}.", path=course.shown(kept)))
+            _echo(_("Moved your previous copy to {path}.", path=course.shown(kept)))
     for finding in course.submit(assignment, student, anyway):
         _echo(_("Warning: {what}", what=finding), err=True)
     try:
@@ -261,22 +289,38 @@ def submit(assignment: str, student: str | None, anyway: bool) -> None:
     except Exception as error:
         # The work is already submitted, and a learner may have no access to the gradebook.
         causes.keep(error, course.log)
-    _echo(_("Handed in: {name}. `faultlab grade {name}` grades it on this machine.", name=assignment))
+    _echo(
+        _(
+            "Submitted {name}. If you're studying on your own, run `faultlab grade {name}` to get your score.",
+            name=assignment,
+        )
+    )
 
 
 # An instructor's side
 
 
-@command(N_("Collect and grade what was handed in, and give feedback."))
+@command(
+    N_(
+        "Collect and grade submissions, then release feedback.\n\nOnly new or changed submissions are graded "
+        "unless you pass --again."
+    )
+)
 @assignment_argument
-@click.option("--student", help=N_("Only this learner."))
-@click.option("--again", is_flag=True, help=N_("Grade anew what is graded already."))
-@click.option("--seeds", default="", help=N_('Private seeds: "100-119,205" or a JSON file.'))
-@click.option("--private", default="", help=N_("Folder of private checks (*.py) and seeds (seeds.json)."))
+@click.option("--student", help=N_("Include only the student with this ID."))
+@click.option("--again", is_flag=True, help=N_("Regrade submissions that are already graded."))
+@click.option(
+    "--seeds", default="", help=N_('Extra seeds for hidden test cases, as ranges ("100-119,205") or a JSON file.')
+)
+@click.option("--private", default="", help=N_("Folder with your private checks (*.py) and seeds (seeds.json)."))
 @click.option("--unsafe-no-sandbox", is_flag=True, help=UNSAFE)
 @click.option("--jobs", "-j", type=click.IntRange(1), metavar="N", help=JOBS)
-@click.option("--cluster", metavar="ADDRESS", help=N_("Judge on the Dask cluster with this scheduler."))
-@click.option("--db", metavar="URL", help=N_("Keep the gradebook in this database from now on: postgresql://..."))
+@click.option("--cluster", metavar="ADDRESS", help=N_("Grade on a Dask cluster, using the scheduler at ADDRESS."))
+@click.option(
+    "--db",
+    metavar="URL",
+    help=N_("Move the gradebook to this database (such as postgresql://user@host/grades) and use it from now on."),
+)
 def grade(
     assignment: str,
     student: str | None,
@@ -295,12 +339,22 @@ def grade(
     from autograder.batch.run import Run
 
     if jobs and cluster:
-        raise CourseError(_("--jobs is for this machine. A cluster judges as many at a time as it has threads."))
+        raise CourseError(
+            _(
+                "--jobs can't be used with --cluster, which grades one submission per worker thread. "
+                "Remove one of the two options."
+            )
+        )
     options = {"seeds": seeds, "private_dir": private, "unsafe_no_sandbox": unsafe_no_sandbox or None}
     course = _alone(Course(options={"JudgeExecute": options}))
     course.released(assignment)
     if db and course.move_gradebook(db):
-        _echo(_("The gradebook is in {name} now, for all commands and the formgrader.", name=course.database))
+        _echo(
+            _(
+                "Moved the gradebook to {name}. All commands and Formgrader will use it from now on.",
+                name=course.database,
+            )
+        )
     course.register(assignment)
     students = course.collect(assignment)
     blocked = [s for s in course.renamed.blocked if student in (None, s)]
@@ -312,18 +366,30 @@ def grade(
     if not students:
         _tell_the_end(course, assignment, [], [*map(repr, blocked)])
         if student:
-            raise CourseError(_("{student} has handed in nothing for {name}.", student=student, name=assignment))
-        raise CourseError(_("Nothing is handed in for {name}: `faultlab submit {name}` does that.", name=assignment))
+            raise CourseError(
+                _(
+                    "{student} hasn't submitted {name}. Check the ID, or run `faultlab progress` to see who has.",
+                    student=student,
+                    name=assignment,
+                )
+            )
+        raise CourseError(
+            _(
+                "No submissions found for {name}. Submit your own with `faultlab submit {name}`, or add "
+                "students' work with `faultlab import`.",
+                name=assignment,
+            )
+        )
     run = Run(course, assignment, _echo, jobs, cluster)
     try:
         run.grade(students, again, whole_class=student is None)
     except KeyboardInterrupt:
-        raise CourseError(_("Interrupted. What is graded is kept, and the same command goes on from there.")) from None
+        raise CourseError(_("Interrupted. The grades so far are saved; run the same command to resume.")) from None
     _tell_the_end(course, assignment, sorted(run.done), sorted([*run.failed, *map(repr, blocked)]))
 
 
 def _tell_of_waiting() -> None:
-    _echo(_("Another `faultlab grade` is at work here: waiting for its end."), err=True)
+    _echo(_("Waiting for another faultlab command to finish with the gradebook..."), err=True)
 
 
 def _alone(course: Course) -> Course:
@@ -335,21 +401,39 @@ def _alone(course: Course) -> Course:
 def _tell_the_end(course: Course, assignment: str, students: list[str], failed: list[str]) -> None:
     """What was not looked at, whose pages have to be sent by hand, and whose could not be made."""
     if misplaced := course.misplaced():
-        text = N_("Not looked at, because it is not in <student>/<assignment>/: {names}.")
+        text = N_(
+            "Skipped misplaced files: {names}. To grade them, move them to grading/submitted/<student>/<assignment>/."
+        )
         _echo(_(text, names=", ".join(misplaced)), err=True)
     by_hand = [s for s in students if s not in failed and not course.came_by_exchange(assignment, s)]
     if by_hand:
         names = ", ".join(by_hand[:NAMES_SHOWN_MAX])
         if len(by_hand) > NAMES_SHOWN_MAX:
             names = _("{names} and {n} more", names=names, n=len(by_hand) - NAMES_SHOWN_MAX)
-        _echo(_("These did not come by the exchange, so send the page yourself: {names}.", names=names))
+        _echo(
+            _(
+                "Can't deliver feedback to students who didn't submit through nbgrader: {names}. Send them their "
+                "pages from grading/feedback/.",
+                names=names,
+            )
+        )
     if failed:
-        raise CourseError(_("Not finished: {names}. The reasons stand above.", names=", ".join(failed)))
+        raise CourseError(
+            _(
+                "Couldn't process the submissions from {names}. Fix the errors above and run the command again.",
+                names=", ".join(failed),
+            )
+        )
 
 
-@command(N_("Make the feedback pages anew, for instance after grading by hand, and release them."))
+@command(
+    N_(
+        "Regenerate and release feedback pages.\n\nRun this after manual grading so that students see their "
+        "updated scores and your comments."
+    )
+)
 @assignment_argument
-@click.option("--student", help=N_("Only this learner."))
+@click.option("--student", help=N_("Include only the student with this ID."))
 def feedback(assignment: str, student: str | None) -> None:
     from autograder.late import bring_up_to_date
 
@@ -359,8 +443,17 @@ def feedback(assignment: str, student: str | None) -> None:
     students = [s for s in course.graded_students(assignment) if student in (None, s)]
     if not students:
         if student:
-            raise CourseError(_("Nothing of {student} is graded for {name}.", student=student, name=assignment))
-        raise CourseError(_("Nothing is graded for {name}: `faultlab grade {name}` does that.", name=assignment))
+            raise CourseError(
+                _(
+                    "{student} has no graded submission for {name}. Check the ID, or run `faultlab "
+                    "grade {name}` first.",
+                    student=student,
+                    name=assignment,
+                )
+            )
+        raise CourseError(
+            _("No submissions for {name} have been graded yet. Run `faultlab grade {name}` first.", name=assignment)
+        )
     bring_up_to_date(course, assignment, students)
     failed = []
     for one in students:
@@ -374,16 +467,26 @@ def feedback(assignment: str, student: str | None) -> None:
     _tell_the_end(course, assignment, students, failed)
 
 
-@command(N_("Show who is late, set the due date, or give learners more time."))
+@command(N_("Set a due date, grant extensions, or list late submissions."))
 @assignment_argument
-@click.option("--due", metavar="TIME", help=N_('The due date: "2026-03-02 22:00 +0300". Without a zone it is UTC.'))
-@click.option("--extend", metavar="TIME", help=N_("More time for those named by --student: 3d, 1d12h, 90m, 0."))
-@click.option("--student", "students", multiple=True, help=N_("Who gets more time; may be repeated."))
+@click.option(
+    "--due",
+    metavar="TIME",
+    help=N_('Due date and time, such as "2026-03-02 22:00 +0300". The time zone defaults to UTC.'),
+)
+@click.option(
+    "--extend",
+    metavar="TIME",
+    help=N_("Length of the extension, such as 3d, 1d12h, or 90m; 0 removes it. Requires --student."),
+)
+@click.option(
+    "--student", "students", multiple=True, help=N_("ID of the student who gets the extension. Can be repeated.")
+)
 def deadline(assignment: str, due: str | None, extend: str | None, students: tuple[str, ...]) -> None:
     from autograder import late
 
     if (extend is None) == bool(students):
-        raise CourseError(_("--extend and --student go together."))
+        raise CourseError(_("--extend and --student must be used together, as in `--extend 3d --student ann`."))
     extension = None if extend is None else late.duration_in(extend)
     course = _alone(Course())
     course.register(assignment)
@@ -402,7 +505,12 @@ def deadline(assignment: str, due: str | None, extend: str | None, students: tup
         _echo(line)
 
 
-@command(N_("Make one page of the class: which check fails whom, known mistakes, similar work."))
+@command(
+    N_(
+        "Create an HTML overview of the class's results.\n\nThe page shows the score distribution, failed checks, "
+        "known mistakes, and similar submissions. It's saved in grading/overview/."
+    )
+)
 @assignment_argument
 def overview(assignment: str) -> None:
     from autograder.overview.page import write_overview
@@ -411,24 +519,29 @@ def overview(assignment: str) -> None:
     _echo(course.shown(write_overview(course, assignment)))
 
 
-@command(N_("Show the scores so far."))
-@click.option("--student", help=N_("Only this learner."))
+@command(N_("Show current scores and submission status."))
+@click.option("--student", help=N_("Include only the student with this ID."))
 def progress(student: str | None) -> None:
     from autograder.progress import summary
 
     _echo(summary(Course(), student))
 
 
-@command(N_("Write the grades as CSV, with a status that tells a missing grade from a zero."))
+@command(
+    N_(
+        "Export grades to a CSV file.\n\nPATH defaults to grades.csv, or to a file in grading/export/ if you pass "
+        "--for. Ungraded work is never exported as a zero."
+    )
+)
 @click.argument("path", required=False, type=click.Path(dir_okay=False, path_type=Path))
-@click.option("--block", is_flag=True, help=N_("The grade of the whole block instead: a row for each learner."))
+@click.option("--block", is_flag=True, help=N_("Export final course grades, one row per student."))
 @click.option(
     "--for",
     "target",
     type=click.Choice(["moodle", "canvas", "csv"], case_sensitive=False),
-    help=N_("A table for Moodle, Canvas or a spreadsheet. Without PATH it goes to grading/export/."),
+    help=N_("Format the file for Moodle, Canvas, or a spreadsheet (csv)."),
 )
-@click.option("--assignment", help=N_("Only this assignment."))
+@click.option("--assignment", help=N_("Include only this assignment."))
 def export(path: Path | None, block: bool, target: str | None, assignment: str | None) -> None:
     from autograder.lms.exporting import export_grades
 
@@ -439,11 +552,13 @@ def export(path: Path | None, block: bool, target: str | None, assignment: str |
         _echo(remark, err=True)
 
 
-@main.command("import", cls=TranslatedCommand, help=N_("Take in work from Moodle, Canvas, an archive or a folder."))
+@main.command(
+    "import", cls=TranslatedCommand, help=N_("Import submissions from Moodle, Canvas, an archive, or a folder.")
+)
 @click.argument("source", required=False, metavar="ARCHIVE|FOLDER|NOTEBOOK", type=click.Path(path_type=Path))
-@click.option("--roster", type=click.Path(path_type=Path), help=N_("The list of the class, as CSV."))
-@click.option("--assignment", help=N_("Only this assignment."))
-@click.option("--student", help=N_("All of it is the work of the learner with this id."))
+@click.option("--roster", type=click.Path(path_type=Path), help=N_("Class roster in CSV format."))
+@click.option("--assignment", help=N_("Include only this assignment."))
+@click.option("--student", help=N_("Import all the files as this student's work."))
 @_mended
 def import_(source: Path | None, roster: Path | None, assignment: str | None, student: str | None) -> None:
     from autograder.lms.importing import import_work

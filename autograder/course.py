@@ -40,7 +40,12 @@ class Course:
     def __init__(self, root: Path | None = None, options: dict[str, dict[str, Any]] | None = None) -> None:
         found = root or layout.find()
         if found is None:
-            raise CourseError(_("There is no course in this folder: `faultlab lab` lays it out and opens it."))
+            raise CourseError(
+                _(
+                    "No course found in this folder. Change to your course folder, or run `faultlab "
+                    "lab` to set one up here."
+                )
+            )
         self.root = Path(found)
         self.options = options or {}
         # By student, which of two versions `collect` took.
@@ -80,8 +85,12 @@ class Course:
         """The folder of the learner's version; CourseError if there is no such assignment."""
         folder = self.root / "exercises" / (language or default_language()) / assignment
         if not NAME.fullmatch(assignment) or not folder.is_dir():
-            known = ", ".join(self.assignments()) or _("none yet; `faultlab build` makes them")
-            raise CourseError(_("There is no assignment {name}. There are: {known}.", name=assignment, known=known))
+            if not (known := ", ".join(self.assignments())):
+                text = N_("Unknown assignment {name}. No assignments have been built yet; run `faultlab build` first.")
+                raise CourseError(_(text, name=assignment))
+            raise CourseError(
+                _("Unknown assignment {name}. Available assignments: {known}.", name=assignment, known=known)
+            )
         return folder
 
     def assignments(self) -> list[str]:
@@ -140,16 +149,31 @@ class Course:
                 found = next((one[0] for one in (named, inside) if len(one) == 1), found)
                 if not found.is_file() and inside:
                     names = ", ".join(p.name for p in inside)
-                    raise CourseError(_("{path}: which notebook? There are: {names}.", path=path, names=names))
+                    raise CourseError(
+                        _(
+                            "{path} contains more than one notebook. Specify one of these: {names}.",
+                            path=path,
+                            names=names,
+                        )
+                    )
             if not found.is_file():
-                raise CourseError(_("{path}: no such notebook.", path=path))
+                raise CourseError(_("No notebook found at {path}. Check the path and try again.", path=path))
             return found
         own = [submission.notebook_named(self.work / name, name) for name in self.assignments()]
         inside = [p for p in own if p is not None]
         if len(inside) == 1:
             return inside[0]
-        names = ", ".join(self.shown(p) for p in inside) or _("none; `faultlab fetch ASSIGNMENT` brings one")
-        raise CourseError(_("Name a notebook. In work/ there are: {names}.", names=names))
+        if not inside:
+            raise CourseError(
+                _(
+                    "No assignments found in work/. Run `faultlab fetch ASSIGNMENT` to get one, or pass the path to a "
+                    "notebook."
+                )
+            )
+        names = ", ".join(self.shown(p) for p in inside)
+        raise CourseError(
+            _("You've fetched more than one assignment. Specify one of these notebooks: {names}.", names=names)
+        )
 
     def submit(self, assignment: str, student: str | None = None, anyway: bool = False) -> list[str]:
         """Submit `work/<assignment>`; returns warnings. CourseError if it could not be graded."""
@@ -157,7 +181,13 @@ class Course:
         folder = self.work / assignment
         if not folder.is_dir():
             where = self.shown(folder)
-            raise CourseError(_("{path} is not there: `faultlab fetch {name}` brings it.", path=where, name=assignment))
+            raise CourseError(
+                _(
+                    "{path} doesn't exist. Run `faultlab fetch {name}` to get the assignment.",
+                    path=where,
+                    name=assignment,
+                )
+            )
         student = self._student(student)
         originals = submission.notebooks(released)
         findings = submission.beside(folder, {o.name for o in originals}, links=True).findings()
@@ -167,7 +197,7 @@ class Course:
             findings += found
             if bad and not anyway:
                 where = self.shown(path)
-                raise CourseError(_("{path} was not handed in. {why}", path=where, why=bad))
+                raise CourseError(_("Couldn't submit {path}. {why}", path=where, why=bad))
         self.release(assignment)
         with self._for(assignment, student):
             self._run(self.api.exchange.Submit)
@@ -187,11 +217,17 @@ class Course:
         from nbgrader.utils import get_username
 
         if student is not None and not NAME.fullmatch(student):
-            raise CourseError(_("{name!r}: a student id is made of letters, digits and . _ @ -", name=student))
+            raise CourseError(
+                _(
+                    "Invalid student ID {name!r}. Start with a letter or digit, and use only ASCII "
+                    "letters, digits, and the characters . _ @ -",
+                    name=student,
+                )
+            )
         try:
             return student or get_username()
         except KeyError as error:
-            raise CourseError(_("Your user has no name on this machine: give an id with --student.")) from error
+            raise CourseError(_("Can't determine your username. Pass your student ID with --student.")) from error
 
     def release(self, assignment: str, language: str | None = None) -> None:
         """Put the assignment into the exchange, from where JupyterLab's assignment list fetches it. What lies there as
@@ -237,7 +273,8 @@ class Course:
             except RuntimeError as error:
                 raise CourseError(
                     _(
-                        "{name}: cells were added or removed since submissions were graded. {why}",
+                        "Can't update {name} because cells were added or removed after grading began. Restore the "
+                        "assignment's original cells. Details: {why}",
                         name=assignment,
                         why=error,
                     )
@@ -330,7 +367,7 @@ class Course:
             if student in self.told:
                 yield self.told[student]
             if (path := unreadable(self.grading / "submitted" / student / assignment)).is_file():
-                text = N_("{student}: {path} is no time, so when this was handed in is not known.")
+                text = N_("{student}: {path} doesn't contain a valid timestamp, so the submission time is unknown.")
                 yield _(text, student=student, path=self.shown(path))
 
     def needs_feedback(self, assignment: str, student: str) -> bool:
@@ -403,14 +440,19 @@ class Course:
             if source != gradebook.address_in(self.grading):
                 if is_there:
                     return False
-                raise CourseError(_("nbgrader_config.py names the gradebook (db_url), so --db cannot move it."))
+                raise CourseError(
+                    _(
+                        "--db can't move the gradebook because nbgrader_config.py sets db_url. Remove "
+                        "that setting and try again."
+                    )
+                )
             # Even if it's there already: an interrupted move may have its last step left.
             database.move(source, source if is_there else target, self.grading, self.api.coursedir.course_id)
         except database.NotMoved as error:
             raise CourseError(str(error)) from error
         except DBAPIError as error:
             why = " ".join(str(error.orig).split())
-            raise CourseError(_("The gradebook was not moved: {why}", why=why)) from error
+            raise CourseError(_("Couldn't move the gradebook: {why}", why=why)) from error
         del self.api, self.config
         return not is_there
 
@@ -433,7 +475,10 @@ class Course:
         try:
             found = gradebook.read_gradebook(self.database, only)
         except gradebook.OlderGradebook as error:
-            text = N_("The gradebook is of another version of nbgrader: {path}. `nbgrader db upgrade` renews it.")
+            text = N_(
+                "The gradebook {path} was created by a different version of nbgrader. Run `nbgrader db "
+                "upgrade` to migrate it."
+            )
             raise CourseError(_(text, path=self.database)) from error
         except gradebook.Error as error:
             raise CourseError(causes.of(error, self.database)) from error
@@ -556,7 +601,7 @@ class Course:
                     why = causes.of(error, self.database)
                     self.api.log.exception("%s", make.__name__)
                 log = self.shown(self.log)
-                raise CourseError(_("{why} (more in {log})", why=why, log=log)) from error
+                raise CourseError(_("{why} (see {log} for details)", why=why, log=log)) from error
 
 
 @contextlib.contextmanager
@@ -584,8 +629,8 @@ def _examined(path: Path, original: Path, released: list[dict[str, Any]]) -> tup
 
     if not path.is_file():
         others = ", ".join(p.name for p in submission.notebooks(path.parent))
-        found = " " + _("There is: {names}.", names=others) if others else ""
-        return [], _("There is no such file.") + found
+        found = " " + _("Files found: {names}.", names=others) if others else ""
+        return [], _("The file doesn't exist. Check that you haven't moved or renamed it.") + found
     trusted = trusted_in(_read(original))
     examined = preflight.inspect(path, trusted, released)
     if not examined.ungradable and doctor.is_blank(examined, trusted):
@@ -593,9 +638,11 @@ def _examined(path: Path, original: Path, released: list[dict[str, Any]]) -> tup
         for other in submission.notebooks(path.parent):
             tried = doctor.examine(other.read_bytes(), trusted)
             if not tried.ungradable and not doctor.is_blank(tried, trusted):
-                text = N_("There are no answers in it. {other} has some: give it the name {name}.")
+                text = N_(
+                    "This notebook has no answers, but {other} does. Rename that file to {name} and submit again."
+                )
                 return [], _(text, other=other.name, name=original.name)
-    name = _("Your file is called {other}; it will be graded as {name}.", other=path.name, name=original.name)
+    name = _("Your notebook is named {other}, but it will be graded as {name}.", other=path.name, name=original.name)
     return [*([name] if path.name != original.name else []), *examined.findings], examined.ungradable
 
 

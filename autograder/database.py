@@ -67,7 +67,7 @@ def address(text: str) -> str:
         return str(url.render_as_string(hide_password=False))
     if url.drivername == "sqlite" and url.database not in (None, "", ":memory:"):
         return f"sqlite:///{Path(url.database).absolute()}"
-    raise NotMoved(_("--db takes postgresql://user@host/database or sqlite:///file."))
+    raise NotMoved(_("Invalid database URL for --db. Use postgresql://user@host/database or sqlite:///file."))
 
 
 def move(source: str, target: str, grading: Path, course_id: str) -> None:
@@ -84,7 +84,7 @@ def move(source: str, target: str, grading: Path, course_id: str) -> None:
         return
     with Gradebook(source, course_id) as old, _transaction(target) as new:
         if not _update_copy(old.db, new, grading, from_file=source == default_url):
-            raise NotMoved(_("That database has a gradebook already, and so has this course. Name an empty database."))
+            raise NotMoved(_("That database already contains a gradebook. Pass an empty database to --db."))
     if target == default_url:
         (grading / ADDRESS).unlink(missing_ok=True)
     else:
@@ -122,8 +122,8 @@ def _retire_file(current: str, grading: Path, course_id: str) -> None:
         (grading / MOVE_RECORD).unlink(missing_ok=True)
     if diverged:
         text = N_(
-            "The gradebook has moved, but both the old and the new one have been edited since then. The old one is "
-            "now {path}. Reenter the grades you added there, then run the command again."
+            "The old and new gradebooks were both edited after the move. The old one is saved as {path}. Reenter "
+            "any grades you added there, then run the command again."
         )
         raise NotMoved(_(text, path=kept))
 

@@ -74,12 +74,12 @@ def examine(
         raw = read(data)
         cells = list(cells_in(raw))
         if not cells:
-            raise Ungradable(_("The notebook has no cells. Submit the notebook in which you worked."))
+            raise Ungradable(_("The notebook has no cells. Submit the notebook that contains your answers."))
         findings: list[str] = []
         _recognise(cells, trusted, findings)
         if trusted and not any(c.is_assignment for c in cells):
             raise Ungradable(
-                _("The notebook holds none of this assignment's cells. Submit the notebook of this assignment.")
+                _("The notebook has none of this assignment's cells. Check that you're submitting the right file.")
             )
         findings += cell_copies.keep_disabled(cells, trusted, files or {})
         doubtful = _restore(cells, trusted, findings)
@@ -89,7 +89,9 @@ def examine(
     except Ungradable as error:
         return Examined(_notebook([_blank(t) for t in trusted], None), ungradable=str(error))
     except RecursionError:
-        reason = _("The file is nested too deeply to be a notebook. Submit the notebook in which you worked.")
+        reason = _(
+            "The file's JSON is nested too deeply to be a notebook. Submit the .ipynb file that contains your answers."
+        )
         return Examined(_notebook([_blank(t) for t in trusted], None), ungradable=reason)
     return Examined(
         _notebook(cells, language_of(raw)),
@@ -114,8 +116,8 @@ def is_blank(examined: Examined, trusted: list[Trusted]) -> bool:
 def too_large(size_bytes: int) -> str:
     """Why a notebook of this size is rejected."""
     text = N_(
-        "The file is {mb} MB, and the limit is {limit} MB. Clear the outputs (Edit > Clear Outputs of All Cells), "
-        "remove large images, save, and submit again."
+        "The file is {mb} MB, which exceeds the {limit} MB limit. Clear the outputs (Edit > Clear Outputs of All "
+        "Cells), remove large images, save, and submit again."
     )
     return _(text, mb=megabytes(size_bytes, BYTES_MAX), limit=BYTES_MAX // 1_000_000)
 
@@ -135,22 +137,26 @@ def read(data: bytes) -> Data:
         # Windows writes UTF-16 where a program's output goes into a file.
         raw = json.loads(data.decode(json.detect_encoding(data)))
     except UnicodeDecodeError as error:
-        raise Ungradable(_("The file is not text, so it is no notebook. Submit the .ipynb file itself.")) from error
+        raise Ungradable(_("This is a binary file, not a notebook. Submit the original .ipynb file.")) from error
     except ValueError as error:
         where = f"{error.lineno}:{error.colno}" if isinstance(error, json.JSONDecodeError) else "?"
         raise Ungradable(
             _(
-                "The file is damaged: from line and column {where} on it is no JSON. Open it in JupyterLab, save it, "
-                "and submit again.",
+                "The notebook is corrupted (invalid JSON at {where}). Save it again from JupyterLab or restore an "
+                "earlier copy, then resubmit.",
                 where=where,
             )
         ) from error
     if isinstance(raw, dict) and MISSING in raw:
         others = ", ".join(str(n)[:100] for n in raw[MISSING][:5]) if isinstance(raw[MISSING], list) else ""
-        found = " " + _("There is: {names}.", names=others) if others else ""
-        raise Ungradable(_("The notebook is not in the submission, or not under its name.") + found)
+        found = " " + _("Files found: {names}.", names=others) if others else ""
+        raise Ungradable(
+            _("The notebook is missing from the submission or was renamed. Submit it under its original name.") + found
+        )
     if not isinstance(raw, dict) or not isinstance(raw.get("cells", raw.get("worksheets")), list):
-        raise Ungradable(_("The file is JSON, but no notebook. Submit the .ipynb file in which you worked."))
+        raise Ungradable(
+            _("The file is valid JSON but isn't a notebook. Submit the .ipynb file that contains your answers.")
+        )
     return raw
 
 
@@ -240,7 +246,7 @@ def _recognise(cells: list[SubmittedCell], trusted: list[Trusted], findings: lis
         )
         if found is not None:
             found.is_assignment = cell
-            findings.append(_("The cell {id} had lost its metadata; it was recognised.", id=grade_id))
+            findings.append(_("Cell {id} lost its metadata, so the grader restored it.", id=grade_id))
     _recognise_renamed(cells, trusted, findings)
 
 
@@ -263,7 +269,9 @@ def _recognise_renamed(cells: list[SubmittedCell], trusted: list[Trusted], findi
         if lost and len(lost) == len(renamed):
             for cell, one in zip(lost, renamed, strict=True):
                 one.is_assignment = cell
-                findings.append(_("The id of the cell {id} had been changed; it was restored.", id=cell.grade_id))
+                findings.append(
+                    _("The ID of cell {id} was changed, so the grader restored the original.", id=cell.grade_id)
+                )
 
 
 # Restoring
@@ -286,15 +294,16 @@ def _restore(cells: list[SubmittedCell], trusted: list[Trusted], findings: list[
                 doubtful.append(one.grade_id)
                 findings.append(
                     _(
-                        "The cell for the written answer {id} is missing; a person will look for your answer.",
+                        "The cell for written answer {id} is missing. Your instructor will look for the answer "
+                        "elsewhere in the notebook.",
                         id=one.grade_id,
                     )
                 )
             else:
-                findings.append(_("The cell {id} was missing; it was put back.", id=one.grade_id))
+                findings.append(_("Cell {id} was missing, so the grader restored it.", id=one.grade_id))
         elif at is not None and one.is_test and any(_is_answer(c, before) for c in cells[at : place + 1]):
             cells.insert(place, cells.pop(at))
-            findings.append(_("The test {id} stood above what it tests; it was put in its place.", id=one.grade_id))
+            findings.append(_("Check {id} was above the code it tests, so the grader moved it back.", id=one.grade_id))
     return doubtful
 
 
@@ -305,15 +314,17 @@ def _is_answer(cell: SubmittedCell, grade_ids: list[str]) -> bool:
 
 def _restore_one(cell: SubmittedCell, true: Trusted, findings: list[str]) -> None:
     if cell.type != true.cell_type:
-        findings.append(_("The type of the cell {id} had been changed; it was restored.", id=true.grade_id))
+        findings.append(_("The type of cell {id} was changed, so the grader restored the original.", id=true.grade_id))
         cell.type = true.cell_type
     if true.locked and cell.source != true.source:
         if cell.source.strip() != true.source.strip():
-            findings.append(_("The text of the cell {id} had been changed; the original counts.", id=true.grade_id))
+            findings.append(_("Read-only cell {id} was edited, so the grader restored the original.", id=true.grade_id))
         cell.source = true.source
     claimed = cell.about.get("points")
     if true.points is not None and claimed is not None and claimed != true.points:
-        findings.append(_("The points of the cell {id} had been changed; they were restored.", id=true.grade_id))
+        findings.append(
+            _("The point value of cell {id} was changed, so the grader restored the original.", id=true.grade_id)
+        )
 
 
 def _blank(cell: Trusted) -> SubmittedCell:

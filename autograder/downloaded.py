@@ -26,20 +26,20 @@ def take_in(course: Course, path: Path) -> tuple[str, Path | None]:
 
     CourseError if it answers no assignment, or cannot be graded."""
     if not path.is_file():
-        raise CourseError(_("{path}: no such notebook.", path=path))
+        raise CourseError(_("No notebook found at {path}. Check the path and try again.", path=path))
     try:
         data = path.read_bytes()
         marks = doctor.marks(doctor.read(data))
     except (doctor.Ungradable, OSError, RecursionError) as error:
-        raise CourseError(_("{path} was not handed in. {why}", path=path, why=error)) from error
+        raise CourseError(_("Couldn't submit {path}. {why}", path=path, why=error)) from error
     cells = {name: trusted_in(course.released_notebook(name)) for name in course.assignments()}
     shared = {name: doctor.shared_cells(marks, found) for name, found in cells.items()}
     name = max(shared, key=lambda one: (shared[one], path.stem.startswith(one)), default="")
     if not shared.get(name):
-        why = _("It belongs to no assignment. There are: {known}.", known=", ".join(cells))
-        raise CourseError(_("{path} was not handed in. {why}", path=path, why=why))
+        why = _("This notebook doesn't match any assignment. Available assignments: {known}.", known=", ".join(cells))
+        raise CourseError(_("Couldn't submit {path}. {why}", path=path, why=why))
     if reason := doctor.examine(data, cells[name]).ungradable:
-        raise CourseError(_("{path} was not handed in. {why}", path=path, why=reason))
+        raise CourseError(_("Couldn't submit {path}. {why}", path=path, why=reason))
     target = course.work / name / f"{name}.ipynb"
     if path.resolve().parent == target.parent.resolve() or (target.is_file() and target.read_bytes() == data):
         return name, None

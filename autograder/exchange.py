@@ -62,7 +62,10 @@ class Submit(ExchangeSubmit):
         files = [p for p in submission.entries(folder, links=True) if p.is_file() and os.access(p, os.R_OK)]
         size, limit = sum(p.stat().st_size for p in files), 1000 * self.coursedir.max_dir_size
         if size > limit:
-            text = N_("{path} has {mb} MB, and at most {limit} MB can be handed in. Move what is not needed out of it.")
+            text = N_(
+                "{path} is {mb} MB, but submissions are limited to {limit} MB. Remove any files you don't "
+                "need and submit again."
+            )
             raise ExchangeError(_(text, path=src, mb=size // 1_000_000, limit=limit // 1_000_000))
         with atomic_folder(dest) as temporary:
             temporary.mkdir()
@@ -160,13 +163,17 @@ class Collect(ExchangeCollect):
         here_s = _seconds(here) if is_told else handed_in.handed_in_s(folder)
         student, place = record["username"], folder.parents[2] / REPLACED / folder.parent.name
         if here_s > _seconds(record["latest"].time):
-            text = N_("{student}: what lies in {path} is newer than what came by the exchange, and counts.")
+            text = N_(
+                "{student}: grading the files in {path}, which are newer than the version submitted through nbgrader."
+            )
             self._tell(student, _(text, student=student, path=folder))
             return False
         kept = place / f"{folder.name}-{datetime.datetime.now():%F-%H%M%S}"
         kept.parent.mkdir(parents=True, exist_ok=True)
         folder.rename(kept)
-        text = N_("{student}: what came by the exchange is newer, and counts. The other work was put away: {path}.")
+        text = N_(
+            "{student}: grading the newer version submitted through nbgrader. The older files were moved to {path}."
+        )
         self._tell(student, _(text, student=student, path=kept))
         return True
 
@@ -212,7 +219,9 @@ class ReleaseFeedback(ExchangeReleaseFeedback):
                 self.src_path = glob.escape(str(folder))
                 super().copy_files()
             else:
-                self.log.warning("%s did not hand in by the exchange, which has no way back: send %s", student, folder)
+                self.log.warning(
+                    "%s didn't submit through the exchange, so send their feedback yourself: %s", student, folder
+                )
             if student not in course.student_id_exclude.split(","):
                 self._release_to_resubmissions(student, folder, sent[key(student)])
 

@@ -15,7 +15,7 @@ from nbgrader.preprocessors import GetGrades
 from autograder.markdown_html import markdown_to_html
 from autograder.recording import NO_RESPONSE, entries
 from autograder.tasks import tasks_in
-from faultlab.i18n import LANGUAGES, _, language, number, speaking
+from faultlab.i18n import LANGUAGES, _, language, ngettext, number, speaking
 
 TEMPLATES = Path(__file__).parent / "templates"
 
@@ -94,7 +94,13 @@ class FeedbackExporter(HTMLExporter):
         spoken = nb.metadata.get("faultlab", {}).get("language")
         with speaking(spoken if spoken in LANGUAGES else None):
             resources = self._init_resources(resources or {})
-            resources["faultlab"] = {"say": _, "number": number, "language": language(), "summary": summary}
+            resources["faultlab"] = {
+                "say": _,
+                "ngettext": ngettext,
+                "number": number,
+                "language": language(),
+                "summary": summary,
+            }
             self.environment.bytecode_cache = _Compiled()
             self.register_filter("highlight_code", lambda source, metadata=None: _highlighted(source))
             self.register_filter("markdown2html", markdown_to_html)

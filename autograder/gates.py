@@ -136,7 +136,9 @@ def _task(assignment: str, name: str, cells: list[Any]) -> Task:
         elif about.get("solution") and f"{about['grade_id']}-".startswith(f"{name}-"):
             solutions.append(cell.source)
     if not solutions or not objects:
-        raise GateError(f"{assignment}/{name}: solutions/{assignment}.md has no solution cell or no test cell for it")
+        raise GateError(
+            f"{assignment}/{name}: solutions/{assignment}.md needs both a solution cell and a test cell for it"
+        )
     return Task(assignment, name, "\n\n".join(solutions) + "\n", objects)
 
 
@@ -157,7 +159,7 @@ def _wrong(task: Task, path: Path) -> Candidate:
     where = f"wrong/{task.title}/{path.name}"
     tree = ast.parse(text, where)
     if not ast.get_docstring(tree):
-        raise GateError(f"{where}: the docstring that names the misconception is missing")
+        raise GateError(f"{where}: add a docstring that describes the mistake")
     values = {}
     for node in tree.body:
         if isinstance(node, ast.Assign) and isinstance(node.targets[0], ast.Name):
@@ -166,14 +168,14 @@ def _wrong(task: Task, path: Path) -> Candidate:
                 values[name] = ast.literal_eval(node.value)
     meant = values.get("CHECK")
     if meant != EVERY and meant not in task.objects:
-        raise GateError(f"{where}: CHECK is {meant!r}, which is no check of {task.title}")
+        raise GateError(f"{where}: CHECK is {meant!r}, but {task.title} has no such check")
     if "REPLACE" not in values:
         return Candidate(path.stem, text, meant)
     changed = task.reference
     if "OF" in values:
         shape = path.parents[3] / "right" / task.assignment / task.name / f"{values['OF']}.py"
         if not shape.is_file():
-            raise GateError(f"{where}: OF is {values['OF']!r}, which is no file of right/{task.title}")
+            raise GateError(f"{where}: OF is {values['OF']!r}, but right/{task.title} has no such file")
         changed = shape.read_text(encoding="utf-8")
     return Candidate(path.stem, substitute(changed, values["REPLACE"], where), meant)
 
@@ -182,7 +184,7 @@ def substitute(text: str, pairs: Iterable[tuple[str, str]], where: str) -> str:
     """`text` with every `old` replaced by its `new`; GateError unless `old` stands in it exactly once."""
     for old, new in pairs:
         if text.count(old) != 1:
-            raise GateError(f"{where}: what it changes has {old!r} {text.count(old)} times, not once")
+            raise GateError(f"{where}: expected exactly one match for {old!r}, but found {text.count(old)}")
         text = text.replace(old, new)
     return text
 
@@ -204,7 +206,7 @@ def submission(candidate: Candidate) -> dict[str, Any]:
             wanted += [full for part in fromlist or () if find_spec(full := f"faultlab.{part}")]
         for module in wanted:
             if module.partition(".")[0] in ("faultlab", "autograder") and not available(module):
-                raise ModuleNotFoundError(f"{module} is not there while a submission is graded", name=module)
+                raise ModuleNotFoundError(f"{module} isn't available during grading", name=module)
         return builtins.__import__(name, globals, locals, fromlist, level)
 
     names = {"__name__": "__main__", "__builtins__": {**vars(builtins), "__import__": guarded}}
@@ -214,7 +216,7 @@ def submission(candidate: Candidate) -> dict[str, Any]:
         if not candidate.meant or available(error.name or ""):
             raise GateError(f"{candidate.name}: {error}") from error
     except Exception as error:
-        raise GateError(f"{candidate.name}: does not run: {type(error).__name__}: {error}") from error
+        raise GateError(f"{candidate.name}: failed to run: {type(error).__name__}: {error}") from error
     return names
 
 
@@ -314,11 +316,11 @@ def report(task: Task, results: list[Result], seeds: int, seconds: float) -> Ite
         row = f"  {r.candidate.name:{name_chars}}  {r.candidate.meant or 'right':{check_chars}}  "
         yield row + (_of_right(r) if not r.candidate.meant else _of_wrong(r, len(task.objects), seeds))
     yield from (f"  ! {r.candidate.name}: {line}" for r in results for line in (*r.alarms, *r.flakes, *r.broken))
-    yield from (f"  ! no wrong implementation is meant for {name}" for name in unguarded(task, wrong))
+    yield from (f"  ! no mutant targets {name}" for name in unguarded(task, wrong))
     single = [r for r in wrong if r.candidate.meant != EVERY]
-    yield f"  kill rate     {_rate(sum(r.killed for r in wrong), len(wrong), 'wrong ones')}"
-    yield f"  false alarms  {_rate(sum(len(r.alarms) for r in right), sum(r.plays for r in right), 'plays')}"
-    yield f"  flakes        {_rate(sum(len(r.flakes) for r in results), sum(r.plays for r in results), 'plays')}"
+    yield f"  kill rate     {_rate(sum(r.killed for r in wrong), len(wrong), 'mutants')}"
+    yield f"  false alarms  {_rate(sum(len(r.alarms) for r in right), sum(r.plays for r in right), 'runs')}"
+    yield f"  flakes        {_rate(sum(len(r.flakes) for r in results), sum(r.plays for r in results), 'runs')}"
     if any(r.found_by is not None for r in wrong):
         average = sum(len(r.also_fails) for r in single) / max(1, len(single))
         yield f"  collateral    {average:.1f} other checks on average"
@@ -333,15 +335,15 @@ def _of_wrong(r: Result, checks: int, seeds: int) -> str:
     word = "killed" if r.killed else "MISSED"
     if r.found_by is None:
         where = f" ({r.fell_at.partition(', ')[2]})" if r.fell_at else ""
-        return f"{word}  {'after' if r.killed else 'lives for'} {r.seconds:6.2f} s{where}"
+        return f"{word}  {'after' if r.killed else 'survived'} {r.seconds:6.2f} s{where}"
     plays = seeds * (checks if r.candidate.meant == EVERY else 1)
     names = ", ".join(name.partition(".")[2] for name in r.also_fails)
     also = f"; also fails {len(r.also_fails)}: {names}" if r.also_fails else ""
-    return f"{word}  by {plays and r.found_by / plays:4.0%} of the plays{also}"
+    return f"{word}  by {plays and r.found_by / plays:4.0%} of the runs{also}"
 
 
 def _of_right(r: Result) -> str:
-    return f"{len(r.alarms)} false alarms in {r.plays} plays, {r.seconds:.1f} s"
+    return f"false alarms: {len(r.alarms)} of {r.plays} runs, {r.seconds:.1f} s"
 
 
 def _rate(found: int, of: int, what: str) -> str:
@@ -349,7 +351,7 @@ def _rate(found: int, of: int, what: str) -> str:
 
 
 def unguarded(task: Task, wrong: Iterable[Result]) -> list[str]:
-    """Checks that no wrong implementation is meant for."""
+    """Checks that no mutant targets."""
     meant = {r.candidate.meant for r in wrong}
     return [name for name in task.objects if name not in meant]
 
@@ -374,21 +376,26 @@ def run(root: Path = ROOT, seeds: int = 20, only: str = "*", jobs: int = 1, thor
         begun = time.monotonic()
         results = examine_all(task, chosen, seeds, jobs, thorough)
         for line in report(task, results, seeds, time.monotonic() - begun):
-            if whole or "no wrong implementation" not in line:
+            if whole or "no mutant targets" not in line:
                 print(line, flush=True)
         wrong = [r for r in results if r.candidate.meant]
         fine = fine and not any(r.missed for r in results) and not (whole and unguarded(task, wrong))
     if not matched:
-        raise GateError(f"nothing matches {only!r}")
+        raise GateError(f"No task or implementation matches {only!r}. Check the --only pattern.")
     return fine
 
 
 def main(arguments: list[str] | None = None) -> int:
-    parser = argparse.ArgumentParser(prog="python -m autograder.gates", description="Hold the checks to known answers.")
-    parser.add_argument("--seeds", type=int, default=20, help="hidden schedules per check (default: 20)")
-    parser.add_argument("--only", default="*", help="tasks or implementations whose name matches, such as 'breaker'")
-    parser.add_argument("--jobs", type=int, default=os.cpu_count() or 1, help="processes (default: one per processor)")
-    parser.add_argument("--thorough", action="store_true", help="do not stop a wrong one at its first failure")
+    parser = argparse.ArgumentParser(
+        prog="python -m autograder.gates",
+        description="Test the checks: they must fail every mutant and pass every correct solution.",
+    )
+    parser.add_argument("--seeds", type=int, default=20, help="hidden test cases per check (default: 20)")
+    parser.add_argument("--only", default="*", help="run only matching tasks or implementations, such as 'breaker'")
+    parser.add_argument(
+        "--jobs", type=int, default=os.cpu_count() or 1, help="number of parallel processes (default: one per CPU core)"
+    )
+    parser.add_argument("--thorough", action="store_true", help="keep testing a mutant after its first failure")
     options = parser.parse_args(arguments)
     show_everything()
     try:

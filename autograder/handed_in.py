@@ -67,7 +67,7 @@ def time_in(text: str) -> datetime.datetime:
     def zone(name: str | None, offset_s: int | None) -> datetime.tzinfo | int:
         found = offset_s if offset_s is not None else tz.gettz(name)
         if found is None:
-            raise ValueError(f"{name}: no such time zone")
+            raise ValueError(f"unknown time zone {name}")
         return found
 
     when = parser.parse(text, dayfirst=bool(DAY_FIRST.match(text)), tzinfos=zone)

@@ -54,8 +54,8 @@ def embed(cells: list[SubmittedCell], files: Mapping[str, bytes]) -> list[str]:
     """Rewrite the learner's Markdown cells in place. Returns a finding for each cell with an image we can't show."""
     embedder = _Embedder(files)
     text = N_(
-        "Graders won't see an image in cell {n}: it's missing, larger than {mb} MB, or not a PNG, JPEG, GIF, WebP, "
-        "BMP, AVIF, or SVG."
+        "Your instructor won't see an image in cell {n}. Make sure it's included, no larger than {mb} MB, and in "
+        "PNG, JPEG, GIF, WebP, BMP, AVIF, or SVG format."
     )
     findings = []
     for cell in cells:

@@ -138,11 +138,15 @@ def restore(cells: list[SubmittedCell], versions: Sequence[Data], language: str 
             edited.append(cell.number)
     if is_outdated:
         result.findings.append(
-            _("This notebook is from another version of the assignment. Graders see the current text.")
+            _(
+                "This notebook is from a different version of the assignment. Your instructor will see the current "
+                "instructions."
+            )
         )
     if edited:
         text = N_(
-            "The assignment's text was edited (cells: {numbers}). Graders see the original, with the edits quoted."
+            "The instructions were edited (cells: {numbers}). Your instructor will see the original text, with your "
+            "edits quoted separately."
         )
         result.findings.append(_(text, numbers=", ".join(map(str, edited[:10]))))
     result.cells = list(_merge(cells, positions, notes, release))
@@ -214,8 +218,8 @@ def _find_misplaced(cells: list[SubmittedCell], release: Release, result: Restor
         if is_blank and cell.number:
             result.misplaced.append(original.grade_id)
             text = N_(
-                "Written answer `{id}` (cell {cell}) is blank, but cell {other} has text that may be the answer. "
-                "It will be graded manually."
+                "Written answer `{id}` (cell {cell}) is blank, but cell {other} may contain your answer. Your "
+                "instructor will review it."
             )
             other = max(texts, key=lambda number: len(texts[number]))
             result.findings.append(_(text, id=original.grade_id, cell=cell.number, other=other))
@@ -223,7 +227,7 @@ def _find_misplaced(cells: list[SubmittedCell], release: Release, result: Restor
 
 def quoted(markdown: str) -> str:
     """The learner's text as a labeled block quote. Every line is prefixed, so nothing in it can end the quote."""
-    label = _("From the submission, not the assignment:")
+    label = _("Student's text (not part of the assignment):")
     lines = [f"**{label}**", "", *markdown.splitlines()]
     return "\n".join(f"> {line}" for line in lines)
 

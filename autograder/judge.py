@@ -36,7 +36,7 @@ from faultlab.checks.judging import GRADER_ERROR, RIGHT, WRONG, Verdict
 from faultlab.checks.judging.cell import NotATest, parse_test
 from faultlab.checks.judging.story import Event, Story
 from faultlab.checks.judging.subject import Ref, Subject, SubjectLost, named
-from faultlab.i18n import _
+from faultlab.i18n import _, ngettext
 from faultlab.sim.host import Outcome, Step
 
 EVENTS_KEPT_MAX = 300
@@ -136,17 +136,17 @@ class GuardedChannel:
     def receive(self, timeout_s: float) -> dict[str, Any] | None:
         left = self._until - time.monotonic()
         if left <= 0:
-            raise SubjectLost(_("the time for this check is over"), timed_out=True)
+            raise SubjectLost(_("the check timed out"), timed_out=True)
         message = self._worker.receive(max(0.0, min(timeout_s, left)))
         if message is None:
             return None
         if not _well_formed(message):
-            raise SubjectLost(_("its process answers with something that is no answer"))
+            raise SubjectLost(_("its process sent an invalid response"))
         self._left -= 1 + len(message.get("scripted", ()))
         if self._left < 0:
-            raise SubjectLost(_("it calls back without end"))
+            raise SubjectLost(_("it made too many callback calls"))
         if self._worker.received_bytes > self._bytes_max:
-            raise SubjectLost(_("its answers are more than can be looked at"))
+            raise SubjectLost(_("it returned too much data"))
         return message
 
 
@@ -221,7 +221,7 @@ class _Stage:
         """Run the cell at `position`. Of one that takes the worker with it the statements that do not are kept."""
         self.sources[position] = source
         if self.left_s <= 0:
-            reason = self.judgement.skipped[position] = _("the time for a submission was over")
+            reason = self.judgement.skipped[position] = _("the submission ran out of time")
             return CellRun(lost=reason)
         run = self._attempt(position, source)
         parts = statements(source) if run.lost else []
@@ -253,7 +253,7 @@ class _Stage:
         """The running worker; a new one replays the cells so far."""
         while self._worker is None:
             if self._started > self.limits.restarts_max:
-                raise SubjectLost(_("its process ended again and again"))
+                raise SubjectLost(_("its process kept crashing"))
             self._worker = self._start()
             self.judgement.restarts = self._started
             self._started += 1
@@ -340,7 +340,11 @@ def _give_up(cells: Iterable[Cell], judgement: Judgement, error: Exception) -> N
 
 def grader_error(name: str, what: str, title: str = "") -> Verdict:
     """The verdict on a cell that we failed to judge."""
-    message = _("The grader failed ({what}). This costs you nothing: a person will grade this cell.", what=what)
+    message = _(
+        "The grader failed ({what}). You won't lose points for this error; your instructor will grade the "
+        "cell manually.",
+        what=what,
+    )
     return Verdict(name, GRADER_ERROR, message=message, title=title)
 
 
@@ -369,16 +373,17 @@ def _with_reason(verdict: Verdict, objects: list[str], stage: _Stage) -> Verdict
     position = missing_names.failed_cell(name, failures, stage.sources)
     if position is not None:
         what = failures[position]
-        reason = _("A cell above did not run to its end: {what}.", what=what.rstrip("."))
+        reason = _("An earlier cell failed: {what}.", what=what.rstrip("."))
         line = stage.sources[position].strip().partition("\n")[0].strip()[:FIRST_LINE_CHARS_MAX]
-        reason += " " + _("Look at code cell {number}, which starts with `{line}`.", number=position + 1, line=line)
+        reason += " " + _("See code cell {number}, which starts with `{line}`.", number=position + 1, line=line)
         if what.startswith(("SyntaxError", "IndentationError")):
-            reason += " " + _("This is Python {version}.", version=platform.python_version())
+            reason += " " + _("The grader runs Python {version}.", version=platform.python_version())
         elif what.startswith("ModuleNotFoundError"):
-            reason += " " + _("You can import the course's libraries, and what lies beside the notebook.")
+            reason += " " + _("You can import only the course's libraries and modules in the notebook's folder.")
         verdict = replace(verdict, status=WRONG if missing else verdict.status, message=f"{verdict.message} {reason}")
     if verdict.status == WRONG and missing_names.is_of_newer_python(verdict.message, stage.python):
-        why = f"{verdict.message} The notebook is of Python {stage.python}, this is {platform.python_version()}"
+        ours = platform.python_version()
+        why = f"{verdict.message} The notebook uses Python {stage.python}, but the grader runs {ours}"
         return grader_error(verdict.check, why, verdict.title)
     return verdict
 
@@ -425,8 +430,8 @@ def _steps(subject: Subject, target: Ref, steps: Sequence[Step]) -> list[Outcome
 
 def _not_judged(submission_s: float) -> str:
     return _(
-        "Not judged: the time for a submission ({seconds} s) was over before this check. "
-        "What takes so long is shown above.",
+        "This check was skipped because the submission exceeded its {seconds} s time limit. Look for slow code in "
+        "the results above.",
         seconds=f"{submission_s:g}",
     )
 
@@ -436,7 +441,8 @@ def bounded(verdict: Verdict) -> Verdict:
     events = verdict.story.events
     if len(events) > EVENTS_KEPT_MAX:
         left_out = len(events) - EVENTS_KEPT_MAX
-        note = Event(events[left_out].at_s, 0, "note", _("{n} events before this one are not kept", n=left_out))
+        text = ngettext("{n} earlier event omitted", "{n} earlier events omitted", left_out)
+        note = Event(events[left_out].at_s, 0, "note", text)
         events = [note, *events[left_out:]]
     return replace(
         verdict,

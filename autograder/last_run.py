@@ -22,14 +22,16 @@ class LastRun(NamedTuple):
 
 
 def last_run(notebook: Path) -> LastRun | None:
-    """The tests of a saved notebook, and how many of them were right; None if it cannot be read or has none."""
+    """The tests of a saved notebook, and how many of them were right; None if it's unreadable or none was run."""
     try:
         raw = doctor.read(notebook.read_bytes())
     except (OSError, doctor.Ungradable, RecursionError):
         return None
     cells = raw.get("cells")
     tests = [cell for cell in cells if _is_test(cell)] if isinstance(cells, list) else []
-    return LastRun(sum(_is_right(cell) for cell in tests), len(tests)) if tests else None
+    if not any(cell.get("execution_count") or cell.get("outputs") for cell in tests):
+        return None
+    return LastRun(sum(_is_right(cell) for cell in tests), len(tests))
 
 
 def _is_test(cell: Any) -> bool:

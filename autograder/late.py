@@ -21,7 +21,7 @@ from autograder.course import Course, CourseError
 from autograder.progress import Row, aligned, score_of, span
 from autograder.recording import write_whole
 from autograder.student_ids import Spellings
-from faultlab.i18n import N_, _
+from faultlab.i18n import N_, _, ngettext
 
 UNITS = {"w": "weeks", "d": "days", "h": "hours", "m": "minutes"}
 PART = re.compile(r"\s*(\d{1,4})\s*([wdhm])\s*")
@@ -69,7 +69,12 @@ def _take_over_time(course: Course, assignment: str, entry: Any) -> None:
 def duration_in(text: str) -> datetime.timedelta:
     """ "3d", "1d 12h", "90m"; "0" is none."""
     if text != "0" and (not text or PART.sub("", text)):
-        raise CourseError(_("{text!r} is no length of time. Write 1w, 3d, 1d12h or 90m; 0 takes it back.", text=text))
+        raise CourseError(
+            _(
+                "Invalid duration {text!r}. Use a value like 1w, 3d, 1d12h, or 90m, or 0 to remove the extension.",
+                text=text,
+            )
+        )
     return sum((datetime.timedelta(**{UNITS[unit]: int(n)}) for n, unit in PART.findall(text)), datetime.timedelta())
 
 
@@ -79,7 +84,12 @@ def set_due(course: Course, assignment: str, text: str) -> None:
             raise ValueError(text)
         due = handed_in.time_in(text)
     except (ValueError, OverflowError) as error:
-        raise CourseError(_('{text!r} is no due date. Write it like "2026-03-02 22:00 +0300".', text=text)) from error
+        raise CourseError(
+            _(
+                'Invalid due date {text!r}. Include both the date and the time, as in "2026-03-02 22:00 +0300".',
+                text=text,
+            )
+        ) from error
     with course.api.gradebook as gradebook:
         gradebook.update_or_create_assignment(assignment, duedate=due)
 
@@ -88,11 +98,13 @@ def extend(course: Course, assignment: str, students: Iterable[str], extension: 
     """Give more time, also to those who have handed in nothing yet."""
     known = {row["student_id"] for row in course.rows()}
     if unknown := sorted(set(students) - known):
-        text = N_("The course does not know {student}. `nbgrader db student add {student}` adds a learner.")
+        text = N_(
+            "Unknown student {student}. Check the ID, or add the student with `nbgrader db student add {student}`."
+        )
         raise CourseError(_(text, student=unknown[0]))
     with course.api.gradebook as gradebook:
         if gradebook.find_assignment(assignment).duedate is None:
-            raise CourseError(_("{name} has no due date: --due gives it one.", name=assignment))
+            raise CourseError(_("{name} has no due date. Set one with --due.", name=assignment))
         for student in students:
             gradebook.update_or_create_student(student)
             gradebook.update_or_create_submission(assignment, student, extension=extension or None)
@@ -103,9 +115,9 @@ def lines(course: Course, assignment: str) -> Iterator[str]:
     with course.api.gradebook as gradebook:
         due = gradebook.find_assignment(assignment).duedate
     if due is None:
-        yield _("{name} has no due date: --due gives it one.", name=assignment)
+        yield _("{name} has no due date. Set one with --due.", name=assignment)
         return
-    yield _("{name} is due on {when} UTC.", name=assignment, when=f"{due:%F %H:%M}")
+    yield _("{name} is due {when} UTC.", name=assignment, when=f"{due:%F %H:%M}")
     rows = [row for row in course.rows() if row["assignment"] == assignment]
     table = [
         (
@@ -118,12 +130,16 @@ def lines(course: Course, assignment: str) -> Iterator[str]:
         if row["late"] or row["extension"]
     ]
     if table:
-        yield aligned([(_("learner"), _("handed in (UTC)"), _("extension"), _("points")), *table], "<<<<")
+        yield aligned([(_("Student"), _("Submitted (UTC)"), _("Extension"), _("Points")), *table], "<<<<")
     else:
-        yield _("No graded work is late, and nobody has an extension.")
+        yield _("No graded submissions are late, and no extensions have been granted.")
     yield from replaced_on_time(course, assignment, rows)
     if timeless := sum(row["score"] is not None and not row["timestamp"] for row in rows):
-        yield _("Graded work without a time of handing in, which is never late: {n}.", n=timeless)
+        yield ngettext(
+            "{n} graded submission has no timestamp, so it counts as on time.",
+            "{n} graded submissions have no timestamp, so they count as on time.",
+            timeless,
+        )
 
 
 def replaced_on_time(course: Course, assignment: str, rows: Sequence[Row]) -> Iterator[str]:
@@ -134,8 +150,8 @@ def replaced_on_time(course: Course, assignment: str, rows: Sequence[Row]) -> It
     inbound = Path(course.config.Exchange.root, course.api.coursedir.course_id, "inbound")
     sent = versions.by_student(versions.in_exchange(inbound, assignment), Spellings(r["student_id"] for r in rows))
     text = N_(
-        "{student}: this late submission replaced an on-time one from {when} UTC, which is kept in {path}. "
-        "To waive the late penalty, run `faultlab deadline` with --extend."
+        "{student}: a late submission replaced the on-time one from {when} UTC, which is saved in {path}. To waive "
+        "the late penalty, run `faultlab deadline` with --extend."
     )
     for row in late:
         student = row["student_id"]
@@ -160,7 +176,7 @@ def submission_warning(course: Course, assignment: str, student: str | None) -> 
     text = N_("The deadline was {due} UTC. This submission is {time} late and may lose points.")
     warning = _(text, due=due, time=span(first.time - deadline))
     if sent[0].time <= deadline and not course.config.ExchangeCollect.get("before_duedate"):
-        warning += " " + _("It replaces your on-time submission. To undo that, submit the earlier version again.")
+        warning += " " + _("This replaces your on-time submission. To undo that, submit the earlier version again.")
     return warning
 
 

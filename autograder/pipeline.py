@@ -192,10 +192,10 @@ class SubmissionExporter(NotebookExporter):
             graded = Path(course.format_path(course.autograded_directory, student, course.assignment_id))
             if is_complete(graded, expected):
                 if has_changed(Path(folder), graded, expected):
-                    converter.log.warning("%s is of other files than those in %s; it is graded anew", graded, folder)
+                    converter.log.warning("%s doesn't match the files in %s; regrading", graded, folder)
                     shutil.rmtree(graded)
             elif graded.exists() and not _is_being_graded(graded):
-                converter.log.warning("%s is half made by a run that was interrupted; it is graded anew", graded)
+                converter.log.warning("%s was left incomplete by an interrupted run; regrading", graded)
                 shutil.rmtree(graded)
 
     def from_filename(
@@ -240,7 +240,7 @@ def _other_name(path: Path, data: bytes) -> list[str]:
     for other in submission.notebooks(path.parent):
         if other != path and other.stat().st_size == len(data) and other.read_bytes() == data:
             called = submission.readable(other.name)
-            return [_("Your file was called {other}; it was graded as {name}.", other=called, name=path.name)]
+            return [_("Your notebook was named {other}, but it was graded as {name}.", other=called, name=path.name)]
     return []
 
 
@@ -274,21 +274,23 @@ class JudgeExecute(NbGraderPreprocessor):
 
     unsafe_no_sandbox = Bool(
         False,
-        help="Run submitted code without a sandbox where none works: it can then read and change your files, "
-        "the gradebook included, and use the network.",
+        help="Grade without a sandbox if none is available. Submitted code can then use the network and read or "
+        "modify your files, including the gradebook.",
     ).tag(config=True)
-    sandbox = Unicode("", help='"bubblewrap" or "landlock"; empty: the best one that works here.').tag(config=True)
+    sandbox = Unicode("", help='"bubblewrap" or "landlock"; leave empty to use the best one available.').tag(
+        config=True
+    )
     private_dir = Unicode("", help="Folder of private checks (*.py) and private seeds (seeds.json).").tag(config=True)
     seeds = Unicode("", help='Private seeds: "100-119,205", or a JSON file {"<check or *>": [numbers]}.').tag(
         config=True
     )
-    submission_s = Float(300.0, help="Seconds for one submission; checks after that earn nothing.").tag(config=True)
-    check_s = Float(60.0, help="Seconds for one check with all its schedules.").tag(config=True)
-    cell_s = Float(
-        10.0, help="Seconds for one of the learner's cells, and at most for one call: an endless loop is stopped then."
+    submission_s = Float(
+        300.0, help="Time limit for one submission, in seconds. Checks that don't start in time score zero."
     ).tag(config=True)
-    answer_s = Float(5.0, help="Seconds for one call into the learner's code.").tag(config=True)
-    memory_mib = Integer(512, help="Memory of a submission's processes together, MiB.").tag(config=True)
+    check_s = Float(60.0, help="Time limit for one check and all its test cases, in seconds.").tag(config=True)
+    cell_s = Float(10.0, help="Time limit for one submitted cell, in seconds. Also caps answer_s.").tag(config=True)
+    answer_s = Float(5.0, help="Time limit for one call into submitted code, in seconds.").tag(config=True)
+    memory_mib = Integer(512, help="Memory limit for all of a submission's processes, in MiB.").tag(config=True)
 
     def settings(self) -> Settings:
         """ValueError names private checks or seeds that cannot be read."""
@@ -337,7 +339,7 @@ class JudgeExecute(NbGraderPreprocessor):
         for position, cell in enumerate(c for c in nb.cells if c.cell_type == "code"):
             cell.outputs = [nbformat.from_dict(o) for o in judgement.outputs.get(position, [])]
             if position in judgement.skipped:
-                text = _("This cell did not run to its end: {what}.", what=judgement.skipped[position])
+                text = _("This cell didn't finish: {what}.", what=judgement.skipped[position])
                 cell.outputs.append(nbformat.v4.new_output("display_data", {"text/plain": text}))
         return judged, job.settings.seeds
 
@@ -373,7 +375,7 @@ class JudgeExecute(NbGraderPreprocessor):
         lines = [*([state["ungradable"]] if state.get("ungradable") else []), *state.get("findings", [])]
         if lines:
             head = (
-                _("**This submission cannot be graded; a person will look at it.**")
+                _("**This submission couldn't be autograded. Your instructor will review it.**")
                 if state.get("ungradable")
                 else _("**Notes on this submission**")
             )

@@ -29,7 +29,7 @@ def inspect(path: Path, trusted: list[Trusted], released: Sequence[Data]) -> doc
     examined.findings += syntax_errors(cells)
     if doctor.is_blank(examined, trusted) and not examined.doubtful and not _has_own_code(cells, released):
         examined.findings.insert(
-            0, _("The notebook has no answers yet. If you've written some, save it and try again.")
+            0, _("The notebook has no answers yet. If you've written some, save the notebook and try again.")
         )
     return examined
 
@@ -45,7 +45,7 @@ def syntax_errors(cells: Sequence[SubmittedCell]) -> list[str]:
     found = []
     for cell in cells:
         if cell.type == "code" and (error := _syntax_error(cell.source)):
-            text = N_("Cell {n} has a syntax error on line {line} ({error}), so none of it will run.")
+            text = N_("Cell {n} won't run because of a syntax error on line {line} ({error}).")
             found.append(_(text, n=cell.number, line=error.lineno or 1, error=error.msg))
     return found[:SYNTAX_ERRORS_MAX]
 

@@ -10,6 +10,7 @@ from pathlib import Path
 
 from faultlab.checks import judging
 from faultlab.checks.judging import registry
+from faultlab.i18n import _
 
 RANGES = re.compile(r"\s*\d+(-\d+)?(\s*,\s*\d+(-\d+)?)*\s*")
 RANGE_MAX = 1_000_000
@@ -37,7 +38,9 @@ class Private:
         if folder:
             place = Path(folder)
             if not place.is_dir():
-                raise ValueError(f"{place}: no such folder of private checks")
+                raise ValueError(
+                    _("The private checks folder {path} doesn't exist. Check the path and try again.", path=place)
+                )
             for path in sorted(place.glob("*.py")):
                 _import_file(path)
             if (place / "seeds.json").exists():
@@ -83,8 +86,13 @@ def _read_seeds(text: str) -> dict[str, list[int]]:
             found.setdefault(name.strip(), []).extend(_numbers(value))
         return found
     except (OSError, ValueError, RecursionError) as error:
-        what = f'{text}: seeds are "7", "100-119,205" or a JSON file {{"<check or *>": [numbers]}}'
-        raise ValueError(f"{what} ({getattr(error, 'strerror', error)})") from error
+        message = _(
+            'Can\'t read seeds from {source} ({why}). Use a number, ranges such as "100-119,205", or a JSON file that '
+            'maps check names (or "*") to lists of seeds.',
+            source=text,
+            why=getattr(error, "strerror", error),
+        )
+        raise ValueError(message) from error
 
 
 def _numbers(value: object) -> list[int]:
@@ -94,13 +102,15 @@ def _numbers(value: object) -> list[int]:
     if type(value) is int or (isinstance(value, float) and value.is_integer()):
         return [int(value)]
     if not isinstance(value, str):
-        raise ValueError(f"{json.dumps(value)[:50]} is no whole number")
+        raise ValueError(_("{value} isn't an integer", value=json.dumps(value)[:50]))
     if not RANGES.fullmatch(value):
         return [int(value)]
     numbers: list[int] = []
     for part in value.split(","):
         first, _dash, last = part.strip().partition("-")
         if not 0 <= int(last or first) - int(first) < RANGE_MAX:
-            raise ValueError(f"{part.strip()} must run upwards, over at most {RANGE_MAX} seeds")
+            raise ValueError(
+                _("the range {range} must be ascending and no longer than {limit}", range=part.strip(), limit=RANGE_MAX)
+            )
         numbers += range(int(first), int(last or first) + 1)
     return numbers

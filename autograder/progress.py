@@ -23,7 +23,7 @@ from autograder.course import Course, CourseError
 from autograder.last_run import LastRun, last_run
 from autograder.student_ids import Spellings
 from faultlab.atomic import output_path
-from faultlab.i18n import N_, _, number, use_language
+from faultlab.i18n import N_, _, ngettext, number, use_language
 from faultlab.sim import ticks
 
 Row = Mapping[str, Any]
@@ -39,16 +39,26 @@ CODE = re.compile("`([^`]+)`")
 
 def score_of(row: Row) -> str:
     """Score and status of one submission."""
+    score, remarks = _score(row), _remarks(row)
+    return f"{score} ({remarks})" if score and remarks else score or remarks
+
+
+def _score(row: Row) -> str:
+    if row["score"] is None:
+        return ""
+    return _("{score} of {points}", score=number(row["score"], 2), points=number(row["max_score"], 2))
+
+
+def _remarks(row: Row) -> str:
     status = _(standing.STATUSES[row["status"]])
     if row["score"] is None:
         return status
-    score = _("{score} of {points}", score=number(row["score"], 2), points=number(row["max_score"], 2))
     remarks = [] if row["status"] == standing.GRADED else [status]
     if row.get("late"):
-        remarks.append(_("late by {time}", time=span(row["late"])))
+        remarks.append(_("{time} late", time=span(row["late"])))
     if row.get("late_submission_penalty"):
-        remarks.append(_("penalty {points}", points=number(row["late_submission_penalty"], 2)))
-    return f"{score} ({'; '.join(remarks)})" if remarks else score
+        remarks.append(_("penalty: {points}", points=number(row["late_submission_penalty"], 2)))
+    return "; ".join(remarks)
 
 
 def span(time: datetime.timedelta) -> str:
@@ -67,7 +77,10 @@ def summary(course: Course, student: str | None = None) -> str:
     if student is None and len(students) > 1:
         return of_class(rows)
     if student not in (None, *students):
-        return _("Nothing is graded yet.")
+        text = N_(
+            "No grades found for student {student}. Run `faultlab progress` without --student to see everyone's grades."
+        )
+        return _(text, student=student)
     is_theirs = len(students) < 2 or student == spellings.of(_user())
     return str(of_one(course, [row for row in rows if student in (None, row["student_id"])], is_theirs))
 
@@ -77,7 +90,9 @@ def where_am_i(language: str | None = None) -> Progress | Sorry:
     if language:
         use_language(language)
     if ticks.NEEDED:  # a browser, which has neither commands nor a gradebook
-        text = N_("Your exercises are kept in this browser; File → Download saves them. Next: chapter {name}.")
+        text = N_(
+            "Your work is stored in this browser. To save a copy, choose File → Download. Start with chapter {name}."
+        )
         return Sorry(_(text, name=FIRST))
     try:
         course = Course()
@@ -85,8 +100,13 @@ def where_am_i(language: str | None = None) -> Progress | Sorry:
         students = {row["student_id"] for row in rows}
         user = Spellings(sorted(students)).of(_user())
         if len(students) > 1 and user not in students:
-            text = N_("Here are the grades of {n} learners. In a terminal, `faultlab progress` shows them.")
-            return Sorry(_(text, n=len(students)))
+            return Sorry(
+                ngettext(
+                    "This gradebook has {n} student. Run `faultlab progress` in a terminal to see the grades.",
+                    "This gradebook has {n} students. Run `faultlab progress` in a terminal to see the grades.",
+                    len(students),
+                )
+            )
         return of_one(course, [row for row in rows if len(students) == 1 or row["student_id"] == user])
     except CourseError as error:
         return Sorry(str(error))
@@ -106,10 +126,10 @@ def _user() -> str:
 
 def of_class(rows: Sequence[Row]) -> str:
     """A line for each learner and assignment, then one for each learner's block."""
-    table = [(row["student_id"], row["assignment"], score_of(row)) for row in rows]
+    table = [(row["student_id"], row["assignment"], _score(row), _remarks(row)) for row in rows]
     if any(row["assignment"] in block.EXERCISES for row in rows):
-        table += [(student, _("whole block"), _total(grade)) for student, grade in blocks(rows).items()]
-    return aligned(table, "<<<")
+        table += [(student, _("course total"), *_total(grade)) for student, grade in blocks(rows).items()]
+    return aligned(table, "<<><")
 
 
 def blocks(rows: Iterable[Row]) -> dict[str, block.Block]:
@@ -120,13 +140,13 @@ def blocks(rows: Iterable[Row]) -> dict[str, block.Block]:
     return {student: block.block_of(theirs) for student, theirs in sorted(by_student.items())}
 
 
-def _total(grade: block.Block) -> str:
+def _total(grade: block.Block) -> tuple[str, str]:
     total = grade.total
     score = _("{score} of {points}", score=number(total.earned, 1), points=block.POINTS)
     remarks = [_("passed")] if grade.passed else []
     if total.waiting:
-        remarks.append(_("up to {n} more are not graded yet", n=number(total.waiting, 1)))
-    return f"{score} ({', '.join(remarks)})" if remarks else score
+        remarks.append(ngettext("up to {n} point awaiting grading", "up to {n} points awaiting grading", total.waiting))
+    return score, "; ".join(remarks)
 
 
 def write_blocks(rows: Sequence[Row], path: Path) -> None:
@@ -159,11 +179,24 @@ class Exercise:
 
     @property
     def state(self) -> str:
+        return score_of(self.row) if self.row else self.status
+
+    @property
+    def score(self) -> str:
+        return _score(self.row) if self.row else ""
+
+    @property
+    def status(self) -> str:
         if self.row:
-            return score_of(self.row)
+            return _remarks(self.row)
         if self.run:
-            return _("begun: {n} of {all} checks were right at the last run", n=self.run.right, all=self.run.tests)
-        return _("begun") if self.begun else ""
+            return ngettext(
+                "{passed} of {n} check passed in the last run",
+                "{passed} of {n} checks passed in the last run",
+                self.run.tests,
+                passed=self.run.right,
+            )
+        return _("fetched, not submitted") if self.begun else ""
 
 
 @dataclass(frozen=True)
@@ -183,67 +216,89 @@ class Progress:
 
     def result(self) -> str:
         """Whether the block is passed, and what is missing."""
-        points = number(self.grade.total.earned, 1)
+        points = self.grade.total.earned
         if self.grade.passed:
-            return _("The block is passed: {n} points, and {least} are needed.", n=points, least=block.PASSED_AT)
-        text = N_("{n} points so far, {missing} to go: the block is passed at {least}.")
-        return _(text, n=points, least=block.PASSED_AT, missing=number(self.grade.missing, 1))
+            return ngettext(
+                "Passed the course with {n} point ({least} required).",
+                "Passed the course with {n} points ({least} required).",
+                points,
+                least=block.PASSED_AT,
+            )
+        return ngettext(
+            "{n} point so far, {missing} short of the {least} needed to pass.",
+            "{n} points so far, {missing} short of the {least} needed to pass.",
+            points,
+            least=block.PASSED_AT,
+            missing=number(self.grade.missing, 1),
+        )
 
     def steps(self) -> list[str]:
         """What a person has to grade, and what to do next; commands and paths stand in backticks."""
         steps = []
         if names := [one.name for one in self.exercises if one.row and one.row["status"] in FOR_A_PERSON]:
-            text = N_("A person has to look at {names}: Nbgrader → Formgrader → Manual Grading in JupyterLab.")
+            text = N_(
+                "Manual grading is needed for {names}. In JupyterLab, open Nbgrader → Formgrader → Manual Grading."
+            )
             steps.append(_(text, names=", ".join(names)))
         if self.is_theirs and (step := self.next_step()):
-            steps.append(_("Next: {what}", what=step))
+            steps.append(step)
         return steps
 
     def next_step(self) -> str:
         """What is handed in comes first, then what is begun, then what is new."""
         if names := [one.name for one in self.exercises if one.row and one.row["status"] in FOR_THE_GRADER]:
-            return _("`faultlab grade {name}` grades what was handed in.", name=names[0])
+            return _("Next, run `faultlab grade {name}` to grade your submission.", name=names[0])
         left = [one for one in self.exercises if one.row is None and one.is_there]
         if names := [one.name for one in left if one.run and one.run.right == one.run.tests]:
-            return _("all checks of {name} are right, so hand it in: `faultlab submit {name}`.", name=names[0])
+            return _("All checks in {name} passed. Next, submit it with `faultlab submit {name}`.", name=names[0])
         if names := [one.name for one in left if one.begun]:
-            return _("go on in `work/{name}`.", name=names[0])
+            return _("Next, work on the exercise in `work/{name}`.", name=names[0])
         if self.grade.passed:
             return ""
         handed_in = [one for one in self.exercises if one.row]
         if left or not handed_in:
             name = left[0].name if left and handed_in else FIRST
-            return _("read chapter {name}, and fetch its exercise: `faultlab fetch {name}`.", name=name)
+            return _("Next, read chapter {name} and get its exercise with `faultlab fetch {name}`.", name=name)
         worst = max(handed_in, key=lambda one: block.worth(one.name) - one.points.possible)
-        return _("improve `work/{name}` and hand it in again: the last one counts.", name=worst.name)
+        return _(
+            "To raise your score, improve `work/{name}` and submit it again. Only your latest submission counts.",
+            name=worst.name,
+        )
 
     def tables(self) -> tuple[list[Cells], list[Cells]]:
         """Areas and exercises, each with a head."""
         areas = [(_(area.title), self.grade.areas[area.key], str(area.points)) for area in block.AREAS]
-        areas.append((_("total"), self.grade.total, f"{block.POINTS} + {block.BONUS.points}"))
-        head = (_("area"), _("points"), _("of"), _("not graded yet"), _("not handed in"))
+        areas.append((_("Total"), self.grade.total, f"{block.POINTS} + {block.BONUS.points}"))
+        head = (_("Area"), _("Points"), _("Out of"), _("Awaiting grading"), _("Not submitted"))
         by_area = [(name, _shown(p.earned), most, _shown(p.waiting), _shown(p.open)) for name, p, most in areas]
-        by_exercise = [(e.name, _shown(e.points.earned), str(block.worth(e.name)), e.state) for e in self.exercises]
-        others = [(row["assignment"], "", "", score_of(row)) for row in self.others]
-        return [head, *by_area], [(_("exercise"), _("points"), _("of"), ""), *by_exercise, *others]
+        by_exercise = [
+            (e.name, _shown(e.points.earned), str(block.worth(e.name)), e.score, e.status) for e in self.exercises
+        ]
+        others = [(row["assignment"], "", "", _score(row), _remarks(row)) for row in self.others]
+        exercise_head = (_("Exercise"), _("Points"), _("Out of"), _("Exercise score"), _("Status"))
+        return [head, *by_area], [exercise_head, *by_exercise, *others]
 
     def begun(self) -> list[str]:
         return [f"{one.name}: {one.state}" for one in self.exercises if one.state]
 
     def __str__(self) -> str:
-        steps = [step.replace("`", "") for step in self.steps()]
         if not self.is_graded:
-            return "\n".join([_("Nothing is graded yet."), *self.begun(), *steps])
+            begun = [(one.name, one.state) for one in self.exercises if one.state]
+            table = ["", aligned(begun, "<<"), ""] if begun else []
+            return "\n".join([_("Nothing has been graded yet."), *table, *self.steps()]).rstrip()
         areas, exercises = self.tables()
-        return "\n".join([aligned(exercises, "<>><"), "", aligned(areas, "<>>>>"), "", self.result(), *steps])
+        # The tables' first three columns line up with each other.
+        widths = [max(len(row[i]) for row in (*areas, *exercises)) for i in range(3)]
+        tables = aligned(exercises, "<>>><", widths), "", aligned(areas, "<>>>>", widths)
+        return "\n".join([*tables, "", self.result(), *self.steps()])
 
     def to_html(self) -> str:
         """The same for a notebook, with a bar for those who see it."""
         if not self.is_graded:
-            return _framed(_bold(_("Nothing is graded yet.")), *map(_line, [*self.begun(), *self.steps()]))
+            return _framed(_bold(_("Nothing has been graded yet.")), *map(_line, [*self.begun(), *self.steps()]))
         areas, exercises = self.tables()
         head = _bold(self.result()), _bar(self.grade.total)
-        return _framed(*head, *map(_line, self.steps()), _table(areas, "<>>>>"), _table(exercises, "<>><"))
+        return _framed(*head, *map(_line, self.steps()), _table(areas, "<>>>>"), _table(exercises, "<>>><"))
 
     def _repr_mimebundle_(self, **kwargs: Any) -> dict[str, str]:
         return {"text/plain": str(self), "text/html": self.to_html()}
@@ -288,9 +343,10 @@ def _shown(points: float) -> str:
     return number(points, 1) if points else "–"
 
 
-def aligned(rows: Sequence[Cells], sides: str) -> str:
-    """A table as text; `sides` has < or > for each column."""
+def aligned(rows: Sequence[Cells], sides: str, min_widths: Sequence[int] = ()) -> str:
+    """A table as text. `sides` has < or > for each column, and `min_widths` applies to the leading ones."""
     widths = [max(len(row[i]) for row in rows) for i in range(len(sides))]
+    widths[: len(min_widths)] = map(max, widths, min_widths)
     widths[-1] = 0 if sides[-1] == "<" else widths[-1]
     lines = ("  ".join(f"{cell:{s}{w}}" for cell, s, w in zip(row, sides, widths, strict=True)) for row in rows)
     return "\n".join(line.rstrip() for line in lines)

@@ -75,8 +75,7 @@ EXHIBITS = {
 }
 
 EXERCISE = N_(
-    "This is an exercise. The code below is the learner's own, and the course's checks have run it: what they found "
-    "stands at the end."
+    "This report shows the author's solution to a course exercise. The results of the automated checks are at the end."
 )
 # Runs after the learner's cells, and prints one line.
 ASK = """
@@ -95,7 +94,7 @@ def write_report(course: Course, notebook: str | None, name: str = "", limits: L
     """Make the page and the PDF; yields a line for each, and for what the reader should know."""
     path = course.notebook(notebook) if notebook else course.work / CAPSTONE / f"{CAPSTONE}.ipynb"
     if not path.is_file():
-        text = N_("{path} is not there: `faultlab fetch {name}` brings it.")
+        text = N_("{path} doesn't exist. Run `faultlab fetch {name}` to get the assignment.")
         raise CourseError(_(text, path=course.shown(path), name=CAPSTONE))
     assignment = original_of(course, path).stem
     checked = run_notebook(course, path, limits)
@@ -106,7 +105,10 @@ def write_report(course: Course, notebook: str | None, name: str = "", limits: L
     if printed := browser.printed(target):
         yield from put(course, target.with_suffix(".pdf"), printed)
     else:
-        yield _("There is no PDF: no Chromium, Chrome or Edge was found that could print the page.")
+        yield _(
+            "Couldn't create the PDF because no working Chromium, Chrome, or Edge was found. Install one, or "
+            "open the HTML report and print it to PDF."
+        )
 
 
 def made(course: Course, assignment: str, checked: Checked, name: str, limits: Limits) -> str:
@@ -156,12 +158,12 @@ def exhibited(exhibit: Exhibit, checked: Checked, limits: Limits) -> Shown:
     try:
         found = [Recording.from_json(text, exhibit.topic) for text in recorded or ()]
     except (ValueError, TypeError):
-        found, why = [], _("it gave no answer")
+        found, why = [], _("the code returned no result")
     drawn = {
         cell: report_page.drawn(draw, value)
         for (cell, (_name, draw)), (value, _why) in zip(exhibit.documents.items(), data, strict=True)
     }
-    return Shown(found, _("It could not be played: {what}", what=why) if why else "", drawn, troubles)
+    return Shown(found, _("Couldn't run the simulation: {what}", what=why) if why else "", drawn, troubles)
 
 
 def answers(asked: Sequence[str], checked: Checked, limits: Limits) -> list[Any]:
@@ -182,7 +184,7 @@ def answers(asked: Sequence[str], checked: Checked, limits: Limits) -> list[Any]
         try:
             found.append((json.loads(printed.partition(mark)[2].partition("\n")[0]), ""))
         except ValueError:
-            found.append((None, troubles.get(position) or _("it gave no answer")))
+            found.append((None, troubles.get(position) or _("the code returned no result")))
     return [*found, {i: why for i, why in (troubles | lost).items() if i < len(cells)}]
 
 
@@ -221,7 +223,7 @@ def put(course: Course, path: Path, data: bytes) -> Iterator[str]:
         kept = course.work / "kept" / f"{path.stem}-{_stamp()}{path.suffix}"
         kept.parent.mkdir(parents=True, exist_ok=True)
         path.rename(kept)
-        yield _("Your copy is kept in {path}.", path=course.shown(kept))
+        yield _("Moved your previous copy to {path}.", path=course.shown(kept))
     # In the record before it is in its place: interrupted in between, the next run finds a file that it does not know.
     atomic_write(written, json.dumps(known | {path.name: _digest(data)}))
     atomic_write(path, data)

@@ -25,7 +25,7 @@ from urllib.parse import unquote
 from autograder.checking import Checked
 from faultlab.checks.judging import RIGHT, WRONG, Verdict
 from faultlab.checks.judging.card import STATUS_NAMES
-from faultlab.i18n import _, language
+from faultlab.i18n import _, language, ngettext
 from faultlab.widgets.kit import theme
 
 TEMPLATES = Path(__file__).parent / "templates" / "report"
@@ -190,7 +190,7 @@ def body(**values: Any) -> str:
     )
     named = {status: _(name) for status, name in STATUS_NAMES.items()}
     template = environment.get_template("body.html.j2")
-    return template.render(say=_, today=today(), signs=SIGNS, status_names=named, **values)
+    return template.render(say=_, ngettext=ngettext, today=today(), signs=SIGNS, status_names=named, **values)
 
 
 def today() -> str:

@@ -25,14 +25,14 @@ OUTDATED = "newer work waits"
 RECORD = "verdicts.json"
 
 STATUSES = {
-    UNGRADABLE: N_("cannot be graded by the machine: a person must look"),
-    WAITING: N_("the grader failed on a part: a person must look"),
-    PENDING: N_("a part waits to be graded by a person"),
+    UNGRADABLE: N_("can't be autograded; needs manual review"),
+    WAITING: N_("grader error; needs manual review"),
+    PENDING: N_("awaiting manual grading"),
     GRADED: N_("graded"),
-    NOT_GRADED: N_("handed in, not graded yet"),
-    NOT_COLLECTED: N_("handed in, not collected yet"),
-    NOT_SUBMITTED: N_("nothing handed in"),
-    OUTDATED: N_("newer work waits to be graded"),
+    NOT_GRADED: N_("submitted, not graded yet"),
+    NOT_COLLECTED: N_("submitted, not collected yet"),
+    NOT_SUBMITTED: N_("not submitted"),
+    OUTDATED: N_("newer submission awaiting grading"),
 }
 
 # So much of a graded notebook's end is looked at first. Its metadata stands there, after the learner's outputs.

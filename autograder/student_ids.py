@@ -50,20 +50,22 @@ def rename_folders(submitted: Path, assignment: str, known: Iterable[str]) -> Re
     for student in students:
         source, name = submitted / student / assignment, spellings.of(student)
         if name != student and _move(source, submitted / name / assignment):
-            result.notes.append(_("Moved the work in {old!r} to {new!r}, the learner's ID.", old=student, new=name))
+            result.notes.append(
+                _("Renamed the submission folder {old!r} to {new!r} to match the student's ID.", old=student, new=name)
+            )
             student = name
         # nbgrader strips spaces from an ID and then can't find the folder.
         if student != student.strip():
             text = N_(
-                "Can't grade {path!r}: its name begins or ends with a space, and it couldn't be renamed. "
-                "Rename it, or if it duplicates another folder, keep only one."
+                "Can't grade {path!r} because its name starts or ends with a space. Rename the folder, or remove it "
+                "if it's a duplicate."
             )
             result.blocked[student] = _(text, path=str(source.parent))
         else:
             by_key[key(student)].append(student)
     text = N_(
-        "The IDs {names} differ only in case, and each has work for {assignment}, so they're graded separately. "
-        "If they're one learner, move the extra folder out of {path} and run `nbgrader db student remove --force ID`."
+        "The IDs {names} differ only in case, so their submissions for {assignment} are graded separately. If this "
+        "is one student, move the extra folder out of {path} and run `nbgrader db student remove --force ID`."
     )
     twins = [", ".join(names) for names in by_key.values() if len(names) > 1]
     result.notes += [_(text, names=names, assignment=assignment, path=submitted) for names in twins]

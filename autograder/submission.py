@@ -25,7 +25,7 @@ from pathlib import Path
 
 from autograder import doctor
 from faultlab.atomic import atomic_write
-from faultlab.i18n import N_, _
+from faultlab.i18n import N_, _, ngettext
 
 # More than people hand in: modules, tables, a small data set. The sandbox has room for four times as much.
 BYTES_MAX = 16_000_000
@@ -120,19 +120,24 @@ class Beside:
         if self.left:
             names = ", ".join(self.left[:5]) + (", ..." if len(self.left) > 5 else "")
             found.append(
-                _(
-                    "Not used for grading: {names}. Files beside the notebook must be readable, no links, and at most "
-                    "{mb} MB in {n} files.",
+                ngettext(
+                    "The grader ignores these files: {names}. Supporting files must be readable regular files, up to "
+                    "{n} file and {mb} MB in total.",
+                    "The grader ignores these files: {names}. Supporting files must be readable regular files, up to "
+                    "{n} files and {mb} MB in total.",
+                    FILES_MAX,
                     names=names,
                     mb=BYTES_MAX // 1_000_000,
-                    n=FILES_MAX,
                 )
             )
         return found
 
     def shadowed(self) -> list[str]:
         """The same on modules that cannot be imported, because a library has their name."""
-        text = N_("{name} has the name of a library, which is what the grader imports. Give your file another name.")
+        text = N_(
+            "{name} has the same name as an installed library, so the grader will import the library instead. "
+            "Rename your file."
+        )
         found = []
         for name in sorted(name for name in self.files if name.endswith(".py")):
             module = name.removesuffix("/__init__.py").removesuffix(".py")

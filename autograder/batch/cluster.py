@@ -39,7 +39,13 @@ class Cluster(Judges):
         self._address, self._run = address, uuid.uuid4().hex
         private = submission.beside(Path(settings.private_dir), links=True) if settings.private_dir else None
         if private and private.left:
-            raise CourseError(_("Private files cannot be sent to the cluster: {names}.", names=", ".join(private.left)))
+            raise CourseError(
+                _(
+                    "Can't send these private files to the cluster: {names}. Make sure they're readable "
+                    "and not too large, or grade without --cluster.",
+                    names=", ".join(private.left),
+                )
+            )
         self._private = private.files if private else {}
         # It logs whole tracebacks of what is told here in one line.
         logging.getLogger("distributed").setLevel(logging.CRITICAL)
@@ -60,7 +66,10 @@ class Cluster(Judges):
         self._seen_s = time.monotonic()
 
     def _unusable(self, why: object) -> CourseError:
-        text = N_("The cluster at {address} cannot grade: {why}")
+        text = N_(
+            "Can't use the cluster at {address} ({why}). Check the scheduler and its workers, or grade "
+            "without --cluster."
+        )
         return CourseError(_(text, address=self._address, why=" ".join(str(why).split())))
 
     @property
@@ -72,12 +81,20 @@ class Cluster(Judges):
 
     def check(self) -> None:
         if self._client.status != "running":
-            raise self._unusable(_("its scheduler is gone."))
+            text = N_(
+                "Lost the connection to the scheduler at {address}. Restart it, then run the same command to resume "
+                "grading."
+            )
+            raise CourseError(_(text, address=self._address))
         self.threads = sum(self._client.nthreads().values())
         if self.threads:
             self._seen_s = time.monotonic()
         elif time.monotonic() - self._seen_s > WITHOUT_WORKERS_S:
-            raise self._unusable(_("it has no workers left."))
+            text = N_(
+                "The cluster at {address} has no workers left. Start a worker, then run the same command to resume "
+                "grading."
+            )
+            raise CourseError(_(text, address=self._address))
 
     def close(self) -> None:
         self._client.close()
@@ -95,7 +112,12 @@ def _inspect(settings: Settings, checks: str, spoken: str) -> str:
 
 def _demand_version(checks: str) -> None:
     if versions()["checks"] != checks:
-        raise NotJudged(_("A worker has another version of the course. Install this one there, and start it anew."))
+        raise NotJudged(
+            _(
+                "A worker is running a different version of the course. Install the same version on every "
+                "worker and restart them."
+            )
+        )
 
 
 class _Task:

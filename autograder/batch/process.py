@@ -20,7 +20,7 @@ from typing import Any
 
 from autograder.job import Job, Judged
 from autograder.sandbox import NoSandbox, watch
-from faultlab.i18n import _
+from faultlab.i18n import ngettext
 
 ATTEMPTS = 3
 # For stopping sandboxes and servers in order.
@@ -57,7 +57,13 @@ class JudgeProcess:
             if isinstance(result, str):
                 raise NotJudged(result)
             return result
-        raise NotJudged(_("The judge's process ended {n} times. Is there enough memory?", n=ATTEMPTS))
+        raise NotJudged(
+            ngettext(
+                "The grading process crashed {n} time. It may be out of memory; try a lower --jobs value.",
+                "The grading process crashed {n} times. It may be out of memory; try a lower --jobs value.",
+                ATTEMPTS,
+            )
+        )
 
     def close(self) -> None:
         """End it, also in the middle of a job."""

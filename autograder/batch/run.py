@@ -19,7 +19,7 @@ from autograder.doctor import Trusted
 from autograder.job import Job, Judged, Settings
 from autograder.progress import score_of
 from autograder.sandbox import backends, watch
-from faultlab.i18n import N_, _
+from faultlab.i18n import _, ngettext
 
 CHECK_EVERY_S = 2.0
 
@@ -55,7 +55,13 @@ class Run:
         # A run may have ended between a grade and its page.
         without_page = [s for s in graded if course.needs_feedback(assignment, s)]
         if graded:
-            self.say(_("{n} graded already (--again grades anew).", n=len(graded)))
+            self.say(
+                ngettext(
+                    "Skipped {n} submission that's already graded. Use --again to regrade.",
+                    "Skipped {n} submissions that are already graded. Use --again to regrade.",
+                    len(graded),
+                )
+            )
         for remark in course.remarks(assignment, todo):
             self.say(remark)
         total = len(todo) + len(without_page)
@@ -87,11 +93,24 @@ class Run:
         """Who is graded even if their work has not changed."""
         left = regrade.left.intersection(students)
         if left and regrade.is_same and not (again and regrade.has_ended):
-            self.say(_("A regrade was not finished, and goes on. Left: {n}.", n=len(left)))
+            self.say(
+                ngettext(
+                    "Resuming an unfinished regrade: {n} submission left.",
+                    "Resuming an unfinished regrade: {n} submissions left.",
+                    len(left),
+                )
+            )
             return left
         if left and not again:
-            text = N_("A regrade with other checks or seeds was not finished (left: {n}). Repeat it with --again.")
-            self.say(_(text, n=len(left)))
+            self.say(
+                ngettext(
+                    "An earlier regrade with different checks or seeds stopped with {n} submission left. Use --again "
+                    "to regrade the whole class.",
+                    "An earlier regrade with different checks or seeds stopped with {n} submissions left. Use --again "
+                    "to regrade the whole class.",
+                    len(left),
+                )
+            )
         return set(students if again else ())
 
     def _judges(self, submissions: int) -> Judges:
@@ -101,7 +120,7 @@ class Run:
             cluster = Cluster(self.cluster, self._settings)
             for line in cluster.sandboxes:
                 self.say(line)
-            self.say(_("To grade: {n}, {jobs} at a time.", n=submissions, jobs=min(submissions, cluster.threads)))
+            self._announce(submissions, min(submissions, cluster.threads))
             return cluster
         try:
             name = self._settings.starter().box_name
@@ -113,8 +132,18 @@ class Run:
         count = min(submissions, self.jobs or watch.cores())
         if count == 1:
             return InPlace()
-        self.say(_("To grade: {n}, {jobs} at a time.", n=submissions, jobs=count))
+        self._announce(submissions, count)
         return Processes(count)
+
+    def _announce(self, submissions: int, jobs: int) -> None:
+        self.say(
+            ngettext(
+                "Grading {n} submission, {jobs} at a time.",
+                "Grading {n} submissions, {jobs} at a time.",
+                submissions,
+                jobs=jobs,
+            )
+        )
 
     def _judged(self, judges: Judges, students: list[str]) -> Iterator[tuple[str, list[Job], Future[list[Judged]]]]:
         """Submissions as their results come. Only those that the judges have room for are in memory."""

@@ -32,7 +32,7 @@ from autograder.lms import skipping
 from autograder.lms.canvas_names import UUID
 from autograder.lms.skipping import LITTER as LITTER
 from autograder.lms.text import OF_FILE_NAMES, encoding_of
-from faultlab.i18n import N_, _
+from faultlab.i18n import N_, _, ngettext
 
 MB = 1_000_000
 BYTES_MAX, FILES_MAX = 4_000 * MB, 100_000
@@ -46,8 +46,10 @@ ARCHIVE = re.compile(rf"\.(zip|tar|tgz|tbz2|txz|tar(-\d+|-{UUID}| ?\(\d+\))*\.(g
 # Browsers, Notepad, and Canvas add endings of their own.
 NOTEBOOK = re.compile(rf"\.ipynb(\.json|\.txt)?({UUID})?$", re.IGNORECASE)
 BROKEN = (zipfile.BadZipFile, tarfile.TarError, zlib.error, lzma.LZMAError, EOFError, ValueError, NotImplementedError)
-NO_ARCHIVE = N_("The archive is damaged, or is neither zip nor tar. Download it again, or unpack it yourself.")
-LINK = N_("{name} is a link or a special file. Only plain files are taken.")
+NO_ARCHIVE = N_(
+    "The archive is corrupted or isn't a zip or tar file. Download it again, or extract it and import the folder."
+)
+LINK = N_("{name} is a link or a special file. Replace it with a regular file and import again.")
 
 Parts = tuple[str, ...]
 # Its name, its size, and how to open it.
@@ -88,8 +90,16 @@ class _Room:
 
     def take(self, size: int, files: int = 1) -> None:
         if self.size + size > self.bytes_max or self.files + files > self.files_max:
-            text = N_("Unpacked, this is more than {mb} MB or {n} files.")
-            raise CourseError(_(text, mb=self.bytes_max // MB, n=self.files_max))
+            raise CourseError(
+                ngettext(
+                    "The contents exceed the limit of {mb} MB or {n} file. Remove unneeded files, or import in "
+                    "smaller batches.",
+                    "The contents exceed the limit of {mb} MB or {n} files. Remove unneeded files, or import in "
+                    "smaller batches.",
+                    self.files_max,
+                    mb=self.bytes_max // MB,
+                )
+            )
         if self.within:
             self.within.take(size, files)
         self.size += size
@@ -150,7 +160,12 @@ def _opened(file: File, places: Iterator[Path], room: _Room, depth: int) -> list
         return [file]
     try:
         if depth >= DEPTH_MAX:
-            raise CourseError(_("More than {n} archives lie one inside another.", n=DEPTH_MAX))
+            raise CourseError(
+                _(
+                    "Archives are nested too deeply (maximum depth: {n}). Extract them and import the folder.",
+                    n=DEPTH_MAX,
+                )
+            )
         inside = _unpacked(file, places, room.inner() if depth else room, depth + 1)
     except CourseError as error:
         return [File(file.parts, file.path, file.packed, f"{file.parts[-1]}: {error}")]
@@ -197,12 +212,14 @@ def _of_zip(file: File, room: _Room) -> Iterator[Member]:
         members: list[Member] = []
         for parts, size, info in _selected(file, listed, room):
             if info.flag_bits & 1:
-                raise CourseError(_("The archive has a password. Unpack it yourself, and import the folder."))
+                raise CourseError(_("The archive is password-protected. Extract it and import the folder."))
             if stat.S_ISLNK(info.external_attr >> 16):
                 raise CourseError(_(LINK, name="/".join(parts)))
             # zipfile lacks Deflate64, and unpacks bzip2 and LZMA without a bound on memory.
             if info.compress_type not in (zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED):
-                raise CourseError(_("The zip is not packed by Deflate. Unpack it yourself, and import the folder."))
+                raise CourseError(
+                    _("The zip file uses an unsupported compression method. Extract it and import the folder.")
+                )
             members.append((parts, size, partial(archive.open, info)))
         yield from members
 
@@ -232,7 +249,13 @@ def _selected(archive: File, listed: list[tuple[Parts, int | None, Any]], room: 
     kept = [(parts, size, info) for parts, size, info in listed if size is not None and listing.keeps(parts)]
     room.environments += ["/".join((*archive.parts, *parts)) for parts in listing.environments]
     if any(len(parts) > FOLDERS_MAX for parts, _size, _info in kept):
-        raise CourseError(_("More than {n} folders lie one inside another.", n=FOLDERS_MAX))
+        raise CourseError(
+            _(
+                "Folders in the archive are nested too deeply (maximum depth: {n}). Extract the "
+                "notebook and import it separately.",
+                n=FOLDERS_MAX,
+            )
+        )
     room.take(sum(size for parts, size, _info in kept if _is_unpacked(parts, size, room)), len(kept))
     return kept
 
@@ -245,7 +268,13 @@ def _is_unpacked(parts: Parts, size: int, room: _Room) -> bool:
 def _parts(name: str) -> Parts:
     parts = tuple(part for part in re.split(r"[/\\]", name) if part not in ("", "."))
     if ".." in parts or (parts and re.match(r"[/\\]|[A-Za-z]:", name)):
-        raise CourseError(_("The path {name} leaves the archive's folder.", name=name[:200]))
+        raise CourseError(
+            _(
+                "The archive is unsafe to extract because the path {name} points outside it. Ask the "
+                "sender for a new archive.",
+                name=name[:200],
+            )
+        )
     return parts
 
 
@@ -263,5 +292,5 @@ def _too_large(parts: Parts, size: int) -> str:
         return ""
     if NOTEBOOK.search(parts[-1]):
         return f"{parts[-1]}: {doctor.too_large(size)}"
-    text = N_("The file is {mb} MB, and the limit is {limit} MB. Import the work without it.")
+    text = N_("The file is {mb} MB, which exceeds the {limit} MB limit. Remove it and import again.")
     return f"{parts[-1]}: " + _(text, mb=doctor.megabytes(size, FILE_BYTES_MAX), limit=FILE_BYTES_MAX // MB)

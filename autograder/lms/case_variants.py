@@ -17,8 +17,8 @@ from faultlab.i18n import N_, _
 
 Row = dict[str, Any]
 CONFLICT = N_(
-    "{names} are one learner, and each has work for {name}, so that grade wasn't exported. Move the {name} folder "
-    "that shouldn't count out of grading/submitted/<student>/, then export again."
+    "Didn't export a grade for {name} because the IDs {names} belong to one student and each has a submission. Move "
+    "the extra {name} folder out of grading/submitted/<student>/, then export again."
 )
 
 

@@ -66,12 +66,14 @@ def export_grades(
     """Write the table for `target`, of one assignment, of all, or of the `whole` block. Returns where it is, and what
     the instructor should know."""
     if assignment and whole:
-        raise CourseError(_("--block counts all assignments, so it does not go with --assignment."))
+        raise CourseError(
+            _("--block covers all assignments, so it can't be used with --assignment. Remove one of the two options.")
+        )
     rows = [row for row in course.rows() if assignment in (None, row["assignment"])]
     if not rows:
         if assignment:
             course.released(assignment)
-        raise CourseError(_("Nothing is graded yet."))
+        raise CourseError(_("Nothing has been graded yet. Run `faultlab grade ASSIGNMENT` before you export."))
     if target is None:
         path = path or Path("grades.csv")
         _write_plain(course, rows, path, assignment, whole)
@@ -190,17 +192,22 @@ def _for_lms(course: Course, rows: Rows, target: str, whole: bool, remarks: list
     rows = case_variants.merge(rows, by_id, course.grading / "submitted", remarks)
     grades = _finished_blocks(rows) if whole else _finished(rows)
     if not grades.scores:
-        text = N_("No grade is finished yet. `faultlab progress` shows what waits, for you or the grader.")
+        text = N_("There are no final grades to export yet. Run `faultlab progress` to see what still needs grading.")
         raise CourseError(remarks[0] if remarks else _(text))
     people = [by_id[student] for student in sorted(grades.scores)]
     table, matched = _moodle(people, grades, remarks) if target == "moodle" else _canvas(people, grades)
     if unmatched := sorted(grades.scores.keys() - {person.id for person in matched}):
-        text = N_("Left out, because {lms} could not match them: {names}. Give its list to `faultlab import --roster`.")
+        text = N_(
+            "Skipped students that {lms} wouldn't be able to identify: {names}. Import your {lms} roster with "
+            "`faultlab import --roster`, then export again."
+        )
         remarks.append(_(text, lms=target.title(), names=", ".join(unmatched)))
         if not matched:
             raise CourseError(remarks[-1])
     if grades.waiting:
-        text = N_("Grades that are not finished are left out: {names}. `faultlab progress` shows what waits.")
+        text = N_(
+            "Skipped grades that aren't final yet for {names}. Run `faultlab progress` to see what still needs grading."
+        )
         remarks.append(_(text, names=", ".join(sorted(grades.waiting))))
     return table
 
@@ -244,7 +251,9 @@ def _moodle(people: list[Person], grades: Grades, remarks: list[str]) -> tuple[T
     )
     remarks.append(_(text, column=title, field=_(map_to), names=", ".join(grades.points)))
     if any(score > 100 for scores in grades.scores.values() for score in scores.values()):
-        remarks.append(_("Some grades are above 100. Moodle takes these only if the site allows unlimited grades."))
+        remarks.append(
+            _('Some grades are above 100. To import them, turn on "Allow unlimited grades" in Moodle\'s site settings.')
+        )
     # For a new grade item, only a dash is no grade.
     lines = [[keys[p.id], _cell(p.first_name), _cell(p.last_name), *grades.of(p, "-")] for p in matched]
     return [[title, "First name", "Last name", *grades.points], *lines], matched

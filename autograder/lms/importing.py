@@ -25,16 +25,20 @@ from autograder.lms.people import VALUE_CHARS_MAX, People, Person
 from autograder.lms.placing import Outcome, place, state_of, version_of
 from autograder.lms.roster import read_roster
 from autograder.submission import finish_swaps
-from faultlab.i18n import N_, _
+from faultlab.i18n import N_, _, ngettext
 
 NAMES_MAX = 30
 ENVIRONMENTS_MAX = 10
 OUTCOMES = {
-    Outcome.REPLACED: N_("The earlier work of these is kept in grading/replaced/: {names}."),
+    Outcome.REPLACED: N_("Replaced earlier submissions from {names}. The old versions are saved in grading/replaced/."),
     Outcome.SUPERSEDED: N_(
-        "Imported before and changed here since, so left as it is (--student takes it all the same): {names}."
+        "Kept the current submissions from {names}, which were updated after these files were first imported. To "
+        "overwrite one, import it with --student."
     ),
-    Outcome.RESUBMITTED: N_("Unchanged work keeps its earlier time (use --student to change the time): {names}."),
+    Outcome.RESUBMITTED: N_(
+        "Kept the original submission time for {names} because the work hasn't changed. To use "
+        "the new time, import with --student."
+    ),
 }
 # By student and assignment, what claims that folder.
 Plan = dict[tuple[str, str], list[tuple[Parcel, Work]]]
@@ -48,7 +52,7 @@ class Report:
     left: list[str] = field(default_factory=list)
 
     def leave(self, parcel: Parcel, why: object) -> None:
-        self.left.append(_("Not placed: {name}. {why}", name=parcel.where, why=why))
+        self.left.append(_("Couldn't import {name}. {why}", name=parcel.where, why=why))
 
     def name(self, text: str, ids: Iterable[str], most: int | None = None) -> None:
         if names := sorted(ids):
@@ -66,7 +70,7 @@ def import_work(
 ) -> Report:
     """Take in work, a roster or both. CourseError if either is refused as a whole; nothing has changed then."""
     if source is None and roster is None:
-        raise CourseError(_("Name an archive, a folder or a notebook, or give --roster."))
+        raise CourseError(_("Nothing to import. Specify an archive, a folder, or a notebook, or pass --roster."))
     if assignment:
         course.released(assignment)
     rows = read_roster(roster) if roster else []
@@ -80,7 +84,9 @@ def import_work(
         before = set(people.known)
         report.left += [f"{roster}: {line}" for line in people.enrol(rows)]
         if roster:
-            report.told.append(_("Learners in the roster: {n}.", n=len(rows)))
+            report.told.append(
+                ngettext("Found {n} student in the roster.", "Found {n} students in the roster.", len(rows))
+            )
         reader = Reader(course)
         parcels = Sorter(course.assignments(), people.knows, reader.answers).parcels(files)
         if student is not None and files:
@@ -89,8 +95,10 @@ def import_work(
         plan = _plan(parcels, reader, people, report, assignment, student, only_known=bool(roster))
         _record_plan(course, plan, kept, force=student is not None)
         records.enter(course, people, entered)
-        report.name(N_("New learners: {names}."), people.known.keys() - before, NAMES_MAX)
-        report.name(N_("Recognised by the name alone: {names}."), people.by_name, NAMES_MAX)
+        report.name(N_("Added students: {names}."), people.known.keys() - before, NAMES_MAX)
+        report.name(
+            N_("Matched by name only: {names}. Check that these are the right students."), people.by_name, NAMES_MAX
+        )
         report.told += people.told
         try:
             _place_all(course, plan, kept, scratch, report, force=student is not None)
@@ -115,11 +123,16 @@ def _files(course: Course, source: Path, scratch: Path, report: Report) -> list[
     environments: list[str] = []
     try:
         if not source.is_dir() and not source.is_file():
-            raise CourseError(_("There is no such file."))
+            raise CourseError(_("No such file or folder. Check the path and try again."))
         if course.grading.resolve().is_relative_to(source.resolve()):
-            raise CourseError(_("The course's own grading/ is in it. Name a folder with the learners' work only."))
+            raise CourseError(
+                _(
+                    "This folder contains the course's own grading/ folder. Specify a folder that "
+                    "contains only student submissions."
+                )
+            )
         if not (files := files_of(source, scratch, environments)):
-            raise CourseError(_("There are no files in it."))
+            raise CourseError(_("No files found to import. Check that this is the right archive or folder."))
     except CourseError as error:
         raise CourseError(f"{source}: {error}") from error
     report.name(N_("Skipped virtual environments and installed packages: {names}."), environments, ENVIRONMENTS_MAX)
@@ -129,10 +142,21 @@ def _files(course: Course, source: Path, scratch: Path, report: Report) -> list[
 def _all_of(student: str, people: People, parcels: list[Parcel], files: list[File]) -> Parcel:
     """Everything as one learner's."""
     if student not in people.known and not (NAME.fullmatch(student) and len(student) <= VALUE_CHARS_MAX):
-        raise CourseError(_("{name!r}: a student id is made of letters, digits and . _ @ -", name=student))
+        raise CourseError(
+            _(
+                "Invalid student ID {name!r}. Start with a letter or digit, and use only ASCII letters, "
+                "digits, and the characters . _ @ -",
+                name=student,
+            )
+        )
     of_lms = [parcel for parcel in parcels if parcel.from_lms]
     if len(of_lms) > 1:
-        raise CourseError(_("--student is for one learner's work, and this is the download of a class."))
+        raise CourseError(
+            _(
+                "This download contains submissions from several students. Remove --student, or import "
+                "just that student's files."
+            )
+        )
     if of_lms:
         return replace(of_lms[0], files=[file for parcel in parcels for file in parcel.files])
     return Parcel(files[0].parts[0], None, [replace(file, parts=file.parts[1:] or file.parts) for file in files])
@@ -158,7 +182,14 @@ def _plan(
         try:
             works = {work.assignment: work for work in reader.works(parcel)}
             for other in sorted(works.keys() - {assignment}) if assignment else ():
-                report.leave(parcel, _("It answers {other}, not {name}.", other=other, name=assignment))
+                report.leave(
+                    parcel,
+                    _(
+                        "This submission is for {other}, not {name}. To import it, omit --assignment.",
+                        other=other,
+                        name=assignment,
+                    ),
+                )
                 del works[other]
             if not works:
                 continue
@@ -167,7 +198,12 @@ def _plan(
             elif parcel.sender:
                 person = people.identify(parcel.sender, works, only_known)
             else:
-                raise CourseError(_("Its name does not say whose it is. Import it alone with --student."))
+                raise CourseError(
+                    _(
+                        "Can't identify the student from the file name. Import this submission "
+                        "separately with --student."
+                    )
+                )
         except CourseError as error:
             report.leave(parcel, error)
             continue
@@ -198,7 +234,7 @@ def _place_all(course: Course, plan: Plan, kept: records.Records, scratch: Path,
     done: dict[str, dict[str, Outcome]] = defaultdict(dict)
     for (student, assignment), claims in plan.items():
         if len(claims) > 1:
-            text = N_("Other work here seems to be of {student} too. Import each alone with --student.")
+            text = N_("More than one submission matches {student}. Import each one separately with --student.")
             for parcel, _work in claims:
                 report.leave(parcel, _(text, student=student))
             continue
@@ -219,9 +255,18 @@ def _place_all(course: Course, plan: Plan, kept: records.Records, scratch: Path,
     for assignment, outcomes in sorted(done.items()):
         times = Counter(outcomes.values())
         new, replaced = times[Outcome.NEW], times[Outcome.REPLACED]
-        text = N_("{name}: {new} new, {replaced} replaced, {same} unchanged. `faultlab grade {name}` grades them.")
+        text = N_(
+            "Imported submissions for {name}: {new} new, {replaced} replaced, {same} unchanged. Run `faultlab "
+            "grade {name}` to grade them."
+        )
         report.told.append(_(text, name=assignment, new=new, replaced=replaced, same=len(outcomes) - new - replaced))
         for outcome, text in OUTCOMES.items():
             report.name(text, (student for student in outcomes if outcomes[student] is outcome))
         late = (student for student in outcomes if plan[student, assignment][0][0].late)
-        report.name(N_("Canvas calls these late, but gives no time, so they lose nothing here: {names}."), late)
+        report.name(
+            N_(
+                "Canvas marked the submissions from {names} as late but didn't include timestamps, so no "
+                "late penalty was applied."
+            ),
+            late,
+        )

@@ -89,8 +89,13 @@ class Reader:
             if file.path in self._causes:
                 return self._causes[file.path]
             if file.name.lower().endswith((".rar", ".7z")):
-                return _("{name} is neither zip nor tar. Unpack it yourself.", name=file.name)
-        return _("No notebook here has the cells of an assignment. There is: {names}.", names=_listed(files))
+                return _(
+                    "{name} is in an unsupported archive format. Extract it and import the folder.", name=file.name
+                )
+        return _(
+            "None of these files is an assignment notebook: {names}. Ask the student for the .ipynb file.",
+            names=_listed(files),
+        )
 
     def _choose(self, files: list[File], original: Path, work: Work, from_canvas: bool) -> File:
         if len(files) == 1:
@@ -102,10 +107,10 @@ class Reader:
             named = [file for file in filled if original.name.lower() in earlier_names(file.parts[-1].lower())]
         best, *rivals = named or filled
         if not all(_same(best.path, file.path) for file in rivals):
-            text = N_("Several notebooks answer {name}: {names}. Import the one that counts with --student.")
+            text = N_("Found more than one notebook for {name}: {names}. Choose one and import it with --student.")
             raise CourseError(_(text, name=work.assignment, names=_listed([best, *rivals])))
         if others := [file for file in filled if not _same(best.path, file.path)]:
-            text = N_("{name} counts. There are answers in {names} too.")
+            text = N_("{name} will be graded. The answers in {names} will be ignored.")
             work.remarks.append(_(text, name=best.name, names=_listed(others)))
         return best
 
@@ -124,11 +129,15 @@ class Reader:
             if name.lower() == submission.TIMESTAMP:
                 work.time = "" if file.packed or parcel.from_lms else handed_in.written_in(file.path)
                 if not work.time:
-                    work.remarks.append(_("timestamp.txt is not used: it is no time, or the learner may have made it."))
+                    work.remarks.append(
+                        _("Ignored timestamp.txt because it's invalid or may have been written by the student.")
+                    )
             elif submission.NOT_HANDED_IN.isdisjoint(name.lower().split("/")):
                 name = f"other-{name}" if name.lower() in map(str.lower, counting) else name
                 if not _same(work.files.setdefault(name, file.path), file.path):
-                    raise CourseError(_("Two different files have the name {name}.", name=name))
+                    raise CourseError(
+                        _("Two different files are named {name}. Rename or remove one, then import again.", name=name)
+                    )
         if parcel.from_canvas:
             _add_first_names(work, list(counting.values()))
 

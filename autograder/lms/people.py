@@ -23,8 +23,8 @@ KEYS = ("given", "login", "email", "number", "canvas")
 # The width of the gradebook's columns, which PostgreSQL insists on.
 VALUE_CHARS_MAX = 128
 NAMESAKES = N_(
-    "Several learners have this name. Give --roster with their addresses (from Moodle: this assignment's grading "
-    "worksheet), or import this work alone with --student."
+    "More than one student has this name. Pass --roster with their email addresses (in Moodle, use this "
+    "assignment's grading worksheet), or import this submission separately with --student."
 )
 
 
@@ -119,10 +119,17 @@ class People:
         found = self._of_label(sender) if is_label else self._one(self._keyed(sender))
         if found and sender.canvas and not found.listed and not names.agree(found.name, sender.name):
             # ann_2026_101_work.ipynb only looks like Canvas's.
-            raise Unclear(_("The id or address belongs to another learner, {student}.", student=found.id))
+            raise Unclear(
+                _(
+                    "This ID or email address already belongs to {student}. Check the roster for duplicates.",
+                    student=found.id,
+                )
+            )
         found = found or self._of_name(sender, assignments)
         if found is None and only_known:
-            raise Unclear(_("The roster has nobody of this name. Add them, or import this work alone with --student."))
+            raise Unclear(
+                _("This student isn't in the roster. Add them, or import the submission separately with --student.")
+            )
         if is_label and NAME.fullmatch(sender.name):
             sender = Person(sender.name, email=sender.name if "@" in sender.name else "")
         return self.assign(found.id if found else self._new_id(sender), sender, assignments)
@@ -144,19 +151,28 @@ class People:
             # The rosters of two groups may both count from 1.
             is_same = same - {"given"} or (names.agree(row.name, found.name) and not row.contradicts(found))
             if found.id in taken or not is_same:
-                raise Unclear(_("The id or address belongs to another learner, {student}.", student=found.id))
+                raise Unclear(
+                    _(
+                        "This ID or email address already belongs to {student}. Check the roster for duplicates.",
+                        student=found.id,
+                    )
+                )
             return found
         named = self._named(row)
         fitting = {one for one in named if one not in taken and not row.contradicts(self.known[one])}
         if row.forms() & self.shared and (fitting or not row.keys):
-            text = N_("Several learners have this name. Give each an id in the roster. Known so far: {names}.")
+            text = N_(
+                "More than one student has this name. Give each a unique ID in the roster. Existing IDs: {names}."
+            )
             raise Unclear(_(text, names=", ".join(sorted(named)) or "—"))
         if found := self._one(fitting):
             if set(row.keys) - set(found.keys):
                 self.by_name.add(found.id)
             return found
         if others := named - taken:
-            text = N_("{name} has another address or id than {names}, and is taken for a namesake.")
+            text = N_(
+                "Treating {name} as a different student from {names} because the email address or ID doesn't match."
+            )
             self.told.append(_(text, name=row.name, names=", ".join(sorted(others))))
         usernames = (key.partition("@")[0].casefold() for key in (row.email, row.login))
         alike = self._alike(row) | self._with("id", *usernames)
@@ -189,7 +205,7 @@ class People:
     def _likely(self, who: Person, ids: set[str]) -> Person | None:
         if found := self._one(ids):
             student = f"{found.id} ({found.name})" if found.name else found.id
-            text = N_("{name} is taken for {student}: the names are alike.")
+            text = N_("Matched {name} to {student} because the names are similar. Check that this is the same student.")
             self.told.append(_(text, name=who.name or who.email, student=student))
         return found
 
@@ -197,7 +213,9 @@ class People:
         if len(ids) > 1:
             if found := same_learner([self.known[one] for one in ids], exact):
                 return found
-            raise Unclear(_("This fits several learners: {names}. Say who by the id.", names=", ".join(sorted(ids))))
+            raise Unclear(
+                _("More than one student matches: {names}. Use the exact student ID.", names=", ".join(sorted(ids)))
+            )
         return next((self.known[one] for one in ids), None)
 
     # Looking up

@@ -39,7 +39,7 @@ class Records:
         except FileNotFoundError:
             return cls()
         except (ValueError, KeyError, TypeError, AttributeError) as error:
-            raise CourseError(_("{path} is damaged. Put your last backup in its place.", path=path)) from error
+            raise CourseError(_("{path} is corrupted. Restore it from your latest backup.", path=path)) from error
 
     def write(self, course: Course) -> None:
         people = [asdict(person) for _id, person in sorted(self.people.known.items())]

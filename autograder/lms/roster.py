@@ -58,9 +58,11 @@ def read_roster(path: Path) -> list[Person]:
 
 def parse(data: bytes) -> list[Person]:
     if len(data) > BYTES_MAX:
-        raise CourseError(_("The file has more than {mb} MB.", mb=BYTES_MAX // 1_000_000))
+        raise CourseError(
+            _("The roster exceeds the {mb} MB limit. Check that this is the right file.", mb=BYTES_MAX // 1_000_000)
+        )
     if data.startswith((b"PK\3\4", b"\xd0\xcf\x11\xe0")):
-        raise CourseError(_("This is a workbook or an archive. Save the roster as CSV UTF-8."))
+        raise CourseError(_("The roster is an Excel workbook or an archive. Save it as CSV UTF-8 and import again."))
     text = data.decode(encoding_of(data), "replace")
     separator, header_line, header = _header(text)
     columns = _columns(header)
@@ -70,19 +72,23 @@ def parse(data: bytes) -> list[Person]:
         if line <= header_line or row == header or NOBODY.fullmatch("".join(row)) or CANVAS_OWN.intersection(row):
             continue
         if any(row[len(header) :]):
-            why = N_("Line {line} has more cells than the header. Put a value with {sign!r} in quotes.")
+            why = N_(
+                "Line {line} has more columns than the header. Put quotes around any value that contains {sign!r}."
+            )
             raise CourseError(_(why, line=line, sign=separator))
         person = _person({field: row[i] for field, i in columns.items() if i < len(row)}, line)
         keys = [*person.keys, *(("participant", number) for number in person.participants)]
         for key in keys:
             first, other = seen.setdefault(key, (line, person))
             if other != person:
-                why = N_("Lines {first} and {line} both have {value}. Give each learner their own.")
+                why = N_(
+                    "Lines {first} and {line} both contain {value}. Give each student a unique ID and email address."
+                )
                 raise CourseError(_(why, first=first, line=line, value=key[1]))
         if (person.name or person.keys) and all(seen[key][0] == line for key in keys):
             people.append(person)
     if not people:
-        raise CourseError(_("The roster names nobody."))
+        raise CourseError(_("The roster has no students. Add one row per student below the header."))
     return people
 
 
@@ -97,7 +103,7 @@ def _rows(text: str, separator: str) -> Iterator[tuple[int, list[str]]]:
             yield line, [tidy(cell) for cell in row]
             line = reader.line_num + 1
     except csv.Error as error:
-        raise CourseError(_("Line {line} is no CSV: look at its quotes.", line=line)) from error
+        raise CourseError(_("Line {line} isn't valid CSV. Check for unmatched quotes.", line=line)) from error
 
 
 def _header(text: str) -> tuple[str, int, list[str]]:
@@ -108,7 +114,12 @@ def _header(text: str) -> tuple[str, int, list[str]]:
                 if _columns(row).keys() - {"section"}:
                     found.append((separator, line, row))
     if not found:
-        raise CourseError(_("The roster has no header. Name its columns: id, name (or first name, last name), email."))
+        raise CourseError(
+            _(
+                "The roster has no header row. Add one with the columns id, name (or first name and "
+                "last name), and email."
+            )
+        )
     separator, line, row = max(found, key=lambda one: len(_columns(one[2])))
     # In a single column, a comma is that of "Lee, Ann".
     return separator if len(row) > 1 else "\t", line, row
@@ -147,18 +158,29 @@ def _value(field: str, cell: str, line: int) -> str:
     # The two ways to tell a spreadsheet that a value is text.
     value = re.sub(r"""^="(.*)"$|^'(?=[\d=+@-])""", r"\1", cell)
     if DESTROYED.search(value):
-        why = N_("Line {line}: {value} was damaged when it was saved. Make the column text, and save as CSV UTF-8.")
+        why = N_(
+            "Line {line}: the value {value} was corrupted when the file was saved. Format the column as text, "
+            "reenter the value, and save as CSV UTF-8."
+        )
         raise CourseError(_(why, line=line, value=value[:50]))
     if len(value) > VALUE_CHARS_MAX:
-        raise CourseError(_("Line {line}: a value has more than {n} characters.", line=line, n=VALUE_CHARS_MAX))
+        raise CourseError(
+            _(
+                "Line {line}: a value exceeds the {n}-character limit. Shorten it and import again.",
+                line=line,
+                n=VALUE_CHARS_MAX,
+            )
+        )
     if field == "email":
         if len(addresses := EMAIL.findall(value)) != 1:
-            raise CourseError(_("Line {line}: {value} is not one e-mail address.", line=line, value=value))
+            raise CourseError(_("Line {line}: expected one email address, but found {value}.", line=line, value=value))
         return addresses[0]
     if field in KEYS:
         value = re.sub(r"^(\d+)[.,]00?$", r"\1", value)
     if field == "canvas":
         if not re.fullmatch(r"\d+|\d{1,3}([ ,.'’]\d{3})+", value):
-            raise CourseError(_("Line {line}: {value} is no ID of Canvas.", line=line, value=value))
+            raise CourseError(
+                _("Line {line}: expected a numeric Canvas ID, but found {value}.", line=line, value=value)
+            )
         return str(int(re.sub(r"\D", "", value)))
     return value

@@ -20,7 +20,7 @@ from autograder.progress import score_of
 from autograder.tasks import tasks_in
 from faultlab.atomic import atomic_write
 from faultlab.checks.judging import NOT_ATTEMPTED, PARTLY, STATUS_NAMES, WRONG
-from faultlab.i18n import _, language, number
+from faultlab.i18n import _, language, ngettext, number
 
 TEMPLATES = Path(__file__).parents[1] / "templates" / "overview"
 BINS = 10
@@ -72,7 +72,7 @@ class Overview:
             verdicts = {name: found for name, found in record["verdicts"].items() if name in self.checks}
             statuses = {name: verdict["status"] for name, verdict in verdicts.items()}
         except (OSError, ValueError, KeyError, TypeError, AttributeError):
-            return _("verdicts.json cannot be read")
+            return _("can't read verdicts.json; regrade with --again")
         for name, verdict in verdicts.items():
             check, title = self.checks[name], verdict["title"]
             check.title = check.title or _(title)
@@ -127,12 +127,20 @@ def write_overview(course: Course, assignment: str) -> Path:
     """Make the page; CourseError if nothing is graded."""
     overview = Overview(course, assignment)
     if not overview.learners:
-        raise CourseError(_("Nothing is graded for {name}: `faultlab grade {name}` does that.", name=assignment))
+        raise CourseError(
+            _("No submissions for {name} have been graded yet. Run `faultlab grade {name}` first.", name=assignment)
+        )
     course.prepare(assignment)  # builds the solution
     templates = jinja2.Environment(loader=jinja2.FileSystemLoader(TEMPLATES), autoescape=True)
     words = {status: _(name) for status, name in STATUS_NAMES.items()}
     page = templates.get_template("index.html.j2").render(
-        it=overview, say=_, number=number, language=language(), words=words, alike_min=similarity.ALIKE_MIN
+        it=overview,
+        say=_,
+        ngettext=ngettext,
+        number=number,
+        language=language(),
+        words=words,
+        alike_min=similarity.ALIKE_MIN,
     )
     path = course.grading / "overview" / f"{assignment}.html"
     path.parent.mkdir(exist_ok=True)

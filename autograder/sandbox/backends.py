@@ -20,7 +20,7 @@ from pathlib import Path
 from autograder.sandbox import launch, seccomp, watch
 from autograder.sandbox.box import BUBBLEWRAP, LANDLOCK, NONE, Sandbox
 from autograder.sandbox.process import LAUNCH_TIMEOUT_S, WATCH_INTERVAL_S, ProcessEnded
-from faultlab.i18n import _
+from faultlab.i18n import _, number
 
 APPARMOR = Path("/proc/sys/kernel/apparmor_restrict_unprivileged_userns")
 
@@ -148,7 +148,7 @@ def _try(name: str) -> Probe:
     try:
         with Sandbox(name) as box, box.start([str(box.python), "-I", "-S", "-c", "print('{}')"]) as process:
             answer = process.receive(LAUNCH_TIMEOUT_S * watch.patience())
-            why = "" if answer == {} else "a Python started in it gives no answer"
+            why = "" if answer == {} else "Python didn't respond inside the sandbox"
             return Probe(not why, why, process.limits_refused)
     except (ProcessEnded, OSError, seccomp.NoSeccomp, ModuleNotFoundError) as error:
         return Probe(False, " ".join(str(error).split())[:300])
@@ -163,7 +163,7 @@ def _missing(name: str) -> str:
     if name == BUBBLEWRAP:
         return _missing_bubblewrap()
     if launch.landlock_abi() < 1:
-        return "this kernel has no Landlock (Linux 5.13 or newer, with landlock among its security modules)"
+        return "needs Linux 5.13 or newer with the Landlock security module enabled"
     try:
         seccomp.program(True, True)
     except seccomp.NoSeccomp as error:
@@ -187,17 +187,17 @@ def available() -> list[str]:
 def explain(name: str, configured: bool = False) -> str:
     """One line on the sandbox that is used, and why it is that one."""
     if configured:
-        return _("Sandbox: {name}, as the configuration says.", name=name)
+        return _("Using the {name} sandbox, as set in the configuration.", name=name)
     if name == BUBBLEWRAP:
-        return _("Sandbox: bubblewrap, the strictest one.")
+        return _("Running submitted code in the bubblewrap sandbox.")
     why = probe(BUBBLEWRAP).why.rstrip(".")
     with contextlib.suppress(OSError):
         if os.geteuid() != 0 and APPARMOR.read_text().strip() == "1" and not _missing(BUBBLEWRAP):
-            why = _("AppArmor forbids user namespaces to ordinary users, as on Ubuntu 24.04")
+            why = _("AppArmor blocks unprivileged user namespaces, which is the default on Ubuntu 24.04")
     if name == LANDLOCK:
-        return _("Sandbox: landlock, because bubblewrap does not work here: {why}.", why=why)
+        return _("Using the Landlock sandbox because bubblewrap isn't available: {why}.", why=why)
     why = f"bubblewrap: {why}; landlock: {probe(LANDLOCK).why}"
-    return _("No sandbox: submitted code runs with your rights ({why}).", why=why)
+    return _("Warning: no sandbox is available, so submitted code runs with your permissions ({why}).", why=why)
 
 
 def caution(name: str) -> str:
@@ -205,9 +205,11 @@ def caution(name: str) -> str:
     refused = ", ".join(probe(name).limits_refused)
     if not refused:
         return ""
-    return (
-        f"this system does not keep these limits on submitted code: {refused}. Memory, processor time, processes and "
-        f"files are looked at every {WATCH_INTERVAL_S:g} s all the same"
+    return _(
+        "Warning: this system can't enforce these limits on submitted code: {limits}. The grader still checks memory, "
+        "CPU time, processes, and files every {seconds} s.",
+        limits=refused,
+        seconds=number(WATCH_INTERVAL_S, 3),
     )
 
 
@@ -227,17 +229,25 @@ def choose(
     """
     wanted = [name] if name else [BUBBLEWRAP, LANDLOCK, *([NONE] if unsafe else [])]
     if NONE in wanted and not unsafe:
-        raise NoSandbox(f'"none" isolates nothing and is taken only with {unsafe_option}')
+        raise NoSandbox(
+            _('The "none" sandbox provides no isolation. To use it anyway, pass {option}.', option=unsafe_option)
+        )
     unknown = [n for n in wanted if n not in DESCRIPTIONS]
     if unknown:
-        raise NoSandbox(f"there is no sandbox called {unknown[0]!r}: take one of {', '.join(DESCRIPTIONS)}")
+        raise NoSandbox(
+            _("Unknown sandbox {name!r}. Choose one of: {known}.", name=unknown[0], known=", ".join(DESCRIPTIONS))
+        )
     for candidate in wanted:
         if probe(candidate).works:
             return Sandbox(candidate, hidden=hidden, course=course)
     reasons = "; ".join(f"{n}: {probe(n).why}" for n in wanted)
-    remedy = "Install bubblewrap" if sys.platform == "linux" else "Grade in a virtual machine with Linux"
-    raise NoSandbox(
-        f"no sandbox for learner code works here ({reasons}). {remedy}, or accept with {unsafe_option} that submitted "
-        "code runs with your rights: it can then read and change your files, the gradebook included, and use "
-        "the network"
+    if sys.platform == "linux":
+        problem = _("No sandbox is available ({why}). Install bubblewrap and try again.", why=reasons)
+    else:
+        problem = _("No sandbox is available ({why}). Grade in a Linux virtual machine instead.", why=reasons)
+    override = _(
+        "To grade without a sandbox, pass {option}. Submitted code can then use the network and read or modify your "
+        "files, including the gradebook.",
+        option=unsafe_option,
     )
+    raise NoSandbox(f"{problem} {override}")

@@ -15,17 +15,17 @@ from typing import Any
 from autograder import sandbox
 from autograder.judge import CellRun, WorkerFailed
 from faultlab.checks.judging.subject import SubjectLost
-from faultlab.i18n import N_, _
+from faultlab.i18n import N_, _, ngettext
 
 REASONS = {
-    "exit": N_("it ended its process"),
-    "killed: memory": N_("it took more memory than it may have"),
-    "killed: cpu time": N_("it took more processor time than it may have"),
-    "killed: wall time": N_("it did not end in time"),
-    "killed: processes": N_("it started more processes and threads than it may have"),
-    "killed: disk": N_("it wrote more to the disk than it may"),
-    "too much output": N_("it printed more than can be kept"),
-    "protocol": N_("its process answers with something that is no answer"),
+    "exit": N_("its process exited unexpectedly"),
+    "killed: memory": N_("it exceeded the memory limit"),
+    "killed: cpu time": N_("it exceeded the CPU time limit"),
+    "killed: wall time": N_("it timed out"),
+    "killed: processes": N_("it started too many processes or threads"),
+    "killed: disk": N_("it exceeded the disk space limit"),
+    "too much output": N_("it printed too much output"),
+    "protocol": N_("its process sent an invalid response"),
     "stopped": N_("its process was stopped"),
 }
 NOTES = {
@@ -59,7 +59,7 @@ class ConfinedWorker:
             for name, data in (files or {}).items():
                 self._put(name, data)
         except (sandbox.ProcessEnded, sandbox.NoSandbox, OSError) as error:
-            raise WorkerFailed(f"the sandbox cannot start a process: {error}") from error
+            raise WorkerFailed(f"the sandbox couldn't start a process: {error}") from error
         self._numbers = itertools.count(1)
 
     def _put(self, name: str, data: bytes) -> None:
@@ -119,7 +119,8 @@ def _shortened(text: str) -> str:
     lines = text.split("\n")
     if len(lines) > LINES_MAX:
         half = LINES_MAX // 2
-        lines = [*lines[:half], _("... {n} lines are left out ...", n=len(lines) - LINES_MAX), *lines[-half:]]
+        gap = ngettext("... {n} line omitted ...", "... {n} lines omitted ...", len(lines) - LINES_MAX)
+        lines = [*lines[:half], gap, *lines[-half:]]
     return "\n".join(lines)
 
 

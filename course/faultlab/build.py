@@ -135,15 +135,15 @@ def _tag_problems(cell: NotebookNode) -> list[str]:
     tags = cell.metadata.get("tags", [])
     unknown = [tag for tag in tags if tag not in KNOWN_TAGS]
     if unknown:
-        return [f"unknown tag {unknown[0]!r}; known are {', '.join(sorted(KNOWN_TAGS))}"]
+        return [f"unknown tag {unknown[0]!r}; use one of: {', '.join(sorted(KNOWN_TAGS))}"]
     if set(LANGUAGES) <= set(tags):
-        return ["a cell for both languages carries no language tag"]
+        return ["cell has both language tags; remove them to share it between languages"]
     if cell.cell_type == "markdown":
         russian = bool(CYRILLIC.search(cell.source))
         if russian and not language_of(cell):
-            return ["Russian text in a cell without a language tag"]
+            return ["Russian text in a cell without a language tag; tag it ru"]
         if not russian and language_of(cell) == "ru":
-            return ["tagged ru, but there is no Russian in it"]
+            return ["cell is tagged ru but has no Russian text; translate it or change the tag"]
     return []
 
 
@@ -152,11 +152,11 @@ def _nbgrader_problems(cell: NotebookNode) -> list[str]:
     if about is None:
         return []
     if not isinstance(about, dict) or not CELL_ID.fullmatch(str(about.get("grade_id", ""))):
-        return ["nbgrader needs a grade_id of letters, digits, - and _"]
+        return ["missing or invalid grade_id; use only letters, digits, - and _"]
     if (about.get("grade") or about.get("task")) and not _is_points(about.get("points")):
         return [f"{about['grade_id']} is graded, so it needs points"]
     if cell.cell_type == "code" and language_of(cell):
-        return [f"{about['grade_id']} is code that nbgrader knows: write it once, without a language tag"]
+        return [f"{about['grade_id']} is an nbgrader code cell, which both languages share; remove its language tag"]
     if cell.cell_type == "code" and about.get("grade") and not about.get("solution"):
         from faultlab.checks.judging.cell import NotATest, parse_test
 
@@ -183,9 +183,11 @@ def _lint_twins(source: Source) -> None:
         other = LANGUAGES[1 - LANGUAGES.index(own)]
         twin = cells[index + 1] if index + 1 < len(cells) else None
         if twin is None or language_of(twin) != other:
-            raise source.error(index, f"tagged {own}, but the next cell is not its twin in {other}")
+            raise source.error(index, f"cell is tagged {own}; add its {other} translation right after it")
         if twin.cell_type != cells[index].cell_type:
-            raise source.error(index, f"{cells[index].cell_type}, but its twin in {other} is {twin.cell_type}")
+            raise source.error(
+                index, f"cell is {cells[index].cell_type}, but its {other} translation is {twin.cell_type}"
+            )
         index += 2
 
 
@@ -198,7 +200,7 @@ def _lint_grade_ids(source: Source) -> None:
                 continue
             first = seen.setdefault((language, grade_id), index)
             if first != index:
-                raise source.error(index, f"grade_id {grade_id!r} is taken by the cell on line {source.lines[first]}")
+                raise source.error(index, f"grade_id {grade_id!r} is already used on line {source.lines[first]}")
 
 
 # From a source to a notebook
@@ -297,7 +299,7 @@ def assignment(source: Source, config: Any) -> dict[str, tuple[NotebookNode, Not
             made[language] = (instructor, released(instructor, config, source.name))
         except Exception as error:
             reason = " ".join(str(error).split()) or type(error).__name__
-            raise BuildError(f"{source.label}: nbgrader's generate step refuses it ({language}): {reason}") from error
+            raise BuildError(f"{source.label}: nbgrader couldn't generate the {language} version: {reason}") from error
     _same_graded_cells(source, *(learner for _instructor, learner in made.values()))
     return made
 
@@ -308,7 +310,7 @@ def _same_graded_cells(source: Source, first: NotebookNode, second: NotebookNode
     for one, other in zip(ours, theirs, strict=False):
         if json.dumps(one, sort_keys=True) != json.dumps(other, sort_keys=True):
             ids = sorted({cell.metadata.nbgrader.grade_id for cell in (one, other)})
-            raise BuildError(f"{source.label}: released, cell {' / '.join(ids)} is not the same in both languages")
+            raise BuildError(f"{source.label}: cell {' / '.join(ids)} differs between the released languages")
     if len(ours) != len(theirs):
         raise BuildError(
             f"{source.label}: {len(ours)} nbgrader cells in {LANGUAGES[0]}, {len(theirs)} in {LANGUAGES[1]}"
@@ -437,8 +439,8 @@ def main(arguments: list[str] | None = None) -> int:
     parser = argparse.ArgumentParser(
         prog="python -m faultlab.build", description="Build the notebooks from course/src and solutions."
     )
-    parser.add_argument("--check", action="store_true", help="change nothing; fail if anything is out of date")
-    parser.add_argument("--root", type=Path, default=ROOT, help="the project's folder (default: this package's)")
+    parser.add_argument("--check", action="store_true", help="don't write files; fail if a notebook is out of date")
+    parser.add_argument("--root", type=Path, default=ROOT, help="project folder (default: this checkout)")
     options = parser.parse_args(arguments)
     show_everything()
     try:

@@ -135,7 +135,10 @@ def with_own_copies(base: type) -> type:
         async def delete_file(self, path: str) -> None:
             place = self._place(path)
             if place and place.is_chapter and not place.own.exists():
-                text = N_("{name} belongs to the course, and you have changed nothing in it that could be removed.")
+                text = N_(
+                    "Can't delete {name} because it's part of the course. Deleting a chapter only discards "
+                    "your changes, and this one has none."
+                )
                 raise HTTPError(403, _(text, name=place.name))
             await super().delete_file(path)
 

@@ -96,7 +96,9 @@ def _load_jupyter_server_extension(server: Any) -> None:
 def main(arguments: list[str] | None = None) -> int:
     """`python -m faultlab.lab [--language ru] [anything JupyterLab takes]`."""
     parser = argparse.ArgumentParser(prog="python -m faultlab.lab", description="Open the course in JupyterLab.")
-    parser.add_argument("--language", choices=LANGUAGES, help="default: FAULTLAB_LANGUAGE, else the locale, else en")
+    parser.add_argument(
+        "--language", choices=LANGUAGES, help="course language (default: FAULTLAB_LANGUAGE or your locale)"
+    )
     options, rest = parser.parse_known_args(arguments)
     try:
         root, remarks = layout.ready()

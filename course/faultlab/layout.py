@@ -52,11 +52,15 @@ def ready() -> tuple[Path, list[str]]:
     try:
         done = own_chapters(root).update() if material.is_clone(root) else _laid_out(root).update()
     except OSError as error:
-        text = _("The course cannot be laid out: {path}: {why}.", path=error.filename or root, why=error.strerror)
+        text = _(
+            "Can't write the course files to {path}: {why}. Check the folder's permissions and the free disk space.",
+            path=error.filename or root,
+            why=error.strerror,
+        )
         if not (root / "course").is_dir():
             raise LayoutError(text) from error
         return root, [text]
-    return root, [*([_("The course is in {folder}.", folder=root)] if is_new else []), *_told(done)]
+    return root, [*([_("Set up the course in {folder}.", folder=root)] if is_new else []), *_told(done)]
 
 
 def own_chapters(clone: Path) -> Copies:
@@ -76,7 +80,7 @@ def _new_place(here: Path) -> Path:
             return here
         place = here / NAME
         if place.exists() and not (place.is_dir() and _is_free(place)):
-            text = N_("{path} is something else already. Make a new folder for the course, and call this in it.")
+            text = N_("Can't set up the course because {path} already exists. Run this command in an empty folder.")
             raise LayoutError(_(text, path=place))
     except OSError as error:
         raise LayoutError(f"{error.filename}: {error.strerror}") from error
@@ -90,9 +94,13 @@ def _is_free(folder: Path) -> bool:
 
 def _told(done: Update) -> Iterator[str]:
     for name, new in done.new.items():
-        text = N_("You have written in {name}, so it stays as it is. The new version is {new}.")
+        text = N_("Didn't update {name} because you've edited it. The new version is saved as {new}.")
         yield _(text, name=name, new=new)
     if done.earlier:
         names = ", ".join(done.earlier)
         where = ", ".join(sorted({str(Path(path).parent) for path in done.earlier.values()}))
-        yield _("New versions have come of {names}. What you ran is kept in {where}.", names=names, where=where)
+        yield _(
+            "Updated {names}. Your previous copies, including their outputs, are saved in {where}.",
+            names=names,
+            where=where,
+        )

@@ -1,0 +1,125 @@
+"""Help pages for `faultlab`, in the user's language, each ending with examples."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import click
+
+from faultlab.i18n import N_, _
+
+# By command name ("" is `faultlab` itself): what each example does, and its arguments.
+EXAMPLES = {
+    "": [(N_("Open the course"), "lab"), (N_("Show the help for a command"), "submit --help")],
+    "lab": [
+        (N_("Open the course"), "lab"),
+        (N_("Start JupyterLab on port 8890 without opening a browser"), "lab --no-browser --port 8890"),
+    ],
+    "build": [
+        (N_("Rebuild the notebooks after editing a chapter"), "build"),
+        (N_("Check that the notebooks are up to date"), "build --check"),
+    ],
+    "fetch": [
+        (N_("Get the exercise for chapter 3.2"), "fetch 3.2-resilience"),
+        (N_("Start the exercise over"), "fetch 3.2-resilience --again"),
+    ],
+    "check": [(N_("Check your solution before you submit it"), "check work/3.2-resilience")],
+    "report": [(N_("Create a report on your capstone project"), 'report --name "Ada Lovelace"')],
+    "submit": [
+        (N_("Submit your copy in work/"), "submit 3.2-resilience"),
+        (N_("Submit a downloaded notebook"), "submit ~/Downloads/3.2-resilience.ipynb"),
+    ],
+    "grade": [
+        (N_("Grade all new submissions"), "grade 3.2-resilience"),
+        (
+            N_("Regrade one student's submission with extra seeds"),
+            "grade 3.2-resilience --student ann --again --seeds 100-119",
+        ),
+    ],
+    "feedback": [(N_("Update one student's feedback after manual grading"), "feedback 3.2-resilience --student ann")],
+    "deadline": [
+        (N_("Set the due date"), 'deadline 3.2-resilience --due "2026-03-02 22:00 +0300"'),
+        (N_("Give one student three more days"), "deadline 3.2-resilience --extend 3d --student ann"),
+    ],
+    "overview": [(N_("Summarize the class's results for one assignment"), "overview 3.2-resilience")],
+    "progress": [
+        (N_("Show your progress, or the whole class's"), "progress"),
+        (N_("Show one student's progress"), "progress --student ann"),
+    ],
+    "export": [
+        (N_("Export all grades"), "export grades.csv"),
+        (N_("Export final course grades for Moodle"), "export --block --for moodle"),
+    ],
+    "import": [
+        (N_("Import a Moodle or Canvas download with the class roster"), "import submissions.zip --roster class.csv"),
+        (N_("Import a notebook that a student emailed you"), "import 3.2-resilience.ipynb --student ann"),
+    ],
+}
+
+# click's own messages, listed so that they get translated. Any that a click release rewords fall back to English.
+CLICK_MESSAGES = {
+    N_("Usage:"),
+    N_("Options"),
+    N_("Commands"),
+    N_("Show this message and exit."),
+    N_("Error: {message}"),
+    N_("Try '{command} {option}' for help."),
+    N_("Missing argument"),
+    N_("Missing command."),
+    N_("No such command {name!r}."),
+    N_("No such option {name!r}."),
+    N_("Did you mean {possibility}?"),
+    N_("(Did you mean one of: {possibilities}?)"),
+    N_("Option {name!r} requires an argument."),
+    N_("Option {name!r} does not take a value."),
+    N_("Got unexpected extra argument ({args})"),
+    N_("Got unexpected extra arguments ({args})"),
+    N_("Invalid value for {param_hint}: {message}"),
+    N_("{value!r} is not one of {choices}."),
+    N_("{value} is not in the range {range}."),
+}
+
+
+def _translate_click() -> None:
+    """Point click at our catalogs. It calls gettext, which reads only compiled catalogs and ignores --language."""
+
+    def gettext(message: str) -> str:
+        return _(message) if message in CLICK_MESSAGES else message
+
+    def pick(singular: str, plural: str, count: int) -> str:
+        return gettext(singular if count == 1 else plural)
+
+    for module in (click.core, click.exceptions, click.formatting, click.parser, click.types):
+        vars(module).update(_=gettext, ngettext=pick)
+
+
+class TranslatedCommand(click.Command):
+    """A command whose help is translated when it's shown, since the language isn't known at import time."""
+
+    def get_help(self, ctx: click.Context) -> str:
+        english = [(item, item.help) for item in (self, *self.get_params(ctx)) if getattr(item, "help", None)]
+        try:
+            for item, text in english:
+                item.help = _(text)
+            return str(super().get_help(ctx))
+        finally:
+            for item, text in english:
+                item.help = text
+
+    def get_short_help_str(self, limit: int = 45) -> str:
+        """The whole first paragraph. click would cut it off to fit one line."""
+        return _(self.help).partition("\n\n")[0] if self.help else ""
+
+    def format_epilog(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
+        if examples := EXAMPLES.get(self.name if ctx.parent else ""):
+            with formatter.section(_("Examples")):
+                # Not wrapped, so that a command can be copied as it is.
+                formatter.write("\n".join(f"  # {_(what)}\n  faultlab {arguments}\n" for what, arguments in examples))
+
+
+class Translated(TranslatedCommand, click.Group):
+    """A group of translated commands."""
+
+    def main(self, *args: Any, **kwargs: Any) -> Any:
+        _translate_click()
+        return super().main(*args, **kwargs)
