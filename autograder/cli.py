@@ -530,7 +530,7 @@ def progress(student: str | None) -> None:
 @command(
     N_(
         "Export grades to a CSV file.\n\nPATH defaults to grades.csv, or to a file in grading/export/ if you pass "
-        "--for. Ungraded work is never exported as a zero."
+        "--for. Files for Moodle and Canvas include only fully graded work."
     )
 )
 @click.argument("path", required=False, type=click.Path(dir_okay=False, path_type=Path))

@@ -367,7 +367,10 @@ class Course:
             if student in self.told:
                 yield self.told[student]
             if (path := unreadable(self.grading / "submitted" / student / assignment)).is_file():
-                text = N_("{student}: {path} doesn't contain a valid timestamp, so the submission time is unknown.")
+                text = N_(
+                    "{student}: {path} doesn't contain a valid timestamp, so no late penalty applies. To set "
+                    "the submission time, add a valid timestamp.txt."
+                )
                 yield _(text, student=student, path=self.shown(path))
 
     def needs_feedback(self, assignment: str, student: str) -> bool:
@@ -452,7 +455,9 @@ class Course:
             raise CourseError(str(error)) from error
         except DBAPIError as error:
             why = " ".join(str(error.orig).split())
-            raise CourseError(_("Couldn't move the gradebook: {why}", why=why)) from error
+            raise CourseError(
+                _("Couldn't move the gradebook ({why}). Check the --db URL and that the database is running.", why=why)
+            ) from error
         del self.api, self.config
         return not is_there
 

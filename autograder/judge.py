@@ -144,7 +144,7 @@ class GuardedChannel:
             raise SubjectLost(_("its process sent an invalid response"))
         self._left -= 1 + len(message.get("scripted", ()))
         if self._left < 0:
-            raise SubjectLost(_("it made too many callback calls"))
+            raise SubjectLost(_("it exceeded the limit on callbacks"))
         if self._worker.received_bytes > self._bytes_max:
             raise SubjectLost(_("it returned too much data"))
         return message

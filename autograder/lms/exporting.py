@@ -192,7 +192,10 @@ def _for_lms(course: Course, rows: Rows, target: str, whole: bool, remarks: list
     rows = case_variants.merge(rows, by_id, course.grading / "submitted", remarks)
     grades = _finished_blocks(rows) if whole else _finished(rows)
     if not grades.scores:
-        text = N_("There are no final grades to export yet. Run `faultlab progress` to see what still needs grading.")
+        text = N_(
+            "There's nothing to export because no submission is fully graded yet. Run `faultlab progress` to "
+            "see what still needs grading."
+        )
         raise CourseError(remarks[0] if remarks else _(text))
     people = [by_id[student] for student in sorted(grades.scores)]
     table, matched = _moodle(people, grades, remarks) if target == "moodle" else _canvas(people, grades)

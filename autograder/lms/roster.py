@@ -173,14 +173,24 @@ def _value(field: str, cell: str, line: int) -> str:
         )
     if field == "email":
         if len(addresses := EMAIL.findall(value)) != 1:
-            raise CourseError(_("Line {line}: expected one email address, but found {value}.", line=line, value=value))
+            raise CourseError(
+                _(
+                    "Line {line}: expected one email address, but found {value}. Correct it and import again.",
+                    line=line,
+                    value=value,
+                )
+            )
         return addresses[0]
     if field in KEYS:
         value = re.sub(r"^(\d+)[.,]00?$", r"\1", value)
     if field == "canvas":
         if not re.fullmatch(r"\d+|\d{1,3}([ ,.'’]\d{3})+", value):
             raise CourseError(
-                _("Line {line}: expected a numeric Canvas ID, but found {value}.", line=line, value=value)
+                _(
+                    "Line {line}: expected a numeric Canvas ID, but found {value}. Correct it and import again.",
+                    line=line,
+                    value=value,
+                )
             )
         return str(int(re.sub(r"\D", "", value)))
     return value

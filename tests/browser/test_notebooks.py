@@ -81,7 +81,7 @@ def assert_panels_are_drawn(notebook) -> None:
 
 
 def the_index_says_where_the_learner_is_and_leads_on(notebook, language: str) -> None:
-    said = "Nothing is graded yet." if language == "en" else catalogue(language)["Nothing is graded yet."]
+    said = "Nothing has been graded yet." if language == "en" else catalogue(language)["Nothing has been graded yet."]
     assert said in notebook.page.locator(".jp-OutputArea-output").first.inner_text()
     notebook.page.locator('a[href*="start-here.ipynb"]').first.click()
     path = "() => jupyterapp.shell.currentWidget?.context?.path"

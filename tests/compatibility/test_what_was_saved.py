@@ -101,6 +101,10 @@ def old_course(release, tmp_path_factory):
     os.environ.pop("FAULTLAB_ROOT") if before is None else os.environ.update(FAULTLAB_ROOT=before)
 
 
+def unpadded(table: str) -> list[str]:
+    return [" ".join(line.split()) for line in table.splitlines()]
+
+
 def rows_of(path: Path) -> list[dict[str, str]]:
     with path.open(encoding="utf-8", newline="") as file:
         return list(csv.DictReader(file))
@@ -108,7 +112,7 @@ def rows_of(path: Path) -> list[dict[str, str]]:
 
 @pytest.mark.slow
 def test_progress_and_export_show_the_grades_that_were_given(old_course):
-    assert faultlab("progress") == (old_course / "progress.txt").read_text("utf-8")
+    assert unpadded(faultlab("progress")) == unpadded((old_course / "progress.txt").read_text("utf-8"))
     faultlab("export", str(old_course / "now.csv"))
     then, now = rows_of(old_course / "grades.csv"), rows_of(old_course / "now.csv")
     assert then and [{key: row[key] for key in then[0]} for row in now] == then
@@ -134,8 +138,8 @@ def test_the_same_work_still_has_the_same_points(old_course):
         }
         points[student] = sum(v["score"] for v in now.values())
     assert points == {"ada": 15.0, "bob": 6.0}
-    shown = faultlab("progress").splitlines()
-    scores = (old_course / "progress.txt").read_text("utf-8").splitlines()
+    shown = unpadded(faultlab("progress"))
+    scores = unpadded((old_course / "progress.txt").read_text("utf-8"))
     assert all(now.startswith(then) for now, then in zip(shown, scores, strict=True)), "a person's points stay"
 
 

@@ -93,7 +93,7 @@ def by_hand(course, student, **points):
 
 
 def test_judges_side_by_side_give_the_verdicts_of_one_and_none_is_made_twice(course, monkeypatch):
-    assert faultlab("grade", "counter", "-j", "1").startswith("Sandbox: ")
+    assert faultlab("grade", "counter", "-j", "1").startswith(("Running submitted code in the ", "Using the "))
     alone = course.record("bob")["verdicts"]
     monkeypatch.setattr("autograder.job.Job.run", None)
     assert "2 at a time" in faultlab("grade", "counter", "--again", "--jobs", "2")
@@ -104,7 +104,7 @@ def test_a_submission_on_which_judges_die_has_no_grade_and_costs_nobody_else_the
     with_cue(course, "die")
     (course.root / "deadly").touch()
     told = faultlab("grade", "counter", "--again", "--jobs", "2", ok=False)
-    assert "cyd ... The judge's process ended 3 times" in told and "Not finished: cyd" in told
+    assert "cyd ... The grading process crashed 3 times" in told and "the submissions from cyd" in told
     assert scores(course) == SCORES | {"cyd": None}
     (course.root / "deadly").unlink()
     assert "[3/3]" in faultlab("grade", "counter", "--again", "--jobs", "1")
@@ -128,7 +128,7 @@ def test_a_regrade_that_is_stopped_keeps_all_grades_leaves_no_process_and_goes_o
     assert len(rest.splitlines()) == (how == signal.SIGINT), rest
     until(lambda: all(map(is_gone, family)))
     assert scores(course) == SCORES
-    assert "other checks or seeds was not finished (left: 1)" in faultlab("grade", "counter", "--seeds", "7")
+    assert "different checks or seeds stopped with 1 submission left" in faultlab("grade", "counter", "--seeds", "7")
     assert "[1/1] cyd" in faultlab("grade", "counter", "--again")
     assert [times_judged(course, student) for student in SCORES] == [2, 2, 2]
 
@@ -170,10 +170,10 @@ def test_a_cluster_grades_into_postgresql_and_a_worker_that_dies_loses_nothing(c
         killed = beside.submit(lambda: held(course).parent().kill())
         told = faultlab("grade", "counter", "--cluster", cluster.scheduler_address, "--db", postgres[1])
         killed.result()
-        assert "Sandbox: " in told and scores(course) == SCORES
+        assert " sandbox" in told and scores(course) == SCORES
         monkeypatch.setattr("autograder.batch.cluster.versions", lambda: {"checks": "newer"})
         told = faultlab("grade", "counter", "--again", "--cluster", cluster.scheduler_address, ok=False)
-        assert "A worker has another version of the course" in told
+        assert "A worker is running a different version of the course" in told
     assert [times_judged(course, student) for student in SCORES] == [1, 1, 1]
     with postgres[0].connect(dbname="grades") as connection:
         assert connection.execute("SELECT sum(auto_score) FROM grade").fetchone() == (11,)
@@ -186,19 +186,19 @@ def test_a_gradebook_moves_to_postgresql_and_back_with_all_that_people_gave(cour
     faultlab("deadline", "counter", "--due", "2026-01-03 00:00", "--extend", "2h", "--student", "bob")
     before = faultlab("progress")
     told = faultlab("grade", "counter", "--db", url.replace("/grades", "/none"), ok=False)
-    assert "was not moved" in told and "s3cret" not in told and len(told.splitlines()) == 1
+    assert "Couldn't move the gradebook" in told and "s3cret" not in told and len(told.splitlines()) == 1
     for _twice in range(2):
-        assert "2 graded already" in faultlab("grade", "counter", "--db", url)
+        assert "Skipped 2 submissions" in faultlab("grade", "counter", "--db", url)
     file = course.root / "grading" / "gradebook.db"
     assert faultlab("progress") == before and not file.exists()
     assert file.with_suffix(".url").stat().st_mode & 0o077 == 0
     assert {s["student"]: s["score"] for s in course.course().api.get_submissions("counter")} == scores(course)
     server.stop()
-    assert "PostgreSQL does not let us into the gradebook grades" in faultlab("progress", ok=False)
+    assert "Can't connect to the PostgreSQL gradebook grades" in faultlab("progress", ok=False)
     server.start()
     faultlab("grade", "counter", "--db", f"sqlite:///{file}")
     assert faultlab("progress") == before and file.exists()
-    assert "Name an empty database" in faultlab("grade", "counter", "--db", url, ok=False)
+    assert "Pass an empty database" in faultlab("grade", "counter", "--db", url, ok=False)
 
 
 # What has changed
@@ -208,7 +208,7 @@ def test_the_same_work_once_more_keeps_its_first_timestamp_and_is_not_judged_aga
     faultlab("grade", "counter", "--student", "ann")
     first = course.grades()["ann"]["timestamp"]
     course.hand_in("ann", course.filled(), when="2026-02-02 00:00:00")
-    assert "1 graded already" in faultlab("grade", "counter", "--student", "ann")
+    assert "Skipped 1 submission" in faultlab("grade", "counter", "--student", "ann")
     assert course.grades()["ann"]["timestamp"] == first and times_judged(course, "ann") == 1
 
 
@@ -219,7 +219,7 @@ def test_a_grade_is_not_final_once_other_work_has_been_imported(course):
     course.write(course.root / "mended.ipynb", course.filled())
     faultlab("import", str(course.root / "mended.ipynb"), "--student", "bob")
     assert course.grades()["bob"]["status"] == "newer work waits"
-    assert "5 of 10 (a part waits" in faultlab("grade", "counter", "--student", "bob")
+    assert "5 of 10 (awaiting manual grading" in faultlab("grade", "counter", "--student", "bob")
 
 
 def test_a_person_s_grade_stays_settled_until_its_answer_changes(course):
@@ -248,7 +248,7 @@ def test_a_penalty_follows_the_due_date_a_person_s_points_and_an_extension(cours
         file.write('c.LateSubmissionPlugin.penalty_method = "zero"\n')
     faultlab("grade", "counter", "-j", "1")
     told = faultlab("deadline", "counter", "--due", "2026-01-03 03:00 +0300")
-    assert "2026-01-03 00:00 UTC" in told and "late by 1 d 3 h 5 min; penalty 1" in told and "ann " not in told
+    assert "2026-01-03 00:00 UTC" in told and "1 d 3 h 5 min late; penalty: 1" in told and "ann " not in told
     by_hand(course, "bob", why=3)
     faultlab("feedback", "counter")
     assert scores(course) == {"ann": 5, "bob": 0} and 'class="late"' in course.page("bob")
@@ -261,10 +261,10 @@ def test_extra_time_can_be_given_before_anything_is_handed_in(course):
     with course.course().api.gradebook as gradebook:
         gradebook.add_student("eve")
     told = faultlab("deadline", "counter", "--due", "2026-01-01 00:00", "--student", "eve", "--extend", "1w")
-    assert "7 d" in told and "nothing handed in" in told and scores(course)["eve"] is None
+    assert "7 d" in told and "not submitted" in told and scores(course)["eve"] is None
     course.hand_in("eve", course.filled())
     told = faultlab("grade", "counter", "--student", "eve")
-    assert "5 of 10" in told and "late by" not in told
+    assert "5 of 10" in told and "min late" not in told
 
 
 def test_lengths_of_time_are_read_or_refused():
@@ -280,13 +280,13 @@ def test_lengths_of_time_are_read_or_refused():
 
 def test_bad_options_are_refused_in_one_line(course):
     for says, command, *options in (
-        ("is no due date", "deadline", "--due", "03/04/2026"),
+        ("Invalid due date", "deadline", "--due", "03/04/2026"),
         ("has no due date", "deadline", "--extend", "1d", "--student", "ann"),
-        ("does not know anne", "deadline", "--extend", "1d", "--student", "anne"),
-        ("go together", "deadline", "--extend", "1d"),
-        ("--db takes", "grade", "--db", "grades"),
-        ("cannot grade", "grade", "--cluster", "no-such-protocol://"),
-        ("Nothing is graded", "overview"),
+        ("Unknown student anne", "deadline", "--extend", "1d", "--student", "anne"),
+        ("must be used together", "deadline", "--extend", "1d"),
+        ("Invalid database URL", "grade", "--db", "grades"),
+        ("Can't use the cluster", "grade", "--cluster", "no-such-protocol://"),
+        ("have been graded yet", "overview"),
     ):
         (line,) = faultlab(command, "counter", *options, ok=False).splitlines()
         assert says in line
@@ -301,6 +301,10 @@ def test_the_page_of_the_class_says_who_fails_what_and_keeps_their_text_text(cou
     faultlab("grade", "counter", "-j", "1")
     faultlab("overview", "counter")
     page = (course.root / "grading/overview/counter.html").read_text(encoding="utf-8")
-    assert "Graded: 3. Median: 1 of 10." in page and "✗ 2" in page and "dan: cannot be graded" in page
+    assert (
+        "3 submissions graded. Median score: 1 of 10." in page
+        and "✗ 2" in page
+        and "dan: can&#39;t be autograded" in page
+    )
     assert "../feedback/bob/counter/counter.html#limit" in page and "ann/counter/counter.html#limit" not in page
     assert "&lt;script&gt;" in page and "<script" not in page and "<b>&" not in page

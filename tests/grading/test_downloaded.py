@@ -31,23 +31,23 @@ def test_a_downloaded_notebook_becomes_the_copy_in_work_and_is_handed_in(tiny, d
     own.parent.mkdir(parents=True, exist_ok=True)
     own.write_text('{"cells": [], "notes": "mine"}')
     output = submit(download)
-    assert "Handed in: counter." in output
+    assert "Submitted counter." in output
     assert own.read_bytes() == download.read_bytes()
     kept = list((tiny.root / "work" / "kept").glob("counter-*/counter.ipynb"))
     assert [path.read_text() for path in kept] == ['{"cells": [], "notes": "mine"}']
-    assert "Your copy is kept in" in output
+    assert "Moved your previous copy to" in output
 
     assert "kept" not in submit(download), "the same file again replaces nothing"
-    assert "Handed in: counter." in submit(own)
+    assert "Submitted counter." in submit(own)
 
 
 @pytest.mark.parametrize(
     ("text", "says"),
     [
-        (None, "no such notebook"),
+        (None, "No notebook found"),
         ("", "The file is empty"),
-        ('{"cells": [', "The file is damaged"),
-        ('{"cells": [{"cell_type": "code", "source": "1", "metadata": {}}]}', "It belongs to no assignment"),
+        ('{"cells": [', "The notebook is corrupted"),
+        ('{"cells": [{"cell_type": "code", "source": "1", "metadata": {}}]}', "doesn't match any assignment"),
     ],
 )
 def test_a_bad_file_is_told_in_one_line_and_changes_nothing(tiny, tmp_path, text, says):

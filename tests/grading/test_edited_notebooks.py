@@ -122,7 +122,7 @@ def test_a_disabled_answer_cell_stays_disabled_if_another_cell_replaces_it(noteb
     notebook["restore"].update(cell_type="raw", source=DRAFT)
     notebook.add(notebook.at("restore"), replacement, "code")
     examined = notebook.examine()
-    assert definition_under_test(examined) == replacement and "counts instead" in examined.findings[0]
+    assert definition_under_test(examined) == replacement and "uses the code in cell" in examined.findings[0]
 
 
 def test_the_only_answer_runs_even_if_its_type_was_changed(notebook):
@@ -172,7 +172,7 @@ def test_a_draft_at_the_end_with_a_copy_of_one_test_affects_only_that_test(noteb
     notebook.add(99, test.source, "code", like=test.grade_id)
     examined = notebook.examine()
     code = [cell["source"] for cell in examined.notebook["cells"] if cell["cell_type"] == "code"]
-    assert code[-2:] == [DRAFT, test.source] and "Tests below cell 41" in examined.findings[0]
+    assert code[-2:] == [DRAFT, test.source] and "Checks below cell 41" in examined.findings[0]
 
 
 # Misplaced written answers
@@ -223,7 +223,7 @@ def test_an_answer_typed_into_the_question_is_shown_below_it(notebook, keeps_ids
         del cell["id"]
     examined = notebook.examine()
     assert examined.doubtful == [WRITTEN]
-    assert sources(examined)[-3:-1] == [released, f"> **From the submission, not the assignment:**\n> \n> {PROSE}"]
+    assert sources(examined)[-3:-1] == [released, f"> **Student's text (not part of the assignment):**\n> \n> {PROSE}"]
 
 
 def test_far_from_a_blank_answer_only_a_long_text_is_taken_for_one(notebook):
@@ -267,7 +267,7 @@ def test_text_from_an_earlier_release_is_not_taken_for_the_learners(notebook, fr
             if from_colab:
                 cell["metadata"]["id"] = cell.pop("id")
     examined = notebook.examine()
-    assert examined.doubtful == [] and "another version" in examined.findings[0]
+    assert examined.doubtful == [] and "different version" in examined.findings[0]
     # Only the question that the learner answered remains, next to the current one.
     assert sum("Earlier wording" in source for source in sources(examined)) == 1
     assert len(sources(examined)) == len(notebook.cells) + 1
@@ -347,7 +347,7 @@ def test_an_image_over_the_limit_becomes_a_note_and_the_text_after_it_stays(note
 @pytest.mark.parametrize("bundle", [None, {}, {"image/tiff": PNG}, {"image/png": '" onerror="x'}, {"image/png": 5}])
 def test_an_unusable_image_becomes_a_note_and_a_warning(notebook, bundle):
     page, (finding,) = rendered(notebook, "![](attachment:a.png)", {"a.png": bundle})
-    assert "Image not shown" in page.text and "Graders won't see an image in cell 40" in finding
+    assert "Image not shown" in page.text and "Your instructor won't see an image in cell 40" in finding
 
 
 def test_a_remote_image_becomes_a_link_and_a_disguised_script_link_becomes_text(notebook):
@@ -385,4 +385,6 @@ def test_random_markup_always_renders_without_raw_html(notebook):
 def test_syntax_errors_are_reported_with_their_line_and_magics_are_not(notebook, source, line):
     notebook["restore"]["source"] = source
     found = preflight.syntax_errors(list(doctor.cells_in(notebook.data)))
-    assert [f"Cell 5 has a syntax error on line {line} " in one for one in found] == ([True] if line else [])
+    assert [f"Cell 5 won't run because of a syntax error on line {line} " in one for one in found] == (
+        [True] if line else []
+    )

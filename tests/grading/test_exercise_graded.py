@@ -280,7 +280,7 @@ def test_the_feedback_begins_with_the_task_that_failed_and_its_sum(resilience):
     first, second, _third = head.split('<tr class="task">')[1:]
     assert f"{score:g} из 40" in first and found["breaker-threshold"]["message"] in first
     assert "#breaker-window" not in first
-    assert "0 из 35" in second and "Ячеек без ответа: 29" in second
+    assert "0 из 35" in second and "29 ячеек без ответа" in second
 
 
 def test_the_page_of_the_class_names_the_mistake_and_who_has_the_published_solution(resilience):

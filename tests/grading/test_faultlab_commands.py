@@ -45,7 +45,7 @@ def graded(tiny):
 
 
 def test_a_grade_is_told_and_stands_in_the_gradebook(graded):
-    assert "ada ... 5 of 10 (a part waits to be graded by a person)" in graded.graded
+    assert "ada ... 5 of 10 (awaiting manual grading)" in graded.graded
     grades = graded.grades()
     assert grades["ada"]["cells"] == {"limit": (4.0, False), "start": (1.0, False), "why": (None, True)}
     assert grades["bob"]["cells"]["limit"] == (0.0, False)
@@ -58,7 +58,7 @@ def test_feedback_comes_back_to_the_folder_of_the_learner(graded):
 
 
 def test_what_is_graded_is_not_graded_again_unless_told(graded):
-    assert "2 graded already" in faultlab("grade", "counter")
+    assert "Skipped 2 submissions" in faultlab("grade", "counter")
     assert "[1/1] ada" in faultlab("grade", "counter", "--student", "ada", "--again")
 
 
@@ -110,9 +110,9 @@ def test_private_seeds_stand_in_the_record(graded):
 
 def test_a_learner_s_copy_is_never_overwritten(graded):
     path = solve(graded, "# mine")
-    assert "left as it is" in faultlab("fetch", "counter")
+    assert "already exists" in faultlab("fetch", "counter")
     assert "# mine" in path.read_text()
-    assert "Your copy is kept in" in faultlab("fetch", "counter", "--again")
+    assert "Moved your previous copy to" in faultlab("fetch", "counter", "--again")
     kept = list((graded.root / "work" / "kept").glob("counter-*/counter.ipynb"))
     assert len(kept) == 1 and "# mine" in kept[0].read_text()
     assert "# mine" not in path.read_text()
@@ -121,13 +121,13 @@ def test_a_learner_s_copy_is_never_overwritten(graded):
 @pytest.mark.parametrize(
     ("arguments", "says"),
     [
-        (["fetch", "nowhere"], "There is no assignment nowhere. There are: counter."),
-        (["fetch", "../counter"], "There is no assignment"),
-        (["submit", "counter", "--student", "../../x"], "a student id is made of"),
-        (["grade", "counter", "--student", "nobody-here"], "nobody-here has handed in nothing for counter"),
-        (["grade", "counter", "--again", "--seeds", "x"], 'x: seeds are "7"'),
-        (["grade", "counter", "--again", "--private", "/nowhere"], "/nowhere: no such folder"),
-        (["check", "/nowhere.ipynb"], "/nowhere.ipynb: no such notebook."),
+        (["fetch", "nowhere"], "Unknown assignment nowhere. Available assignments: counter."),
+        (["fetch", "../counter"], "Unknown assignment"),
+        (["submit", "counter", "--student", "../../x"], "Invalid student ID"),
+        (["grade", "counter", "--student", "nobody-here"], "nobody-here hasn't submitted counter"),
+        (["grade", "counter", "--again", "--seeds", "x"], "Can't read seeds from x"),
+        (["grade", "counter", "--again", "--private", "/nowhere"], "folder /nowhere doesn't exist"),
+        (["check", "/nowhere.ipynb"], "No notebook found at /nowhere.ipynb."),
         (["export", "/nowhere/x.csv"], "/nowhere/x.csv"),
     ],
 )
@@ -144,9 +144,9 @@ def test_a_damaged_notebook_is_not_handed_in_without_asking(graded):
     try:
         path.write_text(sound[:100])
         output = faultlab("submit", "counter", "--student", "dan", ok=False)
-        assert "counter.ipynb was not handed in. The file is damaged" in output
+        assert "Couldn't submit" in output and "counter.ipynb. The notebook is corrupted" in output
         faultlab("submit", "counter", "--student", "dan", "--anyway")
-        assert "cannot be graded by the machine" in faultlab("grade", "counter", "--student", "dan")
+        assert "can't be autograded" in faultlab("grade", "counter", "--student", "dan")
     finally:
         path.write_text(sound)
 
@@ -156,14 +156,14 @@ def test_the_visible_checks_run_from_a_terminal(graded):
 
     Private.load(graded.root / "private")
     path = str(solve(graded, graded.WRONG))
-    assert "2 of 2 checks are right" in faultlab("check", path), "the hidden schedules are not run here"
+    assert "2 of 2 checks passed" in faultlab("check", path), "the hidden schedules are not run here"
     solve(graded, graded.STUB)
     assert "not attempted" in faultlab("check", path, ok=False)
 
 
 def test_the_messages_are_russian_for_whoever_wants_them(graded):
     output = CliRunner().invoke(main, ["--language", "ru", "fetch", "nowhere"]).output
-    assert "Задания nowhere нет. Есть: counter." in output
+    assert "Задание nowhere не найдено. Доступные задания: counter." in output
     assert "Сдать решение" in CliRunner().invoke(main, ["--language", "ru", "--help"]).output
 
 
@@ -190,7 +190,7 @@ def test_without_a_sandbox_nothing_is_graded_unless_told(graded, monkeypatch):
     before = graded.grades()["ada"]["cells"]
     refused = graded.faultlab("grade", "counter", "--again", "--student", "ada")
     assert refused.returncode != 0
-    assert "no sandbox for learner code works here" in refused.stderr and "--unsafe-no-sandbox" in refused.stderr
+    assert "No sandbox is available" in refused.stderr and "--unsafe-no-sandbox" in refused.stderr
     assert graded.nbgrader("autograde", "counter", "--force", "--student", "ada").returncode != 0
     assert graded.grades()["ada"]["cells"] == before
     told = graded.faultlab("grade", "counter", "--again", "--student", "ada", "--unsafe-no-sandbox")

@@ -63,7 +63,7 @@ def test_there_are_right_ones_of_at_least_three_shapes(task):
 def test_a_substitution_must_match_exactly_once():
     assert gates.substitute(REFERENCE, [("return 1", "return 2")], "x").endswith("return 2\n")
     for old in ("return 7", "e"):
-        with pytest.raises(gates.GateError, match=r"wrong/x\.py: what it changes has"):
+        with pytest.raises(gates.GateError, match=r"wrong/x\.py: expected exactly one match"):
             gates.substitute(REFERENCE, [(old, "")], "wrong/x.py")
 
 
@@ -79,8 +79,8 @@ TASK = gates.Task("a", "counter", REFERENCE, {"counter.limit": ["Counter"]})
 @pytest.mark.parametrize(
     ("text", "complaint"),
     [
-        ('CHECK = "counter.limit"\n', "the docstring that names the misconception is missing"),
-        ('"""Never stops."""\nCHECK = "counter.other"\n', "which is no check of a/counter"),
+        ('CHECK = "counter.limit"\n', "add a docstring that describes the mistake"),
+        ('"""Never stops."""\nCHECK = "counter.other"\n', "but a/counter has no such check"),
         ('"""Never stops."""\n', "CHECK is None"),
     ],
 )
@@ -105,7 +105,7 @@ def test_a_wrong_file_may_change_a_right_one(tmp_path):
     put(tmp_path, change.format("long"))
     assert "return 6" in gates.candidates(TASK, tmp_path)[0].code
     put(tmp_path, change.format("short"))
-    with pytest.raises(gates.GateError, match="OF is 'short', which is no file of right/a/counter"):
+    with pytest.raises(gates.GateError, match="OF is 'short', but right/a/counter has no such file"):
         gates.candidates(TASK, tmp_path)
 
 
@@ -127,11 +127,11 @@ def test_a_wrong_one_is_stopped_at_its_first_failure_unless_all_of_it_is_wanted(
     assert (stopped.found_by, whole.found_by) == (None, 2)
     assert stopped.fell_at == f"{candidate.meant}, examples" and stopped.seconds > 0
     assert f"after {stopped.seconds:6.2f} s (examples)" in "\n".join(gates.report(task, [stopped], 2, 1.0))
-    assert "by 100% of the plays" in "\n".join(gates.report(task, [whole], 2, 1.0))
+    assert "by 100% of the runs" in "\n".join(gates.report(task, [whole], 2, 1.0))
 
 
 def test_a_right_one_that_does_not_run_is_a_mistake_of_the_gates():
-    with pytest.raises(gates.GateError, match="does not run: ZeroDivisionError"):
+    with pytest.raises(gates.GateError, match="failed to run: ZeroDivisionError"):
         gates.submission(gates.Candidate("x", "1 / 0\n"))
 
 
@@ -158,4 +158,4 @@ def test_a_blind_test_counts_misses_and_false_alarms(tmp_path, capsys):
 
 def test_an_unknown_name_is_refused_in_one_line(capsys):
     assert gates.main(["--only", "nothing-like-it", "--jobs", "1"]) == 2
-    assert capsys.readouterr().err == "nothing matches 'nothing-like-it'\n"
+    assert capsys.readouterr().err == "No task or implementation matches 'nothing-like-it'. Check the --only pattern.\n"

@@ -106,7 +106,7 @@ def test_a_move_resumes_with_the_grades_entered_in_the_new_gradebook_meanwhile(u
 def test_edits_to_both_gradebooks_are_kept_and_reported(url, file):
     interrupted_move(url, "gradebook-until")
     score(file, 2), score(url, 4)
-    with pytest.raises(CourseError, match="both the old and the new one have been edited"):
+    with pytest.raises(CourseError, match="old and new gradebooks were both edited"):
         Course().move_gradebook(url)
     finish(url, file)
     (kept,) = file.parent.glob("gradebook-until-*")
@@ -116,7 +116,7 @@ def test_edits_to_both_gradebooks_are_kept_and_reported(url, file):
 def test_a_copy_that_has_been_edited_is_not_overwritten(url, file):
     interrupted_move(url, "gradebook.url")
     score(url, 4)
-    with pytest.raises(CourseError, match="Name an empty database"):
+    with pytest.raises(CourseError, match="Pass an empty database"):
         Course().move_gradebook(url)
     assert (score(file), score(url)) == (1, 4)
 
@@ -131,7 +131,7 @@ def test_an_identical_copy_is_recognized_without_a_record(url, file):
 def test_another_gradebook_is_left_exactly_as_it_was(url, file):
     with Gradebook(url, "theirs") as gradebook:
         gradebook.add_student("bob")
-    with pytest.raises(CourseError, match="Name an empty database"):
+    with pytest.raises(CourseError, match="Pass an empty database"):
         Course().move_gradebook(url)
     assert (sql(url, "SELECT id FROM student"), sql(url, "SELECT id FROM course")) == ([("bob",)], [("theirs",)])
 

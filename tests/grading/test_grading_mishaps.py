@@ -66,7 +66,7 @@ def test_late_work_that_replaces_on_time_work_is_reported_and_can_be_reverted(co
     faultlab("deadline", "counter", "--due", DUE)
     course.hand_in("ann", course.filled(), when=ON_TIME)
     course.hand_in("ann", course.filled(why="Second thoughts."), when=LATE)
-    report = "ann: this late submission replaced an on-time one from 2026-01-02 00:00 UTC"
+    report = "ann: a late submission replaced the on-time one from 2026-01-02 00:00 UTC"
     assert report in grade() and report in faultlab("deadline", "counter") and scores(course) == {"ann": 0}
     course.hand_in("ann", course.filled(), when=LATER)
     assert course.grades()["ann"]["status"] == "newer work waits"
@@ -116,7 +116,11 @@ def test_submit_warns_about_what_will_cost_points_and_submits_anyway(course):
     notebook = course.filled(course.RIGHT + "\n  oops(", why=course.WRITTEN)
     notebook.cells += [new_markdown_cell("Because memory is finite."), notebook.cells[2] | {"id": "copy"}]
     said = submit(course, notebook)
-    for warning in ("Cell 3 has a syntax error", "appears in cells 3, 8", "but cell 7 has text"):
+    for warning in (
+        "Cell 3 won't run because of a syntax error",
+        "is duplicated (cells 3, 8",
+        "but cell 7 may contain",
+    ):
         assert warning in said
     assert len(list(course.root.glob("grading/exchange/*/inbound/ann+*"))) == 2
 
@@ -161,9 +165,9 @@ def test_two_spellings_that_both_have_work_are_kept_apart_with_a_warning(course)
 def test_a_folder_with_spaces_around_its_name_is_graded_or_reported(course):
     for student in ("Bob Lee ", "ann", "ann ", " "):
         place(course, student, course.filled())
-    assert grade(ok=False).count("begins or ends with a space") == 2
+    assert grade(ok=False).count("starts or ends with a space") == 2
     assert scores(course)["Bob Lee"] == scores(course)["ann"] == 5
-    assert "Rename it" in grade("--student", "ann ", ok=False)
+    assert "Rename the folder" in grade("--student", "ann ", ok=False)
 
 
 def test_escape_codes_never_reach_the_terminal(course):
@@ -215,7 +219,7 @@ def test_a_failed_write_leaves_every_report_as_it_was(course, monkeypatch):
 
     monkeypatch.setattr(Path, "replace", disk_full)
     for command in commands:
-        assert "The disk is full" in faultlab(*command, ok=False).splitlines()[-1]
+        assert "the disk is full" in faultlab(*command, ok=False).splitlines()[-1]
     assert [path.read_text() for path in reports] == ["earlier"] * 4 and not list(course.root.rglob(".*.tmp"))
 
 
@@ -228,7 +232,7 @@ def test_an_interrupted_submission_is_never_collected(course, monkeypatch):
         raise OSError(errno.ENOSPC, os.strerror(errno.ENOSPC))
 
     monkeypatch.setattr(shutil, "copyfile", interrupted)
-    assert "The disk is full" in faultlab("submit", "counter", "--student", "ann", ok=False)
+    assert "the disk is full" in faultlab("submit", "counter", "--student", "ann", ok=False)
     assert len(visible) == 1 and list(course.root.glob("grading/exchange/*/inbound/*")) == visible
 
 

@@ -73,7 +73,7 @@ def test_a_correction_by_hand_is_kept_whatever_comes(tiny):
     tiny.hand_in("ann", b"second", when=WHEN.format(9))
     assert "counts" in collect(tiny)["ann"] and path.read_text() == "corrected"
     tiny.hand_in("ann", b"third", when=WHEN.format(11))
-    assert "was put away" in collect(tiny)["ann"] and path.read_text() == "third"
+    assert "older files were moved" in collect(tiny)["ann"] and path.read_text() == "third"
     (kept,) = (tiny.root / "grading" / "replaced" / "ann").glob("counter-*/counter.ipynb")
     assert kept.read_text() == "corrected"
     tiny.hand_in("ann", b"fourth", when=WHEN.format(12))
@@ -86,7 +86,7 @@ def test_the_time_that_a_person_wrote_down_decides(tiny):
     tiny.hand_in("mail", b"sent at nine", when=WHEN.format(9))
     assert "counts" in collect(tiny)["mail"] and path.read_text().startswith("mailed")
     tiny.hand_in("mail", b"sent at eleven", when=WHEN.format(11))
-    assert "was put away" in collect(tiny)["mail"] and path.read_text() == "sent at eleven"
+    assert "older files were moved" in collect(tiny)["mail"] and path.read_text() == "sent at eleven"
 
 
 def test_a_time_that_cannot_be_read_is_named(tiny):
@@ -97,7 +97,7 @@ def test_a_time_that_cannot_be_read_is_named(tiny):
     course.collect("counter")
     assert course.needs_grading("counter", "words") and course.needs_grading("counter", "other")
     (remark,) = course.remarks("counter", ["words", "other"])
-    assert remark.startswith("words: ") and "unreadable-timestamp.txt is no time" in remark
+    assert remark.startswith("words: ") and "unreadable-timestamp.txt doesn't contain a valid timestamp" in remark
 
 
 def test_an_interrupted_collection_leaves_no_half_submission(tiny, monkeypatch):

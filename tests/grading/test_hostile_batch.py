@@ -308,7 +308,7 @@ def test_the_feedback_page_needs_no_network(batch):
 def test_the_feedback_speaks_the_language_of_the_notebook(batch):
     page = batch.page("russian")
     assert '<html lang="ru">' in page
-    assert "неверно" in page and "Баллы: 0 из 4" in page
+    assert "неверно" in page and "0 из 4 баллов" in page
 
 
 def test_a_record_holds_what_a_verdict_rests_on_and_repeats_it(batch):

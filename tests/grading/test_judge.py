@@ -122,7 +122,7 @@ def test_a_worker_that_dies_at_every_start_ends_the_judging_and_nothing_else(tin
 def test_when_the_time_is_over_the_rest_is_not_judged_and_says_so(tiny_class):
     verdict = judge(tiny_class, limits=Limits(submission_s=0)).verdicts["t"]
     assert (verdict.status, verdict.fraction) == (judging.WRONG, 0)
-    assert "Not judged" in verdict.message
+    assert "This check was skipped" in verdict.message
 
 
 def test_a_call_may_take_no_longer_than_a_cell(tiny_class, monkeypatch):
@@ -200,7 +200,7 @@ def test_private_seeds_come_after_the_public_ones(tmp_path):
 
 @pytest.mark.parametrize("seeds", ["x", "1-", "-1", "1;2", "/nowhere.json"])
 def test_seeds_that_are_none_are_refused_by_name(seeds):
-    with pytest.raises(ValueError, match="seeds are"):
+    with pytest.raises(ValueError, match="Can't read seeds"):
         Private.load(None, seeds)
 
 

@@ -141,12 +141,12 @@ def test_a_notebook_without_metadata_is_recognised_by_its_tests(tiny):
 def test_modules_get_back_the_names_that_notebooks_import():
     said = take({"ann_LATE_5_901_x.ipynb": A, "ann_LATE_5_902_own-1.py": "1", "bob.ipynb": B, "bob_own.py": "2"})
     assert (placed()["ann/counter/own.py"], placed()["bob/counter/own.py"]) == (b"1", b"2")
-    assert "lose nothing here: ann." in said
+    assert "submissions from ann as late" in said
 
 
 def test_only_an_instructor_says_when_work_was_handed_in():
     files = {"ann/x.ipynb": A, "ann/timestamp.txt": "2026-03-02 23:30 +0300", "ann/submission_secret.txt": "x"}
-    assert "timestamp.txt is not used" in take(files)
+    assert "Ignored timestamp.txt" in take(files)
     assert list(placed()) == ["ann/counter/counter.ipynb"]
     for name, data in files.items():
         written(name, data)
@@ -159,7 +159,7 @@ def test_a_correction_keeps_what_it_replaces_and_outlasts_the_next_download():
     take(download)
     assert "0 new, 0 replaced, 1 unchanged" in take(download)
     faultlab("import", written("ann.ipynb", B))
-    assert "changed here since" in take(download)
+    assert "updated after these files were first imported" in take(download)
     assert (list(placed().values()), list(placed("replaced").values())) == ([B], [A])
     take(download, "--student", "ann")
     assert (list(placed().values()), sorted(placed("replaced").values())) == ([A], [A, B])
@@ -181,16 +181,16 @@ def test_an_interrupted_replacement_leaves_the_earlier_work(monkeypatch):
 
 def test_an_id_outlasts_participant_numbers_and_a_later_roster(course):
     take({moodle("Иван Сидоров", 1): A})
-    assert "name alone: ivan-sidorov" in take({moodle("Иван Сидоров", 9): answer(cell="queue")})
+    assert "by name only: ivan-sidorov" in take({moodle("Иван Сидоров", 9): answer(cell="queue")})
     said = faultlab("import", *roster("ФИО;Почта\nСидоров Иван Ильич;s@x.org\n".encode("cp1251")))
-    assert "is taken for ivan-sidorov" in said
+    assert "to ivan-sidorov (Иван Сидоров) because the names are similar" in said
     assert "1 unchanged" in take({moodle("Иван Сидоров", 1): A})
     assert {one: row["email"] for one, row in records.students(course).items()} == {"ivan-sidorov": "s@x.org"}
 
 
 def test_namesakes_in_moodle_wait_for_the_worksheet_of_each_assignment():
     first, second = {moodle("Ann Lee", 1): A, moodle("Ann Lee", 2): B}, {moodle("Ann Lee", 3): answer(cell="queue")}
-    assert take(first, status=1).count("Several learners") == 2
+    assert take(first, status=1).count("More than one student") == 2
     take(second, status=1)
     assert not placed()
     take(first, *roster(WORKSHEET.format(1, 2)))
@@ -217,20 +217,20 @@ def test_namesakes_in_canvas_are_told_apart_by_their_ids():
 def test_a_surname_counts_if_one_learner_of_the_roster_has_it():
     files = {"Ray.ipynb": A, "Lee.ipynb": B, "Nobody.ipynb": B}
     said = take(files, *roster("id,name\n1,Bob Ray\n2,Ann Lee\n3,Eve Lee\n"), status=1)
-    assert all(words in said for words in ("Ray is taken for 1", "several learners: 2, 3", "nobody of this name"))
+    assert all(words in said for words in ("Ray to 1", "student matches: 2, 3", "isn't in the roster"))
     assert list(placed()) == ["1/counter/counter.ipynb"]
-    assert "belongs to another learner" in faultlab("import", *roster("id,name\n1,Tom Fox\n"), status=1)
+    assert "already belongs to" in faultlab("import", *roster("id,name\n1,Tom Fox\n"), status=1)
 
 
 def test_what_is_not_placed_has_a_line_with_its_cause_and_costs_nobody_else():
     bad = {
-        "The file is damaged": (moodle("B", 2), A[:-9]),
-        "leaves the archive": (moodle("C", 3, "w.zip"), zipped({"x.ipynb": A, "../x": "x"})),
-        "Several notebooks": (moodle("D", 4, "w.zip"), zipped({"x.ipynb": A, "y.ipynb": B})),
-        "neither zip nor tar": (moodle("E", 5, "w.rar"), "Rar!"),
+        "The notebook is corrupted": (moodle("B", 2), A[:-9]),
+        "points outside it": (moodle("C", 3, "w.zip"), zipped({"x.ipynb": A, "../x": "x"})),
+        "more than one notebook": (moodle("D", 4, "w.zip"), zipped({"x.ipynb": A, "y.ipynb": B})),
+        "unsupported archive format": (moodle("E", 5, "w.rar"), "Rar!"),
         "There is: w.pdf": (moodle("F", 6, "w.pdf"), "x"),
         "answers 3.9-queue": (moodle("G", 7), answer(cell="queue")),
-        "does not say whose": ("LATE_anon_x7Yz2_901_x.ipynb", A),
+        "Can't identify the student": ("LATE_anon_x7Yz2_901_x.ipynb", A),
         "too long": (moodle("H", 8, "w.zip"), zipped({"x.ipynb": A, "x" * 300: "x"})),
     }
     lines = take({moodle("Ann", 1): A, **dict(bad.values())}, "--assignment", "counter", status=1).splitlines()
@@ -240,14 +240,14 @@ def test_what_is_not_placed_has_a_line_with_its_cause_and_costs_nobody_else():
 
 
 REFUSED = {
-    "path /x leaves": tarred({"ann.ipynb": A, "/x": b""}),
-    "x leaves": zipped({"ann.ipynb": A, "..\\x": b""}),
+    "path /x points outside": tarred({"ann.ipynb": A, "/x": b""}),
+    "x points outside": zipped({"ann.ipynb": A, "..\\x": b""}),
     "is a link": tarred({"ann.ipynb": b""}, tarfile.SYMTYPE),
-    "damaged": zipped({"ann.ipynb": A}).replace(b"cells", b"sells"),
-    "is damaged": tarred({"ann.ipynb": A, "bob.ipynb": B}, mode="w")[:1024],
+    "corrupted": zipped({"ann.ipynb": A}).replace(b"cells", b"sells"),
+    "is corrupted": tarred({"ann.ipynb": A, "bob.ipynb": B}, mode="w")[:1024],
     "password": zipped({"ann.ipynb": A}).replace(b"\x14\3\x14\0\0", b"\x14\3\x14\0\1"),
-    "more than 1 MB": tarred({"ann.ipynb": bytes(archives.MB + 1)}),
-    "no files": zipped({}),
+    "limit of 1 MB": tarred({"ann.ipynb": bytes(archives.MB + 1)}),
+    "No files found": zipped({}),
 }
 
 
@@ -294,11 +294,11 @@ def test_moodle_gets_finished_grades_of_those_whom_it_can_match(grades):
         ["b@x.org", "", "'=1+1", "-", "0"],
         ["+Ann@x.org", "Анна", "Ли", "12.5", "-"],
     ]
-    assert "could not match them: ed." in said and "left out: cy." in said
+    assert "able to identify: ed." in said and "aren't final yet for cy." in said
 
 
 def test_canvas_gets_its_own_ids_back(grades):
-    assert "could not match" in faultlab("export", "--for", "canvas", status=1)
+    assert "wouldn't be able to identify" in faultlab("export", "--for", "canvas", status=1)
     faultlab("import", *roster(CANVAS))
     faultlab("export", "--for", "canvas", "--assignment", "3.1-cap")
     assert table("canvas-3.1-cap.csv") == [
@@ -310,7 +310,7 @@ def test_canvas_gets_its_own_ids_back(grades):
 
 def test_the_block_waits_for_all_that_was_handed_in(grades):
     written("grading/submitted/007/3.2-resilience/x.ipynb", A)
-    assert "left out: 007, cy." in faultlab("export", "--for", "moodle", "--block")
+    assert "aren't final yet for 007, cy." in faultlab("export", "--for", "moodle", "--block")
     assert [row[-1] for row in table("moodle-block.csv")] == ["block", "1.6"]
     faultlab("export", "--for", "csv", "--block")
     assert [row[-3] for row in table("csv-block.csv")] == ["total", "0", "1.6", "5", "", "10"]

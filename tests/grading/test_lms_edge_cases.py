@@ -188,7 +188,7 @@ def test_a_file_that_is_too_large_is_reported_with_its_true_size(packing, name, 
     monkeypatch.setattr(archives, "INNER_BYTES_MAX", 2 * archives.MB)
     monkeypatch.setattr(doctor, "BYTES_MAX", archives.MB)
     said = faultlab("import", PACKINGS[packing]({name: bytes(3 * archives.MB)}), status=1)
-    assert f"{name}: The file is 3 MB, and the limit is 1 MB" in said
+    assert f"{name}: The file is 3 MB, which exceeds the 1 MB limit" in said
 
 
 def test_a_single_notebook_is_reported_with_its_true_size():
@@ -244,7 +244,7 @@ def test_unchanged_work_keeps_its_first_time_unless_the_instructor_sets_another(
     submit_at(3, A)
     for data in (A, json.dumps(rerun)):
         said, day = submit_at(5, data)
-        assert day == 3 and "keeps its earlier time" in said and not placed("replaced")
+        assert day == 3 and "Kept the original submission time" in said and not placed("replaced")
     assert submit_at(2, A)[1] == 2
     assert submit_at(5, A, "--student", "ann")[1] == 5
     assert submit_at(2, A)[1] == 5
@@ -309,7 +309,7 @@ def test_an_lms_gets_the_grades_of_both_spellings(monkeypatch):
     faultlab("import", *roster(CANVAS))
     scores = [("ANN", "3.1-cap", 88), ("ann", "3.1-cap", None), ("ANN", "3.3-backup", None), ("ann", "3.3-backup", 70)]
     with_scores(monkeypatch, *scores)
-    assert "Left out" not in faultlab("export", "--for", "moodle") + faultlab("export", "--for", "canvas")
+    assert "Skipped students" not in faultlab("export", "--for", "moodle") + faultlab("export", "--for", "canvas")
     assert table("moodle-all.csv")[1:] == [["ann", "Анна", "Ли", "88", "70"]]
     assert table("canvas-all.csv")[2:] == [["Ли, Анна", "51", "007", "ann", "A", "88", "70"]]
 
@@ -318,7 +318,7 @@ def test_work_under_both_spellings_waits_for_the_instructor_to_choose(monkeypatc
     faultlab("import", *roster(ROSTER))
     with_scores(monkeypatch, ("AB1234", "3.1-cap", 70), ("ab1234", "3.1-cap", 88))
     for option in ([], ["--block"]):
-        assert "AB1234, ab1234 are one learner" in faultlab("export", "--for", "moodle", *option, status=1)
+        assert "AB1234, ab1234 belong to one student" in faultlab("export", "--for", "moodle", *option, status=1)
     shutil.rmtree("grading/submitted/AB1234/3.1-cap")
     faultlab("export", "--for", "moodle")
     assert table("moodle-all.csv")[1:] == [["ann@x.org", "", "Ann Lee", "88"]]
@@ -365,5 +365,5 @@ def test_a_full_disk_leaves_the_previous_export_intact(options, course, monkeypa
 
     monkeypatch.setattr(Path, "open", full)
     said = faultlab("export", path, *options.replace("plugin", "").split(), status=1)
-    assert "disk is full: out/grades.csv" in said
+    assert "out/grades.csv because the disk is full" in said
     assert {p.name: p.read_text() for p in Path("out").iterdir()} == {"grades.csv": "previous"}

@@ -55,10 +55,10 @@ def test_a_roster_reads_the_same_however_it_was_saved_and_damage_is_no_crash():
     ("text", "cause"),
     [
         ("Ann,a@x.org", "no header"),
-        ("id,name\n1.2E+11,Ann", "Line 2: 1.2E"),
-        ("id,name\n1,????", "Line 2: .* damaged"),
-        ("id,name\n1,Lee, Ann", "Line 2 has more cells"),
-        ('id,name\n1,"Ann\n2,Bob', "Line 2 is no CSV"),
+        ("id,name\n1.2E+11,Ann", "Line 2: the value 1.2E"),
+        ("id,name\n1,????", "Line 2: .* corrupted"),
+        ("id,name\n1,Lee, Ann", "Line 2 has more columns"),
+        ('id,name\n1,"Ann\n2,Bob', "Line 2 isn't valid CSV"),
         ("name,email\nAnn,a@x.org\nBob,A@x.org", "Lines 2 and 3"),
         ("PK\3\4", "workbook"),
     ],
@@ -127,5 +127,5 @@ def test_seeds_read_the_same_however_they_were_written(tmp_path):
 @pytest.mark.parametrize("value", ["[1.5]", "[true]", '"9-1"', '"1-99999999999"', '{"7": 8}', "[1 2]", "[Infinity]"])
 def test_what_is_no_seed_is_refused(value, tmp_path):
     (tmp_path / "seeds.json").write_text(f'{{"*": {value}}}')
-    with pytest.raises(ValueError, match="seeds are"):
+    with pytest.raises(ValueError, match="Can't read seeds"):
         Private.load(tmp_path)

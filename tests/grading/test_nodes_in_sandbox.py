@@ -205,7 +205,7 @@ HANDLERS = [
     ("ctx.effects = Evil()", WRONG, "Evil is not plain data"),
     ("self.shared.append(1); self.n = len(self.shared)", WRONG, "gives another outcome each time"),
     ("import random; self.n = random.random()", WRONG, "gives another outcome each time"),
-    ("os._exit(3)", WRONG, "ended its process"),
+    ("os._exit(3)", WRONG, "its process exited"),
     ("ctx.now_s", WRONG, "there is no time here"),
 ]
 PATCHES = [

@@ -121,10 +121,13 @@ def in_use(path):
     [
         (lambda path: path.unlink(), None),
         (lambda path: path.write_bytes(b""), None),
-        (lambda path: path.write_bytes(b"no gradebook" * 99), "The gradebook is damaged"),
-        (lambda path: path.write_bytes(path.read_bytes()[:30_000]), "The gradebook is damaged"),
-        (lambda path: sqlite3.connect(path).execute("DROP TABLE base_cell"), "is of another version of nbgrader"),
-        (in_use, "The gradebook is in use by another program"),
+        (lambda path: path.write_bytes(b"no gradebook" * 99), "is corrupted"),
+        (lambda path: path.write_bytes(path.read_bytes()[:30_000]), "is corrupted"),
+        (
+            lambda path: sqlite3.connect(path).execute("DROP TABLE base_cell"),
+            "was created by a different version of nbgrader",
+        ),
+        (in_use, "is locked by another program"),
     ],
     ids=["missing", "empty", "no database", "cut off", "older", "in use"],
 )
@@ -272,18 +275,18 @@ def alone(tmp_path, monkeypatch, tiny_class):
 
 def test_somebody_new_is_told_where_to_begin(alone):
     said = progress.summary(alone)
-    assert said.splitlines()[0] == "Nothing is graded yet."
+    assert said.splitlines()[0] == "Nothing has been graded yet."
     assert "faultlab fetch 3.2-resilience" in said
-    assert progress.summary(alone, "nobody") == "Nothing is graded yet."
+    assert progress.summary(alone, "nobody").startswith("No grades found for student nobody.")
 
 
 def test_what_is_begun_and_what_is_handed_in_lead_to_the_next_step(alone):
     alone.fetch("3.2-resilience")
     said = progress.summary(alone)
-    assert "3.2-resilience: begun: 0 of 2 checks were right at the last run" in said
-    assert "Next: go on in work/3.2-resilience." in said
+    assert "3.2-resilience  fetched, not submitted" in said and "last run" not in said
+    assert "Next, work on the exercise in `work/3.2-resilience`." in said
     os.makedirs(alone.root / "grading/exchange/reliability/inbound/ann+3.2-resilience+2026-01-02 03:04:05.000000 UTC+x")
-    assert "Next: faultlab grade 3.2-resilience grades what was handed in." in progress.summary(alone)
+    assert "Next, run `faultlab grade 3.2-resilience` to grade your submission." in progress.summary(alone)
 
 
 def test_one_learner_sees_exercises_areas_and_what_is_missing(alone):
@@ -292,12 +295,37 @@ def test_one_learner_sees_exercises_areas_and_what_is_missing(alone):
     lines = {line.split("  ")[0]: line.split() for line in str(found).splitlines()}
     assert lines["3.1-cap"][1:6] == ["4", "10", "32", "of", "100"]
     assert lines["CAP analysis"][-4:] == ["4", "25", "2.5", "15"]
-    assert "4 points so far, 76 to go: the block is passed at 80." in str(found)
-    assert "A person has to look at 3.1-cap" in str(found)
+    assert "4 points so far, 76 short of the 80 needed to pass." in str(found)
+    assert "Manual grading is needed for 3.1-cap" in str(found)
     page = found.to_html()
     assert (
         page.count("<table") == 2 and '<th scope="row"' in page and "<code>faultlab fetch 3.2-resilience</code>" in page
     )
+
+
+def test_a_last_run_is_reported_once_a_check_has_been_run(alone):
+    path = alone.fetch("3.2-resilience")[0] / "3.2-resilience.ipynb"
+    assert last_run.last_run(path) is None
+    notebook = json.loads(path.read_text("utf-8"))
+    notebook["cells"][3] = shown("wrong", "en")
+    path.write_text(json.dumps(notebook), encoding="utf-8")
+    assert "3.2-resilience  0 of 2 checks passed in the last run" in progress.summary(alone)
+
+
+@pytest.mark.parametrize("language", LANGUAGES)
+def test_columns_line_up(alone, language):
+    use_language(language)
+    for name in ("3.1-cap", "3.2-resilience"):
+        alone.fetch(name, "en")
+    first, second = (line for line in progress.summary(alone).splitlines() if line.startswith("3."))
+    assert first.removeprefix("3.1-cap".ljust(len("3.2-resilience"))) == second.removeprefix("3.2-resilience")
+
+    rows = [graded("3.1-cap", 0.05), graded("3.2-resilience", 1.0)]
+    exercises, areas, _next = str(progress.of_one(alone, rows)).split("\n\n")
+    lines = [*exercises.splitlines(), *areas.splitlines()]
+    cell_ends = [[cell.end() for cell in re.finditer(r"\S+(?: \S+)*", line)] for line in lines]
+    assert len({tuple(ends[1:3]) for ends in cell_ends}) == 1, "points and maximum, across both tables"
+    assert len({ends[3] for ends in cell_ends[:3]}) == 1, "scores"
 
 
 def test_names_of_learners_and_assignments_stay_text_in_the_table(alone):
@@ -307,10 +335,10 @@ def test_names_of_learners_and_assignments_stay_text_in_the_table(alone):
 def test_a_class_has_a_line_for_each_assignment_and_one_for_each_block():
     rows = [{**graded("3.1-cap", share), "student_id": who} for who, share in (("ann", 0.4), ("bob", 0.8))]
     assert progress.of_class(rows).splitlines() == [
-        "ann  3.1-cap      40 of 100",
-        "bob  3.1-cap      80 of 100",
-        "ann  whole block  5 of 100",
-        "bob  whole block  10 of 100",
+        "ann  3.1-cap       40 of 100",
+        "bob  3.1-cap       80 of 100",
+        "ann  course total   5 of 100",
+        "bob  course total  10 of 100",
     ]
 
 

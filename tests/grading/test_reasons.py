@@ -28,7 +28,7 @@ sqlalchemy.exc.OperationalError: (sqlite3.OperationalError) database is locked
 
 def test_a_locked_gradebook_is_named_and_what_to_do(tmp_path):
     told = causes.of_text(LOCKED, tmp_path / "gradebook.db")
-    assert "in use by another program" in told and "gradebook.db" in told and "\n" not in told
+    assert "locked by another program" in told and "gradebook.db" in told and "\n" not in told
 
 
 def test_of_a_traceback_the_last_exception_is_told_and_not_its_last_line(tmp_path):
@@ -39,8 +39,8 @@ def test_of_a_traceback_the_last_exception_is_told_and_not_its_last_line(tmp_pat
 
 def test_a_full_disk_is_told_as_such(tmp_path):
     error = OSError(errno.ENOSPC, "No space left on device", str(tmp_path / "x"))
-    assert causes.of(error, tmp_path / "g.db") == f"The disk is full: {tmp_path / 'x'}."
-    assert "The disk is full" in causes.of_text(f"Traceback (most recent call last):\n  x\nOSError: {error}", tmp_path)
+    assert causes.of(error, tmp_path / "g.db").startswith(f"Can't write to {tmp_path / 'x'} because the disk is full.")
+    assert "the disk is full" in causes.of_text(f"Traceback (most recent call last):\n  x\nOSError: {error}", tmp_path)
 
 
 def test_a_step_of_nbgrader_that_fails_gives_the_cause_and_not_its_own_name(tiny):
@@ -51,7 +51,7 @@ def test_a_step_of_nbgrader_that_fails_gives_the_cause_and_not_its_own_name(tiny
         def start(self):
             raise OSError(errno.ENOSPC, "No space left on device", "grading/feedback")
 
-    with pytest.raises(Exception, match=r"The disk is full: grading/feedback\. \(more in "):
+    with pytest.raises(Exception, match=r"grading/feedback because the disk is full\..* \(see"):
         tiny.course()._run(Step)
 
 

@@ -49,7 +49,7 @@ def work(tiny, monkeypatch):
 def made(tiny, path: str, **options) -> str:
     """The page; the last line says that no browser could print it."""
     *_kept, written, no_pdf = report.write_report(tiny.course(), path, **options)
-    assert written == "work/reports/counter.html" and no_pdf.startswith("There is no PDF")
+    assert written == "work/reports/counter.html" and no_pdf.startswith("Couldn't create the PDF")
     return (tiny.root / written).read_text(encoding="utf-8")
 
 
@@ -60,16 +60,16 @@ def test_the_page_has_their_code_their_words_their_panel_and_the_checks(tiny, wo
     assert told["runs"][0]["view"] == regions_panel(ttl_min=7, sheds=False).view
     assert all(run["params"]["sheds"] is False for run in told["runs"])
     assert "<strong>Memory</strong> ends." in text and "A counter with a limit." not in text
-    assert re.search(r'class="n">mine<', text) and "Right: 2 of 2." in text
+    assert re.search(r'class="n">mine<', text) and "It passed 2 of 2 checks." in text
     assert HOSTILE not in text and "<img" not in text
 
 
 def test_what_fails_is_told_on_the_page_and_stops_nothing(tiny, work):
     path = work(tiny.filled(code="class Counter:\n    limit = 1 / 0", more=["while True: pass", "mine = 1"]))
     text = made(tiny, path, limits=Limits(cell_s=1))
-    assert "This did not run to its end: ZeroDivisionError: division by zero" in text
-    assert "This did not run to its end: it did not end in time" in text
-    assert "It could not be played: TypeError" in text and "Right: 0 of 2." in text
+    assert "This code didn&#39;t finish: ZeroDivisionError: division by zero" in text
+    assert "This code didn&#39;t finish: it timed out" in text
+    assert "Couldn&#39;t run the simulation: TypeError" in text and "It passed 0 of 2 checks." in text
 
 
 def test_only_a_page_that_somebody_has_changed_is_kept(tiny):
@@ -88,9 +88,13 @@ def test_a_picture_beside_the_notebook_is_found_by_the_address_that_markdown_nee
 @pytest.mark.parametrize(
     ("content", "arguments", "says"),
     [
-        (b"{", ["work/counter"], "work/counter/counter.ipynb: The file is damaged"),
-        (b"{}", ["work/nothing"], "work/nothing: no such notebook."),
-        (b"{}", [], "work/capstone-banking/capstone-banking.ipynb is not there: `faultlab fetch capstone-banking`"),
+        (b"{", ["work/counter"], "work/counter/counter.ipynb: The notebook is corrupted"),
+        (b"{}", ["work/nothing"], "No notebook found at work/nothing."),
+        (
+            b"{}",
+            [],
+            "work/capstone-banking/capstone-banking.ipynb doesn't exist. Run `faultlab fetch capstone-banking`",
+        ),
     ],
 )
 def test_without_a_notebook_there_is_one_line(work, content, arguments, says):

@@ -66,7 +66,7 @@ def test_the_line_on_the_sandbox_says_why_it_is_not_bubblewrap(monkeypatch: pyte
     monkeypatch.setattr(backends, "APPARMOR", tmp_path / "restricts")
     monkeypatch.setattr(backends, "_missing", lambda name: "")
     monkeypatch.setattr(backends.os, "geteuid", lambda: 1000)
-    assert backends.explain("landlock").endswith("bubblewrap does not work here: uid map: Permission denied.")
+    assert backends.explain("landlock").endswith("bubblewrap isn't available: uid map: Permission denied.")
     (tmp_path / "restricts").write_text("1\n")
     assert "Ubuntu 24.04" in backends.explain("landlock")
     assert backends.explain("none").startswith("No sandbox")
@@ -253,7 +253,7 @@ def test_a_call_that_returns_too_much_is_an_error_of_that_call(judged: ConfinedW
 
 def test_a_lost_process_is_a_lost_subject(judged: ConfinedWorker) -> None:
     judged.run_cell("import os\ndef end(): os._exit(0)", WALL_S)
-    with pytest.raises(SubjectLost, match="it ended its process"):
+    with pytest.raises(SubjectLost, match="its process exited"):
         Subject(judged).call(named("end"))
 
 
@@ -270,9 +270,9 @@ def test_without_a_sandbox_the_message_says_what_to_do(monkeypatch: pytest.Monke
 
 
 def test_no_isolation_is_taken_only_when_it_is_permitted(monkeypatch: pytest.MonkeyPatch) -> None:
-    with pytest.raises(NoSandbox, match="isolates nothing"):
+    with pytest.raises(NoSandbox, match="provides no isolation"):
         sandbox.choose("none")
-    with pytest.raises(NoSandbox, match="no sandbox called"):
+    with pytest.raises(NoSandbox, match="Unknown sandbox"):
         sandbox.choose("docker")
     with sandbox.choose(unsafe=True) as chosen:
         assert chosen.name != "none"

@@ -83,7 +83,7 @@ def test_everybody_has_feedback_and_who_must_be_sent_it_is_named(graded):
     for student in ("module", "renamed", "archive", "by_exchange"):
         assert "points" in graded.page(student)
     last = graded.told.strip().splitlines()[-1]
-    assert last.startswith("These did not come by the exchange") and "module" in last and "by_exchange" not in last
+    assert last.startswith("Can't deliver feedback") and "module" in last and "by_exchange" not in last
     assert "MACOSX" not in graded.told
 
 
@@ -97,7 +97,7 @@ def test_what_was_found_in_place_of_a_notebook_is_named(graded):
 
 
 def test_a_corrected_file_is_graded_though_it_has_no_newer_time(graded):
-    assert "7 graded already" in faultlab("grade", "counter")
+    assert "Skipped 7 submissions" in faultlab("grade", "counter")
     folder = put(graded, "renamed", {"counter (1).ipynb": graded.filled()})
     told = faultlab("grade", "counter")
     assert "[1/1] renamed" in told
@@ -122,7 +122,7 @@ def test_a_page_that_an_interrupted_run_did_not_make_is_made_by_the_next(graded)
 def test_work_that_waits_in_the_exchange_is_no_zero(graded):
     graded.hand_in("late", graded.filled())
     line = next(line for line in faultlab("progress").splitlines() if line.startswith("late"))
-    assert line.endswith("handed in, not collected yet")
+    assert line.endswith("submitted, not collected yet")
     faultlab("export", str(graded.root / "out.csv"))
     with (graded.root / "out.csv").open() as file:
         row = next(r for r in csv.DictReader(file) if r["student_id"] == "late")
@@ -133,7 +133,7 @@ def test_a_grade_says_when_newer_work_waits(graded):
     assert graded.grades()["by_exchange"]["status"] == "manual grading pending"
     graded.hand_in("by_exchange", graded.filled(graded.WRONG), when="2026-01-03 03:04:05")
     line = next(line for line in faultlab("progress").splitlines() if line.startswith("by_exchange"))
-    assert line.endswith("5 of 10 (newer work waits to be graded)")
+    assert line.endswith("5 of 10  newer submission awaiting grading")
     course = graded.course()
     course.config.ExchangeCollect.before_duedate = True  # then what came later does not count
     (row,) = course.rows(("counter", "by_exchange"))
@@ -158,16 +158,16 @@ def test_a_renamed_notebook_is_checked_and_handed_in_like_any_other(graded):
     work = graded.root / "work" / "counter"
     (work / "counter.ipynb").unlink()
     (work / "my solution.ipynb").write_text(json.dumps(graded.filled()))
-    assert "2 of 2 checks are right" in faultlab("check", str(work))
+    assert "2 of 2 checks passed" in faultlab("check", str(work))
     elsewhere = graded.root / "downloads"
     elsewhere.mkdir()
     (elsewhere / "final.ipynb").write_text(json.dumps(graded.filled()))
-    assert "2 of 2 checks are right" in faultlab("check", str(elsewhere / "final.ipynb"))
+    assert "2 of 2 checks passed" in faultlab("check", str(elsewhere / "final.ipynb"))
     assert "will be graded as counter.ipynb" in faultlab("submit", "counter", "--student", "eve")
     (work / "Untitled.ipynb").write_text("{}")
-    assert "which notebook? There are: Untitled.ipynb, my solution.ipynb" in faultlab("check", str(work), ok=False)
+    assert "Specify one of these: Untitled.ipynb, my solution.ipynb" in faultlab("check", str(work), ok=False)
     (work / "my solution.ipynb").rename(work / "counter.ipynb")
-    assert "2 of 2 checks are right" in faultlab("check", str(work))
+    assert "2 of 2 checks passed" in faultlab("check", str(work))
 
 
 def test_an_empty_notebook_is_not_handed_in_beside_one_with_answers(graded):
@@ -175,7 +175,7 @@ def test_an_empty_notebook_is_not_handed_in_beside_one_with_answers(graded):
     (work / "counter.ipynb").write_text(json.dumps(graded.assignment()))
     (work / "counter-Copy1.ipynb").write_text(json.dumps(graded.filled()))
     told = faultlab("submit", "counter", "--student", "eve", ok=False)
-    assert "was not handed in. There are no answers in it. counter-Copy1.ipynb has some" in told
+    assert "Couldn't submit" in told and "This notebook has no answers, but counter-Copy1.ipynb does" in told
     (work / "counter-Copy1.ipynb").rename(work / "counter.ipynb")
 
 
@@ -215,7 +215,7 @@ def test_one_odd_submission_keeps_nobody_from_a_grade(graded):
     put(graded, "unpacked", {"counter/counter.ipynb": right})
     (graded.root / "grading" / "submitted" / "mail.ipynb").write_text("{}")
     told = faultlab("grade", "counter")
-    assert "mail.ipynb" in told and "Not looked at" in told
+    assert "mail.ipynb" in told and "Skipped misplaced files" in told
     assert "Petrov, Ivan [2]" in told.splitlines()[-1]
     # Once more: what was graded is found again, odd names and times included.
     assert "[1/" not in faultlab("grade", "counter")
@@ -235,8 +235,8 @@ def test_what_will_not_go_along_is_said_when_it_is_handed_in(graded):
     (work / ".#counter.py").symlink_to("somebody@somewhere")
     (work / "lost.csv").symlink_to("nowhere.csv")
     told = faultlab("submit", "counter", "--student", "flo")
-    assert "Not used for grading: lost.csv, film.bin." in told and "16 MB" in told
-    assert "statistics.py has the name of a library" in told
+    assert "The grader ignores these files: lost.csv, film.bin." in told and "16 MB" in told
+    assert "statistics.py has the same name as an installed library" in told
 
 
 def test_a_gradebook_that_cannot_be_used_is_told_in_one_line(graded, monkeypatch):
@@ -248,11 +248,11 @@ def test_a_gradebook_that_cannot_be_used_is_told_in_one_line(graded, monkeypatch
     connection.execute("BEGIN EXCLUSIVE")
     for command in (["progress"], ["grade", "counter", "--again", "--student", "scratch"]):
         told = faultlab(*command, ok=False)
-        assert "The gradebook is in use by another program" in told and "Traceback" not in told
+        assert "gradebook.db is locked by another program" in told and "Traceback" not in told
     connection.close()
     assert path.read_bytes() == before
     path.write_bytes(b"not a database" * 100)
     told = faultlab("progress", ok=False)
-    assert "The gradebook is damaged" in told and len(told.splitlines()) == 1
+    assert "gradebook.db is corrupted" in told and len(told.splitlines()) == 1
     path.write_bytes(before)
     assert "scratch" in faultlab("progress")

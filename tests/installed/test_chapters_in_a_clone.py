@@ -159,7 +159,7 @@ def test_deleting_starts_a_chapter_afresh_and_never_removes_the_course_s(clone):
     assert first_cell(clone.open("course/en/laboratory.ipynb")) != "scribbles"
     with pytest.raises(urllib.error.HTTPError) as refused:
         clone.ask("DELETE", "contents/course/en/index.ipynb")
-    assert "belongs to the course" in json.loads(refused.value.read())["message"]
+    assert "part of the course" in json.loads(refused.value.read())["message"]
 
 
 def test_a_new_version_replaces_what_was_only_run_and_keeps_it(clone):

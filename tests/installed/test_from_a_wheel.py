@@ -102,11 +102,11 @@ def test_the_wheel_carries_what_a_reader_opens_and_the_grader_needs(wheel):
 
 
 def test_the_first_command_lays_the_course_out(reader):
-    assert f"The course is in {reader.folder}." in reader.said
+    assert f"Set up the course in {reader.folder}." in reader.said
     assert f"work/{NAME}/{NAME}.ipynb" in reader.said
     for path in (ROOT / "course" / "en").glob("*.ipynb"):
         assert (reader.folder / "course" / "en" / path.name).read_bytes() == path.read_bytes()
-    assert "left as it is" in reader.faultlab("fetch", NAME)
+    assert "already exists" in reader.faultlab("fetch", NAME)
 
 
 @pytest.fixture(scope="module")

@@ -176,7 +176,7 @@ def test_a_test_cell_cannot_be_edited_and_an_answer_can(project: Path) -> None:
 def test_graded_prose_left_in_one_language_is_refused_by_name(project: Path) -> None:
     text = ASSIGNMENT.replace('"grade": true, "solution": true, "points": 3', '"locked": true')
     assert refusal(project, text, "solutions") == (
-        "solutions/3.9-toy.md: released, cell why is not the same in both languages"
+        "solutions/3.9-toy.md: cell why differs between the released languages"
     )
 
 
@@ -225,11 +225,15 @@ def test_a_refused_source_leaves_every_file_as_it_was(project: Path) -> None:
             "unknown tag 'rus'; known are en, hide-input, installed-only, raises-exception, ru",
         ),
         ('["ru"]', '"ru"', "course/src/3.9-toy.md: 'ru' is not of type 'array'"),
-        ('["ru"]', '["ru", "en"]', "a cell for both languages carries no language tag"),
+        ('["ru"]', '["ru", "en"]', "cell has both language tags"),
         ('+++ {"tags": ["ru"]}', "+++", "cell 2 ('# Предохранитель'): Russian text in a cell without a language tag"),
-        ("# Предохранитель\n\nПять отказов за 10 с.", "# Breaker", "tagged ru, but there is no Russian in it"),
-        ("[hide-input]", "[en]", "cell 3 ('x = 1'): tagged en, but the next cell is not its twin in ru"),
-        ('+++ {"tags": ["en"]}', "+++", "('# Предохранитель'): tagged ru, but the next cell is not its twin in en"),
+        ("# Предохранитель\n\nПять отказов за 10 с.", "# Breaker", "tagged ru but has no Russian text"),
+        ("[hide-input]", "[en]", "cell 3 ('x = 1'): cell is tagged en; add its ru translation right after it"),
+        (
+            '+++ {"tags": ["en"]}',
+            "+++",
+            "('# Предохранитель'): cell is tagged ru; add its en translation right after it",
+        ),
         ('{"tags": ["en"]}', '{"tags": ["en"}', "course/src/3.9-toy.md: Markdown cell 0 at line 6 could not be read"),
     ],
 )
@@ -241,19 +245,19 @@ def test_a_chapter_that_breaks_a_rule_is_refused(project: Path, old: str, new: s
 @pytest.mark.parametrize(
     ("old", "new", "message"),
     [
-        ("grade_id: answer-right", "grade_id: answer", "grade_id 'answer' is taken by the cell on line 10"),
-        ("grade_id: answer-right", "grade_id: answer right", "nbgrader needs a grade_id of letters, digits, - and _"),
+        ("grade_id: answer-right", "grade_id: answer", "grade_id 'answer' is already used on line 10"),
+        ("grade_id: answer-right", "grade_id: answer right", "invalid grade_id; use only letters, digits, - and _"),
         (", points: 2", "", "answer-right is graded, so it needs points"),
         ('check("answer.right", answer)', "assert answer() == 42", "answer-right is a test: it must be one call"),
         ('"answer.right", answer', '"answer.right", answer()', "by their names alone, not as answer()"),
         ('"answer.right", answer', '"answer.right", code=answer', "by their names alone, not as code=answer"),
         ('"answer.right", answer', '"answer.right", book.answer', "by their names alone, not as book.answer"),
         ('"answer.right", answer', "answer", "answer-right is a test: its first argument must be the check's name"),
-        ("### END SOLUTION", "# end", "nbgrader's generate step refuses it (en): no end solution statement found"),
+        ("### END SOLUTION", "# end", "nbgrader couldn't generate the en version: no end solution statement found"),
         (
             "nbgrader: {grade_id: answer, solution: true}",
             "nbgrader: {grade_id: answer, solution: true}\ntags: [en]",
-            "answer is code that nbgrader knows: write it once, without a language tag",
+            "answer is an nbgrader code cell, which both languages share; remove its language tag",
         ),
     ],
 )

@@ -23,7 +23,7 @@ pytestmark = pytest.mark.slow
 ROOT = Path(__file__).resolve().parents[2]
 REAL_UV = f'#!/bin/sh\nexec {Path(sys.executable).with_name("uv")} "$@"\n'
 BROKEN_UV = "#!/bin/sh\necho 'this machine is too old' >&2\nexit 1\n"
-STARTED = "Setting up .venv; this takes about half a minute, once.\n"
+STARTED = "Setting up .venv. The first run takes about 30 seconds.\n"
 # Builds the project without hatchling.
 BACKEND = """
 from zipfile import ZipFile
@@ -144,7 +144,7 @@ def test_where_uv_does_not_run_pip_installs_everything(tmp_path: Path) -> None:
     project = Project(tmp_path, BROKEN_UV)
     done = project.set_up()
     assert done.returncode == 0, done.stderr
-    assert "this machine is too old" in done.stdout and "pip does" in done.stdout
+    assert "this machine is too old" in done.stdout and "Falling back to pip" in done.stdout
     assert project.installed() == {"first", "faultlab"}
 
 

@@ -26,7 +26,7 @@ def test_an_empty_folder_gets_the_course_as_a_clone_has_it(installed):
     (installed / "env" / "pyvenv.cfg").touch()
     root, told = layout.ready()
     assert root == installed
-    assert told == [f"The course is in {installed}."]
+    assert told == [f"Set up the course in {installed}."]
     laid_out = {**material.chapters(installed), **material.exercises(installed)}
     assert laid_out.keys() == {**material.chapters(), **material.exercises()}.keys()
     assert (installed / "course/en/index.ipynb").read_bytes() == material.chapters()[
@@ -49,7 +49,7 @@ def test_a_home_folder_is_never_filled(installed, monkeypatch):
 
 def test_a_name_that_is_taken_is_told_in_one_line(installed):
     (installed / "faultlab").write_text("notes")
-    with pytest.raises(layout.LayoutError, match=r"faultlab is something else already. Make a new folder"):
+    with pytest.raises(layout.LayoutError, match=r"faultlab already exists. Run this command in an empty folder"):
         layout.ready()
     assert (installed / "faultlab").read_text() == "notes"
 
@@ -87,7 +87,7 @@ def test_a_folder_that_cannot_be_written_is_told_in_one_line(installed, monkeypa
         raise PermissionError(13, "Permission denied", str(self))
 
     monkeypatch.setattr(Path, "write_bytes", refuse)
-    with pytest.raises(layout.LayoutError, match=r"The course cannot be laid out: .*: Permission denied\."):
+    with pytest.raises(layout.LayoutError, match=r"Can't write the course files to .*: Permission denied\."):
         layout.ready()
 
 
@@ -97,7 +97,7 @@ def test_what_an_update_did_is_told(installed):
     (root / "course/en/index.ipynb").write_text("my own words")
     _root, told = layout.ready()
     new = "course/en/index-new.ipynb"
-    assert told == [f"You have written in course/en/index.ipynb, so it stays as it is. The new version is {new}."]
+    assert told == [f"Didn't update course/en/index.ipynb because you've edited it. The new version is saved as {new}."]
 
 
 def test_messages_name_the_gradebook_even_where_the_configuration_of_the_course_is_broken(monkeypatch, tmp_path):

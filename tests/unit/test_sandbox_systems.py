@@ -105,7 +105,7 @@ def mac(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
 
 
 def test_a_mac_is_told_to_take_a_virtual_machine_not_to_install_bubblewrap(mac: None) -> None:
-    with pytest.raises(sandbox.NoSandbox, match="virtual machine with Linux, or accept with --so-be-it") as error:
+    with pytest.raises(sandbox.NoSandbox, match=r"Linux virtual machine.* pass --so-be-it") as error:
         sandbox.choose(unsafe_option="--so-be-it")
     assert "nstall" not in str(error.value)
 
