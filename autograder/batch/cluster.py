@@ -66,6 +66,8 @@ class Cluster(Judges):
         self._seen_s = time.monotonic()
 
     def _unusable(self, why: object) -> CourseError:
+        if isinstance(why, NotJudged):  # it already says what to do
+            return CourseError(str(why))
         text = N_(
             "Can't use the cluster at {address} ({why}). Check the scheduler and its workers, or grade "
             "without --cluster."
