@@ -93,7 +93,7 @@ def test_an_old_copy_of_an_answer_does_not_override_it_or_move_the_tests(noteboo
     examined = notebook.examine()
     assert definition_under_test(examined) == ANSWER
     (finding,) = examined.findings
-    assert f"Cell {notebook.at('restore') + 1} counts" in finding
+    assert f"uses cell {notebook.at('restore') + 1}," in finding
     assert [cell["id"] for cell in examined.notebook["cells"]] == [cell["id"] for cell in notebook.cells]
 
 

@@ -69,7 +69,7 @@ def test_the_line_on_the_sandbox_says_why_it_is_not_bubblewrap(monkeypatch: pyte
     assert backends.explain("landlock").endswith("bubblewrap isn't available: uid map: Permission denied.")
     (tmp_path / "restricts").write_text("1\n")
     assert "Ubuntu 24.04" in backends.explain("landlock")
-    assert backends.explain("none").startswith("No sandbox")
+    assert backends.explain("none").startswith("Warning: no sandbox")
 
 
 def test_an_error_shows_the_frames_of_the_cells_only_and_the_next_cell_runs(shared: SandboxedProcess) -> None:

@@ -181,7 +181,7 @@ def test_an_update_keeps_what_the_reader_wrote(reader, tmp_path):
     for path in (theirs, chapters / "index.ipynb"):
         path.write_text(path.read_text(encoding="utf-8").replace("panel", "board"), encoding="utf-8")
     said = reader.faultlab("fetch", NAME)
-    assert "The new version is course/en/start-here-new.ipynb." in said
+    assert "The new version is saved as course/en/start-here-new.ipynb." in said
     assert mine.read_bytes() == before
     assert mine.with_name("start-here-new.ipynb").read_bytes() == theirs.read_bytes()
     assert mine.with_name("index.ipynb").read_bytes() == (chapters / "index.ipynb").read_bytes()
