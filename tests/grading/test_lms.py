@@ -229,7 +229,7 @@ def test_what_is_not_placed_has_a_line_with_its_cause_and_costs_nobody_else():
         "more than one notebook": (moodle("D", 4, "w.zip"), zipped({"x.ipynb": A, "y.ipynb": B})),
         "unsupported archive format": (moodle("E", 5, "w.rar"), "Rar!"),
         "an assignment notebook: w.pdf": (moodle("F", 6, "w.pdf"), "x"),
-        "answers 3.9-queue": (moodle("G", 7), answer(cell="queue")),
+        "is for 3.9-queue": (moodle("G", 7), answer(cell="queue")),
         "Can't identify the student": ("LATE_anon_x7Yz2_901_x.ipynb", A),
         "too long": (moodle("H", 8, "w.zip"), zipped({"x.ipynb": A, "x" * 300: "x"})),
     }
