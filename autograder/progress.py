@@ -268,7 +268,7 @@ class Progress:
     def tables(self) -> tuple[list[Cells], list[Cells]]:
         """Areas and exercises, each with a head."""
         areas = [(_(area.title), self.grade.areas[area.key], str(area.points)) for area in block.AREAS]
-        areas.append((_("Total"), self.grade.total, f"{block.POINTS} + {block.BONUS.points}"))
+        areas.append((_("Course total"), self.grade.total, f"{block.POINTS} + {block.BONUS.points}"))
         head = (_("Area"), _("Points"), _("Out of"), _("Awaiting grading"), _("Not submitted"))
         by_area = [(name, _shown(p.earned), most, _shown(p.waiting), _shown(p.open)) for name, p, most in areas]
         by_exercise = [

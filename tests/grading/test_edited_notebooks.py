@@ -203,7 +203,7 @@ def test_the_learners_text_keeps_lines_that_also_occur_in_the_release(notebook, 
     examined = notebook.examine()
     visible = [source.replace("\u200b", "") for source in sources(examined)]
     assert any("\n".join(f"> {line}" for line in lines) in source for source in visible)
-    assert any("was edited" in finding for finding in examined.findings) is in_question
+    assert any("were edited" in finding for finding in examined.findings) is in_question
 
 
 @pytest.mark.parametrize("offset", [0, 1])

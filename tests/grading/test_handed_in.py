@@ -71,7 +71,7 @@ def test_a_correction_by_hand_is_kept_whatever_comes(tiny):
     assert collect(tiny) == {}
     path = by_hand(tiny, "ann", "corrected", hour=10)
     tiny.hand_in("ann", b"second", when=WHEN.format(9))
-    assert "counts" in collect(tiny)["ann"] and path.read_text() == "corrected"
+    assert "grading the files in" in collect(tiny)["ann"] and path.read_text() == "corrected"
     tiny.hand_in("ann", b"third", when=WHEN.format(11))
     assert "older files were moved" in collect(tiny)["ann"] and path.read_text() == "third"
     (kept,) = (tiny.root / "grading" / "replaced" / "ann").glob("counter-*/counter.ipynb")
@@ -84,7 +84,7 @@ def test_the_time_that_a_person_wrote_down_decides(tiny):
     path = by_hand(tiny, "mail", "mailed at ten, saved today")
     (path.parent / "timestamp.txt").write_text("2026-01-18 13:00:00 +0300")
     tiny.hand_in("mail", b"sent at nine", when=WHEN.format(9))
-    assert "counts" in collect(tiny)["mail"] and path.read_text().startswith("mailed")
+    assert "grading the files in" in collect(tiny)["mail"] and path.read_text().startswith("mailed")
     tiny.hand_in("mail", b"sent at eleven", when=WHEN.format(11))
     assert "older files were moved" in collect(tiny)["mail"] and path.read_text() == "sent at eleven"
 
