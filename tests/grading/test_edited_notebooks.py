@@ -101,7 +101,7 @@ def test_the_last_copy_above_the_tests_counts_even_if_it_is_the_draft(notebook):
     notebook.add(notebook.at("restore") + 1, DRAFT, "code", like="restore")
     examined = notebook.examine()
     assert (
-        definition_under_test(examined) == DRAFT and f"Cell {notebook.at('restore') + 2} counts" in examined.findings[0]
+        definition_under_test(examined) == DRAFT and f"uses cell {notebook.at('restore') + 2}," in examined.findings[0]
     )
 
 
