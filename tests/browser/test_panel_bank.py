@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from tests.panels import act_and_wait, drag, opened, press
 
-SLOW = "Slow fraud check: let it happen at the cursor"
+SLOW = "Inject fault: Slow fraud check"
 
 
 def faults(panel) -> list[dict]:
@@ -26,11 +26,11 @@ def test_failures_are_added_dragged_and_removed_and_all_parts_replaced_at_once(n
     panel = opened(notebook_page, "bank_panel", "reveal=True")
     act_and_wait(panel, lambda: panel.locator('[data-action="add"]').select_option("cut"))
     dies, cut = faults(panel)
-    drag(panel, panel.get_by_role("slider", name="Regions cut apart: ends at"), 60)
+    drag(panel, panel.get_by_role("slider", name="Network partition: end time"), 60)
     assert faults(panel)[1]["for_s"] > cut["for_s"] + 60
-    drag(panel, panel.get_by_role("slider", name="The primary dies: begins at"), 60)
+    drag(panel, panel.get_by_role("slider", name="Primary crash: start time"), 60)
     assert faults(panel)[0]["at_s"] > dies["at_s"] + 60
-    act_and_wait(panel, press(panel, "Remove: The primary dies").click)
+    act_and_wait(panel, press(panel, "Remove fault: Primary crash").click)
     assert [one["kind"] for one in faults(panel)] == ["cut"]
     act_and_wait(panel, panel.locator('[data-do="new"]').click)
     assert panel.locator(".fl-toggle input:checked").count() == 5

@@ -29,20 +29,22 @@ def seek(panel, moment: float) -> dict:
 def test_the_nodes_the_lanes_and_the_verdict_follow_the_cursor(notebook_page):
     panel = opened(notebook_page, "cap_panel", 'preset="ap_heal", reveal=True')
     before = seek(panel, 1.0)
-    assert before["values"] == ["x = 1"] * 5 and set(before["sides"]) == {"no cut"} and not any(before["gaps"])
-    assert before["verdicts"][2] == "✓Linearizable so far (broken at 3.80 s)"
+    assert before["values"] == ["x = 1"] * 5 and set(before["sides"]) == {"no partition"} and not any(before["gaps"])
+    assert before["verdicts"][2] == "✓Register is linearizable so far (violation ahead at 3.80 s)"
     during = seek(panel, 4.0)
     assert during["values"] == ["x = 3"] * 3 + ["x = 2"] * 2
-    assert during["sides"] == ["majority"] * 3 + ["no majority"] * 2 and during["gaps"] == [False, False, True, False]
-    assert during["verdicts"][2].startswith("⚠Not linearizable from 3.80 s on: E x→2 was asked after B x=3")
+    assert during["sides"] == ["has quorum"] * 3 + ["no quorum"] * 2 and during["gaps"] == [False, False, True, False]
+    assert during["verdicts"][2].startswith(
+        "⚠Linearizability violated at 3.80 s. The read E x→2 is stale because it began after the write B x=3"
+    )
     assert during["verdicts"][:2] == [
-        "✓Every call so far is answered", "○The nodes hold different values: A B C: 3; D E: 2",
+        "✓Register is available so far", "○Replicas have diverged (A B C: 3; D E: 2)",
     ]  # fmt: skip
     after = seek(panel, 7.0)
     assert after["values"] == ["x = 2"] * 5
-    assert after["verdicts"][1] == "⚠All nodes hold x = 2; lost, although acknowledged: B x=3"
-    assert [bar for bar in after["bars"] if bar.startswith("⚠")] == ["⚠ x=3 (lost later)", "⚠ x=2", "⚠ x→2 (stale)"]
-    panel.get_by_role("button", name="Not linearizable from").click()
+    assert after["verdicts"][1] == "⚠All replicas hold x = 2 · Acknowledged writes lost: B x=3"
+    assert [bar for bar in after["bars"] if bar.startswith("⚠")] == ["⚠ x=3 (later lost)", "⚠ x=2", "⚠ x→2 (stale)"]
+    panel.get_by_role("button", name="Linearizability violated at").click()
     assert panel.evaluate(SHOWN)["pos"] == pytest.approx(3.8)
     assert not notebook_page.complaints
 
@@ -52,7 +54,7 @@ def test_a_press_between_two_nodes_cuts_there_moves_the_cut_and_heals_it(noteboo
     seek(panel, 1.0)
     act_and_wait(panel, panel.locator('[data-gap="2"]').click)
     cut = panel.evaluate(SHOWN)
-    assert cut["gaps"] == [False, True, False, False] and cut["sides"] == ["no majority"] * 2 + ["majority"] * 3
+    assert cut["gaps"] == [False, True, False, False] and cut["sides"] == ["no quorum"] * 2 + ["has quorum"] * 3
     assert cut["faults"] == [{"at_s": 1.0, "kind": "partition", "groups": [["A", "B"], ["C", "D", "E"]]}]
     # At the same moment it is the same cut that moves; later it is another one.
     act_and_wait(panel, panel.locator('[data-gap="1"]').click)
@@ -63,10 +65,10 @@ def test_a_press_between_two_nodes_cuts_there_moves_the_cut_and_heals_it(noteboo
     assert panel.evaluate(SHOWN)["cuts"] == [["A | B C D E", 1, 2], ["A B C D | E", 2, 8]]
     seek(panel, 3.0)
     heal = panel.locator('[data-gap="4"]')
-    assert heal.get_attribute("aria-label") == "Heal the cut between D and E"
+    assert heal.get_attribute("aria-label") == "Heal the partition between D and E"
     act_and_wait(panel, heal.click)
     healed = panel.evaluate(SHOWN)
-    assert healed["cuts"][1] == ["A B C D | E", 2, 3] and set(healed["sides"]) == {"no cut"}
+    assert healed["cuts"][1] == ["A B C D | E", 2, 3] and set(healed["sides"]) == {"no partition"}
     assert not notebook_page.complaints
 
 
@@ -84,7 +86,7 @@ def test_the_cut_is_dragged_in_time_and_between_lanes_and_moved_with_keys(notebo
     act_and_wait(panel, lambda: handles.nth(2).press("ArrowLeft"))
     shown = panel.evaluate(SHOWN)
     assert shown["cuts"][0][0] == "A | B C D E" and shown["index"] == before, "the player does not step as well"
-    assert handles.nth(2).get_attribute("aria-valuetext") == "after A"
+    assert handles.nth(2).get_attribute("aria-valuetext") == "after node A"
     assert not notebook_page.complaints
 
 
@@ -105,7 +107,7 @@ def test_a_write_and_a_read_by_hand_are_made_shown_and_taken_away(notebook_page)
     seek(panel, 2.45)
     panel.locator('[data-action="target"]').select_option(label="node D")
     write = panel.locator('[data-do="write"]')
-    assert write.inner_text() == "write 3" and write.get_attribute("aria-label") == "At 2.45 s ask D to write x = 3"
+    assert write.inner_text() == "Write 3" and write.get_attribute("aria-label") == "Write x = 3 on node D at 2.45 s"
     act_and_wait(panel, write.click)
     shown = panel.evaluate(SHOWN)
     assert shown["ops"][-1] == {"at_s": 2.45, "node": "D", "do": "write", "value": 3} and shown["pos"] == 2.45
@@ -122,7 +124,7 @@ def test_a_write_and_a_read_by_hand_are_made_shown_and_taken_away(notebook_page)
         act_and_wait(panel, panel.locator("[data-remove]").last.click)
     show_view(panel, "run")
     assert len(panel.evaluate(SHOWN)["bars"]) == 5
-    bar = panel.get_by_role("button", name="Client of B: ⚠ x=2").first
+    bar = panel.get_by_role("button", name="Request to node B: ⚠ x=2").first
     bar.focus()
     panel.page.keyboard.press("Enter")
     assert panel.evaluate(SHOWN)["pos"] == 2.0 and not panel.evaluate("(p) => p.faultlab.ctx.player.runner.playing")

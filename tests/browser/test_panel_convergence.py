@@ -24,24 +24,24 @@ def test_a_write_is_made_at_the_cursor(notebook_page):
     time = panel.locator('[data-action="time"]')
     box = time.bounding_box()
     time.click(position={"x": box["width"] / 4, "y": box["height"] / 2})
-    act_and_wait(panel, press(panel, "Write at B").click)
+    act_and_wait(panel, press(panel, "Add a write on replica B").click)
     assert [(item["at"], item["value"]) for item in writes(panel)] == [("B", 1)]
-    assert writes(panel)[0]["s"] == pytest.approx(5, abs=0.3) and "All show the same" in summary(panel)
-    act_and_wait(panel, press(panel, "Write at B").click)
+    assert writes(panel)[0]["s"] == pytest.approx(5, abs=0.3) and "The replicas converged at" in summary(panel)
+    act_and_wait(panel, press(panel, "Add a write on replica B").click)
     assert writes(panel)[1]["s"] == writes(panel)[0]["s"] + 0.5, "one beside the other"
     assert not notebook_page.complaints
 
 
 def test_a_write_is_moved_and_taken_away_with_the_keys(notebook_page):
     panel = opened(notebook_page, "convergence_panel", "writes=[write('A', 1, 1)]")
-    act_and_wait(panel, lambda: press(panel, "Write at C").press("Enter"))
+    act_and_wait(panel, lambda: press(panel, "Add a write on replica C").press("Enter"))
     assert writes(panel)[1] == {"at": "C", "s": 2, "value": 2}, "before the bet there is no cursor: a second later"
-    handle = panel.get_by_role("slider", name="Write of 2 at C")
+    handle = panel.get_by_role("slider", name="Write of 2 on replica C")
     act_and_wait(panel, lambda: handle.press("ArrowRight"))
     assert writes(panel)[1]["s"] == 2.25
     act_and_wait(panel, lambda: handle.press("Delete"))
     assert len(writes(panel)) == 1
-    act_and_wait(panel, press(panel, "Write at B").click)
+    act_and_wait(panel, press(panel, "Add a write on replica B").click)
     act_and_wait(panel, press(panel, "Remove").click)
     assert [item["at"] for item in writes(panel)] == ["A"]
     act_and_wait(panel, press(panel, "Clear").click)
@@ -50,7 +50,7 @@ def test_a_write_is_moved_and_taken_away_with_the_keys(notebook_page):
 
 def test_a_write_is_dragged(notebook_page):
     panel = opened(notebook_page, "convergence_panel", "reveal=True, writes=[write('A', 2, 1)]")
-    box = panel.get_by_role("slider", name="Write of 1 at A").bounding_box()
+    box = panel.get_by_role("slider", name="Write of 1 on replica A").bounding_box()
     axis = panel.locator('[data-action="time"]').bounding_box()
     mouse = notebook_page.page.mouse
     mouse.move(box["x"] + box["width"] / 2, box["y"] + 8)
@@ -63,14 +63,14 @@ def test_a_write_is_dragged(notebook_page):
 
 def test_the_ends_of_the_cut_are_moved(notebook_page):
     panel = opened(notebook_page, "convergence_panel", "reveal=True, replicas=4")
-    ends = panel.get_by_role("slider", name="Cut ends")
+    ends = panel.get_by_role("slider", name="Partition end")
     act_and_wait(panel, lambda: ends.press("End"))
     assert ends.get_attribute("aria-valuenow") == "20" and "A, B | C, D" in picture_of(panel)
-    act_and_wait(panel, lambda: panel.get_by_role("slider", name="Cut begins").press("PageUp"))
+    act_and_wait(panel, lambda: panel.get_by_role("slider", name="Partition start").press("PageUp"))
     cut = "(p) => [p.faultlab.params.cut_from, p.faultlab.params.cut_to]"
     assert panel.evaluate(cut) == [2, 20]
     act_and_wait(panel, lambda: ends.press("Home"))
-    act_and_wait(panel, lambda: panel.get_by_role("slider", name="Cut begins").press("PageUp"))
+    act_and_wait(panel, lambda: panel.get_by_role("slider", name="Partition start").press("PageUp"))
     assert panel.evaluate(cut) == [4, 4], "the beginning takes the end along"
     assert not notebook_page.complaints
 
@@ -81,12 +81,12 @@ def test_a_pair_with_the_same_updates_is_marked_as_equal_or_not(notebook_page):
     assert (
         panel.locator(".fl-convergence-bad circle").count() == 2 and panel.locator(".fl-convergence-bar").count() >= 1
     )
-    assert "not strongly eventual" in summary(panel)
+    assert "doesn't guarantee strong" in summary(panel)
     choose(panel, "strong")
     assert panel.locator(".fl-convergence-good circle").count() == 2
     assert panel.locator(".fl-convergence-bar").count() == 0
     choose(panel, "last")
-    assert "They never show the same" in summary(panel) and not notebook_page.complaints
+    assert "The replicas didn't converge" in summary(panel) and not notebook_page.complaints
 
 
 @pytest.mark.thorough

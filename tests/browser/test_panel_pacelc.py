@@ -38,17 +38,19 @@ def test_what_was_tried_stays_and_the_best_are_joined(notebook_page):
     assert tried(panel) == 0, "other clients cannot be compared"
     act_and_wait(panel, lambda: panel.locator('[data-preset="at_once"]').click())
     assert tried(panel) == 4
-    press(panel, "Forget points: 5").click()
+    press(panel, "Clear 5 points").click()
     assert tried(panel) == 0 and not notebook_page.complaints
 
 
 def test_a_pale_point_is_taken_again_with_the_keys(notebook_page):
     panel = opened(notebook_page, "pacelc_panel", "reveal=True, w=3, r=2")
     slide(panel, "w", "Home")
-    point = panel.get_by_role("button", name="W 3, R 2", exact=False)
+    point = panel.get_by_role("button", name="W=3, R=2", exact=False)
     act_and_wait(panel, lambda: point.press("Enter"))
-    panel.locator(".fl-summary", has_text="W 3, R 2.").wait_for()
-    assert output_of(panel, "w") == "3" and "stale reads: 0%" in summary(panel) and not notebook_page.complaints
+    panel.locator(".fl-summary", has_text="W=3, R=2.").wait_for()
+    assert (
+        output_of(panel, "w") == "3" and "and 0% of reads are stale" in summary(panel) and not notebook_page.complaints
+    )
 
 
 def test_a_cut_shows_where_the_same_design_goes(notebook_page):
@@ -56,7 +58,7 @@ def test_a_cut_shows_where_the_same_design_goes(notebook_page):
     assert panel.locator("path.fl-pacelc-leads[d^='M']").count() == 0
     select(panel, "cut", "us")
     assert panel.locator("path.fl-pacelc-leads[d^='M']").count() == 1
-    assert "us cut off" in summary(panel) and panel.locator(".fl-pacelc-off").count() == 3
+    assert "us partitioned" in summary(panel) and panel.locator(".fl-pacelc-off").count() == 3
     check(panel, "on_cut", "refuse")
     assert panel.locator("text.fl-wrong").count() == 2, "us gets nothing"
     assert not notebook_page.complaints

@@ -76,11 +76,13 @@ class Setup:
 
     def __post_init__(self) -> None:
         if not 2 <= self.replicas <= len(NAMES):
-            raise ValueError(f"there should be from 2 to {len(NAMES)} replicas, not {self.replicas}")
+            raise ValueError(f"replicas must be between 2 and {len(NAMES)}, got {self.replicas}")
         if self.rule not in RULES or self.topology not in TOPOLOGIES:
-            raise ValueError(f"no such rule or topology: {self.rule}, {self.topology}")
+            raise ValueError(
+                f"rule must be one of {RULES} and topology one of {TOPOLOGIES}, got {self.rule!r} and {self.topology!r}"
+            )
         if not self.gossip_s > 0 or not 0 <= self.loss <= 1:
-            raise ValueError("gossip_s should be above 0, and loss from 0 to 1")
+            raise ValueError(f"gossip_s must be positive and loss between 0 and 1, got {self.gossip_s} and {self.loss}")
 
     @property
     def names(self) -> tuple[str, ...]:

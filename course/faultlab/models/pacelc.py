@@ -88,9 +88,12 @@ class Design:
     def __post_init__(self) -> None:
         n = len(REGIONS)
         if not (1 <= self.w <= n and 1 <= self.r <= n):
-            raise ValueError(f"w={self.w} and r={self.r} should be from 1 to {n}")
+            raise ValueError(f"w and r must be between 1 and {n}, got w={self.w} and r={self.r}")
         if self.route not in ROUTES or self.leader not in REGIONS or self.on_cut not in (REFUSE, ANSWER):
-            raise ValueError(f"no such design: {self}")
+            raise ValueError(
+                f"invalid design {self}: route must be one of {ROUTES}, leader one of {REGIONS}, "
+                f"and on_cut one of {(REFUSE, ANSWER)}"
+            )
 
 
 @dataclass(frozen=True)
@@ -210,7 +213,7 @@ class Run:
 def quantile(ordered: Sequence[float], share: float) -> float:
     """The value that `share` of the sorted values do not exceed (nearest rank). ValueError if there are none."""
     if not ordered:
-        raise ValueError("there are no values")
+        raise ValueError("can't compute a quantile: the list has no values")
     return ordered[min(len(ordered) - 1, max(0, math.ceil(share * len(ordered)) - 1))]
 
 
@@ -328,7 +331,7 @@ def mean_by_leader_ms(design: Design, conditions: Conditions) -> float | None:
     """`simulate_design(...).mean_ms()` of a design in which all goes through the leader: to know how long it takes, one
     need not find out what the reads see. ValueError for another design."""
     if design.route != ALL:
-        raise ValueError(f"not everything goes through the leader: {design}")
+        raise ValueError(f"mean_by_leader_ms needs route={ALL!r}, got {design.route!r}; use simulate_design instead")
     ways, jitter = ways_of(design, conditions), conditions.jitter
     times: dict[str, list[float]] = {READ: [], WRITE: []}
     for one in requests(conditions.clients, conditions.seed):

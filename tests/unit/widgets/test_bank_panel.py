@@ -77,10 +77,10 @@ def never(write, error, attempt, chance):
 @pytest.mark.parametrize(
     ("own", "part", "told"),
     [(Design(desk=Silent), "desk", "RuntimeError: not written yet"),
-     (Design(desk=Nonsense), "desk", "pay() answered ['send']"),
+     (Design(desk=Nonsense), "desk", "pay() returned ['send']"),
      (Design(desk=Hangs), "desk", "endless loop"),
-     (Design(retry=never), "retry", "'later', neither seconds nor None"),
-     (Design(bulkheads=Bulkheads({"one": 9}, {})), "bulkheads", "“web” has no pool")],
+     (Design(retry=never), "retry", "'later'. Return a delay in seconds"),
+     (Design(bulkheads=Bulkheads({"one": 9}, {})), "bulkheads", "“web” workload has no connection pool")],
 )  # fmt: skip
 def test_a_part_that_fails_is_told_in_one_line_and_the_bank_runs_with_the_one_before(monkeypatch, own, part, told):
     monkeypatch.setattr(parts, "OWN_WORK_S", 0.7)
@@ -91,15 +91,15 @@ def test_a_part_that_fails_is_told_in_one_line_and_the_bank_runs_with_the_one_be
 
 def test_only_the_part_that_fails_is_left_out():
     mixed = shown(replace(SOUND, desk=Silent), **NEW)
-    assert mixed["notice"].startswith("Payment service, as before: ")
+    assert mixed["notice"].startswith("Payment service: your code failed")
     assert mixed["requirements"] == shown(**NEW | {"desk": False})["requirements"]
 
 
 @pytest.mark.parametrize(
     ("faults", "told"),
-    [([{"kind": "fire"}], "There is no failure “fire”"),
-     ([{"kind": "cut", "at_s": -1}], "needs “at_s” and “for_s”"),
-     ([{"kind": "cut"}] * 4, "At most 3 things")],
+    [([{"kind": "fire"}], "Unknown fault “fire”"),
+     ([{"kind": "cut", "at_s": -1}], "Invalid timing for the “cut” fault"),
+     ([{"kind": "cut"}] * 4, "the limit is 3")],
 )  # fmt: skip
 def test_a_failure_that_cannot_be_is_refused_in_one_line(faults, told):
     assert told in bank_panel(faults=faults).view["error"]
@@ -112,6 +112,6 @@ def test_what_the_tiles_and_the_sentence_say_of_one_run_agrees():
     assert (values["availability"], values["rto"]) == ("2.6 min", "3:05 min")
     lost = shown(faults=[Fault(SILENCE, 60, 240), Fault(DATABASE, 120)], **NEW | {"recovery": False})
     money = lost["requirements"][-1]
-    assert money["limit"] == "paid, never debited"
+    assert money["limit"] == "Paid, not debited"
     assert lost["answers"]["both"]["answer"] == "lost"
-    assert money["limit"] in lost["answers"]["both"]["because"] and money["value"] in lost["answers"]["both"]["because"]
+    assert f"{money['value']} in payments was paid but never debited" in lost["answers"]["both"]["because"]

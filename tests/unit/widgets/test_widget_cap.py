@@ -109,26 +109,26 @@ def test_the_answer_lies_behind_the_point_up_to_which_the_run_may_be_played(name
 def test_a_minority_refuses_and_a_majority_goes_on_linearizable():
     panel = cap_panel(preset="majority")
     assert texts(panel, "blamed") == [] and panel.account.verdict.ok
-    assert row(panel, "calls") == [5, 2, 2, 1]
-    assert row(panel, "calls answered") == [4, 2, 2, 0]
-    assert row(panel, "refused by a node") == [1, 0, 0, 1]
-    assert "no contradiction to the theorem" in panel.view["summary"]
-    assert "a refusal is no answer" in panel.view["summary"]
+    assert row(panel, "Requests") == [5, 2, 2, 1]
+    assert row(panel, "Successful requests") == [4, 2, 2, 0]
+    assert row(panel, "Rejected requests") == [1, 0, 0, 1]
+    assert "CAP availability requires every running node" in panel.view["summary"]
+    assert "failed to serve 1 request (E x→✗)" in panel.view["summary"]
 
 
 def test_with_ap_the_same_calls_are_all_answered_and_contradict_each_other():
     panel = cap_panel(preset="majority", register="ap")
-    assert row(panel, "calls answered") == row(panel, "calls")
+    assert row(panel, "Successful requests") == row(panel, "Requests")
     assert texts(panel, "stale") == ["E x→1"]
     assert set(texts(panel, "blamed")) == {"A x=1", "B x=2", "E x→1"}
     assert panel.view["cap"]["verdict"]["at_s"] == 3.0
-    assert "Available: every call" in panel.view["summary"]
+    assert "Every request to a running node succeeded" in panel.view["summary"]
 
 
 def test_after_healing_ap_agrees_and_one_acknowledged_write_is_gone():
     panel = cap_panel(preset="ap_heal")
     assert panel.account.final == "2", "the name decides between equal numbers, not the clock"
-    assert texts(panel, "lost") == ["B x=3"] and row(panel, "acknowledged writes lost") == [1]
+    assert texts(panel, "lost") == ["B x=3"] and row(panel, "Acknowledged writes lost") == [1]
     # A gossip by the timer and one message more, or even what was under way when the network was healed.
     assert 0 < panel.account.healing_s < 0.6
     assert panel.view["cap"]["lost"]["at_s"] == pytest.approx(5.0 + panel.account.healing_s)
@@ -143,17 +143,17 @@ def test_a_write_that_has_begun_is_silent_until_the_heal_though_others_read_it()
 
 def test_the_naive_register_is_stale_without_a_cut_and_never_agrees():
     panel = cap_panel(preset="naive")
-    assert row(panel, "stale reads") == [2, 2, 0, 0] and panel.account.final is None
-    assert row(panel, "acknowledged writes lost") == ["–"]
+    assert row(panel, "Stale reads") == [2, 2, 0, 0] and panel.account.final is None
+    assert row(panel, "Acknowledged writes lost") == ["–"]
     assert not panel.params["faults"]
 
 
 def test_who_has_failed_need_not_answer_but_who_lost_his_majority_must():
-    assert "Available" in cap_panel(preset="crashes").view["summary"]
+    assert "is available" in cap_panel(preset="crashes").view["summary"]
     panel = cap_panel(preset="crashes", faults=[*STORIES["crashes"].faults, crash("C", 4.0)])
-    assert panel.view["answers"]["crashes"]["answer"] == "no" and "Not available: B x→✗" in panel.view["summary"]
+    assert panel.view["answers"]["crashes"]["answer"] == "no" and "serve 1 request (B x→✗)" in panel.view["summary"]
     asked = cap_panel(preset="crashes", ops=[read("D", 2.0)])
-    assert asked.view["cap"]["ops"][0]["status"] == "down" and "Available" in asked.view["summary"]
+    assert asked.view["cap"]["ops"][0]["status"] == "down" and "is available" in asked.view["summary"]
 
 
 def test_what_the_learner_changes_changes_the_answer():
@@ -199,15 +199,15 @@ def test_what_is_asked_after_the_end_is_not_made():
 @pytest.mark.parametrize(
     ("values", "said"),
     [
-        ({"ops": [{"at_s": -1, "node": "A", "do": "read"}]}, "looks like"),
-        ({"ops": [{"at_s": True, "node": "A", "do": "read"}]}, "looks like"),
-        ({"ops": [{"at_s": 1, "node": "Z", "do": "read"}]}, "looks like"),
-        ({"ops": [{"at_s": 1, "node": "", "do": "read"}]}, "looks like"),
-        ({"ops": [{"at_s": 1, "node": "A", "do": "add", "value": 1}]}, "looks like"),
-        ({"ops": [{"at_s": 1, "node": "A", "do": "write"}]}, "looks like"),
-        ({"ops": [{"at_s": 1, "node": "A", "do": "read", "by": 2}]}, "looks like"),
-        ({"ops": [write("A", 1, 1.0), write("B", 1, 2.0)]}, "value of its own"),
-        ({"ops": [read("A", 1.0)] * 25}, "At most 24"),
+        ({"ops": [{"at_s": -1, "node": "A", "do": "read"}]}, "Invalid operation"),
+        ({"ops": [{"at_s": True, "node": "A", "do": "read"}]}, "Invalid operation"),
+        ({"ops": [{"at_s": 1, "node": "Z", "do": "read"}]}, "Invalid operation"),
+        ({"ops": [{"at_s": 1, "node": "", "do": "read"}]}, "Invalid operation"),
+        ({"ops": [{"at_s": 1, "node": "A", "do": "add", "value": 1}]}, "Invalid operation"),
+        ({"ops": [{"at_s": 1, "node": "A", "do": "write"}]}, "Invalid operation"),
+        ({"ops": [{"at_s": 1, "node": "A", "do": "read", "by": 2}]}, "Invalid operation"),
+        ({"ops": [write("A", 1, 1.0), write("B", 1, 2.0)]}, "unique value"),
+        ({"ops": [read("A", 1.0)] * 25}, "limit is 24"),
         ({"faults": [{"at_s": 1.0, "kind": "flood"}]}, "flood"),
     ],
 )
@@ -217,7 +217,7 @@ def test_what_cannot_be_a_scenario_is_said_in_one_line(values, said):
 
 
 def test_unknown_scenarios_and_controls_are_said_in_one_line():
-    with pytest.raises(ValueError, match=r"no scenario “ca”.*majority"):
+    with pytest.raises(ValueError, match=r"Unknown scenario “ca”.*majority"):
         cap_panel(preset="ca")
     with pytest.raises(ValueError, match="no control “theorem”"):
         cap_panel(theorem=True)
@@ -351,7 +351,7 @@ def test_of_a_class_that_is_not_written_yet_nothing_is_judged():
     def on_start(self, ctx):
         raise NotImplementedError
 
-    assert "nothing to judge yet" in cap_panel(mine("Stub", on_start=on_start), reveal=True).text()
+    assert "no request got a response" in cap_panel(mine("Stub", on_start=on_start), reveal=True).text()
 
 
 def test_a_class_that_raises_is_named_in_one_line():
@@ -390,19 +390,19 @@ class Strange(Node):
 def test_a_class_that_does_nothing_is_not_available():
     panel = cap_panel(Silent)
     assert {op["status"] for op in panel.view["cap"]["ops"]} == {"open"}
-    assert "Not available" in panel.view["summary"] and panel.account.verdict.ok
+    assert "is unavailable" in panel.view["summary"] and panel.account.verdict.ok
 
 
 def test_a_class_that_answers_nonsense_is_told_so():
     panel = cap_panel(Parrot)
-    assert panel.view["cap"]["verdict"]["reason"] == "E x→polly: nobody has written that."
-    assert "cannot show" in panel.view["notice"] and not panel.view["cap"]["shows_values"]
+    assert panel.view["cap"]["verdict"]["reason"] == "The read E x→polly returned a value that no client had written."
+    assert "can't show" in panel.view["notice"] and not panel.view["cap"]["shows_values"]
     assert panel.view["answers"]["majority"]["answer"] == ""
     assert "error" not in cap_panel(Strange).view
 
 
 def test_nodes_that_talk_without_end_are_stopped():
-    assert "Stopped at" in cap_panel(Chatterbox).view["notice"]
+    assert "event limit" in cap_panel(Chatterbox).view["notice"]
 
 
 def test_what_is_no_class_is_said_in_one_line():
@@ -419,9 +419,12 @@ def test_the_naive_register_can_be_given_as_a_class_too():
 
 def test_the_panel_speaks_russian(russian):
     panel = cap_panel(preset="majority")
-    assert panel.spec["title"].startswith("CAP: один регистр")
-    assert "Теореме это не противоречит" in panel.text()
-    assert panel.view["answers"]["majority"]["because"] == "Узел E спросили в 3,00 с, в 4,00 с он отказал."
+    assert panel.spec["title"].startswith("CAP: регистр с репликами")
+    assert "Сторона большинства продолжала работать" in panel.text()
+    assert (
+        panel.view["answers"]["majority"]["because"]
+        == "В момент 3,00 с узел E получил запрос и через 1\u00a0000 мс отклонил его."
+    )
 
 
 @pytest.mark.parametrize("name", STORIES)

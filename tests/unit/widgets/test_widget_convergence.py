@@ -72,18 +72,18 @@ def test_the_primary_breaks_the_strong_promise_and_keeps_the_weak_one():
     view = view_of("primary")
     assert answer_of(view, "promise") == "yes" and not view["pair"]["good"] and view["unequal"]
     assert sum(to - start for start, to in view["unequal"]) == pytest.approx(view["unequal_s"])
-    assert "not strongly eventual" in view["summary"]
+    assert "doesn't guarantee strong" in view["summary"]
 
 
 def test_the_strong_scenario_has_the_messages_of_the_one_before_it():
     weak, strong = view_of("primary"), view_of("strong")
-    assert rows_of(weak)["messages sent"] == rows_of(strong)["messages sent"]
+    assert rows_of(weak)["Messages sent"] == rows_of(strong)["Messages sent"]
     assert strong["pair"]["good"] and strong["unequal"] == [] and "different orders" in strong["pair"]["text"]
 
 
 def test_only_strong_rules_are_called_so():
     for rule in RULES:
-        assert ("is strongly eventual" in view_of("primary", rule=rule)["summary"]) == (rule in STRONG)
+        assert ("rule guarantees strong" in view_of("primary", rule=rule)["summary"]) == (rule in STRONG)
 
 
 def test_the_arrows_are_messages_that_brought_something_new():
@@ -103,9 +103,9 @@ def test_no_arrow_crosses_a_cut():
 
 def test_many_runs_stand_beside_the_one():
     view = view_of("last")
-    assert rows_of(view)["they agree"][1] == f"0 of {RUNS}"
-    assert rows_of(view_of("source"))["they agree"] == ["yes", f"{RUNS} of {RUNS}", f"{RUNS} of {RUNS}"]
-    _here, once, faster = rows_of(view_of("gossip"))["messages sent"]
+    assert rows_of(view)["Replicas converged"][1] == f"0 of {RUNS}"
+    assert rows_of(view_of("source"))["Replicas converged"] == ["yes", f"{RUNS} of {RUNS}", f"{RUNS} of {RUNS}"]
+    _here, once, faster = rows_of(view_of("gossip"))["Messages sent"]
     assert faster == module.FASTER * once
 
 
@@ -117,9 +117,9 @@ def test_without_writes_there_is_nothing_to_agree_on():
 
 def test_what_cannot_be_played_is_left_out_and_said():
     view = convergence_panel(writes=[write("E", 1, 1), write("A", 1, 2)]).view
-    assert "no replica E" in view["notice"] and [item["index"] for item in view["writes"]] == [1]
+    assert "Writes on E were ignored" in view["notice"] and [item["index"] for item in view["writes"]] == [1]
     many = convergence_panel(writes=[write("A", i / 2, i + 1) for i in range(WRITES_MAX + 1)]).view
-    assert "left out" in many["notice"] and len(many["writes"]) == WRITES_MAX
+    assert "limit is 12" in many["notice"] and len(many["writes"]) == WRITES_MAX
     assert "ends before" in convergence_panel(cut_from=5, cut_to=2).view["notice"]
     assert convergence_panel(cut_from=5, cut_to=5).view["notice"] is None
 
@@ -128,7 +128,7 @@ def test_a_write_or_a_value_that_makes_no_sense_is_refused():
     wrong = ({}, {"at": "G", "s": 1, "value": 1}, {"at": "A", "s": 21, "value": 1}, {"at": "A", "s": 1, "value": 1.5},
              {"at": "A", "s": True, "value": 1})  # fmt: skip
     for item in wrong:
-        with pytest.raises(ValueError, match="A write looks like"):
+        with pytest.raises(ValueError, match="Invalid write"):
             convergence_panel(writes=[item])
     with pytest.raises(ValueError, match="rule"):
         convergence_panel(rule="vote")
@@ -147,7 +147,7 @@ def test_the_panel_speaks_the_language_and_is_plain_json(language):
 
 def test_the_log_tells_writes_and_what_they_lead_to_in_order():
     log = view_of("source")["log"]
-    assert log[0] == "1.0 s: 1 is written at A." and "hears of" in log[1]
+    assert log[0] == "1.0 s: a client writes 1 on replica A." and "receives gossip from" in log[1]
     times = [float(line.split(" s:")[0]) for line in log]
     assert times == sorted(times)
 

@@ -103,14 +103,14 @@ def test_a_design_that_answers_no_writes_has_no_second_point():
 
 def test_the_leader_is_shown_only_if_there_is_one_and_a_useless_r_is_said():
     assert pacelc_panel().view["leader"] is None and pacelc_panel(route="writes").view["leader"] == "us"
-    assert "R plays no part" in pacelc_panel(route="all", r=2).view["notice"]
+    assert "R has no effect" in pacelc_panel(route="all", r=2).view["notice"]
     assert pacelc_panel(route="all").view["notice"] is None
 
 
 def test_the_log_says_each_row_with_and_without_the_cut():
     view = pacelc_panel(cut="us").view
-    assert len(view["log"]) == 2 * len(view["rows"]) and "us cut off, oce, writes" in " ".join(view["log"])
-    assert "PA/EL" in view["summary"] and "us cut off" in view["summary"]
+    assert len(view["log"]) == 2 * len(view["rows"]) and "Writes in oce (us partitioned)" in " ".join(view["log"])
+    assert "PA/EL" in view["summary"] and "us partitioned" in view["summary"]
 
 
 def test_a_value_that_makes_no_sense_is_refused():

@@ -74,7 +74,7 @@ class Fault:
 
     def __post_init__(self) -> None:
         if self.kind not in FAULTS:
-            raise ValueError(f"there is no fault {self.kind!r}; known are {', '.join(FAULTS)}")
+            raise ValueError(f"unknown fault {self.kind!r}; choose one of: {', '.join(FAULTS)}")
 
     @property
     def end_s(self) -> float:

@@ -50,7 +50,9 @@ class Store:
         try:
             self.kept = marshal.dumps(data)
         except ValueError:
-            raise ValueError("store.save keeps plain data only: numbers, strings, lists, tuples and dicts") from None
+            raise ValueError(
+                "store.save accepts only plain data: use numbers, strings, lists, tuples, and dicts"
+            ) from None
 
 
 class Desk(Protocol):

@@ -39,7 +39,7 @@ class Failback:
 def fail_back(order: Sequence[str]) -> Failback:
     """Carry out the steps in this order; each of them once. ValueError if one is missing."""
     if sorted(order) != sorted(STEPS):
-        raise ValueError(f"the steps are {', '.join(STEPS)}, each of them once")
+        raise ValueError(f"invalid failback order; list each of these steps exactly once: {', '.join(STEPS)}")
     at = {step: order.index(step) for step in STEPS}
     waits = order[at[STOP] : at[SEND] + 1]
     return Failback(

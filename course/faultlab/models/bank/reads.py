@@ -39,7 +39,7 @@ class Reads:
 def play(place: str, writers: int, seed: int = 1, until_s: float = 12.0, reads_per_write: int = 4) -> Reads:
     """Clients write a value and read it; `writers` of them write, each may look. ValueError for an unknown place."""
     if place not in PLACES:
-        raise ValueError(f"there is no place {place!r}; known are {', '.join(PLACES)}")
+        raise ValueError(f"unknown read source {place!r}; choose one of: {', '.join(PLACES)}")
     rng = stream(seed, "reads")
     newest = 0  # what the primary has
     arrives = [[0.0] for _replica in range(REPLICAS)]  # when a replica has it

@@ -20,7 +20,7 @@ from functools import lru_cache
 from math import ceil
 from typing import Any
 
-from faultlab.i18n import _
+from faultlab.i18n import _, ngettext
 from faultlab.models.bank.demand import (
     CHANNELS,
     CUT,
@@ -41,7 +41,7 @@ from faultlab.models.bank.money import LOST, MADE, TWICE, WRONGS
 from faultlab.models.bank.play import GOOD, SOUND, UNTIL_S, Design, Run, longest
 from faultlab.models.bank.recovery import BACK_S, FAR, HERE, ZONE
 from faultlab.widgets.bank.parts import CHANGES, NAMES, PARTS, played, replaced_in
-from faultlab.widgets.bank.told import in_numbers, kinds, moment, requirements, story, usd_text, words, wrongs
+from faultlab.widgets.bank.told import in_numbers, kinds, moment, requirements, story, usd_text, words
 from faultlab.widgets.kit.panel import (
     Panel,
     group,
@@ -73,15 +73,21 @@ def fails(kind: str, at_s: float = FIRST_S, for_s: float | None = None) -> Json:
 def read_faults(listed: Sequence[Mapping[str, Any]]) -> list[Fault]:
     """The failures of the panel's values. ValueError in one line for what cannot be."""
     if len(listed) > FAULTS_MAX:
-        raise ValueError(_("At most {n} things can fail in one run.", n=FAULTS_MAX))
+        raise ValueError(_("Too many faults: the limit is {n} per run. Remove some and try again.", n=FAULTS_MAX))
     found = []
     for one in listed:
         kind, at_s = one.get("kind"), one.get("at_s", FIRST_S)
         if kind not in FAULTS:
-            raise ValueError(_("There is no failure “{kind}”. Known: {known}.", kind=kind, known=", ".join(FAULTS)))
+            raise ValueError(_("Unknown fault “{kind}”. Choose one of: {known}.", kind=kind, known=", ".join(FAULTS)))
         for_s = one.get("for_s", LENGTHS_S[kind]) if kind in LENGTHS_S else None
         if not _is_time(at_s, 0) or not (for_s is None or _is_time(for_s, 1)):
-            raise ValueError(_("“{kind}” needs “at_s” and “for_s” in seconds, up to {n}.", kind=kind, n=UNTIL_S))
+            raise ValueError(
+                _(
+                    "Invalid timing for the “{kind}” fault. Set at_s to 0–{n} s and for_s to 1–{n} s.",
+                    kind=kind,
+                    n=UNTIL_S,
+                )
+            )
         found.append(Fault(kind, at_s) if for_s is None else Fault(kind, at_s, for_s))
     return found
 
@@ -104,17 +110,20 @@ class BankPanel(Panel):
 
     def describe(self) -> Json:
         return {
-            "title": _("The control room: a bank with 500,000 clients, at its peak"),
+            "title": _("An online bank at peak load"),
             "question": how_long(),
             "controls": [
                 *group(
-                    _("Your parts") if self.at_work else _("Replaced parts"),
+                    _("Your components") if self.at_work else _("Upgrades"),
                     *(toggle(part, _(NAMES[part]), part in self.at_work, help=_(CHANGES[part])) for part in PARTS),
                 ),
                 hidden_list("faults", [fails(DATABASE)]),
             ],
             "presets": presets(),
-            "reading": _("Each second 10,000 requests come from the left. Each takes a connection of the database."),
+            "reading": _(
+                "The workloads on the left send 10,000 requests per second, and each request needs a "
+                "database connection."
+            ),
             "views": {"bank": _("Bank"), "money": _("Money")},
             "time": {"end_s": UNTIL_S},
             "words": words() | {"lengths_s": LENGTHS_S, "faults_max": FAULTS_MAX, "step_s": STEP_S, "good": GOOD},
@@ -140,7 +149,7 @@ class BankPanel(Panel):
             "rest_s": min(UNTIL_S, first_s + LATER_S) if faults else UNTIL_S,
             "answers": answers(run),
             "numbers": [in_numbers(one) for one in held],
-            "columns": [_("in this run"), _("required"), ""],
+            "columns": [_("This run"), _("Requirement"), ""],
             "summary": in_words(run, held),
             "log": log(run),
             "notice": " ".join(told) or None,
@@ -280,8 +289,8 @@ def events(run: Run) -> list[float]:
 
 def how_long() -> Json:
     return question(
-        _("In minute 2 the primary's server dies. Its standby is a few seconds behind, and somebody is on call. For "
-          "how long is nobody served?"),
+        _("The primary crashes at 2:00. A standby is a few seconds behind, and an on-call engineer handles the "
+          "failover. How long is the bank completely down?"),
         [("short", _("Under 2 minutes")), ("some", _("2 to 5 minutes")), ("long", _("Over 5 minutes"))],
         name="primary",
     )  # fmt: skip
@@ -289,54 +298,60 @@ def how_long() -> Json:
 
 def presets() -> list[Json]:
     channels = question(
-        _("From minute 2 on the fraud check, which only payments need, gives a tenth of its answers. How many of the "
-          "four channels still work two minutes later?"),
-        [("4", _("All four")), ("some", _("Two or three")), ("0", _("Not one"))],
+        _("The fraud check, which only payments use, slows to a tenth of its capacity. How many of the four "
+          "channels still work two minutes later?"),
+        [("4", _("All four")), ("some", _("One to three")), ("0", _("None of them"))],
         name="channels",
     )  # fmt: skip
     processor = question(
-        _("For three minutes the payment processor gives no answer, though it makes some of the payments. What is the "
-          "most frequent mistake?"),
-        [("lost", _("Money is taken and never arrives")), ("twice", _("Money is paid twice")),
-         ("none", _("There is none"))],
+        _("The payment processor stops responding for three minutes but still executes some payments. What goes "
+          "wrong most often?"),
+        [("lost", _("Payments are debited but not paid")), ("twice", _("Payments are made twice")),
+         ("none", _("Nothing goes wrong"))],
         name="processor",
     )  # fmt: skip
     cut = question(
-        _("For eight minutes the two regions do not hear each other. All servers are well. How many of the requests "
-          "get no answer meanwhile?"),
-        [("none", _("Hardly any of them")), ("some", _("About a third")), ("most", _("Nearly all of them"))],
+        _("A partition separates the two regions for eight minutes, but every server stays up. How many requests "
+          "fail during that time?"),
+        [("none", _("Almost none")), ("some", _("About a third")), ("most", _("Almost all"))],
         name="cut",
     )  # fmt: skip
     surge = question(
-        _("Each line has its own connections now. After a bad release the mobile application asks eight times as "
-          "often, for three minutes. When does it work again?"),
-        [("soon", _("Within a minute of the repair")), ("later", _("Some minutes after it")),
-         ("never", _("Not within these 15 minutes"))],
+        _("Each workload has its own pool. A bad release multiplies mobile traffic by eight until it's rolled back "
+          "three minutes later. When does the app recover?"),
+        [("soon", _("Within a minute of the rollback")), ("later", _("A few minutes later")),
+         ("never", _("Not during this run"))],
         name="surge",
     )  # fmt: skip
     both = question(
-        _("All parts are replaced. The processor gives no answer, and meanwhile the primary dies. What becomes of the "
-          "money?"),
-        [("right", _("All of it is right")), ("twice", _("Some is paid twice")), ("lost", _("Some is lost"))],
+        _("Every component is upgraded. The primary crashes while the payment processor is timing out. What happens "
+          "to the payments?"),
+        [("right", _("All are correct")), ("twice", _("Some are made twice")), ("lost", _("Some are lost"))],
         name="both",
     )  # fmt: skip
     return [
-        preset("primary", _("The primary dies"),
-               _("what the old primary does when its machine is back. Then replace the recovery.")),
-        preset("fraud", _("A slow fraud check"),
-               _("who fills the connections. Then replace the bulkheads."), channels,
+        preset("primary", _("Primary crash"),
+               _("After it reboots, the old primary accepts payments that the new one never sees. Turn on "
+                 "“Automatic failover” and compare.")),
+        preset("fraud", _("Slow fraud check"),
+               _("Payments hold their connections while waiting for the fraud check, which exhausts the shared "
+                 "pool. Turn on “Bulkheads” and compare."), channels,
                faults=[fails(SLOW_FRAUD, for_s=300)]),
         preset("processor", _("Processor timeouts"),
-               _("the timeline of one payment, under “Money”. Then replace the payment service."), processor,
+               _("The naive payment service resends after a timeout, even if the payment went through. See the "
+                 "Money tab, then upgrade the service."), processor,
                faults=[fails(SILENCE)]),
-        preset("cut", _("Regions partitioned"),
-               _("who needs the primary, and who only thinks so. Then let standbys answer."), cut,
+        preset("cut", _("Network partition"),
+               _("Most requests are reads, which the standby in us-west-2 could serve. Turn on “Standby reads” and "
+                 "compare."), cut,
                faults=[fails(CUT, for_s=480)]),
-        preset("surge", _("A bad release"),
-               _("the others do not notice it. Then replace the retry too."), surge,
+        preset("surge", _("Bad release"),
+               _("Bulkheads protect the other workloads, but immediate retries prolong the mobile outage. Turn on "
+                 "“Retry backoff” and compare."), surge,
                faults=[fails(SURGE)], bulkheads=True),
-        preset("both", _("Two at once"),
-               _("switch back to the old payment service: what was in flight when the bank restarted?"), both,
+        preset("both", _("Double fault"),
+               _("The upgraded payment service saves its queue, so in-flight payments survive the failover. Turn "
+                 "off “Payment service” and compare."), both,
                faults=[fails(SILENCE, 60, 240), fails(DATABASE, 120)], **dict.fromkeys(PARTS, True)),
     ]  # fmt: skip
 
@@ -361,9 +376,13 @@ def span_of(run: Run) -> tuple[int, int]:
 
 def no_service(run: Run) -> Json:
     down_s = longest(all(second.served[line] < NOBODY for line in CHANNELS) for second in run.seconds)
-    told = _("Somebody is served at every moment.")
+    told = _("At least one channel keeps working throughout the run.")
     if down_s:
-        told = _("For {time} min nobody is served.", time=moment(down_s))
+        told = ngettext(
+            "All four channels are down for {n} minute.",
+            "All four channels are down for {n} minutes.",
+            round(down_s / 60, 1),
+        )
     return outcome("short" if down_s < 120 else "some" if down_s <= 300 else "long", told)
 
 
@@ -372,9 +391,11 @@ def working_channels(run: Run) -> Json:
     second = run.seconds[at_s]
     working = [line for line in CHANNELS if second.served[line] >= GOOD]
     pool = max(second.used, key=lambda name: second.used[name] / run.design.bulkheads.pools[name])
-    told = _("{n} of 4 work at {time}. Of {all} connections in the fullest pool {used} are taken.",
-             n=len(working), time=moment(at_s), all=run.design.bulkheads.pools[pool],
-             used=round(second.used[pool]))  # fmt: skip
+    told = ngettext(
+        "At {time}, {n} of the four channels is working, and the busiest connection pool is at {used} of {all}.",
+        "At {time}, {n} of the four channels are working, and the busiest connection pool is at {used} of {all}.",
+        len(working), time=moment(at_s), all=run.design.bulkheads.pools[pool], used=round(second.used[pool]),
+    )  # fmt: skip
     return outcome("4" if len(working) == 4 else "some" if working else "0", told)
 
 
@@ -382,8 +403,8 @@ def commonest_mistake(run: Run) -> Json:
     count = run.money
     n = {what: SAMPLE * len(count.wrong(what)) for what in (TWICE, LOST)}
     if not any(n.values()):
-        return outcome("none", _("Nothing is paid twice, and nothing is lost on its way."))
-    told = _("About {twice} payments are made twice, {lost} never arrive.",
+        return outcome("none", _("No payments were made twice or debited without being paid."))
+    told = _("About {twice} payments were made twice, and about {lost} were debited but never paid.",
              twice=grouped(n[TWICE]), lost=grouped(n[LOST]))  # fmt: skip
     return outcome(max(n, key=n.__getitem__), told)
 
@@ -394,9 +415,13 @@ def unanswered(run: Run) -> Json:
     coming = sum(sum(second.arriving.values()) for second in seconds)
     missed = sum(sum(second.given_up.values()) for second in seconds) / coming
     n = text_number(100 * missed)
-    told = _("{n}% get none.", n=n)
+    told = _("During the fault, {n}% of requests fail.", n=n)
     if {fault.kind for fault in run.faults} == {CUT}:
-        told = _("{n}% get none, because they come from the west and need the primary in the east.", n=n)
+        told = _(
+            "During the partition, {n}% of requests fail because they arrive in us-west-2 and can't reach the "
+            "primary in us-east-1.",
+            n=n,
+        )
     return outcome("none" if missed < 0.1 else "some" if missed < 0.6 else "most", told)
 
 
@@ -404,11 +429,13 @@ def mobile_again(run: Run) -> Json:
     end_s = span_of(run)[1]
     again_s = next((at_s for at_s in range(end_s, UNTIL_S) if run.seconds[at_s].served["mobile"] >= GOOD), None)
     if again_s is None:
-        told = _("At the end it is still refused: whoever got no connection asks again, and that is load too.")
+        told = _(
+            "The app is still down at the end of the run because retries of failed requests keep its pool overloaded."
+        )
         return outcome("never", told)
-    told = _("It works again {n} s after the repair.", n=again_s - end_s)
+    told = _("The mobile app recovers {n} s after the fault ends.", n=again_s - end_s)
     if all(second.served["mobile"] >= GOOD for second in run.seconds):
-        told = _("It works all the time.")
+        told = _("The mobile app keeps working throughout the run.")
     return outcome("soon" if again_s - end_s <= 60 else "later", told)
 
 
@@ -416,18 +443,28 @@ def what_of_the_money(run: Run) -> Json:
     count = run.money
     wrong = {what: count.usd(what) for what in (TWICE, LOST, MADE)}
     if not any(wrong.values()):
-        return outcome("right", _("Of {n} payments that were followed all are right.", n=grouped(len(count.payments))))
+        told = ngettext(
+            "The simulator traced {n} payment and found no money duplicated, lost, or created.",
+            "The simulator traced {n} payments and found no money duplicated, lost, or created.",
+            len(count.payments),
+        )
+        return outcome("right", told)
     worst = max(wrong, key=wrong.__getitem__)
     usd = usd_text(wrong[worst], count.about_usd(worst))
+    sentences = {
+        TWICE: _("An estimated {usd} in payments was processed twice.", usd=usd),
+        LOST: _("An estimated {usd} in payments was debited but never paid.", usd=usd),
+        MADE: _("An estimated {usd} in payments was paid but never debited.", usd=usd),
+    }
     # What is paid and never debited is the bank's own loss.
-    return outcome("twice" if worst == TWICE else "lost", f"{usd}: {wrongs()[worst]}.")
+    return outcome("twice" if worst == TWICE else "lost", sentences[worst])
 
 
 def in_words(run: Run, held: Sequence[Json]) -> str:
     broken = [f"{one['title']}: {one['value']} ({one['limit']})" for one in held if not one["kept"]]
     if not broken:
-        return _("All requirements are kept.")
-    return _("Not kept: {what}.", what="; ".join(broken))
+        return _("The bank met all of its requirements.")
+    return _("The bank missed some of its requirements. {what}.", what=". ".join(broken))
 
 
 def log(run: Run) -> list[str]:

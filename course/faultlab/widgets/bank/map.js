@@ -168,7 +168,10 @@ function drawService(g, ctx, now, { x, y, width, name, kinds, breaker, note }) {
   const fault = now.faults.find((one) => kinds.includes(one.kind));
   mark(g, "rect", "box", { x, y, width, height: 35, rx: 5, class: `fl-bank-box${fault ? " fl-bank-down" : ""}` });
   mark(g, "rect", "hatch", { x, y, width, height: 35, rx: 5, fill: hatch(ctx, "down"), display: fault ? null : "none" });
-  mark(g, "text", "name", { x: x + 8, y: y + 14, class: "fl-strong fl-halo" }, fitting(fault ? `✗ ${words.kinds[fault.kind]}` : words.services[name], width - 10, 600));
+  // The headline names the fault too, so a name that's too long for the box gives way to the service's.
+  const titles = fault ? [`✗ ${words.kinds[fault.kind]}`, `✗ ${words.services[name]}`] : [words.services[name]];
+  const title = titles.find((text) => widthOf(text, 600) <= width - 10) ?? fitting(titles.at(-1), width - 10, 600);
+  mark(g, "text", "name", { x: x + 8, y: y + 14, class: "fl-strong fl-halo" }, title);
   const [shape, look] = BREAKERS[breaker] ?? [];
   mark(g, "path", "breaker", { d: shape ? SHAPES[shape](x + 13, y + 25, 4) : "", class: look });
   // The shape tells the state too: where there is no room for both, what waits is told.

@@ -27,18 +27,30 @@ PARTS = {
 }
 NAMES = {
     "desk": N_("Payment service"),
-    "retry": N_("Database retry"),
+    "retry": N_("Retry backoff"),
     "bulkheads": N_("Bulkheads"),
-    "recovery": N_("Recovery"),
-    "reads": N_("Reads from standbys"),
+    "recovery": N_("Automatic failover"),
+    "reads": N_("Standby reads"),
 }
 # What is different when it is replaced.
 CHANGES = {
-    "desk": N_("Before: sends again when there is no answer. New: a breaker, a queue, and a question first."),
-    "retry": N_("Before: at once, ten times. New: later and later, and never what may have been done."),
-    "bulkheads": N_("Before: one pool for all. New: connections for each line, and breakers before the services."),
-    "recovery": N_("Before: a check each minute, and a person. New: a controller, a fence, and a witness."),
-    "reads": N_("Before: the primary answers everything. New: standbys answer whoever only looks."),
+    "desk": N_(
+        "The naive service resends a payment after any timeout. The upgrade adds a circuit breaker and a "
+        "queue, and checks the payment's status before resending."
+    ),
+    "retry": N_(
+        "The naive policy makes up to ten attempts with no delay. The upgrade uses exponential backoff and "
+        "never retries a write that may have been applied."
+    ),
+    "bulkheads": N_(
+        "The naive bank shares one connection pool. The upgrade gives each workload its own pool and "
+        "puts circuit breakers in front of its dependencies."
+    ),
+    "recovery": N_(
+        "The naive bank runs a health check once a minute and fails over manually. The upgrade fails "
+        "over automatically, with fencing and a witness node."
+    ),
+    "reads": N_("The naive bank sends every request to the primary. The upgrade serves most reads from the standbys."),
 }
 OWN_WORK_S = 1.0
 
@@ -100,7 +112,7 @@ def actions(do: Callable[..., Sequence[Action]], *arguments: Any) -> Sequence[Ac
     for one in found if isinstance(found, (list, tuple)) else [found]:
         if not (isinstance(one, (list, tuple)) and len(one) == 2 and one[0] in (SEND, ASK)):
             raise ValueError(
-                _("{name}() answered {found!r}, not a list like [(“send”, payment)]",
+                _("{name}() returned {found!r}. Return a list of actions, such as [('send', payment)].",
                   name=getattr(do, "__name__", "?"), found=found)
             )  # fmt: skip
     return found
@@ -110,7 +122,9 @@ def waits(retry: Retry, *arguments: Any) -> float | None:
     """How long a policy waits. ValueError if that is no time."""
     wait_s = retry(*arguments)
     if wait_s is not None and not (isinstance(wait_s, (int, float)) and 0 <= wait_s < float("inf")):
-        raise ValueError(_("the retry answered {found!r}, neither seconds nor None", found=wait_s))
+        raise ValueError(
+            _("The retry policy returned {found!r}. Return a delay in seconds, or None to stop retrying.", found=wait_s)
+        )
     return wait_s
 
 
@@ -118,13 +132,20 @@ def check_bulkheads(bulkheads: Bulkheads) -> None:
     """ValueError if a line has no pool, a pool no connection, or a service no guard."""
     for line in LINES:
         if bulkheads.uses.get(line) not in bulkheads.pools:
-            raise ValueError(_("“{line}” has no pool", line=line))
+            raise ValueError(_("The “{line}” workload has no connection pool. Assign it to one.", line=line))
     for pool, size in bulkheads.pools.items():
         if not size > 0:
-            raise ValueError(_("pool “{pool}” has {n} connections", pool=pool, n=size))
+            raise ValueError(
+                _("The “{pool}” pool has a size of {n}. Give it at least one connection.", pool=pool, n=size)
+            )
     for service in SERVICES:
         if service not in bulkheads.guards:
-            raise ValueError(_("nothing is said about the service “{service}”", service=service))
+            raise ValueError(
+                _(
+                    "The “{service}” service has no settings. Add an entry for it to your bulkhead configuration.",
+                    service=service,
+                )
+            )
 
 
 def played(design: Design, replaced: Sequence[str], faults: Sequence[Fault], seed: int) -> tuple[Run, list[str]]:
@@ -137,8 +158,14 @@ def played(design: Design, replaced: Sequence[str], faults: Sequence[Fault], see
             return time_limit(OWN_WORK_S).run(partial(run_watched, watched, faults, seed)), told
         except (Exception, LearnerTimeout) as error:
             part = watched.at_work
-            name = _(NAMES[part]) if part else _("Your design")
-            told.append(_("{part}, as before: {what}", part=name, what=explain(error)))
+            name = _(NAMES[part]) if part else _("Your components")
+            told.append(
+                _(
+                    "{part}: your code failed, so this run uses the naive version. {what}",
+                    part=name,
+                    what=explain(error),
+                )
+            )
             left = [other for other in left if part and other != part]
     return play(NAIVE, faults, seed=seed), told
 

@@ -10,7 +10,7 @@ const MAP = 76;
 const FAULTS = { top: MAP + MAP_HEIGHT + 8, row: 19 };
 const LINES = { top: FAULTS.top + 3 * FAULTS.row + 4, row: 15 };
 const BOTTOM = LINES.top + 7 * LINES.row;
-const LEFT = 146;
+const LEFT = 174;
 
 // The axis has minutes, the bank seconds.
 const place = (ctx, second) => ctx.x(second / 60);

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from faultlab.i18n import _
+from faultlab.i18n import _, plural_forms
 from faultlab.models.bank import demand, recovery
 from faultlab.models.bank.money import FORGOTTEN, LOST, MADE, TWICE, Payment
 from faultlab.models.bank.play import CRITICAL, GOOD, Run
@@ -25,8 +25,8 @@ def usd_text(usd: float, about_usd: float) -> str:
         return "0"
     if usd < 100_000:
         n, about = text_number(usd / 1e3), text_number(about_usd / 1e3)
-        return _("${n}K ± {about}", n=n, about=about)
-    return _("${n}M ± {about}", n=text_number(usd / 1e6, 1), about=text_number(about_usd / 1e6, 1))
+        return _("${n}K ± {about}K", n=n, about=about)
+    return _("${n}M ± {about}M", n=text_number(usd / 1e6, 1), about=text_number(about_usd / 1e6, 1))
 
 
 def requirements(run: Run) -> list[Json]:
@@ -34,17 +34,17 @@ def requirements(run: Run) -> list[Json]:
     kept, count = run.kept, run.money
     sums = {what: count.usd(what) for what in (MADE, TWICE, LOST)}
     worst = max(sums, key=sums.__getitem__)
-    wrong = usd_text(sums[worst], count.about_usd(worst)) if sums[worst] else _("all is right")
+    wrong = usd_text(sums[worst], count.about_usd(worst)) if sums[worst] else _("No errors")
     # Who is away at the end has not come back after that time.
     there = all(run.seconds[-1].served[line] >= GOOD for line in CRITICAL)
     back = _("{n} min", n=moment(run.down_s())) if there else f">\u00a0{moment(run.down_s())}"
     texts = {
-        "availability": (_("Downtime"), _("{n} min", n=text_number(run.outage_min, 1)), _("of 263/year")),
-        "rto": (_("Back after"), back, _("RTO < 5 min")),
-        "rpo": (_("Forgotten"), _("{n} s", n=round(run.forgotten_s)), _("RPO < 30 s")),
-        "latency": (_("Balance in"), _("{n} ms", n=text_number(1000 * run.latency_s())), _("< 100 ms")),
+        "availability": (_("Downtime"), _("{n} min", n=text_number(run.outage_min, 1)), _("≤ 263 min/yr")),
+        "rto": ("RTO", back, _("< 5 min")),
+        "rpo": ("RPO", _("{n} s", n=round(run.forgotten_s)), _("< 30 s")),
+        "latency": (_("Latency"), _("{n} ms", n=text_number(1000 * run.latency_s())), _("< 100 ms")),
         "peak": (_("Load"), _("{n}/s", n=grouped(run.peak_per_s)), _("10,000/s")),
-        "money": (_("Money"), wrong, wrongs()[worst] if sums[worst] else _("no cent made, lost")),
+        "money": (_("Integrity"), wrong, wrongs()[worst] if sums[worst] else _("No discrepancies")),
     }
     return [
         {"name": name, "title": title, "value": value, "limit": limit, "kept": kept[name]}
@@ -55,9 +55,10 @@ def requirements(run: Run) -> list[Json]:
 def measured() -> dict[str, str]:
     """What is counted, where its name does not say it."""
     return {
-        "availability": _("unanswered requests, as minutes"),
-        "rto": _("the longest failure of a channel or of payments"),
-        "rpo": _("confirmed work that is gone"),
+        "availability": _("Failed requests, converted to minutes of full downtime"),
+        "rto": _("Longest continuous outage of any channel or of payments"),
+        "rpo": _("Seconds of acknowledged writes that were lost"),
+        "latency": _("p95 latency of balance queries"),
     }
 
 
@@ -65,61 +66,61 @@ def in_numbers(one: Json) -> Json:
     """A requirement as a row of a table, which has room for more than a tile."""
     note, limit = measured().get(one["name"], ""), one["limit"]
     if one["name"] == "money" and not one["kept"]:
-        note, limit = limit, _("no cent made, lost")
+        note, limit = limit, _("No discrepancies")
     return number(one["title"], one["value"], limit, "✓" if one["kept"] else "✗", note=note)
 
 
 def wrongs() -> dict[str, str]:
     return {
-        TWICE: _("moved twice"),
-        LOST: _("taken, never arrived"),
-        MADE: _("paid, never debited"),
-        FORGOTTEN: _("confirmed, then forgotten"),
+        TWICE: _("Processed twice"),
+        LOST: _("Debited, not paid"),
+        MADE: _("Paid, not debited"),
+        FORGOTTEN: _("Acknowledged, then lost"),
     }
 
 
 def kinds() -> dict[str, str]:
     """What can fail, as short as a row's name."""
     return {
-        demand.DATABASE: _("The primary dies"),
-        demand.REGION: _("us-east-1 is lost"),
-        demand.CUT: _("Regions cut apart"),
-        demand.STUTTER: _("Primary stutters"),
+        demand.DATABASE: _("Primary crash"),
+        demand.REGION: _("us-east-1 outage"),
+        demand.CUT: _("Network partition"),
+        demand.STUTTER: _("Primary stall"),
         demand.SLOW_FRAUD: _("Slow fraud check"),
         demand.SLOW_BUREAU: _("Slow credit bureau"),
-        demand.ERRORS: _("Processor refuses"),
-        demand.SILENCE: _("Processor hangs"),
-        demand.SURGE: _("Mobile load ×8"),
+        demand.ERRORS: _("Processor errors"),
+        demand.SILENCE: _("Processor timeouts"),
+        demand.SURGE: _("Mobile traffic ×8"),
     }
 
 
 def story(payment: Payment) -> Json:
     """One payment, event by event, and what that comes to."""
     sentences = {
-        "entered": _("It is entered in the books."),
-        "done": _("“Done”, says the bank to the customer."),
-        "gone": _("It is entered, but in books that are thrown away later."),
-        "no connection": _("There is no connection for it."),
-        "no answer": _("The application gets no answer. Was it entered?"),
-        "arrived": _("The money is at the other bank."),
-        "reconciled": _("It is on the processor's list, so it is entered again."),
-        "send": _("The bank sends it to the processor."),
-        "ask": _("The bank asks the processor whether it was paid."),
-        "paid": _("“Paid”, says the processor."),
-        "unpaid": _("“Not paid”, says the processor."),
-        "error": _("The processor refuses it."),
-        "timeout": _("The processor does not answer."),
+        "entered": _("The bank records the payment in the ledger."),
+        "done": _("The bank confirms the payment to the customer."),
+        "gone": _("The bank records the payment, but the entry is later lost in a failover."),
+        "no connection": _("The payment can't get a database connection."),
+        "no answer": _("The app times out and can't tell whether the payment was recorded."),
+        "arrived": _("The recipient's bank receives the money."),
+        "reconciled": _("Reconciliation finds the payment in the processor's records and restores it."),
+        "send": _("The bank sends the payment to the processor."),
+        "ask": _("The bank asks the processor for the payment's status."),
+        "paid": _("The processor reports that the payment went through."),
+        "unpaid": _("The processor reports that the payment didn't go through."),
+        "error": _("The processor returns an error."),
+        "timeout": _("The request to the processor times out."),
     }
     again = {
-        "entered": _("It is entered in the books once more."),
-        "arrived": _("The money is at the other bank once more."),
-        "send": _("The bank sends it again."),
+        "entered": _("The bank records the same payment in the ledger again."),
+        "arrived": _("The recipient's bank receives the money again."),
+        "send": _("The bank resends the payment to the processor."),
     }
     ends = {
-        TWICE: _("The customer paid once, and the money has moved twice."),
-        LOST: _("The customer's money is gone, and nobody has got it."),
-        MADE: _("The other bank has the money, and no account was debited: the bank pays."),
-        FORGOTTEN: _("The customer was told “done”, and the books know nothing of it."),
+        TWICE: _("The customer made one payment, but the money moved twice."),
+        LOST: _("The customer was debited, but the recipient was never paid."),
+        MADE: _("The recipient was paid but no account was debited, so the bank takes the loss."),
+        FORGOTTEN: _("The customer got a confirmation, but the payment isn't in the ledger."),
     }
     seen: set[str] = set()
     events = []
@@ -127,7 +128,7 @@ def story(payment: Payment) -> Json:
         known = again if what in seen else sentences
         events.append([round(at_s, 1), known.get(what, sentences.get(what, what))])
         seen.add(what)
-    title = _("A payment of ${usd}: {what}", usd=payment.usd, what=wrongs()[payment.wrong])
+    title = _("Timeline of a ${usd} payment that went wrong", usd=payment.usd)
     return {"title": title, "events": events, "end": ends[payment.wrong]}
 
 
@@ -149,58 +150,58 @@ def words() -> Json:
             "fraud": _("Fraud check"),
             "bureau": _("Credit bureau"),
             "processor": _("Payment processor"),
-            "regulator": _("Regulator's feed"),
+            "regulator": _("Regulatory feed"),
         },
         "servers": {
             "leads": _("primary"),
             "follows": _("standby"),
-            "dead": _("dead"),
-            "silent": _("silent"),
-            "back": _("back, unused"),
+            "dead": _("crashed"),
+            "silent": _("stalled"),
+            "back": _("rebooted"),
             "second": _("2nd primary"),
         },
         "phases": {
-            recovery.NOTICE: _("nobody has noticed yet"),
-            recovery.DECIDE: _("somebody is called and decides"),
-            recovery.FENCE: _("the old primary is fenced"),
-            recovery.PROMOTE: _("the standby is promoted"),
-            recovery.CLIENTS: _("the applications look for the new primary"),
+            recovery.NOTICE: _("Failure not yet detected"),
+            recovery.DECIDE: _("Waiting for the failover decision"),
+            recovery.FENCE: _("Fencing the old primary"),
+            recovery.PROMOTE: _("Promoting the standby"),
+            recovery.CLIENTS: _("Redirecting clients to the new primary"),
         },
         "steps": {
-            recovery.NOTICE: _("unnoticed"),
-            recovery.DECIDE: _("deciding"),
+            recovery.NOTICE: _("detection"),
+            recovery.DECIDE: _("decision"),
             recovery.FENCE: _("fencing"),
             recovery.PROMOTE: _("promotion"),
-            recovery.CLIENTS: _("redirecting"),
+            recovery.CLIENTS: _("client redirect"),
         },
-        "percent": _("{n}%"),
+        "percent": "{n}%",
         "connections": _("connections"),
         "used": _("{n} of {all}"),
-        "wait": _("{n} wait"),
-        "behind": _("{n} s behind"),
-        "closed": _("closed"),
-        "open": _("open"),
+        "wait": _("{n} queued"),
+        "behind": _("lag {n} s"),
+        "closed": _("breaker closed"),
+        "open": _("breaker open"),
         "none": _("no breaker"),
-        "held": _("held back"),
-        "sends": _("payments go out"),
-        "later": _("{n} checked later"),
-        "unreported": _("{n} behind"),
+        "held": _("sending paused"),
+        "sends": _("sending payments"),
+        "later": _("{n} deferred"),
+        "unreported": _("{n} unsent"),
         "current": _("up to date"),
-        "second": _("two primaries take writes"),
-        "add": _("Let something fail at the cursor"),
-        "choose": _("choose …"),
-        "full": _("three are enough"),
-        "hint": _("Press a part of the bank, and it fails at the cursor."),
-        "start": _("{what}: begins at"),
-        "end": _("{what}: ends at"),
-        "remove": _("Remove: {what}"),
-        "press": _("{what}: let it happen at the cursor"),
-        "answered": _("Answered: {share}% of {n}/s"),
-        "all_new": _("All"),
-        "all_old": _("As before"),
+        "second": _("Split-brain: two primaries accept writes"),
+        "add": _("Fault to inject"),
+        "choose": _("Select…"),
+        "full": _("Limit reached"),
+        "hint": _("Click a component to make it fail at the current time."),
+        "start": _("{what}: start time"),
+        "end": _("{what}: end time"),
+        "remove": _("Remove fault: {what}"),
+        "press": _("Inject fault: {what}"),
+        "answered": _("Success rate: {share}% of {n} req/s"),
+        "all_new": _("Upgrade all"),
+        "all_old": _("Revert all"),
         "minutes": _("min"),
         "measured": measured(),
-        "followed": _("One payment in 500 is followed, here {n}. Sums are estimates for all."),
-        "payments": _("{n} followed payments"),
-        "right": _("No payment went wrong."),
+        "followed": _("Amounts are estimated by tracing one payment in 500 (sample size: {n})."),
+        "payments": plural_forms("{n} traced payment", "{n} traced payments"),
+        "right": _("No money was duplicated, lost, or created in the traced payments."),
     }

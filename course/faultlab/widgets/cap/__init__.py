@@ -29,10 +29,10 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Any
 
-from faultlab.i18n import N_, _
+from faultlab.i18n import N_, _, ngettext, plural_forms
 from faultlab.models.cap_register import APRegister, CPRegister, NaiveRegister
 from faultlab.sim.faults import HEAL, PARTITION, Fault, Schedule, crash, flat, partition
-from faultlab.sim.history import VIOLATED
+from faultlab.sim.history import UNKNOWN, VIOLATED
 from faultlab.sim.latency import Uniform
 from faultlab.sim.node import Factory
 from faultlab.sim.properties import Property
@@ -42,6 +42,7 @@ from faultlab.widgets.cap.account import (
     ANSWERED,
     DOWN,
     NAMES,
+    NOTHING,
     OPEN,
     OPS_MAX,
     READ,
@@ -62,6 +63,7 @@ from faultlab.widgets.cap.account import (
 from faultlab.widgets.kit.panel import (
     Json,
     choice,
+    grouped,
     hidden_list,
     number,
     outcome,
@@ -106,21 +108,35 @@ def _s(seconds: float | None) -> str:
 def told(account: Account, index: int) -> str:
     """What became of an operation, in one sentence."""
     one = account.seen[index]
-    values = {"node": one.node, "a": _s(one.operation.called_s), "b": _s(one.operation.returned_s), "text": one.text}
+    operation = one.operation
+    took_s = 0.0 if operation.returned_s is None else operation.returned_s - operation.called_s
+    values = {"node": one.node, "t": _s(operation.called_s), "ms": grouped(1000 * took_s)}
+    if one.status == ANSWERED and operation.call[0] == WRITE:
+        return _(
+            "At {t} s, node {node} received a write of x = {value} and acknowledged it after {ms} ms.",
+            value=operation.call[2],
+            **values,
+        )
     if one.status == ANSWERED:
-        return _("{node}, asked at {a} s, answers at {b} s: {text}.", **values)
+        value = NOTHING if operation.result is None else operation.result
+        return _("At {t} s, node {node} received a read and returned {value} after {ms} ms.", value=value, **values)
     if one.status == REFUSED:
-        return _("{node}, asked at {a} s, refuses at {b} s.", **values)
+        return _("At {t} s, node {node} received a request and rejected it after {ms} ms.", **values)
     if one.status == DOWN:
-        return _("{node}, asked at {a} s, fails before it answers.", **values)
-    return _("{node}, asked at {a} s, does not answer until the end.", **values)
+        return _("The request sent to node {node} at {t} s got no response because the node crashed.", **values)
+    return _("At {t} s, node {node} received a request but never responded to it.", **values)
+
+
+def _not_asked(node: str, at_s: float) -> dict[str, str]:
+    because = _("This question no longer applies: node {node} gets no such request at {t} s.", node=node, t=_s(at_s))
+    return outcome("", because)
 
 
 def _what_comes(account: Account, node: str, do: str, at_s: float, values: Mapping[Any, str]) -> dict[str, str]:
     """What the operation brought: an option for its result, or "refused" or "open"."""
     index = account.find(node, do, at_s)
     if index is None:
-        return outcome("", _("In this run {node} is not asked at {t} s.", node=node, t=_s(at_s)))
+        return _not_asked(node, at_s)
     one = account.seen[index]
     answer = values.get(one.operation.result, "") if one.status == ANSWERED else one.status
     return outcome(answer, told(account, index))
@@ -128,18 +144,22 @@ def _what_comes(account: Account, node: str, do: str, at_s: float, values: Mappi
 
 def _what_remains(account: Account) -> dict[str, str]:
     if account.final is None:
-        return outcome("apart", _("At the end the nodes do not hold the same."))
+        return outcome("apart", _("At the end of the run, the replicas hold different values."))
     return outcome({"2": "first", "3": "second"}.get(account.final, ""), told_lost(account))
 
 
 def _before_the_heal(account: Account) -> dict[str, str]:
     index = account.find("A", WRITE, 1.0)
     if index is None:
-        return outcome("", _("In this run {node} is not asked at {t} s.", node="A", t=_s(1.0)))
+        return _not_asked("A", 1.0)
     one = account.seen[index]
     heal_s = account.trace.rows[account.heal_event][0] if account.heal_event is not None else account.trace.end_s
     returned_s = one.operation.returned_s
     in_time = returned_s is not None and returned_s < heal_s
+    if returned_s is not None and not in_time and account.heal_event is not None:
+        late = _("The partition healed at {healed} s, and node A didn't respond until {t} s.",
+                 healed=_s(heal_s), t=_s(returned_s))  # fmt: skip
+        return outcome(OPEN, late)
     return outcome(one.status if in_time else OPEN, told(account, index))
 
 
@@ -156,32 +176,48 @@ def _whose_remains(account: Account) -> dict[str, str]:
 def _what_the_other_coast_sees(account: Account) -> dict[str, str]:
     index = account.find("E", READ, 36.0)
     result = None if index is None else account.seen[index].operation.result
-    told = _("E answers {value}. The newest value on the west coast is {newest}.", value=result, newest=2)
+    told = _("Node E returned {value}, while the latest value on the West Coast was {newest}.", value=result, newest=2)
     return outcome("new" if result == 2 else "old", told)
 
 
 def told_plainly(account: Account) -> str:
     """How a run ends, for those who have not heard of nodes and registers."""
     if account.final is None:
-        return _("In the end the machines do not have the same value.")
-    told = _("In the end all machines have x = {value}.", value=account.final)
-    lost = _("Acknowledged, and lost: {texts}", texts=account.texts(account.lost or ()))
-    return f"{told} {lost}." if account.lost else told
+        return _("At the end of the run, the replicas hold different values.")
+    return told_lost(account)
 
 
 def told_lost(account: Account) -> str:
     """What remains, and which acknowledged writes do not."""
-    remains = _("At the end all nodes hold {value}.", value=account.final)
-    lost = _("Lost, although acknowledged: {operations}.", operations=account.texts(account.lost or ()))
-    return f"{remains} {lost}" if account.lost else remains
+    remains = _("At the end of the run, every replica holds x = {value}.", value=account.final)
+    return f"{remains} {_lost_writes(account)}" if account.lost else remains
+
+
+def _lost_writes(account: Account) -> str:
+    lost = account.lost or ()
+    return ngettext(
+        "The replicas discarded {n} acknowledged write ({operations}).",
+        "The replicas discarded {n} acknowledged writes ({operations}).",
+        len(lost),
+        operations=account.texts(lost),
+    )
+
+
+def _availability(account: Account) -> str:
+    if not account.silent:
+        return _("Every request to a running node succeeded, so the register is available by the CAP definition.")
+    return ngettext(
+        "Running nodes failed to serve {n} request ({operations}), so the register is unavailable by the CAP "
+        "definition.",
+        "Running nodes failed to serve {n} requests ({operations}), so the register is unavailable by the CAP "
+        "definition.",
+        len(account.silent),
+        operations=account.texts(account.silent),
+    )
 
 
 def _is_it_available(account: Account) -> dict[str, str]:
-    silent = account.silent
-    text = _("Calls to nodes that had not failed: {n}, not answered: {m}.", n=account.to_living, m=len(silent))
-    if silent:
-        text += " " + account.texts(silent) + "."
-    return outcome("no" if silent else "yes", text)
+    return outcome("no" if account.silent else "yes", _availability(account))
 
 
 def _does_it_object(account: Account) -> dict[str, str]:
@@ -192,10 +228,10 @@ CUT_S, HEAL_S = 1.5, 5.0
 SPLIT = tuple(partition("A B C | D E", CUT_S, HEAL_S))
 SLOW_MS = 150
 OPTIONS = {
-    "new": "2",
-    "old": "1",
-    REFUSED: N_("a refusal"),
-    OPEN: N_("nothing at all"),
+    "new": N_("It returns 2"),
+    "old": N_("It returns 1"),
+    REFUSED: N_("It returns an error"),
+    OPEN: N_("It doesn't respond"),
 }
 
 STORIES: dict[str, Story] = {
@@ -205,9 +241,11 @@ STORIES: dict[str, Story] = {
         SPLIT,
         2.9,
         partial(_what_comes, node="E", do=READ, at_s=3.0, values={2: "new", 1: "old"}),
-        N_("CP: one side goes on"),
-        N_("compare the two sides: who answers whom, and how long does it take? And who of these nodes has failed?"),
-        N_("The network is cut, A B C | D E, and B has written x = 2. Now E is asked to read x. What comes back?"),
+        N_("CP: partition"),
+        N_("E can't reach a quorum, so it rejects the read to avoid returning a stale value. A, B, and C form a "
+           "majority and keep serving requests."),
+        N_("A partition separates D and E from A, B, and C. Node B of this CP register then changes x from 1 to 2. "
+           "How does E handle a read?"),
         OPTIONS,
     ),
     "ap_cut": Story(
@@ -216,11 +254,12 @@ STORIES: dict[str, Story] = {
         SPLIT,
         2.9,
         partial(_what_comes, node="E", do=READ, at_s=3.0, values={2: "new", 1: "old"}),
-        N_("AP: all answer"),
-        N_("the same calls and the same cut. Which calls contradict each other? And would their clients ever notice?"),
+        N_("AP: partition"),
+        N_("An AP register responds from the local replica. E stays available, but its client gets a stale value "
+           "and has no way to tell."),
         N_(
-            "The same calls and the same cut, A B C | D E, but nodes that answer always. E is asked to read x: what "
-            "comes back?"
+            "A partition separates D and E from A, B, and C. Node B of this AP register then changes x from 1 to 2. "
+            "How does E handle a read?"
         ),
         OPTIONS,
     ),
@@ -230,13 +269,15 @@ STORIES: dict[str, Story] = {
         SPLIT,
         4.9,
         _what_remains,
-        N_("AP: heal and watch"),
-        N_("what each side holds just before 5 s, and just after. Compare tags, not clocks, and count the writes."),
+        N_("AP: conflicting writes"),
+        N_("Both writes got version 2, and the register breaks ties by node name. E sorts after B, so the later "
+           "write was discarded."),
         N_(
-            "During the cut E acknowledges x = 2 and, almost a second later, B acknowledges x = 3. Then the network is "
-            "healed. Which value remains?"
+            "On opposite sides of a partition, E acknowledges x = 2 and, 0.8 s later, B acknowledges x = 3. Which "
+            "value survives once the partition heals?"
         ),
-        {"first": N_("2, the earlier one"), "second": N_("3, the later one"), "apart": N_("each side keeps its own")},
+        {"first": N_("The earlier value, 2"), "second": N_("The later value, 3"),
+         "apart": N_("Each side keeps its own")},
     ),
     "moved": Story(
         "cp",
@@ -244,13 +285,14 @@ STORIES: dict[str, Story] = {
         (partition("A B | C D E", 1.0), partition("A | B C D E", 3.6, 6.0)),
         3.9,
         partial(_what_comes, node="B", do=WRITE, at_s=4.0, values={None: ANSWERED}),
-        N_("CP: the cut moves"),
-        N_("B changes sides without knowing it. Move the cut once more, and see when which call is answered."),
+        N_("CP: moving partition"),
+        N_("B is now on the majority side, so it reaches a quorum and accepts the write. Drag the partition to see "
+           "how the results change."),
         N_(
-            "At A B | C D E node B refused to write. At 3.6 s the cut moves, to A | B C D E. B is asked again: what "
-            "comes back?"
+            "B rejected a write while A and B were partitioned from C, D, and E. Now only A is partitioned from the "
+            "rest. How does B handle a new write?"
         ),
-        {ANSWERED: N_("the write is acknowledged"), REFUSED: N_("a refusal"), OPEN: N_("nothing at all")},
+        {ANSWERED: N_("It reports success"), REFUSED: N_("It returns an error"), OPEN: N_("It doesn't respond")},
     ),
     "begun": Story(
         "cp",
@@ -258,13 +300,14 @@ STORIES: dict[str, Story] = {
         tuple(partition("A | B C D E", 1.55, HEAL_S)),
         1.54,
         _before_the_heal,
-        N_("CP: a write half done"),
-        N_("who may have the value already when the cut comes? See what D reads, and think of what A may still say."),
+        N_("CP: interrupted write"),
+        N_("A can't acknowledge the write without a quorum. It can't report a failure either, because other nodes "
+           "have the value: D reads 2."),
         N_(
-            "The network is slow, and the cut falls into the middle of A’s write: A has just sent x = 2 to the others. "
-            "What does A’s client hear before the network is healed?"
+            "Node A is handling a write and has just sent x = 2 to the other replicas when a partition isolates it. "
+            "What does A do with the write until the partition heals?"
         ),
-        {ANSWERED: N_("the write is acknowledged"), REFUSED: N_("a refusal"), OPEN: N_("nothing at all")},
+        {ANSWERED: N_("It reports success"), REFUSED: N_("It returns an error"), OPEN: N_("It doesn't respond")},
         {"latency_ms": SLOW_MS},
     ),
     "naive": Story(
@@ -274,13 +317,14 @@ STORIES: dict[str, Story] = {
         (),
         0.33,
         partial(_what_comes, node="E", do=READ, at_s=0.34, values={1: "new", None: "old"}),
-        N_("Naive: no cut needed"),
-        N_("two reads at E, then two writes whose messages pass each other. What do the nodes hold after that?"),
+        N_("Naive: healthy network"),
+        N_("Network delay alone can cause a stale read. Without versions, two concurrent writes also leave the "
+           "replicas with different values."),
         N_(
-            "No cut, nothing fails. Nodes keep what they hear last. A has acknowledged x = 1, and 40 ms later E is "
-            "asked. What comes back?"
+            "In a naive register, each node keeps the last value it receives. Messages take about 150 ms. A "
+            "acknowledges x = 1. How does E handle a read 40 ms later?"
         ),
-        {"new": "1", "old": N_("∅, nothing yet"), REFUSED: N_("a refusal")},
+        {"new": N_("It returns 1"), "old": N_("It returns ∅ (empty)"), REFUSED: N_("It returns an error")},
         {"latency_ms": SLOW_MS, "until_s": 3.0},
     ),
     "crashes": Story(
@@ -289,12 +333,14 @@ STORIES: dict[str, Story] = {
         (crash("D", 1.0), crash("E", 1.3)),
         1.9,
         _is_it_available,
-        N_("CP: crashes, no cut"),
+        N_("CP: node crashes"),
         N_(
-            "which nodes must answer, by the theorem? Then crash C as well, at 4 s: how does that differ from a cut?"
+            "CAP requires responses only from running nodes, and A, B, and C still form a quorum. Crash C at 4 s to "
+            "see what happens without one."
         ),
-        N_("No cut: D and E have crashed. Is a CP register still available, in the sense of CAP, to A, B and C?"),
-        {"yes": N_("yes"), "no": N_("no")},
+        N_("Two of a CP register's five nodes have crashed, but the network is healthy. Is the register still "
+           "available by the CAP definition?"),
+        {"yes": N_("Yes"), "no": N_("No")},
     ),
     "yours": Story(
         "cp",
@@ -302,10 +348,12 @@ STORIES: dict[str, Story] = {
         (),
         SLIDER_MAX_S,
         _does_it_object,
-        N_("By hand"),
-        N_("stop at a moment, press between two nodes, write here, read there. Then choose AP, and look again."),
-        N_("Soon you may cut, write and read wherever you like. Will the checker ever object to a CP register?"),
-        {"yes": N_("yes"), "no": N_("no")},
+        N_("Free play"),
+        N_("CP stays linearizable because any two quorums overlap. Click between two nodes to partition them, add "
+           "requests, and compare with AP."),
+        N_("In this scenario, you choose the partitions, reads, and writes. Can any combination make a CP register "
+           "violate linearizability?"),
+        {"yes": N_("Yes"), "no": N_("No")},
     ),
 }  # fmt: skip
 
@@ -322,13 +370,14 @@ COASTS: dict[str, Story] = {
         NO_LINK,
         BACK_S - 0.1,
         _what_became_of_both,
-        N_("A change on each coast"),
-        N_("which value do the machines hold before the link is back, and which afterwards? Was anybody told?"),
+        N_("Writes on both coasts"),
+        N_("The replicas settled on one value and discarded the other write. Its client had already been told that "
+           "the write succeeded."),
         N_(
-            "While the link between the coasts is gone, B acknowledges a change of x to 2, and E a change to 3. Then "
-            "the link is back. What becomes of the two changes?"
+            "During a partition, node B on the West Coast acknowledges x = 2, and node E on the East Coast "
+            "acknowledges x = 3. What happens to the two writes when the link comes back?"
         ),
-        {"both": N_("Both are kept"), "one": N_("One of them is lost"), "apart": N_("Each coast keeps its own")},
+        {"both": N_("Both writes are kept"), "one": N_("One write is lost"), "apart": N_("Each coast keeps its own")},
         {"until_s": COASTS_UNTIL_S},
     ),
     "reader": Story(
@@ -337,13 +386,14 @@ COASTS: dict[str, Story] = {
         NO_LINK,
         35.9,
         _what_the_other_coast_sees,
-        N_("A reader on the other coast"),
-        N_("E’s answers at 36 s and at 62 s. Could E have known at 36 s that its value was old?"),
+        N_("Read on the other coast"),
+        N_("No messages cross the partition, so E can't know that its value is out of date. It returns the new "
+           "value only after the link comes back."),
         N_(
-            "The link is gone, and on the west coast x has been changed from 1 to 2. These machines always answer. "
-            "What does E, on the east coast, answer to somebody who asks for x?"
+            "During a partition, a client on the West Coast changes x from 1 to 2. Both coasts keep serving "
+            "requests. How does node E on the East Coast handle a read?"
         ),
-        {"new": "2", "old": "1", REFUSED: N_("An error")},
+        {"new": N_("It returns 2"), "old": N_("It returns 1"), REFUSED: N_("It returns an error")},
         {"until_s": COASTS_UNTIL_S},
     ),
     "busy": Story(
@@ -353,13 +403,15 @@ COASTS: dict[str, Story] = {
         NO_LINK,
         BACK_S - 0.1,
         _whose_remains,
-        N_("A busy coast and a quiet one"),
-        N_("these machines count the changes of x, they do not compare clocks. Which coast has counted further?"),
+        N_("Uneven write traffic"),
+        N_("Each write increments a version number, and the highest version wins. The East Coast wrote more often, "
+           "so the most recent write was lost."),
         N_(
-            "While the link is gone, the east changes x three times. Later the west changes it once, to 5. The link is "
-            "back, and all machines settle on one value. Which one?"
+            "During a partition, the East Coast writes 2, 3, and 4 to x. The West Coast then writes 5. Which value "
+            "do the replicas hold after the link comes back?"
         ),
-        {"last": N_("5, the newest"), "earlier": N_("4, from the east"), "apart": N_("None, they disagree")},
+        {"last": N_("5 on both coasts"), "earlier": N_("4 on both coasts"),
+         "apart": N_("5 in the west, 4 in the east")},
         {"until_s": COASTS_UNTIL_S},
     ),
 }  # fmt: skip
@@ -380,7 +432,7 @@ class CapPanel(PlayerPanel):
         first = preset or next(iter(self.stories))
         if first not in self.stories:
             known = ", ".join(self.stories)
-            raise ValueError(_("There is no scenario “{name}” here. Known: {known}.", name=preset, known=known))
+            raise ValueError(_("Unknown scenario “{name}”. Choose one of: {known}.", name=preset, known=known))
         self.node, self.first = node, first
         self._made: dict[tuple[str, int], dict[str, Factory]] = {}
         self.account: Account | None = None
@@ -397,12 +449,15 @@ class CapPanel(PlayerPanel):
     def describe(self) -> dict[str, Json]:
         presets = [self._preset(name, story) for name, story in self.stories.items()]
         return {
-            "title": _("CAP: one register, and a cut through the network"),
+            "title": _("CAP: a replicated register in a network partition"),
             "question": next(one["question"] for one in presets if one["name"] == self.first),
             "controls": self._controls(),
             "presets": presets,
-            "views": {"run": _("Run")},
-            "reading": _("A row for each node: what it holds, and what the client beside it asked and heard."),
+            "views": {"run": _("Simulation")},
+            "reading": _(
+                "Each row shows a node's value and the requests it receives. x=2 is a write, and x→2 is a "
+                "read that returned 2."
+            ),
             "words": words(),
             "parts": {"coasts": self._coasts()},
         }
@@ -412,24 +467,27 @@ class CapPanel(PlayerPanel):
             COASTS,
             [],
             ["run", "words"],
-            title=_("Two coasts, and the link between them"),
-            reading=_("A row for each machine. x=2 is a change of x to 2, and x→2 is somebody who asked and got 2."),
+            title=_("A network partition between two coasts"),
+            reading=_("Each row is a node with a replica of x. x=2 is a write, and x→2 is a read that returned 2."),
             words=coast_words(),
             chance=False,
             plain=True,
         )
 
     def _controls(self) -> list[dict[str, Json]]:
-        kinds = [("cp", "CP"), ("ap", "AP"), ("naive", _("naive"))]
+        kinds = [("cp", "CP"), ("ap", "AP"), ("naive", _("Naive"))]
         own = [("mine", getattr(self.node, "__name__", str(self.node))[:24])] if self.node else []
-        said = _("CP waits for a majority, AP answers alone, the naive one keeps what it hears last.")
+        said = _(
+            "CP waits for a quorum. AP responds from the local replica. Naive does too, but has no versions "
+            "and keeps the last value it receives."
+        )
         return [
             choice("register", _("Register"), "mine" if own else "cp", own + kinds, help=said, menu=False),
             choice("nodes", _("Nodes"), "5", [("3", "3"), ("5", "5")]),
-            slider("latency_ms", _("A message takes about"), LATENCY_MS, 5, 200, 5, _("ms")),
+            slider("latency_ms", _("Network latency"), LATENCY_MS, 5, 200, 5, _("ms")),
             slider(
                 "until_s",
-                _("Length of the run"),
+                _("Duration"),
                 UNTIL_S,
                 1,
                 UNTIL_MAX_S if self.coasts else SLIDER_MAX_S,
@@ -441,8 +499,7 @@ class CapPanel(PlayerPanel):
         ]
 
     def _preset(self, name: str, story: Story) -> dict[str, Json]:
-        # A number is the same in every language.
-        options = [(value, text if len(text) == 1 else _(text)) for value, text in story.options.items()]
+        options = [(value, _(text)) for value, text in story.options.items()]
         asked = question(_(story.question), options, name=name)
         return preset(name, _(story.label), _(story.watch), question=asked, **self._params_of(story))
 
@@ -487,7 +544,7 @@ class CapPanel(PlayerPanel):
         view = {
             "cap": picture(account, params),
             "notice": notice(account),
-            "columns": [_("all"), _("no cut"), _("with a majority"), _("without a majority")],
+            "columns": [_("Total"), _("No partition"), _("Majority side"), _("Minority side")],
             "numbers": numbers(account),
             "summary": summary(account),
             "log": [told(account, i) for i in range(len(account.seen))],
@@ -530,10 +587,10 @@ def picture(account: Account, params: Mapping[str, Json]) -> dict[str, Json]:
 def bar(account: Account, index: int) -> dict[str, Json]:
     one = account.seen[index]
     status = {
-        ANSWERED: _("an answer came"),
-        REFUSED: _("it was refused"),
-        OPEN: _("never answered"),
-        DOWN: _("never answered: the node failed"),
+        ANSWERED: _("request succeeded"),
+        REFUSED: _("request rejected"),
+        OPEN: _("no response"),
+        DOWN: _("no response (node crashed)"),
     }[one.status]
     return {
         "place": one.place,
@@ -584,15 +641,23 @@ def notice(account: Account) -> str | None:
     """The first error that a node raised; a run that did not end; values that cannot be seen. In one line."""
     for row in account.trace.rows:
         if row[1] == "error":
-            return _("At {t} s {node} raised {what}", t=text_number(row[0], 3), node=row[2], what=str(row[5])[:300])
+            return _(
+                "Node {node} raised an exception at {t} s: {what}",
+                t=text_number(row[0], 3),
+                node=row[2],
+                what=str(row[5])[:300],
+            )
         if row[1] == "end":
             return _(
-                "Stopped at {t} s after {n} events: do the nodes answer each other without end?",
+                "The simulation hit its event limit ({n}) at {t} s. Check whether your nodes reply to each other in "
+                "an endless loop.",
                 t=text_number(row[0], 3),
                 n=EVENTS_MAX,
             )
     if not account.shows_values:
-        return _("No field of these nodes holds x in a mapping, so the panel cannot show what they hold.")
+        return _(
+            "The panel can't show the nodes' values. To see them, store each value in a dict attribute, under its key."
+        )
     return None
 
 
@@ -604,14 +669,14 @@ def numbers(account: Account) -> list[dict[str, Json]]:
     """Calls by the side on which they were asked; below, what is one number for the whole run."""
     stale = set(account.stale)
     rows: list[tuple[str, Callable[[int, Seen], bool], str]] = [
-        (_("calls"), lambda i, one: True, ""),
-        (_("calls answered"), lambda i, one: one.status == ANSWERED, ""),
-        (_("refused by a node"), lambda i, one: one.status == REFUSED, _("a refusal is no answer in the sense of CAP")),
-        (_("calls without an answer"), lambda i, one: one.status in (OPEN, DOWN), ""),
+        (_("Requests"), lambda i, one: True, ""),
+        (_("Successful requests"), lambda i, one: one.status == ANSWERED, ""),
+        (_("Rejected requests"), lambda i, one: one.status == REFUSED, _("CAP counts a rejection as unavailability")),
+        (_("Requests with no response"), lambda i, one: one.status in (OPEN, DOWN), ""),
         (
-            _("stale reads"),
+            _("Stale reads"),
             lambda i, one: i in stale,
-            _("by the clock, they had been overwritten before the read began"),
+            _("The value was overwritten before the read began"),
         ),
     ]
     found = [
@@ -619,53 +684,49 @@ def numbers(account: Account) -> list[dict[str, Json]]:
         for label, hit, note in rows
     ]
     lost = account.lost
-    found.append(number(_("acknowledged writes lost"), "–" if lost is None else len(lost)))
+    found.append(number(_("Acknowledged writes lost"), "–" if lost is None else len(lost)))
     healed = "–" if account.healing_s is None else round(account.healing_s * 1000)
-    found.append(number(_("after healing all hold the same, ms"), healed))
-    found.append(number(_("messages"), sum(row[1] in ("send", "duplicate") for row in account.trace.rows)))
+    found.append(number(_("Convergence time after the partition (ms)"), healed))
+    found.append(number(_("Messages sent"), sum(row[1] in ("send", "duplicate") for row in account.trace.rows)))
     return found
 
 
 def summary(account: Account) -> str:
     """The run in words, measured by the theorem's own terms."""
     if not account.seen:
-        return _("nobody has asked anything yet.")
+        return _("There are no successful requests to check yet.")
     raised = any(row[1] == "error" for row in account.trace.rows)
     if raised and not any(one.status in (ANSWERED, REFUSED) for one in account.seen):
-        return _("A node raised an error, and nobody was told anything: there is nothing to judge yet.")
+        return _("A node raised an exception, and no request got a response. Fix the exception and rerun the cell.")
     violated = account.verdict.status == VIOLATED
-    lines = [_("Not linearizable: {reason}", reason=account.reason()) if violated
-             else _("Linearizable: {reason}", reason=account.reason())]  # fmt: skip
+    verdict = _("The register violated linearizability.") if violated else _("The register stayed linearizable.")
+    lines = [] if account.verdict.status == UNKNOWN else [verdict]
+    lines += [account.reason(), _availability(account)]
     silent = account.silent
-    if silent:
-        lines.append(_("Not available: {operations}. These nodes had not failed, and a refusal is no answer.",
-                       operations=account.texts(silent)))  # fmt: skip
-    else:
-        lines.append(_("Available: every call to a node that had not failed was answered."))
     went_on = any(one.side == WITH and one.status == ANSWERED for one in account.seen)
     if silent and went_on and not violated:
         lines.append(
-            _(
-                "The side with a majority answered all the same, and stayed linearizable. That is no contradiction to "
-                "the theorem: available means every node that has not failed."
-            )
+            _("The majority side kept serving requests, but CAP availability requires every running node to do so.")
         )
     if not silent and not violated and any(one.side != WHOLE for one in account.seen):
         lines.append(
-            _("Nobody has yet asked for what the cut makes impossible: write on one side, then read on the other.")
+            _(
+                "To force a choice between consistency and availability, write on one side of the partition and then "
+                "read on the other."
+            )
         )
     return " ".join([*lines, *_replicas_in_words(account)])
 
 
 def _replicas_in_words(account: Account) -> Iterator[str]:
     if account.final is not None:
-        yield _("At the end all nodes hold {value}.", value=account.final)
+        yield _("At the end of the run, every replica holds x = {value}.", value=account.final)
     elif account.shows_values and account.held:
-        yield _("At the end the nodes do not hold the same.")
+        yield _("At the end of the run, the replicas hold different values.")
     if account.healing_s:
-        yield _("After the healing it took {t} s until they did.", t=_s(account.healing_s))
+        yield _("The replicas converged {t} s after the partition healed.", t=_s(account.healing_s))
     if account.lost:
-        yield _("Lost, although acknowledged: {operations}.", operations=account.texts(account.lost))
+        yield _lost_writes(account)
 
 
 def words() -> dict[str, Json]:
@@ -673,45 +734,46 @@ def words() -> dict[str, Json]:
     return {
         "hide_after_s": {name: story.hide_after_s for name, story in (STORIES | COASTS).items()},
         "ops_max": OPS_MAX,
-        "cut_here": _("Cut between {a} and {b}"),
-        "heal_here": _("Heal the cut between {a} and {b}"),
-        "with": _("majority"),
-        "without": _("no majority"),
-        "whole": _("no cut"),
-        "write": _("write {value}"),
-        "read": _("read"),
-        "write_at": _("At {t} s ask {node} to write x = {value}"),
-        "read_at": _("At {t} s ask {node} to read x"),
+        "cut_here": _("Partition the network between {a} and {b}"),
+        "heal_here": _("Heal the partition between {a} and {b}"),
+        "with": _("has quorum"),
+        "without": _("no quorum"),
+        "whole": _("no partition"),
+        "write": _("Write {value}"),
+        "read": _("Read x"),
+        "write_at": _("Write x = {value} on node {node} at {t} s"),
+        "read_at": _("Read x from node {node} at {t} s"),
         "holds": _("x = {value}"),
-        "tag": _("tag {tag}"),
-        "no_tag": _("no tag"),
-        "unknown": _("not visible"),
+        "tag": _("version {tag}"),
+        "no_tag": _("no version"),
+        "unknown": _("value unknown"),
         "crashed": _("crashed"),
         "paused": _("paused"),
-        "op": _("Client of {node}: {text}, {word}, from {a} s to {b} s"),
-        "move_line": _("The cut {text}: between which nodes"),
-        "move_from": _("The cut {text}: begin"),
-        "move_to": _("The cut {text}: end"),
-        "line_value": _("after {node}"),
+        "op": _("Request to node {node}: {text}, {word}, {a}–{b} s"),
+        "move_line": _("Position of partition {text}"),
+        "move_from": _("Start of partition {text}"),
+        "move_to": _("End of partition {text}"),
+        "line_value": _("after node {node}"),
         "stale": _("stale"),
-        "lost_mark": _("lost later"),
-        "sign_answered": _("answered (a write is filled)"),
-        "sign_refused": _("a refusal"),
-        "sign_open": _("not answered"),
-        "sign_blamed": _("contradict each other"),
-        "ok": _("Linearizable so far"),
-        "unknown_verdict": _("The search for an order was given up"),
-        "violated": _("Not linearizable from {t} s on"),
-        "later": _("(broken at {t} s)"),
-        "available": _("Every call so far is answered"),
-        "unavailable": _("Not available: {n} refused. A refusal is no answer"),
-        "waiting": _("still waiting: {n}"),
-        "never": _("not answered by the end: {n}"),
-        "agree": _("All nodes hold x = {value}"),
-        "disagree": _("The nodes hold different values: {values}"),
-        "lost": _("lost, although acknowledged: {texts}"),
-        "asked_write": _("{t} s: {node} writes {value}"),
-        "asked_read": _("{t} s: {node} reads"),
+        "lost_mark": _("later lost"),
+        "sign_answered": _("successful request (writes are shaded)"),
+        "sign_refused": _("request rejected"),
+        "sign_open": _("no response"),
+        "sign_blamed": _("linearizability violation"),
+        "ok": _("Register is linearizable so far"),
+        "unknown_verdict": _("The linearizability check reached its search limit. Try fewer requests."),
+        "violated": _("Linearizability violated at {t} s"),
+        "later": _("(violation ahead at {t} s)"),
+        "available": _("Register is available so far"),
+        "unavailable": _("Register is unavailable"),
+        "rejected": plural_forms("{n} request rejected", "{n} requests rejected"),
+        "waiting": plural_forms("{n} request pending", "{n} requests pending"),
+        "never": plural_forms("{n} request got no response", "{n} requests got no response"),
+        "agree": _("All replicas hold x = {value}"),
+        "disagree": _("Replicas have diverged ({values})"),
+        "lost": _("Acknowledged writes lost: {texts}"),
+        "asked_write": _("{t} s: write {value} on node {node}"),
+        "asked_read": _("{t} s: read from node {node}"),
         "state": _("{node}: {held}, {side}"),
     }
 
@@ -719,14 +781,10 @@ def words() -> dict[str, Json]:
 def coast_words() -> dict[str, Json]:
     """The same for those who have not heard of majorities and tags."""
     return words() | {
-        "sides": [_("west coast")] * 3 + [_("east coast")] * 2,
-        "no_link": _("no link"),
-        "ask": _("At {t} s, at machine"),
-        "stale": _("out of date"),
-        "agree": _("All machines hold x = {value}"),
-        "disagree": _("The coasts hold different values: {values}"),
-        "lost": _("Acknowledged, and lost: {texts}"),
-        "none_lost": _("No acknowledged change is lost so far"),
+        "sides": [_("West Coast")] * 3 + [_("East Coast")] * 2,
+        "no_link": _("link down"),
+        "ask": _("Send a request at {t} s to node"),
+        "none_lost": _("No acknowledged writes lost so far"),
     }
 
 

@@ -20,7 +20,7 @@ from functools import cached_property
 from typing import Any
 
 from faultlab.i18n import _
-from faultlab.sim.history import VIOLATED, History, Operation, Verdict, linearizable
+from faultlab.sim.history import UNKNOWN, VIOLATED, History, Operation, Verdict, linearizable
 from faultlab.sim.plain import Plain, literal
 from faultlab.sim.scenario import Client
 from faultlab.sim.trace import GONE, Trace
@@ -49,17 +49,19 @@ def read(node: str, at_s: float) -> Op:
 def checked(ops: Sequence[Mapping[str, Any]]) -> list[Op]:
     """The list that the browser keeps. ValueError in one line for what cannot be one."""
     if len(ops) > OPS_MAX:
-        raise ValueError(_("At most {n} writes and reads by hand.", n=OPS_MAX))
+        raise ValueError(_("Too many reads and writes: the limit is {n}. Remove some and try again.", n=OPS_MAX))
     for op in ops:
         at_s, value = op.get("at_s"), op.get("value")
         timed = type(at_s) in (int, float) and 0 <= at_s <= UNTIL_MAX_S
         valued = value is None if op.get("do") == READ else type(value) is int and 0 < value <= VALUE_MAX
         known = op.get("do") in (READ, WRITE) and op.get("node") in tuple(NAMES)
         if not (timed and valued and known and not set(op) - {"at_s", "node", "do", "value"}):
-            raise ValueError(_("A write or a read looks like {example}, not like {op}.", example=EXAMPLE, op=dict(op)))
+            raise ValueError(_("Invalid operation {op}. Use this format: {example}.", example=EXAMPLE, op=dict(op)))
     written = [op["value"] for op in ops if op["do"] == WRITE]
     if len(set(written)) < len(written):
-        raise ValueError(_("Every write has a value of its own: only then can one tell which one was read."))
+        raise ValueError(
+            _("Two writes have the same value. Give each write a unique value so that reads can be matched to writes.")
+        )
     return [dict(op) for op in ops]
 
 
@@ -221,7 +223,7 @@ def stale_by(history: History, index: int) -> int | None:
 
 @dataclass
 class Account:
-    """A run, and what is to be said of it. It has what `consistency.reason` asks of a history."""
+    """A run, and what is to be said of it."""
 
     trace: Trace
     ops: Sequence[Op]
@@ -293,20 +295,27 @@ class Account:
 
     def reason(self) -> str:
         """Why the history is linearizable, or is not, in the learner's language."""
+        if self.verdict.status == UNKNOWN:
+            return _("The linearizability check reached its search limit. Try fewer requests.")
         if self.verdict.status != VIOLATED:
-            return consistency.reason(self, self.verdict) if self.history else _("nobody has asked anything yet.")
+            if not self.verdict.order:
+                return _("There are no successful requests to check yet.")
+            order = self.texts(self.verdict.order)
+            return _("Every response is consistent with this order of operations: {order}.", order=order)
         blamed = self.verdict.operations[0]
         newer = stale_by(self.history, blamed)
         if newer is not None:
             return _(
-                "{read} was asked after {write} had been answered, and yet shows what was there before.",
+                "The read {read} is stale because it began after the write {write} was acknowledged.",
                 read=self.text(blamed),
                 write=self.text(newer),
             )
         if self.blamed == (blamed,):
-            return _("{read}: nobody has written that.", read=self.text(blamed))
+            return _("The read {read} returned a value that no client had written.", read=self.text(blamed))
         operations = self.texts(self.blamed)
-        return _("no order of these operations explains every answer: {operations}.", operations=operations)
+        return _(
+            "No ordering of these operations is consistent with their responses: {operations}.", operations=operations
+        )
 
     # -------- the replicas
 

@@ -25,22 +25,22 @@ function verdicts(player) {
   const broken = verdict.status === "violated" && verdict.at_s <= now;
   const t = number(verdict.at_s ?? 0, 2, true);
   const later = verdict.status === "violated" && !broken ? ` ${fill(words.later, { t })}` : "";
-  const why = broken || (verdict.status === "ok" && now >= until_s) ? `: ${verdict.reason}` : "";
+  const why = broken || (verdict.status === "ok" && now >= until_s) ? `. ${verdict.reason}` : "";
   const first = verdict.status === "unknown" ? ["○", words.unknown_verdict] : [broken ? "⚠" : "✓", (broken ? fill(words.violated, { t }) : words.ok + later) + why];
   // The longest comes last: it may take two lines, and nothing moves.
   return [["available", ...availableNow(player, now)], ["replicas", ...replicasNow(player, now)], ["linearizable", ...first]];
 }
 
 function availableNow(player, now) {
-  const { words } = player.ctx;
+  const { words, say } = player.ctx;
   const { ops, until_s } = player.view.cap;
   const asked = ops.filter((op) => op.from_s <= now && op.status !== "down");
   const refused = asked.filter((op) => op.status === "refused" && op.to_s <= now).length;
   const waiting = asked.filter((op) => op.to_s === null || op.to_s > now).length;
   const over = now >= until_s;
-  const more = waiting ? fill(over ? words.never : words.waiting, { n: waiting }) : "";
-  if (refused || (over && waiting)) return ["⚠", [fill(words.unavailable, { n: refused }), more].filter(Boolean).join("; ")];
-  return [waiting ? "○" : "✓", [words.available, more].filter(Boolean).join("; ")];
+  const counts = [[words.rejected, refused], [over ? words.never : words.waiting, waiting]].filter(([, n]) => n).map(([text, n]) => say(text, { n }));
+  if (refused || (over && waiting)) return ["⚠", [words.unavailable, ...counts].join(" · ")];
+  return [waiting ? "○" : "✓", [words.available, ...counts].join(" · ")];
 }
 
 function replicasNow(player, now) {
@@ -49,7 +49,7 @@ function replicasNow(player, now) {
   if (!shows_values) return ["○", words.unknown];
   const held = player.trace.nodes.map((name, who) => [name, heldNow(player, who)[0]]);
   const values = new Set(held.map(([, value]) => value));
-  const gone = !player.ctx.spec.plain && lost.at_s !== null && lost.at_s <= now ? `; ${fill(words.lost, { texts: lost.texts })}` : "";
+  const gone = !player.ctx.spec.plain && lost.at_s !== null && lost.at_s <= now ? ` · ${fill(words.lost, { texts: lost.texts })}` : "";
   if (values.size === 1) return [gone ? "⚠" : "✓", fill(words.agree, { value: held[0][1] }) + gone];
   const groups = [...values].map((value) => `${held.filter(([, v]) => v === value).map(([name]) => name).join(" ")}: ${value}`);
   return ["○", fill(words.disagree, { values: groups.join("; ") })];

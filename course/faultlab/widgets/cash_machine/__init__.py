@@ -17,7 +17,7 @@ from collections.abc import Callable, Iterator, Mapping
 from math import inf
 from typing import Any
 
-from faultlab.i18n import _
+from faultlab.i18n import _, ngettext
 from faultlab.models.cash_machine import BANK, CashMachine, Day, day
 from faultlab.widgets.kit.panel import (
     Json,
@@ -51,22 +51,25 @@ class CashMachinePanel(Panel):
         super().__init__(**params)
 
     def describe(self) -> Json:
-        limits = [(name, grouped(limit) if limit < inf else _("no limit")) for name, limit in LIMITS.items()]
-        own = [("mine", getattr(self.machine, "__name__", "?")[:24]), ("model", _("the course’s"))]
+        limits = [(name, grouped(limit) if limit < inf else _("No limit")) for name, limit in LIMITS.items()]
+        own = [("mine", getattr(self.machine, "__name__", "?")[:24]), ("model", _("Reference"))]
         return {
-            "title": _("Cash machines that cannot reach their bank"),
+            "title": _("Offline ATMs in stand-in mode"),
             "chance": False,
             "question": how_deep(),
             "controls": [
-                choice("limit", _("Limit of each machine"), "2000", limits),
-                slider("machines", _("Machines cut off"), 3, 1, 4, 1),
-                slider("opening", _("On the account at first"), 10_000, 0, 30_000, 1_000),
-                *([choice("program", _("Machine"), "mine", own)] if self.machine else []),
-                slider("dead_from_s", _("Line goes dead at"), 10, 0, 50, 0.2, _("s"), drawn=True),
-                slider("dead_s", _("Line is dead for"), 40, 0, 50, 0.2, _("s"), drawn=True),
+                choice("limit", _("Stand-in limit per ATM"), "2000", limits),
+                slider("machines", _("Offline ATMs"), 3, 1, 4, 1),
+                slider("opening", _("Opening balance"), 10_000, 0, 30_000, 1_000),
+                *([choice("program", _("ATM implementation"), "mine", own)] if self.machine else []),
+                slider("dead_from_s", _("Partition start"), 10, 0, 50, 0.2, _("s"), drawn=True),
+                slider("dead_s", _("Partition duration"), 40, 0, 50, 0.2, _("s"), drawn=True),
             ],
             "presets": presets(),
-            "reading": _("Each circle is a customer of the same account who wants {amount}.", amount=grouped(AMOUNT)),
+            "reading": _(
+                "Each circle is a request to withdraw {amount}. All the ATMs draw on the same account.",
+                amount=grouped(AMOUNT),
+            ),
             "time": {"end_s": UNTIL_S, "speeds": [1, 4, 12]},
             "words": words(),
         }
@@ -88,7 +91,7 @@ class CashMachinePanel(Panel):
             "events": sorted({at_s for one in found.withdrawals for at_s in (one.asked_s, one.told_s) if at_s}),
             "rest_s": min(UNTIL_S, params["dead_from_s"] + params["dead_s"]),
             "answers": answers(found, shorter, params),
-            "columns": [grouped(limit) if limit < inf else _("no limit") for limit in LIMITS.values()],
+            "columns": [grouped(limit) if limit < inf else _("No limit") for limit in LIMITS.values()],
             "numbers": numbers(list(days.values())),
             "summary": told_balance(found),
             "log": log(found),
@@ -127,7 +130,7 @@ def what_became(paid: bool, alone: bool, had: bool) -> str:
 
 
 def name_of(machine: str) -> str:
-    return _("the bank") if machine == BANK else _("at the bank") if machine == HOME else _("machine {n}", n=machine)
+    return _("Bank") if machine == BANK else _("Online ATM") if machine == HOME else _("ATM {n}", n=machine)
 
 
 # ---------------------------------------------------------------- questions
@@ -136,47 +139,51 @@ def name_of(machine: str) -> str:
 def how_deep() -> Json:
     sums = [grouped(n) for n in (2_000, 3_000, 6_000)]
     return question(
-        _("The line to three cash machines is dead. Each of them may pay out {limit} without asking. How far below "
-          "zero does the account go?", limit=sums[0]),
-        [("none", _("It stays above zero")), ("one", _("By up to {n}", n=sums[0])),
-         ("some", _("By {a} to {b}", a=sums[1], b=sums[2])), ("more", _("By more than {n}", n=sums[2]))],
+        _("Customers keep withdrawing from an account that holds {opening}. Three of four ATMs go offline, each "
+          "with a stand-in limit of {limit}. How large is the overdraft?", opening=grouped(10_000), limit=sums[0]),
+        [("none", _("No overdraft")), ("one", _("Up to {n}", n=sums[0])),
+         ("some", _("{a} to {b}", a=sums[1], b=sums[2])), ("more", _("More than {n}", n=sums[2]))],
         name="deep",
     )  # fmt: skip
 
 
 def presets() -> list[Json]:
     had = question(
-        _("Machines that are cut off now pay nothing at all. The account holds {opening}. Who is refused there "
-          "although the money is on the account?", opening=grouped(6_000)),
-        [("none", _("No one")), ("early", _("Those who come early")), ("late", _("Those who come late")),
-         ("all", _("Everybody"))],
+        _("The account holds {opening}, and the stand-in limit is zero. One ATM stays online. Which customers at "
+          "the offline ATMs are declined despite having the funds?", opening=grouped(6_000)),
+        [("none", _("None of the customers")), ("early", _("Only the early ones")), ("late", _("Only the late ones")),
+         ("all", _("All of the customers"))],
         name="had",
     )  # fmt: skip
     longer = question(
-        _("The account holds {opening}, and each machine may pay {limit} alone. Yesterday the line was dead for 20 s, "
-          "today for 40 s. How large is today’s overdraft?", opening=grouped(5_000), limit=grouped(2_000)),
-        [("same", _("As large as yesterday’s")), ("more", _("Larger, but not twice as large")),
-         ("double", _("Twice as large or more"))],
+        _("The account holds {opening}, and each ATM has a stand-in limit of {limit}. What happens to the overdraft "
+          "if the partition lasts 40 s instead of 20 s?", opening=grouped(5_000), limit=grouped(2_000)),
+        [("same", _("It stays the same")), ("more", _("It grows, but less than 2×")),
+         ("double", _("It at least doubles"))],
         name="longer",
     )  # fmt: skip
     lost = question(
-        _("Machine 1 asks the bank at 12.6 s. The bank books {amount} and says yes, but the line dies before the "
-          "answer is there, and the machine refuses. What do the bank’s books say at the end?", amount=grouped(AMOUNT)),
-        [("less", _("{n} too little", n=grouped(AMOUNT))), ("right", _("The right sum")),
-         ("more", _("{n} too much", n=grouped(AMOUNT)))],
+        _("The bank debits {amount} for a withdrawal, but a partition drops its approval, so ATM 1 declines. What "
+          "balance does the bank show after the partition heals?", amount=grouped(AMOUNT)),
+        [("less", _("{n} too low", n=grouped(AMOUNT))), ("right", _("The correct one")),
+         ("more", _("{n} too high", n=grouped(AMOUNT)))],
         name="lost",
     )  # fmt: skip
     return [
-        preset("deep", _("Three machines on their own"),
-               _("the gap between the two lines: the bank has not heard of it yet. Then press another limit below.")),
-        preset("had", _("Nobody is paid"),
-               _("which crosses have a box? Then find a limit that refuses nobody who has the money, and its price."),
+        preset("deep", _("Three offline ATMs"),
+               _("The overdraft can't exceed the limit times the number of offline ATMs. Click another limit below "
+                 "to compare.")),
+        preset("had", _("Zero limit"),
+               _("A zero limit prevents overdrafts but turns away customers who have the money. Raise the limit to "
+                 "see what serving them costs."),
                had, limit="0", machines=2, opening=6_000),
-        preset("longer", _("A long break"),
-               _("after how many customers has a machine used up its limit? Then take the limit away."), longer,
+        preset("longer", _("Longer partition"),
+               _("Each ATM reaches its limit after two withdrawals, so a longer partition adds no risk. Remove the "
+                 "limit to see the overdraft grow."), longer,
                opening=5_000),
-        preset("lost", _("An answer on its way"),
-               _("the bank’s line lies too low until the machine has reported that it paid nothing."), lost,
+        preset("lost", _("Lost approval"),
+               _("The bank's balance is too low until the ATM reconnects and reports that it dispensed nothing. The "
+                 "bank then reverses the debit."), lost,
                limit="0", opening=14_000, dead_from_s=13.2, dead_s=30),
     ]  # fmt: skip
 
@@ -190,14 +197,16 @@ def answers(found: Day, shorter: Day, params: Mapping[str, Any]) -> dict[str, Js
         "deep": outcome("none" if not deep else "one" if deep <= 2_000 else "some" if deep <= 6_000 else "more",
                         told_balance(found)),
         "had": outcome("none" if not any(refused) else "all" if all(refused) else "early" if refused[0] else "late",
-                       _("Refused by machines on their own: {all}. The money was there for {had} of them.",
-                         all=len(refused), had=sum(refused))),
+                       ngettext("Offline ATMs declined {n} withdrawal. The account had enough money for {had} of them.",
+                                "Offline ATMs declined {n} withdrawals. The account had enough money for {had} of "
+                                "them.", len(refused), had=sum(refused))),
         "longer": outcome("same" if deep == before else "double" if deep >= 2 * before else "more",
-                          _("The overdraft is {before} after {a} s, and {after} after {b} s.",
+                          _("The overdraft is {before} if the partition lasts {a} s and {after} if it lasts {b} s.",
                             a=text_number(params["dead_s"] / 2), before=grouped(before),
                             b=text_number(params["dead_s"]), after=grouped(deep))),
         "lost": outcome("right" if known == left else "less" if known < left else "more",
-                        _("The account held {opening}, and {cash} was paid out. The bank’s books say {known}.",
+                        _("The account started with {opening}, and the ATMs dispensed {cash}. The bank shows a "
+                          "final balance of {known}.",
                           opening=grouped(params["opening"]), cash=grouped(params["opening"] - left),
                           known=grouped(known))),
     }  # fmt: skip
@@ -208,7 +217,7 @@ def answers(found: Day, shorter: Day, params: Mapping[str, Any]) -> dict[str, Js
 
 def told_balance(found: Day) -> str:
     alone = sum(one.amount for one in found.withdrawals if one.paid and one.alone)
-    return _("The account ends at {balance}. Machines that were cut off paid out {alone}.",
+    return _("Offline ATMs dispensed {alone} in stand-in mode, and the final balance is {balance}.",
              balance=grouped(found.balance[-1][1]), alone=grouped(alone))  # fmt: skip
 
 
@@ -216,22 +225,22 @@ def numbers(days: list[Day]) -> list[Json]:
     paid = [sum(one.amount for one in found.withdrawals if one.paid) for found in days]
     left = [found.balance[-1][1] for found in days]
     rows = [
-        (_("customers who were paid"), [sum(one.paid for one in found.withdrawals) for found in days]),
-        (_("refused, but had the money"), [found.refused_with_money for found in days]),
-        (_("paid out, but not there"), [found.overdraft for found in days]),
-        (_("cash paid out"), paid),
-        (_("account at the end"), left),
-        (_("account and cash together"), [a + b for a, b in zip(left, paid, strict=True)]),
+        (_("Successful withdrawals"), [sum(one.paid for one in found.withdrawals) for found in days]),
+        (_("Declined despite funds"), [found.refused_with_money for found in days]),
+        (_("Overdraft"), [found.overdraft for found in days]),
+        (_("Cash dispensed"), paid),
+        (_("Final balance"), left),
+        (_("Final balance + cash dispensed"), [a + b for a, b in zip(left, paid, strict=True)]),
     ]
     return [number(label, *map(grouped, values)) for label, values in rows]
 
 
 def log(found: Day) -> list[str]:
     told = {
-        "paid": _("{t} s, {machine}: paid, the bank had agreed."),
-        "alone": _("{t} s, {machine}: paid without an answer from the bank."),
-        "refused": _("{t} s, {machine}: refused, the money was not there."),
-        "denied": _("{t} s, {machine}: refused, although the money was there."),
+        "paid": _("{t} s: {machine} dispensed cash with the bank's approval."),
+        "alone": _("{t} s: {machine} dispensed cash in stand-in mode."),
+        "refused": _("{t} s: {machine} declined a withdrawal that the balance didn't cover."),
+        "denied": _("{t} s: {machine} declined a withdrawal even though the account had enough money."),
     }
     return [
         told[what_became(one.paid, one.alone, one.had)].format(
@@ -250,35 +259,43 @@ def notice(found: Day) -> str | None:
 def _wrongs(found: Day) -> Iterator[str]:
     for event in found.trace:
         if event.kind == "error":
-            yield _("At {t} s {node} raised {what}",
+            yield _("{node} raised an exception at {t} s: {what}",
                     t=text_number(event.at_s, 3), node=name_of(event.node), what=str(event.detail)[:300])  # fmt: skip
         if event.kind == "end":
-            yield _("Stopped at {t} s: do the machines send messages without end?", t=text_number(event.at_s, 1))
+            yield _(
+                "The simulation hit its event limit at {t} s. Check whether your ATMs send messages in an "
+                "endless loop.",
+                t=text_number(event.at_s, 1),
+            )
     silent = sum(one.told_s is None for one in found.withdrawals)
     if silent:
-        yield _("Customers who got no answer from their machine: {n}.", n=silent)
+        yield ngettext(
+            "{n} customer got no response. Call ctx.reply or ctx.refuse for every request.",
+            "{n} customers got no response. Call ctx.reply or ctx.refuse for every request.",
+            silent,
+        )
 
 
 def words() -> Json:
     return {
-        "home": _("At the bank"),
-        "machine": _("Machine {n}"),
-        "dead": _("line dead for {n} s"),
-        "dead_from": _("Line goes dead at"),
-        "dead_to": _("Line is back at"),
+        "home": _("Online ATM"),
+        "machine": _("ATM {n}"),
+        "dead": _("offline for {n} s"),
+        "dead_from": _("Partition start"),
+        "dead_to": _("Partition end"),
         "seconds": _("{n} s"),
         "became": {
-            "paid": _("paid"),
-            "alone": _("paid alone"),
-            "refused": _("refused, no money"),
-            "denied": _("refused, had the money"),
+            "paid": _("Bank approval"),
+            "alone": _("Stand-in approval"),
+            "refused": _("Insufficient funds"),
+            "denied": _("Declined despite funds"),
         },
-        "left": _("Really left"),
-        "known": _("In the bank’s books"),
-        "unreported": _("Not reported yet"),
-        "limits": _("With a limit of"),
-        "overdraft": _("paid, was not there"),
-        "choose": _("Limit {limit}; refused, but had the money: {denied}; paid out, but not there: {overdraft}"),
+        "left": _("Actual balance"),
+        "known": _("Bank's balance"),
+        "unreported": _("Not yet reported"),
+        "limits": _("Stand-in limit"),
+        "overdraft": _("Overdraft"),
+        "choose": _("Limit: {limit}. Declined despite funds: {denied}. Overdraft: {overdraft}."),
     }  # fmt: skip
 
 

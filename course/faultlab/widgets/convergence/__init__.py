@@ -17,7 +17,7 @@ from itertools import pairwise
 from statistics import median
 from typing import Any
 
-from faultlab.i18n import N_, _
+from faultlab.i18n import N_, _, ngettext
 from faultlab.models.convergence import (
     ALL,
     COUNTER,
@@ -78,7 +78,8 @@ def checked(item: Mapping[str, Any]) -> Json:
     is_number = all(isinstance(one, (int, float)) and not isinstance(one, bool) for one in (s, value))
     if at not in NAMES or not is_number or not (0 <= s <= END_S and 1 <= value <= VALUE_MAX and value == int(value)):
         raise ValueError(
-            _("A write looks like {example}: a replica from A to F, a moment up to {end} s, a number up to {max}.",
+            _("Invalid write. Use the format {example}, with a replica from A to F, a time from 0 to {end} s, and "
+              "an integer value from 1 to {max}.",
               example='{"at": "A", "s": 2.5, "value": 1}', end=int(END_S), max=VALUE_MAX)
         )  # fmt: skip
     return write(at, float(s), int(value))
@@ -133,28 +134,29 @@ class ConvergencePanel(Panel):
 
     def describe(self) -> Json:
         rules = [
-            (LWW, _("last writer wins")),
-            (LAST, _("last message wins")),
-            (PRIMARY, _("A orders all")),
-            (SET, _("grow-only set")),
-            (COUNTER, _("sum (G-Counter)")),
+            (LWW, _("Last write wins")),
+            (LAST, _("Last to arrive wins")),
+            (PRIMARY, _("Primary (A) sets order")),
+            (SET, _("Grow-only set")),
+            (COUNTER, _("Sum (G-Counter)")),
         ]
-        topologies = [(RING, _("next in the ring")), (ALL, _("all others")), (RANDOM, _("one at random"))]
+        topologies = [(RING, _("Next in the ring")), (ALL, _("All peers")), (RANDOM, _("One random peer"))]
         return {
-            "title": _("When do the replicas agree?"),
+            "title": _("Replica convergence"),
             "question": self._when(),
             "controls": [
-                slider("replicas", _("Replicas"), 3, 3, len(NAMES), 1),
-                choice("rule", _("Rule"), LWW, rules),
+                slider("replicas", _("Number of replicas"), 3, 3, len(NAMES), 1),
+                choice("rule", _("Merge rule"), LWW, rules),
                 *group(_("Network"),
-                       choice("topology", _("Gossip goes to"), RING, topologies, menu=True),
-                       slider("gossip", _("Gossip every"), 1, 0.5, 4, 0.5, _("s")),
-                       slider("loss", _("Messages lost"), 0, 0, 80, 10, "%")),
-                slider("cut_from", _("Cut begins"), 0, 0, END_S, 0.5, _("s"), drawn=True),
-                slider("cut_to", _("Cut ends"), 0, 0, END_S, 0.5, _("s"), drawn=True),
+                       choice("topology", _("Gossip target"), RING, topologies, menu=True),
+                       slider("gossip", _("Gossip interval"), 1, 0.5, 4, 0.5, _("s")),
+                       slider("loss", _("Message loss"), 0, 0, 80, 10, "%")),
+                slider("cut_from", _("Partition start"), 0, 0, END_S, 0.5, _("s"), drawn=True),
+                slider("cut_to", _("Partition end"), 0, 0, END_S, 0.5, _("s"), drawn=True),
                 hidden_list("writes", three_in_a_row()),
             ],
-            "reading": _("Each row is a replica, each ▾ a write. Drag writes, and the ends of the cut."),
+            "reading": _("Each row is a replica, and each ▾ is a write. Drag a write or either end of the partition "
+                         "to move it."),
             "time": {"end_s": END_S, "speeds": [1, 2, 5]},
             "presets": self._presets(),
             "words": self._words(),
@@ -164,68 +166,100 @@ class ConvergencePanel(Panel):
     def _when() -> Json:
         options = [
             ("soon", _("Within 1 s")),
-            ("later", _("In 1 to 4 s")),
-            ("late", _("Later")),
-            ("never", _("Not in 20 s")),
+            ("later", _("After 1–4 s")),
+            ("late", _("After more than 4 s")),
+            ("never", _("They don't converge")),
         ]
-        return question(_("How long after the last write do all replicas show the same?"), options, name="when")
+        return question(
+            _(
+                "Three replicas form a ring, and each gossips to the next once a second. How soon after "
+                "the last write do they converge?"
+            ),
+            options,
+            name="when",
+        )
 
     def _presets(self) -> list[Json]:
         held = [("yes", _("Yes")), ("no", _("No"))]
-        agree = question(_("Every update reaches every replica. Do all show the same in the end?"), held, name="agree")
-        promise = question(_("Will two replicas that have received the same updates ever show different things?"),
+        agree = question(
+            _(
+                "A and C accept different writes. Both writes reach every replica, and each replica "
+                "keeps the one that arrived last. Do the replicas converge?"
+            ),
+            held,
+            name="agree",
+        )
+        promise = question(_("Replicas apply writes as they arrive, then adopt the order that A chooses. Can two "
+                             "replicas that have received the same writes hold different values?"),
                            held, name="promise")  # fmt: skip
-        heal = question(_("The cut ends at 12 s. When do all show the same?"),
-                        [("before", _("Earlier")), ("soon", _("Within 2 s")), ("late", _("Later")),
-                         ("never", _("Not in 20 s"))], name="heal")  # fmt: skip
-        faster = question(_("Replicas gossip four times as often. What happens to the time until they agree?"),
-                          [("same", _("Nearly the same")), ("half", _("About a half")),
-                           ("third", _("A third or less"))], name="faster")  # fmt: skip
-        lossy = question(_("Half of all messages are lost. Do all show the same in the end?"), held, name="agree")
+        sets = question(_("Each replica adds every value it receives to a set. Can two replicas that have received "
+                          "the same writes hold different values?"), held, name="promise")  # fmt: skip
+        heal = question(_("Both sides accept writes during a partition, and each replica gossips to all the others "
+                          "once a second. How soon after it heals do they converge?"),
+                        [("before", _("Before it heals")), ("soon", _("Within 2 s")),
+                         ("late", _("After more than 2 s")), ("never", _("They don't converge"))],
+                        name="heal")  # fmt: skip
+        faster = question(_("Six replicas in a ring gossip every 3 s. If they gossip four times as often, what "
+                            "happens to the convergence time?"),
+                          [("same", _("It stays roughly the same")), ("half", _("It drops to about 1/2")),
+                           ("third", _("It drops to 1/3 or less"))], name="faster")  # fmt: skip
+        lossy = question(
+            _(
+                "Each replica gossips to a random peer once a second, but the network drops half of the "
+                "messages. Do the replicas converge?"
+            ),
+            held,
+            name="agree",
+        )
         return [
-            preset("source", _("1, 2, 3 at A"),
+            preset("source", _("Single writer"),
                    _(
-                    "they differ on the way, and one may skip a value; in the end all agree: eventual "
-                    "consistency. Whether it is strong, one writer cannot show.")),
-            preset("last", _("Last message wins"),
-                   _("each replica takes the updates in its own order. Compare the bands at the end."),
+                    "The replicas differ while writes are spreading, and one may skip a value entirely. Once the "
+                    "writes stop, they converge.")),
+            preset("last", _("Last to arrive wins"),
+                   _("The writes arrive in different orders, so delivering them isn't enough. The merge rule must "
+                     "give the same result on every replica."),
                    agree, replicas=4, rule=LAST, writes=two_at_once()),
-            preset("cut", _("A cut in between"),
-                   _("both sides go on, and no message crosses the cut: follow the arrows."),
+            preset("cut", _("Network partition"),
+                   _("Gossip can't cross the partition, so the two sides diverge. After it heals, one round of "
+                     "gossip brings them back in sync."),
                    heal, replicas=4, topology=ALL, cut_from=3, cut_to=12, writes=across_the_cut()),
-            preset("primary", _("Eventual, not strong"),
+            preset("primary", _("Primary sets the order"),
                    _(
-                    "A decides the order, and its decision travels with the gossip. What do replicas show "
-                    "until it arrives, and what in the end?"),
+                    "Replicas with the same writes can differ until A's order reaches them. That's eventual "
+                    "consistency, but not strong eventual consistency."),
                    promise, replicas=4, rule=PRIMARY, topology=ALL, gossip=2.5, writes=beside_the_primary()),
-            preset("strong", _("Strong eventual"),
-                   _("the same writes and messages as in the scenario before, but a set instead of an order."),
-                   promise, replicas=4, rule=SET, topology=ALL, gossip=2.5, writes=beside_the_primary()),
+            preset("strong", _("Grow-only set"),
+                   _("A set doesn't depend on the order of its writes, so the same writes always produce the same "
+                     "state. That's strong eventual consistency."),
+                   sets, replicas=4, rule=SET, topology=ALL, gossip=2.5, writes=beside_the_primary()),
             preset("gossip", _("Faster gossip"),
-                   _("the last two columns under Numbers: what faster gossip brings, and what it costs."),
+                   _("More frequent gossip speeds up convergence at the cost of more messages. Compare the last two "
+                     "columns on the Metrics tab."),
                    faster, replicas=6, rule=SET, gossip=3, writes=one_alone()),
-            preset("loss", _("Half is lost"),
-                   _("lost messages are not sent again, but each message carries all that its sender knows."),
+            preset("loss", _("50% message loss"),
+                   _("Each message carries the sender's full state, so a later message makes up for a lost one. "
+                     "Message loss only delays convergence."),
                    lossy, replicas=4, rule=COUNTER, topology=RANDOM, loss=50, writes=two_at_once()),
         ]  # fmt: skip
 
     @staticmethod
     def _words() -> Json:
         return {
-            "write": _("Write at the cursor"),
-            "write_at": _("Write at {at}"),
+            "write": _("Add a write on"),
+            "write_at": _("Add a write on replica {at}"),
             "remove": _("Remove"),
-            "moment": _("Write of {value} at {at}"),
-            "nothing": _("nothing"),
-            "cut": _("The cut"),
-            "no_cut": _("none: drag its end"),
-            "last_write": _("last write {s} s"),
-            "delivered": _("every update everywhere {s} s"),
-            "not_delivered": _("not every update arrives everywhere"),
-            "converged": _("the same everywhere since {s} s"),
-            "not_converged": _("not the same by {s} s"),
-            "states": _("different: {n}"),
-            "unequal": _("same updates, different: {s} s"),
+            "moment": _("Write of {value} on replica {at}"),
+            "nothing": _("empty"),
+            "cut": _("Partition"),
+            "no_cut": _("Drag the handle to add a partition"),
+            "last_write": _("Last write: {s} s"),
+            "delivered": _("All writes delivered: {s} s"),
+            "not_delivered": _("Some writes undelivered"),
+            "converged": _("Converged at {s} s"),
+            "not_converged": _("Not converged after {s} s"),
+            "states": _("Distinct states: {n}"),
+            "unequal": _("Same writes, different values: {s} s"),
         }  # fmt: skip
 
     # -------- what happens
@@ -251,7 +285,8 @@ class ConvergencePanel(Panel):
             "max": WRITES_MAX, "events": run.moments(),
             "rest_s": run.last_write_s(),
             "answers": answers(seen, others, quicker),
-            "columns": [_("this run"), _("{n} others, median", n=RUNS), _("gossip ×{n}, median", n=FASTER)],
+            "columns": [_("This run"), ngettext("Median of {n} run", "Median of {n} runs", RUNS),
+                        _("Median at {n}× gossip rate", n=FASTER)],
             "numbers": numbers(seen, others, quicker),
             "summary": summary(seen, others),
             "log": log(run),
@@ -348,8 +383,15 @@ def pair_text(pair: Pair) -> str:
     values = {"at": text_number(pair.at_s, 1), "a": a, "b": b, "updates": _values(pair.received),
               "one": _said(pair.shown[0]), "other": _said(pair.shown[1])}  # fmt: skip
     if pair.shown[0] != pair.shown[1]:
-        return _("{at} s: {a} and {b} have both received {updates} and show {one} and {other}.", **values)
-    return _("{at} s: {a} and {b} have both received {updates} in different orders, and both show {one}.", **values)
+        return _(
+            "At {at} s, {a} and {b} have received the same writes ({updates}), but {a} holds {one} and {b} "
+            "holds {other}.",
+            **values,
+        )
+    return _(
+        "At {at} s, {a} and {b} have received the same writes ({updates}) in different orders, and both hold {one}.",
+        **values,
+    )
 
 
 def _values(updates: Iterable[Update]) -> str:
@@ -357,7 +399,7 @@ def _values(updates: Iterable[Update]) -> str:
 
 
 def _said(shown: str) -> str:
-    return shown or _("nothing")
+    return shown or _("empty")
 
 
 # -------- predictions, numbers and words
@@ -383,7 +425,8 @@ def _faster(others: Mapping[str, Any], quicker: Mapping[str, Any]) -> dict[str, 
     before, after = others["median_s"], quicker["median_s"]
     share = None if not before or after is None else after / before
     kind = "same" if share is None or share > 0.75 else "half" if share > 0.45 else "third"
-    because = _("Median of {n} runs: {before} s and {after} s; messages: {sent} and {more}.", n=RUNS,
+    because = _("The median convergence time goes from {before} s to {after} s, and the number of messages goes "
+                "from {sent} to {more}.",
                 before=seconds(before), after=seconds(after), sent=text_number(others["sent"]),
                 more=text_number(quicker["sent"]))  # fmt: skip
     return outcome(kind, because)
@@ -397,24 +440,24 @@ def seconds(value: float | None) -> str:
 def converged_text(seen: Seen) -> str:
     run = seen.run
     if seen.converged_s is None:
-        shown = ", ".join(f"{name} {_said(run.looks[name][-1].shown)}" for name in run.setup.names)
-        return _("They never show the same; in the end: {shown}.", shown=shown)
-    return _("All show the same since {at} s, {took} s after the last write.",
+        shown = ", ".join(f"{name} = {_said(run.looks[name][-1].shown)}" for name in run.setup.names)
+        return _("The replicas didn't converge. Their final values are {shown}.", shown=shown)
+    return _("The replicas converged at {at} s, which is {took} s after the last write.",
              at=seconds(seen.converged_s), took=seconds(seen.took_s))  # fmt: skip
 
 
 @_accepts_run
 def delivered_text(seen: Seen) -> str:
     if seen.delivered_s is None:
-        return _("Not every update has reached every replica.")
-    return _("Every update has reached every replica by {at} s.", at=seconds(seen.delivered_s))
+        return _("Some writes didn't reach every replica.")
+    return _("Every write had reached every replica by {at} s.", at=seconds(seen.delivered_s))
 
 
 @_accepts_run
 def promise_text(seen: Seen) -> str:
     if seen.pair is not None:
         return pair_text(seen.pair)
-    return _("Here no two replicas received the same updates in different orders.")
+    return _("In this run, no two replicas received the same writes in different orders.")
 
 
 @_accepts_run
@@ -422,27 +465,39 @@ def numbers(seen: Seen, others: Mapping[str, Any], quicker: Mapping[str, Any]) -
     run, many_runs, most = seen.run, (others, quicker), max(count for _at_s, count in seen.curve)
     converged = _("no") if seen.converged_s is None else _("yes")
     return [
-        number(_("from the last write to agreement, s"), seconds(seen.took_s),
+        number(_("Convergence time after the last write (s)"), seconds(seen.took_s),
                *(seconds(one["median_s"]) for one in many_runs)),
-        number(_("they agree"), converged,
+        number(_("Replicas converged"), converged,
                *(_("{n} of {all}", n=one["converged"], all=RUNS) for one in many_runs)),
-        number(_("messages sent"), run.sent, *(one["sent"] for one in many_runs)),
-        number(_("messages lost"), run.lost, *(one["lost"] for one in many_runs)),
-        number(_("most different states at a time"), most, *(one["most"] for one in many_runs)),
-        number(_("same updates, different states, s"), seconds(seen.unequal_s),
+        number(_("Messages sent"), run.sent, *(one["sent"] for one in many_runs)),
+        number(_("Messages dropped"), run.lost, *(one["lost"] for one in many_runs)),
+        number(_("Max distinct states at one time"), most, *(one["most"] for one in many_runs)),
+        number(_("Time with the same writes but different states (s)"), seconds(seen.unequal_s),
                *(seconds(one["unequal_s"]) for one in many_runs)),
     ]  # fmt: skip
 
 
 @_accepts_run
 def summary(seen: Seen, others: Mapping[str, Any]) -> str:
-    agreed = _("With other seeds, {converged} of {n} runs end in agreement.", n=RUNS, converged=others["converged"])
-    strong = _("This rule is strongly eventual: the same updates give the same state, in any order.")
-    rule = strong if seen.run.setup.rule in STRONG else _("This rule is not strongly eventual.")
+    agreed = ngettext(
+        "With other seeds, the replicas converged in {converged} of {n} run.",
+        "With other seeds, the replicas converged in {converged} of {n} runs.",
+        RUNS,
+        converged=others["converged"],
+    )
+    strong = _(
+        "This merge rule guarantees strong eventual consistency: the same writes produce the same state in any order."
+    )
+    rule = (
+        strong if seen.run.setup.rule in STRONG else _("This merge rule doesn't guarantee strong eventual consistency.")
+    )
     return " ".join([delivered_text(seen), converged_text(seen), promise_text(seen), rule, agreed])
 
 
-SHOWS, WROTE = N_("{at} s: {name} hears of {source} and shows {shown}."), N_("{at} s: {value} is written at {name}.")
+SHOWS, WROTE = (
+    N_("{at} s: {name} receives gossip from {source} and now holds {shown}."),
+    N_("{at} s: a client writes {value} on replica {name}."),
+)
 
 
 def log(run: Run) -> list[str]:
@@ -458,12 +513,15 @@ def log(run: Run) -> list[str]:
 
 def notice(params: Mapping[str, Any], setup: Setup) -> str | None:
     if len(params["writes"]) > WRITES_MAX:
-        return _("At most {n} writes are played; the rest is left out.", n=WRITES_MAX)
+        return _("Some writes were ignored because the limit is {n}. Remove the extra ones.", n=WRITES_MAX)
     absent = sorted({item["at"] for item in params["writes"]} - set(setup.names))
     if absent:
-        return _("There is no replica {names} now: what is written there is left out.", names=", ".join(absent))
+        return _(
+            "Writes on {names} were ignored because the cluster is too small. Add replicas to include them.",
+            names=", ".join(absent),
+        )
     if params["cut_from"] > params["cut_to"]:
-        return _("The cut ends before it begins, so there is none.")
+        return _("The partition was ignored because it ends before it starts. Move its end to a later time.")
     return None
 
 

@@ -3,7 +3,7 @@
 
 import { arrowHead, band, clamp, cover, draggable, fitting, grip, hatch, line, mark, marks, paragraph, round, scale, setAttributes, widthOf } from "../kit/drawing.js";
 
-const LEFT = 132;
+const LEFT = 164;
 const CUT = { y: 4, height: 16 };
 const ROWS = { top: 44, room: 232, most: 76, height: 20 };
 const CURVE = { top: 284, height: 44 };

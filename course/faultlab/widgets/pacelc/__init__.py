@@ -16,7 +16,7 @@ from dataclasses import replace
 from functools import lru_cache
 from typing import Any
 
-from faultlab.i18n import N_, _
+from faultlab.i18n import N_, _, plural_forms
 from faultlab.models.pacelc import (
     ALL,
     ANSWER,
@@ -104,28 +104,30 @@ class PacelcPanel(Panel):
     def describe(self) -> Json:
         places = [(name, name) for name in REGIONS]
         return {
-            "title": _("What consistency costs when nothing is cut"),
+            "title": _("PACELC: latency vs. consistency"),
             "question": self._three_copies(),
             "controls": [
                 *group(
-                    _("Design"),
-                    choice("route", _("A leader handles"), OWN,
-                           [(OWN, _("no requests")), (WRITES, _("the writes")), (ALL, _("all requests"))], menu=True),
-                    choice("leader", _("The leader is in"), "us", places),
-                    slider("w", _("W: copies for a write"), 1, 1, len(REGIONS), 1),
-                    slider("r", _("R: copies for a read"), 1, 1, len(REGIONS), 1),
+                    _("Replication"),
+                    choice("route", _("Requests via primary"), OWN,
+                           [(OWN, _("None (no primary)")), (WRITES, _("Writes only")), (ALL, _("Reads and writes"))],
+                           menu=True),
+                    choice("leader", _("Primary region"), "us", places),
+                    slider("w", _("Write quorum (W)"), 1, 1, len(REGIONS), 1),
+                    slider("r", _("Read quorum (R)"), 1, 1, len(REGIONS), 1),
                 ),
                 *group(
-                    _("Clients and a cut"),
-                    choice("clients", _("Clients are in"), EVERYWHERE, [(EVERYWHERE, _("all regions")), *places]),
-                    choice("cut", _("Cut off"), NOBODY, [(NOBODY, _("no region")), *places]),
-                    choice("on_cut", _("With too few copies"), REFUSE, [(REFUSE, _("refuse")), (ANSWER, _("answer"))]),
+                    _("Clients and network"),
+                    choice("clients", _("Client location"), EVERYWHERE, [(EVERYWHERE, _("All regions")), *places]),
+                    choice("cut", _("Partitioned region"), NOBODY, [(NOBODY, _("No partition")), *places]),
+                    choice("on_cut", _("Without a quorum"), REFUSE, [(REFUSE, _("Reject")), (ANSWER, _("Respond"))]),
                 ),
-                slider("jitter", _("Mean jitter, one way"), JITTER, 0, 1, 0.1, more=True),
-                slider("batch", _("Others are updated every"), BATCH_MS, 0, BATCH_MAX_MS, 50, _("ms"), more=True),
+                slider("jitter", _("Network jitter"), JITTER, 0, 1, 0.1, more=True),
+                slider("batch", _("Replication interval"), BATCH_MS, 0, BATCH_MAX_MS, 50, _("ms"), more=True),
             ],
-            "views": {"run": _("Designs"), "boxes": _("Four boxes")},
-            "reading": _("Each design becomes a point of the chart. Below, each dot is a twentieth of the requests."),
+            "views": {"run": _("Trade-off"), "boxes": _("PACELC classes")},
+            "reading": _("Each configuration you try adds a point to the chart. In the latency rows below, each dot "
+                         "represents 5% of requests."),
             "presets": self._presets(),
             "words": self._words(),
         }  # fmt: skip
@@ -133,93 +135,109 @@ class PacelcPanel(Panel):
     @staticmethod
     def _three_copies() -> Json:
         options = [
-            ("same", _("Not at all")),
-            ("less", _("Up to 100 ms")),
-            ("more", _("100 to 200 ms")),
-            ("most", _("More than 200 ms")),
+            ("same", _("No increase")),
+            ("less", _("By up to 100 ms")),
+            ("more", _("By 100–200 ms")),
+            ("most", _("By more than 200 ms")),
         ]
-        text = _("No leader. W = 3 instead of 1: how much longer does a write from eu take, at the median?")
+        text = _(
+            "Each region coordinates its own requests. If you raise W from 1 to 3, how much does median write "
+            "latency increase in Europe (eu)?"
+        )
         return question(text, options, name="w3")
 
     @staticmethod
-    def _how_stale(name: str = "stale", text: str | None = None) -> Json:
+    def _how_stale(text: str, name: str = "stale") -> Json:
         options = [
-            ("none", _("None")),
-            ("quarter", _("Up to a quarter")),
-            ("half", _("Up to a half")),
-            ("most", _("More than a half")),
+            ("none", "0%"),
+            ("quarter", _("Up to 25%")),
+            ("half", _("25% to 50%")),
+            ("most", _("Over 50%")),
         ]
-        return question(text or _("Nothing is cut. How many reads are stale?"), options, name=name)
+        return question(text, options, name=name)
 
     def _presets(self) -> list[Json]:
-        leader = question(_("Everything goes through a leader. Where should it be, so that reads and writes are "
-                            "fastest on average?"),
-                          [(name, _("in {name}", name=name)) for name in REGIONS], name="leader")  # fmt: skip
-        timeline = question(_("asia is cut off, the leader is in us. What do clients in asia still get?"),
-                            [("both", _("Reads and writes")), ("reads", _("Reads only")), ("nothing", _("Nothing"))],
+        regions = [_("Europe (eu)"), _("United States (us)"), _("Asia (asia)"), _("Oceania (oce)")]
+        leader = question(_("Clients in four regions send every request to one primary, with W = 3. Which primary "
+                            "region gives the lowest mean latency?"),
+                          list(zip(REGIONS, regions, strict=True)), name="leader")  # fmt: skip
+        timeline = question(_("Writes go to a primary in the US, and reads use the local replica. A partition "
+                              "isolates Asia. Which requests still succeed there?"),
+                            [("both", _("Reads and writes")), ("reads", _("Reads only")),
+                             ("nothing", _("No requests"))],
                             name="island")  # fmt: skip
-        writes = question(_("asia is cut off. Where are writes answered?"),
-                          [("all", _("Everywhere")), ("some", _("In the three others")),
-                           ("none", _("Nowhere"))], name="writes")  # fmt: skip
-        two = self._how_stale("cut_stale", _("The leader's region is cut off, and both sides go on. How many reads are "
-                                             "stale?"))  # fmt: skip
+        writes = question(_("All four replicas must store each write (W = 4). A partition isolates Asia. Where do "
+                            "writes still succeed?"),
+                          [("all", _("In every region")), ("some", _("Everywhere but Asia")),
+                           ("none", _("In no region"))], name="writes")  # fmt: skip
+        two = self._how_stale(_("A partition isolates the primary's region. The other side elects its own primary, and "
+                                "both keep serving. What percentage of reads are stale?"), "cut_stale")  # fmt: skip
+        quorums = N_("Clients in four regions read and write one key, with W = {w} and R = {r}. What percentage of "
+                     "reads are stale?")  # fmt: skip
+        home = _("All clients are in Europe (eu), with W = 1 and R = 1. What percentage of reads are stale?")
         return [
-            preset("at_once", _("Ask nobody (PA/EL)"),
+            preset("at_once", _("Local replica (PA/EL)"),
                    _(
-                    "the nearest copy is half a millisecond away: all is fast, but reads miss what others "
-                    "have written.")),
-            preset("one_more", _("One more copy"),
-                   _("the point goes to the right and down. What you have tried stays, pale: try W and R from 1 to 4."),
-                   self._how_stale(), w=2),
-            preset("overlap", _("Overlap: W + R > N"),
+                    "With W = 1 and R = 1, requests never leave the region. They take about 1 ms, but reads miss "
+                    "recent writes from other regions.")),
+            preset("one_more", "W = 2, R = 1",
+                   _("Waiting for a second replica adds latency and reduces stale reads, but doesn't eliminate "
+                     "them. Try other values of W and R."),
+                   self._how_stale(_(quorums, w=2, r=1)), w=2),
+            preset("overlap", "W = 3, R = 2",
                    _(
-                    "3 + 2 > 4: every read asks a copy that has the write, and no leader is needed. But both "
-                    "wait for an ocean."),
-                   self._how_stale(), w=3, r=2),
-            preset("leader", _("All through a leader (PC/EC)"),
-                   _("no region is near all the others: move the leader and see who gains."), leader,
+                    "Because W + R > N, every read reaches a replica with the latest write. The cost is that both "
+                    "reads and writes wait for another region."),
+                   self._how_stale(_(quorums, w=3, r=2)), w=3, r=2),
+            preset("leader", _("Single primary (PC/EC)"),
+                   _("No region is close to all the others, so some clients always see high latency. Move the "
+                     "primary to see which regions benefit."), leader,
                    route=ALL, leader="eu", w=3),
-            preset("timeline", _("Leader for writes (PC/EL)"),
-                   _("writes keep one order, reads come from the copy nearby. Look at the two rows of the region that "
-                     "is cut off."), timeline, route=WRITES, cut="asia"),
-            preset("two_leaders", _("Leader that does not wait (PA/EC)"),
+            preset("timeline", _("Read replicas (PC/EL)"),
+                   _("Clients in Asia can't reach the primary, so their writes fail. The local replica still serves "
+                     "reads, but its data is stale."), timeline, route=WRITES, cut="asia"),
+            preset("two_leaders", _("Two primaries (PA/EC)"),
                    _(
-                    "W = 1: the leader waits for nobody. The arrow leads from the point without a cut to the "
-                    "point with one."), two, route=ALL, on_cut=ANSWER, cut="us"),
-            preset("farthest", _("All copies confirm"),
-                   _("the farthest copy sets the pace. Then see how many writes succeed during the cut."), writes,
+                    "Both sides stay available, but neither sees the other's writes. The arrow shows how the "
+                    "partition moves this configuration on the chart."), two, route=ALL, on_cut=ANSWER, cut="us"),
+            preset("farthest", "W = 4, R = 1",
+                   _("With W = 4, every write waits for the farthest replica, and one unreachable region blocks "
+                     "writes everywhere."), writes,
                    w=4, cut="asia"),
-            preset("home", _("All clients at home"),
-                   _("only the place of the clients differs from the first scenario."),
-                   self._how_stale(), clients="eu"),
+            preset("home", _("Clients in one region"),
+                   _("All clients use the same replica, so every read sees the latest write without waiting for "
+                     "another region."),
+                   self._how_stale(home), clients="eu"),
         ]  # fmt: skip
 
     @staticmethod
     def _words() -> Json:
         return {
-            "times": _("How long a request takes, ms"),
+            "times": _("Latency by region (ms)"),
             "read": _("reads"),
             "write": _("writes"),
             "ms": _("ms"),
             "median": _("median"),
-            "tail": _("99%"),
-            "refused": _("refusal"),
-            "partly": _("{share}% refused"),
-            "mean": _("a read and a write, on average, ms"),
-            "stale": _("stale reads, %"),
-            "cut": _("{region} cut off"),
-            "forget": _("Forget points: {n}"),
-            "frontier": _("the best so far"),
-            "point": _("{name}: {ms} ms, {stale}% stale. Take it again"),
-            "map": _("Distances, one way, ms"),
-            "latency": _("else latency (EL)"),
-            "consistency": _("else consistency (EC)"),
-            "available": _("cut: answer (PA)"),
-            "consistent": _("cut: refuse (PC)"),
-            "yours": _("this design"),
-            "leads": _("leader"),
-            "source": _("Abadi placed these systems in 2012, by their defaults of that time."),
-            "none": _("all refused: {what}"),
+            "tail": _("p99"),
+            "refused": _("rejected"),
+            "partly": _("{share}% rejected"),
+            "mean": _("Mean read/write latency (ms)"),
+            "stale": _("Stale reads (%)"),
+            "cut": _("{region} partitioned"),
+            "forget": plural_forms("Clear {n} point", "Clear {n} points"),
+            "frontier": _("Best trade-offs so far"),
+            "point": _("Restore {name} (latency {ms} ms, stale reads {stale}%)"),
+            "map": _("One-way latency (ms)"),
+            "latency": _("Otherwise: latency (EL)"),
+            "consistency": _("Otherwise: consistency (EC)"),
+            "available": _("In a partition: availability (PA)"),
+            "consistent": _("In a partition: consistency (PC)"),
+            "yours": _("Current"),
+            "leads": _("primary"),
+            "source": _(
+                "Daniel Abadi classified these databases in 2012, based on their default settings at the time."
+            ),
+            "none": _("100% rejected ({what})"),
         }
 
     # -------- what happens
@@ -238,7 +256,7 @@ class PacelcPanel(Panel):
             "systems": {box: list(names) for box, names in SYSTEMS.items()},
             "links": [[*pair, ms] for pair, ms in ONE_WAY_MS.items()],
             "answers": answers(design, plain, under),
-            "columns": [_("without a cut"), _("{region} cut off", region=cut)] if cut else [],
+            "columns": [_("No partition"), _("{region} partitioned", region=cut)] if cut else [],
             "numbers": numbers(told, cut_told),
             "summary": summary(design, told, cut_told, cut),
             "log": log(told, cut_told, cut),
@@ -246,7 +264,7 @@ class PacelcPanel(Panel):
         }  # fmt: skip
 
 
-NAMES = {OWN: N_("W {w}, R {r}"), WRITES: N_("{leader}: W {w}, R {r}"), ALL: N_("{leader}: W {w}")}
+NAMES = {OWN: N_("W={w}, R={r}"), WRITES: N_("W={w}, R={r} via {leader}"), ALL: N_("W={w} via {leader}")}
 
 
 def name_of(design: Design) -> str:
@@ -274,7 +292,10 @@ def answers(design: Design, plain: Conditions, under: Conditions) -> Json:
         "w3": _three_copies(design, plain),
         "stale": _stale(told),
         "cut_stale": _stale(cut_told),
-        "leader": outcome(best, _("On average, ms: {said}.", said=said)),
+        "leader": outcome(
+            best,
+            _("A primary in {best} is fastest. Mean latency by primary region (ms): {said}.", best=best, said=said),
+        ),
         "island": _island(cut_told, under),
         "writes": _writes(cut_told),
     }
@@ -285,7 +306,8 @@ def _three_copies(design: Design, plain: Conditions) -> dict[str, str]:
     one, three = (figures(replace(design, route=OWN, w=w), eu)[WRITE]["p50"] for w in (1, 3))
     more = three - one
     kind = "same" if more < 1 else "less" if more <= 100 else "more" if more <= 200 else "most"
-    because = _("W = 1: {one} ms. W = 3: {three} ms, the way to the third nearest copy and back.",
+    because = _("The median rises from {one} ms to {three} ms because each write now waits for a round trip to the "
+                "third-nearest replica.",
                 one=text_number(one), three=text_number(three))  # fmt: skip
     return outcome(kind, because)
 
@@ -294,8 +316,8 @@ def _stale(told: Mapping[str, Any]) -> dict[str, str]:
     share = told["stale"]
     kind = "none" if not share else "quarter" if share <= 0.25 else "half" if share <= 0.5 else "most"
     answered = told[READ]["asked"] - told[READ]["refused"]
-    because = _("{stale} of {reads} reads: {share}.", stale=round(share * answered), reads=answered,
-                share=percent(share))  # fmt: skip
+    because = _("In this run, {share} of reads were stale ({stale} of {reads}).", stale=round(share * answered),
+                reads=answered, share=percent(share))  # fmt: skip
     return outcome(kind, because)
 
 
@@ -307,11 +329,12 @@ def _island(told: Mapping[str, Any], under: Conditions) -> dict[str, str]:
     """What clients get in the region that is cut off."""
     rows = [_row(told, kind, under.cut) for kind in (READ, WRITE)]
     if None in rows:
-        return outcome("nothing", _("There are no clients in the region that is cut off."))
+        return outcome("nothing", _("There are no clients in the partitioned region."))
     read, write = (row["asked"] - row["refused"] for row in rows)
     kind = "both" if read and write else "reads" if read else "nothing"
-    because = _("Answered in {region}: {read} of {reads} reads, {write} of {writes} writes.", region=under.cut,
-                read=read, reads=rows[0]["asked"], write=write, writes=rows[1]["asked"])  # fmt: skip
+    because = _("In the partitioned region ({region}), {reads} of reads and {writes} of writes succeeded.",
+                region=under.cut,
+                reads=percent(read / rows[0]["asked"]), writes=percent(write / rows[1]["asked"]))  # fmt: skip
     return outcome(kind, because)
 
 
@@ -319,7 +342,11 @@ def _writes(told: Mapping[str, Any]) -> dict[str, str]:
     rows = [row for row in told["rows"] if row["kind"] == WRITE]
     where = [row["region"] for row in rows if row["refused"] < row["asked"]]
     kind = "all" if len(where) == len(rows) else "some" if where else "none"
-    because = _("Writes are answered in: {where}.", where=", ".join(where)) if where else _("No region answers writes.")
+    because = (
+        _("Writes succeed in these regions: {where}.", where=", ".join(where))
+        if where
+        else _("Every write is rejected because no region can reach a write quorum.")
+    )
     return outcome(kind, because)
 
 
@@ -341,45 +368,46 @@ def in_s(value: float | None) -> str | None:
 def numbers(told: Mapping[str, Any], cut_told: Mapping[str, Any] | None) -> list[Json]:
     shown = [told, cut_told] if cut_told else [told]
     return [
-        number(_("read, median, ms"), *(in_ms(one[READ]["p50"]) for one in shown)),
-        number(_("read, 99th percentile, ms"), *(in_ms(one[READ]["p99"]) for one in shown)),
-        number(_("write, median, ms"), *(in_ms(one[WRITE]["p50"]) for one in shown)),
-        number(_("write, 99th percentile, ms"), *(in_ms(one[WRITE]["p99"]) for one in shown)),
-        number(_("a read and a write, mean, ms"), *(in_ms(one["mean_ms"]) for one in shown)),
-        number(_("stale reads, share"), *(percent(one["stale"]) for one in shown)),
-        number(_("out of date for, median, s"), *(in_s(one["age_50_ms"]) for one in shown)),
-        number(_("out of date for, longest, s"), *(in_s(one["age_max_ms"]) for one in shown)),
-        number(_("refused requests, share"), *(percent(one["refused"]) for one in shown)),
+        number(_("Median read latency (ms)"), *(in_ms(one[READ]["p50"]) for one in shown)),
+        number(_("p99 read latency (ms)"), *(in_ms(one[READ]["p99"]) for one in shown)),
+        number(_("Median write latency (ms)"), *(in_ms(one[WRITE]["p50"]) for one in shown)),
+        number(_("p99 write latency (ms)"), *(in_ms(one[WRITE]["p99"]) for one in shown)),
+        number(_("Mean read/write latency (ms)"), *(in_ms(one["mean_ms"]) for one in shown)),
+        number(_("Stale read rate"), *(percent(one["stale"]) for one in shown)),
+        number(_("Median staleness (s)"), *(in_s(one["age_50_ms"]) for one in shown)),
+        number(_("Max staleness (s)"), *(in_s(one["age_max_ms"]) for one in shown)),
+        number(_("Rejection rate"), *(percent(one["refused"]) for one in shown)),
     ]
 
 
 BOXES = {
-    "PA/EL": N_("PA/EL: during a cut it answers; otherwise latency comes first."),
-    "PA/EC": N_("PA/EC: during a cut it answers; otherwise consistency comes first."),
-    "PC/EL": N_("PC/EL: during a cut it refuses; otherwise latency comes first."),
-    "PC/EC": N_("PC/EC: during a cut it refuses; otherwise consistency comes first."),
+    "PA/EL": N_("This configuration is PA/EL: it favors availability during a partition and low latency otherwise."),
+    "PA/EC": N_("This configuration is PA/EC: it favors availability during a partition and consistency otherwise."),
+    "PC/EL": N_("This configuration is PC/EL: it favors consistency during a partition and low latency otherwise."),
+    "PC/EC": N_("This configuration is PC/EC: it favors consistency with or without a partition."),
 }
 
 
 def summary(design: Design, told: Mapping[str, Any], cut_told: Mapping[str, Any] | None, cut: str | None) -> str:
     parts = [f"{name_of(design)}.", _(BOXES[letters(design)])]
-    parts.append(_("Without a cut: a read and a write take {ms} ms on average; stale reads: {stale}.",
+    parts.append(_("On a healthy network, mean latency is {ms} ms, and {stale} of reads are stale.",
                    ms=in_ms(told["mean_ms"]), stale=percent(told["stale"])))  # fmt: skip
     if cut_told:
-        parts.append(_("{region} cut off: refused requests: {refused}; stale reads: {stale}.", region=cut,
+        parts.append(_("With {region} partitioned, {refused} of requests are rejected, and {stale} of reads are "
+                       "stale.", region=cut,
                        refused=percent(cut_told["refused"]), stale=percent(cut_told["stale"])))  # fmt: skip
     return " ".join(parts)
 
 
 SENTENCES = {
-    READ: N_("{where}, {region}, reads: median {p50} ms, 99th percentile {p99} ms, stale {stale}, refused {refused}."),
-    WRITE: N_("{where}, {region}, writes: median {p50} ms, 99th percentile {p99} ms, refused {refused}."),
+    READ: N_("Reads in {region} ({where}): median {p50} ms, p99 {p99} ms, {stale} stale, {refused} rejected."),
+    WRITE: N_("Writes in {region} ({where}): median {p50} ms, p99 {p99} ms, {refused} rejected."),
 }
 
 
 def log(told: Mapping[str, Any], cut_told: Mapping[str, Any] | None, cut: str | None) -> list[str]:
     """A sentence for each row of the picture, without the cut and with it."""
-    runs = [(_("without a cut"), told)] + ([(_("{region} cut off", region=cut), cut_told)] if cut_told else [])
+    runs = [(_("no partition"), told)] + ([(_("{region} partitioned", region=cut), cut_told)] if cut_told else [])
     return [_sentence(where, row) for where, one in runs for row in one["rows"]]
 
 
@@ -392,7 +420,7 @@ def _sentence(where: str, row: Mapping[str, Any]) -> str:
 
 def notice(design: Design) -> str | None:
     if design.route == ALL and design.r > 1:
-        return _("A leader answers reads alone: R plays no part.")
+        return _("R has no effect here because the primary serves all reads by itself.")
     return None
 
 
