@@ -149,10 +149,10 @@ def how_deep() -> Json:
 
 def presets() -> list[Json]:
     had = question(
-        _("The account holds {opening}, and the stand-in limit is zero. One ATM stays online. Which customers at "
-          "the offline ATMs are declined despite having the funds?", opening=grouped(6_000)),
-        [("none", _("None of the customers")), ("early", _("Only the early ones")), ("late", _("Only the late ones")),
-         ("all", _("All of the customers"))],
+        _("The account holds {opening}, and the stand-in limit is zero. One ATM stays online. Who is declined at "
+          "the offline ATMs even though the funds are there?", opening=grouped(6_000)),
+        [("none", _("No one")), ("early", _("Early customers")), ("late", _("Late customers")),
+         ("all", _("Every customer"))],
         name="had",
     )  # fmt: skip
     longer = question(
