@@ -58,7 +58,7 @@ def test_a_cut_shows_where_the_same_design_goes(notebook_page):
     assert panel.locator("path.fl-pacelc-leads[d^='M']").count() == 0
     select(panel, "cut", "us")
     assert panel.locator("path.fl-pacelc-leads[d^='M']").count() == 1
-    assert "us partitioned" in summary(panel) and panel.locator(".fl-pacelc-off").count() == 3
+    assert "us region is partitioned" in summary(panel) and panel.locator(".fl-pacelc-off").count() == 3
     check(panel, "on_cut", "refuse")
     assert panel.locator("text.fl-wrong").count() == 2, "us gets nothing"
     assert not notebook_page.complaints

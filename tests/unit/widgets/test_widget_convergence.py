@@ -96,6 +96,7 @@ def test_the_arrows_are_messages_that_brought_something_new():
 def test_no_arrow_crosses_a_cut():
     view = view_of("cut")
     cut = view["cut"]
+    assert view["answers"]["heal"]["because"] == "The replicas converged 0.7 s after the partition healed."
     assert (cut["one"], cut["other"]) == ("A, B", "C, D")
     across = [one for one in view["tells"] if (one["from"] in "AB") != (one["to"] in "AB")]
     assert across and not [one for one in across if cut["from_s"] <= one["sent_s"] < cut["to_s"]]

@@ -110,7 +110,7 @@ def test_the_leader_is_shown_only_if_there_is_one_and_a_useless_r_is_said():
 def test_the_log_says_each_row_with_and_without_the_cut():
     view = pacelc_panel(cut="us").view
     assert len(view["log"]) == 2 * len(view["rows"]) and "Writes in oce (us partitioned)" in " ".join(view["log"])
-    assert "PA/EL" in view["summary"] and "us partitioned" in view["summary"]
+    assert "PA/EL" in view["summary"] and "us region is partitioned" in view["summary"]
 
 
 def test_a_value_that_makes_no_sense_is_refused():

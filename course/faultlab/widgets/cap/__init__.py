@@ -455,8 +455,8 @@ class CapPanel(PlayerPanel):
             "presets": presets,
             "views": {"run": _("Simulation")},
             "reading": _(
-                "Each row shows a node's value and the requests it receives. x=2 is a write, and x→2 is a "
-                "read that returned 2."
+                "Each row shows a node's value and its requests. A bar labeled x=2 is a write, and x→2 is a read "
+                "that returned 2."
             ),
             "words": words(),
             "parts": {"coasts": self._coasts()},
@@ -468,7 +468,7 @@ class CapPanel(PlayerPanel):
             [],
             ["run", "words"],
             title=_("A network partition between two coasts"),
-            reading=_("Each row is a node with a replica of x. x=2 is a write, and x→2 is a read that returned 2."),
+            reading=_("Each row shows one replica. A bar labeled x=2 is a write, and x→2 is a read that returned 2."),
             words=coast_words(),
             chance=False,
             plain=True,
@@ -783,7 +783,7 @@ def coast_words() -> dict[str, Json]:
     return words() | {
         "sides": [_("West Coast")] * 3 + [_("East Coast")] * 2,
         "no_link": _("link down"),
-        "ask": _("Send a request at {t} s to node"),
+        "ask": _("Target node"),
         "none_lost": _("No acknowledged writes lost so far"),
     }
 

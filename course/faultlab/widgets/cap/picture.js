@@ -132,7 +132,7 @@ function calls(_view, ctx) {
   }
   const disabled = params.ops.length >= words.ops_max;
   // Where nothing else can be done to a node, it is chosen here.
-  const choice = { key: "node", label: fill(words.ask ?? "", { t }), options: player.trace.nodes.map((name, i) => [String(i), name]), value: String(player.trace.nodes.indexOf(node)), choose: player.selectNode.bind(player) };
+  const choice = { key: "node", label: words.ask, options: player.trace.nodes.map((name, i) => [String(i), name]), value: String(player.trace.nodes.indexOf(node)), choose: player.selectNode.bind(player) };
   return [...(ctx.spec.plain ? [choice] : []), { key: "calls", buttons: [
     { key: "write", text: fill(words.write, { value }), label: fill(words.write_at, { t, node, value }), disabled, act: () => add({ do: "write", value }) },
     { key: "read", text: words.read, label: fill(words.read_at, { t, node }), disabled, act: () => add({ do: "read" }) },

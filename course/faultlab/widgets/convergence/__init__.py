@@ -246,7 +246,7 @@ class ConvergencePanel(Panel):
     @staticmethod
     def _words() -> Json:
         return {
-            "write": _("Add a write on"),
+            "write": _("Add a write"),
             "write_at": _("Add a write on replica {at}"),
             "remove": _("Remove"),
             "moment": _("Write of {value} on replica {at}"),
@@ -411,11 +411,13 @@ def answers(seen: Seen, others: Mapping[str, Any], quicker: Mapping[str, Any]) -
     when = "never" if took is None else "soon" if took <= 1 else "later" if took <= 4 else "late"
     end = seen.run.setup.cut_s[1]
     heal = "never" if at_s is None else "before" if at_s < end else "soon" if at_s <= end + 2 else "late"
-    converged = converged_text(seen)
+    converged = healed = converged_text(seen)
+    if at_s is not None and cut_of(seen.run.setup) and at_s >= end:
+        healed = _("The replicas converged {t} s after the partition healed.", t=seconds(at_s - end))
     return {
         "when": outcome(when, converged),
         "agree": outcome("no" if at_s is None else "yes", f"{delivered_text(seen)} {converged}"),
-        "heal": outcome(heal, converged),
+        "heal": outcome(heal, healed),
         "promise": outcome("yes" if seen.unequal else "no", promise_text(seen)),
         "faster": _faster(others, quicker),
     }

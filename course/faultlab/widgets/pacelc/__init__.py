@@ -294,7 +294,7 @@ def answers(design: Design, plain: Conditions, under: Conditions) -> Json:
         "cut_stale": _stale(cut_told),
         "leader": outcome(
             best,
-            _("A primary in {best} is fastest. Mean latency by primary region (ms): {said}.", best=best, said=said),
+            _("The best region for the primary is {best}. Mean latency by region (ms): {said}.", best=best, said=said),
         ),
         "island": _island(cut_told, under),
         "writes": _writes(cut_told),
@@ -393,8 +393,8 @@ def summary(design: Design, told: Mapping[str, Any], cut_told: Mapping[str, Any]
     parts.append(_("On a healthy network, mean latency is {ms} ms, and {stale} of reads are stale.",
                    ms=in_ms(told["mean_ms"]), stale=percent(told["stale"])))  # fmt: skip
     if cut_told:
-        parts.append(_("With {region} partitioned, {refused} of requests are rejected, and {stale} of reads are "
-                       "stale.", region=cut,
+        parts.append(_("When the {region} region is partitioned, {refused} of requests are rejected and {stale} of "
+                       "reads are stale.", region=cut,
                        refused=percent(cut_told["refused"]), stale=percent(cut_told["stale"])))  # fmt: skip
     return " ".join(parts)
 

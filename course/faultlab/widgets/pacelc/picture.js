@@ -7,7 +7,7 @@ const MAP = { width: 206, top: 46, height: 108, node: 16 };
 const KEYS = { y: 196, width: 244 };
 const TRADE = { left: 296, right: 20, top: 28, bottom: 200, least: 0.8, most: 1000 };
 const STRIP = { top: 276, height: 160, rowMax: 32, left: 108, right: 106, least: 0.5, most: 3000 };
-const BOXES = { left: 120, top: 30, row: 120 };
+const BOXES = { left: 136, top: 30, row: 120 };
 // Where a region stands, as shares of the map's sides, and where a distance is written, as a share of its line.
 const PLACES = { us: [0.08, 0.42], eu: [0.5, 0], asia: [0.98, 0.36], oce: [0.68, 1] };
 const LABEL_AT = { "eu-oce": 0.64, "us-asia": 0.36 };
