@@ -56,7 +56,7 @@ def test_time_plays_steps_and_scrubs_without_asking_python(notebook_page):
 
 def test_the_outage_is_dragged_with_the_mouse_and_moved_with_the_keys(notebook_page):
     panel = opened(notebook_page, "breaker_panel", "reveal=True")
-    start, end = (panel.get_by_role("slider", name=name) for name in ("Outage begins at", "Outage ends at"))
+    start, end = (panel.get_by_role("slider", name=name) for name in ("Outage start", "Outage end"))
     drag(panel, start, 150)
     moved = int(start.get_attribute("aria-valuenow"))
     assert moved > 20

@@ -19,8 +19,8 @@ def panel(notebook_page):
 
 
 def test_the_hang_is_dragged_and_moved_by_keys(panel):
-    start = panel.get_by_role("slider", name="Start of the hang")
-    end = panel.get_by_role("slider", name="End of the hang")
+    start = panel.get_by_role("slider", name="Hang start")
+    end = panel.get_by_role("slider", name="Hang end")
     act_and_wait(panel, lambda: start.press("ArrowRight"))
     assert start.get_attribute("aria-valuenow") == "11"
     drag(panel, end, -100)
@@ -29,7 +29,7 @@ def test_the_hang_is_dragged_and_moved_by_keys(panel):
 
 def test_the_load_of_the_formula_is_dragged_by_keys(panel):
     show_view(panel, "erlang")
-    load = panel.get_by_role("slider", name="Load for Erlang's formula")
+    load = panel.get_by_role("slider", name="Offered load")
     act_and_wait(panel, lambda: load.press("ArrowLeft"))
     assert load.get_attribute("aria-valuenow") == "95"
 
@@ -38,7 +38,7 @@ def test_the_names_of_the_rows_tell_what_is_so_at_the_cursor(panel):
     before = panel.get_attribute("data-seq")
     panel.locator('[data-action="time"]').fill("28")
     words = panel.locator("svg.fl-picture").first.text_content()
-    assert all(text in words for text in ("Reports 20/20", "Shared 80/80", "Reports 80", "waiting 50"))
+    assert all(text in words for text in ("Reports 20/20", "Shared 80/80", "Reports 80", "Queue 50"))
     panel.locator('[data-action="time"]').fill("5")
     assert "Shared 80/80" not in panel.locator("svg.fl-picture").first.text_content()
     assert panel.get_attribute("data-seq") == before, "the browser does this alone"

@@ -16,19 +16,19 @@ def test_the_names_of_the_rows_follow_the_time_cursor(notebook_page):
     panel.locator('[data-action="time"]').fill("10")
     calm = now.all_text_contents()
     panel.locator('[data-action="time"]').fill("40")
-    assert now.all_text_contents() != calm and "answered in time 0" in now.all_text_contents()
-    assert panel.locator("svg.fl-picture text", has_text="queue 60").count() == 1
+    assert now.all_text_contents() != calm and "Successes 0" in now.all_text_contents()
+    assert panel.locator("svg.fl-picture text", has_text="Queue 60").count() == 1
     assert panel.get_attribute("data-seq") == before and not notebook_page.complaints
 
 
 def test_the_trouble_is_dragged_with_the_mouse_and_moved_with_the_keys(notebook_page):
     panel = opened(notebook_page, "stack_panel", "reveal=True")
-    start = panel.get_by_role("slider", name="Trouble begins at")
+    start = panel.get_by_role("slider", name="Fault start")
     drag(panel, start, 100)
     moved = params_of(panel)["start_s"]
     assert moved > 18
     assert start.get_attribute("aria-valuenow") == str(moved)
-    end = panel.get_by_role("slider", name="Trouble ends at")
+    end = panel.get_by_role("slider", name="Fault end")
     act_and_wait(panel, lambda: end.press("ArrowRight"))
     assert params_of(panel)["length_s"] == 11
     assert not notebook_page.complaints

@@ -7,8 +7,8 @@ from tests.panels import act_and_wait, drag, opened, picture_of, show_view
 
 def test_a_timeout_is_dragged_on_its_span_and_moved_with_the_keys(notebook_page):
     panel = opened(notebook_page, "timeouts_panel", "reveal=True")
-    assert "always too late" in picture_of(panel)
-    socket = panel.get_by_role("slider", name="Timeout: socket")
+    assert "exceeds the caller's timeout" in picture_of(panel)
+    socket = panel.get_by_role("slider", name="Timeout: DB driver")
     drag(panel, socket, 150)
     moved = int(socket.get_attribute("aria-valuenow"))
     assert moved > 15
@@ -24,7 +24,7 @@ def test_a_timeout_is_dragged_on_its_span_and_moved_with_the_keys(notebook_page)
 def test_the_timeout_of_one_answer_is_dragged_without_a_kernel(notebook_page):
     panel = opened(notebook_page, "timeouts_panel", "reveal=True")
     notebook_page.execute("compute = panel.compute\npanel.compute = None")  # a question to Python would show an error
-    timeout = panel.get_by_role("slider", name="Answer timeout")
+    timeout = panel.get_by_role("slider", name="Call timeout")
     assert "1.2%" in picture_of(panel)
     drag(panel, timeout, -100)
     moved = timeout.get_attribute("aria-valuetext")
@@ -35,7 +35,7 @@ def test_the_timeout_of_one_answer_is_dragged_without_a_kernel(notebook_page):
     assert timeout.get_attribute("aria-valuetext") != moved
     notebook_page.execute("panel.compute = compute")
     timeout.press("Home")
-    panel.locator(".fl-summary").filter(has_text="A timeout of 0.02 s").wait_for(state="attached")  # the words catch up
+    panel.locator(".fl-summary").filter(has_text="A 0.02 s timeout").wait_for(state="attached")  # the words catch up
     assert not notebook_page.complaints
 
 
@@ -45,5 +45,5 @@ def test_a_learners_chain_is_shown_and_operated(notebook_page):
     assert "orders" in picture_of(panel)
     prices = panel.get_by_role("slider", name="Timeout: prices")
     act_and_wait(panel, lambda: prices.press("End"))
-    assert "always too late" in picture_of(panel)
+    assert "exceeds the caller's timeout" in picture_of(panel)
     assert not notebook_page.complaints

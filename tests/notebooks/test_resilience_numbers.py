@@ -42,7 +42,7 @@ def test_the_answers_404_open_only_the_naive_breaker():
 
 
 def test_a_letter_that_stands_for_no_call_is_refused():
-    with pytest.raises(ValueError, match="'x' is no call"):
+    with pytest.raises(ValueError, match="unknown call 'x'"):
         print_states("F.x", NaiveBreaker)
 
 

@@ -112,7 +112,9 @@ class _Client:
         self._attempt += 1
         wait_s = self._delay(self._attempt, self._waited_s, self._rng)
         if not (0 <= wait_s < math.inf):
-            raise ValueError(f"the strategy chose to wait {wait_s!r} s after attempt {self._attempt}")
+            raise ValueError(
+                f"the delay after attempt {self._attempt} is {wait_s!r}; return a finite number of seconds, 0 or more"
+            )
         self._waited_s = wait_s
         self._loop.at(answered_s + wait_s + self._network(), self._read)
 

@@ -154,13 +154,15 @@ class BreakerConfig:
         require(self.window_s > 0, "window_s must be positive")
         require(self.calls_min >= 1, "calls_min must be at least 1")
         require(self.recovery_time_s >= 0, "recovery_time_s must not be negative")
-        require(self.probes_max >= 1, "probes_max must be at least 1: without a probe the breaker never closes")
-        require(self.failure_rate is None or 0 < self.failure_rate <= 1, "failure_rate is a share: above 0, at most 1")
+        require(self.probes_max >= 1, "probes_max must be at least 1, or the breaker can never close")
+        require(
+            self.failure_rate is None or 0 < self.failure_rate <= 1, "failure_rate must be greater than 0 and at most 1"
+        )
         if self.window_calls is not None:
             results_needed = self.failure_threshold if self.failure_rate is None else self.calls_min
             require(
                 self.window_calls >= results_needed,
-                f"a window of {self.window_calls} calls never holds the {results_needed} that it takes to open",
+                f"window_calls must be at least {results_needed}, or the breaker can never open",
             )
 
 
@@ -339,7 +341,7 @@ class CircuitBreaker:
     def _settle(self, permit: Permit, ok: bool | None) -> None:
         with self._lock:
             if permit._settled:
-                raise RuntimeError("this permit was already settled")
+                raise RuntimeError("this permit's result was already recorded")
             permit._settled = True
             if permit.period == self._machine.period:  # rule 6: anything else is too late to matter
                 if permit.is_probe:

@@ -32,7 +32,7 @@ def print_states(letters: str, *breakers: MakeBreaker) -> None:
 def states(make_breaker: MakeBreaker, letters: str) -> str:
     """The state in the middle of each second, as one letter."""
     if unknown := sorted(set(letters) - set(ANSWERS)):
-        raise ValueError(f"{unknown[0]!r} is no call: write F, 4 or a dot")
+        raise ValueError(f"unknown call {unknown[0]!r}; use 'F' for a failure, '4' for a 404, or '.' for a success")
     calls = [Call(at_s, error=ANSWERS[letter]) for at_s, letter in enumerate(letters)]
     ribbon = drive(make_breaker, calls, until_s=len(letters)).ribbon
     return "".join(

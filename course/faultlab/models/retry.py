@@ -236,7 +236,7 @@ class RetryBudget:
 
     def __init__(self, ratio: float = 0.1, tokens_max: float = 10.0, initial: float | None = None) -> None:
         if not (ratio >= 0 and tokens_max >= 1 and 0 <= (initial or 0) <= tokens_max):
-            raise ValueError("a retry budget needs ratio >= 0, tokens_max >= 1 and 0 <= initial <= tokens_max")
+            raise ValueError("a retry budget needs ratio >= 0, tokens_max >= 1, and 0 <= initial <= tokens_max")
         self._earned_per_call = round(ratio * self._TOKEN)
         self._most = round(tokens_max * self._TOKEN)
         self._units = self._most if initial is None else round(initial * self._TOKEN)

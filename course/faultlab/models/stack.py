@@ -94,9 +94,9 @@ def _around(pattern: Pattern, operation: Callable[[], Any]) -> Callable[[], Any]
 def _check_order(order: Sequence[str], known: Mapping[str, Any] | Sequence[str]) -> None:
     for name in order:
         if name not in known:
-            raise ValueError(f"{name!r} is none of {', '.join(known)}")
+            raise ValueError(f"unknown pattern {name!r}; choose from {', '.join(known)}")
     if len(set(order)) < len(order):
-        raise ValueError("a pattern stands twice in the order")
+        raise ValueError("a pattern appears twice in the order; list each one only once")
 
 
 # What is simulated

@@ -47,7 +47,7 @@ class Level:
 
     def __post_init__(self) -> None:
         if not (self.timeout_s > 0 and self.attempts >= 1 and self.backoff_s >= 0):
-            raise ValueError(f"{self.name}: timeout_s > 0, attempts >= 1 and backoff_s >= 0 are needed")
+            raise ValueError(f"layer {self.name!r} must have timeout_s > 0, attempts >= 1, and backoff_s >= 0")
 
     @property
     def takes_s(self) -> float:

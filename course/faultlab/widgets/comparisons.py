@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 NAMES = {
     # How long a client waits before it tries again
-    "none": N_("no wait"),
+    "none": N_("no delay"),
     "exponential": N_("exponential, no jitter"),
     "equal": N_("equal jitter"),
     "full": N_("full jitter"),
@@ -71,7 +71,7 @@ def _shown(value: float | str | None) -> str:
 def backoff_table(clients: int = 100, runs: int = 10) -> Comparison:
     """So many clients fail together, and come back by the waits that were compared in 2015; the mean of some runs."""
     means = {name: average(delays, clients=clients, runs=runs) for name, delays in PUBLISHED.items()}
-    titles = (N_("calls"), N_("time to finish, s"))
+    titles = (N_("total calls"), N_("time to finish (s)"))
     return Comparison(titles, {NAMES[name]: (round(mean.calls), mean.finish_s) for name, mean in means.items()})
 
 
@@ -82,7 +82,7 @@ def overload_table(seed: int = 1) -> Comparison:
         timeline = case.run(seed=seed)
         return timeline.load_factor(30, 60), round(100 * timeline.good_share(30, 60))
 
-    titles = (N_("attempts per request"), N_("success rate, %"))
+    titles = (N_("attempts per request"), N_("success rate (%)"))
     return Comparison(titles, {NAMES[name]: row(case) for name, case in overload().items()})
 
 
@@ -93,7 +93,7 @@ def orders_table(seed: int = 1) -> Comparison:
         timeline = case.run(seed=seed)
         return timeline.sent_until_open, round(100 * timeline.good_share())
 
-    titles = (N_("attempts until open"), N_("success rate, %"))
+    titles = (N_("attempts before opening"), N_("success rate (%)"))
     return Comparison(titles, {NAMES[name]: row(case) for name, case in orders().items()})
 
 
@@ -105,7 +105,7 @@ def backups_table(full_gb: float = 100, changes_gb: Sequence[float] = (5, 2, 8))
         links = chain(backups, backups[-1].name)
         return _sizes(b.size_gb for b in backups), len(links), sum(b.size_gb for b in links)
 
-    titles = (N_("stored, GB"), N_("chain length"), N_("GB to restore"))
+    titles = (N_("backup sizes (GB)"), N_("chain length"), N_("restore size (GB)"))
     return Comparison(titles, {BACKUPS[strategy]: row(strategy) for strategy in STRATEGIES})
 
 
@@ -115,14 +115,14 @@ def _sizes(sizes_gb: Iterable[float]) -> str:
 
 def failovers_table(*runs: Failover) -> Comparison:
     """What `postgres_failover()` has measured, a row for each run."""
-    titles = (N_("acknowledged payments lost"), N_("typical latency, ms"))
+    titles = (N_("acknowledged payments lost"), N_("median latency (ms)"))
     names = {False: N_("asynchronous"), True: N_("synchronous")}
     return Comparison(titles, {names[run.synchronous]: (run.count("lost"), run.usual_ms) for run in runs})
 
 
 def approaches_table(seeds: int = 5) -> Comparison:
     """Four ways to keep three copies, under the same clients, with so many seeds each: what did the clients see?"""
-    titles = (N_("stale reads, %"), N_("lost writes, %"), N_("longest pause, s"), N_("write latency, ms"))
+    titles = (N_("stale reads (%)"), N_("lost writes (%)"), N_("longest write stall (s)"), N_("write latency (ms)"))
     rows = {
         NAMES[one.way]: (
             round(100 * one.stale),

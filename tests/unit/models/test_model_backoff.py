@@ -39,7 +39,7 @@ def test_a_function_serves_as_a_strategy():
 
 @pytest.mark.parametrize("wait_s", [-1, math.inf, math.nan])
 def test_a_strategy_that_chooses_no_possible_wait_is_refused(wait_s):
-    with pytest.raises(ValueError, match="chose to wait"):
+    with pytest.raises(ValueError, match="return a finite number of seconds"):
         simulate(lambda attempt, previous_s, rng: wait_s, 5)
 
 

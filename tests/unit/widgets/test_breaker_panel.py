@@ -144,7 +144,7 @@ class Refuses:
         pass
 
 
-WRONG = {Raises: "RuntimeError: open!", NeverCalls: "without making the request", LowerCase: "'closed'",
+WRONG = {Raises: "RuntimeError: open!", NeverCalls: "without sending the request", LowerCase: "'closed'",
          CallsTwice: "2 times", Refuses: "unexpected keyword argument"}  # fmt: skip
 
 

@@ -61,7 +61,7 @@ def test_the_picture_has_every_write_of_the_time_shown_and_counts_it_in_the_load
 )
 def test_a_learners_strategy_is_run_and_its_waits_are_shown(strategy):
     view = backoff_panel(strategy, clients=20).view
-    assert view["notice"] is None and view["columns"][0] == "yours"
+    assert view["notice"] is None and view["columns"][0] == "Your strategy"
     assert view["sides"][0]["calls"] < 200
     assert len(view["waits"][0]["bounds"]) == WAITS
     assert all(low <= high for low, high in view["waits"][0]["bounds"])

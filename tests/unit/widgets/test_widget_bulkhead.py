@@ -144,7 +144,7 @@ def test_a_learners_design_stands_in_for_the_three_pools():
         ({}, "'pools' and 'routes'"),
         ({"pools": [{"name": "a", "threads": 0}], "routes": {}}, "pool 'a': threads is 0"),
         ({"pools": [{"name": "a", "threads": 3}], "routes": {"api": "a"}}, "no route for"),
-        (7, "a design is a dict"),
+        (7, "the design must be a dict"),
     ],
 )
 def test_a_broken_design_is_one_line_and_the_shared_pool_stays(design, says):
@@ -166,4 +166,4 @@ def test_the_panel_speaks_russian():
     words = json.dumps([panel.spec["question"], panel.spec["presets"], panel.view["log"]], ensure_ascii=False)
     assert "Общий пул" in panel.view["answers"]["share"]["because"]
     assert "The " not in words
-    assert panel.view["columns"] == ["Отдельные пулы", "Один пул на всех"]
+    assert panel.view["columns"] == ["Раздельные пулы", "Общий пул"]

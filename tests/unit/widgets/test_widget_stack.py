@@ -73,7 +73,7 @@ def test_without_trouble_everything_is_normal_at_once():
 def test_each_control_of_the_retries_part_can_end_the_storm_or_keep_it_going():
     part = stack_panel(part="retries")
     assert answer(part.view, "back") == "never"
-    assert [lane["plain"][1] for lane in part.view["lanes"]] == ["asks once", "asks up to 4 times"]
+    assert [lane["plain"][1] for lane in part.view["lanes"]] == ["No retries", "Up to 4 attempts"]
     for milder in ({"attempts": 1}, {"rate": 4}, {"queue": 10}, {"length_s": 0}):
         assert answer(stack_panel(part="retries", **milder).view, "back") != "never", milder
     assert answer(stack_panel(part="retries", length_s=1).view, "back") == "never"
@@ -108,8 +108,8 @@ def test_the_frames_stand_in_the_order_that_is_simulated(order):
 
 def test_a_pattern_says_whether_it_sees_requests_or_attempts():
     inner, outer = (dict(frame[::2] for frame in lane["frames"]) for lane in view_of("down")["lanes"])
-    assert inner["breaker"] == "failed attempts: 5 in 10 s"
-    assert outer["breaker"] == "failed requests: 5 in 10 s"
+    assert inner["breaker"] == "opens at 5 failed attempts"
+    assert outer["breaker"] == "opens at 5 failed requests"
 
 
 def test_both_lanes_get_the_same_requests_and_the_same_lane_is_simulated_once():
@@ -130,7 +130,9 @@ def test_everything_has_a_russian_word():
     use_language("ru")
     try:
         panel = stack_panel(order_a="all", order_b="timeout-outside", jitter_a=True, budget_a=True)
-        texts = [panel.spec["title"], panel.view["summary"], *panel.view["log"], *panel.spec["words"].values()]
+        texts = [panel.spec["title"], panel.view["summary"], *panel.view["log"]]
+        for word in panel.spec["words"].values():
+            texts += word.values() if isinstance(word, dict) else [word]
         texts += [c["label"] for c in panel.spec["controls"]]
         texts += [t for p in panel.spec["presets"] for t in (p["label"], p["watch"])]
         texts += [frame[1] + frame[2] for lane in panel.view["lanes"] for frame in lane["frames"]]

@@ -38,38 +38,38 @@ def statuses(view):
 def test_with_the_listed_values_the_socket_fires_first_and_the_database_goes_on_for_nobody():
     view = view_of("listed")
     assert statuses(view) == {
-        "client": "idle",
-        "balancer": "idle",
-        "application": "idle",
-        "socket": "first",
-        "database": "never",
+        "Client": "idle",
+        "Load balancer": "idle",
+        "Application": "idle",
+        "DB driver": "first",
+        "Database": "never",
     }
     assert (view["wasted_s"], view["took_s"]) == (5, 10)
     assert answer(view, "main") == "short"
-    assert "“database” always come too late" in view["summary"]
+    assert "“Database” can never fire in time" in view["summary"]
 
 
 def test_with_the_order_mended_nothing_is_wasted():
     view = view_of("mended")
-    assert (statuses(view)["database"], view["wasted_s"], answer(view, "main")) == ("first", 0, "none")
+    assert (statuses(view)["Database"], view["wasted_s"], answer(view, "main")) == ("first", 0, "none")
 
 
 def test_three_attempts_outlast_the_callers_timeout_although_each_is_smaller():
     view = view_of("three")
-    assert statuses(view)["balancer"] == "fires"
+    assert statuses(view)["Load balancer"] == "fires"
     assert view["wasted_s"] == 7
-    assert any("with all its attempts takes up to 62 s" in line for line in view["log"])
+    assert any("With retries, “Application” can take 62 s" in line for line in view["log"])
 
 
 def test_attempts_multiply_and_a_deadline_that_is_handed_on_ends_all_work_with_its_caller():
     everywhere, deadline = view_of("everywhere"), view_of("deadline")
     assert (answer(everywhere, "calls"), answer(everywhere, "main")) == ("many", "long")
-    assert everywhere["answers"]["calls"]["because"].startswith("27 calls"), "3 × 3 × 3"
+    assert everywhere["answers"]["calls"]["because"].startswith("One request turned into 27 calls"), "3 × 3 × 3"
     assert (deadline["wasted_s"], answer(deadline, "calls")) == (0, "few")
     assert all(span[5] is None for span in deadline["spans"])
     rows = {row["label"]: row["values"] for row in everywhere["numbers"]}
     assert rows == {row["label"]: row["values"] for row in deadline["numbers"]}, "both stand side by side"
-    assert rows["of it for nobody, s"] == [everywhere["wasted_s"], 0]
+    assert rows["Wasted work (s)"] == [everywhere["wasted_s"], 0]
 
 
 def test_an_answer_that_comes_after_the_sockets_timeout_is_work_for_nobody_too():
@@ -77,18 +77,18 @@ def test_an_answer_that_comes_after_the_sockets_timeout_is_work_for_nobody_too()
     assert (view["answered"], view["wasted_s"]) == (False, 2)
     in_time = view_of("mended", work="slow", work_s=9)
     assert (in_time["answered"], set(statuses(in_time).values())) == (True, {"idle"})
-    assert "before any timeout fires" in in_time["summary"]
+    assert "before any timeout fired" in in_time["summary"]
 
 
 def test_equal_timeouts_fire_together():
     view = view_of("listed", socket_s=15)
-    assert (statuses(view)["socket"], statuses(view)["database"]) == ("fires", "first")
-    assert any("a race" in line for line in view["log"])
+    assert (statuses(view)["DB driver"], statuses(view)["Database"]) == ("fires", "first")
+    assert any("either one may time out first" in line for line in view["log"])
 
 
 def test_a_deadline_ends_the_database_with_its_caller_before_its_own_timeout():
     view = view_of("listed", propagate=True)
-    assert (statuses(view)["socket"], statuses(view)["database"]) == ("first", "cut")
+    assert (statuses(view)["DB driver"], statuses(view)["Database"]) == ("first", "cut")
 
 
 def test_the_browser_gets_counts_from_which_the_share_of_false_timeouts_is_exact():
@@ -113,7 +113,7 @@ def test_shares_waits_and_percentiles_are_those_of_the_model():
 def test_twice_the_mean_loses_percents_and_one_in_a_thousand_needs_seconds():
     view = view_of("listed")
     assert answer(view, "tail") == "high"
-    assert view["answers"]["tail"]["because"].startswith("From 6.0 s on. The mean is 0.15 s")
+    assert "which is 6.0 s. The mean is only 0.15 s" in view["answers"]["tail"]["because"]
     assert answer(view_of("tail"), "tail") == "middle", "less, where slow answers are half a second later"
 
 
@@ -171,6 +171,6 @@ def test_everything_the_panel_says_is_said_in_russian():
         with (i18n.LOCALE_DIR / "ru" / "panel-timeouts.po").open("rb") as file:
             own = [message.id for message in read_po(file) if len(message.id) > 12 and "{" not in message.id]
         assert [text for text in own if text in spoken] == []
-        assert "Первым, через 10 с, срабатывает тайм-аут уровня «сокет»" in panel.view["summary"]
+        assert "Первым, через 10 с, сработал тайм-аут уровня «Драйвер БД»" in panel.view["summary"]
     finally:
         i18n.use_language("en")

@@ -18,7 +18,7 @@ from contextlib import suppress
 from functools import cache, lru_cache
 from typing import Any
 
-from faultlab.i18n import _, number
+from faultlab.i18n import _, ngettext, number, plural_forms
 from faultlab.models import backoff
 from faultlab.models.retry import STRATEGIES, Delays, Fixed
 from faultlab.widgets.kit.panel import (
@@ -60,13 +60,13 @@ CALLS_GUESSED, EACH_GUESSED = (50, 150, 500), (4, 8, 16, 32)
 def strategy_names() -> dict[str, str]:
     """The model's strategies by key, in the order of the menu, in the learner's language."""
     return {
-        "none": _("no wait"),
-        "fixed": _("fixed"),
-        "exponential": _("exponential, no jitter"),
-        "plus-minus": _("plus-minus 25%"),
-        "equal": _("equal jitter"),
-        "full": _("full jitter"),
-        "decorrelated": _("decorrelated jitter"),
+        "none": _("No delay"),
+        "fixed": _("Fixed delay"),
+        "exponential": _("Exponential, no jitter"),
+        "plus-minus": _("±25% jitter"),
+        "equal": _("Equal jitter"),
+        "full": _("Full jitter"),
+        "decorrelated": _("Decorrelated jitter"),
     }
 
 
@@ -122,7 +122,12 @@ class WaitsOf:
             retry.call(fail)
         if len(waits) < attempts and len(waits) < ATTEMPTS_OF_A_RETRY_MAX:
             raise ValueError(
-                _("the Retry gave up after {n} waits instead of {expected}", n=len(waits), expected=attempts)
+                ngettext(
+                    "Retry gave up after {n} retry instead of {expected}. Check how it uses attempts_max.",
+                    "Retry gave up after {n} retries instead of {expected}. Check how it uses attempts_max.",
+                    len(waits),
+                    expected=attempts,
+                )
             )
         return waits
 
@@ -153,7 +158,12 @@ def own_strategy(given: Any, base_s: float, cap_s: float) -> Delays:
         return given
     if callable(given):
         return FunctionStrategy(given)
-    raise TypeError(_("a strategy is a function (attempt, previous_s, rng) -> seconds, or a Retry class"))
+    raise TypeError(
+        _(
+            "This isn't a backoff strategy. Pass a Retry class or a function f(attempt, previous_s, rng) "
+            "that returns a delay in seconds."
+        )
+    )
 
 
 @lru_cache(maxsize=64)
@@ -170,27 +180,30 @@ class BackoffPanel(Panel):
 
     def describe(self) -> dict[str, Any]:
         # The rail has room for a word or two.
-        menu = {"exponential": _("exponential"), "decorrelated": _("decorrelated")}
-        names = strategy_names() | menu | ({OWN: _("yours")} if self.strategy is not None else {})
-        options, spans = list(names.items()), [("1", _("1 s")), ("5", _("5 s")), ("20", _("20 s")), ("0", _("all"))]
+        menu = {"exponential": _("No jitter"), "decorrelated": _("Decorrelated")}
+        names = strategy_names() | menu | ({OWN: _("Your strategy")} if self.strategy is not None else {})
+        options, spans = (
+            list(names.items()),
+            [("1", _("1 s")), ("5", _("5 s")), ("20", _("20 s")), ("0", _("Entire run"))],
+        )
         return {
             "title": _("Backoff and jitter"),
             "question": _who_is_sooner(),
-            "reading": _("Each client has a row of its own: a dot is a write that succeeded, a stroke one that came "
-                         "too late and is tried again after a wait."),
-            "views": {"curves": _("Waits and cost")},
+            "reading": _("Each row is one client. A dot is a successful write, and a tick is a write that hit a "
+                         "conflict and will be retried."),
+            "views": {"curves": _("Strategy comparison")},
             "controls": [
                 *group(
-                    _("How they wait"),
+                    _("Backoff"),
                     choice("a", _("Strategy A"), OWN if self.strategy is not None else "plus-minus", options),
                     choice("b", _("Strategy B"), "full", options),
-                    slider("base_ms", _("Base"), 5, 1, 200, 1, _("ms"), logarithmic=True),
-                    slider("cap_ms", _("Cap"), 2000, 50, 10_000, 50, _("ms"), logarithmic=True),
+                    slider("base_ms", _("Base delay"), 5, 1, 200, 1, _("ms"), logarithmic=True),
+                    slider("cap_ms", _("Delay cap"), 2000, 50, 10_000, 50, _("ms"), logarithmic=True),
                 ),
                 *group(
-                    _("Who contends"),
+                    _("Contention"),
                     slider("clients", _("Clients"), 100, 2, 150, 1),
-                    choice("span", _("Time shown"), "5", spans),
+                    choice("span", _("Time range"), "5", spans),
                 ),
             ],
             "presets": _presets(),
@@ -205,9 +218,14 @@ class BackoffPanel(Panel):
         base_s, cap_s = params["base_ms"] / 1000, params["cap_ms"] / 1000
         if cap_s < base_s:
             raise ValueError(
-                _("the cap ({cap} ms) is below the base ({base} ms)", cap=params["cap_ms"], base=params["base_ms"])
+                _(
+                    "The delay cap ({cap} ms) is lower than the base delay ({base} ms). Raise the cap or lower the "
+                    "base delay.",
+                    cap=params["cap_ms"],
+                    base=params["base_ms"],
+                )
             )
-        names = strategy_names() | {OWN: _("yours")}
+        names = strategy_names() | {OWN: _("Your strategy")}
         notice, sides, waits = None, [], []
         for key in (params["a"], params["b"]):
             try:
@@ -215,7 +233,7 @@ class BackoffPanel(Panel):
             except (Exception, LearnerTimeout) as error:
                 if key != OWN:
                     raise
-                notice = _("Your strategy: {what}", what=explain(error))
+                notice = _("Your strategy failed: {what}", what=explain(error))
                 result, waited = backoff.Contention(params["clients"]), None
             sides.append((names[key], result))
             waits.append(waited)
@@ -229,13 +247,14 @@ class BackoffPanel(Panel):
             "answers": _answers(*(result for _name, result in sides)),
             "columns": [name for name, _result in sides],
             "numbers": [
-                row(_("calls"), *(r.calls for _name, r in sides)),
-                row(_("calls for each client"), *(round(r.calls / params["clients"], 1) for _name, r in sides)),
-                row(_("through after, s"), *(round(r.finish_s, 2) for _name, r in sides)),
+                row(_("Total calls"), *(r.calls for _name, r in sides)),
+                row(_("Calls per client"), *(round(r.calls / params["clients"], 1) for _name, r in sides)),
+                row(_("Time to finish (s)"), *(round(r.finish_s, 2) for _name, r in sides)),
             ],
             "summary": " ".join(
-                _("{name}: {calls} calls, all through after {time} s.",
-                  name=name, calls=number(r.calls), time=number(r.finish_s, 2))
+                ngettext("With the “{name}” strategy, the clients made {n} call and finished in {time} s.",
+                         "With the “{name}” strategy, the clients made {n} calls and finished in {time} s.",
+                         r.calls, name=name, time=number(r.finish_s, 2))
                 for name, r in sides
             ),
             "log": _log(sides, end_s),
@@ -258,65 +277,76 @@ class BackoffPanel(Panel):
 def short_names() -> dict[str, str]:
     """Names that fit beside a curve."""
     return {
-        "none": _("none"),
-        "fixed": _("fixed"),
-        "exponential": _("exp."),
-        "plus-minus": _("±25%"),
-        "equal": _("equal"),
-        "full": _("full"),
-        "decorrelated": _("decorr."),
+        "none": _("no delay"),
+        "fixed": _("fixed delay"),
+        "exponential": _("no jitter"),
+        "plus-minus": _("±25% jitter"),
+        "equal": _("equal jitter"),
+        "full": _("full jitter"),
+        "decorrelated": _("decorrelated"),
     }
 
 
 def _who_is_sooner() -> dict[str, Any]:
-    text = _("Many clients write the same row at once. With which way of waiting are all of them through sooner?")
-    return question(text, [("A", _("With A")), ("B", _("With B")), ("same", _("Both alike"))], name="sooner")
+    text = _(
+        "Many clients update the same row at the same time and retry after each conflict. Groups A and B use "
+        "different backoff strategies. Which group finishes first?"
+    )
+    return question(text, [("A", _("Group A")), ("B", _("Group B")), ("same", _("About the same time"))], name="sooner")
 
 
 def _presets() -> list[dict[str, Any]]:
     through = question(
-        _("A waits longer each time, without jitter. What share of the clients is through after five seconds?"),
+        _(
+            "In group A, 100 clients update the same row, using exponential backoff without jitter. About what "
+            "percentage of them finish within 5 s?"
+        ),
         [(str(n), _("{n}%", n=n)) for n in SHARES_GUESSED],
         name="through",
     )
     twenty = question(
-        _("A hundred clients that never wait need {n} calls in all. How many do twenty need?",
+        _("When 100 clients update the same row and retry with no delay, they make about {n} calls in total. How "
+          "many calls do 20 clients make?",
           n=number(round(COSTS["none"][0][-1], -2))),
-        [(str(n), _("about {n}", n=n)) for n in CALLS_GUESSED], name="twenty",
+        [(str(n), _("About {n}", n=n)) for n in CALLS_GUESSED], name="twenty",
     )  # fmt: skip
     each = question(
-        _("With a cap of 2 s a client calls eight times until it is through. How many times with a cap of 50 ms?"),
-        [(str(n), _("about {n}", n=n)) for n in EACH_GUESSED], name="each",
+        _("With full jitter and a 2 s delay cap, each of 100 clients needs about 8 calls to update a row. How many "
+          "does each need if the cap is 50 ms?"),
+        [(str(n), _("About {n}", n=n)) for n in EACH_GUESSED], name="each",
     )  # fmt: skip
     return [
-        preset("source", _("A quarter of jitter"),
-               _("plus-minus 25% blurs the spikes, but most of the silence between them stays."),
+        preset("source", _("Partial jitter"),
+               _("A ±25% jitter blurs the bursts, but the server still sits idle between them. Full jitter fills in "
+                 "the gaps."),
                _who_is_sooner()),
-        preset("in-step", _("In step"),
-               _("without jitter the clients meet again after every wait: spikes, and silence between them."),
+        preset("in-step", _("Thundering herd"),
+               _("Without jitter, clients that fail together retry together, so they collide again after every delay."),
                through, a="exponential"),
-        preset("herd", _("No wait"),
-               _("nearly every write is a collision: the load stays as high as it can be. Then try more clients."),
+        preset("herd", _("Immediate retries"),
+               _("Without a delay, most writes conflict. Add more clients and watch the calls grow much faster than "
+                 "the client count."),
                twenty, a="none", clients=20, span="1"),
-        preset("low-cap", _("Cap too low"), _("with a low cap the waits stop growing, and the collisions stay."),
+        preset("low-cap", _("Low delay cap"), _("A low cap stops the delays from growing enough to spread the clients "
+                                              "out, so their writes keep conflicting."),
                each, a="full", b="decorrelated", cap_ms=50),
     ]  # fmt: skip
 
 
 def _words() -> dict[str, Any]:
     return {
-        "load": _("calls in {width} ms"),
-        "client": _("client {n}"),
-        "won": _("written"),
-        "lost": _("too late"),
-        "total": _("{calls} calls, all through after {time} s"),
-        "now": _("{done} of {clients} are through, {calls} calls so far"),
-        "waits": _("How long it waits, s"),
-        "attempt": _("failed attempt"),
-        "published": _("Below: always with a base of 5 ms and a cap of 2 s"),
-        "calls": _("Calls until all are through"),
-        "finish": _("Time until all are through, s"),
-        "clients": _("clients"),
+        "load": _("Calls per {width} ms"),
+        "client": _("Client {n}"),
+        "won": _("Success"),
+        "lost": _("Conflict"),
+        "total": plural_forms("{n} call, finished in {time} s", "{n} calls, finished in {time} s"),
+        "now": plural_forms("{done} of {clients} finished, {n} call", "{done} of {clients} finished, {n} calls"),
+        "waits": _("Delay (s)"),
+        "attempt": _("Retry number"),
+        "published": _("The charts below always use a 5 ms base delay and a 2 s cap."),
+        "calls": _("Total calls"),
+        "finish": _("Time to finish (s)"),
+        "clients": _("Clients"),
     }
 
 
@@ -372,17 +402,20 @@ def _answers(a: backoff.Contention, b: backoff.Contention) -> dict[str, dict[str
     """What came true, for every question of the panel."""
     alike = abs(a.finish_s - b.finish_s) < 0.1 * max(a.finish_s, b.finish_s)
     through = sum(won for _client, at_s, won in a.writes if at_s <= THROUGH_S)
-    calls = _("A: {clients} clients need {calls} calls, {each} each.",
-              clients=a.clients, calls=number(a.calls), each=number(a.calls / a.clients, 1))  # fmt: skip
+    calls = ngettext("Group A made {n} call in total, or {each} per client.",
+                     "Group A made {n} calls in total, or {each} per client.",
+                     a.calls, each=number(a.calls / a.clients, 1))  # fmt: skip
     return {
         "sooner": outcome(
             "same" if alike else "A" if a.finish_s < b.finish_s else "B",
-            _("All are through after {a} s with A and {b} s with B.", a=number(a.finish_s, 1), b=number(b.finish_s, 1)),
+            _("The last client finished after {a} s in group A and after {b} s in group B.",
+              a=number(a.finish_s, 1), b=number(b.finish_s, 1)),
         ),
         "through": outcome(
             _nearest(100 * through / a.clients, SHARES_GUESSED),
-            _("A: {n} of {clients} are through after {s} s, the last one after {end} s.",
-              n=through, clients=a.clients, s=THROUGH_S, end=number(a.finish_s, 1)),
+            ngettext("In group A, {n} client out of {clients} finished within {s} s. The last one took {end} s.",
+                     "In group A, {n} clients out of {clients} finished within {s} s. The last one took {end} s.",
+                     through, clients=a.clients, s=THROUGH_S, end=number(a.finish_s, 1)),
         ),
         "twenty": outcome(_nearest(a.calls, CALLS_GUESSED), calls),
         "each": outcome(_nearest(a.calls / a.clients, EACH_GUESSED), calls),
@@ -395,8 +428,9 @@ def _log(sides: Sequence[tuple[str, backoff.Contention]], end_s: float) -> list[
     for name, result in sides:
         for until_s in (end_s * share for share in (0.1, 0.25, 0.5, 1)):
             seen = [won for _client, at_s, won in result.writes if at_s <= until_s]
-            lines.append(_("{name}, {time} s: {done} through, {calls} calls",
-                           name=name, time=number(until_s, 2), done=sum(seen), calls=len(seen)))  # fmt: skip
+            lines.append(ngettext("{name}: {n} call in the first {time} s, {done} successful",
+                                  "{name}: {n} calls in the first {time} s, {done} successful",
+                                  len(seen), name=name, time=number(until_s, 2), done=sum(seen)))  # fmt: skip
             if len(seen) == result.calls:
                 break
     return lines

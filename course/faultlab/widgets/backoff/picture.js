@@ -5,6 +5,7 @@ import { axisX, axisY, clamp, cover, inLines, line, logScale, mark, marks, round
 
 const SIDE = { raster: 26, rows: 112, load: 146, bars: 46, height: 212 };
 const CURVES = { waits: [50, 172], cost: [246, 372], height: 408 };
+const NAMES_PX = 122;  // room for a strategy's name at the end of its curve
 const DASHES = [null, "8 3", "7 3 2 3", "2 3", "5 2 1 2 1 2", "1 2", "12 4"];
 
 function drawSide(view, ctx, i) {
@@ -49,8 +50,8 @@ function showCount(view, ctx, i) {
   const side = view.sides[i];
   const before = (writes) => writes.reduce((n, [, t]) => n + (t <= ctx.time), 0);
   const done = before(side.won);
-  const text = ctx.time >= side.finish_s ? ctx.say(ctx.words.total, { calls: ctx.number(side.calls), time: ctx.number(side.finish_s, 2) })
-    : ctx.say(ctx.words.now, { done, clients: view.clients, calls: ctx.number(done + before(side.lost)) });
+  const text = ctx.time >= side.finish_s ? ctx.say(ctx.words.total, { n: side.calls, time: ctx.number(side.finish_s, 2) })
+    : ctx.say(ctx.words.now, { done, clients: view.clients, n: done + before(side.lost) });
   mark(mark(ctx.svg, "g", "AB"[i]), "text", "count", { x: ctx.x.range[1] - 5, y: 15, "text-anchor": "end", class: "fl-answer" }, text);
 }
 
@@ -127,8 +128,8 @@ const curves = {
     const half = ctx.width / 2;
     drawWaits(view, ctx);
     mark(ctx.svg, "text", "published", { x: 44, y: CURVES.waits[1] + 34, class: "fl-soft" }, ctx.words.published);
-    drawCost(view, ctx, { key: "calls", of: 1, domain: [10, 3000], left: 44, right: half - 62 });
-    drawCost(view, ctx, { key: "finish", of: 2, domain: [0.2, 100], left: half + 34, right: ctx.width - 62 });
+    drawCost(view, ctx, { key: "calls", of: 1, domain: [10, 3000], left: 44, right: half - NAMES_PX });
+    drawCost(view, ctx, { key: "finish", of: 2, domain: [0.2, 100], left: half + 34, right: ctx.width - NAMES_PX });
   },
 };
 

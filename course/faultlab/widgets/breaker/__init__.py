@@ -18,7 +18,7 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
 from faultlab.errors import CircuitOpenError, HTTPError
-from faultlab.i18n import N_, _
+from faultlab.i18n import N_, _, ngettext
 from faultlab.models import breaker as model
 from faultlab.sim import VirtualClock, stream
 from faultlab.widgets.kit.panel import (
@@ -79,7 +79,9 @@ class Guard:
             if seen in model.STATES:
                 self._state = seen
             elif self.broken is None:
-                self._break(_("its state is {state!r}, not one of {known}", state=seen, known=", ".join(model.STATES)))
+                self._break(
+                    _("state is {state!r}, but it must be one of {known}.", state=seen, known=", ".join(model.STATES))
+                )
         return self._state
 
     def call(self, request: Callable[[], Any]) -> Any:
@@ -103,9 +105,15 @@ class Guard:
 
     def _is_fine(self, error: BaseException | None, results: list[Exception | None]) -> bool:
         if error is None and not results:
-            self._break(_("its call() came back without making the request and without CircuitOpenError"))
+            self._break(_("call() returned without sending the request. To reject a call, raise CircuitOpenError."))
         if len(results) > 1:
-            self._break(_("its call() made the request {n} times", n=len(results)))
+            self._break(
+                ngettext(
+                    "call() sent the request {n} time. A breaker must not retry.",
+                    "call() sent the request {n} times. A breaker must not retry.",
+                    len(results),
+                )
+            )
         return error is None or isinstance(error, CircuitOpenError) or error in results
 
     def _watch(
@@ -182,47 +190,52 @@ class BreakerPanel(Panel):
 
     def describe(self) -> dict[str, Any]:
         return {
-            "title": _("Circuit breaker: one client, two breakers"),
-            "question": self._which_opens(),
+            "title": _("How a circuit breaker works"),
+            "question": self._which_opens(
+                _("Runs A and B receive the same calls. In which run does a circuit breaker open?")
+            ),
             "controls": self._controls(),
             "presets": self._presets(),
             "words": self._words(),
-            "reading": _("Green dots are calls that the service would answer, crosses those that it would fail."),
+            "reading": _(
+                "The Service row shows what would happen to each call without a breaker. Dots are "
+                "successes, and crosses are errors."
+            ),
             "time": {"end_s": DURATION_S, "speeds": [2, 10, 30]},
         }
 
     def _controls(self) -> list[dict[str, Any]]:
         others = [
-            ("naive", _("failures in a row")),
-            ("numbers", _("A’s, other numbers")),
-            ("rate", _("opens at {share}% failed", share=round(RATE_SHARE * 100))),
-            ("none", _("no breaker")),
+            ("naive", _("Consecutive failures")),
+            ("numbers", _("Sliding window")),
+            ("rate", _("{share}% failure rate", share=round(RATE_SHARE * 100))),
+            ("none", _("No breaker")),
         ]
         if self.breaker is not None:
-            others.insert(0, ("mine", _("your class {name}", name=getattr(self.breaker, "__name__", "?"))))
-        errors = [("503", _("503, the server’s")), ("404", _("404, the caller’s"))]
+            others.insert(0, ("mine", _("Your class ({name})", name=getattr(self.breaker, "__name__", "?"))))
+        errors = [("503", _("503 (server)")), ("404", _("404 (client)"))]
         return [
             *group(
                 _("Traffic"),
-                slider("rate", _("Calls per second"), 1.0, 0.5, 4.0, 0.5, _("/s")),
-                slider("failing", _("Calls that fail anyway"), 0, 0, 100, 1, "%"),
-                slider("outage_start_s", _("Outage begins at"), 15, 0, 85, 1, _("s"), drawn=True),
-                slider("outage_s", _("Outage lasts"), 20, 0, 60, 1, _("s"), drawn=True),
-                choice("pattern", _("Failures come"), "random",
-                       [("random", _("at random")), ("even", _("evenly"))], more=True),
-                choice("error", _("They are"), "503", errors, more=True),
+                slider("rate", _("Call rate"), 1.0, 0.5, 4.0, 0.5, _("/s")),
+                slider("failing", _("Baseline error rate"), 0, 0, 100, 1, "%"),
+                slider("outage_start_s", _("Outage start"), 15, 0, 85, 1, _("s"), drawn=True),
+                slider("outage_s", _("Outage duration"), 20, 0, 60, 1, _("s"), drawn=True),
+                choice("pattern", _("Error pattern"), "random",
+                       [("random", _("Random")), ("even", _("Periodic"))], more=True),
+                choice("error", _("Baseline error code"), "503", errors, more=True),
             ),
             *group(
                 _("Breaker A"),
-                slider("threshold", _("Failures to open"), 5, 1, 10, 1),
+                slider("threshold", _("Failure threshold"), 5, 1, 10, 1),
                 slider("recovery_s", _("Recovery time"), 30, 1, 60, 1, _("s")),
-                slider("window_s", _("Window"), 10, 2, 30, 1, _("s"), more=True),
+                slider("window_s", _("Window size"), 10, 2, 30, 1, _("s"), more=True),
             ),
             *group(
                 _("Breaker B"),
-                choice("other", _("Rule"), "mine" if self.breaker else "none", others, menu=True),
-                slider("threshold_b", _("Failures to open, B"), 5, 1, 10, 1, more=True),
-                slider("recovery_b_s", _("Recovery time, B"), 10, 1, 60, 1, _("s"), more=True),
+                choice("other", _("Breaker type"), "mine" if self.breaker else "none", others, menu=True),
+                slider("threshold_b", _("Failure threshold (B)"), 5, 1, 10, 1, more=True),
+                slider("recovery_b_s", _("Recovery time (B)"), 10, 1, 60, 1, _("s"), more=True),
             ),
         ]  # fmt: skip
 
@@ -234,14 +247,26 @@ class BreakerPanel(Panel):
         return [
             preset(
                 "outage",
-                _("Outage"),
-                _("the first failures fill the window; from then on the caller is refused at once, until a probe."),
+                _("Service outage"),
+                _(
+                    "An open breaker rejects calls without sending them. After the recovery time, it lets one through "
+                    "to test the service."
+                ),
                 question=self._how_many_reach(),
             ),
             preset(
                 "flapping",
-                _("Every second call fails"),
-                _("how often does B’s count get past one?"),
+                _("Alternating failures"),
+                _(
+                    "Each success resets a count of consecutive failures, so it never gets past 1. A sliding window "
+                    "counts them all."
+                ),
+                question=self._which_opens(
+                    _(
+                        "Every other call to a service fails. Given the settings shown below, "
+                        "which breaker opens at least once?"
+                    )
+                ),
                 failing=50,
                 pattern="even",
                 other=other("naive"),
@@ -251,8 +276,15 @@ class BreakerPanel(Panel):
                 "rare",
                 _("Rare errors"),
                 _(
-                    "each failure leaves the window after {seconds} s, long before there are enough of them.",
+                    "Failures drop out of the window after {seconds} s, so occasional errors don't add up to the "
+                    "threshold.",
                     seconds=10,
+                ),
+                question=self._which_opens(
+                    _(
+                        "A service gets one call per second, and 4% of the calls fail at random. "
+                        "Which breaker opens at least once?"
+                    )
                 ),
                 failing=4,
                 other=other("naive"),
@@ -260,8 +292,14 @@ class BreakerPanel(Panel):
             ),
             preset(
                 "not_found",
-                _("A storm of 404"),
-                _("the service answers every call: are these answers its failures?"),
+                _("Client errors"),
+                _("A 404 shows that the service is up and responding, so a breaker shouldn't count it as a failure."),
+                question=self._which_opens(
+                    _(
+                        "A client keeps requesting pages that don't exist, so 85% of its calls return 404. "
+                        "Which breaker opens at least once?"
+                    )
+                ),
                 failing=85,
                 error="404",
                 other=other("naive"),
@@ -269,8 +307,17 @@ class BreakerPanel(Panel):
             ),
             preset(
                 "busy",
-                _("Busy service, few errors"),
-                _("the same share of errors at four calls a second puts more failures into ten seconds."),
+                _("Higher call rate"),
+                _(
+                    "Under heavy traffic, even a modest error rate reaches a fixed threshold. Trip on the failure "
+                    "rate instead."
+                ),
+                question=self._which_opens(
+                    _(
+                        "A service gets four calls per second, and 18% of the calls fail at random. "
+                        "Which breaker opens at least once?"
+                    )
+                ),
                 rate=4.0,
                 failing=18,
                 other=other("rate"),
@@ -279,7 +326,10 @@ class BreakerPanel(Panel):
             preset(
                 "short",
                 _("Short recovery time"),
-                _("each diamond on the ribbon is a probe: it may cost a failed call, and it may end the wait."),
+                _(
+                    "Each diamond is a probe. Frequent probes cost a few failed calls, but they detect the recovery "
+                    "sooner."
+                ),
                 question=self._who_serves_more(),
                 outage_start_s=10,
                 outage_s=38,
@@ -290,25 +340,33 @@ class BreakerPanel(Panel):
         ]
 
     @staticmethod
-    def _which_opens() -> dict[str, Any]:
+    def _which_opens(text: str) -> dict[str, Any]:
         options = [("neither", _("Neither")), ("A", _("Only A")), ("B", _("Only B")), ("both", _("Both"))]
-        return question(
-            _("The same calls go through both breakers. Which one opens at least once?"), options, name="opens"
-        )
+        return question(text, options, name="opens")
 
     @staticmethod
     def _how_many_reach() -> dict[str, Any]:
         options = [("none", _("None of them")), ("few", _("Some of them")), ("all", _("All of them"))]
         return question(
-            _("The service goes down for a while. How many of the calls made meanwhile reach it through A?"),
+            _(
+                "A client calls a service through circuit breaker A. The service goes down for a while. How many of "
+                "the calls made during the outage reach the service?"
+            ),
             options,
             name="reach",
         )
 
     @staticmethod
     def _who_serves_more() -> dict[str, Any]:
-        options = [("A", "A"), ("B", "B"), ("same", _("Both the same"))]
-        return question(_("Through which breaker do more calls succeed in all?"), options, name="serves")
+        options = [("A", _("Breaker A")), ("B", _("Breaker B")), ("same", _("It's a tie"))]
+        return question(
+            _(
+                "Breakers A and B get the same calls, and the service goes down for a while. Which "
+                "breaker lets more calls succeed over the whole run?"
+            ),
+            options,
+            name="serves",
+        )
 
     @staticmethod
     def _words() -> dict[str, Any]:
@@ -316,28 +374,28 @@ class BreakerPanel(Panel):
             "events": {event: _(words) for event, words in EVENT_WORDS.items()},
             "states": {state: _(words) for state, words in STATE_WORDS.items()},
             "service": _("Service"),
-            "answers": _("would answer"),
-            "succeeded": _("succeeded"),
-            "failed": _("failed"),
-            "rejected": _("refused"),
-            "outage": _("outage"),
-            "outage_start": _("Outage begins at"),
-            "outage_end": _("Outage ends at"),
-            "in_window": _("failures within {seconds} s: {n} of {threshold}"),
-            "in_a_row": _("failures in a row: {n} of {threshold}"),
-            "share": _("failed: {n} of {calls}, {share}%"),
-            "nothing": _("nothing is counted"),
-            "next_probe": _("refuses; a probe may go in {seconds} s"),
-            "probe_due": _("the next call is a probe"),
-            "probing": _("a probe is under way"),
-            "stopped": _("stopped here"),
+            "answers": _("responses"),
+            "succeeded": _("Successes"),
+            "failed": _("Errors"),
+            "rejected": _("Rejections"),
+            "outage": _("Outage"),
+            "outage_start": _("Outage start"),
+            "outage_end": _("Outage end"),
+            "in_window": _("Failures in the last {seconds} s: {n} of {threshold}"),
+            "in_a_row": _("Consecutive failures: {n} of {threshold}"),
+            "share": _("Failure rate: {share}% ({n} of {calls})"),
+            "nothing": _("All calls go to the service"),
+            "next_probe": _("Next probe in {seconds} s"),
+            "probe_due": _("The next call will be a probe"),
+            "probing": _("Probe in progress"),
+            "stopped": _("Stopped by an error"),
             "seconds": _("{n} s"),
-            "call": _("call at {t} s: {answer}"),
-            "fate_s": _("the service is well"),
-            "fate_f": _("the service fails"),
-            "fate_c": _("404, the caller’s mistake"),
-            "through_s": _("{lane} passes it on"),
-            "through_r": _("{lane} refuses"),
+            "call": _("Call at {t} s"),
+            "fate_s": _("Service: healthy"),
+            "fate_f": _("Service: failing"),
+            "fate_c": _("Service: 404 Not Found"),
+            "through_s": _("{lane}: allowed"),
+            "through_r": _("{lane}: rejected"),
         }
 
     # -------- what happens
@@ -363,12 +421,12 @@ class BreakerPanel(Panel):
             "answers": self._answers(params, calls, lanes),
             "columns": ["A", "B"],
             "numbers": [
-                number(_("calls let through"), a["sent"], b["sent"]),
-                number(_("… succeeded"), a["succeeded"], b["succeeded"]),
-                number(_("… failed"), a["failed"], b["failed"]),
-                number(_("calls refused"), a["rejected"], b["rejected"]),
-                number(_("… which would have succeeded"), a["lost"], b["lost"]),
-                number(_("times opened"), a["opened"], b["opened"]),
+                number(_("Calls sent to the service"), a["sent"], b["sent"]),
+                number(_("Successful calls"), a["succeeded"], b["succeeded"]),
+                number(_("Failed calls"), a["failed"], b["failed"]),
+                number(_("Rejected calls"), a["rejected"], b["rejected"]),
+                number(_("Rejected calls that would have succeeded"), a["lost"], b["lost"]),
+                number(_("Breaker trips"), a["opened"], b["opened"]),
             ],
             "summary": " ".join(in_words(name, c) for name, c in (("A", a), ("B", b))),
             "log": log(lanes, calls),
@@ -390,7 +448,7 @@ class BreakerPanel(Panel):
         kind, window_s = params["other"], params["window_s"]
         threshold, recovery_s = params["threshold"], params["recovery_s"]
         if kind == "none":
-            return lambda clock: Unguarded(), {"kind": "none", "label": _("no breaker")}
+            return lambda clock: Unguarded(), {"kind": "none", "label": _("No breaker")}
         if kind == "numbers":
             threshold, recovery_s = params["threshold_b"], params["recovery_b_s"]
             config = model.BreakerConfig(threshold, window_s, recovery_time_s=recovery_s)
@@ -400,7 +458,7 @@ class BreakerPanel(Panel):
                 window_s=window_s, failure_rate=RATE_SHARE, calls_min=RATE_CALLS_MIN, recovery_time_s=recovery_s
             )
             label = _(
-                "{share}% failed in {window} s, wait {recovery} s",
+                "{share}% errors in {window} s → open for {recovery} s",
                 share=round(RATE_SHARE * 100),
                 window=window_s,
                 recovery=recovery_s,
@@ -414,11 +472,16 @@ class BreakerPanel(Panel):
             "probes_max": 1,
         }
         if kind == "naive":
-            label = _("{threshold} failures in a row, wait {recovery} s", threshold=threshold, recovery=recovery_s)
+            label = ngettext(
+                "{n} failure in a row → open for {recovery} s",
+                "{n} failures in a row → open for {recovery} s",
+                threshold,
+                recovery=recovery_s,
+            )
             rule = {"kind": "row", "threshold": threshold, "recovery_s": recovery_s, "label": label}
             return lambda clock: model.NaiveBreaker(clock, **settings), rule
         rule = window_rule(threshold, window_s, recovery_s)
-        mine = {"label": _("your class {name}", name=getattr(self.breaker, "__name__", "?"))}
+        mine = {"label": _("Your class ({name})", name=getattr(self.breaker, "__name__", "?"))}
         return lambda clock: self.breaker(clock, **settings), rule | mine
 
     @staticmethod
@@ -434,30 +497,65 @@ class BreakerPanel(Panel):
             if down_from_s <= call.at_s < down_to_s
         ]
         reached = sum(kind != "r" for kind in meanwhile)
-        reach_why = _("{n} of {all} calls made during the outage reached the service.", n=reached, all=len(meanwhile))
         reach = "none" if not reached else "all" if reached == len(meanwhile) else "few"
         more = a["succeeded"] - b["succeeded"]
         return {
-            "opens": outcome(opens, _("Times opened: A {a}, B {b}.", a=a["opened"], b=b["opened"])),
-            "reach": outcome(reach, reach_why if meanwhile else _("No call was made during an outage.")),
+            "opens": outcome(opens, " ".join(_openings(lane) for lane in lanes)),
+            "reach": outcome(reach, _reached(reached, len(meanwhile))),
             "serves": outcome(
                 "same" if more == 0 else "A" if more > 0 else "B",
-                _(
-                    "Through A {a} calls succeed and {fa} fail; through B {b} succeed and {fb} fail.",
-                    a=a["succeeded"],
-                    fa=a["failed"],
+                ngettext(
+                    "{n} call succeeded through A and {b} through B. "
+                    "Of the calls that would have succeeded, A rejected {lost_a} and B rejected {lost_b}.",
+                    "{n} calls succeeded through A and {b} through B. "
+                    "Of the calls that would have succeeded, A rejected {lost_a} and B rejected {lost_b}.",
+                    a["succeeded"],
                     b=b["succeeded"],
-                    fb=b["failed"],
+                    lost_a=a["lost"],
+                    lost_b=b["lost"],
                 ),
             ),
         }
 
 
+def _openings(lane: Mapping[str, Any]) -> str:
+    name, counts = lane["name"], lane["counts"]
+    if lane["rule"]["kind"] == "none":
+        return _("Run {name} has no breaker.", name=name)
+    if not counts["opened"]:
+        return _("Breaker {name} never opened.", name=name)
+    return ngettext(
+        "Breaker {name} opened {n} time and rejected {share}% of the calls.",
+        "Breaker {name} opened {n} times and rejected {share}% of the calls.",
+        counts["opened"],
+        name=name,
+        share=round(100 * counts["rejected"] / max(1, len(lane["outcomes"]))),
+    )
+
+
+def _reached(reached: int, total: int) -> str:
+    if not total:
+        return _("No calls were made during an outage in this run.")
+    if not reached:
+        return _("Breaker A was already open, so none of the calls made during the outage reached the service.")
+    if reached == total:
+        return _("Breaker A didn't reject any calls during the outage, so they all reached the service.")
+    return ngettext(
+        "Breaker A hit its failure threshold and opened, "
+        "so only {n} call out of {total} reached the service during the outage.",
+        "Breaker A hit its failure threshold and opened, "
+        "so only {n} calls out of {total} reached the service during the outage.",
+        reached,
+        total=total,
+    )
+
+
 def window_rule(threshold: int, window_s: float, recovery_s: float) -> dict[str, Any]:
     """Failures counted in a sliding window, as the picture shows them."""
-    label = _(
-        "{threshold} failures in {window} s, wait {recovery} s",
-        threshold=threshold,
+    label = ngettext(
+        "{n} failure in {window} s → open for {recovery} s",
+        "{n} failures in {window} s → open for {recovery} s",
+        threshold,
         window=window_s,
         recovery=recovery_s,
     )
@@ -479,29 +577,37 @@ def count(lane: Mapping[str, Any], fates: str) -> dict[str, int]:
 
 def in_words(name: str, counts: Mapping[str, int]) -> str:
     """One lane in a sentence."""
-    values = {"name": name, **counts}
-    if not counts["rejected"]:
-        return _("{name} let {sent} calls through, {failed} of them failed; it refused none.", **values)
-    return _(
-        "{name} let {sent} calls through, {failed} of them failed; "
-        "it refused {rejected}, {lost} of which would have succeeded.",
-        **values,
+    sent = ngettext(
+        "In run {name}, {n} call reached the service and {failed} failed.",
+        "In run {name}, {n} calls reached the service and {failed} of them failed.",
+        counts["sent"],
+        name=name,
+        failed=counts["failed"],
     )
+    if not counts["rejected"]:
+        return sent + " " + _("No calls were rejected.")
+    rejected = ngettext(
+        "The breaker rejected {n} call, including {lost} that would have succeeded.",
+        "The breaker rejected {n} calls, including {lost} that would have succeeded.",
+        counts["rejected"],
+        lost=counts["lost"],
+    )
+    return f"{sent} {rejected}"
 
 
 def log(lanes: Sequence[Mapping[str, Any]], calls: Sequence[model.Call]) -> list[str]:
     """Every stretch between two changes of state, in the order of time."""
     lines = []
     for lane in lanes:
-        before = None
+        before, unguarded = None, lane.get("rule", {}).get("kind") == "none"
         for start_s, end_s, state in lane["ribbon"]:
             within = [k for call, k in zip(calls, lane["outcomes"], strict=False) if start_s <= call.at_s < end_s]
             event = EVENT_OF.get((before, state))
             why = f" ({_(EVENT_WORDS[event])})" if event else ""
             text = _(
-                "{start}–{end} s, {name} {state}{why}: succeeded {ok}, failed {failed}, refused {refused}.",
+                "{start}–{end} s, run {name}: {state}. Calls: {ok} succeeded, {failed} failed, {refused} rejected.",
                 start=text_number(start_s, 1), end=text_number(end_s, 1),
-                name=lane["name"], state=_(STATE_WORDS[state]), why=why,
+                name=lane["name"], state=_("no breaker") if unguarded else _(STATE_WORDS[state]) + why,
                 ok=within.count("s"), failed=within.count("f") + within.count("c"), refused=within.count("r"),
             )  # fmt: skip
             lines.append((start_s, lane["name"], text))
@@ -512,7 +618,7 @@ def log(lanes: Sequence[Mapping[str, Any]], calls: Sequence[model.Call]) -> list
 def _notice(lane: Mapping[str, Any]) -> str | None:
     if lane["broken"] is None:
         return None
-    return _("Your class stopped at {t} s: {what}", t=text_number(lane["end_s"], 1), what=lane["broken"])
+    return _("Your class failed at {t} s: {what}", t=text_number(lane["end_s"], 1), what=lane["broken"])
 
 
 def breaker_panel(breaker: Callable[..., Any] | None = None, **params: Any) -> BreakerPanel:

@@ -9,6 +9,9 @@ const MARK_OF = { s: ["ok", "dot", 0], f: ["failed", "cross", 1], c: ["client", 
 
 // ---- where a lane stands at a moment
 
+// A run without a breaker has no state, so showing it as "closed" would mislead.
+const hasBreaker = (lane) => lane.rule.kind !== "none";
+
 function segmentAt(lane, time) {
   let found = lane.ribbon[0];
   for (const segment of lane.ribbon) if (segment[0] <= time + 1e-9) found = segment;
@@ -109,8 +112,8 @@ function moveTokens(view, ctx) {
   const states = view.lanes.map((lane) => segmentAt(lane, ctx.time)[2]);
   view.lanes.forEach((lane, i) => {
     const [x, y] = NODE_AT[states[i]];
-    const shift = states[0] === states[1] ? (i ? 8 : -8) : 0;
-    mark(group, "text", lane.name, { x: x + shift, y: y + 6, "text-anchor": "middle", class: `fl-breaker-token fl-breaker-${lane.name}` }, lane.name);
+    const shift = states[0] === states[1] && view.lanes.every(hasBreaker) ? (i ? 8 : -8) : 0;
+    mark(group, "text", lane.name, { x: x + shift, y: y + 6, "text-anchor": "middle", display: hasBreaker(lane) ? null : "none", class: `fl-breaker-token fl-breaker-${lane.name}` }, lane.name);
   });
   const edges = mark(mark(ctx.svg, "g", "graph"), "g", "edges");
   const taken = view.lanes.map((lane) => lastChange(lane, ctx.time)?.join(">"));
@@ -256,7 +259,8 @@ function drawRibbon(group, ctx, lane, x, top) {
     const [from, width] = [x(start), Math.max(1, x(end) - x(start))];
     mark(g, "rect", "bar", { x: round(from), y: top + 3, width: round(width), height: 20, class: `fl-breaker-bar fl-breaker-bar-${state}` });
     mark(g, "path", "glyph", { d: width > 16 && state !== "HALF_OPEN" ? SHAPES[GLYPH_SHAPE[state]](from + 10, top + 13, 4.5) : "", class: `fl-breaker-glyph fl-breaker-${state}` });
-    mark(g, "text", "word", { x: round(from + 20), y: top + 17, class: "fl-strong", display: width > 32 + 7 * ctx.words.states[state].length ? null : "none" }, ctx.words.states[state]);
+    const word = hasBreaker(lane) ? ctx.words.states[state] : lane.rule.label;
+    mark(g, "text", "word", { x: round(from + 20), y: top + 17, class: "fl-strong", display: width > 32 + 7 * word.length ? null : "none" }, word);
   });
   // Half-open lasts as long as the probe, mostly too short for a bar: a diamond stands for it.
   const probes = lane.ribbon.filter(([, , state]) => state === "HALF_OPEN").map(([start]) => [x(start), top + 13]);
@@ -284,12 +288,12 @@ function readout(view, ctx) {
   let index = -1;
   while (index + 1 < view.calls.length && view.calls[index + 1] <= ctx.time + 1e-9) index++;
   if (index < 0) return "";
-  const parts = [ctx.words[`fate_${view.fates[index]}`]];
+  const parts = [ctx.say(ctx.words.call, { t: ctx.number(view.calls[index], 1, true) }), ctx.words[`fate_${view.fates[index]}`]];
   for (const lane of view.lanes) {
     const letter = lane.outcomes[index];
     if (letter) parts.push(ctx.say(ctx.words[letter === "r" ? "through_r" : "through_s"], { lane: lane.name }));
   }
-  return ctx.say(ctx.words.call, { t: ctx.number(view.calls[index], 1, true), answer: parts.join(", ") });
+  return parts.join(" · ");
 }
 
 export const picture = {

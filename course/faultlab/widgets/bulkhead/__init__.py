@@ -24,7 +24,7 @@ from math import sqrt
 from statistics import fmean, stdev
 from typing import Any
 
-from faultlab.i18n import _, number
+from faultlab.i18n import _, ngettext, number
 from faultlab.models.bulkhead import (
     SERVED,
     Design,
@@ -315,60 +315,61 @@ class BulkheadPanel(Panel):
         for one in scenarios:
             one["params"] = {name: value for name, value in one["params"].items() if name in there}
         return {
-            "title": _("Bulkheads"),
+            "title": _("Bulkheads: dedicated vs. shared pools"),
             "question": question(
                 _(
-                    "Eight reports a second come in, and their database hangs. All share 80 threads. "
-                    "How long until the first API request is lost?"
+                    "All workloads share one thread pool. Reports arrive at 8 per second, and their database hangs. "
+                    "How soon after that does the first API request fail?"
                 ),
                 [
-                    ("soon", _("under 3 s")),
-                    ("later", _("3 to 12 s")),
-                    ("late", _("over 12 s")),
-                    ("never", _("none is lost")),
+                    ("soon", _("Under 3 s")),
+                    ("later", _("3–12 s")),
+                    ("late", _("Over 12 s")),
+                    ("never", _("No API requests fail")),
                 ],
             ),
             "controls": controls,
             "presets": scenarios,
             "words": words(),
-            "views": {"idle": _("Idle threads"), "erlang": _("Erlang's formula")},
-            "reading": _("A row is a thread, a bar in it a request; where there is none, the thread is idle."),
+            "views": {"idle": _("Utilization"), "erlang": _("Erlang B formula")},
+            "reading": _("Each row is one thread. Bars are requests in progress, and gaps are idle time."),
             "time": {"end_s": DURATION_S, "speeds": [0.5, 2, 5, 20]},
         }
 
     def _controls(self) -> list[dict[str, Json]]:
-        first = _("yours") if self.design is not None else _("own")
-        designs = [("both", _("both")), ("own", first), ("shared", _("shared"))]
+        first = _("Your design") if self.design is not None else _("Dedicated pools")
+        designs = [("both", _("Both designs")), ("own", first), ("shared", _("Shared pool"))]
         threads = group(
-            _("Pools of their own"),
-            slider("api_threads", _("Threads for the API"), 50, 2, 60, 1),
-            slider("reports_threads", _("Threads for reports"), 20, 1, 30, 1),
-            slider("admin_threads", _("Threads for admin"), 10, 1, 10, 1),
+            _("Dedicated pools"),
+            slider("api_threads", _("API threads"), 50, 2, 60, 1),
+            slider("reports_threads", _("Report threads"), 20, 1, 30, 1),
+            slider("admin_threads", _("Admin threads"), 10, 1, 10, 1),
         )
-        queue = slider("queue", _("Queue of each pool"), 50, 0, 100, 1)
-        shares = toggle("cpu_shares", _("Divide the CPU, too"), False, more=True, help="60 / 30 / 10 %")
+        queue = slider("queue", _("Queue size per pool"), 50, 0, 100, 1)
+        quotas = _("The API gets 60% of the CPU, reports get 30%, and admin gets 10%.")
+        shares = toggle("cpu_shares", _("CPU quotas"), False, more=True, help=quotas)
         is_usual = self.design is None
         return [
-            choice("shown", _("Design shown"), "both", designs),
+            choice("shown", _("Designs to show"), "both", designs, menu=True),
             *(threads if is_usual else []),
             *group(
                 _("Both designs"),
                 *([queue] if is_usual else []),
-                slider("api_rate", _("API requests"), 100, 1, 150, 1, _("/s")),
+                slider("api_rate", _("API request rate"), 100, 1, 150, 1, _("/s")),
             ),
-            slider("hang_start_s", _("The hang starts at"), 10, 0, 39, 1, _("s"), more=True, drawn=True),
-            slider("hang_s", _("Reports hang for"), 20, 0, 30, 1, _("s"), more=True, drawn=True),
-            slider("load_percent", _("Load for Erlang's formula"), 100, 20, 120, 5, "%", more=True, drawn=True),
+            slider("hang_start_s", _("Hang start"), 10, 0, 39, 1, _("s"), more=True, drawn=True),
+            slider("hang_s", _("Hang duration"), 20, 0, 30, 1, _("s"), more=True, drawn=True),
+            slider("load_percent", _("Offered load"), 100, 20, 120, 5, "%", more=True, drawn=True),
             *group(
-                _("Requests"),
-                slider("reports_rate", _("Reports"), 8, 0.5, 20, 0.5, _("/s"), more=True),
-                slider("admin_rate", _("Admin requests"), 1, 0, 10, 0.5, _("/s"), more=True),
-                slider("api_surge", _("API surge, 12 to 20 s"), 1, 1, 6, 0.5, "×", more=True),
+                _("Traffic"),
+                slider("reports_rate", _("Report request rate"), 8, 0.5, 20, 0.5, _("/s"), more=True),
+                slider("admin_rate", _("Admin request rate"), 1, 0, 10, 0.5, _("/s"), more=True),
+                slider("api_surge", _("API spike (12–20 s)"), 1, 1, 6, 0.5, "×", more=True),
             ),
             *group(
-                _("Processor"),
-                slider("api_cpu_ms", _("An API request computes"), 5, 1, 30, 1, _("ms"), more=True),
-                slider("reports_cpu_ms", _("A report computes"), 100, 10, 2000, 10, _("ms"), more=True),
+                _("CPU time"),
+                slider("api_cpu_ms", _("CPU per API request"), 5, 1, 30, 1, _("ms"), more=True),
+                slider("reports_cpu_ms", _("CPU per report"), 100, 10, 2000, 10, _("ms"), more=True),
                 *([shares] if is_usual else []),
             ),
         ]
@@ -379,7 +380,7 @@ class BulkheadPanel(Panel):
         scenario = scenario_of(params)
         seed, notice, runs, own = params["seed"], None, [], own_pools(params)
         if self.design is None:
-            runs.append(run("own", _("Pools of their own"), own, scenario, seed))
+            runs.append(run("own", _("Dedicated pools"), own, scenario, seed))
         else:
             try:
                 given = self.design if isinstance(self.design, Design) else Design.from_data(self.design)
@@ -387,9 +388,9 @@ class BulkheadPanel(Panel):
                 own = given
             except Exception as error:
                 what = str(error) if isinstance(error, ValueError) else explain(error)
-                notice = _("Your design: {what}", what=what)
+                notice = _("Can't simulate your design: {what}", what=what)
         shared = one_pool(threads_of(own), max(p.queue for p in own.pools))
-        runs.append(run("shared", _("One pool for all"), shared, scenario, seed))
+        runs.append(run("shared", _("Shared pool"), shared, scenario, seed))
         return _view(params, runs) | {"notice": notice}
 
 
@@ -463,8 +464,8 @@ def moments(
     names = class_names()
     happened: list[tuple[float, str]] = []
     for (start_s, end_s), starts, ends in (
-        (hang or (0, 0), _("the reports' database hangs"), _("the reports' database is back")),
-        (surge or (0, 0), _("the API surge begins"), _("the API surge is over")),
+        (hang or (0, 0), _("The reporting database hangs."), _("The reporting database recovers.")),
+        (surge or (0, 0), _("The API traffic spike begins."), _("API traffic returns to normal.")),
     ):
         if end_s > start_s:
             happened += [(start_s, starts), (end_s, ends)]
@@ -473,14 +474,14 @@ def moments(
             busy = [sum(counts) for counts in zip(*pool["busy"], strict=True)]
             full = next((i for i, n in enumerate(busy) if n >= pool["threads"]), None)
             if full is not None:
-                text = _("{design}: no thread is free in the pool “{pool}”", design=one.name, pool=pool["name"])
+                text = _("The “{pool}” pool runs out of threads ({design}).", design=one.name, pool=pool["name"])
                 happened.append((full * STEP_S, text))
         for kind in CLASSES:
             at_s = first_lost_s(one, kind)
             if at_s is not None:
                 fate = one.result.classes[kind]
                 text = _(
-                    "{design}: the first loss of “{kind}”, {lost} of {all} in the whole run",
+                    "The first “{kind}” request fails ({design}). Over the whole run, {lost} of {all} fail.",
                     design=one.name,
                     kind=names[kind],
                     lost=number(fate.arrived - fate.served),
@@ -503,15 +504,15 @@ def numbers(runs: list[Run]) -> list[dict[str, Json]]:
         return ["–" if t is None else _("{ms} ms", ms=number(1000 * t)) for t in times]
 
     return [
-        *(row(_("{kind}: lost", kind=names[kind]), *lost(kind)) for kind in CLASSES),
-        row(_("API: rejected"), *(number(r.classes[API].rejected) for r in results)),
-        row(_("API: gave up waiting"), *(number(r.classes[API].timed_out) for r in results)),
-        row(_("API: median of the latency"), *latency(50)),
-        row(_("API: 99% are faster than"), *latency(99)),
+        *(row(_("Failed requests: {kind}", kind=names[kind]), *lost(kind)) for kind in CLASSES),
+        row(_("Rejected API requests"), *(number(r.classes[API].rejected) for r in results)),
+        row(_("Timed-out API requests"), *(number(r.classes[API].timed_out) for r in results)),
+        row(_("Median API latency"), *latency(50)),
+        row(_("p99 API latency"), *latency(99)),
         row(
-            _("idle, thread-seconds"),
+            _("Idle time (thread-seconds)"),
             *(number(sum(pool.idle_slot_s for pool in r.pools.values())) for r in results),
-            note=_("threads times seconds in which they had nothing to do"),
+            note=_("Total idle time across all threads"),
         ),
     ]
 
@@ -520,16 +521,14 @@ def summary(runs: list[Run]) -> str:
     lines = []
     for one in runs:
         api = one.result.classes[API]
-        lines.append(
-            _(
-                "{design}: {lost} of {all} API requests are lost; on average {idle} of {threads} threads are idle.",
-                design=one.name,
-                lost=number(api.arrived - api.served),
-                all=number(api.arrived),
-                idle=number(idle_threads(one)),
-                threads=threads_of(one.design),
-            )
+        failed = ngettext(
+            "{design}: {lost} of {n} API request failed.",
+            "{design}: {lost} of {n} API requests failed.",
+            api.arrived,
+            design=one.name,
+            lost=number(api.arrived - api.served),
         )
+        lines += [failed, _idle(one)["because"]]
     return " ".join(lines)
 
 
@@ -545,35 +544,49 @@ def idle_threads(one: Run) -> float:
 # ---------------------------------------------------------------- questions and their answers
 
 
-def _how_much_is_idle() -> dict[str, Json]:
+def _how_much_is_idle(text: str) -> dict[str, Json]:
     return question(
-        _("Nothing goes wrong. What share of the threads stands idle, in pools of their own?"),
-        [("half", _("under a half")), ("most", _("half to 90%")), ("nearly", _("over 90%"))],
+        text,
+        [("half", _("Under 50%")), ("most", _("50–90%")), ("nearly", _("Over 90%"))],
         name="idle",
     )
 
 
 def presets() -> list[dict[str, Json]]:
-    share = [("none", _("under 1%")), ("few", _("1 to 10%")), ("many", _("10 to 40%")), ("most", _("over 40%"))]
+    share = [("none", _("Under 1%")), ("few", _("1–10%")), ("many", _("10–40%")), ("most", _("Over 40%"))]
     return [
         preset(
             "office",
-            _("Office day"),
-            _("both designs serve everybody; only the empty rows differ."),
-            question=_how_much_is_idle(),
+            _("Normal traffic"),
+            _("Under normal load, both designs serve every request, and most threads are spare capacity."),
+            question=_how_much_is_idle(
+                _(
+                    "Traffic is normal and nothing fails. "
+                    "On average, what percentage of the threads in the dedicated pools are idle?"
+                )
+            ),
             hang_s=0,
         ),
         preset(
             "hang",
-            _("Reports hang"),
-            _("orange takes one thread after another; in the upper design it stops at the wall."),
+            _("Database hang"),
+            _(
+                "Hung reports (orange) gradually take over the shared pool. With dedicated pools, they can only fill "
+                "their own."
+            ),
         ),
         preset(
             "short",
-            _("A short hang"),
-            _("how far the orange gets before the database is back."),
+            _("Brief hang"),
+            _(
+                "The database recovers before the shared pool and its queue fill up. Lengthen the hang to find the "
+                "limit."
+            ),
             question=question(
-                _("The reports hang again, but only for 8 s. What share of the API's requests does one pool lose?"),
+                _(
+                    "All workloads share one thread pool, and the reporting database hangs for 8 s. What percentage "
+                    "of API requests fail over the whole run?"
+                ),
                 share,
                 name="share",
             ),
@@ -581,11 +594,14 @@ def presets() -> list[dict[str, Json]]:
         ),
         preset(
             "surge",
-            _("API surge"),
-            _("blue stops at the wall, and behind it threads stand idle."),
+            _("API traffic spike"),
+            _("Isolation has a cost: when the API fills its own pool, it can't borrow idle threads from the others."),
             question=question(
-                _("For 8 s the API gets three times its requests. Which design loses fewer of them?"),
-                [("own", _("pools of their own")), ("same", _("no difference")), ("shared", _("one pool for all"))],
+                _(
+                    "API traffic triples for 8 s. Both designs have the same total number of threads. In which one do "
+                    "fewer API requests fail?"
+                ),
+                [("own", _("Dedicated pools")), ("same", _("No difference")), ("shared", _("Shared pool"))],
                 name="surge",
             ),
             hang_s=0,
@@ -594,17 +610,17 @@ def presets() -> list[dict[str, Json]]:
         ),
         preset(
             "cpu",
-            _("Reports compute"),
+            _("CPU-heavy reports"),
             _(
-                "the wall holds, but the API's bars grow, because the pools share the cores. Divide them "
-                "too, under More controls."
+                "Without CPU quotas, even dedicated pools compete for the same cores, so heavy reports slow down "
+                "the API."
             ),
             question=question(
                 _(
-                    "A report now computes for 1 s, an API request for 15 ms before it waits about 100 ms. "
-                    "What is the API's median latency in a pool of its own?"
+                    "Each report takes 1 s of CPU time. Each API request takes 15 ms of CPU time plus about 100 ms "
+                    "of I/O. What's the median API latency with dedicated pools?"
                 ),
-                [("same", _("under 120 ms")), ("slower", _("120 to 400 ms")), ("dead", _("more than 400 ms"))],
+                [("same", _("Under 120 ms")), ("slower", _("120–400 ms")), ("dead", _("Over 400 ms"))],
                 name="cpu",
             ),
             hang_s=0,
@@ -613,9 +629,14 @@ def presets() -> list[dict[str, Json]]:
         ),
         preset(
             "night",
-            _("Idle night"),
-            _("the price of the walls: threads that wait for a bad day."),
-            question=_how_much_is_idle(),
+            _("Overnight traffic"),
+            _("Pools are sized for peak load, so nearly all of their threads sit idle when traffic is light."),
+            question=_how_much_is_idle(
+                _(
+                    "At night, API traffic drops to 4 requests per second. "
+                    "On average, what percentage of the threads in the dedicated pools are idle?"
+                )
+            ),
             hang_s=0,
             api_rate=4,
             reports_rate=0.5,
@@ -639,19 +660,24 @@ def answers(params: Mapping[str, Json], runs: list[Run]) -> dict[str, dict[str, 
 def _first_loss(params: Mapping[str, Json], shared: Run) -> dict[str, str]:
     at_s = first_lost_s(shared, API)
     if at_s is None:
-        return outcome("never", _("One pool for all loses no API request."))
+        return outcome("never", _("The shared pool served every API request."))
     after_s = at_s - params["hang_start_s"]
     if not params["hang_s"] or after_s < 0:
-        text = _("One pool for all loses its first API request at {at} s, without any hang.", at=number(at_s, 1))
+        text = _(
+            "In the shared pool, the first API request failed at {at} s, even though the database hadn't hung.",
+            at=number(at_s, 1),
+        )
         return outcome("soon", text)
     came = "soon" if after_s < 3 else "later" if after_s <= 12 else "late"
     free = round(shared.result.pools["shared"].threads - offered_load(CLASSES, scenario_of(params)))
-    text = _(
-        "The first one is lost {after} s after the start of the hang: {rate} reports a second take the {free} or so "
-        "free threads, then the queue fills.",
+    text = ngettext(
+        "At {rate} per second, hung reports used up about {n} spare thread and then filled the queue. "
+        "The first API request failed {after} s into the hang.",
+        "At {rate} per second, hung reports used up about {n} spare threads and then filled the queue. "
+        "The first API request failed {after} s into the hang.",
+        max(0, free),
         after=number(after_s, 1),
         rate=number(params["reports_rate"], 1),
-        free=max(0, free),
     )
     return outcome(came, text)
 
@@ -661,7 +687,7 @@ def _lost_share(shared: Result) -> dict[str, str]:
     lost = 1 - api.share(SERVED) if api.arrived else 0.0
     came = "none" if lost < 0.01 else "few" if lost < 0.1 else "many" if lost <= 0.4 else "most"
     text = _(
-        "One pool for all loses {share}% of the API's requests ({lost} of {all}).",
+        "In the shared pool, {share}% of API requests failed ({lost} of {all}).",
         share=number(100 * lost, 1),
         lost=number(api.arrived - api.served),
         all=number(api.arrived),
@@ -673,9 +699,10 @@ def _better(own: Result, shared: Result) -> dict[str, str]:
     lost = [r.classes[API].arrived - r.classes[API].served for r in (own, shared)]
     arrived = own.classes[API].arrived
     came = "same" if abs(lost[0] - lost[1]) <= 0.01 * arrived else "own" if lost[0] < lost[1] else "shared"
-    text = _(
-        "Of {all} API requests the pool of its own loses {own}, the shared pool {shared}.",
-        all=number(arrived),
+    text = ngettext(
+        "Out of {n} API request, {own} failed with dedicated pools and {shared} with the shared pool.",
+        "Out of {n} API requests, {own} failed with dedicated pools and {shared} with the shared pool.",
+        arrived,
         own=number(lost[0]),
         shared=number(lost[1]),
     )
@@ -685,12 +712,13 @@ def _better(own: Result, shared: Result) -> dict[str, str]:
 def _latency(own: Result) -> dict[str, str]:
     median_s = own.classes[API].percentile_s(50)
     if median_s is None:
-        return outcome("dead", _("No API request is served."))
+        return outcome("dead", _("Every API request failed, so there's no latency to measure."))
     came = "same" if median_s < 0.12 else "slower" if median_s <= 0.4 else "dead"
-    text = _(
-        "The median is {ms} ms; {lost} API requests are lost.",
+    text = ngettext(
+        "The median API latency was {ms} ms, and {n} API request failed.",
+        "The median API latency was {ms} ms, and {n} API requests failed.",
+        own.classes[API].arrived - own.classes[API].served,
         ms=number(1000 * median_s),
-        lost=number(own.classes[API].arrived - own.classes[API].served),
     )
     return outcome(came, text)
 
@@ -698,7 +726,12 @@ def _latency(own: Result) -> dict[str, str]:
 def _idle(own: Run) -> dict[str, str]:
     threads, idle = threads_of(own.design), idle_threads(own)
     came = "half" if idle < 0.5 * threads else "most" if idle <= 0.9 * threads else "nearly"
-    text = _("On average {idle} of {threads} threads are idle.", idle=number(idle, 1), threads=threads)
+    text = ngettext(
+        "On average, {idle} of {n} thread sat idle.",
+        "On average, {idle} of {n} threads sat idle.",
+        threads,
+        idle=number(idle, 1),
+    )
     return outcome(came, text)
 
 
@@ -706,27 +739,27 @@ def words() -> dict[str, Json]:
     """What the picture says."""
     return {
         "classes": list(class_names().values()),
-        "hang": _("reports hang"),
-        "surge": _("API surge"),
-        "hang_start": _("Start of the hang"),
-        "hang_end": _("End of the hang"),
+        "hang": _("Reporting database hang"),
+        "surge": _("API traffic spike"),
+        "hang_start": _("Hang start"),
+        "hang_end": _("Hang end"),
         "seconds": _("{n} s"),
-        "waiting": _("waiting"),
-        "lost": _("losses"),
+        "waiting": _("Queue"),
+        "lost": _("Errors"),
         "per_second": _("{n}/s"),
-        "api_lost": _("API: {lost} of {all} lost"),
-        "so_far": _("so far {lost}"),
-        "busy": _("threads busy on average"),
-        "enough": _("enough for 1% rejected, by Erlang's formula"),
+        "api_lost": _("API errors: {lost} of {all}"),
+        "so_far": _("So far: {lost}"),
+        "busy": _("Average busy threads"),
+        "enough": _("Threads needed to reject at most 1% of requests (Erlang B)"),
         "idle": _("{busy} of {threads}"),
-        "idle_seconds": _("idle, thread-seconds"),
-        "erlang_title": _("Rejected without a queue, %"),
-        "erlang_x": _("load per thread, %"),
-        "threads": _("threads"),
-        "formula": _("formula"),
-        "measured": _("measured"),
+        "idle_seconds": _("Idle time (thread-seconds)"),
+        "erlang_title": _("Rejection rate with no queue (%)"),
+        "erlang_x": _("Offered load (% of pool capacity)"),
+        "threads": _("Threads"),
+        "formula": _("Formula"),
+        "measured": _("Simulated"),
         "give_or_take": _("{n} ± {d}%"),
-        "load": _("Load for Erlang's formula"),
+        "load": _("Offered load"),
         "percent": _("{n}%"),
     }
 

@@ -18,7 +18,7 @@ from collections.abc import Mapping, Sequence
 from functools import lru_cache
 from typing import Any
 
-from faultlab.i18n import N_, _
+from faultlab.i18n import N_, _, ngettext, plural_forms
 from faultlab.models.breaker import CLOSED, OPEN, BreakerConfig
 from faultlab.models.retry import Exponential, FullJitter, RetryPolicy
 from faultlab.models.stack import Case, Patterns, ServiceModel, Timeline, Workload
@@ -148,27 +148,30 @@ def nested(case: Case, params: Mapping[str, Any], lane: str) -> list[list[str]]:
 def _detail(name: str, whole: bool, params: Mapping[str, Any], lane: str) -> str:
     """What a pattern does, and whether it sees whole requests or single attempts."""
     if name == "retry":
-        parts = [_("attempts: {n}", n=params["attempts"])]
+        parts = [ngettext("up to {n} attempt", "up to {n} attempts", params["attempts"])]
         parts += [_("jitter")] if params[f"jitter_{lane}"] else []
         parts += [_("budget")] if params[f"budget_{lane}"] else []
         return ", ".join(parts)
     if name == "timeout":
         limit = text_number(params["timeout_s"], int(params["timeout_s"] % 1 > 0))
-        return _("{s} s for the whole request", s=limit) if whole else _("{s} s for each attempt", s=limit)
+        return _("{s} s per request", s=limit) if whole else _("{s} s per attempt", s=limit)
     if name == "bulkhead":
-        text = _("{n} requests at once") if whole else _("{n} attempts at once")
-        return text.format(n=params["slots"])
+        if whole:
+            return ngettext("{n} concurrent request", "{n} concurrent requests", params["slots"])
+        return ngettext("{n} concurrent attempt", "{n} concurrent attempts", params["slots"])
     if params["opens_at"] == "share":
-        text = _("requests: {share}% failed") if whole else _("attempts: {share}% failed")
+        text = _("{share}% failed requests") if whole else _("{share}% failed attempts")
         return text.format(share=round(SHARE * 100))
-    text = _("failed requests: {n} in {s} s") if whole else _("failed attempts: {n} in {s} s")
-    return text.format(n=THRESHOLD, s=WINDOW_S)
+    if whole:
+        return ngettext("opens at {n} failed request", "opens at {n} failed requests", THRESHOLD)
+    return ngettext("opens at {n} failed attempt", "opens at {n} failed attempts", THRESHOLD)
 
 
 def in_plain_words(case: Case, params: Mapping[str, Any]) -> list[str]:
     """One frame for all patterns of a lane that does nothing but ask, once or again."""
-    asks = _("asks up to {n} times", n=params["attempts"]) if "retry" in case.order else _("asks once")
-    return [case.order[0], asks, _("waits at most {s} s", s=text_number(params["timeout_s"]))]
+    retries = ngettext("Up to {n} attempt", "Up to {n} attempts", params["attempts"])
+    asks = retries if "retry" in case.order else _("No retries")
+    return [case.order[0], asks, _("{s} s timeout", s=text_number(params["timeout_s"]))]
 
 
 def lane_of(params: Mapping[str, Any], lane: str) -> dict[str, Any]:
@@ -220,14 +223,15 @@ class StackPanel(Panel):
 
     def describe(self) -> dict[str, Any]:
         return {
-            "title": _("The stack: the same patterns, two orders"),
+            "title": _("Combining resilience patterns"),
             "question": self._when_back(),
             "controls": self._controls(),
             "presets": self._presets(),
             "parts": {"retries": self._retries(), "cures": self._cures()},
             "words": self._words(),
             "reading": _(
-                "The frames are the patterns around a call, the outermost first. A and B meet the same trouble."
+                "The nested boxes show how each system wraps its calls to the service. Both systems get the same "
+                "requests and the same fault."
             ),
             "time": {"end_s": DURATION_S, "speeds": [2, 5, 15]},
         }
@@ -235,16 +239,19 @@ class StackPanel(Panel):
     def _retries(self) -> dict[str, Any]:
         """One attempt against several: for readers who have met no pattern yet."""
         asked = _(
-            "A service is slow for some seconds, then as fast as before. When do the clients of B get their answers "
-            "again?"
+            "A service slows down for 10 s and then returns to full speed. In system B, clients retry whenever a "
+            "request times out. How soon after the slowdown does B recover?"
         )
         return part(
             ["storm"],
             ["attempts", "rate", "queue", "start_s", "length_s"],
             ["run", "words"],
-            title=_("A slow service, and clients that ask again"),
+            title=_("Retries during a slowdown"),
             question={**self._when_back(), "text": asked},
-            reading=_("A and B get the same requests. If there is no answer, the clients of B ask again."),
+            reading=_(
+                "Both systems get the same requests. Clients in A send each request once, while clients in B "
+                "retry if it fails."
+            ),
             plain=True,
         )
 
@@ -255,52 +262,56 @@ class StackPanel(Panel):
             ["jitter", "budget", "breaker"],
             ["order_b", "jitter_b", "budget_b", "attempts", "queue", "start_s", "length_s"],
             ["run", "numbers", "words"],
-            title=_("What ends a retry storm?"),
+            title=_("Stopping a retry storm"),
         )
 
     @staticmethod
     def _controls() -> list[dict[str, Any]]:
         orders = [(name, order_words(name)) for name in ORDERS]
         kinds = [
-            ("slow", _("is {n} times slower", n=SLOW_FACTOR)),
-            ("down", _("is down")),
-            ("herd", _("gets a herd")),
-            ("errors", _("errs now and then")),
+            ("slow", _("{n}× slowdown", n=SLOW_FACTOR)),
+            ("down", _("Outage")),
+            ("herd", _("Traffic spike")),
+            ("errors", _("Intermittent errors")),
         ]
         threshold = [
-            ("count", _("{n} failures", n=THRESHOLD)),
+            ("count", ngettext("{n} failure", "{n} failures", THRESHOLD)),
             ("share", _("{n}%", n=round(SHARE * 100))),
         ]
         window = _(
-            "{n} failures within {s} s, or {share}% of at least {calls} calls",
+            "The breaker opens at a failure count ({n} within {s} s) or at a failure rate ({share}%, once the call "
+            "count reaches {calls}).",
             n=THRESHOLD, s=WINDOW_S, share=round(SHARE * 100), calls=CALLS_MIN,
         )  # fmt: skip
-        budget = _("budget {share}%", share=round(BUDGET * 100))
-        usual = _("resilience4j and .NET put the retry outside and the breaker inside.")
+        budget = _("{share}% retry budget", share=round(BUDGET * 100))
+        usual = _(
+            "Patterns are listed from outermost to innermost. By default, resilience4j and .NET put the retry "
+            "outside the breaker."
+        )
         return [
-            choice("trouble", _("The service"), "slow", kinds),
-            choice("order_a", _("A, from the outside in"), "plain", orders, menu=True, help=usual),
+            choice("trouble", _("Fault type"), "slow", kinds),
+            choice("order_a", _("A: nesting order"), "plain", orders, menu=True, help=usual),
             toggle("jitter_a", _("A: jitter"), False),
             toggle("budget_a", f"A: {budget}", False),
-            choice("order_b", _("B, from the outside in"), "retry", orders, menu=True, help=usual),
+            choice("order_b", _("B: nesting order"), "retry", orders, menu=True, help=usual),
             toggle("jitter_b", _("B: jitter"), False),
             toggle("budget_b", f"B: {budget}", False),
-            slider("start_s", _("Trouble begins at"), 15, 5, 30, 1, _("s"), drawn=True, more=True),
-            slider("length_s", _("Trouble lasts"), 10, 0, 20, 1, _("s"), drawn=True, more=True),
+            slider("start_s", _("Fault start"), 15, 5, 30, 1, _("s"), drawn=True, more=True),
+            slider("length_s", _("Fault duration"), 10, 0, 20, 1, _("s"), drawn=True, more=True),
             *group(
                 _("Clients"),
-                slider("rate", _("Requests per second"), 14, 2, 20, 1, _("/s"), more=True),
+                slider("rate", _("Request rate"), 14, 2, 20, 1, _("/s"), more=True),
                 slider("clients", _("Clients"), 10, 1, 20, 1, more=True),
-                slider("attempts", _("Attempts at most"), 4, 1, 8, 1, more=True),
+                slider("attempts", _("Max attempts"), 4, 1, 8, 1, more=True),
                 slider("timeout_s", _("Timeout"), 1.0, 0.5, 5.0, 0.5, _("s"), more=True),
-                slider("slots", _("Bulkhead: places"), 10, 1, 20, 1, more=True),
-                choice("opens_at", _("Breaker opens at"), "count", threshold, more=True, help=window),
+                slider("slots", _("Bulkhead slots"), 10, 1, 20, 1, more=True),
+                choice("opens_at", _("Failure threshold"), "count", threshold, more=True, help=window),
             ),
             *group(
                 _("Service"),
-                slider("queue", _("Places in the queue"), 60, 0, 100, 5, more=True),
-                slider("herd", _("Requests in a herd"), 200, 0, 400, 10, more=True),
-                slider("errors", _("Answers that are errors"), 30, 0, 60, 5, "%", more=True),
+                slider("queue", _("Queue size"), 60, 0, 100, 5, more=True),
+                slider("herd", _("Spike size (requests)"), 200, 0, 400, 10, more=True),
+                slider("errors", _("Error rate"), 30, 0, 60, 5, "%", more=True),
             ),
         ]
 
@@ -311,9 +322,17 @@ class StackPanel(Panel):
         """What the chapter does not tell: it opens with this one."""
         return preset(
             "bulkhead",
-            _("With a bulkhead"),
-            _("how long a request keeps one of the three places: in A for an attempt, in B for all of them."),
-            question=self._which_back(),
+            _("Bulkhead placement"),
+            _(
+                "In B, a request keeps its slot between attempts, which limits the total load. In A, it frees the "
+                "slot after each attempt."
+            ),
+            question=self._which_back(
+                _(
+                    "A service slows down for 10 s. The bulkhead is inside the retry loop in A and outside it in B. "
+                    "Which system recovers on its own?"
+                )
+            ),
             order_a="retry-bulkhead",
             order_b="bulkhead-retry",
             slots=3,
@@ -324,39 +343,66 @@ class StackPanel(Panel):
         return [
             preset(
                 "storm",
-                _("The storm"),
-                _("the attempts of B against the dashed line: before, during and after the trouble."),
+                _("Retry storm"),
+                _(
+                    "Retries keep the load on B above the service's capacity (the dashed line) long after the "
+                    "slowdown ends."
+                ),
             ),
             preset(
                 "budget",
-                _("With a budget"),
-                _("how much of the load is retries in A, and how much in B."),
-                question=self._which_back(),
+                _("Retry budget"),
+                _(
+                    "The budget limits B's retries to about 10% of its traffic, so the load stays below capacity and "
+                    "the queue drains."
+                ),
+                question=self._which_back(
+                    _(
+                        "A service slows down for 10 s. Both systems retry, but only B has a retry budget. "
+                        "Which system recovers on its own?"
+                    )
+                ),
                 order_a="retry",
                 order_b="retry",
                 budget_b=True,
             ),
             preset(
                 "breaker",
-                _("With a breaker"),
-                _("the load and the queue of B while its breakers are open; a diamond is a probe."),
-                question=self._which_back(),
+                _("Circuit breaker"),
+                _("While B's breakers are open, the load drops and the queue drains. Each diamond marks a probe."),
+                question=self._which_back(
+                    _(
+                        "A service slows down for 10 s. Both systems retry, but only B has circuit breakers. "
+                        "Which system recovers on its own?"
+                    )
+                ),
                 order_a="retry",
                 order_b="retry-breaker",
             ),
             preset(
                 "jitter",
-                _("With jitter"),
-                _("what jitter does to the retries of B: when they come, and how many come."),
-                question=self._which_back(),
+                _("Retries with jitter"),
+                _(
+                    "Jitter changes when the retries arrive, but there are just as many of them, so the service stays "
+                    "overloaded."
+                ),
+                question=self._which_back(
+                    _(
+                        "A service slows down for 10 s. Both systems retry, but only B adds jitter. "
+                        "Which system recovers on its own?"
+                    )
+                ),
                 order_a="retry",
                 order_b="retry",
                 jitter_b=True,
             ),
             preset(
                 "herd",
-                _("The herd"),
-                _("when those that the service refused come back in A, and when in B."),
+                _("Thundering herd"),
+                _(
+                    "In A, rejected requests all come back together and overflow the queue again. In B, jitter "
+                    "spreads them out."
+                ),
                 question=self._who_fails_less(),
                 trouble="herd",
                 order_a="retry",
@@ -374,8 +420,11 @@ class StackPanel(Panel):
         return [
             preset(
                 "down",
-                _("Service down"),
-                _("the marks in the row of counted failures: one for each attempt in A, one for each request in B."),
+                _("Service outage"),
+                _(
+                    "A's breaker counts every failed attempt. B's counts a failure only after a request has used up "
+                    "all its attempts."
+                ),
                 question=self._who_opens_first(),
                 trouble="down",
                 order_a="retry-breaker",
@@ -385,7 +434,10 @@ class StackPanel(Panel):
             preset(
                 "flaky",
                 _("Flaky service"),
-                _("what the breaker of A counts, and what that of B. Then try the other threshold (More controls)."),
+                _(
+                    "A's breaker trips on errors that retries would have hidden. Try the 50% failure threshold under "
+                    "More controls."
+                ),
                 question=self._who_serves_more(),
                 trouble="errors",
                 order_a="retry-breaker",
@@ -397,59 +449,81 @@ class StackPanel(Panel):
     @staticmethod
     def _when_back() -> dict[str, Any]:
         options = [
-            ("once", _("At once, within {s} s", s=round(AT_ONCE_S))),
-            ("later", _("Later, but by itself")),
-            ("never", _("Not by itself")),
+            ("once", _("Within {s} s", s=round(AT_ONCE_S))),
+            ("later", _("After more than {s} s", s=round(AT_ONCE_S))),
+            ("never", _("It doesn't recover")),
         ]
         return question(
-            _("The trouble ends, nothing is broken. When do the clients of B get their answers again?"), options, "back"
+            _(
+                "A service has a temporary fault and then returns to normal. How soon after the fault ends does "
+                "system B recover?"
+            ),
+            options,
+            "back",
         )
 
     @staticmethod
-    def _which_back() -> dict[str, Any]:
-        options = [("neither", _("Neither")), ("A", _("Only A")), ("B", _("Only B")), ("both", _("Both"))]
-        return question(_("The trouble ends. Which of the two recovers by itself?"), options, "which")
+    def _which_back(text: str) -> dict[str, Any]:
+        options = [("neither", _("Neither one")), ("A", _("Only A")), ("B", _("Only B")), ("both", _("Both systems"))]
+        return question(text, options, "which")
 
     @staticmethod
     def _who_fails_less() -> dict[str, Any]:
-        options = [("A", _("In A")), ("B", _("In B")), ("same", _("The same in both"))]
+        options = [("A", _("System A")), ("B", _("System B")), ("same", _("No difference"))]
         return question(
-            _("{n} requests come at one moment. In which of the two do fewer requests fail?", n=200), options, "fails"
+            _(
+                "A spike of 200 requests hits a service. Both systems retry, but only B adds jitter. Which system has "
+                "fewer failed requests?"
+            ),
+            options,
+            "fails",
         )
 
     @staticmethod
     def _who_opens_first() -> dict[str, Any]:
-        options = [("A", "A"), ("B", "B"), ("same", _("Both the same")), ("none", _("No breaker opens"))]
-        return question(_("The service goes down. In which of the two does the breaker open sooner?"), options, "opens")
+        options = [("A", _("System A")), ("B", _("System B")), ("same", _("No difference")), ("none", _("Neither one"))]
+        return question(
+            _(
+                "A service goes down. The breaker is inside the retry loop in A and outside it in B. "
+                "Which system opens its breaker first?"
+            ),
+            options,
+            "opens",
+        )
 
     @staticmethod
     def _who_serves_more() -> dict[str, Any]:
-        options = [("A", _("In A")), ("B", _("In B")), ("same", _("The same in both"))]
+        options = [("A", _("System A")), ("B", _("System B")), ("same", _("No difference"))]
         return question(
-            _("Three answers in ten are errors. In which of the two do more requests succeed?"), options, "serves"
+            _(
+                "A service fails 30% of the time. The breaker is inside the retry loop in A and outside it in B. "
+                "Which system completes more requests?"
+            ),
+            options,
+            "serves",
         )
 
     @staticmethod
     def _words() -> dict[str, Any]:
         return {
-            "service": _("service"),
-            "capacity": _("capacity"),
-            "can": _("it can do {n}/s"),
-            "per_second": _("per second"),
-            "first": _("first attempts"),
-            "retries": _("retries"),
-            "good": _("answered in time"),
-            "queue": _("queue"),
-            "failures": _("counted"),
-            "breakers": _("breakers"),
-            "no_breaker": _("no breaker in this order"),
+            "service": _("Service"),
+            "capacity": _("Service capacity"),
+            "can": _("capacity: {n} req/s"),
+            "per_second": _("Requests/s"),
+            "first": _("First attempts"),
+            "retries": _("Retries"),
+            "good": _("Successes"),
+            "queue": _("Queue"),
+            "failures": _("Errors"),
+            "breakers": _("Breaker state"),
+            "no_breaker": _("No breaker"),
             "open": _("open"),
-            "open_now": _("open {n}"),
-            "trouble_slow": _("{n} times slower", n=SLOW_FACTOR),
-            "trouble_down": _("down"),
-            "trouble_herd": _("a herd of {n}"),
-            "trouble_errors": _("{share}% of the answers are errors"),
-            "end": _("Trouble ends at"),
+            "open_now": _("Open: {n}"),
+            "trouble_slow": _("{n}× slowdown", n=SLOW_FACTOR),
+            "trouble_down": _("Outage"),
+            "trouble_herd": plural_forms("Spike of {n} request", "Spike of {n} requests"),
+            "trouble_errors": _("{share}% error rate"),
+            "end": _("Fault end"),
             "seconds": _("{n} s"),
         }
 
@@ -472,16 +546,16 @@ class StackPanel(Panel):
             "answers": answers(lanes),
             "columns": ["A", "B"],
             "numbers": [
-                number(_("requests"), a["demand"], b["demand"]),
-                number(_("… answered"), a["good"], b["good"]),
-                number(_("attempts that reached the service"), a["sent"], b["sent"]),
-                number(_("… for each request"), a["factor"], b["factor"]),
-                number(_("… worked on for nobody"), a["wasted"], b["wasted"]),
-                number(_("stopped by breakers"), a["refused"], b["refused"]),
-                number(_("stopped by bulkheads"), a["full"], b["full"]),
-                number(_("failures counted by breakers"), a["counted"], b["counted"]),
-                number(_("breakers opened, times"), a["opened"], b["opened"]),
-                number(_("attempts before the first opened"), a["until_open"], b["until_open"]),
+                number(_("Total requests"), a["demand"], b["demand"]),
+                number(_("Successful requests"), a["good"], b["good"]),
+                number(_("Attempts sent to the service"), a["sent"], b["sent"]),
+                number(_("Attempts per request"), a["factor"], b["factor"]),
+                number(_("Responses sent after the client gave up"), a["wasted"], b["wasted"]),
+                number(_("Calls rejected by breakers"), a["refused"], b["refused"]),
+                number(_("Calls rejected by bulkheads"), a["full"], b["full"]),
+                number(_("Failures counted by breakers"), a["counted"], b["counted"]),
+                number(_("Breaker trips"), a["opened"], b["opened"]),
+                number(_("Attempts before the first trip"), a["until_open"], b["until_open"]),
             ],
             "summary": " ".join(in_words(lane) for lane in lanes),
             "log": log(lanes),
@@ -515,11 +589,27 @@ def answers(lanes: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
     which = {(False, False): "neither", (True, False): "A", (False, True): "B", (True, True): "both"}[back]
     at_once = b["back_s"] is not None and b["back_s"] - b["after_s"] <= AT_ONCE_S
     both = " ".join(recovery(lane) for lane in lanes)
-    failed = _("Of {n} requests {a} fail in A and {b} in B.", n=a["demand"], a=a["failed"], b=b["failed"])
-    served = _("Of {n} requests {a} succeed in A and {b} in B.", n=a["demand"], a=a["good"], b=b["good"])
+    failed = ngettext(
+        "Out of {n} request, {a} failed in system A and {b} in system B.",
+        "Out of {n} requests, {a} failed in system A and {b} in system B.",
+        a["demand"],
+        a=a["failed"],
+        b=b["failed"],
+    )
+    served = ngettext(
+        "Out of {n} request, {a} succeeded in system A and {b} in system B.",
+        "Out of {n} requests, {a} succeeded in system A and {b} in system B.",
+        a["demand"],
+        a=a["good"],
+        b=b["good"],
+    )
+    when = recovery(lanes[1])
+    if not back[1]:
+        factor = text_number(b["after_sent"] / max(1, b["after_demand"]), 1)
+        when += " " + _("Its clients were making {factor} attempts per request.", factor=factor)
     opens = [_opening(lane) for lane in lanes]
     return {
-        "back": outcome("never" if not back[1] else "once" if at_once else "later", recovery(lanes[1])),
+        "back": outcome("never" if not back[1] else "once" if at_once else "later", when),
         "which": outcome(which, both),
         "fails": outcome(_less(a["failed"], b["failed"], a["demand"]), failed),
         "serves": outcome(_less(b["good"], a["good"], a["demand"]), served),
@@ -546,12 +636,13 @@ def _sooner(lanes: Sequence[Mapping[str, Any]]) -> str:
 def _opening(lane: Mapping[str, Any]) -> str:
     facts = lane["facts"]
     if facts["until_open"] is None:
-        return _("{lane}: no breaker opens.", lane=lane["name"])
-    return _(
-        "{lane}: the first breaker opens after {s} s and {n} attempts.",
+        return _("No breaker opened in system {lane}.", lane=lane["name"])
+    return ngettext(
+        "{lane}'s breaker first opened after {s} s and {n} attempt.",
+        "{lane}'s breaker first opened after {s} s and {n} attempts.",
+        facts["until_open"],
         lane=lane["name"],
         s=text_number(facts["opened_s"], 1),
-        n=facts["until_open"],
     )
 
 
@@ -560,25 +651,24 @@ def recovery(lane: Mapping[str, Any]) -> str:
     facts = lane["facts"]
     if facts["back_s"] is None:
         return _(
-            "{lane}: from {s} s to the end {sent} attempts for {demand} requests, and {good} answers.",
+            "System {lane} didn't recover: from {s} s on, its success rate was {share}%.",
             lane=lane["name"],
             s=text_number(facts["after_s"]),
-            sent=facts["after_sent"],
-            demand=facts["after_demand"],
-            good=facts["after_good"],
+            share=min(100, round(100 * facts["after_good"] / max(1, facts["after_demand"]))),
         )
-    return _("{lane}: normal again from {s} s on.", lane=lane["name"], s=text_number(facts["back_s"]))
+    return _("System {lane} was back to normal at {s} s.", lane=lane["name"], s=text_number(facts["back_s"]))
 
 
 def in_words(lane: Mapping[str, Any]) -> str:
     """One lane in a sentence."""
     facts = lane["facts"]
-    return _(
-        "{lane} sent {factor} attempts for each request; {good} of {demand} requests were answered.",
+    return ngettext(
+        "System {lane} made {factor} attempts per request, and {good} of {n} request succeeded.",
+        "System {lane} made {factor} attempts per request, and {good} of {n} requests succeeded.",
+        facts["demand"],
         lane=lane["name"],
         factor=text_number(facts["factor"], 1),
         good=facts["good"],
-        demand=facts["demand"],
     )
 
 
@@ -589,7 +679,8 @@ def log(lanes: Sequence[Mapping[str, Any]], step_s: int = 5) -> list[str]:
         within = slice(from_s, from_s + step_s)
         for lane in lanes:
             text = _(
-                "{start}–{end} s, {lane}: {first} first attempts and {retries} retries, {good} answered, queue {queue}",
+                "{start}–{end} s, system {lane}. First attempts: {first}, retries: {retries}, successes: {good}, "
+                "queue length: {queue}.",
                 start=from_s,
                 end=from_s + step_s,
                 lane=lane["name"],
@@ -599,8 +690,8 @@ def log(lanes: Sequence[Mapping[str, Any]], step_s: int = 5) -> list[str]:
                 queue=lane["queue"][within][-1],
             )
             if lane["breaker"]:
-                text += _(", breakers open: {n}", n=lane["open"][within][-1])
-            lines.append(text + ".")
+                text += " " + _("Open breakers: {n}.", n=lane["open"][within][-1])
+            lines.append(text)
     return lines
 
 

@@ -52,7 +52,7 @@ function drawTrouble(view, ctx) {
   const { top, height } = TROUBLE;
   const g = mark(ctx.svg, "g", "trouble");
   const [left, right] = [round(x(from)), round(x(to))];
-  const text = ctx.say(words[`trouble_${kind}`], { n: ctx.number(view.herd), share: ctx.number(view.errors) });
+  const text = ctx.say(words[`trouble_${kind}`], { n: view.herd, share: ctx.number(view.errors) });
   mark(g, "text", "label", { x: 0, y: top + 15, class: "fl-strong" }, words.service);
   mark(g, "rect", "ground", { x: x.range[0], y: top, width: x.range[1] - x.range[0], height, rx: 4, class: "fl-stack-calm" });
   mark(g, "rect", "shade", { x: left, y: top + height, width: Math.max(1, right - left), height: BOTTOM - top - height, class: "fl-stack-shade" });

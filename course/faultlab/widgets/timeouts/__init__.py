@@ -20,7 +20,7 @@ from functools import cached_property, lru_cache
 from itertools import accumulate, pairwise
 from typing import Any
 
-from faultlab.i18n import _
+from faultlab.i18n import _, ngettext, plural_forms
 from faultlab.models import timeouts as model
 from faultlab.models.timeouts import CallTree, Finding, Latency, Level, Span
 from faultlab.widgets.kit.panel import (
@@ -55,11 +55,11 @@ FIRST, FIRES, LATE, NEVER, CUT, IDLE = "first", "fires", "late", "never", "cut",
 def usual_names() -> dict[str, str]:
     """The levels of the usual chain by key, in the learner's language."""
     return {
-        "client": _("client"),
-        "balancer": _("balancer"),
-        "application": _("application"),
-        "socket": _("socket"),
-        "database": _("database"),
+        "client": _("Client"),
+        "balancer": _("Load balancer"),
+        "application": _("Application"),
+        "socket": _("DB driver"),
+        "database": _("Database"),
     }
 
 
@@ -67,7 +67,13 @@ def own_levels(levels: Iterable[Level | Sequence[Any]]) -> list[Level]:
     """A learner's chain; ValueError in one line if it cannot be one."""
     chain = [level if isinstance(level, Level) else Level(*level) for level in levels]
     if not 2 <= len(chain) <= LEVELS_MAX:
-        raise ValueError(_("a chain has from 2 to {n} levels, not {given}", n=LEVELS_MAX, given=len(chain)))
+        raise ValueError(
+            _(
+                "The number of layers must be between 2 and {n}, but your chain has {given}.",
+                n=LEVELS_MAX,
+                given=len(chain),
+            )
+        )
     return chain
 
 
@@ -221,13 +227,16 @@ class TimeoutsPanel(Panel):
         self.level_keys = [f"level_{i}" for i in range(1, len(self.chain_given) + 1)] if self.is_own else list(names)
         self.level_names = [level.name[:24] if self.is_own else names[level.name] for level in self.chain_given]
         return {
-            "title": _("Timeouts"),
+            "title": _("Timeouts and deadlines"),
             "question": self._whose_question() if self.is_own else _how_long(_listed_question(), "main"),
             "controls": self._controls(),
             "presets": self._own_presets() if self.is_own else _usual_presets(),
             "words": _words(),
             "views": {"tree": _("Call tree")},
-            "reading": _("Above, each level waits for the next one; below are the answer times of one service."),
+            "reading": _(
+                "The top chart follows one request through every layer. The bottom charts show how a "
+                "timeout affects many calls to one service."
+            ),
         }
 
     def _controls(self) -> list[dict[str, Any]]:
@@ -236,18 +245,18 @@ class TimeoutsPanel(Panel):
         # Who tries again: in the usual chain each level between the ends may; in a learner's one any that waits.
         able = list(zip(self.level_keys, self.level_names, strict=True))[1:]
         able = able if self.is_own else [pair for pair in able if pair[0] in ("application", "socket")]
-        able.append((ALL, _("all in between")))
+        able.append((ALL, _("All middle layers")))
         given = self.is_own and any(level.attempts > 1 for level in self.chain_given)
-        retriers = [(GIVEN, _("as in the chain")), *able] if given else able
+        retriers = [(GIVEN, _("As in your chain")), *able] if given else able
         return [
             *group(
-                _("One call"),
-                choice("work", _("Innermost call"), "hangs", [("hangs", _("hangs")), ("slow", _("is slow"))]),
-                slider("work_s", _("A slow one takes"), some_s, step_s, maximum_s, step_s, _("s")),
-                choice("retrier", _("Who tries again"), retriers[0][0], retriers, menu=True),
-                slider("attempts", _("Attempts"), 1, 1, 4, 1),
-                toggle("propagate", _("Hand the deadline on"), False),
-                slider("pause_s", _("Pause between attempts"), step_s, 0, 10 * step_s, step_s, _("s"), more=True),
+                _("Single request"),
+                choice("work", _("Innermost call"), "hangs", [("hangs", _("Hung")), ("slow", _("Slow"))]),
+                slider("work_s", _("Slow call duration"), some_s, step_s, maximum_s, step_s, _("s")),
+                choice("retrier", _("Retrying layer"), retriers[0][0], retriers, menu=True),
+                slider("attempts", _("Max attempts"), 1, 1, 4, 1),
+                toggle("propagate", _("Deadline propagation"), False),
+                slider("pause_s", _("Retry delay"), step_s, 0, 10 * step_s, step_s, _("s"), more=True),
             ),
             *(
                 slider(
@@ -265,7 +274,7 @@ class TimeoutsPanel(Panel):
             ),
             slider(
                 "timeout_s",
-                _("Answer timeout"),
+                _("Call timeout"),
                 1.0,
                 TIMEOUT_MIN_S,
                 TIMEOUT_MAX_S,
@@ -276,15 +285,15 @@ class TimeoutsPanel(Panel):
                 drawn=True,
             ),
             *group(
-                _("Many answers"),
-                slider("tail", _("Slow answers"), 100 * TAIL_SHARE, 0, 10, 0.5, "%"),
-                slider("tail_s", _("They come later by"), TAIL_S, 0.5, 5.0, 0.5, _("s"), more=True),
-                slider("dead", _("Calls to a dead server"), 1, 0, 20, 1, "%", more=True),
+                _("Latency distribution"),
+                slider("tail", _("Slow responses"), 100 * TAIL_SHARE, 0, 10, 0.5, "%"),
+                slider("tail_s", _("Mean extra latency"), TAIL_S, 0.5, 5.0, 0.5, _("s"), more=True),
+                slider("dead", _("Hung calls"), 1, 0, 20, 1, "%", more=True),
                 choice(
                     "axis",
                     _("Time axis"),
                     "log",
-                    [("log", _("logarithmic")), ("linear", _("linear"))],
+                    [("log", _("Logarithmic")), ("linear", _("Linear"))],
                     more=True,
                     local=True,
                 ),
@@ -292,13 +301,25 @@ class TimeoutsPanel(Panel):
         ]
 
     def _whose_question(self) -> dict[str, Any]:
-        text = _("The innermost call of your chain hangs. Does any work go on when its caller has gone?")
-        return question(text, [("no", _("no")), ("yes", _("yes"))], name="orphans")
+        text = _(
+            "The innermost call in your chain hangs. Does the last layer keep working after the request has "
+            "been abandoned?"
+        )
+        return question(text, [("no", _("No")), ("yes", _("Yes"))], name="orphans")
 
     def _own_presets(self) -> list[dict[str, Any]]:
         return [
-            preset("chain", _("Your chain"), _("hatched is work that nobody waits for.")),
-            preset("deadline", _("Deadline handed on"), _("no work outlives its caller."), propagate=True),
+            preset(
+                "chain",
+                _("Your chain"),
+                _("Hatched bars show wasted work, which continues after an upstream layer has timed out."),
+            ),
+            preset(
+                "deadline",
+                _("Shared deadline"),
+                _("Each layer knows how much time is left, so it stops as soon as its caller stops waiting."),
+                propagate=True,
+            ),
             _tail_preset(),
         ]
 
@@ -332,7 +353,7 @@ class TimeoutsPanel(Panel):
             "counts": latency.counts,
             "bars": latency.bars,
             "answers": self._verdicts(tree, latency),
-            "columns": [_("each by itself"), _("deadline handed on")],
+            "columns": [_("Independent timeouts"), _("Deadline propagation")],
             "numbers": self._numbers(apart, handed_on),
             "summary": f"{told} {_told_of_answers(params, latency)}",
             "log": self._log(chain, tree, params, latency),
@@ -355,12 +376,10 @@ class TimeoutsPanel(Panel):
     def _numbers(self, apart: CallTree, handed_on: CallTree) -> list[dict[str, Any]]:
         trees = apart, handed_on
         return [
-            number(
-                _("“{name}” has its result after, s", name=self.level_names[0]), *(round(t.took_s, 2) for t in trees)
-            ),
-            number(_("calls of “{name}”", name=self.level_names[-1]), *(_bottom_calls(t) for t in trees)),
-            number(_("work of “{name}”, s", name=self.level_names[-1]), *(round(t.work_s, 2) for t in trees)),
-            number(_("of it for nobody, s"), *(round(t.wasted_s, 2) for t in trees)),
+            number(_("{name}: response time (s)", name=self.level_names[0]), *(round(t.took_s, 2) for t in trees)),
+            number(_("{name}: calls received", name=self.level_names[-1]), *(_bottom_calls(t) for t in trees)),
+            number(_("{name}: total work (s)", name=self.level_names[-1]), *(round(t.work_s, 2) for t in trees)),
+            number(_("Wasted work (s)"), *(round(t.wasted_s, 2) for t in trees)),
         ]
 
     def _told(self, chain: Sequence[Level], tree: CallTree, findings: Sequence[Finding], propagate: bool) -> str:
@@ -373,7 +392,8 @@ class TimeoutsPanel(Panel):
             values |= {"outer": outer.name, "outer_s": seconds(outer.timeout_s)}
             sentences.append(
                 _(
-                    "The {timeout} s of “{inner}” always come too late: “{outer}” waits no longer than {outer_s} s.",
+                    "The {timeout} s timeout on “{inner}” can never fire in time, because “{outer}” gives up after "
+                    "{outer_s} s.",
                     **values,
                 )
             )
@@ -382,18 +402,21 @@ class TimeoutsPanel(Panel):
     def _told_of_work(self, tree: CallTree) -> str:
         values = {"name": self.level_names[-1], "work": seconds(tree.work_s), "wasted": seconds(tree.wasted_s)}
         if tree.wasted_s > 1e-9:
-            return _("“{name}” works for {work} s, {wasted} s of them for nobody.", **values)
-        return _("“{name}” works for {work} s, and somebody waits for every one of them.", **values)
+            return _(
+                "The “{name}” layer worked for {work} s, including {wasted} s after an upstream layer had timed out.",
+                **values,
+            )
+        return _("The “{name}” layer worked for {work} s, and none of that work was wasted.", **values)
 
     def _told_of_the_end(self, chain: Sequence[Level], tree: CallTree) -> str:
         first = first_to_fire(chain, tree)
         values = {"top": self.level_names[0], "took": seconds(tree.took_s)}
         if first is None:
-            return _("“{top}” has its answer after {took} s, before any timeout fires.", **values)
+            return _("“{top}” got a response after {took} s, before any timeout fired.", **values)
         values |= {"name": first.level, "at": seconds(first.end_s)}
         if tree.answered:
-            return _("The timeout of “{name}” fires first, at {at} s; “{top}” has its answer at {took} s.", **values)
-        return _("The timeout of “{name}” fires first, at {at} s; “{top}” has its error at {took} s.", **values)
+            return _("“{name}” timed out first, at {at} s, but “{top}” still got a response at {took} s.", **values)
+        return _("“{name}” timed out first, at {at} s, and “{top}” got an error at {took} s.", **values)
 
     def _verdicts(self, tree: CallTree, latency: Answers) -> dict[str, dict[str, str]]:
         wasted_s, calls = tree.wasted_s, _bottom_calls(tree)
@@ -405,14 +428,20 @@ class TimeoutsPanel(Panel):
             "orphans": outcome("no" if wasted_s < 1e-9 else "yes", told),
             "calls": outcome(
                 "few" if calls <= 5 else "some" if calls <= 20 else "many",
-                _("{calls} calls of “{name}” come from one at the top.", calls=calls, name=self.level_names[-1])
+                ngettext(
+                    "One request turned into {n} call to “{name}”.",
+                    "One request turned into {n} calls to “{name}”.",
+                    calls,
+                    name=self.level_names[-1],
+                )
                 + " "
-                + told,
+                + _told_of_waste(tree),
             ),
             "tail": outcome(
                 "low" if enough_s < 0.5 else "middle" if enough_s <= 2 else "high",
                 _(
-                    "From {enough} s on. The mean is {mean} s: a timeout of twice that gives up on {share}%.",
+                    "The timeout has to cover the p99.9 latency, which is {enough} s. The mean is only {mean} s, "
+                    "and a timeout of twice that would cut off {share}% of calls.",
                     enough=text_number(enough_s, 1),
                     mean=text_number(latency.mean_s, 2),
                     share=percent(latency.false_share(2 * latency.mean_s)),
@@ -424,11 +453,15 @@ class TimeoutsPanel(Panel):
         lines = [_finding(finding) for finding in model.analyse(chain)]
         lines += [_told_of_span(chain[span.depth], span) for span in tree.spans[:LOG_SPANS_MAX]]
         if len(tree.spans) > LOG_SPANS_MAX:
-            lines.append(_("… and {n} more attempts", n=len(tree.spans) - LOG_SPANS_MAX))
+            lines.append(
+                ngettext(
+                    "{n} more attempt isn't shown.", "{n} more attempts aren't shown.", len(tree.spans) - LOG_SPANS_MAX
+                )
+            )
         lines.append(self._told_of_work(tree))
         lines += [
             _(
-                "{share}% of the answers come within {time} s.",
+                "{share}% of calls finish within {time} s.",
                 share=text_number(100 * (1 - s), d),
                 time=text_number(t, 2),
             )
@@ -447,68 +480,87 @@ def _words() -> dict[str, Any]:
         "status": {
             FIRST: _("fires first"),
             FIRES: _("fires"),
-            LATE: _("fires for nobody"),
-            NEVER: _("always too late"),
-            CUT: _("ends with its caller"),
-            IDLE: _("not reached"),
+            LATE: _("fires too late"),
+            NEVER: _("exceeds the caller's timeout"),
+            CUT: _("cut short by the deadline"),
+            IDLE: _("doesn't fire"),
         },
-        "deadline": _("deadline, handed on"),
+        "deadline": _("request deadline"),
         "drag": _("Timeout: {name}"),
-        "answered": _("answered"),
-        "gave_up": _("gave up waiting"),
-        "error": _("got an error"),
-        "orphaned": _("work nobody waits for"),
-        "wasted": _("{n} s of work nobody waits for"),
-        "nothing_wasted": _("✓ no work without somebody who waits for it"),
-        "share": _("{n} answers of one service, share (root scale)"),
-        "false_share": _("false timeouts: answers that come later"),
-        "wait": _("mean wait per call, s, when {dead}% of the calls meet a dead server"),
-        "timeout": _("timeout {n} s"),
-        "timeout_text": _("{n} s: {share} false timeouts, {wait} s mean wait"),
-        "dead_costs": _("dead server: {n} s each"),
-        "timeout_label": _("Answer timeout"),
+        "answered": _("Success"),
+        "gave_up": _("Timeout"),
+        "error": _("Error"),
+        "orphaned": _("Wasted work"),
+        "wasted": _("Wasted work: {n} s"),
+        "nothing_wasted": _("✓ No wasted work"),
+        "share": plural_forms(
+            "Latency distribution of {n} call (square-root scale)",
+            "Latency distribution of {n} calls (square-root scale)",
+        ),
+        "false_share": _("False timeout rate"),
+        "wait": _("Mean wait (s) when {dead}% of calls hang"),
+        "timeout": _("Timeout: {n} s"),
+        "timeout_text": _("Timeout: {n} s, false timeout rate: {share}, mean wait: {wait} s"),
+        "dead_costs": _("{n} s per hung call"),
+        "timeout_label": _("Call timeout"),
     }
 
 
 def _listed_question() -> str:
     return _(
-        "The database hangs, and every level gives up after the time beside its name. "
-        "How long does the database work for a caller that has gone?"
+        "A database query hangs, and each layer has the timeout shown below. How long does the database keep "
+        "working after the request has been abandoned?"
     )
 
 
 def _how_long(text: str, name: str) -> dict[str, Any]:
-    return question(text, [("none", _("not at all")), ("short", _("up to 10 s")), ("long", _("over 10 s"))], name=name)
+    return question(text, [("none", _("0 s")), ("short", _("Up to 10 s")), ("long", _("Over 10 s"))], name=name)
 
 
 def _how_many(text: str) -> dict[str, Any]:
-    return question(text, [("few", _("up to 5")), ("some", _("6 to 20")), ("many", _("over 20"))], name="calls")
+    return question(text, [("few", _("1–5")), ("some", _("6–20")), ("many", _("Over 20"))], name="calls")
 
 
 def _usual_presets() -> list[dict[str, Any]]:
     mended: dict[str, Any] = {"socket_s": 15, "database_s": 10}
     everywhere = mended | {"retrier": ALL, "attempts": 3}
     three = _(
-        "The database hangs, and the application tries three times. "
-        "How long does the database work for a caller that has gone?"
+        "Every database query hangs, and the application makes up to three attempts. How long does the database "
+        "keep working after the request has been abandoned?"
     )
-    thrice = _("Balancer, application and socket try three times each. How many queries does one hanging call start?")
+    thrice = _(
+        "Every database query hangs. The load balancer, application, and driver each make up to three "
+        "attempts. How many queries does one client request generate?"
+    )
     handed_on = _(
-        "Again three attempts each, but every level is told how much time is left. "
-        "How many queries does one hanging call start?"
+        "Every database query hangs. Three layers each make up to three attempts, but they propagate the client's "
+        "30 s deadline. How many queries does one request generate?"
     )
     return [
-        preset("listed", _("As listed"), _("the socket waits for the database, and gives up before it.")),
+        preset(
+            "listed",
+            _("Misordered timeouts"),
+            _(
+                "The driver times out before the database does, so the query keeps "
+                "running after the driver has given up."
+            ),
+        ),
         preset(
             "mended",
-            _("Order mended"),
-            _("of two timeouts around one wait, the one nearer to the work has to be the shorter."),
+            _("Correct order"),
+            _(
+                "When each timeout is shorter than its caller's, the database cancels the query first and no work is "
+                "wasted."
+            ),
             **mended,
         ),
         preset(
             "three",
-            _("Three attempts"),
-            _("every timeout is still smaller than its caller's; all attempts together are not."),
+            _("Retries in one layer"),
+            _(
+                "Each attempt fits within the load balancer's timeout, but all three attempts and the delays between "
+                "them don't."
+            ),
             question=_how_long(three, "main"),
             retrier="application",
             attempts=3,
@@ -516,15 +568,15 @@ def _usual_presets() -> list[dict[str, Any]]:
         ),
         preset(
             "everywhere",
-            _("Three attempts everywhere"),
-            _("attempts multiply from level to level, and most of the work is for nobody."),
+            _("Retry amplification"),
+            _("Each layer multiplies the attempts of the layer above it, and most of the resulting work is wasted."),
             question=_how_many(thrice),
             **everywhere,
         ),
         preset(
             "deadline",
-            _("Deadline handed on"),
-            _("the hatched work is gone, and no timeout had to be changed."),
+            _("Shared deadline"),
+            _("Every layer stops at the deadline, so the wasted work disappears without any change to the timeouts."),
             question=_how_many(handed_on),
             propagate=True,
             **everywhere,
@@ -535,14 +587,17 @@ def _usual_presets() -> list[dict[str, Any]]:
 
 def _tail_preset() -> dict[str, Any]:
     text = _(
-        "Half of the answers come within 0.1 s, and 2 of 100 take half a second longer. "
-        "From which timeout on is less than 1 answer in 1,000 lost?"
+        "A service has a median latency of 0.1 s, but 2% of calls take an extra 0.5 s on average. What's the "
+        "shortest timeout that cuts off at most 0.1% of calls?"
     )
-    options = [("low", _("less than 0.5 s")), ("middle", _("0.5 to 2 s")), ("high", _("more than 2 s"))]
+    options = [("low", _("Under 0.5 s")), ("middle", _("0.5–2 s")), ("high", _("Over 2 s"))]
     return preset(
         "tail",
-        _("Heavy tail"),
-        _("drag the timeout: to the left answers are lost, to the right a dead server costs more."),
+        _("Tail latency"),
+        _(
+            "Drag the timeout to see the trade-off. A shorter one cuts off healthy calls, and a longer one waits "
+            "longer on hung calls."
+        ),
         question=question(text, options, name="tail"),
         timeout_s=0.3,
         tail_s=0.5,
@@ -558,40 +613,51 @@ def _finding(finding: Finding) -> str:
         "orphan": seconds(finding.orphan_s),
     }
     if finding.kind == model.FITS:
-        return _("“{outer}” waits {outer_s} s, “{inner}” takes at most {inner_s} s: that fits.", **values)
+        return _(
+            "“{inner}” takes at most {inner_s} s, which fits within the {outer_s} s timeout on “{outer}”.", **values
+        )
     if finding.kind == model.RACE:
-        return _("“{outer}” waits {outer_s} s, “{inner}” takes up to {inner_s} s: a race.", **values)
+        return _(
+            "“{inner}” can take {inner_s} s and “{outer}” waits {outer_s} s, so either one may time out first.",
+            **values,
+        )
     if finding.kind == model.TOO_LONG:
         return _(
-            "“{outer}” waits {outer_s} s, “{inner}” takes up to {inner_s} s: its timeout is too late for anybody.",
+            "“{inner}” can take {inner_s} s, but “{outer}” gives up after {outer_s} s, before the inner timeout can "
+            "fire.",
             **values,
         )
     return _(
-        "“{outer}” waits {outer_s} s, “{inner}” with all its attempts takes up to {inner_s} s: "
-        "up to {orphan} s for nobody.",
+        "With retries, “{inner}” can take {inner_s} s, but “{outer}” gives up after {outer_s} s. Up to {orphan} s "
+        "of work is wasted.",
         **values,
     )
 
 
+def _told_of_waste(tree: CallTree) -> str:
+    values = {"work": seconds(tree.work_s), "wasted": seconds(tree.wasted_s)}
+    if tree.wasted_s > 1e-9:
+        return _("That took {work} s of work, and {wasted} s of it was wasted.", **values)
+    return _("That took {work} s of work, and none of it was wasted.", **values)
+
+
 def _told_of_span(level: Level, span: Span) -> str:
-    error = _("gives up waiting") if gave_up(level, span) else _("has an error")
-    line = _(
-        "{start}–{end} s: “{name}”, attempt {attempt}, {outcome}",
-        start=seconds(span.start_s),
-        end=seconds(span.end_s),
-        name=span.level,
-        attempt=span.attempt,
-        outcome=_("has its answer") if span.outcome == model.ANSWERED else error,
-    )
+    values = {"start": seconds(span.start_s), "end": seconds(span.end_s), "name": span.level, "attempt": span.attempt}
+    if span.outcome == model.ANSWERED:
+        line = _("{start}–{end} s: attempt {attempt} by “{name}” succeeded.", **values)
+    elif gave_up(level, span):
+        line = _("{start}–{end} s: attempt {attempt} by “{name}” timed out.", **values)
+    else:
+        line = _("{start}–{end} s: attempt {attempt} by “{name}” failed with an error.", **values)
     if span.orphan_s > 0:
         alone_s = max(span.start_s, span.orphan_from_s or 0)
-        line += _("; from {at} s on nobody waits for it", at=seconds(alone_s))
+        line += " " + _("Its work was wasted from {at} s on.", at=seconds(alone_s))
     return line
 
 
 def _told_of_answers(params: Mapping[str, Any], latency: Answers) -> str:
     return _(
-        "A timeout of {timeout} s gives up on {share}% of the answers that would have come.",
+        "A {timeout} s timeout cuts off {share}% of the calls that would have succeeded.",
         timeout=seconds(params["timeout_s"]),
         share=percent(latency.false_share(params["timeout_s"])),
     )
@@ -600,7 +666,7 @@ def _told_of_answers(params: Mapping[str, Any], latency: Answers) -> str:
 def _told_of_the_dead(params: Mapping[str, Any], latency: Answers) -> str:
     timeout_s, dead = params["timeout_s"], params["dead"]
     return _(
-        "A dead server costs {timeout} s a call; if {dead}% of the calls meet one, the mean wait is {wait} s.",
+        "Each hung call waits the full {timeout} s. If {dead}% of calls hang, the mean wait is {wait} s.",
         timeout=seconds(timeout_s),
         dead=seconds(dead),
         wait=text_number(latency.wait_s(timeout_s, dead / 100), 2),

@@ -214,7 +214,7 @@ function drawHistogram(view, ctx, { x, histogram, right, bars, total }) {
   mark(svg, "path", "in-time", { d: between(LEFT, at), class: "fl-timeouts-in-time" });
   mark(svg, "path", "too-late", { d: between(at, right), fill: hatch(ctx, "false", { gap: 5 }), class: "fl-timeouts-too-late" });
   const values = [0.3, 0.1, 0.01, 0.001].filter((share) => share < most).filter((share, i, all) => i === 0 || height(share) - height(all[i - 1]) > 13);
-  axisY(svg, "bars", height, { x: LEFT, label: ctx.say(words.share, { n: ctx.number(total) }), values, format: (v) => percent(ctx, v, 1) });
+  axisY(svg, "bars", height, { x: LEFT, label: ctx.say(words.share, { n: total }), values, format: (v) => percent(ctx, v, 1) });
 }
 
 // The line that is dragged. All that it shows comes from the counts, so Python is not asked.
