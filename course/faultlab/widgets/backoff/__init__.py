@@ -278,11 +278,11 @@ def short_names() -> dict[str, str]:
     """Names that fit beside a curve."""
     return {
         "none": _("no delay"),
-        "fixed": _("fixed delay"),
+        "fixed": _("fixed"),
         "exponential": _("no jitter"),
-        "plus-minus": _("±25% jitter"),
-        "equal": _("equal jitter"),
-        "full": _("full jitter"),
+        "plus-minus": _("±25%"),
+        "equal": _("equal"),
+        "full": _("full"),
         "decorrelated": _("decorrelated"),
     }
 

@@ -498,9 +498,12 @@ class BreakerPanel(Panel):
         ]
         reached = sum(kind != "r" for kind in meanwhile)
         reach = "none" if not reached else "all" if reached == len(meanwhile) else "few"
+        why_opens = " ".join(_openings(lane) for lane in lanes)
+        if opens == "neither":
+            why_opens = _("No breaker opened at any point in the run.")
         more = a["succeeded"] - b["succeeded"]
         return {
-            "opens": outcome(opens, " ".join(_openings(lane) for lane in lanes)),
+            "opens": outcome(opens, why_opens),
             "reach": outcome(reach, _reached(reached, len(meanwhile))),
             "serves": outcome(
                 "same" if more == 0 else "A" if more > 0 else "B",

@@ -353,7 +353,7 @@ class TimeoutsPanel(Panel):
             "counts": latency.counts,
             "bars": latency.bars,
             "answers": self._verdicts(tree, latency),
-            "columns": [_("Independent timeouts"), _("Deadline propagation")],
+            "columns": [_("Timeouts only"), _("Deadline propagation")],
             "numbers": self._numbers(apart, handed_on),
             "summary": f"{told} {_told_of_answers(params, latency)}",
             "log": self._log(chain, tree, params, latency),
