@@ -324,8 +324,8 @@ def _presets() -> list[dict[str, Any]]:
                _("Without jitter, clients that fail together retry together, so they collide again after every delay."),
                through, a="exponential"),
         preset("herd", _("Immediate retries"),
-               _("Without a delay, most writes conflict. Add more clients and watch the calls grow much faster than "
-                 "the client count."),
+               _("Without a delay, most writes conflict. "
+                 "Double the number of clients, and the number of calls roughly triples."),
                twenty, a="none", clients=20, span="1"),
         preset("low-cap", _("Low delay cap"), _("A low cap stops the delays from growing enough to spread the clients "
                                               "out, so their writes keep conflicting."),

@@ -5,7 +5,7 @@ import { axisX, axisY, clamp, cover, inLines, line, logScale, mark, marks, round
 
 const SIDE = { raster: 26, rows: 112, load: 146, bars: 46, height: 212 };
 const CURVES = { waits: [50, 172], cost: [246, 372], height: 408 };
-const NAMES_PX = 108;  // room for a strategy's name at the end of its curve
+const NAMES_PX = 112;  // room for a strategy's name at the end of its curve
 const DASHES = [null, "8 3", "7 3 2 3", "2 3", "5 2 1 2 1 2", "1 2", "12 4"];
 
 function drawSide(view, ctx, i) {
