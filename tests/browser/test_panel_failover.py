@@ -7,7 +7,7 @@ from tests.panels import act_and_wait, drag, opened
 
 def test_the_end_of_a_bar_is_dragged_and_another_chain_becomes_the_critical_path(notebook_page):
     panel = opened(notebook_page, "failover_panel", "book='together', reveal=True")
-    services = panel.get_by_role("slider", name="How long it takes: scale up")
+    services = panel.get_by_role("slider", name="Step duration: Scale up")
     critical = "(p) => p.faultlab.view.rows.filter((row) => row.critical).map((row) => row.step)"
     assert "start applications" not in panel.evaluate(critical)
     drag(panel, services, 60)
@@ -21,7 +21,7 @@ def test_the_end_of_a_bar_is_dragged_and_another_chain_becomes_the_critical_path
 
 def test_the_rto_is_dragged_without_a_kernel(notebook_page):
     panel = opened(notebook_page, "failover_panel", "reveal=True")
-    shown = panel.locator("svg text", has_text="in time")
+    shown = panel.locator("svg text", has_text="within RTO")
     before = shown.text_content()
     notebook_page.execute("compute = panel.compute\npanel.compute = None")
     drag(panel, panel.get_by_role("slider", name="RTO", exact=True), 120)

@@ -8,12 +8,12 @@ from tests.panels import act_and_wait, drag, opened
 def test_the_incident_is_dragged_with_the_mouse_and_moved_with_the_keys(notebook_page):
     panel = opened(notebook_page, "objectives_panel", "reveal=True")
     costs = panel.locator(".fl-view svg .fl-big")
-    assert costs.all_text_contents() == ["Lost work: 26 h", "Downtime: 1.5 h"]
+    assert costs.all_text_contents() == ["Data loss: 26 h", "Downtime: 1.5 h"]
     handle = panel.get_by_role("slider", name="Incident", exact=True)
     act_and_wait(panel, lambda: handle.press("ArrowRight"))
-    assert costs.first.text_content() == "Lost work: 2.5 h"
+    assert costs.first.text_content() == "Data loss: 2.5 h"
     drag(panel, handle, -100)
     assert 30 < float(handle.get_attribute("aria-valuenow")) < 48
     act_and_wait(panel, lambda: handle.press("Home"))
-    assert handle.get_attribute("aria-valuetext") == "hour 12" and costs.first.text_content() == "Lost work: 12 h"
+    assert handle.get_attribute("aria-valuetext") == "hour 12" and costs.first.text_content() == "Data loss: 12 h"
     assert not notebook_page.complaints

@@ -7,9 +7,9 @@ from tests.panels import act_and_wait, opened, press
 
 def test_a_standby_that_is_switched_on_takes_over(notebook_page):
     panel = opened(notebook_page, "places_panel", "reveal=True")
-    standby = press(panel, "hot backup, another region")
-    assert "switched off" in standby.text_content()
+    standby = press(panel, "Hot backup, Second region")
+    assert "Turned off" in standby.text_content()
     act_and_wait(panel, lambda: standby.click(timeout=5_000))
-    assert "takes over" in standby.text_content()
+    assert "Promoted to primary" in standby.text_content()
     act_and_wait(panel, lambda: standby.press("Enter"))
-    assert "switched off" in standby.text_content() and not notebook_page.complaints
+    assert "Turned off" in standby.text_content() and not notebook_page.complaints

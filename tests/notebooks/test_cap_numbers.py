@@ -120,7 +120,7 @@ def test_the_sql_cells_show_what_the_text_says(lab):
     assert "FROM accounts 800" in atomic and "rolled back" in atomic
     assert "violates check constraint" in invariant
     assert lost_update.endswith("'ann' 400") and "ERROR" not in lost_update
-    assert "waits for A" in locked and "B … 300" in locked
+    assert "blocked by A" in locked and "B … 300" in locked
     assert "could not serialize access" in serializable
     assert "isolation read committed synchronous_commit on synchronous_standby_names" in settings
 

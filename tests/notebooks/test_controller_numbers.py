@@ -126,7 +126,7 @@ def at_reading_pace(db):
 def test_the_old_name_is_back_until_the_standby_has_the_change(lab):
     with lab() as db:
         said = shown(CHAPTER, at_reading_pace(db) if lab is PostgresLab else db)
-    assert not [text for text in said if "not recorded" in text]
+    assert not [text for text in said if "isn't in the recording" in text]
     told_of = "\n".join(said)
     assert "Ann Smith" in told_of and "False" in told_of and "True" in told_of
     # The last change has an age, and not a byte is missing.

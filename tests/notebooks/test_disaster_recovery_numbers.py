@@ -45,7 +45,7 @@ def cells():
 def test_two_primaries_give_one_number_to_two_payments(lab):
     with lab(payments=100) as db:
         said = shown(CHAPTER, db)
-    assert not [text for text in said if "not recorded" in text]
+    assert not [text for text in said if "isn't in the recording" in text]
     east, west = (next(text for text in said if re.search(rf"102 +{name} 2 +200", text)) for name in ("east", "west"))
     assert "103" in east and "103" not in west
     assert "east follows west" in "\n".join(said)

@@ -33,7 +33,7 @@ def wait_until(condition):
 def test_a_dropped_table_comes_back_as_the_chapter_tells(lab):
     with lab() as db:
         said = shown("3.3-backup", db)
-    assert not [text for text in said if "not recorded" in text]
+    assert not [text for text in said if "isn't in the recording" in text]
     told_of = "\n".join(said)
     # Gone on the standby, gone after a replay to the end, and there after one that stops in time.
     assert told_of.count('relation "payments" does not exist') == 2
@@ -90,9 +90,9 @@ def test_a_delayed_standby_recovers_a_dropped_table_and_a_target_inside_the_drop
 @pytest.mark.parametrize(
     ("target", "error"),
     [
-        ({"pause": True}, "needs a recovery target"),
-        ({"before_lsn": "noon"}, "isn't an LSN"),
-        ({"before_lsn": "0/1", "until": "2026-01-01"}, "not both"),
+        ({"pause": True}, "requires a recovery target"),
+        ({"before_lsn": "noon"}, "isn't a valid LSN"),
+        ({"before_lsn": "0/1", "until": "2026-01-01"}, "only one recovery target"),
     ],
 )
 @pytest.mark.slow

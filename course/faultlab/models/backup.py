@@ -56,7 +56,7 @@ def week(
     """A full backup, then one of the kind `strategy` for each entry of `changed_gb`, the data that changed since the
     last one. Names are "0", "1", ... ValueError for an unknown strategy."""
     if strategy not in STRATEGIES:
-        raise ValueError(f"there is no strategy {strategy!r}; there are {', '.join(STRATEGIES)}")
+        raise ValueError(f"Unknown backup strategy {strategy!r}. Use one of these: {', '.join(STRATEGIES)}.")
     found: list[Backup] = []
     for n in range(len(changed_gb) + 1):
         size_gb = {
@@ -88,11 +88,12 @@ def chain(backups: Iterable[Backup], name: str) -> list[Backup]:
     while wanted is not None:
         link = by_name.get(wanted)
         if link is None or not link.ok:
-            raise ValueError(f"{wanted} is missing" if link is None else f"{wanted} cannot be read")
+            problem = "missing" if link is None else "corrupt"
+            raise ValueError(f"Can't restore backup {name} because backup {wanted} is {problem}.")
         links.insert(0, link)
         wanted = link.base
         if len(links) > len(by_name):
-            raise ValueError(f"{name} builds on itself")
+            raise ValueError(f"The restore chain of backup {name} has a cycle. Check each backup's base.")
     return links
 
 

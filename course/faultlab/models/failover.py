@@ -62,11 +62,13 @@ def schedule(steps: Sequence[Step], minutes: Mapping[str, float] | None = None) 
     """
     by_name = {step.name: step for step in steps}
     if len(by_name) < len(steps):
-        raise ValueError("two steps have the same name")
+        raise ValueError("Two steps have the same name. Give each step a unique name.")
     for step in steps:
         for before in step.after:
             if before not in by_name:
-                raise ValueError(f"{step.name} comes after {before}, which is no step")
+                raise ValueError(
+                    f"Step {step.name!r} depends on unknown step {before!r}. Add that step or fix the name."
+                )
     done: dict[str, Timed] = {}
     free: dict[str, Timed] = {}
     waiting = dict(by_name)
@@ -81,7 +83,7 @@ def schedule(steps: Sequence[Step], minutes: Mapping[str, float] | None = None) 
                 if first is None or begin < first[0]:
                     first = begin, waited_for, step
         if first is None:
-            raise ValueError(f"each of these waits for another: {', '.join(waiting)}")
+            raise ValueError(f"A dependency cycle blocks these steps: {', '.join(waiting)}. Check their prerequisites.")
         begin, waited_for, step = first
         takes = step.minutes if minutes is None else minutes[step.name]
         done[step.name] = Timed(step, begin, begin + takes, waited_for)

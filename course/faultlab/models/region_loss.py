@@ -141,7 +141,7 @@ def phases_of(prepared: Preparation, service: Service) -> tuple[Phase, ...]:
         ACTIVE: [],
     }
     if prepared.way not in chains:
-        raise ValueError(f"there is no way {prepared.way!r}; there are {', '.join(WAYS)}")
+        raise ValueError(f"Unknown DR strategy {prepared.way!r}. Use one of these: {', '.join(WAYS)}.")
     people = [("notice", NOTICE_MIN), ("decide", prepared.decide_min)]
     before = [("notice", HEALTH_CHECK_MIN)] if prepared.way == ACTIVE else people
     found, now = [], 0.0

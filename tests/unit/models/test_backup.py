@@ -44,7 +44,7 @@ def test_a_damaged_link_ends_an_incremental_chain_and_not_a_differential_one():
     incremental, differential = (
         damaged(week(kind, changed_gb=CHANGED_GB), ["1"]) for kind in (INCREMENTAL, DIFFERENTIAL)
     )
-    with pytest.raises(ValueError, match="1 cannot be read"):
+    with pytest.raises(ValueError, match="1 is corrupt"):
         chain(incremental, "3")
     assert names(recovery(incremental, 100).links) == ["0"]
     assert names(recovery(differential, 100).links) == ["0", "3"]
@@ -53,7 +53,7 @@ def test_a_damaged_link_ends_an_incremental_chain_and_not_a_differential_one():
 def test_a_chain_names_the_link_that_is_missing_and_a_circle():
     with pytest.raises(ValueError, match="0 is missing"):
         chain(week(INCREMENTAL)[1:], "2")
-    with pytest.raises(ValueError, match="builds on itself"):
+    with pytest.raises(ValueError, match="has a cycle"):
         chain([Backup("a", INCREMENTAL, 0, 0, 1, "b"), Backup("b", INCREMENTAL, 0, 0, 1, "a")], "a")
 
 

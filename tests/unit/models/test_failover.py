@@ -72,8 +72,8 @@ def test_nothing_begins_before_what_it_comes_after_and_nobody_does_two_things(st
     ("steps", "why"),
     [
         ([Step("a", 1), Step("a", 2)], "same name"),
-        ([Step("a", 1, ("b",))], "a comes after b, which is no step"),
-        ([Step("a", 1, ("b",)), Step("b", 1, ("a",)), Step("c", 1)], "waits for another: a, b$"),
+        ([Step("a", 1, ("b",))], "'a' depends on unknown step 'b'"),
+        ([Step("a", 1, ("b",)), Step("b", 1, ("a",)), Step("c", 1)], r"cycle blocks these steps: a, b\."),
     ],
 )
 def test_a_runbook_that_cannot_be_followed_is_refused(steps, why):

@@ -81,5 +81,5 @@ def test_two_regions_that_carry_half_of_the_load_each_need_no_more_servers_than_
 
 
 def test_an_unknown_way_is_refused_by_name():
-    with pytest.raises(ValueError, match="there is no way 'hope'"):
+    with pytest.raises(ValueError, match="Unknown DR strategy 'hope'"):
         lose_region(Preparation("hope"))

@@ -50,19 +50,19 @@ def test_a_correct_plan_shows_in_each_scenario_what_the_model_shows():
 @pytest.mark.parametrize(
     ("answer", "told"),
     [
-        (7, "7 is not (names, recovery_point)"),
-        ((["9"], 1), "is not (names, recovery_point)"),
-        ((["0", "2"], 48), "to restore 2 takes ['2'], not ['0', '2']"),
-        ((["4"], 116), "lead to hour 96, not to 116"),
-        ((["1"], 24), "more can be had back"),
-        (None, "more can be had back"),
+        (7, "returned 7. It must return (names, recovery_point)"),
+        ((["9"], 1), "It must return (names, recovery_point)"),
+        ((["0", "2"], 48), "returned ['0', '2'], but restoring backup 2 requires the chain ['2']"),
+        ((["4"], 116), "point 116, but restoring ['4'] and replaying the WAL reaches 96"),
+        ((["1"], 24), "recovers less data than it could"),
+        (None, "recovers less data than it could"),
     ],
 )
 def test_an_answer_that_is_no_plan_is_told_in_one_line(answer, told):
     panel = backup_panel(lambda backups, logs, target: answer, at=FRI + 20, speed=50)
-    assert panel.view["notice"].startswith("Full copies: ") and told in panel.view["notice"]
+    assert panel.view["notice"].startswith("Full backups: ") and told in panel.view["notice"]
     assert "\n" not in panel.view["notice"] and len(panel.view["rows"]) == len(STRATEGIES)
 
 
 def test_damage_that_names_no_copy_is_refused():
-    assert "Damage looks like" in backup_panel(damage=[{"in": "full", "at": 25}]).view["error"]
+    assert "Use a damage entry like" in backup_panel(damage=[{"in": "full", "at": 25}]).view["error"]

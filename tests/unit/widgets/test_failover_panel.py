@@ -54,7 +54,7 @@ def test_a_usual_runbook_that_is_handed_in_opens_the_usual_panel():
 def test_the_runbook_of_a_plan_is_shown_with_its_given_minutes():
     plan = [{"do": "notice"}, {"do": "Decide", "who": "Ann", "after": ["notice"]}]
     assert own_steps(plan) == (Step("notice", 2.0), Step("decide", 3.0, ("notice",), "Ann"))
-    with pytest.raises(ValueError, match="no step 'reboot'"):
+    with pytest.raises(ValueError, match="Unknown step 'reboot'"):
         own_steps([{"do": "reboot"}])
 
 
@@ -71,15 +71,15 @@ def test_a_learners_runbook_may_be_a_dict_or_steps():
 @pytest.mark.parametrize(
     ("steps", "why"),
     [
-        ({}, "from 1 to 12 steps"),
-        ({"a": 5}, "a: a step has"),
-        ({"a": {"minutes": "5 min"}}, "a: “minutes” is a number"),
-        ({"a": {"minutes": -1}}, "a: “minutes” is a number"),
-        ({"a": {"minutes": 1, "after": "b"}}, "a: “after” is a list"),
-        ({"a": {"minutes": 1, "befor": ["b"]}}, "a: a step has"),
-        ({"a": {"minutes": 1, "after": ["b"]}}, "b, which is no step"),
-        ({"a": {"minutes": 1, "after": ["b"]}, "b": {"minutes": 1, "after": ["a"]}}, "waits for another: a, b"),
-        ([("a", 5)], "a step is a Step"),
+        ({}, "1 to 12 steps"),
+        ({"a": 5}, "Step a is invalid"),
+        ({"a": {"minutes": "5 min"}}, "step a, “minutes” must be a number"),
+        ({"a": {"minutes": -1}}, "step a, “minutes” must be a number"),
+        ({"a": {"minutes": 1, "after": "b"}}, "step a, “after” must be a list"),
+        ({"a": {"minutes": 1, "befor": ["b"]}}, "Step a is invalid"),
+        ({"a": {"minutes": 1, "after": ["b"]}}, "unknown step 'b'"),
+        ({"a": {"minutes": 1, "after": ["b"]}, "b": {"minutes": 1, "after": ["a"]}}, "cycle blocks these steps: a, b"),
+        ([("a", 5)], "isn't a runbook step"),
     ],
 )  # fmt: skip
 def test_a_runbook_that_cannot_be_followed_is_refused_in_one_line(steps, why):

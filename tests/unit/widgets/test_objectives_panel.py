@@ -40,10 +40,10 @@ def test_no_incident_refutes_a_correct_function():
 @pytest.mark.parametrize(
     ("answer", "told"),
     [
-        ((24, 9), "Your function says 24 h at worst, and here it is 26 h: lost work."),
-        ((26, 1), "Your function says 1 h at worst, and here it is 1.5 h: downtime."),
-        (26, "26 is not (loss, downtime) in hours"),
-        ((None, "h"), "(None, 'h') is not (loss, downtime) in hours"),
+        ((24, 9), "Your function puts worst-case data loss at 24 h, but this incident loses 26 h."),
+        ((26, 1), "Your function puts worst-case downtime at 1 h, but this incident lasts 1.5 h."),
+        (26, "Your function returned 26. It must return (loss, downtime), both in hours."),
+        ((None, "h"), "Your function returned (None, 'h'). It must return (loss, downtime), both in hours."),
     ],
 )
 def test_a_wrong_answer_is_told_in_one_line(answer, told):

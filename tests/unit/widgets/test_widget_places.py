@@ -49,5 +49,5 @@ def test_a_log_without_a_backup_brings_nothing_back_and_fewer_copies_cost_less()
     log = [copy.kind for copy in COPIES].index(LOG)
     panel = places_panel(disaster="mistake", off=[{"copy": i} for i in range(len(COPIES)) if i != log])
     assert fates(panel)[log] == "alone" and panel.view["loss"]["hours"] is None
-    assert "gone" in panel.view["summary"]
+    assert "all the data is lost" in panel.view["summary"]
     assert (panel.view["price"], whole().view["price"]) == ("$42", "$945")

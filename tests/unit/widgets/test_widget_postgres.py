@@ -30,7 +30,7 @@ def test_the_recorded_runs_lose_payments_only_where_nobody_waits_for_the_standby
         "phases": "detection",
         "compared": "same",
     }
-    assert "recorded run" in panel.view["source"]
+    assert "Recorded run" in panel.view["source"]
 
 
 def test_the_answers_follow_from_the_run_in_sight():
@@ -39,19 +39,19 @@ def test_the_answers_follow_from_the_run_in_sight():
     slow = replace(ALONE, payments=payments, promoted_s=2.3, first_write_s=2.31, recorded=False)
     panel = postgres_panel(slow)
     assert dict(bets(panel)) == {"asynchronous": "few", "phases": "promotion"}
-    assert "Played here" in panel.view["source"]
+    assert "Live run" in panel.view["source"]
     assert dict(bets(postgres_panel(WAITING))) == {"synchronous": "none", "phases": "detection"}
 
 
 def test_runs_of_one_kind_are_told_apart_by_their_numbers():
     panel = postgres_panel([ALONE, WAITING, ALONE], run="3")
-    assert panel.view["columns"] == ["1: asynchronous", "synchronous", "3: asynchronous"]
+    assert panel.view["columns"] == ["1: Asynchronous", "Synchronous", "3: Asynchronous"]
     assert len(json.dumps(panel.view, allow_nan=False)) < 12_000
 
 
 @pytest.mark.parametrize("wrong", [[], 3, "run", [ALONE, None]])
 def test_what_is_no_run_is_refused_in_one_line(wrong):
-    with pytest.raises(ValueError, match=r"^postgres_panel\(\) takes what postgres_failover\(\) gives[^\n]*$"):
+    with pytest.raises(ValueError, match=r"^postgres_panel\(\) can't display .* postgres_failover\(\)[^\n]*$"):
         postgres_panel(wrong)
 
 

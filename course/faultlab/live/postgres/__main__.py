@@ -13,12 +13,12 @@ from faultlab.live.postgres.recorder import record
 
 if __name__ == "__main__":
     if sys.argv[1:]:
-        print(f"{record(sys.argv[1:])} calls recorded")
+        print(f"Calls recorded: {record(sys.argv[1:])}")
     else:
         runs = [postgres_failover(synchronous) for synchronous in (False, True)]
         reads, bank = postgres_stale_reads(), bank_ledger()
         if reads.recorded or bank.recorded or any(run.recorded for run in runs):
-            sys.exit("nothing was recorded")
+            sys.exit("Nothing was recorded because PostgreSQL couldn't run. Fix the problem above and try again.")
         save_failovers(runs)
         reads.save(stale_reads.RECORDED)
         bank.save(ledger.RECORDED)

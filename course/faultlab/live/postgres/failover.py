@@ -97,17 +97,17 @@ class Failover:
         try:
             payments = tuple(Payment(*row) for row in data["payments"])
             if any(payment.outcome not in OUTCOMES for payment in payments):
-                raise ValueError("a payment has no known outcome")
+                raise ValueError("The recording contains a payment with an unknown outcome. Record it again.")
             return cls(**{**data, "payments": payments, "recorded": True})
         except (KeyError, TypeError) as error:
-            raise ValueError(f"not a failover of PostgreSQL: {error!r}") from error
+            raise ValueError(f"This isn't a recording of a PostgreSQL failover: {error!r}") from error
 
 
 def recorded_failovers(path: Path | str = RECORDED) -> list[Failover]:
     """The runs in a file, by default those that come with the package: asynchronous, then synchronous."""
     data = json.loads(Path(path).read_text(encoding="utf-8"))
     if data.get("format") != FORMAT:
-        raise ValueError(f"{path}: format {data.get('format')!r} is not {FORMAT}")
+        raise ValueError(f"{path} isn't a recording in format {FORMAT}. Record it again.")
     return [Failover.from_data(run) for run in data["runs"]]
 
 

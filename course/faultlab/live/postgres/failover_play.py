@@ -10,6 +10,7 @@ from typing import Any
 
 import psycopg
 
+from faultlab.i18n import _
 from faultlab.live.postgres.failover import FAILED, KEPT, LOST, UNKNOWN, Failover, Payment
 from faultlab.live.postgres.lab import FIRST, SECOND, PostgresLab
 from faultlab.live.postgres.server import USER
@@ -110,7 +111,7 @@ def play(synchronous: bool, stuck_s: float, check_every_s: float, misses: int) -
             end_s = promoted_s + LIMIT_S
             while not any(server == SECOND and good for _at, _took, _client, server, good, _key in list(clients.done)):
                 if clients.now_s() > end_s:
-                    raise TimeoutError("no payment was confirmed after the promotion")
+                    raise TimeoutError(_("Timed out waiting for the new primary to acknowledge a payment"))
                 time.sleep(0.005)
             time.sleep(AFTER_S)
         finally:

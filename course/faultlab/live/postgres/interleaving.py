@@ -19,6 +19,7 @@ from typing import NamedTuple
 import psycopg
 from psycopg.pq import ExecStatus, TransactionStatus
 
+from faultlab.i18n import _
 from faultlab.live.postgres.server import Server
 from faultlab.live.postgres.steps import GONE, ROWS_SHOWN, WAITS, Refused
 
@@ -47,7 +48,12 @@ class Turn(NamedTuple):
 def read(script: str) -> list[Turn]:
     """The lines of a script, without comments; Refused for one that does not say which session it belongs to."""
     if not isinstance(script, str):
-        raise Refused(f"a script is text with a statement on each line, not {type(script).__name__}")
+        raise Refused(
+            _(
+                "The script must be a string with one statement per line, but its type is {type}.",
+                type=type(script).__name__,
+            )
+        )
     turns = []
     for n, line in enumerate(script.splitlines(), 1):
         text = QUOTED_OR_COMMENT.sub(lambda found: found[1] or "", line).strip().rstrip("; ")
@@ -55,14 +61,16 @@ def read(script: str) -> list[Turn]:
             continue
         session, *rest = text.split(None, 1)
         if not re.fullmatch(r"\w+", session) or session.lower() in WORDS_OF_SQL.split():
-            raise Refused(f"line {n}: a session's name must stand in front, as in 'A  {text}'")
+            raise Refused(_("Line {n} has no session name. Add one at the start, as in 'A  {text}'.", n=n, text=text))
         if not rest:
-            raise Refused(f"line {n}: {session} has no statement")
+            raise Refused(
+                _("Line {n} has no statement. Add SQL after the session name {session}.", n=n, session=session)
+            )
         turns.append(Turn(session, *rest))
     if not turns:
-        raise Refused("the script has no statement")
+        raise Refused(_("The script is empty. Add a line such as 'A  SELECT 1'."))
     if len({turn.session for turn in turns}) > SESSIONS_MAX:
-        raise Refused(f"the script has more than {SESSIONS_MAX} sessions")
+        raise Refused(_("The script has too many sessions. Use at most {n}.", n=SESSIONS_MAX))
     return turns
 
 
@@ -96,7 +104,7 @@ class _Session:
         said = []
         while (result := asked.get_result()) is not None:
             if result.status in (ExecStatus.COPY_IN, ExecStatus.COPY_OUT, ExecStatus.COPY_BOTH):
-                raise Refused("COPY between server and client cannot be shown here")
+                raise Refused(_("Scripts don't support COPY to or from the client. Use SELECT or INSERT instead."))
             said.append(_shown(result))
         notices, self._notices = self._notices, []
         return "\n".join([*notices, *said])
@@ -189,7 +197,14 @@ class _Stage:
 
     def _pause(self, session: _Session) -> None:
         if time.monotonic() > self._end_s:
-            raise Refused(f"{session.name} has no answer, and the script has taken {LIMIT_S:g} s")
+            raise Refused(
+                _(
+                    "The script timed out after {s:g} s waiting for session {name}. Check for a slow "
+                    "statement or an unreleased lock.",
+                    s=LIMIT_S,
+                    name=session.name,
+                )
+            )
         time.sleep(POLL_S)
 
 

@@ -37,7 +37,7 @@ from typing import Any, Self
 
 import psycopg
 
-from faultlab.i18n import N_
+from faultlab.i18n import N_, _
 from faultlab.live.postgres.binaries import account, programs, readable
 from faultlab.live.postgres.folder import Room
 from faultlab.live.postgres.interleaving import COLUMNS, play, read
@@ -96,7 +96,7 @@ class PostgresLab:
             options = "-A", "trust", "-E", "UTF8", "--locale=C", "--no-sync", "--data-checksums"
             made = self._run("initdb", "-D", FIRST, "-U", USER, *options)
             if made.returncode:
-                raise ServerFailed((made.stderr.strip() or "initdb fails").splitlines()[-1])
+                raise ServerFailed((made.stderr.strip() or "initdb failed").splitlines()[-1])
             first.configure(**SETTINGS, summarize_wal="on" if summarize_wal else "off", fsync="on" if fsync else "off")
             first.configure(archive_command=f"'{ARCHIVE}'", restore_command=f"'{FETCH}'")
             first.start()
@@ -170,7 +170,7 @@ class PostgresLab:
                     paid += 1
         except psycopg.Error as error:
             said.append(_words(error.diag) if error.diag.message_primary else _line(error))
-        told = N_("{server}: {n} payments confirmed.")
+        told = N_("Payments acknowledged by {server}: {n}")
         return Step(told, {"server": on, "n": paid}, said=tuple(said), took_s=time.perf_counter() - began)
 
     def now(self, on: str = FIRST) -> str:
@@ -201,8 +201,8 @@ class PostgresLab:
         if since is not None:
             self._backup(since)
         step = self._step(
-            N_("backups/{name}: {mb} MB."), "pg_basebackup", "-D", f"backups/{name}", "-c", "fast", *changed, on=on,
-            name=name,
+            N_("Saved the backup to backups/{name} ({mb} MB)."),
+            "pg_basebackup", "-D", f"backups/{name}", "-c", "fast", *changed, on=on, name=name,
         )  # fmt: skip
         if not step.told:
             return step
@@ -219,7 +219,9 @@ class PostgresLab:
         """Turn one bit of the payments in a backup, as a failing disk does."""
         folder, payments = self._backup(name), self._payments_in[name]
         if payments is None:
-            raise Refused(f"there are no payments in {name}")
+            raise Refused(
+                _("Backup {name} has no payments table to corrupt. Choose a backup that includes it.", name=name)
+            )
         victim = folder / payments
         if not victim.exists():  # an incremental backup keeps what has changed under another name
             victim = victim.with_name(f"INCREMENTAL.{victim.name}")
@@ -228,7 +230,7 @@ class PostgresLab:
             byte = file.read(1)
             file.seek(-1, os.SEEK_CUR)
             file.write(bytes([byte[0] ^ 0x40]))
-        return Step(N_("One bit is different now in {file}."), {"file": str(victim.relative_to(self.room.path))})
+        return Step(N_("Flipped one bit in {file}."), {"file": str(victim.relative_to(self.room.path))})
 
     def chain(self, name: str) -> list[str]:
         """The backups that `name` needs, the full one first, and itself at the end."""
@@ -304,7 +306,11 @@ class PostgresLab:
             server.stop(AT_ONCE)
             return Step(commands=tuple(commands), said=(str(error),), took_s=time.perf_counter() - began)
         took_s = time.perf_counter() - began
-        told = N_("{server} is paused at the recovery target.") if pause else N_("The server {server} is up.")
+        told = (
+            N_("Server {server} is paused at the recovery target.")
+            if pause
+            else N_("Recovery is complete, and server {server} is running.")
+        )
         return Step(told, {"server": RESTORED}, tuple(commands), took_s)
 
     def copy_back(self, table: str, to: str = FIRST) -> Step:
@@ -323,8 +329,8 @@ class PostgresLab:
         """A second server that replays the first one's log as it is written; `synchronous`: each commit waits for
         it."""
         self._new(name, (*self._servers, *FOLDERS, RESTORED), self.room.path)
-        step = self._step(N_("The standby {name} follows."), "pg_basebackup", "-D", name, "-R", "-c", "fast", on=of,
-                          name=name)  # fmt: skip
+        step = self._step(N_("Standby {name} is streaming WAL from the primary."),
+                          "pg_basebackup", "-D", name, "-R", "-c", "fast", on=of, name=name)  # fmt: skip
         if not step.told:
             return step
         standby = self._server(name)
@@ -339,7 +345,7 @@ class PostgresLab:
         """SIGKILL for all of a server's processes, as when the power fails."""
         pid = self._running(name).pid
         self._servers[name].kill()
-        return Step(N_("{name} is gone."), {"name": name}, (f"kill -9 {pid}",))
+        return Step(N_("Killed server {name}."), {"name": name}, (f"kill -9 {pid}",))
 
     def start(self, name: str) -> Step:
         """Start a server again on what it has on its disk."""
@@ -352,13 +358,13 @@ class PostgresLab:
         began = time.perf_counter()
         server = self._running(name)
         if not server.ask("SELECT pg_is_in_recovery()"):
-            raise Refused(f"{name} is a primary already")
+            raise Refused(_("Server {name} is already a primary. Only a standby can be promoted.", name=name))
         server.ask("SELECT pg_promote(wait => false)")
         with server.connect() as connection:
             while connection.execute("SELECT pg_is_in_recovery()").fetchone() == (True,):
                 time.sleep(0.002)
-        return Step(N_("{name} takes writes."), {"name": name}, ("psql -c 'SELECT pg_promote()'",),
-                    time.perf_counter() - began)  # fmt: skip
+        return Step(N_("Promoted {name} to primary. It now accepts writes."), {"name": name},
+                    ("psql -c 'SELECT pg_promote()'",), time.perf_counter() - began)  # fmt: skip
 
     def fence(self, name: str) -> Step:
         """Stop a server, and see to it that it takes no write when somebody starts it."""
@@ -367,14 +373,14 @@ class PostgresLab:
         # On the newest timeline, that of its successor, it would not find what it wrote alone, and would not start.
         setting = "recovery_target_timeline = 'current'"
         self._servers[name].configure(recovery_target_timeline="'current'")
-        return Step(N_("{name} takes no write any more, not even after a start."), {"name": name},
+        return Step(N_("Fenced {name}. It won't accept writes, even after a restart."), {"name": name},
                     (f"pg_ctl -D {name} stop", f"touch {name}/standby.signal",
                      f'echo "{setting}" >> {name}/postgresql.auto.conf'))  # fmt: skip
 
     def rewind(self, name: str, to: str) -> Step:
         """Take back what a former primary wrote alone, and have it follow the server `to`."""
         if name == to:
-            raise Refused(f"{name} cannot follow itself")
+            raise Refused(_("Server {name} can't be its own standby. Set to= to the current primary.", name=name))
         source = f"port={self._running(to).port} user={USER} dbname={USER}"
         self.server(name).stop()
         (self.room.path / name / "standby.signal").unlink(missing_ok=True)
@@ -383,8 +389,8 @@ class PostgresLab:
             return step
         self._servers[name].start()
         self._wait_until_it_follows(name, to)
-        return Step(N_("{name} follows {to}."), {"name": name, "to": to}, (*step.commands, f"pg_ctl -D {name} start"),
-                    step.took_s)  # fmt: skip
+        return Step(N_("Rewound {name}. It's now a standby of {to}."), {"name": name, "to": to},
+                    (*step.commands, f"pg_ctl -D {name} start"), step.took_s)  # fmt: skip
 
     def switch_over(self, to: str) -> Step:
         """Change the roles in good order: the primary stops, its standby has everything, and takes over."""
@@ -392,7 +398,13 @@ class PostgresLab:
         others = [server for server in self._servers.values() if server.name not in (to, RESTORED) and server.running]
         primary = next((server for server in others if not server.ask("SELECT pg_is_in_recovery()")), None)
         if primary is None:
-            raise Refused(f"{to} has no primary whose place it could take")
+            raise Refused(
+                _(
+                    "There's no running primary for {to} to switch roles with. To fail over instead, "
+                    "call promote({to!r}).",
+                    to=to,
+                )
+            )
         primary.stop(FAST)  # a primary that shuts down in order first sends its standbys all that it has
         self._running(to).ask("SELECT pg_promote()")
         took_s = time.perf_counter() - began
@@ -402,7 +414,12 @@ class PostgresLab:
         self._wait_until_it_follows(primary.name, to)
         commands = (f"pg_ctl -D {primary.name} stop", "psql -c 'SELECT pg_promote()'",
                     f"touch {primary.name}/standby.signal", f"pg_ctl -D {primary.name} start")  # fmt: skip
-        return Step(N_("{to} takes writes, {other} follows."), {"to": to, "other": primary.name}, commands, took_s)
+        return Step(
+            N_("Switchover complete: {to} is the primary, and {other} is its standby."),
+            {"to": to, "other": primary.name},
+            commands,
+            took_s,
+        )
 
     # -------- below the surface
 
@@ -415,23 +432,44 @@ class PostgresLab:
     def server(self, name: str) -> Server:
         """A server by its name, for what has no call of its own here."""
         if name not in self._servers:
-            raise Refused(f"there is no server {name!r}; there are {', '.join(self._servers)}")
+            raise Refused(
+                _(
+                    "There's no server named {name!r}. Available servers: {names}.",
+                    name=name,
+                    names=", ".join(self._servers),
+                )
+            )
         return self._servers[name]
 
     def _running(self, name: str) -> Server:
         server = self.server(name)
         if not server.running:
-            raise Refused(f"the server {name} does not run: start({name!r})")
+            raise Refused(_("Server {name} isn't running. Call start({name!r}) first.", name=name))
         return server
 
     def _backup(self, name: str) -> Path:
+        if not self._based_on:
+            raise Refused(_("There are no backups yet. Call backup({name!r}) to create one.", name=name))
         if name not in self._based_on:
-            raise Refused(f"there is no backup {name!r}; there are {', '.join(self._based_on) or 'none'}")
+            raise Refused(
+                _(
+                    "There's no backup named {name!r}. Available backups: {names}.",
+                    name=name,
+                    names=", ".join(self._based_on),
+                )
+            )
         return self.room.path / "backups" / name
 
     def _new(self, name: str, taken: Iterable[str], folder: Path) -> None:
-        if not name.isidentifier() or name in taken:
-            raise Refused(f"{name!r} is taken, or has more than letters, digits and underscores")
+        if not name.isidentifier():
+            raise Refused(
+                _(
+                    "{name!r} isn't a valid name. Use letters, digits, and underscores, and don't start with a digit.",
+                    name=name,
+                )
+            )
+        if name in taken:
+            raise Refused(_("The name {name!r} is already in use. Choose another one.", name=name))
         shutil.rmtree(folder / name, ignore_errors=True)  # what an interrupted call has left there
 
     def _run(
@@ -499,7 +537,13 @@ class PostgresLab:
                 if self._running(primary).ask(question, name):
                     return
             time.sleep(0.02)
-        raise ServerFailed(f"{name} does not follow {primary}")
+        raise ServerFailed(
+            _(
+                "Timed out waiting for {name} to start replicating from {primary}. Call postgres_lab() to start over.",
+                name=name,
+                primary=primary,
+            )
+        )
 
 
 @contextlib.contextmanager
@@ -518,15 +562,15 @@ def _recovery_target(until: str | None, before_lsn: str | None, pause: bool) -> 
     """The settings that tell PostgreSQL where to stop replaying and what to do there."""
     settings = {"recovery_target_action": "'pause'" if pause else "'promote'"}
     if until is not None and before_lsn is not None:
-        raise Refused("pass either until or before_lsn, not both")
+        raise Refused(_("A restore can have only one recovery target. Pass either until or before_lsn."))
     if until is not None:
         return settings | {"recovery_target_time": f"'{_moment(until)}'"}
     if before_lsn is not None:
         if not re.fullmatch(LSN, str(before_lsn)):
-            raise Refused(f"{before_lsn!r} isn't an LSN; find_drops() returns one")
+            raise Refused(_("{lsn!r} isn't a valid LSN. Use one from the output of find_drops().", lsn=before_lsn))
         return settings | {"recovery_target_lsn": f"'{before_lsn}'", "recovery_target_inclusive": "off"}
     if pause:
-        raise Refused("pause needs a recovery target: pass until or before_lsn")
+        raise Refused(_("pause=True requires a recovery target. Pass until or before_lsn."))
     return settings
 
 
@@ -534,7 +578,9 @@ def _moment(text: str) -> datetime:
     try:
         return datetime.fromisoformat(text).astimezone(UTC)
     except ValueError as error:
-        raise Refused(f"{text!r} is no moment; now() gives one") from error
+        raise Refused(
+            _("{text!r} isn't a valid timestamp. Use ISO 8601 format or the result of now().", text=text)
+        ) from error
 
 
 def _words(diagnosis: Any) -> str:

@@ -38,18 +38,18 @@ from faultlab.live.postgres.steps import Step, table
 RECORDED = Path(__file__).with_name("ledger.json")
 NAIVE, ASYNCHRONOUS, SYNCHRONOUS = "naive", "asynchronous", "synchronous"
 BANKS = {
-    NAIVE: N_("naive"),
-    ASYNCHRONOUS: N_("atomic, with keys"),
-    SYNCHRONOUS: N_("plus sync standby"),
+    NAIVE: N_("Bank 1 (naive)"),
+    ASYNCHRONOUS: N_("Bank 2 (atomic)"),
+    SYNCHRONOUS: N_("Bank 3 (sync)"),
 }
 QUESTIONS = {
-    "confirmed": N_("transfers acknowledged"),
-    "lost": N_("of these, missing on the new primary"),
-    "repeated": N_("transfers retried"),
-    "twice": N_("of these, posted twice"),
-    "before_usd": N_("total of all accounts before, $"),
-    "after_usd": N_("total of all accounts after, $"),
-    "unbooked_usd": N_("paid out but never debited, $"),
+    "confirmed": N_("Transfers acknowledged"),
+    "lost": N_("Acknowledged, then lost"),
+    "repeated": N_("Transfers retried"),
+    "twice": N_("Transfers posted twice"),
+    "before_usd": N_("Total balance before ($)"),
+    "after_usd": N_("Total balance after ($)"),
+    "unbooked_usd": N_("Paid out, not debited ($)"),
 }
 
 

@@ -150,7 +150,7 @@ def _refused(customers: _Customers) -> Step:
         for command in FORBIDDEN:
             try:
                 connection.execute(command)
-                said += [command, "done"]
+                said += [command, "OK"]
             except psycopg.Error as error:
                 said += [command, f"{error.diag.severity}:  {error.diag.message_primary}"]
     return Step(said=tuple(said))

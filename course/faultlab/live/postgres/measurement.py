@@ -13,7 +13,7 @@ from dataclasses import asdict, dataclass, field
 from pathlib import Path
 from typing import Any, Self
 
-from faultlab.i18n import _
+from faultlab.i18n import ngettext
 
 FORMAT = 1
 
@@ -21,6 +21,12 @@ FORMAT = 1
 def made_on() -> dict[str, Any]:
     """What a measurement says of the machine."""
     return {"machine": f"{platform.system()}, {platform.machine()}", "cores": os.cpu_count() or 1}
+
+
+def describe_host(software: str, machine: str, cores: int) -> str:
+    """The software and hardware behind a measurement, in one line."""
+    return ngettext("{software} on {machine}, {n} core", "{software} on {machine}, {n} cores", cores,
+                    software=software, machine=machine)  # fmt: skip
 
 
 @dataclass(frozen=True, repr=False)
@@ -35,8 +41,7 @@ class Measurement:
     @property
     def origin(self) -> str:
         """The software and the machine, as a line."""
-        cores = _("cores: {n}", n=self.cores)
-        return f"{self.software}, {self.machine}, {cores}"
+        return describe_host(self.software, self.machine, self.cores)
 
     @classmethod
     def from_data(cls, data: Mapping[str, Any]) -> Self:
@@ -47,7 +52,7 @@ class Measurement:
         """The measurement in a file; ValueError if that has another format."""
         data = json.loads(Path(path).read_text(encoding="utf-8"))
         if data.pop("format", None) != FORMAT:
-            raise ValueError(f"{path}: not a measurement of format {FORMAT}")
+            raise ValueError(f"{path} isn't a recording in format {FORMAT}. Record it again.")
         return cls.from_data(data)
 
     def save(self, path: Path | str) -> None:

@@ -84,7 +84,13 @@ def bank_ledger(stuck_s: float = 0.5) -> BankLedger:
     """Kill the primary of three banks while customers transfer money, which takes about four seconds; a recorded run
     where no server can be started. Before, the link to the standby sticks for `stuck_s`, at most 5 s."""
     if not isinstance(stuck_s, int | float) or not 0 <= stuck_s <= STUCK_MAX_S:
-        raise Refused(f"stuck_s={stuck_s!r} is not a number of seconds from 0 to {STUCK_MAX_S}")
+        raise Refused(
+            _(
+                "stuck_s must be a number of seconds from 0 to {most}, but it's {given!r}.",
+                most=STUCK_MAX_S,
+                given=stuck_s,
+            )
+        )
     try:
         programs()
         from faultlab.live.postgres.ledger_play import play
@@ -98,14 +104,14 @@ def bank_ledger(stuck_s: float = 0.5) -> BankLedger:
 def _say_why(error: OSError) -> None:
     if IN_BROWSER:
         return say_recorded("PostgreSQL")
-    print(_("PostgreSQL cannot be started here: {why}. What you see is a recording.", why=str(error).rstrip(".")))
+    print(_("Couldn't start PostgreSQL, so you're seeing a recorded run. Reason: {why}.", why=str(error).rstrip(".")))
 
 
 def recorded_sessions(path: Path | str = RECORDED) -> list[Session]:
     """The sessions in a file, by default those of the chapters; ValueError if it has another format."""
     data = json.loads(Path(path).read_text(encoding="utf-8"))
     if data.get("format") != FORMAT:
-        raise ValueError(f"{path}: format {data.get('format')!r} is not {FORMAT}")
+        raise ValueError(f"{path} isn't a recording in format {FORMAT}. Record it again.")
     return [[(call, answer) for call, answer in session] for session in data["sessions"]]
 
 
@@ -132,7 +138,12 @@ class RecordedLab:
             if at is not None:
                 found.append((session, at))
         if not found:
-            return Step(N_("This call was not recorded. It needs a PostgreSQL that runs."))
+            return Step(
+                N_(
+                    "This call isn't in the recording. To run it, install the course on a machine that can "
+                    "start PostgreSQL."
+                )
+            )
         self._ways = [(session, at + 1) for session, at in found]
         session, at = found[0]
         answer = session[at][1]

@@ -21,6 +21,7 @@ from typing import Any
 import psutil
 import psycopg
 
+from faultlab.i18n import _
 from faultlab.live.postgres.binaries import account
 from faultlab.live.postgres.steps import ServerFailed
 
@@ -155,7 +156,7 @@ def last_words(log: str) -> str:
             remark = found[2]
         else:  # what is wrong in a file of settings stands in the line before
             reason = remark if found[2].startswith("configuration file") else found[2]
-    return reason or "PostgreSQL does not start, and does not say why"
+    return reason or _("PostgreSQL failed to start and didn't log an error")
 
 
 def _alive(pid: int) -> bool:

@@ -30,10 +30,10 @@ if TYPE_CHECKING:
 
 RECORDED = Path(__file__).with_name("stale_reads.json")
 WAYS = {
-    "at once": N_("read from the standby at once"),
-    "waited": N_("wait until the standby has my change"),
-    "primary": N_("read from the primary"),
-    "applied": N_("the commit waits for the standby"),
+    "at once": N_("Read from the replica immediately"),
+    "waited": N_("Wait for the replica, then read"),
+    "primary": N_("Read from the primary"),
+    "applied": N_("Wait for the replica on commit"),
 }
 WRITERS, ROWS, PATIENCE_S = 2, 200, 5.0
 ALONE = "SET synchronous_commit = local"
@@ -65,7 +65,7 @@ class StaleReads(Measurement):
             (_(WAYS[way.name]), f"{way.old} / {way.tries}", number(way.save_ms, 1), number(way.reload_ms, 1))
             for way in self.ways
         ]
-        columns = ("", _("old name"), _("save, ms"), _("reload, ms"))
+        columns = ("", _("Stale reads"), _("Write (ms)"), _("Read (ms)"))
         return "\n".join([*table(columns, rows), self.origin])
 
     @classmethod
@@ -113,7 +113,7 @@ def _wait(primary: psycopg.Connection[Any], standby: psycopg.Connection[Any]) ->
     end_s = time.monotonic() + PATIENCE_S
     while standby.execute("SELECT pg_last_wal_replay_lsn() >= %s::pg_lsn", (position,)).fetchone() != (True,):
         if time.monotonic() > end_s:
-            raise TimeoutError("the standby does not catch up")
+            raise TimeoutError(_("Timed out waiting for the replica to catch up"))
 
 
 def _try(

@@ -9,7 +9,7 @@ from dataclasses import asdict, dataclass, field
 from itertools import zip_longest
 from typing import Any
 
-from faultlab.i18n import N_, _, number
+from faultlab.i18n import N_, _, ngettext, number
 
 ROWS_SHOWN = 12
 WIDTH_MAX = 48
@@ -74,7 +74,7 @@ class Step:
         return cls(**{**data, **texts, "rows": tuple(map(tuple, data.get("rows", ())))})
 
 
-WAITS, GONE = N_("waits for {who}"), N_("The client is gone. Its transaction is rolled back.")
+WAITS, GONE = N_("blocked by {who}"), N_("The client disconnected, so its transaction was rolled back.")
 
 
 @dataclass(frozen=True, repr=False)
@@ -84,7 +84,7 @@ class Interleaving(Step):
 
     def __repr__(self) -> str:
         turns = [(str(name), str(statement), _told(str(answer))) for name, statement, answer in self.rows]
-        least = len(_("reply"))
+        least = len(_("result"))
         sizes = {least, *(len(answer) for *_rest, answer in turns if least < len(answer) <= BESIDE_MAX)}
         shortest = min((_side_by_side(turns, beside) for beside in sorted(sizes, reverse=True)), key=len)
         return "\n".join([*shortest, *self.said])
@@ -92,7 +92,7 @@ class Interleaving(Step):
 
 def _side_by_side(turns: Sequence[tuple[str, str, str]], beside: int) -> list[str]:
     """Lines with the statements, and to their right the answers that are not longer than `beside`. Others are below."""
-    asked, reply = _("statement"), _("reply")
+    asked, reply = _("statement"), _("result")
     indent = " " * (max((len(name) for name, *_rest in turns), default=0) + 1)
     room = LINE_MAX - len(indent) - 2 - beside
     width = max(len(asked), min(room, max((len(statement) for _name, statement, _answer in turns), default=0)))
@@ -140,7 +140,8 @@ def table(columns: Sequence[str], rows: Sequence[Sequence[Any]]) -> list[str]:
             for parts in zip_longest(*cells, fillvalue="")
         ]
 
-    more = [_("... and {n} more rows", n=number(len(rows) - ROWS_SHOWN))] if len(rows) > ROWS_SHOWN else []
+    hidden = len(rows) - ROWS_SHOWN
+    more = [ngettext("… and {n} more row", "… and {n} more rows", hidden)] if hidden > 0 else []
     ruler = "  ".join("─" * width.now for width in widths)
     return [*lines(columns), ruler, *(line for row in texts for line in lines(row)), *more]
 

@@ -17,7 +17,7 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
-from faultlab.i18n import N_, _
+from faultlab.i18n import N_, _, ngettext
 from faultlab.models import backup as model
 from faultlab.models.backup import CHANGED_GB, DAY_H, DIFFERENTIAL, FULL, INCREMENTAL, STRATEGIES, Backup, Recovery
 from faultlab.models.objectives import Policy
@@ -41,7 +41,7 @@ LOG = "log"
 REPLAY_H = Policy().log_gb_h / Policy().replay_gb_h  # how long one hour of log takes
 MON, TUE, WED, THU, FRI, SAT, SUN = (int(DAY_H * n) for n in range(len(DAYS)))
 EVENING_H = 20
-TITLES = {FULL: N_("Full copies"), INCREMENTAL: N_("Incremental copies"), DIFFERENTIAL: N_("Differential copies")}
+TITLES = {FULL: N_("Full backups"), INCREMENTAL: N_("Incremental backups"), DIFFERENTIAL: N_("Differential backups")}
 
 Damage = list[dict[str, Any]]
 Logs = list[tuple[float, float]]
@@ -96,7 +96,7 @@ def checked(damage: Sequence[Mapping[str, Any]]) -> Damage:
         grid_h = PIECE_H if one.get("in") == LOG else DAY_H
         moments = [n * grid_h for n in range(int(WEEK_H / grid_h))]
         if one.get("in") not in (*STRATEGIES, LOG) or one.get("at") not in moments:
-            raise ValueError(_("Damage looks like {example}, not like {given}.",
+            raise ValueError(_("{given} doesn't match any backup or WAL segment. Use a damage entry like {example}.",
                                example=unreadable(WED, FULL)[0], given=dict(one)))  # fmt: skip
     return [dict(one) for one in damage]
 
@@ -121,17 +121,30 @@ def planned(plan_restore: PlanRestore, copies: Sequence[Backup], case: Case) -> 
         last = links[-1]
     except (TypeError, ValueError, LookupError):
         shown = repr(answer)[:80]
-        raise NoPlanError(_("{answer} is not (names, recovery_point) for these backups", answer=shown)) from None
+        raise NoPlanError(
+            _(
+                "Your function returned {answer}. It must return (names, recovery_point), with names "
+                "taken from the backups list.",
+                answer=shown,
+            )
+        ) from None
     try:
         needed = model.chain(there.values(), last.name)
     except ValueError:
-        raise NoPlanError(_("{names} cannot be restored: a link is missing or damaged", names=list(names))) from None
+        raise NoPlanError(
+            _(
+                "Your function returned {names}, but a backup in that chain is missing or corrupt. "
+                "Choose an intact chain.",
+                names=list(names),
+            )
+        ) from None
     if list(links) != needed:
-        raise NoPlanError(_("to restore {name} takes {needed}, not {names}",
+        raise NoPlanError(_("Your function returned {names}, but restoring backup {name} requires the chain {needed}.",
                             name=last.name, needed=[link.name for link in needed], names=list(names)))  # fmt: skip
     reached_h = model.replay(last.state_h, case.at_h, case.logs())
     if moment_h != reached_h:
-        raise NoPlanError(_("{names} and the log lead to hour {reached}, not to {moment}", names=list(names),
+        raise NoPlanError(_("Your function returned recovery point {moment}, but restoring {names} and replaying "
+                            "the WAL reaches {reached}.", names=list(names),
                             reached=f"{reached_h:g}", moment=f"{moment_h:g}"))  # fmt: skip
     return Recovery(links, moment_h)
 
@@ -150,57 +163,80 @@ class BackupPanel(Panel):
 
     def describe(self) -> dict[str, Any]:
         return {
-            "title": _("A week of backups, kept in three ways"),
+            "title": _("Full, incremental, and differential backups"),
             "chance": False,
             "question": self._loses_most(
-                _("The line carries 10 GB an hour. The disk dies on Friday at 4:00. Which kind loses most?")
+                _("A 100 GB database is backed up every midnight at 10 GB/h. Its disk fails on Friday at 4:00. "
+                  "Which strategy loses the most data?")
             ),
             "controls": [
-                slider("at", _("The disk dies"), FRI + 4, STEP_H, int(WEEK_H) - STEP_H, STEP_H, drawn=True),
-                slider("full", _("All data"), 100, 20, 500, 10, _("GB")),
-                slider("changed", _("Changed in the week"), 28, 7, 280, 7, _("GB")),
-                slider("speed", _("Line to the copies"), 10, 5, 200, 5, _("GB/h")),
-                toggle("log", _("A log of all changes"), False),
+                slider("at", _("Disk failure"), FRI + 4, STEP_H, int(WEEK_H) - STEP_H, STEP_H, drawn=True),
+                slider("full", _("Database size"), 100, 20, 500, 10, _("GB")),
+                slider("changed", _("Changes per week"), 28, 7, 280, 7, _("GB")),
+                slider("speed", _("Backup bandwidth"), 10, 5, 200, 5, _("GB/h")),
+                toggle("log", _("WAL archiving"), False),
                 hidden_list("damage", []),
             ],
             "presets": self._presets(),
-            "reading": _("Drag the moment when the disk dies. A click on a copy damages it, a second one mends it."),
+            "reading": _("Drag the marker to move the disk failure. Click a backup to corrupt it, and click again "
+                         "to undo."),
             "words": self._words(),
         }  # fmt: skip
 
     @staticmethod
     def _kinds(last: str) -> list[tuple[str, str]]:
-        return [(FULL, _("Full")), (INCREMENTAL, _("Incremental")), (DIFFERENTIAL, _("Differential")), ("same", last)]
+        return [
+            (FULL, _("Full only")),
+            (INCREMENTAL, _("Full + incremental")),
+            (DIFFERENTIAL, _("Full + differential")),
+            ("same", last),
+        ]
 
     def _loses_most(self, text: str) -> dict[str, Any]:
-        return question(text, self._kinds(_("All alike")), name="loses")
+        return question(text, self._kinds(_("No difference")), name="loses")
 
     def _presets(self) -> list[dict[str, Any]]:
-        fastest = question(_("All copies are fine. The disk dies on Sunday evening. Which kind is restored first?"),
-                           self._kinds(_("All alike")), name="fastest")  # fmt: skip
+        fastest = question(_("All backups are intact when the disk fails on Sunday evening. Which strategy restores "
+                             "the database fastest?"),
+                           self._kinds(_("No difference")), name="fastest")  # fmt: skip
         wednesday = self._loses_most(
-            _("Wednesday's copies cannot be read. On Friday evening the disk dies. Which kind loses most?")
+            _(
+                "Wednesday's backup is corrupt, and the disk fails on Friday evening. Which strategy loses the most "
+                "data?"
+            )
         )
-        costs = [("work", _("Work that is lost")), ("time", _("A longer restore")), ("nothing", _("Nothing"))]
-        logged = question(_("A log of all changes is kept too. What does Wednesday's bad incremental copy cost now?"),
+        costs = [("work", _("More data is lost")), ("time", _("It takes longer")), ("nothing", _("It isn't affected"))]
+        logged = question(_("WAL archiving is on, and the disk fails on Friday evening. How does a corrupt "
+                            "incremental backup from Wednesday affect the restore?"),
                           costs, name="costs")  # fmt: skip
-        ends = [("copy", _("To Tuesday's copy")), ("gap", _("To the gap")), ("all", _("To the last moment"))]
-        broken = _("Wednesday's copies are damaged, and Thursday morning's log. How far do incremental ones lead?")
+        ends = [
+            ("copy", _("Tuesday's backup")),
+            ("gap", _("The start of Thursday")),
+            ("all", _("The moment of failure")),
+        ]
+        broken = _(
+            "Wednesday's incremental backup and Thursday morning's WAL are corrupt. The disk fails on "
+            "Friday. What's the latest point you can recover to?"
+        )
         evening = {"at": FRI + EVENING_H, "speed": 50}
         return [
-            preset("slow", _("Begun, not complete"),
-                   _("a copy is of use only when it is complete, and a large one takes long.")),
-            preset("wednesday", _("One link"),
-                   _("each incremental copy needs all before it; a differential one needs only the full one."),
+            preset("slow", _("Low bandwidth"),
+                   _("You can't restore a backup until it's complete, and a full backup takes 10 hours at this "
+                     "speed.")),
+            preset("wednesday", _("Corrupt backup"),
+                   _("An incremental depends on every earlier backup in its chain, but a differential needs only "
+                     "the full backup."),
                    wednesday, **evening, damage=unreadable(WED)),
-            preset("sunday", _("Many small ones"),
-                   _("the chain of small copies begins with the full one too, and then comes the rest."),
+            preset("sunday", _("Restore speed"),
+                   _("Incrementals and differentials are applied on top of a full backup, so there's more data to "
+                     "load."),
                    fastest, at=SUN + EVENING_H, speed=50),
-            preset("log", _("With a log"),
-                   _("the log leads on from any copy. The older the copy, the longer it is replayed."),
+            preset("log", _("Corrupt backup with WAL"),
+                   _("An unbroken WAL archive lets you recover from an older backup, but there's more WAL to replay."),
                    logged, **evening, log=True, damage=unreadable(WED)),
-            preset("gap", _("A gap in the log"),
-                   _("what comes after a gap cannot be replayed, unless a later copy can be read."),
+            preset("gap", _("Corrupt WAL"),
+                   _("Replay stops at the first gap in the WAL. To get past it, you need an intact backup taken "
+                     "after the gap."),
                    question(broken, ends, name="reaches"), **evening, log=True,
                    damage=[*unreadable(WED), *unreadable(THU, LOG)]),
         ]  # fmt: skip
@@ -210,20 +246,20 @@ class BackupPanel(Panel):
         return {
             "days": [_(day) for day in DAYS],
             "titles": {strategy: _(title) for strategy, title in TITLES.items()},
-            "dies": _("The disk dies"),
+            "dies": _("Disk failure"),
             "moment": _("{day} {hour}:00"),
-            "log": _("Log"),
+            "log": _("WAL archive"),
             "copy": _("{title}, {day}, {gb} GB"),
-            "piece": _("Log, {day} {hour}:00"),
-            "room": _("{title}: {gb} GB in all"),
-            "ok": _("can be read"),
-            "damaged": _("damaged"),
-            "unfinished": _("not complete yet"),
-            "later": _("not begun yet"),
-            "replayed": _("log"),
-            "lost": _("{n} h lost"),
+            "piece": _("WAL segment, {day} {hour}:00"),
+            "room": _("{title}: {gb} GB total"),
+            "ok": _("intact"),
+            "damaged": _("corrupt"),
+            "unfinished": _("still being written"),
+            "later": _("not written yet"),
+            "replayed": _("WAL replay"),
+            "lost": _("Data loss: {n} h"),
             "hours": _("{n} h"),
-            "kept": _("nothing is lost"),
+            "kept": _("No data loss"),
         }
 
     # -------- what happens
@@ -255,7 +291,12 @@ class BackupPanel(Panel):
             try:
                 found[strategy] = planned(self.plan_restore, copies, case)
                 if case.lost_h(found[strategy]) > case.lost_h(ways[strategy]):
-                    raise NoPlanError(_("more can be had back than your function finds"))
+                    raise NoPlanError(
+                        _(
+                            "Your function recovers less data than it could. Start from the newest "
+                            "backup whose chain is intact."
+                        )
+                    )
             except NoPlanError as error:
                 wrong.append(f"{_(TITLES[strategy])}: {error}")
             except (Exception, LearnerTimeout) as error:
@@ -279,7 +320,7 @@ def row(case: Case, strategy: str, copies: Sequence[Backup], ways: Ways) -> dict
         "planned": strategy in ways,
         "chain": [link.state_h for link in way.links] if way else [],
         "reached_h": way.moment_h if way else 0.0,
-        "found": found(case, way) if strategy in ways else [_("no plan")],
+        "found": found(case, way) if strategy in ways else [_("No valid restore plan")],
         "lost_h": case.lost_h(way),
     }  # fmt: skip
 
@@ -301,10 +342,10 @@ def state(case: Case, copy: Backup) -> str:
 def found(case: Case, way: Recovery | None) -> list[str]:
     """What is restored, and how long that takes."""
     if way is None:
-        return [_("Nothing can be restored")]
+        return [_("No usable backup")]
     return [
-        _("copies: {n}, {gb} GB", n=len(way.links), gb=text_number(way.size_gb)),
-        _("restored in {h} h", h=text_number(case.takes_h(way), 1)),
+        ngettext("{n} backup, {gb} GB", "{n} backups, {gb} GB", len(way.links), gb=text_number(way.size_gb)),
+        _("Restore time: {h} h", h=text_number(case.takes_h(way), 1)),
     ]
 
 
@@ -317,18 +358,26 @@ def answers(case: Case, weeks: Weeks, ways: Ways) -> dict[str, Any]:
     lost_h = {kind: case.lost_h(way) for kind, way in ways.items()}
     takes_h = {kind: case.takes_h(way) for kind, way in ways.items() if way}
     values = {kind: text_number(hours) for kind, hours in lost_h.items()}
-    loses = _("Hours lost: full {full}, incremental {incremental}, differential {differential}.", **values)
+    loses = _(
+        "You lose {full} h of data with full backups, {incremental} h with incrementals, and {differential} h "
+        "with differentials.",
+        **values,
+    )
     shown = {kind: text_number(takes_h[kind], 1) if kind in takes_h else "–" for kind in STRATEGIES}
-    restored = _("Hours to restore: full {full}, incremental {incremental}, differential {differential}.", **shown)
+    restored = _(
+        "The restore takes {full} h with full backups, {incremental} h with incrementals, and "
+        "{differential} h with differentials.",
+        **shown,
+    )
     small = ways[INCREMENTAL]
     intact = replace(case, damage=[one for one in case.damage if one["in"] != INCREMENTAL])
     best = intact.restored(intact.copies(INCREMENTAL))
     more_h = (case.takes_h(small) if small else 0.0) - (intact.takes_h(best) if best else 0.0)
     more_lost_h = case.lost_h(small) - intact.lost_h(best)
-    costs = _("It costs {lost} h of work, and the restore takes {more} h longer.",
+    costs = _("The corrupt backup adds {more} h to the restore and {lost} h to the data loss.",
               lost=text_number(more_lost_h), more=text_number(max(0.0, more_h), 1))  # fmt: skip
     reaches = "copy" if small is None or not small.replayed_h else "all" if small.moment_h == case.at_h else "gap"
-    reached = _("What is restored ends at {moment}; the disk dies {later} h later.",
+    reached = _("Recovery stops at {moment}, so you lose the last {later} h of data.",
                 moment=moment(small.moment_h if small else 0.0), later=values[INCREMENTAL])  # fmt: skip
     return {
         "loses": outcome(only(lost_h, max), loses),
@@ -347,12 +396,12 @@ def only(values: Mapping[str, float], best: Callable[..., float]) -> str:
 def numbers(case: Case, weeks: Weeks, ways: Ways) -> list[dict[str, Any]]:
     ready = [ways.get(kind) for kind in STRATEGIES]
     return [
-        number(_("all copies of the week, GB"), *(round(sum(c.size_gb for c in week), 1) for week in weeks.values())),
-        number(_("copies to restore"), *(len(way.links) if way else 0 for way in ready)),
-        number(_("they have, GB"), *(round(way.size_gb, 1) if way else 0 for way in ready)),
-        number(_("log to replay, h"), *(way.replayed_h if way else 0 for way in ready)),
-        number(_("hours to restore"), *(round(case.takes_h(way), 1) if way else None for way in ready)),
-        number(_("hours of work lost"), *(case.lost_h(way) for way in ready)),
+        number(_("Storage for the week (GB)"), *(round(sum(c.size_gb for c in week), 1) for week in weeks.values())),
+        number(_("Backups to restore"), *(len(way.links) if way else 0 for way in ready)),
+        number(_("Data to load (GB)"), *(round(way.size_gb, 1) if way else 0 for way in ready)),
+        number(_("WAL to replay (h)"), *(way.replayed_h if way else 0 for way in ready)),
+        number(_("Restore time (h)"), *(round(case.takes_h(way), 1) if way else None for way in ready)),
+        number(_("Data loss (h)"), *(case.lost_h(way) for way in ready)),
     ]
 
 
@@ -360,9 +409,9 @@ def in_words(case: Case, strategy: str, way: Recovery | None) -> str:
     """One week in a sentence."""
     title, lost = _(TITLES[strategy]), text_number(case.lost_h(way))
     if way is None:
-        return _("{title}: nothing can be restored, and {lost} h of work are lost.", title=title, lost=lost)
+        return _("{title}: no backup is usable, so all {lost} h of data is lost.", title=title, lost=lost)
     days = ", ".join(_(DAYS[int(link.state_h // DAY_H)]) for link in way.links)
-    return _("{title}: restore {days} in {h} h; {lost} h of work are lost.", title=title, days=days,
+    return _("{title}: the restore ({days}) takes {h} h and loses {lost} h of data.", title=title, days=days,
              h=text_number(case.takes_h(way), 1), lost=lost)  # fmt: skip
 
 

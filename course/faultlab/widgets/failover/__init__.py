@@ -18,7 +18,7 @@ from dataclasses import replace
 from functools import lru_cache
 from typing import Any
 
-from faultlab.i18n import _
+from faultlab.i18n import _, plural_forms
 from faultlab.models import failover as model
 from faultlab.models.dr_plan import ACTIONS, OLD_STEP_KEYS, STEP_NAMES
 from faultlab.models.failover import Step, Timed
@@ -51,25 +51,25 @@ AXIS_ENDS = (1, 1.5, 2, 2.5, 3, 4, 5, 6, 8, 10)
 def usual_names() -> dict[str, str]:
     """The steps and the owners of the usual runbooks, in the learner's language."""
     return {
-        "stop traffic": _("stop traffic"),
-        "promote": _("promote"),
-        "change addresses": _("redirect"),
-        "restart applications": _("restart services"),
-        "check": _("verify"),
-        "notice": _("detect"),
-        "decide": _("decide"),
-        "start applications": _("scale up"),
-        "fence": _("fence"),
-        "compare positions": _("check lag"),
-        "tell customers": _("notify"),
-        "start": _("scale up"),
-        "redirect": _("redirect"),
-        "tell": _("notify"),
-        "operator": _("operator"),
-        "commander": _("commander"),
-        "database admin": _("database"),
-        "network admin": _("network"),
-        "spokesperson": _("press"),
+        "stop traffic": _("Stop traffic"),
+        "promote": _("Promote standby"),
+        "change addresses": _("Redirect traffic"),
+        "restart applications": _("Restart services"),
+        "check": _("Verify recovery"),
+        "notice": _("Detect outage"),
+        "decide": _("Decide to fail over"),
+        "start applications": _("Scale up"),
+        "fence": _("Fence primary"),
+        "compare positions": _("Check lag"),
+        "tell customers": _("Notify customers"),
+        "start": _("Scale up"),
+        "redirect": _("Redirect traffic"),
+        "tell": _("Notify customers"),
+        "operator": _("Operator"),
+        "commander": _("Commander"),
+        "database admin": _("DB admin"),
+        "network admin": _("Network admin"),
+        "spokesperson": _("Spokesperson"),
     }
 
 
@@ -84,9 +84,17 @@ def own_steps(steps: Iterable[Any] | Mapping[str, Any]) -> tuple[Step, ...]:
         found = listed
         for step in found:
             if not isinstance(step, Step):
-                raise ValueError(_("a step is a Step or an entry of a dict, not {given!r}", given=step))
+                raise ValueError(
+                    _(
+                        "{given!r} isn't a runbook step. Pass a list of Step objects, or a dict that "
+                        "maps step names to their settings.",
+                        given=step,
+                    )
+                )
     if not 1 <= len(found) <= STEPS_MAX:
-        raise ValueError(_("a runbook has from 1 to {n} steps, not {given}", n=STEPS_MAX, given=len(found)))
+        raise ValueError(
+            _("The panel can show 1 to {n} steps, but this runbook has {given}.", n=STEPS_MAX, given=len(found))
+        )
     for step in found:
         _checked_minutes(step.name, step.minutes)
     model.schedule(found)
@@ -99,7 +107,9 @@ def _action(given: Any) -> str:
     for action, plan_name in STEP_NAMES.items():
         if name in (action, plan_name):
             return action
-    raise ValueError(_("there is no step {name!r}; there are {names}", name=name, names=", ".join(STEP_NAMES.values())))
+    raise ValueError(
+        _("Unknown step {name!r}. Use one of these: {names}.", name=name, names=", ".join(STEP_NAMES.values()))
+    )
 
 
 def _as_in_a_plan(entry: Mapping[str, Any]) -> tuple[str, dict[str, Any]]:
@@ -115,19 +125,21 @@ def _read(name: str, said: Any) -> Step:
     known = {"minutes", "after", "owner"}
     if not isinstance(said, Mapping) or "minutes" not in said or not set(said) <= known:
         raise ValueError(
-            _("{name}: a step has “minutes” and, if it needs them, “after” and “owner”, not {given!r}",
+            _("Step {name} is invalid: {given!r}. Use a dict with “minutes” and, optionally, “after” and “owner”.",
               name=name, given=said)
         )  # fmt: skip
     after, owner = said.get("after", ()), said.get("owner") or ""
     if isinstance(after, str) or not isinstance(after, Iterable):
-        raise ValueError(_("{name}: “after” is a list of names, not {given!r}", name=name, given=after))
+        raise ValueError(
+            _("In step {name}, “after” must be a list of step names, but it's {given!r}.", name=name, given=after)
+        )
     return Step(str(name), said["minutes"], tuple(map(str, after)), str(owner))
 
 
 def _checked_minutes(name: str, minutes: Any) -> float:
     good = isinstance(minutes, (int, float)) and not isinstance(minutes, bool) and 0 <= minutes <= 24 * 60
     if not good:
-        raise ValueError(_("{name}: “minutes” is a number from 0 to {most}, not {given!r}",
+        raise ValueError(_("In step {name}, “minutes” must be a number from 0 to {most}, but it's {given!r}.",
                            name=name, most=24 * 60, given=minutes))  # fmt: skip
     return minutes
 
@@ -181,20 +193,20 @@ class FailoverPanel(Panel):
 
     def describe(self) -> dict[str, Any]:
         self.names = usual_names()
-        labels = {MINE: _("as you say"), IN_TURN: _("in turn"), TOGETHER: _("together")}
+        labels = {MINE: _("Your runbook"), IN_TURN: _("Sequential"), TOGETHER: _("Parallel")}
         first = MINE if MINE in self.books else TOGETHER
         # A learner's runbook is held to its own plan at first.
         rto_min = 15 if first != MINE else max(1, math.ceil(model.total(model.schedule(self.books[MINE]))))
         longest_min = max(model.total(model.schedule(book)) for book in self.books.values())
         return {
-            "title": _("Failover: a runbook in time"),
+            "title": _("Failover runbook timeline"),
             "question": _kept_question(),
             "controls": [
-                choice("book", _("Steps are done"), first, [(name, labels[name]) for name in self.books],
+                choice("book", _("Step order"), first, [(name, labels[name]) for name in self.books],
                        menu=len(self.books) > 2),
-                toggle("alone", _("One person does everything"), False),
-                choice("estimates", _("Estimates are met"), HOPEFUL,
-                       [(HOPEFUL, _("seldom")), (FAIR_ESTIMATES, _("half the time"))]),
+                toggle("alone", _("Single responder"), False),
+                choice("estimates", _("Time estimates"), HOPEFUL,
+                       [(HOPEFUL, _("Optimistic")), (FAIR_ESTIMATES, _("Unbiased"))]),
                 slider("ttl_min", _("DNS TTL"), 5, 0, 60, 5, _("min")),
                 slider("rto_min", _("RTO"), rto_min, 1, max(60, 2 * math.ceil(longest_min)), 1, _("min"), local=True,
                        drawn=True),
@@ -202,47 +214,53 @@ class FailoverPanel(Panel):
             ],
             "presets": _own_presets() if first == MINE else self._usual_presets(),
             "words": _words(),
-            "reading": _("A bar is a step; an arrow leads from what it waits for. Drag the ends of the bars."),
+            "reading": _("Each bar is a step, and arrows show its prerequisites. Drag the end of a bar to change "
+                         "the step's duration."),
         }  # fmt: skip
 
     def _usual_presets(self) -> list[dict[str, Any]]:
-        options = [*((name, self.names[name]) for name in ASKED), (NONE, _("none of these"))]
+        options = [*((name, self.names[name]) for name in ASKED), (NONE, _("None of these steps"))]
         return [
             preset(
                 "path",
                 _("Critical path"),
-                _("make a hatched bar shorter until another chain is the longest."),
-                question(_("Which step must become a minute shorter so that the whole does?"), options, name="shorter"),
+                _("Only steps on the critical path (hatched) affect the total. Shorten them until a different path "
+                  "becomes critical."),
+                question(_("You can cut one minute from a single step of this runbook. Which of these steps would "
+                           "make the whole runbook finish sooner?"), options, name="shorter"),
             ),
             preset(
                 "sum",
-                _("Fair estimates, in turn"),
-                _("what one step loses another one saves."),
+                _("Sequential steps"),
+                _("When steps run in sequence, time saved on one step makes up for an overrun on another."),
                 _sum_question(),
                 book=IN_TURN,
                 estimates=FAIR_ESTIMATES,
             ),
             preset(
                 "meeting",
-                _("Fair estimates, together"),
-                _("whoever waits for two waits for the later one."),
+                _("Parallel steps"),
+                _("Where parallel branches join, the slower one sets the pace, so finishing the other early saves "
+                  "nothing."),
                 _sum_question(),
                 estimates=FAIR_ESTIMATES,
                 changed=[{"of": TOGETHER, "step": "start applications", "minutes": 5}],
             ),
             preset(
                 "rto",
-                _("Room to spare"),
-                _("a decision may take a quarter of an hour: drag the RTO to where you would promise it."),
+                _("RTO margin"),
+                _("The decision alone can take up to 15 minutes. Drag the RTO line to a target you could commit to."),
                 changed=[],
             ),
             preset(
                 "clients",
-                _("Cached addresses"),
-                _("a short lifetime of addresses has to be set before the failure."),
+                _("Long DNS TTL"),
+                _("Clients keep using the old address until their cached record expires, so lower the TTL before an "
+                  "outage."),
                 question(
-                    _("How many clients use the new address when the RTO is over?"),
-                    [("few", _("Few")), ("half", _("Half")), ("most", _("Most"))],
+                    _("The DNS record changes at minute 8, and its TTL is 60 minutes. How many clients are using "
+                      "the new address by the 20-minute RTO?"),
+                    [("few", _("Under 35%")), ("half", _("35–65%")), ("most", _("Over 65%"))],
                     name="clients",
                 ),
                 ttl_min=60,
@@ -261,8 +279,8 @@ class FailoverPanel(Panel):
         redirect = next((timed[name].end for name in REDIRECTS if name in timed), whole_min)
         ttl, rto = params["ttl_min"], params["rto_min"]
         curve = [[after, model.moved_share(after, ttl)] for after in (0.0, ttl, ttl * model.STRETCH)]
-        values = {"whole": minutes_text(whole_min), "path": ", ".join(map(self._named, path))}
-        told = _("All is done after {whole} min. The critical path: {path}.", **values)
+        values = {"whole": minutes_text(whole_min), "path": " → ".join(map(self._named, path))}
+        told = _("The runbook takes {whole} min. Its critical path is {path}.", **values)
         return {
             "rows": self._rows(steps, timed, path),
             "whole_min": whole_min,
@@ -270,7 +288,7 @@ class FailoverPanel(Panel):
             "clients": [[redirect + after, share] for after, share in curve],
             "end_min": axis_end_min(max(1.15 * whole_min, runs[int(0.98 * len(runs))], 1.1 * rto)),
             "answers": self._answers(steps, whole_min, runs, params, model.moved_share(rto - redirect, ttl)),
-            "columns": [_("minutes"), _("all done, if it takes 1 min less")],
+            "columns": [_("Duration (min)"), _("Total if the step is 1 min shorter (min)")],
             "numbers": [
                 number(self._named(step.name), minutes_text(step.minutes),
                        minutes_text(whole_min - saved_min(steps, step.name)))
@@ -291,13 +309,13 @@ class FailoverPanel(Panel):
             if entry.get("of") == params["book"]:
                 changed[entry.get("step")] = _checked_minutes(str(entry.get("step")), entry.get("minutes"))
         steps = [replace(step, minutes=changed.get(step.name, step.minutes)) for step in self.books[params["book"]]]
-        return tuple(replace(step, owner=_("one person")) if params["alone"] and step.owner else step for step in steps)
+        return tuple(replace(step, owner=_("One person")) if params["alone"] and step.owner else step for step in steps)
 
     def _named(self, name: str) -> str:
         return self.names.get(name, name)
 
     def _owner(self, step: Step) -> str:
-        return self._named(step.owner) if step.owner else _("machine")
+        return self._named(step.owner) if step.owner else _("Automation")
 
     def _rows(self, steps: Sequence[Step], timed: Mapping[str, Timed], path: Sequence[str]) -> list[dict[str, Any]]:
         """The steps, those of an owner together, as the picture draws them."""
@@ -326,30 +344,34 @@ class FailoverPanel(Panel):
     ) -> dict[str, dict[str, str]]:
         saved = {step.name: saved_min(steps, step.name) for step in steps if step.name in ASKED}
         shorter = [name for name, less in saved.items() if less > 0]
-        each = "; ".join(
-            _("{step}: {whole} min", step=self._named(name), whole=minutes_text(whole_min - less))
-            for name, less in saved.items()
-        )
+        whole = minutes_text(whole_min)
+        if len(shorter) == 1:
+            because = _("Of these steps, only “{step}” affects the total. Shortening it cuts the runbook from {whole} "
+                        "to {shorter} min.", step=self._named(shorter[0]), whole=whole,
+                        shorter=minutes_text(whole_min - saved[shorter[0]]))  # fmt: skip
+        elif saved and not shorter:
+            because = _("The runbook still takes {whole} min, whichever of these steps you shorten.", whole=whole)
+        else:
+            because = _("The runbook takes {whole} min. With these settings, the question has no single correct "
+                        "answer.", whole=whole)  # fmt: skip
         share, kept = (bisect_right(runs, limit_min) / len(runs) for limit_min in (whole_min, params["rto_min"]))
         rather = "less" if share < 0.44 else "same" if share <= 0.56 else "more"
         return {
             "shorter": outcome(
                 # Where several do, or the runbook has none of these steps, no answer is the right one.
                 NONE if saved and not shorter else shorter[0] if len(shorter) == 1 else "",
-                _("It takes {whole} min, and with a minute less for one step: {each}.",
-                  whole=minutes_text(whole_min), each=each) if saved
-                else _("It takes {whole} min, and each step counts.", whole=minutes_text(whole_min)),
+                because,
             ),
             "sum": outcome(
                 rather,
-                _("All was done within the planned {whole} min in {share}% of {n} runs.",
-                  whole=minutes_text(whole_min), share=round(100 * share), n=len(runs)),
+                _("The runbook finished within its {whole} min estimate in {share}% of runs.",
+                  whole=whole, share=round(100 * share)),
             ),
             "kept": outcome("seldom" if kept < 0.35 else "half" if kept <= 0.65 else "mostly",
                             _told_kept(kept, params["rto_min"])),
             "clients": outcome(
                 "few" if moved < 0.35 else "half" if moved <= 0.65 else "most",
-                _("After {rto} min {share}% of the clients use the new address.",
+                _("At {rto} min, {share}% of clients are using the new address.",
                   rto=params["rto_min"], share=round(100 * moved)),
             ),
         }  # fmt: skip
@@ -357,42 +379,56 @@ class FailoverPanel(Panel):
 
 def _told_kept(kept: float, rto_min: float) -> str:
     return _(
-        "The RTO of {rto} min is kept in {share}% of the runs.", rto=minutes_text(rto_min), share=round(100 * kept)
+        "The runbook met the {rto} min RTO in {share}% of runs.", rto=minutes_text(rto_min), share=round(100 * kept)
     )
 
 
 def _kept_question() -> dict[str, Any]:
-    options = [("seldom", _("Seldom")), ("half", _("Half the time")), ("mostly", _("Mostly"))]
-    return question(_("How often is all of this done within the RTO?"), options, name="kept")
+    options = [("seldom", _("Under 35%")), ("half", _("35–65%")), ("mostly", _("Over 65%"))]
+    return question(
+        _(
+            "The simulator runs this runbook many times with random step durations. What percentage of "
+            "runs finish within the RTO?"
+        ),
+        options,
+        name="kept",
+    )
 
 
 def _sum_question() -> dict[str, Any]:
-    options = [("less", _("Less often")), ("same", _("As often")), ("more", _("More often"))]
-    return question(_("Each estimate is met half of the time. How often is the plan as a whole?"), options, name="sum")
+    options = [("less", _("Well under 50%")), ("same", _("About 50%")), ("more", _("Well over 50%"))]
+    return question(
+        _("Each step meets its time estimate 50% of the time. How often does the whole runbook meet its estimate?"),
+        options,
+        name="sum",
+    )
 
 
 def _own_presets() -> list[dict[str, Any]]:
     return [
-        preset("mine", _("Your runbook"), _("only a hatched bar makes the whole shorter.")),
-        preset("fair", _("Fair estimates"), _("where two chains meet, the later one counts."), _sum_question(),
+        preset("mine", _("Your runbook"), _("To finish sooner, shorten a step on the critical path (the hatched "
+                                            "bars).")),
+        preset("fair", _("Unbiased estimates"), _("Where parallel branches join, the slower one sets the pace, so "
+                                              "finishing the other early saves nothing."), _sum_question(),
                estimates=FAIR_ESTIMATES),
-        preset("alone", _("Everybody else is away"), _("dashed arrows: a step waits for a person."), alone=True),
+        preset("alone", _("Single responder"), _("One person can do only one step at a time. A dashed arrow "
+                                                       "marks a step that's waiting for its owner."), alone=True),
     ]  # fmt: skip
 
 
 def _words() -> dict[str, Any]:
     return {
         "minutes": _("{n} min"),
-        "drag": _("How long it takes: {step}"),
+        "drag": _("Step duration: {step}"),
         "rto": _("RTO {n} min"),
         "rto_label": _("RTO"),
-        "done": _("all done"),
-        "runs": _("{n} runs"),
-        "kept": _("{share}% in time"),
-        "plan": _("plan: {n} min"),
-        "clients": _("clients"),
-        "moved": _("at the new address"),
-        "moved_share": _("{share}%"),
+        "done": _("Completion time"),
+        "runs": plural_forms("{n} run", "{n} runs"),
+        "kept": _("{share}% within RTO"),
+        "plan": _("Estimate: {n} min"),
+        "clients": _("Client migration"),
+        "moved": _("Percentage on the new address"),
+        "moved_share": "{share}%",
     }
 
 

@@ -2,9 +2,9 @@
 
 import { arrowHead, axisX, clamp, cover, draggable, fitting, grip, hatch, line, mark, marks, round, scale, widthOf } from "../kit/drawing.js";
 
-const LEFT = 226;
+const LEFT = 256;
 const RIGHT = 28;
-const STEPS = { name: 92, top: 24, height: 234, row: 40 };
+const STEPS = { name: 108, top: 24, height: 234, row: 40 };
 const RUNS = { top: 284, height: 92 };
 const CLIENTS = { top: 394, height: 58 };
 const BOTTOM = CLIENTS.top + CLIENTS.height;

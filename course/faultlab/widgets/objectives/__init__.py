@@ -51,11 +51,11 @@ LOGS_H = {"none": None, "hour": 1.0, "quarter": 0.25, "minute": 1 / 60}
 OFTEN_H, FASTER = 4, 10
 WorstCase = Callable[[dict[str, Any]], Any]
 PHASES = {
-    NOTICE: N_("detection"),
-    DECIDE: N_("decision"),
-    RESTORE: N_("loading"),
-    REPLAY: N_("replaying the log"),
-    CHECK: N_("checks"),
+    NOTICE: N_("Detection"),
+    DECIDE: N_("Decision"),
+    RESTORE: N_("Data load"),
+    REPLAY: N_("WAL replay"),
+    CHECK: N_("Verification"),
 }
 
 
@@ -125,56 +125,70 @@ class ObjectivesPanel(Panel):
         super().__init__(**params)
 
     def describe(self) -> dict[str, Any]:
-        logs = [("none", _("no log")), ("hour", _("every hour")), ("quarter", _("every 15 min")),
-                ("minute", _("every minute"))]  # fmt: skip
+        logs = [("none", _("No archiving")), ("hour", _("Every hour")), ("quarter", _("Every 15 min")),
+                ("minute", _("Every minute"))]  # fmt: skip
         most = [(value, _("{n} h", n=value)) for value in ("22", "24", "26")]
         return {
-            "title": _("RPO and RTO: promised and achieved"),
+            "title": _("RPO and RTO: targets vs. actual recovery"),
             "chance": False,
-            "question": question(_("A copy every 24 h that takes 2 h. What is the most that can be lost?"), most,
+            "question": question(_("A backup starts every 24 hours and takes 2 hours to complete. What's the "
+                                   "worst-case data loss?"), most,
                                  name="most"),
             "controls": [
                 slider("at", _("Incident"), 50, FIRST_H, LAST_H, STEP_H, drawn=True),
-                slider("every", _("A copy every"), 24, 4, 48, 4, _("h")),
-                slider("takes", _("It takes"), 2, 0.5, 8, 0.5, _("h")),
-                choice("log", _("Log is shipped"), "none", logs, menu=True),
-                slider("size", _("Data to restore"), 500, 100, 2000, 100, _("GB")),
-                slider("speed", _("Restored at"), 500, 100, 5000, 100, _("GB/h"), logarithmic=True),
-                slider("rpo", _("Promised RPO"), 24, 0.25, 48, 0.25, _("h"), logarithmic=True),
-                slider("rto", _("Promised RTO"), 2, 0.25, 48, 0.25, _("h"), logarithmic=True),
-                slider("people", _("People notice and decide in"), 18, 0, 240, 6, _("min"), more=True),
+                slider("every", _("Backup interval"), 24, 4, 48, 4, _("h")),
+                slider("takes", _("Backup duration"), 2, 0.5, 8, 0.5, _("h")),
+                choice("log", _("WAL archiving"), "none", logs, menu=True),
+                slider("size", _("Database size"), 500, 100, 2000, 100, _("GB")),
+                slider("speed", _("Restore speed"), 500, 100, 5000, 100, _("GB/h"), logarithmic=True),
+                slider("rpo", _("RPO"), 24, 0.25, 48, 0.25, _("h"), logarithmic=True),
+                slider("rto", _("RTO"), 2, 0.25, 48, 0.25, _("h"), logarithmic=True),
+                slider("people", _("Time to detect and decide"), 18, 0, 240, 6, _("min"), more=True),
             ],
             "presets": self._presets(),
-            "reading": _("A bar leads from the moment that a copy holds to the moment from which it is of use."),
+            "reading": _("Each bar is one backup. It captures the data as of its start, but you can't restore it "
+                         "until it finishes."),
             "words": self._words(),
         }  # fmt: skip
 
     @staticmethod
     def _presets() -> list[dict[str, Any]]:
-        which = [("rpo", "RPO"), ("rto", "RTO"), ("both", _("Both")), ("none", _("Neither"))]
-        worse = [
-            ("loss", _("The lost work")),
-            ("downtime", _("The downtime")),
-            ("both", _("Both")),
-            ("none", _("Neither")),
+        which = [
+            ("rpo", _("Only the RPO")),
+            ("rto", _("Only the RTO")),
+            ("both", _("Both objectives")),
+            ("none", _("Neither objective")),
         ]
-        left = [("tenth", _("A tenth")), ("less", _("Less than half")), ("more", _("More than half"))]
-        both = _("A log every hour; 1,000 GB at 200 GB an hour. Promised: RPO 1 h, RTO 5 h. Which can break?")
-        seldom = question(_("A log every minute. Copies come every 48 h instead of every 4 h. What gets worse?"),
+        worse = [
+            ("loss", _("Only data loss")),
+            ("downtime", _("Only downtime")),
+            ("both", _("Both metrics")),
+            ("none", _("Neither metric")),
+        ]
+        left = [("tenth", _("Under 15%")), ("less", _("15–50%")), ("more", _("Over 50%"))]
+        both = _(
+            "WAL is archived hourly, and a 1,000 GB backup loads at 200 GB/h. The RPO is 1 hour and the RTO is "
+            "5 hours. Which objective could you miss?"
+        )
+        seldom = question(_("WAL is archived every minute. You change the backup interval from 4 hours to 48. What "
+                            "increases in the worst case?"),
                           worse, name="worse")  # fmt: skip
-        faster = question(_("People need an hour to decide, the copy loads in an hour. Now it loads ten times as fast. "
-                            "How much of the downtime is left?"), left, name="left")  # fmt: skip
+        faster = question(_("Detection and decision take an hour, and loading the backup takes another. If loading "
+                            "gets 10 times faster, how much of the downtime remains?"), left, name="left")  # fmt: skip
         return [
-            preset("daily", _("Once a day"),
-                   _("drag the incident half an hour to the right: the copy is complete, and the loss is small.")),
-            preset("promise", _("Two promises"),
-                   _("loading alone takes all the time that was promised, and people come on top."),
+            preset("daily", _("Nightly backups"),
+                   _("Drag the incident 30 minutes later. The new backup is complete by then, so data loss drops to "
+                     "2.5 h.")),
+            preset("promise", _("Large database"),
+                   _("Loading the backup uses up the entire RTO, leaving no time for detection, WAL replay, or "
+                     "verification."),
                    question(both, which, name="broken"), log="hour", size=1000, speed=200, rpo=1, rto=5),
-            preset("seldom", _("Seldom copied"),
-                   _("the log limits what is lost. The older the copy, the more of it must be replayed."),
+            preset("seldom", _("Infrequent backups"),
+                   _("WAL archiving limits data loss, but an older backup means more WAL to replay."),
                    seldom, every=48, log="minute", size=200, rpo=0.25),
-            preset("faster", _("Ten times as fast"),
-                   _("what people do stays as long as it was. A rehearsed plan is worth more than a faster line."),
+            preset("faster", _("Faster restore"),
+                   _("Faster hardware doesn't speed up detection or decisions. To shorten those, improve alerts and "
+                     "run drills."),
                    faster, people=60, speed=5000),
         ]  # fmt: skip
 
@@ -184,9 +198,9 @@ class ObjectivesPanel(Panel):
             "incident": _("Incident"),
             "hour": _("hour {n}"),
             "hours": _("{n} h"),
-            "copies": _("Copies"),
-            "log": _("Log"),
-            "lost": _("Lost work: {span}"),
+            "copies": _("Backups"),
+            "log": _("WAL"),
+            "lost": _("Data loss: {span}"),
             "away": _("Downtime: {span}"),
             "phases": {name: _(text) for name, text in PHASES.items()},
         }
@@ -208,12 +222,12 @@ class ObjectivesPanel(Panel):
             "phases": [[name, hours, span(hours)] for name, hours in here.phases],
             "restored": restored(how, here),
             "answers": answers(how, rpo_h, rto_h),
-            "columns": [_("this incident"), _("the worst one"), _("promised")],
+            "columns": [_("This incident"), _("Worst case"), _("Objective")],
             "numbers": [
-                number(_("lost work"), span(here.loss_h), span(loss_h), span(rpo_h)),
-                number(_("downtime"), span(here.downtime_h), span(downtime_h), span(rto_h)),
+                number(_("Data loss"), span(here.loss_h), span(loss_h), span(rpo_h)),
+                number(_("Downtime"), span(here.downtime_h), span(downtime_h), span(rto_h)),
             ],
-            "summary": _("{loss} of work are lost, and the service is away for {downtime}.",
+            "summary": _("This incident causes {loss} of data loss and {downtime} of downtime.",
                          loss=span(here.loss_h), downtime=span(here.downtime_h)),
             "log": [f"{_(PHASES[name])}: {span(hours)}" for name, hours in here.phases],
             "notice": notice,
@@ -229,29 +243,34 @@ class ObjectivesPanel(Panel):
             return worst_case(how), explain(error)
         most = two_lengths(answer)
         if most is None:
-            told = _("{answer} is not (loss, downtime) in hours", answer=repr(answer)[:80])
+            told = _(
+                "Your function returned {answer}. It must return (loss, downtime), both in hours.",
+                answer=repr(answer)[:80],
+            )
             return worst_case(how), told
-        costs = [(most[0], here.loss_h, _("lost work")), (most[1], here.downtime_h, _("downtime"))]
-        for most_h, here_h, what in costs:
+        messages = (
+            N_("Your function puts worst-case data loss at {most}, but this incident loses {actual}."),
+            N_("Your function puts worst-case downtime at {most}, but this incident lasts {actual}."),
+        )
+        for most_h, here_h, message in zip(most, (here.loss_h, here.downtime_h), messages, strict=True):
             if here_h > most_h + 1e-6:
-                return most, _("Your function says {most} at worst, and here it is {costs}: {what}.",
-                               most=span(most_h), costs=span(here_h), what=what)  # fmt: skip
+                return most, _(message, most=span(most_h), actual=span(here_h))
         return most, None
 
 
 def promised(name: str, promise_h: float, here_h: float, worst_h: float) -> dict[str, Any]:
     """A promise, and whether this incident and the worst one keep it."""
     kept = worst_h <= promise_h + 1e-9
-    told = _("{name} {promise}, at worst {worst}", name=name, promise=span(promise_h), worst=span(worst_h))
+    told = _("{name}: {promise} (worst case: {worst})", name=name, promise=span(promise_h), worst=span(worst_h))
     return {"promise_h": promise_h, "worst_h": round(worst_h, 4), "promise": told,
             "kept": here_h <= promise_h + 1e-9, "always": kept}  # fmt: skip
 
 
 def restored(how: Policy, here: Incident) -> list[str]:
     """Of what the state consists that is there in the end."""
-    lines = [_("Restored: the copy of hour {n}", n=plain(here.copy_h))]
+    lines = [_("Backup restored: hour {n}", n=plain(here.copy_h))]
     if how.log_every_h is not None:
-        lines.append(_("and the log of {span} after it", span=span(here.state_h - here.copy_h)))
+        lines.append(_("WAL replayed: {span}", span=span(here.state_h - here.copy_h)))
     return lines
 
 
@@ -260,13 +279,15 @@ def answers(how: Policy, rpo_h: float, rto_h: float) -> dict[str, Any]:
     often_loss_h, often_downtime_h = worst_case(replace(how, every_h=OFTEN_H))
     slow_h = worst_case(replace(how, restore_gb_h=how.restore_gb_h / FASTER))[1]
     left = downtime_h / slow_h
-    most = _("Just before a copy is complete, the one before it is {every} + {takes} h old.",
+    most = _("If the failure comes just before a backup finishes, you have to restore the previous one, which is "
+             "{every} + {takes} h old.",
              every=plain(how.every_h), takes=plain(how.takes_h))  # fmt: skip
     if how.log_every_h is not None:
-        most = _("The log arrives every {span}.", span=span(how.log_every_h))
-    worst = _("At worst {loss} of work are lost, and the service is away for {downtime}.",
+        most = _("WAL is archived every {span}, so that's the most data you can lose.", span=span(how.log_every_h))
+    worst = _("In the worst case, data loss is {loss} and downtime is {downtime}.",
               loss=span(loss_h), downtime=span(downtime_h))  # fmt: skip
-    compared = _("With copies every {often} h: {loss} and {downtime}. Now: {loss_now} and {downtime_now}.",
+    compared = _("Compared with backups every {often} h, downtime goes from {downtime} to {downtime_now}, and data "
+                 "loss from {loss} to {loss_now}.",
                  often=OFTEN_H, loss=span(often_loss_h), downtime=span(often_downtime_h), loss_now=span(loss_h),
                  downtime_now=span(downtime_h))  # fmt: skip
     return {
@@ -274,7 +295,8 @@ def answers(how: Policy, rpo_h: float, rto_h: float) -> dict[str, Any]:
         "broken": outcome(which("rpo", loss_h > rpo_h, "rto", downtime_h > rto_h), worst),
         "worse": outcome(which("loss", loss_h > often_loss_h, "downtime", downtime_h > often_downtime_h), compared),
         "left": outcome("tenth" if left < 0.15 else "less" if left < 0.5 else "more",
-                        _("It was {before} and is {now}.", before=span(slow_h), now=span(downtime_h))),
+                        _("Loading 10 times faster cuts downtime from {before} to {now}.",
+                          before=span(slow_h), now=span(downtime_h))),
     }  # fmt: skip
 
 

@@ -17,7 +17,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from faultlab.i18n import N_, _, years
+from faultlab.i18n import N_, _, ngettext, years
 from faultlab.i18n import number as written
 from faultlab.models.backup_plan import (
     CHANGES,
@@ -85,35 +85,35 @@ USUAL = Plan(
 COPIES = USUAL.copies[TRANSACTIONS.name]
 
 HAPPENS = {
-    ZONE_LOST.name: N_("this zone is lost"),
-    REGION_LOST.name: N_("this region is lost"),
-    MISTAKE.name: N_("a table is dropped"),
-    DAMAGE.name: N_("damage of a week"),
-    RANSOM.name: N_("intruder, two weeks"),
+    ZONE_LOST.name: N_("Zone outage"),
+    REGION_LOST.name: N_("Region outage"),
+    MISTAKE.name: N_("Dropped table"),
+    DAMAGE.name: N_("Data corruption"),
+    RANSOM.name: N_("Ransomware attack"),
 }
-TITLES = {HOT: N_("hot backup"), WARM: N_("warm backup"), COLD: N_("cold backup"), LOG: N_("log")}
-PLACE_WORDS = {HERE: N_("this zone"), ZONE: N_("another zone"), REGION: N_("another region")}
+TITLES = {HOT: N_("Hot backup"), WARM: N_("Warm backup"), COLD: N_("Cold backup"), LOG: N_("WAL archive")}
+PLACE_WORDS = {HERE: N_("Primary zone"), ZONE: N_("Second zone"), REGION: N_("Second region")}
 WHY = {
-    "place": N_("lost with its place"),
-    "same": N_("has the same damage"),
-    "too short": N_("not kept so long"),
-    "not locked": N_("deleted: not locked"),
-    "never restored": N_("restoring it fails"),
-    "alone": N_("nothing to start from"),
+    "place": N_("Lost in the outage"),
+    "same": N_("Bad writes replicated"),
+    "too short": N_("Retention too short"),
+    "not locked": N_("Deleted by attacker"),
+    "never restored": N_("Restore failed"),
+    "alone": N_("No base backup"),
 }
 # A step's place is its colour. The first are those of the other panels of recoveries.
 STEPS = {
-    "notice": N_("detection"),
-    "decide": N_("decision"),
-    "promote": N_("promotion"),
-    "load": N_("loading"),
-    "wait for the archive": N_("waking the archive"),
-    "try the standby": N_("trying the standby"),
-    "check": N_("checks"),
-    "replay the log": N_("replaying the log"),
-    "work out what to do": N_("working out a plan"),
-    "clients follow": N_("clients"),
-    "open the copy": N_("opening the copy"),
+    "notice": N_("Detection"),
+    "decide": N_("Decision"),
+    "promote": N_("Promotion"),
+    "load": N_("Data load"),
+    "wait for the archive": N_("Archive retrieval"),
+    "try the standby": N_("Failover attempt"),
+    "check": N_("Verification"),
+    "replay the log": N_("WAL replay"),
+    "work out what to do": N_("Recovery planning"),
+    "clients follow": N_("Client reconnection"),
+    "open the copy": N_("Backup mounting"),
 }
 
 
@@ -129,10 +129,11 @@ class PlacesPanel(Panel):
             "chance": False,
             "question": asked["region"],
             "reading": _(
-                "Each card is a copy; a lock keeps it from being deleted. Press a card to switch it off or on."
+                "Each card is a backup, and a padlock marks an immutable one. Click a card to turn that backup on "
+                "or off."
             ),
             "controls": [
-                choice("disaster", _("What happens"), REGION_LOST.name, [(n, _(text)) for n, text in HAPPENS.items()]),
+                choice("disaster", _("Disaster type"), REGION_LOST.name, [(n, _(text)) for n, text in HAPPENS.items()]),
                 toggle("practised", _("Regular restore tests"), True),
                 toggle("locked", _("Immutable backups"), False),
                 # The bank's usual plan, without its standby in the other region.
@@ -154,16 +155,16 @@ class PlacesPanel(Panel):
         cards = [card_of(i, copy, i not in off, plan, disaster, found) for i, copy in enumerate(copies)]
         usd = sum(cost_usd_month(TRANSACTIONS, copy) for copy in on)
         told = sentence(found)
-        loss = measured(found.loss_h, RPO_H) | ({} if found.copy else {"text": _("all")})
+        loss = measured(found.loss_h, RPO_H) | ({} if found.copy else {"text": _("all data")})
         if found.copy and disaster.since_h:
             # The RPO covers only what was written before the incident, but the restore discards everything since.
             since = duration(disaster.since_h)
-            loss["text"] = _("{loss} + {since} after", loss=loss["text"], since=since)
+            loss["text"] = _("{loss} + {since} rollback", loss=loss["text"], since=since)
             told += " " + _("The restore also discards the {since} of writes since the incident began.", since=since)
         return {
             "lost": list(disaster.lost),
             "happened": _(HAPPENS[disaster.name]),
-            "data": {"name": _("transactions"), "size": _("{n} GB", n=written(TRANSACTIONS.size_gb))},
+            "data": {"name": _("Payments DB"), "size": _("{n} GB", n=written(TRANSACTIONS.size_gb))},
             "places": [[card for card in cards if card["place"] == place] for place in PLACES],
             "loss": loss,
             "downtime": measured(found.downtime_h, RTO_H),
@@ -175,10 +176,10 @@ class PlacesPanel(Panel):
                 "loss": outcome(span(found.loss_h, LOSSES), told),
             },
             "numbers": [
-                number(_("lost work"), duration(found.loss_h)),
-                number(_("downtime"), duration(found.downtime_h)),
+                number(_("Data loss"), duration(found.loss_h)),
+                number(_("Downtime"), duration(found.downtime_h)),
                 *(number(f"… {_(STEPS[name])}", duration(hours)) for name, hours in found.steps),
-                number(_("all copies, a month"), money(usd)),
+                number(_("Monthly backup cost"), money(usd)),
             ],
             "summary": told,
             "log": [in_words(card) for card in cards],
@@ -187,13 +188,17 @@ class PlacesPanel(Panel):
 
 def presets(asked: Mapping[str, Any]) -> list[dict[str, Any]]:
     return [
-        preset("region", _("The region is lost"),
-               _("the longest part of the downtime. Which copy would do without it?")),
-        preset("damage", _("Found after a week"), _("what is lost if the log is switched off."), asked["damage"],
+        preset("region", _("Region outage"),
+               _("Most of that time goes to loading the data. Turn on the hot backup in the second region to skip "
+                 "that step.")),
+        preset("damage", _("Data corruption"), _("WAL replay recovers every write up to the corruption. Turn off "
+                                                    "the WAL archive and compare."), asked["damage"],
                disaster=DAMAGE.name, off=[]),
-        preset("ransom", _("The intruder and the locks"), _("lock all backups: is that enough?"), asked["ransom"],
-               disaster=RANSOM.name, off=[]),
-        preset("unpractised", _("Never tried"), _("one switch on the left, and the same copies."), asked["unpractised"],
+        preset("ransom", _("Ransomware attack"),
+               _("A backup must be immutable and older than the break-in. The warm ones are kept for only 10 days."),
+               asked["ransom"], disaster=RANSOM.name, off=[]),
+        preset("unpractised", _("Untested backups"), _("The simulator assumes that an untested backup won't restore. "
+                                                  "Turn on regular restore tests and compare."), asked["unpractised"],
                disaster=MISTAKE.name, practised=False, off=[]),
     ]  # fmt: skip
 
@@ -288,7 +293,7 @@ def measured(hours: float, allowed_h: float) -> dict[str, Any]:
 def duration(hours: float) -> str:
     """A time as people say it."""
     if math.isinf(hours):
-        return _("for good")
+        return _("permanent")
     if hours < 1 / 60:
         return _("{n} s", n=written(3600 * hours))
     if hours < 1:
@@ -296,7 +301,7 @@ def duration(hours: float) -> str:
     if hours < 2 * DAY_H:
         return _("{n} h", n=written(hours, 1))
     days = hours / DAY_H
-    return _("{n} days", n=written(days)) if days < 2 * YEAR_D else years(round(days / YEAR_D))
+    return ngettext("{n} day", "{n} days", round(days)) if days < 2 * YEAR_D else years(round(days / YEAR_D))
 
 
 def money(usd: float) -> str:
@@ -306,58 +311,84 @@ def money(usd: float) -> str:
 def how(copy: Copy) -> str:
     """What a copy is like, in a few words."""
     if copy.kind == STANDBY:
-        return _("has every commit") if copy.synchronous else _("seconds behind")
+        return _("Synchronous standby") if copy.synchronous else _("Asynchronous standby")
     kept = duration(copy.keep_d * DAY_H)
     if copy.kind == LOG:
-        return _("every change, {kept}", kept=kept)
+        return _("Retention: {kept}", kept=kept)
     if copy.every_h == MONTH_D * DAY_H:
-        return _("monthly, {kept}", kept=kept)
-    return _("every {every}, {kept}", every=duration(copy.every_h), kept=kept)
+        return _("Monthly, kept {kept}", kept=kept)
+    return _("Every {every}, kept {kept}", every=duration(copy.every_h), kept=kept)
 
 
 def in_words(card: Mapping[str, Any]) -> str:
     kind, place, fate, why = (card[key] for key in ("kind", "place", "fate", "why"))
-    told = _(WHY[why]) if why else {USED: _("used"), SPARE: _("in reserve"), OFF: _("switched off")}[fate]
-    return f"{_(TITLES[kind])}, {_(PLACE_WORDS[place])}: {told}."
+    told = _(WHY[why]) if why else {USED: _("Used for recovery"), SPARE: _("Not needed"), OFF: _("Turned off")}[fate]
+    return f"{_(TITLES[kind])} ({_(PLACE_WORDS[place]).lower()}): {told}"
 
 
 def sentence(found: Outcome) -> str:
     if found.copy is None:
-        return _("No copy that is left can be used: the data are gone.")
-    return _(
-        "{copy}, {place}. Lost work: {loss}, downtime: {downtime}.",
-        copy=_(TITLES[kind_of(found.copy)]).capitalize(), place=_(PLACE_WORDS[found.copy.place]),
-        loss=duration(found.loss_h), downtime=duration(found.downtime_h),
-    )  # fmt: skip
+        return _("None of the backups can be restored, so all the data is lost.")
+    messages = {
+        HOT: N_("Failing over to a hot backup takes {downtime} and loses {loss} of data."),
+        WARM: N_("Recovery from a warm backup takes {downtime} and loses {loss} of data."),
+        COLD: N_("Recovery from the cold backup takes {downtime} and loses {loss} of data."),
+    }
+    return _(messages[kind_of(found.copy)], loss=duration(found.loss_h), downtime=duration(found.downtime_h))
 
 
 def questions() -> dict[str, dict[str, Any]]:
     """By scenario. Which copy it is, how long it takes, and how much is lost are asked; the model answers."""
-    copies = [(HOT, _("a hot one")), (WARM, _("a warm one")), (COLD, _("the cold one")), (NOTHING, _("none of them"))]
+    copies = [
+        (HOT, _("A hot backup")),
+        (WARM, _("A warm backup")),
+        (COLD, _("A cold backup")),
+        (NOTHING, _("None of the backups")),
+    ]
     downtimes = [
-        ("minutes", _("some minutes")),
-        ("hour", _("an hour or so")),
-        ("longer", _("half a day or more")),
-        ("never", _("they are gone")),
+        ("minutes", _("A few minutes")),
+        ("hour", _("About an hour")),
+        ("longer", _("Half a day or more")),
+        ("never", _("Recovery is impossible")),
     ]
     losses = [
-        ("seconds", _("seconds at most")),
-        ("hours", _("some hours")),
-        ("longer", _("days or weeks")),
-        ("never", _("all of it")),
+        ("seconds", _("Seconds' worth at most")),
+        ("hours", _("Hours' worth")),
+        ("longer", _("Days' worth or more")),
+        ("never", _("All of the data")),
     ]
     return {
-        "region": question(_("The region is lost. How long until the data can be used again?"), downtimes, "downtime"),
+        "region": question(
+            _(
+                "The primary region goes down. The second region has warm and cold backups, but no hot "
+                "one. How long is the downtime?"
+            ),
+            downtimes,
+            "downtime",
+        ),
         "ransom": question(
-            _("An intruder was in for two weeks, and now deletes what he can. Which copy brings the data back?"),
+            _(
+                "Two weeks after breaking in, an attacker encrypts the database and deletes every backup they can. "
+                "Which backup can you recover from?"
+            ),
             copies,
             "which",
         ),
         "damage": question(
-            _("Damage is found after a week. How much of the good work before it is lost?"), losses, "loss"
+            _(
+                "You discover that the database was corrupted a week ago. How much of the data written before the "
+                "corruption do you lose?"
+            ),
+            losses,
+            "loss",
         ),
         "unpractised": question(
-            _("A table was dropped, and nobody has ever tried a restore. Which copy brings it back?"), copies, "which"
+            _(
+                "A table is dropped by accident, and the team has never tested a restore. Which backup can you "
+                "recover from?"
+            ),
+            copies,
+            "which",
         ),
     }
 
@@ -366,17 +397,22 @@ def _words() -> dict[str, Any]:
     return {
         "titles": {kind: _(text) for kind, text in TITLES.items()},
         "places": [_(PLACE_WORDS[place]) for place in PLACES],
-        "region": _("this region"),
+        "region": _("Primary region"),
         "why": {why: _(text) for why, text in WHY.items()},
-        "used": {HOT: _("takes over"), WARM: _("is restored"), COLD: _("is restored"), LOG: _("is replayed")},
-        "off": _("switched off"),
-        "lost": _("lost"),
+        "used": {
+            HOT: _("Promoted to primary"),
+            WARM: _("Backup restored"),
+            COLD: _("Backup restored"),
+            LOG: _("WAL replayed"),
+        },
+        "off": _("Turned off"),
+        "lost": _("Outage"),
         "press": _("{copy}, {place}"),
-        "loss": _("lost work: {t} (RPO {most})"),
-        "downtime": _("downtime: {t} (RTO {most})"),
-        "parts": _("the parts of the downtime"),
+        "loss": _("Data loss: {t} (RPO {most})"),
+        "downtime": _("Downtime: {t} (RTO {most})"),
+        "parts": _("Downtime breakdown"),
         "steps": [_(text) for text in STEPS.values()],
-        "price": _("all copies: {usd} a month"),
+        "price": _("Total cost: {usd}/month"),
         "ticks": [[hours, duration(hours)] for hours in (1 / 60, 1.0, DAY_H, 30 * DAY_H)],
     }
 

@@ -20,8 +20,9 @@ import math
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from faultlab.i18n import N_, _
+from faultlab.i18n import N_, _, ngettext, plural_forms
 from faultlab.live.postgres.failover import FAILED, KEPT, LOST, OUTCOMES, UNKNOWN, Failover, recorded_failovers
+from faultlab.live.postgres.measurement import describe_host
 from faultlab.widgets.kit.panel import Panel, choice, number, outcome, preset, question, text_number
 
 WHOLE, RECOVERY = "whole", "recovery"
@@ -32,10 +33,10 @@ MANY = "many"
 SAME_SHARE = 0.25  # runs of one kind differ by as much
 LESS, SAME, MORE = "less", "same", "more"
 PHASES = {
-    "detection": N_("detection"),
-    "decision": N_("decision"),
-    "promotion": N_("promotion"),
-    "first write": N_("first payment"),
+    "detection": N_("Detection"),
+    "decision": N_("Fencing"),
+    "promotion": N_("Promotion"),
+    "first write": N_("First payment"),
 }
 
 
@@ -51,16 +52,18 @@ class PostgresPanel(Panel):
     # -------- what it consists of
 
     def describe(self) -> dict[str, Any]:
-        controls = [choice("part", _("Show"), WHOLE, [(WHOLE, _("the whole story")), (RECOVERY, _("the recovery"))])]
+        controls = [choice("part", _("Time range"), WHOLE, [(WHOLE, _("Whole run")), (RECOVERY, _("Failover only"))])]
         if len(self.runs) > 1:
             names = [(str(i), run_name(self.runs, i)) for i in range(1, len(self.runs) + 1)]
-            controls.insert(0, choice("run", _("Standby"), "1", names))
+            controls.insert(0, choice("run", _("Replication mode"), "1", names))
         presets = self._presets()
         return {
-            "title": _("A real failover: PostgreSQL"),
+            "title": _("PostgreSQL failover on real servers"),
             "chance": False,
             "question": presets[0]["question"],
-            "reading": _("Each mark is a payment, on the server that answered. Time is counted from the kill."),
+            "reading": _(
+                "Each mark is a payment, shown on the server that handled it. The primary is killed at time 0."
+            ),
             "controls": controls,
             "presets": presets,
             "words": _words(),
@@ -74,17 +77,40 @@ class PostgresPanel(Panel):
 
         found = []
         if False in self.first:
-            label, watch = _("Nobody waits for the standby"), _("the two numbers of payments when it is killed.")
+            label, watch = (
+                _("Asynchronous replication"),
+                _(
+                    "The primary keeps acknowledging payments while "
+                    "replication is stalled, but the standby never "
+                    "receives them."
+                ),
+            )
             asked = ask_lost(self.runs[self.first[False] - 1])
             found.append(scenario("asynchronous", label, watch, asked, False, WHOLE))
         if True in self.first:
-            label, watch = _("Each payment waits for the standby"), _("the long lines: clients that wait.")
+            label, watch = (
+                _("Synchronous replication"),
+                _(
+                    "The primary acknowledges nothing while replication "
+                    "is stalled. The long lines are clients waiting "
+                    "for a response."
+                ),
+            )
             asked = ask_lost(self.runs[self.first[True] - 1])
             found.append(scenario("synchronous", label, watch, asked, True, WHOLE))
-        label, watch = _("The parts of the recovery"), _("which part a faster machine would not shorten.")
+        label, watch = (
+            _("Failover phases"),
+            _(
+                "Detection time depends on how often the controller checks "
+                "the primary, so faster hardware won't shorten it."
+            ),
+        )
         found.append(scenario("phases", label, watch, ask_longest(), False not in self.first, RECOVERY))
         if len(self.first) == 2:
-            label, watch = _("Two recoveries"), _("the numbers: both runs stand there side by side.")
+            label, watch = (
+                _("Failover time by mode"),
+                _("A failover has the same steps in both modes. Open the Metrics tab to compare the two runs."),
+            )
             found.append(scenario("compared", label, watch, ask_compared(), True, RECOVERY))
         return found
 
@@ -132,7 +158,7 @@ class PostgresPanel(Panel):
     def _compared(self) -> dict[str, str]:
         alone, waiting = (self.runs[self.first[mode] - 1] for mode in (False, True))
         told = _(
-            "From the kill to the first payment: {a} s; without waiting for the standby: {b} s.",
+            "Failover took {a} s with synchronous replication and {b} s with asynchronous replication.",
             a=text_number(waiting.recovery_s, 2), b=text_number(alone.recovery_s, 2),
         )  # fmt: skip
         return outcome(compared_answer(waiting.recovery_s, alone.recovery_s), told)
@@ -165,17 +191,15 @@ def compared_answer(this_s: float, other_s: float) -> str:
 def run_name(runs: Sequence[Failover], number: int) -> str:
     """What a run is called among the others: by its kind, and by its number where that is not enough."""
     run = runs[number - 1]
-    name = _("synchronous") if run.synchronous else _("asynchronous")
+    name = _("Synchronous") if run.synchronous else _("Asynchronous")
     alike = sum(other.synchronous == run.synchronous for other in runs)
     return f"{number}: {name}" if alike > 1 else name
 
 
 def source(run: Failover) -> str:
     """Which run this is, in one line."""
-    values = {"software": run.software, "machine": run.machine, "cores": run.cores}
-    if run.recorded:
-        return _("A recorded run, not played here: {software}; {machine}, cores: {cores}.", **values)
-    return _("Played here a moment ago: {software}; {machine}, cores: {cores}.", **values)
+    origin = describe_host(run.software, run.machine, run.cores)
+    return _("Recorded run: {origin}.", origin=origin) if run.recorded else _("Live run: {origin}.", origin=origin)
 
 
 # ---------------------------------------------------------------- in words
@@ -184,52 +208,66 @@ def source(run: Failover) -> str:
 def ask_lost(run: Failover) -> dict[str, Any]:
     stuck_s = text_number(run.killed_s - run.stuck_s, 1)
     asked = (
-        _("The standby is synchronous. Its link is stuck for {s} s, then the primary is killed. "
-          "How many confirmed payments are lost?", s=stuck_s)
+        _("Synchronous replication stalls for {s} s, and then the primary is killed. How many acknowledged payments "
+          "are lost?", s=stuck_s)
         if run.synchronous
-        else _("For {s} s the link to the standby is stuck, then the primary is killed. "
-               "How many confirmed payments are lost?", s=stuck_s)
+        else _("Replication stalls for {s} s, and then the primary is killed. How many acknowledged payments are "
+               "lost?", s=stuck_s)
     )  # fmt: skip
     few, some = LOSSES[1][1], LOSSES[2][1]
     options = [
-        ("none", _("not one")),
-        ("few", _("from 1 to {n}", n=few)),
-        ("some", _("from {a} to {b}", a=few + 1, b=some)),
-        (MANY, _("over {n}", n=some)),
+        ("none", "0"),
+        ("few", _("1 to {n}", n=few)),
+        ("some", _("{a} to {b}", a=few + 1, b=some)),
+        (MANY, _("More than {n}", n=some)),
     ]
     return question(asked, options, name="lost")
 
 
 def ask_longest() -> dict[str, Any]:
     options = [
-        ("detection", _("to notice the death")),
-        ("decision", _("to fence the old primary")),
-        ("promotion", _("to promote the standby")),
-        ("first write", _("to take the first payment")),
+        ("detection", _("Detecting the failure")),
+        ("decision", _("Fencing off the old primary")),
+        ("promotion", _("Promoting the standby")),
+        ("first write", _("Committing the first payment")),
     ]
-    return question(_("The primary is dead. What takes the largest part of the recovery?"), options, name="longest")
+    return question(
+        _("The primary is killed, and the standby takes over. Which phase of the failover takes the longest?"),
+        options,
+        name="longest",
+    )
 
 
 def ask_compared() -> dict[str, Any]:
     return question(
-        _("The standby is synchronous. How long is the recovery after the kill, next to an asynchronous one?"),
-        [(LESS, _("clearly shorter")), (SAME, _("about as long")), (MORE, _("clearly longer"))],
+        _(
+            "The primary is killed. How long does failover take with synchronous replication, compared with "
+            "asynchronous?"
+        ),
+        [(LESS, _("Noticeably less time")), (SAME, _("About the same time")), (MORE, _("Noticeably more time"))],
         name="compared",
     )
 
 
 def _words() -> dict[str, Any]:
     return {
-        "moments": [_("link stuck"), _("killed"), _("noticed"), _("fenced"), _("promoted"), _("first payment")],
-        "roles": {"primary": _("primary"), "standby": _("standby"), "dead": _("dead")},
-        "has": _("payments: {n}"),
-        "link": _("log"),
-        "stuck": _("stuck, {s} s"),
-        "silent": _("{s} s without a confirmation"),
-        "recovery": _("recovery"),
+        "moments": [
+            _("Replication stalled"),
+            _("Primary killed"),
+            _("Failure detected"),
+            _("Fenced"),
+            _("Promoted"),
+            _("First payment"),
+        ],
+        "roles": {"primary": _("Primary"), "standby": _("Standby"), "dead": _("Down")},
+        "has": plural_forms("{n} payment", "{n} payments"),
+        "link": _("WAL stream"),
+        "stuck": _("Stalled for {s} s"),
+        "silent": _("No acknowledgments for {s} s"),
+        "recovery": _("Phases"),
         "ms": _("{n} ms"),
-        "outcomes": [_("confirmed"), _("confirmed and lost"), _("no answer"), _("no answer, but carried out")],
-        "copied": _("copied"),
+        "outcomes": [_("Acknowledged"), _("Acknowledged but lost"), _("No response"), _("Committed, no response")],
+        "copied": _("Replicated"),
     }
 
 
@@ -237,15 +275,19 @@ def _lost_sentence(run: Failover) -> str:
     old, new = servers(run)
     confirmed = sum(payment.server == old and payment.outcome in (KEPT, LOST) for payment in run.payments)
     if not run.count(LOST):
-        return _("All {n} payments that {old} had confirmed are on {new}.", n=confirmed, old=old, new=new)
-    return _("Of {n} payments that {old} had confirmed {lost} are missing on {new}.",
-             n=confirmed, old=old, lost=run.count(LOST), new=new)  # fmt: skip
+        return ngettext("{old} acknowledged {n} payment, and {new} has it.",
+                        "{old} acknowledged {n} payments, and {new} has all of them.",
+                        confirmed, old=old, new=new)  # fmt: skip
+    return ngettext("{old} acknowledged {n} payment, but {lost} never reached {new}.",
+                    "{old} acknowledged {n} payments, but {lost} of them never reached {new}.",
+                    confirmed, old=old, lost=run.count(LOST), new=new)  # fmt: skip
 
 
 def _phases_sentence(run: Failover) -> str:
     ms = {name.replace(" ", "_"): text_number(1000 * took_s) for name, took_s in run.phases().items()}
     return _(
-        "Detection {detection} ms, decision {decision} ms, promotion {promotion} ms, first payment {first_write} ms.",
+        "Detection took {detection} ms, fencing {decision} ms, promotion {promotion} ms, and the first payment "
+        "{first_write} ms.",
         **ms,
     )
 
@@ -254,27 +296,35 @@ def numbers(runs: Sequence[Failover]) -> list[dict[str, Any]]:
     def row(label: str, value: Any, digits: int = 0) -> dict[str, Any]:
         return number(label, *(text_number(value(run), digits) for run in runs))
 
-    phases = [row(f"{_(PHASES[name])}, {_('ms')}", lambda run, name=name: 1000 * run.phases()[name]) for name in PHASES]
+    phases = [
+        row(_("{phase} (ms)", phase=_(PHASES[name])), lambda run, name=name: 1000 * run.phases()[name])
+        for name in PHASES
+    ]
     return [
-        row(_("confirmed payments"), lambda run: run.count(KEPT) + run.count(LOST)),
-        row(_("… lost"), lambda run: run.count(LOST)),
-        row(_("payments without an answer"), lambda run: run.count(FAILED) + run.count(UNKNOWN)),
-        row(_("a payment takes, median, ms"), lambda run: run.usual_ms, 1),
+        row(_("Acknowledged payments"), lambda run: run.count(KEPT) + run.count(LOST)),
+        row(_("Acknowledged but lost payments"), lambda run: run.count(LOST)),
+        row(_("Payments with no response"), lambda run: run.count(FAILED) + run.count(UNKNOWN)),
+        row(_("Median payment latency (ms)"), lambda run: run.usual_ms, 1),
         *phases,
-        row(_("from the kill to the first payment, ms"), lambda run: 1000 * run.recovery_s),
-        row(_("no confirmation for, ms"), lambda run: 1000 * (run.first_write_s - silent_from_s(run))),
+        row(_("Total failover time (ms)"), lambda run: 1000 * run.recovery_s),
+        row(_("Time without acknowledgments (ms)"), lambda run: 1000 * (run.first_write_s - silent_from_s(run))),
     ]
 
 
 def log(run: Failover, moments: Sequence[float]) -> list[str]:
     old, new = servers(run)
     said = [
-        _("The link from {old} to {new} is stuck.", old=old, new=new),
-        _("{old} is killed.", old=old),
-        _("The watcher has missed {n} answers and takes {old} for dead.", n=run.misses, old=old),
-        _("{old} is fenced: nobody can start it as a primary.", old=old),
-        _("{new} is promoted.", new=new),
-        _("{new} confirms its first payment.", new=new),
+        _("Replication from {old} to {new} stalls.", old=old, new=new),
+        _("The primary, {old}, is killed.", old=old),
+        ngettext(
+            "After {n} failed health check, the controller declares {old} dead.",
+            "After {n} failed health checks, the controller declares {old} dead.",
+            run.misses,
+            old=old,
+        ),
+        _("The controller fences {old} so that it can't restart as a primary.", old=old),
+        _("The controller promotes {new} to primary.", new=new),
+        _("The new primary, {new}, acknowledges its first payment.", new=new),
     ]
     return [f"{signed(at_s - run.killed_s)} {_('s')}: {text}" for at_s, text in zip(moments, said, strict=True)]
 
@@ -292,5 +342,10 @@ def postgres_panel(runs: Failover | Iterable[Failover] | None = None, **params: 
     given = recorded_failovers() if runs is None else runs
     found = list(given) if isinstance(given, Iterable) else [given]
     if not found or not all(isinstance(run, Failover) for run in found):
-        raise ValueError(_("postgres_panel() takes what postgres_failover() gives: one run, or a list of them."))
+        raise ValueError(
+            _(
+                "postgres_panel() can't display this value. Pass the result of postgres_failover(), or a "
+                "list of such results."
+            )
+        )
     return PostgresPanel(found, **params)

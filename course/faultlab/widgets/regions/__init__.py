@@ -36,27 +36,28 @@ class RegionsPanel(Panel):
 
     def describe(self) -> Json:
         return {
-            "title": _("A region is lost: active-passive and active-active"),
+            "title": _("Region outage: active-passive vs. active-active"),
             "chance": False,
             "question": later_question(
-                _("Two active regions run at 60% of what they can carry, and one is lost. What share of all requests "
-                  "is answered five minutes later?")
+                _("Two active regions each run at 60% of capacity and shed any excess load. One goes down. What's "
+                  "the success rate five minutes later?")
             ),
             "controls": [
-                slider("ready_percent", _("The region that is left can carry"), SIXTY, 50, 120, 1, "%", drawn=True),
+                slider("ready_percent", _("Surviving capacity"), SIXTY, 50, 120, 1, "%", drawn=True),
                 *group(
-                    _("The region that is left"),
-                    toggle("sheds", _("Refuses the rest"), True),
-                    slider("start_min", _("New servers take"), 10, 1, 20, 1, _("min")),
+                    _("Surviving region"),
+                    toggle("sheds", _("Load shedding"), True),
+                    slider("start_min", _("Scale-up time"), 10, 1, 20, 1, _("min")),
                 ),
                 *group(
-                    _("Until clients come"),
+                    _("Traffic failover"),
                     slider("ttl_min", _("DNS TTL"), 1, 1, 20, 1, _("min")),
-                    slider("decide_min", _("People take to decide"), 10, 1, 15, 1, _("min")),
+                    slider("decide_min", _("Time to decide"), 10, 1, 15, 1, _("min")),
                 ),
             ],
             "presets": presets(),
-            "reading": _("A region is lost at 0. The area is the share of all requests that is answered."),
+            "reading": _("One region goes down at minute 0. The filled area shows the percentage of requests that "
+                         "succeed."),
             "time": {"end_s": DURATION_MIN},
             "words": words(),
         }  # fmt: skip
@@ -64,7 +65,7 @@ class RegionsPanel(Panel):
     def compute(self, params: Mapping[str, Any]) -> Json:
         _passive, active = found = [lose_region(prepared(way, params)) for way in (WARM, ACTIVE)]
         missed = [missed_min(one) for one in found]
-        names = [_("active-passive"), _("active-active")]
+        names = [_("Active-passive"), _("Active-active")]
         return {
             "step": STEP_MIN,
             "designs": [design(one) for one in found],
@@ -78,10 +79,10 @@ class RegionsPanel(Panel):
             },
             "columns": names,
             "numbers": [
-                number(_("clients come after, min"), *(one.back_min for one in found)),
-                number(_("room for everybody after, min"), *(enough_room_min(one) for one in found)),
-                number(_("95% answered again after, min"), *(round(one.until(ENOUGH), 1) for one in found)),
-                number(_("missed: what comes in so many minutes"), *(round(minutes, 1) for minutes in missed)),
+                number(_("Time to redirect traffic (min)"), *(one.back_min for one in found)),
+                number(_("Time to full capacity (min)"), *(enough_room_min(one) for one in found)),
+                number(_("Time to 95% success rate (min)"), *(round(one.until(ENOUGH), 1) for one in found)),
+                number(_("Equivalent full downtime (min)"), *(round(minutes, 1) for minutes in missed)),
             ],
             "summary": in_words(*missed),
         }  # fmt: skip
@@ -91,50 +92,55 @@ class RegionsPanel(Panel):
 
 
 def later_question(text: str) -> Json:
-    options = [("all", _("{n}%", n=100)), ("most", _("Over 70%")), ("some", _("Under 70%")), ("none", _("{n}%", n=0))]
+    options = [("all", "100%"), ("most", _("70–99%")), ("some", _("1–69%")), ("none", "0%")]
     return question(text, options, name="later")
 
 
 def presets() -> list[Json]:
     queue = later_question(
-        _("Again both run at 60%, and one is lost. The other one refuses nobody. What share of all requests is "
-          "answered five minutes later?")
+        _("Two active regions each run at 60% of capacity and queue any excess load. One goes down. What's the "
+          "success rate five minutes later?")
     )  # fmt: skip
     short = question(
-        _("Each of two active regions can carry everybody. Clients keep an address for ten minutes. For how long are "
-          "fewer than 95% of all requests answered?"),
-        [("no", _("Not at all")), ("moment", _("Less than a minute")), ("minutes", _("1 to 5 min")),
-         ("long", _("Longer"))],
+        _("Either of two active regions can handle all the traffic, and the DNS TTL is 10 minutes. One goes down. "
+          "How long is the success rate below 95%?"),
+        [("no", _("It never drops that low")), ("moment", _("Under 1 min")), ("minutes", _("1–5 min")),
+         ("long", _("Over 5 min"))],
         name="short",
     )  # fmt: skip
     times = question(
-        _("There is room for everybody, people decide within a minute, and addresses are cached for ten. How many "
-          "times as much does active-passive miss?"),
-        [("same", _("Up to twice")), ("few", _("2 to 5 times")), ("many", _("5 to 20 times")),
-         ("most", _("Still more"))],
+        _("One region fails, and the other has enough capacity. Deciding to fail over takes 1 minute, and the DNS "
+          "TTL is 10 minutes. How many requests does active-passive lose compared with active-active?"),
+        [("same", _("Up to 2× as many")), ("few", _("2–5× as many")), ("many", _("5–20× as many")),
+         ("most", _("Over 20× as many"))],
         name="times",
     )  # fmt: skip
     helps = question(
-        _("One of two active regions is lost. The other one can carry 80% and refuses nobody; new servers take twenty "
-          "minutes. What saves more requests?"),
-        [("shed", _("To refuse the rest")), ("start", _("New servers in half the time")),
-         ("same", _("Both the same"))],
+        _("One of two active regions fails. The other can handle 80% of the traffic, queues the rest, and takes 20 "
+          "minutes to scale up. Which change saves more requests?"),
+        [("shed", _("Shedding excess load")), ("start", _("Scaling up twice as fast")),
+         ("same", _("No difference"))],
         name="help",
     )  # fmt: skip
     return [
-        preset("sixty", _("At 60%"),
-               _("drag the line of what the region can carry, until nobody is refused.")),
-        preset("queue", _("A queue without an end"),
-               _("the region could answer most of them. Each answer comes after its client has given up."), queue,
+        preset("sixty", _("60% utilization"),
+               _("To absorb a failure, each region must run at 50% or less. Drag the capacity line up to 100% and "
+                 "compare.")),
+        preset("queue", _("No load shedding"),
+               _("The queue grows until every response arrives after its client has timed out, so the capacity is "
+                 "wasted."), queue,
                sheds=False),
-        preset("cached", _("Room for everybody"),
-               _("“active-active has no downtime” leaves out clients with the old address."), short,
+        preset("cached", _("Full spare capacity"),
+               _("Even active-active has downtime, because clients don't move until their cached DNS records "
+                 "expire."), short,
                ready_percent=100, ttl_min=10),
-        preset("people", _("A minute to decide"),
-               _("above, everybody has to move; below, half of the clients are there already."), times,
+        preset("people", _("Fast decision"),
+               _("With active-passive, every client has to move. With active-active, half are already in the "
+                 "surviving region."), times,
                ready_percent=100, ttl_min=10, decide_min=1),
-        preset("help", _("What helps"),
-               _("try both. Which of them costs nothing?"), helps,
+        preset("help", _("Shedding vs. scaling"),
+               _("Load shedding keeps the region serving requests while it scales up, and it needs no extra "
+                 "servers."), helps,
                ready_percent=80, sheds=False, start_min=20),
     ]  # fmt: skip
 
@@ -144,16 +150,16 @@ def words() -> Json:
         "names": [_("Active-passive"), _("Active-active")],
         "min": _("min"),
         "clock": _("{n} min"),
-        "percent": _("{n}%"),
-        "now": _("answered: {share}%; missed so far: what comes in {n} min"),
-        "carries": _("can carry {n}%"),
-        "carry": _("{name}: the region that is left can carry"),
-        "follow": _("clients follow"),
-        "servers": _("new servers"),
-        "answered": _("requests answered"),
-        "missed": _("requests missed"),
-        "reached": _("comes to the other region"),
-        "capacity": _("what it can carry"),
+        "percent": "{n}%",
+        "now": _("Success rate: {share}%, traffic lost: {n} min"),
+        "carries": _("Capacity: {n}%"),
+        "carry": _("{name}: surviving capacity"),
+        "follow": _("DNS updated"),
+        "servers": _("Scale-up complete"),
+        "answered": _("Successful requests"),
+        "missed": _("Failed requests"),
+        "reached": _("Incoming traffic"),
+        "capacity": _("Region capacity"),
     }
 
 
@@ -184,7 +190,8 @@ def design(one: Outage) -> Json:
 def later(active: Outage) -> dict[str, str]:
     share = active.served(LATER_MIN)
     kind = "all" if share > 0.99 else "most" if share >= 0.7 else "some" if share >= 0.01 else "none"
-    because = _("{come}% come to the region that is left, and it can carry {room}%. It answers {share}%.",
+    because = _("The surviving region receives {come}% of the traffic and has capacity for {room}%. The success "
+                "rate is {share}%.",
                 come=round(100 * active.reached(LATER_MIN)), room=round(100 * active.capacity(LATER_MIN)),
                 share=round(100 * share))  # fmt: skip
     return outcome(kind, because)
@@ -193,7 +200,8 @@ def later(active: Outage) -> dict[str, str]:
 def how_long_short(active: Outage) -> dict[str, str]:
     short_min = active.until(ENOUGH)
     kind = "no" if short_min == 0 else "moment" if short_min < 1 else "minutes" if short_min <= 5 else "long"
-    because = _("For {n} min. Half of the clients still had the address of the region that is gone.",
+    because = _("The success rate stays below 95% for {n} min. At first, half of the clients still connect to the "
+                "failed region.",
                 n=text_number(short_min, 1))  # fmt: skip
     return outcome(kind, because)
 
@@ -205,7 +213,7 @@ def how_many_times(passive_min: float, active_min: float) -> dict[str, str]:
 
 
 def in_words(passive_min: float, active_min: float) -> str:
-    return _("Active-passive misses what comes in {passive} min, active-active what comes in {active} min.",
+    return _("Active-passive loses the equivalent of {passive} min of traffic, while active-active loses {active} min.",
              passive=text_number(passive_min, 1), active=text_number(active_min, 1))  # fmt: skip
 
 
@@ -216,7 +224,8 @@ def what_helps(params: Mapping[str, Any]) -> dict[str, str]:
     before = missed_min(lose_region(prepared(ACTIVE, plain)))
     after = {name: missed_min(lose_region(prepared(ACTIVE, cure))) for name, cure in cures.items()}
     near = abs(after["shed"] - after["start"]) < 0.05 * before
-    because = _("Missed is what comes in {before} min. With refusals {shed} min, with faster servers {start} min.",
+    because = _("The outage costs {before} min of traffic. Load shedding cuts that to {shed} min, and faster "
+                "scaling cuts it to {start} min.",
                 before=text_number(before, 1), shed=text_number(after["shed"], 1),
                 start=text_number(after["start"], 1))  # fmt: skip
     return outcome("same" if near else min(after, key=after.__getitem__), because)

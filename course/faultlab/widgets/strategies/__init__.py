@@ -29,20 +29,20 @@ DATABASES = 4
 MONTHS = 12
 
 NAMES = {
-    BACKUP: N_("Backups"),
+    BACKUP: N_("Backup and restore"),
     PILOT: N_("Pilot light"),
     WARM: N_("Warm standby"),
     ACTIVE: N_("Active-active"),
 }
 # In the order of the colours, which are those of the other panels of recoveries.
 PHASES = {
-    "notice": N_("detection"),
-    "decide": N_("decision"),
-    "promote": N_("promotion"),
-    "load the data": N_("loading"),
-    "build": N_("servers"),
-    "start servers": N_("servers"),
-    "check": N_("checks"),
+    "notice": N_("Detection"),
+    "decide": N_("Decision"),
+    "promote": N_("Promotion"),
+    "load the data": N_("Data load"),
+    "build": N_("Provisioning"),
+    "start servers": N_("Provisioning"),
+    "check": N_("Verification"),
 }
 
 Json = dict[str, Any]
@@ -68,25 +68,27 @@ class StrategiesPanel(Panel):
 
     def describe(self) -> Json:
         return {
-            "title": _("A region is lost: four ways to be prepared"),
+            "title": _("DR strategies: recovery time and cost"),
             "chance": False,
             "question": cheapest_of(_("$1,000")),
             "controls": [
                 *group(
-                    _("The service"),
-                    slider("usd_hour", _("Earns in an hour, $"), 1000, 100, 1_000_000, 100, logarithmic=True),
-                    slider("years", _("Years between losses"), 5, 1, 20, 1),
-                    slider("data_gb", _("Data"), DATA_GB, 100, 10_000, 100, _("GB"), logarithmic=True),
+                    _("Service profile"),
+                    slider("usd_hour", _("Revenue ($/h)"), 1000, 100, 1_000_000, 100, logarithmic=True),
+                    slider("years", _("Years between outages"), 5, 1, 20, 1),
+                    slider("data_gb", _("Database size"), DATA_GB, 100, 10_000, 100, _("GB"), logarithmic=True),
                 ),
                 *group(
-                    _("The other region"),
-                    slider("copies_h", _("A copy of the data every"), 4, 1, 24, 1, _("h")),
-                    slider("decide_min", _("People take to decide"), 10, 1, 240, 1, _("min"), logarithmic=True),
+                    _("Recovery settings"),
+                    slider("copies_h", _("Backup interval"), 4, 1, 24, 1, _("h")),
+                    slider("decide_min", _("Time to decide"), 10, 1, 240, 1, _("min"), logarithmic=True),
                     slider("ttl_min", _("DNS TTL"), 1, 1, 60, 1, _("min")),
                 ),
             ],
             "presets": presets(),
-            "reading": _("The region is lost at the vertical line. Left of it is lost work, right of it the way back."),
+            "reading": _(
+                "The vertical line marks the region outage. Data loss extends to its left, and downtime to its right."
+            ),
             "words": words(),
         }
 
@@ -108,12 +110,12 @@ class StrategiesPanel(Panel):
             },
             "columns": [_(NAMES[way]) for way in found],
             "numbers": [
-                number(_("lost work"), *(one["loss_text"] for one in ways)),
-                number(_("first requests answered there after"), *(duration(one.back_min) for one in found.values())),
-                number(_("90% answered again after"), *(one["back_text"] for one in ways)),
-                number(_("an outage costs"), *(money(sum(parts[1:]) * months) for parts in costs.values())),
-                number(_("a month, prepared for it"), *(money(parts[0]) for parts in costs.values())),
-                number(_("a month, outages included"), *(money(total) for total in totals.values())),
+                number(_("Data loss"), *(one["loss_text"] for one in ways)),
+                number(_("Time to redirect traffic"), *(duration(one.back_min) for one in found.values())),
+                number(_("Time to 90% success rate"), *(one["back_text"] for one in ways)),
+                number(_("Cost per outage"), *(money(sum(parts[1:]) * months) for parts in costs.values())),
+                number(_("Monthly running cost"), *(money(parts[0]) for parts in costs.values())),
+                number(_("Monthly cost, including outages"), *(money(total) for total in totals.values())),
             ],
             "summary": best["because"],
             "log": [told(one) for one in ways],
@@ -124,41 +126,52 @@ class StrategiesPanel(Panel):
 
 
 def cheapest_of(usd: str) -> Json:
-    text = _("A service earns {usd} an hour and loses a region once in five years. Which way is the cheapest, outages "
-             "included?", usd=usd)  # fmt: skip
+    text = _("A service earns {usd} an hour and has a region outage once every five years. Which strategy costs the "
+             "least, including losses from outages?", usd=usd)  # fmt: skip
     return question(text, [(way, _(name)) for way, name in NAMES.items()], name="cheapest")
 
 
 def presets() -> list[Json]:
     times = question(
-        _("People take an hour to decide. How many times as long as a warm standby is a pilot light away?"),
-        [("less", _("Less than 1.5 times")), ("twice", _("1.5 to 2.5 times")), ("more", _("More than 2.5 times"))],
+        _(
+            "A region goes down, and the team takes an hour to decide to fail over. How long is the downtime with a "
+            "pilot light, compared with a warm standby?"
+        ),
+        [("less", _("Under 1.5× as long")), ("twice", _("1.5–2.5× as long")), ("more", _("Over 2.5× as long"))],
         name="times",
     )
     data = question(
-        _("The data grow from 500 GB to 10 TB. With how many of the four ways does an outage last longer?"),
+        _(
+            "The database grows from 500 GB to 10 TB. How many of the four strategies now take longer to recover from "
+            "a region outage?"
+        ),
         [("none", "0"), ("one", "1"), ("some", _("2 or 3")), ("all", "4")],
         name="data",
     )
     addresses = question(
-        _("Clients keep an address for an hour. When does active-active answer 90% of all requests again?"),
-        [("once", _("Within a minute")), ("soon", _("After 1 to 10 min")), ("later", _("After 10 to 40 min")),
-         ("late", _("Later still"))],
+        _("The DNS TTL is one hour, and one of two active-active regions goes down. How long does it take to get "
+          "back to a 90% success rate?"),
+        [("once", _("Under 1 min")), ("soon", _("1–10 min")), ("later", _("10–40 min")),
+         ("late", _("Over 40 min"))],
         name="addresses",
     )  # fmt: skip
     return [
-        preset("small", _("A small service"),
-               _("move the income up until another way is the cheapest.")),
-        preset("shop", _("A large shop"),
-               _("lost work costs, too: copy the data more often."), cheapest_of(_("$100,000")), usd_hour=100_000),
-        preset("hour", _("An hour to decide"),
-               _("servers that run already save the same minutes as before, whatever people take."), times,
-               usd_hour=100_000, decide_min=60),
-        preset("data", _("Twenty times the data"),
-               _("where the data are there already, nobody has to load them."), data,
+        preset("small", _("Small service"),
+               _("At this revenue, idle servers cost more than outages do. Raise the revenue until another strategy "
+                 "wins.")),
+        preset("shop", _("Large online store"),
+               _("With backups alone, lost data is the biggest cost. Shorten the backup interval and compare."),
+               cheapest_of(_("$100,000")), usd_hour=100_000),
+        preset("hour", _("Slow decision"),
+               _("A warm standby saves a fixed number of minutes, so the slower the decision, the less it matters."),
+               times, usd_hour=100_000, decide_min=60),
+        preset("data", _("Large database"),
+               _("Only backup and restore has to load the data. The other strategies already have a replica in the "
+                 "second region."), data,
                usd_hour=100_000, data_gb=10_000),
-        preset("addresses", _("Addresses for an hour"),
-               _("where it is hatched, the region is ready, and a part of the clients does not know."), addresses,
+        preset("addresses", _("Long DNS TTL"),
+               _("During the hatched period, the second region is up, but some clients still have the old address "
+                 "cached."), addresses,
                usd_hour=100_000, ttl_min=60),
     ]  # fmt: skip
 
@@ -166,14 +179,14 @@ def presets() -> list[Json]:
 def words() -> Json:
     return {
         "phases": [_(name) for name in PHASES.values()],
-        "part": _("answers a part"),
-        "work": _("lost work"),
-        "back": _("until 90% is answered again"),
+        "part": _("Partial service"),
+        "work": _("Data loss"),
+        "back": _("Time to 90% success rate"),
         "ticks": [[minutes, duration(minutes)] for minutes in (1, 10, 60, 300, 1440)],
-        "month": _("What it costs a month"),
-        "prepared": _("to be prepared"),
-        "missing": _("downtime"),
-        "lost": _("lost work"),
+        "month": _("Monthly cost"),
+        "prepared": _("Running cost"),
+        "missing": _("Downtime"),
+        "lost": _("Data loss"),
         "usd": _("${n}"),
     }
 
@@ -197,10 +210,10 @@ def row(one: Outage) -> Json:
     """A way as the picture wants it: times in minutes."""
     way = one.preparation.way
     has = {
-        BACKUP: _("copies only"),
-        PILOT: _("live data, no servers"),
-        WARM: _("{share}% of the servers", share=round(100 * one.preparation.running)),
-        ACTIVE: _("all servers, in use"),
+        BACKUP: _("Backups only"),
+        PILOT: _("Replica, servers off"),
+        WARM: _("{share}% of servers on", share=round(100 * one.preparation.running)),
+        ACTIVE: _("All servers active"),
     }
     back_min = one.until(BACK)
     return {
@@ -212,14 +225,15 @@ def row(one: Outage) -> Json:
 
 def told(way: Json) -> str:
     """A row in one sentence."""
-    phases = ", ".join(f"{name} {duration(end - begin)}" for begin, end, name in way["phases"])
-    return _("{name}: {phases}; 90% answered again after {back}.", name=way["name"], phases=phases,
+    phases = ", ".join(f"{name.lower()} {duration(end - begin)}" for begin, end, name in way["phases"])
+    return _("{name} reaches a 90% success rate after {back} ({phases}).", name=way["name"], phases=phases,
              back=way["back_text"])  # fmt: skip
 
 
 def cheapest(totals: Mapping[str, float]) -> dict[str, str]:
     first, second, *_others = sorted(totals, key=totals.__getitem__)
-    because = _("{first}: {usd} a month, outages included. {second}: {more}.", first=_(NAMES[first]),
+    because = _("{first} is the cheapest at {usd} a month, including outages. {second} comes next at {more}.",
+                first=_(NAMES[first]),
                 usd=money(totals[first]), second=_(NAMES[second]), more=money(totals[second]))  # fmt: skip
     return outcome(first, because)
 
@@ -227,7 +241,8 @@ def cheapest(totals: Mapping[str, float]) -> dict[str, str]:
 def how_much_longer(back_min: Mapping[str, float]) -> dict[str, str]:
     pilot, warm = back_min[PILOT], back_min[WARM]
     kind = "less" if pilot < 1.5 * warm else "twice" if pilot <= 2.5 * warm else "more"
-    because = _("{pilot} against {warm}. Both had to wait for people first.", pilot=duration(pilot),
+    because = _("Downtime is {pilot} with a pilot light and {warm} with a warm standby, because both wait for the "
+                "same decision.", pilot=duration(pilot),
                 warm=duration(warm))  # fmt: skip
     return outcome(kind, because)
 
@@ -237,17 +252,20 @@ def who_waits_for_data(found: Mapping[str, Outage], params: Mapping[str, Any]) -
     longer = [way for way in found if found[way].back_min > before[way].back_min + 1]
     kind = {0: "none", 1: "one", len(found): "all"}.get(len(longer), "some")
     changes = (
-        _("{name}: {after} instead of {before}.", name=_(NAMES[way]), after=duration(found[way].until(BACK)),
+        _("{name} now takes {after} instead of {before}.", name=_(NAMES[way]), after=duration(found[way].until(BACK)),
           before=duration(before[way].until(BACK)))
         for way in longer
     )  # fmt: skip
-    return outcome(kind, " ".join(changes) or _("All four are back as soon as with 500 GB."))
+    return outcome(
+        kind, " ".join(changes) or _("None of the four strategies takes longer to recover than it does with 500 GB.")
+    )
 
 
 def when_back(back_min: float) -> dict[str, str]:
     kind = "once" if back_min <= 1 else "soon" if back_min <= 10 else "later" if back_min <= 40 else "late"
     because = _(
-        "After {back}: half of the clients had the address of the region that is gone.", back=duration(back_min)
+        "Recovery takes {back}, because half of the clients have the failed region's address cached.",
+        back=duration(back_min),
     )
     return outcome(kind, because)
 
