@@ -66,7 +66,7 @@ def test_errors_quote_the_current_names(plan, message):
 def test_a_rollback_shows_up_as_data_loss_even_though_the_rpo_is_met():
     ransomware = backup_report(OLD_PLAN).sheets[0].rows[4]
     assert ransomware.met and ransomware.cells[2:] == ("14 d", "0 s / 2 d")
-    assert places_panel(disaster="damage").view["loss"]["text"] == "0 s + 7 days rollback"
+    assert places_panel(disaster="damage").view["loss"]["text"] == "0 s + 7 days rolled back"
 
 
 @pytest.mark.parametrize("source", [REFERENCE, STRICT], ids=["lookups", "unpacking"])

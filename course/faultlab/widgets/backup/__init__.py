@@ -166,8 +166,8 @@ class BackupPanel(Panel):
             "title": _("Full, incremental, and differential backups"),
             "chance": False,
             "question": self._loses_most(
-                _("A 100 GB database is backed up every midnight at 10 GB/h. Its disk fails on Friday at 4:00. "
-                  "Which strategy loses the most data?")
+                _("A 100 GB database is backed up at 10 GB/h, starting at midnight each day. Its disk fails at 4:00 "
+                  "on Friday. Which strategy loses the most data?")
             ),
             "controls": [
                 slider("at", _("Disk failure"), FRI + 4, STEP_H, int(WEEK_H) - STEP_H, STEP_H, drawn=True),
@@ -186,9 +186,9 @@ class BackupPanel(Panel):
     @staticmethod
     def _kinds(last: str) -> list[tuple[str, str]]:
         return [
-            (FULL, _("Full only")),
-            (INCREMENTAL, _("Full + incremental")),
-            (DIFFERENTIAL, _("Full + differential")),
+            (FULL, _("Full backups")),
+            (INCREMENTAL, _("Incrementals")),
+            (DIFFERENTIAL, _("Differentials")),
             ("same", last),
         ]
 
@@ -205,7 +205,11 @@ class BackupPanel(Panel):
                 "data?"
             )
         )
-        costs = [("work", _("More data is lost")), ("time", _("It takes longer")), ("nothing", _("It isn't affected"))]
+        costs = [
+            ("work", _("More data is lost")),
+            ("time", _("The restore takes longer")),
+            ("nothing", _("The restore isn't affected")),
+        ]
         logged = question(_("WAL archiving is on, and the disk fails on Friday evening. How does a corrupt "
                             "incremental backup from Wednesday affect the restore?"),
                           costs, name="costs")  # fmt: skip

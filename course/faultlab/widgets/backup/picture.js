@@ -6,7 +6,7 @@ import { axisX, cover, draggable, hatch, makePressable, mark, marks, round, scal
 const DAY_H = 24;
 const WEEK_H = 7 * DAY_H;
 const RESULTS = 256;  // what the lid's words need, in both languages
-const ROWS = { top: 38, pitch: 138, base: 88, bar: 56, strip: 108, stripHeight: 16 };
+const ROWS = { top: 38, pitch: 135, base: 88, bar: 56, strip: 108, stripHeight: 16 };
 const BAR = 22;
 const LOG_Y = ROWS.top + 3 * ROWS.pitch;
 

@@ -226,8 +226,8 @@ class FailoverPanel(Panel):
                 _("Critical path"),
                 _("Only steps on the critical path (hatched) affect the total. Shorten them until a different path "
                   "becomes critical."),
-                question(_("You can cut one minute from a single step of this runbook. Which of these steps would "
-                           "make the whole runbook finish sooner?"), options, name="shorter"),
+                question(_("You can shorten one step of this runbook by a minute. Which step should you pick to "
+                           "finish the failover sooner?"), options, name="shorter"),
             ),
             preset(
                 "sum",

@@ -2,11 +2,11 @@
 
 import { arrowHead, axisX, clamp, cover, draggable, fitting, grip, hatch, line, mark, marks, round, scale, widthOf } from "../kit/drawing.js";
 
-const LEFT = 256;
+const LEFT = 264;
 const RIGHT = 28;
-const STEPS = { name: 108, top: 24, height: 234, row: 40 };
-const RUNS = { top: 284, height: 92 };
-const CLIENTS = { top: 394, height: 58 };
+const STEPS = { name: 116, top: 24, height: 234, row: 40 };
+const RUNS = { top: 284, height: 88 };
+const CLIENTS = { top: 390, height: 58 };
 const BOTTOM = CLIENTS.top + CLIENTS.height;
 const BARS = 40;
 const STEP_MIN = 0.5;

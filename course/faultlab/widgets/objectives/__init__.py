@@ -268,7 +268,7 @@ def promised(name: str, promise_h: float, here_h: float, worst_h: float) -> dict
 
 def restored(how: Policy, here: Incident) -> list[str]:
     """Of what the state consists that is there in the end."""
-    lines = [_("Backup restored: hour {n}", n=plain(here.copy_h))]
+    lines = [_("Restored from the backup at hour {n}", n=plain(here.copy_h))]
     if how.log_every_h is not None:
         lines.append(_("WAL replayed: {span}", span=span(here.state_h - here.copy_h)))
     return lines
@@ -286,8 +286,8 @@ def answers(how: Policy, rpo_h: float, rto_h: float) -> dict[str, Any]:
         most = _("WAL is archived every {span}, so that's the most data you can lose.", span=span(how.log_every_h))
     worst = _("In the worst case, data loss is {loss} and downtime is {downtime}.",
               loss=span(loss_h), downtime=span(downtime_h))  # fmt: skip
-    compared = _("Compared with backups every {often} h, downtime goes from {downtime} to {downtime_now}, and data "
-                 "loss from {loss} to {loss_now}.",
+    compared = _("Downtime is {downtime_now} and data loss is {loss_now}, compared with {downtime} and {loss} when "
+                 "backups run every {often} h.",
                  often=OFTEN_H, loss=span(often_loss_h), downtime=span(often_downtime_h), loss_now=span(loss_h),
                  downtime_now=span(downtime_h))  # fmt: skip
     return {

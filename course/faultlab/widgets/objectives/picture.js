@@ -4,7 +4,7 @@
 
 import { axisX, cover, draggable, hatch, line, mark, marks, round, scale, SHAPES, widthOf } from "../kit/drawing.js";
 
-const NAMES = 62;
+const NAMES = 72;
 const LINE = { handle: 24, copies: 48, lane: 17, log: 88, cost: 108, axis: 132 };
 const COST = { top: 172, title: 206, promise: 227, bracket: 238, bar: 248, height: 24, phases: 286, row: 22 };
 const HEIGHT = COST.phases + 5 * COST.row + 4;

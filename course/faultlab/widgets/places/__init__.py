@@ -159,8 +159,8 @@ class PlacesPanel(Panel):
         if found.copy and disaster.since_h:
             # The RPO covers only what was written before the incident, but the restore discards everything since.
             since = duration(disaster.since_h)
-            loss["text"] = _("{loss} + {since} rollback", loss=loss["text"], since=since)
-            told += " " + _("The restore also discards the {since} of writes since the incident began.", since=since)
+            loss["text"] = _("{loss} + {since} rolled back", loss=loss["text"], since=since)
+            told += " " + _("Writes from the last {since} are also rolled back.", since=since)
         return {
             "lost": list(disaster.lost),
             "happened": _(HAPPENS[disaster.name]),
@@ -195,7 +195,8 @@ def presets(asked: Mapping[str, Any]) -> list[dict[str, Any]]:
                                                     "the WAL archive and compare."), asked["damage"],
                disaster=DAMAGE.name, off=[]),
         preset("ransom", _("Ransomware attack"),
-               _("A backup must be immutable and older than the break-in. The warm ones are kept for only 10 days."),
+               _("You need a backup that's immutable and predates the break-in. Warm backups are kept for only 10 "
+                 "days."),
                asked["ransom"], disaster=RANSOM.name, off=[]),
         preset("unpractised", _("Untested backups"), _("The simulator assumes that an untested backup won't restore. "
                                                   "Turn on regular restore tests and compare."), asked["unpractised"],
@@ -352,9 +353,9 @@ def questions() -> dict[str, dict[str, Any]]:
         ("never", _("Recovery is impossible")),
     ]
     losses = [
-        ("seconds", _("Seconds' worth at most")),
-        ("hours", _("Hours' worth")),
-        ("longer", _("Days' worth or more")),
+        ("seconds", _("A few seconds at most")),
+        ("hours", _("Several hours")),
+        ("longer", _("Several days or more")),
         ("never", _("All of the data")),
     ]
     return {
@@ -401,8 +402,8 @@ def _words() -> dict[str, Any]:
         "why": {why: _(text) for why, text in WHY.items()},
         "used": {
             HOT: _("Promoted to primary"),
-            WARM: _("Backup restored"),
-            COLD: _("Backup restored"),
+            WARM: _("Restored"),
+            COLD: _("Restored"),
             LOG: _("WAL replayed"),
         },
         "off": _("Turned off"),

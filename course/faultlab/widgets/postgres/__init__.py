@@ -275,11 +275,11 @@ def _lost_sentence(run: Failover) -> str:
     old, new = servers(run)
     confirmed = sum(payment.server == old and payment.outcome in (KEPT, LOST) for payment in run.payments)
     if not run.count(LOST):
-        return ngettext("{old} acknowledged {n} payment, and {new} has it.",
-                        "{old} acknowledged {n} payments, and {new} has all of them.",
+        return ngettext("Server {old} acknowledged {n} payment, and {new} has it.",
+                        "Server {old} acknowledged {n} payments, and {new} has all of them.",
                         confirmed, old=old, new=new)  # fmt: skip
-    return ngettext("{old} acknowledged {n} payment, but {lost} never reached {new}.",
-                    "{old} acknowledged {n} payments, but {lost} of them never reached {new}.",
+    return ngettext("Server {old} acknowledged {n} payment, but {lost} never reached {new}.",
+                    "Server {old} acknowledged {n} payments, but {lost} of them never reached {new}.",
                     confirmed, old=old, lost=run.count(LOST), new=new)  # fmt: skip
 
 

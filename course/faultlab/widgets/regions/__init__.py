@@ -124,8 +124,8 @@ def presets() -> list[Json]:
     )  # fmt: skip
     return [
         preset("sixty", _("60% utilization"),
-               _("To absorb a failure, each region must run at 50% or less. Drag the capacity line up to 100% and "
-                 "compare.")),
+               _("To absorb the other's traffic, each region must run at 50% or less. Drag the capacity line to "
+                 "100% and compare.")),
         preset("queue", _("No load shedding"),
                _("The queue grows until every response arrives after its client has timed out, so the capacity is "
                  "wasted."), queue,
@@ -159,7 +159,7 @@ def words() -> Json:
         "answered": _("Successful requests"),
         "missed": _("Failed requests"),
         "reached": _("Incoming traffic"),
-        "capacity": _("Region capacity"),
+        "capacity": _("Available capacity"),
     }
 
 
