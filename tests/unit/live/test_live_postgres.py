@@ -213,7 +213,7 @@ def test_a_dropped_table_comes_back_as_it_was_the_moment_before(postgres):
         db.sql("DROP TABLE payments")
         assert 'relation "payments" does not exist' in repr(db.pay())
         assert db.chain("monday") == ["sunday", "monday"]
-        assert "restored is running" in repr(db.restore("monday", until=moment))
+        assert "'restored' is running" in repr(db.restore("monday", until=moment))
         db.copy_back("payments")
         assert payments(db) == payments(db, "restored") == 55
         # One bit of the first link: nobody notices before it is asked for.

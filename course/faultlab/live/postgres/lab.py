@@ -307,9 +307,9 @@ class PostgresLab:
             return Step(commands=tuple(commands), said=(str(error),), took_s=time.perf_counter() - began)
         took_s = time.perf_counter() - began
         told = (
-            N_("Server {server} is paused at the recovery target.")
+            N_("Server '{server}' is paused at the recovery target.")
             if pause
-            else N_("Recovery is complete, and server {server} is running.")
+            else N_("Recovery complete. Server '{server}' is running.")
         )
         return Step(told, {"server": RESTORED}, tuple(commands), took_s)
 
@@ -363,7 +363,7 @@ class PostgresLab:
         with server.connect() as connection:
             while connection.execute("SELECT pg_is_in_recovery()").fetchone() == (True,):
                 time.sleep(0.002)
-        return Step(N_("Promoted {name} to primary. It now accepts writes."), {"name": name},
+        return Step(N_("Promoted '{name}' to primary. It now accepts writes."), {"name": name},
                     ("psql -c 'SELECT pg_promote()'",), time.perf_counter() - began)  # fmt: skip
 
     def fence(self, name: str) -> Step:

@@ -30,10 +30,10 @@ if TYPE_CHECKING:
 
 RECORDED = Path(__file__).with_name("stale_reads.json")
 WAYS = {
-    "at once": N_("Read from the replica immediately"),
-    "waited": N_("Wait for the replica, then read"),
-    "primary": N_("Read from the primary"),
-    "applied": N_("Wait for the replica on commit"),
+    "at once": N_("Read from replica immediately"),
+    "waited": N_("Wait for replica, then read"),
+    "primary": N_("Read from primary"),
+    "applied": N_("Wait for replica on commit"),
 }
 WRITERS, ROWS, PATIENCE_S = 2, 200, 5.0
 ALONE = "SET synchronous_commit = local"
