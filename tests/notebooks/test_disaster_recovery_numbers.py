@@ -48,7 +48,7 @@ def test_two_primaries_give_one_number_to_two_payments(lab):
     assert not [text for text in said if "isn't in the recording" in text]
     east, west = (next(text for text in said if re.search(rf"102 +{name} 2 +200", text)) for name in ("east", "west"))
     assert "103" in east and "103" not in west
-    assert "east follows west" in "\n".join(said)
+    assert "Rewound east. It's now a standby of west." in "\n".join(said)
 
 
 def test_without_a_fence_four_steps_lead_to_two_primaries():

@@ -51,7 +51,7 @@ def test_where_no_server_starts_a_chapter_says_so_in_one_line(monkeypatch, capsy
     monkeypatch.setattr("faultlab.live.postgres.recorded.programs", none)
     assert isinstance(live.postgres_lab(), RecordedLab)
     said = capsys.readouterr().out
-    assert len(said.splitlines()) == 1 and "recording" in said and os.linesep in said
+    assert len(said.splitlines()) == 1 and "recorded run" in said and os.linesep in said
 
 
 @pytest.fixture(scope="module")
