@@ -48,6 +48,7 @@ from pathlib import Path
 from typing import Any, Self
 
 from faultlab.errors import FaultlabError
+from faultlab.i18n import _
 from faultlab.live.keeper import Kept, free_ports
 from faultlab.live.server import HOST
 
@@ -108,7 +109,7 @@ def installed() -> bool:
 def installed_version() -> str:
     """The version of the etcd on PATH, such as "3.4.23"; OSError if there is none, or if it is too old for `/v3`."""
     if not installed():
-        raise FileNotFoundError("etcd is not installed (Debian, Ubuntu: apt install etcd-server)")
+        raise FileNotFoundError(_("etcd isn't installed. On Debian or Ubuntu, run: apt install etcd-server"))
     said = subprocess.run(["etcd", "--version"], capture_output=True, text=True, timeout=START_LIMIT_S, check=False)
     return parse_version(said.stdout)
 
@@ -117,10 +118,10 @@ def parse_version(text: str) -> str:
     """The version in what `etcd --version` says; OSError if none stands there, or one that is too old."""
     match = re.search(r"etcd Version: (\d+)\.(\d+)\S*", text)
     if match is None:
-        raise OSError("etcd does not say its version")
+        raise OSError(_("Couldn't detect the etcd version. Check that etcd --version works."))
     version = match[0].removeprefix("etcd Version: ")
     if (int(match[1]), int(match[2])) < VERSION_MIN:
-        raise OSError(f"etcd {version} is too old: 3.4 at least is needed")
+        raise OSError(_("etcd {version} is too old. Install version 3.4 or later.", version=version))
     return version
 
 
@@ -240,7 +241,7 @@ class EtcdCluster:
         pre_vote: bool = False,
     ) -> None:
         if members < 1:
-            raise ValueError(f"a cluster has at least one member, not {members}")
+            raise ValueError(_("A cluster needs at least one node, but members is {members}.", members=members))
         self.names = tuple(f"etcd-{n}" for n in range(1, members + 1))
         self.heartbeat_ms, self.election_timeout_ms, self.pre_vote = heartbeat_ms, election_timeout_ms, pre_vote
         self._members: dict[str, _Member] = {}
@@ -263,7 +264,7 @@ class EtcdCluster:
     def start(self) -> None:
         """Start every member and wait until all of them answer."""
         if self._members:
-            raise RuntimeError("EtcdCluster is running already")
+            raise RuntimeError(_("The etcd cluster is already running. Call stop() before starting it again."))
         self.version = installed_version()
         for tried in range(1, PORTS_TRIED + 1):
             self._begin_all()
@@ -315,7 +316,8 @@ class EtcdCluster:
                 log = self._members[name].log
                 # The log tells of its end, the process id does not: it may be a zombie's, or another process's by now.
                 if FATAL in log or time.monotonic() > end_s:
-                    raise OSError(f"{name} does not start; its last words were: {log.splitlines()[-1:]}")
+                    line = "".join(log.splitlines()[-1:])
+                    raise OSError(_("Node {name} failed to start. Last log line: {line}", name=name, line=line))
                 time.sleep(POLL_S)
 
     # -------- what is done to members
@@ -330,7 +332,7 @@ class EtcdCluster:
         """Start a member again on its own directory; returns before it answers."""
         member = self._member(name)
         if member.pid is not None:
-            raise RuntimeError(f"{name} is running already")
+            raise RuntimeError(_("Node {name} is already running. Call kill() before restarting it.", name=name))
         member.begin(self._options(member))
 
     def pause(self, name: str) -> None:
@@ -351,9 +353,11 @@ class EtcdCluster:
 
     def _member(self, name: str) -> _Member:
         if not self._members:
-            raise RuntimeError("EtcdCluster is not running")
+            raise RuntimeError(_("The etcd cluster isn't running. Call start() first."))
         if name not in self._members:
-            raise KeyError(f"{name!r} is no member; there are {', '.join(self.names)}")
+            raise KeyError(
+                _("Unknown etcd node {name}. Choose one of: {known}.", name=name, known=", ".join(self.names))
+            )
         return self._members[name]
 
     # -------- what they are asked
@@ -385,7 +389,12 @@ class EtcdCluster:
         end_s = time.monotonic() + limit_s
         while (name := self.leader()) is None:
             if time.monotonic() > end_s:
-                raise TimeoutError(f"no leader within {limit_s:g} s")
+                raise TimeoutError(
+                    _(
+                        "etcd didn't elect a leader within {s} s. Check that a majority of the nodes are running.",
+                        s=f"{limit_s:g}",
+                    )
+                )
             time.sleep(POLL_S)
         return name
 
@@ -438,7 +447,9 @@ class EtcdCluster:
             reply = connection.getresponse()
             answer = json.loads(reply.read())
         except (http.client.HTTPException, ValueError) as error:  # the connection ended within the answer
-            raise ConnectionResetError(f"{name} broke off: {error}") from error
+            raise ConnectionResetError(
+                _("Node {name} sent an incomplete response: {error}", name=name, error=error)
+            ) from error
         finally:
             connection.close()
         if reply.status != 200:

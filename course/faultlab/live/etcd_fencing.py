@@ -39,9 +39,9 @@ PAUSE_S = 3.5  # etcd looks for leases that are over twice a second
 ASK_EVERY_S = 0.1
 LIMIT_S = 15.0
 
-GETS, PAUSED, ASKS = N_("gets the lock for 2 s"), N_("is paused"), N_("does not get the lock")
-WRITES, WAKES = N_("writes the file"), N_("wakes up and writes it")
-ACCEPTED, REFUSED = N_("accepts"), N_("refuses")
+GETS, PAUSED, ASKS = N_("gets lock (2 s lease)"), N_("stalls"), N_("fails to get lock")
+WRITES, WAKES = N_("writes the file"), N_("resumes and writes")
+ACCEPTED, REFUSED = N_("accepted"), N_("rejected")
 
 
 def take_lock(cluster: EtcdCluster, name: str, owner: str, lease_s: int) -> int | None:
@@ -99,12 +99,12 @@ class LockRun(Measurement):
     fenced: str
 
     def __repr__(self) -> str:
-        columns = (_("s"), "", "", _("token"), _("plain file"), _("fenced file"))
+        columns = (_("time (s)"), _("process"), _("action"), _("token"), _("plain file"), _("fenced file"))
         rows = [
             (number(act.at_s, 1), act.who, _(act.what), act.token, *(answer and _(answer) for answer in act.answers))
             for act in self.acts
         ]
-        last = ("", "", _("whose text is left"), None, self.plain, self.fenced)
+        last = ("", "", _("final contents"), None, self.plain, self.fenced)
         return "\n".join([*table(columns, [*rows, last]), self.origin])
 
     @classmethod
@@ -124,8 +124,7 @@ def etcd_lock() -> LockRun:
         if IN_BROWSER:
             say_recorded("etcd")
         else:
-            why = str(error).rstrip(".")
-            print(_("etcd cannot be started here: {why}. What you see is a recording.", why=why))
+            print(_("Couldn't run etcd, so this is a recorded run. Reason: {why}", why=error))
         return LockRun.load(RECORDED)
 
 
@@ -149,7 +148,7 @@ def _play(cluster: EtcdCluster) -> LockRun:
     note("B", ASKS)
     while new is None:
         if time.monotonic() - begun_s > LIMIT_S:
-            raise TimeoutError(f"the lock is not free after {LIMIT_S:g} s")
+            raise TimeoutError(_("The lock wasn't released within {s} s. Try again.", s=f"{LIMIT_S:g}"))
         time.sleep(ASK_EVERY_S)
         new = take_lock(cluster, LOCK, "B", LEASE_S)
     note("B", GETS, new)
@@ -162,6 +161,6 @@ def _play(cluster: EtcdCluster) -> LockRun:
 if __name__ == "__main__":
     run = etcd_lock()
     if run.recorded:
-        raise SystemExit("nothing was recorded")
+        raise SystemExit("The recording wasn't updated because etcd couldn't run.")
     run.save(RECORDED)
     print(run)

@@ -35,6 +35,7 @@ from dataclasses import asdict, dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
+from faultlab.i18n import _
 from faultlab.live.etcd_cluster import FOLLOWER, LEADER, EtcdCluster, EtcdError, installed
 
 FORMAT = 1
@@ -132,12 +133,12 @@ class Recording:
         try:
             data = json.loads(text)
             if data["format"] != FORMAT:
-                raise ValueError(f"format {data['format']!r} is not {FORMAT}")
+                raise ValueError(f"Unsupported recording format {data['format']!r}; expected {FORMAT}.")
             events = tuple(_checked(Event(**event), data["members"]) for event in data["events"])
             head = {name: data[name] for name in HEAD}
             return cls(**head, members=tuple(data["members"]), events=events, recorded=True)
         except (KeyError, TypeError) as error:
-            raise ValueError(f"not a recording of an etcd cluster: {error!r}") from error
+            raise ValueError(f"This isn't a valid etcd recording: {error!r}") from error
 
     def to_json(self) -> str:
         """One line for each event; what an event does not have is left out."""
@@ -193,11 +194,11 @@ class Recording:
 
 def _checked(event: Event, members: list[str]) -> Event:
     if event.kind not in KINDS:
-        raise ValueError(f"{event.kind!r} is no kind of event")
+        raise ValueError(f"Unknown event kind {event.kind!r} in the recording.")
     if event.who not in members:
-        raise ValueError(f"{event.who!r} is no member")
+        raise ValueError(f"Unknown node {event.who!r} in the recording.")
     if (event.outcome is None) == (event.kind in (WRITE, READ)) or event.outcome not in (None, *OUTCOMES):
-        raise ValueError(f"{event.kind} at {event.at_s} s: {event.outcome!r} is no outcome")
+        raise ValueError(f"Invalid outcome {event.outcome!r} for the {event.kind} event at {event.at_s} s.")
     return event
 
 
@@ -221,7 +222,7 @@ def failover_recording(live: bool | None = None) -> Recording:
 def failover_run(cluster: EtcdCluster) -> Recording:
     """Play the story on a running cluster of at least three members; TimeoutError if it does not get on."""
     if len(cluster.names) < 3:
-        raise ValueError("a cluster of fewer than three members does not survive the loss of its leader")
+        raise ValueError(_("This cluster is too small to survive losing its leader. Use at least three nodes."))
     story = _Story(cluster)
     story.play()
     return Recording(
@@ -344,7 +345,9 @@ class _Story:
         end_s = self.now_s() + PHASE_LIMIT_S
         while not done():
             if self.now_s() > end_s:
-                raise TimeoutError(f"the story stood still for {PHASE_LIMIT_S:g} s")
+                raise TimeoutError(
+                    _("The etcd cluster didn't recover within {s} s. Try again.", s=f"{PHASE_LIMIT_S:g}")
+                )
             next_s = self.now_s() + WRITE_EVERY_S
             event = self.write()
             if outcomes is not None:
@@ -358,7 +361,7 @@ class _Story:
         began_s = self.now_s()
         for step in range(len(names)):
             who = names[(self.written + step) % len(names)]
-            outcome, _ = _outcome(self.cluster.put, KEY + value, value, member=who)
+            outcome, _value = _outcome(self.cluster.put, KEY + value, value, member=who)
             if outcome != REFUSED:
                 break
         return self.note(began_s, WRITE, who, outcome=outcome, took_s=self.took(began_s), value=value)

@@ -25,7 +25,7 @@ from statistics import median
 from types import MappingProxyType
 from typing import Any, NamedTuple
 
-from faultlab.i18n import _, number
+from faultlab.i18n import _, ngettext, number, plural_forms
 from faultlab.models.raft_elections import LATENCY, LEVELS_S, SPREADS_S, election_times
 from faultlab.sim.latency import Uniform
 from faultlab.widgets.kit import panel as shell
@@ -115,25 +115,27 @@ class ElectionsPanel(Panel):
         super().__init__(**params)
 
     def describe(self) -> dict[str, Json]:
-        shown = [("levels", _("longer timeouts")), ("spreads", _("more randomness"))]
+        shown = [("levels", _("Timeout length")), ("spreads", _("Timeout spread"))]
         return {
-            "title": _("How long without a leader?"),
+            "title": _("Time to elect a new leader"),
             "question": self._shortest(),
-            "reading": _("Each curve says how many runs had a leader again within so many milliseconds of the crash."),
+            "reading": _("Each curve is one range of election timeouts. It shows the percentage of runs that have a "
+                         "new leader by a given time."),
             "controls": [
-                choice("shown", _("Curves differ by"), "levels", shown, menu=True, local=True),
+                choice("shown", _("Comparison"), "levels", shown, menu=True, local=True),
                 *group(
-                    _("Your own curve"),
-                    slider("base_ms", _("Smallest timeout"), 150, 10, 400, 5, _("ms")),
-                    slider("spread_ms", _("Randomness"), 100, 0, 400, 5, _("ms")),
+                    _("Your timeout range"),
+                    slider("base_ms", _("Minimum timeout"), 150, 10, 400, 5, _("ms")),
+                    slider("spread_ms", _("Random spread"), 100, 0, 400, 5, _("ms")),
                 ),
                 *group(
                     _("All curves"),
                     slider(
-                        "broadcast_ms", _("Message and answer"), BROADCAST_MS, 3, 120, 3, _("ms"),
-                        help=_("One message takes from one third to two thirds of it, at random."),
+                        "broadcast_ms", _("Round-trip time"), BROADCAST_MS, 3, 120, 3, _("ms"),
+                        help=_("Each message takes a random time between one-third and two-thirds of the round-trip "
+                               "time."),
                     ),
-                    slider("runs", _("Runs of each"), 100, 20, 400, 20),
+                    slider("runs", _("Runs per curve"), 100, 20, 400, 20),
                 ),
             ],
             "presets": self._presets(),
@@ -142,42 +144,50 @@ class ElectionsPanel(Panel):
 
     def _presets(self) -> list[dict[str, Json]]:
         return [
-            preset("short", _("Timeouts too short"),
-                   _("a timeout as short as a message and its answer: candidates interrupt one another."),
+            preset("short", _("Short timeouts"),
+                   _("Shorter timeouts help only until they approach the round-trip time. Then candidates interrupt "
+                     "each other."),
                    self._shortest()),
-            preset("far", _("A slow network"),
-                   _("what was good for {ms} ms no longer is: timeouts have to grow with the delay.",
+            preset("far", _("High network latency"),
+                   _("Timeouts that work with a {ms} ms round trip now expire before the votes arrive. They have to "
+                     "grow with latency.",
                      ms=BROADCAST_MS),
                    self._slow(), broadcast_ms=SLOW_BROADCAST_MS),
-            preset("figure", _("As in the paper"),
-                   _("the steeper a curve, the more alike the elections; the long tail comes from split votes."),
+            preset("figure", _("Identical timeouts"),
+                   _("Without randomness, the nodes time out together and split the vote again and again, as in the "
+                     "Raft paper."),
                    self._without_randomness(), shown="spreads"),
-            preset("five", _("Five milliseconds"), _("a little randomness ends the livelock, but the tail stays long."),
+            preset("five", _("5 ms of randomness"), _("A little randomness is enough to elect a leader, but repeated "
+                                                     "split votes still cause a long tail."),
                    self._five_ms(), spread_ms=5, shown="spreads"),
         ]  # fmt: skip
 
     @staticmethod
     def _when() -> list[tuple[str, str]]:
         return [
-            ("soon", _("within a second")),
-            ("slow", _("later, within 10 seconds")),
-            ("never", _("not within 10 seconds")),
+            ("soon", _("Under 1 s")),
+            ("slow", _("1 to 10 s")),
+            ("never", _("More than 10 s")),
         ]
 
     @classmethod
     def _without_randomness(cls) -> dict[str, Json]:
-        text = _("The leader crashes, and all others have the same election timeout. When is there a leader again?")
+        text = _(
+            "The leader crashes, and all the other nodes have the same election timeout. How long does it "
+            "typically take to elect a new leader?"
+        )
         return question(text, cls._when(), name="same")
 
     @staticmethod
     def _five_ms() -> dict[str, Json]:
         options = [
-            ("short", _("within half a second")),
-            ("long", _("later, within 10 seconds")),
-            ("none", _("not within 10 seconds")),
+            ("short", _("Under 0.5 s")),
+            ("long", _("0.5 to 10 s")),
+            ("none", _("More than 10 s")),
         ]
         text = _(
-            "Timeouts are drawn from 150 to 155 ms instead of 150 ms for all. When do half of the runs have a leader?"
+            "The leader crashes, and election timeouts vary randomly from 150 to 155 ms. What's the median time to "
+            "elect a new leader?"
         )
         return question(text, options, name="five")
 
@@ -185,7 +195,8 @@ class ElectionsPanel(Panel):
     def _shortest() -> dict[str, Json]:
         options = [(str(place), range_text(range_s)) for place, range_s in enumerate(LEVELS_S)]
         text = _(
-            "A message and its answer take {ms} ms. Which timeouts give half of the runs a leader soonest?",
+            "The leader crashes on a network with a {ms} ms round trip. Which range of election timeouts gives the "
+            "lowest median time to elect a new one?",
             ms=BROADCAST_MS,
         )
         return question(text, options, name="level")
@@ -193,7 +204,8 @@ class ElectionsPanel(Panel):
     @classmethod
     def _slow(cls) -> dict[str, Json]:
         text = _(
-            "A message and its answer take {ms} ms, and timeouts are drawn from {range}. When is there a leader?",
+            "The round-trip time is {ms} ms, and election timeouts are {range}. How long does it typically take to "
+            "replace a crashed leader?",
             ms=SLOW_BROADCAST_MS,
             range=range_text(LEVELS_S[1]),
         )
@@ -217,7 +229,7 @@ class ElectionsPanel(Panel):
             "published": [[range_text(p.range_s), p.at_ms, p.share] for p in PUBLISHED],
             "runs": [done, total],
             "answers": self._answers({r: t for r, t in times.items() if len(t) == needed[r]}),
-            "columns": [_("median, ms"), _("longest, ms")],
+            "columns": [_("Median (ms)"), _("Worst case (ms)")],
             "numbers": [shell.number(range_text(r), *_ms(times[r])) for r in every],
             "summary": in_words(times, own, done, total),
             "log": [line(r, times[r]) for r in every],
@@ -248,8 +260,13 @@ class ElectionsPanel(Panel):
             found["five"] = outcome(answer, line(SPREADS_S[2], five))
         if all(r in times for r in LEVELS_S):
             medians = [median(times[r]) for r in LEVELS_S]
-            told = ", ".join(f"{range_text(r)}: {number(1000 * m)}" for r, m in zip(LEVELS_S, medians, strict=True))
-            found["level"] = outcome(str(medians.index(min(medians))), _("Medians in ms: {list}.", list=told))
+            best = medians.index(min(medians))
+            told = _(
+                "Timeouts of {range} give the lowest median time without a leader, {ms} ms.",
+                range=range_text(LEVELS_S[best]),
+                ms=number(1000 * medians[best]),
+            )
+            found["level"] = outcome(str(best), told)
         if short:
             found["slow"] = outcome(_by_when(short), line(LEVELS_S[1], short))
         return found
@@ -287,24 +304,37 @@ def _shown_ms(seconds: float) -> Json:
 def line(range_s: Range, times_s: Sequence[float]) -> str:
     """A curve in a sentence."""
     if not times_s:
-        return _("{range}: not run yet.", range=range_text(range_s))
+        return _("Timeouts of {range} haven't been simulated yet.", range=range_text(range_s))
     led = sum(s < math.inf for s in times_s)
-    values = {"range": range_text(range_s), "runs": len(times_s), "led": led, "limit": round(UNTIL_S)}
     if led < len(times_s):
-        return _("{range}: {led} of {runs} runs have a leader within {limit} s.", **values)
+        return ngettext(
+            "With timeouts of {range}, {led} of {n} run elected a leader within {limit} s.",
+            "With timeouts of {range}, {led} of {n} runs elected a leader within {limit} s.",
+            len(times_s),
+            range=range_text(range_s),
+            led=led,
+            limit=round(UNTIL_S),
+        )
     half, longest = (number(1000 * s) for s in (median(times_s), max(times_s)))
-    return _("{range}: half of the runs have a leader within {half} ms, all {runs} within {longest} ms.",
-             half=half, longest=longest, **values)  # fmt: skip
+    return _(
+        "With timeouts of {range}, the median time without a leader was {half} ms, and the worst was {longest} ms.",
+        range=range_text(range_s),
+        half=half,
+        longest=longest,
+    )
 
 
 def in_words(times: Mapping[Range, Sequence[float]], own: Range, done: int, total: int) -> str:
-    told = [] if done == total else [_("{done} of {total} runs so far.", done=done, total=total)]
+    told = (
+        []
+        if done == total
+        else [_("The simulation is still running. Runs completed: {done} of {total}.", done=done, total=total)]
+    )
     told += [line(SPREADS_S[0], times[SPREADS_S[0]]), line(SPREADS_S[2], times[SPREADS_S[2]])]
-    told.append(_("Your range, {line}", line=line(own, times[own])))
+    told += [_("Your range is {range}.", range=range_text(own)), line(own, times[own])]
     told.append(
         _(
-            "Milliseconds depend on the network. Of theirs the authors give one number: about {ms} ms"
-            " for a message and its answer.",
+            "Exact times depend on the network. The Raft paper's cluster had a round-trip time of about {ms} ms.",
             ms=BROADCAST_MS,
         )
     )
@@ -313,14 +343,13 @@ def in_words(times: Mapping[Range, Sequence[float]], own: Range, done: int, tota
 
 def elections_words() -> dict[str, Json]:
     return {
-        "x": _("time without a leader, ms"),
-        "y": _("runs with a leader, %"),
+        "x": _("Time since the crash (ms)"),
+        "y": _("Runs with a leader (%)"),
         "own": _("{range} (yours)"),
         "within": _("Runs with a leader within {ms} ms"),
-        "share": _("{n}%"),
-        "paper": _("the paper, of the same curve"),
-        "published": _("the paper: {range}, {n}% within {ms} ms"),
-        "progress": _("{done} of {total} runs"),
+        "paper": _("Result from the Raft paper"),
+        "published": _("Raft paper, timeouts of {range}: {n}% of runs had a leader within {ms} ms"),
+        "progress": plural_forms("{done} of {n} run", "{done} of {n} runs"),
         "stroke": _("Time without a leader"),
         "ms": _("{ms} ms"),
     }

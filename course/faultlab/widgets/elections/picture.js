@@ -102,7 +102,7 @@ function showStroke(view, ctx) {
   mark(g, "text", "within", { x: 0, y: ROWS.top - 20, class: "fl-strong" }, ctx.say(words.within, { ms: ctx.number(ms) }));
   const rows = mark(mark(ctx.svg, "g", "rows"), "g", "rows");
   for (const curve of curvesOf(view, ctx)) {
-    mark(mark(rows, "g", curve.name), "text", "share", {}, curve.runs ? ctx.say(words.share, { n: ctx.number(Math.round(100 * shareWithin(curve, ms))) }) : "–");
+    mark(mark(rows, "g", curve.name), "text", "share", {}, curve.runs ? `${Math.round(100 * shareWithin(curve, ms))}%` : "–");
   }
 }
 
@@ -113,7 +113,7 @@ function drawProgress(view, ctx) {
   const g = mark(ctx.svg, "g", "progress");
   mark(g, "rect", "room", { x: left, y: y - 3, width: 120, height: 6, rx: 3, class: "fl-el-room" });
   mark(g, "rect", "done", { x: left, y: y - 3, width: round((120 * done) / (total || 1)), height: 6, rx: 3, class: "fl-el-done" });
-  mark(g, "text", "words", { x: left + 130, y: y + 4, class: "fl-soft" }, ctx.say(ctx.words.progress, { done: ctx.number(done), total: ctx.number(total) }));
+  mark(g, "text", "words", { x: left + 130, y: y + 4, class: "fl-soft" }, ctx.say(ctx.words.progress, { done: ctx.number(done), n: total }));
 }
 
 export const picture = {

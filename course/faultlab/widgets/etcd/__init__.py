@@ -16,7 +16,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from faultlab.i18n import _
+from faultlab.i18n import _, ngettext
 from faultlab.widgets.kit.panel import Panel, choice, number, outcome, preset, question, text_number
 
 # Of the recording, which is not imported: a panel knows no laboratory, only its data.
@@ -40,39 +40,55 @@ class EtcdPanel(Panel):
         self.run = run
         self.outages = run.outages()
         if len(self.outages) < 2 or any(outage.to_s is None for outage in self.outages[:2]):
-            raise ValueError(_("this run does not show the loss of a leader and of a majority, and how both end"))
+            raise ValueError(
+                _(
+                    "This recording doesn't show recovery from both a leader crash and a loss of quorum. "
+                    "Create one with failover_recording()."
+                )
+            )
         super().__init__(**params)
 
     # -------- what it consists of
 
     def describe(self) -> dict[str, Any]:
         asked = _questions(self.run.attempt_limit_s)
-        parts = [(WHOLE, _("everything")), (ONE, _("the leader is killed")), (MOST, _("two are killed"))]
+        parts = [(WHOLE, _("Entire run")), (ONE, _("Leader crash")), (MOST, _("Quorum loss"))]
         return {
-            "title": _("A real cluster: etcd"),
+            "title": _("Failover in a real etcd cluster"),
             "chance": False,
             "question": asked["gap"],
-            "reading": _("Above, what each member is; below, what became of the client’s requests."),
-            "controls": [choice("part", _("Show"), ONE, parts)],
+            "reading": _(
+                "The top rows show each node's role over time. The bottom rows show the outcome of each client request."
+            ),
+            "controls": [choice("part", _("Time range"), ONE, parts)],
             "presets": [
                 preset(
                     "leader",
-                    _("The leader is killed"),
-                    _("the bracket over the writes, and the terms before and after it."),
+                    _("Leader crash"),
+                    _(
+                        "Most of the outage is spent waiting for a follower's election timeout. The election itself "
+                        "takes milliseconds."
+                    ),
                     asked["gap"],
                     part=ONE,
                 ),
                 preset(
                     "majority",
-                    _("Two of three are killed"),
-                    _("the three rows of the client; and the member that is left: what it does when it is alone."),
+                    _("Quorum loss"),
+                    _(
+                        "Without a quorum, the leader steps down. It can still serve serializable reads, which may be "
+                        "stale."
+                    ),
                     asked["alone"],
                     part=MOST,
                 ),
                 preset(
                     "lost",
-                    _("Writes without an answer"),
-                    _("circled crosses: given up by the client, and carried out all the same."),
+                    _("Timed-out writes"),
+                    _(
+                        "A timeout doesn't mean that a write failed. The circled crosses mark writes that were "
+                        "applied anyway."
+                    ),
                     asked["lost"],
                     part=WHOLE,
                 ),
@@ -105,7 +121,7 @@ class EtcdPanel(Panel):
                 "alone": outcome(alone_answer(run, second), _alone_sentence(run, second)),
                 "lost": outcome(lost_answer(run), _lost_sentence(run)),
             },
-            "columns": [_("leader killed"), _("two of three killed")],
+            "columns": [_("Leader crash"), _("Quorum loss")],
             "numbers": _numbers(run, first, second),
             "summary": f"{_gap_sentence(run, first)} {_alone_sentence(run, second)} {source(run)}",
             "log": log(run),
@@ -180,16 +196,18 @@ def led_before_and_after(run: Any, outage: Any) -> tuple[Any, Any]:
 
 def source(run: Any) -> str:
     """Which run this is, in one line."""
-    values = {"software": run.software, "machine": run.machine, "cores": run.cores}
+    setup = ngettext(
+        "{software} on {machine}, {n} core",
+        "{software} on {machine}, {n} cores",
+        run.cores,
+        software=run.software,
+        machine=run.machine,
+    )
     if not run.recorded:
-        return _("Played here a moment ago: {software}; {machine}, cores: {cores}.", **values)
+        return _("Live run: {setup}.", setup=setup)
     if run.because:
-        return _(
-            "etcd did not start here ({why}); a recorded run: {software}; {machine}, cores: {cores}.",
-            why=run.because,
-            **values,
-        )
-    return _("A recorded run, not played here: {software}; {machine}, cores: {cores}.", **values)
+        return _("Recorded run: {setup}. The live run failed: {why}", setup=setup, why=run.because)
+    return _("Recorded run: {setup}.", setup=setup)
 
 
 # ---------------------------------------------------------------- in words
@@ -203,31 +221,35 @@ def seconds(value: float) -> str:
 def _questions(limit_s: float) -> dict[str, dict[str, Any]]:
     return {
         "gap": question(
-            _("The leader of three members is killed with a signal. For how long does no write succeed?"),
+            _("The leader of a three-node etcd cluster is killed with SIGKILL. How long are writes unavailable?"),
             [
-                ("short", _("less than {s} s", s=text_number(GAPS_S[0][1], 1))),
-                ("timeouts", _("from {a} to {b} s", a=text_number(GAPS_S[0][1], 1), b=text_number(GAPS_S[1][1]))),
-                ("long", _("from {a} to {b} s", a=text_number(GAPS_S[1][1]), b=text_number(GAPS_S[2][1]))),
-                (VERY_LONG, _("until it is restarted")),
+                ("short", _("Under {s} s", s=text_number(GAPS_S[0][1], 1))),
+                ("timeouts", _("{a} to {b} s", a=text_number(GAPS_S[0][1], 1), b=text_number(GAPS_S[1][1]))),
+                ("long", _("{a} to {b} s", a=text_number(GAPS_S[1][1]), b=text_number(GAPS_S[2][1]))),
+                (VERY_LONG, _("Until the node restarts")),
             ],
             name="gap",
         ),
         "alone": question(
-            _("Two of three members are killed; the leader lives. What is still answered?"),
+            _(
+                "Both followers in a three-node etcd cluster are killed, leaving only the leader. Which requests "
+                "still succeed?"
+            ),
             [
-                (BOTH, _("all reads and all writes")),
-                (LINEAR, _("all reads, no writes")),
-                (SERIAL, _("only serializable reads")),
-                (NOTHING, _("no reads, no writes")),
+                (BOTH, _("All reads and writes")),
+                (LINEAR, _("All reads, but no writes")),
+                (SERIAL, _("Only local reads")),
+                (NOTHING, _("No requests at all")),
             ],
             name="alone",
         ),
         "lost": question(
             _(
-                "The client gives up a write after {s} s without an answer. Which of these were carried out?",
+                "The client gives up on a write if it gets no response within {s} s. How many of those writes are "
+                "applied anyway?",
                 s=text_number(limit_s, 1),
             ),
-            [(NONE, _("none of them")), (SOME, _("some of them")), (EVERY, _("all of them"))],
+            [(NONE, _("None of the writes")), (SOME, _("Some of the writes")), (EVERY, _("All of the writes"))],
             name="lost",
         ),
     }
@@ -243,27 +265,27 @@ def _words() -> dict[str, Any]:
             "down": _("killed"),
         },
         "term": _("term {n}"),
-        "writes": _("writes"),
-        "linearizable": _("linearizable reads"),
-        "serializable": _("serializable reads"),
-        "gap": _("{n} s without a write"),
-        "kill": _("killed by SIGKILL"),
-        "restart": _("started again"),
-        "candidacy": _("stands for election"),
-        "ok": _("answered"),
-        "lost": _("no answer"),
-        "applied": _("no answer, but carried out"),
+        "writes": _("Client writes"),
+        "linearizable": _("Linearizable reads"),
+        "serializable": _("Serializable reads"),
+        "gap": _("Writes down for {n} s"),
+        "kill": _("Node killed (SIGKILL)"),
+        "restart": _("Node restarted"),
+        "candidacy": _("Election started"),
+        "ok": _("Request succeeded"),
+        "lost": _("No response received"),
+        "applied": _("No response, but write applied"),
     }
 
 
 def _gap_sentence(run: Any, outage: Any) -> str:
     old, new = led_before_and_after(run, outage)
     if old is None or new is None:
-        return _("For {s} s no write succeeded.", s=seconds(outage.length_s))
+        return _("Writes were unavailable for {s} s.", s=seconds(outage.length_s))
     return _(
-        "{old} led in term {before} and was killed; {s1} s later {new} led in term {after}, "
-        "and after {s2} s a write was answered again.",
-        old=old.who, new=new.who, before=old.term, after=new.term,
+        "Writes were unavailable for {s2} s after {old} was killed. It took {s1} s to elect {new} as the leader for "
+        "term {after}.",
+        old=old.who, new=new.who, after=new.term,
         s1=seconds(new.at_s - outage.from_s), s2=seconds(outage.length_s),
     )  # fmt: skip
 
@@ -274,8 +296,8 @@ def _alone_sentence(run: Any, outage: Any) -> str:
     serial = [e for e in tried if e.kind == READ and e.serializable]
     writes = [e for e in tried if e.kind == WRITE]
     return _(
-        "While two of three were down, {w} of {writes} writes were answered, {r} of {reads} linearizable reads, "
-        "and {s} of {serial} serializable ones.",
+        "Without a quorum, etcd served {w} of {writes} writes, {r} of {reads} linearizable reads, "
+        "and {s} of {serial} serializable (local) reads.",
         w=_answered(writes), writes=len(writes), r=_answered(linear), reads=len(linear),
         s=_answered(serial), serial=len(serial),
     )  # fmt: skip
@@ -283,7 +305,12 @@ def _alone_sentence(run: Any, outage: Any) -> str:
 
 def _lost_sentence(run: Any) -> str:
     applied, unknown = run.lost_and_applied()
-    return _("Of {n} writes without an answer {applied} were carried out in the end.", n=unknown, applied=applied)
+    return ngettext(
+        "The cluster applied {applied} of the {n} write that never got a response.",
+        "The cluster applied {applied} of the {n} writes that never got a response.",
+        unknown,
+        applied=applied,
+    )
 
 
 def _answered(events: list[Any]) -> int:
@@ -296,17 +323,17 @@ def _numbers(run: Any, *outages: Any) -> list[dict[str, Any]]:
         [w for w in run.of(WRITE) if o.from_s <= w.at_s <= o.to_s and w.outcome != OK] for o in outages
     ]  # fmt: skip
     return [
-        number(_("leader before"), *(old.who if old else "–" for old, _new in led)),
-        number(_("… in term"), *(str(old.term) if old else "–" for old, _new in led)),
-        number(_("leader after"), *(new.who if new else "–" for _old, new in led)),
-        number(_("… in term"), *(str(new.term) if new else "–" for _old, new in led)),
+        number(_("Leader before the outage"), *(old.who if old else "–" for old, _new in led)),
+        number(_("Term before the outage"), *(str(old.term) if old else "–" for old, _new in led)),
+        number(_("Leader after the outage"), *(new.who if new else "–" for _old, new in led)),
+        number(_("Term after the outage"), *(str(new.term) if new else "–" for _old, new in led)),
         number(
-            _("from the signal to the new leader, s"),
+            _("Time to a new leader (s)"),
             *(seconds(new.at_s - o.from_s) if new else "–" for (_old, new), o in zip(led, outages, strict=True)),
         ),
-        number(_("no write succeeded for, s"), *(seconds(o.length_s) for o in outages)),
-        number(_("writes without an answer"), *(str(len(writes)) for writes in lost)),
-        number(_("… carried out all the same"), *(str(sum(bool(w.applied) for w in writes)) for writes in lost)),
+        number(_("Write downtime (s)"), *(seconds(o.length_s) for o in outages)),
+        number(_("Unacknowledged writes"), *(str(len(writes)) for writes in lost)),
+        number(_("Unacknowledged but applied"), *(str(sum(bool(w.applied) for w in writes)) for writes in lost)),
     ]
 
 
@@ -319,11 +346,11 @@ def log(run: Any) -> list[str]:
     """Signals, starts and changes of role in the order of time; the client's attempts are in the numbers."""
     said = {
         KILL: _("{t} s: {who} is killed."),
-        RESTART: _("{t} s: {who} is started again."),
-        LEADER: _("{t} s: {who} leads in term {n}."),
+        RESTART: _("{t} s: {who} restarts."),
+        LEADER: _("{t} s: {who} is the leader for term {n}."),
         "follower": _("{t} s: {who} is a follower in term {n}."),
-        "candidate": _("{t} s: {who} stands for election in term {n}."),
-        "pre-candidate": _("{t} s: {who} asks whether it would be elected, in term {n}."),
+        "candidate": _("{t} s: {who} starts an election for term {n}."),
+        "pre-candidate": _("{t} s: {who} starts a pre-vote in term {n}."),
     }
     return [
         said[event.role or event.kind].format(t=seconds(event.at_s), who=event.who, n=event.term) for event in told(run)

@@ -18,7 +18,7 @@ from collections.abc import Iterable, Mapping
 from functools import cache
 from typing import Any
 
-from faultlab.i18n import N_, _
+from faultlab.i18n import N_, _, ngettext
 from faultlab.i18n import number as in_digits
 from faultlab.models import generals as model
 from faultlab.models.generals import ATTACK, COMMANDER, ORDERS, RETREAT, Outcome, Path
@@ -52,7 +52,7 @@ def as_table(listed: Iterable[Mapping[str, Any]]) -> dict[Entry, Says]:
         path, to, says = item.get("path"), item.get("to"), item.get("says")
         readable = isinstance(path, list) and path and isinstance(to, str) and isinstance(says, list)
         if not readable or not all(isinstance(name, str) for name in path) or not set(says) <= set(ORDERS):
-            raise ValueError(_("A lie looks like {example}, not like {item}.", example=EXAMPLE, item=item))
+            raise ValueError(_("Invalid lie: {item}. Use this format: {example}.", example=EXAMPLE, item=item))
         table[tuple(path), to] = tuple(says)
     return table
 
@@ -168,20 +168,24 @@ def as_traitors(names: Iterable[str]) -> list[dict[str, str]]:
 def in_words(s: Scenario, found: Mapping[str, Any]) -> str:
     """The verdict against all lies of the traitors as they are."""
     if not s.traitors:
-        return _("Nobody lies. Click generals to make them traitors.")
+        return _("There are no traitors. Click a general to make him one.")
     if not s.loyal:
-        return _("No lieutenant is loyal: nothing is asked of anybody.")
+        return _("There are no loyal lieutenants, so there's nothing to check.")
     if s.kind == SIGNED:
         if found["worst"]:
-            return _("These traitors can break it by what they show and what they hold back.")
-        return _("Whatever these traitors show or hold back, it holds.")
-    ways, harmful = in_digits(found["ways"]), in_digits(found["breaking"])
+            return _("These traitors can break consensus by choosing which signed orders to send or withhold.")
+        return _("These traitors can't break consensus, no matter which signed orders they send or withhold.")
     if not found["worst"]:
-        return _("Different sets of lies that these traitors can tell: {ways}. None breaks it.", ways=ways)
-    return _(
-        "Different sets of lies that these traitors can tell: {ways}. {harmful} of them break it.",
-        ways=ways,
-        harmful=harmful,
+        return ngettext(
+            "These traitors have {n} possible strategy, and it doesn't break consensus.",
+            "These traitors have {n} possible strategies, and none of them breaks consensus.",
+            found["ways"],
+        )
+    return ngettext(
+        "These traitors can break consensus with {harmful} of their {n} possible strategy.",
+        "These traitors can break consensus with {harmful} of their {n} possible strategies.",
+        found["ways"],
+        harmful=in_digits(found["breaking"]),
     )
 
 
@@ -195,11 +199,11 @@ class GeneralsPanel(Panel):
 
     def describe(self) -> dict[str, Any]:
         return {
-            "title": _("The Byzantine generals: who lies, and does it do harm?"),
+            "title": _("The Byzantine generals problem"),
             "chance": False,
             "question": self._what_do_they_do(),
             "controls": self._controls(),
-            "views": {"run": _("These lies"), "lies": _("All lies")},
+            "views": {"run": _("Simulation"), "lies": _("All strategies")},
             "reading": self._how(),
             "presets": self._presets(),
             "words": self._words(),
@@ -208,47 +212,46 @@ class GeneralsPanel(Panel):
     @staticmethod
     def _controls() -> list[dict[str, Any]]:
         rounds = [(str(m), str(m)) for m in range(M_MAX + 1)]
-        kinds = [(ORAL, _("oral")), (SIGNED, _("signed"))]
+        kinds = [(ORAL, _("Unsigned")), (SIGNED, _("Signed"))]
         orders = [(order, _(ORDER_WORDS[order])) for order in ORDERS]
         return [
-            slider("n", _("Generals, n"), 4, 3, COUNT_MAX, 1),
-            choice("m", _("Traitors foreseen, m"), "1", rounds),
-            choice("kind", _("Messages, OM or SM"), ORAL, kinds),
-            choice("order", _("C, the commander, says"), ATTACK, orders),
+            slider("n", _("Generals (n)"), 4, 3, COUNT_MAX, 1),
+            choice("m", _("Assumed traitors (m)"), "1", rounds),
+            choice("kind", _("Message type"), ORAL, kinds),
+            choice("order", _("Commander's order"), ATTACK, orders),
             hidden_list("traitors", as_traitors(["L3"])),
             hidden_list("lies", as_list(model.oral(4, 1, ["L3"], ATTACK, model.opposite).lies)),
         ]
 
     def _presets(self) -> list[dict[str, Any]]:
-        anyone = self._is_there_a_lie()
         return [
             preset(
                 "lieutenant",
-                _("4 generals, a lieutenant lies"),
-                _("what L1 hears from C himself and from L2 outvotes the liar."),
+                _("4 generals, lying lieutenant"),
+                _("Each loyal lieutenant hears the true order twice and the lie once, so the majority is correct."),
             ),
             preset(
                 "commander",
-                _("4 generals, the commander lies"),
-                _("nobody knows the true order, as there is none; all hear the same three words, so they agree."),
+                _("4 generals, lying commander"),
+                _("After comparing orders, all the lieutenants have the same three votes, so they agree."),
                 **_case(["C"], {(("C",), "L3"): RETREAT}),
             ),
             preset(
                 "three",
                 _("3 generals, 1 traitor"),
-                _(
-                    "L1 hears one vote to attack and one to retreat. He would hear the same if C were the "
-                    "liar. Whom should he believe?"
-                ),
-                question=anyone,
+                _("L1 hears conflicting orders and can't tell whether C or L2 is lying. Three generals aren't enough."),
+                question=self._is_there_a_lie(3, 1),
                 n=3,
                 **_case(["L2"], {(("C", "L2"), "L1"): RETREAT}),
             ),
             preset(
                 "six",
                 _("6 generals, 2 traitors"),
-                _("these lies do no harm. Look for others, or let the panel show the worst."),
-                question=anyone,
+                _(
+                    "These particular lies are harmless, but others break consensus. Click “Show worst case” to see "
+                    "them."
+                ),
+                question=self._is_there_a_lie(6, 2),
                 n=6,
                 m="2",
                 **_case(["L4", "L5"], _in_round_2(_all_say(6, ["L4", "L5"], RETREAT))),
@@ -256,16 +259,19 @@ class GeneralsPanel(Panel):
             preset(
                 "seven",
                 _("7 generals, 2 traitors"),
-                _("at each node of a loyal lieutenant three true votes outvote two lies."),
-                question=anyone,
+                _(
+                    "Seven generals tolerate two traitors, because each loyal lieutenant's report wins by three votes "
+                    "to two."
+                ),
+                question=self._is_there_a_lie(7, 2),
                 n=7,
                 m="2",
                 **_case(["L5", "L6"], _all_say(7, ["L5", "L6"], RETREAT)),
             ),
             preset(
                 "signed",
-                _("3 generals, signed"),
-                _("L1 and L2 show each other what C has signed: two orders prove his treason."),
+                _("3 generals, signed messages"),
+                _("L1 and L2 both see two conflicting orders signed by C, which exposes him, so both retreat."),
                 n=3,
                 kind=SIGNED,
                 **_case(["C"], {(("C",), "L1"): ATTACK, (("C",), "L2"): RETREAT}),
@@ -275,62 +281,74 @@ class GeneralsPanel(Panel):
     @staticmethod
     def _what_do_they_do() -> dict[str, Any]:
         options = [
-            (ATTACK, _("They attack")),
-            (RETREAT, _("They retreat")),
-            ("differ", _("Not all alike")),
+            (ATTACK, _("They all attack")),
+            (RETREAT, _("They all retreat")),
+            ("differ", _("They disagree")),
         ]
-        return question(_("With the lies that are marked: what do the loyal lieutenants do?"), options, name="decide")
+        return question(
+            _(
+                "Commander C sends an order, and his lieutenants relay it to each other. Dashed lines "
+                "mark lies. What do the loyal lieutenants do?"
+            ),
+            options,
+            name="decide",
+        )
 
     @staticmethod
-    def _is_there_a_lie() -> dict[str, Any]:
+    def _is_there_a_lie(count: int, m: int) -> dict[str, Any]:
         options = [("yes", _("Yes")), ("no", _("No"))]
-        text = _("With so many generals and at most m traitors: can lies divide the loyal, or make them disobey?")
+        text = _(
+            "Up to {m} of the {n} generals may lie. Can some set of lies make the loyal lieutenants disagree "
+            "or disobey a loyal commander?",
+            n=count,
+            m=m,
+        )
         return question(text, options, name="any")
 
     @staticmethod
     def _how() -> str:
-        return _(
-            "Click a general to make him a traitor or loyal; click what a traitor says to change it. Dashed: a lie."
-        )
+        return _("Click a general to switch him between loyal and traitor. Click a traitor's message to change it.")
 
     def _words(self) -> dict[str, Any]:
         return {
             "orders": {order: _(word) for order, word in ORDER_WORDS.items()},
-            "silence": _("nothing"),
+            "silence": _("no message"),
             "traitor": _("traitor"),
-            "make_traitor": _("{name}, loyal: make him a traitor"),
-            "make_loyal": _("{name}, traitor: make him loyal"),
+            "make_traitor": _("{name} is loyal. Make him a traitor"),
+            "make_loyal": _("{name} is a traitor. Make him loyal"),
             "round": _("Round {n}"),
             "decision": _("Decision"),
-            "steps": _("Rounds"),
-            "step_1": _("The commander tells each lieutenant his order."),
-            "step_2": _("Each lieutenant tells the others what he has heard from the commander."),
-            "step_3": _("Each tells the others what he has heard in round 2, and from whom."),
-            "signed_2": _("Whoever has seen a new order adds his signature and shows it to the others."),
-            "decide_oral": _("From right to left: each takes the majority of his votes; without one, retreat."),
-            "decide_signed": _("Each obeys the only order that he has seen signed; none or two mean retreat."),
-            "hears": _("What is heard by"),
+            "steps": _("Protocol round"),
+            "step_1": _("The commander sends his order to each lieutenant."),
+            "step_2": _("Each lieutenant tells the others which order he got from the commander."),
+            "step_3": _("Each lieutenant tells the others what he heard in round 2, and from whom."),
+            "signed_2": _("A lieutenant who receives a new order signs it and forwards it to the others."),
+            "decide_oral": _("Each lieutenant takes majority votes, from the last round back. A tie means retreat."),
+            "decide_signed": _("A lieutenant with exactly one signed order obeys it. Otherwise, he retreats."),
+            "hears": _("Message recipient"),
             "how": self._how(),
-            "is_lie": _("a lie"),
-            "change": _("press to change it"),
-            "new": _("new"),
-            "seen": _("seen signed: {orders}"),
-            "none_seen": _("no order"),
-            "ic1": _("All loyal lieutenants do the same."),
-            "ic2": _("They obey the commander, if he is loyal."),
-            "holds": _("{what} holds"),
-            "broken": _("{what} is broken"),
-            "lies": _("The traitors say"),
-            "worst": _("Show the worst"),
-            "others": _("Show who breaks it"),
-            "opposite": _("The opposite"),
-            "truth": _("The truth"),
-            "table": _("At most m traitors among n, every lie: ✓ it holds, ✗ some lies break it"),
+            "is_lie": _("this is a lie"),
+            "change": _("click to change"),
+            "new": _("new order"),
+            "seen": _("Signed orders received: {orders}"),
+            "none_seen": _("no orders"),
+            "ic1": _("All loyal lieutenants make the same decision."),
+            "ic2": _("Loyal lieutenants obey a loyal commander."),
+            "holds": _("Condition {what} holds"),
+            "broken": _("Condition {what} is violated"),
+            "lies": _("Traitor strategy"),
+            "worst": _("Show worst case"),
+            "others": _("Find a violation"),
+            "opposite": _("Always lie"),
+            "truth": _("Never lie"),
+            "table": _(
+                "Results for n generals with up to m traitors: ✓ consensus is guaranteed, ✗ traitors can break it."
+            ),
             "cell": _("n = {n}, m = {m}: {word}"),
-            "cell_true": _("it holds"),
-            "cell_false": _("some lies break it"),
-            "rule_oral": _("Oral messages need n > 3m."),
-            "rule_signed": _("Signed messages need no more than that: any n."),
+            "cell_true": _("consensus is guaranteed"),
+            "cell_false": _("traitors can break consensus"),
+            "rule_oral": _("With unsigned messages, consensus requires n > 3m."),
+            "rule_signed": _("With signed messages, any n ≥ m + 2 is enough."),
         }
 
     # -------- what happens
@@ -379,24 +397,37 @@ def _in_round_2(lies: Mapping[Entry, Any]) -> dict[Entry, Any]:
 
 def notice(s: Scenario, params: Mapping[str, Any]) -> str | None:
     if int(params["m"]) > s.m:
-        return _("With {n} generals there is nobody left to pass it on to: m is at most {m}.", n=s.count, m=s.m)
+        return _(
+            "With n = {n}, the protocol supports at most m = {m}. Add generals to use a higher m.", n=s.count, m=s.m
+        )
     return None
+
+
+def _decisions(s: Scenario) -> str:
+    listed = ", ".join(f"{name}: {_(ORDER_WORDS[s.outcome.decisions[name]])}" for name in s.loyal)
+    decided = {s.outcome.decisions[name] for name in s.loyal}
+    if not decided:
+        return _("There are no loyal lieutenants, so there's nothing to check.")
+    if len(decided) == 1:
+        return _("All loyal lieutenants reach the same decision ({decisions}).", decisions=listed)
+    return _("The loyal lieutenants reach different decisions ({decisions}).", decisions=listed)
 
 
 def answers(s: Scenario) -> dict[str, Any]:
     decided = {name: s.outcome.decisions[name] for name in s.loyal}
     values = set(decided.values())
-    listed = ", ".join(f"{name}: {_(ORDER_WORDS[order])}" for name, order in decided.items())
     good = cell(s.kind, s.count, s.m) if s.m else withstands(s.count, 0, plots=PLOTS[s.kind])
     values_of = {"n": s.count, "m": s.m}
     if good:
         because = _(
-            "n = {n}, m = {m}: every set of traitors and every lie is covered, and none does harm.", **values_of
+            "With n = {n} and m = {m}, no choice of traitors and no set of lies can break consensus.", **values_of
         )
     else:
-        because = _("n = {n}, m = {m}: there are such lies: press “Show …”.", **values_of)
+        because = _(
+            "With n = {n} and m = {m}, traitors can break consensus. Without signatures, you need n > 3m.", **values_of
+        )
     return {
-        "decide": outcome(values.pop() if len(values) == 1 else "differ", f"{listed}."),
+        "decide": outcome(values.pop() if len(values) == 1 else "differ", _decisions(s)),
         "any": outcome("no" if good else "yes", because),
     }
 
@@ -404,29 +435,31 @@ def answers(s: Scenario) -> dict[str, Any]:
 def numbers(s: Scenario) -> list[dict[str, Any]]:
     """How many messages, by round and in all, and how many the paper counts."""
     run = s.outcome
-    by_round = [number(_("messages in round {n}", n=n), run.messages_of_round(n)) for n in range(1, s.m + 2)]
-    rows = [*by_round, number(_("messages in all"), run.messages)]
+    by_round = [number(_("Messages in round {n}", n=n), run.messages_of_round(n)) for n in range(1, s.m + 2)]
+    rows = [*by_round, number(_("Total messages"), run.messages)]
     if s.kind == ORAL:
         factors = "·".join(str(s.count - i) for i in range(1, s.m + 2))
-        last = _("last round by the formula (n − 1)(n − 2)…(n − m − 1)")
+        last = _("Last round, by formula: (n − 1)(n − 2)…(n − m − 1)")
         rows.append(number(last, f"{factors} = {in_digits(model.messages_of_last_round(s.count, s.m))}"))
     return rows
 
 
 def word_of(says: Iterable[str]) -> str:
     """What is said, in words."""
-    return " + ".join(_(ORDER_WORDS[order]) for order in says) or _("nothing")
+    return " + ".join(_(ORDER_WORDS[order]) for order in says) or _("no message")
 
 
 def summary(s: Scenario, said: Iterable[Mapping[str, Any]]) -> str:
     lies = sum(message["lie"] for message in said)
-    traitors = ", ".join(name for name in s.names if name in s.traitors) or "–"
-    decided = ", ".join(f"{name} – {_(ORDER_WORDS[s.outcome.decisions[name]])}" for name in s.loyal) or "–"
-    first, second = (_("holds") if held else _("is broken") for held in (s.outcome.ic1, s.outcome.ic2))
-    return _(
-        "Traitors: {traitors}; lies: {lies}. Decisions of the loyal: {decided}. IC1 {first}, IC2 {second}.",
-        traitors=traitors, lies=lies, decided=decided, first=first, second=second,
-    )  # fmt: skip
+    traitors = ", ".join(name for name in s.names if name in s.traitors)
+    told = ngettext(
+        "The traitors ({traitors}) told {n} lie.", "The traitors ({traitors}) told {n} lies.", lies, traitors=traitors
+    )
+    verdicts = [
+        _("Condition {what} holds", what=name) if held else _("Condition {what} is violated", what=name)
+        for name, held in (("IC1", s.outcome.ic1), ("IC2", s.outcome.ic2))
+    ]
+    return " ".join([told if traitors else _("There are no traitors."), _decisions(s), *(f"{v}." for v in verdicts)])
 
 
 def log(s: Scenario, said: Iterable[Mapping[str, Any]]) -> list[str]:
@@ -442,7 +475,9 @@ def log(s: Scenario, said: Iterable[Mapping[str, Any]]) -> list[str]:
             "truth": word_of(message["truth"]),
         }
         if message["lie"]:
-            lines.append(_("Round {round}, {path}: {word}. A lie, the truth is: {truth}.", **values))
+            lines.append(
+                _("Round {round}, {path}: {word}. This is a lie (a loyal general would send: {truth}).", **values)
+            )
         else:
             lines.append(_("Round {round}, {path}: {word}.", **values))
     return lines + [_grounds(s, name) for name in s.names[1:]]
@@ -452,10 +487,12 @@ def _grounds(s: Scenario, name: str) -> str:
     decision = _(ORDER_WORDS[s.outcome.decisions[name]])
     if s.kind == SIGNED:
         seen = word_of(s.outcome.known[name])
-        return _("{name} has seen signed: {seen}. Decision: {decision}.", name=name, seen=seen, decision=decision)
+        return _(
+            "Signed orders received by {name}: {seen}. Decision: {decision}.", name=name, seen=seen, decision=decision
+        )
     votes = s.outcome.conclusions[(COMMANDER,), name].votes
-    listed = ", ".join(f"{voter} – {_(ORDER_WORDS[order])}" for voter, order in votes.items())
-    return _("{name} counts the votes: {votes}. Decision: {decision}.", name=name, votes=listed, decision=decision)
+    listed = ", ".join(f"{voter}: {_(ORDER_WORDS[order])}" for voter, order in votes.items())
+    return _("{name} counts the votes ({votes}). Decision: {decision}.", name=name, votes=listed, decision=decision)
 
 
 def generals_panel(
@@ -477,7 +514,14 @@ def generals_panel(
     """
     names = sorted(model.generals(n)[-1:] if traitors is None else traitors)
     if strangers := set(names) - set(model.generals(n)):
-        raise ValueError(_("There is no general {name} among {n}.", name=min(strangers), n=n))
+        raise ValueError(
+            _(
+                "There's no general named {name} when n = {n}. Use C for the commander and L1, L2, and "
+                "so on for the lieutenants.",
+                name=min(strangers),
+                n=n,
+            )
+        )
     told = lies if lies is not None else model.oral(n, min(m, n - 2), names, order, model.opposite).lies
     chosen = {"n": n, "m": str(m), "order": order, "kind": SIGNED if signed else ORAL}
     return GeneralsPanel(**chosen, traitors=as_traitors(names), lies=as_list(told), **params)

@@ -25,7 +25,7 @@ from functools import partial
 from typing import Any
 
 from faultlab import wording
-from faultlab.i18n import N_, _
+from faultlab.i18n import N_, _, ngettext
 from faultlab.models import paxos as model
 from faultlab.models.paxos import LEFT_OUT, PHASES, Ballot, BallotView
 from faultlab.sim.faults import Schedule, crash, drop, partition, restart
@@ -103,23 +103,25 @@ class PaxosPanel(PlayerPanel):
         usual = {control["name"]: control["value"] for control in controls()}
         self._scenarios = {name: usual | one["params"] for name, one in chosen.items()}
         if preset not in chosen:
-            raise ValueError(_("There is no scenario “{name}”. Known: {known}.", name=preset, known=", ".join(chosen)))
+            raise ValueError(
+                _("Unknown scenario “{name}”. Choose one of: {known}.", name=preset, known=", ".join(chosen))
+            )
         self._preset = chosen[preset]
         self._first_faults = self._preset["params"].get("faults", [])
         super().__init__(**{**self._preset["params"], **params})
 
     def describe(self) -> dict[str, Json]:
         return {
-            "title": _("Paxos: quorums"),
+            "title": _("Paxos: ballots and quorums"),
             "question": self._preset["question"] or main_question(),
             "controls": controls(),
             "presets": presets(),
             # For readers who know the two rules, and nothing of waiting and losing yet.
             "parts": {"rules": part(RULES, ["rule"], ["run", "messages", "words"])},
-            "views": {"run": _("Run"), "findings": _("Invariants")},
+            "views": {"run": _("Simulation"), "findings": _("Invariants")},
             "reading": _(
-                "A row for each node, with time to the right. 1.p2 is ballot 1 of p2: hollow in phase 1, "
-                "full in phase 2."
+                "Each row is a node's timeline. 1.p2 means ballot 1 of proposer p2. Hollow bars are phase 1, and "
+                "filled bars are phase 2."
             ),
             "words": words(),
         }
@@ -200,21 +202,27 @@ def acceptors_of(trace: Trace) -> list[str]:
 
 def main_question(text: str = "") -> Json:
     options = [
-        ("first", _("x, the first client’s")),
-        ("other", _("another client’s value")),
-        ("none", _("none within this run")),
-        ("two", _("two different values")),
+        ("first", _("Only x")),
+        ("other", _("Another client's value")),
+        ("none", _("No value in this run")),
+        ("two", _("Two different values")),
     ]
-    return question(text or _("Which value will be chosen?"), options)
+    return question(
+        text
+        or _(
+            "Each proposer tries to get its client's value chosen, and the first client wants x. Which value is chosen?"
+        ),
+        options,
+    )
 
 
 def controls() -> list[dict[str, Json]]:
     rules = [
-        ("none", _("no rule")),
-        ("majority", _("half is enough")),
-        ("adoption", _("value not adopted")),
-        ("comparison", _("promise not kept")),
-        ("disk", _("nothing on disk")),
+        ("none", _("All rules on")),
+        ("majority", _("Majority quorum")),
+        ("adoption", _("Adopting values")),
+        ("comparison", _("Keeping promises")),
+        ("disk", _("Persistent state")),
     ]
     both = [("1", "1"), ("2", "2"), ("3", "3")]
     return [
@@ -222,26 +230,32 @@ def controls() -> list[dict[str, Json]]:
             _("Nodes"),
             choice("proposers", _("Proposers"), "2", both),
             choice("acceptors", _("Acceptors"), "3", [("3", "3"), ("5", "5")]),
-            choice("rule", _("Rule left out"), "none", rules, menu=True),
+            choice("rule", _("Disabled rule"), "none", rules, menu=True),
         ),
         *group(
-            _("Waiting"),
-            slider("retry_ms", _("A ballot is given up after"), PATIENT_MS, 15, 200, 5, _("ms")),
+            _("Ballot retries"),
+            slider("retry_ms", _("Ballot timeout"), PATIENT_MS, 15, 200, 5, _("ms")),
             slider(
                 "backoff_ms",
-                _("Random extra, up to"),
+                _("Random backoff"),
                 10,
                 0,
                 50,
                 5,
                 _("ms"),
-                help=_("Added to each wait; the limit doubles with every ballot."),
+                help=_("The maximum random delay added before a retry. It doubles with every ballot."),
             ),
         ),
-        slider("apart_ms", _("Next client after"), APART_MS, 0, 200, 5, _("ms"), more=True),
-        toggle("nacks", _("Acceptors say no"), True, more=True, help=_("Otherwise they refuse in silence.")),
-        slider("spread_ms", _("Latency 10 ms, plus or minus"), 0, 0, 9, 1, _("ms"), more=True),
-        slider("until_ms", _("Length of the run"), UNTIL_MS, 50, 2000, 10, _("ms"), more=True),
+        slider("apart_ms", _("Delay between clients"), APART_MS, 0, 200, 5, _("ms"), more=True),
+        toggle(
+            "nacks",
+            _("Explicit rejections (nacks)"),
+            True,
+            more=True,
+            help=_("When this is off, acceptors silently ignore the requests they reject."),
+        ),
+        slider("spread_ms", _("Latency jitter (±)"), 0, 0, 9, 1, _("ms"), more=True),
+        slider("until_ms", _("Run duration"), UNTIL_MS, 50, 2000, 10, _("ms"), more=True),
     ]
 
 
@@ -258,10 +272,13 @@ def _working() -> Iterator[dict[str, Json]]:
     asked_x = {"proposers": "1", "until_ms": SHORT_MS}
     yield preset(
         "alone",
-        _("One proposer"),
-        _("four waves of messages, 1a to 2b; x is chosen before anybody knows it."),
+        _("Single proposer"),
+        _("A ballot takes two round trips. The value is chosen before the proposer finds out."),
         question(
-            _("How many messages until the client is answered, with three acceptors?"),
+            _(
+                "One proposer runs a ballot with three acceptors, and nothing fails. How many messages do these nodes "
+                "exchange?"
+            ),
             [("6", "6"), ("12", "12"), ("18", "18")],
             "messages",
         ),
@@ -269,14 +286,17 @@ def _working() -> Iterator[dict[str, Json]]:
     )
     yield preset(
         "lost",
-        _("A lost promise"),
-        _("the quorum of phase 1 is a2 and a3, and a1 accepts all the same."),
+        _("Lost promise"),
+        _("The promises from a2 and a3 form a quorum, so the ballot can proceed without the one from a1."),
         question(
-            _("The promise of a1 is lost. What does the proposer do?"),
+            _(
+                "A proposer sends prepare to three acceptors, but the promise from a1 is lost. What does the proposer "
+                "do?"
+            ),
             [
-                ("goes on", _("goes on without it")),
-                ("again", _("opens another ballot")),
-                ("stuck", _("never gets an answer")),
+                ("goes on", _("Moves on to phase 2")),
+                ("again", _("Starts another ballot")),
+                ("stuck", _("Waits indefinitely")),
             ],
             "lost",
         ),
@@ -285,22 +305,28 @@ def _working() -> Iterator[dict[str, Json]]:
     )
     yield preset(
         "adopted",
-        _("A value to adopt"),
-        _("p1 dies, and nobody knows that x is chosen; which promise tells p2?"),
+        _("Proposer crash"),
+        _("Quorums overlap, so the promises tell p2 about x, and p2 must propose x instead of y."),
         question(
-            _("x is accepted by a1 and a2, then p1 crashes. The second client wants y. What is it told?"),
-            [("x", "x"), ("y", "y"), ("nothing", _("nothing"))],
+            _(
+                "Two of three acceptors accept x, and then its proposer crashes. A second client asks p2 to propose "
+                "y. Which value does that client get back?"
+            ),
+            [("x", "x"), ("y", "y"), ("nothing", _("No response"))],
             "told",
         ),
         faults=[drop("p1", "a3", 2), crash("p1", 3.5 * latency_s)],
     )
     yield preset(
         "restarted",
-        _("An acceptor restarts"),
-        _("a1 comes back with what it had promised, read from its disk."),
+        _("Acceptor restart"),
+        _("After the restart, a1 reads its promise from disk and continues as if it had never crashed."),
         question(
-            _("a1 promises, crashes, and is back when the accept arrives. Does it accept?"),
-            [("yes", _("yes")), ("no", _("no"))],
+            _(
+                "Acceptor a1 sends a promise, crashes, and restarts before the accept message arrives. Does it accept "
+                "the value?"
+            ),
+            [("yes", _("Yes")), ("no", _("No"))],
             "restarted",
         ),
         faults=[drop("p1", "a3", 1), crash("a1", 1.5 * latency_s), restart("a1", 2.5 * latency_s)],
@@ -312,19 +338,28 @@ def _duels() -> Iterator[dict[str, Json]]:
     duel = {"retry_ms": IMPATIENT_MS, "apart_ms": DUEL_APART_MS}
     yield preset(
         "duel",
-        _("A duel"),
-        _("each promise to one proposer makes the acceptors refuse the other’s phase 2."),
-        main_question(_("Two proposers give up after {ms} ms and try again. Which value is chosen?", ms=IMPATIENT_MS)),
+        _("Competing proposers"),
+        _("Each proposer's prepare makes the acceptors reject the other's accept. This is a livelock."),
+        main_question(
+            _(
+                "Proposers p1 and p2 want x and y, respectively. Each retries with a higher ballot after a "
+                "{ms} ms timeout. Which value is chosen?",
+                ms=IMPATIENT_MS,
+            )
+        ),
         backoff_ms=0,
         **duel,
     )
     yield preset(
         "mended",
-        _("A duel with chance"),
-        _("sooner or later one of them is left alone for two round trips."),
+        _("Randomized retries"),
+        _("With random backoff, one proposer soon gets enough time to finish both phases uninterrupted."),
         question(
-            _("The same two, but each waits a random time more. How many ballots are opened until a value is chosen?"),
-            [("few", _("at most 5")), ("some", _("6 to 20")), ("more", _("more, or no value is chosen"))],
+            _(
+                "Two proposers compete, and each waits a random time before retrying. How many ballots start before a "
+                "value is chosen?"
+            ),
+            [("few", _("5 or fewer")), ("some", _("From 6 to 20")), ("more", _("More than 20, or none succeeds"))],
             "count",
         ),
         backoff_ms=LATENCY_MS,
@@ -337,44 +372,70 @@ def _broken() -> Iterator[dict[str, Json]]:
     yield preset(
         "yours",
         _("Try to break it"),
-        _("crash, drop, delay what you like: agreement holds. Then leave out a rule, and try again."),
-        main_question(_("Three proposers, three values. Which one is chosen, before you interfere?")),
+        _(
+            "Crashes and lost or delayed messages can't break agreement. Add some faults, then disable a rule and "
+            "compare."
+        ),
+        main_question(
+            _(
+                "Three proposers start 25 ms apart with the values x, y, and z, in that order. Nothing "
+                "fails. Which value is chosen?"
+            )
+        ),
         proposers="3",
         apart_ms=25,
     )
     lost_x = [drop("p1", "a3", 2), crash("p1", 3.5 * LATENCY_MS * ms)]
     yield preset(
         "stubborn",
-        _("Broken: not adopted"),
-        _("a promise reports x, and p2 proposes y: look which invariant falls, and when."),
-        main_question(_("x is chosen. p2 hears of it in a promise, and proposes its own y. Which value is chosen?")),
+        _("Bug: reported value ignored"),
+        _("Acceptors can't reject a higher ballot, so it's up to the proposer to keep the value they report."),
+        main_question(
+            _(
+                "A quorum has accepted x. Proposer p2 learns this from the promises but proposes y anyway. "
+                "Which value ends up chosen?"
+            )
+        ),
         faults=lost_x,
         rule="adoption",
     )
     yield preset(
         "hasty",
-        _("Broken: promise not kept"),
-        _("the accept of ballot 1.p1 arrives when ballot 1.p2 is already promised."),
-        main_question(_("No faults, but acceptors accept below their promises. Which value is chosen?")),
+        _("Bug: broken promise"),
+        _("The acceptors accept x after promising a higher ballot to p2, so p2 never learns about x."),
+        main_question(
+            _(
+                "Proposer p1 wants x, and p2 wants y. Acceptors accept lower ballots despite their "
+                "promises. Which value is chosen?"
+            )
+        ),
         apart_ms=DUEL_APART_MS,
         until_ms=SHORT_MS,
         rule="comparison",
     )
     yield preset(
         "forgetful",
-        _("Broken: no disk"),
-        _("only a2 is in both quorums, and it comes back without memory: it has nothing to report."),
+        _("Bug: no persistence"),
+        _("Only a2 is in both quorums, and it forgot x when it restarted, so p2 never learns about x."),
         main_question(
-            _("x is accepted by a1 and a2. a2 restarts, and had written nothing to disk. Which value is chosen?")
+            _(
+                "a1 and a2 accept x, but a2 restarts and loses its state. Then p2, which wants y, gets promises from "
+                "a2 and a3. Which value is chosen?"
+            )
         ),
         faults=[*lost_x, crash("a2", 60 * ms), restart("a2", 70 * ms), drop("p2", "a1", 1)],
         rule="disk",
     )
     yield preset(
         "minority",
-        _("Broken: no majority"),
-        _("two quorums without a common member: each proposer believes that it has won."),
-        main_question(_("Half of the acceptors, rounded down, is enough, and the network is cut. What is chosen?")),
+        _("Bug: quorum too small"),
+        _("Quorums smaller than a majority don't have to overlap, so each proposer concludes that its value won."),
+        main_question(
+            _(
+                "A bug lets one of three acceptors count as a quorum. A partition separates p1, which wants "
+                "x, from p2, which wants y. Which value is chosen?"
+            )
+        ),
         faults=partition("p1 a1 | p2 a2 a3", 0.0),
         apart_ms=0,
         until_ms=SHORT_MS,
@@ -389,57 +450,90 @@ def main_answer(trace: Trace, opened: Sequence[BallotView]) -> dict[str, str]:
     replies = [event.detail[1] for event in trace.of("reply")]
     winners = {shown(b.value): name_of(b.ballot) for b in reversed(opened) if b.is_chosen}
     values = set(winners) | set(map(shown, replies))
+    if len(winners) > 1:
+        listed = ", ".join(_("{value} in ballot {ballot}", value=v, ballot=b) for v, b in sorted(winners.items()))
+        return outcome("two", _("Quorums accepted different values: {values}. That violates agreement.", values=listed))
     if len(values) > 1:
-        told_ = ", ".join(sorted(values))
-        return outcome("two", _("Chosen, or told to a client as chosen: {values}.", values=told_))
+        because = _(
+            "Different values ({values}) were chosen or reported as chosen. That violates agreement.",
+            values=", ".join(sorted(values)),
+        )
+        return outcome("two", because)
     if not winners:
-        because = _("Ballots opened: {n}; no majority accepted in any of them.", n=len(opened))
-        return outcome("none", because)
+        return outcome("none", _none_chosen(opened))
     ((value, ballot),) = winners.items()
-    because = _("{value} is chosen in ballot {ballot}.", value=value, ballot=ballot)
+    because = _(
+        "A quorum accepted {value} in ballot {ballot}, and no other value was chosen.", value=value, ballot=ballot
+    )
     return outcome("first" if value == VALUES[0] else "other", because)
+
+
+def _none_chosen(opened: Sequence[BallotView]) -> str:
+    return ngettext(
+        "After {n} ballot, no value had been accepted by a quorum.",
+        "After {n} ballots, no value had been accepted by a quorum.",
+        len(opened),
+    )
 
 
 def messages_answer(trace: Trace) -> dict[str, str]:
     until = next((i for i, row in enumerate(trace.rows) if row[1] == "reply"), None)
     if until is None:
-        return outcome("", _("The client was not answered."))
+        return outcome("", _("The client never got a response."))
     sent = Counter(label(row[5]) for row in trace.rows[:until] if row[1] == "send")
     parts = ", ".join(f"{count} {word}" for word, count in sent.items())
-    return outcome(str(sum(sent.values())), _("Messages until the first answer: {parts}.", parts=parts))
+    because = ngettext(
+        "The nodes sent {n} message before the client got a response: {parts}.",
+        "The nodes sent {n} messages before the client got a response: {parts}.",
+        sent.total(),
+        parts=parts,
+    )
+    return outcome(str(sent.total()), because)
 
 
 def lost_answer(trace: Trace, opened: Sequence[BallotView]) -> dict[str, str]:
     replies = trace.of("reply")
     if not replies:
-        return outcome("stuck", _("No client was answered."))
-    values = {"n": len(opened), "ms": text_number(replies[0].at_s * 1000)}
-    because = _("Ballots opened: {n}; the client had its answer after {ms} ms.", **values)
+        return outcome("stuck", _("No client got a response."))
+    because = ngettext(
+        "The client got a response in {ms} ms, after {n} ballot.",
+        "The client got a response in {ms} ms, after {n} ballots.",
+        len(opened),
+        ms=text_number(replies[0].at_s * 1000),
+    )
     return outcome("goes on" if len(opened) == 1 else "again", because)
 
 
 def told_answer(trace: Trace) -> dict[str, str]:
     told_ = [shown(event.detail[1]) for event in trace.of("reply") if event.other == "c2"]
     if not told_:
-        return outcome("nothing", _("c2 was not answered in this run."))
-    return outcome(told_[0], _("c2 was told {value}.", value=told_[0]))
+        return outcome("nothing", _("The second client never got a response."))
+    return outcome(told_[0], _("The second client was told that the chosen value is {value}.", value=told_[0]))
 
 
 def restarted_answer(opened: Sequence[BallotView]) -> dict[str, str]:
     found = [name_of(b.ballot) for b in opened if "a1" in b.accepted_by]
     if found:
-        return outcome("yes", _("a1 accepted in {ballots}.", ballots=", ".join(found)))
-    return outcome("no", _("a1 accepted in no ballot."))
+        return outcome("yes", _("Acceptor a1 accepted the value in ballot {ballots}.", ballots=", ".join(found)))
+    return outcome("no", _("Acceptor a1 didn't accept a value in any ballot."))
 
 
 def count_answer(trace: Trace, opened: Sequence[BallotView]) -> dict[str, str]:
     ends = [b.chosen_at for b in opened if b.is_chosen]
     if not ends:
-        return outcome("more", _("Ballots opened: {n}; no majority accepted in any of them.", n=len(opened)))
+        return outcome("more", _none_chosen(opened))
     count = sum(b.at["prepare"][b.proposer] < min(ends) for b in opened)
     size = "few" if count <= 5 else "some" if count <= 20 else "more"
-    values = {"n": count, "ms": text_number(trace.rows[min(ends)][0] * 1000)}
-    return outcome(size, _("Ballots opened until a value was chosen, after {ms} ms: {n}.", **values))
+    ms = text_number(trace.rows[min(ends)][0] * 1000)
+    return outcome(
+        size,
+        ngettext(
+            "The proposers started {n} ballot before a value was chosen at {ms} ms.",
+            "The proposers started {n} ballots before a value was chosen at {ms} ms.",
+            count,
+            ms=ms,
+        ),
+    )
 
 
 # ---------------------------------------------------------------- what the picture is made of
@@ -515,35 +609,38 @@ def numbers(trace: Trace, opened: Sequence[BallotView], acceptors: int) -> list[
     answered_s = [event.at_s for event in trace.of("reply")]
     sent = sum(row[1] == "send" for row in trace.rows)
     return [
-        number(_("ballots opened"), len(opened)),
-        number(_("messages sent"), sent, note=_("with one ballot and no fault: {n}", n=model.messages(acceptors))),
-        number(_("a value is chosen after, ms"), round(min(chosen_s) * 1000, 2) if chosen_s else "–"),
-        number(_("a client knows it after, ms"), round(min(answered_s) * 1000, 2) if answered_s else "–"),
-        number(_("messages lost"), sum(row[1] == "lose" for row in trace.rows)),
+        number(_("Ballots started"), len(opened)),
+        number(_("Messages sent"), sent, note=_("{n} for a single ballot with no faults", n=model.messages(acceptors))),
+        number(_("Time to choose a value (ms)"), round(min(chosen_s) * 1000, 2) if chosen_s else "–"),
+        number(_("Time to first response (ms)"), round(min(answered_s) * 1000, 2) if answered_s else "–"),
+        number(_("Messages lost in transit"), sum(row[1] == "lose" for row in trace.rows)),
     ]
 
 
 def summary(trace: Trace, opened: Sequence[BallotView], members: Sequence[str]) -> str:
     """The run in words: what was chosen, what was taken over and because of whom, which invariants fell."""
     majority = model.quorum(len(members))
-    lines = [_("Acceptors: {n}, a majority: {q}. Ballots opened: {b}.", n=len(members), q=majority, b=len(opened))]
+    lines = [
+        _("A quorum is {q} of the {total} acceptors.", q=majority, total=len(members)),
+        ngettext("This run has {n} ballot.", "This run has {n} ballots.", len(opened)),
+    ]
     won = [b for b in opened if b.is_chosen]
     for b in won[:3]:
-        values = {"value": shown(b.value), "ballot": name_of(b.ballot), "names": " ".join(b.accepted_by)}
-        lines.append(_("{value} is chosen in ballot {ballot}; it was accepted by {names}.", **values))
+        values = {"value": shown(b.value), "ballot": name_of(b.ballot), "names": ", ".join(b.accepted_by)}
+        lines.append(_("The value {value} was chosen in ballot {ballot}, accepted by {names}.", **values))
     if not won:
-        lines.append(_("Nothing is chosen."))
+        lines.append(_("No value was chosen."))
     for b in [b for b in opened if b.taken_from != model.NO_BALLOT][:3]:
         who = [name for name, report in b.reports.items() if report[0] == b.taken_from]
         reported = b.reports[who[0]][1]
-        values = {"ballot": name_of(b.ballot), "who": " ".join(who), "value": shown(reported)}
+        values = {"ballot": name_of(b.ballot), "who": ", ".join(who), "value": shown(reported)}
         values |= {"lower": name_of(b.taken_from), "own": shown(b.value)}
         if b.value == reported:
-            lines.append(_("Ballot {ballot} adopts {value}: {who} reported it, from ballot {lower}.", **values))
+            lines.append(_("Ballot {ballot} adopted {value}, which {who} reported from ballot {lower}.", **values))
         else:
-            lines.append(_("Ballot {ballot} proposes {own} although {who} reported {value}.", **values))
+            lines.append(_("Ballot {ballot} proposed {own}, even though {who} reported {value}.", **values))
     fallen = [told(finding) for finding in trace.findings if finding.status == "violated"]
-    lines += [_("Violated – {name}: {because}.", name=f.name, because=f.because) for f in fallen]
+    lines += [_("The invariant “{name}” was violated: {because}.", name=f.name, because=f.because) for f in fallen]
     return " ".join(lines)
 
 
@@ -581,35 +678,35 @@ def words() -> dict[str, Json]:
             model.IDLE: "",
             model.PREPARING: _("phase 1"),
             model.PROPOSING: _("phase 2"),
-            model.WAITING: _("waits"),
-            model.DONE: _("done"),
+            model.WAITING: _("backing off"),
+            model.DONE: _("finished"),
         },
         "promised": _("promised"),
         "accepted": _("accepted"),
-        "refusal": _("refusal"),
+        "refusal": _("rejection"),
         "quorum": _("quorum"),
         "won": _("chosen"),
-        "nothing_chosen": _("Nothing is chosen yet."),
+        "nothing_chosen": _("No value has been chosen yet."),
         "chosen_in": _("Chosen: {values}."),
-        "value_in": _("{value} in {ballot}"),
-        "hold": _("No invariant is violated."),
+        "value_in": _("{value} (ballot {ballot})"),
+        "hold": _("All invariants hold."),
         "quoted": _("“{name}”"),
         "violated": _("Violated: {names}"),
-        "no_ballot": _("No ballot has been opened yet."),
-        "promises": _("{n} of {q} promises"),
-        "refused": _("refused by {names}"),
-        "lost": _("lost: promise of {names}"),
-        "free": _("none reports a value: it may propose its own"),
-        "must": _("{value} is reported from {from} by {who}: it must be adopted"),
-        "silent": _("nothing is reported, although {names} accepted in {ballot}"),
-        "apart": _("nobody here has accepted in {ballot}"),
-        "proposes": _("proposes {value}"),
-        "instead": _("proposes {value} instead"),
-        "accepted_by": _("accepted by {names}"),
+        "no_ballot": _("No ballot has started yet."),
+        "promises": _("Promises received: {n} ({q} needed)."),
+        "refused": _("Rejected by {names}."),
+        "lost": _("Lost promises: {names}."),
+        "free": _("No promise reported a value, so the proposer can use its own."),
+        "must": _("{who} reported {value} from ballot {from}, so the proposer must adopt it."),
+        "silent": _("No promise reported a value, although {names} accepted one in ballot {ballot}."),
+        "apart": _("No acceptor in this quorum accepted a value in ballot {ballot}."),
+        "proposes": _("Proposed value: {value}."),
+        "instead": _("It proposed {value} instead."),
+        "accepted_by": _("Accepted by {names}."),
         "chosen": _("{value} is chosen"),
-        "tells": _("tells {value}"),
-        "tells_nothing": _("tells nothing"),
-        "knows": _("knows {value}"),
+        "tells": _("reports {value}"),
+        "tells_nothing": _("reports no value"),
+        "knows": _("learned {value}"),
         "row_acceptor": _("{node}: promised {promised}, accepted {value} {ballot}"),
     }
 

@@ -41,28 +41,28 @@ export function ballotsAt(flow, index) {
 // Who reported the highest ballot among the promises, and its value.
 function reported({ ballot }) {
   const who = Object.entries(ballot.reports).filter(([, [from]]) => from === ballot.from).map(([name]) => name).sort();
-  return { who: who.join(" "), value: ballot.reports[who[0]]?.[1], from: ballot.from };
+  return { who: who.join(", "), value: ballot.reports[who[0]]?.[1], from: ballot.from };
 }
 
 function reportWords(one, words) {
   if (one.ballot.from) return fill(words.must, reported(one));
   if (!one.lower?.chosen) return words.free;
-  return fill(one.common.length ? words.silent : words.apart, { ballot: one.lower.name, names: one.common.join(" ") });
+  return fill(one.common.length ? words.silent : words.apart, { ballot: one.lower.name, names: one.common.join(", ") });
 }
 
 // A sentence for each of the two phases.
 export function phaseWords(one, words, majority) {
   const { ballot, refused, accepted } = one;
   const first = one.proposed ? [reportWords(one, words)] : [
-    fill(words.promises, { n: one.counted.length, q: majority }), one.lost.length ? fill(words.lost, { names: one.lost.join(" ") }) : "",
-    refused[0].length ? fill(words.refused, { names: refused[0].join(" ") }) : "",
+    fill(words.promises, { n: one.counted.length, q: majority }), one.lost.length ? fill(words.lost, { names: one.lost.join(", ") }) : "",
+    refused[0].length ? fill(words.refused, { names: refused[0].join(", ") }) : "",
   ];
   const own = ballot.from && reported(one).value !== ballot.value;
   const second = !one.proposed ? [] : [
-    fill(own ? words.instead : words.proposes, { value: ballot.value }), accepted.length ? fill(words.accepted_by, { names: accepted.join(" ") }) : "",
-    refused[1].length ? fill(words.refused, { names: refused[1].join(" ") }) : "", one.chosen ? fill(words.chosen, { value: ballot.value }) : "",
+    fill(own ? words.instead : words.proposes, { value: ballot.value }), accepted.length ? fill(words.accepted_by, { names: accepted.join(", ") }) : "",
+    refused[1].length ? fill(words.refused, { names: refused[1].join(", ") }) : "", one.chosen ? `${fill(words.chosen, { value: ballot.value })}.` : "",
   ];
-  return [first, second].map((parts) => parts.filter(Boolean).join("; "));
+  return [first, second].map((parts) => parts.filter(Boolean).join(" "));
 }
 
 // What is chosen, and which invariants have fallen: { text, wrong }.

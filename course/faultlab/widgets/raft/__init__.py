@@ -27,7 +27,7 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
 
-from faultlab.i18n import N_, _
+from faultlab.i18n import N_, _, ngettext
 from faultlab.models import raft, raft_properties, raft_stages
 from faultlab.models.raft import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE, Raft
 from faultlab.sim.latency import Uniform
@@ -142,6 +142,10 @@ def _s(seconds: float) -> str:
     return text_number(seconds, 2)
 
 
+def _elected(at_s: float, term: int, name: str) -> str:
+    return _("{name} became the leader for term {term} at {t} s.", name=name, term=term, t=_s(at_s))
+
+
 def _who_wins_first(trace: Trace) -> dict[str, str]:
     """Who is elected in term 1, and who at last."""
     votes = [
@@ -151,12 +155,18 @@ def _who_wins_first(trace: Trace) -> dict[str, str]:
     ]
     counts = {name: 1 + sum(to == name for _voter, to in votes) for name in dict.fromkeys(to for _v, to in votes)}
     won = next((name for _at_s, term, name in _leaders(trace) if term == 1), None)
-    shared = ", ".join(f"{name} {n}" for name, n in sorted(counts.items())) or "–"
-    told = [_("Votes in term 1: {votes}, and {n} are needed.", votes=shared, n=len(trace.nodes) // 2 + 1)]
-    later = [e for e in _leaders(trace) if e[1] > 1]
-    if later:
-        at_s, term, name = later[0]
-        told.append(_("{name} leads in term {term} from {t} s on.", name=name, term=term, t=_s(at_s)))
+    shared = ", ".join(f"{name}: {n}" for name, n in sorted(counts.items())) or "–"
+    told = []
+    if won is None:
+        told.append(
+            ngettext(
+                "In term 1, no candidate got the {n} vote needed to win ({votes}).",
+                "In term 1, no candidate got the {n} votes needed to win ({votes}).",
+                len(trace.nodes) // 2 + 1,
+                votes=shared,
+            )
+        )
+    told += [_elected(*election) for election in _leaders(trace)[:1]]
     return outcome(won if won in ("A", "B") else "nobody" if won is None else "other", " ".join(told))
 
 
@@ -177,26 +187,30 @@ def _fate_of(trace: Trace, client: str) -> tuple[str, int]:
     return ("waiting" if held else "overwritten"), held
 
 
-def _fate_in_words(trace: Trace, client: str, name: str) -> dict[str, str]:
-    fate, held = _fate_of(trace, client)
+def _fate_in_words(trace: Trace) -> dict[str, str]:
+    fate, held = _fate_of(trace, "bob")
     text = {
-        "committed": _("At the end {name}’s entry is committed; {n} nodes hold it.", name=name, n=held),
-        "overwritten": _("At the end no log holds {name}’s entry.", name=name),
-        "refused": _("{name} has been refused.", name=name),
-        "waiting": _(
-            "At the end {n} nodes hold {name}’s entry, but no node knows it to be committed.", name=name, n=held
+        "committed": ngettext(
+            "Bob's entry was committed and is stored on {n} node.",
+            "Bob's entry was committed and is stored on {n} nodes.",
+            held,
+        ),
+        "overwritten": _("Bob's entry is gone from every log."),
+        "refused": _("Bob's write was rejected."),
+        "waiting": ngettext(
+            "Bob's entry is stored on {n} node but isn't known to be committed.",
+            "Bob's entry is stored on {n} nodes but isn't known to be committed.",
+            held,
         ),
     }
     return outcome(fate, text[fate])
 
 
 def _what_becomes_of_bob(trace: Trace) -> dict[str, str]:
-    told = _fate_in_words(trace, "bob", "Bob")
+    told = _fate_in_words(trace)
     last = _leaders(trace)[-1] if _leaders(trace) else None
     if last and told["answer"] == "overwritten":
-        told["because"] += " " + _(
-            "{name}, leader of term {term}, has put another entry in its place.", name=last[2], term=last[1]
-        )
+        told["because"] += " " + _("{name}, the leader for term {term}, overwrote it.", name=last[2], term=last[1])
     return told
 
 
@@ -204,7 +218,7 @@ def _where_it_commits(trace: Trace) -> dict[str, str]:
     """On which side of the first partition entries were committed while it lasted."""
     cuts = [(row[0], row[5]) for row in trace.rows if row[1] == "cut"]
     if not cuts or not cuts[0][1]:
-        return outcome("none", _("There is no partition in this run."))
+        return outcome("none", _("This run has no network partition."))
     from_s, pairs = cuts[0]
     until_s = cuts[1][0] if len(cuts) > 1 else trace.end_s
     cut_off = {b for a, b in pairs if a == "A"}
@@ -214,9 +228,10 @@ def _where_it_commits(trace: Trace) -> dict[str, str]:
     many = max((more[n] for n in cut_off), default=0)
     sides = (", ".join(n for n in trace.nodes if n not in cut_off), ", ".join(n for n in trace.nodes if n in cut_off))
     answer = {(True, True): "both", (True, False): "AB", (False, True): "CDE"}.get((few > 0, many > 0), "none")
-    text = _(
-        "Entries committed from {a} to {b} s: {few} by {one}, {many} by {other}.",
-        a=_s(from_s), b=_s(until_s), few=few, one=sides[0], many=many, other=sides[1],
+    text = ngettext(
+        "During the partition, the side with {other} committed {n} entry, and the side with {one} committed {few}.",
+        "During the partition, the side with {other} committed {n} entries, and the side with {one} committed {few}.",
+        many, few=few, one=sides[0], other=sides[1],
     )  # fmt: skip
     return outcome(answer, text)
 
@@ -225,42 +240,49 @@ def _what_does_the_old_leader(trace: Trace) -> dict[str, str]:
     """A was down: what is the first thing it is after its restart, other than a follower that has heard nobody?"""
     back_s = next((row[0] for row in trace.rows if row[1] == "start" and row[2] == "A" and row[0] > 0), None)
     if back_s is None:
-        return outcome("down", _("A does not come back in this run."))
+        return outcome("down", _("A doesn't restart in this run."))
     for at_s, name, now in steps(trace):
         if name != "A" or at_s < back_s:
             continue
         if now["role"] != FOLLOWER:
-            text = _("At {t} s A is {role} in term {term}.", t=_s(at_s), role=role_word(now["role"]), term=now["term"])
+            text = _(
+                "After restarting, A became a {role} in term {term} at {t} s.",
+                t=_s(at_s),
+                role=role_word(now["role"]),
+                term=now["term"],
+            )
             return outcome("elects", text)
         if now.get("leader"):
             text = _(
-                "A is back at {a} s with the term from its disk; at {b} s it follows {leader} in term {term}.",
+                "A restarted at {a} s with its old term. At {b} s, it heard from {leader} and became its follower "
+                "in term {term}.",
                 a=_s(back_s), b=_s(at_s), leader=now["leader"], term=now["term"],
             )  # fmt: skip
             return outcome("follows", text)
-    return outcome("down", _("A hears nobody until the end."))
+    return outcome("down", _("After restarting, A never heard from a leader."))
 
 
 def _what_does_the_high_term(trace: Trace) -> dict[str, str]:
     """E comes back with a high term: is the leader deposed, and who leads then?"""
     heal_s = next((row[0] for row in trace.rows if row[1] == "cut" and not row[5]), None)
     if heal_s is None:
-        return outcome("stays", _("Nothing is healed in this run."))
+        return outcome("stays", _("The partition never heals in this run."))
     before = [e for e in _leaders(trace) if e[0] < heal_s]
     after = _leaders(trace, heal_s)
     high = _at(trace, heal_s)["E"].get("term", 0)
-    told = _("E comes back in term {term}.", term=high)
     if not after:
-        name, term = (before[-1][2], before[-1][1]) if before else ("–", 0)
-        return outcome("stays", told + " " + _("{name} goes on leading in term {term}.", name=name, term=term))
-    at_s, term, name = after[0]
-    told += " " + _("{name} leads in term {term} from {t} s on.", name=name, term=term, t=_s(at_s))
-    return outcome("E" if name == "E" else "deposed", told)
+        name = before[-1][2] if before else "–"
+        return outcome(
+            "stays",
+            _("E rejoined with term {term}, and no new leader was elected to replace {name}.", term=high, name=name),
+        )
+    deposed = _("E rejoined with term {term}, which forced a new election.", term=high)
+    return outcome("E" if after[0][2] == "E" else "deposed", f"{deposed} {_elected(*after[0])}")
 
 
 def _does_a_majority_last(trace: Trace) -> dict[str, str]:
     fate, _held = _fate_of(trace, "bob")
-    told = _fate_in_words(trace, "bob", "Bob")["because"]
+    told = _fate_in_words(trace)["because"]
     ever = any(
         f.get("commit_index", 0) > i and entry[1] is not None and entry[1][0] == "bob.1"
         for _at_s, _name, f in steps(trace)
@@ -268,9 +290,9 @@ def _does_a_majority_last(trace: Trace) -> dict[str, str]:
     )
     if fate == "overwritten":
         told += " " + (
-            _("It had been committed, and a client could have heard so.")
+            _("It had already been committed, so this is a safety violation.")
             if ever
-            else _("It had never been committed, so no promise is broken.")
+            else _("It was never committed, so Raft was allowed to overwrite it.")
         )
     return outcome("lasts" if fate == "committed" else "goes", told)
 
@@ -282,12 +304,19 @@ def _who_leads_beside_the_cable(trace: Trace) -> dict[str, str]:
         return outcome("stays", _("No link fails in this run."))
     after = _leaders(trace, cut_s)
     if not after:
-        return outcome("stays", _("No new leader is elected after the link fails."))
+        return outcome("stays", _("No new leader was elected after the link failed."))
     names = ", ".join(name for _at_s, _term, name in after)
-    told = _("Election winners in the next {t} s: {names}.", t=text_number(trace.end_s - cut_s), names=names)
     winners = {name for _at_s, _term, name in after}
+    span = text_number(trace.end_s - cut_s)
     if winners == {"A"}:
-        return outcome("reelected", told + " " + _("A has to step down before each win."))
+        told = ngettext(
+            "In the {t} s after the link failed, A had to step down and get reelected {n} time.",
+            "In the {t} s after the link failed, A had to step down and get reelected {n} times.",
+            len(after),
+            t=span,
+        )
+        return outcome("reelected", told)
+    told = _("In the {t} s after the link failed, the elected leaders were: {names}.", t=span, names=names)
     return outcome("once" if len(winners) == 1 else "turns", told)
 
 
@@ -295,20 +324,25 @@ def _how_long_nobody_leads(trace: Trace) -> dict[str, str]:
     """From the crash of the leader to the next election."""
     crash_s = next((row[0] for row in trace.rows if row[1] == "crash" and row[2] == "A"), None)
     if crash_s is None:
-        return outcome("moment", _("A does not crash in this run."))
+        return outcome("moment", _("A doesn't crash in this run."))
     back_s = next((row[0] for row in trace.rows if row[1] == "start" and row[0] > crash_s), trace.end_s)
-    next_s, _term, name = next(iter(_leaders(trace, crash_s)), (trace.end_s, 0, "–"))
-    told = _("From {a} to {b} s nobody leads, then {name}.", a=_s(crash_s), b=_s(next_s), name=name)
+    next_s, _term, name = next(iter(_leaders(trace, crash_s)), (trace.end_s, 0, ""))
+    if name:
+        told = _(
+            "The cluster had no leader for {t} s, until {name} timed out and won the election.",
+            t=_s(next_s - crash_s),
+            name=name,
+        )
+    else:
+        told = _("No new leader was elected after A crashed.")
     return outcome("back" if next_s > back_s else "second" if next_s - crash_s > MOMENT_S else "moment", told)
 
 
 def _how_many_terms(trace: Trace) -> dict[str, str]:
     leaders = _leaders(trace)
     if not leaders:
-        return outcome("never", _("Nobody leads until the end."))
-    at_s, term, name = leaders[0]
-    text = _("{name} leads in term {term} from {t} s on.", name=name, term=term, t=_s(at_s))
-    return outcome("first" if term == 1 else "later", text)
+        return outcome("never", _("No leader was elected in this run."))
+    return outcome("first" if leaders[0][1] == 1 else "later", _elected(*leaders[0]))
 
 
 STORIES: dict[str, Story] = {
@@ -316,8 +350,8 @@ STORIES: dict[str, Story] = {
         raft_stages.ONE_CABLE,
         2.0,
         _who_leads_beside_the_cable,
-        N_("One link fails"),
-        N_("the gaps in A’s bar, and how B votes. Then turn on pre-vote and compare."),
+        N_("Single link failure"),
+        N_("C can't hear A, so it keeps starting elections that force A to step down. Turn on pre-vote and compare."),
         N_(
             "A is the leader, and a client is writing to it. The link between A and C fails, but B can still reach "
             "both. Who leads from then on?"
@@ -333,31 +367,37 @@ STORIES: dict[str, Story] = {
         raft_stages.NEW_LEADER,
         2.0,
         _how_long_nobody_leads,
-        N_("A new leader"),
-        N_("the thin bars under B and C: the time that is left until they ask for votes."),
-        N_("A leads, and its machine crashes. It is up again 2.5 s later. For how long does nobody lead?"),
-        {"moment": N_("less than 0.1 s"), "second": N_("a second or two"), "back": N_("until A is back")},
+        N_("Leader crash"),
+        N_(
+            "The other nodes notice the crash only when a timer expires. The thin bars under B and C show the time "
+            "left."
+        ),
+        N_("The leader, A, crashes and restarts 2.5 s later. How long does the cluster go without a leader?"),
+        {"moment": N_("Less than 0.1 s"), "second": N_("About 1–2 s"), "back": N_("Until A restarts")},
     ),
     "split_vote": Story(
         raft_stages.SPLIT_VOTE,
         0.205,
         _who_wins_first,
         N_("Split vote"),
-        N_("two candidates in one term: count the votes, then see whose timer ends the tie."),
-        N_("A and B ask for votes at almost the same time, and E is down. Who wins the election of term 1?"),
-        {"A": "A", "B": "B", "nobody": N_("nobody")},
+        N_("Two candidates split the votes, so neither wins. The first one to time out again wins the next term."),
+        N_("One of five nodes is down. A and B start an election for term 1 at almost the same time. Who wins it?"),
+        {"A": "A", "B": "B", "nobody": N_("No one wins")},
     ),
     "stale_leader": Story(
         raft_stages.STALE_LEADER,
         1.35,
         _what_becomes_of_bob,
         N_("Stale leader"),
-        N_("A, cut off, goes on leading in term 1: what can it still do, and what does it lose on its return?"),
-        N_("A leads and is cut off from the others. Then Bob asks it to write. What happens to Bob’s entry?"),
+        N_("An isolated leader can append entries to its own log, but it can't commit them without a quorum."),
+        N_(
+            "A partition isolates the leader, A. Bob sends A a write, and later the partition heals. What happens to "
+            "Bob's write?"
+        ),
         {
-            "committed": N_("it is committed after the return"),
-            "overwritten": N_("it has to give way"),
-            "refused": N_("A refuses it at once"),
+            "committed": N_("It's committed late"),
+            "overwritten": N_("It's overwritten"),
+            "refused": N_("It's rejected right away"),
         },
     ),
     "figure_8": Story(
@@ -365,58 +405,72 @@ STORIES: dict[str, Story] = {
         2.05,
         _does_a_majority_last,
         N_("Figure 8"),
-        N_("Bob’s entry of term 2 is on A, B and C. Then leave out rule 5.4.2, and watch the promises."),
-        N_("At 2 s Bob’s entry of term 2 is on A, B and C; then A crashes. Does the entry survive?"),
-        {"lasts": N_("yes: a majority holds it"), "goes": N_("no: it is overwritten")},
+        N_("A quorum isn't enough to commit an entry from an earlier term. Disable “Own-term commits” to see why."),
+        N_(
+            "A, the leader in term 4, has copied Bob's entry from term 2 to three of the five nodes. Then A crashes. "
+            "Does the entry survive?"
+        ),
+        {"lasts": N_("Yes, a quorum has it"), "goes": N_("No, it's overwritten")},
     ),
     "minority": Story(
         raft_stages.MINORITY_PARTITION,
         1.0,
         _where_it_commits,
-        N_("Minority partition"),
-        N_("two logs grow, but only one of them gets solid boxes."),
-        N_("The leader A is cut off with B; C, D and E are on the other side. Where are entries committed meanwhile?"),
+        N_("Leader in the minority"),
+        N_("Both sides append entries, but only the side with a quorum can commit them (solid boxes)."),
+        N_(
+            "A partition separates the leader, A, and node B from C, D, and E. Clients write to both sides. Which "
+            "side commits entries?"
+        ),
         {
-            "AB": N_("with A and B"),
-            "CDE": N_("with C, D and E"),
-            "both": N_("on both sides alike"),
-            "none": N_("nowhere"),
+            "AB": N_("A and B"),
+            "CDE": N_("C, D, and E"),
+            "both": N_("Both sides"),
+            "none": N_("Neither side"),
         },
     ),
     "old_term": Story(
         raft_stages.OLD_TERM,
         1.95,
         _what_does_the_old_leader,
-        N_("Back with an old term"),
-        N_("the first message that A hears carries a higher term."),
-        N_("A led in term 1, crashed, and starts again when B leads in term 2. What does A do first?"),
+        N_("Former leader restarts"),
+        N_("Every node restarts as a follower and adopts any higher term that it sees in a message."),
+        N_(
+            "A was the leader in term 1 when it crashed. By the time it restarts, B is the leader in term 2. What "
+            "does A do first?"
+        ),
         {
-            "follows": N_("it follows B"),
-            "elects": N_("it calls an election"),
-            "leads": N_("it goes on leading"),
+            "follows": N_("Follows B"),
+            "elects": N_("Starts an election"),
+            "leads": N_("Resumes as leader"),
         },
     ),
     "high_term": Story(
         raft_stages.HIGH_TERM,
         1.95,
         _what_does_the_high_term,
-        N_("Back with a high term"),
-        N_("E, cut off, begins term after term. Then switch on pre-vote, and compare."),
-        N_("E was cut off and comes back with a higher term than that of the leader A. What happens?"),
+        N_("Isolated node rejoins"),
+        N_(
+            "A node with a higher term can depose a healthy leader, even if it can't win. Turn on pre-vote and compare."
+        ),
+        N_(
+            "While E is isolated, it keeps starting elections, so its term rises above that of the leader, A. What "
+            "happens when E rejoins?"
+        ),
         {
-            "stays": N_("A goes on leading"),
-            "deposed": N_("A steps down, E loses"),
-            "E": N_("E becomes the new leader"),
+            "stays": N_("A leads without interruption"),
+            "deposed": N_("A steps down, but E loses"),
+            "E": N_("E replaces A as the leader"),
         },
     ),
     "free": Story(
         FREE,
         0.0,
         _how_many_terms,
-        N_("Your own run"),
-        N_("timeouts at random, a client that writes, no faults: add some. Can you break a promise?"),
-        N_("Five followers start, with election timeouts at random. Is there a leader in term 1?"),
-        {"first": N_("yes, in term 1"), "later": N_("only in a later term"), "never": N_("never")},
+        N_("Free experiment"),
+        N_("Random timeouts usually elect a leader on the first try. Add faults and try to violate a safety property."),
+        N_("Five nodes start as followers, with random election timeouts. When is the first leader elected?"),
+        {"first": N_("In term 1"), "later": N_("In a later term"), "never": N_("Not in this run")},
     ),
 }
 
@@ -431,29 +485,29 @@ ROLE_WORDS = {
 # On the edges of the picture of roles.
 EVENT_WORDS = {
     raft.TIMEOUT: N_("election timeout"),
-    raft.MAJORITY: N_("votes of a majority"),
-    raft.LEADER_HEARD: N_("hears the leader"),
+    raft.MAJORITY: N_("votes from a quorum"),
+    raft.LEADER_HEARD: N_("finds the leader"),
     raft.HIGHER_TERM: N_("sees a higher term"),
 }
 # What is offered to those who have not heard of logs yet.
 ELECTIONS = ("one_cable", "new_leader", "split_vote")
 PROMISES = {
-    raft_properties.ELECTION_SAFETY: (N_("Election Safety"), N_("at most one leader in a term")),
-    raft_properties.LEADER_APPEND_ONLY: (N_("Leader Append-Only"), N_("a leader removes no entry of its log")),
-    raft_properties.LOG_MATCHING: (N_("Log Matching"), N_("same index and term: the same up to there")),
+    raft_properties.ELECTION_SAFETY: (N_("Election Safety"), N_("each term has at most one leader")),
+    raft_properties.LEADER_APPEND_ONLY: (N_("Leader Append-Only"), N_("a leader never removes entries from its log")),
+    raft_properties.LOG_MATCHING: (N_("Log Matching"), N_("logs that share an entry are identical up to it")),
     raft_properties.LEADER_COMPLETENESS: (
         N_("Leader Completeness"),
-        N_("every later leader has what is committed"),
+        N_("every new leader has all committed entries"),
     ),
     raft_properties.STATE_MACHINE_SAFETY: (
         N_("State Machine Safety"),
-        N_("no two nodes apply different entries at an index"),
+        N_("all nodes apply the same entry at each index"),
     ),
-    raft_properties.DURABILITY: (N_("Durability"), N_("what is committed is on the disks of a majority")),
-    raft_properties.REFUSED_NOT_DONE: (N_("Refused Is Not Done"), N_("a refused call is never applied")),
-    raft_properties.ONE_VOTE: (N_("One Vote"), N_("a node votes for one candidate in a term")),
-    raft_properties.TERMS_GROW: (N_("Terms Only Grow"), N_("on every node, also after a crash")),
-    raft_properties.TERMS_EXCHANGED: (N_("Terms Are Exchanged"), N_("whoever hears of a higher term adopts it")),
+    raft_properties.DURABILITY: (N_("Durability"), N_("committed entries are on disk on a quorum of nodes")),
+    raft_properties.REFUSED_NOT_DONE: (N_("Refused Is Not Done"), N_("a rejected request is never applied")),
+    raft_properties.ONE_VOTE: (N_("One Vote"), N_("a node votes for at most one candidate per term")),
+    raft_properties.TERMS_GROW: (N_("Terms Only Grow"), N_("a node's term never decreases, even after a crash")),
+    raft_properties.TERMS_EXCHANGED: (N_("Terms Are Exchanged"), N_("a node adopts any higher term that it sees")),
 }
 # A class in the making may lack these fields: then the promises that need them are not asked for.
 DEFAULTS: dict[str, Plain] = {"voted_for": None, "log": [], "commit_index": 0, "last_applied": 0}
@@ -596,7 +650,7 @@ class RaftPanel(PlayerPanel):
         preset = preset or ("one_cable" if self.elections else "split_vote")
         if preset not in offered:
             known = ", ".join(offered)
-            raise ValueError(_("There is no scenario “{name}” here. Known: {known}.", name=preset, known=known))
+            raise ValueError(_("Unknown scenario “{name}”. Choose one of: {known}.", name=preset, known=known))
         self.node, self.first = node, preset
         self._takes = _takes(node) if node else _takes(Raft)
         self._made: dict[tuple[Any, ...], dict[str, Factory]] = {}
@@ -617,12 +671,12 @@ class RaftPanel(PlayerPanel):
     def describe(self) -> dict[str, Json]:
         shown = self._presets()
         return {
-            "title": _("Raft: several nodes keep one log"),
+            "title": _("Raft: leader election and log replication"),
             "question": next(one["question"] for one in shown if one["name"] == self.first),
             "controls": self._controls(),
             "presets": shown,
-            "views": {"run": _("Run"), "promises": _("Promises"), "roles": _("Roles")},
-            "reading": _("A row for each node, with time to the right: bars are leaders, boxes are entries of a log."),
+            "views": {"run": _("Simulation"), "promises": _("Safety"), "roles": _("Roles")},
+            "reading": _("Each row is a node's timeline. A solid bar marks a leader, and boxes are log entries."),
             "words": raft_words(),
             "parts": {"elections": self._elections()},
         }
@@ -632,8 +686,11 @@ class RaftPanel(PlayerPanel):
             ELECTIONS,
             ["pre_vote"],
             ["run", "schedule", "words"],
-            title=_("Raft: who leads?"),
-            reading=_("A row for each machine; a bar means that it leads. Every election has a number, its term."),
+            title=_("Raft: leader election"),
+            reading=_(
+                "Each row is a node's timeline, and a solid bar marks the leader. Each election starts a new "
+                "numbered term."
+            ),
             words=election_words(),
             chance=False,
             logs=False,
@@ -644,27 +701,27 @@ class RaftPanel(PlayerPanel):
         controls = [choice("story", "story", "split_vote", names, drawn=True), hidden_list("asks", [])]
         if self._can_stage():
             low, high = (round(s * 1000) for s in RANDOM_TIMEOUT_S)
-            kinds = [("staged", _("staged")), ("random", _("random"))]
+            kinds = [("staged", _("Fixed per node")), ("random", _("Randomized"))]
             said = _(
-                "Staged: fixed for each node, so that the scenario is always the same. Random: from {low} to {high} "
-                "ms, by the seed.",
+                "Fixed timeouts make the scenario repeatable. Randomized ones range from {low} to {high} ms and "
+                "depend on the seed.",
                 low=low,
                 high=high,
             )
             controls.append(choice("timeouts", _("Election timeouts"), "staged", kinds, help=said))
         if self.node is None:
-            said = _("The nodes run without this rule of the paper: does a promise break?")
-            controls.append(choice("flaw", _("Leave out a rule"), "none", list(flaw_words().items()), help=said))
+            said = _("Turn off one of Raft's rules to see which safety properties depend on it.")
+            controls.append(choice("flaw", _("Disabled rule"), "none", list(flaw_words().items()), help=said))
         if self._can("pre_vote"):
             controls.append(self._pre_vote())
         if self._can("no_op"):
-            said = _("A new leader begins with an empty entry")
-            controls.append(toggle("no_op", said, False, more=True))
+            said = _("A new leader appends an empty entry as soon as it's elected.")
+            controls.append(toggle("no_op", _("No-op entry"), False, help=said, more=True))
         return controls
 
     def _pre_vote(self) -> dict[str, Json]:
-        said = _("Ask first whether one would be elected.")
-        label = _("Before an election, ask whether one would win (pre-vote)") if self.elections else _("Pre-vote")
+        said = _("Before starting an election, a node asks the others whether they would vote for it.")
+        label = _("Pre-vote (poll before an election)") if self.elections else _("Pre-vote")
         return toggle("pre_vote", label, False, help=said)
 
     def _presets(self) -> list[dict[str, Json]]:
@@ -747,12 +804,20 @@ class RaftPanel(PlayerPanel):
 def _own_clients(asks: Sequence[Mapping[str, Json]], until_s: float) -> Iterator[Client]:
     """A client for each write that was asked for by hand. ValueError in one line for what is not such a list."""
     if len(asks) > ASKS_MAX:
-        raise ValueError(_("At most {n} writes by hand.", n=ASKS_MAX))
+        raise ValueError(
+            ngettext(
+                "You can add at most {n} write. Remove one and try again.",
+                "You can add at most {n} writes. Remove one and try again.",
+                ASKS_MAX,
+            )
+        )
     for number_, ask in enumerate(asks, 1):
         at_s, node = ask.get("at_s"), ask.get("node")
         good = isinstance(at_s, (int, float)) and not isinstance(at_s, bool) and 0 <= at_s <= until_s
         if not good or not isinstance(node, str) or not node:
-            raise ValueError(_("A write by hand has at_s, a moment of the run, and node, a name: not {ask}.", ask=ask))
+            raise ValueError(
+                _("Invalid write: {ask}. Set at_s to a time within the run and node to a node name.", ask=ask)
+            )
         yield Client(f"you{number_}", [("write", "x", 100 + number_)], to=[node], start_s=at_s, timeout_s=OWN_TIMEOUT_S)
 
 
@@ -761,38 +826,43 @@ def _failure(trace: Trace) -> str | None:
     row = next((row for row in trace.rows if row[1] == "error"), None)
     if row is None:
         return None
-    return _("At {t} s {node} raised {what}", t=text_number(row[0], 3), node=row[2], what=str(row[5])[:300])
+    return _(
+        "Node {node} raised an exception at {t} s: {what}",
+        t=text_number(row[0], 3),
+        node=row[2],
+        what=str(row[5])[:300],
+    )
 
 
 def in_words(trace: Trace, logs: bool = True) -> dict[str, Json]:
     """Who led, what was committed, and what was broken: the summary, and the table of numbers."""
     leaders, seen = _leaders(trace), [now for _at_s, _name, now in steps(trace)]
     committed = max((now.get("commit_index", 0) for now in seen), default=0)
-    leads = [_("{name} in term {term} from {t} s", name=n, term=term, t=_s(at_s)) for at_s, term, n in leaders]
-    told = [_("Leaders: {list}.", list=", ".join(leads)) if leads else _("Nobody leads until the end.")]
-    told += [_("Entries committed: {n}.", n=committed)] if logs else []
+    told = [_elected(*election) for election in leaders] or [_("No leader was elected in this run.")]
+    if logs:
+        told.append(ngettext("The cluster committed {n} entry.", "The cluster committed {n} entries.", committed))
     broken = [f for f in trace.findings if f.status == "violated"]
     for f in broken:
         at_s = text_number(trace.rows[f.event][0], 3)
-        told.append(_("Broken at {t} s: {promise}: {why}.", t=at_s, promise=_(PROMISES[f.name][0]), why=f.because))
+        told.append(_("{promise} was violated at {t} s: {why}.", t=at_s, promise=_(PROMISES[f.name][0]), why=f.because))
     if trace.findings and not broken and logs:
-        told.append(_("All promises are kept."))
+        told.append(_("All safety properties hold."))
     rows = [
-        shell.number(_("terms begun"), max((now.get("term", 0) for now in seen), default=0)),
-        shell.number(_("leaders elected"), len(leaders)),
-        shell.number(_("entries committed"), committed),
-        shell.number(_("messages sent"), sum(row[1] == "send" for row in trace.rows)),
+        shell.number(_("Highest term"), max((now.get("term", 0) for now in seen), default=0)),
+        shell.number(_("Leaders elected"), len(leaders)),
+        shell.number(_("Entries committed"), committed),
+        shell.number(_("Messages sent"), sum(row[1] == "send" for row in trace.rows)),
     ]
     return {"summary": " ".join(told), "numbers": rows}
 
 
 def flaw_words() -> dict[str, str]:
     return {
-        "none": _("none"),
-        "5.4.2": _("5.4.2, own term only"),
-        "5.4.1": _("5.4.1, logs compared"),
-        "5.2": _("5.2, one vote a term"),
-        "disk": _("Figure 2, the disk"),
+        "none": _("All rules on"),
+        "5.4.2": _("Own-term commits"),
+        "5.4.1": _("Election restriction"),
+        "5.2": _("One vote per term"),
+        "disk": _("Persistent state"),
     }
 
 
@@ -803,48 +873,48 @@ def raft_words() -> dict[str, Json]:
         "events": {event: _(word) for event, word in EVENT_WORDS.items()},
         "promises": {name: [_(title), _(means)] for name, (title, means) in PROMISES.items()},
         "messages": {
-            "request_vote": _("vote? {term}"),
-            "request_pre_vote": _("pre-vote? {term}"),
-            "yes": _("yes {term}"),
-            "no": _("no {term}"),
+            "request_vote": _("RequestVote {term}"),
+            "request_pre_vote": _("PreVote {term}"),
+            "yes": _("granted {term}"),
+            "no": _("denied {term}"),
             "entries": _("entries {term}"),
             "heartbeat": _("heartbeat {term}"),
-            "has": _("has {index}"),
-            "refuses": _("refuses {term}"),
+            "has": _("ack {index}"),
+            "refuses": _("rejected {term}"),
         },
         "told": {
-            "request_vote": _("a request for its vote, term {term}"),
-            "request_pre_vote": _("a request for its pre-vote, term {term}"),
-            "yes": _("a vote, term {term}"),
-            "no": _("a refusal, term {term}"),
-            "entries": _("entries, term {term}"),
-            "heartbeat": _("a heartbeat, term {term}"),
-            "has": _("a receipt up to entry {index}"),
-            "refuses": _("a refusal, term {term}"),
+            "request_vote": _("a vote request (term {term})"),
+            "request_pre_vote": _("a pre-vote request (term {term})"),
+            "yes": _("a yes vote (term {term})"),
+            "no": _("a no vote (term {term})"),
+            "entries": _("log entries (term {term})"),
+            "heartbeat": _("a heartbeat (term {term})"),
+            "has": _("an acknowledgment up to entry {index}"),
+            "refuses": _("a rejection (term {term})"),
         },
         "term": _("term {n}"),
         "voted": _("voted for {name}"),
-        "sign_timer": _("time left on the next timer"),
-        "sign_votes": _("votes of a candidate; the stroke is the majority"),
-        "timer": _("timer, ms"),
+        "sign_timer": _("time until the node's next timer fires"),
+        "sign_votes": _("a candidate's votes (the tick marks the quorum)"),
+        "timer": _("Time left (ms)"),
         "committed": _("committed"),
         "uncommitted": _("not committed"),
-        "matched": _("so far the leader knows it"),
+        "matched": _("last acknowledged"),
         "crashed": _("crashed"),
         "paused": _("paused"),
-        "last": _("{t} s, {node}: {old} → {new}, {what}"),
-        "not_in_table": _("not in the table of transitions"),
-        "no_turn": _("{node} has not changed its role yet"),
-        "safety": _("Promises up to this moment"),
-        "from": _("(broken at {t} s)"),
-        "broken": _("{promise}, {t} s: {why}"),
-        "all_kept": _("Nothing is broken up to here."),
+        "last": _("{t} s, {node}: {old} → {new} ({what})"),
+        "not_in_table": _("Raft doesn't allow this transition"),
+        "no_turn": _("{node} hasn't changed roles yet."),
+        "safety": _("Safety properties at the current time"),
+        "from": _("(violated at {t} s)"),
+        "broken": _("{promise} violated at {t} s: {why}"),
+        "all_kept": _("No safety violations so far."),
         "ask": _("Write x = {value}"),
         "asks_max": ASKS_MAX,
-        "asked": _("{t} s: {node}, x = {value}"),
-        "row": _("{node}: {role}, term {term}; log: {log}; committed: {n}"),
-        "entry": _("index {index}, term {term}: {command}"),
-        "empty": _("empty"),
+        "asked": _("{t} s: write x = {value} to {node}"),
+        "row": _("{node}: {role}, term {term}; log: {log}; commit index: {n}"),
+        "entry": _("Index {index}, term {term}: {command}"),
+        "empty": _("(empty)"),
     }
 
 
@@ -852,10 +922,10 @@ def election_words() -> dict[str, Json]:
     """The same for those who have not heard of logs yet."""
     words = raft_words()
     return words | {
-        "all_kept": _("Up to here no term has had two leaders."),
+        "all_kept": _("So far, no term has had two leaders."),
         "row": _("{node}: {role}, term {term}"),
-        "roles": words["roles"] | {PRE_CANDIDATE: _("asks first")},
-        "told": words["told"] | {"has": _("an answer")},
+        "roles": words["roles"] | {PRE_CANDIDATE: _("polling")},
+        "told": words["told"] | {"has": _("an acknowledgment")},
     }
 
 

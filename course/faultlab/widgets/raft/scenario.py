@@ -51,36 +51,61 @@ class RaftScenarioPanel(PlayerPanel):
     def describe(self) -> dict[str, Json]:
         first = [(name, name) for name in CANDIDATES]
         return {
-            "title": _("A fails, B and C stand for election, the network is cut: one run"),
+            "title": _("Raft: a leader crash, then a network partition"),
             "question": self._question(),
             "controls": [
                 choice(
                     "slow_s",
-                    _("L, seconds"),
+                    _("Latency L (s)"),
                     str(LATENCIES_S[0]),
                     [(str(s), str(s)) for s in LATENCIES_S],
-                    help=_("How long messages take that are sent from 10 s on and before 15 s."),
+                    help=_("The latency of messages sent at 10 s or later, but before 15 s."),
                 ),
-                choice("d_votes", _("D hears first from"), "B", first),
-                choice("e_votes", _("E hears first from"), "B", first),
+                choice("d_votes", _("First request to reach D"), "B", first),
+                choice("e_votes", _("First request to reach E"), "B", first),
             ],
             "presets": self._presets(),
         }
 
     def _question(self) -> dict[str, Json]:
-        options = [(NOBODY, _("nobody")), ("B", "B"), ("C", "C"), ("DE", _("D or E")), ("two", _("one on each side"))]
-        return question(_("Who leads after the second {n} in this run, while the network is cut?", n=ASKED_S), options)
+        options = [
+            (NOBODY, _("No leader")),
+            ("B", "B"),
+            ("C", "C"),
+            ("DE", _("D or E")),
+            ("two", _("One on each side")),
+        ]
+        return question(
+            _(
+                "Leader A crashes, and B and C both start elections. Then a partition separates them from "
+                "D and E. Who is the leader at {n} s?",
+                n=ASKED_S,
+            ),
+            options,
+        )
 
     def _presets(self) -> list[dict[str, Json]]:
         def one(name: str, label: str, watch: str, slow_s: int, votes: str) -> dict[str, Json]:
             return preset(name, label, watch, slow_s=str(slow_s), d_votes=votes[0], e_votes=votes[1])
 
         quick, slow = LATENCIES_S[0], LATENCIES_S[2]
-        agreed = _("the same votes, later: what has reached D and E before the cut, and whom do they vote for next?")
+        agreed = _("B wins the election, but the partition begins before it can commit an entry.")
         return [
-            one("quick", _("One candidate, quick votes"), _("the first entry of term 4 and its commit."), quick, "BB"),
-            one("slow", _("One candidate, slow votes"), agreed, slow, "BB"),
-            one("shared", _("D and E disagree"), _("nobody wins: whose timer ends that, and when?"), quick, "BC"),
+            one(
+                "quick",
+                _("Fast votes for B"),
+                _("B wins early enough to commit the first entry of term 4 before the partition."),
+                quick,
+                "BB",
+            ),
+            one("slow", _("Slow votes for B"), agreed, slow, "BB"),
+            one(
+                "shared",
+                _("Split vote"),
+                _("B and C get two votes each, and neither side can form a quorum until the partition heals."),
+                quick,
+                "BC",
+            ),
         ]
 
     def scenario(self, params: Mapping[str, Json]) -> Setup:
@@ -90,25 +115,31 @@ class RaftScenarioPanel(PlayerPanel):
     def answers(self, trace: Trace, params: Mapping[str, Json]) -> Mapping[str, Mapping[str, str]]:
         leaders = leaders_at(trace, ASKED_S + 1 / 2)
         if not leaders:
-            return {"main": outcome(NOBODY, _("After the second {n} nobody leads.", n=ASKED_S))}
+            return {"main": outcome(NOBODY, _("At {n} s, the cluster has no leader.", n=ASKED_S))}
         answer = "two" if len(leaders) > 1 else leaders[0] if leaders[0] in CANDIDATES else "DE"
-        terms = [trace.at(ASKED_S + 1 / 2)[name]["term"] for name in leaders]
-        told = _("After the second {n} these nodes lead: {names}; terms: {terms}.", n=ASKED_S, names=", ".join(leaders),
-                 terms=", ".join(map(str, terms)))  # fmt: skip
+        told = " ".join(
+            _(
+                "At {n} s, {name} is the leader for term {term}.",
+                n=ASKED_S,
+                name=name,
+                term=trace.at(ASKED_S + 1 / 2)[name]["term"],
+            )
+            for name in leaders
+        )
         return {"main": outcome(answer, told)}
 
     def extra(self, trace: Trace, params: Mapping[str, Json]) -> Mapping[str, Json]:
-        times = _("The cut lasts from {a} to {b} s; A is back at {c} s.", a=CUT_S, b=HEAL_S, c=RETURN_S)
+        times = _("The partition lasts from {a} s to {b} s, and A restarts at {c} s.", a=CUT_S, b=HEAL_S, c=RETURN_S)
         ends = trace.at(END_S + 1 / 4)
-        states = ", ".join(_state(name, ends[name]) for name in NAMES)
-        return {"summary": f"{times} " + _("At the end: {states}.", states=states)}
+        states = "; ".join(_state(name, ends[name]) for name in NAMES)
+        return {"summary": f"{times} " + _("Final state: {states}.", states=states)}
 
 
 def _state(name: str, fields: Mapping[str, Json]) -> str:
     words = {"leader": _("leader"), "candidate": _("candidate"), "follower": _("follower")}
     if fields.get("role") not in words:
         return _("{node} is down", node=name)
-    return _("{node} {role} in term {term}", node=name, role=words[fields["role"]], term=fields["term"])
+    return _("{node} is a {role} in term {term}", node=name, role=words[fields["role"]], term=fields["term"])
 
 
 def raft_scenario_panel(**params: Json) -> RaftScenarioPanel:

@@ -17,7 +17,7 @@ from functools import cache
 from itertools import pairwise
 from typing import Any
 
-from faultlab.i18n import _
+from faultlab.i18n import _, ngettext
 from faultlab.i18n import number as in_digits
 from faultlab.models import two_generals as model
 from faultlab.models.two_generals import ALONE, BOTH, NOBODY, A, B, End, Rules
@@ -51,7 +51,7 @@ def rules_of(params: Mapping[str, Any]) -> Rules:
     except (KeyError, TypeError):
         known = False
     if not known:
-        raise ValueError(_("Rules look like {example}, not like {item}.", example=EXAMPLE, item=own[0]))
+        raise ValueError(_("Invalid rules: {item}. Use this format: {example}.", example=EXAMPLE, item=own[0]))
     return rules
 
 
@@ -77,13 +77,13 @@ class TwoGeneralsPanel(Panel):
 
     def describe(self) -> dict[str, Any]:
         return {
-            "title": _("The two generals: nobody lies, messages get lost"),
+            "title": _("The two generals problem"),
             "chance": False,
             "question": self._who_attacks(),
             "controls": [
-                slider("last", _("Messages and receipts"), 2, 1, LAST_MAX, 1),
-                slider("messengers", _("Messengers for each"), 1, 1, MESSENGERS_MAX, 1),
-                slider("loss", _("A messenger is caught"), 20, 0, 90, 5, "%"),
+                slider("last", _("Messages exchanged"), 2, 1, LAST_MAX, 1),
+                slider("messengers", _("Messengers per message"), 1, 1, MESSENGERS_MAX, 1),
+                slider("loss", _("Capture probability"), 20, 0, 90, 5, "%"),
                 hidden_list("lost", [{"number": 2}]),
                 hidden_list("rules", []),
             ],
@@ -95,20 +95,31 @@ class TwoGeneralsPanel(Panel):
     def _presets(self) -> list[dict[str, Any]]:
         return [
             preset(
-                "one", _("No acknowledgement"), _("A attacks without knowing anything of B."), last=1, lost=_lost(1)
+                "one",
+                _("No acknowledgment"),
+                _("Without an acknowledgment, A has to attack without knowing whether B got the order."),
+                last=1,
+                lost=_lost(1),
             ),
-            preset("two", _("One acknowledgement"), _("what B sees is the same as if his answer had arrived.")),
+            preset(
+                "two",
+                _("One acknowledgment"),
+                _("B sees the same thing whether or not his acknowledgment arrives, so he attacks in both cases."),
+            ),
             preset(
                 "three",
-                _("The acknowledgement is acknowledged"),
-                _("one message more, and the doubt is on the other side."),
+                _("Two acknowledgments"),
+                _("Adding another acknowledgment only shifts the uncertainty to the other general."),
                 last=3,
                 lost=_lost(3),
             ),
             preset(
                 "seven",
                 _("Seven messages"),
-                _("find rules that meet all three demands: click the numbers at which each of them attacks."),
+                _(
+                    "Whoever sends the last message can't know that it arrived. Change the attack rules, and a "
+                    "requirement still fails."
+                ),
                 question=self._are_there_rules(),
                 last=7,
                 lost=_lost(7),
@@ -116,7 +127,16 @@ class TwoGeneralsPanel(Panel):
             preset(
                 "many",
                 _("Many messengers"),
-                _("how likely is it that one attacks alone, and is it ever 0?"),
+                _(
+                    "More messengers make it less likely that one general attacks alone, but the probability never "
+                    "reaches zero."
+                ),
+                question=self._who_attacks(
+                    _(
+                        "A sends six messengers with the same order and attacks without waiting for a reply. "
+                        "At least one gets through. Who attacks?"
+                    )
+                ),
                 last=1,
                 messengers=6,
                 loss=50,
@@ -125,47 +145,57 @@ class TwoGeneralsPanel(Panel):
         ]
 
     @staticmethod
-    def _who_attacks() -> dict[str, Any]:
-        options = [("both", _("Both")), ("A", _("Only A")), ("B", _("Only B")), ("none", _("Nobody"))]
-        text = _("The crossed-out message is lost; each attacks if all that he waits for has arrived. Who attacks?")
+    def _who_attacks(text: str = "") -> dict[str, Any]:
+        options = [("both", _("Both generals")), ("A", _("Only A")), ("B", _("Only B")), ("none", _("Neither general"))]
+        text = text or _(
+            "Each general attacks unless he's still waiting for a message. The crossed-out message is "
+            "lost. Who attacks?"
+        )
         return question(text, options, name="who")
 
     @staticmethod
     def _are_there_rules() -> dict[str, Any]:
         options = [("yes", _("Yes")), ("no", _("No"))]
-        text = _("Are there rules with which nobody ever attacks alone, and both attack if nothing is lost?")
+        text = _(
+            "B can't attack until he hears from A. With seven messages, can any rules ensure that both attack "
+            "if nothing is lost, and neither ever attacks alone?"
+        )
         return question(text, options, name="rules")
 
     @staticmethod
     def _how() -> str:
-        return _("Click a message to lose it, a row to see that end, a number on the left to change a rule.")
+        return _(
+            "Click a message to drop it. Use the buttons on the left to choose which last-received messages "
+            "make each general attack."
+        )
 
     def _words(self) -> dict[str, Any]:
         return {
             "order": _("1: attack at dawn"),
-            "understood": _("{n}: understood"),
+            "understood": _("{n}: acknowledged"),
             "not_sent": _("{n}: not sent"),
-            "lose": _("message {n}: lose it"),
-            "deliver": _("message {n}, lost: let it arrive"),
+            "lose": _("Drop message {n}"),
+            "deliver": _("Deliver lost message {n}"),
             "how": self._how(),
             "attacks": _("attacks"),
-            "stays": _("stays"),
-            "rule": _("{name} attacks after"),
-            "nothing": _("nothing"),
-            "rule_on": _("{name} attacks after message {n}: no longer"),
-            "rule_off": _("{name} does not attack after message {n}: let him"),
-            "natural": _("Wait for all"),
-            "lost": _("lost"),
-            "heard": _("{name} heard"),
-            "same": _("{name} sees no difference"),
-            "row": _("lost: {lost}; A {a}, B {b}"),
-            "demand_a": _("Both attack if nothing is lost."),
-            "demand_b": _("Whatever is lost, nobody attacks alone."),
-            "demand_c": _("B does not attack if he has heard nothing."),
-            BOTH: _("both attack"),
-            ALONE: _("one attacks alone"),
-            NOBODY: _("nobody attacks"),
-            "likely": _("How likely, with these losses"),
+            "stays": _("doesn't attack"),
+            "rule": _("Attack rule for {name}"),
+            "nothing": _("No message"),
+            "rule_after": _("{name} attacks if the last message he received is number {n}"),
+            "rule_silent": _("{name} attacks without receiving any message"),
+            "natural": _("Reset rules"),
+            "lost": _("Lost"),
+            "heard": _("{name} received"),
+            "same": _("{name} can't tell these cases apart"),
+            "lost_one": _("Message {n} is lost."),
+            "lost_none": _("No messages are lost."),
+            "demand_a": _("Both attack if no messages are lost."),
+            "demand_b": _("Neither general ever attacks alone."),
+            "demand_c": _("B doesn't attack without hearing from A."),
+            BOTH: _("Both attack"),
+            ALONE: _("One attacks alone"),
+            NOBODY: _("Neither attacks"),
+            "likely": _("Outcome probabilities"),
         }
 
     # -------- what happens
@@ -212,55 +242,56 @@ def _lost(number_: int) -> list[dict[str, int]]:
 
 
 def _who(names: list[str]) -> str:
-    return (
-        _("both attack")
-        if len(names) == 2
-        else _("only {name} attacks", name=names[0])
-        if names
-        else _("nobody attacks")
-    )
+    if len(names) == 1:
+        return _("Only {name} attacks.", name=names[0])
+    return _("Both generals attack.") if names else _("Neither general attacks.")
 
 
 def _loss(lost: int) -> str:
-    return _("Message {n} is lost", n=lost) if lost else _("Nothing is lost")
+    return _("Message {n} is lost.", n=lost) if lost else _("No messages are lost.")
 
 
 def answers(last: int, now: Mapping[str, Any]) -> dict[str, Any]:
     names = now["attackers"]
     count, good = tried(last)
-    because = _(
-        "Messages: {last}. Pairs of rules: {n}, all tried; {good} meet all demands.", last=last, n=count, good=good
+    because = ngettext(
+        "Of the {n} possible pair of attack rules, {good} meet all three requirements.",
+        "Of the {n} possible pairs of attack rules, {good} meet all three requirements.",
+        count,
+        good=good,
     )
+    who = _who(names)
+    # A sends the odd-numbered messages, and B sends the even-numbered ones.
+    if now["lost"] == last and names == [A if last % 2 else B]:
+        who = _("{name} attacks alone because he has no way to know that it didn't arrive.", name=names[0])
     return {
-        "who": outcome(
-            "both" if len(names) == 2 else names[0] if names else "none", f"{_loss(now['lost'])}: {_who(names)}."
-        ),
+        "who": outcome("both" if len(names) == 2 else names[0] if names else "none", f"{_loss(now['lost'])} {who}"),
         "rules": outcome("yes" if good else "no", because),
     }
 
 
 def numbers(last: int, params: Mapping[str, Any], shares: Mapping[str, float]) -> list[dict[str, Any]]:
     def percent(share: float) -> str:
-        return f"{in_digits(100 * share, 4)} %"
+        return f"{in_digits(100 * share, 4)}%"
 
     return [
-        number(_("both attack"), percent(shares[BOTH])),
-        number(_("one attacks alone"), percent(shares[ALONE])),
-        number(_("nobody attacks"), percent(shares[NOBODY])),
-        number(_("messengers under way at most"), last * params["messengers"]),
-        number(_("pairs of rules tried, and good ones"), " / ".join(map(in_digits, tried(last)))),
+        number(_("Both attack"), percent(shares[BOTH])),
+        number(_("One attacks alone"), percent(shares[ALONE])),
+        number(_("Neither attacks"), percent(shares[NOBODY])),
+        number(_("Maximum messengers sent"), last * params["messengers"]),
+        number(_("Rule pairs checked / valid"), " / ".join(map(in_digits, tried(last)))),
     ]
 
 
 def summary(last: int, now: Mapping[str, Any], demands: Mapping[str, bool]) -> str:
     broken = [name for name, met in demands.items() if not met]
-    said = _("Messages: {last}. {loss}: {who}.", last=last, loss=_loss(now["lost"]), who=_who(now["attackers"]))
+    length = ngettext("The protocol has {n} message.", "The protocol has {n} messages.", last)
     verdict = (
-        _("Broken demands: {names}.", names=", ".join(f"({n})" for n in broken))
+        _("Requirements not met: {names}.", names=", ".join(f"({n})" for n in broken))
         if broken
-        else _("All demands are met.")
+        else _("All requirements are met.")
     )
-    return f"{said} {verdict}"
+    return " ".join([length, _loss(now["lost"]), _who(now["attackers"]), verdict])
 
 
 def log(rows: list[dict[str, Any]]) -> list[str]:
@@ -268,15 +299,8 @@ def log(rows: list[dict[str, Any]]) -> list[str]:
     lines = []
     for row in rows:
         a, b = row["heard"]
-        lines.append(
-            _(
-                "{loss}. The last message heard by A: {a}, by B: {b}. Result: {who}.",
-                loss=_loss(row["lost"]),
-                a=a or "–",
-                b=b or "–",
-                who=_who(row["attackers"]),
-            )
-        )
+        heard = _("Last message received by A: {a}; by B: {b}.", a=a or "–", b=b or "–")
+        lines.append(" ".join([_loss(row["lost"]), heard, _who(row["attackers"])]))
     return lines
 
 
@@ -291,6 +315,12 @@ def two_generals_panel(
     """
     number_ = last if lost is None else lost
     if not 0 <= number_ <= last:
-        raise ValueError(_("There is no message {n} among {last}.", n=number_, last=last))
+        raise ValueError(
+            _(
+                "There's no message {n}. Set lost to a number from 1 to {last}, or to 0 for no loss.",
+                n=number_,
+                last=last,
+            )
+        )
     own = [] if rules is None else [{"last": last, A: sorted(rules[0]), B: sorted(rules[1])}]
     return TwoGeneralsPanel(last=last, lost=_lost(number_) if number_ else [], rules=own, **params)

@@ -25,7 +25,7 @@ function actions(view, ctx) {
     { key: `rule${name}`, title: say(words.rule, { name }) },
     { key: `after${name}`, buttons: view.hears[name].map((n) => {
       const on = view.rules[name].includes(n);
-      const label = say(on ? words.rule_on : words.rule_off, { name, n: n || words.nothing });
+      const label = say(n ? words.rule_after : words.rule_silent, { name, n });
       return { key: `${name}${n}`, text: n ? String(n) : words.nothing, label, pressed: on, act: () => change(name, n) };
     }) },
   ]);
@@ -88,15 +88,14 @@ function drawEnds(view, ctx) {
     g.flClass = `fl-two-row${chosen ? " fl-two-chosen" : ""}`;
     mark(g, "rect", "box", { x: left, y: 0, width, height: ENDS.row, rx: 5 });
     const cell = (key, column, text, look) => mark(g, "text", key, { x: column, y: 17, "text-anchor": "middle", class: look }, text);
-    cell("lost", columns[0], row.lost ? String(row.lost) : words.nothing, "fl-strong");
+    cell("lost", columns[0], row.lost ? String(row.lost) : "–", "fl-strong");
     row.heard.forEach((n, k) => cell(`heard${k}`, columns[1 + k], n ? String(n) : "–", null));
     NAMES.forEach((name, k) => {
       const attacks = row.attackers.includes(name);
       cell(name, columns[3 + k], attacks ? "▲" : "–", `fl-answer fl-strong ${attacks ? "fl-two-attacks" : "fl-soft"}`);
     });
     cell("alone", left + width - 12, row.attackers.length === 1 ? "✗" : "", "fl-answer fl-strong fl-wrong");
-    const [a, b] = NAMES.map((name) => words[row.attackers.includes(name) ? "attacks" : "stays"]);
-    const label = ctx.revealed ? ctx.say(words.row, { lost: row.lost || words.nothing, a, b }) : `${words.lost}: ${row.lost || words.nothing}`;
+    const label = ctx.revealed ? view.log[i] : ctx.say(row.lost ? words.lost_one : words.lost_none, { n: row.lost });
     makePressable(g, "fl-press", label, () => ctx.set("lost", row.lost ? [{ number: row.lost }] : []), { pressed: chosen });
   });
   marks(group, "blind", view.blind, (_name, i) => i, (g, name, i) => {
