@@ -16,12 +16,12 @@ def heard_by(panel) -> list[str]:
 
 def test_generals_become_traitors_and_loyal_again_by_mouse_and_by_key(notebook_page):
     panel = opened(notebook_page, "generals_panel", "reveal=True")
-    act_and_wait(panel, lambda: press(panel, "L3, traitor: make him loyal").click())
+    act_and_wait(panel, lambda: press(panel, "L3 is a traitor. Make him loyal").click())
     assert panel.locator(".fl-generals-traitor").count() == 0
-    node = press(panel, "C, loyal: make him a traitor")
+    node = press(panel, "C is loyal. Make him a traitor")
     act_and_wait(panel, lambda: node.press("Enter"))
     assert panel.locator(".fl-generals-traitor").all_text_contents() == ["C"]
-    again = press(panel, "C, traitor: make him loyal")
+    again = press(panel, "C is a traitor. Make him loyal")
     assert again.get_attribute("aria-pressed") == "true"
     act_and_wait(panel, lambda: again.press(" "))
     assert panel.locator(".fl-generals-traitor").count() == 0
@@ -31,12 +31,12 @@ def test_generals_become_traitors_and_loyal_again_by_mouse_and_by_key(notebook_p
 
 def test_each_lie_is_changed_by_a_click_in_the_camp_or_in_the_tree(notebook_page):
     panel = opened(notebook_page, "generals_panel", "reveal=True")
-    name = "C → L3 → L1: retreat, a lie, press to change it"
+    name = "C → L3 → L1: retreat, this is a lie, click to change"
     assert press(panel, name).count() == 2, "once in the camp, once in the tree"
     act_and_wait(panel, lambda: press(panel, name).first.click())
-    silent = press(panel, "C → L3 → L1: nothing, a lie, press to change it").last
+    silent = press(panel, "C → L3 → L1: no message, this is a lie, click to change").last
     act_and_wait(panel, lambda: silent.press("Enter"))
-    truth = press(panel, "C → L3 → L1: attack, press to change it")
+    truth = press(panel, "C → L3 → L1: attack, click to change")
     assert truth.count() == 2 and panel.locator(".fl-generals-heard.fl-generals-lie").count() == 0
     notebook_page.execute("assert {'path': ['C', 'L3'], 'to': 'L1', 'says': ['attack']} in panel.params['lies']")
     # The word of a loyal general is no button.
@@ -47,33 +47,33 @@ def test_each_lie_is_changed_by_a_click_in_the_camp_or_in_the_tree(notebook_page
 def test_the_worst_lies_are_shown_and_break_it(notebook_page):
     panel = opened(notebook_page, "generals_panel")
     act_and_wait(panel, lambda: panel.locator('[data-preset="six"]').click())
-    assert press(panel, "Show the worst").is_disabled(), "it would tell the answer"
+    assert press(panel, "Show worst case").is_disabled(), "it would tell the answer"
     panel.locator('[data-option="yes"]').click()
     assert panel.locator(".fl-finding[data-verdict=right]").count() == 1
-    assert status_of(panel) == ["✓ IC1 holds", "✓ IC2 holds"]
-    press(panel, "Show the worst").click()
-    panel.locator('svg.fl-picture text:text-is("✗ IC2 is broken")').wait_for()
-    act_and_wait(panel, lambda: press(panel, "The truth").click())
-    assert status_of(panel) == ["✓ IC1 holds", "✓ IC2 holds"]
-    act_and_wait(panel, lambda: press(panel, "The opposite").click())
-    assert "lies: 0" not in panel.locator(".fl-summary").inner_text()
+    assert status_of(panel) == ["✓ Condition IC1 holds", "✓ Condition IC2 holds"]
+    press(panel, "Show worst case").click()
+    panel.locator('svg.fl-picture text:text-is("✗ Condition IC2 is violated")').wait_for()
+    act_and_wait(panel, lambda: press(panel, "Never lie").click())
+    assert status_of(panel) == ["✓ Condition IC1 holds", "✓ Condition IC2 holds"]
+    act_and_wait(panel, lambda: press(panel, "Always lie").click())
+    assert "told 0 lies" not in panel.locator(".fl-summary").inner_text()
     assert not notebook_page.complaints
 
 
 def test_other_traitors_are_shown_where_these_are_harmless(notebook_page):
     panel = opened(notebook_page, "generals_panel", "3, 1, ['C'], {}, reveal=True")
-    press(panel, "Show who breaks it").click()
-    panel.locator('svg.fl-picture text:text-is("✗ IC2 is broken")').wait_for()
+    press(panel, "Find a violation").click()
+    panel.locator('svg.fl-picture text:text-is("✗ Condition IC2 is violated")').wait_for()
     assert panel.locator(".fl-generals-traitor").all_text_contents() != ["C"]
 
 
 def test_a_cell_of_the_table_sets_both_numbers(notebook_page):
     panel = opened(notebook_page, "generals_panel", "reveal=True")
     show_view(panel, "lies")
-    press(panel, "n = 7, m = 2: it holds").click()
+    press(panel, "n = 7, m = 2: consensus is guaranteed").click()
     panel.locator('[aria-label^="n = 7, m = 2"][aria-pressed="true"]').wait_for()
     assert output_of(panel, "n") == "7" and panel.locator('[data-control="m"] input[value="2"]').is_checked()
-    assert press(panel, "n = 6, m = 2: some lies break it").count() == 1
+    assert press(panel, "n = 6, m = 2: traitors can break consensus").count() == 1
     show_view(panel, "run")
     assert panel.locator(".fl-generals-heard").count() == 26
     assert not notebook_page.complaints
@@ -86,7 +86,7 @@ def test_rounds_are_stepped_through_without_asking_python(notebook_page):
     assert decided.first.is_visible()
     press(panel, "Round 1").click()
     assert panel.locator(".fl-generals-heard:visible").count() == 1
-    assert "tells each lieutenant" in picture_of(panel)
+    assert "sends his order to each lieutenant" in picture_of(panel)
     press(panel, "Round 2").press("Enter")
     assert press(panel, "Round 2").get_attribute("aria-pressed") == "true"
     assert panel.locator(".fl-generals-heard:visible").count() == 3
@@ -100,10 +100,10 @@ def test_each_lieutenant_has_his_own_tree(notebook_page):
     panel = opened(notebook_page, "generals_panel", "reveal=True")
     notebook_page.execute("panel.compute = None")
     first = heard_by(panel)
-    press(panel, "What is heard by L2").click()
+    press(panel, "Message recipient L2").click()
     assert heard_by(panel) != first
-    assert press(panel, "What is heard by L2").get_attribute("aria-pressed") == "true"
-    press(panel, "What is heard by L1").press("Enter")
+    assert press(panel, "Message recipient L2").get_attribute("aria-pressed") == "true"
+    press(panel, "Message recipient L1").press("Enter")
     assert heard_by(panel) == first
     assert panel.locator(".fl-status").inner_text() == "" and not notebook_page.complaints
 
@@ -111,9 +111,9 @@ def test_each_lieutenant_has_his_own_tree(notebook_page):
 def test_signed_orders_are_shown_and_held_back_by_a_click(notebook_page):
     panel = opened(notebook_page, "generals_panel", "reveal=True")
     act_and_wait(panel, lambda: panel.locator('[data-preset="signed"]').click())
-    assert "seen signed: attack + retreat" in picture_of(panel)
-    row = press(panel, "C → L1: attack, press to change it").last
+    assert "Signed orders received: attack + retreat" in picture_of(panel)
+    row = press(panel, "C → L1: attack, click to change").last
     act_and_wait(panel, lambda: row.click())
-    assert press(panel, "C → L1: retreat, a lie, press to change it").count() >= 1
-    assert "seen signed: retreat" in picture_of(panel)
+    assert press(panel, "C → L1: retreat, this is a lie, click to change").count() >= 1
+    assert "Signed orders received: retreat" in picture_of(panel)
     assert not notebook_page.complaints

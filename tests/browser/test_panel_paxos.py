@@ -56,32 +56,32 @@ def test_the_cursor_tells_of_promises_acceptances_and_quorums_without_python(pax
     panel = paxos('preset="adopted", reveal=True')
     seq = panel.get_attribute("data-seq")
     seek(panel, 0.015)
-    assert "Nothing is chosen yet" in texts(panel) and "1.p1: 0 of 2 promises" in texts(panel)
+    assert "No value has been chosen yet" in texts(panel) and "1.p1: Promises received: 0 (2 needed)." in texts(panel)
     assert rows(panel)[2] == "a1: promised 1.p1, accepted –"
     seek(panel, 0.03)
-    assert "Chosen: x in 1.p1." in texts(panel) and "a1: promised 1.p1, accepted x 1.p1" in rows(panel)
+    assert "Chosen: x (ballot 1.p1)." in texts(panel) and "a1: promised 1.p1, accepted x 1.p1" in rows(panel)
     seek(panel, 0.125)
-    assert "x is reported from 1.p1 by a1 a2: it must be adopted" in texts(panel)
+    assert "The proposer must adopt x from ballot 1.p1 (reported by a1, a2)." in texts(panel)
     assert (drawn(panel, "fl-px-quorum"), drawn(panel, "fl-px-won")) == (2, 2)
-    assert texts(panel).count("tells x") == 2, "a1 and a2 are in both quorums"
+    assert texts(panel).count("reports x") == 2, "a1 and a2 are in both quorums"
     assert panel.get_attribute("data-seq") == seq
 
 
 def test_before_the_bet_nothing_is_drawn_of_what_comes_after_it(paxos):
     panel = paxos('preset="adopted"')
-    assert drawn(panel, "fl-px-won") == 1 and "tells" not in texts(panel) and "knows" not in texts(panel)
+    assert drawn(panel, "fl-px-won") == 1 and "reports" not in texts(panel) and "learned" not in texts(panel)
     panel.locator('[data-option="x"]').click()
-    assert drawn(panel, "fl-px-won") == 2 and texts(panel).count("tells x") == 2 and "knows x" in texts(panel)
+    assert drawn(panel, "fl-px-won") == 2 and texts(panel).count("reports x") == 2 and "learned x" in texts(panel)
 
 
 def test_a_violation_shows_at_its_event_and_not_before(paxos):
     panel = paxos('preset="forgetful", reveal=True')
-    assert "tells nothing" in texts(panel)
+    assert "reports no value" in texts(panel)
     show_view(panel, "findings")
     panel.locator('[data-finding="Agreement"]').click()
     show_view(panel, "run")
-    assert "⚠ Chosen: x in 1.p1; y in 1.p2. Violated: “Agreement”" in texts(panel)
-    assert "nothing is reported, although a2 accepted in 1.p1" in texts(panel)
+    assert "⚠ Chosen: x (ballot 1.p1); y (ballot 1.p2). Violated: “Agreement”" in texts(panel)
+    assert "No promise reported a value, although a2 accepted one in ballot 1.p1." in texts(panel)
     panel.locator('[data-action="back"]').click()
     assert "Agreement" not in texts(panel)
 
@@ -95,7 +95,7 @@ def test_a_fault_by_hand_and_a_rule_left_out_break_agreement_together(paxos):
             panel.locator('[data-action="target"]').select_option(label=f"node {node}")
             act_and_wait(panel, lambda fault=fault: panel.locator(f'[data-do="{fault}"]').click())
     seek(panel, 0.16)
-    assert "⚠ Chosen: x in 1.p1; y in 1.p2." in texts(panel)
+    assert "⚠ Chosen: x (ballot 1.p1); y (ballot 1.p2)." in texts(panel)
     act_and_wait(panel, lambda: panel.locator('[data-control="rule"] select').select_option("none"))
     assert "⚠" not in texts(panel)
     shared = shared_scenario(panel)
@@ -113,7 +113,7 @@ def test_a_row_that_goes_to_another_role_keeps_nothing_of_the_old_one(paxos):
 def test_the_learners_class_runs_in_the_picture_even_if_it_raises(paxos):
     panel = paxos('acceptor=Mine, preset="alone", reveal=True', RAISING)
     seek(panel, 0.04)
-    assert "Nothing is chosen yet" in texts(panel) and "crashed" in texts(panel)
+    assert "No value has been chosen yet" in texts(panel) and "crashed" in texts(panel)
     act_and_wait(panel, lambda: panel.locator('[data-control="rule"] select').select_option("disk"))
     seek(panel, 0.04)
-    assert "Chosen: x in 1.p1" in texts(panel), "a class of the model stands in for the broken one"
+    assert "Chosen: x (ballot 1.p1)" in texts(panel), "a class of the model stands in for the broken one"

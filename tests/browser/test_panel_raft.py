@@ -43,7 +43,11 @@ def test_the_logs_and_the_promises_follow_the_cursor(notebook_page):
     assert "index 2" in panel.locator(".fl-raft-broken").inner_text()
     panel.locator('[data-promise="Leader Completeness"]').click()
     assert panel.evaluate(SHOWN)["pos"] == pytest.approx(2.92)
-    assert panel.locator(".fl-raft-broken").inner_text().startswith("Leader Completeness, 2.920 s: E leads in term 5")
+    assert (
+        panel.locator(".fl-raft-broken")
+        .inner_text()
+        .startswith("Leader Completeness violated at 2.920 s: E leads in term 5")
+    )
     assert not notebook_page.complaints
 
 
@@ -54,10 +58,10 @@ def test_the_chosen_node_is_where_it_stands_in_the_picture_of_the_roles(notebook
     panel.locator('[data-action="target"]').select_option("0")
     show_view(panel, "roles")
     seek(panel, 0.1)
-    assert "not changed its role" in panel.locator(".fl-raft-last").inner_text()
+    assert "hasn't changed roles" in panel.locator(".fl-raft-last").inner_text()
     seek(panel, 1.5)
     assert panel.locator(".fl-raft-taken").count() == 1
-    assert panel.locator(".fl-raft-last").inner_text() == "0.170 s, A: candidate → leader, votes of a majority"
+    assert panel.locator(".fl-raft-last").inner_text() == "0.170 s, A: candidate → leader (votes from a quorum)"
     assert panel.locator(".fl-raft-here .fl-raft-token").text_content() == "A"
     panel.locator('[data-action="target"]').select_option("2")
     assert panel.locator(".fl-raft-here").text_content().startswith("Cfollower: C D E")
@@ -141,4 +145,4 @@ def test_the_logs_are_told_in_words_too(notebook_page):
     panel = opened(notebook_page, "raft_panel", 'preset="stale_leader", reveal=True')
     seek(panel, 1.7)
     told = [row.get_attribute("aria-label") for row in panel.locator(".fl-rows-node").all()]
-    assert told[:2] == ["A: leader, term 1; log: 1 1; committed: 1", "B: leader, term 2; log: 1 2; committed: 2"]
+    assert told[:2] == ["A: leader, term 1; log: 1 1; commit index: 1", "B: leader, term 2; log: 1 2; commit index: 2"]

@@ -114,7 +114,7 @@ def test_a_log_tells_each_change_of_role_and_a_half_written_line_is_passed_over(
 def test_a_version_is_read_and_one_without_the_json_gateway_is_refused():
     assert parse_version("etcd Version: 3.4.23\nGit SHA: Not provided\n") == "3.4.23"
     assert parse_version("etcd Version: 3.10.0-rc.0\n") == "3.10.0-rc.0"
-    for text, why in (("etcd Version: 3.3.25\n", "too old"), ("", "does not say")):
+    for text, why in (("etcd Version: 3.3.25\n", "too old"), ("", "Couldn't detect")):
         with pytest.raises(OSError, match=why):
             parse_version(text)
 
@@ -124,7 +124,7 @@ def test_a_cluster_that_does_not_run_says_so():
     assert cluster.names == ("etcd-1", "etcd-2", "etcd-3")
     cluster.stop()
     for act in (cluster.status, lambda: cluster.kill("etcd-1"), lambda: cluster.put("x", "1")):
-        with pytest.raises(RuntimeError, match="not running"):
+        with pytest.raises(RuntimeError, match="isn't running"):
             act()
     with pytest.raises(ValueError, match="at least one"):
         EtcdCluster(members=0)
@@ -285,7 +285,7 @@ def assert_that_only_the_fence_holds(run):
 def test_without_etcd_a_recorded_run_shows_what_a_lock_is_worth(monkeypatch, capsys):
     monkeypatch.setattr(etcd_cluster, "installed", lambda: False)
     run = etcd_lock()
-    assert run.recorded and "What you see is a recording." in capsys.readouterr().out
+    assert run.recorded and "so this is a recorded run." in capsys.readouterr().out
     assert_that_only_the_fence_holds(run)
     assert max(map(len, repr(run).splitlines())) <= 65
 
@@ -352,7 +352,7 @@ def test_after_the_leader_is_killed_another_leads_in_a_later_term_and_nothing_is
     wait_until(lambda: cluster.status_of(old).role == FOLLOWER)
     back = cluster.status_of(old)
     assert (back.term, back.leader) == (cluster.status_of(new).term, new)
-    with pytest.raises(RuntimeError, match="running already"):
+    with pytest.raises(RuntimeError, match="already running"):
         cluster.restart(old)
 
 
@@ -367,7 +367,7 @@ def test_a_paused_leader_wakes_up_as_a_follower(cluster):
     changes = [change for change in cluster.role_changes() if change.name == old]
     assert all(isinstance(change, RoleChange) for change in changes)
     assert [change.role for change in changes][-2:] == [LEADER, FOLLOWER]
-    with pytest.raises(KeyError, match="no member"):
+    with pytest.raises(KeyError, match="Unknown etcd node"):
         cluster.kill("etcd-4")
 
 

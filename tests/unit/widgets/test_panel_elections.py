@@ -42,7 +42,7 @@ def test_one_answer_computes_for_a_moment_only_and_says_how_far_it_is(monkeypatc
         panel.params = {**panel.params, "seq": seq}
         done.append(panel.view["runs"][0])
     assert done == [1, 2, 3, 4]
-    assert panel.view["summary"].startswith("4 of ")
+    assert panel.view["summary"].startswith("The simulation is still running. Runs completed: 4 of ")
 
 
 def test_the_curves_do_not_depend_on_how_often_one_asks(monkeypatch, whole):
@@ -157,7 +157,7 @@ def test_the_panel_speaks_russian():
         text = elections_panel(**FEW).complete().text()
     finally:
         i18n.use_language("en")
-    assert "Сколько времени без лидера?" in text and "около 15 мс" in text
+    assert "Время до избрания нового лидера" in text and "около 15 мс" in text
 
 
 def test_a_share_that_is_not_reached_is_told_as_more_than_ten_seconds():

@@ -63,7 +63,7 @@ def test_the_scenarios_are_those_and_each_says_what_to_watch_for():
 
 
 def test_a_scenario_that_does_not_exist_is_said_in_one_line():
-    with pytest.raises(ValueError, match=r"no scenario “raft”.*alone"):
+    with pytest.raises(ValueError, match=r"Unknown scenario “raft”.*alone"):
         paxos_panel(preset="raft")
 
 
@@ -106,8 +106,8 @@ def test_the_ballot_that_adopts_says_who_reported_what_and_when():
     for who, at in second["at"]["report"].items():
         event = panel.trace[at]
         assert (event.kind, event.node, event.other) == ("deliver", "p2", who)
-    assert "Ballot 1.p2 adopts x: a1 a2 reported it, from ballot 1.p1." in panel.view["summary"]
-    assert "x is chosen in ballot 1.p1; it was accepted by a1 a2." in panel.view["summary"]
+    assert "Ballot 1.p2 adopted the value x from ballot 1.p1 (reported by a1, a2)." in panel.view["summary"]
+    assert "x was chosen in ballot 1.p1, accepted by a1, a2." in panel.view["summary"]
 
 
 def test_the_majority_is_made_by_the_second_of_three_acceptors():
@@ -251,7 +251,7 @@ def test_an_acceptor_that_raises_is_a_crash_in_the_run_and_not_the_end_of_the_pa
     assert "error" not in panel.view
     assert {e.node for e in panel.trace.of("error")} == {"a1", "a2", "a3"}
     assert panel.view["answers"]["main"]["answer"] == "none"
-    assert "Nothing is chosen." in panel.view["summary"]
+    assert "No value was chosen." in panel.view["summary"]
 
 
 class CannotBeMade(Acceptor):

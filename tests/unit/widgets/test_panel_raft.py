@@ -88,17 +88,17 @@ def test_the_verdicts_follow_what_the_learner_changes():
 def test_figure_8_without_its_rule_had_committed_what_is_overwritten():
     kept, left_out = (raft_panel(preset="figure_8", flaw=f).view["answers"]["figure_8"] for f in ("none", "5.4.2"))
     assert kept["answer"] == left_out["answer"] == "goes"
-    assert "never been committed" in kept["because"] and "had been committed" in left_out["because"]
+    assert "was never committed" in kept["because"] and "had already been committed" in left_out["because"]
 
 
 def test_the_part_on_elections_speaks_of_leaders_and_of_one_promise_and_of_no_log():
     part = raft_panel(part="elections")
-    assert part.view["answers"]["one_cable"]["because"].startswith("Election winners in the next 7 s: A, A.")
+    assert part.view["answers"]["one_cable"]["because"].endswith("A had to step down and get reelected 2 times.")
     assert [f.name for f in part.trace.findings] == [raft_properties.ELECTION_SAFETY]
     assert "ntries" not in part.text()
     assert [place for _event, place, _kept, _added in part.view["raft"]["logs"]] == [0, 1]  # C misses the write
     assert raft_panel(part="elections", pre_vote=True).view["answers"]["one_cable"]["answer"] == "stays"
-    with pytest.raises(ValueError, match="Known: one_cable, new_leader, split_vote"):
+    with pytest.raises(ValueError, match="Choose one of: one_cable, new_leader, split_vote"):
         raft_panel(part="elections", preset="figure_8")
 
 
@@ -371,4 +371,4 @@ def test_every_rule_that_can_be_left_out_is_a_class_that_differs():
 
 def test_the_panel_in_words_says_who_led_and_what_was_broken():
     text = raft_panel(preset="figure_8", flaw="5.4.2").text()
-    assert "E in term 5" in text and "Leader Completeness" in text
+    assert "E became the leader for term 5" in text and "Leader Completeness" in text

@@ -95,13 +95,13 @@ def test_a_part_of_the_run_shows_its_outage_whole_and_covers_it_from_the_signal_
 
 
 def test_the_panel_says_where_the_run_comes_from():
-    assert "recorded run, not played here: etcd 3." in etcd_panel(RUN).text()
-    assert "Played here" in etcd_panel(replace(RUN, recorded=False)).text()
-    assert "did not start here (no ports)" in etcd_panel(replace(RUN, because="no ports")).text()
+    assert "Recorded run: etcd 3." in etcd_panel(RUN).text()
+    assert "Live run: etcd 3." in etcd_panel(replace(RUN, recorded=False)).text()
+    assert "The live run failed: no ports" in etcd_panel(replace(RUN, because="no ports")).text()
 
 
 def test_a_run_without_the_two_outages_is_refused_in_one_line():
-    with pytest.raises(ValueError, match="does not show the loss"):
+    with pytest.raises(ValueError, match="doesn't show recovery"):
         etcd_panel(replace(RUN, events=(Event(0, ROLE, "etcd-1", role="leader", term=2),)))
 
 

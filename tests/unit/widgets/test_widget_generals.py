@@ -181,7 +181,7 @@ def test_a_false_commander_may_sign_both_orders_for_one_lieutenant():
 )
 def test_a_lie_that_cannot_be_read_is_refused_in_one_line(lie):
     error = ask(generals_panel(), lies=[lie])["error"]
-    assert "A lie looks like" in error and "\n" not in error
+    assert "Invalid lie" in error and "\n" not in error
 
 
 def test_a_lie_on_a_path_that_does_not_exist_changes_nothing():
@@ -192,13 +192,13 @@ def test_a_lie_on_a_path_that_does_not_exist_changes_nothing():
 
 
 def test_names_that_no_general_has_are_refused():
-    with pytest.raises(ValueError, match="no general X among 4"):
+    with pytest.raises(ValueError, match="no general named X when n = 4"):
         generals_panel(traitors=["X"])
 
 
 def test_with_three_generals_m_is_at_most_one_and_the_panel_says_so():
     view = generals_panel(3, 2).view
-    assert view["m"] == 1 and "at most 1" in view["notice"] and generals_panel(4, 2).view["notice"] is None
+    assert view["m"] == 1 and "at most m = 1" in view["notice"] and generals_panel(4, 2).view["notice"] is None
 
 
 # Messages, words
@@ -207,24 +207,24 @@ def test_with_three_generals_m_is_at_most_one_and_the_panel_says_so():
 @pytest.mark.parametrize(("n", "m"), [(3, 1), (4, 1), (7, 1), (7, 2), (5, 0)])
 def test_the_numbers_are_those_of_the_paper(n, m):
     rows = {row["label"]: row["values"][0] for row in generals_panel(n, m, []).view["numbers"]}
-    assert rows["messages in all"] == messages(n, m)
-    assert rows[f"messages in round {m + 1}"] == messages_of_last_round(n, m)
-    assert str(messages_of_last_round(n, m)) in rows["last round by the formula (n − 1)(n − 2)…(n − m − 1)"]
+    assert rows["Total messages"] == messages(n, m)
+    assert rows[f"Messages in round {m + 1}"] == messages_of_last_round(n, m)
+    assert str(messages_of_last_round(n, m)) in rows["Last round, by formula: (n − 1)(n − 2)…(n − m − 1)"]
 
 
 def test_a_silent_traitor_sends_no_message():
     panel = generals_panel(4, 1, ["L3"], {(("C", "L3"), "L1"): None})
     rows = {row["label"]: row["values"][0] for row in panel.view["numbers"]}
-    assert rows["messages in all"] == messages(4, 1) - 1
+    assert rows["Total messages"] == messages(4, 1) - 1
 
 
 def test_the_words_name_every_message_every_lie_and_the_votes():
     view = generals_panel().view
-    assert sum("A lie" in line for line in view["log"]) == 2 and len(view["log"]) == 9 + 3
+    assert sum("This is a lie" in line for line in view["log"]) == 2 and len(view["log"]) == 9 + 3
     assert view["log"][0] == "Round 1, C → L1: attack."
-    assert "Round 2, C → L3 → L1: retreat. A lie, the truth is: attack." in view["log"]
-    assert "L1 counts the votes: C – attack, L2 – attack, L3 – retreat. Decision: attack." in view["log"]
-    assert "lies: 2" in view["summary"]
+    assert "Round 2, C → L3 → L1: retreat. This is a lie (a loyal general would send: attack)." in view["log"]
+    assert "L1 counts the votes (C: attack, L2: attack, L3: retreat). Decision: attack." in view["log"]
+    assert "told 2 lies" in view["summary"]
 
 
 def test_the_tree_is_the_one_of_the_model():
@@ -243,9 +243,9 @@ def test_the_panel_speaks_the_language_and_is_plain_json(language):
 
 
 def test_no_lieutenant_or_nobody_false_is_said_in_words():
-    assert "Nobody lies" in generals_panel(traitors=[]).view["all"]["text"]
+    assert "There are no traitors" in generals_panel(traitors=[]).view["all"]["text"]
     everyone = generals_panel(3, 1, ["L1", "L2"], {}).view
-    assert "No lieutenant is loyal" in everyone["all"]["text"] and everyone["all"]["worst"] is None
+    assert "There are no loyal lieutenants" in everyone["all"]["text"] and everyone["all"]["worst"] is None
 
 
 def test_every_word_of_the_picture_is_in_its_words():

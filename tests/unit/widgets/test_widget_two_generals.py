@@ -74,7 +74,7 @@ def test_many_messengers_make_it_unlikely_and_not_impossible():
     view = view_of("many")
     assert view["shares"][ALONE] == pytest.approx(0.5**6) and view["shares"][ALONE] > 0
     rows = {row["label"]: row["values"][0] for row in view["numbers"]}
-    assert rows["one attacks alone"] == "1.5625 %" and rows["messengers under way at most"] == 6
+    assert rows["One attacks alone"] == "1.5625%" and rows["Maximum messengers sent"] == 6
 
 
 def test_rules_of_another_number_of_messages_give_way_to_the_natural_ones():
@@ -93,11 +93,11 @@ def test_a_message_that_is_not_sent_cannot_be_lost():
 @pytest.mark.parametrize("own", [{"last": 2}, {"last": 2, "A": [1], "B": [1]}, {"last": 2, "A": 2, "B": [1]}])
 def test_rules_that_cannot_be_read_are_refused_in_one_line(own):
     error = ask(two_generals_panel(), rules=[own])["error"]
-    assert "Rules look like" in error and "\n" not in error
+    assert "Invalid rules" in error and "\n" not in error
 
 
 def test_a_message_that_there_is_not_is_refused():
-    with pytest.raises(ValueError, match="no message 3 among 2"):
+    with pytest.raises(ValueError, match=r"no message 3\. .* from 1 to 2"):
         two_generals_panel(2, lost=3)
 
 

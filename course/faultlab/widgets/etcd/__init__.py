@@ -268,7 +268,7 @@ def _words() -> dict[str, Any]:
         "writes": _("Client writes"),
         "linearizable": _("Linearizable reads"),
         "serializable": _("Serializable reads"),
-        "gap": _("Writes down for {n} s"),
+        "gap": _("No writes for {n} s"),
         "kill": _("Node killed (SIGKILL)"),
         "restart": _("Node restarted"),
         "candidacy": _("Election started"),

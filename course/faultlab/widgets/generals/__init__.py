@@ -216,7 +216,7 @@ class GeneralsPanel(Panel):
         orders = [(order, _(ORDER_WORDS[order])) for order in ORDERS]
         return [
             slider("n", _("Generals (n)"), 4, 3, COUNT_MAX, 1),
-            choice("m", _("Assumed traitors (m)"), "1", rounds),
+            choice("m", _("Traitor limit (m)"), "1", rounds),
             choice("kind", _("Message type"), ORAL, kinds),
             choice("order", _("Commander's order"), ATTACK, orders),
             hidden_list("traitors", as_traitors(["L3"])),

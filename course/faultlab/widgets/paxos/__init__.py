@@ -220,7 +220,7 @@ def controls() -> list[dict[str, Json]]:
     rules = [
         ("none", _("All rules on")),
         ("majority", _("Majority quorum")),
-        ("adoption", _("Adopting values")),
+        ("adoption", _("Value adoption")),
         ("comparison", _("Keeping promises")),
         ("disk", _("Persistent state")),
     ]
@@ -636,9 +636,13 @@ def summary(trace: Trace, opened: Sequence[BallotView], members: Sequence[str]) 
         values = {"ballot": name_of(b.ballot), "who": ", ".join(who), "value": shown(reported)}
         values |= {"lower": name_of(b.taken_from), "own": shown(b.value)}
         if b.value == reported:
-            lines.append(_("Ballot {ballot} adopted {value}, which {who} reported from ballot {lower}.", **values))
+            lines.append(
+                _("Ballot {ballot} adopted the value {value} from ballot {lower} (reported by {who}).", **values)
+            )
         else:
-            lines.append(_("Ballot {ballot} proposed {own}, even though {who} reported {value}.", **values))
+            lines.append(
+                _("Ballot {ballot} proposed {own} instead of the accepted value {value} (reported by {who}).", **values)
+            )
     fallen = [told(finding) for finding in trace.findings if finding.status == "violated"]
     lines += [_("The invariant “{name}” was violated: {because}.", name=f.name, because=f.because) for f in fallen]
     return " ".join(lines)
@@ -697,7 +701,7 @@ def words() -> dict[str, Json]:
         "refused": _("Rejected by {names}."),
         "lost": _("Lost promises: {names}."),
         "free": _("No promise reported a value, so the proposer can use its own."),
-        "must": _("{who} reported {value} from ballot {from}, so the proposer must adopt it."),
+        "must": _("The proposer must adopt {value} from ballot {from} (reported by {who})."),
         "silent": _("No promise reported a value, although {names} accepted one in ballot {ballot}."),
         "apart": _("No acceptor in this quorum accepted a value in ballot {ballot}."),
         "proposes": _("Proposed value: {value}."),

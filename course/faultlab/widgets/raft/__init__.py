@@ -404,11 +404,11 @@ STORIES: dict[str, Story] = {
         raft_stages.FIGURE_8,
         2.05,
         _does_a_majority_last,
-        N_("Figure 8"),
+        N_("Earlier-term entry"),
         N_("A quorum isn't enough to commit an entry from an earlier term. Disable “Own-term commits” to see why."),
         N_(
-            "A, the leader in term 4, has copied Bob's entry from term 2 to three of the five nodes. Then A crashes. "
-            "Does the entry survive?"
+            "Bob's entry from term 2 is on three of the five nodes when A, the leader in term 4, crashes. Does the "
+            "entry survive?"
         ),
         {"lasts": N_("Yes, a quorum has it"), "goes": N_("No, it's overwritten")},
     ),
@@ -458,9 +458,9 @@ STORIES: dict[str, Story] = {
             "happens when E rejoins?"
         ),
         {
-            "stays": N_("A leads without interruption"),
-            "deposed": N_("A steps down, but E loses"),
-            "E": N_("E replaces A as the leader"),
+            "stays": N_("A never steps down"),
+            "deposed": N_("A steps down, E loses"),
+            "E": N_("E takes over from A"),
         },
     ),
     "free": Story(
@@ -671,7 +671,7 @@ class RaftPanel(PlayerPanel):
     def describe(self) -> dict[str, Json]:
         shown = self._presets()
         return {
-            "title": _("Raft: leader election and log replication"),
+            "title": _("Raft: elections and replication"),
             "question": next(one["question"] for one in shown if one["name"] == self.first),
             "controls": self._controls(),
             "presets": shown,

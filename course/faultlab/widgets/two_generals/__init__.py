@@ -263,7 +263,7 @@ def answers(last: int, now: Mapping[str, Any]) -> dict[str, Any]:
     who = _who(names)
     # A sends the odd-numbered messages, and B sends the even-numbered ones.
     if now["lost"] == last and names == [A if last % 2 else B]:
-        who = _("{name} attacks alone because he has no way to know that it didn't arrive.", name=names[0])
+        who = _("{name} attacks alone because he can't know that his last message didn't arrive.", name=names[0])
     return {
         "who": outcome("both" if len(names) == 2 else names[0] if names else "none", f"{_loss(now['lost'])} {who}"),
         "rules": outcome("yes" if good else "no", because),
