@@ -100,10 +100,10 @@ def test_each_lieutenant_has_his_own_tree(notebook_page):
     panel = opened(notebook_page, "generals_panel", "reveal=True")
     notebook_page.execute("panel.compute = None")
     first = heard_by(panel)
-    press(panel, "Message recipient L2").click()
+    press(panel, "Recipient L2").click()
     assert heard_by(panel) != first
-    assert press(panel, "Message recipient L2").get_attribute("aria-pressed") == "true"
-    press(panel, "Message recipient L1").press("Enter")
+    assert press(panel, "Recipient L2").get_attribute("aria-pressed") == "true"
+    press(panel, "Recipient L1").press("Enter")
     assert heard_by(panel) == first
     assert panel.locator(".fl-status").inner_text() == "" and not notebook_page.complaints
 
@@ -111,9 +111,9 @@ def test_each_lieutenant_has_his_own_tree(notebook_page):
 def test_signed_orders_are_shown_and_held_back_by_a_click(notebook_page):
     panel = opened(notebook_page, "generals_panel", "reveal=True")
     act_and_wait(panel, lambda: panel.locator('[data-preset="signed"]').click())
-    assert "Signed orders received: attack + retreat" in picture_of(panel)
+    assert "Orders seen: attack + retreat" in picture_of(panel)
     row = press(panel, "C → L1: attack, click to change").last
     act_and_wait(panel, lambda: row.click())
     assert press(panel, "C → L1: retreat, this is a lie, click to change").count() >= 1
-    assert "Signed orders received: retreat" in picture_of(panel)
+    assert "Orders seen: retreat" in picture_of(panel)
     assert not notebook_page.complaints

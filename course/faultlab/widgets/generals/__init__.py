@@ -287,8 +287,8 @@ class GeneralsPanel(Panel):
         ]
         return question(
             _(
-                "Commander C sends an order, and his lieutenants relay it to each other. Dashed lines "
-                "mark lies. What do the loyal lieutenants do?"
+                "The lieutenants relay commander C's order to each other. Dashed lines mark lies. What do the loyal "
+                "ones do?"
             ),
             options,
             name="decide",
@@ -298,8 +298,8 @@ class GeneralsPanel(Panel):
     def _is_there_a_lie(count: int, m: int) -> dict[str, Any]:
         options = [("yes", _("Yes")), ("no", _("No"))]
         text = _(
-            "Up to {m} of the {n} generals may lie. Can some set of lies make the loyal lieutenants disagree "
-            "or disobey a loyal commander?",
+            "Traitors make up at most {m} of {n} generals. Can they get loyal lieutenants to disagree or disobey a "
+            "loyal commander?",
             n=count,
             m=m,
         )
@@ -318,19 +318,19 @@ class GeneralsPanel(Panel):
             "make_loyal": _("{name} is a traitor. Make him loyal"),
             "round": _("Round {n}"),
             "decision": _("Decision"),
-            "steps": _("Protocol round"),
+            "steps": _("Rounds"),
             "step_1": _("The commander sends his order to each lieutenant."),
             "step_2": _("Each lieutenant tells the others which order he got from the commander."),
             "step_3": _("Each lieutenant tells the others what he heard in round 2, and from whom."),
             "signed_2": _("A lieutenant who receives a new order signs it and forwards it to the others."),
             "decide_oral": _("Each lieutenant takes majority votes, from the last round back. A tie means retreat."),
             "decide_signed": _("A lieutenant with exactly one signed order obeys it. Otherwise, he retreats."),
-            "hears": _("Message recipient"),
+            "hears": _("Recipient"),
             "how": self._how(),
             "is_lie": _("this is a lie"),
             "change": _("click to change"),
             "new": _("new order"),
-            "seen": _("Signed orders received: {orders}"),
+            "seen": _("Orders seen: {orders}"),
             "none_seen": _("no orders"),
             "ic1": _("All loyal lieutenants make the same decision."),
             "ic2": _("Loyal lieutenants obey a loyal commander."),

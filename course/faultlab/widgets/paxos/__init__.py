@@ -112,7 +112,7 @@ class PaxosPanel(PlayerPanel):
 
     def describe(self) -> dict[str, Json]:
         return {
-            "title": _("Paxos: ballots and quorums"),
+            "title": _("Paxos ballots"),
             "question": self._preset["question"] or main_question(),
             "controls": controls(),
             "presets": presets(),
@@ -203,7 +203,7 @@ def acceptors_of(trace: Trace) -> list[str]:
 def main_question(text: str = "") -> Json:
     options = [
         ("first", _("Only x")),
-        ("other", _("Another client's value")),
+        ("other", _("A value other than x")),
         ("none", _("No value in this run")),
         ("two", _("Two different values")),
     ]
@@ -359,7 +359,7 @@ def _duels() -> Iterator[dict[str, Json]]:
                 "Two proposers compete, and each waits a random time before retrying. How many ballots start before a "
                 "value is chosen?"
             ),
-            [("few", _("5 or fewer")), ("some", _("From 6 to 20")), ("more", _("More than 20, or none succeeds"))],
+            [("few", _("5 or fewer")), ("some", _("From 6 to 20")), ("more", _("Over 20, or never"))],
             "count",
         ),
         backoff_ms=LATENCY_MS,
