@@ -82,7 +82,7 @@ def test_a_write_by_hand_is_added_shown_and_taken_away(notebook_page):
     assert ask.inner_text() == "Write x = 102"
     assert seek(panel, 0.75)["terms"][0] == "1 1"
     show_view(panel, "schedule")
-    act_and_wait(panel, panel.get_by_role("button", name="A, x = 101").last.click)
+    act_and_wait(panel, panel.get_by_role("button", name="write x = 101 to A").last.click)
     show_view(panel, "run")
     assert panel.evaluate(SHOWN)["asks"] == [] and seek(panel, 0.75)["terms"][0] == "1"
     assert not notebook_page.complaints
