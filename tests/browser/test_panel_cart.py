@@ -22,18 +22,23 @@ def choose(panel, row: str) -> None:
 
 def test_two_devices_shop_offline_and_meet(notebook_page):
     panel = opened(notebook_page, "cart_panel", "reveal=True, merge='counter', steps=[]")
-    for name in ("Phone: one more milk", "Phone: online", "Tablet: online", "Phone: one more milk"):
+    for name in (
+        "Phone: increase the quantity of milk",
+        "Phone: online",
+        "Tablet: online",
+        "Phone: increase the quantity of milk",
+    ):
         do(panel, name)
     choose(panel, "Tablet: milk")
-    do(panel, "Tablet: one more milk")
+    do(panel, "Tablet: increase the quantity of milk")
     choose(panel, "Tablet: tea")
-    do(panel, "Tablet: one more tea")
-    do(panel, "Tablet: one fewer tea")
-    assert "Only here" in panel.locator("svg.fl-picture").first.text_content()
-    assert "Phone: milk 2" in summary(panel) and "Tablet: milk 2" in summary(panel)
+    do(panel, "Tablet: increase the quantity of tea")
+    do(panel, "Tablet: decrease the quantity of tea")
+    assert "Not synced" in panel.locator("svg.fl-picture").first.text_content()
+    assert "Phone: milk ×2" in summary(panel) and "Tablet: milk ×2" in summary(panel)
     do(panel, "Phone: online")
     do(panel, "Tablet: online")
-    assert "Phone: milk 3, as it was meant. Tablet: milk 3" in summary(panel)
+    assert "Phone: milk ×3 (as expected). Tablet: milk ×3" in summary(panel)
     choose(panel, "Phone: milk")
     do(panel, "Phone: remove milk")
     assert "Phone: empty" in summary(panel) and "Tablet: empty" in summary(panel)
@@ -48,21 +53,21 @@ def test_an_item_is_chosen_with_the_keys_and_its_quantity_is_set(notebook_page):
     quantity = panel.locator('select[data-action="set"]')
     for n in ("7", "7", "2"):
         act_and_wait(panel, lambda n=n: quantity.select_option(n))
-        assert f"Phone: tea {n}" in summary(panel) and quantity.input_value() == "", "ready for the next one"
+        assert f"Phone: tea ×{n}" in summary(panel) and quantity.input_value() == "", "ready for the next one"
     assert "3 of 24 steps" in panel.locator(".fl-actions").inner_text() and not notebook_page.complaints
 
 
 def test_the_customer_settles_a_conflict_on_one_device_and_the_other_hears_of_it(notebook_page):
     panel = opened(notebook_page, "cart_panel", "merge='every', steps=both_set()")
-    answer = press(panel, "Tablet: settle milk at 3")
+    answer = press(panel, "Tablet: set the quantity of milk to 3")
     assert answer.count() == 0, "that they ask is the answer to the bet"
     panel.locator('[data-action="show"]').click()
-    assert "Open questions: 2" in summary(panel)
-    do(panel, "Tablet: settle milk at 3")
+    assert "Unresolved conflicts: 2" in summary(panel)
+    do(panel, "Tablet: set the quantity of milk to 3")
     assert answer.count() == 0
-    assert "Phone: milk 3" in summary(panel) and "Open questions: 0" in summary(panel)
+    assert "Phone: milk ×3" in summary(panel) and "Unresolved conflicts: 0" in summary(panel)
     do(panel, "Undo")
-    do(panel, "Phone: settle milk at 0")
+    do(panel, "Phone: set the quantity of milk to 0")
     assert "Phone: empty" in summary(panel) and not notebook_page.complaints
 
 

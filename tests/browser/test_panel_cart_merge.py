@@ -22,20 +22,20 @@ def card(panel, merge: str) -> str:
 
 def test_both_sides_change_a_cut_cart_and_the_link_is_healed(notebook_page):
     panel = opened(notebook_page, "cart_merge_panel", "reveal=True, steps=[start('ABC')]")
-    do(panel, "Cut")
+    do(panel, "Disconnect")
     do(panel, "US-East: D")
     do(panel, "EU-West: B")
-    assert "The link is cut" in summary(panel) and "US-East: A B C D. EU-West: A C." in summary(panel)
-    assert "version vector US\xa03, EU\xa01" in card(panel, "Union"), "nothing is merged: the last version is shown"
-    do(panel, "Heal")
-    assert "Union (Dynamo): A B C D. Back again: B." in summary(panel)
-    assert "OR-Set: A C D. As it was meant." in summary(panel)
-    assert "Last writer wins: A C. Lost: D." in summary(panel)
+    assert "still partitioned" in summary(panel) and "US-East: A B C D. EU-West: A C." in summary(panel)
+    assert "Version vector: US\xa03, EU\xa01" in card(panel, "Union"), "nothing is merged: the last version is shown"
+    do(panel, "Reconnect")
+    assert "Union (Dynamo): A B C D. Back after deletion: B." in summary(panel)
+    assert "OR-Set: A C D. The cart is correct." in summary(panel)
+    assert "Last writer wins: A C. Lost items: D." in summary(panel)
     assert panel.locator(".fl-cm-back").count() == 1 and panel.locator(".fl-cm-lost").count() == 1
     do(panel, "EU-West: B")
     assert panel.locator(".fl-cm-back").count() == 0
-    do(panel, "Merge again")
-    assert "Union (Dynamo): A C D. As it was meant." in summary(panel) and not notebook_page.complaints
+    do(panel, "Resend messages")
+    assert "Union (Dynamo): A C D. The cart is correct." in summary(panel) and not notebook_page.complaints
 
 
 def test_before_the_bet_the_buttons_do_not_tell_what_is_in_the_carts(notebook_page):
@@ -50,18 +50,18 @@ def test_before_the_bet_the_buttons_do_not_tell_what_is_in_the_carts(notebook_pa
 def test_the_versions_of_the_diagram_are_gone_through_with_the_arrow_keys(notebook_page):
     steps = "[start('ABC'), cut(), add('us', 'D'), remove('eu', 'B'), heal()]"
     panel = opened(notebook_page, "cart_merge_panel", f"reveal=True, steps={steps}")
-    press(panel, "Version 2: Before the cut").press("ArrowDown")
+    press(panel, "Version 2: Initial cart").press("ArrowDown")
     first = press(panel, "Version 3: US-East, +D")
     assert first.get_attribute("aria-pressed") == "true"
-    assert "D·US4; seen US\xa04, EU\xa00" in card(panel, "OR-Set")
+    assert "D·US4. Version vector: US\xa04, EU\xa00" in card(panel, "OR-Set")
     first.press("ArrowRight")
     assert press(panel, "Version 4: EU-West, −B").evaluate("(node) => node === document.activeElement")
     press(panel, "Version 4: EU-West, −B").press("ArrowDown")
     press(panel, "Version 5: merge").press("ArrowDown")
     assert press(panel, "Version 5: merge").get_attribute("aria-pressed") == "true", "there is none after it"
-    assert "version vector US\xa04, EU\xa01" in card(panel, "Union")
+    assert "Version vector: US\xa04, EU\xa01" in card(panel, "Union")
     press(panel, "Version 5: merge").click()
-    assert "Back again: B." in card(panel, "Union"), "what the merge made is there again"
+    assert "Back after deletion: B." in card(panel, "Union"), "what the merge made is there again"
     assert panel.locator(".fl-cm-chosen").count() == 0 and not notebook_page.complaints
 
 

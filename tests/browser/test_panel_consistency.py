@@ -13,7 +13,7 @@ def bar(panel, index: int):
 
 def end(panel):
     """The end of the chosen operation, which is dragged to make it longer."""
-    return panel.get_by_role("slider", name="End of the chosen operation")
+    return panel.get_by_role("slider", name="End of the selected operation")
 
 
 def bars(panel) -> list[str]:
@@ -37,8 +37,8 @@ def test_every_button_changes_the_chosen_operation(notebook_page):
     for button, expected in (
         ("Write", "A: x=2, from 11 to 13"),
         ("Read", "A: x→2, from 11 to 13"),
-        ("register y", "A: y→2, from 11 to 13"),
-        ("value ∅", "A: y→∅, from 11 to 13"),
+        ("Register y", "A: y→2, from 11 to 13"),
+        ("Value ∅", "A: y→∅, from 11 to 13"),
         ("Write", "A: y=1, from 11 to 13"),
     ):
         act_and_wait(panel, press(panel, button).click)
@@ -54,11 +54,11 @@ def test_every_button_changes_the_chosen_operation(notebook_page):
 
 def test_operations_are_added_behind_those_of_a_client(notebook_page):
     panel = opened(notebook_page, "history_panel", "reveal=True")
-    act_and_wait(panel, press(panel, "New operation of C").click)
+    act_and_wait(panel, press(panel, "Add an operation for C").click)
     assert bars(panel)[-1] == "C: x→∅, from 0 to 2"
-    act_and_wait(panel, lambda: press(panel, "New operation of C").press("Enter"))
+    act_and_wait(panel, lambda: press(panel, "Add an operation for C").press("Enter"))
     assert bars(panel)[-1] == "C: x→∅, from 3 to 5" and "fl-history-chosen" in bar(panel, 5).get_attribute("class")
-    assert press(panel, "New operation of A").is_disabled(), "there is no room behind its last one"
+    assert press(panel, "Add an operation for A").is_disabled(), "there is no room behind its last one"
     assert not notebook_page.complaints
 
 
@@ -98,21 +98,21 @@ def test_a_bar_is_dragged_by_its_body_and_by_its_end(notebook_page):
 def test_moving_a_read_before_the_end_of_the_write_makes_it_linearizable(notebook_page):
     panel = opened(notebook_page, "history_panel", "reveal=True")
     act_and_wait(panel, lambda: panel.locator('[data-preset="stale"]').click())
-    assert verdicts(panel)["linearizable"] == "violated" and verdicts(panel)["sequential"] == "satisfied"
+    assert verdicts(panel)["Linearizability"] == "violated" and verdicts(panel)["Sequential consistency"] == "satisfied"
     for _step in range(3):
         act_and_wait(panel, lambda: bar(panel, 1).press("ArrowLeft"))
-    assert verdicts(panel)["linearizable"] == "satisfied" and not notebook_page.complaints
+    assert verdicts(panel)["Linearizability"] == "satisfied" and not notebook_page.complaints
 
 
 def test_a_model_is_looked_at_by_mouse_and_by_key_without_asking_python(notebook_page):
     panel = opened(notebook_page, "history_panel", "reveal=True")
     act_and_wait(panel, lambda: panel.locator('[data-preset="answer"]').click())
     notebook_page.execute("panel.compute = None")
-    press(panel, "causal: violated").click()
-    assert "C x→∅ returns nothing, although A x=1 lies in its causal past" in told(panel)
+    press(panel, "Causal consistency: violated").click()
+    assert "The read C x→∅ found no value, even though the write A x=1 is in its causal past" in told(panel)
     assert panel.locator(".fl-history-blamed").count() == 2
     press(panel, "PRAM: satisfied").press("Enter")
-    assert "nothing in the history contradicts it" in told(panel)
+    assert "found no violation" in told(panel)
     assert panel.locator(".fl-history-blamed").count() == 0
     assert panel.locator(".fl-status").inner_text() == "" and not notebook_page.complaints
 
@@ -137,4 +137,4 @@ def test_an_operation_that_cannot_be_is_refused_in_one_line(notebook_page):
     scenario["params"]["operations"] = [{"client": "Z"}]
     panel.locator('[data-action="scenario"]').fill(json.dumps(scenario))
     panel.locator('[data-action="apply"]').click()
-    panel.locator(".fl-status.fl-bad", has_text="An operation looks like").wait_for()
+    panel.locator(".fl-status.fl-bad", has_text="Invalid operation").wait_for()

@@ -35,21 +35,21 @@ def test_every_button_does_what_it_says(notebook_page):
     do(panel, "A: +5", "B: −1", "C: +1")
     assert values_of(panel) == ["5", "-1", "1"]
     press(panel, "Replica A").press("Enter")
-    act_and_wait(panel, lambda: press(panel, "Send the state of A to B").press("Enter"))
+    act_and_wait(panel, lambda: press(panel, "Send A's state to B").press("Enter"))
     press(panel, "Replica B").click()
-    do(panel, "Send the state of B to C", "copy: message 1")
+    do(panel, "Send B's state to C", "Duplicate message 1")
     # Delay is to deliver another one first.
     letters = panel.locator('[data-action="letter"]')
     assert letters.locator("option").all_text_contents() == ["1, A → B: 5", "2, B → C: -1", "3, A → B: 5"]
     letters.select_option("3")
-    do(panel, "deliver: message 3")
+    do(panel, "Deliver message 3")
     letters.select_option("2")
-    do(panel, "lose: message 2")
+    do(panel, "Drop message 2")
     assert values_of(panel) == ["5", "4", "1"]
-    do(panel, "deliver: message 1")
+    do(panel, "Deliver message 1")
     assert values_of(panel) == ["5", "4", "1"], "the second arrival of the same state changes nothing"
-    assert press(panel, "deliver: message").is_disabled()
-    do(panel, "All to all")
+    assert press(panel, "Deliver message").is_disabled()
+    do(panel, "Sync all")
     assert values_of(panel) == ["5", "5", "5"]
     do(panel, "Undo")
     assert values_of(panel) == ["5", "4", "1"]
@@ -66,7 +66,7 @@ def test_the_steps_are_the_time_and_a_new_one_in_the_past_replaces_the_future(no
     back.click()
     back.press("Enter")
     assert positions(panel)["B"] == "5"
-    assert press(panel, "deliver: message 1").is_enabled(), "after four steps both messages are on their way"
+    assert press(panel, "Deliver message 1").is_enabled(), "after four steps both messages are on their way"
     show_view(panel, "run")
     assert values_of(panel) == ["3", "5", "0"]
     time.press("Home")
@@ -120,7 +120,7 @@ def test_a_merge_that_is_no_join_is_seen_to_run_away(notebook_page):
     assert ghosts.count() == 0
     act_and_wait(panel, lambda: panel.locator('[data-preset="summed"]').click())
     assert ghosts.all_text_contents() == ["14", "17", "20"]
-    assert "This merge is no join" in panel.locator("text.fl-wrong").text_content()
+    assert "This merge isn't idempotent" in panel.locator("text.fl-wrong").text_content()
     assert not notebook_page.complaints
 
 

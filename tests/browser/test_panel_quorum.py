@@ -30,7 +30,13 @@ def summary(panel) -> str:
 
 def test_nodes_write_read_fail_and_come_back(notebook_page):
     panel = opened(notebook_page, "quorum_panel", "reveal=True, w=2, r=2, steps=[]")
-    for node, action in (("D", "write"), ("A", "fail"), ("E", "read"), ("A", "come back"), ("F", "read")):
+    for node, action in (
+        ("D", "Write value"),
+        ("A", "Stop node"),
+        ("E", "Read value"),
+        ("A", "Restart node"),
+        ("F", "Read value"),
+    ):
         choose(panel, node)
         do(panel, f"{node}: {action}")
     do(panel, "Wait 0.5 s")
@@ -40,25 +46,25 @@ def test_nodes_write_read_fail_and_come_back(notebook_page):
         do(panel, "Undo")
     assert panel.locator(".fl-quorum-down[d^='M']").count() == 1, "A is down again"
     do(panel, "Clear")
-    assert "In both sets: no node" in summary(panel) and not notebook_page.complaints
+    assert "The quorums don't overlap" in summary(panel) and not notebook_page.complaints
 
 
 def test_a_node_is_chosen_with_the_keys(notebook_page):
     panel = opened(notebook_page, "quorum_panel", "reveal=True, steps=[]")
     node = panel.locator('.fl-quorum-pick[aria-label^="Node C:"]')
     node.press("Enter")
-    assert node.get_attribute("aria-pressed") == "true" and press(panel, "C: write").is_visible()
-    act_and_wait(panel, lambda: press(panel, "C: write").press("Enter"))
-    assert "C writes 1: answered" in summary(panel) and not notebook_page.complaints
+    assert node.get_attribute("aria-pressed") == "true" and press(panel, "C: Write value").is_visible()
+    act_and_wait(panel, lambda: press(panel, "C: Write value").press("Enter"))
+    assert "C writes 1 (quorum:" in summary(panel) and not notebook_page.complaints
 
 
 def test_who_is_in_both_sets_has_another_shape(notebook_page):
     panel = opened(notebook_page, "quorum_panel", "reveal=True, w=2, r=2")
-    shared = summary(panel).split("In both sets: ")[1].split(".")[0].split(", ")
+    shared = summary(panel).split("Nodes in both quorums: ")[1].split(".")[0].split(", ")
     assert panel.locator(".fl-quorum-node.fl-quorum-both").count() == len(shared) >= 1
     act_and_wait(panel, lambda: panel.locator('[data-preset="not_linearizable"]').click())
     assert panel.locator(".fl-quorum-node.fl-quorum-both").count() == 0
-    assert panel.locator("svg.fl-picture .fl-wrong").text_content() == "✗ not linearizable"
+    assert panel.locator("svg.fl-picture .fl-wrong").text_content() == "✗ History isn't linearizable"
     assert not notebook_page.complaints
 
 
@@ -68,9 +74,9 @@ def test_a_checker_that_gave_up_is_not_said_to_have_found_an_error(notebook_page
     panel = opened(
         notebook_page, "quorum_panel", "w=2, r=2, reveal=True, steps=[write('A'), read('B')]", before=GIVES_UP
     )
-    verdict = panel.locator("svg.fl-picture text", has_text="the checker has given up")
+    verdict = panel.locator("svg.fl-picture text", has_text="Linearizability unknown")
     assert verdict.count() == 1 and panel.locator("svg.fl-picture").locator(".fl-wrong, .fl-good").count() == 0
-    assert "the checker could not tell" in summary(panel) and not notebook_page.complaints
+    assert "reached its search limit" in summary(panel) and not notebook_page.complaints
 
 
 @pytest.mark.parametrize("language", ["en", "ru"])

@@ -11,13 +11,13 @@ def text_of(panel) -> str:
 
 def test_the_moment_is_dragged_with_the_mouse_and_moved_with_the_keys(notebook_page):
     panel = opened(notebook_page, "resolution_panel", "reveal=True")
-    assert "Concurrent" in text_of(panel) and "15 instead of 18" in panel.locator(".fl-summary").text_content()
-    handle = panel.get_by_role("slider", name="B hears of A's write", exact=True)
+    assert "are concurrent" in text_of(panel) and "15 instead of 18" in panel.locator(".fl-summary").text_content()
+    handle = panel.get_by_role("slider", name="Time when A's write reaches B", exact=True)
     drag(panel, handle, -240)
-    panel.locator("text", has_text="A's write came before B's").wait_for()
+    panel.locator("text", has_text="A's write happened before B's").wait_for()
     assert float(handle.get_attribute("aria-valuenow")) < 6
     act_and_wait(panel, lambda: handle.press("End"))
-    assert handle.get_attribute("aria-valuetext") == "8.5 s" and "Concurrent" in text_of(panel)
+    assert handle.get_attribute("aria-valuetext") == "8.5 s" and "are concurrent" in text_of(panel)
     assert not notebook_page.complaints
 
 

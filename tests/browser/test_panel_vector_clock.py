@@ -35,18 +35,18 @@ def told(panel) -> str:
 def test_an_event_is_added_by_a_click_and_by_a_key_and_removed_again(notebook_page):
     panel = opened(notebook_page, "vector_clock_panel", "reveal=True")
     act_and_wait(panel, lambda: cell(panel, "A2").click())
-    assert "A2, step, [2,0,0]" in cell(panel, "A2").get_attribute("aria-label")
+    assert "A2, local event, [2,0,0]" in cell(panel, "A2").get_attribute("aria-label")
     cell(panel, "A2").press("ArrowDown")
     act_and_wait(panel, lambda: cell(panel, "B2").press("Enter"))
-    assert "B2, step, [0,2,0]" in cell(panel, "B2").get_attribute("aria-label")
+    assert "B2, local event, [0,2,0]" in cell(panel, "B2").get_attribute("aria-label")
     act_and_wait(panel, lambda: cell(panel, "B2").press("Delete"))
-    assert "free" in cell(panel, "B2").get_attribute("aria-label")
+    assert "empty position" in cell(panel, "B2").get_attribute("aria-label")
     press(panel, "Remove").click()
     act_and_wait(panel, lambda: cell(panel, "A2").click())
-    assert "free" in cell(panel, "A2").get_attribute("aria-label")
+    assert "empty position" in cell(panel, "A2").get_attribute("aria-label")
     # Whoever sends goes, and what arrived there is a step of its own.
     act_and_wait(panel, lambda: cell(panel, "A3").click())
-    assert "step, [0,2,0]" in cell(panel, "B4").get_attribute("aria-label")
+    assert "local event, [0,2,0]" in cell(panel, "B4").get_attribute("aria-label")
     assert not notebook_page.complaints
 
 
@@ -54,16 +54,16 @@ def test_a_message_is_sent_by_two_clicks_by_keys_and_by_dragging(notebook_page):
     panel = opened(notebook_page, "vector_clock_panel", "reveal=True")
     arrows = panel.locator(".fl-clocks-message")
     before = arrows.count()
-    press(panel, "Send a message").click()
+    press(panel, "Draw a message").click()
     cell(panel, "A2").click()
-    assert "From A, place 2, free" in told(panel)
+    assert "Sending from A, empty position 2" in told(panel)
     act_and_wait(panel, lambda: cell(panel, "C4").click())
-    assert "arrival, [2,0,3]" in cell(panel, "C4").get_attribute("aria-label") and arrows.count() == before + 1
+    assert "receive event, [2,0,3]" in cell(panel, "C4").get_attribute("aria-label") and arrows.count() == before + 1
     cell(panel, "C2").press("Enter")
     cell(panel, "C2").press("ArrowRight")
     act_and_wait(panel, lambda: cell(panel, "B3").press(" "))
-    assert "B2, arrival" in cell(panel, "B3").get_attribute("aria-label") and arrows.count() == before + 2
-    press(panel, "Add and compare").click()
+    assert "B2, receive event" in cell(panel, "B3").get_attribute("aria-label") and arrows.count() == before + 2
+    press(panel, "Add or compare").click()
     start, end = cell(panel, "A8").bounding_box(), cell(panel, "B9").bounding_box()
     mouse = panel.page.mouse
     mouse.move(start["x"] + start["width"] / 2, start["y"] + start["height"] / 2)
@@ -72,7 +72,7 @@ def test_a_message_is_sent_by_two_clicks_by_keys_and_by_dragging(notebook_page):
     assert panel.locator(".fl-clocks-drawn").get_attribute("d")
     mouse.move(end["x"] + end["width"] / 2, end["y"] + end["height"] / 2)
     mouse.up()
-    assert "receives or sends already" in told(panel)
+    assert "already sends or receives" in told(panel)
     assert not panel.locator(".fl-clocks-drawn").get_attribute("d") and not notebook_page.complaints
 
 
@@ -81,22 +81,22 @@ def test_a_message_is_dragged_to_a_free_place(notebook_page):
     before = panel.locator(".fl-clocks-message").count()
     act_and_wait(panel, lambda: cell(panel, "A8").drag_to(cell(panel, "C9")))
     assert panel.locator(".fl-clocks-message").count() == before + 1
-    assert "arrival" in cell(panel, "C9").get_attribute("aria-label") and not notebook_page.complaints
+    assert "receive event" in cell(panel, "C9").get_attribute("aria-label") and not notebook_page.complaints
 
 
 def test_a_message_that_cannot_be_is_refused_with_a_reason(notebook_page):
     panel = opened(notebook_page, "vector_clock_panel", "reveal=True")
-    press(panel, "Send a message").click()
+    press(panel, "Draw a message").click()
     for first, second, reason in (
-        ("A5", "B2", "goes to the right"),
-        ("A5", "A8", "to another process"),
-        ("A2", "B6", "receives or sends already"),
+        ("A5", "B2", "can't arrive before it's sent"),
+        ("A5", "A8", "Choose another process"),
+        ("A2", "B6", "already sends or receives"),
     ):
         cell(panel, first).click()
         cell(panel, second).click()
         assert reason in told(panel), (first, second)
     cell(panel, "B4").click()
-    assert "An arrival is one event" in told(panel)
+    assert "A receive event can't also send" in told(panel)
     cell(panel, "A5").click()
     cell(panel, "A5").click()
     assert "Click where the message is sent" in told(panel)
@@ -133,7 +133,7 @@ def test_past_future_and_concurrent_events_have_shapes_of_their_own(notebook_pag
         drawn[kind] = {path.get_attribute("d") for path in paths}
         assert len(drawn[kind]) == 1, kind
     assert len(set.union(*drawn.values())) == 4
-    assert "causal past of 2" in panel.locator(".fl-view svg").text_content()
+    assert "Before event 2 (causal past)" in panel.locator(".fl-view svg").text_content()
 
 
 def test_wrong_labels_are_marked_then_counted_then_set_right(notebook_page):
@@ -143,21 +143,21 @@ def test_wrong_labels_are_marked_then_counted_then_set_right(notebook_page):
     for place in ("B4", "A7", "A1"):
         cell(panel, place).click()
     cell(panel, "A2").click()
-    assert "Marked: 3 of 12" in told(panel), "a free place has no label"
+    assert "Flagged: 3 of 12" in told(panel), "a free place has no label"
     panel.locator('[data-option="7"]').click()
     assert panel.locator(".fl-finding[data-verdict]").get_attribute("data-verdict") == "right"
-    assert "Found: 2 of 7. Marked though right: 1." in told(panel)
+    assert "Errors found: 2 of 7. Correct vectors flagged: 1." in told(panel)
     assert panel.locator(".fl-clocks-wrong").count() == 7
     assert "✓ [2,2,0]" in cell(panel, "B4").text_content() and any(text.endswith("✗ [2,3,0]") for text in labels(panel))
-    act_and_wait(panel, lambda: press(panel, "Remove the labels").click())
-    assert panel.locator(".fl-clocks-wrong").count() == 0 and not press(panel, "Mark wrong labels").is_visible()
+    act_and_wait(panel, lambda: press(panel, "Show correct vectors").click())
+    assert panel.locator(".fl-clocks-wrong").count() == 0 and not press(panel, "Flag wrong vectors").is_visible()
     assert not notebook_page.complaints
 
 
 def test_the_learners_class_is_judged_event_by_event(notebook_page):
     panel = opened(notebook_page, "vector_clock_panel", "Forgetful, reveal=True", before=FORGETFUL)
-    assert "Your class says {'B': 2} at B2" in panel.locator(".fl-status").inner_text()
-    assert "✗ Your compare() says: before." in panel.locator(".fl-view svg").text_content()
+    assert "Your class returned {'B': 2} for event B2" in panel.locator(".fl-status").inner_text()
+    assert "✗ Result of your compare(): before." in panel.locator(".fl-view svg").text_content()
     assert sum("✗" in text for text in labels(panel)) == 7
     act_and_wait(panel, lambda: panel.locator('[data-control="whose"] select').select_option("model"))
     assert not any("✗" in text for text in labels(panel)) and panel.locator(".fl-status").inner_text() == ""
@@ -186,4 +186,4 @@ def test_two_events_always_stay(notebook_page):
         notebook_page, "vector_clock_panel", "events=[{'p': 'A', 'at': 1}, {'p': 'B', 'at': 2}], reveal=True"
     )
     cell(panel, "A2").press("Delete")
-    assert "Two events must stay" in told(panel) and len(labels(panel)) == 2
+    assert "needs at least two" in told(panel) and len(labels(panel)) == 2

@@ -130,7 +130,7 @@ class CounterCart:
     def set(self, replica: str, item: str, quantity: int) -> CounterCart:
         """`quantity` of `item`, as far as this replica can see; ValueError for a negative one."""
         if quantity < 0:
-            raise ValueError(f"{quantity} of {item!r}: a cart holds none or more")
+            raise ValueError(f"the quantity of {item!r} must be 0 or more, got {quantity}")
         # Not what is shown: two who took the last one have left less than none.
         return self.add(replica, item, quantity - self.lines.get(item, Line()).quantity)
 

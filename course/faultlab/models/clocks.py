@@ -58,7 +58,7 @@ class VectorClock(Mapping[str, int]):
         kept = dict(entries)
         for name, count in kept.items():
             if type(count) is not int or count < 0:
-                raise ValueError(f"the entry of {name!r} is {count!r}; it should be a whole number from 0 on")
+                raise ValueError(f"the count for {name!r} must be a non-negative integer, got {count!r}")
         self._entries = {name: kept[name] for name in sorted(kept) if kept[name]}
 
     def __getitem__(self, process: str) -> int:
@@ -142,13 +142,13 @@ def stamps(events: Iterable[Event]) -> list[Stamp]:
         count, vector = counts.get(event.process, 0), vectors.get(event.process, VectorClock())
         if event.kind == RECEIVE:
             if event.message not in sent:
-                raise ValueError(f"message {event.message!r} arrives at {event.process} before it is sent")
+                raise ValueError(f"message {event.message!r} is received by {event.process} before it's sent")
             count = max(count, sent[event.message].lamport)
             vector = vector.merge(sent[event.message].vector)
         stamp = Stamp(count + 1, vector.tick(event.process))
         if event.kind == SEND:
             if event.message in sent:
-                raise ValueError(f"message {event.message!r} is sent twice")
+                raise ValueError(f"message {event.message!r} is sent twice; give each message a unique name")
             sent[event.message] = stamp
         counts[event.process], vectors[event.process] = stamp.lamport, stamp.vector
         made.append(stamp)
@@ -167,7 +167,7 @@ def possible_order(columns: Mapping[str, Sequence[Event]]) -> list[Event]:
         ready = next((n for n, es in left.items() if es and (es[0].kind != RECEIVE or es[0].message in sent)), None)
         if ready is None:
             waits = ", ".join(f"{n} waits for {es[0].message!r}" for n, es in left.items() if es)
-            raise ValueError(f"these events cannot have happened: {waits}")
+            raise ValueError(f"these events have no valid order: {waits}")
         event = left[ready].pop(0)
         if event.kind == SEND:
             sent.add(event.message)

@@ -54,7 +54,7 @@ class GCounter:
     def add(self, replica: str, by: int = 1) -> GCounter:
         """The counter after `replica` added `by`; ValueError for a negative number."""
         if type(by) is not int or by < 0:
-            raise ValueError(f"a grow-only counter adds whole numbers from 0 on, not {by!r}")
+            raise ValueError(f"a G-Counter increment must be a non-negative integer, got {by!r}")
         return GCounter(VectorClock({**self.counts, replica: self.counts[replica] + by}))
 
     @property

@@ -45,14 +45,14 @@ def k_staleness(n: int, r: int, w: int, k: int = 1) -> float:
     """
     _check(n, r, w)
     if k < 1:
-        raise ValueError(f"k is {k}; it should be at least 1")
+        raise ValueError(f"k must be at least 1, got {k}")
     return 1 - (math.comb(n - w, r) / math.comb(n, r)) ** k
 
 
 def _check(n: int, r: int, w: int) -> None:
     for name, size in (("r", r), ("w", w)):
         if not 1 <= size <= n:
-            raise ValueError(f"{name} is {size}; with {n} replicas it should be from 1 to {n}")
+            raise ValueError(f"{name} must be between 1 and n={n}, got {size}")
 
 
 def exponential(rate: float) -> Draw:

@@ -57,7 +57,7 @@ class QuorumStore(Node):
 
     def __init__(self, n: int = 3, r: int = 2, w: int = 2, sloppy: bool = False, repair: bool = True) -> None:
         if not (1 <= r <= n and 1 <= w <= n):
-            raise ValueError(f"r={r} and w={w} should be from 1 to n={n}")
+            raise ValueError(f"r and w must be between 1 and n={n}, got r={r} and w={w}")
         self.n, self.r, self.w, self.sloppy, self.repair = n, r, w, sloppy, repair
 
     def on_start(self, ctx: Context) -> None:

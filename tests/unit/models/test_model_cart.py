@@ -91,7 +91,7 @@ def test_nothing_is_taken_that_is_not_there_and_two_who_take_the_last_leave_none
 
 
 def test_a_negative_quantity_is_refused():
-    with pytest.raises(ValueError, match="none or more"):
+    with pytest.raises(ValueError, match="0 or more"):
         CounterCart().set("phone", "tea", -1)
 
 

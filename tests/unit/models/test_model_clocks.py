@@ -92,7 +92,7 @@ def test_equal_clocks_are_no_conflict():
 
 @pytest.mark.parametrize("entry", [-1, 1.5, "1", True])
 def test_an_entry_that_counts_nothing_is_refused(entry):
-    with pytest.raises(ValueError, match="whole number"):
+    with pytest.raises(ValueError, match="non-negative integer"):
         VectorClock({"A": entry})
 
 
@@ -117,7 +117,7 @@ def test_the_labels_of_the_picture_that_chapter_3_6_mends():
 def test_messages_that_cannot_have_been_are_refused():
     with pytest.raises(ValueError, match="B waits for 'm'"):
         possible_order({"A": [Event("A")], "B": [Event("B", RECEIVE, "m")]})
-    with pytest.raises(ValueError, match="before it is sent"):
+    with pytest.raises(ValueError, match="before it's sent"):
         stamps([Event("B", RECEIVE, "m")])
     with pytest.raises(ValueError, match="sent twice"):
         stamps([Event("A", SEND, "m"), Event("B", SEND, "m")])

@@ -178,7 +178,7 @@ def test_tombstones_grow_with_every_removal_and_a_version_vector_does_not():
 
 
 def test_a_growing_counter_takes_no_negative_step():
-    with pytest.raises(ValueError, match="whole numbers from 0 on"):
+    with pytest.raises(ValueError, match="non-negative integer"):
         GCounter().add("A", -1)
     assert PNCounter().add("A", -1).value == -1
 

@@ -39,7 +39,7 @@ def test_cassandras_levels():
 
 
 def test_quorums_that_do_not_fit_are_refused():
-    with pytest.raises(ValueError, match="should be from 1 to n=3"):
+    with pytest.raises(ValueError, match="must be between 1 and n=3"):
         QuorumStore(n=3, r=4)
 
 

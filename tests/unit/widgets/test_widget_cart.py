@@ -117,7 +117,7 @@ def test_the_deleted_item_comes_back_by_the_union_and_by_no_counters():
     assert view_of("back")["answers"]["tea"]["answer"] == "yes"
     assert view_of("back", merge=COUNTER)["answers"]["tea"]["answer"] == "no"
     rows = {row["label"]: row["values"] for row in view_of("back")["numbers"]}
-    assert rows["too many of"] == ["tea", "tea"] and rows["too few of"] == ["–", "–"]
+    assert rows["Extra items"] == ["tea", "tea"] and rows["Missing items"] == ["–", "–"]
 
 
 def test_two_settings_make_six_by_counters_and_a_question_where_they_are_kept_apart():
@@ -131,17 +131,19 @@ def test_two_settings_make_six_by_counters_and_a_question_where_they_are_kept_ap
 
 def test_two_settings_are_two_quantities_that_may_have_been_meant():
     view = view_of("asks")
-    assert "Phone: milk\u00a05; meant was milk\u00a03\u00a0or\u00a05." in view["summary"]
-    assert "as it was meant" not in view["summary"], "nobody knows before the customer has answered"
+    assert "Phone: milk\u00a0×5 (expected: milk\u00a0×3\u00a0or\u00a05)." in view["summary"]
+    assert "as expected" not in view["summary"], "nobody knows before the customer has answered"
     rows = {row["label"]: row["values"] for row in view["numbers"]}
-    assert rows["too few of"] == rows["too many of"] == ["–", "–"]
+    assert rows["Missing items"] == rows["Extra items"] == ["–", "–"]
     added = cart_panel(merge=EVERY, steps=[*both_set()[:5], add(PHONE), *both_set()[5:]]).view
-    assert "meant was milk\u00a04\u00a0or\u00a06." in added["summary"], "what was added stays, whichever setting holds"
+    assert "(expected: milk\u00a0×4\u00a0or\u00a06)." in added["summary"], (
+        "what was added stays, whichever setting holds"
+    )
 
 
 def test_counters_have_too_much_of_what_two_devices_set():
     rows = {row["label"]: row["values"] for row in view_of("sets")["numbers"]}
-    assert rows["in the cart"] == ["milk\u00a06"] * 2 and rows["too many of"] == ["milk", "milk"]
+    assert rows["Cart contents"] == ["milk\u00a0×6"] * 2 and rows["Extra items"] == ["milk", "milk"]
 
 
 def test_an_answer_on_one_device_settles_the_question_on_the_other():
@@ -170,7 +172,9 @@ def test_a_device_that_is_offline_keeps_its_changes_to_itself():
     assert view["numbers"][-1]["values"] == [0, 0], "states sent"
     assert shown(view, TABLET) == {} and tablet["unsent"] == [] and view["server"] == "empty"
     back = cart_panel(merge=COUNTER, steps=[offline(PHONE), add(PHONE), online(PHONE)]).view
-    assert back["devices"][0]["unsent"] == [] and shown(back, TABLET) == {"milk": 1} and back["server"] == "milk\u00a01"
+    assert (
+        back["devices"][0]["unsent"] == [] and shown(back, TABLET) == {"milk": 1} and back["server"] == "milk\u00a0×1"
+    )
 
 
 def test_a_change_made_online_is_on_the_other_device_at_once():
@@ -216,7 +220,7 @@ def test_one_fewer_than_none_is_none_in_every_merge():
 def test_a_learners_merge_that_adds_is_seen_to_count_twice():
     panel = cart_panel(Adding)
     assert panel.params["merge"] == OWN and "error" not in panel.view
-    assert shown(panel.view)["milk"] > 3 and "meant was milk" in panel.view["summary"]
+    assert shown(panel.view)["milk"] > 3 and "expected: milk" in panel.view["summary"]
     assert panel.view["numbers"][3]["values"] == ["milk", "milk"]
 
 
@@ -228,7 +232,7 @@ def test_a_learners_state_is_sent_as_a_copy():
 
 def test_a_learner_without_one_fewer_is_measured_by_what_the_contract_can_say():
     view = cart_panel(Adding, steps=[offline(PHONE), add(PHONE, "milk", 3), fewer(PHONE)]).view
-    assert shown(view) == {"milk": 2} and "Phone: milk\u00a02, as it was meant." in view["summary"]
+    assert shown(view) == {"milk": 2} and "Phone: milk\u00a0×2 (as expected)." in view["summary"]
 
 
 def test_what_a_learners_class_returns_is_looked_at():
@@ -240,8 +244,8 @@ def test_what_a_learners_class_returns_is_looked_at():
         def conflicts(self):
             return {"milk": 3}
 
-    assert "items() returns a dict" in cart_panel(Strange).view["error"]
-    assert "conflicts() returns a dict" in cart_panel(Odd).view["error"]
+    assert "items() returned [('milk', 1)]. It must return a dict" in cart_panel(Strange).view["error"]
+    assert "must return a dict that maps each item to a list" in cart_panel(Odd).view["error"]
 
 
 def test_a_question_about_an_item_that_nobody_set_names_nobody():
@@ -273,7 +277,7 @@ def test_a_learners_mistake_is_told_and_the_models_go_on():
      {"do": "add", "at": PHONE, "item": "milk", "quantity": True}],
 )  # fmt: skip
 def test_a_step_that_makes_no_sense_is_refused(step):
-    with pytest.raises(ValueError, match="A step looks like"):
+    with pytest.raises(ValueError, match="Invalid step"):
         cart_panel(steps=[step])
 
 

@@ -81,7 +81,10 @@ def test_the_removed_item_comes_back_in_the_union_alone():
     assert view["answers"]["union"]["answer"] == "ABCD"
     union = next(one for one in view["results"] if one["merge"] == UNION)
     assert [slot["item"] for slot in union["slots"] if slot["state"] == BACK] == ["B"]
-    assert "Dynamo" in union["lines"][-1]["text"] and "DynamoDB" not in union["lines"][-1]["text"]
+    assert (
+        "A union keeps an item that one region deleted" in union["lines"][-1]["text"]
+        and "DynamoDB" not in union["lines"][-1]["text"]
+    )
 
 
 def test_what_was_removed_stays_away_unless_it_was_put_in_elsewhere_meanwhile():
@@ -97,25 +100,25 @@ def test_a_union_knows_a_removal_that_has_seen_the_other_version():
 def test_the_clock_decides_whose_cart_wins_and_with_a_right_one_the_later_does():
     assert view_of("clock")["answers"]["lost"]["answer"] == "eu"
     assert view_of("clock", skew=0)["answers"]["lost"]["answer"] == "us"
-    assert "3\u00a0s against −1\u00a0s" in view_of("clock")["summary"]
+    assert "3\u00a0s vs. −1\u00a0s" in view_of("clock")["summary"]
 
 
 def test_with_a_clock_that_is_behind_the_last_writer_loses_a_write_without_any_cut():
     view = cart_merge_panel(skew=-5, steps=[start("A"), add(EU, "B")]).view
-    assert "Last writer wins: A. Lost: B. A write with an older timestamp" in view["summary"]
-    assert "OR-Set: A\u00a0B. As it was meant." in view["summary"]
+    assert "Last writer wins: A. Lost items: B. LWW discards a write whose timestamp is lower" in view["summary"]
+    assert "OR-Set: A\u00a0B. The cart is correct." in view["summary"]
 
 
 def test_the_last_writer_says_each_reason_for_which_something_is_lost():
     steps = [start("A"), cut(), add(EU, "B"), add(US, "C"), heal(), add(EU, "D")]
     view = cart_merge_panel(skew=-20, steps=steps).view
     text = next(one for one in view["results"] if one["merge"] == LWW)["lines"][-1]["text"]
-    assert "US-East has the newer timestamp" in text and "dropped at once" in text
+    assert "The US-East cart wins on timestamp" in text and "LWW discards a write" in text
 
 
 def test_a_cart_that_was_never_written_has_no_timestamp_to_lose_by():
     view = cart_merge_panel(skew=-9, steps=[cut(), add(EU, "A"), heal()]).view
-    assert {one["lines"][0]["text"] for one in view["results"]} == {"As it was meant."}
+    assert {one["lines"][0]["text"] for one in view["results"]} == {"The cart is correct."}
 
 
 @pytest.mark.parametrize("skew", [-4, 0, 7])
@@ -168,7 +171,7 @@ def test_who_wishes_nothing_agrees_and_opposite_wishes_are_nobodys_to_settle(bef
 
 def test_opposite_wishes_are_neither_lost_nor_back():
     view = view_of("again")
-    assert "Opposite wishes: B." in view["meant"]
+    assert "Added and removed concurrently: B." in view["meant"]
     states = {one["merge"]: {s["item"]: s["state"] for s in one["slots"]}["B"] for one in view["results"]}
     assert states == {LWW: "gone", UNION: "kept", OR_SET: "kept"}
 
@@ -185,7 +188,7 @@ def test_steps_that_change_nothing_are_said_and_are_not_in_the_diagram():
     run = Run().play(steps)
     assert [step["idle"] for step in run.done] == [False, True, True, True, False, True, True, False, True]
     view = cart_merge_panel(steps=steps).view
-    assert sum("It changes nothing." in line for line in view["log"]) == 6
+    assert sum("This step has no effect." in line for line in view["log"]) == 6
     assert [one["do"] for one in view["picture"]["after"]] == [HEAL]
 
 
@@ -211,8 +214,8 @@ def test_a_version_says_what_each_cart_carries_with_it():
     held = ["".join(slot["item"] for slot in one["slots"] if slot["state"] == "present") for one in last["cards"]]
     assert held == ["AC", "ABCD", "ACD"]
     assert [one["lines"][0]["text"] for one in last["cards"]] == [
-        "timestamp 4 s, of EU-West", "version vector US\u00a04, EU\u00a01",
-        "additions A·US1, C·US3, D·US4; seen US\u00a04, EU\u00a00",
+        "Timestamp: 4 s (EU-West)", "Version vector: US\u00a04, EU\u00a01",
+        "Dots: A·US1, C·US3, D·US4. Version vector: US\u00a04, EU\u00a00",
     ]  # fmt: skip
 
 
@@ -223,8 +226,8 @@ def test_a_region_has_what_any_of_its_carts_has():
 
 def test_a_wrong_clock_is_said_on_the_card_and_at_each_change():
     view = view_of("clock")
-    assert [one["clock"] for one in view["regions"]] == ["", "clock 5 s behind"]
-    assert [one["times"] for one in view["picture"]["apart"]] == [["3 s"], ["4 s", "clock: −1 s"]]
+    assert [one["clock"] for one in view["regions"]] == ["", "clock 5 s slow"]
+    assert [one["times"] for one in view["picture"]["apart"]] == [["3 s"], ["4 s", "timestamp −1 s"]]
 
 
 @pytest.mark.parametrize(
@@ -234,11 +237,11 @@ def test_a_wrong_clock_is_said_on_the_card_and_at_each_change():
      [{"do": START, "items": "XY"}], [{"do": START, "items": 3}], [cut(), start("A")]],
 )  # fmt: skip
 def test_a_step_that_makes_no_sense_is_refused(steps):
-    with pytest.raises(ValueError, match="A step looks like"):
+    with pytest.raises(ValueError, match="Invalid step"):
         cart_merge_panel(steps=steps)
     panel = cart_merge_panel()
     panel.params = {**panel.params, "steps": steps, "seq": 1}
-    assert "A step looks like" in panel.view["error"]
+    assert "Invalid step" in panel.view["error"]
 
 
 def test_a_value_that_the_panel_does_not_offer_is_refused():

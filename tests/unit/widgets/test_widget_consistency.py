@@ -139,35 +139,37 @@ def test_an_older_value_after_a_newer_one_breaks_what_its_reader_was_promised(se
 
 def test_the_order_that_explains_a_history_is_told_and_numbered():
     view = view_of("stale")
-    assert view["models"]["sequential"]["reason"] == "one order explains every answer: B x→∅; A x=1; B x→1."
+    assert (
+        view["models"]["sequential"]["reason"] == "This order of operations explains every read: B x→∅, A x=1, B x→1."
+    )
     assert view["models"]["sequential"]["order"] == [1, 0, 2]
 
 
 def test_the_operation_that_fits_nowhere_is_named_and_marked():
     found = view_of("stale")["models"]["linearizable"]
-    assert "B x→∅ fits nowhere" in found["reason"] and found["operations"] == [1]
+    assert "can explain the result of B x→∅" in found["reason"] and found["operations"] == [1]
 
 
 def test_an_answer_without_its_question_is_explained_by_the_causal_past():
     found = view_of("answer")["models"]["causal"]
-    assert found["reason"] == "C x→∅ returns nothing, although A x=1 lies in its causal past."
+    assert found["reason"] == "The read C x→∅ found no value, even though the write A x=1 is in its causal past."
     assert found["operations"] == [4, 0]
 
 
 @pytest.mark.parametrize(
     ("history", "model", "text"),
     [
-        (["A x>3 0-2"], "causal", "returns what nobody wrote: A x→3"),
+        (["A x>3 0-2"], "causal", "was never written: A x→3"),
         (["A x=1 0-1", "A x=1 2-3", "B x>1 4-5"], "causal", "written twice"),
-        (["A x=1 0-1", "B x>1 2-3", "B x=2 4-5", "C x>2 6-7", "C x>1 8-9"], "causal", "returns an old value"),
-        (["A x>1 0-2", "A x=1 3-5"], "read your writes", "which its client wrote later"),
-        (["A x=1 0-1", "A x=2 2-3", "B x>2 4-5", "B x>1 6-7"], "monotonic reads", "does not tell which"),
+        (["A x=1 0-1", "B x>1 2-3", "B x=2 4-5", "C x>2 6-7", "C x>1 8-9"], "causal", "returned a stale value"),
+        (["A x>1 0-2", "A x=1 3-5"], "read your writes", "which the same client wrote later"),
+        (["A x=1 0-1", "A x=2 2-3", "B x>2 4-5", "B x>1 6-7"], "monotonic reads", "doesn't show which"),
         (
             ["A x=1 0-1", "B x=2 0-1", "C x>1 2-3", "C x>2 4-5", "C x>1 6-7"],
             "monotonic reads",
-            "older than one another",
+            "can't be ordered",
         ),
-        (["A y>1 0-1", "A x=1 2-3", "B x>1 0-1", "B y=1 2-3"], "causal", "form a circle"),
+        (["A y>1 0-1", "A x=1 2-3", "B x>1 0-1", "B y=1 2-3"], "causal", "form a causal cycle"),
     ],
 )
 def test_each_finding_has_a_sentence(history, model, text):
@@ -189,7 +191,7 @@ def test_where_nothing_can_be_told_no_option_is_the_right_one():
 
 def test_the_summary_names_the_strongest_models_that_hold():
     assert view_of("opposite")["summary"].startswith(
-        "Strongest models satisfied: causal memory. Violated: linearizable"
+        "Strongest models satisfied: causal memory. Models violated: linearizability"
     )
 
 
@@ -199,15 +201,15 @@ def test_the_summary_names_the_strongest_models_that_hold():
 @pytest.mark.parametrize(
     ("change", "text"),
     [
-        ({"client": "E"}, "An operation looks like"),
-        ({"client": 1}, "An operation looks like"),
-        ({"kind": "cas"}, "An operation looks like"),
-        ({"key": "w"}, "An operation looks like"),
-        ({"value": 5}, "An operation looks like"),
-        ({"value": True}, "An operation looks like"),
-        ({"from": 3}, "An operation looks like"),
-        ({"to": 15}, "An operation looks like"),
-        ({"value": 0}, "A write writes"),
+        ({"client": "E"}, "Invalid operation"),
+        ({"client": 1}, "Invalid operation"),
+        ({"kind": "cas"}, "Invalid operation"),
+        ({"key": "w"}, "Invalid operation"),
+        ({"value": 5}, "Invalid operation"),
+        ({"value": True}, "Invalid operation"),
+        ({"from": 3}, "Invalid operation"),
+        ({"to": 15}, "Invalid operation"),
+        ({"value": 0}, "Invalid write"),
     ],
 )
 def test_an_operation_that_cannot_be_is_refused_in_one_line(change, text):
@@ -217,14 +219,14 @@ def test_an_operation_that_cannot_be_is_refused_in_one_line(change, text):
 
 
 def test_a_client_does_one_thing_at_a_time():
-    assert "Operations of client A overlap" in view_for("A x=1 0-3", "A x>1 2-4")["error"]
+    assert "Client A has overlapping operations" in view_for("A x=1 0-3", "A x>1 2-4")["error"]
     assert "error" not in view_for("A x=1 0-3", "A x>1 3-4")
 
 
 def test_a_history_has_operations_and_not_too_many():
-    assert "1 to 16 operations" in ask(history_panel(), operations=[])["error"]
+    assert "between 1 and 16" in ask(history_panel(), operations=[])["error"]
     many = [f"{client} x>0 {at}-{at + 1}" for client in "AB" for at in range(9)]
-    assert "1 to 16 operations" in view_for(*many)["error"]
+    assert "between 1 and 16" in view_for(*many)["error"]
 
 
 def test_a_recorded_history_is_drawn_with_its_verdicts():
@@ -239,11 +241,11 @@ def test_a_recorded_history_is_drawn_with_its_verdicts():
 
 
 def test_what_the_panel_does_not_draw_is_refused():
-    with pytest.raises(ValueError, match="that were answered"):
+    with pytest.raises(ValueError, match="pending or failed operations"):
         history_panel([Operation("A", ("read", "x"), None, 0, None)])
-    with pytest.raises(ValueError, match="at most 4 clients"):
+    with pytest.raises(ValueError, match="number of clients to 4"):
         history_panel([Operation(name, ("read", "x"), None, 0, 1) for name in "ABCDE"])
-    with pytest.raises(ValueError, match="An operation looks like"):
+    with pytest.raises(ValueError, match="Invalid operation"):
         history_panel([Operation("A", ("write", "balance", 1), None, 0, 1)])
 
 

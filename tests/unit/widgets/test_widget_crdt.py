@@ -66,15 +66,16 @@ def long_story():
 def test_a_state_that_comes_twice_counts_once():
     view = view_of("repeated")
     assert shown(view) == ["3", "8", "0"] and view["answers"]["b"]["answer"] == "8"
-    assert rows(view)["merges, and how many changed nothing"] == "2, 1" and rows(view)["merges that are no join"] == 0
+    assert (rows(view)["Total merges"], rows(view)["Merges with no effect"]) == (2, 1)
+    assert rows(view)["Merges that break the CRDT rules"] == 0
 
 
 def test_the_merge_that_adds_counts_each_copy_and_runs_away():
     view = view_of("summed")
     assert shown(view) == ["3", "11", "0"] and view["answers"]["b"]["answer"] == "11"
     assert view["steps"][-1]["merges"][0]["again"] == ["14", "17", "20"]
-    assert rows(view)["merges that are no join"] == 2 and rows(view)["sum of all updates"] == 8
-    assert view["log"][-1].endswith("It is no join.")
+    assert rows(view)["Merges that break the CRDT rules"] == 2 and rows(view)["Sum of all updates"] == 8
+    assert view["log"][-1].endswith("This merge breaks the CRDT rules.")
 
 
 @pytest.mark.parametrize(
@@ -98,7 +99,7 @@ def test_the_two_sides_of_the_conflict_are_not_ordered_and_their_merge_is_above_
 def test_a_2p_set_never_takes_an_item_back():
     view = view_of("never_again")
     assert view["answers"]["x"]["answer"] == "no" and set(shown(view)) == {"∅"}
-    assert view["steps"][4]["idle"] and view["log"][4].endswith("It changes nothing.")
+    assert view["steps"][4]["idle"] and view["log"][4].endswith("This step has no effect.")
     assert ask(crdt_panel(), kind="ORSet", steps=module.never_again())["answers"]["x"]["answer"] == "yes"
 
 
@@ -120,7 +121,7 @@ def test_tombstones_grow_with_each_round_and_the_lean_set_does_not():
     assert view["answers"]["size"]["answer"] == "naive" and set(shown(view)) == {"∅"}
     rounds = [naive[3 * i] for i in range(1, 5)]
     assert rounds == sorted(set(rounds)) and len({lean[3 * i] for i in range(1, 5)}) == 1
-    assert rows(view)["metadata with tombstones"] == naive[-1] > lean[-1]
+    assert rows(view)["Metadata entries with tombstones"] == naive[-1] > lean[-1]
 
 
 def test_both_or_sets_are_measured_on_the_same_steps_whichever_is_chosen():
@@ -146,13 +147,13 @@ def test_a_lost_message_is_merged_nowhere_and_its_copy_still_can_be():
 
 def test_what_is_not_waiting_is_not_delivered_and_the_panel_says_so():
     view = crdt_panel(steps=[add("A"), send("A", "B"), deliver(1), deliver(1), drop(7)]).view
-    assert "message 1 is not waiting" in view["notice"] and "5 – message 7" in view["notice"]
+    assert "Message 1 isn't in flight" in view["notice"] and "5. Message 7" in view["notice"]
     assert shown(view) == ["1", "1", "0"] and len(view["steps"]) == 5
 
 
 def test_so_many_messages_wait_and_no_more():
     view = crdt_panel(steps=[send("A", "B")] * (WAITING_MAX + 1)).view
-    assert len(view["frames"][-1]["waiting"]) == WAITING_MAX and "at most" in view["notice"]
+    assert len(view["frames"][-1]["waiting"]) == WAITING_MAX and "Only 6 messages" in view["notice"]
 
 
 @pytest.mark.parametrize("kind", sorted(set(TYPES) - {"SummedCounter"}))
@@ -162,7 +163,7 @@ def test_whatever_the_order_the_loss_and_the_copies_all_agree_after_one_exchange
     for order in itertools.permutations((1, 2, 3)):
         view = crdt_panel(kind, steps=[*start, duplicate(1), *map(deliver, order), deliver(4), drop(2), sync()]).view
         assert view["answers"]["agree"]["answer"] == "same" and view["frames"][-1]["states"] == 1
-        assert rows(view)["merges that are no join"] == 0
+        assert rows(view)["Merges that break the CRDT rules"] == 0
         ends.add(shown(view)[0])
     assert len(ends) == 1
 
@@ -192,8 +193,9 @@ def test_every_type_of_the_model_can_be_chosen():
 
 def test_an_update_that_the_type_does_not_have_is_left_out_and_said():
     view = ask(crdt_panel(), kind="GCounter", steps=[add("A"), remove("A")])
-    assert view["notice"] == "Steps left out: 2 – this type cannot do that." and shown(view)[0] == "1"
-    assert rows(view)["sum of all updates"] == 1
+    assert view["notice"] == "Skipped steps: 2. This data type doesn't support that operation."
+    assert shown(view)[0] == "1"
+    assert rows(view)["Sum of all updates"] == 1
 
 
 # The lattice
@@ -251,7 +253,7 @@ class TooSimple:
 def test_a_learner_s_class_is_played_in_the_place_of_the_model_and_only_there():
     panel = crdt_panel("PNCounter", TooSimple, steps=[add("A"), add("B"), sync()])
     assert shown(panel.view) == ["1", "1", "1"] and "TooSimple(count=1)" in panel.view["lattice"]["nodes"][1]["detail"]
-    assert rows(panel.view)["sum of all updates"] == 2
+    assert rows(panel.view)["Sum of all updates"] == 2
     assert shown(ask(panel, kind="GCounter")) == ["2", "2", "2"]
     assert shown(crdt_panel("PNCounter", PNCounter, steps=[add("A"), add("B"), sync()]).view) == ["2", "2", "2"]
 
@@ -272,7 +274,7 @@ def test_a_merge_that_forgets_its_own_state_is_no_join():
     view = crdt_panel("PNCounter", TakesTheOther, steps=story).view
     merge = view["steps"][-1]["merges"][0]
     assert shown(view) == ["1", "1", "0"] and not merge["above"] and merge["again"] == []
-    assert rows(view)["merges that are no join"] == 1
+    assert rows(view)["Merges that break the CRDT rules"] == 1
 
 
 def test_an_error_in_the_learner_s_class_is_told_in_one_line():
@@ -315,8 +317,8 @@ def test_a_class_that_changes_itself_in_place_is_told_so():
 )
 def test_a_step_that_cannot_be_read_is_refused_in_one_line(step):
     error = ask(crdt_panel(), steps=[step])["error"]
-    assert "A step looks like" in error and "\n" not in error
-    with pytest.raises(ValueError, match="A step looks like"):
+    assert "Invalid step" in error and "\n" not in error
+    with pytest.raises(ValueError, match="Invalid step"):
         crdt_panel(steps=[step])
 
 
@@ -353,4 +355,5 @@ def test_every_word_of_the_picture_is_in_its_words():
     words = crdt_panel().spec["words"]
     used = set(re.findall(r"words\.(\w+)", source))
     assert used <= words.keys()
-    assert words.keys() == used | {"deliver", "drop", "duplicate", "own", "naive", "lean"}
+    fates = {name + suffix for name in ("deliver", "drop", "duplicate") for suffix in ("", "_message")}
+    assert words.keys() == used | fates | {"own", "naive", "lean"}

@@ -102,15 +102,15 @@ def test_a_checker_that_gave_up_has_found_nothing(monkeypatch, language):
     monkeypatch.setattr(module, "linearizable", partial(module.linearizable, steps_max=1))
     view = quorum_panel(w=2, r=2, steps=[write(ONE), read(TWO)]).view
     assert view["linearizable"] == UNKNOWN
-    said = {"en": "the checker could not tell", "ru": "проверка сказать не смогла"}[language]
+    said = {"en": "reached its search limit", "ru": "не смогла определить"}[language]
     assert said in view["summary"]
-    assert not re.search("are not linearizable|не линеаризуемы", view["summary"])
+    assert not re.search("isn't linearizable|не линеаризуема", view["summary"])
 
 
 def test_the_panel_says_that_overlap_alone_is_not_linearizable():
     view = view_of("not_linearizable")
     assert view["linearizable"] == "violated" and view["answers"]["last"]["answer"] == "nothing"
-    assert view["overlap"] == [] and "not linearizable" in view["summary"]
+    assert view["overlap"] == [] and "isn't linearizable" in view["summary"]
 
 
 @pytest.mark.parametrize("seed", range(1, 13))
@@ -136,7 +136,7 @@ def test_read_repair_brings_the_one_up_to_date_who_was_away():
     assert view_of("repair")["answers"]["third"]["answer"] == "yes"
     assert view_of("repair", repair=False)["answers"]["third"]["answer"] == "no"
     rows = {row["label"]: row["values"] for row in view_of("repair")["numbers"]}
-    assert rows["repairs sent to others"] == [1]
+    assert rows["Read repairs sent"] == [1]
     assert node(quorum_panel(w=2, r=2, steps=behind()[:-1]).view, THREE)["value"] is None, "not before the answer"
 
 
@@ -172,7 +172,7 @@ def test_the_interval_has_the_share_in_it_and_is_narrower_with_more_reads():
 
 def test_more_than_n_is_taken_as_n_and_said():
     view = quorum_panel(n=2, w=5, r=3).view
-    assert (view["n"], view["w"], view["r"]) == (2, 2, 2) and "at most N" in view["notice"]
+    assert (view["n"], view["w"], view["r"]) == (2, 2, 2) and "can't exceed N" in view["notice"]
     assert quorum_panel().view["notice"] is None
 
 
@@ -183,7 +183,7 @@ def test_more_steps_than_can_be_played_are_refused_in_one_line():
 
 def test_a_step_or_a_value_that_makes_no_sense_is_refused():
     for step in ({}, {"do": "write", "at": "Z"}, {"do": "burn", "at": "A"}):
-        with pytest.raises(ValueError, match="A step looks like"):
+        with pytest.raises(ValueError, match="Invalid step"):
             quorum_panel(steps=[step])
     with pytest.raises(ValueError, match="quorum"):
         quorum_panel(quorum="any")

@@ -40,7 +40,10 @@ def test_of_two_concurrent_writes_the_last_writer_keeps_one_and_the_counter_both
     view = view_of("concurrent")
     assert view["relation"] == CONCURRENT and lost(view) == {"lww": ["A"], "siblings": [], "merge": []}
     assert [one["value"] for one in view["runs"]] == ["15", "18", "18"]
-    assert view["answers"]["lww"]["answer"] == "a" and "A's +3 is lost: 15 instead of 18." in view["summary"]
+    assert (
+        view["answers"]["lww"]["answer"] == "a"
+        and "A's +3 is lost, so the total is 15 instead of 18." in view["summary"]
+    )
 
 
 def test_a_clock_that_is_behind_makes_the_later_write_lose():
@@ -75,7 +78,7 @@ def test_both_see_two_values_as_soon_as_they_have_heard_and_until_they_hear_of_t
     assert shown(view, "siblings", "settle") == {"A": "18", "B": "13 | 15"}
     assert shown(view, "siblings", "settled") == {"A": "18", "B": "18"}
     rows = {row["label"]: row["values"] for row in view["numbers"]}
-    assert rows["A shows two values for, s"] == [0, 1.0, 0] and rows["B shows two values for, s"] == [0, 3.5, 0]
+    assert rows["Time with siblings on A (s)"] == [0, 1.0, 0] and rows["Time with siblings on B (s)"] == [0, 3.5, 0]
 
 
 def test_siblings_that_nobody_settles_stay_and_lose_nothing():

@@ -95,7 +95,7 @@ def test_seven_of_the_twelve_labels_of_the_textbook_are_wrong():
     assert wrong == {"A3", "A4", "B2", "B3", "B4", "C3", "C4"}
     assert view["answers"]["labels"]["answer"] == "7"
     assert "B2 [1,2,0] → [2,2,0]" in view["answers"]["labels"]["because"]
-    assert {r["label"]: r["values"] for r in view["numbers"]}["wrong labels"] == [7]
+    assert {r["label"]: r["values"] for r in view["numbers"]}["Wrong vectors"] == [7]
 
 
 def test_both_clocks_are_those_of_the_model():
@@ -159,13 +159,13 @@ def test_the_reason_for_concurrent_events_names_what_each_knows_more_of():
     view = view_of("lamport")
     because = view["answers"]["relation"]["because"]
     assert view["answers"]["relation"]["answer"] == "concurrent" and view["chain"] == []
-    assert "D2 knows more of D, C2 more of A, B, C" in because and "2 and 6, order them all the same" in because
+    assert "[0,0,0,2] is ahead for D, and [2,2,2,0] for A, B, C" in because and "(2 and 6) don't reveal" in because
 
 
 def test_without_messages_events_of_different_processes_are_concurrent():
     view = view_of("silence")
     different = sum(a["p"] != b["p"] for a, b in itertools.combinations(view["events"], 2))
-    assert {r["label"]: r["values"][0] for r in view["numbers"]}["of them concurrent"] == different > 0
+    assert {r["label"]: r["values"][0] for r in view["numbers"]}["Concurrent pairs"] == different > 0
 
 
 def test_places_are_not_moments():
@@ -186,16 +186,16 @@ def test_for_a_chosen_event_that_is_gone_another_one_stands():
 @pytest.mark.parametrize(
     ("events", "text"),
     [
-        ([{}], "An event looks like"),
-        ([at("A", 9), at("B", 0)], "An event looks like"),
-        ([at("AB", 0), at("B", 0)], "An event looks like"),
-        ([at("A", True), at("B", 0)], "An event looks like"),
-        ([at("A", 0), at("A", 0)], "Two events stand in one place"),
-        ([at("A", 0)], "two events at least"),
-        ([at("A", 1), at("B", 1, **{"from": at("A", 1)})], "from further left"),
-        ([at("A", 0), at("A", 1, **{"from": at("A", 0)})], "from another process"),
-        ([at("A", 0), at("B", 1, **{"from": 3})], "from another process"),
-        ([at("A", 0, row="100"), at("B", 1)], "A label is a list"),
+        ([{}], "Invalid event"),
+        ([at("A", 9), at("B", 0)], "Invalid event"),
+        ([at("AB", 0), at("B", 0)], "Invalid event"),
+        ([at("A", True), at("B", 0)], "Invalid event"),
+        ([at("A", 0), at("A", 0)], "Two events have the same position"),
+        ([at("A", 0)], "at least two events"),
+        ([at("A", 1), at("B", 1, **{"from": at("A", 1)})], "further to the left"),
+        ([at("A", 0), at("A", 1, **{"from": at("A", 0)})], "on another process"),
+        ([at("A", 0), at("B", 1, **{"from": 3})], "on another process"),
+        ([at("A", 0, row="100"), at("B", 1)], "Invalid vector"),
         (
             [at("A", 0), at("B", 1, **{"from": at("A", 0)}), at("C", 2, **{"from": at("B", 1)})],
             "both receives and sends",
@@ -220,11 +220,11 @@ def test_one_message_may_arrive_at_several_processes():
 
 
 def test_columns_that_do_not_fit_or_cannot_have_happened_are_refused():
-    with pytest.raises(ValueError, match="two to five"):
+    with pytest.raises(ValueError, match="between 2 and 5"):
         vector_clock_panel(columns={"A": [Event("A")]})
-    with pytest.raises(ValueError, match="9 places"):
+    with pytest.raises(ValueError, match="9 or fewer"):
         vector_clock_panel(columns={"A": [Event("A")] * 10, "B": []})
-    with pytest.raises(ValueError, match="cannot have happened"):
+    with pytest.raises(ValueError, match="no valid order"):
         vector_clock_panel(columns={"A": [Event("A", RECEIVE, "m")], "B": []})
 
 
@@ -242,7 +242,7 @@ def test_a_right_class_labels_the_same_events_and_nothing_is_said():
 def test_where_a_class_forgets_what_arrives_the_event_is_marked():
     view = vector_clock_panel(Forgetful).view
     assert [event["name"] for event in view["events"] if event["wrong"]] == ["B2", "B3", "A3", "C3", "C4", "A4", "B4"]
-    assert "{'B': 2} at B2; it should be {'A': 2, 'B': 2}" in view["notice"]
+    assert "{'B': 2} for event B2, but the correct vector is {'A': 2, 'B': 2}" in view["notice"]
 
 
 def test_entries_of_zero_are_no_difference():
@@ -256,10 +256,10 @@ def test_entries_of_zero_are_no_difference():
 @pytest.mark.parametrize(
     ("broken", "text"),
     [
-        ({"__init__": lambda self: None}, "stops at A1: TypeError"),
-        ({"send": lambda self: 1 / 0}, "stops at A2: ZeroDivisionError"),
-        ({"tick": lambda self: [1]}, "stops at A1: TypeError: a vector is a dict"),
-        ({"compare": staticmethod(lambda a, b: a.missing)}, "compare() stops: AttributeError"),
+        ({"__init__": lambda self: None}, "failed at event A1: TypeError"),
+        ({"send": lambda self: 1 / 0}, "failed at event A2: ZeroDivisionError"),
+        ({"tick": lambda self: [1]}, "failed at event A1: TypeError: Your method returned [1]"),
+        ({"compare": staticmethod(lambda a, b: a.missing)}, "compare() failed: AttributeError"),
     ],
 )
 def test_what_a_class_raises_is_told_in_one_line_and_the_panel_lives(broken, text):
@@ -290,7 +290,7 @@ def test_the_panel_speaks_the_language_and_is_plain_json(language):
 def test_the_words_tell_every_event():
     view = view_of("chain")
     assert len(view["log"]) == len(view["events"])
-    assert "B2 receives what A2 sent: maximum of both, then one more. Vector [2,2,0], Lamport 3." in view["log"]
+    assert "B2 receives the message from A2. Its vector is [2,2,0], and its Lamport timestamp is 3." in view["log"]
     assert "Causal past of C3: A1, B1, A2, C1, B2, B3, C2." in view["summary"]
 
 

@@ -37,13 +37,27 @@ ADD, FEWER, SET, REMOVE, OFFLINE, ONLINE = "add", "fewer", "set", "remove", "off
 CHANGES = (ADD, FEWER, SET, REMOVE)
 
 TITLES = {
-    LWW: N_("The last writer"),
+    LWW: N_("LWW (whole cart)"),
     UNION: N_("Union (Dynamo)"),
     COUNTER: N_("Counters"),
-    EVERY: N_("Every change"),
+    EVERY: N_("Change log"),
     OWN: N_("Your cart"),
 }
 DEVICE_TITLES = {PHONE: N_("Phone"), TABLET: N_("Tablet"), SERVER: N_("Server")}
+_MERGE_RULES = {
+    LWW: N_("LWW keeps the cart with the higher timestamp and discards the other."),
+    UNION: N_("A union keeps every item from either cart, at the larger quantity."),
+    COUNTER: N_("Counters add up the changes made on both devices."),
+    EVERY: N_("The change log keeps the edits from both devices."),
+}
+_STEP_TEXTS = {
+    ADD: N_("{device} adds {item} ×{n}."),
+    FEWER: N_("{device} removes {item} ×{n}."),
+    SET: N_("{device} sets the quantity of {item} to {n}."),
+    REMOVE: N_("{device} removes {item} from the cart."),
+    OFFLINE: N_("{device} goes offline."),
+    ONLINE: N_("{device} comes back online."),
+}
 ITEM_TITLES = {"milk": N_("milk"), "tea": N_("tea"), "bread": N_("bread")}
 
 
@@ -83,7 +97,7 @@ def checked(step: Mapping[str, Any]) -> Step:
     least, most = (0, SETTING_MAX) if do == SET else (1, QUANTITY_MAX)
     change = do in CHANGES and item in ITEMS and type(quantity) is int and least <= quantity <= most
     if at not in DEVICES or not (change or do in (OFFLINE, ONLINE)):
-        raise ValueError(_("A step looks like {example}, not like {step}.", example=add(PHONE), step=dict(step)))
+        raise ValueError(_("Invalid step: {step}. Use this format: {example}.", example=add(PHONE), step=dict(step)))
     return {"do": do, "at": at, **({"item": item, "quantity": quantity} if change else {})}
 
 
@@ -227,14 +241,19 @@ class Learners:
     def items(self) -> dict[str, int]:
         found = self.cart.items()
         if not isinstance(found, dict) or not all(type(quantity) is int for quantity in found.values()):
-            raise ValueError(_("items() returns a dict from items to whole numbers, not {found!r}.", found=found))
+            raise ValueError(
+                _("items() returned {found!r}. It must return a dict that maps each item to an integer.", found=found)
+            )
         return found
 
     def conflicts(self) -> dict[str, list[int]]:
         found = self.cart.conflicts()
         good = isinstance(found, dict) and all(isinstance(listed, list) for listed in found.values())
         if not good or not all(type(one) is int for listed in found.values() for one in listed):
-            message = _("conflicts() returns a dict from items to lists of quantities, not {found!r}.", found=found)
+            message = _(
+                "conflicts() returned {found!r}. It must return a dict that maps each item to a list of integers.",
+                found=found,
+            )
             raise ValueError(message)
         return found
 
@@ -368,80 +387,115 @@ class CartPanel(StepsPanel):
 
     def describe(self) -> dict[str, Any]:
         kinds = [(kind, _(title)) for kind, title in TITLES.items() if kind != OWN or self.learner]
+        how_many = _("How many cartons of milk are in the phone's cart after these steps?")
         return {
-            "title": _("One cart on phone and tablet"),
+            "title": _("Offline shopping cart on two devices"),
             "chance": False,
-            "question": self._how_many("both", "2", "3"),
+            "question": self._how_many(how_many, "both", "2", "3"),
             "controls": [
-                choice("merge", _("The carts are merged by"), LWW, kinds, menu=True),
-                slider("skew", _("Tablet clock offset"), 0, -SKEW_MAX_S, SKEW_MAX_S, 1, _("s")),
+                choice("merge", _("Merge strategy"), LWW, kinds, menu=True),
+                slider("skew", _("Tablet clock skew"), 0, -SKEW_MAX_S, SKEW_MAX_S, 1, _("s")),
             ],
             "reading": _(
-                "Time runs to the right. Arrows are carts that are sent; where its line is dashed, a device is offline."
+                "Time runs left to right. Arrows show syncs with the server, and a dashed line means the device is "
+                "offline."
             ),
             "presets": self._presets(),
             "words": self._words(),
         }
 
     @staticmethod
-    def _how_many(name: str, *numbers: str) -> dict[str, Any]:
+    def _how_many(text: str, name: str, *numbers: str) -> dict[str, Any]:
         options = [*((one, one) for one in numbers), ("other", _("Another number"))]
-        return question(_("After these steps, what quantity of milk does the phone show?"), options, name=name)
+        return question(text, options, name=name)
 
     def _presets(self) -> list[dict[str, Any]]:
         own = {"merge": OWN} if self.learner else {}
         back = [("yes", _("Yes")), ("no", _("No"))]
-        tea = question(_("The tablet removed the tea. Is it in the cart when both have met?"), back, name="tea")
-        lost = [("phone", _("The phone's tea")), ("tablet", _("The tablet's bread")), ("none", _("Nothing"))]
-        which = question(
-            _("The phone adds tea, and a second later the tablet adds bread. What is lost?"), lost, name="lost"
+        tea = question(
+            _(
+                "While both devices are offline, the tablet removes tea and the phone adds bread. Is there "
+                "tea in the cart after they sync?"
+            ),
+            back,
+            name="tea",
         )
-        asks = [("3", "3"), ("5", "5"), ("asks", _("5, and ask")), ("other", _("Something else"))]
+        lost = [("phone", _("Tea")), ("tablet", _("Bread")), ("none", _("Neither item"))]
+        which = question(
+            _(
+                "Offline, the phone adds tea. A second later, the tablet adds bread, but its clock is 5 s slow. Which "
+                "item does LWW lose?"
+            ),
+            lost,
+            name="lost",
+        )
+        asks = [*((n, _("Only {n}", n=n)) for n in "35"), ("asks", _("Both 3 and 5")), ("other", _("Something else"))]
         asked = question(
-            _("One device says 3, the other says 5. What do both show when they have met?"), asks, name="asks"
+            _(
+                "Offline, the phone sets the quantity of milk to 3 and the tablet sets it to 5. What does the cart "
+                "show after they sync?"
+            ),
+            asks,
+            name="asks",
+        )
+        both = _(
+            "The cart has 1 carton of milk. Offline, the phone and the tablet each add another. "
+            "How many does the selected merge strategy keep?"
+        )
+        removed = _(
+            "The cart has 2 cartons of milk. Offline, the tablet removes the milk and the phone adds 1 carton. "
+            "How many are left after they sync?"
+        )
+        sets = _(
+            "The cart has 2 cartons of milk. Offline, the phone sets the quantity to 3 and the tablet sets it to 5. "
+            "What's the quantity after they sync?"
         )
         return [
-            preset("both_add", _("Both add one"),
-                   _("one milk, and each device adds one more. The customer wants three: try each merge."),
-                   self._how_many("both", "2", "3"), **own),
-            preset("removed", _("Removed here, added there"),
+            preset("both_add", _("Concurrent additions"),
+                   _("The customer wanted 3 cartons, but LWW and a union each drop one addition. Try the other "
+                     "strategies."),
+                   self._how_many(both, "both", "2", "3"), **own),
+            preset("removed", _("Concurrent add and remove"),
                    _(
-                    "the tablet knows of two and removes those. It does not know of the one that the phone "
-                    "adds meanwhile."),
-                   self._how_many("removed", "0", "1", "3"), steps=removed_and_added(), **({"merge": COUNTER} | own)),
-            preset("back", _("One device removes an item"),
-                   _("a union cannot tell “removed” from “never heard of it”."),
+                    "A removal should cancel only the 2 cartons the tablet had seen, leaving the one added on the "
+                    "phone."),
+                   self._how_many(removed, "removed", "0", "1", "3"),
+                   steps=removed_and_added(), **({"merge": COUNTER} | own)),
+            preset("back", _("Deleted item"),
+                   _("A union can't tell a deleted item from one that was never added, so deleted items come back."),
                    tea, steps=comes_back(), **({"merge": UNION} | own)),
-            preset("sets", _("Both set a quantity"),
+            preset("sets", _("Two different quantities"),
                    _(
-                    "there are two milk; one device sets 3, the other 5. A counter turns both into "
-                    "differences."),
-                   self._how_many("sets", "3", "5", "6"), steps=both_set(), **({"merge": COUNTER} | own)),
-            preset("asks", _("The customer is asked"),
+                    "A counter records the two edits as +1 and +3, so it arrives at a quantity that neither device "
+                    "chose."),
+                   self._how_many(sets, "sets", "3", "5", "6"),
+                   steps=both_set(), **({"merge": COUNTER} | own)),
+            preset("asks", _("Manual resolution"),
                    _(
-                    "both numbers are kept, and both devices ask. Answer on one of them, and look at the "
-                    "other."),
+                    "Only the customer knows which quantity is right. Choose one on either device and watch the "
+                    "other update."),
                    asked, steps=both_set(), **({"merge": EVERY} | own)),
-            preset("later", _("The later cart loses"),
-                   _("the clocks decide who wrote last. Set the tablet's clock right and look again."),
+            preset("later", _("Slow tablet clock"),
+                   _("The slow clock gives the later edit a lower timestamp. Set the skew to 0, and LWW loses the "
+                     "tea instead."),
                    which, merge=LWW, skew=-5, steps=later_loses()),
         ]  # fmt: skip
 
     @staticmethod
     def _words() -> dict[str, Any]:
         return {
-            "connected": _("Online"),
-            "clock": _("clock {n} s"),
+            "connected": _("Online devices"),
+            "clock": _("skew {n} s"),
             "online": _("online"),
             "offline": _("offline"),
-            "add": _("{at}: one more {item}"),
-            "fewer": _("{at}: one fewer {item}"),
+            "add": _("{at}: increase the quantity of {item}"),
+            "fewer": _("{at}: decrease the quantity of {item}"),
             "remove": _("{at}: remove {item}"),
-            "set_to": _("Set to"),
-            "asks": _("{item}: how many?"),
-            "settle": _("{at}: settle {item} at {n}"),
-            "unsent": _("Only here: {listed}"),
-            "all_sent": _("All has been sent"),
+            "set_to": _("New quantity"),
+            "asks": _("Choose a quantity of {item}"),
+            "settle": _("{at}: set the quantity of {item} to {n}"),
+            "unsent": _("Not synced: {listed}"),
+            "all_sent": _("All changes synced"),
         }
 
     # -------- what happens
@@ -455,7 +509,7 @@ class CartPanel(StepsPanel):
             "server_title": _(DEVICE_TITLES[SERVER]),
             "steps": [{**step, "label": label_of(step)} for step in run.done],
             "quantity_max": QUANTITY_MAX,
-            "answers": answers(run),
+            "answers": answers(run, merge),
             "columns": [_(DEVICE_TITLES[name]) for name in DEVICES],
             "numbers": numbers(run, yardstick),
             "summary": summary(run, yardstick),
@@ -479,8 +533,8 @@ def screen(run: Run, yardstick: Run, name: str) -> dict[str, Any]:
 
 
 def contents(items: Mapping[str, int]) -> str:
-    """A cart in a sentence: `milk 2, tea 1`."""
-    listed = [f"{_(ITEM_TITLES.get(item, item))}\u00a0{n}" for item, n in sorted(items.items()) if n]
+    """A cart in a sentence: `milk ×2, tea ×1`."""
+    listed = [f"{_(ITEM_TITLES.get(item, item))}\u00a0×{n}" for item, n in sorted(items.items()) if n]
     return ", ".join(listed) or _("empty")
 
 
@@ -504,17 +558,31 @@ def wanted(yardstick: Run, name: str) -> dict[str, list[int]]:
 
 
 def meant_contents(yardstick: Run, name: str) -> str:
-    """What was meant in a sentence: `milk 3 or 5, tea 1`."""
+    """What was meant in a sentence: `milk ×3 or 5, tea ×1`."""
     either = "\u00a0" + _("or") + "\u00a0"
     found = {item: either.join(map(str, quantities)) for item, quantities in wanted(yardstick, name).items()}
-    return ", ".join(f"{_(ITEM_TITLES[item])}\u00a0{text}" for item, text in sorted(found.items())) or _("empty")
+    return ", ".join(f"{_(ITEM_TITLES[item])}\u00a0×{text}" for item, text in sorted(found.items())) or _("empty")
 
 
-def answers(run: Run) -> dict[str, Any]:
-    shown = "; ".join(f"{_(DEVICE_TITLES[n])}: {contents(run.last[n]['items'])}" for n in DEVICES) + "."
+def _carts_text(frame: Mapping[str, Any]) -> str:
+    phone, tablet = (contents(frame[name]["items"]) for name in DEVICES)
+    if phone == tablet:
+        return _("Cart on both devices: {items}.", items=phone)
+    return _("Phone cart: {phone}. Tablet cart: {tablet}.", phone=phone, tablet=tablet)
+
+
+def answers(run: Run, merge: str = OWN) -> dict[str, Any]:
+    shown = _carts_text(run.last)
+    if merge in _MERGE_RULES:
+        shown = f"{_(_MERGE_RULES[merge])} {shown}"
     milk = str(run.shown(PHONE, "milk"))
     asks = all("milk" in run.last[name]["conflicts"] for name in DEVICES)
-    asked = _("Both ask: {listed}.", listed=", ".join(map(str, run.last[PHONE]["conflicts"]["milk"]))) if asks else ""
+    asked = shown
+    if asks:
+        listed = ", ".join(map(str, run.last[PHONE]["conflicts"]["milk"]))
+        asked = _(
+            "Both devices ask the customer to choose between the conflicting quantities: {listed}.", listed=listed
+        )
     tea, bread = (run.shown(PHONE, item) for item in ("tea", "bread"))
     return {
         "both": outcome(milk if milk in ("2", "3") else "other", shown),
@@ -522,7 +590,7 @@ def answers(run: Run) -> dict[str, Any]:
         "sets": outcome(milk if milk in ("3", "5", "6") else "other", shown),
         "tea": outcome("yes" if tea else "no", shown),
         "lost": outcome("phone" if not tea else "tablet" if not bread else "none", shown),
-        "asks": outcome("asks" if asks else milk if milk in ("3", "5") else "other", f"{asked} {shown}".strip()),
+        "asks": outcome("asks" if asks else milk if milk in ("3", "5") else "other", asked),
     }
 
 
@@ -540,13 +608,13 @@ def numbers(run: Run, yardstick: Run) -> list[dict[str, Any]]:
         kind: [", ".join(_(ITEM_TITLES[i]) for i in one[kind]) or "–" for one in wrong] for kind in ("few", "many")
     }
     return [
-        number(_("in the cart"), *(contents(run.last[name]["items"]) for name in DEVICES)),
-        number(_("meant, as far as it has heard"), *(meant_contents(yardstick, name) for name in DEVICES)),
-        number(_("too few of"), *listed["few"]),
-        number(_("too many of"), *listed["many"]),
-        number(_("open questions"), *(len(run.last[name]["conflicts"]) for name in DEVICES)),
-        number(_("changes not sent yet"), *(len(run.last[name]["unsent"]) for name in DEVICES)),
-        number(_("states sent"), *(run.sent[name] for name in DEVICES)),
+        number(_("Cart contents"), *(contents(run.last[name]["items"]) for name in DEVICES)),
+        number(_("Expected contents"), *(meant_contents(yardstick, name) for name in DEVICES)),
+        number(_("Missing items"), *listed["few"]),
+        number(_("Extra items"), *listed["many"]),
+        number(_("Unresolved conflicts"), *(len(run.last[name]["conflicts"]) for name in DEVICES)),
+        number(_("Unsynced changes"), *(len(run.last[name]["unsent"]) for name in DEVICES)),
+        number(_("Syncs started"), *(run.sent[name] for name in DEVICES)),
     ]
 
 
@@ -557,27 +625,25 @@ def summary(run: Run, yardstick: Run) -> str:
         title, shown = _(DEVICE_TITLES[name]), contents(run.last[name]["items"])
         right = not (wrong["few"] or wrong["many"] or yardstick.last[name]["conflicts"])
         if right:
-            parts.append(_("{device}: {shown}, as it was meant.", device=title, shown=shown))
+            parts.append(_("{device}: {shown} (as expected).", device=title, shown=shown))
         else:
             said = meant_contents(yardstick, name)
-            parts.append(_("{device}: {shown}; meant was {wanted}.", device=title, shown=shown, wanted=said))
+            parts.append(_("{device}: {shown} (expected: {wanted}).", device=title, shown=shown, wanted=said))
     open_ = sum(len(run.last[name]["conflicts"]) for name in DEVICES)
-    return " ".join([*parts, _("Open questions: {n}.", n=open_)])
+    return " ".join([*parts, _("Unresolved conflicts: {n}.", n=open_)])
 
 
 @old_signature(lambda n, step, frame: f"{n}. {in_words(step, frame)}")
 def in_words(step: Mapping[str, Any], frame: Mapping[str, Any]) -> str:
     """A step, and what the devices show after it."""
-    shown = "; ".join(f"{_(DEVICE_TITLES[name])}: {contents(frame[name]['items'])}" for name in DEVICES)
-    at = step["at"]
-    text = _("{device}, {what}. {shown}.", device=_(DEVICE_TITLES[at]), what=label_of(step), shown=shown)
-    if step["idle"]:
-        return _("{text} It was so already.", text=text)
-    questions = [item for item in ITEMS if any(item in frame[name]["conflicts"] for name in DEVICES)]
-    if questions:
-        listed = ", ".join(_(ITEM_TITLES[item]) for item in questions)
-        return _("{text} Open question: {listed}.", text=text, listed=listed)
-    return text
+    do, at, item = step["do"], step["at"], step.get("item")
+    title = _(ITEM_TITLES[item]) if item else ""
+    text = _(_STEP_TEXTS[do], device=_(DEVICE_TITLES[at]), item=title, n=step.get("quantity"))
+    parts = [text, _("This step has no effect.") if step["idle"] else _carts_text(frame)]
+    conflicts = [_(ITEM_TITLES[one]) for one in ITEMS if any(one in frame[name]["conflicts"] for name in DEVICES)]
+    if conflicts:
+        parts.append(_("Items with conflicting quantities: {listed}.", listed=", ".join(conflicts)))
+    return " ".join(parts)
 
 
 def cart_panel(cart: type | None = None, *, steps: Iterable[Step] | None = None, **params: Any) -> CartPanel:

@@ -121,7 +121,7 @@ function drawScreen(g, device, { view, ctx, left, width }) {
 function drawQuestion(parent, device, { view, ctx, y }) {
   const { words, say } = ctx;
   const [asked] = device.questions;
-  mark(parent, "text", "asks", { x: SCREEN.pad, y, class: "fl-strong" }, asked ? `? ${say(words.asks, { item: asked.title })}` : "");
+  mark(parent, "text", "asks", { x: SCREEN.pad, y, class: "fl-strong" }, asked ? say(words.asks, { item: asked.title }) : "");
   let x = SCREEN.pad;
   const answers = asked ? [...asked.quantities.filter(({ to }) => to), { to: 0 }] : [];
   marks(parent, "settle", answers, ({ to }) => to, (g, { to: n, who }) => {

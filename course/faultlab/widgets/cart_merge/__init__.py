@@ -28,7 +28,7 @@ import math
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from faultlab.i18n import N_, _
+from faultlab.i18n import N_, _, plural_forms
 from faultlab.models.cart import LastWriterCart, UnionCart
 from faultlab.models.crdt import ORSet
 from faultlab.widgets.cart import Immutable, Versioned
@@ -89,7 +89,7 @@ def checked(step: Mapping[str, Any], first: bool = False) -> Step:
         return {"do": do, "at": at, "item": item}
     if do == START and first and isinstance(items, str) and set(items) <= set(ITEMS):
         return {"do": do, "items": "".join(sorted(set(items)))}
-    raise ValueError(_("A step looks like {example}, not like {step}.", example=add(US, "D"), step=dict(step)))
+    raise ValueError(_("Invalid step: {step}. Use this format: {example}.", example=add(US, "D"), step=dict(step)))
 
 
 def checked_all(steps: Iterable[Mapping[str, Any]]) -> list[Step]:
@@ -289,80 +289,94 @@ class CartMergePanel(StepsPanel):
 
     def describe(self) -> dict[str, Any]:
         return {
-            "title": _("One cart in two regions"),
+            "title": _("Merging a shopping cart across two regions"),
             "chance": False,
             "question": self._how_many_keep_all(),
-            "controls": [slider("skew", _("EU-West clock offset"), 0, -SKEW_MAX_S, SKEW_MAX_S, 1, _("s"))],
+            "controls": [slider("skew", _("EU-West clock skew"), 0, -SKEW_MAX_S, SKEW_MAX_S, 1, _("s"))],
             "presets": self._presets(),
             "words": self._words(),
             "reading": _(
-                "Time runs to the right: each side's changes, and where the link is healed, three merges of the cart."
+                "The diagram shows each region's changes during the partition. The cards below compare three ways "
+                "to merge them."
             ),
         }
 
     @staticmethod
     def _how_many_keep_all() -> dict[str, Any]:
-        options = [("one", _("One")), ("two", _("Two")), ("all", _("All three"))]
+        options = [("one", _("Only one")), ("two", _("Two of them")), ("all", _("All three"))]
         return question(
-            _("US-East adds C and D, EU-West adds E. How many of the three merges keep everything?"),
+            _("During a partition, US-East adds items C and D, and EU-West adds E. How many of the three strategies "
+              "(LWW, union, OR-Set) keep every item?"),
             options, name="keep",
         )  # fmt: skip
 
     def _presets(self) -> list[dict[str, Any]]:
         carts = [("ACD", "A C D"), ("ABCD", "A B C D"), ("AC", "A C"), ("other", _("Something else"))]
-        union = question(_("EU-West removes B while US-East adds D. What does the union show?"), carts, name="union")
-        lost = [("us", _("US-East's D")), ("eu", _("EU-West's E")), ("none", _("Nothing")),
+        union = question(
+            _(
+                "The cart holds A, B, and C. During a partition, US-East adds D and EU-West removes B. "
+                "What's in the cart after a union merge?"
+            ),
+            carts,
+            name="union",
+        )
+        lost = [("us", _("Item D")), ("eu", _("Item E")), ("none", _("Neither item")),
                 ("other", _("Something else"))]  # fmt: skip
         clock = question(
-            _("D is added, then E, by a clock that is 5 s behind. The last writer wins: what is lost?"),
+            _("During a partition, US-East adds D. A second later, EU-West adds E, but its clock is 5 s slow. Which "
+              "item does LWW lose?"),
             lost, name="lost",
         )  # fmt: skip
-        left = [("B", _("Only B")), ("C", _("Only C")), ("both", _("Both")), ("none", _("Neither"))]
+        left = [("B", _("Only B")), ("C", _("Only C")), ("both", _("Both items")), ("none", _("Neither item"))]
         which = question(
-            _("EU-West removes B and C. US-East removes B and adds it again. Which of them does the OR-Set keep?"),
+            _("During a partition, EU-West removes B and C, while US-East removes B and adds it back. Which of the "
+              "two items does the OR-Set keep?"),
             left, name="or_set",
         )  # fmt: skip
         back = [("yes", _("Yes")), ("no", _("No"))]
         twice = question(
-            _("After the merge, B is removed. Then the old messages arrive once more. Is B in the union?"),
+            _("After a union merge, the customer removes B. Then the old sync messages, which still contain B, "
+              "arrive again. Does B come back?"),
             back, name="twice",
         )  # fmt: skip
         return [
-            preset("additions", _("Only additions"),
-                   _("nobody removes anything here. Whose additions does each merge keep?")),
-            preset("comes_back", _("The removed item comes back"),
-                   _("press the versions: what in that of US-East says that EU-West has removed B?"),
+            preset("additions", _("Additions only"),
+                   _("LWW discards one region's entire cart. As long as items are only added, a union works as well "
+                     "as an OR-Set.")),
+            preset("comes_back", _("Deleted item"),
+                   _("A union doesn't record deletions, so B returns from US-East's cart. Click a version to see "
+                     "its metadata."),
                    union, steps=comes_back()),
-            preset("clock", _("A clock that is behind"),
+            preset("clock", _("Slow clock in EU-West"),
                    _(
-                    "the clocks decide who wrote last, and only that cart stays. Set the clock right and look"
-                    " again."), clock, skew=-5, steps=clock_behind()),
-            preset("again", _("Removed here, added again there"),
+                    "The slow clock gives the later write a lower timestamp. Set the skew to 0, and LWW loses D "
+                    "instead."), clock, skew=-5, steps=clock_behind()),
+            preset("again", _("Item added back"),
                    _(
-                    "a removal takes away the additions that it knows of. Which addition of B did EU-West not"
-                    " know of?"),
+                    "Adding B back creates a new dot. EU-West never saw that dot, so its removal doesn't cancel it."),
                    which, steps=added_again()),
-            preset("twice", _("The merge comes twice"),
-                   _("what do the old messages carry, and what is known by then? Press the versions."),
+            preset("twice", _("Duplicate messages"),
+                   _("The version vector shows that these messages have already been merged, so the union ignores "
+                     "them."),
                    twice, steps=merged_twice()),
         ]  # fmt: skip
 
     @staticmethod
     def _words() -> dict[str, Any]:
         return {
-            "link": _("Link"),
-            "cut": _("Cut"),
-            "heal": _("Heal"),
-            "again": _("Merge again"),
-            "no_link": _("no link"),
-            "before": _("Before the cut"),
+            "link": _("Link between regions"),
+            "cut": _("Disconnect"),
+            "heal": _("Reconnect"),
+            "again": _("Resend messages"),
+            "no_link": _("partitioned"),
+            "before": _("Initial cart"),
             "at_first": _("At first"),
-            "no_change": _("no change"),
-            "several": _("{n} carts"),
+            "no_change": _("no changes"),
+            "several": plural_forms("{n} variant", "{n} variants"),
             "merge": _("merge"),
-            "once_more": _("again"),
+            "once_more": _("resend"),
             "version": _("Version {n}: {what}"),
-            "choose": _("Heal the link, and the versions meet. Press a version to see what its carts carry."),
+            "choose": _("Reconnect the regions to merge their carts, or click a version to see its metadata."),
         }
 
     # -------- what happens
@@ -396,7 +410,7 @@ def clock_text(skew_s: float) -> str:
     if not skew_s:
         return ""
     n = text_number(abs(skew_s))
-    return _("clock {n} s ahead", n=n) if skew_s > 0 else _("clock {n} s behind", n=n)
+    return _("clock {n} s fast", n=n) if skew_s > 0 else _("clock {n} s slow", n=n)
 
 
 def spaced(items: Iterable[str]) -> str:
@@ -466,7 +480,7 @@ def moments(step: Mapping[str, Any]) -> list[str]:
     """When a change was made, and of a wrong clock what it said."""
     wrong = step["clock_s"] != step["at_s"]
     at_s = _("{n} s", n=text_number(step["at_s"]))
-    return [at_s, _("clock: {clock} s", clock=signed(step["clock_s"]))] if wrong else [at_s]
+    return [at_s, _("timestamp {clock} s", clock=signed(step["clock_s"]))] if wrong else [at_s]
 
 
 def signed(value: float) -> str:
@@ -487,12 +501,12 @@ def carried(merge: str, state: Any) -> str:
     if merge == LWW:
         at_s, name = state.stamp
         if not name:
-            return _("no timestamp yet")
-        return _("timestamp {clock} s, of {at}", clock=signed(at_s), at=TITLES[name])
+            return _("No timestamp yet")
+        return _("Timestamp: {clock} s ({at})", clock=signed(at_s), at=TITLES[name])
     if merge == UNION:
-        return _("version vector {vector}", vector=vector_text(state[1]))
+        return _("Version vector: {vector}", vector=vector_text(state[1]))
     dots = [f"{item}·{name.upper()}{n}" for (name, n), item in sorted(state.dots, key=lambda pair: (pair[1], pair[0]))]
-    return _("additions {dots}; seen {vector}", dots=listed(dots) or "–", vector=vector_text(state.seen))
+    return _("Dots: {dots}. Version vector: {vector}", dots=listed(dots) or "–", vector=vector_text(state.seen))
 
 
 def vector_text(vector: Mapping[str, int]) -> str:
@@ -508,7 +522,7 @@ def verdict(run: Run, merge: str) -> dict[str, Any]:
     by = {kind: [item for item, one in found.items() if one == kind] for kind in (LOST, BACK, KEPT, GONE)}
     lines = [{"kind": kind, "text": _(SAYS[kind], items=listed(items))} for kind, items in by.items() if items]
     if not lines:
-        lines.append({"kind": "good", "text": _("As it was meant.")})
+        lines.append({"kind": "good", "text": _("The cart is correct.")})
     reason = why(run, merge, by)
     if reason:
         lines.append({"kind": "why", "text": reason})
@@ -516,10 +530,10 @@ def verdict(run: Run, merge: str) -> dict[str, Any]:
 
 
 SAYS = {
-    LOST: N_("Lost: {items}."),
-    BACK: N_("Back again: {items}."),
-    KEPT: N_("Opposite wishes, and it stays: {items}."),
-    GONE: N_("Opposite wishes, and it goes: {items}."),
+    LOST: N_("Lost items: {items}."),
+    BACK: N_("Back after deletion: {items}."),
+    KEPT: N_("Kept after a conflict: {items}."),
+    GONE: N_("Removed after a conflict: {items}."),
 }
 
 
@@ -529,23 +543,23 @@ def why(run: Run, merge: str, by: Mapping[str, Sequence[str]]) -> str:
         steps = [since(run, LWW, item) for item in (*by[LOST], *by[BACK], *by[GONE])]
         return " ".join(dict.fromkeys(lost_because(step) for step in steps))
     if merge == UNION and by[BACK]:
-        return _("One side removed it, the other still had it: a union keeps it. This is Dynamo's anomaly.")
+        return _("A union keeps an item that one region deleted if the other still has it.")
     if merge == UNION and not any(step["do"] == REMOVE for step in run.done):
-        return _("As long as things are only added, a union is enough.")
+        return _("A union is safe as long as items are only added.")
     if merge == OR_SET and by[KEPT]:
-        return _("It was added where the removal was not known, and the addition wins.")
+        return _("In an OR-Set, an addition wins over a concurrent removal.")
     if merge == OR_SET and any(step["do"] == REMOVE and not step["idle"] for step in run.done):
-        return _("A removal takes away the additions that it knows of, on the other side too.")
+        return _("A removal cancels the additions it has observed, in both regions.")
     return ""
 
 
 def lost_because(step: Mapping[str, Any]) -> str:
     """Why the last writer's cart is what it is since this step."""
     if step["do"] != HEAL:
-        return _("A write with an older timestamp than the cart's is dropped at once.")
+        return _("LWW discards a write whose timestamp is lower than the cart's.")
     winner = step["winner"]
     newer, older = (seconds(step["stamps_s"][at]) for at in sorted(REGIONS, key=lambda at: at != winner))
-    return _("{at} has the newer timestamp ({newer} against {older}), and only its cart stays.",
+    return _("The {at} cart wins on timestamp ({newer} vs. {older}) and replaces the other.",
              at=TITLES[winner], newer=newer, older=older)  # fmt: skip
 
 
@@ -560,19 +574,27 @@ def meant_text(run: Run) -> str:
     """The yardstick in a sentence or two."""
     wanted = {kind: [item for item in ITEMS if run.meant[item] == kind] for kind in (IN, TWO)}
     done = "; ".join(wished(run))
-    text = _("The customer meant: {items}.", items=spaced(wanted[IN]))
+    text = _("Expected cart: {items}.", items=spaced(wanted[IN]))
     if done:
-        text = _("The customer meant: {items} ({done}).", items=spaced(wanted[IN]), done=done)
-    return text + " " + _("Opposite wishes: {items}.", items=listed(wanted[TWO])) if wanted[TWO] else text
+        text = _("Expected cart: {items} (changes: {done}).", items=spaced(wanted[IN]), done=done)
+    return (
+        text + " " + _("Added and removed concurrently: {items}.", items=listed(wanted[TWO])) if wanted[TWO] else text
+    )
 
 
 def answers(run: Run) -> dict[str, Any]:
     names = ("keep", "union", "lost", "or_set", "twice")
     if not run.connected:
-        return {name: outcome("", _("The link is cut: nothing has been merged yet.")) for name in names}
+        return {
+            name: outcome("", _("The regions are still partitioned, so the carts haven't been merged yet."))
+            for name in names
+        }
     carts = run.last["carts"][US]
     gone = {merge: [i for i, state in standings(run.last, merge).items() if state == LOST] for merge in MERGES}
-    shown = "; ".join(f"{_(MERGE_TITLES[merge])}: {spaced(carts[merge])}" for merge in MERGES) + "."
+    shown = _(
+        "The merged cart is {lww} with LWW, {union} with a union, and {or_set} with an OR-Set.",
+        **{merge: spaced(carts[merge]) for merge in MERGES},
+    )
     keep = "one" if gone[UNION] else "two" if gone[LWW] else "all"
     lost = {"": "none", "D": "us", "E": "eu"}.get("".join(gone[LWW]), "other")
     left = {(True, True): "both", (True, False): "B", (False, True): "C", (False, False): "none"}
@@ -594,22 +616,22 @@ def numbers(run: Run) -> list[dict[str, Any]]:
     states = run.last["states"][US]
     sizes = [2 if states[LWW].stamp[1] else 0, len(states[UNION][1]), states[OR_SET].size]
     opposite = [
-        number(_("opposite wishes, and it stays"), *having(KEPT)),
-        number(_("opposite wishes, and it goes"), *having(GONE)),
+        number(_("Items kept after a conflict"), *having(KEPT)),
+        number(_("Items removed after a conflict"), *having(GONE)),
     ]
     return [
-        number(_("in the cart"), *(spaced(run.last["carts"][US][merge]) for merge in MERGES)),
-        number(_("lost"), *having(LOST)),
-        number(_("back again"), *having(BACK)),
+        number(_("Cart contents"), *(spaced(run.last["carts"][US][merge]) for merge in MERGES)),
+        number(_("Lost items"), *having(LOST)),
+        number(_("Deleted items that came back"), *having(BACK)),
         *(opposite if TWO in run.meant.values() else []),
-        number(_("numbers and names carried along"), *sizes),
+        number(_("Metadata entries"), *sizes),
     ]
 
 
 def summary(run: Run, found: Sequence[Mapping[str, Any]] | None) -> str:
     if found is None:
         sides = " ".join(f"{TITLES[at]}: {carts_text(run.last['carts'][at])}." for at in REGIONS)
-        return _("The link is cut: nothing has been merged yet.") + " " + sides
+        return _("The regions are still partitioned, so the carts haven't been merged yet.") + " " + sides
     parts = [meant_text(run)]
     for one in found:
         said = " ".join(line["text"] for line in one["lines"])
@@ -626,12 +648,12 @@ def carts_text(carts: Mapping[str, str]) -> str:
 
 
 SENTENCES = {
-    START: N_("At first: {items}."),
-    ADD: N_("{at} adds {item}."),
-    REMOVE: N_("{at} removes {item}."),
-    CUT: N_("The link is cut."),
-    HEAL: N_("The link is healed, and both versions are merged."),
-    AGAIN: N_("The messages of the merge arrive once more."),
+    START: N_("Initial cart: {items}."),
+    ADD: N_("{at} adds item {item}."),
+    REMOVE: N_("{at} removes item {item}."),
+    CUT: N_("A network partition separates the regions."),
+    HEAL: N_("The partition heals, and the regions merge their carts."),
+    AGAIN: N_("The messages from the last merge arrive again."),
 }
 
 
@@ -642,11 +664,11 @@ def in_words(run: Run, n: int) -> str:
     sentence = SENTENCES[step["do"]]
     text = _(sentence, at=TITLES.get(step.get("at", ""), ""), item=step.get("item"), items=items)
     if step["idle"]:
-        return f"{text} " + _("It changes nothing.")
+        return f"{text} " + _("This step has no effect.")
     if step["do"] in (START, CUT):
         return text
     if carts[US] == carts[EU]:
-        return f"{text} " + _("Both regions: {carts}.", carts=carts_text(carts[US]))
+        return f"{text} " + _("Cart in both regions: {carts}.", carts=carts_text(carts[US]))
     return " ".join([text, *(f"{TITLES[at]}: {carts_text(carts[at])}." for at in REGIONS)])
 
 

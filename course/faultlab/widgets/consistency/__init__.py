@@ -41,42 +41,83 @@ WRITE, READ = "write", "read"
 NOTHING = "∅"
 EXAMPLE = '{"client": "A", "kind": "write", "key": "x", "value": 1, "from": 0, "to": 2}'
 NAMES = {
-    "linearizable": N_("linearizable"),
-    "sequential": N_("sequential"),
+    "linearizable": N_("linearizability"),
+    "sequential": N_("sequential consistency"),
     "causal memory": N_("causal memory"),
     "causal convergence": N_("causal convergence"),
-    "causal": N_("causal"),
+    "causal": N_("causal consistency"),
     "PRAM": N_("PRAM"),
     "writes follow reads": N_("writes follow reads"),
     "monotonic reads": N_("monotonic reads"),
     "monotonic writes": N_("monotonic writes"),
-    "read your writes": N_("read your writes"),
+    "read your writes": N_("read-your-writes"),
 }
 # The same to somebody who writes and reads on a site.
 PROMISES = {
-    "read your writes": N_("I see what I wrote"),
-    "monotonic reads": N_("What I have seen stays there"),
-    "monotonic writes": N_("My changes arrive in my order"),
-    "writes follow reads": N_("Who sees my answer also sees the question"),
+    "read your writes": N_("You always see your own writes"),
+    "monotonic reads": N_("Once you see a write, you keep seeing it"),
+    "monotonic writes": N_("Your writes are applied in order"),
+    "writes follow reads": N_("Your write comes after the ones you've read"),
+}
+_VIOLATIONS = {
+    "read your writes": N_("Read-your-writes was violated because a user's read missed their own write: {operations}."),
+    "monotonic reads": N_(
+        "Monotonic reads was violated because a user saw a write and then stopped seeing it: {operations}."
+    ),
+    "monotonic writes": N_(
+        "Monotonic writes was violated because a user's later write was visible without the earlier one: {operations}."
+    ),
+    "writes follow reads": N_(
+        "Writes follow reads was violated because a write was visible without one it depends on: {operations}."
+    ),
+}
+# The chapter doesn't define all of these models, so each question says how its two differ.
+_QUESTIONS = {
+    ("linearizable", "sequential"): N_(
+        "Linearizability respects real-time order, while sequential consistency respects only each client's own "
+        "order. Which does this history satisfy?"
+    ),
+    ("sequential", "causal memory"): N_(
+        "Sequential consistency requires one order for all clients, while causal memory allows a different causal "
+        "order for each. Which does this history satisfy?"
+    ),
+    ("causal memory", "causal convergence"): N_(
+        "Under causal memory, one order must explain all of a client's reads. Under causal convergence, all clients "
+        "must resolve conflicts alike. Which does this history satisfy?"
+    ),
+    ("causal memory", "causal"): N_(
+        "Causal consistency checks each read separately, while causal memory requires one order to explain all of a "
+        "client's reads. Which does this history satisfy?"
+    ),
+    ("causal", "PRAM"): N_(
+        "PRAM preserves the order of each client's writes. Causal consistency also preserves dependencies between "
+        "clients. Which does this history satisfy?"
+    ),
+    ("PRAM", "read your writes"): N_(
+        "PRAM requires everyone to see each client's operations in order. Read-your-writes covers only a client's "
+        "own writes. Which does this history satisfy?"
+    ),
 }
 PEOPLE = {"A": N_("Ann"), "B": N_("Bob"), "C": N_("Cleo"), "D": N_("Dan")}
-STATUS_WORDS = {OK: N_("satisfied"), VIOLATED: N_("violated"), UNKNOWN: N_("cannot be told")}
+STATUS_WORDS = {OK: N_("satisfied"), VIOLATED: N_("violated"), UNKNOWN: N_("inconclusive")}
 # Why a model is violated, by the pattern that its checker found.
 PATTERNS = {
-    "ThinAirRead": N_("a read returns what nobody wrote: {operations}."),
-    "CyclicCO": N_("the causes form a circle: {operations}."),
-    "WriteCOInitRead": N_("{first} returns nothing, although {rest} lies in its causal past."),
-    "WriteCORead": N_("{first} returns an old value, although its causal past has a newer one: {rest}."),
-    "CyclicCF": N_(
-        "one read needs the concurrent writes in one order, another read in the opposite order: {operations}."
+    "ThinAirRead": N_("A read returned a value that was never written: {operations}."),
+    "CyclicCO": N_("These operations form a causal cycle: {operations}."),
+    "WriteCOInitRead": N_("The read {first} found no value, even though the write {rest} is in its causal past."),
+    "WriteCORead": N_(
+        "The read {first} returned a stale value, even though its causal past has a newer write: {rest}."
     ),
-    "WriteHBInitRead": N_("{first} returns nothing, although its client must have seen {rest}."),
-    "CyclicHB": N_("no single order explains what this client saw: {operations}."),
-    "MissedWrite": N_("{first} returns nothing, but must see {rest}."),
-    "FutureRead": N_("{first} would have to see {rest}, which its client wrote later."),
-    "CyclicVersions": N_("these writes would have to be older than one another: {operations}."),
-    "OneOf": N_("one of the session guarantees is broken, but the history does not tell which: {operations}."),
-    "RepeatedValue": N_("the same value is written twice, so nobody can tell which write was read: {operations}."),
+    "CyclicCF": N_("Two reads saw concurrent writes in opposite orders: {operations}."),
+    "WriteHBInitRead": N_("The read {first} found no value, even though the write {rest} must come before it."),
+    "CyclicHB": N_("No single order of writes explains this client's reads: {operations}."),
+    "MissedWrite": N_("The read {first} missed the write {rest}."),
+    "FutureRead": N_("The read {first} would have to see {rest}, which the same client wrote later."),
+    "CyclicVersions": N_("These writes can't be ordered, because each would have to precede another: {operations}."),
+    "OneOf": N_("These operations violate a session guarantee, but the history doesn't show which one: {operations}."),
+    "RepeatedValue": N_(
+        "The same value was written twice, so the checker can't tell which write was read: {operations}."
+    ),
 }
 
 
@@ -86,7 +127,7 @@ class Editor:
 
     def __init__(self, listed: list[dict[str, Any]], people: bool = False) -> None:
         if not 1 <= len(listed) <= OPERATIONS_MAX:
-            raise ValueError(_("A history here has 1 to {n} operations.", n=OPERATIONS_MAX))
+            raise ValueError(_("The number of operations must be between 1 and {n}.", n=OPERATIONS_MAX))
         self.history = tuple(_operation(item) for item in listed)
         _require_apart(listed)
         self.people = people
@@ -99,7 +140,7 @@ class Editor:
         return f"{_(PEOPLE[client]) if self.people else client} {label(self.history[index])}"
 
     def texts(self, indices: tuple[int, ...]) -> str:
-        return "; ".join(self.text(index) for index in indices)
+        return ", ".join(self.text(index) for index in indices)
 
 
 def _operation(item: Mapping[str, Any]) -> Operation:
@@ -109,9 +150,9 @@ def _operation(item: Mapping[str, Any]) -> Operation:
     whole = all(type(n) is int for n in (value, start, end))
     known = named and client in CLIENTS and key in KEYS and kind in (WRITE, READ)
     if not (known and whole and 0 <= start < end <= MOMENTS and 0 <= value <= VALUES):
-        raise ValueError(_("An operation looks like {example}, not like {item}.", example=EXAMPLE, item=item))
+        raise ValueError(_("Invalid operation: {item}. Use this format: {example}.", example=EXAMPLE, item=item))
     if kind == WRITE and value == 0:
-        raise ValueError(_("A write writes a number from 1 on: {item}.", item=item))
+        raise ValueError(_("Invalid write: {item}. Use a value of 1 or more.", item=item))
     if kind == WRITE:
         return Operation(client, (WRITE, key, value), None, start, end)
     return Operation(client, (READ, key), value or None, start, end)
@@ -121,7 +162,12 @@ def _require_apart(listed: list[dict[str, Any]]) -> None:
     for client in CLIENTS:
         own = sorted((item["from"], item["to"]) for item in listed if item["client"] == client)
         if any(later[0] < earlier[1] for earlier, later in pairwise(own)):
-            raise ValueError(_("Operations of client {client} overlap: a client does one at a time.", client=client))
+            raise ValueError(
+                _(
+                    "Client {client} has overlapping operations. Move them so that each ends before the next begins.",
+                    client=client,
+                )
+            )
 
 
 def label(operation: Operation) -> str:
@@ -131,15 +177,26 @@ def label(operation: Operation) -> str:
     return f"{operation.call[1]}→{NOTHING if operation.result is None else operation.result}"
 
 
+def _title(model: str) -> str:
+    """A model's name as a label. `str.capitalize` would lowercase the rest of PRAM."""
+    name = _(NAMES[model])
+    return name[0].upper() + name[1:]
+
+
+def _verdict_text(editor: Editor, model: str) -> str:
+    verdict = editor.verdicts[model]
+    return f"{_title(model)}: {_(STATUS_WORDS[verdict.status])}. {reason(editor, verdict)}"
+
+
 def reason(editor: Editor, verdict: Verdict) -> str:
     """A sentence on a verdict, in the learner's language."""
     if verdict.order is not None:
-        order = "; ".join(editor.text(index) for index in verdict.order)
-        return _("one order explains every answer: {order}.", order=order)
+        order = ", ".join(editor.text(index) for index in verdict.order)
+        return _("This order of operations explains every read: {order}.", order=order)
     if verdict.status == OK:
-        return _("nothing in the history contradicts it.")
+        return _("The checker found no violation in this history.")
     if editor.people and verdict.status == VIOLATED:
-        return _("these do not fit together: {operations}.", operations=editor.texts(verdict.operations))
+        return _("Conflicting operations: {operations}.", operations=editor.texts(verdict.operations))
     if verdict.pattern in PATTERNS:
         first, rest = verdict.operations[:1], verdict.operations[1:]
         return _(
@@ -150,16 +207,16 @@ def reason(editor: Editor, verdict: Verdict) -> str:
         )
     if verdict.model == "linearizable" and verdict.status == VIOLATED:
         return _(
-            "{operation} fits nowhere: one order explains all earlier answers, but none explains this one too.",
+            "No order that respects real time can explain the result of {operation}.",
             operation=editor.texts(verdict.operations[:1]),
         )
     if verdict.status == VIOLATED:
         return _(
-            "no order explains every answer and keeps the order of each client; the longest one stops"
-            " before: {operations}.",
+            "No single order preserves each client's sequence and explains every read. The closest fails at "
+            "{operations}.",
             operations=editor.texts(verdict.operations),
         )
-    return _("the search was given up.")
+    return _("The checker reached its search limit without a result.")
 
 
 class HistoryPanel(Panel):
@@ -173,7 +230,7 @@ class HistoryPanel(Panel):
 
     def describe(self) -> dict[str, Any]:
         return {
-            "title": _("Which consistency models does this history satisfy?"),
+            "title": _("Checking a history against consistency models"),
             "chance": False,
             "question": _which("linearizable", "sequential"),
             "controls": [hidden_list("operations", written("A x=1 0-3", "B x>1 5-7", "B x=2 8-10", "A x>2 11-13"))],
@@ -181,7 +238,10 @@ class HistoryPanel(Panel):
             "parts": {"sessions": self._sessions()},
             "words": self._words(),
             "views": {"run": _("History")},
-            "reading": _("Filled bars write, hollow ones read. Drag a bar, or the end of the chosen one."),
+            "reading": _(
+                "Filled bars are writes, and outlined bars are reads. Drag a bar to move it, or drag its "
+                "handle to resize it."
+            ),
         }
 
     def _sessions(self) -> dict[str, Any]:
@@ -189,16 +249,17 @@ class HistoryPanel(Panel):
             [one["name"] for one in complaints()],
             [],
             ["run", "words"],
-            title=_("Four promises to somebody who writes and reads"),
+            title=_("The four session guarantees"),
             question=complaints()[0]["question"],
-            reading=_("x=1 puts something on the page. x→1 finds it there, x→∅ does not. The same with y."),
+            reading=_("Each bar is an operation: x=1 is a write, x→1 is a read that sees it, and x→∅ is a read that "
+                      "misses it."),
             words=self._words() | {
-                "names": {name: _(NAMES[name]) for name in PROMISES},
+                "names": {name: _title(name) for name in PROMISES},
                 "promises": {name: _(text) for name, text in PROMISES.items()},
                 "people": {name: _(text) for name, text in PEOPLE.items()},
-                "own": _("What {name} did"),
-                "key": _("thing"),
-                "kept": _("kept"),
+                "own": _("{name}'s operation"),
+                "key": _("Data item"),
+                "kept": _("Not violated"),
                 "signs": self._words()["signs"][3:],
             },
             plain=True,
@@ -209,35 +270,44 @@ class HistoryPanel(Panel):
         return [
             preset(
                 "turns",
-                _("One after the other"),
-                _("no two operations overlap, and each read returns the latest write. Move them and see what breaks."),
+                _("No overlap"),
+                _(
+                    "Every read returns the latest write, so all the models hold. Move the bars to see which one "
+                    "fails first."
+                ),
                 question=_which("linearizable", "sequential"),
             ),
             preset(
                 "stale",
-                _("A late reader"),
-                _("B reads long after A has its answer. Which order counts: the clock’s, or that of each client?"),
+                _("Stale read"),
+                _(
+                    "Sequential consistency allows stale reads. Drag B's first read to overlap the write, and both "
+                    "models hold."
+                ),
                 question=_which("linearizable", "sequential"),
                 operations=written("A x=1 0-3", "B x>0 5-7", "B x>1 9-11"),
             ),
             preset(
                 "dekker",
-                _("Each misses the other"),
-                _("each writes and then looks at the other. Whose write was first?"),
+                _("Two missed writes"),
+                _(
+                    "In any single order, one of the writes comes first, so at least one client would see the other's "
+                    "write."
+                ),
                 question=_which("sequential", "causal memory"),
                 operations=written("A x=1 0-3", "A y>0 5-8", "B y=2 0-3", "B x>0 5-8"),
             ),
             preset(
                 "opposite",
-                _("In opposite orders"),
-                _("two concurrent writes, and each client sees its own one first."),
+                _("Opposite orders"),
+                _("Each client sees its own write first, so A and B end up with different values of x."),
                 question=_which("causal memory", "causal convergence"),
                 operations=written("A x=1 0-2", "A x>1 4-6", "A x>2 8-10", "B x=2 0-2", "B x>2 4-6", "B x>1 8-10"),
             ),
             preset(
                 "arbiter",
-                _("The later write wins"),
-                _("when B reads z, it has not yet heard from A. Later it has, but its own x still wins."),
+                _("Late conflict resolution"),
+                _("B's write to x wins over A's. That places A's write to z before B's read of z, which missed it."),
                 question=_which("causal memory", "causal convergence"),
                 operations=written(
                     "A z=1 0-2", "A x=1 3-5", "A y=1 6-8", "B x=2 0-2", "B z>0 3-5", "B y>1 9-11", "B x>2 12-14"
@@ -245,22 +315,28 @@ class HistoryPanel(Panel):
             ),
             preset(
                 "mind",
-                _("Changed its mind"),
-                _("B has written 2, sees 1, and then 2 again."),
+                _("Flip-flopping reads"),
+                _(
+                    "B writes 2, reads 1, then reads 2 again. Each read is valid by itself, but no one order explains "
+                    "both."
+                ),
                 question=_which("causal memory", "causal"),
                 operations=written("A x=1 0-2", "A x>2 4-6", "B x=2 0-2", "B x>1 4-6", "B x>2 8-10"),
             ),
             preset(
                 "answer",
-                _("An answer without its question"),
-                _("C reads what B wrote after it had read A."),
+                _("Reply before the question"),
+                _(
+                    "B wrote y after reading x, but C sees only y. PRAM allows this because the writes come from "
+                    "different clients."
+                ),
                 question=_which("causal", "PRAM"),
                 operations=written("A x=1 0-2", "B x>1 3-5", "B y=2 6-8", "C y>2 9-11", "C x>0 12-14"),
             ),
             preset(
                 "own",
-                _("Where is what I wrote?"),
-                _("a client does not find its own write."),
+                _("Missing own write"),
+                _("PRAM implies read-your-writes, so a client that misses its own write violates both."),
                 question=_which("PRAM", "read your writes"),
                 operations=written("A x=1 0-3", "A x>0 5-8"),
             ),
@@ -269,26 +345,29 @@ class HistoryPanel(Panel):
     @staticmethod
     def _words() -> dict[str, Any]:
         return {
-            "names": {name: _(text) for name, text in NAMES.items()},
+            "names": {name: _title(name) for name in NAMES},
             "status": {status: _(text) for status, text in STATUS_WORDS.items()},
-            "own": _("Operation of {name}"),
+            "own": _("Client {name}'s operation"),
             "write": _("Write"),
             "read": _("Read"),
-            "key": _("register"),
-            "value": _("value"),
+            "key": _("Register"),
+            "value": _("Value"),
             "remove": _("Remove"),
             "add": _("New operation"),
-            "add_to": _("New operation of {name}"),
+            "add_to": _("Add an operation for {name}"),
             "span": _("from {from} to {to}"),
-            "end": _("End of the chosen operation"),
-            "map": _("Which model implies which: an arrow leads from the stronger one"),
-            "sessions": _("session guarantees"),
-            "time": _("time →"),
+            "end": _("End of the selected operation"),
+            "map": _("Consistency models, with arrows from stronger to weaker"),
+            "sessions": _("Session guarantees"),
+            "time": _("Time →"),
             "signs": [
-                _("x=1 writes 1 to the register x. x→1 reads 1 there, x→∅ finds nothing."),
-                _("Choose a model: ⚠ marks what violates it, numbers are an order that explains every answer."),
-                _("An arrow leads from a model to one that it implies."),
-                _("Keys: the arrows move a bar or its end, Delete removes it."),
+                _("x=1 writes 1 to register x, x→1 is a read that returns 1, and x→∅ is a read that finds no value."),
+                _(
+                    "Select a model to see details. Operations that violate it are marked ⚠, and numbers show a valid "
+                    "order."
+                ),
+                _("Each arrow points from a stronger model to a weaker one that it implies."),
+                _("Use the arrow keys to move or resize the selected bar, and Delete to remove it."),
             ],
         }
 
@@ -320,10 +399,7 @@ class HistoryPanel(Panel):
             "answers": {"promise": broken_promise(editor)} if self.sessions else answers(editor),
             "numbers": numbers(editor),
             "summary": broken_promise(editor)["because"] if self.sessions else summary(editor),
-            "log": [
-                f"{_(NAMES[name])} – {_(STATUS_WORDS[verdict.status])}: {reason(editor, verdict)}"
-                for name, verdict in editor.verdicts.items()
-            ],
+            "log": [_verdict_text(editor, name) for name in editor.verdicts],
             "notice": None,
         }
 
@@ -332,51 +408,55 @@ def complaints() -> list[dict[str, Any]]:
     """What users tell, each time with what they did and saw."""
 
     def asked(text: str) -> dict[str, Any]:
-        options = [*((name, _(NAMES[name])) for name in PROMISES), ("none", _("not one of them"))]
+        options = [*((name, _title(name)) for name in PROMISES), ("none", _("None of these"))]
         return question(text, options, name="promise")
 
     return [
         preset(
             "comment",
-            _("A comment that is not there"),
-            _("Ann’s second bar. Drag it to the right: does waiting mend it, or only another answer?"),
-            asked(_("Ann posts a comment and reloads the page. The comment is not there. Which promise was broken?")),
+            _("Missing comment"),
+            _("Ann's read went to a replica that didn't have her comment yet. To her, it looks as if it was never "
+              "saved."),
+            asked(_("Ann posts a comment and reloads the page, but her comment isn't there. Which guarantee was "
+                    "violated, if any?")),
             operations=written("A x=1 0-3", "A x>0 5-8", "B x>1 6-9"),
         ),
         preset(
             "phone",
-            _("A call to Bob"),
-            _("who wrote, and who looked? Then let Ann herself look, and find nothing."),
+            _("Phone call"),
+            _("The site doesn't know about the call, so nothing requires it to show Bob the comment right away."),
             asked(
-                _("Ann posts a comment and calls Bob. He opens the page, and it is not there. Which "
-                  "promise was broken?")
+                _("Ann posts a comment and calls Bob to tell him. He opens the page, but the comment isn't there. "
+                  "Which guarantee was violated, if any?")
             ),
             operations=written("A x=1 0-3", "B x>0 5-7", "B x>1 10-12"),
         ),
         preset(
             "answer",
-            _("“At six!”"),
-            _("x is Ann’s line, y is Bob’s. What did Bob know when he wrote?"),
+            _("Reply before the question"),
+            _("Bob read the question before replying, so every replica should apply the question first."),
             asked(
-                _("Ann asks when they will meet. Bob reads it and writes “At six!” Cleo finds only Bob’s line. Which "
-                  "promise was broken?")
+                _("Ann posts a question (x). Bob reads it and replies (y). Cleo sees the reply but not the "
+                  "question. Which guarantee was violated, if any?")
             ),
             operations=written("A x=1 0-2", "B x>1 3-5", "B y=1 6-8", "C y>1 9-11", "C x>0 12-14"),
         ),
         preset(
             "gone",
-            _("Gone again"),
-            _("Bob’s two bars. Which copy of the data may have answered him the second time?"),
-            asked(_("Bob reads Ann’s new comment. He reloads the page, and it is gone. Which promise was broken?")),
+            _("Vanishing comment"),
+            _("Bob's second read went to a replica that was further behind than the first."),
+            asked(_("Bob sees Ann's new comment. He reloads the page, and the comment is gone. Which guarantee was "
+                    "violated, if any?")),
             operations=written("A x=1 0-2", "B x>1 4-6", "B x>0 9-11"),
         ),
         preset(
             "album",
-            _("A private album"),
-            _("x closes the album, y is the photo. What if Ann had done it the other way round?"),
+            _("Private album"),
+            _("Bob's replica applied Ann's writes out of order, so the photo appeared before the album became "
+              "private."),
             asked(
-                _("Ann closes her album to strangers, then puts a photo into it. Bob, a stranger, sees the photo. "
-                  "Which promise was broken?")
+                _("Ann makes her album private (x), then adds a photo (y). Bob, a stranger, can see the photo. "
+                  "Which guarantee was violated, if any?")
             ),
             operations=written("A x=1 0-2", "A y=1 4-6", "B y>1 8-10", "B x>0 11-13"),
         ),
@@ -387,10 +467,10 @@ def broken_promise(editor: Editor) -> dict[str, Any]:
     """The promise that was broken. Where there are several, no option is the right one."""
     broken = [name for name, verdict in editor.verdicts.items() if verdict.status == VIOLATED]
     if not broken:
-        return outcome("none", _("All four are kept. What others write may take its time."))
-    told = " ".join(
-        _("“{name}”: {why}", name=_(PROMISES[name]), why=reason(editor, editor.verdicts[name])) for name in broken
-    )
+        return outcome(
+            "none", _("All four guarantees hold. None of them says how soon one user must see another user's write.")
+        )
+    told = " ".join(_(_VIOLATIONS[name], operations=editor.texts(editor.verdicts[name].operations)) for name in broken)
     return outcome(broken[0] if len(broken) == 1 else "", told)
 
 
@@ -409,27 +489,15 @@ def written(*texts: str) -> list[dict[str, Any]]:
 def _which(first: str, second: str) -> dict[str, Any]:
     options = [
         ("both", _("Both models")),
-        ("first", _("Only “{name}”", name=_(NAMES[first]))),
-        ("second", _("Only “{name}”", name=_(NAMES[second]))),
+        ("first", _("Only {name}", name=_(NAMES[first]))),
+        ("second", _("Only {name}", name=_(NAMES[second]))),
         ("neither", _("Neither model")),
     ]
-    text = _(
-        "Which of these does the history satisfy: “{first}”, “{second}”?",
-        first=_(NAMES[first]),
-        second=_(NAMES[second]),
-    )
-    return question(text, options, name=f"{first}/{second}")
+    return question(_(_QUESTIONS[first, second]), options, name=f"{first}/{second}")
 
 
 # The pairs that are asked about.
-PAIRS = (
-    ("linearizable", "sequential"),
-    ("sequential", "causal memory"),
-    ("causal memory", "causal convergence"),
-    ("causal memory", "causal"),
-    ("causal", "PRAM"),
-    ("PRAM", "read your writes"),
-)
+PAIRS = tuple(_QUESTIONS)
 
 
 def answers(editor: Editor) -> dict[str, Any]:
@@ -438,9 +506,7 @@ def answers(editor: Editor) -> dict[str, Any]:
         one, two = (editor.verdicts[name] for name in pair)
         # A model that holds needs no reason beside one that does not.
         told_of = [name for name in pair if not editor.verdicts[name].ok] or pair[:1]
-        sentences = [
-            _("“{name}”: {why}", name=_(NAMES[name]), why=reason(editor, editor.verdicts[name])) for name in told_of
-        ]
+        sentences = [_verdict_text(editor, name) for name in told_of]
         # Where a checker cannot tell, no option is the right one.
         told = UNKNOWN not in (one.status, two.status)
         answer = {(True, True): "both", (True, False): "first", (False, True): "second", (False, False): "neither"}
@@ -450,10 +516,10 @@ def answers(editor: Editor) -> dict[str, Any]:
 
 def numbers(editor: Editor) -> list[dict[str, Any]]:
     statuses = [verdict.status for verdict in editor.verdicts.values()]
-    rows = [(_("operations"), len(editor.history)), (_("models satisfied"), statuses.count(OK))]
-    rows.append((_("models violated"), statuses.count(VIOLATED)))
+    rows = [(_("Operations"), len(editor.history)), (_("Models satisfied"), statuses.count(OK))]
+    rows.append((_("Models violated"), statuses.count(VIOLATED)))
     if UNKNOWN in statuses:
-        rows.append((_("cannot be told"), statuses.count(UNKNOWN)))
+        rows.append((_("Inconclusive checks"), statuses.count(UNKNOWN)))
     return [number(text, count) for text, count in rows]
 
 
@@ -463,7 +529,7 @@ def summary(editor: Editor) -> str:
     strongest = [name for name in good if not any(name in _weaker(other) for other in good)]
     bad = [name for name, verdict in editor.verdicts.items() if verdict.status == VIOLATED]
     return _(
-        "Strongest models satisfied: {good}. Violated: {bad}.",
+        "Strongest models satisfied: {good}. Models violated: {bad}.",
         good=", ".join(_(NAMES[name]) for name in strongest) or "–",
         bad=", ".join(_(NAMES[name]) for name in bad) or "–",
     )
@@ -484,11 +550,23 @@ def from_history(history: History) -> list[dict[str, Any]]:
     """
     operations = checked(history)
     if any(operation.pending or operation.failed for operation in operations):
-        raise ValueError(_("This panel draws only operations that were answered."))
+        raise ValueError(
+            _(
+                "The history contains pending or failed operations. Remove them, because this panel can "
+                "only show completed ones."
+            )
+        )
     moments = sorted({at for o in operations for at in (o.called_s, o.returned_s) if at is not None})
     clients = sorted({operation.client for operation in operations})
     if len(moments) > MOMENTS + 1 or len(clients) > len(CLIENTS):
-        raise ValueError(_("This panel draws at most {n} clients and {m} moments.", n=len(CLIENTS), m=MOMENTS + 1))
+        raise ValueError(
+            _(
+                "The history is too large for this panel. Reduce the number of clients to {n} and the "
+                "number of distinct timestamps to {m}.",
+                n=len(CLIENTS),
+                m=MOMENTS + 1,
+            )
+        )
     return [_item(operation, CLIENTS[clients.index(operation.client)], moments) for operation in operations]
 
 

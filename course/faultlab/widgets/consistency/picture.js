@@ -124,7 +124,7 @@ const lookedAt = (view, ctx) => ctx.model ?? Object.keys(view.models).findLast((
 function drawReason(view, ctx) {
   const name = lookedAt(view, ctx);
   const { status, reason } = view.models[name];
-  const [first, ...others] = inLines(`${ctx.words.names[name]} – ${ctx.words.status[status]}: ${reason}`, ctx.width - 4);
+  const [first, ...others] = inLines(`${ctx.words.names[name]}: ${ctx.words.status[status]}. ${reason}`, ctx.width - 4);
   const group = mark(ctx.svg, "g", "reason", { "aria-live": "polite", class: "fl-answer" });
   mark(group, "text", "first", { x: 2, y: REASON_Y }, ctx.revealed ? first : "");
   mark(group, "text", "second", { x: 2, y: REASON_Y + 17 }, ctx.revealed ? fitting(others.join(" "), ctx.width - 4) : "");
@@ -134,7 +134,7 @@ function boxOf(name, width) {
   const [share, row] = STANDS[name];
   const last = row === 4;
   return {
-    x: share * width, y: MAP.top + row * MAP.row + (last ? MAP.frame : 0), width: last ? Math.min(width * 0.2 - 5, 150) : Math.min(width * 0.32, 188), height: last ? MAP.guarantee : MAP.box,
+    x: share * width, y: MAP.top + row * MAP.row + (last ? MAP.frame : 0), width: last ? Math.min(width * 0.2 - 5, 150) : row < 2 ? 290 : Math.min(width * 0.32, 188), height: last ? MAP.guarantee : MAP.box,
   };
 }
 

@@ -19,7 +19,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from faultlab.i18n import N_, _
+from faultlab.i18n import N_, _, ngettext
 from faultlab.models.crdt import TYPES
 from faultlab.moved import old_signature
 from faultlab.widgets.kit.panel import choice, number, outcome, preset, question, slider
@@ -33,25 +33,25 @@ REGISTERS = ("LWWRegister", "MVRegister")
 TITLES = {
     "GCounter": "G-Counter",
     "PNCounter": "PN-Counter",
-    "SummedCounter": N_("Adding counter"),
+    "SummedCounter": N_("Summing counter"),
     "GSet": "G-Set",
     "TwoPhaseSet": "2P-Set",
-    "ORSetNaive": N_("OR-Set, tombstones"),
-    "ORSet": N_("OR-Set, compact"),
+    "ORSetNaive": N_("OR-Set (original)"),
+    "ORSet": N_("OR-Set (optimized)"),
     "LWWRegister": N_("LWW register"),
-    "MVRegister": N_("MV register"),
+    "MVRegister": N_("Multi-value register"),
 }
 # How a type merges: what one has to know to foresee what becomes of the steps.
 RULES = {
-    "GCounter": N_("G-Counter: one count for each replica; a merge takes the larger of each."),
-    "PNCounter": N_("PN-Counter: two G-Counters, one for up and one for down."),
-    "SummedCounter": N_("Adding counter: a single number; a merge adds the number that arrives."),
-    "GSet": N_("G-Set: the items that were added; a merge unites both sets."),
-    "TwoPhaseSet": N_("2P-Set: one set of what was added, one of what was removed; a merge unites each."),
-    "ORSetNaive": N_("OR-Set: every addition has a tag; a removal marks the tags that it has seen (tombstones)."),
-    "ORSet": N_("OR-Set: every addition has a tag; a version vector tells which tags a state has seen."),
-    "LWWRegister": N_("LWW register: a value with the time of its write; a merge keeps the later one."),
-    "MVRegister": N_("MV register: values with what their writers had seen; a merge drops what was overwritten."),
+    "GCounter": N_("A G-Counter keeps one count per replica and merges by taking the maximum of each."),
+    "PNCounter": N_("A PN-Counter pairs two G-Counters, one for increments and one for decrements."),
+    "SummedCounter": N_("This counter stores one number and merges by adding the number it receives."),
+    "GSet": N_("A G-Set only supports additions and merges by taking the union."),
+    "TwoPhaseSet": N_("A 2P-Set keeps a set of additions and a set of removals, and merges each by union."),
+    "ORSetNaive": N_("This OR-Set gives each addition a unique dot and keeps a tombstone for each removed dot."),
+    "ORSet": N_("This OR-Set gives each addition a unique dot and tracks seen dots in a version vector."),
+    "LWWRegister": N_("An LWW register merges by keeping the value with the higher timestamp."),
+    "MVRegister": N_("A multi-value register keeps concurrent values as siblings until a write replaces them."),
 }
 # What each kind of step needs beside its name.
 ADD, REMOVE, SEND, DELIVER, DROP, DUPLICATE, SYNC = "add", "remove", "send", "deliver", "drop", "duplicate", "sync"
@@ -112,7 +112,7 @@ def checked(step: Mapping[str, Any]) -> Step:
     good = good and ("message" not in NEEDS[do] or (type(message) is int and message > 0))
     good = good and type(by) is int and 0 < by <= BY_MAX and isinstance(what, str) and 0 < len(what) <= ITEM_MAX
     if not good:
-        raise ValueError(_("A step looks like {example}, not like {step}.", example=add("A"), step=dict(step)))
+        raise ValueError(_("Invalid step: {step}. Use this format: {example}.", example=add("A"), step=dict(step)))
     return {**step, "by": by, "what": what}
 
 
@@ -259,7 +259,7 @@ class Run:
             return self._post(step["from"], step["to"], self.at[step["from"]], None)
         message = next((m for m in self.messages if m.number == step["message"] and m.fate is None), None)
         if message is None:
-            return _("message {n} is not waiting", n=step["message"])
+            return _("Message {n} isn't in flight.", n=step["message"])
         if do == DUPLICATE:
             return self._post(message.source, message.to, message.state, message.number)
         message.end, message.fate = len(self.done) + 1, do
@@ -273,16 +273,20 @@ class Run:
         time_s = len(self.done) + 1 + (self.skew_s if at == NAMES[-1] else 0)
         new = updated(self.kind, old, step, time_s)
         if new is CANNOT:
-            return _("this type cannot do that")
+            return _("This data type doesn't support that operation.")
         if new is None:
-            raise ValueError(_("An update returns the new state, not None; the old one stays as it was."))
+            raise ValueError(_("The update method returned None. Return a new state and leave the old one unchanged."))
         self.total += step["by"] if step["do"] == ADD else -step["by"]
         self.at[at] = self.known(new, "update")
         return None
 
     def _post(self, source: str, to: str, state: int, copy_of: int | None) -> str | None:
         if sum(m.fate is None for m in self.messages) >= WAITING_MAX:
-            return _("at most {n} messages wait", n=WAITING_MAX)
+            return ngettext(
+                "Only {n} message can be in flight. Deliver or drop it first.",
+                "Only {n} messages can be in flight. Deliver or drop one first.",
+                WAITING_MAX,
+            )
         self.messages.append(Message(len(self.messages) + 1, source, to, state, len(self.done) + 1, copy_of))
         return None
 
@@ -414,62 +418,105 @@ class CrdtPanel(StepsPanel):
     def describe(self) -> dict[str, Any]:
         kinds = [(kind, _(title)) for kind, title in TITLES.items()]
         return {
-            "title": _("CRDT laboratory: do the replicas agree?"),
+            "title": _("Merging state across three replicas"),
             "chance": False,
-            "question": self._do_they_agree(),
+            "question": self._do_they_agree(_("What do the three replicas show after these steps?")),
             "controls": [
-                choice("kind", _("Type"), "PNCounter", kinds),
-                slider("skew", _("C's clock ahead (LWW)"), 0, -SKEW_MAX_S, SKEW_MAX_S, 1, _("s")),
+                choice("kind", _("Data type"), "PNCounter", kinds),
+                slider("skew", _("C's clock skew (LWW)"), 0, -SKEW_MAX_S, SKEW_MAX_S, 1, _("s")),
             ],
-            "reading": _("Steps go from left to right. Numbered boxes are states on their way to another replica."),
+            "reading": _(
+                "Steps run left to right. Each numbered box is a message carrying one replica's state to another."
+            ),
             "views": {"lattice": _("Lattice")},
             "presets": self._presets(),
             "words": self._words(),
         }
 
     @staticmethod
-    def _do_they_agree() -> dict[str, Any]:
-        options = [("same", _("All the same")), ("differ", _("Not all the same"))]
-        return question(_("After these steps, what do the three replicas show?"), options, name="agree")
+    def _do_they_agree(text: str) -> dict[str, Any]:
+        options = [("same", _("The same value")), ("differ", _("Different values"))]
+        return question(text, options, name="agree")
 
     def _presets(self) -> list[dict[str, Any]]:
         total = [("8", "8"), ("11", "11"), ("other", _("Another number"))]
-        what_b = question(_("A's message reaches B twice. What does B show in the end?"), total, name="b")
-        inside = [("yes", _("Yes")), ("no", _("No")), ("differ", _("They differ"))]
-        is_in = question(_("In the end, is x in the set?"), inside, name="x")
+        what_b = question(
+            _(
+                "Replica A counts 3 likes, and B counts 5. A sends its state to B, and the message is "
+                "delivered twice. What does B show?"
+            ),
+            total,
+            name="b",
+        )
+        inside = [("yes", _("Yes")), ("no", _("No")), ("differ", _("Only on some replicas"))]
+        is_in = question(
+            _(
+                "Replicas A and B both have x in an OR-Set. A removes x while B concurrently adds it "
+                "again. Is x in the set after they sync?"
+            ),
+            inside,
+            name="x",
+        )
         shown = [("x", "x"), ("y", "y"), ("other", _("Something else"))]
-        which = question(_("A writes y after it has seen x. What do all show in the end?"), shown, name="a")
+        which = question(
+            _(
+                "Replica C, whose clock is 8 s fast, writes x to an LWW register. A receives x, then "
+                "writes y. Which value do the replicas converge on?"
+            ),
+            shown,
+            name="a",
+        )
+        added_back = _(
+            "Replica A adds x to a 2P-Set, then removes it. B receives both updates and adds x again. "
+            "Is x in the set after they sync?"
+        )
+        overwritten = _(
+            "A and B concurrently write x and y to a multi-value register. After they sync, A writes z and sends it "
+            "to B and C. What do the replicas show?"
+        )
         return [
-            preset("repeated", _("A message comes twice"),
-                   _("a state that is already known changes nothing: the second arrival leaves B where it is."),
+            preset("repeated", _("Duplicate delivery"),
+                   _("A PN-Counter takes the maximum for each replica, so A's likes count only once."),
                    what_b),
-            preset("summed", _("The same, and the merge adds"),
-                   _("each copy of the message counts again, and that never ends."),
+            preset("summed", _("Merging by addition"),
+                   _("Every duplicate adds A's likes again. Switch the data type to G-Counter to get the right total."),
                    what_b, kind="SummedCounter"),
-            preset("add_wins", _("Removed here, added there"),
+            preset("add_wins", _("Concurrent add and remove"),
                    _(
-                    "A's removal takes away the addition that A has seen. The one that B makes meanwhile has "
-                    "a tag of its own."), is_in, kind="ORSetNaive", steps=add_wins()),
-            preset("never_again", _("Removed, then added again"),
-                   _("in a 2P-Set a removal is for ever: B's addition changes nothing."),
-                   is_in, kind="TwoPhaseSet", steps=never_again()),
-            preset("skew", _("A clock that is ahead"),
+                    "A's removal cancels only the dot that A has seen. B's addition has a new dot, so x survives."),
+                   is_in, kind="ORSetNaive", steps=add_wins()),
+            preset("never_again", _("Item added back"),
+                   _("Removal from a 2P-Set is permanent, so B's addition has no effect. Try the same steps with an "
+                     "OR-Set."),
+                   question(added_back, inside, name="x"), kind="TwoPhaseSet", steps=never_again()),
+            preset("skew", _("Fast clock"),
                    _(
-                    "y is written later, but its timestamp is lower: it is lost even where it was written, "
-                    "and nobody is told."),
+                    "A wrote y later, but C's fast clock gave x a higher timestamp, so LWW silently discards y."),
                    which, kind="LWWRegister", skew=8, steps=skewed()),
-            preset("siblings", _("Two writes at once"),
-                   _("both stay, side by side, until A writes again and so replaces both."),
-                   kind="MVRegister", steps=siblings()),
-            preset("tombstones", _("Tombstones pile up"),
-                   _("x goes in and out four times, and the set is empty. Compare the two sizes."),
+            preset("siblings", _("Concurrent writes"),
+                   _("The register keeps x and y as siblings until A, having seen both, replaces them with z."),
+                   self._do_they_agree(overwritten), kind="MVRegister", steps=siblings()),
+            preset("tombstones", _("Tombstone buildup"),
+                   _("Tombstones accumulate with every removal, while a version vector needs at most one entry per "
+                     "replica."),
                    self._which_is_larger(), kind="ORSetNaive", steps=tombstones()),
         ]  # fmt: skip
 
     @staticmethod
     def _which_is_larger() -> dict[str, Any]:
-        options = [("naive", _("With tombstones")), ("lean", _("Without tombstones")), ("equal", _("Both alike"))]
-        return question(_("Which OR-Set carries more metadata in the end?"), options, name="size")
+        options = [
+            ("naive", _("With tombstones")),
+            ("lean", _("With a version vector")),
+            ("equal", _("Both store the same amount")),
+        ]
+        return question(
+            _(
+                "Replica A adds and removes x four times, then all the replicas sync. Which kind of "
+                "OR-Set stores more metadata?"
+            ),
+            options,
+            name="size",
+        )
 
     @staticmethod
     def _words() -> dict[str, Any]:
@@ -477,29 +524,31 @@ class CrdtPanel(StepsPanel):
             "step": _("Step {n} of {all}"),
             "next": _("Next step"),
             "at": _("Replica {name}"),
-            "send_to": _("send → {to}"),
-            "send": _("Send the state of {from} to {to}"),
-            "waiting": _("On its way"),
-            "none": _("nothing"),
-            "deliver": _("deliver"),
-            "drop": _("lose"),
-            "duplicate": _("copy"),
-            "act": _("{act}: message {n}"),
-            "sync": _("All to all"),
-            "different": _("Different"),
-            "states": _("states"),
-            "values": _("values"),
-            "size": _("Metadata, all three"),
-            "own": _("this type"),
-            "naive": _("with tombstones"),
-            "lean": _("without"),
-            "lattice": _("States reached: higher knows more, ⊔ came from a merge"),
-            "node": _("State {n}: shows {value}, carries {detail}"),
-            "ghost": _("The same message again and again: {values}, …"),
-            "no_join": _("✗ This merge is no join: the same message once more changes the state again."),
-            "not_above": _("✗ This merge is no join: the result does not include both states."),
-            "is_join": _("✓ Last merge: the message once more would change nothing."),
-            "no_merge": _("No merge yet."),
+            "send_to": _("Send to {to}"),
+            "send": _("Send {from}'s state to {to}"),
+            "waiting": _("Messages in flight"),
+            "none": _("No messages"),
+            "deliver": _("Deliver message"),
+            "drop": _("Drop message"),
+            "duplicate": _("Duplicate message"),
+            "deliver_message": _("Deliver message {n}"),
+            "drop_message": _("Drop message {n}"),
+            "duplicate_message": _("Duplicate message {n}"),
+            "sync": _("Sync all"),
+            "different": _("Divergence"),
+            "states": _("States"),
+            "values": _("Values"),
+            "size": _("Metadata entries"),
+            "own": _("All replicas"),
+            "naive": _("Original"),
+            "lean": _("Optimized"),
+            "lattice": _("Each state includes those linked below it. The ⊔ sign marks the result of a merge."),
+            "node": _("State {n}. Value: {value}. Stored data: {detail}"),
+            "ghost": _("More duplicates would give {values}, and so on."),
+            "no_join": _("✗ This merge isn't idempotent: a duplicate message changes the state again."),
+            "not_above": _("✗ This merge loses updates: the result doesn't include both states."),
+            "is_join": _("✓ Repeating the last merge wouldn't change the state."),
+            "no_merge": _("No merges yet."),
         }
 
     # -------- what happens
@@ -573,55 +622,82 @@ def _shows(value: Any, item: str) -> bool:
     return item in value if isinstance(value, (frozenset, set, tuple)) else value == item
 
 
+def _values_text(run: Run) -> str:
+    return ", ".join(f"{name} = {value}" for name, value in zip(NAMES, run.values, strict=True))
+
+
 def answers(run: Run, sizes: Mapping[str, Sequence[int]]) -> dict[str, Any]:
     values = run.values
-    shown = _("{values}.", values=", ".join(f"{n}: {v}" for n, v in zip(NAMES, values, strict=True)))
+    shown = _("The final values are {values}.", values=_values_text(run))
+    if any(merge["again"] for merge in run.merges):
+        duplicates = _("The merge isn't idempotent, so a duplicate message is counted again.")
+    else:
+        duplicates = _("The merge is idempotent, so a duplicate message has no effect.")
     inside = {_shows(run.states[run.at[name]].value, "x") for name in NAMES}
     found = {
         "agree": outcome("same" if len(set(values)) == 1 else "differ", shown),
-        "b": outcome(values[1] if values[1] in ("8", "11") else "other", shown),
+        "b": outcome(
+            values[1] if values[1] in ("8", "11") else "other", f"{duplicates} {shown}" if run.merges else shown
+        ),
         "a": outcome(values[0] if set(values) == {values[0]} and values[0] in ("x", "y") else "other", shown),
         "x": outcome("differ" if len(inside) > 1 else "yes" if inside == {True} else "no", shown),
     }
     if len(sizes) > 1:
         naive, lean = sizes["naive"][-1], sizes["lean"][-1]
         larger = "equal" if naive == lean else "naive" if naive > lean else "lean"
-        because = _("With tombstones: {naive}, without: {lean}; both sets show the same.", naive=naive, lean=lean)
+        because = _(
+            "Both sets hold the same items, but the metadata entry count is {naive} with tombstones and "
+            "{lean} with a version vector.",
+            naive=naive,
+            lean=lean,
+        )
         return {**found, "size": outcome(larger, because)}
-    return {**found, "size": outcome("equal", _("This is no OR-Set: there is nothing to compare."))}
+    return {
+        **found,
+        "size": outcome("equal", _("This comparison only applies to OR-Sets. Select one under Data type.")),
+    }
 
 
 def numbers(run: Run, after: Run, sizes: Mapping[str, Sequence[int]]) -> list[dict[str, Any]]:
     last, moved = run.frames[-1], [m for m in run.merges if m["after"] != m["before"]]
     rows = [
-        number(_("different states, different values"), f"{last['states']}, {last['values']}"),
-        number(_("merges, and how many changed nothing"), f"{len(run.merges)}, {len(run.merges) - len(moved)}"),
-        number(_("merges that are no join"), sum(no_join(m) for m in run.merges)),
-        number(_("after one exchange of all with all"), " / ".join(after.values)),
+        number(_("Distinct states"), last["states"]),
+        number(_("Distinct values"), last["values"]),
+        number(_("Total merges"), len(run.merges)),
+        number(_("Merges with no effect"), len(run.merges) - len(moved)),
+        number(_("Merges that break the CRDT rules"), sum(no_join(m) for m in run.merges)),
+        number(_("Values after a full sync (A / B / C)"), " / ".join(after.values)),
     ]
     if run.kind in COUNTERS:
-        rows.append(number(_("sum of all updates"), run.total))
-    labels = {"own": _("metadata"), "naive": _("metadata with tombstones"), "lean": _("metadata without tombstones")}
+        rows.append(number(_("Sum of all updates"), run.total))
+    labels = {
+        "own": _("Metadata entries"),
+        "naive": _("Metadata entries with tombstones"),
+        "lean": _("Metadata entries with a version vector"),
+    }
     return rows + [number(labels[name], listed[-1]) for name, listed in sizes.items()]
 
 
 def summary(run: Run) -> str:
     last = run.frames[-1]
-    return _(
-        "Steps: {steps}. The replicas show {values}. Different states: {states}. Messages waiting: {waiting}.",
-        steps=len(run.done), values=", ".join(f"{n}: {v}" for n, v in zip(NAMES, run.values, strict=True)),
-        states=last["states"], waiting=len(last["waiting"]),
-    )  # fmt: skip
+    shown = ngettext(
+        "After {n} step, the replicas show {values}.",
+        "After {n} steps, the replicas show {values}.",
+        len(run.done),
+        values=_values_text(run),
+    )
+    counts = {"states": last["states"], "waiting": len(last["waiting"])}
+    return f"{shown} " + _("Distinct states: {states}. Messages in flight: {waiting}.", **counts)
 
 
 SENTENCES = {
-    ADD: N_("{at} does {what}."),
-    REMOVE: N_("{at} does {what}."),
+    ADD: N_("{at} applies the update {what}."),
+    REMOVE: N_("{at} applies the update {what}."),
     SEND: N_("{source} sends its state to {to}."),
-    DELIVER: N_("Message {which} arrives and is merged."),
-    DROP: N_("Message {which} is lost."),
-    DUPLICATE: N_("The network makes a copy of message {which}."),
-    SYNC: N_("All exchange their states with all."),
+    DELIVER: N_("Message {which} is delivered and merged."),
+    DROP: N_("Message {which} is dropped."),
+    DUPLICATE: N_("The network duplicates message {which}."),
+    SYNC: N_("All the replicas exchange their states."),
 }
 
 
@@ -631,23 +707,26 @@ def in_words(kind: str, step: Mapping[str, Any]) -> str:
     sentence = SENTENCES[step["do"]]
     text = _(sentence, **values, to=step.get("to"), which=step.get("message"))
     if step["note"]:
-        return _("{text} Left out: {note}.", text=text, note=step["note"])
+        return " ".join([text, _("This step was skipped."), step["note"]])
     if any(no_join(merge) for merge in step["merges"]):
-        return _("{text} It is no join.", text=text)
-    if step["idle"]:
-        return _("{text} It changes nothing.", text=text)
+        return f"{text} " + _("This merge breaks the CRDT rules.")
     still = step["merges"] and all(merge["before"] == merge["after"] for merge in step["merges"])
-    return _("{text} Nothing new.", text=text) if still else text
+    return f"{text} " + _("This step has no effect.") if step["idle"] or still else text
 
 
 def notice(run: Run, given: Sequence[Any] = ()) -> str | None:
     if len(given) > STEPS_MAX:
-        return _("At most {n} steps are played; the rest is left out.", n=STEPS_MAX)
-    left_out = [(i, step["note"]) for i, step in enumerate(run.done, 1) if step["note"]]
-    if left_out:
-        listed = "; ".join(f"{i} – {note}" for i, note in left_out)
-        return _("Steps left out: {listed}.", listed=listed)
-    return None
+        return ngettext(
+            "The limit is {n} step, so the rest were skipped.",
+            "The limit is {n} steps, so the rest were skipped.",
+            STEPS_MAX,
+        )
+    skipped: dict[str, list[str]] = {}
+    for i, step in enumerate(run.done, 1):
+        if step["note"]:
+            skipped.setdefault(step["note"], []).append(str(i))
+    lines = [_("Skipped steps: {listed}.", listed=", ".join(steps)) + f" {why}" for why, steps in skipped.items()]
+    return " ".join(lines) or None
 
 
 def crdt_panel(

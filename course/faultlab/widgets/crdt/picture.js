@@ -59,7 +59,7 @@ function actions(view, ctx) {
     { key: "letter", label: words.waiting, value: letter?.number ?? "", choose: (value) => choose("letter", Number(value)),
       options: waiting.length ? waiting.map((m) => [m.number, `${m.number}, ${m.source} → ${m.to}${carries(m)}`]) : [["", words.none]] },
     { key: "fates", buttons: ["deliver", "drop", "duplicate"]
-      .map((name) => doing(name, words[name], say(words.act, { act: words[name], n: letter?.number ?? "" }), letter && { do: name, message: letter.number })) },
+      .map((name) => doing(name, words[name], say(words[`${name}_message`], { n: letter?.number ?? "" }), letter && { do: name, message: letter.number })) },
     { key: "all", buttons: [doing("sync", `⇄ ${words.sync}`, words.sync, { do: "sync" })] },
   ];
 }

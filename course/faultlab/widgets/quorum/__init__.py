@@ -22,7 +22,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from functools import lru_cache, partial
 from typing import Any
 
-from faultlab.i18n import N_, _
+from faultlab.i18n import N_, _, ngettext
 from faultlab.models.pbs import Wars, consistent_at, k_staleness, trials
 from faultlab.models.quorum_store import NO_STAMP, QuorumStore, preference_list
 from faultlab.sim.faults import Fault, crash, restart
@@ -85,7 +85,7 @@ def checked(step: Mapping[str, Any]) -> Step:
     """The step with its defaults. ValueError in one line if it cannot be read."""
     do, at = step.get("do"), step.get("at", NODES[0])
     if do not in (WRITE, READ, DOWN, UP, WAIT) or at not in NODES:
-        raise ValueError(_("A step looks like {example}, not like {step}.", example=write(ONE), step=dict(step)))
+        raise ValueError(_("Invalid step: {step}. Use this format: {example}.", example=write(ONE), step=dict(step)))
     return {"do": do, "at": at}
 
 
@@ -286,57 +286,81 @@ class QuorumPanel(StepsPanel):
 
     def describe(self) -> dict[str, Any]:
         return {
-            "title": _("N, W and R: where writes and reads meet"),
+            "title": _("Read and write quorums"),
             "question": self._how_old(),
             "controls": [
-                slider("n", _("N: replicas"), 3, 1, N_MAX, 1),
-                slider("w", _("W: a write waits for"), 1, 1, N_MAX, 1),
-                slider("r", _("R: a read waits for"), 1, 1, N_MAX, 1),
-                slider("t", _("Chart: the read starts after"), 0, 0, T_MAX_MS, 10, _("ms"), local=True),
-                choice("quorum", _("Hints count towards W"), "strict",
-                       [("strict", _("no (strict)")), ("sloppy", _("yes (sloppy)"))]),
+                slider("n", _("Replicas (N)"), 3, 1, N_MAX, 1),
+                slider("w", _("Write quorum (W)"), 1, 1, N_MAX, 1),
+                slider("r", _("Read quorum (R)"), 1, 1, N_MAX, 1),
+                slider("t", _("Delay before read"), 0, 0, T_MAX_MS, 10, _("ms"), local=True),
+                choice("quorum", _("Quorum type"), "strict",
+                       [("strict", _("Strict")), ("sloppy", _("Sloppy"))]),
                 toggle("repair", _("Read repair"), True),
             ],
-            "reading": _("Choose a node of the ring, then say what it should do."),
+            "reading": _("Nodes with a solid outline are the key's replicas. Select a node to write through it, "
+                         "read through it, or stop it."),
             "presets": self._presets(),
             "words": self._words(),
         }  # fmt: skip
 
     @staticmethod
     def _how_old() -> dict[str, Any]:
-        options = [("none", _("None")), ("some", _("Up to a third")), ("many", _("More than a third"))]
-        return question(_("A read starts as soon as a write is answered. How many reads are old?"), options, name="old")
+        options = [("none", _("None at all")), ("some", _("Up to a third")), ("many", _("More than a third"))]
+        return question(
+            _(
+                "A client reads a key as soon as its write is acknowledged. With the selected W and R, "
+                "how many of these reads are stale?"
+            ),
+            options,
+            name="old",
+        )
 
     def _presets(self) -> list[dict[str, Any]]:
-        seen = [("1", "1"), ("nothing", _("Nothing")), ("no", _("It gets no answer"))]
+        seen = [("1", _("The new value")), ("nothing", _("No value")), ("no", _("A timeout error"))]
         cy = question(
-            _("Ann's write gets no answer, Bob's read sees 1. Later Cy reads. What does he see?"), seen, name="last"
+            _(
+                "W = R = 2, and read repair is off. A write reaches only A and times out, but a read sees it. Then A "
+                "goes down. What does the next read return?"
+            ),
+            seen,
+            name="last",
         )
-        bob = question(_("W = 2 was answered, R + W > N. What does the read afterwards see?"), seen, name="last")
+        bob = question(
+            _(
+                "W = R = 2, and the quorum is sloppy. A write is acknowledged while B and C are down. Then "
+                "A goes down, and B and C restart. What does a read return?"
+            ),
+            seen,
+            name="last",
+        )
         held = [("yes", _("Yes")), ("no", _("No"))]
-        third = question(_("{node} was down during the write. Does it hold the value half a second after the read?",
+        third = question(_("Replica {node} misses a write while it's down. It restarts, and a client reads the key. "
+                           "Does {node} have the value half a second later?",
                            node=THREE), held, name="third")  # fmt: skip
         return [
-            preset("one_one", _("ONE and ONE"),
-                   _("the write goes on to all replicas after the answer, so fewer reads are old than the bound "
-                     "says.")),
+            preset("one_one", _("Consistency level ONE"),
+                   _("The write keeps replicating after it's acknowledged, so most reads are fresh. Try a longer "
+                     "delay before the read.")),
             preset("overlap", _("Overlapping quorums"),
-                   _("whatever the two sets are, they share a node, drawn as a diamond. New seeds draw others."),
+                   _("The two quorums always share a replica, shown as a diamond. Click New seed to try other "
+                     "quorums."),
                    self._how_old(), w=2, r=2),
-            preset("not_linearizable", _("A write that times out"),
+            preset("not_linearizable", _("Timed-out write"),
                    _(
-                    "the promise is about writes that were answered. This one was not: one read sees it, a "
-                    "later one does not."),
+                    "R + W > N covers only acknowledged writes. This one timed out, so one read sees it and a later "
+                    "read doesn't."),
                    cy, w=2, r=2, repair=False, steps=seen_and_missed()),
-            preset("stand_in", _("A hint instead of a replica"),
-                   _("the write was confirmed by one replica and by a stand-in that keeps a hint."),
+            preset("stand_in", _("Sloppy quorum"),
+                   _("A hint on another node counted toward W, so the quorums don't overlap even though R + W > N."),
                    bob, w=2, r=2, quorum="sloppy", steps=stand_in()),
             preset("repair", _("Read repair"),
-                   _("the coordinator of the read sends the newest value to whoever answered with an older one. Switch "
-                     "it off and look again."), third, w=2, r=2, steps=behind()),
-            preset("all", _("W = ALL, one replica down"),
-                   _("reads are cheap and fresh, and nothing can be written."),
-                   question(_("One replica is down. Is the write answered?"), held, name="written"),
+                   _("The coordinator sends the newest value to any replica that returned a stale one. Turn off "
+                     "read repair to compare."), third, w=2, r=2, steps=behind()),
+            preset("all", _("Consistency level ALL"),
+                   _("With W = N, one failed replica makes every write time out. The write isn't rolled back, so "
+                     "reads can still see it."),
+                   question(_("N = W = 3, and one replica is down. A client sends a write. Is it acknowledged?"),
+                            held, name="written"),
                    w=3, r=1, steps=[down(THREE), write(SPARE[0]), wait(), read(SPARE[1])]),
         ]  # fmt: skip
 
@@ -344,29 +368,29 @@ class QuorumPanel(StepsPanel):
     def _words() -> dict[str, Any]:
         return {
             "at": _("Node {at}"),
-            "write": _("write"),
-            "read": _("read"),
-            "down": _("fail"),
-            "up": _("come back"),
+            "write": _("Write value"),
+            "read": _("Read value"),
+            "down": _("Stop node"),
+            "up": _("Restart node"),
             "wait": _("Wait 0.5 s"),
             "node": _("Node {name}: {what}"),
             "replica": _("replica {n}"),
-            "other": _("no replica"),
+            "other": _("not a replica"),
             "is_down": _("down"),
-            "hint": _("hint for {names}"),
-            "write_set": _("write set"),
-            "read_set": _("read set"),
-            "both": _("in both"),
-            "fresh": _("fresh reads"),
-            "after": _("ms after the answer"),
-            "measured": _("measured"),
-            "wars": _("WARS"),
-            "bound": _("if writes stopped at W"),
-            "calls": _("Calls"),
-            "is_linearizable": _("✓ linearizable"),
-            "not_linearizable": _("✗ not linearizable"),
-            "not_told": _("? linearizable or not: the checker has given up"),
-            "a_hint": _("a hint, and for whom"),
+            "hint": _("Hint for {names}"),
+            "write_set": _("Write quorum"),
+            "read_set": _("Read quorum"),
+            "both": _("Overlap"),
+            "fresh": _("Fresh reads"),
+            "after": _("Time since acknowledgment (ms)"),
+            "measured": _("Measured"),
+            "wars": _("Model estimate"),
+            "bound": _("Theoretical minimum"),
+            "calls": _("Operations"),
+            "is_linearizable": _("✓ History is linearizable"),
+            "not_linearizable": _("✗ History isn't linearizable"),
+            "not_told": _("? Linearizability unknown"),
+            "a_hint": _("Hint for the named replica"),
         }
 
     # -------- what happens
@@ -394,17 +418,17 @@ class QuorumPanel(StepsPanel):
 
 
 CALLS = {
-    (WRITE, True): N_("{at} writes {wrote}: answered, {quorum}"),
-    (WRITE, False): N_("{at} writes {wrote}: no answer, {quorum}"),
-    (READ, True): N_("{at} reads {value}: {quorum}"),
-    (READ, False): N_("{at} reads: no answer, {quorum}"),
+    (WRITE, True): N_("{at} writes {wrote} (quorum: {quorum})"),
+    (WRITE, False): N_("{at} writes {wrote} but gets no quorum (acks: {quorum})"),
+    (READ, True): N_("{at} reads {value} (quorum: {quorum})"),
+    (READ, False): N_("{at} tries to read but gets no quorum (responses: {quorum})"),
 }
-FINDS_NOTHING = N_("{at} finds nothing: {quorum}")
+FINDS_NOTHING = N_("{at} finds no value (quorum: {quorum})")
 
 
 def call_text(call: Mapping[str, Any]) -> str:
-    """A call and whom it had: `A writes 1: answered, {A, B}`."""
-    quorum = "{" + ", ".join(sorted(call["quorum"])) + "}" if call["quorum"] else "∅"
+    """A call and whom it had: `A writes 1 (quorum: A, B)`."""
+    quorum = ", ".join(sorted(call["quorum"])) or "–"
     how = call["do"], call["answered"]
     sentence = FINDS_NOTHING if how == (READ, True) and call["value"] is None else CALLS[how]
     return _(sentence, at=call["at"], wrote=call["wrote"], value=call["value"], quorum=quorum)
@@ -414,15 +438,28 @@ def answers(
     nodes: Sequence[Mapping[str, Any]], calls: Sequence[Mapping[str, Any]], chart: Mapping[str, Any]
 ) -> dict[str, Any]:
     share = chart["old"] / chart["reads"]
-    counted = {"old": chart["old"], "reads": chart["reads"], "t": text_number(chart["t_ms"])}
-    old = _("{old} of {reads} reads are old, {t} ms after the answer.", **counted)
-    said = "; ".join(call_text(call) for call in calls) + "."
+    old = ngettext(
+        "{n} read out of {reads} was stale {t} ms after the acknowledgment.",
+        "{n} reads out of {reads} were stale {t} ms after the acknowledgment.",
+        chart["old"],
+        reads=chart["reads"],
+        t=text_number(chart["t_ms"]),
+    )
+    if chart["bound"] == 1:
+        old += " " + _("Because R + W > N, every read reaches a replica that has the write.")
+    else:
+        old += " " + _("Because R + W ≤ N, a read can miss the replicas that have the write.")
+    said = ". ".join(call_text(call) for call in calls) + "."
     reads = [call for call in calls if call["do"] == READ]
     seen = "no" if not reads or not reads[-1]["answered"] else "nothing" if reads[-1]["value"] is None else "1"
     writes = [call for call in calls if call["do"] == WRITE]
     third = next(node for node in nodes if node["name"] == THREE)
     holds = third["value"] is not None
-    held = _("{node} holds the value.", node=THREE) if holds else _("{node} holds no value.", node=THREE)
+    held = (
+        _("Replica {node} now has the value.", node=THREE)
+        if holds
+        else _("Replica {node} still doesn't have the value.", node=THREE)
+    )
     return {
         "old": outcome("none" if not chart["old"] else "some" if share <= 1 / 3 else "many", old),
         "last": outcome(seen, said),
@@ -441,38 +478,41 @@ def numbers(
     repairs = sum(e.kind == "send" and e.detail[0] == "put" and e.detail[1][1] == "repair" for e in trace)
     between = f"{percent(chart['low'])} – {percent(chart['high'])}"
     return [
-        number(_("R + W − N: nodes in common at least, if strict"), max(0, r + w - n)),
-        number(_("dead replicas that writes and reads survive"), f"{n - w}, {n - r}"),
-        number(_("fresh reads, measured"), percent(chart["fresh"]), note=between),
-        number(_("19 times of 20 between"), between),
-        number(_("fresh reads, WARS"), percent(chart["wars"])),
-        number(_("fresh, if a write stopped at its W"), percent(chart["bound"])),
-        number(_("hints that wait"), sum(len(node["hints"]) for node in nodes)),
-        number(_("repairs sent to others"), repairs),
+        number(_("Minimum overlap of strict quorums (R + W − N)"), max(0, r + w - n)),
+        number(_("Replica failures tolerated by writes"), n - w),
+        number(_("Replica failures tolerated by reads"), n - r),
+        number(_("Fresh reads (measured)"), percent(chart["fresh"]), note=between),
+        number(_("95% confidence interval"), between),
+        number(_("Fresh reads (WARS model)"), percent(chart["wars"])),
+        number(_("Fresh reads (theoretical minimum)"), percent(chart["bound"])),
+        number(_("Undelivered hints"), sum(len(node["hints"]) for node in nodes)),
+        number(_("Read repairs sent"), repairs),
     ]
 
 
 VERDICTS = {
-    OK: N_("The calls are linearizable."),
-    VIOLATED: N_("The calls are not linearizable."),
-    UNKNOWN: N_("Whether the calls are linearizable, the checker could not tell."),
+    OK: N_("The history is linearizable."),
+    VIOLATED: N_("The history isn't linearizable."),
+    UNKNOWN: N_("The checker reached its search limit before it could tell whether the history is linearizable."),
 }
 
 
 def summary(
     nodes: Sequence[Mapping[str, Any]], calls: Sequence[Mapping[str, Any]], chart: Mapping[str, Any], verdict: str
 ) -> str:
-    both = ", ".join(node["name"] for node in nodes if node["in_write"] and node["in_read"]) or _("no node")
+    both = ", ".join(node["name"] for node in nodes if node["in_write"] and node["in_read"])
+    overlap = _("Nodes in both quorums: {both}.", both=both) if both else _("The quorums don't overlap.")
     good = _(VERDICTS[verdict])
-    fresh = _("Fresh reads: measured {measured}, WARS {wars}, bound {bound}.", measured=percent(chart["fresh"]),
+    fresh = _("In the simulation, {measured} of reads are fresh. The model estimates {wars}, and the theoretical "
+              "minimum is {bound}.", measured=percent(chart["fresh"]),
               wars=percent(chart["wars"]), bound=percent(chart["bound"]))  # fmt: skip
-    return " ".join([*(f"{call_text(call)}." for call in calls), _("In both sets: {both}.", both=both), good, fresh])
+    return " ".join([*(f"{call_text(call)}." for call in calls), overlap, good, fresh])
 
 
 SENTENCES = {
-    DOWN: N_("{at} fails."),
-    UP: N_("{at} comes back."),
-    WAIT: N_("Half a second goes by."),
+    DOWN: N_("Node {at} goes down."),
+    UP: N_("Node {at} restarts."),
+    WAIT: N_("Half a second passes."),
 }
 
 
@@ -487,7 +527,7 @@ def log(steps: Sequence[Step], calls: Sequence[Mapping[str, Any]]) -> list[str]:
 
 def notice(params: Mapping[str, Any], n: int) -> str | None:
     if params["w"] > n or params["r"] > n:
-        return _("W and R are at most N: {n} is meant.", n=n)
+        return _("W and R can't exceed N, so they're capped at {n}.", n=n)
     return None
 
 

@@ -180,66 +180,88 @@ class ResolutionPanel(Panel):
     topic = "resolution"
 
     def describe(self) -> dict[str, Any]:
-        settles = [(NOBODY, _("nobody")), (SUM, _("A writes the sum")), (LARGER, _("A writes the larger"))]
+        settles = [(NOBODY, _("Leave unresolved")), (SUM, _("Combine both")), (LARGER, _("Keep the larger"))]
         return {
-            "title": _("The same two writes, settled in three ways"),
+            "title": _("Three ways to resolve a write conflict"),
             "chance": False,
-            "question": self._what_is_left(),
+            "question": self._what_is_left(
+                _("Replicas A and B each increment the same counter. Which increment is lost under last writer wins?")
+            ),
             "controls": [
-                slider("heard", _("B hears of A's write at"), 7.5, HEARD_MIN_S, HEARD_MAX_S, 0.5, _("s"), drawn=True),
-                slider("skew", _("Clock of B is ahead by"), 0, -SKEW_MAX_S, SKEW_MAX_S, 0.5, _("s")),
-                choice("settle", _("Who settles two values"), SUM, settles, menu=True),
-                slider("a", _("A adds"), 3, 1, BY_MAX, 1),
-                slider("b", _("B adds"), 5, 1, BY_MAX, 1),
+                slider("heard", _("Arrival time at B"), 7.5, HEARD_MIN_S, HEARD_MAX_S, 0.5, _("s"), drawn=True),
+                slider("skew", _("B's clock skew"), 0, -SKEW_MAX_S, SKEW_MAX_S, 0.5, _("s")),
+                choice("settle", _("Sibling resolution"), SUM, settles, menu=True),
+                slider("a", _("A's increment"), 3, 1, BY_MAX, 1),
+                slider("b", _("B's increment"), 5, 1, BY_MAX, 1),
             ],
             "presets": self._presets(),
             "words": self._words(),
-            "reading": _("Drag the large dot: there B hears of A's write."),
+            "reading": _(
+                "Arrows show replication between A and B. Drag the large dot to change when A's write reaches B."
+            ),
             "time": {"end_s": END_S, "speeds": [0.5, 1, 2]},
         }
 
     @staticmethod
-    def _what_is_left() -> dict[str, Any]:
+    def _what_is_left(text: str) -> dict[str, Any]:
         options = [
-            ("a", _("A's addition is lost")),
-            ("b", _("B's addition is lost")),
-            ("none", _("Both are there")),
+            ("a", _("A's increment")),
+            ("b", _("B's increment")),
+            ("none", _("Neither increment")),
         ]
-        return question(_("The last writer wins: what is left in the end?"), options, name="lww")
+        return question(text, options, name="lww")
 
     def _presets(self) -> list[dict[str, Any]]:
-        options = [("one", _("One of the two")), ("none", _("Neither of them"))]
-        settled = question(_("A sees two values and writes the larger. Which additions are lost with siblings?"),
+        options = [("one", _("Yes")), ("none", _("No"))]
+        settled = question(_("Concurrent increments leave a counter with two siblings. A resolves the conflict by "
+                             "keeping the larger one. Is an increment lost?"),
                            options, name="siblings")  # fmt: skip
+        concurrent = _(
+            "A increments a counter. Before that write reaches B, B increments it too. Their clocks agree. "
+            "Which increment does LWW lose?"
+        )
+        behind = _(
+            "A increments a counter. B increments it 4 s later, before A's write arrives. B's clock is 5 s slow. "
+            "Which increment does LWW lose?"
+        )
+        heard = _(
+            "A increments a counter. B receives that write, then increments the new value. Their clocks agree. "
+            "Which increment does LWW lose?"
+        )
+        heard_behind = _(
+            "A increments a counter. B receives that write and increments it 4 s after A did, but B's clock is 5 s "
+            "slow. Which increment does LWW lose?"
+        )
         return [
             preset("concurrent", _("Concurrent writes"),
-                   _(
-                    "B does not know of A's write. The first way loses a write, the second asks, the third "
-                    "adds up.")),
-            preset("behind", _("B's clock is behind"),
-                   _("now the later write loses, because its timestamp is the lower one."), skew=-5),
-            preset("heard", _("B has heard of it"),
-                   _("one write follows the other, so there is nothing to settle."), heard=4),
-            preset("heard_behind", _("Heard, and the clock is behind"),
-                   _(
-                    "there is no conflict, and the last writer loses all the same: timestamps do not tell who"
-                    " has seen what."),
-                   heard=4, skew=-5),
-            preset("larger", _("Settled in haste"),
-                   _("siblings keep both writes, but whoever settles them may choose badly."),
+                   _("LWW loses a concurrent write even with perfect clocks. Siblings and merging both preserve it."),
+                   self._what_is_left(concurrent)),
+            preset("behind", _("Slow clock on B"),
+                   _("B wrote last, but its slow clock gave the write a lower timestamp."),
+                   self._what_is_left(behind), skew=-5),
+            preset("heard", _("Sequential writes"),
+                   _("B had already received A's write, so there's no conflict and all three strategies agree."),
+                   self._what_is_left(heard), heard=4),
+            preset("heard_behind", _("Sequential writes, slow clock"),
+                   _("There's no conflict, but LWW still loses a write, because timestamps don't capture "
+                     "happens-before."),
+                   self._what_is_left(heard_behind), heard=4, skew=-5),
+            preset("larger", _("Careless resolution"),
+                   _("Siblings preserve both writes, but the application can still lose one when it resolves the "
+                     "conflict."),
                    settled, settle=LARGER),
         ]  # fmt: skip
 
     @staticmethod
     def _words() -> dict[str, Any]:
         return {
-            "writes": _("+{n}, clock {clock} s"),
-            "handle": _("B hears of A's write"),
-            "concurrent": _("Concurrent: B did not know of A's write."),
-            "before": _("A's write came before B's: B knew of it."),
+            "writes": _("+{n}, timestamp {clock} s"),
+            "handle": _("Time when A's write reaches B"),
+            "concurrent": _("The writes are concurrent: B wrote before receiving A's write."),
+            "before": _("A's write happened before B's: B received it before writing."),
             "lww": _("Last writer wins"),
             "siblings": _("Siblings"),
-            "merge": _("Merge of additions"),
+            "merge": _("Merged updates"),
         }
 
     # -------- what happens
@@ -265,11 +287,25 @@ class ResolutionPanel(Panel):
         }  # fmt: skip
 
 
-TITLES = {LWW: N_("Last writer wins"), SIBLINGS: N_("Siblings"), MERGE: N_("Merge of additions")}
+TITLES = {LWW: N_("Last writer wins"), SIBLINGS: N_("Siblings"), MERGE: N_("Merged updates")}
 LOST_TEXT = {
-    (): N_("Nothing is lost: {value}."),
-    (A,): N_("A's +{a} is lost: {value} instead of {all}."),
-    (B,): N_("B's +{b} is lost: {value} instead of {all}."),
+    (): N_("Both increments count, so the total is {value}."),
+    (A,): N_("A's +{a} is lost, so the total is {value} instead of {all}."),
+    (B,): N_("B's +{b} is lost, so the total is {value} instead of {all}."),
+}
+_LWW_TEXT = {
+    (): N_(
+        "B's write (timestamp {b} s) replaces A's ({a} s) but already includes A's increment, so the counter ends "
+        "at {value}."
+    ),
+    (A,): N_(
+        "LWW keeps B's write (timestamp {b} s) and discards A's ({a} s), so the counter ends at {value} instead "
+        "of {all}."
+    ),
+    (B,): N_(
+        "LWW keeps A's write (timestamp {a} s) and discards B's ({b} s), so the counter ends at {value} instead "
+        "of {all}."
+    ),
 }
 
 
@@ -279,7 +315,7 @@ def verdict(method: str, rows: Sequence[Mapping[str, Any]], case: Case) -> dict[
     gone, value = lost(last), last["values"][A]
     still_two = method == SIBLINGS and "|" in value
     if still_two:
-        text = _("Nothing is lost yet: all see {value} until somebody settles it.", value=value)
+        text = _("Both values ({value}) are kept until a client resolves them.", value=value)
     else:
         text = _(LOST_TEXT[tuple(gone)], value=value, a=case.by[A], b=case.by[B], all=case.all)
     return {"lost": gone, "open": still_two, "value": value, "text": text}
@@ -289,7 +325,7 @@ def answers(runs: Mapping[str, Sequence[Mapping[str, Any]]], case: Case) -> dict
     gone = {method: lost(rows[-1]) for method, rows in runs.items()}
     stamp_a, stamp_b = (text_number(s, 1) for s in (case.clock_s(A, A_WRITES_S), case.clock_s(B, B_WRITES_S)))
     value = runs[LWW][-1]["values"][A]
-    lww = _("Timestamps: A {a} s, B {b} s; all show {value}.", a=stamp_a, b=stamp_b, value=value)
+    lww = _(_LWW_TEXT[tuple(gone[LWW])], a=stamp_a, b=stamp_b, value=value, all=case.all)
     return {
         "lww": outcome(gone[LWW][0].lower() if gone[LWW] else "none", lww),
         "siblings": outcome("one" if gone[SIBLINGS] else "none", verdict(SIBLINGS, runs[SIBLINGS], case)["text"]),
@@ -304,20 +340,20 @@ def two_values_s(rows: Sequence[Mapping[str, Any]], name: str) -> float:
 
 def numbers(runs: Mapping[str, Sequence[Mapping[str, Any]]]) -> list[dict[str, Any]]:
     return [
-        number(_("shown in the end"), *(rows[-1]["values"][A] for rows in runs.values())),
-        number(_("additions lost"), *(len(lost(rows[-1])) for rows in runs.values())),
-        number(_("A shows two values for, s"), *(two_values_s(rows, A) for rows in runs.values())),
-        number(_("B shows two values for, s"), *(two_values_s(rows, B) for rows in runs.values())),
+        number(_("Final value"), *(rows[-1]["values"][A] for rows in runs.values())),
+        number(_("Lost increments"), *(len(lost(rows[-1])) for rows in runs.values())),
+        number(_("Time with siblings on A (s)"), *(two_values_s(rows, A) for rows in runs.values())),
+        number(_("Time with siblings on B (s)"), *(two_values_s(rows, B) for rows in runs.values())),
     ]
 
 
 HAPPENS = {
     WRITE_A: N_("{at} s: A adds {a}."),
     WRITE_B: N_("{at} s: B adds {b}."),
-    B_HEARS: N_("{at} s: B hears of A's write."),
-    A_HEARS: N_("{at} s: A hears of B's write."),
-    SETTLE: N_("{at} s: A settles the conflict, if there is one."),
-    SETTLED: N_("{at} s: B hears of that."),
+    B_HEARS: N_("{at} s: B receives A's write."),
+    A_HEARS: N_("{at} s: A receives B's write."),
+    SETTLE: N_("{at} s: A resolves the conflict, if there is one."),
+    SETTLED: N_("{at} s: B receives A's final value."),
 }
 
 
@@ -331,7 +367,7 @@ def log(runs: Mapping[str, Sequence[Mapping[str, Any]]], case: Case) -> list[str
         )
         lines.append(f"{text} {shown}.")
     concurrent = relation(case) == CONCURRENT
-    known = _("The writes are concurrent.") if concurrent else _("A's write came before B's.")
+    known = _("The writes are concurrent.") if concurrent else _("A's write happened before B's.")
     return [known, *lines]
 
 

@@ -93,9 +93,11 @@ class Picture:
         kept = [item for item in listed if self._read(item).p in self.names]
         self.places = sorted((self._read(item) for item in kept), key=lambda place: (place.at, place.p))
         if len(set(self.places)) != len(self.places):
-            raise ValueError(_("Two events stand in one place."))
+            raise ValueError(_("Two events have the same position. Move or remove one of them."))
         if len(self.places) < 2:
-            raise ValueError(_("There must be two events at least."))
+            raise ValueError(
+                _("The diagram needs at least two events. Add an event or increase the number of processes.")
+            )
         for item in kept:
             self._take(item)
         self._refuse_double_events()
@@ -106,7 +108,7 @@ class Picture:
     def _read(self, item: Mapping[str, Any]) -> Place:
         place = Place.of(item)
         if place is None:
-            raise ValueError(_("An event looks like {example}, not like {item}.", example=EVENT_EXAMPLE, item=item))
+            raise ValueError(_("Invalid event: {item}. Use this format: {example}.", example=EVENT_EXAMPLE, item=item))
         return place
 
     def _take(self, item: Mapping[str, Any]) -> None:
@@ -114,13 +116,18 @@ class Picture:
         place, row = self._read(item), item.get("row")
         if row is not None:
             if not isinstance(row, list) or not all(type(n) is int and 0 <= n < 100 for n in row):
-                raise ValueError(_("A label is a list of whole numbers, not {row}.", row=row))
+                raise ValueError(_("Invalid vector: {row}. Use a list of integers from 0 to 99.", row=row))
             self.given[place] = tuple([*row, *[0] * len(self.names)][: len(self.names)])
         if "from" not in item or item["from"] is None:
             return
         sender = Place.of(item["from"])
         if sender is None or sender.at >= place.at or sender.p == place.p:
-            raise ValueError(_("A message comes from another process, and from further left: {item}.", item=item))
+            raise ValueError(
+                _(
+                    "Invalid message: {item}. The sender must be an event on another process, further to the left.",
+                    item=item,
+                )
+            )
         # The sender may belong to a process that is not shown any more.
         if sender in self.places:
             self.source[place] = sender
@@ -129,7 +136,12 @@ class Picture:
         both = sorted(set(self.source) & set(self.source.values()))
         if both:
             raise ValueError(
-                _("The event of {process} at place {n} both receives and sends.", process=both[0].p, n=both[0].at + 1)
+                _(
+                    "The event at position {n} on {process} both receives and sends a message. Split it into two "
+                    "events.",
+                    process=both[0].p,
+                    n=both[0].at + 1,
+                )
             )
 
     def _event(self, place: Place) -> Event:
@@ -221,7 +233,9 @@ def labels_by(clock: Any, picture: Picture) -> Labels:
 
 def _vector(got: Any) -> dict[str, int]:
     if not isinstance(got, Mapping) or not all(isinstance(n, str) and type(c) is int for n, c in got.items()):
-        raise TypeError(_("a vector is a dict of names and whole numbers, not {got!r}", got=got))
+        raise TypeError(
+            _("Your method returned {got!r}. It must return a dict that maps process names to integers.", got=got)
+        )
     return {name: count for name, count in got.items() if count}
 
 
@@ -249,33 +263,33 @@ class VectorClockPanel(Panel):
 
     def describe(self) -> dict[str, Any]:
         return {
-            "title": _("Logical clocks: before, after or concurrent?"),
+            "title": _("Ordering events with logical clocks"),
             "chance": False,
             "question": self._which(),
             "controls": self._controls(),
             "presets": self._presets(),
             "words": self._words(),
             "views": {"run": _("Events")},
-            "reading": _("The events of a process stand from left to right. Arrows are messages."),
+            "reading": _("Each line is a process, with its events in order from left to right. Arrows are messages."),
         }
 
     def _controls(self) -> list[dict[str, Any]]:
         shown = [
-            (VECTOR, _("vectors")),
-            (LAMPORT, _("Lamport")),
-            (BOTH, _("both clocks")),
-            (NEITHER, _("no clocks")),
+            (VECTOR, _("Vector clocks")),
+            (LAMPORT, _("Lamport clocks")),
+            (BOTH, _("Both kinds")),
+            (NEITHER, _("No clocks")),
         ]
         controls = [
             slider("n", _("Processes"), 3, PROCESSES_MIN, len(NAMES), 1),
-            choice("clocks", _("Clocks shown"), VECTOR, shown, menu=True, local=True),
+            choice("clocks", _("Clock type"), VECTOR, shown, menu=True, local=True),
             hidden_list("events", drawn(FIGURE_EVENTS)),
             hidden_list("pair", _pair("A6", "C6")),
         ]
         if self.clock is not None:
             name = getattr(self.clock, "__name__", "?")
-            whose = [(MODEL, _("the model")), (MINE, _("your class {name}", name=name))]
-            controls.insert(2, choice("whose", _("Vectors by"), MINE, whose))
+            whose = [(MODEL, _("Reference")), (MINE, _("Your {name}", name=name))]
+            controls.insert(2, choice("whose", _("Implementation"), MINE, whose))
         return controls
 
     def _presets(self) -> list[dict[str, Any]]:
@@ -283,34 +297,37 @@ class VectorClockPanel(Panel):
             preset(
                 "figure",
                 _("Three processes"),
-                _("follow the chain of arrows and steps. A place on the line is not a moment."),
+                _(
+                    "One event happens before another only if a path of local steps and messages leads from it to the "
+                    "other."
+                ),
             ),
             preset(
                 "wrong",
-                _("Find the wrong labels"),
-                _("a picture from a textbook: four mistakes, and three labels that only pass a mistake on."),
+                _("Incorrect vectors"),
+                _("Four vectors were computed incorrectly, and three more inherited an error from an earlier event."),
                 question=self._how_many(),
                 events=FIGURE_EVENTS,
             ),
             preset(
                 "silence",
-                _("Nobody says anything"),
-                _("each process counts its own events and knows of no others."),
+                _("No messages"),
+                _("Without messages, any two events on different processes are concurrent."),
                 events=columns_of({"A": "0 1 2", "B": "0 4", "C": "0 3 6 8"}),
                 pair=_pair("A0", "C8"),
                 clocks=BOTH,
             ),
             preset(
                 "chain",
-                _("A chain"),
-                _("A never writes to C; what A knew arrives there all the same."),
+                _("Message chain"),
+                _("Happens-before is transitive. A never sends a message to C, but C learns of A's events through B."),
                 events=columns_of({"A": "0 1 6", "B": "0 2<A1 4", "C": "1 5<B4 7"}),
                 pair=_pair("A1", "C7"),
             ),
             preset(
                 "lamport",
-                _("Lamport says less"),
-                _("the numbers are ordered. Are the events?"),
+                _("Limits of Lamport clocks"),
+                _("A lower Lamport timestamp doesn't imply happens-before. Switch to vector clocks to compare."),
                 events=columns_of({"A": "0 1 6", "B": "2<A1 3 5", "C": "4<B3 7", "D": "0 5"}),
                 pair=_pair("D5", "C7"),
                 n=4,
@@ -318,8 +335,11 @@ class VectorClockPanel(Panel):
             ),
             preset(
                 "hours",
-                _("Hours apart, yet concurrent"),
-                _("how far apart two events stand says nothing about what happened before what."),
+                _("Far apart in time"),
+                _(
+                    "Events are concurrent if neither could have influenced the other, however much time separates "
+                    "them."
+                ),
                 events=columns_of({"A": "0 1 8", "B": "2<A1 3", "C": "0 4<B3 5"}),
                 pair=_pair("C0", "A8"),
                 clocks=NEITHER,
@@ -330,50 +350,61 @@ class VectorClockPanel(Panel):
     def _which() -> dict[str, Any]:
         options = [
             (BEFORE, _("1 happened before 2")),
-            (AFTER, _("1 happened after 2")),
-            (CONCURRENT, _("They are concurrent")),
+            (AFTER, _("2 happened before 1")),
+            (CONCURRENT, _("They're concurrent")),
         ]
-        return question(_("Two events are marked, 1 and 2. What do the arrows say of them?"), options, name="relation")
+        return question(
+            _("Two events in the diagram are marked 1 and 2. Did one happen before the other, or are they concurrent?"),
+            options,
+            name="relation",
+        )
 
     @staticmethod
     def _how_many() -> dict[str, Any]:
         options = [(str(n), str(n)) for n in (0, 3, 5, 7, 9)]
-        return question(_("Each label should be the vector of its event. How many are wrong?"), options, name="labels")
+        return question(
+            _("Each event is labeled with a vector clock that may be incorrect. How many of the vectors are wrong?"),
+            options,
+            name="labels",
+        )
 
     @staticmethod
     def _words() -> dict[str, Any]:
         return {
-            "tools": _("What a click does"),
-            "look": _("Add and compare"),
-            "send": _("Send a message"),
+            "tools": _("Tool"),
+            "look": _("Add or compare"),
+            "send": _("Draw a message"),
             "remove": _("Remove"),
-            "mark": _("Mark wrong labels"),
-            "erase": _("Remove the labels"),
-            "how_look": _("Click a free place to add an event, an event to compare it; drag to send a message."),
-            "how_send": _("Click where the message is sent, then further right at another process, where it arrives."),
-            "how_to": _("From {name}: click where it arrives. The same place again cancels it."),
-            "how_remove": _("Click an event: it goes, with its message."),
-            "how_mark": _("Click each label that you think is wrong. Marked: {n} of {all}."),
-            "how_marked": _("Found: {found} of {wrong}. Marked though right: {false}."),
-            "not_left": _("A message goes to the right: an arrival comes after the sending."),
-            "not_same": _("A message goes to another process."),
-            "not_twice": _("This event receives or sends already: take a free place."),
-            "not_from": _("An arrival is one event, a sending is another: begin at a free place to its right."),
-            "not_last": _("Two events must stay, there would be nothing to compare."),
-            "kind_local": _("step"),
-            "kind_send": _("sends"),
-            "kind_receive": _("arrival"),
-            "marked": _("marked as wrong"),
+            "mark": _("Flag wrong vectors"),
+            "erase": _("Show correct vectors"),
+            "how_look": _(
+                "Click an empty spot to add an event, or click an event to compare it. Drag between "
+                "processes to send a message."
+            ),
+            "how_send": _("Click where the message is sent, then click a later spot on another process to receive it."),
+            "how_to": _("Sending from {name}. Click where the message arrives, or click the same spot to cancel."),
+            "how_remove": _("Click an event to remove it along with its message."),
+            "how_mark": _("Click each event whose vector looks wrong. Flagged: {n} of {all}."),
+            "how_marked": _("Errors found: {found} of {wrong}. Correct vectors flagged: {false}."),
+            "not_left": _("A message can't arrive before it's sent. Choose a spot further to the right."),
+            "not_same": _("A process can't send a message to itself. Choose another process."),
+            "not_twice": _("This event already sends or receives a message. Choose an empty spot."),
+            "not_from": _("A receive event can't also send. Start from an empty spot to its right."),
+            "not_last": _("You can't remove this event, because the diagram needs at least two."),
+            "kind_local": _("local event"),
+            "kind_send": _("send event"),
+            "kind_receive": _("receive event"),
+            "marked": _("flagged as wrong"),
             "is_one": _("event 1"),
             "is_two": _("event 2"),
-            "free": _("{process}, place {n}, free"),
-            "places": _("Events of {names}: arrow keys go from place to place"),
-            "past": _("causal past of 2"),
-            "future": _("after 2"),
-            "concurrent": _("concurrent with 2"),
-            "chain": _("the chain from one to the other"),
-            "legend": _("What the shapes say"),
-            "stopped": _("stopped"),
+            "free": _("{process}, empty position {n}"),
+            "places": _("Events on processes {names}. Use the arrow keys to move between positions."),
+            "past": _("Before event 2 (causal past)"),
+            "future": _("After event 2"),
+            "concurrent": _("Concurrent with event 2"),
+            "chain": _("Path between events 1 and 2"),
+            "legend": _("Diagram legend"),
+            "stopped": _("no result"),
         }
 
     # -------- what happens
@@ -429,7 +460,7 @@ def placed(columns: Mapping[str, Sequence[Event]]) -> list[dict[str, Any]]:
     picture does not draw: another number of processes, and messages to oneself.
     """
     if not PROCESSES_MIN <= len(columns) <= len(NAMES):
-        raise ValueError(_("There are two to five processes, not {n}.", n=len(columns)))
+        raise ValueError(_("The number of processes must be between 2 and 5, but you passed {n}.", n=len(columns)))
     letters = dict(zip(columns, NAMES, strict=False))
     next_at = dict.fromkeys(columns, 0)
     sent: dict[str, Place] = {}
@@ -438,7 +469,9 @@ def placed(columns: Mapping[str, Sequence[Event]]) -> list[dict[str, Any]]:
         sender = sent[event.message] if event.kind == RECEIVE else None
         at = max(next_at[event.process], sender.at + 1 if sender else 0)
         if at >= PLACES:
-            raise ValueError(_("There are more events in a row than the {n} places.", n=PLACES))
+            raise ValueError(
+                _("The events don't fit in the diagram. Shorten the longest chain of events to {n} or fewer.", n=PLACES)
+            )
         place = Place(letters[event.process], at)
         next_at[event.process] = at + 1
         if event.kind == SEND:
@@ -484,7 +517,7 @@ def mine_line(
         return None
     good = says == picture.relation(*pair)
     word = _(SAYS[says]) if says in SAYS else says or "–"
-    return {"good": good, "text": _("Your compare() says: {word}.", word=word), "raised": broke}
+    return {"good": good, "text": _("Result of your compare(): {word}.", word=word), "raised": broke}
 
 
 def answers(picture: Picture, pair: tuple[Place, Place]) -> dict[str, Any]:
@@ -492,7 +525,7 @@ def answers(picture: Picture, pair: tuple[Place, Place]) -> dict[str, Any]:
     found = ", ".join(
         f"{picture.name(place)} {written(picture.given[place])} → {written(picture.row(place))}" for place in wrong
     )
-    count = _("Wrong labels: {n} of {all}.", n=len(wrong), all=len(picture.given))
+    count = _("Incorrect vectors: {n} of {all}.", n=len(wrong), all=len(picture.given))
     return {
         "relation": outcome(picture.relation(*pair), reason(picture, pair)),
         "labels": outcome(str(len(wrong)), f"{count} {found}." if wrong else count),
@@ -509,8 +542,8 @@ def reason(picture: Picture, pair: tuple[Place, Place]) -> str:
     relation = picture.relation(one, two)
     if relation == CONCURRENT:
         text = _(
-            "Concurrent: no chain joins {one} and {two}. {one} knows more of {mine}, {two} more of {theirs}: "
-            "{row_one} and {row_two}.",
+            "No path connects the events, so they're concurrent: {row_one} is ahead for {mine}, and {row_two} for "
+            "{theirs}.",
             **_values(picture, one, two),
             mine=", ".join(picture.greater(one, two)),
             theirs=", ".join(picture.greater(two, one)),
@@ -520,8 +553,16 @@ def reason(picture: Picture, pair: tuple[Place, Place]) -> str:
     chain = " → ".join(picture.name(place) for place in picture.chain(first, last))
     values = {"chain": chain, **_values(picture, first, last)}
     if relation == BEFORE:
-        return _("1 happened before 2: {chain}. No entry of {row_one} is greater than in {row_two}.", **values)
-    return _("1 happened after 2: {chain}. No entry of {row_one} is greater than in {row_two}.", **values)
+        return _(
+            "Event 1 happened before event 2, along the path {chain}. No entry in {row_one} exceeds its "
+            "counterpart in {row_two}.",
+            **values,
+        )
+    return _(
+        "Event 2 happened before event 1, along the path {chain}. No entry in {row_one} exceeds its "
+        "counterpart in {row_two}.",
+        **values,
+    )
 
 
 def _values(picture: Picture, one: Place, two: Place) -> dict[str, str]:
@@ -537,8 +578,8 @@ def lamport_says(picture: Picture, pair: tuple[Place, Place]) -> str:
     """What Lamport's numbers tell of two concurrent events."""
     a, b = (picture.stamps[place].lamport for place in pair)
     if a == b:
-        return _("Lamport’s numbers are equal: {a}.", a=a)
-    return _("Lamport’s numbers, {a} and {b}, order them all the same.", a=a, b=b)
+        return _("Both have Lamport timestamp {a}.", a=a)
+    return _("Their Lamport timestamps ({a} and {b}) don't reveal this.", a=a, b=b)
 
 
 def numbers(picture: Picture) -> list[dict[str, Any]]:
@@ -546,21 +587,21 @@ def numbers(picture: Picture) -> list[dict[str, Any]]:
     pairs = model.concurrent_pairs(stamps)
     apart = sum(stamps[i].lamport != stamps[j].lamport for i, j in pairs)
     rows = [
-        number(_("events"), len(stamps)),
-        number(_("messages that arrive"), len(picture.source)),
-        number(_("pairs of events"), len(stamps) * (len(stamps) - 1) // 2),
-        number(_("of them concurrent"), len(pairs)),
-        number(_("concurrent, yet Lamport’s numbers differ"), apart),
+        number(_("Events"), len(stamps)),
+        number(_("Messages received"), len(picture.source)),
+        number(_("Event pairs"), len(stamps) * (len(stamps) - 1) // 2),
+        number(_("Concurrent pairs"), len(pairs)),
+        number(_("Concurrent pairs with different Lamport timestamps"), apart),
     ]
     if picture.given:
-        rows.append(number(_("wrong labels"), len(picture.wrong())))
+        rows.append(number(_("Wrong vectors"), len(picture.wrong())))
     return rows
 
 
 def summary(picture: Picture, pair: tuple[Place, Place]) -> str:
     past = [picture.name(place) for place in picture.places if picture.relation(place, pair[1]) == BEFORE]
     known = _(
-        "1 is {one}, 2 is {two}. Causal past of {two}: {past}.",
+        "Event 1 is {one}, and event 2 is {two}. Causal past of {two}: {past}.",
         one=picture.name(pair[0]),
         two=picture.name(pair[1]),
         past=", ".join(past) or "–",
@@ -577,13 +618,13 @@ def log_line(picture: Picture, place: Place) -> str:
     if place in picture.source:
         sender = picture.source[place]
         return _(
-            "{name} receives what {sender} sent: maximum of both, then one more. Vector {row}, Lamport {lamport}.",
+            "{name} receives the message from {sender}. Its vector is {row}, and its Lamport timestamp is {lamport}.",
             sender=picture.name(sender),
             **values,
         )
     if place in picture.source.values():
-        return _("{name} sends. Vector {row}, Lamport {lamport}.", **values)
-    return _("{name}, a step of its own. Vector {row}, Lamport {lamport}.", **values)
+        return _("{name} sends a message. Its vector is {row}, and its Lamport timestamp is {lamport}.", **values)
+    return _("{name} is a local event. Its vector is {row}, and its Lamport timestamp is {lamport}.", **values)
 
 
 def notice(labels: Labels | None, broke: str | None, picture: Picture) -> str | None:
@@ -592,14 +633,14 @@ def notice(labels: Labels | None, broke: str | None, picture: Picture) -> str | 
         return None
     if labels.stopped is not None:
         place = next((p for p in picture.places if p not in labels.vectors), picture.places[-1])
-        return _("Your class stops at {name}: {what}", name=picture.name(place), what=labels.stopped)
+        return _("Your class failed at event {name}: {what}", name=picture.name(place), what=labels.stopped)
     if broke is not None:
-        return _("Your compare() stops: {what}", what=broke)
+        return _("Your compare() failed: {what}", what=broke)
     for place in picture.places:
         expected = picture.stamps[place].vector
         if VectorClock({n: c for n, c in labels.vectors[place].items() if c > 0}) != expected:
             return _(
-                "Your class says {got} at {name}; it should be {expected}.",
+                "Your class returned {got} for event {name}, but the correct vector is {expected}.",
                 got=labels.vectors[place],
                 name=picture.name(place),
                 expected=dict(expected.items()),
