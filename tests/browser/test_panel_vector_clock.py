@@ -63,7 +63,7 @@ def test_a_message_is_sent_by_two_clicks_by_keys_and_by_dragging(notebook_page):
     cell(panel, "C2").press("ArrowRight")
     act_and_wait(panel, lambda: cell(panel, "B3").press(" "))
     assert "B2, receive event" in cell(panel, "B3").get_attribute("aria-label") and arrows.count() == before + 2
-    press(panel, "Add or compare").click()
+    press(panel, "Select an event").click()
     start, end = cell(panel, "A8").bounding_box(), cell(panel, "B9").bounding_box()
     mouse = panel.page.mouse
     mouse.move(start["x"] + start["width"] / 2, start["y"] + start["height"] / 2)

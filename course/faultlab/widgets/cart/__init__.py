@@ -581,7 +581,7 @@ def answers(run: Run, merge: str = OWN) -> dict[str, Any]:
     if asks:
         listed = ", ".join(map(str, run.last[PHONE]["conflicts"]["milk"]))
         asked = _(
-            "Both devices ask the customer to choose between the conflicting quantities: {listed}.", listed=listed
+            "Both devices keep the conflicting quantities ({listed}) and ask the customer to choose.", listed=listed
         )
     tea, bread = (run.shown(PHONE, item) for item in ("tea", "bread"))
     return {

@@ -370,7 +370,7 @@ class CartMergePanel(StepsPanel):
             "again": _("Resend messages"),
             "no_link": _("partitioned"),
             "before": _("Initial cart"),
-            "at_first": _("At first"),
+            "at_first": _("Starting cart"),
             "no_change": _("no changes"),
             "several": plural_forms("{n} variant", "{n} variants"),
             "merge": _("merge"),
@@ -593,7 +593,7 @@ def answers(run: Run) -> dict[str, Any]:
     gone = {merge: [i for i, state in standings(run.last, merge).items() if state == LOST] for merge in MERGES}
     shown = _(
         "The merged cart is {lww} with LWW, {union} with a union, and {or_set} with an OR-Set.",
-        **{merge: spaced(carts[merge]) for merge in MERGES},
+        **{merge: "{" + listed(carts[merge]) + "}" for merge in MERGES},
     )
     keep = "one" if gone[UNION] else "two" if gone[LWW] else "all"
     lost = {"": "none", "D": "us", "E": "eu"}.get("".join(gone[LWW]), "other")

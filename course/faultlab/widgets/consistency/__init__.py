@@ -57,18 +57,20 @@ PROMISES = {
     "read your writes": N_("You always see your own writes"),
     "monotonic reads": N_("Once you see a write, you keep seeing it"),
     "monotonic writes": N_("Your writes are applied in order"),
-    "writes follow reads": N_("Your write comes after the ones you've read"),
+    "writes follow reads": N_("Your writes follow what you've read"),
 }
 _VIOLATIONS = {
-    "read your writes": N_("Read-your-writes was violated because a user's read missed their own write: {operations}."),
+    "read your writes": N_(
+        "This violates read-your-writes, because a user's read missed their own write: {operations}."
+    ),
     "monotonic reads": N_(
-        "Monotonic reads was violated because a user saw a write and then stopped seeing it: {operations}."
+        "This violates monotonic reads, because a user saw a write and then stopped seeing it: {operations}."
     ),
     "monotonic writes": N_(
-        "Monotonic writes was violated because a user's later write was visible without the earlier one: {operations}."
+        "This violates monotonic writes, because a user's second write is visible without the first: {operations}."
     ),
     "writes follow reads": N_(
-        "Writes follow reads was violated because a write was visible without one it depends on: {operations}."
+        "This violates writes follow reads, because a write is visible without one it depends on: {operations}."
     ),
 }
 # The chapter doesn't define all of these models, so each question says how its two differ.
@@ -100,6 +102,11 @@ _QUESTIONS = {
 }
 PEOPLE = {"A": N_("Ann"), "B": N_("Bob"), "C": N_("Cleo"), "D": N_("Dan")}
 STATUS_WORDS = {OK: N_("satisfied"), VIOLATED: N_("violated"), UNKNOWN: N_("inconclusive")}
+_VERDICTS = {
+    OK: N_("{model} holds."),
+    VIOLATED: N_("{model} is violated."),
+    UNKNOWN: N_("{model} couldn't be checked."),
+}
 # Why a model is violated, by the pattern that its checker found.
 PATTERNS = {
     "ThinAirRead": N_("A read returned a value that was never written: {operations}."),
@@ -185,7 +192,7 @@ def _title(model: str) -> str:
 
 def _verdict_text(editor: Editor, model: str) -> str:
     verdict = editor.verdicts[model]
-    return f"{_title(model)}: {_(STATUS_WORDS[verdict.status])}. {reason(editor, verdict)}"
+    return _(_VERDICTS[verdict.status], model=_title(model)) + " " + reason(editor, verdict)
 
 
 def reason(editor: Editor, verdict: Verdict) -> str:
@@ -307,7 +314,7 @@ class HistoryPanel(Panel):
             preset(
                 "arbiter",
                 _("Late conflict resolution"),
-                _("B's write to x wins over A's. That places A's write to z before B's read of z, which missed it."),
+                _("B's write to x wins over A's, so A's earlier write to z should have been visible when B read z."),
                 question=_which("causal memory", "causal convergence"),
                 operations=written(
                     "A z=1 0-2", "A x=1 3-5", "A y=1 6-8", "B x=2 0-2", "B z>0 3-5", "B y>1 9-11", "B x>2 12-14"

@@ -163,7 +163,8 @@ function drawMap(view, ctx) {
     setAttributes(g, { transform: `translate(${round(box.x)} ${round(box.y + box.height / 2)})` });
     g.flClass = `fl-history-model fl-history-is-${status}${looked ? " fl-history-looked" : ""}`;
     mark(g, "path", "box", { d: outline(status, box.width, box.height), class: "fl-history-box" });
-    const lines = inLines(`${SIGN[status]}\u00a0${words.names[name]}`, box.width - 8, 600);
+    // Lines only wrap at spaces, and "Read-your-writes" is wider than its box.
+    const lines = inLines(`${SIGN[status]}\u00a0${words.names[name].replaceAll("-", " ")}`, box.width - 8, 600);
     marks(g, "words", lines, (_line, i) => i, (inner, one, i) =>
       mark(inner, "text", "line", { y: 4.5 + (i - (lines.length - 1) / 2) * 15, "text-anchor": "middle", class: "fl-strong" }, one));
     makePressable(g, "fl-press", `${words.names[name]}: ${words.status[status]}`, () => look(ctx, { model: name }), { pressed: looked });

@@ -471,8 +471,8 @@ class CrdtPanel(StepsPanel):
             "Is x in the set after they sync?"
         )
         overwritten = _(
-            "A and B concurrently write x and y to a multi-value register. After they sync, A writes z and sends it "
-            "to B and C. What do the replicas show?"
+            "Replicas A and B concurrently write x and y to a multi-value register. After they sync, A writes z and "
+            "sends it to B and C. What do the replicas show?"
         )
         return [
             preset("repeated", _("Duplicate delivery"),
@@ -491,7 +491,8 @@ class CrdtPanel(StepsPanel):
                    question(added_back, inside, name="x"), kind="TwoPhaseSet", steps=never_again()),
             preset("skew", _("Fast clock"),
                    _(
-                    "A wrote y later, but C's fast clock gave x a higher timestamp, so LWW silently discards y."),
+                    "Replica A wrote y later, but C's fast clock gave x a higher timestamp, so LWW silently "
+                    "discards y."),
                    which, kind="LWWRegister", skew=8, steps=skewed()),
             preset("siblings", _("Concurrent writes"),
                    _("The register keeps x and y as siblings until A, having seen both, replaces them with z."),
@@ -538,7 +539,7 @@ class CrdtPanel(StepsPanel):
             "different": _("Divergence"),
             "states": _("States"),
             "values": _("Values"),
-            "size": _("Metadata entries"),
+            "size": _("Metadata size"),
             "own": _("All replicas"),
             "naive": _("Original"),
             "lean": _("Optimized"),
@@ -646,8 +647,8 @@ def answers(run: Run, sizes: Mapping[str, Sequence[int]]) -> dict[str, Any]:
         naive, lean = sizes["naive"][-1], sizes["lean"][-1]
         larger = "equal" if naive == lean else "naive" if naive > lean else "lean"
         because = _(
-            "Both sets hold the same items, but the metadata entry count is {naive} with tombstones and "
-            "{lean} with a version vector.",
+            "Both sets hold the same items. Their metadata size is {naive} with tombstones and {lean} with a "
+            "version vector.",
             naive=naive,
             lean=lean,
         )

@@ -319,8 +319,8 @@ class QuorumPanel(StepsPanel):
         seen = [("1", _("The new value")), ("nothing", _("No value")), ("no", _("A timeout error"))]
         cy = question(
             _(
-                "W = R = 2, and read repair is off. A write reaches only A and times out, but a read sees it. Then A "
-                "goes down. What does the next read return?"
+                "W = R = 2, and read repair is off. A write reaches only replica A and times out, but one read sees "
+                "it. Then A goes down. What does the next read return?"
             ),
             seen,
             name="last",
@@ -381,7 +381,7 @@ class QuorumPanel(StepsPanel):
             "write_set": _("Write quorum"),
             "read_set": _("Read quorum"),
             "both": _("Overlap"),
-            "fresh": _("Fresh reads"),
+            "fresh": _("Fresh reads (no failures)"),
             "after": _("Time since acknowledgment (ms)"),
             "measured": _("Measured"),
             "wars": _("Model estimate"),
@@ -418,12 +418,12 @@ class QuorumPanel(StepsPanel):
 
 
 CALLS = {
-    (WRITE, True): N_("{at} writes {wrote} (quorum: {quorum})"),
-    (WRITE, False): N_("{at} writes {wrote} but gets no quorum (acks: {quorum})"),
-    (READ, True): N_("{at} reads {value} (quorum: {quorum})"),
-    (READ, False): N_("{at} tries to read but gets no quorum (responses: {quorum})"),
+    (WRITE, True): N_("Node {at} writes {wrote} (quorum: {quorum})"),
+    (WRITE, False): N_("Node {at} writes {wrote} but gets no quorum (acks: {quorum})"),
+    (READ, True): N_("Node {at} reads {value} (quorum: {quorum})"),
+    (READ, False): N_("Node {at} tries to read but gets no quorum (responses: {quorum})"),
 }
-FINDS_NOTHING = N_("{at} finds no value (quorum: {quorum})")
+FINDS_NOTHING = N_("Node {at} finds no value (quorum: {quorum})")
 
 
 def call_text(call: Mapping[str, Any]) -> str:

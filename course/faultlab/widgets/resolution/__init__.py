@@ -217,19 +217,19 @@ class ResolutionPanel(Panel):
                              "keeping the larger one. Is an increment lost?"),
                            options, name="siblings")  # fmt: skip
         concurrent = _(
-            "A increments a counter. Before that write reaches B, B increments it too. Their clocks agree. "
+            "Replica A increments a counter. Before that write reaches B, B increments it too. Their clocks agree. "
             "Which increment does LWW lose?"
         )
         behind = _(
-            "A increments a counter. B increments it 4 s later, before A's write arrives. B's clock is 5 s slow. "
-            "Which increment does LWW lose?"
+            "Replica A increments a counter. B increments it 4 s later, before A's write arrives. B's clock is 5 s "
+            "slow. Which increment does LWW lose?"
         )
         heard = _(
-            "A increments a counter. B receives that write, then increments the new value. Their clocks agree. "
-            "Which increment does LWW lose?"
+            "Replica A increments a counter. B receives that write, then increments the new value. Their clocks "
+            "agree. Which increment does LWW lose?"
         )
         heard_behind = _(
-            "A increments a counter. B receives that write and increments it 4 s after A did, but B's clock is 5 s "
+            "Replica A increments a counter. B increments it 4 s later, after receiving A's write. B's clock is 5 s "
             "slow. Which increment does LWW lose?"
         )
         return [

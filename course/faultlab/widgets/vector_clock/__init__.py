@@ -372,7 +372,7 @@ class VectorClockPanel(Panel):
     def _words() -> dict[str, Any]:
         return {
             "tools": _("Tool"),
-            "look": _("Add or compare"),
+            "look": _("Select an event"),
             "send": _("Draw a message"),
             "remove": _("Remove"),
             "mark": _("Flag wrong vectors"),
@@ -542,8 +542,8 @@ def reason(picture: Picture, pair: tuple[Place, Place]) -> str:
     relation = picture.relation(one, two)
     if relation == CONCURRENT:
         text = _(
-            "No path connects the events, so they're concurrent: {row_one} is ahead for {mine}, and {row_two} for "
-            "{theirs}.",
+            "The events are concurrent because no path connects them. Vector {row_one} is higher for {mine}, and "
+            "{row_two} for {theirs}.",
             **_values(picture, one, two),
             mine=", ".join(picture.greater(one, two)),
             theirs=", ".join(picture.greater(two, one)),
