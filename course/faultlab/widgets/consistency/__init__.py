@@ -116,7 +116,7 @@ PATTERNS = {
         "The read {first} returned a stale value, even though its causal past has a newer write: {rest}."
     ),
     "CyclicCF": N_("Two reads saw concurrent writes in opposite orders: {operations}."),
-    "WriteHBInitRead": N_("The read {first} found no value, even though the write {rest} must come before it."),
+    "WriteHBInitRead": N_("The read {first} missed the write {rest}, which must precede it."),
     "CyclicHB": N_("No single order of writes explains this client's reads: {operations}."),
     "MissedWrite": N_("The read {first} missed the write {rest}."),
     "FutureRead": N_("The read {first} would have to see {rest}, which the same client wrote later."),
@@ -332,7 +332,7 @@ class HistoryPanel(Panel):
             ),
             preset(
                 "answer",
-                _("Reply before the question"),
+                _("Reply without the question"),
                 _(
                     "B wrote y after reading x, but C sees only y. PRAM allows this because the writes come from "
                     "different clients."
@@ -440,7 +440,7 @@ def complaints() -> list[dict[str, Any]]:
         ),
         preset(
             "answer",
-            _("Reply before the question"),
+            _("Reply without the question"),
             _("Bob read the question before replying, so every replica should apply the question first."),
             asked(
                 _("Ann posts a question (x). Bob reads it and replies (y). Cleo sees the reply but not the "

@@ -624,7 +624,7 @@ def _shows(value: Any, item: str) -> bool:
 
 
 def _values_text(run: Run) -> str:
-    return ", ".join(f"{name} = {value}" for name, value in zip(NAMES, run.values, strict=True))
+    return ", ".join(f"{name}\u00a0=\u00a0{value}" for name, value in zip(NAMES, run.values, strict=True))
 
 
 def answers(run: Run, sizes: Mapping[str, Sequence[int]]) -> dict[str, Any]:

@@ -4,8 +4,8 @@
 import { arrowHead, band, cover, fitting, inLines, line, mark, marks, paragraph, round, scale, SHAPES, widthOf } from "../kit/drawing.js";
 
 const LEFT = 158;
-const ROWS = { first: 42, pitch: 80, height: 24, detail: 3 };
-const STRIPS = { first: 288, pitch: 60, height: 44 };
+const ROWS = { first: 42, pitch: 75, height: 24, detail: 3 };
+const STRIPS = { first: 272, pitch: 60, height: 44 };
 const HEIGHT = STRIPS.first + 2 * STRIPS.pitch;
 const LATTICE = { top: 42, bottom: HEIGHT - 54, pitch: 64, text: 24, ghost: 24, badge: 17 };
 
