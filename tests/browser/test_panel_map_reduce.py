@@ -9,11 +9,11 @@ LOST = "(p) => p.faultlab.view.bars.filter((bar) => bar[5] === 'wasted').length"
 
 def test_a_worker_that_is_dragged_to_die_takes_its_map_results_along(notebook_page):
     panel = opened(notebook_page, "map_reduce_panel", "speed_percent=100, reveal=True")
-    death = panel.get_by_role("slider", name="Worker D dies at")
-    assert (panel.evaluate(LOST), death.get_attribute("aria-valuetext")) == (0, "does not die")
+    death = panel.get_by_role("slider", name="Worker D crash time")
+    assert (panel.evaluate(LOST), death.get_attribute("aria-valuetext")) == (0, "No crash")
     drag(panel, death, panel.evaluate("(p) => p.faultlab.ctx.x(13) - p.faultlab.ctx.x(40)"))
     assert panel.evaluate("(p) => p.faultlab.params.dies_s") == 13
     assert panel.evaluate(LOST) == 4
     drag(panel, death, 600)
-    assert death.get_attribute("aria-valuetext") == "does not die"
+    assert death.get_attribute("aria-valuetext") == "No crash"
     assert not notebook_page.complaints

@@ -100,7 +100,7 @@ def test_a_fault_at_the_cursor_forks_the_future_and_keeps_the_past(player):
     notebook, panel = player(WORLD)
     seek(panel, 1.5)
     before = state_of(panel)
-    panel.locator('[data-action="target"]').select_option(label="node B")
+    panel.locator('[data-action="target"]').select_option(label="Node B")
     act_and_wait(panel, lambda: panel.locator('[data-do="crash"]').click())
     after = state_of(panel)
     assert after["kept"] > before["index"]
@@ -120,7 +120,7 @@ def test_every_fault_of_a_node_and_of_the_network_changes_the_run(player):
     notebook, panel = player(WORLD)
     target = panel.locator('[data-action="target"]')
     seek(panel, 0.8)
-    target.select_option(label="node C")
+    target.select_option(label="Node C")
     for moment, fault, kind in ((0.8, "pause", "pause"), (1.2, "resume", "resume"), (1.4, "crash", "crash")):
         seek(panel, moment)
         act_and_wait(panel, lambda fault=fault: panel.locator(f'[data-do="{fault}"]').click())
@@ -136,10 +136,10 @@ def test_every_fault_of_a_node_and_of_the_network_changes_the_run(player):
     for name in "AB":
         panel.locator(f'[data-do="apart-{name}"]').click()
     act_and_wait(panel, lambda: panel.locator('[data-do="partition"]').click())
-    assert "network is cut: A B | C D E" in panel.locator(".fl-pl-now").inner_text()
+    assert "Network partition: A B | C D E" in panel.locator(".fl-pl-now").inner_text()
     seek(panel, 2.5)
     act_and_wait(panel, lambda: panel.locator('[data-do="heal"]').click())
-    assert "all links" in panel.locator(".fl-pl-now").inner_text()
+    assert "partition heals" in panel.locator(".fl-pl-now").inner_text()
     kinds = [f["kind"] for f in state_of(panel)["faults"]]
     assert kinds == ["pause", "resume", "crash", "restart", "partition", "heal"]
     show_view(panel, "schedule")
@@ -223,7 +223,7 @@ def test_the_cursor_moves_without_python(player):
     panel.locator('[data-action="next"]').click()
     panel.locator('[data-action="previous"]').click()
     assert state_of(panel)["index"] == first["index"]
-    assert all("timer" in text for text in panel.locator(".fl-pl-log-text").all_inner_texts() if text)
+    assert all("Timer" in text for text in panel.locator(".fl-pl-log-text").all_inner_texts() if text)
     show_view(panel, "fields")
     table = panel.locator(".fl-pl-table").inner_text()
     panel.locator('[data-action="forward"]').click()
@@ -304,7 +304,7 @@ def test_an_event_that_is_clicked_shows_its_causal_past(player):
     notebook.page.mouse.click(spot[1], spot[2])
     shown = state_of(panel)
     assert shown["past"] > 0 and shown["kinds"][shown["index"]] == "deliver"
-    assert f"{shown['past']} of {shown['index']} earlier events" in panel.locator(".fl-pl-verdicts").inner_text()
+    assert f"this one: {shown['past']} of {shown['index']}." in panel.locator(".fl-pl-verdicts").inner_text()
     assert panel.locator(".fl-pl-dim").count() == 1
     assert panel.locator(".fl-pl-log-time", has_text="●").count() + panel.locator(".fl-pl-outside").count() > 0
     panel.locator('[data-action="past"]').click()
@@ -369,7 +369,7 @@ def test_a_preset_brings_its_faults_and_reset_takes_back_what_was_added(player):
     assert state_of(panel)["index"] == -1
     assert panel.locator('[data-preset="two"]').get_attribute("aria-pressed") == "true"
     seek(panel, 2)
-    panel.locator('[data-action="target"]').select_option(label="node B")
+    panel.locator('[data-action="target"]').select_option(label="Node B")
     act_and_wait(panel, lambda: panel.locator('[data-do="crash"]').click())
     assert panel.locator('[data-preset="two"]').get_attribute("aria-pressed") == "false"
     act_and_wait(panel, panel.locator('[data-action="reset"]').click)

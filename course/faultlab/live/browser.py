@@ -31,8 +31,8 @@ def say_recorded(program: str) -> None:
     """Tell a reader in a browser that this is a recording, and where the program itself runs."""
     print(
         _(
-            "{program} does not start in a browser, so this is a recording. It runs for real where the course is "
-            "installed, and on Binder.",
+            "{program} can't run in a browser, so this output is from a recorded run. To run it live, install the "
+            "course or open it on Binder.",
             program=program,
         )
     )
@@ -87,7 +87,7 @@ class Wire:
 
 def _connect(address: tuple[str, int], *_how: Any, **_more: Any) -> Wire:
     if address[1] not in _open:
-        raise ConnectionRefusedError(f"nobody listens on port {address[1]}")
+        raise ConnectionRefusedError(f"Connection refused: no server is listening on port {address[1]}.")
     return Wire(_open[address[1]])
 
 

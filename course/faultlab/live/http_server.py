@@ -87,7 +87,7 @@ class HTTPServer(LoopService):
                 return self._response(200), None
             case (status, *retry_after):
                 return self._response(status, *retry_after), None
-        raise AssertionError("a step that the plan does not know")
+        raise AssertionError("unhandled step in the fault plan")
 
     async def _open(self) -> None:
         self._server = await asyncio.start_server(self._handle, HOST, 0)
@@ -158,10 +158,12 @@ class HTTPServer(LoopService):
                 client.request("GET", path)
                 response = client.getresponse()
                 response.read()
-            except http.client.HTTPException as error:  # the answer broke off: no status line, or a body cut short
+            except (
+                http.client.HTTPException
+            ) as error:  # Connection closed before the response was complete: no status line, or a body cut short
                 if isinstance(error, ConnectionError):
                     raise
-                raise ConnectionResetError(f"the answer broke off: {error!r}") from error
+                raise ConnectionResetError(f"Connection closed before the response was complete: {error!r}") from error
             finally:
                 client.close()
             if response.status >= 400:

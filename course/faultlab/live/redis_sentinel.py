@@ -37,7 +37,7 @@ from datetime import datetime
 from pathlib import Path
 from typing import Any
 
-from faultlab.i18n import N_, _, language
+from faultlab.i18n import N_, _, language, ngettext
 from faultlab.live.browser import IN_BROWSER, say_recorded
 from faultlab.live.keeper import Kept, free_ports
 from faultlab.live.postgres.steps import table
@@ -52,10 +52,10 @@ WRITE_EVERY_S = 0.003
 LIMIT_S = 30.0
 
 EVENTS = {
-    "+sdown": N_("does not hear the master"),
-    "+odown": N_("knows that others do not either"),
-    "+elected-leader": N_("is elected to replace it"),
-    "+switch-master": N_("names the new master"),
+    "+sdown": N_("primary suspected down"),
+    "+odown": N_("quorum confirms failure"),
+    "+elected-leader": N_("failover leader elected"),
+    "+switch-master": N_("new primary announced"),
 }
 SAID = re.compile(rf"(\d\d \w+ \d+ [\d:.]+) \S (\+[\w-]+) (?:master )?{NAME} ")
 
@@ -83,19 +83,32 @@ class SentinelFailover:
             first = {n: _seconds(at_s) for at_s, n, what in reversed(self.said) if what == event}
             rows.append((f"{event}: {_(meaning)}", *(first.get(n, "–") for n in (1, 2, 3))))
         columns = ("", *(_("Sentinel {n}", n=n) for n in (1, 2, 3)))
-        lines = [_("Seconds after the master was killed:"), *table(columns, rows)]
+        lines = [_("Failover timeline (seconds after the primary was killed):"), *table(columns, rows)]
         lines.append("")
         if self.stuck_s:
-            lines.append(_("The replicas had lost their link {s} s before the kill.", s=_seconds(self.stuck_s)))
+            lines.append(
+                _("The replication links were cut {s} s before the primary was killed.", s=_seconds(self.stuck_s))
+            )
         lines += [
-            _("No write was accepted for {s} s.", s=_seconds(self.outage_s)),
-            _("{n} of {all} confirmed writes are gone.", n=self.lost, all=self.confirmed),
-            _("The old master came back. After {s} s it was a replica.", s=_seconds(self.demoted_s)),
+            _("Writes were unavailable for {s} s.", s=_seconds(self.outage_s)),
+            ngettext(
+                "The failover lost {lost} of {n} acknowledged write.",
+                "The failover lost {lost} of {n} acknowledged writes.",
+                self.confirmed,
+                lost=self.lost,
+            ),
+            _("The old primary restarted and was demoted to a replica {s} s later.", s=_seconds(self.demoted_s)),
         ]
         if self.extra > 0:
-            lines.append(_("Until then it had {n} writes that nobody else has.", n=self.extra))
+            lines.append(
+                ngettext(
+                    "It then discarded {n} write that no other server had.",
+                    "It then discarded {n} writes that no other server had.",
+                    self.extra,
+                )
+            )
         if self.recorded:
-            lines.append(_("This is a recording, made with {software}.", software=self.software))
+            lines.append(_("This output is from a recorded run of {software}.", software=self.software))
         return "\n".join(lines)
 
 
@@ -181,7 +194,7 @@ def _wait(done: Callable[[], Any], meanwhile: Callable[[], None] = lambda: time.
     end_s = time.monotonic() + LIMIT_S
     while not done():
         if time.monotonic() > end_s:
-            raise TimeoutError(f"Redis stood still for {LIMIT_S:g} s")
+            raise TimeoutError(f"Timed out after {LIMIT_S:g} s waiting for Redis. Run the cell again.")
         meanwhile()
 
 

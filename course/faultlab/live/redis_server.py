@@ -66,7 +66,7 @@ class RedisServer(Service):
 
     def start(self) -> None:
         if self._server:
-            raise RuntimeError("RedisServer is running already")
+            raise RuntimeError("RedisServer is already running. Call stop() before starting it again.")
         if self._fake:
             self._start_fake()
         else:
@@ -103,7 +103,7 @@ class RedisServer(Service):
                     self.kind = f"redis-server {version[1] if version else ''}".strip()
                     return
             server.communicate()
-        raise OSError("redis-server did not start; its last words were: " + "".join(lines[-3:]))
+        raise OSError("redis-server failed to start. Its log ends with: " + "".join(lines[-3:]))
 
     def _start_fake(self) -> None:
         import importlib.metadata

@@ -123,7 +123,7 @@ class S3Server(Service):
     def start(self) -> None:
         global _started
         if self._server:
-            raise RuntimeError("S3Server is running already")
+            raise RuntimeError("S3Server is already running. Call stop() before starting it again.")
         # moto keeps its buckets per process: each server has one of its own. One at a time, since moto builds its
         # routes lazily.
         with _starting:

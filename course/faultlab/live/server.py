@@ -78,7 +78,7 @@ class Plan:
     def _parse(self, step: Any) -> Step:
         parsed = tuple(step) if isinstance(step, (list, tuple)) else (step,)
         if not parsed or not self._known(parsed):
-            raise ValueError(f"{step!r} is no step of this plan")
+            raise ValueError(f"Invalid step {step!r} in the fault plan. Check the step's name and arguments.")
         return parsed
 
 
@@ -189,7 +189,7 @@ class LoopService(Service):
 
     def start(self) -> None:
         if self._thread:
-            raise RuntimeError(f"{type(self).__name__} is running already")
+            raise RuntimeError(f"{type(self).__name__} is already running. Call stop() before starting it again.")
         ready = threading.Event()
         self._trouble: list[BaseException] = []
         self._thread = threading.Thread(
@@ -209,7 +209,7 @@ class LoopService(Service):
         self._loop.call_soon_threadsafe(self._stopping.set)
         thread.join()
         if self._trouble:
-            raise RuntimeError(f"{type(self).__name__} failed while serving") from self._trouble[0]
+            raise RuntimeError(f"{type(self).__name__} crashed while handling a request.") from self._trouble[0]
 
     async def _main(self, ready: threading.Event) -> None:
         self._loop = asyncio.get_running_loop()

@@ -144,7 +144,7 @@ class SMTPServer(LoopService):
 
         def require(stage: str, reply: tuple[int, bytes], wanted: int = 250) -> int:
             if reply[0] == -1:  # smtplib's code for a reply that broke off
-                raise ConnectionResetError("the reply broke off")
+                raise ConnectionResetError("Connection closed before the reply was complete.")
             if reply[0] != wanted:
                 raise SMTPError(reply[0], stage)
             return wanted

@@ -26,8 +26,8 @@ def take_turns(
     Parts are missing if no worker is left. What `function` raises is raised."""
     print(
         _(
-            "A browser has one process, so these workers take turns in it. They are processes of their own where the "
-            "course is installed, and on Binder."
+            "A browser can't start processes, so the workers take turns in a single one. To run them in parallel, "
+            "install the course or open it on Binder."
         )
     )
     waiting, alive = deque(range(len(parts))), deque(range(workers))
@@ -52,8 +52,8 @@ class Client:
 
     def __init__(self, *_address: Any, **_how: Any) -> None:
         self.dashboard_link = _(
-            "No dashboard: Dask does not start in a browser, and this page does its work. It runs for real where the "
-            "course is installed, and on Binder."
+            "Dask can't run in a browser, so the tasks run in this page and there's no dashboard. To use Dask "
+            "itself, install the course or open it on Binder."
         )
 
     def map(self, function: Callable[..., Any], *parts: Iterable[Any]) -> list[Any]:

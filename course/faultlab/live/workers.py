@@ -25,12 +25,12 @@ from dataclasses import dataclass
 from queue import SimpleQueue
 from typing import IO, Any
 
-from faultlab.i18n import N_, _, number
+from faultlab.i18n import _, ngettext, number
 from faultlab.live.browser import IN_BROWSER
 from faultlab.live.postgres.steps import OneLine, table
 from faultlab.live.turns import take_turns
 
-DONE, DIED = N_("done"), N_("the worker died")
+DONE, DIED = "done", "the worker died"
 LENGTH = struct.Struct("!Q")
 WORKER = "from faultlab.live.workers import main; main()"
 
@@ -63,8 +63,11 @@ class WorkerRun:
     attempts: tuple[Attempt, ...]
 
     def __repr__(self) -> str:
-        rows = [(a.part + 1, a.worker + 1, number(a.at_s, 2), number(a.took_s, 2), _(a.end)) for a in self.attempts]
-        return "\n".join(table((_("part"), _("worker"), _("from, s"), _("took, s"), ""), rows))
+        status = {DONE: _("completed"), DIED: _("worker crashed")}
+        rows = [
+            (a.part + 1, a.worker + 1, number(a.at_s, 2), number(a.took_s, 2), status[a.end]) for a in self.attempts
+        ]
+        return "\n".join(table((_("Part"), _("Worker"), _("Start (s)"), _("Duration (s)"), _("Status")), rows))
 
 
 def _write(stream: IO[bytes], value: Any) -> None:
@@ -162,7 +165,13 @@ class _Controller:
 
 def _whole(results: Mapping[int, Any], parts: int, attempts: Sequence[Attempt]) -> WorkerRun:
     if len(results) < parts:
-        raise NoWorkerLeft(_("Every worker is gone, and {n} parts are left.", n=parts - len(results)))
+        raise NoWorkerLeft(
+            ngettext(
+                "All workers crashed with {n} part still unfinished. Run the job again with more workers.",
+                "All workers crashed with {n} parts still unfinished. Run the job again with more workers.",
+                parts - len(results),
+            )
+        )
     return WorkerRun([results[part] for part in range(parts)], tuple(attempts))
 
 
@@ -182,7 +191,7 @@ def run_on_workers(
     RuntimeError in one line if the function raises or cannot be sent, or if no worker is left.
     """
     if workers < 1:
-        raise ValueError("at least one worker")
+        raise ValueError(f"workers must be at least 1, but got {workers}.")
     if IN_BROWSER:
         return _in_turns(function, parts, workers, kill_after)
     return _Controller(function, parts, workers, kill_after).run()

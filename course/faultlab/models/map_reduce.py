@@ -191,5 +191,5 @@ class _Run:
 def run(job: Job) -> list[Bar]:
     """When each task runs where. ValueError if no worker is left to finish the job."""
     if set(job.dies_s) >= set(range(job.workers)):
-        raise ValueError("every worker dies: nobody is left to finish the job")
+        raise ValueError("Every worker crashes, so the job can't finish. Leave at least one worker out of dies_s.")
     return _Run(job).run()

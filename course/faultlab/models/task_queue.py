@@ -146,5 +146,5 @@ def carry_out(work: Work) -> Outcome:
     """Have the workers carry out the tasks, up to `until_s`. ValueError if there is nobody to work, or no time for a
     task: it would be handed out for ever."""
     if work.workers < 1 or work.patience_s <= 0 or min(work.tasks_s, default=1.0) <= 0:
-        raise ValueError("tasks, patience and the number of workers must be above 0")
+        raise ValueError("workers, patience_s, and every duration in tasks_s must be greater than 0.")
     return _Controller(work).run()

@@ -26,7 +26,7 @@ class WriteQueue:
     def write(self, key: str, value: Any) -> bool:
         """True if everything has arrived, False if something is kept; OverflowError if the queue is full."""
         if len(self.kept) >= self.most and not self.flush():
-            raise OverflowError(f"{self.most} writes are waiting already")
+            raise OverflowError(f"The write queue is full (limit: {self.most}). Retry once the primary is available.")
         self.kept.append((key, value))
         return self.flush()
 

@@ -43,11 +43,11 @@ VERMILLION = "var(--fl-vermillion, #D55E00)"
 FILL = "var(--fl-fill-sky, #56B4E9)"
 
 WORDS: Mapping[str, str] = {
-    "label": "history",
-    "time": "time, s",
+    "label": "Operation history",
+    "time": "Time (s)",
     "client": "client",
-    "unanswered": "never answered",
-    "refused": "refused",
+    "unanswered": "no response",
+    "refused": "rejected",
     OK: "ok",
     VIOLATED: "violated",
     UNKNOWN: "unknown",

@@ -85,7 +85,7 @@ def test_the_plan_is_consumed_in_order_and_then_its_last_word_holds(server):
 
 def test_an_unknown_step_is_refused_when_the_plan_is_made():
     for step in ["explode", 700, (503, -1), (503, 0.5), ("slow",), (), None, True]:
-        with pytest.raises(ValueError, match="no step of this plan"):
+        with pytest.raises(ValueError, match=r"Invalid step .* in the fault plan"):
             HTTPServer(plan=[step])
 
 

@@ -76,7 +76,7 @@ def test_stopping_twice_is_harmless_and_starting_twice_is_an_error(make):
     server = make()
     server.stop()
     server.start()
-    with pytest.raises(RuntimeError, match="running already"):
+    with pytest.raises(RuntimeError, match="already running"):
         server.start()
     server.stop()
     server.stop()
@@ -149,5 +149,5 @@ def test_a_bug_in_a_handler_is_raised_when_the_server_stops_not_swallowed():
     server.plan.take = lambda: 1 / 0
     with pytest.raises(ConnectionError):
         server.operation()
-    with pytest.raises(RuntimeError, match="failed while serving"):
+    with pytest.raises(RuntimeError, match="crashed while handling a request"):
         server.stop()

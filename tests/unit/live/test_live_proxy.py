@@ -157,9 +157,9 @@ def test_a_client_of_ones_own_reports_a_refusal_by_hand(proxy):
 
 def test_an_unknown_step_is_refused_when_the_plan_is_made(server, proxy):
     for step in ["explode", "delay", ("delay", -1), ("cut_reply", 1.5), ("answer", 5), ("pass", 1), ()]:
-        with pytest.raises(ValueError, match="no step of this plan"):
+        with pytest.raises(ValueError, match=r"Invalid step .* in the fault plan"):
             FaultProxy(server, plan=[step])
-        with pytest.raises(ValueError, match="no step of this plan"):
+        with pytest.raises(ValueError, match=r"Invalid step .* in the fault plan"):
             proxy.plan.add(step)
 
 

@@ -21,7 +21,7 @@ def test_the_part_of_a_killed_worker_is_done_by_another_one():
     died = [attempt for attempt in run.attempts if attempt.end != "done"]
     assert [attempt.part for attempt in died] == [2]
     assert [attempt.end for attempt in run.attempts if attempt.part == 2] == ["the worker died", "done"]
-    assert "the worker died" in repr(run)
+    assert "worker crashed" in repr(run)
 
 
 def test_what_cannot_be_done_is_told_in_one_line_and_leaves_no_process():
@@ -31,7 +31,7 @@ def test_what_cannot_be_done_is_told_in_one_line_and_leaves_no_process():
         run_on_workers(len, [Lock()])
     with pytest.raises(RuntimeError, match=r"^SystemExit: 3$"):
         run_on_workers(sys.exit, [3])
-    with pytest.raises(RuntimeError, match=r"^Every worker is gone, and 3 parts are left\.$"):
+    with pytest.raises(RuntimeError, match=r"^All workers crashed with 3 parts still unfinished\. [^\n]+$"):
         run_on_workers(len, PARTS, workers=1, kill_after=2)
     assert not [p for p in psutil.Process().children() if WORKER in p.cmdline()]
 

@@ -37,7 +37,7 @@ def test_a_full_queue_refuses_and_loses_nothing():
 
     queue = WriteQueue(send, most=2)
     assert [queue.write("x", n) for n in range(2)] == [False, False]
-    with pytest.raises(OverflowError, match="2 writes are waiting already"):
+    with pytest.raises(OverflowError, match=r"queue is full \(limit: 2\)"):
         queue.write("x", 3)
     assert list(queue.kept) == [("x", 0), ("x", 1)]
     away = False

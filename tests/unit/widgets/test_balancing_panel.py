@@ -69,7 +69,8 @@ def test_a_class_without_join_goes_on_without_the_new_worker():
 
 @pytest.mark.parametrize(
     ("own", "told"),
-    [(Nobody, "Your class stopped at 4.1 s: ValueError: choose() named 'Z'; the workers are A, B"),
+    [(Nobody, "Your balancer failed at 4.1 s: ValueError: choose() returned 'Z', which isn't a worker. "
+              "Return one of: A, B"),
      (Fails, "RuntimeError: not written yet")],
 )  # fmt: skip
 def test_a_class_that_fails_or_names_nobody_gets_one_line(own, told):

@@ -55,7 +55,10 @@ def test_a_learners_reader_runs_like_the_model():
     assert view["answers"]["broken"]["answer"] == "none"
 
 
-@pytest.mark.parametrize(("chosen", "told"), [("D", "returned 'D', not one of B, C, primary"), (None, "returned None")])
+@pytest.mark.parametrize(
+    ("chosen", "told"),
+    [("D", "returned 'D', which isn't a server. Return one of: B, C, primary"), (None, "returned None")],
+)
 def test_a_reader_that_chooses_no_server_is_told_so_in_one_line_and_its_pages_end_there(chosen, told):
     class Mine(Session):
         def choose(self, replicas):

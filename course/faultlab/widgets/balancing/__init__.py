@@ -21,7 +21,7 @@ from itertools import accumulate
 from math import ceil, isfinite
 from typing import Any, NamedTuple
 
-from faultlab.i18n import N_, _
+from faultlab.i18n import N_, _, ngettext
 from faultlab.models.balancing import (
     AtRandom,
     Balancer,
@@ -63,19 +63,19 @@ OWN = "yours"
 COUNTING = ("connections", "two")  # the rules for which a failure may count as an open request
 
 RULES = {
-    "turns": N_("round robin"),
-    "weights": N_("weighted"),
-    "connections": N_("least connections"),
-    "response": N_("fastest response"),
-    "one": N_("one random choice"),
-    "two": N_("two random choices"),
+    "turns": N_("Round robin"),
+    "weights": N_("Weighted round robin"),
+    "connections": N_("Least connections"),
+    "response": N_("Least response time"),
+    "one": N_("Random choice"),
+    "two": N_("Power of two choices"),
 }
 TROUBLES = {
-    "none": N_("nothing"),
-    "slow": N_("becomes slow"),
-    "fails": N_("fails at once"),
-    "still": N_("stands still"),
-    "new": N_("a new one joins"),
+    "none": N_("No fault"),
+    "slow": N_("C slows down"),
+    "fails": N_("C returns errors"),
+    "still": N_("C hangs"),
+    "new": N_("A new worker joins"),
 }
 
 
@@ -148,7 +148,13 @@ class Own:
         worker = self.inner.choose(now_s)
         if worker not in self.names:
             known = ", ".join(self.names)
-            raise ValueError(_("choose() named {worker!r}; the workers are {known}", worker=worker, known=known))
+            raise ValueError(
+                _(
+                    "choose() returned {worker!r}, which isn't a worker. Return one of: {known}.",
+                    worker=worker,
+                    known=known,
+                )
+            )
         return worker
 
     def done(self, worker: str, now_s: float, ok: bool) -> None:
@@ -167,7 +173,7 @@ def play_own(make: Callable[..., Any], setting: Setting) -> tuple[Tally, str | N
     try:
         return balance(own, *dealt(setting)), None
     except (Exception, LearnerTimeout) as error:
-        return Tally(), _("Your class stopped at {t} s: {what}", t=text_number(own.now_s, 1), what=explain(error))
+        return Tally(), _("Your balancer failed at {t} s: {what}", t=text_number(own.now_s, 1), what=explain(error))
 
 
 # ---------------------------------------------------------------- the panel
@@ -184,27 +190,27 @@ class BalancingPanel(Panel):
 
     def rules(self) -> dict[str, str]:
         """The names of all rules, the learner's first."""
-        own = {OWN: _("your class {name}", name=getattr(self.balancer, "__name__", "?"))} if self.balancer else {}
+        own = {OWN: _("Your class ({name})", name=getattr(self.balancer, "__name__", "?"))} if self.balancer else {}
         return own | {rule: _(name) for rule, name in RULES.items()}
 
     def describe(self) -> Json:
         rule = OWN if self.balancer else "connections"
         return {
-            "title": _("Load balancing: the same requests, different rules"),
+            "title": _("Load-balancing algorithms compared"),
             "question": who_gets_most(),
             "controls": [
-                choice("rule", _("Rule"), rule, self.rules().items(), menu=True),
-                slider("load", _("Load"), 80, 30, 100, 5, "%"),
-                choice("machines", _("Workers"), "equal",
-                       [("equal", _("all alike")), ("unequal", _("A and B twice as fast"))], menu=True),
-                choice("trouble", _("What happens to one"), "fails",
+                choice("rule", _("Algorithm"), rule, self.rules().items(), menu=True),
+                slider("load", _("Utilization"), 80, 30, 100, 5, "%"),
+                choice("machines", _("Worker speed"), "equal",
+                       [("equal", _("Same for all")), ("unequal", _("A and B twice as fast"))], menu=True),
+                choice("trouble", _("Injected fault"), "fails",
                        [(trouble, _(name)) for trouble, name in TROUBLES.items()], menu=True),
-                slider("from_s", _("The trouble begins at"), 8, 0, 25, 1, _("s"), drawn=True),
-                slider("lasts_s", _("The trouble lasts"), 12, 1, 20, 1, _("s"), drawn=True),
-                slider("failure_s", _("A failure stays open for"), 0, 0, 10, 1, _("s")),
+                slider("from_s", _("Fault start"), 8, 0, 25, 1, _("s"), drawn=True),
+                slider("lasts_s", _("Fault duration"), 12, 1, 20, 1, _("s"), drawn=True),
+                slider("failure_s", _("Error penalty"), 0, 0, 10, 1, _("s")),
             ],
             "presets": presets(),
-            "reading": _("Each worker has a row. The stronger its colour, the more requests are waiting there."),
+            "reading": _("Each row of the heat map is a worker. A stronger color means more requests in flight."),
             "time": {"end_s": UNTIL_S},
             "words": words(),
         }  # fmt: skip
@@ -226,7 +232,7 @@ class BalancingPanel(Panel):
             "events": [at for at in (setting.from_s, setting.from_s + setting.lasts_s) if at <= UNTIL_S],
             "rest_s": min(UNTIL_S, setting.from_s + setting.lasts_s / 2),
             "answers": answers(tallies, rules, setting),
-            "columns": [*(_("{n}%, s", n=percent) for percent in PERCENTS), _("errors, %")],
+            "columns": [*(_("p{n} latency (s)", n=percent) for percent in PERCENTS), _("Error rate (%)")],
             "numbers": [number(one["name"], *figures(one)) for one in rules.values()],
             "summary": in_words(rules[params["rule"]]),
             "log": [in_words(one) for rule, one in rules.items() if rule != params["rule"]],
@@ -239,86 +245,93 @@ class BalancingPanel(Panel):
 
 def who_gets_most() -> Json:
     return question(
-        _("From second 8 on worker C answers every request at once, with an error. What does “least connections” send "
-          "it meanwhile?"),
-        [("least", _("Less than the others get")), ("same", _("As much as they get")), ("most", _("Most of all"))],
+        _("One of eight workers, C, starts failing every request instantly. How much traffic does least connections "
+          "send to C, compared with a healthy worker?"),
+        [("least", _("Less traffic")), ("same", _("About the same")), ("most", _("More traffic"))],
         name="gets",
     )  # fmt: skip
 
 
 def presets() -> list[Json]:
     counts = question(
-        _("Worker C fails at once again. Now “least connections” counts a failure as an open request for 5 seconds. "
-          "How many of the errors are left?"),
-        [("all", _("Nearly all")), ("half", _("About half")), ("few", _("Under a quarter"))],
+        _("Worker C fails every request instantly. If least connections counts each error as an in-flight request "
+          "for 5 s, what happens to the error rate?"),
+        [("all", _("It barely changes")), ("half", _("It drops by about half")), ("few", _("It drops by over 75%"))],
         name="counts",
     )  # fmt: skip
     best = question(
-        _("Worker C is five times slower than usual for a while. Which of these rules has the best 99th percentile of "
+        _("One of eight workers runs five times slower than usual for 12 s. Which algorithm has the lowest p99 "
           "latency?"),
         [(rule, _(RULES[rule])) for rule in COMPARED],
         name="best",
     )  # fmt: skip
     new = question(
-        _("Worker I joins. Its caches are empty, so it is slow at first. How many of the next 20 requests does "
-          "“fastest response” send it?"),
-        [("few", _("Up to 3")), ("some", _("4 to 10")), ("most", _("More than 10"))],
+        _("A ninth worker joins with a cold cache, so it's slow at first. The balancer favors workers with the "
+          "lowest average response time. How many of the next 20 requests go to the new one?"),
+        [("few", _("3 or fewer")), ("some", _("4 to 10")), ("most", _("More than 10"))],
         name="new",
     )  # fmt: skip
     second = question(
-        _("Each request goes to a worker drawn at random. Now two are drawn, and the one with fewer open requests "
-          "gets it. What becomes of the 99th percentile?"),
-        [("same", _("It falls by a tenth at most")), ("some", _("It falls by up to a third")),
-         ("much", _("It falls by more"))],
+        _("At 90% utilization, the balancer switches from picking one random worker to picking the less busy of "
+          "two. How much does p99 latency drop?"),
+        [("same", _("By 10% or less")), ("some", _("By 10% to 33%")),
+         ("much", _("By over 33%"))],
         name="second",
     )  # fmt: skip
     weights = question(
-        _("Workers A and B are twice as fast. “Weighted” is told so, “least connections” is not. Which has the better "
-          "99th percentile?"),
-        [("weights", _("Weighted")), ("connections", _("Least connections")), ("same", _("Both within a tenth"))],
+        _("Workers A and B are twice as fast as the rest. Weighted round robin gives them double weight, while "
+          "least connections uses no weights. Which has the lower p99 latency?"),
+        [("weights", _("Weighted round robin")), ("connections", _("Least connections")),
+         ("same", _("They're within 10%"))],
         name="weights",
     )  # fmt: skip
     return [
-        preset("fails", _("Errors at once"),
-               _("the row of C stays empty: a worker that fails at once has no queue, and so gets the next request.")),
-        preset("counts", _("A failure counts"),
-               _("move “a failure stays open for” to 0 and back. Which rules does it help?"), counts,
+        preset("fails", _("Instant errors"),
+               _("A worker that fails instantly never builds up a queue, so it looks idle and attracts more "
+                 "traffic. This is sinkholing.")),
+        preset("counts", _("Penalizing errors"),
+               _("Counting errors as load makes a failing worker look busy. Set “Error penalty” to 0 to see which "
+                 "algorithms depend on it."), counts,
                failure_s=5),
-        preset("slow", _("One is slow"),
-               _("choose the rules one after the other: which of them go on sending to C?"), best, trouble="slow"),
-        preset("new", _("A new worker"),
-               _("nothing is faster than a worker that has not answered yet."), new,
+        preset("slow", _("Slow worker"),
+               _("Algorithms that track in-flight requests route around a slow worker. Select each algorithm and "
+                 "compare C's queue."), best, trouble="slow"),
+        preset("new", _("Cold start"),
+               _("A new worker has no latency history, so it looks like the fastest one and gets every request "
+                 "until its first response."), new,
                trouble="new", rule="response", lasts_s=6),
-        preset("second", _("A second choice"),
-               _("compare the fullest rows of both. The rule knows no more than two numbers each time."), second,
+        preset("second", _("Two random choices"),
+               _("Comparing just two workers is enough to avoid the longest queues. Select “Random choice” to see "
+                 "the difference."), second,
                trouble="none", rule="two", load=90),
-        preset("weights", _("Two are faster"),
-               _("weights say how fast a worker is, open requests how busy it is."), weights,
+        preset("weights", _("Unequal workers"),
+               _("Weights only describe how fast a worker is on average. In-flight requests show how busy it is "
+                 "right now."), weights,
                trouble="none", rule="weights", machines="unequal"),
     ]  # fmt: skip
 
 
 def words() -> Json:
     return {
-        "rule": _("Show the queues under “{rule}”"),
+        "rule": _("Show worker queues for “{rule}”"),
         "seconds": _("{n} s"),
         "percent": _("{n}%"),
-        "latency": _("good answers within, s"),
-        "percents": [_("{n}%", n=percent) for percent in PERCENTS],
-        "errors": _("errors"),
-        "open": _("{n} open"),
-        "got": [_("requests"), _("meanwhile")],
-        "start": _("The trouble begins at"),
-        "end": _("The trouble ends at"),
+        "latency": _("Latency (s)"),
+        "percents": [f"p{percent}" for percent in PERCENTS],
+        "errors": _("Error rate"),
+        "open": _("In flight: {n}"),
+        "got": [_("Requests"), _("during fault")],
+        "start": _("Fault start"),
+        "end": _("Fault end"),
         "troubles": {
-            "none": _("nobody is in trouble"),
-            "slow": _("C is slow"),
-            "fails": _("C fails at once"),
-            "still": _("C stands still"),
-            "new": _("I is new and slow"),
+            "none": _("All workers healthy"),
+            "slow": _("Worker C is slow"),
+            "fails": _("C returns errors"),
+            "still": _("C hangs"),
+            "new": _("New worker I warms up"),
         },
-        "most": _("{n} or more open requests"),
-        "error": _("error"),
+        "most": _("{n}+ requests in flight"),
+        "error": _("Failed request"),
     }
 
 
@@ -373,35 +386,44 @@ def what_it_gets(tally: Tally, setting: Setting) -> dict[str, str]:
     own = got.pop(setting.troubled, 0)
     others = [got[name] for name in WORKERS if name != setting.troubled]
     kind = "most" if own > max(others) else "least" if own < min(others) else "same"
-    told = _("{worker} got {n} requests, each of the others {least} to {most}.",
-             worker=setting.troubled, n=own, least=min(others), most=max(others))  # fmt: skip
+    told = ngettext("Worker {worker} received {n} request, while each of the others received {least} to {most}.",
+                    "Worker {worker} received {n} requests, while each of the others received {least} to {most}.",
+                    own, worker=setting.troubled, least=min(others), most=max(others))  # fmt: skip
     return outcome(kind, told)
 
 
 def what_counting_brings(counted: Tally, plain: Tally) -> dict[str, str]:
     share = counted.failed / plain.failed if plain.failed else 1
-    told = _("{now}% of all requests fail. Where failures do not count, {before}% do.",
+    told = _("The error rate is {now}% when errors count as in-flight requests, and {before}% when they don't.",
              now=text_number(100 * counted.failed, 1), before=text_number(100 * plain.failed, 1))  # fmt: skip
     return outcome("all" if share > 0.75 else "half" if share >= 0.25 else "few", told)
 
 
 def best_rule(p99_s: Mapping[str, float]) -> dict[str, str]:
-    told = ", ".join(f"{_(RULES[rule])} {text_number(p99_s[rule], 1)}" for rule in COMPARED)
-    return outcome(
-        min(COMPARED, key=p99_s.__getitem__), _("99% of the good answers come within, in seconds: {told}.", told=told)
+    seconds = {rule: text_number(p99_s[rule], 1) for rule in COMPARED}
+    told = _(
+        "The p99 latency is {connections} s for least connections, {two} s for power of two choices, {turns} s "
+        "for round robin, and {one} s for random choice.",
+        **seconds,
     )
+    return outcome(min(COMPARED, key=p99_s.__getitem__), told)
 
 
 def what_comes_next(tally: Tally, setting: Setting) -> dict[str, str]:
     coming = [one.worker for one in tally.served if one.at_s >= setting.from_s][:NEXT]
     n = coming.count(setting.troubled)
-    told = _("{n} of the next {all} requests went to {worker}.", n=n, all=len(coming), worker=setting.troubled)
+    told = _(
+        "The balancer sent {n} of the next {all} requests to worker {worker}.",
+        n=n,
+        all=len(coming),
+        worker=setting.troubled,
+    )
     return outcome("few" if n <= 3 else "some" if n <= 10 else "most", told)
 
 
 def what_the_second_brings(p99_s: Mapping[str, float]) -> dict[str, str]:
     left = p99_s["two"] / p99_s["one"]
-    told = _("From {one} s with one choice to {two} s with two.",
+    told = _("The p99 latency is {one} s with one random choice and {two} s with two.",
              one=text_number(p99_s["one"], 1), two=text_number(p99_s["two"], 1))  # fmt: skip
     return outcome("same" if left >= 0.9 else "some" if left >= 0.67 else "much", told)
 
@@ -409,7 +431,7 @@ def what_the_second_brings(p99_s: Mapping[str, float]) -> dict[str, str]:
 def weighted_or_not(p99_s: Mapping[str, float]) -> dict[str, str]:
     weights_s, connections_s = p99_s["weights"], p99_s["connections"]
     near = max(weights_s, connections_s) <= 1.1 * min(weights_s, connections_s)
-    told = _("{weights} s with weights, {connections} s with open requests alone.",
+    told = _("The p99 latency is {weights} s for weighted round robin and {connections} s for least connections.",
              weights=text_number(weights_s, 1), connections=text_number(connections_s, 1))  # fmt: skip
     return outcome("same" if near else "weights" if weights_s < connections_s else "connections", told)
 
@@ -421,9 +443,8 @@ def figures(rule: Json) -> list[float | None]:
 
 def in_words(rule: Json) -> str:
     if not rule["seconds"]:
-        return _("{rule}: no good answer.", rule=rule["name"])
-    return _("{rule}: half of the good answers come within {p50} s, 99% within {p99} s; {errors}% of all requests "
-             "fail.",
+        return _("{rule}: no requests succeeded.", rule=rule["name"])
+    return _("{rule}: p50 latency is {p50} s, p99 latency is {p99} s, and the error rate is {errors}%.",
              rule=rule["name"], p50=text_number(rule["seconds"][0], 1), p99=text_number(rule["seconds"][-1], 1),
              errors=text_number(rule["errors"], 1))  # fmt: skip
 

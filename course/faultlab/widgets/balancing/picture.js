@@ -5,8 +5,8 @@ import { axisX, cover, draggableStretch, fitting, hatch, legend, logScale, makeP
 const RULES = { top: 24, step: 19 };
 const QUEUES = { step: 18, gap: 60 };  // the gap has the axis of the rules, and who is in trouble
 const WORKERS_MOST = 9;
-const LEFT = 150;
-const RIGHT = 74;
+const LEFT = 170;
+const RIGHT = 80;
 const LATENCY_S = [0.1, 40];
 const LEVELS = [1, 2, 4, 8, 16];  // open requests from which on a cell is darker
 const POINTS = ["dot", "box", "diamond"];

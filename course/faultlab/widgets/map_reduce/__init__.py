@@ -13,7 +13,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from faultlab.i18n import _
+from faultlab.i18n import _, ngettext
 from faultlab.models.map_reduce import BEATEN, DIED, MAP, REDUCE, WASTED, Bar, Job, run
 from faultlab.widgets.kit.panel import Json, Panel, number, outcome, preset, question, slider, text_number, toggle
 
@@ -31,18 +31,18 @@ class MapReducePanel(Panel):
 
     def describe(self) -> Json:
         return {
-            "title": _("MapReduce: who waits for whom?"),
+            "title": _("MapReduce: stragglers and crashes"),
             "chance": False,
             "question": slow_question(),
             "controls": [
-                slider("workers", _("Workers"), 5, 4, 10, 1),
-                slider("speed_percent", _("Speed of worker B"), 25, 20, 100, 5, "%"),
-                slider("key_percent", _("Most frequent key"), 10, 10, 60, 10, "%"),
-                toggle("copies", _("Speculative copies"), False),
-                slider("dies_s", _("Worker D dies at"), NEVER_S, 0, NEVER_S, 0.5, _("s"), drawn=True),
+                slider("workers", _("Worker count"), 5, 4, 10, 1),
+                slider("speed_percent", _("Worker B speed"), 25, 20, 100, 5, "%"),
+                slider("key_percent", _("Data in the hottest key"), 10, 10, 60, 10, "%"),
+                toggle("copies", _("Speculative execution"), False),
+                slider("dies_s", _("Worker D crash time"), NEVER_S, 0, NEVER_S, 0.5, _("s"), drawn=True),
             ],
             "presets": presets(),
-            "reading": _("Each row is a worker. M is a map task, R a reduce task."),
+            "reading": _("Each row is a worker, and each bar is a map (M) or reduce (R) task."),
             "time": {"end_s": AXIS_ENDS_S[0], "speeds": [1, 3, 10]},
             "words": words(),
         }
@@ -53,7 +53,11 @@ class MapReducePanel(Panel):
         best_s = end_s(run(job_of({**params, "speed_percent": 100, "key_percent": 10, "dies_s": NEVER_S})))
         twice = run(job_of({**params, "copies": False, "workers": 2 * params["workers"]}))
         whole_s = end_s(bars)
-        told = _("The whole job takes {end} s, and in the best case {best} s.", end=in_s(whole_s), best=in_s(best_s))
+        told = _(
+            "The job takes {end} s. With healthy workers and evenly distributed keys, it takes {best} s.",
+            end=in_s(whole_s),
+            best=in_s(best_s),
+        )
         return {
             "workers": [chr(ord("A") + n) for n in range(params["workers"])],
             "bars": [list(vars(bar).values()) for bar in bars],
@@ -70,12 +74,12 @@ class MapReducePanel(Panel):
                 "again": what_runs_again(bars),
                 "shorter": what_shortens_reduce(*map(reduce_takes_s, (alone, twice, copied))),
             },
-            "columns": [_("without copies"), _("with copies")],
+            "columns": [_("Without speculative execution"), _("With speculative execution")],
             "numbers": [
-                number(_("all is done after, s"), *(in_s(end_s(one)) for one in (alone, copied))),
-                number(_("reduce begins after, s"), *(in_s(reduce_begins_s(one)) for one in (alone, copied))),
-                number(_("finished tasks whose results were lost"), *(count(one, WASTED) for one in (alone, copied))),
-                number(_("copies that were too late"), *(count(one, BEATEN) for one in (alone, copied))),
+                number(_("Job duration (s)"), *(in_s(end_s(one)) for one in (alone, copied))),
+                number(_("Reduce phase start (s)"), *(in_s(reduce_begins_s(one)) for one in (alone, copied))),
+                number(_("Map outputs lost"), *(count(one, WASTED) for one in (alone, copied))),
+                number(_("Redundant attempts canceled"), *(count(one, BEATEN) for one in (alone, copied))),
             ],
             "summary": told,
         }
@@ -123,44 +127,62 @@ def in_s(seconds: float) -> str:
 
 def slow_question() -> Json:
     return question(
-        _("One of five workers, B, runs at a quarter of the others’ speed. How much longer does the whole job take?"),
-        [("little", _("Up to 20%")), ("half", _("20 to 60%")), ("twice", _("60 to 120%")), ("more", _("Still more"))],
+        _(
+            "A MapReduce job runs on five workers. One of them, B, is four times slower than the rest. How much "
+            "longer does the job take?"
+        ),
+        [
+            ("little", _("Up to 20% longer")),
+            ("half", _("20–60% longer")),
+            ("twice", _("60–120% longer")),
+            ("more", _("Over 120% longer")),
+        ],
         name="slow",
     )
 
 
 def presets() -> list[Json]:
     saved = question(
-        _("The same slow worker. Now a free worker starts a second copy of the task that has been running longest. "
-          "How much of the lost time does that save?"),
-        [("none", _("Nothing")), ("less", _("Less than half")), ("most", _("More than half")), ("all", _("All of it"))],
+        _("Worker B is four times slower than the rest and delays the job. If idle workers start duplicates of the "
+          "longest-running tasks, how much of the delay goes away?"),
+        [("none", _("None of the delay")), ("less", _("Less than half of it")), ("most", _("More than half of it")),
+         ("all", _("The entire delay"))],
         name="saved",
     )  # fmt: skip
     again = question(
-        _("All workers are equally fast. When all map tasks are done, D begins to reduce, and dies. What has to run "
-          "again?"),
-        [("task", _("Only that task")), ("maps", _("D’s map tasks too")), ("all", _("All of the map tasks"))],
+        _("Each worker keeps its map output on its local disk. After the map phase, worker D starts a reduce task "
+          "and crashes. What has to be rerun?"),
+        [("task", _("Only that reduce task")), ("maps", _("That task and D's map tasks")),
+         ("all", _("That task and every map task"))],
         name="again",
     )  # fmt: skip
     shorter = question(
-        _("Half of all values have the same key, and a single task reduces them. What makes reduce clearly shorter?"),
-        [("workers", _("Twice the workers")), ("copies", _("Speculative copies")), ("neither", _("Neither will"))],
+        _(
+            "Half of all the values share one key, so they all go to the same reduce task. What would make the reduce "
+            "phase significantly shorter?"
+        ),
+        [
+            ("workers", _("Twice as many workers")),
+            ("copies", _("Speculative execution")),
+            ("neither", _("Neither of these")),
+        ],
         name="shorter",
     )
     return [
-        preset("slow", _("A straggler"),
-               _("the gaps: everybody waits for B before reduce begins, and once more at the end.")),
-        preset("copies", _("Second copies"),
-               _("tasks that stand in two rows. Google’s sort of 2004 took 891 s with such copies and 1,283 s "
-                 "without."),
+        preset("slow", _("Straggler"),
+               _("The other workers sit idle twice while they wait for B: at the end of the map phase and at the "
+                 "end of the reduce phase.")),
+        preset("copies", _("Speculative execution"),
+               _("A duplicate on a healthy worker finishes before the straggler does. Look for tasks that appear in "
+                 "two rows."),
                saved, copies=True),
-        preset("death", _("A death after map"),
-               _("the hatched bars. Map results lie on the worker’s own disk, results of reduce in a shared file "
-                 "system."), again,
+        preset("death", _("Worker crash"),
+               _("A crash loses the worker's map output (the hatched bars). Reduce output survives because it's in "
+                 "a shared file system."), again,
                speed_percent=100, dies_s=13),
-        preset("key", _("A frequent key"),
-               _("R1 has as many values as before, whoever takes it. Add them up where they are mapped: a combiner "
-                 "does that."), shorter,
+        preset("key", _("Hot key"),
+               _("Task R1 has the same amount of data on any worker. To shrink it, pre-aggregate the values in the "
+                 "map phase with a combiner."), shorter,
                speed_percent=100, key_percent=50),
     ]  # fmt: skip
 
@@ -173,7 +195,8 @@ def what_copies_save(alone_s: float, copied_s: float, best_s: float) -> dict[str
     lost_s, saved_s = alone_s - best_s, alone_s - copied_s
     share = saved_s / lost_s if lost_s > 0 else 0
     kind = "none" if share < 0.02 else "less" if share < 0.5 else "most" if share < 0.98 else "all"
-    because = _("Without copies it takes {alone} s, with copies {copied} s, and in the best case {best} s.",
+    because = _("The job takes {alone} s without speculative execution and {copied} s with it. With no straggler, "
+                "it would take {best} s.",
                 alone=in_s(alone_s), copied=in_s(copied_s), best=in_s(best_s))  # fmt: skip
     return outcome(kind, because)
 
@@ -181,16 +204,23 @@ def what_copies_save(alone_s: float, copied_s: float, best_s: float) -> dict[str
 def what_runs_again(bars: Sequence[Bar]) -> dict[str, str]:
     lost = count(bars, WASTED)
     because = (
-        _("Finished map tasks whose results were lost with D: {n}. Reduce needs them, so they run again.", n=lost)
+        ngettext(
+            "The crash destroyed the output of {n} map task on D. The reduce phase needs that output, so the "
+            "task runs again.",
+            "The crash destroyed the output of {n} map tasks on D. The reduce phase needs that output, so "
+            "those tasks run again.",
+            lost,
+        )
         if lost
-        else _("No finished task was lost.")
+        else _("No map output was lost.")
     )
     return outcome("maps" if lost else "task" if count(bars, DIED) else "", because)
 
 
 def what_shortens_reduce(now_s: float, workers_s: float, copies_s: float) -> dict[str, str]:
     helps = [name for name, takes_s in (("workers", workers_s), ("copies", copies_s)) if takes_s < CLEARLY * now_s]
-    because = _("Reduce takes {now} s, with twice the workers {workers} s, with copies {copies} s.",
+    because = _("The reduce phase takes {now} s. It would take {workers} s with twice as many workers, or {copies} "
+                "s with speculative execution.",
                 now=in_s(now_s), workers=in_s(workers_s), copies=in_s(copies_s))  # fmt: skip
     # Where both do, none of the answers is the right one.
     return outcome("neither" if not helps else helps[0] if len(helps) == 1 else "", because)
@@ -200,14 +230,16 @@ def words() -> Json:
     return {
         "worker": _("Worker {name}"),
         "speed": _("{n}%"),
-        "dies": _("Worker D dies at"),
-        "never": _("does not die"),
+        "dies": _("Worker D crash time"),
+        "never": _("No crash"),
         "seconds": _("{n} s"),
-        "begins": _("reduce begins: {n} s"),
-        "best": _("best case: {n} s"),
-        "now": _("So far: map {maps} of {all_maps}, reduce {reduces} of {all_reduces}. Free workers: {free}."),
-        "kinds": {MAP: _("map"), REDUCE: _("reduce")},
-        "ends": {DIED: _("broken off"), WASTED: _("done, result lost"), BEATEN: _("another copy was first")},
+        "begins": _("Reduce start: {n} s"),
+        "best": _("Best case: {n} s"),
+        "now": _(
+            "Map tasks done: {maps}/{all_maps}. Reduce tasks done: {reduces}/{all_reduces}. Idle workers: {free}."
+        ),
+        "kinds": {MAP: _("Map task"), REDUCE: _("Reduce task")},
+        "ends": {DIED: _("Interrupted by crash"), WASTED: _("Output lost"), BEATEN: _("Redundant attempt")},
     }
 
 

@@ -16,7 +16,7 @@ from collections.abc import Callable, Mapping, Sequence
 from itertools import pairwise
 from typing import Any
 
-from faultlab.i18n import _
+from faultlab.i18n import _, ngettext
 from faultlab.models.replication import FIRST, SERVERS, Position
 from faultlab.models.sessions import (
     BACK_IN_TIME,
@@ -80,7 +80,11 @@ class Guard:
         known = (*replicas, "primary")
         chosen = self._watch(lambda: self.inner.choose(dict(replicas)))
         if self.broken is None and chosen not in known:
-            self.broken = _("its choose() returned {given!r}, not one of {known}", given=chosen, known=", ".join(known))
+            self.broken = _(
+                "choose() returned {given!r}, which isn't a server. Return one of: {known}.",
+                given=chosen,
+                known=", ".join(known),
+            )
         if self.broken is not None:
             return "primary"
         self.reads += 1
@@ -106,98 +110,117 @@ class ReplicationPanel(Panel):
 
     def describe(self) -> Json:
         return {
-            "title": _("Replicas that lag, and what a reader sees"),
+            "title": _("Replication lag and stale reads"),
             "chance": False,
             "question": _how_many_old() if self.reader is None else _how_many_broken(),
             "controls": self._controls(),
             "presets": self._presets(),
-            "reading": _("A line is a server’s log: each change makes it one higher."),
+            "reading": _("Each line shows the length of one server's log, so it steps up with every write."),
             "time": {"end_s": END_S, "speeds": [0.5, 1, 3]},
             "words": _words(),
         }
 
     def _controls(self) -> list[Json]:
         readers = [
-            ("turn", _("any replica, in turn")),
-            ("same", _("always replica C")),
-            ("session", _("one that has my write")),
-            ("primary", _("the primary")),
+            ("turn", _("Alternate replicas")),
+            ("same", _("Always replica C")),
+            ("session", _("Track session LSN")),
+            ("primary", _("Always the primary")),
         ]
         if self.reader is not None:
-            readers.insert(0, ("mine", _("your class {name}", name=getattr(self.reader, "__name__", "?"))))
+            readers.insert(0, ("mine", _("Your class ({name})", name=getattr(self.reader, "__name__", "?"))))
         return [
             *group(
-                _("The primary"),
-                choice("copies", _("It acknowledges a change"), "1",
-                       [("1", _("at once")), ("2", _("when one replica has it")), ("3", _("when all have it"))],
+                _("Primary server"),
+                choice("copies", _("Replication mode"), "1",
+                       [("1", _("Asynchronous")), ("2", _("Wait for one replica")), ("3", _("Wait for all replicas"))],
                        menu=True),
-                choice("patience", _("It waits at most"), "none",
-                       [("none", _("no limit")), ("1", _("{n} s", n=1)), ("3", _("{n} s", n=3))]),
-                toggle("gone", _("Its disk is lost at {n} s", n=round(GONE_S)), False),
+                choice("patience", _("Replica timeout"), "none",
+                       [("none", _("No limit")), ("1", _("{n} s", n=1)), ("3", _("{n} s", n=3))]),
+                toggle("gone", _("Disk failure at {n} s", n=round(GONE_S)), False),
             ),
             *group(
-                _("The replicas"),
-                choice("stuck", _("Copying stops at"), "C", [("C", "C"), ("both", _("B and C"))]),
-                slider("way_s", _("A change reaches C after"), 2.0, 0.1, 4.0, 0.1, _("s"), drawn=True),
-                slider("stuck_from_s", _("Copying stops"), 5.0, 0.0, 10.0, 0.5, _("s"), drawn=True),
-                slider("stuck_s", _("Copying stops for"), 0.0, 0.0, 10.0, 0.5, _("s"), drawn=True),
+                _("Read replicas"),
+                choice("stuck", _("Stalled replicas"), "C", [("C", "C"), ("both", _("B and C"))]),
+                slider("way_s", _("Replication delay to C"), 2.0, 0.1, 4.0, 0.1, _("s"), drawn=True),
+                slider("stuck_from_s", _("Replication stall start"), 5.0, 0.0, 10.0, 0.5, _("s"), drawn=True),
+                slider("stuck_s", _("Replication stall duration"), 0.0, 0.0, 10.0, 0.5, _("s"), drawn=True),
             ),
             *group(
-                _("The page"),
-                choice("reads", _("Reads go to"), "mine" if self.reader else "same", readers, menu=True),
-                toggle("quiet", _("No changes after {n} s", n=round(QUIET_S)), False),
+                _("Application"),
+                choice("reads", _("Read routing"), "mine" if self.reader else "same", readers, menu=True),
+                toggle("quiet", _("No writes after {n} s", n=round(QUIET_S)), False),
             ),
         ]  # fmt: skip
 
     def _presets(self) -> list[Json]:
         likes = question(
-            _("Rob’s page gets a like each second. He reloads it, and the replicas take turns. What does the number of "
-              "likes do?"),
-            [("grows", _("It only grows")), ("falls", _("Now and then it falls")), ("still", _("It stands still"))],
+            _("Rob's page gets a new like every second. His reloads alternate between two replicas, one of which "
+              "lags by 2 s. What happens to the like count he sees?"),
+            [("grows", _("It never goes down")), ("falls", _("It sometimes drops")), ("still", _("It never changes"))],
             name="likes",
         )  # fmt: skip
         waits = question(
-            _("Each change waits for all replicas, and C copies nothing for five seconds. How many of the changes made "
-              "meanwhile are acknowledged before it goes on?"),
-            [("none", _("None")), ("some", _("Some")), ("all", _("All"))],
+            _("The primary waits for all replicas before acknowledging a write. Replica C stalls for 5 s. How many "
+              "new writes are acknowledged during the stall?"),
+            [("none", _("None of the writes")), ("some", _("Some of the writes")), ("all", _("All of the writes"))],
             name="waits",
         )  # fmt: skip
         lost = question(
-            _("The primary waits for one replica, but no longer than a second. No replica copies from 6 s on, and at "
-              "11 s the primary’s disk is lost. How many acknowledged changes are gone?"),
-            [("none", _("None")), ("one", _("Only the last")), ("more", _("Several"))],
+            _("The primary waits up to 1 s for a replica, then acknowledges the write anyway. Both replicas stall "
+              "at 6 s, and the primary's disk fails at 11 s. How many acknowledged writes are lost?"),
+            [("none", _("None of the writes")), ("one", _("Only the last write")), ("more", _("Several writes"))],
             name="lost",
         )  # fmt: skip
         alarm = question(
-            _("Nobody writes after 4 s. At 10 s there is an alarm: the last change that C has is more than five "
-              "seconds old. How many changes does C lack?"),
+            _("Writes stop at 4 s. At 10 s, a lag alert fires because the latest write on replica C is more than 5 "
+              "s old. How many writes is C missing?"),
             [("none", "0"), ("few", "1–2"), ("more", _("3 or more"))],
             name="alarm",
         )  # fmt: skip
         spared = question(
-            _("Rob’s session remembers how far it has written and read, and reads from a replica that has got that "
-              "far. From 2 to 6 s no replica copies. How many of his seven reads need the primary?"),
-            [("none", _("None")), ("some", _("Some")), ("all", _("All"))],
+            _("Rob's session tracks the highest LSN it has seen and reads from any replica that has reached it. "
+              "Both replicas stall from 2 s to 6 s. How many of his seven reads go to the primary?"),
+            [("none", _("None of the reads")), ("some", _("Some of the reads")), ("all", _("All of the reads"))],
             name="spared",
         )  # fmt: skip
-        first = preset("same", _("Saved and reloaded"), _("drag C nearer. How near must it be for the first page?"))
+        first = preset(
+            "same",
+            _("Reload after saving"),
+            _(
+                "Rob sees his old name until the write reaches C. Drag "
+                "the “Delay to C” handle left until the stale reads "
+                "disappear."
+            ),
+        )
         if self.reader is not None:
-            first = preset("mine", _("Your class"), _("let copying stop at both replicas: where does he read then?"))
+            first = preset(
+                "mine",
+                _("Your class"),
+                _(
+                    "Your class should fall back to the primary when no replica "
+                    "is caught up. Stall both replicas to test that."
+                ),
+            )
         return [
             first,
-            preset("turn", _("Any replica"), _("nobody checks how far behind the replica is."), likes,
-                   reads="turn"),
-            preset("stuck", _("Waiting for all"), _("the light bars are writers who wait. Let the primary wait 1 s "
-                                                    "at most."),
+            preset("turn", _("Alternating replicas"),
+                   _("Replicas lag by different amounts, so switching between them can show older data. That violates "
+                     "monotonic reads."), likes, reads="turn"),
+            preset("stuck", _("Synchronous replication"),
+                   _("One stalled replica blocks every write (the light bars). Set “Replica timeout” to 1 s to unblock "
+                     "them."),
                    waits, copies="3", way_s=0.5, stuck_from_s=4.0, stuck_s=5.0),
-            preset("alone", _("Synchronous, with a timeout"),
-                   _("after a second the primary goes on alone, and tells nobody."), lost,
+            preset("alone", _("Synchronous with a timeout"),
+                   _("After the timeout, replication is effectively asynchronous, and clients can't tell that their "
+                     "writes are on only one disk."), lost,
                    copies="2", patience="1", gone=True, stuck="both", stuck_from_s=6.0, stuck_s=6.0),
-            preset("idle", _("A quiet hour"),
-                   _("the dashed line grows as long as nobody writes: after an hour it says an hour."), alarm,
+            preset("idle", _("Idle primary"),
+                   _("The age of the last write (dashed line) keeps growing while the primary is idle. Measure lag "
+                     "by comparing LSNs instead."), alarm,
                    quiet=True),
-            preset("session", _("A session that remembers"),
-                   _("one number is enough for both promises."), spared,
+            preset("session", _("LSN tracking"),
+                   _("Storing one LSN in the session provides both read-your-writes and monotonic reads."), spared,
                    reads="session", stuck="both", stuck_from_s=2.0, stuck_s=4.0),
         ]  # fmt: skip
 
@@ -208,13 +231,16 @@ class ReplicationPanel(Panel):
         moments = [n * STEP_S for n in range(round(END_S / STEP_S) + 1)]
         told = [page for page in pages if page.broken]
         waits_s = [(write.done_s or END_S) - write.asked_s for write in run.writes]
+        lag, wait = text_number(max(run.lag_s(FAR, at_s) for at_s in moments), 1), text_number(max(waits_s), 1)
+        slowest = _("Replica C lagged by up to {lag} s, and the slowest write took {wait} s.", lag=lag, wait=wait)
+        answers = _answers(run, pages, lost, params)
         numbers = [
-            number(_("pages that break a promise"), len(told)),
-            number(_("reads that the primary answers"), sum(page.server == "primary" for page in pages)),
-            number(_("a writer waits at most, s"), text_number(max(waits_s), 1)),
-            number(_("C lacks at most, changes"), max(run.lag(FAR, at_s) for at_s in moments)),
-            number(_("C lacks them for at most, s"), text_number(max(run.lag_s(FAR, at_s) for at_s in moments), 1)),
-            number(_("acknowledged, and lost"), len(lost)),
+            number(_("Session guarantee violations"), len(told)),
+            number(_("Reads served by the primary"), sum(page.server == "primary" for page in pages)),
+            number(_("Max write latency (s)"), wait),
+            number(_("Max lag on C (writes)"), max(run.lag(FAR, at_s) for at_s in moments)),
+            number(_("Max lag on C (s)"), lag),
+            number(_("Acknowledged writes lost"), len(lost)),
         ]
         return {
             "logs": {name: [[at_s, n] for at_s, n in run.lengths[name] if at_s <= END_S] for name in SERVERS},
@@ -229,11 +255,11 @@ class ReplicationPanel(Panel):
             "events": sorted({round(at_s, 3) for name in SERVERS for at_s, _n in run.lengths[name] if at_s <= END_S}
                              | set(READS_S)),
             "rest_s": self._rest_s(run, told, params, moments),
-            "answers": _answers(run, pages, lost, params),
+            "answers": answers,
             "numbers": numbers,
-            "summary": " ".join(f"{row['label']}: {row['values'][0]}." for row in numbers),
+            "summary": " ".join([*(answers[name]["because"] for name in ("broken", "spared", "lost")), slowest]),
             "log": [_in_words(page) for page in pages],
-            "notice": broken and _("Your class stopped: {what}", what=broken),
+            "notice": broken and _("Error in your class: {what}", what=broken),
         }  # fmt: skip
 
     @staticmethod
@@ -298,37 +324,42 @@ def _page(page: Read) -> Json:
 
 
 def _in_words(page: Read) -> str:
-    shown = {"name": name_in(page.length), "likes": likes_in(page.length), "broken": _broken().get(page.broken, "")}
-    values = {"at": text_number(page.at_s, 1), "server": FIRST if page.server == "primary" else page.server, **shown}
-    if page.broken:
-        return _("{at} s: {server} shows {name}, likes: {likes}. Broken: {broken}.", **values)
-    return _("{at} s: {server} shows {name}, likes: {likes}.", **values)
+    shown = ngettext(
+        "At {at} s, server {server} returns “{name}” with {n} like.",
+        "At {at} s, server {server} returns “{name}” with {n} likes.",
+        likes_in(page.length),
+        at=text_number(page.at_s, 1),
+        server=FIRST if page.server == "primary" else page.server,
+        name=name_in(page.length),
+    )
+    violations = {OWN_WRITE: _("This violates read-your-writes."), BACK_IN_TIME: _("This violates monotonic reads.")}
+    return f"{shown} {violations[page.broken]}" if page.broken else shown
 
 
 def _broken() -> dict[str, str]:
-    return {OWN_WRITE: _("my own write is missing"), BACK_IN_TIME: _("back in time")}
+    return {OWN_WRITE: _("Own write missing"), BACK_IN_TIME: _("Data moved backward")}
 
 
 def _words() -> Json:
     return {
         "primary": _("primary"),
-        "lacks": _("lacks {n}"),
-        "has": _("has {n}"),
-        "waiting": _("writers waiting: {n}"),
-        "lag": _("C lags: {n} s"),
-        "age": _("its last: {n} s ago"),
+        "lacks": _("Behind: {n}"),
+        "has": _("Log length: {n}"),
+        "waiting": _("Pending writes: {n}"),
+        "lag": _("C's lag: {n} s"),
+        "age": _("Last write age: {n} s"),
         "seconds": _("{n} s"),
-        "pages": _("Rob’s page"),
-        "answered": _("who answers"),
-        "shows": _("what it shows"),
-        "renamed": _("from here on: {name}", name=_("Robert")),
-        "way": _("to C: {n} s"),
-        "way_label": _("A change reaches C after"),
-        "stuck": {"C": _("C copies nothing"), "both": _("B and C copy nothing")},
-        "stuck_from": _("Copying stops"),
-        "stuck_to": _("Copying goes on"),
-        "lost": _("acknowledged, and lost: {n}"),
-        "gone": _("disk lost"),
+        "pages": _("Displayed name"),
+        "answered": _("Served by"),
+        "shows": _("Likes"),
+        "renamed": _("Name changed to {name}", name=_("Robert")),
+        "way": _("Delay to C: {n} s"),
+        "way_label": _("Replication delay to C"),
+        "stuck": {"C": _("C stalled"), "both": _("B and C stalled")},
+        "stuck_from": _("Replication stall start"),
+        "stuck_to": _("Replication stall end"),
+        "lost": _("Acknowledged writes lost: {n}"),
+        "gone": _("Disk failure"),
         "broken": _broken(),
     }
 
@@ -338,8 +369,8 @@ def _words() -> Json:
 
 def _how_many_old() -> Json:
     return question(
-        _("Rob calls himself “Robert” from now on, and reloads his page every 1.5 s. Replica C answers, and changes "
-          "reach it after 2 s. How many pages still show “Rob”?"),
+        _("Rob changes his name to Robert and reloads his page every 1.5 s. The page reads from replica C, which "
+          "lags by 2 s. How many reloads still show his old name?"),
         [("none", "0"), ("few", "1–2"), ("more", _("3 or more"))],
         name="old",
     )  # fmt: skip
@@ -347,8 +378,8 @@ def _how_many_old() -> Json:
 
 def _how_many_broken() -> Json:
     return question(
-        _("Your class says where Rob reads. How many of his seven pages lack his own write, or show less than the "
-          "page before?"),
+        _("Rob changes his name, and your class picks the server for each of his seven page loads. How many of them "
+          "violate read-your-writes or monotonic reads?"),
         [("none", "0"), ("few", "1–2"), ("more", _("3 or more"))],
         name="broken",
     )  # fmt: skip
@@ -370,20 +401,29 @@ def _answers(run: Replay, pages: Sequence[Read], lost: Sequence[int], params: Ma
     lacks = run.lag(FAR, ALARM_S)
     primary = sum(page.server == "primary" for page in pages)
     return {
-        "old": outcome(_few(len(old)), _("Pages with the old name: {n}. C lags by {lag} s.",
-                                         n=len(old), lag=text_number(params["way_s"], 1))),
-        "broken": outcome(_few(broken), _("Pages that break a promise: {n}.", n=broken)),
+        "old": outcome(_few(len(old)), ngettext(
+            "Rob sees his old name on {n} reload after saving. Writes take {lag} s to reach replica C.",
+            "Rob sees his old name on {n} reloads after saving. Writes take {lag} s to reach replica C.",
+            len(old), lag=text_number(params["way_s"], 1))),
+        "broken": outcome(_few(broken), ngettext(
+            "{n} read violated a session guarantee.", "{n} reads violated a session guarantee.", broken)),
         "likes": outcome("falls" if falls else "grows" if len(set(likes)) > 1 else "still",
-                         _("The pages show {likes}.", likes=", ".join(map(str, likes)))),
-        "waits": outcome(_share(done, len(meanwhile)), _("{n} of {all} are acknowledged in time.",
-                                                         n=done, all=len(meanwhile))),
-        "lost": outcome("none" if not lost else "one" if len(lost) == 1 else "more",
-                        _("On the primary’s disk alone, though acknowledged: {n}.", n=len(lost))),
-        "alarm": outcome(_few(lacks), _("C lacks {n}. Its last change is {age} s old, because there is none later.",
-                                        n=lacks, age=text_number(run.age_s(FAR, ALARM_S), 1))
-                         if not lacks else _("C lacks {n}.", n=lacks)),
-        "spared": outcome(_share(primary, len(pages)), _("The primary answers {n} of {all}.",
-                                                         n=primary, all=len(pages))),
+                         _("On successive reloads, Rob sees these like counts: {likes}.",
+                           likes=", ".join(map(str, likes)))),
+        "waits": outcome(_share(done, len(meanwhile)), ngettext(
+            "During the stall, the primary received {n} write and acknowledged {done}.",
+            "During the stall, the primary received {n} writes and acknowledged {done}.", len(meanwhile), done=done)),
+        "lost": outcome("none" if not lost else "one" if len(lost) == 1 else "more", ngettext(
+            "The disk failure destroyed {n} acknowledged write that hadn't reached any replica.",
+            "The disk failure destroyed {n} acknowledged writes that hadn't reached any replica.",
+            len(lost)) if lost else _("No acknowledged writes were lost.")),
+        "alarm": outcome(_few(lacks), ngettext(
+            "Replica C is missing {n} write.", "Replica C is missing {n} writes.", lacks) if lacks else
+            _("Replica C is fully caught up. Its latest write is {age} s old only because nothing has been written "
+              "since.", age=text_number(run.age_s(FAR, ALARM_S), 1))),
+        "spared": outcome(_share(primary, len(pages)), ngettext(
+            "The primary served {n} read, and the replicas served {rest}.",
+            "The primary served {n} reads, and the replicas served {rest}.", primary, rest=len(pages) - primary)),
     }  # fmt: skip
 
 

@@ -128,12 +128,12 @@ function drawNow(view, ctx) {
   const y = levels(view);
   const lengths = SERVERS.map((name) => lengthAt(view.logs[name], time));
   marks(svg, "names", SERVERS, (name) => name, (g, name, i) => {
-    const top = LOGS.top + 8 + i * 42;
+    const top = LOGS.top + 8 + i * 50;
     mark(g, "line", "look", { x1: 0, x2: 14, y1: top - 4, y2: top - 4, class: `fl-replication-log fl-replication-${name}` });
     mark(g, "text", "name", { x: 20, y: top, class: "fl-strong" }, i ? name : `${name}, ${words.primary}`);
     const lacks = lengths[0] - lengths[i];
-    const behind = i && lacks > 0 ? `, ${ctx.say(words.lacks, { n: lacks })}` : "";
-    mark(g, "text", "now", { x: 20, y: top + 16, class: "fl-soft fl-answer" }, `${ctx.say(words.has, { n: lengths[i] })}${behind}`);
+    mark(g, "text", "now", { x: 20, y: top + 16, class: "fl-soft fl-answer" }, ctx.say(words.has, { n: lengths[i] }));
+    mark(g, "text", "behind", { x: 20, y: top + 31, class: "fl-soft fl-answer" }, lacks > 0 ? ctx.say(words.lacks, { n: lacks }) : "");
   });
   const seconds = (values) => values[Math.min(values.length - 1, Math.round(time / view.step_s))];
   const lag = seconds(view.lag.C);
@@ -170,7 +170,7 @@ const levels = (view) => scale(0, Math.max(11, view.writes.length), LOGS.bottom,
 
 export const picture = {
   height: PAGES.bottom,
-  left: 118,
+  left: 150,
   right: RIGHT,
   cursor: () => [LOGS.top - 8, PAGES.top],
 

@@ -16,7 +16,7 @@ from dataclasses import dataclass
 from itertools import pairwise
 from typing import Any
 
-from faultlab.i18n import _
+from faultlab.i18n import _, ngettext
 from faultlab.models.replication import FIRST, PRIMARY, SERVERS
 from faultlab.models.takeover import ASK_S, CONTROLLER, MAJORITY, Controller, HastyController, servers
 from faultlab.sim.faults import Fault, crash, cut, flat, heal, partition, pause, restart
@@ -206,42 +206,46 @@ class TakeoverPanel(Panel):
         super().__init__(**params)
 
     def describe(self) -> Json:
-        labels = {"seals": _("seals, then compares"), "hasty": _("takes the next server")}
+        labels = {"seals": _("Seal, then promote"), "hasty": _("Promote the next server")}
         if "mine" in self.controllers:
-            labels["mine"] = _("your class {name}", name=getattr(self.controllers["mine"], "__name__", "?"))
+            labels["mine"] = _("Your class ({name})", name=getattr(self.controllers["mine"], "__name__", "?"))
         return {
-            "title": _("The primary is silent: who takes over?"),
+            "title": _("Automatic failover"),
             "chance": False,
             "question": _gone(
-                _("Each change waits for a majority. B has copied nothing since second 2. A dies, and the controller "
-                  "makes the next server on its list, B, the primary. How many acknowledged changes are lost?")
+                _("The primary, A, waits for a majority before acknowledging each write. Replica B stops "
+                  "replicating at 2 s. A crashes at 4 s, and the controller promotes B. How many acknowledged "
+                  "writes are lost?")
                 if "mine" not in self.controllers else
-                _("Each change waits for a majority. B has copied nothing since second 2. A dies, and your "
-                  "controller decides. How many acknowledged changes are lost?")
+                _("The primary, A, waits for a majority before acknowledging each write. Replica B stops "
+                  "replicating at 2 s. A crashes at 4 s, and your controller runs the failover. How many "
+                  "acknowledged writes are lost?")
             ),
             "controls": [
                 *group(
-                    _("The primary A"),
-                    choice("what", _("It falls silent, because it"), DIES,
-                           [(DIES, _("dies")), (CUT_OFF, _("is cut off")), (STILL, _("stands still"))], menu=True),
-                    slider("from_s", _("A falls silent"), 4.0, 3.0, 8.0, 0.5, _("s"), drawn=True),
-                    slider("silent_s", _("A is silent for"), 8.0, 0.5, 12.0, 0.5, _("s"), drawn=True),
+                    _("Primary A"),
+                    choice("what", _("Failure type"), DIES,
+                           [(DIES, _("Process crash")), (CUT_OFF, _("Network partition")),
+                            (STILL, _("Process pause"))], menu=True),
+                    slider("from_s", _("Outage start"), 4.0, 3.0, 8.0, 0.5, _("s"), drawn=True),
+                    slider("silent_s", _("Outage duration"), 8.0, 0.5, 12.0, 0.5, _("s"), drawn=True),
                 ),
                 *group(
-                    _("The servers"),
-                    toggle("majority", _("Changes wait for a majority"), True),
-                    toggle("fenced", _("They obey epochs"), True),
-                    toggle("behind", _("B copies nothing from {n} s on", n=round(BEHIND_S)), True),
+                    _("Replication"),
+                    toggle("majority", _("Majority writes"), True),
+                    toggle("fenced", _("Epoch fencing"), True),
+                    toggle("behind", _("Replica B stall at {n} s", n=round(BEHIND_S)), True),
                 ),
                 *group(
-                    _("The controller"),
-                    choice("decides", _("If A is silent, it"), "mine" if "mine" in self.controllers else "hasty",
+                    _("Controller"),
+                    choice("decides", _("Failover strategy"), "mine" if "mine" in self.controllers else "hasty",
                            [(name, labels[name]) for name in self.controllers], menu=True),
-                    toggle("away", _("It is down from {n} s on", n=round(AWAY_S)), False),
+                    toggle("away", _("Controller crash at {n} s", n=round(AWAY_S)), False),
                 ),
             ],
             "presets": _presets("mine" in self.controllers),
-            "reading": _("A band is a server that believes it leads; below it stands how long its log is."),
+            "reading": _("A band shows when a server believes it's the primary. The area below it shows the length "
+                         "of its log."),
             "time": {"end_s": END_S, "speeds": [0.5, 1, 3]},
             "words": _words(),
         }  # fmt: skip
@@ -256,11 +260,11 @@ class TakeoverPanel(Panel):
         both_s = both_lead_s(rows)
         errors = trace.of("error")  # a server raises if it cannot read what the controller sends
         numbers = [
-            number(_("changes acknowledged"), counts[ACKNOWLEDGED] + counts[LOST]),
-            number(_("… and lost afterwards"), counts[LOST]),
-            number(_("refused"), counts[REFUSED]),
-            number(_("without an answer"), counts[UNANSWERED]),
-            number(_("two servers lead at once, s"), text_number(both_s, 1)),
+            number(_("Acknowledged writes"), counts[ACKNOWLEDGED] + counts[LOST]),
+            number(_("Acknowledged writes lost"), counts[LOST]),
+            number(_("Rejected writes"), counts[REFUSED]),
+            number(_("Writes with no response"), counts[UNANSWERED]),
+            number(_("Time with two primaries (s)"), text_number(both_s, 1)),
         ]
         changes = [lead.at_s for lead in leads if lead.epoch > 1]
         return {
@@ -273,40 +277,56 @@ class TakeoverPanel(Panel):
             "rest_s": min(END_S, changes[0] + 1) if changes else params["from_s"] + 1,
             "answers": _answers(params, writes, leads, counts[LOST]),
             "numbers": numbers,
-            "summary": " ".join(f"{row['label']}: {row['values'][0]}." for row in numbers),
+            "summary": _summary(counts[ACKNOWLEDGED] + counts[LOST], counts[LOST], both_s),
             "log": [_in_words(one) for one in decisions if one["kind"] != "ask" or not one["answered"]],
-            "notice": _("Your class stopped: {what}", what=errors[0].detail) if errors else None,
+            "notice": _("Error in your class: {what}", what=errors[0].detail) if errors else None,
         }  # fmt: skip
+
+
+def _summary(acknowledged: int, lost: int, both_s: float) -> str:
+    writes = ngettext(
+        "The cluster acknowledged {n} write and lost {lost}.",
+        "The cluster acknowledged {n} writes and lost {lost} of them.",
+        acknowledged,
+        lost=lost,
+    )
+    overlap = _("For {s} s, two servers both believed they were the primary.", s=text_number(both_s, 1))
+    return f"{writes} {overlap}" if round(both_s, 1) else writes
 
 
 def _in_words(one: Json) -> str:
     at = text_number(one["at_s"], 1)
     if one["kind"] == "seal":
-        return _("{at} s: the controller seals for epoch {epoch}.", at=at, epoch=one["epoch"])
+        return _("At {at} s, the controller starts epoch {epoch} and seals the servers.", at=at, epoch=one["epoch"])
     if one["kind"] == "lead":
-        return _("{at} s: {server} is to lead epoch {epoch}.", at=at, server=one["server"], epoch=one["epoch"])
-    return _("{at} s: no answer from {server}.", at=at, server=one["server"])
+        return _(
+            "At {at} s, the controller promotes {server} to primary for epoch {epoch}.",
+            at=at,
+            server=one["server"],
+            epoch=one["epoch"],
+        )
+    return _("At {at} s, server {server} misses a health check.", at=at, server=one["server"])
 
 
 def _words() -> Json:
     return {
-        "leads": _("leads, epoch {n}"),
-        "epoch": _("epoch {n}"),
-        "log": _("changes: {n}"),
-        "down": _("down"),
-        "still": _("stands still"),
+        "leads": _("Primary, epoch {n}"),
+        "epoch": _("Epoch {n}"),
+        "log": _("Log length: {n}"),
+        "down": _("Crashed"),
+        "still": _("Process paused"),
         "controller": _("Controller"),
-        "lead": _("{server} is to lead"),
-        "sealed": _("seals, then {server} is to lead"),
-        "silent": {DIES: _("A is down"), CUT_OFF: _("A is cut off"), STILL: _("A stands still")},
-        "from": _("A falls silent"),
-        "to": _("A is back"),
+        "lead": _("Promote {server}"),
+        "sealed": _("Seal, then promote {server}"),
+        "silent": {DIES: _("A is down"), CUT_OFF: _("A is partitioned"), STILL: _("A is paused")},
+        "from": _("Outage start"),
+        "to": _("Outage end"),
         "seconds": _("{n} s"),
         "fates": {
-            ACKNOWLEDGED: _("acknowledged"),
-            LOST: _("… and lost"),
-            REFUSED: _("refused"),
-            UNANSWERED: _("no answer"),
+            ACKNOWLEDGED: _("Acked and kept"),
+            LOST: _("Acked but lost"),
+            REFUSED: _("Write rejected"),
+            UNANSWERED: _("Unanswered"),
         },
     }
 
@@ -315,50 +335,74 @@ def _words() -> Json:
 
 
 def _gone(text: str) -> Json:
-    return question(text, [("none", _("None")), ("one", _("One")), ("more", _("Several"))], name="gone")
+    return question(
+        text, [("none", _("None of the writes")), ("one", _("One write")), ("more", _("Several writes"))], name="gone"
+    )
 
 
 def _presets(mine: bool) -> list[Json]:
-    first = preset("next", _("The next on the list"), _("the log of C drops, too: it copies from B now."))
+    first = preset(
+        "next",
+        _("Naive failover"),
+        _(
+            "Majority writes aren't enough if the controller promotes a "
+            "lagging replica. C had the missing writes, but B "
+            "overwrote its log."
+        ),
+    )
     if mine:
-        first = preset("mine", _("Your class"), _("let A be cut off. Does your controller do as well?"))
+        first = preset(
+            "mine",
+            _("Your class"),
+            _(
+                "A safe controller also has to handle a primary that's still "
+                "running. Set “Failure type” to “Network partition” to test "
+                "yours."
+            ),
+        )
     leads = question(
-        _("B has copied nothing since second 2, A is dead, and the controller asks the servers how far they are. Who "
-          "leads next?"),
-        [("A", _("A, when it is back")), ("B", "B"), ("C", "C")],
+        _("Replica B stops replicating at 2 s, and the primary, A, crashes at 4 s. The controller compares the "
+          "replicas' logs before promoting one. Which server ends up as the primary?"),
+        [("A", _("A, after it restarts")), ("B", "B"), ("C", "C")],
         name="leads",
     )  # fmt: skip
     old = question(
-        _("A is cut off from the others for eight seconds and still believes that it leads. Its old clients go on "
-          "writing to it. How many of their changes does it acknowledge meanwhile?"),
-        [("none", _("None")), ("some", _("Some")), ("all", _("All"))],
+        _("Writes need a majority. The primary, A, is partitioned from the other servers for 8 s, but some clients "
+          "keep writing to it. How many of their writes does A acknowledge during the partition?"),
+        [("none", _("None of the writes")), ("some", _("Some of the writes")), ("all", _("All of the writes"))],
         name="old",
     )  # fmt: skip
     remains = question(
-        _("Now changes do not wait for other servers. A is cut off, and writes more of them than its successor B. "
-          "Whose changes remain when A is back?"),
-        [("A", _("Those of A")), ("B", _("Those of B")), ("both", _("All"))],
+        _("Replication is asynchronous. The old primary, A, is partitioned and accepts more writes than the new "
+          "primary, B. Whose writes survive when the partition heals?"),
+        [("A", _("Only A's writes")), ("B", _("Only B's writes")), ("both", _("Both servers' writes"))],
         name="remains",
     )  # fmt: skip
     again = question(
-        _("A dies at 4 s and is back at 12 s. The controller crashed at 3 s. When is a change acknowledged again?"),
-        [("soon", _("Within 5 s")), ("back", _("After 12 s")), ("never", _("Never"))],
+        _("The controller crashes at 3 s and stays down. The primary, A, crashes at 4 s and restarts at 12 s. When "
+          "do writes start succeeding again?"),
+        [("soon", _("Before A restarts")), ("back", _("After A restarts")), ("never", _("Never"))],
         name="again",
     )  # fmt: skip
     sealing = {"decides": "seals"}
     return [
         first,
-        preset("far", _("Asking first"),
-               _("every majority has a server with all acknowledged changes."), leads, **sealing),
-        preset("two", _("Two primaries"), _("two bands at once, and only one of them can acknowledge."), old,
+        preset("far", _("Safe failover"),
+               _("Every majority includes a server that has all the acknowledged writes, so promoting the most "
+                 "recent log loses nothing."), leads, **sealing),
+        preset("two", _("Partitioned primary"), _("Two servers believe they're the primary, but only the one that can "
+                                            "reach a majority can acknowledge writes."), old,
                what=CUT_OFF, behind=False, **sealing),
-        preset("longer", _("The longer log"), _("let the servers obey anybody: what is lost then?"), remains,
+        preset("longer", _("Diverging logs"), _("Epochs decide which log survives, but they can't merge the two. "
+                                                "Turn off “Epoch fencing” to see which writes are lost then."), remains,
                what=CUT_OFF, behind=False, majority=False, **sealing),
-        preset("away", _("One controller"), _("it is a single point of failure. Chapter 3.5 has the way out."), again,
+        preset("away", _("Controller failure"), _("A lone controller is a single point of failure. Chapter 3.5 shows "
+                                              "how several nodes can share the job by using consensus."), again,
                behind=False, away=True, **sealing),
-        preset("still", _("A long pause"), _("A goes on with what it was about to do."),
-               _gone(_("A stands still for eight seconds and then goes on, as if nothing had happened. Changes do "
-                       "not wait for other servers. How many acknowledged changes are lost?")),
+        preset("still", _("Paused primary"), _("When A resumes, it doesn't know that it's been replaced, so it "
+                                             "acknowledges the writes that queued up during the pause."),
+               _gone(_("Replication is asynchronous. The primary, A, freezes for 8 s while clients keep sending it "
+                       "writes, then resumes after a failover. How many acknowledged writes are lost?")),
                what=STILL, behind=False, majority=False, **sealing),
     ]  # fmt: skip
 
@@ -379,19 +423,28 @@ def _answers(params: Mapping[str, Any], writes: Sequence[Write], leads: Sequence
         ),
         default=None,
     )
+    gone = ngettext(
+        "The cluster lost {n} acknowledged write that the new primary, {server}, never received.",
+        "The cluster lost {n} acknowledged writes that the new primary, {server}, never received.",
+        lost, server=leader.server,
+    ) if lost else _("No acknowledged writes were lost.")  # fmt: skip
     return {
-        "gone": outcome("none" if not lost else "one" if lost == 1 else "more",
-                        _("Acknowledged, and not in the newest primary’s log: {n}.", n=lost)),
-        "leads": outcome(leader.server, _("{server} leads epoch {epoch} from {at} s on.", server=leader.server,
+        "gone": outcome("none" if not lost else "one" if lost == 1 else "more", gone),
+        "leads": outcome(leader.server, _("The controller promotes {server}, which becomes the primary for epoch "
+                                          "{epoch} at {at} s.", server=leader.server,
                                           epoch=leader.epoch, at=text_number(leader.at_s, 1))
-                         if later else _("Nobody takes over.")),
-        "old": outcome(share, _("A acknowledges {n} of {all} while it is silent.", n=len(heard), all=len(asked))),
-        "remains": outcome("both" if len(kept) == 2 else "A" if True in kept else "B",
-                           _("Lost: {n}. The log of the higher epoch counts, not the longer one.", n=lost)
-                           if params["fenced"] and lost else _("Lost: {n}.", n=lost)),
+                         if later else _("No failover happens, so A remains the primary.")),
+        "old": outcome(share, ngettext(
+            "During the outage, clients sent {n} write to A, and it acknowledged {done}.",
+            "During the outage, clients sent {n} writes to A, and it acknowledged {done}.",
+            len(asked), done=len(heard))),
+        "remains": outcome("both" if len(kept) == 2 else "A" if True in kept else "B", ngettext(
+            "The log from the higher epoch wins even if it's shorter, so {n} acknowledged write is lost.",
+            "The log from the higher epoch wins even if it's shorter, so {n} acknowledged writes are lost.",
+            lost) if params["fenced"] and lost else gone),
         "again": outcome("never" if again_s is None else "soon" if again_s < back_s else "back",
-                         _("No change is acknowledged any more.") if again_s is None else
-                         _("The next change is acknowledged at {at} s.", at=text_number(again_s, 1))),
+                         _("No writes are acknowledged for the rest of the run.") if again_s is None else
+                         _("The cluster starts acknowledging writes again at {at} s.", at=text_number(again_s, 1))),
     }  # fmt: skip
 
 

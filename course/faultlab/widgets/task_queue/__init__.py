@@ -15,7 +15,7 @@ from collections.abc import Mapping
 from itertools import groupby
 from typing import Any
 
-from faultlab.i18n import _
+from faultlab.i18n import _, ngettext
 from faultlab.models.task_queue import DIED, DONE, REPEATED, UNHEARD, Outcome, Work, carry_out
 from faultlab.widgets.kit.panel import (
     Json,
@@ -44,20 +44,22 @@ class TaskQueuePanel(Panel):
 
     def describe(self) -> Json:
         return {
-            "title": _("A queue of tasks: who gets the mail?"),
+            "title": _("Task queue: delivery guarantees"),
             "chance": False,
             "question": none_question(),
             "controls": [
-                choice("acknowledged", _("Tasks are acknowledged"), EARLY, [(EARLY, _("early")), (LATE, _("late"))]),
-                slider("patience_s", _("Queue waits for a report"), 5, 1, 12, 1, _("s")),
-                slider("work_s", _("A mail takes"), 3, 1, 4, 0.5, _("s")),
-                toggle("report_lost", _("One report is lost"), False),
-                toggle("key", _("Keys are recognised"), False),
-                slider("dies_s", _("Worker C dies at"), 4, 0, 19, 0.5, _("s"), drawn=True),
-                slider("away_s", _("Worker C is away for"), 4, 0, 16, 0.5, _("s"), drawn=True),
+                choice("acknowledged", _("Ack timing"), EARLY, [(EARLY, _("On receipt")), (LATE, _("On completion"))]),
+                slider("patience_s", _("Visibility timeout"), 5, 1, 12, 1, _("s")),
+                slider("work_s", _("Task duration"), 3, 1, 4, 0.5, _("s")),
+                toggle("report_lost", _("Lost ack for task 2"), False),
+                toggle("key", _("Idempotency keys"), False),
+                slider("dies_s", _("Worker C crash time"), 4, 0, 19, 0.5, _("s"), drawn=True),
+                slider("away_s", _("Worker C downtime"), 4, 0, 16, 0.5, _("s"), drawn=True),
             ],
             "presets": presets(),
-            "reading": _("Each row is a worker, each bar a mail with the number of its customer."),
+            "reading": _(
+                "Each row is a worker. Each bar is an attempt to send an email, labeled with the customer's number."
+            ),
             "time": {"end_s": AXIS_ENDS_S[0], "speeds": [1, 3, 10]},
             "words": words(),
         }
@@ -76,12 +78,12 @@ class TaskQueuePanel(Panel):
             "rest_s": found.end_s,
             "events": sorted({moment for one in found.attempts for moment in (one.begin_s, one.end_s)}),
             "answers": answers(found, work),
-            "columns": [_("early"), _("late"), _("late, with a key")],
+            "columns": [_("Ack on receipt"), _("Ack on completion"), _("Ack on completion, with keys")],
             "numbers": [
-                number(_("customers without a mail"), *(len(one.lost) for one in variants)),
-                number(_("customers with more than one"), *(len(one.doubled) for one in variants)),
-                number(_("tasks handed out"), *(len(one.attempts) for one in variants)),
-                number(_("all workers are free after, s"), *(in_seconds(one.end_s) for one in variants)),
+                number(_("Customers with no email"), *(len(one.lost) for one in variants)),
+                number(_("Customers with duplicate emails"), *(len(one.doubled) for one in variants)),
+                number(_("Task deliveries"), *(len(one.attempts) for one in variants)),
+                number(_("Time to drain the queue (s)"), *(in_seconds(one.end_s) for one in variants)),
             ],
             "summary": f"{told_lost(found)} {told_mails(found)}",
         }
@@ -132,55 +134,60 @@ def trouble_s(found: Outcome, work: Work) -> float:
 
 def none_question() -> Json:
     return question(
-        _("Each task is acknowledged as soon as a worker has it. Worker C dies during its second mail and comes "
-          "back. How many of nine customers get no mail?"),
-        [("none", _("All get one")), ("one", _("Just one")), ("several", _("Several of them"))],
+        _("Three workers send emails to nine customers and ack each task on receipt. Worker C crashes during its "
+          "second task, then restarts. How many customers get no email?"),
+        [("none", _("No customers")), ("one", _("One customer")), ("several", _("Several customers"))],
         name="none",
     )  # fmt: skip
 
 
 def presets() -> list[Json]:
     later = question(
-        _("Now a task is acknowledged when it is done, and the queue waits up to 8 s for that. C dies again. How "
-          "much longer does it take until everybody has a mail?"),
-        [("short", _("Up to 2 s")), ("middle", _("3 to 6 s")), ("long", _("More"))],
+        _("Workers ack on completion, and the queue redelivers any task that isn't acked within 8 s. Worker C "
+          "crashes during its second task. How much does the crash delay the last email?"),
+        [("short", _("By 2 s or less")), ("middle", _("By 2 to 6 s")), ("long", _("By more than 6 s"))],
         name="later",
     )  # fmt: skip
     count = question(
-        _("Nobody dies. A mail takes 3 s, and the queue waits 2 s for the report. How many mails do the nine customers "
-          "get in all?"),
-        [("nine", _("Up to {n}", n=9)), ("some", _("{a} to {b}", a=10, b=14)), ("twice", _("{a} to {b}", a=15, b=20)),
-         ("more", _("More"))],
+        _("Each email takes 3 s to send, but the queue redelivers any task that isn't acked within 2 s. No workers "
+          "crash. How many emails do the nine customers get in total?"),
+        [("nine", _("{n} or fewer",
+                    n=9)), ("some", _("{a} to {b}", a=10, b=14)), ("twice", _("{a} to {b}", a=15, b=20)),
+         ("more", _("More than {n}", n=20))],
         name="count",
     )  # fmt: skip
     two = question(
-        _("Nobody dies, and the queue is patient. The mail to customer 2 is sent, but the report on it is lost. What "
-          "does this customer get?"),
-        [("0", _("No mail at all")), ("1", _("One mail")), ("2", _("Two mails"))],
+        _("Workers ack on completion. A worker sends the email to customer 2, but its ack never reaches the queue. "
+          "How many emails does that customer get?"),
+        [("0", _("No emails")), ("1", _("One email")), ("2", _("Two emails"))],
         name="two",
     )  # fmt: skip
     key = question(
-        _("The same report is lost. Now each mail has a key, and the mail service knows which keys it has seen. How "
-          "often is the task carried out, and what does customer 2 get?"),
-        [("1 1", _("Once, one mail")), ("2 1", _("Twice, one mail")), ("2 2", _("Twice, two mails"))],
+        _("Each email has a unique key, and the email service ignores keys it has already seen. The ack for task 2 "
+          "is lost. How many times does the task run, and how many emails arrive?"),
+        [("1 1", _("One run, one email")), ("2 1", _("Two runs, one email")), ("2 2", _("Two runs, two emails"))],
         name="key",
     )  # fmt: skip
     calm = {"acknowledged": LATE, "dies_s": 19, "away_s": 0}
     return [
-        preset("early", _("Acknowledged early"),
-               _("mail 6 has one bar. This is Celery’s default: task_acks_late is off.")),
-        preset("late", _("Acknowledged late"),
-               _("the line under mail 6. For Celery on Redis it is visibility_timeout, an hour by default. If a "
-                 "process is killed, Celery needs task_reject_on_worker_lost too."), later,
+        preset("early", _("Ack on receipt"),
+               _("Acking on receipt gives at-most-once delivery, so task 6 is never retried. Celery does this "
+                 "unless you enable task_acks_late.")),
+        preset("late", _("Ack on completion"),
+               _("Acking on completion gives at-least-once delivery. Task 6 is retried, but only after the "
+                 "visibility timeout (the line under its bar)."), later,
                acknowledged=LATE, patience_s=8),
-        preset("impatient", _("Patience shorter than the work"),
-               _("each bar has a twin. Celery’s visibility_timeout must be longer than the longest task."), count,
+        preset("impatient", _("Short timeout"),
+               _("Every task times out while it's still running, so it runs twice. Set the visibility timeout "
+                 "longer than your slowest task."), count,
                patience_s=2, **calm),
-        preset("report", _("A lost report"),
-               _("what the queue hears of mail 2. It would hear the same if the worker had died."), two,
+        preset("report", _("Lost ack"),
+               _("The queue can't tell a lost ack from a crashed worker, so it redelivers a task that has already "
+                 "succeeded."), two,
                report_lost=True, **calm),
-        preset("key", _("A key that is recognised"),
-               _("the second bar of mail 2. Then lower the queue’s patience: what does the key not save?"), key,
+        preset("key", _("Idempotent task"),
+               _("The key prevents a duplicate email, but the task still runs twice. Lower the visibility timeout "
+                 "to see the wasted work grow."), key,
                report_lost=True, key=True, **calm),
     ]  # fmt: skip
 
@@ -192,12 +199,20 @@ def answers(found: Outcome, work: Work) -> dict[str, Json]:
     sent = sum(found.effects.values())
     tried = sum(one.task == SILENT for one in found.attempts)
     got = found.effects[SILENT]
-    told_first = _("The last customer gets a mail after {end} s, without faults after {plain} s.",
+    told_first = _("The last customer's email arrives at {end} s, compared with {plain} s when nothing fails.",
                    end=in_seconds(first_s), plain=in_seconds(plain_s))  # fmt: skip
     told_silent = (
-        _("The queue missed the report on task 2 and handed it out again. Mails that arrived: {got}.", got=got)
+        ngettext(
+            "The queue got no ack for task 2 in time and redelivered it. The customer received {n} email.",
+            "The queue got no ack for task 2 in time and redelivered it. The customer received {n} emails.",
+            got,
+        )
         if tried > 1
-        else _("Task 2 was handed out once. Mails that arrived: {got}.", got=got)
+        else ngettext(
+            "The queue delivered task 2 only once, and the customer received {n} email.",
+            "The queue delivered task 2 only once, and the customer received {n} emails.",
+            got,
+        )
     )
     return {
         "none": outcome("none" if not found.lost else "one" if len(found.lost) == 1 else "several", told_lost(found)),
@@ -216,33 +231,37 @@ def in_seconds(moment_s: float) -> str:
 
 def told_lost(found: Outcome) -> str:
     if not found.lost:
-        return _("Each customer gets a mail.")
-    return _("Customer {n} gets none: the queue had forgotten the task when its worker died.", n=found.lost[0] + 1)
+        return _("Every customer gets an email.")
+    return _(
+        "Customer {n} gets no email, because the queue had already deleted the task when the worker crashed.",
+        n=found.lost[0] + 1,
+    )
 
 
 def told_mails(found: Outcome) -> str:
-    return _("Tasks that were handed out: {tasks}. Mails that arrived: {mails}.",
-             tasks=len(found.attempts), mails=sum(found.effects.values()))  # fmt: skip
+    tries = ngettext("Workers made {n} attempt in total.", "Workers made {n} attempts in total.", len(found.attempts))
+    emails = ngettext("Customers received {n} email.", "Customers received {n} emails.", sum(found.effects.values()))
+    return f"{tries} {emails}"
 
 
 def words() -> Json:
     return {
         "worker": _("Worker {name}"),
-        "down": _("away {from}–{to} s"),
-        "up": _("does not die"),
-        "dies": _("Worker C dies at"),
-        "back": _("Worker C is back at"),
+        "down": _("Down {from}–{to} s"),
+        "up": _("No crash"),
+        "dies": _("Worker C crash time"),
+        "back": _("Worker C restart time"),
         "seconds": _("{n} s"),
-        "mails": _("Mails"),
-        "arrived": _("so far"),
-        "customer": _("to {n}"),
+        "mails": _("Emails received"),
+        "arrived": _("per customer"),
+        "customer": _("#{n}"),
         "ends": {
-            DONE: _("sent"),
-            DIED: _("broken off"),
-            UNHEARD: _("sent, report lost"),
-            REPEATED: _("key recognised, not sent"),
+            DONE: _("Email sent"),
+            DIED: _("Interrupted by crash"),
+            UNHEARD: _("Sent, ack lost"),
+            REPEATED: _("Duplicate skipped"),
         },
-        "patience": _("the queue waits, then hands it out again"),
+        "patience": _("Visibility timeout"),
     }  # fmt: skip
 
 

@@ -35,7 +35,7 @@ from typing import Any, NamedTuple
 
 from faultlab import i18n
 from faultlab.atomic import output_path
-from faultlab.i18n import _
+from faultlab.i18n import _, ngettext
 from faultlab.sim.faults import Fault, Schedule, flat
 from faultlab.sim.handler_errors import with_location
 from faultlab.sim.node import Factory, label
@@ -99,7 +99,7 @@ class Wire:
             self._texts, self._places, self._numbers = [], {}, {}
         known = len(self._texts)
         if len(trace.nodes) + len(trace.clients) > NAMES_MAX:
-            raise ValueError(f"the player shows at most {NAMES_MAX} nodes and clients")
+            raise ValueError(f"The player can show at most {NAMES_MAX} nodes and clients. Use a smaller cluster.")
         columns = self._columns(trace, start)
         self.id = secrets.token_hex(6)
         return {
@@ -200,52 +200,50 @@ def player_words() -> dict[str, str]:
     return {
         "space": _("Space-time diagram"),
         "space_help": _(
-            "Messages are lines from the sender down to the receiver; a cross is where a message was lost."
+            "Each line is a message from its sender down to its receiver. A cross marks where a message was lost."
         ),
-        "topology": _("Nodes and messages now"),
-        "states_after": _("States after this event; ▸ is what it changed"),
-        "log": _("Events"),
-        "field": _("field"),
+        "topology": _("Nodes and in-flight messages"),
+        "states_after": _("Node state after this event (▸ marks changes)"),
+        "log": _("Event log"),
+        "field": _("Field"),
         "disk": _("disk"),
-        "on_disk": _("on the disk: survives a crash"),
-        "timers": _("timers"),
+        "on_disk": _("Stored on disk, so it survives a crash"),
+        "timers": _("Timers"),
         "timer_at": _("{name} at {t} s"),
-        "was": _("before: {value}"),
-        "nothing_before": _("not there before"),
+        "was": _("Previous value: {value}"),
+        "nothing_before": _("No previous value"),
         "full": _("{node}, {field}: {value}"),
         "partition": _("partition"),
         "before_all": _("Before the first event"),
-        "event_of": _("{i} of {n}"),
-        "next": _("next:"),
+        "event_of": _("event {i} of {n}"),
+        "next": _("Next:"),
         "step_unit": _("step"),
         "time_unit": _("s"),
-        "mode": _("Rows"),
-        "mode_scale": _("to scale"),
-        "mode_rows": _("in rows"),
+        "mode": _("Time axis"),
+        "mode_scale": _("To scale"),
+        "mode_rows": _("By event"),
         "zoom_in": _("Zoom in"),
         "zoom_out": _("Zoom out"),
         "times": _("{n}×"),
         "per_second": _("{n} events/s"),
         "jump": _("Jump to"),
-        "previous_kind": _("The one before, of this kind (key p)"),
-        "next_kind": _("The next one of this kind (key n)"),
-        "all": _("any event"),
-        "messages": _("messages"),
-        "losses": _("losses"),
-        "fault_events": _("faults"),
-        "timer_events": _("timers"),
-        "notes": _("notes"),
-        "clients": _("clients’ calls"),
-        "state_changes": _("changes of state"),
+        "previous_kind": _("Previous event of this type (p)"),
+        "next_kind": _("Next event of this type (n)"),
+        "all": _("Any event"),
+        "messages": _("Messages"),
+        "losses": _("Lost messages"),
+        "fault_events": _("Faults"),
+        "timer_events": _("Timers"),
+        "notes": _("Notes"),
+        "clients": _("Client requests"),
+        "state_changes": _("State changes"),
         "past": _("Causal past"),
-        "past_help": _("Show what could have influenced the event at the cursor (key c)"),
-        "past_count": _(
-            "{past} of {before} earlier events happened before this one; the others could not influence it."
-        ),
+        "past_help": _("Highlight the events that could have influenced this one (c)"),
+        "past_count": _("Earlier events that could have influenced this one: {past} of {before}."),
         "keys": _(
-            "Keys: ← → step, space plays, Home and End, n and p jump to the next and the previous event of the chosen "
-            "kind, c shows the causal past, Esc hides it, + and − zoom. Drag the diagram to move through time; "
-            "Shift and the wheel do the same, Ctrl and the wheel zoom."
+            "Press ← or → to step, Space to play or pause, and Home or End to go to the start or end. Press n or p "
+            "for the next or previous event of the selected type, c to show the causal past, and Esc to hide it. To "
+            "move through time, drag the diagram or use Shift+scroll. To zoom, use + and − or Ctrl+scroll."
         ),
         **_event_words(),
         **_fault_words(),
@@ -256,41 +254,41 @@ def player_words() -> dict[str, str]:
 def _event_words() -> dict[str, str]:
     return {
         "start": _("{node} starts"),
-        "start_again": _("{node} starts again"),
-        "start_without": _("{node} starts again, without its disk"),
-        "send": _("{node} sends {other} {detail}"),
-        "duplicate": _("the network doubles {detail} from {node} to {other}"),
+        "start_again": _("{node} restarts"),
+        "start_without": _("{node} restarts with an empty disk"),
+        "send": _("{node} sends {detail} to {other}"),
+        "duplicate": _("The network duplicates {detail} from {node} to {other}"),
         "deliver": _("{node} receives {detail} from {other}"),
-        "lose": _("lost: {detail} from {other} to {node}, {why}"),
-        "lose_unknown": _("a message is lost"),
-        "timer": _("{node}: timer {detail} runs out"),
-        "request": _("{other} asks {node}: {detail}"),
-        "reply": _("{node} answers {other}: {detail}"),
-        "refuse": _("{node} refuses {other}: {detail}"),
-        "give_up": _("{other} gives up {detail}"),
+        "lose": _("{detail} from {other} to {node} is lost ({why})"),
+        "lose_unknown": _("A message is lost"),
+        "timer": _("Timer {detail} fires on {node}"),
+        "request": _("{other} sends request {detail} to {node}"),
+        "reply": _("{node} responds to {other}: {detail}"),
+        "refuse": _("{node} rejects a request from {other}: {detail}"),
+        "give_up": _("{other} times out waiting for {detail}"),
         "crash": _("{node} crashes"),
-        "crash_error": _("{node} crashes because of an error in its code"),
+        "crash_error": _("{node} crashes with an unhandled exception"),
         "error": _("{node}: {detail}"),
         "pause": _("{node} is paused"),
-        "resume": _("{node} goes on"),
-        "cut": _("the network is cut: {groups}"),
-        "heal": _("all links carry messages again"),
-        "loss": _("from now on this share of messages is lost: {detail}"),
-        "skew": _("the clock of {node} is changed: {detail}"),
+        "resume": _("{node} resumes"),
+        "cut": _("Network partition: {groups}"),
+        "heal": _("The partition heals"),
+        "loss": _("Message loss rate changes to {detail}"),
+        "skew": _("Clock skew on {node}: {detail}"),
         "note": _("{node}: {detail}"),
-        "end": _("end: {detail}"),
-        "always_ok": _("always: held in every state"),
-        "always_violated": _("always: violated"),
-        "always_open": _("always: not decided"),
-        "sometimes_ok": _("sometimes: it happened"),
-        "sometimes_violated": _("sometimes: it never happened"),
-        "sometimes_open": _("sometimes: it has not happened here"),
-        "eventually_ok": _("eventually: it happened"),
-        "eventually_violated": _("eventually: it never happened"),
-        "eventually_open": _("eventually: not yet when the run ended"),
-        "why_chance": _("by chance"),
-        "why_cut": _("the link is cut"),
-        "why_hand": _("dropped by hand"),
+        "end": _("Run ends: {detail}"),
+        "always_ok": _("invariant held in every state"),
+        "always_violated": _("invariant violated"),
+        "always_open": _("invariant check inconclusive"),
+        "sometimes_ok": _("held in at least one state"),
+        "sometimes_violated": _("didn't hold in any state"),
+        "sometimes_open": _("not observed in this run"),
+        "eventually_ok": _("held by the end of the run"),
+        "eventually_violated": _("never held before the run ended"),
+        "eventually_open": _("still pending when the run stopped"),
+        "why_chance": _("random loss"),
+        "why_cut": _("link down"),
+        "why_hand": _("dropped manually"),
         "why_down": _("{node} is down"),
         "why_crashed": _("{node} crashed"),
     }
@@ -298,36 +296,36 @@ def _event_words() -> dict[str, str]:
 
 def _fault_words() -> dict[str, str]:
     return {
-        "fault_at": _("At {t} s, to"),
-        "to_node": _("node {node}"),
-        "to_network": _("the network"),
+        "fault_at": _("Fault at {t} s"),
+        "to_node": _("Node {node}"),
+        "to_network": _("Network"),
         "to_message": _("{name} {source} → {target}"),
         "do_crash": _("Crash"),
         "do_restart": _("Restart"),
         "do_restart_empty": _("Restart with an empty disk"),
-        "do_pause": _("Pause it"),
-        "do_resume": _("Let it go on"),
-        "do_partition": _("Cut"),
+        "do_pause": _("Pause node"),
+        "do_resume": _("Resume node"),
+        "do_partition": _("Partition"),
         "do_heal": _("Heal"),
         "do_drop": _("Drop"),
         "do_delay": _("Delay"),
         "do_duplicate": _("Duplicate"),
-        "apart": _("Cut off:"),
-        "none_yet": _("No faults yet. Choose a moment, then what goes wrong."),
-        "remove": _("Remove: {fault}"),
+        "apart": _("Nodes to isolate:"),
+        "none_yet": _("No faults yet. Move to a point in the run, then choose a fault to inject."),
+        "remove": _("Remove fault: {fault}"),
         "f_crash": _("crash {node}"),
         "f_restart": _("restart {node}"),
-        "f_restart_empty": _("restart {node} without its disk"),
+        "f_restart_empty": _("restart {node} with an empty disk"),
         "f_pause": _("pause {node}"),
         "f_resume": _("resume {node}"),
-        "f_partition": _("cut {groups}"),
-        "f_cut": _("cut {node} → {other}"),
-        "f_heal": _("heal"),
-        "f_loss": _("loss {rate}"),
-        "f_skew": _("clock of {node}"),
-        "f_drop": _("drop {node} → {other} no. {number}"),
-        "f_delay": _("delay {node} → {other} no. {number} by {by} s"),
-        "f_duplicate": _("double {node} → {other} no. {number}"),
+        "f_partition": _("partition {groups}"),
+        "f_cut": _("cut link {node} → {other}"),
+        "f_heal": _("heal the network"),
+        "f_loss": _("set loss rate to {rate}"),
+        "f_skew": _("skew the clock on {node}"),
+        "f_drop": _("drop message #{number} from {node} to {other}"),
+        "f_delay": _("delay message #{number} from {node} to {other} by {by} s"),
+        "f_duplicate": _("duplicate message #{number} from {node} to {other}"),
         "f_at": _("{t} s: {fault}"),
     }
 
@@ -335,16 +333,16 @@ def _fault_words() -> dict[str, str]:
 def _sign_words() -> dict[str, str]:
     return {
         "sign_message": _("message"),
-        "sign_reply": _("answer to one from there"),
-        "sign_lost": _("lost, where it died"),
-        "sign_copy": _("copy of a message"),
-        "sign_timer": _("timer runs out"),
+        "sign_reply": _("response message"),
+        "sign_lost": _("lost message"),
+        "sign_copy": _("duplicate message"),
+        "sign_timer": _("timer fired"),
         "sign_note": _("note"),
-        "sign_error": _("error in the code"),
+        "sign_error": _("handler exception"),
         "sign_crashed": _("crashed"),
         "sign_paused": _("paused"),
-        "sign_partition": _("cut by a partition"),
-        "sign_leader": _("leads"),
+        "sign_partition": _("network partition"),
+        "sign_leader": _("leader"),
         "sign_candidate": _("candidate"),
     }
 
@@ -427,7 +425,13 @@ class PlayerPanel(Panel):
 
     def compute(self, params: Mapping[str, Json]) -> dict[str, Json]:
         if len(params["faults"]) > FAULTS_MAX:
-            raise ValueError(_("At most {n} faults.", n=FAULTS_MAX))
+            raise ValueError(
+                ngettext(
+                    "A run can have at most {n} fault. Remove one before adding another.",
+                    "A run can have at most {n} faults. Remove one before adding another.",
+                    FAULTS_MAX,
+                )
+            )
         faults = [Fault.from_json(f) for f in params["faults"]]
         setup = self.scenario(params)
         # Until this run is judged there is none: if it is cut off, nothing is known to be shared with the next one.
@@ -489,7 +493,7 @@ class WorldPanel(PlayerPanel):
         super().__init__(**params)
 
     def describe(self) -> dict[str, Json]:
-        title = self._title or _("A run in virtual time")
+        title = self._title or _("Simulated run")
         return {"title": title, "question": self._question, "controls": [], "presets": self._presets}
 
     def scenario(self, params: Mapping[str, Json]) -> Setup:
@@ -558,7 +562,7 @@ def still_spec(
     if start is None:
         start = min((f.event for f in trace.findings if f.status == "violated"), default=-1)
     return {
-        "title": title or said(trace.title) or _("A trace"),
+        "title": title or said(trace.title) or _("Execution trace"),
         "question": question,
         "controls": [],
         "still": True,
@@ -584,9 +588,11 @@ def summary(trace: Trace) -> str:
     counts = {"nodes": len(trace.nodes), "events": len(trace)}
     counts |= {"sent": kinds["send"] + kinds["duplicate"], "lost": kinds["lose"]}
     if trace.untimed:
-        return _("{nodes} nodes, {events} events in order, {sent} messages, {lost} of them lost.", **counts)
+        return _("Nodes: {nodes}. Events: {events}. Messages: {sent} sent, {lost} lost.", **counts)
     end = i18n.number(trace.end_s, 3)
-    return _("{nodes} nodes, {end} s, {events} events, {sent} messages, {lost} of them lost.", end=end, **counts)
+    return _(
+        "Nodes: {nodes}. Duration: {end} s. Events: {events}. Messages: {sent} sent, {lost} lost.", end=end, **counts
+    )
 
 
 def trace_panel(
