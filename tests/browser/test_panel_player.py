@@ -100,7 +100,7 @@ def test_a_fault_at_the_cursor_forks_the_future_and_keeps_the_past(player):
     notebook, panel = player(WORLD)
     seek(panel, 1.5)
     before = state_of(panel)
-    panel.locator('[data-action="target"]').select_option(label="Node B")
+    panel.locator('[data-action="target"]').select_option(label="node B")
     act_and_wait(panel, lambda: panel.locator('[data-do="crash"]').click())
     after = state_of(panel)
     assert after["kept"] > before["index"]
@@ -120,7 +120,7 @@ def test_every_fault_of_a_node_and_of_the_network_changes_the_run(player):
     notebook, panel = player(WORLD)
     target = panel.locator('[data-action="target"]')
     seek(panel, 0.8)
-    target.select_option(label="Node C")
+    target.select_option(label="node C")
     for moment, fault, kind in ((0.8, "pause", "pause"), (1.2, "resume", "resume"), (1.4, "crash", "crash")):
         seek(panel, moment)
         act_and_wait(panel, lambda fault=fault: panel.locator(f'[data-do="{fault}"]').click())
@@ -369,7 +369,7 @@ def test_a_preset_brings_its_faults_and_reset_takes_back_what_was_added(player):
     assert state_of(panel)["index"] == -1
     assert panel.locator('[data-preset="two"]').get_attribute("aria-pressed") == "true"
     seek(panel, 2)
-    panel.locator('[data-action="target"]').select_option(label="Node B")
+    panel.locator('[data-action="target"]').select_option(label="node B")
     act_and_wait(panel, lambda: panel.locator('[data-do="crash"]').click())
     assert panel.locator('[data-preset="two"]').get_attribute("aria-pressed") == "false"
     act_and_wait(panel, panel.locator('[data-action="reset"]').click)

@@ -60,7 +60,7 @@ def test_every_chapter_runs_through(python: Path, tmp_path: Path) -> None:
     cells = ran(python, tmp_path, chapters)
     assert len(cells) == sum(map(len, chapters))
     assert not [(cell["source"], cell["error"], cell["warned"]) for cell in cells if cell["error"] or cell["warned"]]
-    assert any("this is a recording" in cell["said"] or "вы видите запись" in cell["said"] for cell in cells)
+    assert any("from a recorded run" in cell["said"] or "показан сохранённый прогон" in cell["said"] for cell in cells)
 
 
 def test_an_exercise_is_checked_with_calls_that_overlap(python: Path, tmp_path: Path) -> None:

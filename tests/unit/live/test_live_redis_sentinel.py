@@ -41,7 +41,7 @@ def test_without_redis_a_recorded_run_tells_the_story_and_says_what_it_is(withou
     assert_that_it_tells_the_story(run)
     assert repr(run).endswith(f"This output is from a recorded run of {run.software}.")
     use_language("ru")
-    assert "Это сохранённый прогон" in repr(run)
+    assert "Показан сохранённый прогон" in repr(run)
     assert f"{run.outage_s:.2f}".replace(".", ",") in repr(run)
 
 

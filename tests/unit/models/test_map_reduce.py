@@ -73,5 +73,5 @@ def test_when_the_job_is_over_nothing_is_run_again():
 
 
 def test_a_job_that_nobody_can_finish_is_refused():
-    with pytest.raises(ValueError, match="nobody is left"):
+    with pytest.raises(ValueError, match="Every worker crashes"):
         run(Job(workers=2, dies_s={0: 1.0, 1: 2.0}))

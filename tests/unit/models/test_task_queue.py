@@ -54,5 +54,5 @@ def test_an_idempotent_effect_is_there_once_although_the_work_is_done_twice():
 
 @pytest.mark.parametrize("wrong", [{"workers": 0}, {"patience_s": 0.0}, {"tasks_s": (1.0, 0.0)}])
 def test_work_that_nobody_can_do_is_refused(wrong):
-    with pytest.raises(ValueError, match="must be above 0"):
+    with pytest.raises(ValueError, match="must be greater than 0"):
         carry_out(Work(**wrong))

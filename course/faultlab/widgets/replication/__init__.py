@@ -212,8 +212,8 @@ class ReplicationPanel(Panel):
                      "them."),
                    waits, copies="3", way_s=0.5, stuck_from_s=4.0, stuck_s=5.0),
             preset("alone", _("Synchronous with a timeout"),
-                   _("After the timeout, replication is effectively asynchronous, and clients can't tell that their "
-                     "writes are on only one disk."), lost,
+                   _("After the timeout, replication is effectively asynchronous, but clients get no warning that "
+                     "their writes are at risk."), lost,
                    copies="2", patience="1", gone=True, stuck="both", stuck_from_s=6.0, stuck_s=6.0),
             preset("idle", _("Idle primary"),
                    _("The age of the last write (dashed line) keeps growing while the primary is idle. Measure lag "
@@ -343,7 +343,7 @@ def _broken() -> dict[str, str]:
 def _words() -> Json:
     return {
         "primary": _("primary"),
-        "lacks": _("Behind: {n}"),
+        "lacks": _("Writes behind: {n}"),
         "has": _("Log length: {n}"),
         "waiting": _("Pending writes: {n}"),
         "lag": _("C's lag: {n} s"),

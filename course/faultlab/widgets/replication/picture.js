@@ -170,7 +170,7 @@ const levels = (view) => scale(0, Math.max(11, view.writes.length), LOGS.bottom,
 
 export const picture = {
   height: PAGES.bottom,
-  left: 150,
+  left: 144,
   right: RIGHT,
   cursor: () => [LOGS.top - 8, PAGES.top],
 

@@ -345,9 +345,8 @@ def _presets(mine: bool) -> list[Json]:
         "next",
         _("Naive failover"),
         _(
-            "Majority writes aren't enough if the controller promotes a "
-            "lagging replica. C had the missing writes, but B "
-            "overwrote its log."
+            "Majority writes don't help if you promote a lagging replica. C had the missing writes, but B overwrote "
+            "its log."
         ),
     )
     if mine:
@@ -393,8 +392,8 @@ def _presets(mine: bool) -> list[Json]:
         preset("two", _("Partitioned primary"), _("Two servers believe they're the primary, but only the one that can "
                                             "reach a majority can acknowledge writes."), old,
                what=CUT_OFF, behind=False, **sealing),
-        preset("longer", _("Diverging logs"), _("Epochs decide which log survives, but they can't merge the two. "
-                                                "Turn off “Epoch fencing” to see which writes are lost then."), remains,
+        preset("longer", _("Diverging logs"), _("Epochs decide which log survives, so one side's writes are "
+                                                "discarded. Turn off “Epoch fencing” and compare."), remains,
                what=CUT_OFF, behind=False, majority=False, **sealing),
         preset("away", _("Controller failure"), _("A lone controller is a single point of failure. Chapter 3.5 shows "
                                               "how several nodes can share the job by using consensus."), again,

@@ -171,11 +171,11 @@ def presets() -> list[Json]:
     calm = {"acknowledged": LATE, "dies_s": 19, "away_s": 0}
     return [
         preset("early", _("Ack on receipt"),
-               _("Acking on receipt gives at-most-once delivery, so task 6 is never retried. Celery does this "
-                 "unless you enable task_acks_late.")),
+               _("This is at-most-once delivery, so task 6 is never retried. Celery works this way unless you "
+                 "enable task_acks_late.")),
         preset("late", _("Ack on completion"),
-               _("Acking on completion gives at-least-once delivery. Task 6 is retried, but only after the "
-                 "visibility timeout (the line under its bar)."), later,
+               _("This is at-least-once delivery. Task 6 is retried, but only after the visibility timeout (the "
+                 "line under its bar)."), later,
                acknowledged=LATE, patience_s=8),
         preset("impatient", _("Short timeout"),
                _("Every task times out while it's still running, so it runs twice. Set the visibility timeout "

@@ -297,8 +297,8 @@ def _event_words() -> dict[str, str]:
 def _fault_words() -> dict[str, str]:
     return {
         "fault_at": _("Fault at {t} s"),
-        "to_node": _("Node {node}"),
-        "to_network": _("Network"),
+        "to_node": _("node {node}"),
+        "to_network": _("network"),
         "to_message": _("{name} {source} → {target}"),
         "do_crash": _("Crash"),
         "do_restart": _("Restart"),
