@@ -43,11 +43,11 @@ VERMILLION = "var(--fl-vermillion, #D55E00)"
 FILL = "var(--fl-fill-sky, #56B4E9)"
 
 WORDS: Mapping[str, str] = {
-    "label": "Operation history",
+    "label": "history",
     "time": "Time (s)",
     "client": "client",
-    "unanswered": "no response",
-    "refused": "rejected",
+    "unanswered": "never answered",
+    "refused": "refused",
     OK: "ok",
     VIOLATED: "violated",
     UNKNOWN: "unknown",

@@ -206,7 +206,7 @@ class TakeoverPanel(Panel):
         super().__init__(**params)
 
     def describe(self) -> Json:
-        labels = {"seals": _("Seal, then promote"), "hasty": _("Promote the next server")}
+        labels = {"seals": _("Seal, then promote"), "hasty": _("Next server in list")}
         if "mine" in self.controllers:
             labels["mine"] = _("Your class ({name})", name=getattr(self.controllers["mine"], "__name__", "?"))
         return {
@@ -240,7 +240,7 @@ class TakeoverPanel(Panel):
                     _("Controller"),
                     choice("decides", _("Failover strategy"), "mine" if "mine" in self.controllers else "hasty",
                            [(name, labels[name]) for name in self.controllers], menu=True),
-                    toggle("away", _("Controller crash at {n} s", n=round(AWAY_S)), False),
+                    toggle("away", _("Controller crash at {n}\u00a0s", n=round(AWAY_S)), False),
                 ),
             ],
             "presets": _presets("mine" in self.controllers),

@@ -27,8 +27,8 @@ function drawServer(g, row, i, ctx) {
     const up = status !== "down";
     const leading = up && leads;
     const state = leading ? ctx.say(words.leads, { n: epoch }) : ctx.say(words.epoch, { n: epoch });
-    const wanted = status === "up" ? state : words[status];
-    const text = widthOf(wanted, 600) + 12 < width ? wanted : "";
+    const wanted = status === "up" ? [state, ctx.say(words.epoch, { n: epoch })] : [words[status]];
+    const text = wanted.find((one) => widthOf(one, 600) + 12 < width) ?? "";
     mark(one, "line", "line", { x1: left + (text ? widthOf(text) + 12 : 0), x2: left + width, y1: top + ROW.band / 2, y2: top + ROW.band / 2, class: "fl-takeover-replica", display: leading || !up ? "none" : null });
     mark(one, "rect", "band", { x: left, y: top, width, height: ROW.band, class: `fl-takeover-leads fl-band-${(epoch - 1) % 7}`, display: leading ? null : "none" });
     mark(one, "rect", "inner", { x: left + 2.5, y: top + 2.5, width: Math.max(0, width - 5), height: ROW.band - 5, class: "fl-takeover-inner", display: leading ? null : "none" });
@@ -102,7 +102,7 @@ function drawSilence(ctx) {
 
 export const picture = {
   height: BOTTOM,
-  left: 130,
+  left: 140,
   cursor: () => [ROW.top - 4, BOTTOM - 6],
 
   draw(view, ctx) {
