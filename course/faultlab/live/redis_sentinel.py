@@ -52,10 +52,10 @@ WRITE_EVERY_S = 0.003
 LIMIT_S = 30.0
 
 EVENTS = {
-    "+sdown": N_("primary suspected down"),
-    "+odown": N_("quorum confirms failure"),
-    "+elected-leader": N_("failover leader elected"),
-    "+switch-master": N_("new primary announced"),
+    "+sdown": N_("primary unreachable"),
+    "+odown": N_("failure confirmed"),
+    "+elected-leader": N_("election won"),
+    "+switch-master": N_("new primary"),
 }
 SAID = re.compile(rf"(\d\d \w+ \d+ [\d:.]+) \S (\+[\w-]+) (?:master )?{NAME} ")
 

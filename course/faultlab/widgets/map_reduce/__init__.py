@@ -54,7 +54,7 @@ class MapReducePanel(Panel):
         twice = run(job_of({**params, "copies": False, "workers": 2 * params["workers"]}))
         whole_s = end_s(bars)
         told = _(
-            "The job takes {end} s. With healthy workers and evenly distributed keys, it takes {best} s.",
+            "The job takes {end} s. With healthy workers and evenly distributed keys, it would take {best} s.",
             end=in_s(whole_s),
             best=in_s(best_s),
         )

@@ -406,7 +406,8 @@ def _answers(run: Replay, pages: Sequence[Read], lost: Sequence[int], params: Ma
             "Rob sees his old name on {n} reloads after saving. Writes take {lag} s to reach replica C.",
             len(old), lag=text_number(params["way_s"], 1))),
         "broken": outcome(_few(broken), ngettext(
-            "{n} read violated a session guarantee.", "{n} reads violated a session guarantee.", broken)),
+            "{n} read violated a session guarantee.", "{n} reads violated a session guarantee.", broken)
+            if broken else _("No reads violated a session guarantee.")),
         "likes": outcome("falls" if falls else "grows" if len(set(likes)) > 1 else "still",
                          _("On successive reloads, Rob sees these like counts: {likes}.",
                            likes=", ".join(map(str, likes)))),

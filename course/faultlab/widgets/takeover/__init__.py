@@ -399,7 +399,7 @@ def _presets(mine: bool) -> list[Json]:
                                               "how several nodes can share the job by using consensus."), again,
                behind=False, away=True, **sealing),
         preset("still", _("Paused primary"), _("When A resumes, it doesn't know that it's been replaced, so it "
-                                             "acknowledges the writes that queued up during the pause."),
+                                               "acknowledges writes that queued up during the pause."),
                _gone(_("Replication is asynchronous. The primary, A, freezes for 8 s while clients keep sending it "
                        "writes, then resumes after a failover. How many acknowledged writes are lost?")),
                what=STILL, behind=False, majority=False, **sealing),
@@ -423,8 +423,8 @@ def _answers(params: Mapping[str, Any], writes: Sequence[Write], leads: Sequence
         default=None,
     )
     gone = ngettext(
-        "The cluster lost {n} acknowledged write that the new primary, {server}, never received.",
-        "The cluster lost {n} acknowledged writes that the new primary, {server}, never received.",
+        "The cluster lost {n} acknowledged write, because it isn't in the log of the new primary, {server}.",
+        "The cluster lost {n} acknowledged writes, because they aren't in the log of the new primary, {server}.",
         lost, server=leader.server,
     ) if lost else _("No acknowledged writes were lost.")  # fmt: skip
     return {

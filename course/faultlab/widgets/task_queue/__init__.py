@@ -252,7 +252,7 @@ def words() -> Json:
         "dies": _("Worker C crash time"),
         "back": _("Worker C restart time"),
         "seconds": _("{n} s"),
-        "mails": _("Emails received"),
+        "mails": _("Emails"),
         "arrived": _("per customer"),
         "customer": _("#{n}"),
         "ends": {
