@@ -296,7 +296,7 @@ def _event_words() -> dict[str, str]:
 
 def _fault_words() -> dict[str, str]:
     return {
-        "fault_at": _("Fault at {t} s"),
+        "fault_at": _("Action at {t} s"),
         "to_node": _("node {node}"),
         "to_network": _("network"),
         "to_message": _("{name} {source} → {target}"),
