@@ -259,7 +259,7 @@ def _event_words() -> dict[str, str]:
         "send": _("{node} sends {detail} to {other}"),
         "duplicate": _("The network duplicates {detail} from {node} to {other}"),
         "deliver": _("{node} receives {detail} from {other}"),
-        "lose": _("{detail} from {other} to {node} is lost ({why})"),
+        "lose": _("Lost message: {detail} from {other} to {node} ({why})"),
         "lose_unknown": _("A message is lost"),
         "timer": _("Timer {detail} fires on {node}"),
         "request": _("{other} sends request {detail} to {node}"),
