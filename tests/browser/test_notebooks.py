@@ -113,7 +113,8 @@ def the_puzzles_of_the_laboratory_are_solved_by_hand(notebook, language: str) ->
     choose(panel, "release")
     panel.locator('select[data-action="delay-by"]').select_option("0.2")
     act_and_wait(panel, panel.locator('[data-do="delay"]').click)
-    panel.get_by_text({"en": "A and B hold it at once", "ru": "она сразу у двоих: A и B"}[language]).first.wait_for()
+    violation = {"en": "both workers hold the lock", "ru": "блокировкой владеют оба воркера"}[language]
+    panel.get_by_text(violation).first.wait_for()
     notebook.screenshot(f"laboratory-{language}-delayed", panel)
 
 

@@ -18,8 +18,10 @@ from faultlab.checks import judging
 from faultlab.checks.judging.subject import LocalChannel, Subject, SubjectLost, named
 from faultlab.i18n import speaking
 from faultlab.live.etcd_cluster import EtcdCluster
+from faultlab.models.raft_properties import one_leader_a_term
 from faultlab.models.raft_scenario import outage_of
 from faultlab.sim import Node, simulate
+from faultlab.sim.properties import NodeView, Snapshot
 from faultlab.widgets import paxos, raft, results
 from faultlab.widgets.breaker import BreakerPanel
 from faultlab.widgets.kit import panel, player
@@ -67,14 +69,15 @@ def test_a_panel_can_choose_its_picture_by_parts():
 
 
 def test_messages_of_properties_are_still_translated():
-    message = "A and B both lead in term 2"
+    leaders = {name: NodeView(name, {"role": "leader", "term": 2}, {}, True) for name in "AB"}
+    message = one_leader_a_term(Snapshot(leaders))
     with speaking("en"):
         assert raft.reason(message) == message
         assert results.named(SimpleNamespace(name="my rule")) == "my rule"
     with speaking("ru"):
         assert "lead" not in raft.reason(message)
         assert "handler" not in results.named(SimpleNamespace(name="no handler fails"))
-    assert "more than one value is chosen: {values}" in dict(paxos.REASONS).values()
+        assert "lead" not in paxos.reason(message)
 
 
 def test_etcd_endpoints_lists_every_member():

@@ -190,23 +190,23 @@ RIGHT, WRONG = judging.RIGHT, judging.WRONG
 HANDLERS = [
     ("pass", RIGHT, ""),
     ("for _ in range(20_000): print('x' * 100)", RIGHT, ""),
-    ("self.n = Evil()", WRONG, "B keeps something in self.n that it must not: Evil is not plain data"),
+    ("self.n = Evil()", WRONG, "B can't store this value in self.n: Evil is not plain data"),
     ("self.n = {Evil(): [Evil()]}", WRONG, "Evil is not plain data"),
     ("self.n = 'x' * 10**7", WRONG, "too large to be looked at"),
     ("self.n = list(range(10**6))", WRONG, "too large to be looked at"),
     ("self.n = 10**5000", WRONG, "more than a thousand digits"),
     ("self.n = float('nan')", WRONG, "NaN is not plain data"),
     ("self.n = []\n        for _ in range(999): self.n = [self.n]", WRONG, "deep"),
-    ("self.n = []; self.n.append(self.n)", WRONG, "does it contain itself"),
-    ("while True: pass", WRONG, "did not return and was cut off"),
+    ("self.n = []; self.n.append(self.n)", WRONG, "whether it contains itself"),
+    ("while True: pass", WRONG, "ran too long and was stopped"),
     ("raise SystemExit(3)", WRONG, "SystemExit in on_message"),
     ("raise type('Mine', (BaseException,), {'__str__': lambda self: 1 / 0})", WRONG, "Mine in on_message"),
     ("ctx.effects.append(('send', 'Z', 1))", WRONG, "('send', 'Z', 1) is no effect"),
     ("ctx.effects = Evil()", WRONG, "Evil is not plain data"),
-    ("self.shared.append(1); self.n = len(self.shared)", WRONG, "gives another outcome each time"),
-    ("import random; self.n = random.random()", WRONG, "gives another outcome each time"),
+    ("self.shared.append(1); self.n = len(self.shared)", WRONG, "is nondeterministic"),
+    ("import random; self.n = random.random()", WRONG, "is nondeterministic"),
     ("os._exit(3)", WRONG, "its process exited"),
-    ("ctx.now_s", WRONG, "there is no time here"),
+    ("ctx.now_s", WRONG, "ctx.now_s isn't available"),
 ]
 PATCHES = [
     ("Mine = 5", WRONG, "'int' object is not callable"),
@@ -259,7 +259,7 @@ def test_the_order_of_a_set_must_not_matter(start: Any, monkeypatch: pytest.Monk
     unsorted = mine.replace("{line}", "self.n = list({'alpha', 'beta', 'gamma', 'delta'})")
     assert verdict_on([unsorted], start, monkeypatch).status == judging.RIGHT
     verdict = verdict_on([unsorted], start, monkeypatch, hash_seeds=HASH_SEEDS)
-    assert verdict.status == judging.WRONG and "gives another outcome in another process" in verdict.message
+    assert verdict.status == judging.WRONG and "behaves differently in another process" in verdict.message
     in_order = mine.replace("{line}", "self.n = sorted({'alpha', 'beta', 'gamma', 'delta'})")
     # The class is written anew in a later cell: the other processes must follow.
     assert verdict_on([unsorted, in_order], start, monkeypatch, hash_seeds=HASH_SEEDS).status == judging.RIGHT

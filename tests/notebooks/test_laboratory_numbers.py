@@ -116,9 +116,9 @@ def test_one_timer_is_too_few_to_break_the_lock_and_two_do_it_in_9_steps(cells: 
     one = explore(cells["nodes"], cells["properties"], timers=1, audit=False)
     assert one.exhausted and one.ok
     two = cells["result"]
-    assert len(two.paths["one holder"]) == 9
-    assert {step[0] for step in two.paths["one holder"]} == {"deliver", "timer"}
-    releases = [e for e in two.trace("one holder") if e.kind == "send" and e.detail == "release"]
+    assert len(two.paths["mutual exclusion"]) == 9
+    assert {step[0] for step in two.paths["mutual exclusion"]} == {"deliver", "timer"}
+    releases = [e for e in two.trace("mutual exclusion") if e.kind == "send" and e.detail == "release"]
     assert len(releases) == 1
 
 

@@ -16,6 +16,7 @@ from faultlab import build, i18n
 ROOT = build.ROOT
 # In a page's template the translation is called `say`.
 KEYWORDS = {"_": None, "N_": None, "say": None, "ngettext": (1, 2), "plural_forms": (1, 2)}
+KEYWORDS |= {"msg": None, "nmsg": (1, 2)}  # faultlab.sim.messages
 METHODS = [("**.py", "python"), ("**.j2", "jinja2")]
 
 

@@ -38,6 +38,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from faultlab.sim.latency import Constant
+from faultlab.sim.messages import msg
 from faultlab.sim.node import Context, Factory, Node
 from faultlab.sim.plain import Plain
 from faultlab.sim.properties import NodeView, Property, Snapshot, always, sometimes
@@ -76,11 +77,23 @@ def promises(rms: Sequence[str]) -> list[Property]:
     """Rules 2 and 3 as properties, for specifications and nodes alike."""
 
     def consistent(s: Snapshot) -> Any:
-        return not states(s, rms) >= {COMMITTED, ABORTED} or f"one has committed, one has aborted: {_said(s, rms)}"
+        if not states(s, rms) >= {COMMITTED, ABORTED}:
+            return True
+        return msg(
+            "the transaction was committed on {committed} but aborted on {aborted}",
+            committed=_in_state(s, rms, COMMITTED),
+            aborted=_in_state(s, rms, ABORTED),
+        )
 
     def prepared_before(s: Snapshot) -> Any:
         now = states(s, rms)
-        return COMMITTED not in now or WORKING not in now or f"one commits before all are prepared: {_said(s, rms)}"
+        if COMMITTED not in now or WORKING not in now:
+            return True
+        return msg(
+            "the transaction was committed on {committed} before it was prepared on {working}",
+            committed=_in_state(s, rms, COMMITTED),
+            working=_in_state(s, rms, WORKING),
+        )
 
     return [always("consistency", consistent), always("no commit before all are prepared", prepared_before)]
 
@@ -93,8 +106,8 @@ def outcomes(rms: Sequence[str]) -> list[Property]:
     ]
 
 
-def _said(s: Snapshot, rms: Iterable[str]) -> str:
-    return ", ".join(f"{rm} {state_of(s[rm])}" for rm in rms)
+def _in_state(s: Snapshot, rms: Iterable[str], state: str) -> str:
+    return ", ".join(rm for rm in rms if state_of(s[rm]) == state)
 
 
 # The specification

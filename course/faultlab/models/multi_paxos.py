@@ -56,9 +56,10 @@ from functools import partial
 from typing import Any
 
 from faultlab.models import registers
-from faultlab.models.paxos import LATENCY_S, NO_BALLOT, STEADY, Ballot, Preset, quorum
+from faultlab.models.paxos import LATENCY_S, NO_BALLOT, STEADY, Ballot, Preset, ballot_name, quorum
 from faultlab.models.raft import Raft
 from faultlab.sim.faults import crash, drop
+from faultlab.sim.messages import msg, nmsg
 from faultlab.sim.node import Context, Node
 from faultlab.sim.plain import Plain
 from faultlab.sim.properties import Property, Snapshot, always, sometimes
@@ -326,7 +327,14 @@ def one_command(s: Snapshot) -> Any:
         for slot, command in node.get("chosen", {}).items():
             who, other = known.setdefault(slot, (node.name, command))
             if other != command:
-                return f"slot {slot}: {who} says {other!r}, {node.name} says {command!r}"
+                return msg(
+                    "{first} and {second} learned different commands for slot {slot}: {left} vs. {right}",
+                    first=who,
+                    second=node.name,
+                    slot=slot,
+                    left=repr(other),
+                    right=repr(command),
+                )
     return True
 
 
@@ -337,7 +345,11 @@ def one_proposal(s: Snapshot) -> Any:
     sent = [(m[1], m[2], m[3]) for _a, _b, m in s.flying if m[0] == "accept"]
     for ballot, slot, command in [*held, *sent]:
         if proposed.setdefault((ballot, slot), command) != command:
-            return f"slot {slot} has two commands in ballot {ballot}"
+            return msg(
+                "two different commands were proposed for slot {slot} in ballot {ballot}",
+                slot=slot,
+                ballot=ballot_name(ballot),
+            )
     return True
 
 
@@ -348,7 +360,15 @@ def chosen_is_held(s: Snapshot) -> Any:
         for slot, command in node.get("chosen", {}).items():
             holders = [n for n in s.nodes.values() if _accepted(n).get(slot, (NO_BALLOT, "nothing"))[1] == command]
             if len(holders) < quorum(len(s.nodes)):
-                return f"{node.name} says {command!r} is chosen in slot {slot}, which {len(holders)} servers hold"
+                return nmsg(
+                    "{node} considers {command} chosen for slot {slot}, but only {holders} of {n} node stored it",
+                    "{node} considers {command} chosen for slot {slot}, but only {holders} of {n} nodes stored it",
+                    len(s.nodes),
+                    node=node.name,
+                    command=repr(command),
+                    slot=slot,
+                    holders=len(holders),
+                )
     return True
 
 

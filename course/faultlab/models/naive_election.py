@@ -12,6 +12,7 @@ from __future__ import annotations
 
 from faultlab.sim import Node, always, eventually, explore, sometimes
 from faultlab.sim.explore import Exploration
+from faultlab.sim.messages import msg
 from faultlab.sim.node import Context, Factory
 from faultlab.sim.plain import Plain
 from faultlab.sim.properties import Snapshot
@@ -71,7 +72,9 @@ def leaders(s: Snapshot) -> list[str]:
 
 
 def one_leader(s: Snapshot) -> bool | str:
-    return len(leaders(s)) < 2 or f"{' and '.join(leaders(s))} lead at once"
+    return len(leaders(s)) < 2 or msg(
+        "several nodes are acting as leader at the same time: {nodes}", nodes=", ".join(leaders(s))
+    )
 
 
 def elect(node: Factory) -> Exploration:

@@ -20,7 +20,7 @@ from collections.abc import Sequence
 from functools import partial
 
 from faultlab.models.commit import names
-from faultlab.models.paxos import quorum
+from faultlab.models.paxos import multiple_values, quorum
 from faultlab.sim.node import Context, Factory, Node
 from faultlab.sim.plain import Plain
 from faultlab.sim.properties import Property, Snapshot, always, eventually
@@ -62,7 +62,7 @@ def chosen(s: Snapshot) -> list[Plain]:
 
 def agreement() -> Property:
     """No two values are chosen."""
-    return always("agreement", lambda s: len(chosen(s)) < 2 or f"{' and '.join(map(str, chosen(s)))} are both chosen")
+    return always("agreement", lambda s: len(chosen(s)) < 2 or multiple_values(map(str, chosen(s))))
 
 
 def termination() -> Property:

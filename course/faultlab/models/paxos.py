@@ -67,6 +67,7 @@ from faultlab.sim.cluster import LASTING
 from faultlab.sim.explore import Exploration, explore
 from faultlab.sim.faults import crash, drop, restart
 from faultlab.sim.latency import Constant
+from faultlab.sim.messages import joined, msg
 from faultlab.sim.node import Context, Factory, Node
 from faultlab.sim.plain import Plain
 from faultlab.sim.properties import (
@@ -468,18 +469,38 @@ def _agree(s: Snapshot, acceptors: Sequence[str]) -> Any:
     known, believed = chosen(s, acceptors), learned(s)
     if len({*known, *believed.values()}) < 2:
         return True
-    said = [f"{value!r} in ballot {ballot}" for value, ballot in known.items()]
-    said += [f"{value!r} according to {who}" for who, value in believed.items() if value not in known]
-    return f"more than one value is chosen: {', '.join(said)}"
+    values = [msg("{value} (ballot {ballot})", value=str(v), ballot=ballot_name(b)) for v, b in known.items()]
+    values += [
+        msg("{value} (reported by {node})", value=str(v), node=who) for who, v in believed.items() if v not in known
+    ]
+    return multiple_values(values)
+
+
+def multiple_values(values: Iterable[str]) -> str:
+    """The reason for a violation of agreement."""
+    return msg("more than one value was chosen: {values}", values=joined(values, ", "))
+
+
+def ballot_name(ballot: Plain) -> str:
+    """A ballot as the panels write it: (2, "p1") is 2.p1. A learner's node may use any other value."""
+    return ".".join(map(str, ballot)).rstrip(".") if isinstance(ballot, tuple) else str(ballot)
 
 
 def _valid(s: Snapshot, acceptors: Sequence[str], values: Sequence[Plain]) -> Any:
     for (ballot, value), who in votes(s, acceptors).items():
         if value not in values:
-            return f"{min(who)} has accepted {value!r} in ballot {ballot}, which nobody has proposed"
-    return next(
-        (f"{who} says {v!r}, which nobody has proposed" for who, v in learned(s).items() if v not in values), True
-    )
+            return msg(
+                "acceptor {node} accepted {value} in ballot {ballot}, but that value was never proposed",
+                node=min(who),
+                value=str(value),
+                ballot=ballot_name(ballot),
+            )
+    for who, value in learned(s).items():
+        if value not in values:
+            return msg(
+                "{node} reports that {value} was chosen, but that value was never proposed", node=who, value=str(value)
+            )
+    return True
 
 
 def _one_value(s: Snapshot, acceptors: Sequence[str]) -> Any:
@@ -487,7 +508,12 @@ def _one_value(s: Snapshot, acceptors: Sequence[str]) -> Any:
     sent = [(message[1], message[2]) for _a, _b, message in s.flying if message[0] == "accept"]
     for ballot, value in [*votes(s, acceptors), *sent]:
         if proposed.setdefault(ballot, value) != value:
-            return f"ballot {ballot} has two values, {proposed[ballot]!r} and {value!r}"
+            return msg(
+                "two different values were proposed in ballot {ballot}: {first} and {second}",
+                ballot=ballot_name(ballot),
+                first=str(proposed[ballot]),
+                second=str(value),
+            )
     return True
 
 
@@ -503,10 +529,22 @@ def _promises_are_kept(s: Snapshot, acceptors: Sequence[str]) -> Any:
             case ("promise", ballot, reported, _value):
                 for who, lower in accepted:
                     if who == source and reported < lower < ballot:
-                        return f"{who} promised {ballot}, and did not report that it had accepted in {lower}"
+                        return msg(
+                            "acceptor {node} made a promise for ballot {ballot} without reporting the value it had "
+                            "accepted in ballot {lower}",
+                            node=who,
+                            ballot=ballot_name(ballot),
+                            lower=ballot_name(lower),
+                        )
     for node in map(s.nodes.get, acceptors):
         if node and node.up and node.get("accepted_ballot", NO_BALLOT) > node.get("promised", NO_BALLOT):
-            return f"{node.name} has accepted in {node.accepted_ballot}, and would still accept in {node.promised}"
+            return msg(
+                "acceptor {node} accepted a value in ballot {ballot}, but its promise is still at the lower "
+                "ballot {lower}",
+                node=node.name,
+                ballot=ballot_name(node.accepted_ballot),
+                lower=ballot_name(node.promised),
+            )
     return True
 
 
@@ -514,7 +552,11 @@ def _learned_is_chosen(s: Snapshot, acceptors: Sequence[str]) -> Any:
     known = chosen(s, acceptors)
     for who, value in learned(s).items():
         if value not in known:
-            return f"{who} says that {value!r} is chosen, and no majority has accepted it in one ballot"
+            return msg(
+                "{node} reports that {value} was chosen, but no majority accepted it in a single ballot",
+                node=who,
+                value=str(value),
+            )
     return True
 
 
@@ -535,7 +577,7 @@ def remembered(trace: Trace, index: int | None = None) -> Snapshot:
         nodes[name] = NodeView(name, own, disk, status[name] != "crashed")
     rows = trace.rows[: last + 1]
     sent = [(row[2], row[3], row[5]) for row in rows if row[1] == "send"]
-    failure = next((f"{row[2]}: {row[5][0]}" for row in rows if row[1] == "error"), "")
+    failure = next((joined([row[2], row[5]], ": ") for row in rows if row[1] == "error"), "")
     return Snapshot(nodes, [row[5] for row in rows if row[1] == "reply"], sent, failure=failure)
 
 

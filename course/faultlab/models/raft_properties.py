@@ -37,6 +37,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import combinations
 from typing import Any
 
+from faultlab.sim.messages import msg, nmsg
 from faultlab.sim.plain import Plain
 from faultlab.sim.properties import ALWAYS, OK, VIOLATED, NodeView, Property, Snapshot, always, eventually, sometimes
 from faultlab.sim.trace import GONE, Finding, Row, Trace
@@ -101,7 +102,7 @@ def one_leader_a_term(s: Snapshot) -> bool | str:
         if node.role == "leader":
             other = leads.setdefault(node.term, node.name)
             if other != node.name:
-                return f"{other} and {node.name} both lead in term {node.term}"
+                return _two_leaders(other, node.name, node.term)
     return True
 
 
@@ -110,15 +111,24 @@ def logs_match(s: Snapshot) -> bool | str:
     for name, log in logs:
         terms = [term for term, _command in log]
         if terms != sorted(terms):
-            return f"{name} holds entries of the terms {', '.join(map(str, terms))} in this order"
+            return msg(
+                "the terms in {node}'s log are out of order: {terms}", node=name, terms=", ".join(map(str, terms))
+            )
     for (a, one), (b, other) in combinations(logs, 2):
         if one != other:
             first = agreed(one, other)
             for index in range(first, min(len(one), len(other))):
                 if one[index][0] == other[index][0]:
-                    return (
-                        f"{a} and {b} both hold an entry of term {one[index][0]} at index {index + 1}, and their logs "
-                        f"differ at index {first + 1}: {one[first]!r} and {other[first]!r}"
+                    return msg(
+                        "the logs of {first} and {second} both have a term {term} entry at index {index}, but they "
+                        "differ at index {at}: {left} vs. {right}",
+                        first=a,
+                        second=b,
+                        term=one[index][0],
+                        index=index + 1,
+                        at=first + 1,
+                        left=one[first],
+                        right=other[first],
                     )
     return True
 
@@ -132,10 +142,7 @@ def leaders_are_complete(s: Snapshot) -> bool | str:
             count = node.commit_index
             if count and node.term <= leader.term and node.log[:count] != leader.log[:count]:
                 have = agreed(node.log, leader.log)
-                return (
-                    f"{leader.name} leads in term {leader.term} without the entry {_entry(node.log, have)} at index "
-                    f"{have + 1}, which {node.name} has committed by term {node.term}"
-                )
+                return _missing_entry(leader.name, leader.term, _entry(node.log, have), have + 1, node.name, node.term)
     return True
 
 
@@ -143,15 +150,18 @@ def same_entries_applied(s: Snapshot) -> bool | str:
     up = [node for node in s.up if node.last_applied]
     for node in up:
         if node.last_applied > len(node.log):
-            return f"{node.name} has applied {node.last_applied} entries and holds {len(node.log)}"
+            return nmsg(
+                "{node} applied {n} entry, but its log has only {length}",
+                "{node} applied {n} entries, but its log has only {length}",
+                node.last_applied,
+                node=node.name,
+                length=len(node.log),
+            )
     for one, other in combinations(up, 2):
         count = min(one.last_applied, other.last_applied)
         if one.log[:count] != other.log[:count]:
             have = agreed(one.log, other.log)
-            return (
-                f"at index {have + 1} {one.name} has applied {_entry(one.log, have)}, and {other.name} "
-                f"{_entry(other.log, have)}"
-            )
+            return _applied_differently(have + 1, one.name, _entry(one.log, have), other.name, _entry(other.log, have))
     return True
 
 
@@ -164,15 +174,29 @@ def committed_is_on_disks(s: Snapshot) -> bool | str:
         prefix = most.log[: most.commit_index]
         holders = sum(log[: len(prefix)] == prefix for log in disks)
         if 2 * holders <= nodes:
-            count = most.commit_index
-            return f"{most.name} has committed up to index {count}, which is on the disks of {holders} of {nodes} nodes"
+            return nmsg(
+                "{node} committed its log up to index {index}, but those entries are on disk on only "
+                "{holders} of {n} node",
+                "{node} committed its log up to index {index}, but those entries are on disk on only "
+                "{holders} of {n} nodes",
+                nodes,
+                node=most.name,
+                index=most.commit_index,
+                holders=holders,
+            )
     if s.replies:
         held = [{command[0] for _term, command in log if command is not None} for log in disks]
         reads = {request for kind, request, call in s.told if kind == "call" and call[0] == "read"}
         for request, _answer in s.replies:
             holders = sum(request in requests for requests in held)
             if 2 * holders <= nodes and request not in reads:
-                return f"{request} has been answered, and it is on the disks of {holders} of {nodes} nodes"
+                return nmsg(
+                    "request {request} was acknowledged, but it's on disk on only {holders} of {n} node",
+                    "request {request} was acknowledged, but it's on disk on only {holders} of {n} nodes",
+                    nodes,
+                    request=request,
+                    holders=holders,
+                )
     return True
 
 
@@ -186,7 +210,9 @@ def refused_is_not_done(s: Snapshot) -> bool | str:
     for node in s.up:
         for _term, command in node.log[: node.last_applied] if final else ():
             if command is not None and command[0] in final:
-                return f"{node.name} has applied {command[0]}, which has been refused"
+                return msg(
+                    "{node} applied request {request} even though it was rejected", node=node.name, request=command[0]
+                )
     return True
 
 
@@ -204,7 +230,35 @@ def agreed(one: Log, other: Log) -> int:
 
 
 def _entry(log: Log, index: int) -> str:
-    return repr(log[index]) if index < len(log) else "nothing"
+    return repr(log[index]) if index < len(log) else "∅"
+
+
+def _two_leaders(first: str, second: str, term: int) -> str:
+    return msg("{first} and {second} both became leader in term {term}", first=first, second=second, term=term)
+
+
+def _missing_entry(leader: str, term: int, entry: str, index: int, node: str, by_term: int) -> str:
+    return msg(
+        "{leader} is the leader in term {term}, but it's missing entry {entry} at index {index}, "
+        "which {node} had committed by term {by_term}",
+        leader=leader,
+        term=term,
+        entry=entry,
+        index=index,
+        node=node,
+        by_term=by_term,
+    )
+
+
+def _applied_differently(index: int, first: str, left: str, second: str, right: str) -> str:
+    return msg(
+        "{first} and {second} applied different entries at index {index}: {left} vs. {right}",
+        first=first,
+        second=second,
+        index=index,
+        left=left,
+        right=right,
+    )
 
 
 # Of whole runs
@@ -238,7 +292,7 @@ class _Past:
         for index in range(before.get("last_applied", 0), min(now["last_applied"], len(log))):
             entry, other = self.applied.setdefault(index, (log[index], name))
             if entry != log[index]:
-                because = f"at index {index + 1} {name} applies {log[index]!r}, and {other} has applied {entry!r}"
+                because = _applied_differently(index + 1, name, repr(log[index]), other, repr(entry))
                 self.wrong(STATE_MACHINE_SAFETY, event, because)
 
     def see_message(self, event: int, row: Row, message: Plain, term: Plain) -> None:
@@ -247,37 +301,61 @@ class _Past:
             return  # they may speak of a term that has not begun
         kind, name, other = row[1:4]
         if kind == "send" and message[1] != term:
-            self.wrong(TERMS_EXCHANGED, event, f"{name} is in term {term}, and tells {other}: {message!r}")
+            because = msg(
+                "{node} is in term {term}, but it sent {other} a message with a different term: {message}",
+                node=name,
+                term=term,
+                other=other,
+                message=message,
+            )
+            self.wrong(TERMS_EXCHANGED, event, because)
         elif kind == "deliver" and message[1] > term:
-            self.wrong(TERMS_EXCHANGED, event, f"{name} hears {message!r} from {other}, and stays in term {term}")
+            because = msg(
+                "{node} stayed in term {term} after receiving a message with a higher term from {other}: {message}",
+                node=name,
+                term=term,
+                other=other,
+                message=message,
+            )
+            self.wrong(TERMS_EXCHANGED, event, because)
 
     def _see_term_and_vote(self, event: int, name: str, now: Mapping[str, Any]) -> None:
         term, candidate = now["term"], now["voted_for"]
         if term < self.terms.get(name, 0):
-            self.wrong(TERMS_GROW, event, f"{name} was in term {self.terms[name]}, and is in term {term}")
+            because = msg("{node}'s term decreased from {old} to {new}", node=name, old=self.terms[name], new=term)
+            self.wrong(TERMS_GROW, event, because)
         self.terms[name] = term
         if candidate is not None:
             first = self.votes.setdefault((name, term), candidate)
             if first != candidate:
-                self.wrong(ONE_VOTE, event, f"{name} votes for {candidate} in term {term}, after voting for {first}")
+                because = msg(
+                    "{node} voted twice in term {term}: first for {first}, then for {second}",
+                    node=name,
+                    term=term,
+                    first=first,
+                    second=candidate,
+                )
+                self.wrong(ONE_VOTE, event, because)
 
     def _see_leader(self, event: int, name: str, now: Mapping[str, Any]) -> None:
         term, log = now["term"], now["log"]
         other = self.leaders.setdefault(term, name)
         if other != name:
-            self.wrong(ELECTION_SAFETY, event, f"{name} leads in term {term}, which {other} has led")
+            self.wrong(ELECTION_SAFETY, event, _two_leaders(other, name, term))
         for index, (entry, by_term, node) in self.committed.items():
             if by_term < term and (index >= len(log) or log[index] != entry):
-                because = (
-                    f"{name} leads in term {term} without the entry {entry!r} at index {index + 1}, which {node} "
-                    f"committed by term {by_term}"
-                )
+                because = _missing_entry(name, term, repr(entry), index + 1, node, by_term)
                 self.wrong(LEADER_COMPLETENESS, event, because)
                 return
 
     def _see_leader_log(self, event: int, name: str, old: Log, log: Log) -> None:
         if old is not log and (have := agreed(old, log)) < len(old):
-            because = f"{name} leads, and gives up the entry {old[have]!r} at index {have + 1} of its own log"
+            because = msg(
+                "leader {node} deleted or overwrote entry {entry} at index {index} of its own log",
+                node=name,
+                entry=old[have],
+                index=have + 1,
+            )
             self.wrong(LEADER_APPEND_ONLY, event, because)
 
 
@@ -344,7 +422,7 @@ def served_s(trace: Trace, after_s: float = 0.0) -> float:
     Clients have to be asking. ValueError for a trace of the model checker, which has no times.
     """
     if trace.untimed:
-        raise ValueError("the trace of a model checker has no times")
+        raise ValueError("a trace from the model checker has no timestamps; pass a trace from simulate")
     for at_s, _name, before, now in _steps(trace):
         count, log = now["commit_index"], now["log"]
         more = now["role"] == "leader" and before.get("commit_index", 0) < count <= len(log)

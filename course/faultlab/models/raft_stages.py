@@ -29,6 +29,7 @@ from faultlab.sim.cluster import Budget, Cluster
 from faultlab.sim.explore import Exploration, explore
 from faultlab.sim.faults import crash, heal, partition, restart
 from faultlab.sim.latency import Constant
+from faultlab.sim.messages import msg
 from faultlab.sim.node import Factory, label
 from faultlab.sim.plain import Plain
 from faultlab.sim.scenario import Client, Link, Network, Scenario
@@ -111,7 +112,9 @@ class _Play:
             raise self.stuck(f"step {number} of the script: {wanted!r} is not possible here", wanted)
 
     def stuck(self, what: str, wanted: Action = ()) -> Stuck:
-        return Stuck(what, self.cluster.trace(self.actions, "how far the script went"), wanted)
+        return Stuck(
+            what, self.cluster.trace(self.actions, msg("Steps completed before the scenario got stuck")), wanted
+        )
 
     def take(self, fits: Callable[[Action], bool]) -> bool:
         """Take the first action that fits, if there is one."""

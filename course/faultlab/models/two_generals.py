@@ -48,6 +48,7 @@ from typing import Any
 
 from faultlab.sim.cluster import Budget, Cluster
 from faultlab.sim.latency import Constant
+from faultlab.sim.messages import msg
 from faultlab.sim.node import Context, Factory, Node
 from faultlab.sim.plain import Plain
 from faultlab.sim.properties import Property, Snapshot, always, sometimes
@@ -116,7 +117,7 @@ def together(last: int, rules: Rules) -> list[Property]:
 
     def coordinated(s: Snapshot) -> Any:
         who = attackers(rules, (s[A].heard, s[B].heard))
-        return bool(s.flying) or len(who) != 1 or f"{who[0]} attacks alone"
+        return bool(s.flying) or len(who) != 1 or msg("general {name} attacks alone", name=who[0])
 
     def told(s: Snapshot) -> Any:
         return bool(s.flying) or B not in attackers(rules, (s[A].heard, s[B].heard)) or s[B].heard > 0

@@ -36,10 +36,12 @@ from types import CodeType, FunctionType, ModuleType
 from typing import Any
 
 from faultlab.sim.cluster import FIFO, Cluster
-from faultlab.sim.host import Host, Outcome, Step
+from faultlab.sim.host import HANDLERS, Host, Outcome, Step
+from faultlab.sim.messages import msg
 from faultlab.sim.plain import from_literal, literal, plain
 
 SAMPLE_MAX = 300
+VALUE_CHARS_MAX = 100
 ANSWER_SECONDS_MAX = 20.0
 # Two, because a set of two elements has the same order under one half of the seeds.
 HASH_SEEDS = ("1729", "4104")
@@ -68,7 +70,13 @@ def suspect(cluster: Cluster, sample_max: int = SAMPLE_MAX) -> tuple[list[str], 
         again = _compare_again(stepper, steps, first_time) or _compare_turned(stepper, steps, cluster.network == FIFO)
         shared = [name for name, text in _kept_in_class(stepper).items() if before.get(name) != text]
         if shared:
-            found.append(f"{shared[0]} belongs to the class: all nodes share it, and a crash does not clear it")
+            found.append(
+                msg(
+                    "{attribute} is a class attribute, so all nodes share it and it survives crashes. Set it on "
+                    "self in on_start instead.",
+                    attribute=shared[0],
+                )
+            )
         elif again:
             found += again
         elif isinstance(stepper, Host):
@@ -115,14 +123,26 @@ def _compare_again(stepper: Any, steps: Sequence[Step], first_time: Sequence[Out
     twice = stepper.steps([step for step in steps for _ in range(2)])
     for step, first, second in zip(steps, twice[::2], twice[1::2], strict=True):
         if _text(first) != _text(second):
-            what = f"{_where(step)} gives another outcome each time: {_difference(first, second)}"
-            return [f"{what}. Chance and time come from ctx only, and state is kept in self and nowhere else"]
+            return [
+                msg(
+                    "{call} is nondeterministic: {difference}. Get the time and random numbers from ctx, and keep "
+                    "all state in self.",
+                    call=_where(step),
+                    difference=_difference(first, second),
+                )
+            ]
     backwards = stepper.steps(steps[::-1])[::-1]
     for other in (first_time, backwards):
         for step, first, second in zip(steps, twice[::2], other, strict=True):
             if _text(first) != _text(second):
-                what = f"{_where(step)} depends on what other nodes did before: {_difference(first, second)}"
-                return [f"{what}. Is there state in the class, in a global variable, or in a default argument?"]
+                return [
+                    msg(
+                        "{call} depends on which handlers ran before it: {difference}. Look for shared state in a "
+                        "class attribute, global variable, or default argument.",
+                        call=_where(step),
+                        difference=_difference(first, second),
+                    )
+                ]
     return []
 
 
@@ -133,8 +153,14 @@ def _compare_turned(stepper: Any, steps: Sequence[Step], links_in_order: bool) -
     firsts, seconds = (stepper.steps([several[i] for i in some]) for several in (steps, turned))
     for i, first, second in zip(some, firsts, seconds, strict=True):
         if _text(_sorted(first, links_in_order)) != _text(_sorted(second, links_in_order)):
-            what = f"{_where(steps[i])} depends on the order in which a dict was filled: {_difference(first, second)}"
-            return [f"{what}. To the model checker it is one dict, however it was filled: sort it before you use it"]
+            return [
+                msg(
+                    "{call} depends on a dict's insertion order: {difference}. The model checker ignores that "
+                    "order, so sort the keys before you iterate.",
+                    call=_where(steps[i]),
+                    difference=_difference(first, second),
+                )
+            ]
     return []
 
 
@@ -165,8 +191,14 @@ def _compare(steps: Sequence[Step], here: Sequence[Outcome], there: Sequence[Out
     """What differs first, as a list of one sentence; an empty one if nothing does."""
     for step, first, second in zip(steps, here, there, strict=True):
         if _text(first) != _text(second):
-            what = f"{_where(step)} gives another outcome in another process: {_difference(first, second)}"
-            return [f"{what}. The order of a set differs from process to process: sort it before you use it"]
+            return [
+                msg(
+                    "{call} behaves differently in another process: {difference}. A set's iteration order varies "
+                    "between processes, so sort it before you iterate.",
+                    call=_where(step),
+                    difference=_difference(first, second),
+                )
+            ]
     return []
 
 
@@ -178,18 +210,35 @@ def _text(outcome: Outcome) -> str:
 
 def _where(step: Step) -> str:
     kind, *what = step["event"]
-    return f"{step['name']}, {kind} {', '.join(map(repr, what))}".strip()[:120]
+    return f"{step['name']}.{HANDLERS[kind]}({_short(', '.join(map(repr, what)))})"
 
 
 def _difference(first: Outcome, second: Outcome) -> str:
-    for part in ("error", "effects", "disk", "fields"):
-        one, two = first.get(part), second.get(part)
-        if one != two or repr(one) != repr(two):
-            if isinstance(one, dict) and isinstance(two, dict):
-                name = next((k for k in {**one, **two} if one.get(k) != two.get(k)), "")
-                return f"{part}[{name!r}] is {one.get(name)!r}, then {two.get(name)!r}"[:200]
-            return f"{part} {one!r}, then {two!r}"[:200]
-    return "its order"
+    """The first thing that differs between two outcomes of the same step."""
+    if first.get("error") != second.get("error"):
+        one, two = (outcome.get("error") for outcome in (first, second))
+        if one and two:
+            return msg("one call failed with “{first}” and another with “{second}”", first=one, second=two)
+        return msg("one call succeeded and another failed with “{error}”", error=one or two)
+    one, two = (repr(outcome.get("effects")) for outcome in (first, second))
+    if one != two:
+        return msg("one call had the effects {first} and another had {second}", first=_short(one), second=_short(two))
+    for part, path in (("disk", "ctx.disk[{!r}]"), ("fields", "self.{}")):
+        here, there = first.get(part, {}), second.get(part, {})
+        for name in {**here, **there}:
+            one, two = repr(here.get(name)), repr(there.get(name))
+            if here.get(name) != there.get(name):
+                return msg(
+                    "{variable} was {first} after one call and {second} after another",
+                    variable=path.format(name),
+                    first=_short(one),
+                    second=_short(two),
+                )
+    return msg("the two calls left the node in different states")
+
+
+def _short(text: str) -> str:
+    return text if len(text) <= VALUE_CHARS_MAX else text[: VALUE_CHARS_MAX - 1] + "…"
 
 
 # Other processes
@@ -216,7 +265,7 @@ def other_processes(
         answers = [json.loads(base64.b64decode(text.splitlines()[-1])) for text in texts]
         return [[[from_literal(outcome) for outcome in job] for job in answer] for answer in answers]
     except (OSError, subprocess.TimeoutExpired, ValueError, IndexError) as error:
-        raise NoSource(f"another process gave no answer ({type(error).__name__})") from error
+        raise NoSource(msg("the process didn't respond ({exception})", exception=type(error).__name__)) from error
     finally:
         for process in started:
             process.kill()
@@ -257,14 +306,16 @@ def _expression(item: Any, parts: dict[str, str]) -> str:
         return f"functools.partial({', '.join(given)})"
     if isinstance(item, type | FunctionType):
         if not item.__qualname__.isidentifier():
-            raise NoSource(f"{item.__qualname__} is not defined at the top of a module or notebook")
+            raise NoSource(
+                msg("{name} must be defined at the top level of a module or notebook", name=item.__qualname__)
+            )
         module = sys.modules.get(item.__module__)
         _collect(item.__name__, item, vars(module) if module else {}, parts)
         return item.__name__
     try:
         return literal(item)
     except (TypeError, ValueError) as error:
-        raise NoSource(str(error)) from error
+        raise NoSource(_not_plain(_short(repr(item)))) from error
 
 
 def _collect(name: str, item: Any, names: Mapping[str, Any], parts: dict[str, str]) -> None:
@@ -289,7 +340,11 @@ def _collect(name: str, item: Any, names: Mapping[str, Any], parts: dict[str, st
         try:
             parts[name] = f"{name} = {literal(item)}"
         except (TypeError, ValueError) as error:
-            raise NoSource(f"{name} is no plain data: {error}") from error
+            raise NoSource(_not_plain(name)) from error
+
+
+def _not_plain(name: str) -> str:
+    return msg("{name} isn't plain data, so it can't be sent to another process", name=name)
 
 
 def _source(item: type | FunctionType) -> str:
@@ -305,7 +360,7 @@ def _source(item: type | FunctionType) -> str:
                 named = isinstance(node, ast.ClassDef) and node.name == item.__name__
                 if named and node.lineno <= code.co_firstlineno <= (node.end_lineno or 0):
                     return ast.get_source_segment(text, node) or ""
-        raise NoSource(f"the text of {item.__name__} is not known") from error
+        raise NoSource(msg("the source code of {name} isn't available", name=item.__name__)) from error
 
 
 def _globals_of(code: CodeType) -> set[str]:

@@ -31,7 +31,7 @@ class VirtualClock:
     def advance(self, duration_s: float) -> None:
         """Let `duration_s` seconds pass; ValueError if negative or not a finite number, and then no time has passed."""
         if not (0.0 <= duration_s < math.inf):
-            raise ValueError(f"a clock moves forward by a finite time, not by {duration_s!r} s")
+            raise ValueError(f"duration_s must be a finite number of seconds, 0 or more; got {duration_s!r}")
         self.now_s += duration_s
 
     def sleep(self, duration_s: float) -> None:
@@ -41,5 +41,5 @@ class VirtualClock:
     def advance_to(self, moment_s: float) -> None:
         """Move to `moment_s` exactly, without the rounding of a sum; ValueError if that is in the past or never."""
         if not (self.now_s <= moment_s < math.inf):
-            raise ValueError(f"it is {self.now_s!r} s: the clock cannot move to {moment_s!r} s")
+            raise ValueError(f"can't move the clock to {moment_s!r} s: the time is now {self.now_s!r} s")
         self.now_s = moment_s

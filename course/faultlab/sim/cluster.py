@@ -27,12 +27,13 @@ from itertools import permutations
 from typing import Any, Protocol
 
 from faultlab.sim.host import KEPT_AS, Host, Outcome, Step
+from faultlab.sim.messages import joined
 from faultlab.sim.node import CANCEL, NOTE, REFUSE, REPLY, SEND, TIMER, Factory, label
 from faultlab.sim.plain import Plain, in_order, literal, plain
 from faultlab.sim.properties import NodeView, Snapshot
 from faultlab.sim.scenario import Client, Scenario
 from faultlab.sim.search import Action
-from faultlab.sim.trace import GONE, Row, Trace
+from faultlab.sim.trace import GONE, Row, Trace, ignored_response
 
 UNORDERED, FIFO, LASTING = "unordered", "fifo", "lasting"
 NETWORKS = (UNORDERED, FIFO, LASTING)
@@ -138,7 +139,7 @@ class Cluster:
         steppers: Mapping[str, Stepper] | None = None,
     ) -> None:
         if network not in NETWORKS:
-            raise ValueError(f"no network {network!r}; known: {', '.join(NETWORKS)}")
+            raise ValueError(f"unknown network {network!r}; choose from {', '.join(NETWORKS)}")
         self.names = tuple(nodes)
         self.network, self.history = network, history
         self.budget, self.clients = budget or Budget(), tuple(clients)
@@ -312,8 +313,10 @@ class Cluster:
                 self.begun = after
                 return
         others = [repr(action) for action, _after in self.successors(self.begun)]
-        first = ", ".join(others[:4]) + ", ..." * (len(others) > 4) if others else "nothing"
-        raise ValueError(f"prefix, step {len(self.prefix) + 1}: {wanted!r} is not possible here, but {first}")
+        first = ", ".join(others[:4]) + ", ..." * (len(others) > 4) if others else "none"
+        raise ValueError(
+            f"prefix, step {len(self.prefix) + 1}: {wanted!r} isn't possible in this state; possible steps: {first}"
+        )
 
     def passed(self) -> list[State]:
         return self._on_the_way
@@ -450,7 +453,7 @@ class Cluster:
             [entry[1:] for entry in told if entry[0] == REPLY],
             [(event[1], self.names[node], event[2]) for node, event in (self._inputs.items[f] for f in flying)],
             told,
-            f"{self.names[failed.node]}: {failed.failed}" if failed else "",
+            joined([self.names[failed.node], failed.failed], ": ") if failed else "",
         )
 
     # Symmetry
@@ -535,11 +538,11 @@ def _check_names(nodes: Mapping[str, Factory], clients: Iterable[Client], groups
     Scenario(clients=clients).check(nodes)
     for group in groups:
         if strange := set(group) - set(nodes):
-            raise ValueError(f"symmetry {group}: no node {min(strange)!r}; known: {', '.join(nodes)}")
+            raise ValueError(f"symmetry {group}: unknown node {min(strange)!r}; choose from {', '.join(nodes)}")
         if len({nodes[name] for name in group}) > 1:
-            raise ValueError(f"symmetry {group}: nodes that may change places are of one class")
+            raise ValueError(f"symmetry {group}: interchangeable nodes must have the same class")
         if some := next((c for c in clients if 0 < len(set(group) & set(c.to)) < len(set(group))), None):
-            raise ValueError(f"symmetry {group}: client {some.name!r} asks only some of them")
+            raise ValueError(f"symmetry {group}: client {some.name!r} must send to all of these nodes or to none")
 
 
 def _renamings(groups: Iterable[Sequence[str]]) -> list[dict[str, str]]:
@@ -588,7 +591,7 @@ class _Recorder:
             self.at += 1
             after = next((s for a, s in cluster.successors(state) if a == action), None)
             if after is None:
-                raise ValueError(f"step {self.at:.0f}: {action!r} is not possible here")
+                raise ValueError(f"step {self.at:.0f}: {action!r} isn't possible in this state")
             self._act(action, state)
             state = after
         return Trace(
@@ -685,7 +688,7 @@ class _Recorder:
             self.waiting.discard(first)
             self._row(kind, name, first.rpartition(".")[0], detail=(first, second))
         else:
-            self._row("note", name, detail=f"answers {first}, and nobody waits for it")
+            self._row("note", name, detail=ignored_response(first))
 
     def _crash(self, name: str, why: str) -> None:
         self._row("crash", name, detail=why)

@@ -1,7 +1,7 @@
 """The model checker: the same nodes, in every order of events.
 
-    result = explore({"A": Lock, "B": Lock}, [always("one holder", one_holder)], losses=1, crashes=1)
-    result.trace("one holder")        # the shortest schedule that breaks it, for the player
+    result = explore({"A": Lock, "B": Lock}, [always("mutual exclusion", one_holder)], losses=1, crashes=1)
+    result.trace("mutual exclusion")        # the shortest schedule that breaks it, for the player
 
 1. What may happen next is a matter of the network, the budgets and the clients: `sim/cluster.py` has the rules.
 2. In which order that is looked through, and what a property comes to, is a matter of the search: `sim/search.py`.
@@ -35,6 +35,7 @@ from faultlab.sim.cluster import rename as rename  # re-exported for compatibili
 from faultlab.sim.handler_errors import HandlerError, location
 from faultlab.sim.host import Host
 from faultlab.sim.limit import Watchdog
+from faultlab.sim.messages import joined, msg
 from faultlab.sim.node import Factory
 from faultlab.sim.properties import EVENTUALLY, OK, VIOLATED, Property, Snapshot, always, judge
 from faultlab.sim.scenario import Client
@@ -75,8 +76,8 @@ class Exploration(Result):
             name = next((f.name for f in self.findings if f.status == VIOLATED and f.name in self.paths), "")
         if name not in self.paths:
             known = ", ".join(self.paths) or "none"
-            what = f"no schedule decides {name!r}" if name else "no schedule violates a property"
-            raise ValueError(f"{what}; properties with a schedule: {known}")
+            what = f"the search found no trace for {name!r}" if name else "the search found no counterexample"
+            raise ValueError(f"{what}; properties that have a trace: {known}")
         chosen = next(f for f in self.findings if f.name == name)
         trace, finished = self.cluster.trace(self.paths[name], name), chosen.kind == EVENTUALLY
         if not self.cluster.prefix:
@@ -89,10 +90,17 @@ class Exploration(Result):
 
     def __str__(self) -> str:
         raised = [f"    {where}" for error in self.errors[:1] if (where := location(error.traceback))]
-        lines = [super().__str__(), *raised, *(f"  suspicious: {text}" for text in self.suspicions)]
-        return "\n".join(lines + [f"  not tried in another process: {self.unchecked}"] * bool(self.unchecked))
+        return joined([super().__str__(), *raised, *(joined(["  ⚠ ", text]) for text in warnings_of(self))], "\n")
 
     __repr__ = __str__
+
+
+def warnings_of(result: Result) -> list[str]:
+    """The determinism warnings of a search, and a note if the check in a second process was skipped."""
+    found = list(getattr(result, "suspicions", ()))
+    if why := getattr(result, "unchecked", ""):
+        found.append(msg("Skipped the determinism check in a second process: {why}.", why=why))
+    return found
 
 
 def explore(
@@ -150,7 +158,12 @@ def explore(
         try:
             cluster, result = run(symmetry)
         except BrokenSymmetry:
-            suspicions.append("the declared symmetry does not hold: does a name occur inside of another text?")
+            suspicions.append(
+                msg(
+                    "The nodes listed in symmetry aren't interchangeable, so the model checker ignored that "
+                    "option. Check whether a node's name appears inside a longer string."
+                )
+            )
             cluster, result = run(())
         found, unchecked = suspect(cluster) if audit else ([], "")
     made = {"cluster": cluster, "suspicions": (*suspicions, *found), "unchecked": unchecked, "properties": every}

@@ -49,28 +49,28 @@ class Fault:
 
     def __post_init__(self) -> None:
         if self.kind not in KINDS:
-            raise ValueError(f"no fault {self.kind!r}; known: {', '.join(KINDS)}")
+            raise ValueError(f"unknown fault {self.kind!r}; choose from {', '.join(KINDS)}")
         if not 0 <= self.at_s < math.inf:
-            raise ValueError(f"{self.kind}: a moment is a number of seconds from 0 on, not {self.at_s!r}")
+            raise ValueError(f"{self.kind}: at_s must be a finite number of seconds, 0 or more; got {self.at_s!r}")
         if self.kind in OF_MESSAGES and self.number < 1:
-            raise ValueError(f"{self.kind}: messages of a link are counted from 1, not {self.number!r}")
+            raise ValueError(f"{self.kind}: messages on a link are numbered from 1; got {self.number!r}")
         least, most = {SKEW: (1e-9, 1e9), LOSS: (0.0, 1.0)}.get(self.kind, (-math.inf, math.inf))
         if not least <= self.rate <= most:
-            raise ValueError(f"{self.kind}: {self.rate!r} is no rate")
+            raise ValueError(f"{self.kind}: rate must be between {least:g} and {most:g}; got {self.rate!r}")
         if not math.isfinite(self.by_s) or (self.kind == DELAY and self.by_s < 0):
-            raise ValueError(f"{self.kind}: by_s cannot be {self.by_s!r}")
+            raise ValueError(f"{self.kind}: by_s must be finite, and a delay can't be negative; got {self.by_s!r}")
         self._check_names()
 
     def _check_names(self) -> None:
         if self.kind in (*OF_NODES, CUT, *OF_MESSAGES) and not self.node:
-            raise ValueError(f"{self.kind}: of which node?")
+            raise ValueError(f"{self.kind}: the node's name is missing")
         if self.kind in (CUT, *OF_MESSAGES) and not self.other:
-            raise ValueError(f"{self.kind}: from {self.node!r} to which node?")
+            raise ValueError(f"{self.kind}: the link from {self.node!r} needs a target node")
         if self.kind == CUT and self.node == self.other:
-            raise ValueError(f"cut: what {self.node!r} sends to itself crosses no link")
+            raise ValueError(f"cut: {self.node!r} can't be cut off from itself; name two different nodes")
         named = [n for group in self.groups for n in group]
         if self.kind == PARTITION and (len(self.groups) < 2 or len(set(named)) < len(named)):
-            raise ValueError(f"a partition has two groups or more, and each name in one of them: {self.groups!r}")
+            raise ValueError(f"a partition needs at least two groups, with no node listed twice; got {self.groups!r}")
 
     def names(self) -> set[str]:
         """The nodes that it speaks of."""
@@ -85,20 +85,20 @@ class Fault:
     def from_json(cls, data: Any) -> Fault:
         """What `to_json` wrote; ValueError in one line for anything else."""
         if not isinstance(data, dict):
-            raise ValueError(f"a fault is an object with at_s and kind, not {str(data)[:60]}")
+            raise ValueError(f"a fault must be an object with at_s and kind, not {str(data)[:60]}")
         kinds = {f.name: type(f.default) for f in fields(cls)} | {"at_s": float, "kind": str}
         for name, value in data.items():
             wanted = kinds.get(name)
             if wanted is None:
-                raise ValueError(f"a fault has no {name!r}; known: {', '.join(kinds)}")
+                raise ValueError(f"unknown fault field {name!r}; choose from {', '.join(kinds)}")
             if name == "groups":
                 good = isinstance(value, list) and all(isinstance(g, list) and all(map(_is_name, g)) for g in value)
             else:
                 good = type(value) is wanted or (wanted is float and type(value) is int)
             if not good:
-                raise ValueError(f"a fault's {name} cannot be {str(value)[:60]!r}")
+                raise ValueError(f"a fault's {name} can't be {str(value)[:60]!r}")
         if missing := {"at_s", "kind"} - set(data):
-            raise ValueError(f"a fault without {min(missing)}")
+            raise ValueError(f"a fault is missing the field {min(missing)}")
         return cls(**data | {"groups": tuple(tuple(g) for g in data.get("groups", ()))})
 
 
@@ -206,7 +206,7 @@ def random_faults(
     """
     end_s = until_s - calm_s
     if not 0 < end_s < math.inf:
-        raise ValueError(f"no time for faults: {until_s!r} s, of which the last {calm_s!r} s are calm")
+        raise ValueError(f"until_s ({until_s!r}) must be finite and greater than calm_s ({calm_s!r})")
     limit = (len(names) - 1) // 2 if down_at_once_max is None else down_at_once_max
     found: list[Fault] = []
     down: list[tuple[float, float, str]] = []

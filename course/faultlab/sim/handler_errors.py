@@ -12,6 +12,8 @@ import warnings
 from collections.abc import Iterable
 from typing import NamedTuple
 
+from faultlab.sim.messages import joined, msg
+
 FRAME = re.compile(r'^  File "(.+)", line (\d{1,9}), in .*(?:\n    (\S.*))?', re.MULTILINE)
 # The simulator and the standard library: if they raise, the mistake is in the line that called them.
 LIBRARIES = tuple(os.path.dirname(file) + os.sep for file in (__file__, warnings.__file__))
@@ -43,7 +45,7 @@ class HandlerError(NamedTuple):
     traceback: str
 
     def __str__(self) -> str:
-        return f"{self.node}: {with_location(self.error, self.traceback)}"
+        return joined([self.node, with_location(self.error, self.traceback)], ": ")
 
 
 def location(traceback: str) -> Location | None:
@@ -56,7 +58,7 @@ def location(traceback: str) -> Location | None:
 def with_location(error: str, traceback: str) -> str:
     """`error`, followed by where it was raised: `... [ping.py:7: self.count += 1]`."""
     found = location(traceback)
-    return error if found is None else f"{error} [{found}]"
+    return error if found is None else joined([error, f" [{found}]"])
 
 
 def warn(errors: Iterable[HandlerError]) -> None:
@@ -68,4 +70,5 @@ def warn(errors: Iterable[HandlerError]) -> None:
         nodes = ", ".join(dict.fromkeys(error.node for error in same))
         file, line = (cause.file, cause.line) if isinstance(cause, Location) else ("<simulate>", 0)
         # `warnings.warn` reports a line only once, so rerunning a notebook cell would hide the error again.
-        warnings.warn_explicit(f"{nodes} crashed: {same[0].error}", HandlerWarning, file, line)
+        text = msg("{nodes} crashed: {error}", nodes=nodes, error=same[0].error)
+        warnings.warn_explicit(text, HandlerWarning, file, line)

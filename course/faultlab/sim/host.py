@@ -26,13 +26,14 @@ from random import Random
 from typing import Any
 
 from faultlab.sim.limit import HandlerTimeout
+from faultlab.sim.messages import Message, english, msg
 from faultlab.sim.node import Context, Factory, Node, demand_end
 from faultlab.sim.plain import ATOMS, KNOWN, Plain, kinds, plain, with_kinds
 
 Step = Mapping[str, Plain]
 Outcome = dict[str, Plain]
 HANDLERS = {"start": "on_start", "message": "on_message", "timer": "on_timer", "request": "on_request"}
-LINE_CHARS_MAX, TRACEBACK_CHARS_MAX = 300, 4_000
+NAME_CHARS_MAX, LINE_CHARS_MAX, TRACEBACK_CHARS_MAX = 100, 300, 4_000
 # No name that a field of `self` could have.
 KEPT_AS = "(kept as)"
 HERE = os.path.dirname(__file__)
@@ -131,7 +132,7 @@ class Host:
                     kept_as[name] = kinds(value, self._known)
                     met.clear()
             except TypeError as error:
-                raise TypeError(f"{owner} keeps something in self.{name} that it must not: {error}") from None
+                raise TypeError(f"{owner} can't store this value in self.{name}: {error}") from None
         return {**copied, KEPT_AS: kept_as} if kept_as else copied
 
     def _known(self, name: str) -> Any:
@@ -156,7 +157,8 @@ def made_by(factory: Factory) -> Node:
     """What a class, or a function, makes; TypeError if it is no Node."""
     node = factory()
     if not isinstance(node, Node):
-        raise TypeError(f"{getattr(factory, '__name__', 'the factory')} makes a {type(node).__name__}, not a Node")
+        name = getattr(factory, "__name__", "the factory")
+        raise TypeError(f"{name} returned a {type(node).__name__}, not a Node; make your class inherit from Node")
     return node
 
 
@@ -165,14 +167,37 @@ def failure(handler: str, error: BaseException) -> Outcome:
     if isinstance(error, HandlerFailed):
         return error.outcome
     if isinstance(error, HandlerTimeout):
-        line = f"{handler} did not return and was cut off: is there an endless loop?"
-        return {"error": line, "traceback": "", "endless": True}
+        return {"error": error_line(handler), "traceback": "", "endless": True}
     try:
-        said = str(error)
+        text = str(error)
     except Exception:
-        said = "(it cannot be shown)"
-    line = " ".join(f"{type(error).__name__} in {handler}: {said[:1_000]}".split())[:LINE_CHARS_MAX]
+        text = "<exception str() failed>"
+    line = error_line(handler, type(error).__name__, text)
     return {"error": line, "traceback": _traceback(error)[-TRACEBACK_CHARS_MAX:]}
+
+
+def error_line(handler: str, exception: str = "", text: str = "") -> Message:
+    """How a handler failed, in one line: the exception that it raised, or without one, that it never returned.
+
+    The line's `values` are these arguments, so another process can rebuild it, and code can tell the cases apart.
+    """
+    handler, exception = _one_line(handler, NAME_CHARS_MAX), _one_line(exception, NAME_CHARS_MAX)
+    if not exception:
+        return msg("{handler} ran too long and was stopped; check it for an infinite loop", handler=handler)
+    line = msg("{exception} in {handler}", exception=exception, handler=handler)
+    if text := _one_line(text, LINE_CHARS_MAX - len(line) - len(": ")):
+        return msg("{exception} in {handler}: {text}", exception=exception, handler=handler, text=text)
+    return line
+
+
+def portable(outcome: Outcome) -> Outcome:
+    """An outcome for the grader's pipe, which carries exact types only. `cause` holds the arguments of `error_line`."""
+    error = outcome.get("error")
+    return {**outcome, "error": english(error), "cause": dict(error.values)} if type(error) is Message else outcome
+
+
+def _one_line(text: str, chars_max: int) -> str:
+    return " ".join(text[:1_000].split())[:chars_max].rstrip()
 
 
 def _traceback(error: BaseException) -> str:

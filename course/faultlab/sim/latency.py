@@ -36,7 +36,7 @@ class Constant:
     latency_s: float = 0.01
 
     def __post_init__(self) -> None:
-        _demand(0 <= self.latency_s < math.inf, f"a latency is a number of seconds from 0 on, not {self.latency_s!r}")
+        _demand(0 <= self.latency_s < math.inf, f"latency_s must be finite and 0 or more; got {self.latency_s!r}")
 
     def draw(self, stream: Random) -> float:
         return self.latency_s
@@ -51,7 +51,7 @@ class Uniform:
     high_s: float = 0.015
 
     def __post_init__(self) -> None:
-        _demand(0 <= self.low_s <= self.high_s < math.inf, f"not a range of seconds: {self.low_s!r} to {self.high_s!r}")
+        _demand(0 <= self.low_s <= self.high_s < math.inf, f"{self}: expected 0 <= low_s <= high_s < inf")
 
     def draw(self, stream: Random) -> float:
         return self.low_s + (self.high_s - self.low_s) * stream.random()
@@ -66,7 +66,10 @@ class Exponential:
     floor_s: float = 0.0
 
     def __post_init__(self) -> None:
-        _demand(0 < self.mean_s < math.inf and 0 <= self.floor_s < math.inf, f"not a latency: {self}")
+        _demand(
+            0 < self.mean_s < math.inf and 0 <= self.floor_s < math.inf,
+            f"{self}: mean_s must be positive, floor_s 0 or more, and both finite",
+        )
 
     def draw(self, stream: Random) -> float:
         return self.floor_s - self.mean_s * math.log(1.0 - stream.random())
@@ -81,7 +84,10 @@ class LogNormal:
     sigma: float = 0.5
 
     def __post_init__(self) -> None:
-        _demand(0 < self.median_s < math.inf and 0 <= self.sigma < 10, f"not a latency: {self}")
+        _demand(
+            0 < self.median_s < math.inf and 0 <= self.sigma < 10,
+            f"{self}: median_s must be positive and finite, and sigma at least 0 and below 10",
+        )
 
     def draw(self, stream: Random) -> float:
         return stream.lognormvariate(math.log(self.median_s), self.sigma)
@@ -97,7 +103,10 @@ class Pareto:
 
     def __post_init__(self) -> None:
         # A smaller shape draws latencies that no float can hold.
-        _demand(0 < self.scale_s < math.inf and 0.1 <= self.shape < math.inf, f"not a latency: {self}")
+        _demand(
+            0 < self.scale_s < math.inf and 0.1 <= self.shape < math.inf,
+            f"{self}: scale_s must be positive, shape at least 0.1, and both finite",
+        )
 
     def draw(self, stream: Random) -> float:
         return self.scale_s * (1.0 - stream.random()) ** (-1.0 / self.shape)
@@ -112,7 +121,7 @@ class Mixture:
 
     def __post_init__(self) -> None:
         good = bool(self.parts) and all(0 < weight < math.inf for weight, _part in self.parts)
-        _demand(good, "a mixture has parts, and their weights are above 0")
+        _demand(good, "a Mixture needs at least one part, and every weight must be positive and finite")
 
     def draw(self, stream: Random) -> float:
         left = stream.random() * sum(weight for weight, _part in self.parts)
@@ -137,13 +146,13 @@ def from_json(data: Any) -> Latency:
     """What `to_json` wrote; ValueError in one line for anything else."""
     kind = KINDS.get(str(data.get("kind"))) if isinstance(data, dict) else None
     if kind is None:
-        raise ValueError(f"a latency has a kind among {', '.join(KINDS)}; this is {str(data)[:60]}")
+        raise ValueError(f"a latency's kind must be one of {', '.join(KINDS)}; got {str(data)[:60]}")
     given = {name: value for name, value in data.items() if name != "kind"}
     if kind is Mixture:
         try:
             parts = [(float(weight), part) for weight, part in given["parts"]]
         except (KeyError, TypeError, ValueError) as error:
-            raise ValueError(f"latency 'mixture': its parts are pairs of a weight and a latency ({error})") from None
+            raise ValueError(f"latency 'mixture': each part must be a (weight, latency) pair ({error})") from None
         return Mixture(tuple((weight, from_json(part)) for weight, part in parts))
     known = {f.name for f in fields(kind)}
     wrong = [name for name, value in given.items() if name not in known or type(value) not in (int, float)]

@@ -45,7 +45,7 @@ class Loop:
         The answer is a number for `cancel`. ValueError if the moment is past or never.
         """
         if not (self.clock.now_s <= moment_s < math.inf):
-            raise ValueError(f"it is {self.clock.now_s!r} s: nothing can be scheduled for {moment_s!r} s")
+            raise ValueError(f"can't schedule an event for {moment_s!r} s: the time is now {self.clock.now_s!r} s")
         self._serial += 1
         heappush(self._heap, (moment_s, self._serial, function, args))
         return self._serial

@@ -61,7 +61,7 @@ class Context:
         """
         if to not in self._known:
             known = ", ".join(sorted(self._known))
-            raise ValueError(f"{self.name} sends to {to!r}: there is no such node, only {known}")
+            raise ValueError(f"{self.name} can't send to {to!r}: no such node (choose from {known})")
         self.effects.append((SEND, to, message if type(message) in ATOMS else plain(message, 0, [])))
 
     def broadcast(self, message: Plain) -> None:
@@ -73,20 +73,20 @@ class Context:
         """Have `on_timer(ctx, timer)` called in `delay_s` seconds of this node's clock; a timer of that name that is
         already set is replaced. ValueError if the delay is negative or not finite."""
         if not 0.0 <= delay_s < float("inf"):
-            raise ValueError(f"timer {timer!r}: a delay is a finite number of seconds, not {delay_s!r}")
-        self.effects.append((TIMER, _text(timer, "a timer's name"), float(delay_s)))
+            raise ValueError(f"timer {timer!r}: delay_s must be a finite number of seconds, 0 or more; got {delay_s!r}")
+        self.effects.append((TIMER, _text(timer, "a timer name"), float(delay_s)))
 
     def cancel_timer(self, timer: str) -> None:
         """Forget the timer of that name; no harm if there is none."""
-        self.effects.append((CANCEL, _text(timer, "a timer's name")))
+        self.effects.append((CANCEL, _text(timer, "a timer name")))
 
     def reply(self, request: str, result: Plain = None) -> None:
         """Answer the client's `request`, now or in any later handler of any node; a second answer is ignored."""
-        self.effects.append((REPLY, _text(request, "a request"), plain(result, 0, [])))
+        self.effects.append((REPLY, _text(request, "a request ID"), plain(result, 0, [])))
 
     def refuse(self, request: str, because: Plain = None) -> None:
         """Tell the client that `request` was not and will not be carried out."""
-        self.effects.append((REFUSE, _text(request, "a request"), plain(because, 0, [])))
+        self.effects.append((REFUSE, _text(request, "a request ID"), plain(because, 0, [])))
 
     def note(self, text: str) -> None:
         """Write a remark into the trace, for whoever reads it; it changes nothing."""
@@ -102,7 +102,7 @@ class Context:
     @property
     def now_s(self) -> float:
         """This node's clock in seconds. It may be wrong; `explore` has no time and raises RuntimeError."""
-        raise RuntimeError("there is no time here: the model checker tries every order of events, whatever the clock")
+        raise RuntimeError("ctx.now_s isn't available in the model checker, which has no clock; use a timer instead")
 
     @property
     def random(self) -> random.Random:
@@ -154,7 +154,7 @@ def demand_end(returned: Any) -> None:
     if isinstance(returned, Coroutine | Generator | AsyncGenerator):
         if not isinstance(returned, AsyncGenerator):
             returned.close()
-        raise TypeError("a handler does not wait: it must be no `async def`, and must not `yield`")
+        raise TypeError("a handler can't use `async def` or `yield`; to wait, set a timer and return")
 
 
 def label(message: Plain) -> str:
@@ -171,5 +171,5 @@ def label(message: Plain) -> str:
 
 def _text(value: Any, what: str) -> str:
     if type(value) is not str:
-        raise TypeError(f"{what} is a str, not {type(value).__name__}")
+        raise TypeError(f"{what} must be a str, not {type(value).__name__}")
     return value

@@ -22,11 +22,13 @@ from collections import Counter, OrderedDict, defaultdict
 from collections.abc import Callable
 from typing import Any
 
+from faultlab.sim.messages import Message, english
+
 # What needs neither a copy nor a look inside; a float may be NaN.
 ATOMS = frozenset({type(None), bool, int, str})
 DEPTH_MAX = 60
-KINDS = "None, bool, int, float, str, list, tuple, set and dict"
-NAN = "NaN is not plain data: it is not even equal to itself"
+KINDS = "None, bool, int, float, str, list, tuple, set, and dict"
+NAN = "NaN is not plain data, because it isn't equal to itself; use None instead"
 # The kinds that can be extended; of a class that extends two, the first.
 BASES = (OrderedDict, dict, list, set, tuple, int, float, str)
 # Kinds that are known by their names everywhere.
@@ -49,7 +51,7 @@ def plain(value: Plain, depth: int = 0, met: list[type] | None = None) -> Plain:
             raise TypeError(NAN)
         return value
     if depth > DEPTH_MAX:
-        raise TypeError(f"data nested more than {DEPTH_MAX} deep is not plain (does it contain itself?)")
+        raise TypeError(f"the data is nested more than {DEPTH_MAX} levels deep; check whether it contains itself")
     if kind is tuple:
         for item in value:
             if type(item) not in ATOMS:
@@ -64,6 +66,8 @@ def plain(value: Plain, depth: int = 0, met: list[type] | None = None) -> Plain:
         }
     if kind is set:
         return {x if type(x) in ATOMS else plain(x, depth + 1, met) for x in value}
+    if kind is Message:  # immutable; what a node keeps or sends is only the text
+        return value if met is None else english(value)
     copy = plain(_bare(value, _base(kind)), depth, met)
     if met is None:
         _name(value)
@@ -127,7 +131,7 @@ def kinds(value: Plain, known: Known) -> Plain:
     TypeError for a class that `known` does not find by its name.
     """
     kind = type(value)
-    if kind in ATOMS or kind is float:
+    if kind in ATOMS or kind is float or kind is Message:
         return None
     name = "" if kind in _EXACT else _name(value, known)
     base = _base(kind)
@@ -136,7 +140,9 @@ def kinds(value: Plain, known: Known) -> Plain:
     inside = {place: lost for place, item in items if (lost := kinds(item, known)) is not None}
     for key in base.__iter__(value) if keyed or base is set else ():
         if kinds(key, known) is not None:
-            raise TypeError(f"{type(key).__name__} is not plain data as a key or in a set: put there what it extends")
+            raise TypeError(
+                f"{type(key).__name__} is not plain data as a dict key or set element; convert it to its base type"
+            )
     if base is OrderedDict:
         return name, inside, list(OrderedDict.__iter__(value))
     return (name, inside) if inside else name or None
@@ -161,7 +167,7 @@ def _base(kind: type) -> Any:
     for base in BASES:
         if issubclass(kind, base):
             return base
-    raise TypeError(f"{kind.__name__} is not plain data ({KINDS})")
+    raise TypeError(f"{kind.__name__} is not plain data; use only {KINDS}")
 
 
 def _bare(value: Any, base: Any) -> Plain:
@@ -177,11 +183,11 @@ def _name(value: Any, known: Known | None = None) -> str:
     kind, factory = type(value), getattr(value, "default_factory", None)
     if not _found(kind, known):
         use = _base(kind).__name__
-        raise TypeError(f"{kind.__name__} is not plain data, unless defined by that name at the top level: use {use}")
+        raise TypeError(f"{kind.__name__} is not plain data; define the class at the top level, or use a {use}")
     if factory is not None and not _found(factory, known):
-        raise TypeError(f"a {kind.__name__} with a lambda is not plain data: write defaultdict(int), or use setdefault")
+        raise TypeError(f"a {kind.__name__} with a lambda is not plain data; use defaultdict(int) or setdefault")
     if _base(kind) not in _ATOM_IN and object.__getstate__(value):
-        raise TypeError(f"{kind.__name__} has attributes beside its items, and plain data has none: keep them in self")
+        raise TypeError(f"{kind.__name__} is not plain data, because it has its own attributes; move them to self")
     return f"{kind.__name__}({factory.__name__})" if factory is not None else kind.__name__
 
 

@@ -26,6 +26,7 @@ from typing import Any
 from faultlab.sim.history.operations import Operation
 from faultlab.sim.history.recorded import recorded
 from faultlab.sim.history.verdict import UNKNOWN, Verdict
+from faultlab.sim.messages import Message, joined, msg
 from faultlab.sim.plain import Plain
 from faultlab.sim.trace import GONE, Finding, Trace
 from faultlab.sim.truth import doubts, inconclusive
@@ -49,9 +50,20 @@ class NodeView:
         try:
             return self.fields[field]
         except KeyError:
-            known = ", ".join(self.fields) or "nothing"
-            where = "has" if self.up else "is down and has"
-            raise AttributeError(f"{self.name} {where} no {field!r}, it has {known}") from None
+            if self.up:
+                text = msg(
+                    "node {node} has no field {field} (available fields: {known})",
+                    node=self.name,
+                    field=repr(field),
+                    known=", ".join(self.fields) or "–",
+                )
+            else:
+                text = msg(
+                    "node {node} is down, so it has no field {field}; loop over s.up, or use .get()",
+                    node=self.name,
+                    field=repr(field),
+                )
+            raise AttributeError(text) from None
 
     def get(self, field: str, default: Plain = None) -> Plain:
         return self.fields.get(field, default)
@@ -88,7 +100,7 @@ class Snapshot:
     def history(self) -> tuple[Operation, ...]:
         """What the clients have seen so far, for the checkers of `sim/history`; moments count what passed."""
         if self.told and self.told[0][0] != "call":
-            raise ValueError("the clients' calls weren't recorded; pass history=True to explore")
+            raise ValueError(msg("client requests weren't recorded; call explore with history=True"))
         return recorded((float(moment), *entry) for moment, entry in enumerate(self.told))
 
     @property
@@ -120,10 +132,15 @@ class Property:
             else:
                 holds, because = _meaning(answer)
         except Exception as error:
-            holds, because = False, f"{type(error).__name__} in the property: {error}"
+            holds = False
+            because = msg(
+                "the property's predicate raised {exception}: {text}", exception=type(error).__name__, text=str(error)
+            )
         finally:
             doubts.reset(token)
-        return (None, f"the property depends on an inconclusive result: {reasons[0]}") if reasons else (holds, because)
+        if reasons:
+            return None, msg("the property depends on an inconclusive result: {why}", why=reasons[0])
+        return holds, because
 
 
 def _meaning(answer: Any) -> tuple[bool, str]:
@@ -142,11 +159,11 @@ def _mistake(answer: Any) -> str:
         return ""
     kind = type(answer).__name__
     if callable(answer):
-        return f"the property returned a function ({kind}) instead of its result; call it"
+        return msg("the predicate returned a function ({kind}); call the function and return its result", kind=kind)
     if isinstance(answer, Iterator) or _hides_failure(answer):
-        return f"the property returned several values ({kind}) instead of one; combine them with all() or any()"
+        return msg("the predicate returned several values ({kind}); combine them with all() or any()", kind=kind)
     if isinstance(answer, Awaitable | AsyncIterator | Property | Snapshot):
-        return f"the property returned an object that is always true ({kind}); return True or False"
+        return msg("the predicate returned an object that's always truthy ({kind}); return True or False", kind=kind)
     return ""
 
 
@@ -162,7 +179,7 @@ def _hides_failure(answer: Any) -> bool:
         return True
     # Conditions are written as True, False, or a sentence. Strings alone are more likely names.
     kinds = {type(item) for item in items}
-    return bool in kinds and kinds <= {bool, str} and any(item is not True and item != "" for item in items)
+    return bool in kinds and kinds <= {bool, str, Message} and any(item is not True and item != "" for item in items)
 
 
 def _is_result(item: Any) -> bool:
@@ -178,7 +195,7 @@ def distinct(properties: Iterable[Property]) -> list[Property]:
     for p in listed:
         other = first.setdefault(p.name, p)
         if other != p and not other.kind == p.kind == ALWAYS:
-            raise ValueError(f"two properties are named {p.name!r}; give each its own name")
+            raise ValueError(msg("two properties are named {name}; rename one of them", name=repr(p.name)))
     return listed
 
 
@@ -234,7 +251,7 @@ class _Course:
             if kind == "reply":
                 self._replies.append(detail)
         elif kind == "error":
-            self._failure = self._failure or f"{node}: {detail}"
+            self._failure = self._failure or joined([node, str(detail)], ": ")
 
     def snapshot(self, keep: bool) -> Snapshot:
         """The state now. One that is not to be kept is good until the next event, and costs less."""

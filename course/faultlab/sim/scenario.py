@@ -32,7 +32,7 @@ class Link:
     def __post_init__(self) -> None:
         for name in ("loss", "duplicate"):
             if not 0 <= getattr(self, name) <= 1:
-                raise ValueError(f"{name} is a share from 0 to 1, not {getattr(self, name)!r}")
+                raise ValueError(f"{name} must be a probability between 0 and 1; got {getattr(self, name)!r}")
 
     def to_json(self) -> dict[str, Any]:
         return {
@@ -102,7 +102,9 @@ class Client:
         bad = [n for n, value in times.items() if not 0 <= value < math.inf] + ["to"] * (not nodes)
         # Without a moment between two askings, a client would ask a node that is down for ever, and no time would pass.
         if bad := bad + ["timeout_s"] * (timeout_s < 1e-6):
-            raise ValueError(f"client {name!r}: {bad[0]} cannot be {times.get(bad[0], to)!r}")
+            rules = {"to": "must name at least one node", "timeout_s": "must be finite and at least 1e-6"}
+            rule = rules.get(bad[0], "must be finite and 0 or more")
+            raise ValueError(f"client {name!r}: {bad[0]} {rule}; got {times.get(bad[0], to)!r}")
         made = {"name": name, "calls": tuple(map(plain, calls)), "to": nodes, "retry": retry} | times
         for key, value in made.items():
             object.__setattr__(self, key, value)
@@ -138,13 +140,13 @@ class Scenario:
         events_max: int = 200_000,
     ) -> None:
         if not 0 < until_s < math.inf:
-            raise ValueError(f"until_s is a number of seconds above 0, not {until_s!r}")
+            raise ValueError(f"until_s must be a positive, finite number of seconds; got {until_s!r}")
         if type(events_max) is not int or events_max < 1:
-            raise ValueError(f"events_max is a number from 1 on, not {events_max!r}")
+            raise ValueError(f"events_max must be a positive integer; got {events_max!r}")
         made = {"until_s": float(until_s), "seed": seed, "network": network or Network(), "events_max": events_max}
         made |= {"faults": flat(faults), "clients": tuple(clients)}
         if len({c.name for c in made["clients"]}) < len(made["clients"]):
-            raise ValueError("two clients have the same name")
+            raise ValueError("two clients have the same name; rename one of them")
         for key, value in made.items():
             object.__setattr__(self, key, value)
 
@@ -159,9 +161,11 @@ class Scenario:
         spoken += [("link", pair, set(pair)) for pair in self.network.links]
         for what, which, named in spoken:
             if strange := named - known:
-                raise ValueError(f"{what} {which}: no node {min(strange)!r}; known: {', '.join(sorted(known))}")
+                raise ValueError(
+                    f"{what} {which}: unknown node {min(strange)!r}; choose from {', '.join(sorted(known))}"
+                )
         if both := known & {c.name for c in self.clients}:
-            raise ValueError(f"{min(both)!r} is a node and a client")
+            raise ValueError(f"{min(both)!r} is the name of both a node and a client; rename one of them")
 
     def to_json(self) -> dict[str, Any]:
         return {
@@ -179,7 +183,7 @@ class Scenario:
         """What `to_json` wrote; ValueError in one line for anything else."""
         try:
             if data["schema"] != SCHEMA:
-                raise ValueError(f"a scenario of schema {data['schema']!r}; this version reads {SCHEMA}")
+                raise ValueError(f"the scenario uses schema {data['schema']!r}, but this version reads schema {SCHEMA}")
             return cls(
                 data["until_s"],
                 seed=data["seed"],

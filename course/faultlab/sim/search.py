@@ -30,8 +30,9 @@ from dataclasses import dataclass, field
 from random import Random
 from typing import Any, Protocol
 
+from faultlab.sim.messages import joined, msg, nmsg
 from faultlab.sim.properties import ALWAYS, EVENTUALLY, OK, OPEN, SOMETIMES, VIOLATED, Property, distinct
-from faultlab.sim.trace import Finding, all_ok
+from faultlab.sim.trace import Finding, all_ok, step_count
 from faultlab.sim.truth import inconclusive
 
 State = Hashable
@@ -109,13 +110,30 @@ class Result:
     def __bool__(self) -> bool:
         return self.ok
 
+    @property
+    def summary(self) -> str:
+        """How much was searched, and whether that was everything."""
+        states = nmsg("{n} state", "{n} states", self.states)
+        transitions = nmsg("{n} transition", "{n} transitions", self.generated)
+        size = msg(
+            "Explored {states} and {transitions} to a depth of {depth}.",
+            states=states,
+            transitions=transitions,
+            depth=self.depth,
+        )
+        if self.exhausted:
+            extent = msg("The search was exhaustive: it covered every state that the budget allows.")
+        else:
+            extent = msg("The search wasn't exhaustive: {why}.", why=self.stopped)
+        return joined([size, extent], " ")
+
     def __str__(self) -> str:
-        how = "exhausted" if self.exhausted else f"not exhausted: {self.stopped}"
-        lines = [f"{self.states:,} states, {self.generated:,} transitions, depth {self.depth}; {how}"]
+        lines = [self.summary]
         for f in self.findings:
-            steps = f" ({len(self.paths[f.name])} steps)" if f.name in self.paths else ""
-            lines.append(f"  {f.kind} {f.name}: {f.status}{steps}{': ' + f.because if f.because else ''}")
-        return "\n".join(lines)
+            steps = [" (", step_count(len(self.paths[f.name])), ")"] if f.name in self.paths else []
+            reason = [": ", f.because] if f.because else []
+            lines.append(joined([f"  {f.kind} {f.name}: {f.status}", *steps, *reason]))
+        return joined(lines, "\n")
 
     __repr__ = __str__
 
@@ -161,7 +179,9 @@ class _Book:
     def answered(self) -> str:
         """Why `enough` was enough."""
         violated = any(status == VIOLATED for status, _because, _node in self.decided.values())
-        return "a property is violated" if violated else "every property is decided"
+        if violated:
+            return msg("the model checker stopped after finding a violation")
+        return msg("the model checker stopped once it had a result for every property")
 
     def held(self, state: State) -> int:
         """Two bits for each `eventually`: HELD if it holds in this state, MAYBE_HELD if it's inconclusive."""
@@ -183,16 +203,21 @@ class _Book:
             if seen == MAYBE_HELD:
                 self._unproved.add(p.name)
             elif not seen and p.name not in self.decided:
-                self._decide(p, VIOLATED, "a run ends, and it has never held", node)
+                because = msg("the run ended without ever satisfying the property")
+                self._decide(p, VIOLATED, because, node)
 
     def out_of_bounds(self, states: int) -> str:
         """Why the search must stop now, or ""."""
         if states > self.bounds.states_max:
-            return f"more than {self.bounds.states_max:,} states"
+            return nmsg(
+                "the model checker reached its limit of {n} state",
+                "the model checker reached its limit of {n} states",
+                self.bounds.states_max,
+            )
         if time.monotonic() - self.begun > self.bounds.seconds_max:
-            return f"{self.bounds.seconds_max:g} s were over"
+            return msg("the model checker reached its time limit of {seconds} s", seconds=self.bounds.seconds_max)
         if memory_mib() > self.bounds.memory_mib_max:
-            return f"more than {self.bounds.memory_mib_max:g} MiB of memory"
+            return msg("the model checker reached its memory limit of {mib} MiB", mib=self.bounds.memory_mib_max)
         return ""
 
     def close(self, result: Result, path_of: Callable[[Any], list[Action]]) -> Result:
@@ -215,6 +240,14 @@ class _Book:
         if p.kind == SOMETIMES:
             return VIOLATED
         return OK if p.kind == ALWAYS or self.ended_runs else OPEN
+
+
+def _depth_limit(steps: int) -> str:
+    return nmsg(
+        "the model checker reached its depth limit of {n} step",
+        "the model checker reached its depth limit of {n} steps",
+        steps,
+    )
 
 
 def memory_mib() -> float:
@@ -311,7 +344,7 @@ def breadth_first(
             level_end = len(graph.states)
             result.depth += 1
         if limits.depth_max is not None and result.depth > limits.depth_max:
-            result.stopped = f"only {limits.depth_max} steps from the start were looked at"
+            result.stopped = _depth_limit(limits.depth_max)
             break
         if stopped := book.out_of_bounds(len(graph.states)):
             result.stopped = stopped
@@ -365,7 +398,7 @@ def guided(
         rank(first)
     result.depth = max(depths, default=0)
     if too_deep and not (book.enough or result.stopped):
-        result.stopped = f"only {limits.depth_max} steps from the start were looked at"
+        result.stopped = _depth_limit(limits.depth_max)
     return _finish(model, book, graph, result, expanded == len(graph.states), shorten_paths=True)
 
 
@@ -419,7 +452,13 @@ def walks(
     limits = bounds or Bounds(seconds_max=seconds_max)
     steps_max = steps_max if limits.depth_max is None else min(steps_max, limits.depth_max)
     book = _Book(model, properties, limits, stop_early)
-    result = Result(stopped=f"{count:,} random walks of at most {steps_max} steps")
+    sampled = nmsg(
+        "the model checker sampled {n} random run of up to {steps}",
+        "the model checker sampled {n} random runs of up to {steps}",
+        count,
+        steps=step_count(steps_max),
+    )
+    result = Result(stopped=sampled)
     seen: set[State] = set()
     starts, held_before = list(model.initial()), 0
     for state in model.passed() if book.eventually else ():
@@ -466,7 +505,7 @@ def play(model: Model, actions: Iterable[Action], strict: bool = True) -> list[S
         if after is not None:
             states.append(after)
         elif strict:
-            raise ValueError(f"step {len(states)}: {action!r} is not possible here")
+            raise ValueError(f"step {len(states)}: {action!r} isn't possible in this state")
     return states
 
 

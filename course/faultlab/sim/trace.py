@@ -26,6 +26,10 @@
     note          who         -          -         the text
     end           -           -          -         why the run ended
 
+The details of `start`, `crash`, and `lose` are fixed codes of the stored format, although they read like English. Those
+of `error`, `note`, and `end` are for people and may be translatable (`sim/messages.py`), as may the title and a
+finding's reason. JSON has their English text in place, and their templates under the optional key `messages`.
+
 Source of the form: porcupine and Jepsen for histories, ShiViz and DSLabs for what a picture needs to know.
 """
 
@@ -40,6 +44,9 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from faultlab.sim.handler_errors import HandlerError, with_location
 from faultlab.sim.history.operations import Operation
 from faultlab.sim.history.recorded import CALL, REFUSE, REPLY, recorded
+from faultlab.sim.messages import Message, english, joined, msg, nmsg
+from faultlab.sim.messages import from_json as message_from_json
+from faultlab.sim.messages import to_json as message_to_json
 from faultlab.sim.plain import Plain, from_literal, literal, plain
 from faultlab.sim.truth import inconclusive
 
@@ -85,8 +92,20 @@ class Finding:
 
     def __bool__(self) -> bool:
         if self.status == "open":
-            return inconclusive(self.because or f"the property {self.name!r} is undecided")
+            return inconclusive(
+                self.because or msg("the property {name} is neither proven nor violated", name=repr(self.name))
+            )
         return self.status == "ok"
+
+
+def step_count(count: int) -> Message:
+    """The length of a model checker's trace, such as "9 steps"."""
+    return nmsg("{n} step", "{n} steps", count)
+
+
+def ignored_response(request: str) -> Message:
+    """The note for a response that came too late, or twice."""
+    return msg("response to {request} ignored: no client is waiting for it", request=request)
 
 
 def all_ok(findings: Iterable[Finding]) -> bool:
@@ -138,9 +157,10 @@ class Trace:
         return (Event(*row) for row in self.rows)
 
     def __repr__(self) -> str:
-        unit = "steps" if self.untimed else "s"
-        error = "".join(f"; {first}" for first in self.errors[:1])
-        return f"Trace({len(self.nodes)} nodes, {len(self)} events, {self.end_s:g} {unit}{error})"
+        nodes, events = nmsg("{n} node", "{n} nodes", len(self.nodes)), nmsg("{n} event", "{n} events", len(self))
+        length = step_count(int(self.end_s)) if self.untimed else msg("{seconds} s", seconds=float(self.end_s))
+        summary = joined([nodes, events, length], ", ")
+        return joined(["Trace(", joined([summary, *map(str, self.errors[:1])], "; "), ")"])
 
     def __eq__(self, other: object) -> bool:
         return isinstance(other, Trace) and self._shallow(but="tracebacks") == other._shallow(but="tracebacks")
@@ -175,7 +195,7 @@ class Trace:
         """The fields of every node after event `index` (-1: before anything), as plain data; a field of the disk is
         called `disk.<name>`. IndexError if there is no such event."""
         if not -1 <= index < len(self.rows):
-            raise IndexError(f"no event {index}: there are {len(self.rows)}")
+            raise IndexError(f"event {index} is out of range: the length of the trace is {len(self.rows)}")
         start = (index + 1) // CHECKPOINT_EVERY * CHECKPOINT_EVERY
         while start and start not in self._checkpoints:
             start -= CHECKPOINT_EVERY
@@ -292,11 +312,14 @@ class Trace:
 
     def to_json(self) -> dict[str, Any]:
         """Plain JSON; `from_json` makes an equal trace of it."""
+        texts = {"title": self.title} | {f"finding {i}": f.because for i, f in enumerate(self.findings)}
+        texts |= {f"event {i}": row[5] for i, row in enumerate(self.rows) if type(row[5]) is Message}
+        messages = {place: message_to_json(text) for place, text in texts.items() if type(text) is Message}
         return {
             "schema": SCHEMA,
             "nodes": list(self.nodes),
             "clients": list(self.clients),
-            "title": self.title,
+            "title": english(self.title),
             "untimed": self.untimed,
             "lasting": self.lasting,
             "end_s": self.end_s,
@@ -309,18 +332,26 @@ class Trace:
             "tracebacks": {str(i): text for i, text in self.tracebacks.items()},
             "scenario": self.scenario,
             "findings": [_finding_json(f) for f in self.findings],
-        }
+        } | ({"messages": messages} if messages else {})
 
     @classmethod
     def from_json(cls, data: Any) -> Trace:
         """What `to_json` wrote; ValueError in one line for anything else, or for another schema."""
         try:
             if data["schema"] != SCHEMA:
-                raise ValueError(f"a trace of schema {data['schema']!r}; this version reads {SCHEMA}")
+                raise ValueError(f"the trace uses schema {data['schema']!r}, but this version reads schema {SCHEMA}")
             names = {"", *data["nodes"], *data["clients"]}
+            messages = {place: message_from_json(text) for place, text in data.get("messages", {}).items()}
+
+            def restored(place: str, text: Plain) -> Plain:
+                """The text in place is the authority: a template that no longer matches it is ignored."""
+                return messages[place] if place in messages and messages[place] == text else text
+
+            rows = (_row(row, names) for row in data["events"])
+            findings = (Finding(**f) for f in data["findings"])
             return cls(
                 nodes=tuple(data["nodes"]),
-                rows=[_row(row, names) for row in data["events"]],
+                rows=[(*row[:5], restored(f"event {i}", row[5])) for i, row in enumerate(rows)],
                 changes={
                     int(i): {name: GONE if text is None else from_literal(text) for name, text in fields.items()}
                     for i, fields in data["changes"].items()
@@ -330,10 +361,10 @@ class Trace:
                 end_s=data["end_s"],
                 untimed=data["untimed"],
                 lasting=data["lasting"],
-                title=data["title"],
+                title=restored("title", data["title"]),
                 clients=tuple(data["clients"]),
                 scenario=data["scenario"],
-                findings=tuple(Finding(**f) for f in data["findings"]),
+                findings=tuple(replace(f, because=restored(f"finding {i}", f.because)) for i, f in enumerate(findings)),
             )
         except (KeyError, TypeError, AttributeError, IndexError) as error:
             raise ValueError(f"not a trace: {type(error).__name__} {error}") from error
@@ -350,7 +381,8 @@ class Trace:
 
 def _finding_json(finding: Finding) -> dict[str, Any]:
     """`unknown_at` is written only if it's set, so a stored trace is saved again exactly as it was."""
-    return {name: value for name, value in vars(finding).items() if name != "unknown_at" or value >= 0}
+    fields = {name: english(value) if type(value) is Message else value for name, value in vars(finding).items()}
+    return {name: value for name, value in fields.items() if name != "unknown_at" or value >= 0}
 
 
 def _row(data: Any, names: set[str]) -> Row:
@@ -410,15 +442,15 @@ def _line(event: Event, sent: Mapping[int, Plain], untimed: bool) -> str:
     node, other, detail = event.node, event.other, event.detail
     texts = {
         "send": f"{node} -> {other}  {detail!r}",
-        "duplicate": f"{node} => {other}  a copy of message {detail}",
+        "duplicate": f"{node} => {other}  duplicate of message {detail}",
         "deliver": f"{node} <- {other}  {sent.get(event.number)!r}",
         "lose": f"{other} -x {node}  {sent.get(event.number)!r} is lost: {detail}",
         "timer": f"{node}: timer {detail!r}",
         "request": f"{node} <- client {other}  {detail!r}",
         "reply": f"{node} -> client {other}  {detail!r}",
-        "refuse": f"{node} -> client {other}  refused: {detail!r}",
-        "give up": f"client {other} gives up {detail!r}",
-        "error": f"{node} raises {detail}",
+        "refuse": f"{node} -> client {other}  rejected: {detail!r}",
+        "give up": f"client {other} gives up on {detail!r}",
+        "error": f"{node} fails: {detail}",
     }
     text = texts.get(event.kind, f"{node} {event.kind} {'' if detail is None else detail}".strip())
     return f"{at}  {text}"

@@ -34,12 +34,13 @@ from faultlab.sim.handler_errors import warn
 from faultlab.sim.host import FAILURES, Abort, Elsewhere, Step, failure, made_by
 from faultlab.sim.latency import Constant
 from faultlab.sim.limit import Watchdog
+from faultlab.sim.messages import nmsg
 from faultlab.sim.node import CANCEL, NOTE, REFUSE, SEND, TIMER, Context, Factory, Node, demand_end
 from faultlab.sim.plain import ATOMS, Plain, plain
 from faultlab.sim.properties import Property, judge
 from faultlab.sim.scenario import Client, Link, Network, Scenario
 from faultlab.sim.streams import stream, stream_text
-from faultlab.sim.trace import GONE, Row, Trace
+from faultlab.sim.trace import GONE, Row, Trace, ignored_response
 
 UP, DOWN, PAUSED = 0, 1, 2
 # Serial numbers of scheduled faults, a range of their own: one fault more does not renumber what follows it.
@@ -108,7 +109,7 @@ class _Slot:
     def copy_to(self, twin: _Slot) -> None:
         """Bring another world's slot into the state of this one, sharing nothing that changes."""
         if not self.watch:  # also of one that is down
-            raise ValueError(f"{self.name} is run elsewhere, where its random numbers are: this world cannot be copied")
+            raise ValueError(f"this World can't be copied, because {self.name} runs in another process")
         twin.status, twin.timers = self.status, dict(self.timers)
         twin.node = object.__new__(type(self.node))
         vars(twin.node).update(plain(vars(self.node)))
@@ -222,7 +223,13 @@ class World:
                 self.now_s, _serial, act, *args = heappop(heap)
                 act(*args)
                 if self.handled >= limit:
-                    self._stop(f"stopped after {limit} handlers, at {self.now_s:g} s")
+                    why = nmsg(
+                        "the simulator stopped at {seconds} s after reaching its limit of {n} handler call",
+                        "the simulator stopped at {seconds} s after reaching its limit of {n} handler calls",
+                        limit,
+                        seconds=self.now_s,
+                    )
+                    self._stop(why)
         if not self._ended:
             self.now_s = max(self.now_s, end_s)
         return self
@@ -240,7 +247,7 @@ class World:
     def trace(self, title: str = "") -> Trace:
         """What has happened so far; ValueError if the world does not record."""
         if self._rows is None:
-            raise ValueError("this world keeps no record: make it with record=True")
+            raise ValueError("this World doesn't record a trace; create it with record=True")
         return Trace(
             nodes=self.names,
             rows=tuple(self._rows),
@@ -447,9 +454,7 @@ class World:
         edits = wire.edits.pop(wire.count, ())
         fates = {f.kind for f in edits}
         due_s += sum(f.by_s for f in edits if f.kind == fault.DELAY)
-        lost = wire.losses is not None and wire.losses.random() < (
-            wire.link.loss if self._loss is None else self._loss
-        )
+        lost = wire.losses is not None and wire.losses.random() < (wire.link.loss if self._loss is None else self._loss)
         if wire.link.fifo:
             due_s = wire.last_s = max(due_s, wire.last_s)
         if fault.DROP in fates:
@@ -595,7 +600,7 @@ class World:
     def _answer(self, slot: _Slot, kind: str, request: str, result: Plain) -> None:
         desk = self._desks.get(request.rpartition(".")[0])
         if desk is None or desk.request != request:
-            self._log("note", slot.name, detail=f"answers {request}, and nobody waits for it")
+            self._log("note", slot.name, detail=ignored_response(request))
             return
         self._log(kind, slot.name, desk.client.name, detail=(request, result))
         desk.attempt += 1  # no clock of this attempt means anything any more
@@ -639,7 +644,7 @@ def _compare(
             copied = plain(value, 0, [])
         except TypeError as error:
             where = f"self.{key}" if not prefix else f"ctx.disk[{key!r}]"
-            raise TypeError(f"{owner} keeps something in {where} that it must not: {error}") from None
+            raise TypeError(f"{owner} can't store this value in {where}: {error}") from None
         if type(copied) is not type(old) or copied != old:
             shown[key] = changed[prefix + key] = copied
     if len(now) < len(shown):

@@ -11,7 +11,7 @@ Left out: predictions about runs that are only printed. The notebook asks for th
 
 from __future__ import annotations
 
-from faultlab.i18n import _
+from faultlab.i18n import _, ngettext
 from faultlab.sim.plain import Plain
 from faultlab.sim.trace import Trace
 from faultlab.widgets.kit.panel import Json, outcome, question
@@ -24,36 +24,43 @@ BEFORE_THE_LOSS_S, AT_THE_END_S, IN_THE_CUT_S = 0.02, 1.0, 2.0
 def predict_pongs() -> dict[str, Json]:
     """How many pongs does A get in one second, if one ping is lost? A keeps their number in `pongs`."""
     options = [
-        ("stuck", _("1, and no more")),
-        ("half", _("about half of them")),
-        ("all but one", _("all but one")),
+        ("stuck", _("Only one pong")),
+        ("half", _("About 25 pongs")),
+        ("all but one", _("About 49 pongs")),
     ]
-    text = _("The second ping from A to B is lost on its way, and nothing else goes wrong. How many pongs does A get?")
+    text = _(
+        "A normally gets 50 pongs per second. If only its second ping is lost, how many will it get in one second?"
+    )
     return {"question": question(text, options), "answers": _pongs, "hide_after_s": BEFORE_THE_LOSS_S}
 
 
 def _pongs(trace: Trace) -> Json:
     pongs = _kept(trace, AT_THE_END_S, "A", "pongs") or 0
     answer = "stuck" if pongs <= STUCK_MAX else "half" if pongs <= HALF_MAX else "all but one"
-    return {"main": outcome(answer, _("Pongs that A has had at the end of the run: {n}.", n=pongs))}
+    because = ngettext(
+        "A received {n} pong by the end of the run.", "A received {n} pongs by the end of the run.", pongs
+    )
+    return {"main": outcome(answer, because)}
 
 
 def predict_suspects() -> dict[str, Json]:
     """C is cut off from A and B: whom does it suspect? Each node keeps the names in `suspects`."""
     options = [
-        ("nobody", _("nobody: nothing is wrong with C")),
-        ("one", _("one of the two")),
-        ("both", _("both A and B")),
+        ("nobody", _("Neither A nor B")),
+        ("one", _("Either A or B")),
+        ("both", _("Both A and B")),
     ]
-    text = _("From 1 s to 3 s C is cut off from A and B. Whom does C suspect at 2 s?")
+    text = _("From 1 s to 3 s, a network partition separates C from A and B. Which nodes does C suspect at 2 s?")
     return {"question": question(text, options), "answers": _suspicion, "hide_after_s": 1.0}
 
 
 def _suspicion(trace: Trace) -> Json:
     suspects = {name: _kept(trace, IN_THE_CUT_S, name, "suspects") or [] for name in "ABC"}
     answer = ("nobody", "one", "both")[min(len(suspects["C"]), 2)]
-    shown = {name: ", ".join(names) or "–" for name, names in suspects.items()}
-    because = _("Suspects at 2 s: A has {a}, B has {b}, C has {c}.", a=shown["A"], b=shown["B"], c=shown["C"])
+    shown = {name: f"[{', '.join(names)}]" for name, names in suspects.items()}
+    because = _(
+        "At 2 s, the list of suspects is {a} on A, {b} on B, and {c} on C.", a=shown["A"], b=shown["B"], c=shown["C"]
+    )
     return {"main": outcome(answer, because)}
 
 

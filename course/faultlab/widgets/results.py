@@ -1,16 +1,8 @@
-"""What a search came to, as a card in the learner's language.
+"""A model checker's result as a card, in the current language, as both text and HTML.
 
-`explore` belongs to the laboratory, which speaks English and knows of no languages: `print(explore(...))` is English in
-a Russian notebook too. `result_card(result)` says the same in the learner's language, as text and as HTML:
-
-1. First the verdict, in a sign and a word. A search that a bound has stopped is never called right: the card says which
-   bound it was. A suspicious one is not to be believed, whatever else it says.
-2. How much was searched, and whether that is everything that the budgets allow.
-3. Each property with its sign, what that means for its kind, and the reason, which is the property's own sentence. With
-   a property that has a schedule stands how long that is, and with a counterexample the line that opens it.
-
-The laboratory's own reasons are a few fixed sentences with values in them; here they are found again by their form. One
-that this module does not know is shown as it is.
+1. The overall verdict comes first. A search that hit a limit never passes, nor does one with a determinism warning.
+2. Then how much was searched, and whether the search was exhaustive.
+3. Then each property's result and reason, and the line of code that opens a counterexample.
 """
 
 from __future__ import annotations
@@ -20,9 +12,11 @@ import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from faultlab.i18n import N_, _, number
+from faultlab.i18n import N_, _, ngettext
 from faultlab.sim.cluster import NO_FAILURE
+from faultlab.sim.explore import warnings_of
 from faultlab.sim.handler_errors import with_location
+from faultlab.sim.messages import Message
 from faultlab.sim.properties import ALWAYS, EVENTUALLY, OK, OPEN, SOMETIMES, VIOLATED
 from faultlab.sim.search import Result
 from faultlab.sim.trace import Finding
@@ -31,103 +25,23 @@ from faultlab.wording import said
 SIGNS = {OK: "✓", VIOLATED: "✗", OPEN: "?", "suspicious": "⚠"}
 COLOURS = {OK: "#009E73", VIOLATED: "#D55E00", OPEN: "#E69F00", "suspicious": "#E69F00"}
 MEANINGS = {
-    (ALWAYS, OK): N_("always: held in every state"),
-    (ALWAYS, VIOLATED): N_("always: violated"),
-    (ALWAYS, OPEN): N_("always: not decided"),
-    (SOMETIMES, OK): N_("sometimes: it happened"),
-    (SOMETIMES, VIOLATED): N_("sometimes: it never happened"),
-    (SOMETIMES, OPEN): N_("sometimes: not seen so far"),
-    (EVENTUALLY, OK): N_("eventually: it happened on every run"),
-    (EVENTUALLY, VIOLATED): N_("eventually: there is a run on which it never happened"),
-    (EVENTUALLY, OPEN): N_("eventually: not decided"),
+    (ALWAYS, OK): N_("Holds in every reachable state."),
+    (ALWAYS, VIOLATED): N_("The invariant is violated."),
+    (ALWAYS, OPEN): N_("No violation was found, but the invariant isn't proven."),
+    (SOMETIMES, OK): N_("Holds in at least one reachable state."),
+    (SOMETIMES, VIOLATED): N_("Doesn't hold in any reachable state."),
+    (SOMETIMES, OPEN): N_("No state that satisfies this property was found, but one may exist."),
+    (EVENTUALLY, OK): N_("Eventually holds in every run."),
+    (EVENTUALLY, VIOLATED): N_("At least one run ends without ever satisfying this property."),
+    (EVENTUALLY, OPEN): N_("No failing run was found, but the property isn't proven."),
 }
-
-# The sentences of the laboratory by their form, and what to say in their place.
-STOPPED = (
-    (r"a property is violated", N_("it ended at the first violation")),
-    (r"every property is decided", N_("it ended when every property was decided")),
-    (r"more than (?P<n>[\d,]+) states", N_("there are more than {n} states")),
-    (r"(?P<n>[\d.e+]+) s were over", N_("{n} s were over")),
-    (r"more than (?P<n>[\d.e+]+) MiB of memory", N_("it would have needed more than {n} MiB of memory")),
-    (r"only (?P<n>\d+) steps from the start were looked at", N_("it looked only {n} steps far from the start")),
-    (
-        r"(?P<n>[\d,]+) random walks of at most (?P<steps>\d+) steps",
-        N_("these were random walks, {n} of them, of at most {steps} steps"),
-    ),
-)
-SUSPICIONS = (
-    (
-        r"the declared symmetry does not hold: does a name occur inside of another text\?",
-        N_("the declared symmetry does not hold: does a name occur inside of another text?"),
-    ),
-    (
-        r"(?P<what>\S+) belongs to the class: all nodes share it, and a crash does not clear it",
-        N_("{what} belongs to the class: all nodes share it, and a crash does not clear it"),
-    ),
-    (
-        r"(?P<where>.*) gives another outcome each time: (?P<what>.*)\. Chance and time come from ctx only, .*",
-        N_(
-            "{where} gives another outcome each time ({what}). Chance and time come from ctx only, and state is kept "
-            "in self and nowhere else"
-        ),
-    ),
-    (
-        r"(?P<where>.*) depends on what other nodes did before: (?P<what>.*)\. Is there state in the class, .*",
-        N_(
-            "{where} depends on what other nodes did before ({what}). Is there state in the class, in a global "
-            "variable, or in a default argument?"
-        ),
-    ),
-    (
-        r"(?P<where>.*) depends on the order in which a dict was filled: (?P<what>.*)\. To the model checker .*",
-        N_(
-            "{where} depends on the order in which a dict was filled ({what}). To the model checker it is one dict: "
-            "sort it before you use it"
-        ),
-    ),
-    (
-        r"(?P<where>.*) gives another outcome in another process: (?P<what>.*)\. The order of a set differs .*",
-        N_(
-            "{where} gives another outcome in another process ({what}). The order of a set differs from process to "
-            "process: sort it before you use it"
-        ),
-    ),
-)
-REASONS = (
-    (r"(?P<error>\w+) in the property: (?P<text>.*)", N_("the property itself fails: {error}: {text}")),
-    (
-        r"(?P<node>\S+): (?P<error>\w+) in (?P<handler>on_\w+): (?P<text>.*)",
-        N_("{node} fails in {handler}: {error}: {text}"),
-    ),
-)
-DIFFERENCES = (
-    (r"(?P<part>.*?) is (?P<one>.*), then (?P<other>.*)", N_("{part}: first {one}, then {other}")),
-    (r"(?P<part>error|effects|disk|fields) (?P<one>.*), then (?P<other>.*)", N_("{part}: first {one}, then {other}")),
-    (r"its order", N_("its order")),
-)
-Forms = tuple[tuple[str, str], ...]
-
-
-def translated(text: str, forms: Forms) -> str:
-    """A sentence of the laboratory in the learner's language, or as it is if it has none of these forms."""
-    for form, sentence in forms:
-        if found := re.fullmatch(form, text, re.DOTALL):
-            return _(sentence, **{name: _value(value) for name, value in found.groupdict().items()})
-    return text
 
 
 def _sentence(text: str) -> str:
-    """The text as a sentence of its own; one that begins with a name, as `ann: read x`, stays as it is."""
-    first = text.partition(" ")[0]
-    return text[:1].upper() + text[1:] if first.isalpha() else text
-
-
-def _value(text: str) -> str:
-    """A number as the language writes it, and a difference in its words; anything else as it is."""
-    plain = text.replace(",", "")
-    if plain.replace(".", "", 1).isdigit():
-        return number(float(plain), 2)
-    return translated(text, DIFFERENCES)
+    """A reason as a sentence of its own. A leading identifier, such as `p1` or `ann:`, keeps its case."""
+    if text.partition(" ")[0].isalpha():
+        text = text[:1].upper() + text[1:]
+    return text if text.endswith((".", "?", "!")) else f"{text}."
 
 
 @dataclass(frozen=True)
@@ -151,51 +65,51 @@ class ResultCard:
     @property
     def verdict(self) -> str:
         return {
-            "suspicious": _("Suspicious: do not believe this result"),
-            VIOLATED: _("Violated"),
-            OPEN: _("Not decided"),
-            OK: _("Everything holds, within these budgets"),
+            "suspicious": _("Unreliable result: see the warnings below"),
+            VIOLATED: _("The model checker found a violation"),
+            OPEN: _("The search was inconclusive"),
+            OK: _("All properties hold within this budget"),
         }[self.status]
 
     @property
     def searched(self) -> str:
-        r = self.result
-        how_far = _(
-            "States: {states}, transitions: {transitions}, depth: {depth}.",
-            states=number(r.states), transitions=number(r.generated), depth=number(r.depth),
-        )  # fmt: skip
-        if r.exhausted:
-            extent = _("Exhausted: these are all states that the budgets allow.")
-        else:
-            extent = _("Not exhausted: {why}.", why=translated(r.stopped, STOPPED))
-        return f"{how_far} {extent}"
+        return said(self.result.summary)
 
     def meaning(self, found: Finding) -> str:
         """What a property came to, with the length of its schedule and the reason."""
-        text = _(MEANINGS[found.kind, found.status])
+        sentences = [_(MEANINGS[found.kind, found.status])]
+        # For a violated `eventually`, the reason would only repeat the meaning.
+        if found.because and (found.kind, found.status) != (EVENTUALLY, VIOLATED):
+            reason = said(found.because)
+            if found.name == NO_FAILURE and (errors := getattr(self.result, "errors", None)):
+                reason = with_location(reason, errors[0].traceback)
+            sentences.append(_sentence(reason))
         if found.name in self.result.paths:
-            steps = _("steps: {n}", n=len(self.result.paths[found.name]))
-            text += f" ({steps})"
-        if not found.because or (found.kind, found.status) == (EVENTUALLY, VIOLATED):
-            return text  # what never happened has no further reason
-        reason = _sentence(said(translated(found.because, REASONS)))
-        if found.name == NO_FAILURE and (errors := getattr(self.result, "errors", None)):
-            reason = with_location(reason, errors[0].traceback)
-        return f"{text}. {reason}"
+            steps = len(self.result.paths[found.name])
+            if found.status == VIOLATED:
+                sentences.append(
+                    ngettext("The counterexample has {n} step.", "The counterexample has {n} steps.", steps)
+                )
+            else:
+                sentences.append(
+                    ngettext(
+                        "The model checker reached that state in {n} step.",
+                        "The model checker reached that state in {n} steps.",
+                        steps,
+                    )
+                )
+        return " ".join(sentences)
 
     def warnings(self) -> Iterator[str]:
-        """What is suspicious, and what could not be tried."""
-        for text in getattr(self.result, "suspicions", ()):
-            yield _("suspicious: {what}", what=translated(text, SUSPICIONS))
-        if why := getattr(self.result, "unchecked", ""):
-            yield _("the nodes were not tried in another process: {why}", why=why)
+        """The determinism warnings, and any check that was skipped."""
+        return map(said, warnings_of(self.result))
 
     def next_step(self) -> tuple[str, str] | None:
         """A sentence and the code that it is about; None if nothing is violated by a schedule."""
         broken = [f.name for f in self.result.findings if f.status == VIOLATED and f.name in self.result.paths]
         if not broken or not hasattr(self.result, "trace"):
             return None
-        return _("Look at the counterexample:"), f"trace_panel({self.name}.trace({broken[0]!r}))"
+        return _("To step through the counterexample, run:"), f"trace_panel({self.name}.trace({broken[0]!r}))"
 
     @property
     def text(self) -> str:
@@ -247,3 +161,17 @@ def result_card(result: Result, name: str = "result") -> ResultCard:
 def named(found: Finding) -> str:
     """The name of the property behind a finding, translated if the course defines it."""
     return said(found.name)
+
+
+# Earlier releases exported these to translate by pattern. Messages need no patterns, so the tables are empty, and
+# `translated` uses only the ones that a caller brings.
+Forms = tuple[tuple[str, str], ...]
+STOPPED = SUSPICIONS = REASONS = DIFFERENCES = ()
+
+
+def translated(text: str, forms: Forms) -> str:
+    """`said(text)`, unless `text` is a plain string that matches one of the (pattern, template) pairs."""
+    for pattern, template in () if isinstance(text, Message) else forms:
+        if found := re.fullmatch(pattern, text, re.DOTALL):
+            return _(template, **found.groupdict())
+    return said(text)

@@ -19,7 +19,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Any
 
-from faultlab.i18n import N_, _
+from faultlab.i18n import _
 from faultlab.sim import Client, partition, simulate
 from faultlab.sim.history import linearizable
 from faultlab.sim.node import Factory
@@ -27,7 +27,7 @@ from faultlab.sim.trace import Trace
 
 CUT_OFF, ENDS_S = "C", 10.0
 WRITE, READ = ("write", "x", 1), ("read", "x")
-RIGHT, WRONG, REFUSED, SILENT = N_("right"), N_("wrong"), N_("a refusal"), N_("no answer")
+RIGHT, WRONG, REFUSED, SILENT = "right", "wrong", "a refusal", "no answer"
 
 
 @dataclass(frozen=True, repr=False)
@@ -39,17 +39,24 @@ class TwoWorlds:
     node_sees_the_same: bool
 
     def __repr__(self) -> str:
-        def told(world: tuple[str, str]) -> str:
-            answer, verdict = (_(part) if part else "" for part in world)
-            return f"{answer} ({verdict})" if verdict else answer
-
-        same = _("yes") if self.node_sees_the_same else _("no")
+        if self.node_sees_the_same:
+            compared = _("Node C sees exactly the same events in both worlds.")
+        else:
+            compared = _("Node C sees different events in the two worlds.")
         lines = [
-            _("World 1 (no write): Bob gets {answer}", answer=told(self.quiet)),
-            _("World 2 (Ann wrote 1): Bob gets {answer}", answer=told(self.written)),
-            _("C sees the same events in both worlds: {answer}", answer=same),
+            _("World 1 (the register is empty): {outcome}", outcome=_outcome(*self.quiet)),
+            _("World 2 (Ann wrote 1): {outcome}", outcome=_outcome(*self.written)),
+            compared,
         ]
         return "\n".join(lines)
+
+
+def _outcome(answer: str, verdict: str) -> str:
+    if verdict == RIGHT:
+        return _("Bob reads {value}, which is correct.", value=answer)
+    if verdict == WRONG:
+        return _("Bob reads {value}, which is wrong.", value=answer)
+    return _("Bob gets an error.") if answer == REFUSED else _("Bob never gets a response.")
 
 
 def two_worlds(register: Factory) -> TwoWorlds:

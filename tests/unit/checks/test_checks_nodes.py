@@ -183,7 +183,7 @@ def test_a_handler_that_does_not_return_is_a_failure_and_is_waited_for_once():
             super().on_timer(ctx, timer)
 
     found = explore({"A": Loops, "B": Node}, steppers=dict.fromkeys("AB", remote(Loops)), timers=1)
-    assert "did not return and was cut off" in found.findings[0].because
+    assert "ran too long and was stopped" in found.findings[0].because
     assert sorted(begun) == ["A", "B"]
 
 
@@ -199,7 +199,7 @@ def test_state_that_is_kept_in_the_class_is_suspicious_over_the_pipe_too():
             self.calls_so_far = Shared.calls
 
     found = explore({"A": Shared}, steppers={"A": remote(Shared)}, timers=1)
-    assert "another outcome each time" in found.suspicions[0]
+    assert "is nondeterministic" in found.suspicions[0]
 
 
 # Worlds
@@ -266,7 +266,7 @@ def test_a_world_whose_chance_is_elsewhere_cannot_be_copied():
 
 def test_a_loop_without_end_crashes_its_node_and_the_world_goes_on():
     trace = World({"A": remote_factory(subject_of(Held=Held), named("Held")), "B": Busy}, Scenario(3.0)).run().trace()
-    assert "did not return and was cut off" in trace.of("error")[0].detail
+    assert "ran too long and was stopped" in trace.of("error")[0].detail
     assert [event.node for event in trace.of("crash")] == ["A"] and trace.of("timer")[-1].at_s > 2
 
 
@@ -284,7 +284,7 @@ def test_a_step_has_the_same_outcome_as_in_a_host_here():
     ]
     here, there = Host(Busy).steps(steps), remote(Busy).steps(steps)
     assert here == there and [*map(repr, here[0]["effects"])] == [*map(repr, there[0]["effects"])]
-    assert "RuntimeError in on_timer: there is no time here" in there[4]["error"]
+    assert "RuntimeError in on_timer: ctx.now_s isn't available" in there[4]["error"]
 
 
 def test_one_step_that_fails_does_not_touch_the_others():

@@ -50,7 +50,7 @@ def test_three_values_among_three_acceptors_may_be_split_for_ever_and_never_disa
 
 
 def test_acceptors_that_take_the_latest_value_let_two_be_chosen():
-    assert searched(TakesTheLatest, "xy")[1] == {"agreement": "x and y are both chosen"}
+    assert searched(TakesTheLatest, "xy")[1] == {"agreement": "more than one value was chosen: x, y"}
 
 
 def test_acceptors_that_do_nothing_agree_and_never_end():

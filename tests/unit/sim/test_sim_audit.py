@@ -87,15 +87,15 @@ def suspicions(factory, names="ABC", **options):
 @pytest.mark.parametrize("factory", [SharedList, SharedSetOfABase])
 def test_state_that_is_kept_in_the_class_is_named(factory):
     (text,) = suspicions(factory)
-    assert text.startswith("SharedList.log belongs to the class: all nodes share it")
+    assert text.startswith("SharedList.log is a class attribute, so all nodes share it")
 
 
 @pytest.mark.parametrize("factory", [Global, Default, ClassCounter, Chance, Clock])
 def test_an_outcome_that_is_another_each_time_is_shown_with_the_step_and_the_difference(factory):
     (text,) = suspicions(factory)
-    assert "A, message" in text or "B, message" in text or "C, message" in text
+    assert text.startswith(("A.on_message(", "B.on_message(", "C.on_message("))
     assert "('ping', 0)" in text
-    assert "another outcome each time" in text
+    assert "is nondeterministic" in text
     assert "pong" in text
     assert len(text.splitlines()) == 1
 
@@ -129,13 +129,13 @@ class Broadcasts(Firstcomer):
 @pytest.mark.slow
 def test_a_handler_to_which_it_matters_how_a_dict_was_filled_is_shown():
     (text,) = suspicions(Firstcomer)
-    assert "C, timer 'decide' depends on the order in which a dict was filled" in text
+    assert "C.on_timer('decide') depends on a dict's insertion order" in text
     assert suspicions(Broadcasts) == suspicions(Broadcasts, network="fifo") == ()
 
 
 def test_the_text_of_a_result_names_what_is_suspicious():
     result = explore(dict.fromkeys("ABC", SharedList))
-    assert "suspicious: SharedList.log belongs to the class" in str(result)
+    assert "⚠ SharedList.log is a class attribute" in str(result)
 
 
 class Steady(Ping):
@@ -200,7 +200,7 @@ def notes(tmp_path, monkeypatch):
 def test_the_order_of_a_set_is_found_in_a_process_with_another_hash_seed(notes):
     result = explore(dict.fromkeys("AB", notes.Unsorted))
     (text,) = result.suspicions
-    assert "another outcome in another process" in text
+    assert "behaves differently in another process" in text
     assert "sort it" in text
     assert result.unchecked == ""
 
@@ -224,8 +224,8 @@ def test_a_class_that_cannot_be_sent_is_told_and_not_taken_for_honest():
 
     result = explore({"A": Local, "B": Local})
     assert result.suspicions == ()
-    assert "not defined at the top" in result.unchecked
-    assert "not tried in another process" in str(result)
+    assert "must be defined at the top level" in result.unchecked
+    assert "Skipped the determinism check in a second process" in str(result)
 
 
 def test_without_an_audit_nothing_is_computed_again():

@@ -400,10 +400,10 @@ def test_names_change_places_wherever_they_stand():
 @pytest.mark.parametrize(
     ("options", "words"),
     [
-        ({"symmetry": ["AZ"]}, "no node 'Z'"),
+        ({"symmetry": ["AZ"]}, "unknown node 'Z'"),
         ({"symmetry": ["AX"]}, "of one class"),
         ({"symmetry": ["AB"], "clients": [Client("ann", ["x"], "A")]}, "'ann' asks only some"),
-        ({"clients": [Client("ann", ["x"], "Z")]}, "no node 'Z'"),
+        ({"clients": [Client("ann", ["x"], "Z")]}, "unknown node 'Z'"),
         ({"clients": [Client("A", ["x"], "B")]}, "a node and a client"),
         ({"clients": [Client("ann", [], "A")] * 2}, "same name"),
         ({"network": "wild"}, "no network 'wild'"),
@@ -641,7 +641,7 @@ def test_a_handler_that_raises_violates_a_property_of_every_exploration(handler)
 @pytest.mark.parametrize(
     ("field", "words"),
     [
-        (object(), "self.x that it must not: object"),
+        (object(), "self.x: object"),
         (float("nan"), "NaN"),
         ({1: [object()]}, "object"),
         (lambda: 1, "function"),
@@ -661,7 +661,7 @@ def test_a_node_that_asks_for_the_time_is_told_that_there_is_none():
         def on_start(self, ctx):
             self.at_s = ctx.now_s
 
-    assert "there is no time here" in explore({"A": Late}, audit=False).findings[-1].because
+    assert "ctx.now_s isn't available" in explore({"A": Late}, audit=False).findings[-1].because
 
 
 def test_a_class_that_makes_no_node_fails_and_one_without_handlers_does_not():
@@ -685,7 +685,10 @@ def test_a_node_that_is_made_with_fields_has_them_at_every_start():
 
 def test_a_property_that_raises_is_violated_and_says_why():
     result = explore({"A": Ask, "B": Ask}, [always("typo", lambda s: s["A"].anwsered == 0)], audit=False)
-    assert "AttributeError in the property: A has no 'anwsered', it has answered" in result.findings[0].because
+    assert (
+        "raised AttributeError: node A has no field 'anwsered' (available fields: answered"
+        in result.findings[0].because
+    )
     assert result.paths["typo"] == []
 
 
@@ -699,7 +702,7 @@ def test_an_endless_handler_is_cut_off_and_the_search_ends(monkeypatch):
 
     monkeypatch.setattr(EXPLORE, "Watchdog", functools.partial(Watchdog, work_s=0.05, wait_s=30.0))
     result = explore({"A": Stuck, "B": Stuck})
-    assert "on_message did not return and was cut off" in result.findings[-1].because
+    assert "on_message ran too long and was stopped" in result.findings[-1].because
     assert result.paths["no handler fails"] == [("deliver", "A", "B", "ask")]
 
 
@@ -793,7 +796,7 @@ def test_a_search_may_begin_after_a_staged_prefix_whose_steps_are_shortened():
 
 def test_a_step_of_a_prefix_that_is_not_possible_is_named_with_what_is():
     with pytest.raises(
-        ValueError, match=r"prefix, step 2: \('deliver', 'B', 'A'\) is not possible here, but \('"
+        ValueError, match=r"prefix, step 2: \('deliver', 'B', 'A'\) isn't possible in this state; possible steps: \('"
     ) as caught:
         explore(dict.fromkeys("ABC", Voter), prefix=[("timer", "A"), ("deliver", "B", "A")])
     assert len(str(caught.value).splitlines()) == 1
@@ -859,25 +862,25 @@ def test_a_bound_that_stops_a_search_is_named_and_nothing_is_claimed(bounds, wor
     assert words in result.stopped
     assert not result.ok
     assert {f.status for f in result.findings} == {"open"}
-    assert f"not exhausted: {result.stopped}" in str(result)
+    assert f"wasn't exhaustive: {result.stopped}" in str(result)
 
 
 def test_a_depth_may_be_bounded_in_every_way_of_searching():
     for how in ({}, {"score": lambda s: 0}):
         shallow = explore(DEEP, timers=2, depth_max=2, audit=False, **how)
-        assert shallow.stopped == "only 2 steps from the start were looked at"
+        assert shallow.stopped == "the model checker reached its depth limit of 2 steps"
     walked = explore(DEEP, timers=2, depth_max=2, walks=50, audit=False)
     assert not walked.exhausted
     assert walked.depth == 3
     few = explore(DEEP, timers=2, bounds=Bounds(states_max=50), walks=10_000, audit=False)
-    assert few.stopped == "more than 50 states"
+    assert few.stopped == "the model checker reached its limit of 50 states"
 
 
 def test_there_is_no_trace_for_what_no_schedule_decides():
     result = explore({"A": Ask, "B": Ask}, [always("fine", lambda s: True)], audit=False)
-    with pytest.raises(ValueError, match="no schedule violates a property"):
+    with pytest.raises(ValueError, match="found no counterexample"):
         result.trace()
-    with pytest.raises(ValueError, match="no schedule decides 'fine'"):
+    with pytest.raises(ValueError, match="found no trace for 'fine'"):
         result.trace("fine")
 
 

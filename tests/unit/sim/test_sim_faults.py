@@ -81,7 +81,7 @@ def test_a_fault_knows_the_nodes_of_which_it_speaks():
     "make", [lambda t: crash("A", t), heal, lambda t: loss(0.1, t), lambda t: partition("A | B", t)]
 )
 def test_a_moment_that_is_none_is_refused(make, at_s):
-    with pytest.raises(ValueError, match="moment"):
+    with pytest.raises(ValueError, match="at_s must be"):
         make(at_s)
 
 
@@ -204,5 +204,5 @@ def test_a_crash_that_is_a_restart_without_disk_has_the_stated_probability():
 
 
 def test_there_is_no_schedule_without_time():
-    with pytest.raises(ValueError, match="no time"):
+    with pytest.raises(ValueError, match="greater than calm_s"):
         random_faults(1, NAMES, 5.0, calm_s=5.0)

@@ -409,7 +409,7 @@ def test_a_value_from_nowhere_violates_everything(checker):
     verdict = checker([refused, *history_of([], [("r", "x", 1)])])
     assert (verdict.status, verdict.operations) == ("violated", (1, 0))
     assert verdict.because == (
-        "B: read x → 1 (operation 1) returns what nobody wrote: A: write x=1 refused (operation 0) had no effect"
+        "read #1 (B: read x → 1) returned the value from write #0 (A: write x=1), which was rejected"
     )
 
 
@@ -455,7 +455,7 @@ def test_going_back_breaks_one_of_two_guarantees_and_which_is_known_only_given_t
     history = history_of([("w", "x", 1), ("w", "x", 2)], [("r", "x", 2), ("r", "x", 1)])
     for checker, other in ((monotonic_reads, MW), (monotonic_writes, MR)):
         assert (checker(history).status, checker(history).pattern) == ("unknown", "OneOf")
-        assert "does not tell which (monotonic reads, monotonic writes)" in checker(history).because
+        assert "(monotonic reads, monotonic writes), but the history doesn't show which" in checker(history).because
         assert checker(history, given=[other]).status == "violated"
         assert checker(history, given=[RYW]).status == "unknown"
     assert read_your_writes(history).ok and writes_follow_reads(history).ok
@@ -477,7 +477,7 @@ def test_what_is_given_but_broken_itself_decides_nothing():
     assert read_your_writes(history).status == "violated"
     assert monotonic_reads(history).ok
     assert monotonic_reads(history, given=[RYW]).pattern == "NotGiven"
-    with pytest.raises(ValueError, match="no session guarantee"):
+    with pytest.raises(ValueError, match="isn't a session guarantee"):
         monotonic_reads(history, given=["eventual"])
 
 

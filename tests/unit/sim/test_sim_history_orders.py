@@ -190,7 +190,7 @@ def test_the_operation_named_is_the_first_whose_return_nothing_explains(kind):
         if verdict.status == "violated":
             named += 1
             assert verdict.operations == (the_first_to_fail(history, spec),), history
-            assert verdict.because.startswith(str(history[verdict.operations[0]]))
+            assert verdict.because.startswith(f"operation #{verdict.operations[0]} ({history[verdict.operations[0]]})")
     assert named >= 40
 
 

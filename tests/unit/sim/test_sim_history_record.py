@@ -59,14 +59,14 @@ def test_lists_become_tuples_so_that_an_operation_can_be_hashed_and_compared():
 @pytest.mark.parametrize(
     ("fields", "told"),
     [
-        ({"call": ()}, "A: a call is a tuple that starts with a name"),
-        ({"call": (1, "x")}, "A: a call is a tuple that starts with a name"),
+        ({"call": ()}, "A: a call must be a tuple that starts with the operation's name"),
+        ({"call": (1, "x")}, "A: a call must be a tuple that starts with the operation's name"),
         ({"call": ("write", "x", {})}, "not plain data"),
         ({"result": {1}}, "not plain data"),
-        ({"called_s": 2, "returned_s": 1}, "A: read x → 5: it returned at 1 s, but was called at 2 s"),
-        ({"called_s": math.nan}, "which is no moment"),
-        ({"returned_s": math.inf}, "A: read x → 5: it returned at inf s"),
-        ({"returned_s": None, "failed": True}, "A: read x refused: it was refused, so it was answered"),
+        ({"called_s": 2, "returned_s": 1}, "A: read x → 5: returned_s must be finite and at least 2, not 1"),
+        ({"called_s": math.nan}, "called_s must be a finite number"),
+        ({"returned_s": math.inf}, "A: read x → 5: returned_s must be finite and at least 0, not inf"),
+        ({"returned_s": None, "failed": True}, "A: read x refused: a failed operation got a response"),
     ],
 )
 def test_an_operation_that_cannot_be_is_refused_in_words_that_name_it(fields, told):
@@ -79,14 +79,14 @@ def test_an_operation_that_cannot_be_is_refused_in_words_that_name_it(fields, to
 def test_overlapping_operations_of_one_client_are_refused_by_every_checker():
     history = [Operation("A", ("write", "x", 1), None, 0, 2), Operation("A", ("read", "x"), 1, 1, 3)]
     for checker in MODELS.values():
-        with pytest.raises(ValueError, match=r"operation 1 \(A: read x → 1\) was called at 1 s, while operation 0"):
+        with pytest.raises(ValueError, match=r"operation 1 \(A: read x → 1\) started at 1 s, but .* operation 0"):
             checker(history)
     checked([history[0], Operation("A", ("read", "x"), 1, 2, 3)])  # at the very moment of the return is fine
 
 
 def test_a_client_that_goes_on_after_an_unanswered_call_needs_a_new_name():
     lost = Operation("A", ("write", "x", 1), None, 0, None)
-    with pytest.raises(ValueError, match=r"operation 1 .* follows operation 0 .* never answered"):
+    with pytest.raises(ValueError, match=r"operation 1 .* follows operation 0 .* never got a response"):
         checked([lost, Operation("A", ("read", "x"), 1, 5, 6)])
     checked([lost, Operation("A2", ("read", "x"), 1, 5, 6)])
 
@@ -96,10 +96,10 @@ def test_a_client_that_goes_on_after_an_unanswered_call_needs_a_new_name():
     [
         ({}, "schema None"),
         ({"schema": 99, "operations": []}, "schema 99"),
-        ({"schema": 1, "operations": [{"client": "A"}]}, "operation 0 has not the fields"),
+        ({"schema": 1, "operations": [{"client": "A"}]}, "operation 0 has missing or unknown fields"),
         (
             {"schema": 1, "operations": [{"client": "A", "call": [], "result": None, "called_s": 0, "returned_s": 1}]},
-            "operation 0: A: a call is a tuple",
+            "operation 0: A: a call must be a tuple",
         ),
     ],
 )
@@ -170,7 +170,7 @@ def test_a_specification_says_what_follows_or_that_the_answer_is_not_allowed(spe
 @pytest.mark.parametrize("call", [("fly",), ("fly", "x"), ("write", "x", 1, 2)])
 def test_a_call_that_an_object_does_not_have_is_an_error_not_a_verdict(spec, call):
     for checker in (linearizable, sequential):
-        with pytest.raises(ValueError, match="has no operation"):
+        with pytest.raises(ValueError, match="doesn't support the operation"):
             checker([Operation("A", call, None, 0, 1)], spec)
 
 
@@ -201,10 +201,13 @@ def test_replicas_in_the_same_state_have_converged():
 @pytest.mark.parametrize(
     ("states", "because"),
     [
-        ({"a": 1, "b": 1, "c": 2, "d": 3}, "a and c differ: 1 against 2"),
-        ({"a": {"x": 1, "y": {"z": 2}}, "b": {"x": 1, "y": {"z": 3}}}, "a and b differ at 'y' at 'z': 2 against 3"),
-        ({"a": {"x": 1}, "b": {"x": 1, "y": 2}}, "a and b differ at 'y': 'nothing' against 2"),
-        ({"a": {"x": 1}, "b": {}}, "a and b differ at 'x': 1 against 'nothing'"),
+        ({"a": 1, "b": 1, "c": 2, "d": 3}, "the replicas differ: a has 1, but c has 2"),
+        (
+            {"a": {"x": 1, "y": {"z": 2}}, "b": {"x": 1, "y": {"z": 3}}},
+            "the replicas differ at ['y']['z']: a has 2, but b has 3",
+        ),
+        ({"a": {"x": 1}, "b": {"x": 1, "y": 2}}, "replica b has the key ['y'], but replica a doesn't"),
+        ({"a": {"x": 1}, "b": {}}, "replica a has the key ['x'], but replica b doesn't"),
     ],
 )
 def test_the_first_two_replicas_that_differ_are_named_with_the_place(states, because):

@@ -62,7 +62,7 @@ def test_a_host_remembers_nothing_from_step_to_step():
 
 def test_without_a_moment_there_is_no_time_and_with_one_there_is():
     host = Host(Counting)
-    assert "there is no time here" in host.step(step("timer", "t"))["error"]
+    assert "ctx.now_s isn't available" in host.step(step("timer", "t"))["error"]
     assert host.step(step("timer", "t", now_s=0.0))["fields"] == {"fired": ["t", 0.0]}
 
 
@@ -124,7 +124,10 @@ class Wrong(Node):
     [
         ("raise", "ValueError in on_message: because of xxx"),
         ("exit", "SystemExit in on_message"),
-        ("keep", "TypeError in on_message: A keeps something in self.file that it must not: object is not plain data"),
+        (
+            "keep",
+            "TypeError in on_message: A can't store this value in self.file: object is not plain data",
+        ),
         ("deep", "RecursionError in on_message"),
     ],
 )
@@ -234,7 +237,7 @@ def test_a_world_of_nodes_that_are_run_elsewhere_cannot_be_copied_and_says_so():
     host = Host(Chatty)
     for until_s in (1.0, 2.0):  # by then one has failed
         world = World(dict.fromkeys("AB", lambda: Behind(host))).run(until_s)
-        with pytest.raises(ValueError, match=r"[AB] is run elsewhere"):
+        with pytest.raises(ValueError, match=r"[AB] runs in another process"):
             world.copy()
 
 

@@ -101,7 +101,7 @@ def test_a_number_that_is_no_latency_is_refused_in_one_line(make, value):
 
 
 def test_a_range_that_ends_before_it_begins_is_refused():
-    with pytest.raises(ValueError, match="range"):
+    with pytest.raises(ValueError, match="low_s <= high_s"):
         Uniform(2.0, 1.0)
 
 

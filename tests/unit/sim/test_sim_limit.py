@@ -146,7 +146,7 @@ class Sender(Node):
 def check_that_the_world_went_on(trace):
     (error,) = trace.of("error")
     assert error.node == "stuck"
-    assert "on_message did not return and was cut off" in error.detail
+    assert "on_message ran too long and was stopped" in error.detail
     assert [e.node for e in trace.of("crash")] == ["stuck"]
     assert [e.detail for e in trace.of("note")] == ["still here"]
     assert trace.state(len(trace) - 1)["stuck"] == {}
@@ -173,4 +173,4 @@ def test_an_endless_constructor_is_cut_off(monkeypatch):
 
     monkeypatch.setattr(world_module, "Watchdog", partial(Watchdog, **TINY))
     (error,) = simulate({"A": Endless}, until_s=1).of("error")
-    assert "__init__ did not return" in error.detail
+    assert "__init__ ran too long" in error.detail

@@ -77,7 +77,7 @@ def test_a_message_or_an_answer_that_is_not_plain_data_is_refused_and_nothing_is
 
 
 def test_a_receiver_that_does_not_exist_is_an_error_that_names_those_that_do(ctx):
-    with pytest.raises(ValueError, match="'Z': there is no such node, only A, B, C"):
+    with pytest.raises(ValueError, match=r"'Z': no such node \(choose from A, B, C"):
         ctx.send("Z", 1)
     assert ctx.effects == []
 
@@ -97,7 +97,7 @@ def test_the_name_of_a_timer_and_of_a_request_is_a_text(ctx, name):
         lambda: ctx.reply(name, 1),
         lambda: ctx.refuse(name),
     ):
-        with pytest.raises(TypeError, match="is a str, not"):
+        with pytest.raises(TypeError, match="must be a str, not"):
             attempt()
     assert ctx.effects == []
 
@@ -134,7 +134,7 @@ def test_a_disk_holds_plain_data_only(ctx):
 
 
 def test_there_is_no_time_without_a_world(ctx):
-    with pytest.raises(RuntimeError, match="no time"):
+    with pytest.raises(RuntimeError, match="has no clock"):
         _ = ctx.now_s
 
 
@@ -196,5 +196,5 @@ def yields(self, ctx, *what):
 def test_a_handler_that_waits_is_a_fault_of_its_node(handler):
     kind = type("Waiting", (Node,), {"on_start": handler})
     (error,) = simulate({"A": kind}, 1).of("error")
-    assert error.detail.startswith("TypeError in") and "a handler does not wait" in error.detail
-    assert "a handler does not wait" in explore({"A": kind}, audit=False).findings[0].because
+    assert error.detail.startswith("TypeError in") and "a handler can't use `async def` or `yield`" in error.detail
+    assert "a handler can't use `async def` or `yield`" in explore({"A": kind}, audit=False).findings[0].because

@@ -218,9 +218,9 @@ def local():
 @pytest.mark.parametrize(
     ("value", "advice"),
     [
-        (defaultdict(lambda: 0), r"write defaultdict\(int\), or use setdefault"),
-        (with_attribute(), "Log has attributes beside its items, .* keep them in self"),
-        (local(), "Local is not plain data, unless defined by that name at the top level: use dict"),
+        (defaultdict(lambda: 0), r"use defaultdict\(int\) or setdefault"),
+        (with_attribute(), "Log is not plain data, because it has its own attributes; move them to self"),
+        (local(), "Local is not plain data; define the class at the top level, or use a dict"),
     ],
 )
 def test_what_would_not_come_back_as_it_was_is_refused_with_what_to_write_instead(value, advice):
@@ -231,20 +231,20 @@ def test_what_would_not_come_back_as_it_was_is_refused_with_what_to_write_instea
 
 
 def test_a_class_that_another_one_hides_by_its_name_is_refused():
-    with pytest.raises(TypeError, match="Votes is not plain data, unless"):
+    with pytest.raises(TypeError, match="Votes is not plain data; define the class"):
         kinds(Votes({}), {"Votes": Log}.get)
 
 
 @pytest.mark.parametrize("value", [{Entry(1, "x")}, {Entry(1, "x"): 2}])
 def test_a_named_tuple_that_is_a_key_cannot_be_told_apart_from_a_tuple_and_is_refused(value):
-    with pytest.raises(TypeError, match="Entry is not plain data as a key or in a set"):
+    with pytest.raises(TypeError, match="Entry is not plain data as a dict key or set element"):
         kinds(value, known)
 
 
 def test_a_list_that_contains_itself_is_refused_with_a_reason():
     ring = []
     ring.append(ring)
-    with pytest.raises(TypeError, match="contain itself"):
+    with pytest.raises(TypeError, match="contains itself"):
         plain(ring)
 
 

@@ -120,9 +120,9 @@ def test_a_node_that_is_down_has_its_disk_and_no_fields():
 
 def test_a_field_that_is_not_there_is_an_error_that_names_those_that_are():
     view = NodeView("A", {"term": 1}, {}, True)
-    with pytest.raises(AttributeError, match="A has no 'leader', it has term"):
+    with pytest.raises(AttributeError, match=r"A has no field 'leader' \(available fields: term"):
         _ = view.leader
-    with pytest.raises(AttributeError, match="A is down and has no 'leader', it has nothing"):
+    with pytest.raises(AttributeError, match="A is down, so it has no field 'leader'"):
         _ = NodeView("A", {}, {}, False).leader
     assert view.term == view.get("term") == 1
     assert view.get("leader", "none") == "none"
@@ -134,7 +134,7 @@ def test_a_property_that_raises_does_not_hold_and_says_why():
 
     (finding,) = judge(simulate(RING, 1.0), [always("wrong", wrong)]).findings
     assert finding.status == "violated"
-    assert "AttributeError in the property: A has no 'leader'" in finding.because
+    assert "raised AttributeError: node A has no field 'leader'" in finding.because
     assert always("wrong", wrong).look(Snapshot({})) == (False, "KeyError in the property: 'A'")
 
 

@@ -160,5 +160,5 @@ def test_json_that_is_no_scenario_is_a_value_error_in_one_line(garbage):
 
 
 def test_the_error_for_another_schema_names_both():
-    with pytest.raises(ValueError, match="schema 99; this version reads 1"):
+    with pytest.raises(ValueError, match="schema 99, but this version reads schema 1"):
         Scenario.from_json(with_(schema=99))

@@ -154,7 +154,7 @@ never = [always("never 10**9", lambda s: s != 10**9)]
     [
         (Bounds(states_max=5_000), "more than 5,000 states"),
         (Bounds(depth_max=7), "only 7 steps"),
-        (Bounds(seconds_max=0.05), "0.05 s were over"),
+        (Bounds(seconds_max=0.05), "time limit of 0.05 s"),
         (Bounds(memory_mib_max=1), "more than 1 MiB of memory"),
     ],
 )
@@ -169,7 +169,7 @@ def test_every_bound_stops_the_search_which_says_so_and_claims_nothing(search, b
     assert words in result.stopped
     assert [f.status for f in result.findings] == ["open"] * 3
     assert not result.ok
-    assert "not exhausted" in str(result)
+    assert "wasn't exhaustive" in str(result)
     assert words in str(result)
     assert result.seconds < 20
 
@@ -193,7 +193,7 @@ def test_a_violation_within_the_bounds_is_found_and_the_result_says_that_it_stop
     ):
         assert result.findings[0].status == "violated"
         assert result.paths["below 20"] == list(range(20))
-        assert result.stopped == "a property is violated"
+        assert result.stopped == "the model checker stopped after finding a violation"
         assert not result.exhausted
         assert "(20 steps)" in str(result)
 
@@ -221,7 +221,7 @@ def test_walks_repeat_with_their_seed_and_never_claim_to_have_seen_all():
     assert (first.states, first.generated) != (other.states, other.generated)
     assert not first.exhausted
     assert first.findings[0].status == "open"
-    assert "20 random walks" in first.stopped
+    assert "20 random runs" in first.stopped
 
 
 def test_a_walk_takes_at_most_so_many_steps_and_looks_at_where_it_ends():
@@ -234,7 +234,7 @@ def test_a_walk_takes_at_most_so_many_steps_and_looks_at_where_it_ends():
 
 def test_walks_end_when_the_seconds_are_over():
     result = walks(ENDLESS, never, count=10**9, steps_max=50, seconds_max=0.05)
-    assert "0.05 s were over" in result.stopped
+    assert "time limit of 0.05 s" in result.stopped
     assert not result.exhausted
 
 
@@ -261,7 +261,7 @@ def test_without_stopping_early_every_property_gets_its_own_answer():
 
 
 def test_a_step_that_is_not_possible_is_an_error_or_is_left_out():
-    with pytest.raises(ValueError, match="step 2: 'z' is not possible"):
+    with pytest.raises(ValueError, match="step 2: 'z' isn't possible"):
         play(LINE, [0, "z"])
     assert play(LINE, [0, "z", 1], strict=False) == [0, 1, 2]
     assert possible(LINE, [0, "z", 5, 1]) == [0, 1]

@@ -160,7 +160,7 @@ def test_a_past_that_is_kept_is_the_very_same_events():
 def test_a_scenario_that_is_refused_leaves_the_timeline_as_it_was():
     timeline = Timeline(dict.fromkeys(NAMES, Talk))
     before = timeline.run(BASE).trace
-    with pytest.raises(ValueError, match="no node 'Z'"):
+    with pytest.raises(ValueError, match="unknown node 'Z'"):
         timeline.run(BASE.with_faults(crash("Z", 1)))
     run = timeline.run(BASE)
     assert (run.trace, run.kept) == (before, len(before))

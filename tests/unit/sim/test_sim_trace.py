@@ -160,7 +160,7 @@ def test_a_trace_cannot_be_changed():
 
 @pytest.mark.parametrize("index", [-2, len(TRACE), 10**9])
 def test_there_is_no_state_after_an_event_that_does_not_exist(index):
-    with pytest.raises(IndexError, match="no event"):
+    with pytest.raises(IndexError, match="out of range"):
         TRACE.state(index)
 
 
@@ -343,7 +343,7 @@ def test_json_that_is_no_trace_is_a_value_error_in_one_line(garbage):
 
 
 def test_the_error_for_another_schema_names_both():
-    with pytest.raises(ValueError, match="schema 99; this version reads 1"):
+    with pytest.raises(ValueError, match="schema 99, but this version reads schema 1"):
         Trace.from_json(but(schema=99))
 
 

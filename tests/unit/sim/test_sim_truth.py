@@ -156,9 +156,9 @@ def test_an_unknown_verdict_that_is_handled_does_not_affect_the_property():
 def test_a_value_that_is_true_by_accident_is_reported(predicate):
     for kind, status in zip(KINDS, ("violated", "open", "open"), strict=True):
         for finding in findings(kind("p", predicate)):
-            assert finding.status == status and finding.because.startswith("the property returned")
+            assert finding.status == status and finding.because.startswith("the predicate returned")
             with i18n.speaking("ru"):
-                assert said(finding.because).startswith("свойство вернуло")
+                assert said(finding.because).startswith("предикат вернул")
 
 
 @pytest.mark.parametrize("answer", [["A"], [0], [("ann.1", False)], {"A": None}, [True, True], [GOOD], (True, "")])
@@ -207,7 +207,7 @@ def test_a_witness_cannot_pass_for_an_invariant_of_the_same_name():
 def test_a_history_that_the_search_did_not_record_is_not_judged():
     prop = always("causal", lambda s: causal(s.history()))
     finding = explore({"A": Amnesiac}, [prop], clients=WRITE_AND_READ, audit=False).findings[0]
-    assert finding.status == "violated" and "pass history=True" in finding.because
+    assert finding.status == "violated" and "with history=True" in finding.because
 
 
 def test_the_generals_results_are_true_only_on_success_and_a_failure_is_still_detected():

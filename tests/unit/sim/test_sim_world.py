@@ -697,15 +697,15 @@ def recurse(self, ctx, *_args):
 
 MISTAKES = [
     (boom, "ValueError in {}: the reason in two lines"),
-    (keep_object, "TypeError in {}: A keeps something in self.thing that it must not: Kept is not plain data"),
-    (keep_context, "TypeError in {}: A keeps something in self.ctx that it must not"),
-    (keep_nan, "TypeError in {}: A keeps something in self.rate that it must not: NaN"),
+    (keep_object, "TypeError in {}: A can't store this value in self.thing: Kept is not plain data"),
+    (keep_context, "TypeError in {}: A can't store this value in self.ctx:"),
+    (keep_nan, "TypeError in {}: A can't store this value in self.rate: NaN"),
     (send_object, "TypeError in {}: Kept is not plain data"),
     (store_object, "TypeError in {}: Kept is not plain data"),
-    (store_number_as_key, "TypeError in {}: a key of ctx.disk is a str, not int"),
-    (lambda self, ctx, *_a: ctx.send("Z", 1), "ValueError in {}: A sends to 'Z': there is no such node"),
-    (lambda self, ctx, *_a: ctx.set_timer("t", -1), "ValueError in {}: timer 't': a delay is a finite number"),
-    (lambda self, ctx, *_a: ctx.cancel_timer([]), "TypeError in {}: a timer's name is a str, not list"),
+    (store_number_as_key, "TypeError in {}: a key of ctx.disk must be a str, not int"),
+    (lambda self, ctx, *_a: ctx.send("Z", 1), "ValueError in {}: A can't send to 'Z': no such node"),
+    (lambda self, ctx, *_a: ctx.set_timer("t", -1), "ValueError in {}: timer 't': delay_s must be a finite number"),
+    (lambda self, ctx, *_a: ctx.cancel_timer([]), "TypeError in {}: a timer name must be a str, not list"),
     (lambda self, ctx, *_a: self.nothing, "AttributeError in {}"),
     (lambda self, ctx, *_a: setattr(ctx, "disk", {}), "AttributeError in {}"),
     (leave, "SystemExit in {}: 3"),
@@ -745,7 +745,7 @@ def test_a_mistake_in_a_handler_is_a_crash_of_that_node_and_nothing_that_the_han
     said, (traceback,) = error.detail, trace.tracebacks.values()
     assert said.startswith(line.format(handler))
     assert len(said.splitlines()) == 1
-    assert Path(__file__).name in traceback or "keeps something" in said or "ctx.disk" in said or "Kept" in said
+    assert Path(__file__).name in traceback or "can't store" in said or "ctx.disk" in said or "Kept" in said
     assert [(e.node, e.detail) for e in trace.of("crash")] == [("A", "error")]
     assert not trace.of("note")
     assert [e.node for e in trace.of("send")] == ["B"]
@@ -772,7 +772,7 @@ def test_an_exception_that_cannot_be_shown_is_told_nevertheless():
         raise Unwilling
 
     trace = simulate(cluster_with("on_start", wrong), 1.0)
-    assert trace.of("error")[0].detail == "Unwilling in on_start: (it cannot be shown)"
+    assert trace.of("error")[0].detail == "Unwilling in on_start: <exception str() failed>"
 
 
 def test_a_keyboard_interrupt_is_not_swallowed():
@@ -872,14 +872,14 @@ def test_a_run_that_would_never_end_is_ended_and_the_trace_says_why():
 
     trace = simulate({"A": Busy}, 1.0, events_max=500)
     assert trace[-1].kind == "end"
-    assert "stopped after 500 handlers" in trace[-1].detail
+    assert "limit of 500 handler calls" in trace[-1].detail
     world = World({"A": Busy}, Scenario(1.0, events_max=500)).run()
     assert len(world.run().trace()) == len(trace)
 
 
 @pytest.mark.parametrize("make", [lambda: [crash("Z", 1)], lambda: partition("A | Z", 1), lambda: [cut("A", "Z", 1)]])
 def test_a_schedule_that_speaks_of_a_node_that_is_not_there_is_refused_before_anything_runs(make):
-    with pytest.raises(ValueError, match="no node 'Z'"):
+    with pytest.raises(ValueError, match="unknown node 'Z'"):
         simulate({"A": FailsAtBirth}, faults=make())
 
 

@@ -13,7 +13,7 @@ from faultlab.sim import Node, always, eventually, explore, sometimes
 from faultlab.sim.search import Bounds, Result
 from faultlab.sim.trace import Finding
 from faultlab.widgets import result_card
-from faultlab.widgets.results import REASONS, STOPPED, SUSPICIONS, translated
+from faultlab.widgets.results import STOPPED, translated
 
 
 class Ping(Node):
@@ -81,48 +81,48 @@ def english_words(text: str) -> list[str]:
 def test_an_exhausted_search_in_which_all_holds_says_so_and_within_what():
     result = search()
     text = result_card(result).text
-    assert text.splitlines()[0] == "✓ Everything holds, within these budgets"
-    assert f"States: {result.states}" in text and "Exhausted" in text
-    assert "✓ small – always: held in every state" in text
-    assert f"✓ heard – sometimes: it happened (steps: {len(result.paths['heard'])})" in text
-    assert "no handler fails" in text and "trace_panel" not in text
+    assert text.splitlines()[0] == "✓ All properties hold within this budget"
+    assert f"Explored {result.states} states" in text and "The search was exhaustive" in text
+    assert "✓ small – Holds in every reachable state." in text
+    assert "✓ heard – Holds in at least one reachable state. The model checker reached that state in 2 steps." in text
+    assert "handlers run without errors" in text and "trace_panel" not in text
 
 
 def test_a_violation_has_its_length_its_reason_and_the_line_that_opens_it():
     properties = [always("two at most", lambda s: s["A"].heard < 2 or f"A has heard {s['A'].heard}")]
     result = search(properties=properties)
     text = result_card(result, "found").text
-    assert text.splitlines()[0] == "✗ Violated"
-    assert f"always: violated (steps: {len(result.paths['two at most'])}). A has heard 2" in text
-    line = text.splitlines()[-1].removeprefix("Look at the counterexample: ")
+    assert text.splitlines()[0] == "✗ The model checker found a violation"
+    assert "The invariant is violated. A has heard 2. The counterexample has 2 steps." in text
+    line = text.splitlines()[-1].removeprefix("To step through the counterexample, run: ")
     opened = eval(line, {"trace_panel": lambda trace: trace, "found": result})
     assert len(opened) > 0 and opened.findings[0].status == "violated"
 
 
 def test_what_never_happens_has_no_line_that_could_open_it():
     text = result_card(search(properties=[sometimes("ten", lambda s: s["A"].heard == 10)])).text
-    assert "✗ ten – sometimes: it never happened" in text and "trace_panel" not in text
+    assert "✗ ten – Doesn't hold in any reachable state." in text and "trace_panel" not in text
 
 
 @pytest.mark.parametrize(
     ("options", "reason"),
     [
-        ({"depth_max": 4}, "it looked only 4 steps far from the start"),
-        ({"bounds": Bounds(states_max=3)}, "there are more than 3 states"),
-        ({"bounds": Bounds(seconds_max=0)}, "0 s were over"),
-        ({"bounds": Bounds(memory_mib_max=1)}, "it would have needed more than 1 MiB of memory"),
-        ({"walks": 20, "steps_max": 5}, "these were random walks, 20 of them, of at most 5 steps"),
+        ({"depth_max": 4}, "reached its depth limit of 4 steps"),
+        ({"bounds": Bounds(states_max=3)}, "reached its limit of 3 states"),
+        ({"bounds": Bounds(seconds_max=0)}, "reached its time limit of 0 s"),
+        ({"bounds": Bounds(memory_mib_max=1)}, "reached its memory limit of 1 MiB"),
+        ({"walks": 20, "steps_max": 5}, "sampled 20 random runs of up to 5 steps"),
     ],
 )
 def test_what_is_not_exhausted_is_not_decided_and_the_bound_is_named(options, reason):
     text = result_card(search(Endless, [always("fine", lambda s: True)], **options)).text
-    assert text.splitlines()[0] == "? Not decided"
-    assert f"Not exhausted: {reason}." in text and "? fine – always: not decided" in text
+    assert text.splitlines()[0] == "? The search was inconclusive"
+    assert f"wasn't exhaustive: the model checker {reason}." in text and "? fine – No violation was found" in text
 
 
 def test_a_run_that_ends_too_early_is_told_in_words():
     text = result_card(search(properties=[eventually("nine", lambda s: s["A"].heard == 9)])).text
-    assert "eventually: there is a run on which it never happened (steps: 3)\n" in text
+    assert "without ever satisfying this property. The counterexample has 3 steps.\n" in text
 
 
 def test_a_suspicious_result_is_not_to_be_believed_even_if_all_holds():
@@ -130,8 +130,8 @@ def test_a_suspicious_result_is_not_to_be_believed_even_if_all_holds():
     result = search(Remembers, audit=True)
     assert result.exhausted and all(result.findings) and not result.ok
     text = result_card(result).text
-    assert text.splitlines()[0] == "⚠ Suspicious: do not believe this result"
-    assert "⚠ suspicious: Remembers.log belongs to the class: all nodes share it" in text
+    assert text.splitlines()[0] == "⚠ Unreliable result: see the warnings below"
+    assert "⚠ Remembers.log is a class attribute, so all nodes share it" in text
 
 
 def test_a_class_that_cannot_be_tried_elsewhere_is_told():
@@ -139,20 +139,20 @@ def test_a_class_that_cannot_be_tried_elsewhere_is_told():
         pass
 
     text = result_card(search(Local, audit=True)).text
-    assert "⚠ the nodes were not tried in another process: " in text
+    assert "⚠ Skipped the determinism check in a second process: " in text
     assert text.splitlines()[0].startswith("✓"), "that is no suspicion"
 
 
 def test_a_handler_that_raises_is_named_with_its_error():
     text = result_card(search(Fails)).text
-    assert "✗ no handler fails – always: violated" in text and "B fails in on_message: ZeroDivisionError: no" in text
+    assert "✗ handlers run without errors – The invariant is violated. B: ZeroDivisionError in on_message: no" in text
 
 
 @pytest.mark.parametrize("factory", [Ping, Endless, Fails])
 def test_the_russian_card_is_russian(factory):
     text = russian(lambda: result_card(search(factory, depth_max=9)).text)
-    card = text.split("Посмотреть контрпример:")[0]
-    card = re.sub(r"ZeroDivisionError: no \[.*\]", "", card)  # the exception and its line of code
+    card = text.split("Чтобы пройти контрпример")[0]
+    card = re.sub(r"on_message: no \[.*\]", "", card)  # the exception and its line of code
     assert not english_words(card), text
 
 
@@ -161,10 +161,10 @@ def test_a_real_suspicion_is_told_in_russian_too():
         result = search(factory, audit=True, bounds=Bounds(states_max=200))
         (english,) = result.suspicions
         text = russian(lambda result=result: result_card(result).text)
-        assert text.startswith("⚠ Подозрительно") and english not in text and "подозрительно: " in text
+        assert text.startswith("⚠ Результат ненадёжен") and english not in text
 
 
-def test_every_sentence_of_the_laboratory_is_known_by_its_form():
+def test_every_reason_of_the_model_checker_is_russian():
     """Each of these is made by the laboratory itself; none may reach a Russian learner in English."""
     made = [
         search(Endless, depth_max=3).stopped,
@@ -176,7 +176,7 @@ def test_every_sentence_of_the_laboratory_is_known_by_its_form():
         search(properties=[sometimes("yes", lambda s: True)], walks=3).stopped,
     ]
     for sentence in filter(None, made):
-        assert russian(lambda sentence=sentence: translated(sentence, STOPPED)) != sentence, sentence
+        assert not english_words(russian(lambda sentence=sentence: said(sentence))), sentence
     assert len(set(filter(None, made))) >= 6
     searches = [
         search(properties=[eventually("n", lambda s: False)]),
@@ -185,34 +185,26 @@ def test_every_sentence_of_the_laboratory_is_known_by_its_form():
     ]
     for result in searches:
         reason = next(f.because for f in result.findings if f.because)
-        assert russian(lambda reason=reason: said(translated(reason, REASONS))) != reason, reason
+        assert russian(lambda reason=reason: said(reason)) != reason, reason
 
 
-@pytest.mark.parametrize(
-    "text",
-    [
-        "the declared symmetry does not hold: does a name occur inside of another text?",
-        "Lock.log belongs to the class: all nodes share it, and a crash does not clear it",
-        "A, message 1 gives another outcome each time: fields['x'] is 1, then 2. Chance and time come from ctx only, "
-        "and state is kept in self and nowhere else",
-        "A, timer 't' depends on what other nodes did before: disk['k'] is 'a. b', then None. Is there state in the "
-        "class, in a global variable, or in a default argument?",
-        "A, start depends on the order in which a dict was filled: its order. To the model checker it is one dict, "
-        "however it was filled: sort it before you use it",
-        "B, message 2 gives another outcome in another process: effects [1], then [2]. The order of a set differs from "
-        "process to process: sort it before you use it",
-    ],
-)
-def test_every_suspicion_has_a_russian_form_that_keeps_its_values(text):
-    said = russian(lambda: translated(text, SUSPICIONS))
-    assert said != text and re.search("[а-я]", said)
-    for value in re.findall(r"\[[^]]*\]|'[^']*'|\b\d+\b", text):
-        assert value in said, value
+def test_a_determinism_warning_keeps_its_values_in_russian():
+    (warning,) = search(Chance, audit=True, bounds=Bounds(states_max=200)).suspicions
+    text = russian(lambda: said(warning))
+    assert not set(english_words(text)) - {"self", "ctx", "send"}, text
+    numbers = re.findall(r"\d+\.\d+", warning)
+    assert len(numbers) >= 2 and all(number in text for number in numbers)
+
+
+def test_the_released_translated_function_still_works():
+    stopped = search(Endless, depth_max=3).stopped
+    assert russian(lambda: translated(stopped, STOPPED)) == "модел-чекер достиг предельной глубины в 3 шага"
+    assert translated("7 moons", ((r"(?P<n>\d+) moons", "moons: {n}"),)) == "moons: 7"
 
 
 def test_a_sentence_that_is_not_known_is_shown_as_it_is():
     result = Result(3, 4, 2, stopped="the moon is full", findings=(Finding("x", "always", "open"),))
-    assert "Not exhausted: the moon is full." in result_card(result).text
+    assert "wasn't exhaustive: the moon is full." in result_card(result).text
 
 
 def test_text_and_html_say_the_same_and_a_name_cannot_become_markup():

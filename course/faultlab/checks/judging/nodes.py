@@ -20,11 +20,12 @@ from typing import Any
 
 from faultlab.checks.judging.subject import Ref, RemoteError, Subject, SubjectError
 from faultlab.sim.host import KEPT_AS, Abort, Elsewhere, HandlerFailed, Outcome, Step
+from faultlab.sim.messages import Message
 from faultlab.sim.node import Context, Factory
 from faultlab.sim.plain import Plain
 from faultlab.sim.world import WorldContext
 
-NOT_WRITTEN = "NotImplementedError in "
+NOT_WRITTEN = "NotImplementedError in "  # unused; earlier releases exported it
 
 
 class Remote:
@@ -45,7 +46,7 @@ class Remote:
         """The outcomes one after the other; steps far behind the one at which the caller stops are not run."""
         for outcome in self._subject.each_step(self._ref, steps):
             error = outcome.get("error", "")
-            if error.startswith(NOT_WRITTEN):
+            if isinstance(error, Message) and error.values.get("exception") == "NotImplementedError":
                 raise SubjectError(RemoteError(("NotImplementedError",), error, traceback=outcome["traceback"]))
             yield outcome
 

@@ -13,7 +13,7 @@ import math
 from typing import Any
 
 from faultlab.checks.judging.servant import unpack
-from faultlab.sim.host import HANDLERS, LINE_CHARS_MAX, TRACEBACK_CHARS_MAX, Outcome, Step
+from faultlab.sim.host import HANDLERS, LINE_CHARS_MAX, TRACEBACK_CHARS_MAX, Outcome, Step, error_line
 from faultlab.sim.node import CANCEL, NOTE, REFUSE, REPLY, SEND, TIMER, Effect
 
 NOTE_CHARS_MAX = 200
@@ -47,12 +47,17 @@ def _failure(outcome: Outcome) -> Outcome:
     error, traceback = outcome["error"], outcome["traceback"]
     if type(error) is not str or type(traceback) is not str or not error:
         raise ValueError("a failure is told in two texts")
-    kept = {"error": " ".join(error.split())[:LINE_CHARS_MAX], "traceback": traceback[-TRACEBACK_CHARS_MAX:]}
+    # The line is rebuilt from its values, so the learner's process never supplies a template.
+    cause = outcome.get("cause")
+    if cause is not None and (type(cause) is not dict or not all(type(value) is str for value in cause.values())):
+        raise ValueError("the cause of a failure must be a dict of strings")
+    line = error_line(**cause) if cause else " ".join(error.split())[:LINE_CHARS_MAX]
+    kept = {"error": line, "traceback": traceback[-TRACEBACK_CHARS_MAX:]}
     return kept | ({"endless": True} if outcome.get("endless") is True else {})
 
 
 def _broken(step: Step, why: str) -> Outcome:
-    return {"error": f"TypeError in {HANDLERS[step['event'][0]]}: {why}", "traceback": ""}
+    return {"error": error_line(HANDLERS[step["event"][0]], "TypeError", why), "traceback": ""}
 
 
 def _effect(effect: Any, names: set[str]) -> Effect | None:

@@ -22,10 +22,12 @@ from faultlab.checks.judging.trial import Trial
 from faultlab.i18n import _, number
 from faultlab.sim.cluster import NO_FAILURE
 from faultlab.sim.explore import Exploration
+from faultlab.sim.messages import Message
 from faultlab.sim.node import Factory
 from faultlab.sim.properties import SOMETIMES, VIOLATED, Property, judge
 from faultlab.sim.scenario import Scenario
 from faultlab.sim.trace import Finding, Trace
+from faultlab.wording import said
 
 # In `words`: what to say of a staged way that the nodes cannot be led along.
 PREFIX = "prefix"
@@ -94,14 +96,13 @@ def wrong(t: Trial, trace: Trace, message: str, at: int | None = None, traceback
 
 
 def _fail(t: Trial, trace: Trace, found: Finding, words: Words) -> NoReturn:
-    message = words.get(found.name) or found.because or found.name
+    message = words.get(found.name) or said(found.because or found.name)
     traceback = ""
     if found.name == NO_FAILURE:
-        node, _colon, error = found.because.partition(": ")
-        message = _raised(node, error)
+        first = trace.errors[0]
+        message = _raised(first.node, first.error)
         traceback = next(iter(trace.tracebacks.values()), "")
     at = found.event if found.event >= 0 else len(trace) - 1
-    # The reasons of the properties are the laboratory's, in English: the learner gets the sentence of the check.
     t.keep(trace.with_findings(replace(found, because=message)), at)
     t.traceback = traceback
     t.fail(message)
@@ -109,7 +110,7 @@ def _fail(t: Trial, trace: Trace, found: Finding, words: Words) -> NoReturn:
 
 
 def _raised(node: str, error: str) -> str:
-    handler, cut_off, _question = error.partition(" did not return")
-    if cut_off:
+    if isinstance(error, Message) and "exception" not in error.values:
+        handler = error.values["handler"]
         return _("Node {node}: {handler} did not return. Is there an endless loop?", node=node, handler=handler)
     return _("Node {node} raised {error}.", node=node, error=error)

@@ -513,9 +513,10 @@ class Servant:
                 room = [PACK_ROOM]
                 outcome = _step(hosts, host, unpack(data))
                 try:
-                    packed.append(pack(outcome, room))
+                    packed.append(pack(hosts.portable(outcome), room))
                 except Exception as error:
-                    packed.append(pack(hosts.failure("the outcome of a handler", error), [PACK_ROOM]))
+                    failed = hosts.failure("the outcome of a handler", error)
+                    packed.append(pack(hosts.portable(failed), [PACK_ROOM]))
                 left -= PACK_ROOM - room[0]
                 # Who hears of an endless loop may not want to know the rest.
                 if left < 0 or time.monotonic() > until_s or (type(outcome) is dict and "endless" in outcome):

@@ -47,7 +47,8 @@ from typing import Any, NamedTuple
 
 from faultlab.sim.history.operations import History
 from faultlab.sim.history.registers import Registers, bits, circle, closed, peel, resolved
-from faultlab.sim.history.verdict import OK, VIOLATED, Verdict
+from faultlab.sim.history.verdict import OK, VIOLATED, Verdict, conflicting_order, no_violation, overwritten
+from faultlab.sim.messages import msg
 
 CC, CM, CCV, PRAM = "causal", "causal memory", "causal convergence", "PRAM"
 
@@ -127,7 +128,7 @@ def pram(history: History, initial: Any = None) -> Verdict:
 def _verdict(model: str, registers: Registers, found: _Found | None) -> Verdict:
     judged = len(registers)
     if found is None:
-        return Verdict(model, OK, f"nothing in {judged} operations contradicts it", tried=judged)
+        return Verdict(model, OK, no_violation(judged), tried=judged)
     shown = registers.indices(found.numbers)
     return Verdict(model, VIOLATED, found.because, shown, tried=judged, pattern=found.pattern)
 
@@ -144,8 +145,8 @@ def _causal_past(registers: Registers) -> list[int] | _Found:
 
 def _circle_of_causes(registers: Registers, preds: Sequence[int], stuck: int) -> _Found:
     numbers = circle(preds, stuck)
-    steps = "; ".join(registers.name(n) for n in (*numbers, numbers[0]))
-    because = f"the causes form a circle: {steps}"
+    steps = " ⇒ ".join(registers.name(n) for n in (*numbers, numbers[0]))
+    because = msg("the causal dependencies form a cycle: {operations}", operations=steps)
     return _Found(CYCLIC_CO, because, tuple(numbers))
 
 
@@ -156,17 +157,21 @@ def _overwritten(registers: Registers, past: Sequence[int]) -> _Found | None:
         if source is None:
             if seen:
                 write = next(bits(seen))
-                because = (
-                    f"{registers.name(read)} returns the initial value, although {registers.name(write)} "
-                    "is in its causal past"
+                because = msg(
+                    "read {read} returned the initial value even though write {write} happened before it",
+                    read=registers.name(read),
+                    write=registers.name(write),
                 )
                 return _Found(WRITE_CO_INIT_READ, because, (read, write))
             continue
         for write in bits(seen & ~(1 << source)):
             if past[write] >> source & 1:
-                because = (
-                    f"{registers.name(read)} returns what {registers.name(source)} wrote, although "
-                    f"{registers.name(write)}, which replaced it, is in its causal past"
+                because = msg(
+                    "read {read} returned a stale value: write {old} was overwritten by write {new}, which "
+                    "happened before the read",
+                    read=registers.name(read),
+                    old=registers.name(source),
+                    new=registers.name(write),
                 )
                 return _Found(WRITE_CO_READ, because, (read, source, write))
     return None
@@ -190,15 +195,13 @@ def _arbitration(registers: Registers, past: Sequence[int]) -> _Found | None:
     steps, shown = [], list(numbers)
     for first, second in zip(numbers, [*numbers[1:], numbers[0]], strict=True):
         read = wanted.get((first, second))
+        one, other = registers.name(first), registers.name(second)
         if read is None:
-            steps.append(f"{registers.name(first)} causes {registers.name(second)}")
+            steps.append(msg("operation {first} happened before operation {second}", first=one, second=other))
         else:
-            steps.append(
-                f"{registers.name(first)} must come before {registers.name(second)}, "
-                f"because {registers.name(read)} has both in its causal past and returns the second"
-            )
+            steps.append(overwritten(one, other, registers.name(read)))
             shown.append(read)
-    return _Found(CYCLIC_CF, "no single order of the writes suits all clients: " + "; ".join(steps), tuple(shown))
+    return _Found(CYCLIC_CF, conflicting_order(steps), tuple(shown))
 
 
 def _view(registers: Registers, client: str, past: list[int]) -> _Found | None:
@@ -212,15 +215,22 @@ def _view(registers: Registers, client: str, past: list[int]) -> _Found | None:
             while seen := _unordered(registers, past, read):
                 write = seen.bit_length() - 1  # the latest first: it brings many of the others along
                 if source is None:
-                    because = (
-                        f"{registers.name(read)} returns the initial value, although "
-                        f"{registers.name(write)} must come before it for {client}"
+                    because = msg(
+                        "read {read} returned the initial value, but client {client} must already have seen "
+                        "write {write}",
+                        read=registers.name(read),
+                        write=registers.name(write),
+                        client=client,
                     )
                     return _Found(WRITE_HB_INIT_READ, because, (read, write))
                 if past[write] >> source & 1:
-                    because = (
-                        f"for {client}, {registers.name(write)} must come after {registers.name(source)}, and yet "
-                        f"before it, because {registers.name(read)} comes after both and returns the older one"
+                    because = msg(
+                        "read {read} returned the value from write {old}, but client {client} must already have seen "
+                        "the newer write {new}",
+                        read=registers.name(read),
+                        old=registers.name(source),
+                        new=registers.name(write),
+                        client=client,
                     )
                     return _Found(CYCLIC_HB, because, (read, write, source))
                 _put_before(past, write, source)

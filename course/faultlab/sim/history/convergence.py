@@ -14,6 +14,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from faultlab.sim.history.verdict import OK, VIOLATED, Verdict
+from faultlab.sim.messages import msg, nmsg
 
 MODEL = "converged"
 DIVERGED = "Diverged"
@@ -26,26 +27,33 @@ def converged(states: Mapping[str, Any]) -> Verdict:
     rightly differ. ValueError if there are none.
     """
     if not states:
-        raise ValueError("no replica was handed in: nothing can be said of none")
+        raise ValueError("converged needs the state of at least one replica")
     (first, state), *rest = states.items()
     for tried, (name, other) in enumerate(rest, 1):
         if other != state:
-            where, left, right = _difference(state, other)
-            because = f"{first} and {name} differ{where}: {left!r} against {right!r}"
-            return Verdict(MODEL, VIOLATED, because, tried=tried, pattern=DIVERGED)
-    return Verdict(MODEL, OK, f"all {len(states)} replicas are in the same state", tried=len(rest))
+            return Verdict(MODEL, VIOLATED, _difference(first, name, state, other), tried=tried, pattern=DIVERGED)
+    because = nmsg(
+        "compared {n} replica and found no differences", "compared {n} replicas and found no differences", len(states)
+    )
+    return Verdict(MODEL, OK, because, tried=len(rest))
 
 
-_MISSING = "nothing"
-
-
-def _difference(state: Any, other: Any, where: str = "") -> tuple[str, Any, Any]:
-    """The first place at which two unequal states differ, and what stands there."""
-    if isinstance(state, Mapping) and isinstance(other, Mapping):
-        for key in [*state, *(key for key in other if key not in state)]:
-            left, right = state.get(key, _MISSING), other.get(key, _MISSING)
-            if key not in state or key not in other:
-                return f"{where} at {key!r}", left, right
-            if left != right:
-                return _difference(left, right, f"{where} at {key!r}")
-    return where, state, other
+def _difference(first: str, second: str, left: Any, right: Any, path: str = "") -> str:
+    """Where the unequal states of two replicas first differ."""
+    if isinstance(left, Mapping) and isinstance(right, Mapping):
+        for key in {**left, **right}:
+            inner = f"{path}[{key!r}]"
+            if key not in left or key not in right:
+                has, lacks = (first, second) if key in left else (second, first)
+                return msg(
+                    "replica {first} has the key {path}, but replica {second} doesn't",
+                    first=has,
+                    second=lacks,
+                    path=inner,
+                )
+            if left[key] != right[key]:
+                return _difference(first, second, left[key], right[key], inner)
+    values = {"first": first, "second": second, "left": repr(left), "right": repr(right)}
+    if path:
+        return msg("the replicas differ at {path}: {first} has {left}, but {second} has {right}", path=path, **values)
+    return msg("the replicas differ: {first} has {left}, but {second} has {right}", **values)

@@ -39,7 +39,8 @@ from typing import Any, NamedTuple
 
 from faultlab.sim.history.operations import History, Operation, by_client, checked, moments, named
 from faultlab.sim.history.specs import ANY, NOT_ALLOWED, REGISTER, Spec, Together, is_query
-from faultlab.sim.history.verdict import BUDGET, OK, STEPS_MAX, UNKNOWN, VIOLATED, Verdict
+from faultlab.sim.history.verdict import BUDGET, OK, STEPS_MAX, UNKNOWN, VIOLATED, Verdict, order_found, out_of_steps
+from faultlab.sim.messages import msg
 
 MODEL = "linearizable"
 # Enough to finish every object of a short history, so its verdict names the earliest failure of all.
@@ -87,21 +88,22 @@ def _judge(operations: Sequence[Operation], spec: Spec, searches: list[_Search],
         return _violated(operations, min(broken, key=lambda search: search.failure), tried)
     if any(search.status == UNKNOWN for search in searches):
         longest = max((search.longest for search in searches), key=len)
-        because = f"the search stopped after {tried} steps; the longest order found has {len(longest)} operations"
+        because = out_of_steps(tried, len(longest))
         return Verdict(MODEL, UNKNOWN, because, tried=tried, pattern=BUDGET, partial=longest)
     order = _merged(operations, [search.order for search in searches])
     if order is None:  # objects that fit only by themselves; it takes equal moments
         whole = _Search(operations, [i for search in searches for i in search.indices], spec, together=True)
         _run_in_rounds([whole], steps_max - tried)
         return _judge(operations, spec, [whole], steps_max)
-    return Verdict(MODEL, OK, f"one order explains all {len(order)} operations", order=order, tried=tried)
+    return Verdict(MODEL, OK, order_found(len(order)), order=order, tried=tried)
 
 
 def _violated(operations: Sequence[Operation], search: _Search, tried: int) -> Verdict:
     blocked = search.blocked
-    because = (
-        f"{named(operations, blocked)} fits nowhere: some order explains every answer given before "
-        f"{search.failure[0]:g} s, but none explains this one too"
+    because = msg(
+        "operation {operation} completed at {seconds} s with a result that no valid order of operations can produce",
+        operation=named(operations, blocked),
+        seconds=float(search.failure[0]),
     )
     return Verdict(MODEL, VIOLATED, because, (blocked,), tried=tried, partial=search.best)
 

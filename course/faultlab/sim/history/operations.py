@@ -26,7 +26,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from itertools import pairwise
 from typing import Any
 
@@ -42,7 +42,7 @@ def _frozen(value: Any) -> Any:
         return value
     if isinstance(value, list | tuple):
         return tuple(_frozen(item) for item in value)
-    raise ValueError(f"{value!r} is not plain data: use None, bool, int, float, str and lists or tuples of these")
+    raise ValueError(f"{value!r} is not plain data; use None, bool, int, float, str, or lists and tuples of them")
 
 
 def _thawed(value: Any) -> Any:
@@ -69,16 +69,20 @@ class Operation:
 
     def __post_init__(self) -> None:
         if not isinstance(self.call, list | tuple) or not self.call or not isinstance(self.call[0], str):
-            raise ValueError(f"{self.client}: a call is a tuple that starts with a name, not {self.call!r}")
+            raise ValueError(
+                f"{self.client}: a call must be a tuple that starts with the operation's name, not {self.call!r}"
+            )
         object.__setattr__(self, "call", _frozen(self.call))
         object.__setattr__(self, "result", _frozen(self.result))
         if not math.isfinite(self.called_s):
-            raise ValueError(f"{self}: it was called at {self.called_s!r} s, which is no moment")
+            raise ValueError(f"{self}: called_s must be a finite number, not {self.called_s!r}")
         if self.returned_s is None:
             if self.failed:
-                raise ValueError(f"{self}: it was refused, so it was answered, but it has no moment of return")
+                raise ValueError(f"{self}: a failed operation got a response, so it needs a returned_s")
         elif not self.called_s <= self.returned_s < math.inf:
-            raise ValueError(f"{self}: it returned at {self.returned_s!r} s, but was called at {self.called_s!r} s")
+            raise ValueError(
+                f"{self}: returned_s must be finite and at least {self.called_s!r}, not {self.returned_s!r}"
+            )
 
     @property
     def pending(self) -> bool:
@@ -121,13 +125,13 @@ def _require_apart(operations: Sequence[Operation], first: int, second: int) -> 
     earlier, later = operations[first], operations[second]
     if earlier.returned_s is None:
         raise ValueError(
-            f"operation {second} ({later}) follows operation {first} ({earlier}), which was never answered: "
-            "a client that goes on after that needs a new name"
+            f"operation {second} ({later}) follows operation {first} ({earlier}), which never got a response; "
+            "give the client a new name for its later operations"
         )
     if earlier.returned_s > later.called_s:
         raise ValueError(
-            f"operation {second} ({later}) was called at {later.called_s!r} s, while operation {first} ({earlier}) "
-            f"of the same client lasted until {earlier.returned_s!r} s"
+            f"operation {second} ({later}) started at {later.called_s!r} s, but the same client's operation {first} "
+            f"({earlier}) ran until {earlier.returned_s!r} s; a client can run only one operation at a time"
         )
 
 
@@ -147,8 +151,8 @@ def moments(operation: Operation) -> tuple[float, float]:
 
 
 def named(operations: Sequence[Operation], index: int) -> str:
-    """An operation as a verdict speaks of it: `B: read x → 2 (operation 7)`."""
-    return f"{operations[index]} (operation {index})"
+    """An operation as a verdict names it, in any language: `#7 (B: read x → 2)`."""
+    return f"#{index} ({replace(operations[index], failed=False)})"
 
 
 def to_json(history: Iterable[Operation]) -> dict[str, Any]:
@@ -172,13 +176,13 @@ def to_json(history: Iterable[Operation]) -> dict[str, Any]:
 def from_json(data: Mapping[str, Any]) -> tuple[Operation, ...]:
     """The history that `to_json` wrote; ValueError for another schema, a missing field or a history that cannot be."""
     if data.get("schema") != SCHEMA:
-        raise ValueError(f"this is a history of schema {data.get('schema')!r}; schema {SCHEMA} can be read")
+        raise ValueError(f"the history uses schema {data.get('schema')!r}, but this version reads schema {SCHEMA}")
     operations = []
     for index, fields in enumerate(data.get("operations", ())):
         try:
             operations.append(Operation(**fields))
         except TypeError as error:
-            raise ValueError(f"operation {index} has not the fields of an operation: {error}") from None
+            raise ValueError(f"operation {index} has missing or unknown fields: {error}") from None
         except ValueError as error:
             raise ValueError(f"operation {index}: {error}") from None
     return checked(operations)

@@ -21,6 +21,7 @@ from typing import Any
 
 from faultlab.sim.history.operations import History, Operation, by_client, checked, named
 from faultlab.sim.history.verdict import NOT_A_REGISTER, REPEATED_VALUE, UNKNOWN, VIOLATED, Verdict
+from faultlab.sim.messages import msg
 
 THIN_AIR_READ = "ThinAirRead"
 
@@ -89,7 +90,10 @@ def resolved(history: History, initial: Any, model: str) -> Registers | Verdict:
             case ("read", _):
                 pass
             case _:
-                because = f"{named(operations, index)} is neither a read nor a write, and this checker knows only these"
+                because = msg(
+                    "this checker supports only reads and writes, and operation {operation} is neither",
+                    operation=named(operations, index),
+                )
                 return Verdict(model, UNKNOWN, because, (index,), tried=len(operations), pattern=NOT_A_REGISTER)
     sources: dict[int, int | None] = {}
     for index in taking_part:
@@ -123,11 +127,15 @@ def _numbered(operations: tuple[Operation, ...], sources: dict[int, int | None])
 
 def _repeated(operations: Sequence[Operation], model: str, first: int, second: int) -> Verdict:
     if first == second:
-        because = f"{named(operations, first)} writes the initial value, so a read of that value could have seen either"
+        because = msg(
+            "write {write} stores the initial value, so the checker can't tell whether a read saw that write",
+            write=named(operations, first),
+        )
     else:
-        because = (
-            f"{named(operations, first)} and {named(operations, second)} write the same value, so "
-            "nobody can tell which of them a read returned"
+        because = msg(
+            "writes {first} and {second} store the same value, so the checker can't tell which one a read saw",
+            first=named(operations, first),
+            second=named(operations, second),
         )
     shown = tuple(dict.fromkeys((first, second)))
     return Verdict(model, UNKNOWN, because, shown, tried=len(operations), pattern=REPEATED_VALUE)
@@ -138,9 +146,14 @@ def _from_thin_air(operations: Sequence[Operation], model: str, read: int) -> Ve
     refused = [
         i for i, o in enumerate(operations) if o.failed and o.call == ("write", operation.call[1], operation.result)
     ]
-    because = f"{named(operations, read)} returns what nobody wrote"
     if refused:
-        because += f": {named(operations, refused[0])} had no effect"
+        because = msg(
+            "read {read} returned the value from write {write}, which was rejected",
+            read=named(operations, read),
+            write=named(operations, refused[0]),
+        )
+    else:
+        because = msg("read {read} returned a value that was never written", read=named(operations, read))
     return Verdict(model, VIOLATED, because, (read, *refused[:1]), tried=len(operations), pattern=THIN_AIR_READ)
 
 

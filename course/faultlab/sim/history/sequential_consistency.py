@@ -34,7 +34,8 @@ from faultlab.sim.history.causality import causal_convergence, causal_memory
 from faultlab.sim.history.linearizability import linearizable
 from faultlab.sim.history.operations import History, Operation, by_client, checked, moments, named
 from faultlab.sim.history.specs import ANY, NOT_ALLOWED, REGISTER, Register, Spec, Together, is_query
-from faultlab.sim.history.verdict import BUDGET, OK, STEPS_MAX, UNKNOWN, VIOLATED, Verdict
+from faultlab.sim.history.verdict import BUDGET, OK, STEPS_MAX, UNKNOWN, VIOLATED, Verdict, order_found, out_of_steps
+from faultlab.sim.messages import msg
 
 MODEL = "sequential"
 
@@ -60,17 +61,16 @@ def sequential(history: History, spec: Spec = REGISTER, steps_max: int = STEPS_M
     found = search.run()
     tried = by_the_clock.tried + search.steps
     if found:
-        because = f"one order explains all {len(search.longest)} operations"
+        because = order_found(len(search.longest))
         return Verdict(MODEL, OK, because, order=search.longest, tried=tried)
     if found is None:
-        because = (
-            f"the search stopped after {tried} steps; the longest order found has {len(search.longest)} operations"
-        )
+        because = out_of_steps(tried, len(search.longest))
         return Verdict(MODEL, UNKNOWN, because, tried=tried, pattern=BUDGET, partial=search.longest)
     stuck = search.stuck
-    because = (
-        "no order explains every answer and keeps the order of each client; the longest one found stops before "
-        f"{'; '.join(named(operations, i) for i in stuck)}"
+    because = msg(
+        "no order of operations produces these results while preserving each client's own order; the "
+        "longest attempt got stuck at {operations}",
+        operations=", ".join(named(operations, i) for i in stuck),
     )
     return Verdict(MODEL, VIOLATED, because, stuck, tried=tried, partial=search.longest)
 

@@ -52,11 +52,28 @@ from typing import Any, NamedTuple
 
 from faultlab.sim.history.operations import History
 from faultlab.sim.history.registers import Registers, bits, circle, closed, peel, resolved
-from faultlab.sim.history.verdict import NOT_GIVEN, OK, ONE_OF, UNKNOWN, VIOLATED, Verdict
+from faultlab.sim.history.verdict import (
+    NOT_GIVEN,
+    OK,
+    ONE_OF,
+    UNKNOWN,
+    VIOLATED,
+    Verdict,
+    conflicting_order,
+    no_violation,
+    overwritten,
+)
+from faultlab.sim.messages import joined, msg
 
 RYW, MR = "read your writes", "monotonic reads"
 MW, WFR = "monotonic writes", "writes follow reads"
 GUARANTEES = (RYW, MR, MW, WFR)
+_TITLES = {
+    RYW: msg("read your writes"),
+    MR: msg("monotonic reads"),
+    MW: msg("monotonic writes"),
+    WFR: msg("writes follow reads"),
+}
 
 MISSED_WRITE = "MissedWrite"
 FUTURE_READ = "FutureRead"
@@ -132,7 +149,7 @@ def together(
         return registers
     clash = _clash(registers, frozenset(chosen), one_order)
     if clash is None:
-        return Verdict(model, OK, f"an execution explains all {len(registers)} operations", tried=len(registers))
+        return Verdict(model, OK, no_violation(len(registers)), tried=len(registers))
     return _verdict(registers, model, VIOLATED, clash)
 
 
@@ -140,16 +157,19 @@ def _known(names: Collection[str]) -> tuple[str, ...]:
     """The names in the usual order; ValueError for one that is no guarantee."""
     for name in names:
         if name not in GUARANTEES:
-            raise ValueError(f"{name!r} is no session guarantee; there are {', '.join(GUARANTEES)}")
+            raise ValueError(f"{name!r} isn't a session guarantee; choose from {', '.join(GUARANTEES)}")
     return tuple(name for name in GUARANTEES if name in names)
+
+
+def _titles(names: Collection[str]) -> str:
+    return joined((_TITLES[name] for name in _known(names)), ", ")
 
 
 def _verdict(
     registers: Registers, model: str, status: str, clash: _Clash, pattern: str = "", text: str = ""
 ) -> Verdict:
     shown = registers.indices(clash.numbers)
-    because = f"{text}{clash.because}"
-    return Verdict(model, status, because, shown, tried=len(registers), pattern=pattern or clash.pattern)
+    return Verdict(model, status, text or clash.because, shown, tried=len(registers), pattern=pattern or clash.pattern)
 
 
 def _judge(history: History, guarantee: str, initial: Any, given: Collection[str], one_order: bool) -> Verdict:
@@ -167,21 +187,31 @@ def _judge(history: History, guarantee: str, initial: Any, given: Collection[str
         return _verdict(registers, guarantee, VIOLATED, alone)
     broken = clash(*known)
     if broken:
-        text = f"what was assumed ({', '.join(_known(known))}) does not hold itself: "
+        text = msg(
+            "the history violates the guarantees that were assumed ({names}): {why}",
+            names=_titles(known),
+            why=broken.because,
+        )
         return _verdict(registers, guarantee, UNKNOWN, broken, NOT_GIVEN, text)
     with_known = clash(guarantee, *known)
     if with_known:
-        text = f"assuming {', '.join(_known(known))}: "
+        text = msg(
+            "assuming that the other guarantees hold ({names}), {why}", names=_titles(known), why=with_known.because
+        )
         return _verdict(registers, guarantee, VIOLATED, with_known, text=text)
     others = [name for name in GUARANTEES if name != guarantee and name not in known]
     for size in range(1, len(others) + 1):
         for some in combinations(others, size):
             conflict = clash(guarantee, *known, *some)
             if conflict and not clash(*known, *some):
-                names = ", ".join(_known((guarantee, *some)))
-                text = f"one of these is broken, but the history does not tell which ({names}): "
+                names = _titles((guarantee, *some))
+                text = msg(
+                    "at least one of these guarantees is violated ({names}), but the history doesn't show which: {why}",
+                    names=names,
+                    why=conflict.because,
+                )
                 return _verdict(registers, guarantee, UNKNOWN, conflict, ONE_OF, text)
-    because = f"all {len(registers)} operations agree with it, whichever other guarantees hold"
+    because = no_violation(len(registers))
     return Verdict(guarantee, OK, because, tried=len(registers))
 
 
@@ -240,13 +270,21 @@ def _session(
         sees = seen if source is None else seen | 1 << source | demanded[source]
         if sees & ahead:
             write = next(bits(sees & ahead))
-            because = f"{registers.name(n)} would have to see {registers.name(write)}, which its client made later"
+            because = msg(
+                "read {read} depends on write {write}, which the same client made only later",
+                read=registers.name(n),
+                write=registers.name(write),
+            )
             return _Clash(FUTURE_READ, because, (n, write))
         losers = sees & registers.writes.get(registers.key[n], 0)
         if source is None:
             if losers:
                 write = next(bits(losers))
-                because = f"{registers.name(n)} returns the initial value, but must see {registers.name(write)}"
+                because = msg(
+                    "read {read} returned the initial value, but it should have seen write {write}",
+                    read=registers.name(n),
+                    write=registers.name(write),
+                )
                 return _Clash(MISSED_WRITE, because, (n, write))
             continue
         losers &= ~(1 << source)
@@ -261,10 +299,10 @@ def _circle_of_versions(registers: Registers, older: list[int], stuck: int, why:
     numbers = circle(older, stuck)
     steps, shown = [], list(numbers)
     for first, second in zip(numbers, [*numbers[1:], numbers[0]], strict=True):
-        step = f"{registers.name(first)} must be older than {registers.name(second)}"
+        one, other = registers.name(first), registers.name(second)
         if (first, second) in why:
-            read = why[first, second]
-            step += f", because {registers.name(read)} must see both and returns the second"
-            shown.append(read)
-        steps.append(step)
-    return _Clash(CYCLIC_VERSIONS, "; ".join(steps), tuple(shown))
+            steps.append(overwritten(one, other, registers.name(why[first, second])))
+            shown.append(why[first, second])
+        else:
+            steps.append(msg("write {first} must precede write {second}", first=one, second=other))
+    return _Clash(CYCLIC_VERSIONS, conflicting_order(steps), tuple(shown))

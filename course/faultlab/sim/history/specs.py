@@ -64,7 +64,7 @@ def is_query(spec: Spec, call: Call, result: Any) -> bool:
 
 
 def _no_such(kind: str, call: Call) -> ValueError:
-    return ValueError(f"{kind} has no operation {call!r}")
+    return ValueError(f"{kind} doesn't support the operation {call!r}")
 
 
 @dataclass(frozen=True)

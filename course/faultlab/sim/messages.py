@@ -1,0 +1,104 @@
+"""Translatable text for the simulator and the models, which don't depend on any language catalog.
+
+    msg("{node} voted twice in term {term}", node="A", term=2)
+    nmsg("{n} step", "{n} steps", 3)
+    joined([first, second], "; ")
+
+Each returns a `Message`: the English string, which also remembers its template and values. `faultlab.said` renders it
+in the reader's language. Templates must be string literals, because that's how the translation tests find them.
+
+Any string operation (an f-string, `+`, a slice) returns plain English, so combine messages with `joined`, or pass one
+as a value of another. These messages are for people; what nodes send each other is plain data (`sim/plain.py`).
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+Value = str | int | float
+
+
+class Message(str):
+    """English text that can be translated. With a `plural` template, `values["n"]` is the count. A message without a
+    template is the concatenation of its `parts`."""
+
+    __slots__ = ("parts", "plural", "template", "values")
+    template: str
+    plural: str
+    values: Mapping[str, Value]
+    parts: tuple[str, ...]
+
+    def __new__(
+        cls,
+        text: str,
+        template: str = "",
+        plural: str = "",
+        values: Mapping[str, Value] | None = None,
+        parts: tuple[str, ...] = (),
+    ) -> Message:
+        self = super().__new__(cls, text)
+        self.template, self.plural, self.values, self.parts = template, plural, values or {}, parts
+        return self
+
+    def __str__(self) -> str:
+        # Keeps `str(error)` translatable when the exception was raised with a message.
+        return self
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return Message, (english(self), self.template, self.plural, self.values, self.parts)
+
+
+def msg(template: str, /, **values: object) -> Message:
+    """A message with `values` in its {placeholders}. Anything but a string or a number is shown as its `repr`."""
+    return _filled(template, template, "", values)
+
+
+def nmsg(singular: str, plural: str, count: int, /, **values: object) -> Message:
+    """A message that agrees with `count`, which fills its {n}."""
+    return _filled(singular if count == 1 else plural, singular, plural, {**values, "n": count})
+
+
+def joined(items: Iterable[str], separator: str = "") -> Message:
+    """Like `separator.join(items)`, but the items stay translatable. The separator itself isn't translated."""
+    parts = tuple([part for item in items for part in (separator, item)][1:])
+    return Message("".join(parts), parts=parts)
+
+
+def english(text: str) -> str:
+    """The text as an exact `str`, for formats that reject subclasses."""
+    return str.__str__(text)
+
+
+def _filled(form: str, template: str, plural: str, given: Mapping[str, object]) -> Message:
+    # The repr is taken now: a node's log may have changed by the time the message is translated.
+    values: dict[str, Any] = {k: v if type(v) in (str, Message, int, float) else repr(v) for k, v in given.items()}
+    shown = {k: f"{v:g}" if type(v) is float else v for k, v in values.items()}
+    if plural:
+        shown["n"] = f"{values['n']:,}"
+    return Message(form.format_map(shown), template, plural, values)
+
+
+def to_json(value: Value) -> Any:
+    """A message as JSON. It includes the English text, which is shown if a later release rewords the template."""
+    if not isinstance(value, Message):
+        return value
+    fields = {
+        "template": value.template,
+        "plural": value.plural,
+        "values": {name: to_json(item) for name, item in value.values.items()},
+        "parts": [to_json(part) for part in value.parts],
+    }
+    return {"text": english(value), **{name: field for name, field in fields.items() if field}}
+
+
+def from_json(data: Any) -> Any:
+    """The inverse of `to_json`. Raises KeyError, TypeError, or AttributeError if `data` is malformed."""
+    if isinstance(data, Value):
+        return data
+    texts = data["text"], data.get("template", ""), data.get("plural", "")
+    values = {name: from_json(item) for name, item in data.get("values", {}).items()}
+    parts = tuple(from_json(part) for part in data.get("parts", ()))
+    if not all(isinstance(text, str) for text in (*texts, *parts)):
+        raise TypeError("a message's text, templates, and parts must be strings")
+    return Message(*texts, values, parts)
