@@ -158,7 +158,7 @@ def made_by(factory: Factory) -> Node:
     node = factory()
     if not isinstance(node, Node):
         name = getattr(factory, "__name__", "the factory")
-        raise TypeError(f"{name} returned a {type(node).__name__}, not a Node; make your class inherit from Node")
+        raise TypeError(f"expected a Node from {name}(), got {type(node).__name__}; make your class inherit from Node")
     return node
 
 

@@ -260,7 +260,7 @@ def test_a_process_that_is_gone_ends_the_run_and_crashes_no_node():
 
 def test_a_world_whose_chance_is_elsewhere_cannot_be_copied():
     world = World({"A": remote_factory(subject_of(Busy=Busy), named("Busy"))}, Scenario(5.0)).run(1.0)
-    with pytest.raises(ValueError, match="cannot be copied"):
+    with pytest.raises(ValueError, match="can't be copied"):
         world.copy()
 
 
@@ -300,7 +300,12 @@ def test_one_step_that_fails_does_not_touch_the_others():
 
     outcomes = remote(Picky).steps([step("message", "B", n) for n in range(6)])
     assert [o.get("fields") for o in outcomes] == [{"got": [0]}, None, None, None, None, {"got": [5]}]
-    for n, said in ((1, "SystemExit in on_message"), (2, "too large"), (3, "self.got that it must not"), (4, "deep")):
+    for n, said in (
+        (1, "SystemExit in on_message"),
+        (2, "too large"),
+        (3, "can't store this value in self.got"),
+        (4, "deep"),
+    ):
         assert said in outcomes[n]["error"]
 
 

@@ -135,7 +135,7 @@ def test_a_property_that_raises_does_not_hold_and_says_why():
     (finding,) = judge(simulate(RING, 1.0), [always("wrong", wrong)]).findings
     assert finding.status == "violated"
     assert "raised AttributeError: node A has no field 'leader'" in finding.because
-    assert always("wrong", wrong).look(Snapshot({})) == (False, "KeyError in the property: 'A'")
+    assert always("wrong", wrong).look(Snapshot({})) == (False, "the property's predicate raised KeyError: 'A'")
 
 
 @pytest.mark.parametrize(

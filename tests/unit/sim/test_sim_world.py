@@ -803,8 +803,8 @@ class NotANode:
     [
         (FailsAtBirth, "OSError in __init__: no such file"),
         (WantsArguments, "TypeError in __init__"),
-        (NotANode, "TypeError in __init__: NotANode makes a NotANode, not a Node"),
-        (lambda: None, "TypeError in __init__: <lambda> makes a NoneType, not a Node"),
+        (NotANode, "TypeError in __init__: expected a Node from NotANode(), got NotANode"),
+        (lambda: None, "TypeError in __init__: expected a Node from <lambda>(), got NoneType"),
         (Numbered(), "TypeError in __init__: 'Numbered' object is not callable"),
     ],
 )
