@@ -192,7 +192,7 @@ def error_line(handler: str, exception: str = "", text: str = "") -> Message:
 
 def portable(outcome: Outcome) -> Outcome:
     """An outcome for the grader's pipe, which carries exact types only. `cause` holds the arguments of `error_line`."""
-    error = outcome.get("error")
+    error = outcome.get("error") if type(outcome) is dict else None  # the learner's code may have replaced `Host.step`
     return {**outcome, "error": english(error), "cause": dict(error.values)} if type(error) is Message else outcome
 
 

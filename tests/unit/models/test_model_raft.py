@@ -1006,7 +1006,7 @@ def test_a_cluster_that_loses_its_disks_has_violated_what_it_promised():
 
 def test_a_trace_of_the_model_checker_has_no_service_times():
     trace = searched(cluster(), progress()[:1], timers=1).trace("a leader is elected")
-    with pytest.raises(ValueError, match="no times"):
+    with pytest.raises(ValueError, match="no timestamps"):
         served_s(trace)
 
 

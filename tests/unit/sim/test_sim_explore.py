@@ -401,13 +401,13 @@ def test_names_change_places_wherever_they_stand():
     ("options", "words"),
     [
         ({"symmetry": ["AZ"]}, "unknown node 'Z'"),
-        ({"symmetry": ["AX"]}, "of one class"),
-        ({"symmetry": ["AB"], "clients": [Client("ann", ["x"], "A")]}, "'ann' asks only some"),
+        ({"symmetry": ["AX"]}, "must have the same class"),
+        ({"symmetry": ["AB"], "clients": [Client("ann", ["x"], "A")]}, "'ann' must send to all"),
         ({"clients": [Client("ann", ["x"], "Z")]}, "unknown node 'Z'"),
         ({"clients": [Client("A", ["x"], "B")]}, "a node and a client"),
         ({"clients": [Client("ann", [], "A")] * 2}, "same name"),
-        ({"network": "wild"}, "no network 'wild'"),
-        ({"prefix": [("deliver", "B", "A")]}, "prefix, step 1: ('deliver', 'B', 'A') is not possible here"),
+        ({"network": "wild"}, "unknown network 'wild'"),
+        ({"prefix": [("deliver", "B", "A")]}, "prefix, step 1: ('deliver', 'B', 'A') isn't possible in this state"),
         ({"prefix": [()]}, "prefix, step 1"),
     ],
 )
@@ -847,10 +847,10 @@ def test_a_guided_search_finds_it_in_few_states():
 @pytest.mark.parametrize(
     ("bounds", "words"),
     [
-        (Bounds(states_max=100), "more than 100 states"),
-        (Bounds(depth_max=2), "only 2 steps"),
-        (Bounds(seconds_max=0.0), "0 s were over"),
-        (Bounds(memory_mib_max=1.0), "more than 1 MiB"),
+        (Bounds(states_max=100), "limit of 100 states"),
+        (Bounds(depth_max=2), "depth limit of 2 steps"),
+        (Bounds(seconds_max=0.0), "time limit of 0 s"),
+        (Bounds(memory_mib_max=1.0), "memory limit of 1 MiB"),
     ],
 )
 @pytest.mark.parametrize("score", [None, lambda s: 0])

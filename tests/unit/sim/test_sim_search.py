@@ -152,10 +152,10 @@ never = [always("never 10**9", lambda s: s != 10**9)]
 @pytest.mark.parametrize(
     ("bounds", "words"),
     [
-        (Bounds(states_max=5_000), "more than 5,000 states"),
-        (Bounds(depth_max=7), "only 7 steps"),
+        (Bounds(states_max=5_000), "limit of 5,000 states"),
+        (Bounds(depth_max=7), "depth limit of 7 steps"),
         (Bounds(seconds_max=0.05), "time limit of 0.05 s"),
-        (Bounds(memory_mib_max=1), "more than 1 MiB of memory"),
+        (Bounds(memory_mib_max=1), "memory limit of 1 MiB"),
     ],
 )
 @pytest.mark.parametrize("search", ["breadth first", "guided"])
