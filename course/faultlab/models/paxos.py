@@ -469,7 +469,7 @@ def _agree(s: Snapshot, acceptors: Sequence[str]) -> Any:
     known, believed = chosen(s, acceptors), learned(s)
     if len({*known, *believed.values()}) < 2:
         return True
-    values = [msg("{value} (ballot {ballot})", value=str(v), ballot=ballot_name(b)) for v, b in known.items()]
+    values = [msg("{value} (chosen in ballot {ballot})", value=str(v), ballot=ballot_name(b)) for v, b in known.items()]
     values += [
         msg("{value} (reported by {node})", value=str(v), node=who) for who, v in believed.items() if v not in known
     ]

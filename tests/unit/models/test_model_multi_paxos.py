@@ -232,13 +232,13 @@ def test_two_commands_in_one_slot_are_seen_whoever_says_so():
     s = Snapshot({n.name: n for n in (view("A", chosen={1: "a"}), view("B", chosen={1: "b"}))}, [], [])
     assert "slot 1" in one_command(s)
     told = [("A", "B", ("accept", (1, "A"), 1, "a", 0)), ("A", "C", ("accept", (1, "A"), 1, "b", 0))]
-    assert "two commands" in one_proposal(Snapshot({}, [], told))
+    assert "two different commands" in one_proposal(Snapshot({}, [], told))
 
 
 def test_what_is_chosen_must_stand_on_a_majority():
     held = {1: ((1, "A"), "a")}
     nodes = [view("A", chosen={1: "a"}, accepted=held), view("B", accepted={}), view("C", accepted={})]
-    assert "1 servers hold" in chosen_is_held(Snapshot({n.name: n for n in nodes}, [], []))
+    assert "only 1 of 3 nodes stored it" in chosen_is_held(Snapshot({n.name: n for n in nodes}, [], []))
     nodes[1] = view("B", accepted={1: ((2, "B"), "a")})
     assert chosen_is_held(Snapshot({n.name: n for n in nodes}, [], [])) is True
 

@@ -231,7 +231,7 @@ def test_without_its_disk_an_acceptor_breaks_agreement():
         audit=False,
     )
     assert violated(result) == ["agreement"]
-    assert "x (ballot 1.p1)" in result.findings[0].because
+    assert "x (chosen in ballot 1.p1)" in result.findings[0].because
 
 
 # Runs with times
@@ -387,7 +387,7 @@ def test_what_a_snapshot_has_forgotten_is_remembered():
     found = {f.name: f for f in judge_remembering(trace, ACCEPTORS, "xy").findings}
     event = trace[found["agreement"].event]
     assert (event.kind, event.node, round(event.at_s, 6)) == ("deliver", "a2", 0.13)
-    assert "x (ballot 1.p1)" in found["agreement"].because
+    assert "x (chosen in ballot 1.p1)" in found["agreement"].because
     assert found["a value is chosen"].status == OK and trace[found["a value is chosen"].event].at_s == pytest.approx(
         0.03
     )
@@ -441,7 +441,7 @@ def test_messages_that_last_remember_votes_that_no_acceptor_holds_any_more():
     assert agreement.look(forgotten) == (True, "")
     assert chosen(lasting, ACCEPTORS) == {"x": B1, "y": B2}
     holds, because = agreement.look(lasting)
-    assert not holds and "x (ballot 1.p1)" in because and "y (ballot 1.p2)" in because
+    assert not holds and "x (chosen in ballot 1.p1)" in because and "y (chosen in ballot 1.p2)" in because
 
 
 def test_votes_of_a_crashed_acceptor_stand_on_its_disk():
