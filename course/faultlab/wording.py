@@ -11,6 +11,7 @@ from __future__ import annotations
 from faultlab.i18n import N_, _, catalogue, language, ngettext, number, plural_forms
 from faultlab.sim.messages import Message, Value, english
 
+# A learner may give their own property a generic name such as "consistency", so those names keep their wording.
 TITLES = {
     "no handler fails": N_("handlers run without errors"),
     # Raft. The first five are the names in the paper.
@@ -33,8 +34,8 @@ TITLES = {
     "somebody leads": N_("a leader can be elected"),
     "a leader is found": N_("every run elects a leader"),
     # Paxos and Multi-Paxos
-    "agreement": N_("at most one value is chosen"),
-    "validity": N_("only proposed values are chosen"),
+    "agreement": N_("agreement"),
+    "validity": N_("validity"),
     "one value in a ballot": N_("one value per ballot"),
     "promises are kept": N_("acceptors keep their promises"),
     "what is learned is chosen": N_("nodes learn only chosen values"),
@@ -49,7 +50,7 @@ TITLES = {
     "B attacks only if he was told to": N_("B attacks only after receiving the order"),
     "both attack": N_("both generals attack"),
     # Atomic commit
-    "consistency": N_("participants reach the same decision"),
+    "consistency": N_("consistency"),
     "no commit before all are prepared": N_("no commit until every participant is prepared"),
     "all commit": N_("all participants commit"),
     "all abort": N_("all participants abort"),

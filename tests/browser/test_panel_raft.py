@@ -46,7 +46,7 @@ def test_the_logs_and_the_promises_follow_the_cursor(notebook_page):
     assert (
         panel.locator(".fl-raft-broken")
         .inner_text()
-        .startswith("Leader Completeness violated at 2.920 s: E leads in term 5")
+        .startswith("Leader Completeness violated at 2.920 s: E is the leader in term 5")
     )
     assert not notebook_page.complaints
 

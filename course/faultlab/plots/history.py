@@ -21,6 +21,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from faultlab.sim.history import OK, UNKNOWN, VIOLATED, History, Operation, Verdict, by_client, checked
+from faultlab.wording import said
 
 BAR_PX = 24
 ROW_GAP_PX = 8
@@ -328,7 +329,7 @@ def _axis(scale: _Scale, y: float, label: str) -> str:
 def _sentence(verdict: Verdict, words: Mapping[str, str], y: float, width_px: float) -> tuple[str, float]:
     """The verdict as a wrapped caption, and the y coordinate where the caption ends."""
     head = f"{SIGNS[verdict.status]} {verdict.model}: {words[verdict.status]}"
-    lines = textwrap.wrap(words.get("because", verdict.because), int((width_px - 2 * MARGIN_PX) / CHAR_PX))
+    lines = textwrap.wrap(words.get("because", said(verdict.because)), int((width_px - 2 * MARGIN_PX) / CHAR_PX))
     spans = "".join(f'<tspan x="{MARGIN_PX}" dy="{LINE_PX}">{html.escape(line)}</tspan>' for line in lines)
     y += 12
     text = (

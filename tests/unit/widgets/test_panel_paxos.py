@@ -299,22 +299,15 @@ def test_the_reasons_of_every_violation_are_told_in_russian(monkeypatch):
         if fallen:
             view = paxos_panel(preset=name).view
             said += [f for f in view["trace"]["findings"] if f["status"] == "violated"]
-    sentences = [
-        "p1 has accepted 'q' in ballot (1, 'p1'), which nobody has proposed",
-        "p1 says 'q', which nobody has proposed",
-        "ballot (2, 'p1') has two values, 'x' and 'y'",
-        "a1 has accepted in (2, 'p1'), and would still accept in (1, 'p2')",
-    ]
-    said += [vars(told(Finding("validity", "always", "violated", text))) for text in sentences]
     for finding in said:
         words = re.findall(r"[A-Za-z]{2,}", finding["name"] + finding["because"])
         assert not words, finding
         assert "('" not in finding["because"] and "'" not in finding["because"]
-    assert len(said) == 7 + len(sentences)
+    assert len(said) == 7
 
 
-def test_a_reason_that_is_not_known_stands_for_itself_with_ballots_by_their_names():
-    assert reason("something about (2, 'p1') and 'x'") == "something about 2.p1 and x"
+def test_a_reason_that_is_not_known_stands_for_itself():
+    assert reason("something about (2, 'p1') and 'x'") == "something about (2, 'p1') and 'x'"
     assert told(Finding("of mine", "always", "ok")).name == "of mine"
 
 

@@ -284,7 +284,7 @@ def test_a_step_that_makes_no_sense_is_refused(step):
 def test_there_is_a_limit_to_the_steps_and_the_panel_says_so():
     full = cart_panel(steps=[add(PHONE)] * STEPS_MAX).view
     assert full["full"] and "error" not in full
-    assert "At most 24 steps" in cart_panel(steps=[add(PHONE)] * (STEPS_MAX + 1)).view["notice"]
+    assert "first 24 steps" in cart_panel(steps=[add(PHONE)] * (STEPS_MAX + 1)).view["notice"]
 
 
 def test_a_value_that_the_panel_does_not_offer_is_refused():

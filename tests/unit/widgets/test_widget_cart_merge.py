@@ -252,7 +252,7 @@ def test_a_value_that_the_panel_does_not_offer_is_refused():
 def test_there_is_a_limit_to_the_steps_and_the_panel_says_so():
     full = cart_merge_panel(steps=[add(US, "A")] * STEPS_MAX).view
     assert full["full"] and "error" not in full
-    assert "At most 18 steps" in cart_merge_panel(steps=[add(US, "A")] * (STEPS_MAX + 1)).view["notice"]
+    assert "first 18 steps" in cart_merge_panel(steps=[add(US, "A")] * (STEPS_MAX + 1)).view["notice"]
 
 
 def test_the_panel_speaks_the_language_and_is_plain_json(language):

@@ -234,7 +234,7 @@ def test_another_seed_is_another_run():
 
 
 def test_a_scenario_of_nodes_that_are_not_there_is_refused_at_once():
-    with pytest.raises(ValueError, match="no node 'Z'"):
+    with pytest.raises(ValueError, match="unknown node 'Z'"):
         world_panel(NODES, 1, faults=[crash("Z", 0.5)])
 
 

@@ -178,7 +178,7 @@ def test_more_than_n_is_taken_as_n_and_said():
 
 def test_more_steps_than_can_be_played_are_refused_in_one_line():
     assert quorum_panel(steps=[write(ONE)] * STEPS_MAX).view["full"]
-    assert "At most 16 steps" in quorum_panel(steps=[write(ONE)] * (STEPS_MAX + 1)).view["notice"]
+    assert "first 16 steps" in quorum_panel(steps=[write(ONE)] * (STEPS_MAX + 1)).view["notice"]
 
 
 def test_a_step_or_a_value_that_makes_no_sense_is_refused():

@@ -292,7 +292,9 @@ def _who_is_sooner() -> dict[str, Any]:
         "Many clients update the same row at the same time and retry after each conflict. Groups A and B use "
         "different backoff strategies. Which group finishes first?"
     )
-    return question(text, [("A", _("Group A")), ("B", _("Group B")), ("same", _("About the same time"))], name="sooner")
+    return question(
+        text, [("A", _("Group A")), ("B", _("Group B")), ("same", _("Both at about the same time"))], name="sooner"
+    )
 
 
 def _presets() -> list[dict[str, Any]]:

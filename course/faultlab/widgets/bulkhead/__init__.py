@@ -331,7 +331,7 @@ class BulkheadPanel(Panel):
             "controls": controls,
             "presets": scenarios,
             "words": words(),
-            "views": {"idle": _("Utilization"), "erlang": _("Erlang B formula")},
+            "views": {"idle": _("Pool utilization"), "erlang": _("Erlang B formula")},
             "reading": _("Each row is one thread. Bars are requests in progress, and gaps are idle time."),
             "time": {"end_s": DURATION_S, "speeds": [0.5, 2, 5, 20]},
         }

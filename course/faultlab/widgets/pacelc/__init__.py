@@ -112,7 +112,7 @@ class PacelcPanel(Panel):
                     choice("route", _("Requests via primary"), OWN,
                            [(OWN, _("None (no primary)")), (WRITES, _("Writes only")), (ALL, _("Reads and writes"))],
                            menu=True),
-                    choice("leader", _("Primary region"), "us", places),
+                    choice("leader", _("Primary's region"), "us", places),
                     slider("w", _("Write quorum (W)"), 1, 1, len(REGIONS), 1),
                     slider("r", _("Read quorum (R)"), 1, 1, len(REGIONS), 1),
                 ),

@@ -18,13 +18,11 @@ Left out: Multi-Paxos, learners apart from the proposers, changing the set of ac
 from __future__ import annotations
 
 import inspect
-import re
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import partial
 from typing import Any
 
-from faultlab import wording
 from faultlab.i18n import N_, _, ngettext
 from faultlab.models import paxos as model
 from faultlab.models.paxos import LEFT_OUT, PHASES, Ballot, BallotView
@@ -668,9 +666,8 @@ def told(finding: Finding) -> Finding:
 
 
 def reason(sentence: str) -> str:
-    """A sentence of `models/paxos.py` in the learner's language, with ballots by their names: 2.p1."""
-    plain = re.sub(r"\((\d+), '([^']*)'\)", r"\1.\2", sentence)
-    return said(re.sub(r"(?<!\w)'([^']*)'", r"\1", plain))
+    """A message from `models/paxos.py` in the current language."""
+    return said(sentence)
 
 
 def words() -> dict[str, Json]:
@@ -737,10 +734,6 @@ def paxos_panel(
 __all__ = ["PaxosPanel", "paxos_panel"]
 
 
-# Unused here, but part of an earlier release's API. The two tables pair a regular expression with its message.
+# Unused here, but part of an earlier release's API.
 HUES = 4
-REASONS = tuple((form.pattern, template) for form, template in wording._forms())
-PARTS_OF_REASONS = (
-    (re.compile(r"(?P<value>\S+) in ballot (?P<ballot>\S+)"), N_("{value} in ballot {ballot}")),
-    (re.compile(r"(?P<value>\S+) according to (?P<who>\S+)"), N_("{value}, as {who} says")),
-)
+REASONS = PARTS_OF_REASONS = ()

@@ -504,10 +504,13 @@ PROMISES = {
         N_("all nodes apply the same entry at each index"),
     ),
     raft_properties.DURABILITY: (N_("Durability"), N_("committed entries are on disk on a quorum of nodes")),
-    raft_properties.REFUSED_NOT_DONE: (N_("Refused Is Not Done"), N_("a rejected request is never applied")),
-    raft_properties.ONE_VOTE: (N_("One Vote"), N_("a node votes for at most one candidate per term")),
-    raft_properties.TERMS_GROW: (N_("Terms Only Grow"), N_("a node's term never decreases, even after a crash")),
-    raft_properties.TERMS_EXCHANGED: (N_("Terms Are Exchanged"), N_("a node adopts any higher term that it sees")),
+    raft_properties.REFUSED_NOT_DONE: (
+        N_("Rejected requests aren't applied"),
+        N_("a rejected request is never applied"),
+    ),
+    raft_properties.ONE_VOTE: (N_("One vote per term"), N_("a node votes for at most one candidate per term")),
+    raft_properties.TERMS_GROW: (N_("Terms never decrease"), N_("a node's term never decreases, even after a crash")),
+    raft_properties.TERMS_EXCHANGED: (N_("Nodes exchange terms"), N_("a node adopts any higher term that it sees")),
 }
 # A class in the making may lack these fields: then the promises that need them are not asked for.
 DEFAULTS: dict[str, Plain] = {"voted_for": None, "log": [], "commit_index": 0, "last_applied": 0}
@@ -771,7 +774,7 @@ class RaftPanel(PlayerPanel):
             found = {f.name: f for f in raft_properties.over_time(whole)}
         except (KeyError, TypeError, AttributeError, IndexError, ValueError) as error:
             what = shell.explain(error) if not isinstance(error, KeyError) else _("no field {name}", name=error)
-            self._notice = self._notice or _("The promises cannot be judged: {what}.", what=what)
+            self._notice = self._notice or _("Couldn't check the safety properties: {what}.", what=what)
             return trace
         asked = [raft_properties.ELECTION_SAFETY] if self.elections else PROMISES
         shown = [found[name] for name in asked if NEEDS.get(name) not in missing]

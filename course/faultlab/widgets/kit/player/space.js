@@ -73,7 +73,8 @@ function messagePath(m, trace, axis, columns, delayed) {
 function lostShare(m, trace) {
   if (m.end < 0) return trace.latency > 0 ? clamp((trace.end - trace.at[m.send]) / trace.latency, 0.1, 0.9) : 0.5;
   const why = trace.texts[m.why] ?? "";
-  if (why.endsWith(" is down") || why.endsWith(" crashed")) return 0.9;
+  const who = trace.names[trace.node[m.end]];
+  if (why === `${who} is down` || why === `${who} crashed`) return 0.9;
   const took = trace.at[m.end] - trace.at[m.send];
   return trace.untimed || !(trace.latency > 0) ? 0.5 : clamp(took / trace.latency, 0.25, 0.85);
 }
