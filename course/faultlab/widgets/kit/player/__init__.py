@@ -305,7 +305,7 @@ def _fault_words() -> dict[str, str]:
         "do_restart_empty": _("Restart with an empty disk"),
         "do_pause": _("Pause node"),
         "do_resume": _("Resume node"),
-        "do_partition": _("Partition"),
+        "do_partition": _("Add partition"),
         "do_heal": _("Heal"),
         "do_drop": _("Drop"),
         "do_delay": _("Delay"),
