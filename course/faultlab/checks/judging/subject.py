@@ -537,7 +537,7 @@ def _batch(steps: Sequence[host.Step], position: int, most: int) -> list[Any]:
 
 
 def _no_answer() -> SubjectLost:
-    return SubjectLost(_("the code's process answered with something that is no answer"))
+    return SubjectLost(_("its process sent an invalid response"))
 
 
 def named(name: str) -> Ref:

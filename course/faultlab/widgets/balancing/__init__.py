@@ -305,7 +305,7 @@ def presets() -> list[Json]:
                  "the difference."), second,
                trouble="none", rule="two", load=90),
         preset("weights", _("Unequal workers"),
-               _("Weights only describe how fast a worker is on average. In-flight requests show how busy it is "
+               _("Weights reflect only a worker's average speed. Its in-flight request count shows how busy it is "
                  "right now."), weights,
                trouble="none", rule="weights", machines="unequal"),
     ]  # fmt: skip

@@ -298,7 +298,7 @@ def how_long() -> Json:
 
 def presets() -> list[Json]:
     channels = question(
-        _("The fraud check, which only payments use, slows to a tenth of its capacity. How many of the four "
+        _("The fraud check, which only payments use, drops to a tenth of its capacity. How many of the four "
           "channels still work two minutes later?"),
         [("4", _("All four")), ("some", _("One to three")), ("0", _("None of them"))],
         name="channels",
@@ -311,8 +311,8 @@ def presets() -> list[Json]:
         name="processor",
     )  # fmt: skip
     cut = question(
-        _("A partition separates the two regions for eight minutes, but every server stays up. How many requests "
-          "fail during that time?"),
+        _("A partition separates the two regions for eight minutes, but every server stays up. What fraction of "
+          "requests fail in that time?"),
         [("none", _("Almost none")), ("some", _("About a third")), ("most", _("Almost all"))],
         name="cut",
     )  # fmt: skip
@@ -350,7 +350,7 @@ def presets() -> list[Json]:
                  "“Retry backoff” and compare."), surge,
                faults=[fails(SURGE)], bulkheads=True),
         preset("both", _("Double fault"),
-               _("The upgraded payment service saves its queue, so in-flight payments survive the failover. Turn "
+               _("The upgraded payment service persists its queue, so in-flight payments survive the failover. Turn "
                  "off “Payment service” and compare."), both,
                faults=[fails(SILENCE, 60, 240), fails(DATABASE, 120)], **dict.fromkeys(PARTS, True)),
     ]  # fmt: skip

@@ -57,7 +57,7 @@ def measured() -> dict[str, str]:
     return {
         "availability": _("Failed requests, converted to minutes of full downtime"),
         "rto": _("Longest continuous outage of any channel or of payments"),
-        "rpo": _("Seconds of acknowledged writes that were lost"),
+        "rpo": _("Time span of lost acknowledged writes"),
         "latency": _("p95 latency of balance queries"),
     }
 

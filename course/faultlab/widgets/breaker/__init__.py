@@ -258,8 +258,8 @@ class BreakerPanel(Panel):
                 "flapping",
                 _("Alternating failures"),
                 _(
-                    "Each success resets a count of consecutive failures, so it never gets past 1. A sliding window "
-                    "counts them all."
+                    "Each success resets the consecutive failure count, so it never exceeds 1. A sliding window "
+                    "counts every failure."
                 ),
                 question=self._which_opens(
                     _(
@@ -309,8 +309,8 @@ class BreakerPanel(Panel):
                 "busy",
                 _("Higher call rate"),
                 _(
-                    "Under heavy traffic, even a modest error rate reaches a fixed threshold. Trip on the failure "
-                    "rate instead."
+                    "Under heavy traffic, even a modest error rate reaches a fixed failure count. Trip on the "
+                    "failure rate instead."
                 ),
                 question=self._which_opens(
                     _(

@@ -318,8 +318,8 @@ class BulkheadPanel(Panel):
             "title": _("Bulkheads: dedicated vs. shared pools"),
             "question": question(
                 _(
-                    "All workloads share one thread pool. Reports arrive at 8 per second, and their database hangs. "
-                    "How soon after that does the first API request fail?"
+                    "All workloads share one thread pool. Report requests arrive at 8 per second. If the reporting "
+                    "database hangs, how soon does the first API request fail?"
                 ),
                 [
                     ("soon", _("Under 3 s")),
@@ -579,8 +579,8 @@ def presets() -> list[dict[str, Json]]:
             "short",
             _("Brief hang"),
             _(
-                "The database recovers before the shared pool and its queue fill up. Lengthen the hang to find the "
-                "limit."
+                "The database recovers before the shared pool and its queue fill up. Lengthen the hang until "
+                "requests fail."
             ),
             question=question(
                 _(

@@ -244,7 +244,7 @@ STORIES: dict[str, Story] = {
         N_("CP: partition"),
         N_("E can't reach a quorum, so it rejects the read to avoid returning a stale value. A, B, and C form a "
            "majority and keep serving requests."),
-        N_("A partition separates D and E from A, B, and C. Node B of this CP register then changes x from 1 to 2. "
+        N_("In a CP register, a partition separates D and E from A, B, and C. Node B then changes x from 1 to 2. "
            "How does E handle a read?"),
         OPTIONS,
     ),
@@ -258,7 +258,7 @@ STORIES: dict[str, Story] = {
         N_("An AP register responds from the local replica. E stays available, but its client gets a stale value "
            "and has no way to tell."),
         N_(
-            "A partition separates D and E from A, B, and C. Node B of this AP register then changes x from 1 to 2. "
+            "In an AP register, a partition separates D and E from A, B, and C. Node B then changes x from 1 to 2. "
             "How does E handle a read?"
         ),
         OPTIONS,
@@ -270,8 +270,8 @@ STORIES: dict[str, Story] = {
         4.9,
         _what_remains,
         N_("AP: conflicting writes"),
-        N_("Both writes got version 2, and the register breaks ties by node name. E sorts after B, so the later "
-           "write was discarded."),
+        N_("Both writes got version 2, and ties go to the node whose name sorts last. E beats B, so the later write "
+           "was discarded."),
         N_(
             "On opposite sides of a partition, E acknowledges x = 2 and, 0.8 s later, B acknowledges x = 3. Which "
             "value survives once the partition heals?"
@@ -305,7 +305,7 @@ STORIES: dict[str, Story] = {
            "have the value: D reads 2."),
         N_(
             "Node A is handling a write and has just sent x = 2 to the other replicas when a partition isolates it. "
-            "What does A do with the write until the partition heals?"
+            "How does A respond to the client while the partition lasts?"
         ),
         {ANSWERED: N_("It reports success"), REFUSED: N_("It returns an error"), OPEN: N_("It doesn't respond")},
         {"latency_ms": SLOW_MS},
@@ -336,7 +336,7 @@ STORIES: dict[str, Story] = {
         N_("CP: node crashes"),
         N_(
             "CAP requires responses only from running nodes, and A, B, and C still form a quorum. Crash C at 4 s to "
-            "see what happens without one."
+            "see the effect of losing quorum."
         ),
         N_("Two of a CP register's five nodes have crashed, but the network is healthy. Is the register still "
            "available by the CAP definition?"),
@@ -371,8 +371,8 @@ COASTS: dict[str, Story] = {
         BACK_S - 0.1,
         _what_became_of_both,
         N_("Writes on both coasts"),
-        N_("The replicas settled on one value and discarded the other write. Its client had already been told that "
-           "the write succeeded."),
+        N_("The replicas settled on one value and discarded the other write, even though its client had been told "
+           "that it succeeded."),
         N_(
             "During a partition, node B on the West Coast acknowledges x = 2, and node E on the East Coast "
             "acknowledges x = 3. What happens to the two writes when the link comes back?"
@@ -478,8 +478,8 @@ class CapPanel(PlayerPanel):
         kinds = [("cp", "CP"), ("ap", "AP"), ("naive", _("Naive"))]
         own = [("mine", getattr(self.node, "__name__", str(self.node))[:24])] if self.node else []
         said = _(
-            "CP waits for a quorum. AP responds from the local replica. Naive does too, but has no versions "
-            "and keeps the last value it receives."
+            "CP waits for a quorum. AP and Naive respond from the local replica. Naive has no versions and keeps "
+            "the last value it receives."
         )
         return [
             choice("register", _("Register"), "mine" if own else "cp", own + kinds, help=said, menu=False),
@@ -656,7 +656,8 @@ def notice(account: Account) -> str | None:
             )
     if not account.shows_values:
         return _(
-            "The panel can't show the nodes' values. To see them, store each value in a dict attribute, under its key."
+            "The panel can't show the nodes' values. To see them, have each node store its data in a dict attribute "
+            "that maps keys to values."
         )
     return None
 

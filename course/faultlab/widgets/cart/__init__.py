@@ -46,7 +46,7 @@ TITLES = {
 DEVICE_TITLES = {PHONE: N_("Phone"), TABLET: N_("Tablet"), SERVER: N_("Server")}
 _MERGE_RULES = {
     LWW: N_("LWW keeps the cart with the higher timestamp and discards the other."),
-    UNION: N_("A union keeps every item from either cart, at the larger quantity."),
+    UNION: N_("A union keeps every item from both carts, with the larger quantity."),
     COUNTER: N_("Counters add up the changes made on both devices."),
     EVERY: N_("The change log keeps the edits from both devices."),
 }

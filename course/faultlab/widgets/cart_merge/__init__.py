@@ -353,7 +353,8 @@ class CartMergePanel(StepsPanel):
                     "instead."), clock, skew=-5, steps=clock_behind()),
             preset("again", _("Item added back"),
                    _(
-                    "Adding B back creates a new dot. EU-West never saw that dot, so its removal doesn't cancel it."),
+                    "Adding B back creates a new dot. EU-West never saw that dot, so removing B there doesn't "
+                    "cancel it."),
                    which, steps=added_again()),
             preset("twice", _("Duplicate messages"),
                    _("The version vector shows that these messages have already been merged, so the union ignores "
@@ -549,7 +550,7 @@ def why(run: Run, merge: str, by: Mapping[str, Sequence[str]]) -> str:
     if merge == OR_SET and by[KEPT]:
         return _("In an OR-Set, an addition wins over a concurrent removal.")
     if merge == OR_SET and any(step["do"] == REMOVE and not step["idle"] for step in run.done):
-        return _("A removal cancels the additions it has observed, in both regions.")
+        return _("A removal applies in both regions, but only to additions it has seen.")
     return ""
 
 

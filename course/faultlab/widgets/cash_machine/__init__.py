@@ -149,8 +149,8 @@ def how_deep() -> Json:
 
 def presets() -> list[Json]:
     had = question(
-        _("The account holds {opening}, and the stand-in limit is zero. One ATM stays online. Who is declined at "
-          "the offline ATMs even though the funds are there?", opening=grouped(6_000)),
+        _("The account holds {opening}, and the stand-in limit is zero. One ATM stays online. Which customers do "
+          "the offline ATMs decline despite sufficient funds?", opening=grouped(6_000)),
         [("none", _("No one")), ("early", _("Early customers")), ("late", _("Late customers")),
          ("all", _("Every customer"))],
         name="had",
@@ -171,8 +171,8 @@ def presets() -> list[Json]:
     )  # fmt: skip
     return [
         preset("deep", _("Three offline ATMs"),
-               _("The overdraft can't exceed the limit times the number of offline ATMs. Click another limit below "
-                 "to compare.")),
+               _("The overdraft can't exceed the stand-in limit × the number of offline ATMs. Click another limit "
+                 "below to compare.")),
         preset("had", _("Zero limit"),
                _("A zero limit prevents overdrafts but turns away customers who have the money. Raise the limit to "
                  "see what serving them costs."),

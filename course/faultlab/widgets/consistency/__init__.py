@@ -219,7 +219,7 @@ def reason(editor: Editor, verdict: Verdict) -> str:
         )
     if verdict.status == VIOLATED:
         return _(
-            "No single order preserves each client's sequence and explains every read. The closest fails at "
+            "No single order preserves each client's sequence and explains every read. The best attempt fails at "
             "{operations}.",
             operations=editor.texts(verdict.operations),
         )
@@ -314,7 +314,7 @@ class HistoryPanel(Panel):
             preset(
                 "arbiter",
                 _("Late conflict resolution"),
-                _("B's write to x wins over A's, so A's earlier write to z should have been visible when B read z."),
+                _("B's write to x is ordered after A's, so B should have seen A's earlier write to z when it read z."),
                 question=_which("causal memory", "causal convergence"),
                 operations=written(
                     "A z=1 0-2", "A x=1 3-5", "A y=1 6-8", "B x=2 0-2", "B z>0 3-5", "B y>1 9-11", "B x>2 12-14"
@@ -324,7 +324,7 @@ class HistoryPanel(Panel):
                 "mind",
                 _("Flip-flopping reads"),
                 _(
-                    "B writes 2, reads 1, then reads 2 again. Each read is valid by itself, but no one order explains "
+                    "B writes 2, reads 1, then reads 2. Each read is valid by itself, but no single order explains "
                     "both."
                 ),
                 question=_which("causal memory", "causal"),
@@ -422,8 +422,8 @@ def complaints() -> list[dict[str, Any]]:
         preset(
             "comment",
             _("Missing comment"),
-            _("Ann's read went to a replica that didn't have her comment yet. To her, it looks as if it was never "
-              "saved."),
+            _("Ann's read went to a replica that didn't have her comment yet. To her, the comment seems to have "
+              "been lost."),
             asked(_("Ann posts a comment and reloads the page, but her comment isn't there. Which guarantee was "
                     "violated, if any?")),
             operations=written("A x=1 0-3", "A x>0 5-8", "B x>1 6-9"),

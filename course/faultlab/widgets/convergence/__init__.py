@@ -194,8 +194,8 @@ class ConvergencePanel(Panel):
                            held, name="promise")  # fmt: skip
         sets = question(_("Each replica adds every value it receives to a set. Can two replicas that have received "
                           "the same writes hold different values?"), held, name="promise")  # fmt: skip
-        heal = question(_("Both sides accept writes during a partition, and each replica gossips to all the others "
-                          "once a second. How soon after it heals do they converge?"),
+        heal = question(_("Both sides accept writes during a partition. Each replica gossips to all others once a "
+                          "second. How soon after the partition heals do they converge?"),
                         [("before", _("Before it heals")), ("soon", _("Within 2 s")),
                          ("late", _("After more than 2 s")), ("never", _("They don't converge"))],
                         name="heal")  # fmt: skip
@@ -214,8 +214,8 @@ class ConvergencePanel(Panel):
         return [
             preset("source", _("Single writer"),
                    _(
-                    "The replicas differ while writes are spreading, and one may skip a value entirely. Once the "
-                    "writes stop, they converge.")),
+                    "While writes are spreading, the replicas differ, and some may never see a given value. Once "
+                    "the writes stop, they converge.")),
             preset("last", _("Last to arrive wins"),
                    _("The writes arrive in different orders, so delivering them isn't enough. The merge rule must "
                      "give the same result on every replica."),
@@ -226,7 +226,7 @@ class ConvergencePanel(Panel):
                    heal, replicas=4, topology=ALL, cut_from=3, cut_to=12, writes=across_the_cut()),
             preset("primary", _("Primary sets the order"),
                    _(
-                    "Replicas with the same writes can differ until A's order reaches them. That's eventual "
+                    "Replicas with the same writes can differ until they learn A's ordering. That's eventual "
                     "consistency, but not strong eventual consistency."),
                    promise, replicas=4, rule=PRIMARY, topology=ALL, gossip=2.5, writes=beside_the_primary()),
             preset("strong", _("Grow-only set"),

@@ -43,7 +43,7 @@ TITLES = {
 }
 # How a type merges: what one has to know to foresee what becomes of the steps.
 RULES = {
-    "GCounter": N_("A G-Counter keeps one count per replica and merges by taking the maximum of each."),
+    "GCounter": N_("A G-Counter keeps one count per replica and merges by taking the maximum per replica."),
     "PNCounter": N_("A PN-Counter pairs two G-Counters, one for increments and one for decrements."),
     "SummedCounter": N_("This counter stores one number and merges by adding the number it receives."),
     "GSet": N_("A G-Set only supports additions and merges by taking the union."),

@@ -149,8 +149,8 @@ class ElectionsPanel(Panel):
                      "each other."),
                    self._shortest()),
             preset("far", _("High network latency"),
-                   _("Timeouts that work with a {ms} ms round trip now expire before the votes arrive. They have to "
-                     "grow with latency.",
+                   _("Timeouts that work with a {ms} ms round trip now expire before the votes arrive. Slow "
+                     "networks need longer timeouts.",
                      ms=BROADCAST_MS),
                    self._slow(), broadcast_ms=SLOW_BROADCAST_MS),
             preset("figure", _("Identical timeouts"),
@@ -196,7 +196,7 @@ class ElectionsPanel(Panel):
         options = [(str(place), range_text(range_s)) for place, range_s in enumerate(LEVELS_S)]
         text = _(
             "The leader crashes on a network with a {ms} ms round trip. Which range of election timeouts gives the "
-            "lowest median time to elect a new one?",
+            "lowest median time without a leader?",
             ms=BROADCAST_MS,
         )
         return question(text, options, name="level")

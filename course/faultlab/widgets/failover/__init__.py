@@ -224,7 +224,7 @@ class FailoverPanel(Panel):
             preset(
                 "path",
                 _("Critical path"),
-                _("Only steps on the critical path (hatched) affect the total. Shorten them until a different path "
+                _("Only steps on the critical path (hatched) affect the total time. Shorten them until another path "
                   "becomes critical."),
                 question(_("You can shorten one step of this runbook by a minute. Which step should you pick to "
                            "finish the failover sooner?"), options, name="shorter"),
@@ -240,8 +240,7 @@ class FailoverPanel(Panel):
             preset(
                 "meeting",
                 _("Parallel steps"),
-                _("Where parallel branches join, the slower one sets the pace, so finishing the other early saves "
-                  "nothing."),
+                _("The next step waits for the slowest parallel branch, so finishing the others early saves no time."),
                 _sum_question(),
                 estimates=FAIR_ESTIMATES,
                 changed=[{"of": TOGETHER, "step": "start applications", "minutes": 5}],
@@ -258,7 +257,7 @@ class FailoverPanel(Panel):
                 _("Clients keep using the old address until their cached record expires, so lower the TTL before an "
                   "outage."),
                 question(
-                    _("The DNS record changes at minute 8, and its TTL is 60 minutes. How many clients are using "
+                    _("The DNS record (TTL: 60 minutes) changes 8 minutes into an outage. How many clients are on "
                       "the new address by the 20-minute RTO?"),
                     [("few", _("Under 35%")), ("half", _("35–65%")), ("most", _("Over 65%"))],
                     name="clients",
@@ -408,8 +407,8 @@ def _own_presets() -> list[dict[str, Any]]:
     return [
         preset("mine", _("Your runbook"), _("To finish sooner, shorten a step on the critical path (the hatched "
                                             "bars).")),
-        preset("fair", _("Unbiased estimates"), _("Where parallel branches join, the slower one sets the pace, so "
-                                              "finishing the other early saves nothing."), _sum_question(),
+        preset("fair", _("Unbiased estimates"), _("The next step waits for the slowest parallel branch, so "
+                                                  "finishing the others early saves no time."), _sum_question(),
                estimates=FAIR_ESTIMATES),
         preset("alone", _("Single responder"), _("One person can do only one step at a time. A dashed arrow "
                                                        "marks a step that's waiting for its owner."), alone=True),

@@ -260,8 +260,8 @@ class GeneralsPanel(Panel):
                 "seven",
                 _("7 generals, 2 traitors"),
                 _(
-                    "Seven generals tolerate two traitors, because each loyal lieutenant's report wins by three votes "
-                    "to two."
+                    "Seven generals tolerate two traitors: in the vote on what a loyal lieutenant said, the truth "
+                    "wins 3 to 2."
                 ),
                 question=self._is_there_a_lie(7, 2),
                 n=7,
@@ -298,7 +298,7 @@ class GeneralsPanel(Panel):
     def _is_there_a_lie(count: int, m: int) -> dict[str, Any]:
         options = [("yes", _("Yes")), ("no", _("No"))]
         text = _(
-            "Traitors make up at most {m} of {n} generals. Can they get loyal lieutenants to disagree or disobey a "
+            "At most {m} of {n} generals are traitors. Can they get loyal lieutenants to disagree or disobey a "
             "loyal commander?",
             n=count,
             m=m,

@@ -37,7 +37,7 @@ class MapReducePanel(Panel):
             "controls": [
                 slider("workers", _("Worker count"), 5, 4, 10, 1),
                 slider("speed_percent", _("Worker B speed"), 25, 20, 100, 5, "%"),
-                slider("key_percent", _("Data in the hottest key"), 10, 10, 60, 10, "%"),
+                slider("key_percent", _("Hot key's share of data"), 10, 10, 60, 10, "%"),
                 toggle("copies", _("Speculative execution"), False),
                 slider("dies_s", _("Worker D crash time"), NEVER_S, 0, NEVER_S, 0.5, _("s"), drawn=True),
             ],
@@ -177,11 +177,11 @@ def presets() -> list[Json]:
                  "two rows."),
                saved, copies=True),
         preset("death", _("Worker crash"),
-               _("A crash loses the worker's map output (the hatched bars). Reduce output survives because it's in "
-                 "a shared file system."), again,
+               _("A crash destroys the worker's map output (the hatched bars). Reduce output survives because it's "
+                 "in a shared file system."), again,
                speed_percent=100, dies_s=13),
         preset("key", _("Hot key"),
-               _("Task R1 has the same amount of data on any worker. To shrink it, pre-aggregate the values in the "
+               _("Task R1 has just as much data whichever worker runs it. To shrink its input, pre-aggregate in the "
                  "map phase with a combiner."), shorter,
                speed_percent=100, key_percent=50),
     ]  # fmt: skip

@@ -146,8 +146,8 @@ class ObjectivesPanel(Panel):
                 slider("people", _("Time to detect and decide"), 18, 0, 240, 6, _("min"), more=True),
             ],
             "presets": self._presets(),
-            "reading": _("Each bar is one backup. It captures the data as of its start, but you can't restore it "
-                         "until it finishes."),
+            "reading": _("Each bar is one backup. It holds the data as of its start time and can't be restored "
+                         "until it's complete."),
             "words": self._words(),
         }  # fmt: skip
 
@@ -173,8 +173,9 @@ class ObjectivesPanel(Panel):
         seldom = question(_("WAL is archived every minute. You change the backup interval from 4 hours to 48. What "
                             "increases in the worst case?"),
                           worse, name="worse")  # fmt: skip
-        faster = question(_("Detection and decision take an hour, and loading the backup takes another. If loading "
-                            "gets 10 times faster, how much of the downtime remains?"), left, name="left")  # fmt: skip
+        faster = question(_("Detecting a failure and deciding to restore take an hour. Loading the backup takes "
+                            "another. With 10× faster loading, how much downtime remains?"),
+                          left, name="left")  # fmt: skip
         return [
             preset("daily", _("Nightly backups"),
                    _("Drag the incident 30 minutes later. The new backup is complete by then, so data loss drops to "
@@ -249,8 +250,8 @@ class ObjectivesPanel(Panel):
             )
             return worst_case(how), told
         messages = (
-            N_("Your function puts worst-case data loss at {most}, but this incident loses {actual}."),
-            N_("Your function puts worst-case downtime at {most}, but this incident lasts {actual}."),
+            N_("Your function estimates worst-case data loss at {most}, but this incident loses {actual} of data."),
+            N_("Your function estimates worst-case downtime at {most}, but this incident lasts {actual}."),
         )
         for most_h, here_h, message in zip(most, (here.loss_h, here.downtime_h), messages, strict=True):
             if here_h > most_h + 1e-6:
@@ -283,7 +284,7 @@ def answers(how: Policy, rpo_h: float, rto_h: float) -> dict[str, Any]:
              "{every} + {takes} h old.",
              every=plain(how.every_h), takes=plain(how.takes_h))  # fmt: skip
     if how.log_every_h is not None:
-        most = _("WAL is archived every {span}, so that's the most data you can lose.", span=span(how.log_every_h))
+        most = _("WAL is archived every {span}, so you can lose at most that much data.", span=span(how.log_every_h))
     worst = _("In the worst case, data loss is {loss} and downtime is {downtime}.",
               loss=span(loss_h), downtime=span(downtime_h))  # fmt: skip
     compared = _("Downtime is {downtime_now} and data loss is {loss_now}, compared with {downtime} and {loss} when "

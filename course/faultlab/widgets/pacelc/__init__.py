@@ -170,8 +170,9 @@ class PacelcPanel(Panel):
                             "writes still succeed?"),
                           [("all", _("In every region")), ("some", _("Everywhere but Asia")),
                            ("none", _("In no region"))], name="writes")  # fmt: skip
-        two = self._how_stale(_("A partition isolates the primary's region. The other side elects its own primary, and "
-                                "both keep serving. What percentage of reads are stale?"), "cut_stale")  # fmt: skip
+        two = self._how_stale(_("A partition isolates the primary's region. The other side elects a second primary, "
+                                "and both serve requests. What percentage of reads are stale?"),
+                              "cut_stale")  # fmt: skip
         quorums = N_("Clients in four regions read and write one key, with W = {w} and R = {r}. What percentage of "
                      "reads are stale?")  # fmt: skip
         home = _("All clients are in Europe (eu), with W = 1 and R = 1. What percentage of reads are stale?")
@@ -294,7 +295,7 @@ def answers(design: Design, plain: Conditions, under: Conditions) -> Json:
         "cut_stale": _stale(cut_told),
         "leader": outcome(
             best,
-            _("The best region for the primary is {best}. Mean latency by region (ms): {said}.", best=best, said=said),
+            _("The primary is best placed in {best}. Mean latency (ms) by placement: {said}.", best=best, said=said),
         ),
         "island": _island(cut_told, under),
         "writes": _writes(cut_told),

@@ -387,7 +387,7 @@ def _broken() -> Iterator[dict[str, Json]]:
     yield preset(
         "stubborn",
         _("Bug: reported value ignored"),
-        _("Acceptors can't reject a higher ballot, so it's up to the proposer to keep the value they report."),
+        _("Acceptors can't reject a higher ballot, so it's up to the proposer to adopt the value they report."),
         main_question(
             _(
                 "A quorum has accepted x. Proposer p2 learns this from the promises but proposes y anyway. "
@@ -400,7 +400,7 @@ def _broken() -> Iterator[dict[str, Json]]:
     yield preset(
         "hasty",
         _("Bug: broken promise"),
-        _("The acceptors accept x after promising a higher ballot to p2, so p2 never learns about x."),
+        _("The acceptors accept x after promising p2 to reject lower ballots, so p2 never learns about x."),
         main_question(
             _(
                 "Proposer p1 wants x, and p2 wants y. Acceptors accept lower ballots despite their "
@@ -651,9 +651,9 @@ def summary(trace: Trace, opened: Sequence[BallotView], members: Sequence[str]) 
 INVARIANTS = {
     "agreement": N_("Agreement"),
     "validity": N_("Validity"),
-    "one value in a ballot": N_("One value in a ballot"),
+    "one value in a ballot": N_("One value per ballot"),
     "promises are kept": N_("Promises are kept"),
-    "what is learned is chosen": N_("What is learned is chosen"),
+    "what is learned is chosen": N_("Learned values are chosen"),
     "a value is chosen": N_("A value is chosen"),
     "a client is answered": N_("A client is answered"),
 }

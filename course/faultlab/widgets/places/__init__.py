@@ -189,8 +189,8 @@ class PlacesPanel(Panel):
 def presets(asked: Mapping[str, Any]) -> list[dict[str, Any]]:
     return [
         preset("region", _("Region outage"),
-               _("Most of that time goes to loading the data. Turn on the hot backup in the second region to skip "
-                 "that step.")),
+               _("Most of the downtime is spent loading the data. Turn on the hot backup in the second region to "
+                 "skip that step.")),
         preset("damage", _("Data corruption"), _("WAL replay recovers every write up to the corruption. Turn off "
                                                     "the WAL archive and compare."), asked["damage"],
                disaster=DAMAGE.name, off=[]),

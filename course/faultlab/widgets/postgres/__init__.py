@@ -62,7 +62,7 @@ class PostgresPanel(Panel):
             "chance": False,
             "question": presets[0]["question"],
             "reading": _(
-                "Each mark is a payment, shown on the server that handled it. The primary is killed at time 0."
+                "Each mark is a payment, in the row of the server that handled it. The primary is killed at 0 s."
             ),
             "controls": controls,
             "presets": presets,
@@ -91,9 +91,8 @@ class PostgresPanel(Panel):
             label, watch = (
                 _("Synchronous replication"),
                 _(
-                    "The primary acknowledges nothing while replication "
-                    "is stalled. The long lines are clients waiting "
-                    "for a response."
+                    "The primary acknowledges nothing while replication is stalled. Each long line shows a client "
+                    "waiting for a response."
                 ),
             )
             asked = ask_lost(self.runs[self.first[True] - 1])

@@ -297,8 +297,8 @@ class QuorumPanel(StepsPanel):
                        [("strict", _("Strict")), ("sloppy", _("Sloppy"))]),
                 toggle("repair", _("Read repair"), True),
             ],
-            "reading": _("Nodes with a solid outline are the key's replicas. Select a node to write through it, "
-                         "read through it, or stop it."),
+            "reading": _("Nodes with a solid outline are the key's replicas. Select a node to send it a read or a "
+                         "write, or to stop it."),
             "presets": self._presets(),
             "words": self._words(),
         }  # fmt: skip
@@ -308,8 +308,8 @@ class QuorumPanel(StepsPanel):
         options = [("none", _("None at all")), ("some", _("Up to a third")), ("many", _("More than a third"))]
         return question(
             _(
-                "A client reads a key as soon as its write is acknowledged. With the selected W and R, "
-                "how many of these reads are stale?"
+                "A client reads a key right after each write is acknowledged. With the selected W and R, how many "
+                "of these reads are stale?"
             ),
             options,
             name="old",

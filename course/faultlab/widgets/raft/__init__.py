@@ -354,7 +354,7 @@ STORIES: dict[str, Story] = {
         N_("C can't hear A, so it keeps starting elections that force A to step down. Turn on pre-vote and compare."),
         N_(
             "A is the leader, and a client is writing to it. The link between A and C fails, but B can still reach "
-            "both. Who leads from then on?"
+            "both. Who is the leader afterward?"
         ),
         {
             "stays": N_("A, without interruption"),
@@ -380,8 +380,10 @@ STORIES: dict[str, Story] = {
         0.205,
         _who_wins_first,
         N_("Split vote"),
-        N_("Two candidates split the votes, so neither wins. The first one to time out again wins the next term."),
-        N_("One of five nodes is down. A and B start an election for term 1 at almost the same time. Who wins it?"),
+        N_("Two candidates split the votes, so neither wins. Whichever times out first wins in the next term."),
+        N_(
+            "One of five nodes is down. A and B start elections for term 1 at almost the same time. Who wins that term?"
+        ),
         {"A": "A", "B": "B", "nobody": N_("No one wins")},
     ),
     "stale_leader": Story(
@@ -419,8 +421,8 @@ STORIES: dict[str, Story] = {
         N_("Leader in the minority"),
         N_("Both sides append entries, but only the side with a quorum can commit them (solid boxes)."),
         N_(
-            "A partition separates the leader, A, and node B from C, D, and E. Clients write to both sides. Which "
-            "side commits entries?"
+            "A partition separates A (the leader) and B from C, D, and E. Clients write to both sides. Which side "
+            "commits entries?"
         ),
         {
             "AB": N_("A and B"),
@@ -451,7 +453,8 @@ STORIES: dict[str, Story] = {
         _what_does_the_high_term,
         N_("Isolated node rejoins"),
         N_(
-            "A node with a higher term can depose a healthy leader, even if it can't win. Turn on pre-vote and compare."
+            "Even a node that can't win can depose a healthy leader if its term is higher. Turn on pre-vote and "
+            "compare."
         ),
         N_(
             "While E is isolated, it keeps starting elections, so its term rises above that of the leader, A. What "

@@ -89,7 +89,7 @@ class RaftScenarioPanel(PlayerPanel):
             return preset(name, label, watch, slow_s=str(slow_s), d_votes=votes[0], e_votes=votes[1])
 
         quick, slow = LATENCIES_S[0], LATENCIES_S[2]
-        agreed = _("B wins the election, but the partition begins before it can commit an entry.")
+        agreed = _("B wins the election, but the partition begins before B can commit an entry.")
         return [
             one(
                 "quick",

@@ -102,7 +102,7 @@ def presets() -> list[Json]:
           "success rate five minutes later?")
     )  # fmt: skip
     short = question(
-        _("Either of two active regions can handle all the traffic, and the DNS TTL is 10 minutes. One goes down. "
+        _("One of two active regions fails, and the other can handle all the traffic. The DNS TTL is 10 minutes. "
           "How long is the success rate below 95%?"),
         [("no", _("It never drops that low")), ("moment", _("Under 1 min")), ("minutes", _("1–5 min")),
          ("long", _("Over 5 min"))],

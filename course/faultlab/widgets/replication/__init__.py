@@ -179,7 +179,7 @@ class ReplicationPanel(Panel):
             name="alarm",
         )  # fmt: skip
         spared = question(
-            _("Rob's session tracks the highest LSN it has seen and reads from any replica that has reached it. "
+            _("Rob's session tracks the highest LSN it has seen and reads from any replica that's reached that LSN. "
               "Both replicas stall from 2 s to 6 s. How many of his seven reads go to the primary?"),
             [("none", _("None of the reads")), ("some", _("Some of the reads")), ("all", _("All of the reads"))],
             name="spared",
@@ -420,8 +420,8 @@ def _answers(run: Replay, pages: Sequence[Read], lost: Sequence[int], params: Ma
             len(lost)) if lost else _("No acknowledged writes were lost.")),
         "alarm": outcome(_few(lacks), ngettext(
             "Replica C is missing {n} write.", "Replica C is missing {n} writes.", lacks) if lacks else
-            _("Replica C is fully caught up. Its latest write is {age} s old only because nothing has been written "
-              "since.", age=text_number(run.age_s(FAR, ALARM_S), 1))),
+            _("Replica C is fully caught up. Its latest write is {age} s old, but that's idle time, not lag.",
+              age=text_number(run.age_s(FAR, ALARM_S), 1))),
         "spared": outcome(_share(primary, len(pages)), ngettext(
             "The primary served {n} read, and the replicas served {rest}.",
             "The primary served {n} reads, and the replicas served {rest}.", primary, rest=len(pages) - primary)),

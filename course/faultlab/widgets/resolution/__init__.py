@@ -234,7 +234,8 @@ class ResolutionPanel(Panel):
         )
         return [
             preset("concurrent", _("Concurrent writes"),
-                   _("LWW loses a concurrent write even with perfect clocks. Siblings and merging both preserve it."),
+                   _("LWW loses a concurrent write even with perfect clocks. The other two strategies keep both "
+                     "writes."),
                    self._what_is_left(concurrent)),
             preset("behind", _("Slow clock on B"),
                    _("B wrote last, but its slow clock gave the write a lower timestamp."),
@@ -258,7 +259,7 @@ class ResolutionPanel(Panel):
             "writes": _("+{n}, timestamp {clock} s"),
             "handle": _("Time when A's write reaches B"),
             "concurrent": _("The writes are concurrent: B wrote before receiving A's write."),
-            "before": _("A's write happened before B's: B received it before writing."),
+            "before": _("A's write happened before B's: B wrote after receiving it."),
             "lww": _("Last writer wins"),
             "siblings": _("Siblings"),
             "merge": _("Merged updates"),

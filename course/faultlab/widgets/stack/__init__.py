@@ -240,7 +240,7 @@ class StackPanel(Panel):
         """One attempt against several: for readers who have met no pattern yet."""
         asked = _(
             "A service slows down for 10 s and then returns to full speed. In system B, clients retry whenever a "
-            "request times out. How soon after the slowdown does B recover?"
+            "request times out. How soon after the slowdown ends does B recover?"
         )
         return part(
             ["storm"],
@@ -279,8 +279,8 @@ class StackPanel(Panel):
             ("share", _("{n}%", n=round(SHARE * 100))),
         ]
         window = _(
-            "The breaker opens at a failure count ({n} within {s} s) or at a failure rate ({share}%, once the call "
-            "count reaches {calls}).",
+            "The breaker opens on either a failure count ({n} within {s} s) or a failure rate ({share}% of {calls} "
+            "or more calls).",
             n=THRESHOLD, s=WINDOW_S, share=round(SHARE * 100), calls=CALLS_MIN,
         )  # fmt: skip
         budget = _("{share}% retry budget", share=round(BUDGET * 100))
@@ -422,8 +422,8 @@ class StackPanel(Panel):
                 "down",
                 _("Service outage"),
                 _(
-                    "A's breaker counts every failed attempt. B's counts a failure only after a request has used up "
-                    "all its attempts."
+                    "A's breaker counts every failed attempt. B's breaker counts a failure only when all of a "
+                    "request's attempts fail."
                 ),
                 question=self._who_opens_first(),
                 trouble="down",

@@ -163,10 +163,10 @@ def presets() -> list[Json]:
                _("With backups alone, lost data is the biggest cost. Shorten the backup interval and compare."),
                cheapest_of(_("$100,000")), usd_hour=100_000),
         preset("hour", _("Slow decision"),
-               _("A warm standby saves a fixed number of minutes, so the slower the decision, the less it matters."),
+               _("A warm standby saves a fixed number of minutes, which matters less the longer the decision takes."),
                times, usd_hour=100_000, decide_min=60),
         preset("data", _("Large database"),
-               _("Only backup and restore has to load the data. The other strategies already have a replica in the "
+               _("Only the backup-and-restore strategy has to load data. The others already have a replica in the "
                  "second region."), data,
                usd_hour=100_000, data_gb=10_000),
         preset("addresses", _("Long DNS TTL"),

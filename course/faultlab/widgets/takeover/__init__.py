@@ -214,11 +214,11 @@ class TakeoverPanel(Panel):
             "chance": False,
             "question": _gone(
                 _("The primary, A, waits for a majority before acknowledging each write. Replica B stops "
-                  "replicating at 2 s. A crashes at 4 s, and the controller promotes B. How many acknowledged "
+                  "replicating at 2 s. At 4 s, A crashes and the controller promotes B. How many acknowledged "
                   "writes are lost?")
                 if "mine" not in self.controllers else
                 _("The primary, A, waits for a majority before acknowledging each write. Replica B stops "
-                  "replicating at 2 s. A crashes at 4 s, and your controller runs the failover. How many "
+                  "replicating at 2 s. At 4 s, A crashes and your controller runs the failover. How many "
                   "acknowledged writes are lost?")
             ),
             "controls": [
@@ -244,8 +244,8 @@ class TakeoverPanel(Panel):
                 ),
             ],
             "presets": _presets("mine" in self.controllers),
-            "reading": _("A band shows when a server believes it's the primary. The area below it shows the length "
-                         "of its log."),
+            "reading": _("A band shows when a server believes it's the primary. The area below shows that server's "
+                         "log length."),
             "time": {"end_s": END_S, "speeds": [0.5, 1, 3]},
             "words": _words(),
         }  # fmt: skip
@@ -346,7 +346,7 @@ def _presets(mine: bool) -> list[Json]:
         _("Naive failover"),
         _(
             "Majority writes don't help if you promote a lagging replica. C had the missing writes, but B overwrote "
-            "its log."
+            "C's log."
         ),
     )
     if mine:
@@ -387,13 +387,13 @@ def _presets(mine: bool) -> list[Json]:
     return [
         first,
         preset("far", _("Safe failover"),
-               _("Every majority includes a server that has all the acknowledged writes, so promoting the most "
-                 "recent log loses nothing."), leads, **sealing),
+               _("Every majority includes a server with all the acknowledged writes, so promoting the most "
+                 "up-to-date server loses nothing."), leads, **sealing),
         preset("two", _("Partitioned primary"), _("Two servers believe they're the primary, but only the one that can "
                                             "reach a majority can acknowledge writes."), old,
                what=CUT_OFF, behind=False, **sealing),
-        preset("longer", _("Diverging logs"), _("Epochs decide which log survives, so one side's writes are "
-                                                "discarded. Turn off “Epoch fencing” and compare."), remains,
+        preset("longer", _("Diverging logs"), _("The log with the newer epoch wins, so one side's writes are "
+                                                "discarded. Turn off “Epoch fencing” to compare."), remains,
                what=CUT_OFF, behind=False, majority=False, **sealing),
         preset("away", _("Controller failure"), _("A lone controller is a single point of failure. Chapter 3.5 shows "
                                               "how several nodes can share the job by using consensus."), again,

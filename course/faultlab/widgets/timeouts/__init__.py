@@ -302,8 +302,7 @@ class TimeoutsPanel(Panel):
 
     def _whose_question(self) -> dict[str, Any]:
         text = _(
-            "The innermost call in your chain hangs. Does the last layer keep working after the request has "
-            "been abandoned?"
+            "The innermost call in your chain hangs. Does that layer keep working after the request has been abandoned?"
         )
         return question(text, [("no", _("No")), ("yes", _("Yes"))], name="orphans")
 
@@ -392,7 +391,7 @@ class TimeoutsPanel(Panel):
             values |= {"outer": outer.name, "outer_s": seconds(outer.timeout_s)}
             sentences.append(
                 _(
-                    "The {timeout} s timeout on “{inner}” can never fire in time, because “{outer}” gives up after "
+                    "The {timeout} s timeout on “{inner}” comes too late, because “{outer}” gives up after "
                     "{outer_s} s.",
                     **values,
                 )
@@ -558,7 +557,7 @@ def _usual_presets() -> list[dict[str, Any]]:
             "three",
             _("Retries in one layer"),
             _(
-                "Each attempt fits within the load balancer's timeout, but all three attempts and the delays between "
+                "One attempt fits within the load balancer's timeout, but three attempts plus the delays between "
                 "them don't."
             ),
             question=_how_long(three, "main"),
@@ -595,8 +594,8 @@ def _tail_preset() -> dict[str, Any]:
         "tail",
         _("Tail latency"),
         _(
-            "Drag the timeout to see the trade-off. A shorter one cuts off healthy calls, and a longer one waits "
-            "longer on hung calls."
+            "Drag the timeout to see the trade-off. A short timeout cuts off healthy calls, and a long one wastes "
+            "time on hung calls."
         ),
         question=question(text, options, name="tail"),
         timeout_s=0.3,

@@ -117,8 +117,8 @@ class TwoGeneralsPanel(Panel):
                 "seven",
                 _("Seven messages"),
                 _(
-                    "Whoever sends the last message can't know that it arrived. Change the attack rules, and a "
-                    "requirement still fails."
+                    "Whoever sends the last message can't know that it arrived. Whatever rules you choose, some "
+                    "requirement is violated."
                 ),
                 question=self._are_there_rules(),
                 last=7,
@@ -165,8 +165,8 @@ class TwoGeneralsPanel(Panel):
     @staticmethod
     def _how() -> str:
         return _(
-            "Click a message to drop it. Use the buttons on the left to choose which last-received messages "
-            "make each general attack."
+            "Click a message to drop it. Use the buttons on the left to set when a general attacks, based on the "
+            "last message he got."
         )
 
     def _words(self) -> dict[str, Any]:

@@ -385,7 +385,7 @@ class VectorClockPanel(Panel):
             "how_to": _("Sending from {name}. Click where the message arrives, or click the same spot to cancel."),
             "how_remove": _("Click an event to remove it along with its message."),
             "how_mark": _("Click each event whose vector looks wrong. Flagged: {n} of {all}."),
-            "how_marked": _("Errors found: {found} of {wrong}. Correct vectors flagged: {false}."),
+            "how_marked": _("Errors found: {found} of {wrong}. Flagged by mistake: {false}."),
             "not_left": _("A message can't arrive before it's sent. Choose a spot further to the right."),
             "not_same": _("A process can't send a message to itself. Choose another process."),
             "not_twice": _("This event already sends or receives a message. Choose an empty spot."),
@@ -542,7 +542,7 @@ def reason(picture: Picture, pair: tuple[Place, Place]) -> str:
     relation = picture.relation(one, two)
     if relation == CONCURRENT:
         text = _(
-            "The events are concurrent because no path connects them. Vector {row_one} is higher for {mine}, and "
+            "The events are concurrent because no path connects them. {row_one} has a higher entry for {mine}, and "
             "{row_two} for {theirs}.",
             **_values(picture, one, two),
             mine=", ".join(picture.greater(one, two)),
@@ -579,7 +579,7 @@ def lamport_says(picture: Picture, pair: tuple[Place, Place]) -> str:
     a, b = (picture.stamps[place].lamport for place in pair)
     if a == b:
         return _("Both have Lamport timestamp {a}.", a=a)
-    return _("Their Lamport timestamps ({a} and {b}) don't reveal this.", a=a, b=b)
+    return _("Lamport timestamps ({a} and {b}) don't show concurrency.", a=a, b=b)
 
 
 def numbers(picture: Picture) -> list[dict[str, Any]]:
