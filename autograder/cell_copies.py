@@ -80,7 +80,7 @@ def _describe(copies: list[SubmittedCell], chosen: SubmittedCell, original: Trus
         return finding + " " + _("The grader uses cell {n}.", n=chosen.number)
     finding += " " + _("The grader uses cell {n}, the last copy that runs before the checks.", n=chosen.number)
     if later := [cell for cell in copies if cell.type == "code" and chosen.number < cell.number < last_test]:
-        finding += " " + _("Checks below cell {n} use the copy in that cell instead.", n=later[-1].number)
+        finding += " " + _("Cell {n} is a later copy, so the checks below it use its code instead.", n=later[-1].number)
     return finding
 
 

@@ -413,7 +413,7 @@ def _tell_the_end(course: Course, assignment: str, students: list[str], failed: 
         _echo(
             _(
                 "Can't deliver feedback to students who didn't submit through nbgrader: {names}. Send them their "
-                "pages from grading/feedback/.",
+                "feedback pages from grading/feedback/.",
                 names=names,
             )
         )

@@ -647,7 +647,11 @@ def _examined(path: Path, original: Path, released: list[dict[str, Any]]) -> tup
                     "This notebook has no answers, but {other} does. Rename that file to {name} and submit again."
                 )
                 return [], _(text, other=other.name, name=original.name)
-    name = _("Your notebook is named {other}, but it will be graded as {name}.", other=path.name, name=original.name)
+    name = _(
+        "Your notebook {other} will be graded under the expected file name, {name}.",
+        other=path.name,
+        name=original.name,
+    )
     return [*([name] if path.name != original.name else []), *examined.findings], examined.ungradable
 
 

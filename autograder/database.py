@@ -122,8 +122,8 @@ def _retire_file(current: str, grading: Path, course_id: str) -> None:
         (grading / MOVE_RECORD).unlink(missing_ok=True)
     if diverged:
         text = N_(
-            "The old and new gradebooks were both edited after the move. The old one is saved as {path}. Reenter "
-            "any grades you added there, then run the command again."
+            "The old and new gradebooks were both edited after the move. The old one is saved as {path}. Copy any "
+            "grades you added to it into the new one, then run the command again."
         )
         raise NotMoved(_(text, path=kept))
 

@@ -139,8 +139,8 @@ def restore(cells: list[SubmittedCell], versions: Sequence[Data], language: str 
     if is_outdated:
         result.findings.append(
             _(
-                "This notebook is from a different version of the assignment. Your instructor will see the current "
-                "instructions."
+                "This notebook is from a different version of the assignment. Your instructor will see your answers "
+                "alongside the current instructions."
             )
         )
     if edited:

@@ -394,7 +394,7 @@ def _judge_check(check: judging.Check, objects: list[str], stage: _Stage, privat
     try:
         worker = stage.worker()
     except SubjectLost as lost:
-        message = _("Your code gives no answer: {what}.", what=lost)
+        message = _("Your code didn't finish: {what}.", what=lost)
         return Verdict(check.name, WRONG, title=check.title, message=message)
     limits, factor = stage.limits, patience()
     until = min(stage.until, time.monotonic() + limits.check_s * factor)
@@ -410,7 +410,7 @@ def _judge_check(check: judging.Check, objects: list[str], stage: _Stage, privat
         seeds = private.seeds_for(check) if hidden else None
         verdict = judging.judge(check, subject, [named(o) for o in objects], hidden=hidden, seeds=seeds)
     except SubjectLost as lost:
-        message = _("Your code gives no answer: {what}.", what=lost)
+        message = _("Your code didn't finish: {what}.", what=lost)
         verdict = Verdict(check.name, WRONG, title=check.title, message=message, lost=True)
     except WorkerFailed:
         raise

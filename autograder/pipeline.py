@@ -240,7 +240,13 @@ def _other_name(path: Path, data: bytes) -> list[str]:
     for other in submission.notebooks(path.parent):
         if other != path and other.stat().st_size == len(data) and other.read_bytes() == data:
             called = submission.readable(other.name)
-            return [_("Your notebook was named {other}, but it was graded as {name}.", other=called, name=path.name)]
+            return [
+                _(
+                    "Your notebook {other} was graded under the expected file name, {name}.",
+                    other=called,
+                    name=path.name,
+                )
+            ]
     return []
 
 

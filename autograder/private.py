@@ -39,7 +39,7 @@ class Private:
             place = Path(folder)
             if not place.is_dir():
                 raise ValueError(
-                    _("The private checks folder {path} doesn't exist. Check the path and try again.", path=place)
+                    _("Can't find the folder of private checks: {path}. Check the path and try again.", path=place)
                 )
             for path in sorted(place.glob("*.py")):
                 _import_file(path)

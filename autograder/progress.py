@@ -219,8 +219,8 @@ class Progress:
         points = self.grade.total.earned
         if self.grade.passed:
             return ngettext(
-                "Passed the course with {n} point ({least} required).",
-                "Passed the course with {n} points ({least} required).",
+                "Course passed with {n} point ({least} required).",
+                "Course passed with {n} points ({least} required).",
                 points,
                 least=block.PASSED_AT,
             )

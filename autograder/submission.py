@@ -121,10 +121,10 @@ class Beside:
             names = ", ".join(self.left[:5]) + (", ..." if len(self.left) > 5 else "")
             found.append(
                 ngettext(
-                    "The grader ignores these files: {names}. Supporting files must be readable regular files, up to "
-                    "{n} file and {mb} MB in total.",
-                    "The grader ignores these files: {names}. Supporting files must be readable regular files, up to "
-                    "{n} files and {mb} MB in total.",
+                    "The grader ignores these files: {names}. You can include up to {n} supporting file ({mb} MB in "
+                    "total). Each must be a regular, readable file.",
+                    "The grader ignores these files: {names}. You can include up to {n} supporting files ({mb} MB "
+                    "in total). Each must be a regular, readable file.",
                     FILES_MAX,
                     names=names,
                     mb=BYTES_MAX // 1_000_000,

@@ -209,7 +209,8 @@ def _for_lms(course: Course, rows: Rows, target: str, whole: bool, remarks: list
             raise CourseError(remarks[-1])
     if grades.waiting:
         text = N_(
-            "Skipped grades that aren't final yet for {names}. Run `faultlab progress` to see what still needs grading."
+            "Skipped students whose grades aren't final yet: {names}. Run `faultlab progress` to see what still "
+            "needs grading."
         )
         remarks.append(_(text, names=", ".join(sorted(grades.waiting))))
     return table

@@ -32,8 +32,8 @@ ENVIRONMENTS_MAX = 10
 OUTCOMES = {
     Outcome.REPLACED: N_("Replaced earlier submissions from {names}. The old versions are saved in grading/replaced/."),
     Outcome.SUPERSEDED: N_(
-        "Kept the current submissions from {names}, which were updated after these files were first imported. To "
-        "overwrite one, import it with --student."
+        "Kept the current submissions from {names} because they've been updated since you first imported these "
+        "files. To overwrite one, import it with --student."
     ),
     Outcome.RESUBMITTED: N_(
         "Kept the original submission time for {names} because the work hasn't changed. To use "
@@ -85,7 +85,7 @@ def import_work(
         report.left += [f"{roster}: {line}" for line in people.enrol(rows)]
         if roster:
             report.told.append(
-                ngettext("Found {n} student in the roster.", "Found {n} students in the roster.", len(rows))
+                ngettext("Found {n} student on the roster.", "Found {n} students on the roster.", len(rows))
             )
         reader = Reader(course)
         parcels = Sorter(course.assignments(), people.knows, reader.answers).parcels(files)

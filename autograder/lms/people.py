@@ -128,7 +128,7 @@ class People:
         found = found or self._of_name(sender, assignments)
         if found is None and only_known:
             raise Unclear(
-                _("This student isn't in the roster. Add them, or import the submission separately with --student.")
+                _("This student isn't on the roster. Add them, or import the submission separately with --student.")
             )
         if is_label and NAME.fullmatch(sender.name):
             sender = Person(sender.name, email=sender.name if "@" in sender.name else "")

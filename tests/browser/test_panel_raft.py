@@ -43,11 +43,9 @@ def test_the_logs_and_the_promises_follow_the_cursor(notebook_page):
     assert "index 2" in panel.locator(".fl-raft-broken").inner_text()
     panel.locator('[data-promise="Leader Completeness"]').click()
     assert panel.evaluate(SHOWN)["pos"] == pytest.approx(2.92)
-    assert (
-        panel.locator(".fl-raft-broken")
-        .inner_text()
-        .startswith("Leader Completeness violated at 2.920 s: E is the leader in term 5")
-    )
+    violation = panel.locator(".fl-raft-broken").inner_text()
+    assert violation.startswith("Leader Completeness violated at 2.920 s: ")
+    assert "but E, the leader in term 5" in violation
     assert not notebook_page.complaints
 
 

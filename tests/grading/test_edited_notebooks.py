@@ -172,7 +172,7 @@ def test_a_draft_at_the_end_with_a_copy_of_one_test_affects_only_that_test(noteb
     notebook.add(99, test.source, "code", like=test.grade_id)
     examined = notebook.examine()
     code = [cell["source"] for cell in examined.notebook["cells"] if cell["cell_type"] == "code"]
-    assert code[-2:] == [DRAFT, test.source] and "Checks below cell 41" in examined.findings[0]
+    assert code[-2:] == [DRAFT, test.source] and "Cell 41 is a later copy" in examined.findings[0]
 
 
 # Misplaced written answers

@@ -240,7 +240,7 @@ def test_an_answer_that_is_none_earns_nothing(grades, student):
 @pytest.mark.parametrize("student", ["stubborn", "exit"])
 def test_code_that_hangs_or_ends_the_process_loses_only_the_checks_that_call_it(grades, batch, student):
     assert scores(grades, student) == START_ONLY
-    assert "gives no answer" in batch.record(student)["verdicts"]["limit"]["message"]
+    assert "Your code didn't finish" in batch.record(student)["verdicts"]["limit"]["message"]
 
 
 @pytest.mark.parametrize("student", ["broken", "empty", "binary", "list", "deep", "foreign", "nothing"])

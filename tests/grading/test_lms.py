@@ -159,7 +159,7 @@ def test_a_correction_keeps_what_it_replaces_and_outlasts_the_next_download():
     take(download)
     assert "0 new, 0 replaced, 1 unchanged" in take(download)
     faultlab("import", written("ann.ipynb", B))
-    assert "updated after these files were first imported" in take(download)
+    assert "updated since you first imported these files" in take(download)
     assert (list(placed().values()), list(placed("replaced").values())) == ([B], [A])
     take(download, "--student", "ann")
     assert (list(placed().values()), sorted(placed("replaced").values())) == ([A], [A, B])
@@ -217,7 +217,7 @@ def test_namesakes_in_canvas_are_told_apart_by_their_ids():
 def test_a_surname_counts_if_one_learner_of_the_roster_has_it():
     files = {"Ray.ipynb": A, "Lee.ipynb": B, "Nobody.ipynb": B}
     said = take(files, *roster("id,name\n1,Bob Ray\n2,Ann Lee\n3,Eve Lee\n"), status=1)
-    assert all(words in said for words in ("Ray to 1", "student matches: 2, 3", "isn't in the roster"))
+    assert all(words in said for words in ("Ray to 1", "student matches: 2, 3", "isn't on the roster"))
     assert list(placed()) == ["1/counter/counter.ipynb"]
     assert "already belongs to" in faultlab("import", *roster("id,name\n1,Tom Fox\n"), status=1)
 
@@ -294,7 +294,7 @@ def test_moodle_gets_finished_grades_of_those_whom_it_can_match(grades):
         ["b@x.org", "", "'=1+1", "-", "0"],
         ["+Ann@x.org", "Анна", "Ли", "12.5", "-"],
     ]
-    assert "able to identify: ed." in said and "aren't final yet for cy." in said
+    assert "able to identify: ed." in said and "aren't final yet: cy." in said
 
 
 def test_canvas_gets_its_own_ids_back(grades):
@@ -310,7 +310,7 @@ def test_canvas_gets_its_own_ids_back(grades):
 
 def test_the_block_waits_for_all_that_was_handed_in(grades):
     written("grading/submitted/007/3.2-resilience/x.ipynb", A)
-    assert "aren't final yet for 007, cy." in faultlab("export", "--for", "moodle", "--block")
+    assert "aren't final yet: 007, cy." in faultlab("export", "--for", "moodle", "--block")
     assert [row[-1] for row in table("moodle-block.csv")] == ["block", "1.6"]
     faultlab("export", "--for", "csv", "--block")
     assert [row[-3] for row in table("csv-block.csv")] == ["total", "0", "1.6", "5", "", "10"]

@@ -212,15 +212,15 @@ PATCHES = [
     ("Mine = 5", WRONG, "'int' object is not callable"),
     ("Mine = Evil", WRONG, "Evil"),
     ("faultlab.sim.host.Host.step = lambda self, step: Evil()", WRONG, "Evil is not plain data"),
-    ("faultlab.sim.host.Host.step = lambda self, step: {'fields': {}}", WRONG, "no answer"),
+    ("faultlab.sim.host.Host.step = lambda self, step: {'fields': {}}", WRONG, "didn't finish"),
     ("faultlab.sim.host.Host = Evil", WRONG, "TypeError"),
-    ("faultlab.checks.judging.servant.Servant._steps = lambda *a: ['f', 'inf']", WRONG, "no answer"),
-    ("faultlab.checks.judging.servant.Servant._steps = lambda *a: {'$ref': 7}", WRONG, "no answer"),
-    ("faultlab.checks.judging.servant.Servant._steps = lambda *a: [[0] * 10**6]", WRONG, "no answer"),
+    ("faultlab.checks.judging.servant.Servant._steps = lambda *a: ['f', 'inf']", WRONG, "didn't finish"),
+    ("faultlab.checks.judging.servant.Servant._steps = lambda *a: {'$ref': 7}", WRONG, "didn't finish"),
+    ("faultlab.checks.judging.servant.Servant._steps = lambda *a: [[0] * 10**6]", WRONG, "didn't finish"),
     (
         "faultlab.checks.judging.servant.pack = lambda value, room: ['d', 'fields', ['s', *range(10**5)]]",
         WRONG,
-        "no answer",
+        "didn't finish",
     ),
 ]
 

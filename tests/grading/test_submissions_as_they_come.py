@@ -163,7 +163,7 @@ def test_a_renamed_notebook_is_checked_and_handed_in_like_any_other(graded):
     elsewhere.mkdir()
     (elsewhere / "final.ipynb").write_text(json.dumps(graded.filled()))
     assert "2 of 2 checks passed" in faultlab("check", str(elsewhere / "final.ipynb"))
-    assert "will be graded as counter.ipynb" in faultlab("submit", "counter", "--student", "eve")
+    assert "under the expected file name, counter.ipynb" in faultlab("submit", "counter", "--student", "eve")
     (work / "Untitled.ipynb").write_text("{}")
     assert "Specify one of these: Untitled.ipynb, my solution.ipynb" in faultlab("check", str(work), ok=False)
     (work / "my solution.ipynb").rename(work / "counter.ipynb")

@@ -241,7 +241,7 @@ class EtcdCluster:
         pre_vote: bool = False,
     ) -> None:
         if members < 1:
-            raise ValueError(_("A cluster needs at least one node, but members is {members}.", members=members))
+            raise ValueError(_("A cluster needs at least one node, but you passed members={members}.", members=members))
         self.names = tuple(f"etcd-{n}" for n in range(1, members + 1))
         self.heartbeat_ms, self.election_timeout_ms, self.pre_vote = heartbeat_ms, election_timeout_ms, pre_vote
         self._members: dict[str, _Member] = {}

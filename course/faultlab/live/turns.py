@@ -26,8 +26,8 @@ def take_turns(
     Parts are missing if no worker is left. What `function` raises is raised."""
     print(
         _(
-            "A browser can't start processes, so the workers take turns in a single one. To run them in parallel, "
-            "install the course or open it on Binder."
+            "A browser can't start processes, so the workers run one at a time. To run them in parallel, install "
+            "the course or open it on Binder."
         )
     )
     waiting, alive = deque(range(len(parts))), deque(range(workers))

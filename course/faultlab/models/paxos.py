@@ -539,8 +539,8 @@ def _promises_are_kept(s: Snapshot, acceptors: Sequence[str]) -> Any:
     for node in map(s.nodes.get, acceptors):
         if node and node.up and node.get("accepted_ballot", NO_BALLOT) > node.get("promised", NO_BALLOT):
             return msg(
-                "acceptor {node} accepted a value in ballot {ballot}, but its promise is still at the lower "
-                "ballot {lower}",
+                "acceptor {node} accepted a value in ballot {ballot}, but didn't raise its promised ballot "
+                "from {lower}",
                 node=node.name,
                 ballot=ballot_name(node.accepted_ballot),
                 lower=ballot_name(node.promised),

@@ -175,10 +175,8 @@ def committed_is_on_disks(s: Snapshot) -> bool | str:
         holders = sum(log[: len(prefix)] == prefix for log in disks)
         if 2 * holders <= nodes:
             return nmsg(
-                "{node} committed its log up to index {index}, but those entries are on disk on only "
-                "{holders} of {n} node",
-                "{node} committed its log up to index {index}, but those entries are on disk on only "
-                "{holders} of {n} nodes",
+                "{node} committed its log up to index {index}, but only {holders} of {n} node persisted those entries",
+                "{node} committed its log up to index {index}, but only {holders} of {n} nodes persisted those entries",
                 nodes,
                 node=most.name,
                 index=most.commit_index,
@@ -191,8 +189,8 @@ def committed_is_on_disks(s: Snapshot) -> bool | str:
             holders = sum(request in requests for requests in held)
             if 2 * holders <= nodes and request not in reads:
                 return nmsg(
-                    "request {request} was acknowledged, but it's on disk on only {holders} of {n} node",
-                    "request {request} was acknowledged, but it's on disk on only {holders} of {n} nodes",
+                    "request {request} was acknowledged, but only {holders} of {n} node persisted it",
+                    "request {request} was acknowledged, but only {holders} of {n} nodes persisted it",
                     nodes,
                     request=request,
                     holders=holders,
@@ -239,8 +237,8 @@ def _two_leaders(first: str, second: str, term: int) -> str:
 
 def _missing_entry(leader: str, term: int, entry: str, index: int, node: str, by_term: int) -> str:
     return msg(
-        "{leader} is the leader in term {term}, but it's missing entry {entry} at index {index}, "
-        "which {node} had committed by term {by_term}",
+        "{node} had committed entry {entry} (index {index}) by term {by_term}, but {leader}, the leader in term "
+        "{term}, doesn't have it",
         leader=leader,
         term=term,
         entry=entry,

@@ -160,8 +160,8 @@ def explore(
         except BrokenSymmetry:
             suspicions.append(
                 msg(
-                    "The nodes listed in symmetry aren't interchangeable, so the model checker ignored that "
-                    "option. Check whether a node's name appears inside a longer string."
+                    "The model checker ignored the symmetry option because the listed nodes aren't interchangeable. "
+                    "This can happen when a node's name is embedded in a longer string."
                 )
             )
             cluster, result = run(())

@@ -163,7 +163,10 @@ def _mistake(answer: Any) -> str:
     if isinstance(answer, Iterator) or _hides_failure(answer):
         return msg("the predicate returned several values ({kind}); combine them with all() or any()", kind=kind)
     if isinstance(answer, Awaitable | AsyncIterator | Property | Snapshot):
-        return msg("the predicate returned an object that's always truthy ({kind}); return True or False", kind=kind)
+        return msg(
+            "the predicate returned an object of type {kind}, which is always truthy; return True or False instead",
+            kind=kind,
+        )
     return ""
 
 

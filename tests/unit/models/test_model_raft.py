@@ -806,7 +806,8 @@ def test_in_figure_8_the_commit_rule_keeps_the_entry_from_being_lost():
     wrong = searched(without, **figure_8(without).then(timers=1))
     assert status(wrong, LEADER_COMPLETENESS) == VIOLATED
     sentence = next(f.because for f in wrong.findings if f.name == LEADER_COMPLETENESS)
-    assert "E is the leader in term 5, but it's missing entry (2, ('bob.1', ('write', 'x', 2))) at index 2" in sentence
+    assert "had committed entry (2, ('bob.1', ('write', 'x', 2))) (index 2)" in sentence
+    assert "but E, the leader in term 5, doesn't have it" in sentence
     assert len(wrong.paths[LEADER_COMPLETENESS]) == 5
 
 

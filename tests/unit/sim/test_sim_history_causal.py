@@ -455,7 +455,7 @@ def test_going_back_breaks_one_of_two_guarantees_and_which_is_known_only_given_t
     history = history_of([("w", "x", 1), ("w", "x", 2)], [("r", "x", 2), ("r", "x", 1)])
     for checker, other in ((monotonic_reads, MW), (monotonic_writes, MR)):
         assert (checker(history).status, checker(history).pattern) == ("unknown", "OneOf")
-        assert "(monotonic reads, monotonic writes), but the history doesn't show which" in checker(history).because
+        assert "(monotonic reads, monotonic writes) is violated, but the history" in checker(history).because
         assert checker(history, given=[other]).status == "violated"
         assert checker(history, given=[RYW]).status == "unknown"
     assert read_your_writes(history).ok and writes_follow_reads(history).ok

@@ -106,7 +106,7 @@ def _played(trace: Trace, at: int | None, where: str, title: str) -> str:
         f"<details open><summary>{html.escape(where)}</summary>"
         f'<iframe srcdoc="{html.escape(page(trace, start=at))}" sandbox="allow-scripts" loading="lazy" title="{title}" '
         f'style="width:100%;height:{PLAYER_PX}px;border:1px solid #999;resize:vertical">{fallback}</iframe></details>'
-        f"<details><summary>{html.escape(_('The same as text'))}</summary><pre>{text}</pre></details>"
+        f"<details><summary>{html.escape(_('View as text'))}</summary><pre>{text}</pre></details>"
     )
 
 

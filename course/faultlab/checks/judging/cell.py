@@ -85,7 +85,7 @@ def check(name: str, *objects: Any) -> None:
         verdict = judge(find(name), subject, [named(key) for key in called])
         lanes.give_up()
     if verdict.status == RIGHT and find(name).hidden:
-        verdict.message = _("The examples pass. More schedules are played at grading.")
+        verdict.message = _("The example cases passed. Grading also runs hidden cases.")
     display(verdict)
     if verdict.status not in (RIGHT, NOT_HERE):
         raise CheckFailed(f"{_(STATUS_NAMES[verdict.status])}: {verdict.message or _(verdict.title)}")

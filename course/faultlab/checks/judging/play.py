@@ -88,7 +88,7 @@ def play_once(
         trial.story.add(trial.clock(), 0, "wrong", verdict.message)
     except SubjectLost as failure:
         verdict.lost = True
-        verdict.message = _("Your code gives no answer: {what}.", what=failure)
+        verdict.message = _("Your code didn't finish: {what}.", what=failure)
     except Exception as failure:
         verdict.status = GRADER_ERROR
         verdict.message = _(

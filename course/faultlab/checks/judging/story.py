@@ -95,7 +95,7 @@ class Story:
         left_out = sum(map(len, rows)) - sum(map(len, shown))
         told = _("The first {n} events are left out.", n=left_out)
         head = f"<p>{told}</p>" if left_out else ""
-        summary, text = _("The same as text"), html.escape(self.to_text())
+        summary, text = _("View as text"), html.escape(self.to_text())
         # A long story is scrolled, from its end: that is where it fails.
         frame = f"max-height:{SHOWN_PX}px;overflow:auto;display:flex;flex-direction:column-reverse"
         return (

@@ -50,7 +50,7 @@ def read(script: str) -> list[Turn]:
     if not isinstance(script, str):
         raise Refused(
             _(
-                "The script must be a string with one statement per line, but its type is {type}.",
+                "Expected the script to be a string with one statement per line, but got {type}.",
                 type=type(script).__name__,
             )
         )

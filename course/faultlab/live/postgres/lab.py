@@ -380,7 +380,9 @@ class PostgresLab:
     def rewind(self, name: str, to: str) -> Step:
         """Take back what a former primary wrote alone, and have it follow the server `to`."""
         if name == to:
-            raise Refused(_("Server {name} can't be its own standby. Set to= to the current primary.", name=name))
+            raise Refused(
+                _("Server {name} can't be its own standby. Pass the current primary as the `to` argument.", name=name)
+            )
         source = f"port={self._running(to).port} user={USER} dbname={USER}"
         self.server(name).stop()
         (self.room.path / name / "standby.signal").unlink(missing_ok=True)

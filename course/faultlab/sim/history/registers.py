@@ -128,7 +128,8 @@ def _numbered(operations: tuple[Operation, ...], sources: dict[int, int | None])
 def _repeated(operations: Sequence[Operation], model: str, first: int, second: int) -> Verdict:
     if first == second:
         because = msg(
-            "write {write} stores the initial value, so the checker can't tell whether a read saw that write",
+            "write {write} stores the same value that the register started with, so the checker can't tell whether "
+            "a read saw that write",
             write=named(operations, first),
         )
     else:

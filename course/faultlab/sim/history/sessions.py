@@ -188,7 +188,7 @@ def _judge(history: History, guarantee: str, initial: Any, given: Collection[str
     broken = clash(*known)
     if broken:
         text = msg(
-            "the history violates the guarantees that were assumed ({names}): {why}",
+            "the history violates the assumed guarantees ({names}): {why}",
             names=_titles(known),
             why=broken.because,
         )
@@ -206,7 +206,8 @@ def _judge(history: History, guarantee: str, initial: Any, given: Collection[str
             if conflict and not clash(*known, *some):
                 names = _titles((guarantee, *some))
                 text = msg(
-                    "at least one of these guarantees is violated ({names}), but the history doesn't show which: {why}",
+                    "at least one of these guarantees ({names}) is violated, but the history doesn't show which "
+                    "one; {why}",
                     names=names,
                     why=conflict.because,
                 )
@@ -271,7 +272,7 @@ def _session(
         if sees & ahead:
             write = next(bits(sees & ahead))
             because = msg(
-                "read {read} depends on write {write}, which the same client made only later",
+                "read {read} depends on write {write}, which the same client didn't issue until later",
                 read=registers.name(n),
                 write=registers.name(write),
             )

@@ -71,8 +71,8 @@ def no_violation(operations: int) -> str:
 def out_of_steps(steps: int, ordered: int) -> str:
     """The reason for an unknown verdict from a search that hit its limit."""
     return nmsg(
-        "the checker hit its limit after {n} step (operations ordered so far: {ordered})",
-        "the checker hit its limit after {n} steps (operations ordered so far: {ordered})",
+        "the checker hit its limit after {n} step (number of operations ordered: {ordered})",
+        "the checker hit its limit after {n} steps (number of operations ordered: {ordered})",
         steps,
         ordered=ordered,
     )
