@@ -1,4 +1,4 @@
-"""`make panel`: a panel is written as CONTRIBUTING shows it, and seen while it is written."""
+"""`make panel`: the example panel in CONTRIBUTING works, and its preview reloads when a source file changes."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ FILES = {"python": "__init__.py", "js": "picture.js", "css": "style.css"}
 
 @pytest.fixture(scope="module")
 def clone(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """A copy of the package with the panel that CONTRIBUTING builds from nothing."""
+    """A copy of the package with the example panel from CONTRIBUTING added."""
     root = tmp_path_factory.mktemp("clone")
     shutil.copytree(
         ROOT / "course" / "faultlab", root / "course" / "faultlab", ignore=shutil.ignore_patterns("__pycache__")
@@ -26,26 +26,26 @@ def clone(tmp_path_factory: pytest.TempPathFactory) -> Path:
     (root / "tests").mkdir()
     for name in ("workshop.py", "workshop.html", "panels.py", "panels.js", "chromium.py"):
         shutil.copy(ROOT / "tests" / name, root / "tests")
-    text = (ROOT / "CONTRIBUTING.md").read_text("utf-8").partition("### One from nothing")[2].partition("\n## ")[0]
+    text = (ROOT / "CONTRIBUTING.md").read_text("utf-8").partition("### Example panel")[2].partition("\n## ")[0]
     widgets = root / "course" / "faultlab" / "widgets"
     (widgets / "copies").mkdir()
     for language, code in re.findall(r"```(\w+)\n(.*?)```", text, re.DOTALL):
         (widgets / "copies" / FILES[language]).write_text(code, "utf-8")
-    exports = re.search(r'exports it, `(".*",)`', text)[1]
+    exports = re.search(r'add `(".*",)` to `_TOPICS`', text)[1]
     listed = (widgets / "__init__.py").read_text("utf-8").replace("_TOPICS = {", f"_TOPICS = {{\n    {exports}", 1)
     (widgets / "__init__.py").write_text(listed, "utf-8")
     return root
 
 
 def make_panel(clone: Path, *arguments: str) -> subprocess.Popen[str]:
-    """What `make panel` starts."""
+    """Start the script that `make panel` runs."""
     command = [sys.executable, clone / "tests" / "workshop.py", *arguments]
     return subprocess.Popen(command, cwd=clone, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
 
 
 @pytest.fixture
 def page(clone: Path, browser) -> Iterator[object]:
-    """The page of the new panel."""
+    """The preview page for the example panel."""
     workshop = make_panel(clone, "copies")
     page = browser.new_page()
     try:
@@ -61,7 +61,7 @@ def test_a_panel_is_made_anew_when_a_source_changes_and_a_mistake_is_told_with_i
     picture = clone / "course" / "faultlab" / "widgets" / "copies" / "picture.js"
     written = picture.read_text("utf-8")
     page.locator('[data-option="99"]').click()
-    page.locator(".fl-finding", has_text="Correct. At least one answers 99.0% of the time.").wait_for()
+    page.locator(".fl-finding", has_text="Correct. The service is available 99.0% of the time.").wait_for()
     page.locator('[data-control="copies"] input').press("ArrowRight")
     page.locator(".fl-finding", has_text="99.9%").wait_for()
 
