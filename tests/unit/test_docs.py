@@ -91,11 +91,11 @@ def test_the_limits_of_the_sandbox_are_those_that_are_told():
     named = ("submission_s", "check_s", "cell_s", "answer_s")
     assert told == {name: getattr(judge, name) for name in named} | {
         "memory_mib": judge.memory_mib * 2**20,
-        "processes and threads": box.processes,
-        "disk space": box.disk_bytes,
-        "one file": box.file_bytes,
-        "open files of a process": box.open_files,
-        "what one cell prints": box.output_bytes,
+        "Processes and threads": box.processes,
+        "Disk space": box.disk_bytes,
+        "File size": box.file_bytes,
+        "Open files per process": box.open_files,
+        "Output per cell": box.output_bytes,
     }
 
 

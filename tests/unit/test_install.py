@@ -162,10 +162,11 @@ def test_a_python_that_is_missing_or_too_old_is_named_with_what_to_do(tmp_path: 
     old = tmp_path / "python3"
     old.write_text('#!/bin/sh\n[ "$1" = --version ] && echo Python 3.6.8\n')
     old.chmod(0o755)
-    for python, what in (old, "Python 3.6.8"), (tmp_path / "none", "none that starts"):
+    for python, what in (old, "Python 3.6.8"), (tmp_path / "none", "missing or not working"):
         command = ["make", "-f", ROOT / "Makefile", "setup", f"PYTHON={python}"]
         done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True)
-        line = f'Python 3.11 or newer is needed, and "{python}" is {what}: make PYTHON=<path to one>'
+        line = f'Faultlab needs Python 3.11 or newer, but "{python}" is {what}. '
+        line += "Run the command again with PYTHON=/path/to/python."
         assert done.stderr.splitlines()[0] == line
 
 
