@@ -97,8 +97,8 @@ def _rendered(value: Value) -> str:
             return catalogue(language())[value.template].format_map(values)
         if plural_forms(value.template, value.plural)["one"] != value.template:
             del values["n"]
-            return ngettext(value.template, value.plural, value.values["n"], **values)
-    except (KeyError, TypeError, ValueError):
+            return ngettext(value.template, value.plural, int(value.values["n"]), **values)
+    except (KeyError, OverflowError, TypeError, ValueError):
         pass
     return english(value)
 
