@@ -1740,7 +1740,7 @@
     ru: "Проверка свойств на множестве прогонов с разными случайными задержками и сбоями."
 
 - en: model checker
-  ru: модел-чекер
+  ru: верификатор
   chapter: laboratory
   means:
     en: "A tool that tries every possible order of events, within a budget, and checks properties in each state it reaches."

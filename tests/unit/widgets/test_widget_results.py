@@ -198,7 +198,7 @@ def test_a_determinism_warning_keeps_its_values_in_russian():
 
 def test_the_released_translated_function_still_works():
     stopped = search(Endless, depth_max=3).stopped
-    assert russian(lambda: translated(stopped, STOPPED)) == "модел-чекер достиг предельной глубины в 3 шага"
+    assert russian(lambda: translated(stopped, STOPPED)) == "верификатор достиг предельной глубины в 3 шага"
     assert translated("7 moons", ((r"(?P<n>\d+) moons", "moons: {n}"),)) == "moons: 7"
 
 

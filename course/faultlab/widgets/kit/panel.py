@@ -79,7 +79,6 @@ def shell_labels() -> dict[str, str]:
         "shown": _("Result: {option}"),
         "now": _("With these settings: {option}"),
         "presets": _("Scenario"),
-        "watch": _("Takeaway:"),
         "more": _("More controls"),
         "fewer": _("Basic controls"),
         "views": _("Views"),

@@ -3,7 +3,7 @@
 A topic's `describe()` is made of these:
 
     *group(_("Traffic"), slider("rate", _("Calls per second"), 1.0, 0.5, 4.0, 0.5, _("/s")), ...),
-    preset("outage", _("Outage"), _("the first failures fill the window."), question(...), outage_s=20),
+    preset("outage", _("Outage"), _("An open breaker fails fast."), question(...), outage_s=20),
 """
 
 from __future__ import annotations
@@ -125,7 +125,7 @@ def outcome(answer: str, because: str) -> dict[str, str]:
 def preset(
     name: str, label: str, watch: str, question: dict[str, Json] | None = None, **params: Json
 ) -> dict[str, Json]:
-    """A scenario with one sentence on what to watch for. Controls that it does not name go to their defaults."""
+    """A scenario. `watch` is its takeaway, shown after the prediction. Controls that it omits get their defaults."""
     return {"name": name, "label": label, "watch": watch, "question": question, "params": params}
 
 

@@ -152,7 +152,7 @@ export function makeNote(panel) {
     const { preset } = panel;
     const told = panel.revealed && preset !== null && panel.knows(preset);
     // Where nothing can be tried, it says what came of it.
-    const about = !told ? "" : spec.recorded ? panel.view.summary ?? "" : `${labels.watch} ${preset.watch}`;
+    const about = !told ? "" : spec.recorded ? panel.view.summary ?? "" : preset.watch;
     const now = told ? `${preset.name} ${about}` : "";
     if (now !== shown) {
       text.replaceChildren(...(told ? [html("strong", {}, /[.?!]$/.test(preset.label) ? preset.label : `${preset.label}.`), ` ${about}`] : [spec.reading ?? ""]));
