@@ -126,7 +126,7 @@ def test_a_learner_s_copy_is_never_overwritten(graded):
         (["submit", "counter", "--student", "../../x"], "Invalid student ID"),
         (["grade", "counter", "--student", "nobody-here"], "nobody-here hasn't submitted counter"),
         (["grade", "counter", "--again", "--seeds", "x"], "Can't read seeds from x"),
-        (["grade", "counter", "--again", "--private", "/nowhere"], "folder /nowhere doesn't exist"),
+        (["grade", "counter", "--again", "--private", "/nowhere"], "folder of private checks: /nowhere"),
         (["check", "/nowhere.ipynb"], "No notebook found at /nowhere.ipynb."),
         (["export", "/nowhere/x.csv"], "/nowhere/x.csv"),
     ],

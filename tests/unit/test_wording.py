@@ -71,7 +71,7 @@ def test_replicas_that_differ_are_told_in_russian() -> None:
     with i18n.speaking("ru"):
         assert (
             said(converged({"A": {"x": 1}, "B": {"x": 2}}).because)
-            == "реплики расходятся по ключу ['x']: на A хранится 1, а на B — 2"
+            == "значения по ключу ['x'] расходятся: на реплике A — 1, на реплике B — 2"
         )
 
 

@@ -420,10 +420,10 @@ def test_the_naive_register_can_be_given_as_a_class_too():
 def test_the_panel_speaks_russian(russian):
     panel = cap_panel(preset="majority")
     assert panel.spec["title"].startswith("CAP: регистр с репликами")
-    assert "Сторона большинства продолжала работать" in panel.text()
+    assert "Узлы на стороне большинства продолжали обслуживать запросы" in panel.text()
     assert (
         panel.view["answers"]["majority"]["because"]
-        == "В момент 3,00 с узел E получил запрос и через 1\u00a0000 мс отклонил его."
+        == "Узел E получил запрос в момент 3,00 с и через 1\u00a0000 мс отклонил его."
     )
 
 

@@ -102,7 +102,7 @@ def test_a_checker_that_gave_up_has_found_nothing(monkeypatch, language):
     monkeypatch.setattr(module, "linearizable", partial(module.linearizable, steps_max=1))
     view = quorum_panel(w=2, r=2, steps=[write(ONE), read(TWO)]).view
     assert view["linearizable"] == UNKNOWN
-    said = {"en": "reached its search limit", "ru": "не смогла определить"}[language]
+    said = {"en": "reached its search limit", "ru": "достигнут предел перебора"}[language]
     assert said in view["summary"]
     assert not re.search("isn't linearizable|не линеаризуема", view["summary"])
 

@@ -151,7 +151,7 @@ def test_a_handler_that_raises_is_named_with_its_error():
 @pytest.mark.parametrize("factory", [Ping, Endless, Fails])
 def test_the_russian_card_is_russian(factory):
     text = russian(lambda: result_card(search(factory, depth_max=9)).text)
-    card = text.split("Чтобы пройти контрпример")[0]
+    card = text.split("Чтобы просмотреть контрпример")[0]
     card = re.sub(r"on_message: no \[.*\]", "", card)  # the exception and its line of code
     assert not english_words(card), text
 
