@@ -1255,7 +1255,7 @@
   chapter: 3.6-consistency
   means:
     en: "A CRDT counter made of two G-Counters, one for increments and one for decrements."
-    ru: "CRDT-счётчик из двух G-Counter: один для прибавлений, другой для вычитаний."
+    ru: "CRDT-счётчик из двух G-Counter: один для инкрементов, другой для декрементов."
 
 - en: OR-Set
   ru: OR-Set
@@ -1308,7 +1308,7 @@
     ru: "Механизм, при котором запись для недоступной реплики хранится на другом узле как hint и передаётся ей после возвращения."
 
 - en: read repair
-  ru: починка при чтении
+  ru: восстановление при чтении
   chapter: 3.6-consistency
   means:
     en: "Writing the newest value back to any stale replicas that a read discovers."

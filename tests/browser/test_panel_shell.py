@@ -1,4 +1,4 @@
-"""What the shell adds to every panel: feedback on a prediction, and plural forms."""
+"""What the shell adds to every panel: feedback on a prediction, plural forms, and menus."""
 
 import pytest
 
@@ -39,3 +39,14 @@ def test_a_picture_picks_the_plural_form_for_its_count(notebook_page, language, 
         forms = plural_forms("{n} year", "{n} years")
     say = "(p, forms) => [1, 1.5, 3, 11, 21].map((n) => p.faultlab.ctx.say(forms, { n }))"
     assert panel.evaluate(say, forms) == expected
+
+
+def test_a_menu_wraps_a_long_option_instead_of_clipping_it(notebook_page):
+    panel = opened(notebook_page, "stack_panel", language="ru")
+    face = panel.locator('[data-control="order_a"] .fl-menu-face')
+    heights = []
+    for option in ("retry", "all"):
+        act_and_wait(panel, lambda option=option: face.locator("select").select_option(option))
+        assert face.get_attribute("data-label") == face.locator("option:checked").text_content()
+        heights.append(face.locator("select").bounding_box()["height"])
+    assert heights[1] > heights[0]

@@ -47,5 +47,5 @@ def test_freshness_only_grows_with_the_time_waited():
 
 @pytest.mark.parametrize(("n", "r", "w"), [(3, 0, 1), (3, 1, 4)])
 def test_quorums_that_do_not_fit_are_refused(n, r, w):
-    with pytest.raises(ValueError, match="from 1 to 3"):
+    with pytest.raises(ValueError, match="between 1 and n=3"):
         k_staleness(n, r, w)

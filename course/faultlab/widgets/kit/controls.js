@@ -93,8 +93,13 @@ function makeMenu(control, panel) {
   const options = control.options.map((option) => html("option", { value: option.value }, option.label));
   const select = html("select", { id }, ...options);
   select.addEventListener("change", () => panel.set(control.name, select.value));
-  const node = html("div", { class: "fl-control fl-menu" }, html("label", { for: id }, control.label), select);
-  return { node, show: (value) => { select.value = value; } };
+  const face = html("div", { class: "fl-menu-face" }, select);
+  const node = html("div", { class: "fl-control fl-menu" }, html("label", { for: id }, control.label), face);
+  function show(value) {
+    select.value = value;
+    face.dataset.label = select.selectedOptions[0]?.text ?? "";
+  }
+  return { node, show };
 }
 
 function makeToggle(control, panel) {
