@@ -134,7 +134,7 @@ class ConvergencePanel(Panel):
 
     def describe(self) -> Json:
         rules = [
-            (LWW, _("Last write wins")),
+            (LWW, _("Last writer wins")),
             (LAST, _("Last to arrive wins")),
             (PRIMARY, _("Primary (A) sets order")),
             (SET, _("Grow-only set")),
@@ -473,7 +473,7 @@ def numbers(seen: Seen, others: Mapping[str, Any], quicker: Mapping[str, Any]) -
                *(_("{n} of {all}", n=one["converged"], all=RUNS) for one in many_runs)),
         number(_("Messages sent"), run.sent, *(one["sent"] for one in many_runs)),
         number(_("Messages dropped"), run.lost, *(one["lost"] for one in many_runs)),
-        number(_("Max distinct states at one time"), most, *(one["most"] for one in many_runs)),
+        number(_("Peak number of distinct states"), most, *(one["most"] for one in many_runs)),
         number(_("Time with the same writes but different states (s)"), seconds(seen.unequal_s),
                *(seconds(one["unequal_s"]) for one in many_runs)),
     ]  # fmt: skip

@@ -196,7 +196,7 @@ class ReplicationPanel(Panel):
         if self.reader is not None:
             first = preset(
                 "mine",
-                _("Your class"),
+                _("Your implementation"),
                 _(
                     "Your class should fall back to the primary when no replica "
                     "is caught up. Stall both replicas to test that."

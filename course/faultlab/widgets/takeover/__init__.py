@@ -352,7 +352,7 @@ def _presets(mine: bool) -> list[Json]:
     if mine:
         first = preset(
             "mine",
-            _("Your class"),
+            _("Your implementation"),
             _(
                 "A safe controller also has to handle a primary that's still "
                 "running. Set “Failure type” to “Network partition” to test "

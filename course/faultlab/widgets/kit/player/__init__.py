@@ -261,7 +261,7 @@ def _event_words() -> dict[str, str]:
         "deliver": _("{node} receives {detail} from {other}"),
         "lose": _("Lost message: {detail} from {other} to {node} ({why})"),
         "lose_unknown": _("A message is lost"),
-        "timer": _("Timer {detail} fires on {node}"),
+        "timer": _("{node}: timer {detail} fires"),
         "request": _("{other} sends request {detail} to {node}"),
         "reply": _("{node} responds to {other}: {detail}"),
         "refuse": _("{node} rejects a request from {other}: {detail}"),
