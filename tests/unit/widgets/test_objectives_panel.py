@@ -40,8 +40,8 @@ def test_no_incident_refutes_a_correct_function():
 @pytest.mark.parametrize(
     ("answer", "told"),
     [
-        ((24, 9), "Your function puts worst-case data loss at 24 h, but this incident loses 26 h."),
-        ((26, 1), "Your function puts worst-case downtime at 1 h, but this incident lasts 1.5 h."),
+        ((24, 9), "Your function estimates worst-case data loss at 24 h, but this incident loses 26 h of data."),
+        ((26, 1), "Your function estimates worst-case downtime at 1 h, but this incident lasts 1.5 h."),
         (26, "Your function returned 26. It must return (loss, downtime), both in hours."),
         ((None, "h"), "Your function returned (None, 'h'). It must return (loss, downtime), both in hours."),
     ],
