@@ -48,5 +48,5 @@ def test_a_menu_wraps_a_long_option_instead_of_clipping_it(notebook_page):
     for option in ("retry", "all"):
         act_and_wait(panel, lambda option=option: face.locator("select").select_option(option))
         assert face.get_attribute("data-label") == face.locator("option:checked").text_content()
-        heights.append(face.locator("select").bounding_box()["height"])
-    assert heights[1] > heights[0]
+        heights.append(face.evaluate("(face) => parseFloat(getComputedStyle(face, '::after').height)"))
+    assert heights[0] < heights[1] <= face.locator("select").bounding_box()["height"]

@@ -257,7 +257,7 @@ def test_a_class_that_keeps_other_fields_is_shown_without_its_promises():
             self.heard = 0
 
     panel = raft_panel(Silent)
-    assert panel.trace.findings == () and "judged" in panel.view["notice"]
+    assert panel.trace.findings == () and "Couldn't check the safety properties" in panel.view["notice"]
     assert panel.view["raft"]["logs"] == [] and panel.view["answers"] == {}
 
 

@@ -219,7 +219,7 @@ def test_what_cannot_be_a_scenario_is_said_in_one_line(values, said):
 def test_unknown_scenarios_and_controls_are_said_in_one_line():
     with pytest.raises(ValueError, match=r"Unknown scenario “ca”.*majority"):
         cap_panel(preset="ca")
-    with pytest.raises(ValueError, match="no control “theorem”"):
+    with pytest.raises(ValueError, match="no control named “theorem”"):
         cap_panel(theorem=True)
     with pytest.raises(ValueError, match="register"):
         cap_panel(register="mine")

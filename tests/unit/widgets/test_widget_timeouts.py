@@ -46,7 +46,7 @@ def test_with_the_listed_values_the_socket_fires_first_and_the_database_goes_on_
     }
     assert (view["wasted_s"], view["took_s"]) == (5, 10)
     assert answer(view, "main") == "short"
-    assert "“Database” can never fire in time" in view["summary"]
+    assert "“Database” comes too late" in view["summary"]
 
 
 def test_with_the_order_mended_nothing_is_wasted():

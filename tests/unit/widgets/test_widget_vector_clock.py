@@ -159,7 +159,10 @@ def test_the_reason_for_concurrent_events_names_what_each_knows_more_of():
     view = view_of("lamport")
     because = view["answers"]["relation"]["because"]
     assert view["answers"]["relation"]["answer"] == "concurrent" and view["chain"] == []
-    assert "[0,0,0,2] is higher for D, and [2,2,2,0] for A, B, C" in because and "(2 and 6) don't reveal" in because
+    assert (
+        "[0,0,0,2] has a higher entry for D, and [2,2,2,0] for A, B, C" in because
+        and "(2 and 6) don't reveal" in because
+    )
 
 
 def test_without_messages_events_of_different_processes_are_concurrent():
