@@ -65,6 +65,8 @@ function* allFlaws(panel) {
     // A line that ends in “…” says that there is more.
     if (width && control.scrollWidth > width + 1 && getComputedStyle(control).textOverflow !== "ellipsis") yield `cut: ${control.textContent}`;
   }
+  const takeaway = panel.querySelector(".fl-watch");
+  if (takeaway.scrollHeight > takeaway.clientHeight + 2) yield `cut: ${takeaway.textContent}`;
   if (panel.scrollWidth > panel.clientWidth + 1) yield "wider than the panel";
 }
 
