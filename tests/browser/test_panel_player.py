@@ -223,7 +223,7 @@ def test_the_cursor_moves_without_python(player):
     panel.locator('[data-action="next"]').click()
     panel.locator('[data-action="previous"]').click()
     assert state_of(panel)["index"] == first["index"]
-    assert all("Timer" in text for text in panel.locator(".fl-pl-log-text").all_inner_texts() if text)
+    assert all(": timer " in text for text in panel.locator(".fl-pl-log-text").all_inner_texts() if text)
     show_view(panel, "fields")
     table = panel.locator(".fl-pl-table").inner_text()
     panel.locator('[data-action="forward"]').click()

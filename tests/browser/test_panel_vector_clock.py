@@ -146,7 +146,7 @@ def test_wrong_labels_are_marked_then_counted_then_set_right(notebook_page):
     assert "Flagged: 3 of 12" in told(panel), "a free place has no label"
     panel.locator('[data-option="7"]').click()
     assert panel.locator(".fl-finding[data-verdict]").get_attribute("data-verdict") == "right"
-    assert "Errors found: 2 of 7. Correct vectors flagged: 1." in told(panel)
+    assert "Errors found: 2 of 7. Flagged by mistake: 1." in told(panel)
     assert panel.locator(".fl-clocks-wrong").count() == 7
     assert "✓ [2,2,0]" in cell(panel, "B4").text_content() and any(text.endswith("✗ [2,3,0]") for text in labels(panel))
     act_and_wait(panel, lambda: press(panel, "Show correct vectors").click())
