@@ -141,7 +141,7 @@ function makeWords(panel) {
 // Before the bet it says how the picture is read; afterwards what the scenario is called and what to watch for. What goes wrong
 // comes first.
 export function makeNote(panel) {
-  const { labels, spec } = panel;
+  const { spec } = panel;
   const text = html("p", { class: "fl-watch", "aria-live": "polite" });
   const status = html("p", { class: "fl-status", role: "status", "aria-live": "polite" });
   const summary = html("p", { class: "fl-summary fl-unseen", "aria-live": "polite" });
