@@ -161,7 +161,7 @@ def test_the_reason_for_concurrent_events_names_what_each_knows_more_of():
     assert view["answers"]["relation"]["answer"] == "concurrent" and view["chain"] == []
     assert (
         "[0,0,0,2] has a higher entry for D, and [2,2,2,0] for A, B, C" in because
-        and "(2 and 6) don't reveal" in because
+        and "(2 and 6) don't show concurrency" in because
     )
 
 

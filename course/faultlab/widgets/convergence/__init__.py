@@ -194,8 +194,8 @@ class ConvergencePanel(Panel):
                            held, name="promise")  # fmt: skip
         sets = question(_("Each replica adds every value it receives to a set. Can two replicas that have received "
                           "the same writes hold different values?"), held, name="promise")  # fmt: skip
-        heal = question(_("Both sides accept writes during a partition. Each replica gossips to all others once a "
-                          "second. How soon after the partition heals do they converge?"),
+        heal = question(_("Replicas gossip to all peers every second. Both sides of a partition accept writes. How "
+                          "soon after it heals do they converge?"),
                         [("before", _("Before it heals")), ("soon", _("Within 2 s")),
                          ("late", _("After more than 2 s")), ("never", _("They don't converge"))],
                         name="heal")  # fmt: skip

@@ -542,8 +542,7 @@ def reason(picture: Picture, pair: tuple[Place, Place]) -> str:
     relation = picture.relation(one, two)
     if relation == CONCURRENT:
         text = _(
-            "The events are concurrent because no path connects them. {row_one} has a higher entry for {mine}, and "
-            "{row_two} for {theirs}.",
+            "The events are concurrent: {row_one} has a higher entry for {mine}, and {row_two} for {theirs}.",
             **_values(picture, one, two),
             mine=", ".join(picture.greater(one, two)),
             theirs=", ".join(picture.greater(two, one)),
