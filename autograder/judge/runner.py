@@ -208,6 +208,7 @@ class _Stage:
         self.judgement = judgement
         self.python = python
         self.sources: dict[int, str] = {}
+        self.memo: dict[Any, Any] = {}  # see `Subject.memo`
         self.until = time.monotonic() + limits.submission_s * patience()
         self._done: list[tuple[int, str]] = []
         self._worker: Worker | None = None
@@ -220,6 +221,7 @@ class _Stage:
     def run(self, position: int, source: str) -> CellRun:
         """Run the cell at `position`. Of one that takes the worker with it the statements that do not are kept."""
         self.sources[position] = source
+        self.memo.clear()
         if self.left_s <= 0:
             reason = self.judgement.skipped[position] = _("the submission ran out of time")
             return CellRun(lost=reason)
@@ -357,7 +359,9 @@ def _judge_test(cell: Cell, stage: _Stage, private: Private, hidden: bool) -> Ve
     found: list[Verdict] = []
     for one in private.checks_for(check) if hidden else [check]:
         verdict = _judge_check(one, objects, stage, private, hidden)
-        found.append(replace(verdict, title=verdict.title or check.title))
+        # A private check isn't installed on the learner's machine, so no snippet can call it.
+        snippet = verdict.snippet if one is check else ""
+        found.append(replace(verdict, title=verdict.title or check.title, snippet=snippet))
         if verdict.status == WRONG:
             break
     worst = min(found, key=lambda v: (WORST_FIRST.index(v.status), v.fraction))
@@ -405,6 +409,7 @@ def _judge_check(check: judging.Check, objects: list[str], stage: _Stage, privat
         return Subject(channel, answer_timeout_s=answer_s * factor, settle_s=limits.settle_s * factor)
 
     subject = subject_of(worker)
+    subject.memo = stage.memo
     subject.elsewhere = lambda target, steps: [_steps(subject_of(other), target, steps) for other in stage.others()]
     try:
         seeds = private.seeds_for(check) if hidden else None
@@ -455,5 +460,5 @@ def bounded(verdict: Verdict) -> Verdict:
 def replay(verdict: Verdict, subject: Subject, objects: list[str]) -> Verdict:
     """Rerun the test case of a saved verdict, for example on appeal. The same code gets the same verdict."""
     schedule = list(verdict.schedule or [])
-    one = replace(judging.find(verdict.check), examples=[], generate=lambda rng: schedule)
+    one = replace(judging.find(verdict.check), examples=[], generate=lambda rng: schedule, batch=1)
     return judging.judge(one, subject, [named(o) for o in objects], hidden=True, seeds=[verdict.seed or 0])

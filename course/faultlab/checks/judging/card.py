@@ -3,25 +3,28 @@
 from __future__ import annotations
 
 import html
+import textwrap
 from dataclasses import dataclass, field
 from typing import Any
 
 from faultlab.checks.judging.story import Story, trace_text
-from faultlab.i18n import N_, _
+from faultlab.i18n import N_, _, percent
 from faultlab.sim.trace import Trace
 
 RIGHT, WRONG, PARTLY, NOT_ATTEMPTED, GRADER_ERROR = "right", "wrong", "partly right", "not attempted", "grader error"
 NOT_HERE = "not checked here"
 STATUS_NAMES = {
-    RIGHT: N_("right"),
-    WRONG: N_("wrong"),
-    PARTLY: N_("partly right"),
+    RIGHT: N_("passed"),
+    WRONG: N_("failed"),
+    PARTLY: N_("partial credit"),
     NOT_ATTEMPTED: N_("not attempted"),
     GRADER_ERROR: N_("grader error"),
     NOT_HERE: N_("not checked here"),
 }
 # A card is read in one look: with its sentences it stays below 720 px.
 PLAYER_PX = 576
+LOG_COLUMN_MAX = 60
+_REPRODUCE = N_("To reproduce this, run in a new cell:")
 
 Schedule = list[Any]
 
@@ -30,7 +33,8 @@ Schedule = list[Any]
 class Verdict:
     """What a check found. `fraction` of its points is earned; `story` and `schedule` show the failure, `seed` repeats
     it. Of nodes that ran in a world or a search it is `trace` (as `Trace.to_json` writes it) that shows the failure, at
-    its event `at`. As a condition, it's true only if the check passed in full."""
+    its event `at`. For a program, `log` has each line with its outcome. `snippet` is code that reproduces the failure
+    in a notebook. As a condition, a verdict is true only if the check passed in full."""
 
     check: str
     status: str
@@ -45,6 +49,8 @@ class Verdict:
     lost: bool = False
     trace: dict[str, Any] | None = None
     at: int | None = None
+    log: list[list[str]] = field(default_factory=list)
+    snippet: str = ""
 
     def __bool__(self) -> bool:
         return self.status == RIGHT
@@ -54,44 +60,84 @@ class Verdict:
 
     def to_text(self) -> str:
         """The card as text, for terminals and screen readers."""
-        lines = [f"{_SIGNS[self.status]} {_(STATUS_NAMES[self.status])}: {_(self.title)}"]
-        if self.message:
-            lines.append(f"  {self.message}")
+        headline = f"{self._headline()}: {_(self.title)}" + (f"\n  {self.message}" if self.message else "")
         if self.trace is not None:
-            lines += ["", trace_text(Trace.from_json(self.trace), self.at)]
-        elif self.story.events:
-            lines += ["", self.story.to_text()]
-        if self.traceback:
-            lines += ["", self.traceback]
-        return "\n".join(lines)
+            details = trace_text(Trace.from_json(self.trace), self.at)
+        elif self.log:
+            details = textwrap.indent(_log_text(self.log), "  ")
+        elif self._is_checklist():
+            details = "\n".join(f"  {note}" for note in self._checklist())
+        else:
+            details = Story([event for event in self.story.events if event.kind != "wrong"]).to_text()
+        snippet = f"{_(_REPRODUCE)}\n{self.snippet}" if self._shows_snippet() else ""
+        return "\n\n".join(part for part in (headline, details, self.traceback, snippet) if part)
 
     def to_html(self) -> str:
-        """The card: sign, word, rule, what happened, the story."""
+        """The card: the status, the rule, what went wrong, the evidence, and how to reproduce it."""
         colour = {RIGHT: "#009E73", WRONG: "#D55E00"}.get(self.status, "#E69F00")
-        word, title = html.escape(_(STATUS_NAMES[self.status])), html.escape(_(self.title))
+        title = html.escape(_(self.title))
         parts = [
             '<div class="fl-card mathjax_ignore" '
             f'style="border-left:4px solid {colour};padding:.4em .9em;margin:.4em 0">'
-            f"<div><b>{_SIGNS[self.status]} {word}</b> · {title}</div>"
+            f"<div><b>{html.escape(self._headline())}</b> · {title}</div>"
         ]
         if self.message:
-            parts.append(f'<p style="margin:.4em 0">{html.escape(self.message)}</p>')
+            parts.append(f'<p style="margin:.4em 0;overflow-wrap:anywhere">{html.escape(self.message)}</p>')
         if self.traceback:
-            parts.append(f'<pre style="max-height:18em;overflow:auto">{html.escape(self.traceback)}</pre>')
+            parts.append(_code(self.traceback))
         if self.trace is not None:
             parts.append(_played(Trace.from_json(self.trace), self.at, self._where(), title))
-        elif self.story.events:
-            where = self._where()
-            parts.append(f"<details open><summary>{html.escape(where)}</summary>{self.story.to_html()}</details>")
+        elif self.log:
+            parts.append(_section(self._where(), _code(_log_text(self.log), from_end=True)))
+        elif self._is_checklist():
+            parts += [f'<div style="margin-left:1em">{html.escape(note)}</div>' for note in self._checklist()]
+        else:
+            parts.append(_section(self._where(), self.story.to_html()))
+        if self._shows_snippet():
+            parts.append(_section(_(_REPRODUCE), _code(self.snippet, "user-select:all"), is_open=not self.log))
         return "".join(parts) + "</div>"
 
+    def _headline(self) -> str:
+        share = f" ({percent(self.fraction, 0)})" if self.status == PARTLY else ""
+        return f"{_SIGNS[self.status]} {_(STATUS_NAMES[self.status])}{share}"
+
+    def _is_checklist(self) -> bool:
+        """Whether the check only made notes, as a plan's does, so there's no sequence of calls to draw."""
+        return all(event.kind in ("note", "wrong") for event in self.story.events)
+
+    def _checklist(self) -> list[str]:
+        notes = [event.text for event in self.story.events if event.kind == "note"]
+        return [note for note in notes if not (note.startswith("✗ ") and note[2:] in self.message)]
+
+    def _shows_snippet(self) -> bool:
+        return bool(self.snippet) and self.status in (WRONG, PARTLY)
+
     def _where(self) -> str:
-        if not self.hidden:
-            return _("What happened")
-        return _("What happened (hidden test, seed {seed}, shortened to the steps that matter)", seed=self.seed)
+        return _("What happened (hidden test case, seed {seed})", seed=self.seed) if self.hidden else _("What happened")
 
     def _repr_mimebundle_(self, **kwargs: Any) -> dict[str, str]:
         return {"text/plain": self.to_text(), "text/html": self.to_html()}
+
+
+def _log_text(log: list[list[str]]) -> str:
+    """Each line with its outcome as a comment. The comments are aligned, except after a long line."""
+    width = max((len(line) for line, _outcome in log if len(line) <= LOG_COLUMN_MAX), default=0)
+    return "\n".join(
+        line if not outcome else f"{line:{width}}  # {outcome}" if len(line) <= width else f"{line}\n    # {outcome}"
+        for line, outcome in log
+    )
+
+
+def _code(text: str, style: str = "", from_end: bool = False) -> str:
+    frame = "max-height:22em;overflow:auto" + (";display:flex;flex-direction:column-reverse" if from_end else "")
+    return (
+        f'<div style="{frame}"><pre style="margin:.3em 0 .3em 1em;white-space:pre-wrap;overflow-wrap:anywhere;'
+        f'flex:none;{style}">{html.escape(text)}</pre></div>'
+    )
+
+
+def _section(summary: str, body: str, is_open: bool = True) -> str:
+    return f"<details{' open' if is_open else ''}><summary>{html.escape(summary)}</summary>{body}</details>"
 
 
 def _played(trace: Trace, at: int | None, where: str, title: str) -> str:

@@ -12,6 +12,8 @@ import sys
 import textwrap
 from collections.abc import Sequence
 from contextlib import redirect_stderr
+from dataclasses import replace
+from types import FrameType
 from typing import Any
 
 from faultlab.checks.judging.card import NOT_HERE, RIGHT, STATUS_NAMES
@@ -66,25 +68,44 @@ def _elsewhere(factory: Any, steps: Sequence[Any]) -> list[list[Any]]:
     return [answers[0] for answers in other_processes([(factory, steps)])]
 
 
-def check(name: str, *objects: Any) -> None:
-    """Run the visible examples of a check on your objects, show the verdict, and raise `CheckFailed` unless it is
-    right.
+def _names_of(objects: Sequence[Any], caller: FrameType) -> dict[str, Any]:
+    """The objects by the names that the caller used, so that a snippet can use them too."""
+    scope = caller.f_globals
+    called: dict[str, Any] = {}
+    for position, item in enumerate(objects, start=1):
+        used = [name for name in caller.f_code.co_names if name in scope and scope[name] is item]
+        choices = [*used, getattr(item, "__name__", ""), f"argument_{position}"]
+        called[next(name for name in choices if name and name not in called)] = item
+    return called
 
-    The grader runs the same check, and more schedules than the ones shown here.
+
+def check(name: str, *objects: Any, case: str | None = None, seed: int | None = None) -> None:
+    """Run a check's visible examples on your objects and show the result. Raises `CheckFailed` unless it passes.
+
+    The grader runs the same check on hidden test cases too. To reproduce a failure, pass the `case` or the `seed` from
+    its card.
     """
     from IPython.display import display
 
-    called: dict[str, Any] = {}
-    for position, item in enumerate(objects, start=1):
-        shown = getattr(item, "__name__", "")
-        called[shown if shown and shown not in called else f"argument {position}"] = item
+    chosen = find(name)
+    if case is not None:
+        if chosen.parse is None:
+            raise ValueError(_("{name} doesn't take a case. To run a hidden test case, pass its seed.", name=name))
+        chosen = replace(chosen, examples=[chosen.parse(case)], generate=None)
+    elif seed is not None:
+        if chosen.generate is None:
+            raise ValueError(_("{name} has no hidden test cases, so it doesn't take a seed.", name=name))
+        chosen = replace(chosen, examples=[])
+    called = _names_of(objects, sys._getframe(1))
     # nbgrader's Validate takes any word on stderr for a failure, and a warning is none.
     with redirect_stderr(sys.stdout):
         subject = Subject(LocalChannel(called))
         subject.elsewhere = lambda target, steps: _elsewhere(called[target.target[1]], steps)
-        verdict = judge(find(name), subject, [named(key) for key in called])
+        verdict = judge(chosen, subject, [named(key) for key in called], hidden=seed is not None, seeds=[seed or 0])
         lanes.give_up()
-    if verdict.status == RIGHT and find(name).hidden:
+    if verdict.status == RIGHT and (case is not None or seed is not None):
+        verdict.message = _("This test case passes.")
+    elif verdict.status == RIGHT and chosen.hidden:
         verdict.message = _("The example cases passed. Grading also runs hidden cases.")
     display(verdict)
     if verdict.status not in (RIGHT, NOT_HERE):

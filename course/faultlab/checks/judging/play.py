@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import random
 import re
 import time
 from collections.abc import Iterable, Sequence
@@ -19,6 +18,7 @@ from faultlab.sim.trace import Trace
 
 SHRINK_RUNS_MAX = 120
 SHRINK_SECONDS_MAX = 5.0
+SNIPPET_LINES_MAX, SNIPPET_CHARS_MAX = 25, 2_000
 # Of a trace: what is kept after the event that matters, and how much at most.
 EVENTS_AFTER = 40
 TRACE_EVENTS_MAX = 6_000
@@ -41,9 +41,9 @@ def judge(
     used any more.
     """
     plays = [(schedule, index, False) for index, schedule in enumerate(check.examples)]
-    if hidden and check.generate is not None:
+    if hidden:
         chosen = range(check.hidden) if seeds is None else seeds
-        plays += [(check.generate(random.Random(f"{check.name}/{seed}")), seed, True) for seed in chosen]
+        plays += [(case, seed, True) for seed in chosen for case in check.hidden_cases(seed)]
     fraction = 1.0
     worst: Verdict | None = None
     for schedule, seed, is_hidden in plays:
@@ -75,7 +75,7 @@ def play_once(
     except NotHere as reason:
         return Verdict(check.name, NOT_HERE, title=check.title, message=_(str(reason)))
     except NoLanes:
-        without = N_("It lets several calls run at the same time, which this browser cannot do. Chrome and Edge can.")
+        without = N_("This check runs overlapping calls, which this browser doesn't support. Try Chrome or Edge.")
         return Verdict(check.name, NOT_HERE, title=check.title, message=_(without))
     except SubjectError as failure:
         if failure.error.is_a("NotImplementedError"):
@@ -92,7 +92,8 @@ def play_once(
     except Exception as failure:
         verdict.status = GRADER_ERROR
         verdict.message = _(
-            "The check itself failed ({error}). This costs you nothing.", error=f"{type(failure).__name__}: {failure}"
+            "The check itself crashed ({error}). You won't lose points for this.",
+            error=f"{type(failure).__name__}: {failure}",
         )
     else:
         verdict.fraction = 1.0 if result is None else max(0.0, min(1.0, float(result)))
@@ -100,16 +101,30 @@ def play_once(
         verdict.message = trial.remark if verdict.status != RIGHT else ""
     if verdict.status != RIGHT and trial is not None and trial.trace is not None:
         verdict.trace, verdict.at = _kept(trial.trace, trial.at)
+    if verdict.status in (WRONG, PARTLY) and trial is not None:
         verdict.traceback = verdict.traceback or trial.traceback
+        verdict.log = trial.log
+        verdict.snippet = _snippet(verdict, objects, trial.minimal_case)
     return verdict
+
+
+def _snippet(verdict: Verdict, objects: Sequence[Ref], case: Sequence[str]) -> str:
+    """A call to `check` that fails the same way. Without a short case to spell out, the seed regenerates it."""
+    arguments = [json.dumps(verdict.check), *(str(ref.target[1]) for ref in objects)]
+    text = "".join(f"    {line}\n" for line in case)
+    if 0 < len(case) <= SNIPPET_LINES_MAX and len(text) <= SNIPPET_CHARS_MAX and '"""' not in text:
+        arguments.append(f'case={"r" if chr(92) in text else ""}"""\n{text}"""')
+    elif verdict.hidden:
+        arguments.append(f"seed={verdict.seed}")
+    return f"check({', '.join(arguments)})"
 
 
 def _not_written(traceback: str) -> str:
     """What to say of a NotImplementedError: which function raised it, as others may be written already."""
     names = re.findall(r", in (\w+)$", traceback, re.MULTILINE)
     if not names:
-        return _("There is no answer here yet.")
-    return _("There is no answer here yet: {name} still raises NotImplementedError.", name=names[-1])
+        return _("You haven't answered this yet.")
+    return _("{name} still raises NotImplementedError.", name=names[-1])
 
 
 def _kept(trace: Trace, at: int | None) -> tuple[dict[str, Any] | None, int | None]:
@@ -123,17 +138,30 @@ def _kept(trace: Trace, at: int | None) -> tuple[dict[str, Any] | None, int | No
 
 
 def _shrink(check: Check, subject: Subject, objects: Sequence[Ref], verdict: Verdict) -> Verdict:
-    """Delete steps of the schedule, the last first, as long as the check still fails in the same way."""
+    """Make the test case shorter and simpler, as long as the same check still fails."""
     end = time.monotonic() + SHRINK_SECONDS_MAX
-    runs = 0
-    position = len(verdict.schedule or []) - 1
-    while position >= 0 and runs < SHRINK_RUNS_MAX and time.monotonic() < end:
-        shorter = verdict.schedule[:position] + verdict.schedule[position + 1 :]
-        runs += 1
-        again = play_once(check, subject, objects, shorter, verdict.seed or 0, verdict.hidden)
-        if again.lost:
-            break
-        if again.status == WRONG:
+    # A case that can be simplified is a program, which runs in one message, so many more runs are affordable.
+    runs_left = SHRINK_RUNS_MAX * (5 if check.simplify else 1)
+
+    def still_fails(case: Schedule) -> bool:
+        nonlocal verdict, runs_left
+        if runs_left <= 0 or time.monotonic() > end:
+            return False
+        again = play_once(check, subject, objects, case, verdict.seed or 0, verdict.hidden)
+        runs_left = 0 if again.lost else runs_left - 1
+        if again.status == WRONG and not again.lost:
             verdict = again
-        position = min(position, len(verdict.schedule)) - 1
-    return verdict
+        return verdict is again
+
+    while True:
+        before = case = verdict.schedule or []
+        for size in (size for size in (16, 4, 1) if size == 1 or len(case) >= 4 * size):
+            position = len(case) - size
+            while position >= 0:
+                shorter = case[:position] + case[position + size :]
+                case = shorter if still_fails(shorter) else case
+                position = min(position, len(case)) - size
+        while check.simplify and any(map(still_fails, check.simplify(case))):
+            case = verdict.schedule or []
+        if case == before or not check.simplify:
+            return verdict

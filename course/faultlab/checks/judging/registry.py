@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import importlib
 import random
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 
 from faultlab.checks.judging.card import Schedule
@@ -14,8 +14,11 @@ from faultlab.checks.judging.trial import Trial
 
 @dataclass(frozen=True)
 class Check:
-    """One behaviour. `name` is "<topic>.<behaviour>"; `title` the rule in one sentence; `hidden` the number of hidden
-    schedules."""
+    """One rule. `name` is "<topic>.<behavior>", and `title` states the rule in one sentence.
+
+    The grader generates `batch` test cases from each of `hidden` seeds. Checks with the same `pool` get the same cases.
+    `simplify` suggests simpler versions of a failing case, beyond deleting steps. `parse` reads a case from a snippet.
+    """
 
     name: str
     title: str
@@ -23,6 +26,16 @@ class Check:
     examples: Sequence[Schedule]
     generate: Callable[[random.Random], Schedule] | None = None
     hidden: int = 0
+    batch: int = 1
+    pool: str = ""
+    simplify: Callable[[Schedule], Iterable[Schedule]] | None = None
+    parse: Callable[[str], Schedule] | None = None
+
+    def hidden_cases(self, seed: int) -> Iterator[Schedule]:
+        """The hidden test cases for one seed."""
+        rng = random.Random(f"{self.pool or self.name}/{seed}")
+        if self.generate is not None:
+            yield from (self.generate(rng) for _case in range(self.batch))
 
 
 CHECKS: dict[str, Check] = {}

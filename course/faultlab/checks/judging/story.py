@@ -25,6 +25,7 @@ WIDTH_PX = 760
 SIZE = f"max-width:{WIDTH_PX}px;min-width:640px"  # with less room it is scrolled, or its letters would be too small
 TOP_PX = 44
 ROWS_SHOWN_MAX = 50
+EVENT_CHARS_MAX = 600
 # Where the three lanes stand; the times and the passing of time have the room to the left of them.
 LANES_PX = {"check": 200, "code": 440, "world": 680}
 
@@ -47,7 +48,7 @@ class Story:
     events: list[Event] = field(default_factory=list)
 
     def add(self, at_s: float, lane: int | None, kind: str, text: str, failed: bool = False) -> None:
-        self.events.append(Event(round(at_s, 6), lane or 0, kind, text[:200], failed))
+        self.events.append(Event(round(at_s, 6), lane or 0, kind, text[:EVENT_CHARS_MAX], failed))
 
     def to_json(self) -> list[dict[str, Any]]:
         return [e._asdict() for e in self.events]
@@ -93,7 +94,7 @@ class Story:
         rows = _rows(self.events)
         shown = rows[-ROWS_SHOWN_MAX:]
         left_out = sum(map(len, rows)) - sum(map(len, shown))
-        told = _("The first {n} events are left out.", n=left_out)
+        told = _("Earlier events omitted: {n}.", n=left_out)
         head = f"<p>{told}</p>" if left_out else ""
         summary, text = _("View as text"), html.escape(self.to_text())
         # A long story is scrolled, from its end: that is where it fails.
@@ -105,7 +106,7 @@ class Story:
 
     def _svg(self, rows: list[list[Event]]) -> str:
         lanes = self._lanes()
-        heads = {"check": _("the check"), "code": _("your code"), "world": _("what it calls")}
+        heads = {"check": _("the check"), "code": _("your code"), "world": _("its dependencies")}
         label = html.escape(_("sequence diagram"))
         height = TOP_PX + ROW_PX * len(rows)
         parts = [
@@ -211,7 +212,7 @@ def trace_text(trace: Trace, at: int | None = None) -> str:
             moment = f"{index:5d}" if trace.untimed else f"{number(event.at_s, 3):>8} {_('s')}"
             lines.append(f"{moment}  {_told(event, sent)}{_became(trace.changes.get(index, {}))}")
     left_out = len(lines) - LINES_MAX
-    head = [_("The first {n} events are left out.", n=left_out)] if left_out > 0 else []
+    head = [_("Earlier events omitted: {n}.", n=left_out)] if left_out > 0 else []
     violated = [f"!! {f.name}{': ' + f.because if f.because else ''}" for f in trace.findings if f.status == "violated"]
     return "\n".join([*head, *lines[-LINES_MAX:], *violated])
 
@@ -234,21 +235,21 @@ def _told(event: TraceEvent, sent: Mapping[int, Plain]) -> str:
         case "send":
             return f"{node} -> {other}: {value(detail)}"
         case "deliver":
-            return _("{node} gets from {other}: {what}", node=node, other=other, what=value(sent.get(event.number)))
+            return _("{node} receives from {other}: {what}", node=node, other=other, what=value(sent.get(event.number)))
         case "lose":
             return _("{what} from {other} to {node} is lost", node=node, other=other,
                      what=value(sent.get(event.number)))  # fmt: skip
         case "duplicate":
-            return _("{what} from {node} to {other} is doubled", node=node, other=other,
+            return _("{what} from {node} to {other} is duplicated", node=node, other=other,
                      what=value(sent.get(event.number)))  # fmt: skip
         case "timer":
-            return _("{node}: timer {timer}", node=node, timer=value(detail))
+            return _("{node}: timer {timer} fires", node=node, timer=value(detail))
         case "request":
-            return _("client {other} asks {node}: {call}", node=node, other=other, call=value(detail))
+            return _("client {other} calls {node}: {call}", node=node, other=other, call=value(detail))
         case "reply":
-            return _("{node} answers client {other}: {call}", node=node, other=other, call=value(detail))
+            return _("{node} replies to client {other}: {call}", node=node, other=other, call=value(detail))
         case "refuse":
-            return _("{node} refuses client {other}: {call}", node=node, other=other, call=value(detail))
+            return _("{node} rejects client {other}: {call}", node=node, other=other, call=value(detail))
         case "give up":
             return _("client {other} gives up: {call}", other=other, call=value(detail))
         case "start":

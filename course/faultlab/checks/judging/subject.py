@@ -206,6 +206,9 @@ class Subject:
         self.asks = 0
         self.clock: Callable[[], float] | None = None
         self.scripted = False
+        # Results that later checks of the same code can reuse. Whoever changes the code must clear this.
+        self.memo: dict[Any, Any] = {}
+        self._used = True
         if isinstance(channel, LocalChannel):
             channel.take = self._take
 
@@ -213,7 +216,9 @@ class Subject:
         """Forget the objects of the trial before. Lanes that still hang are abandoned."""
         self._handles.clear()
         self._pending.clear()
-        self._channel.send({"op": "forget"})
+        if self._used:
+            self._used = False
+            self._channel.send({"op": "forget"})
 
     # Calls
 
@@ -324,6 +329,7 @@ class Subject:
         return pending
 
     def _send(self, message: Message) -> None:
+        self._used = True
         if self.clock is not None:
             message["now"] = self.clock()
         self._channel.send(message)

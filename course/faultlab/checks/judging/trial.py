@@ -56,6 +56,8 @@ class Trial:
         self.at: int | None = None
         self.traceback = ""
         self.remark = ""  # what to say of a check that earns a part of its points
+        self.log: list[list[str]] = []  # each line of a program that ran, with its outcome
+        self.minimal_case: Sequence[str] = ()  # the lines that reproduce the failure, if a program can
         subject.watch, subject.clock, subject.scripted = self._watch, self.clock, hidden
 
     # Calls
@@ -108,7 +110,7 @@ class Trial:
         """Let virtual time pass, and say so in the story."""
         self.clock.advance(seconds)
         if seconds:
-            self.story.add(self.clock(), 0, "time", _("{seconds} s pass", seconds=number(seconds, 3)))
+            self.story.add(self.clock(), 0, "time", _("the clock advances by {seconds} s", seconds=number(seconds, 3)))
 
     # Nodes
 

@@ -1,0 +1,94 @@
+"""Scores a plan against its requirements. Every plan check uses this, so the same miss costs the same everywhere.
+
+    return score(t, [safety(fenced, "The old primary is fenced."), at_most(down_s, rto_s, "Downtime: ...")])
+
+- Violating a safety requirement forfeits the check.
+- Otherwise the check earns the weighted average of its targets, and a missed target loses in proportion to the miss.
+- No score rises when a measurement gets worse, so a better plan never earns less.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterable
+from dataclasses import dataclass
+
+from faultlab.checks.judging.trial import Trial
+from faultlab.i18n import _, percent
+
+# The smallest miss must still be visible after points are rounded.
+BEST_MISS = 0.99
+
+
+@dataclass(frozen=True)
+class Requirement:
+    """One measured requirement. `text` gives the actual and required values, and `credit` is 1 if it's met."""
+
+    text: str
+    credit: float
+    is_safety: bool = False
+    weight: float = 1.0
+
+    @property
+    def met(self) -> bool:
+        return self.credit >= 1
+
+
+def safety(met: bool, text: str) -> Requirement:
+    """Something that must never happen: losing money or data for good, two primaries, or breaking the law."""
+    return Requirement(text, float(met), is_safety=True)
+
+
+def target(met: bool, text: str, weight: float = 1.0) -> Requirement:
+    """A target that's either met or missed."""
+    return Requirement(text, float(met), weight=weight)
+
+
+def at_most(
+    actual: float, limit: float, text: str, *, zero_at: float | None = None, weight: float = 1.0
+) -> Requirement:
+    """An upper limit. The credit falls linearly to nothing at `zero_at`, which defaults to twice the limit."""
+    worst = 2 * limit if zero_at is None else zero_at
+    return Requirement(text, _credit(actual - limit, worst - limit), weight=weight)
+
+
+def at_least(actual: float, goal: float, text: str, *, zero_at: float = 0.0, weight: float = 1.0) -> Requirement:
+    """A lower limit. The credit falls linearly to nothing at `zero_at`; set that to what doing nothing achieves."""
+    return Requirement(text, _credit(goal - actual, goal - zero_at), weight=weight)
+
+
+def _credit(miss: float, largest_miss: float) -> float:
+    if miss <= 0:
+        return 1.0
+    if largest_miss <= 0 or not math.isfinite(miss):
+        return 0.0
+    return max(0.0, min(BEST_MISS, 1 - miss / largest_miss))
+
+
+def credit_for(requirements: Iterable[Requirement]) -> float:
+    """The share of the points that these requirements earn together."""
+    listed = list(requirements)
+    if any(one.is_safety and not one.met for one in listed):
+        return 0.0
+    targets = [one for one in listed if not one.is_safety]
+    if all(one.met for one in targets):
+        return 1.0
+    return min(BEST_MISS, sum(one.credit * one.weight for one in targets) / sum(one.weight for one in targets))
+
+
+def score(t: Trial, requirements: Iterable[Requirement]) -> float:
+    """Put each requirement on the card and return the check's share of its points. Fails the check if that's 0."""
+    listed = list(requirements)
+    for one in listed:
+        partial = not one.met and one.credit > 0
+        credit = " " + _("({share} credit)", share=percent(one.credit, 0)) if partial else ""
+        t.note(f"{'✓' if one.met else '◐' if partial else '✗'} {one.text}{credit}")
+    violated = [one.text for one in listed if one.is_safety and not one.met]
+    if violated:
+        t.fail(_("Safety violation, so this check earns no points. {what}", what=violated[0]))
+    missed = sorted((one for one in listed if not one.met), key=lambda one: one.credit)
+    t.remark = missed[0].text if missed else ""
+    earned = credit_for(listed)
+    if earned == 0:
+        t.fail(t.remark)
+    return earned
