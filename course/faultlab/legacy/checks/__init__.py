@@ -1,0 +1,1 @@
+"""Released names of the checks that current code no longer uses."""
