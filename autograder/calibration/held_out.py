@@ -19,7 +19,6 @@ import argparse
 import contextlib
 import dataclasses
 import fnmatch
-import json
 import sys
 from collections import Counter
 from collections.abc import Iterator
@@ -27,19 +26,11 @@ from pathlib import Path
 
 from autograder.calibration import mutation
 from faultlab.checks import judging
-from faultlab.checks.judging.cell import parse_test
-from faultlab.workspace.material import ROOT
 
 
 def points_of(task: mutation.Task) -> dict[str, float]:
     """What each check of a task is worth."""
-    path = ROOT / "exercises/en" / task.assignment / f"{task.assignment}.ipynb"
-    points = {}
-    for cell in json.loads(path.read_text(encoding="utf-8"))["cells"]:
-        about = cell["metadata"].get("nbgrader", {})
-        if about.get("grade") and not about.get("solution"):
-            points[parse_test("".join(cell["source"]))[0]] = about["points"]
-    return {name: points[name] for name in task.objects}
+    return dict(task.points)
 
 
 def failures(task: mutation.Task, candidate: mutation.Candidate) -> list[judging.Verdict]:

@@ -8,12 +8,16 @@ is an alternative solution, and `mutants.toml` has the wrong answers:
     name = "never_opens"
     check = "breaker.threshold"      # the check that it must fail, or "*" for every check
     description = "Never opens."     # the class overview shows this to instructors
+    kind = "safety"                  # optional; see below
     [[mutant.replace]]               # one or more, applied in order; `old` must match exactly once
     old = 'self.state = "OPEN"'
     new = 'pass'
 
 Replacements apply to the reference solution, unless `base` names an alternative solution or "starter" (the reference
 without its BEGIN SOLUTION blocks). A mutant that's a whole submission has `code` instead.
+
+A mutant is a single mistake unless `kind` says otherwise: "safety" violates a safety requirement, and "lazy" does
+nothing or is wrong throughout (`check = "*"` implies it). The limit in `penalties.py` applies to single mistakes.
 
 Write code in single quotes, or between ''' if it has several lines, so that nothing needs escaping. TOML drops the line
 break right after the opening ''' and keeps everything else, including indentation and the last line break.
@@ -24,7 +28,7 @@ from __future__ import annotations
 import re
 import tomllib
 from collections.abc import Callable, Iterable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import cache
 from pathlib import Path
 from typing import Any
@@ -35,9 +39,10 @@ from faultlab.checks.judging.cell import NotATest, parse_test
 from faultlab.workspace.material import ROOT
 
 EVERY = "*"
+KINDS = SAFETY, LAZY = "safety", "lazy"
 ANSWERS = Path(__file__).resolve().with_name("answers")
 REQUIRED_KEYS = ("name", "check", "description")
-KEYS = (*REQUIRED_KEYS, "base", "replace", "code")
+KEYS = (*REQUIRED_KEYS, "kind", "base", "replace", "code")
 SOLUTION_BLOCK = re.compile(r"^ *### BEGIN SOLUTION\n.*?### END SOLUTION\n", re.DOTALL | re.MULTILINE)
 
 
@@ -47,12 +52,13 @@ class GateError(Exception):
 
 @dataclass(frozen=True)
 class Task:
-    """One task of an assignment: the reference solution, and each check with the names of the objects it gets."""
+    """One task of an assignment: the reference solution, and each check's object names and points."""
 
     assignment: str
     name: str
     reference: str
     objects: dict[str, list[str]]
+    points: dict[str, float] = field(default_factory=dict)
 
     @property
     def title(self) -> str:
@@ -67,6 +73,7 @@ class Candidate:
     code: str
     meant: str = ""
     description: str = ""
+    kind: str = ""
 
 
 OnError = Callable[[GateError], None]
@@ -104,7 +111,7 @@ def tasks_of(assignment: str, root: Path = ROOT, on_error: OnError = _raise) -> 
 
 
 def _task(assignment: str, name: str, cells: list[Any]) -> Task:
-    solutions, objects = [], {}
+    solutions, objects, points = [], {}, {}
     for cell in cells:
         about = cell.metadata.get("nbgrader", {})
         if cell.cell_type != "code" or not about:
@@ -115,14 +122,14 @@ def _task(assignment: str, name: str, cells: list[Any]) -> Task:
             except NotATest:  # not a call to check(), so no mutant can target it
                 continue
             if check.partition(".")[0] == name:
-                objects[check] = taken
+                objects[check], points[check] = taken, about["points"]
         elif about.get("solution") and f"{about['grade_id']}-".startswith(f"{name}-"):
             solutions.append(cell.source)
     if not solutions or not objects:
         raise GateError(
             f"{assignment}/{name}: solutions/{assignment}.md needs both a solution cell and a test cell for it"
         )
-    return Task(assignment, name, "\n\n".join(solutions) + "\n", objects)
+    return Task(assignment, name, "\n\n".join(solutions) + "\n", objects, points)
 
 
 def candidates(task: Task, root: Path = ROOT) -> list[Candidate]:
@@ -201,7 +208,8 @@ def _mutant(entry: dict[str, Any], task: Task, bases: dict[str, str], where: str
     code = entry["code"] if "code" in entry else substitute(bases[entry.get("base", "reference")], pairs, where)
     if problem := _syntax_error(code):
         raise GateError(f"{where}: {problem}")
-    return Candidate(entry["name"], code, entry["check"], entry["description"])
+    kind = entry.get("kind", LAZY if entry["check"] == EVERY else "")
+    return Candidate(entry["name"], code, entry["check"], entry["description"], kind)
 
 
 @cache  # compiling takes most of the loading time
@@ -225,6 +233,8 @@ def _problems(entry: dict[str, Any], task: Task, bases: dict[str, str]) -> Itera
             yield f"{key} is missing; add it above the replacements"
     if entry["check"] not in (EVERY, *task.objects):
         yield f"{task.title} has no check {entry['check']!r}; use one of {', '.join(task.objects)}"
+    if entry.get("kind", LAZY) not in KINDS:
+        yield f"unknown kind {entry['kind']!r}; use {' or '.join(KINDS)}, or leave it out for a single mistake"
     if ("code" in entry) == ("base" in entry or "replace" in entry):
         yield "give it either code, or replacements and an optional base"
     if entry.get("base", "reference") not in bases:

@@ -47,6 +47,10 @@ def test_a_mutant_can_change_an_alternative_solution(tmp_path):
     assert alternative == loading.Candidate("short", "def up():\n    return 1\n")
 
 
+def test_a_mutant_can_be_labeled_as_a_safety_violation(tmp_path):
+    assert load(tmp_path, TWICE.replace(HEAD, HEAD + 'kind = "safety"\n'))[0].kind == loading.SAFETY
+
+
 def test_the_starter_is_the_reference_without_its_solution_blocks(tmp_path):
     block = "### BEGIN SOLUTION\nsolved = True\n### END SOLUTION\n"
     task = loading.Task("a", "counter", f"a = 1\n{block}b = 2\n{block}", TASK.objects)
@@ -64,6 +68,7 @@ def test_the_starter_is_the_reference_without_its_solution_blocks(tmp_path):
         ('name = "twice"', "", "mutant 1: name is missing"),
         ('"counter.limit"', '["counter.limit"]', "mutant twice: check must be a string"),
         ("counter.limit", "counter.other", "mutant twice: a/counter has no check 'counter.other'"),
+        (HEAD, HEAD + 'kind = "unsafe"\n', "mutant twice: unknown kind 'unsafe'; use safety or lazy"),
         (HEAD, HEAD + 'base = "long"\n', "mutant twice: unknown base 'long'"),
         (HEAD, HEAD + "code = 'pass'\n", "mutant twice: give it either code, or replacements"),
         (TWICE, HEAD, "mutant twice: give it either code, or replacements"),
@@ -97,7 +102,7 @@ def test_files_in_the_old_layout_are_loaded_along_with_the_new_ones(tmp_path):
     put(tmp_path, "autograder/wrong/a/counter/none.py", whole)
     found = {candidate.name: candidate for candidate in load(tmp_path, TWICE)}
     assert list(found) == ["twice", "none", "six", "reference", "long"]
-    assert found["six"] == loading.Candidate("six", "def up():\n    return 6\n", "*", "Six.")
+    assert found["six"] == loading.Candidate("six", "def up():\n    return 6\n", "*", "Six.", loading.LAZY)
     assert found["none"].code == whole
 
 
