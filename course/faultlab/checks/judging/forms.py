@@ -9,6 +9,7 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import Any, TypeVar
 
 from faultlab.checks.judging.quantities import NotAQuantity, brief, duration_s, share, spoken
+from faultlab.checks.judging.schema import ValidationError
 from faultlab.checks.judging.subject import Ref
 from faultlab.checks.judging.trial import Trial
 from faultlab.i18n import _
@@ -16,8 +17,7 @@ from faultlab.i18n import _
 Found = TypeVar("Found")
 
 
-class NotAPlan(ValueError):
-    """A part of a plan that cannot be run; the message is one line in the learner's language."""
+NotAPlan = ValidationError
 
 
 def plan_of(t: Trial, read_in: Callable[[Any], Found | None], plan: Ref | None = None) -> Found:
@@ -94,8 +94,7 @@ def part(where: str, value: Any) -> float:
 
 
 def _sentence(where: str, wrong: NotAQuantity) -> str:
-    text = f"{where}: {wrong}"
-    return text if text.endswith("?") else f"{text}."
+    return f"{where}: {wrong}"
 
 
 def how_often(where: str, value: Any, least_s: float) -> float:

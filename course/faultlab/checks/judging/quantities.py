@@ -49,6 +49,7 @@ BEFORE = re.compile(
 LENGTH_MAX = 60
 SHOWN_CHARS_MAX = 80
 SECONDS_MAX = 1000 * 365 * DAY_S
+NOT_A_DURATION = N_('{value} isn\'t a duration. Use a number and a unit, such as "30 s", "5 min", or "7 years".')
 
 
 class NotAQuantity(ValueError):
@@ -58,7 +59,7 @@ class NotAQuantity(ValueError):
 def duration_s(value: Any) -> float:
     """The seconds that a person means by `value`."""
     if isinstance(value, bool) or not isinstance(value, str | int | float):
-        raise NotAQuantity(_('{value} is no duration; write it like "30 s", "5 min" or "7 years"', value=_typed(value)))
+        raise NotAQuantity(_(NOT_A_DURATION, value=brief(value)))
     if not isinstance(value, str):
         if value == 0:
             return 0.0
@@ -73,7 +74,7 @@ def duration_s(value: Any) -> float:
         if third is None:
             one, other = f"{int(first)} min {int(second)} s", f"{int(first)} h {int(second)} min"
             raise NotAQuantity(
-                _('"{value}" may be {one} or {other}; write one of them', value=text, one=one, other=other)
+                _('"{value}" could mean {one} or {other}. Write the one you mean.', value=text, one=one, other=other)
             )
         return _held(int(first) * HOUR_S + int(second) * MINUTE_S + _number(third), text)
     text = HALF.get(text, text)
@@ -81,21 +82,21 @@ def duration_s(value: Any) -> float:
         times = re.match(r"\d+", often[1])
         return _held(_sum(often[2]) / max(1, int(times[0]) if times else 2), text)
     if re.search(rf"{NUMBER}\s*[^\W\d_]*\s*(?:-|–|—|\.\.+|to|до)\s*{NUMBER}", text):
-        raise NotAQuantity(_('"{value}" is a range; write one value', value=text))
+        raise NotAQuantity(_('"{value}" is a range. Use a single value.', value=text))
     return _held(_sum(text), text)
 
 
 def share(value: Any) -> float:
     """The part of a whole, from 0 to 1, that a person means: 0.5, "50%", "0,5"."""
     text = _tidy(value) if isinstance(value, str) else ""
-    part = float(value) if isinstance(value, int | float) and not isinstance(value, bool) else math.nan
+    part = value if isinstance(value, int | float) and not isinstance(value, bool) else math.nan
     if match := re.fullmatch(rf"({NUMBER})\s*(%|percent|процент\w*)?", text):
         part = _number(match[1]) / (100 if match[2] else 1)
-    if part > 1 and not text.endswith(("%", "t", "в", "а", "ов")):
-        raise NotAQuantity(_("{value} is more than the whole; did you mean {value}%?", value=_typed(value)))
+    if 1 < part <= 100 and not text.endswith(("%", "t", "в", "а", "ов")):
+        raise NotAQuantity(_('{value} is greater than 1. Did you mean "{value}%"?', value=_typed(value)))
     if not 0 <= part <= 1:
-        raise NotAQuantity(_('{value} is no share; write it like "50%" or 0.5', value=_typed(value)))
-    return part
+        raise NotAQuantity(_('{value} isn\'t a percentage from 0% to 100%. Use "50%" or 0.5.', value=brief(value)))
+    return float(part)
 
 
 def spoken(seconds: float) -> str:
@@ -120,7 +121,7 @@ def spoken(seconds: float) -> str:
 def against(seconds: float, limit_s: float) -> str:
     """How long something is away: `spoken`, and more than a limit where both would read the same."""
     if math.isinf(seconds):
-        return _("for good")
+        return _("indefinitely")
     text = spoken(seconds)
     return _("just over {limit}", limit=text) if seconds > limit_s * (1 + 1e-9) and text == spoken(limit_s) else text
 
@@ -132,7 +133,7 @@ def lost(seconds: float, limit_s: float = math.inf) -> str:
 
 def _tidy(value: str) -> str:
     if len(value) > LENGTH_MAX:
-        raise NotAQuantity(_("{value} is too long for one value", value=_typed(value)))
+        raise NotAQuantity(_("{value} is too long.", value=brief(value)))
     text = " ".join(unicodedata.normalize("NFKC", value).lower().split())
     text = re.sub(r"(?<=[^\W\d_])(?:,| and| и)(?= )", "", text)  # between two parts
     for number_of, words in enumerate(WORDS, start=1):
@@ -153,8 +154,8 @@ def _number(text: str) -> float:
         one, other = text.replace(",", "."), re.sub("[.,]", "", text)
         if len(marks) > 1:
             return float(other)
-        raise NotAQuantity(_('"{value}" may be {one} or {other}; write it without the mark, or with fewer digits',
-                             value=text, one=one.rstrip("0").rstrip("."), other=other))  # fmt: skip
+        raise NotAQuantity(_('"{value}" could mean {one} or {other}. Write the one you mean.', value=text,
+                             one=one.rstrip("0").rstrip("."), other=other))  # fmt: skip
     return float(text.replace(",", "."))
 
 
@@ -174,8 +175,8 @@ def _sum(text: str) -> float:
         if word in ("m", "м"):  # between other units of the clock it is clear
             if len(parts) == 1:
                 count = part[1] or "1"
-                raise NotAQuantity(_('"{value}" may be minutes or months; write "{n} min" or "{n} months"', value=text,
-                                     n=count))  # fmt: skip
+                raise NotAQuantity(_('"{value}" could mean minutes or months. Use "{n} min" or "{n} months".',
+                                     value=text, n=count))  # fmt: skip
             unit_s = MINUTE_S
         if unit_s is None or units.count(word) > 1 or (part[1] is None and len(parts) > 1):
             raise _unknown(text)
@@ -187,18 +188,16 @@ def _sum(text: str) -> float:
 
 def _held(seconds: float, text: str) -> float:
     if seconds > SECONDS_MAX:
-        raise NotAQuantity(_('"{value}" is more than a thousand years', value=text))
+        raise NotAQuantity(_('"{value}" is longer than 1,000 years.', value=text))
     return seconds
 
 
 def _without_unit(value: Any) -> NotAQuantity:
-    return NotAQuantity(
-        _('{value} has no unit; write "{value} s", "{value} min" or whatever you mean', value=_typed(value))
-    )
+    return NotAQuantity(_('{value} has no unit. Add one, as in "30 s" or "5 min".', value=_typed(value)))
 
 
 def _unknown(text: str) -> NotAQuantity:
-    return NotAQuantity(_('"{value}" is no duration; write it like "30 s", "5 min" or "7 years"', value=text))
+    return NotAQuantity(_(NOT_A_DURATION, value=f'"{text}"'))
 
 
 def brief(value: Any) -> str:
@@ -211,4 +210,4 @@ def brief(value: Any) -> str:
 
 
 def _typed(value: Any) -> str:
-    return value[:SHOWN_CHARS_MAX] if isinstance(value, str) else brief(value)
+    return " ".join(value[:SHOWN_CHARS_MAX].split()) if isinstance(value, str) else brief(value)

@@ -7,7 +7,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from typing import Any, TypeVar
 
-from faultlab.checks.judging.forms import NotAPlan
+from faultlab.checks.judging.schema import ValidationError
 from faultlab.i18n import N_, _
 
 Found = TypeVar("Found")
@@ -86,7 +86,7 @@ def report_of(
     """What `sheets` has to say of a learner's data; one line where they cannot be read or where nothing stands yet."""
     try:
         found = read_in(data)
-    except NotAPlan as wrong:
+    except ValidationError as wrong:
         return Report([Sheet(f"✗ {wrong}", ())])
     return Report([Sheet(f"○ {_(nothing)}", ())] if found is None else sheets(found))
 

@@ -24,10 +24,12 @@ CLEAR = {
 UNCLEAR = {
     "0:30": "0 min 30 s or 0 h 30 min", "1,500 h": "1.5 or 1500", "5 m": "minutes or months",
     "5 м": "minutes or months",
-    "30": "no unit", "1-2 h": "range", "5 – 10 мин": "range", "5 min to 10 min": "range", "soon": "no duration",
-    "": "no duration",
-    "5 parsecs": "no duration", "-5 min": "no duration", "1 h 1 h": "no duration", "5000 years": "thousand years",
-    "9" * 90: "too long", "h 5": "no duration", "1e3 s": "no duration", "nan": "no duration", "5 min!": "no duration",
+    "30": "no unit", "1-2 h": "range", "5 – 10 мин": "range", "5 min to 10 min": "range", "soon": "isn't a duration",
+    "": "isn't a duration",
+    "5 parsecs": "isn't a duration", "-5 min": "isn't a duration", "1 h 1 h": "isn't a duration",
+    "5000 years": "1,000 years",
+    "9" * 90: "too long", "h 5": "isn't a duration", "1e3 s": "isn't a duration",
+    "nan": "isn't a duration", "5 min!": "isn't a duration",
 }  # fmt: skip
 
 
@@ -80,10 +82,10 @@ def test_a_number_too_long_to_be_written_is_refused_too():
 def test_a_share_is_a_part_of_the_whole():
     assert [share(value) for value in (0.5, "50%", "0,5", "50 %", "100%", 1, "50 процентов")] == [0.5] * 4 + [1, 1, 0.5]
     for value, why in (
-        (50, "did you mean"),
-        ("50", "did you mean"),
-        ("150%", "no share"),
-        ("half", "no share"),
+        (50, "Did you mean"),
+        ("50", "Did you mean"),
+        ("150%", "isn't a percentage"),
+        ("half", "isn't a percentage"),
         (None, "no"),
     ):
         with pytest.raises(NotAQuantity, match=why):

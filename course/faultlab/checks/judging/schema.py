@@ -1,0 +1,269 @@
+"""A declarative schema for the plans that learners fill in.
+
+>>> POOL = record({"size": integer(1, 64), "timeout": optional(duration(), 1.0)}, renamed={"threads": "size"})
+>>> POOL({"threads": 8, "timeout": "250 ms"}, "POOL")
+{'size': 8, 'timeout': 0.25}
+
+A parser is any function of a value and its path. It returns the parsed value or raises `ValidationError` with one line
+that gives the path, the actual value, and what's allowed. For a rule that spans several keys, write a function that
+calls a parser and then raises `invalid(...)`.
+"""
+
+from __future__ import annotations
+
+import difflib
+import math
+from collections.abc import Callable, Iterable, Mapping
+from dataclasses import dataclass
+from typing import Any, TypeVar
+
+from faultlab.checks.judging import quantities
+from faultlab.checks.judging.quantities import NotAQuantity, brief, spoken
+from faultlab.checks.judging.subject import Ref
+from faultlab.checks.judging.trial import Trial
+from faultlab.i18n import _
+
+T = TypeVar("T")
+Parser = Callable[[Any, str], T]
+
+_OMIT: Any = object()
+
+
+class ValidationError(ValueError):
+    """A plan, or a part of one, is invalid. The message is one line in the learner's language."""
+
+
+def parse_plan(t: Trial, parse: Callable[[Any], T | None], plan: Ref | None = None) -> T:
+    """Parse the learner's plan (by default, the first object). A result of None means that it's still blank."""
+    try:
+        parsed = parse(t.value(plan or t.objects[0]))
+    except ValidationError as error:
+        t.fail(str(error))
+    if parsed is None:
+        t.not_attempted()
+    return parsed
+
+
+def at(path: str, *keys: Any) -> str:
+    """The path of an item, written as Python: `PLAN["pools"][0]`."""
+    return path + "".join(f"[{_shown(key)}]" for key in keys)
+
+
+def invalid(path: str, value: Any, expected: str, hint: str = "") -> ValidationError:
+    """The error for a bad value. `expected` is a translated noun phrase."""
+    message = _("{path} is {value}. Expected {expected}.", path=path, value=_shown(value), expected=expected)
+    return ValidationError(message + hint)
+
+
+# Containers. An empty value of any type, such as None, counts as an empty container.
+
+
+@dataclass(frozen=True)
+class _Optional:
+    parse: Parser[Any]
+    default: Any
+
+
+def optional(parse: Parser[Any], default: Any = _OMIT) -> _Optional:
+    """Mark a record's key as optional. Without a default, a missing key is left out of the result.
+
+    A default of `{}` or `[]` is parsed, so nested defaults apply. Any other default is used as is. None counts as a
+    missing key only if the default is itself empty (None, False, 0), so it never selects a real setting.
+    """
+    return _Optional(parse, default)
+
+
+def record(
+    fields: Mapping[str, Parser[Any] | _Optional], *, renamed: Mapping[str, str] | None = None
+) -> Parser[dict[str, Any]]:
+    """A dict with fixed keys, which are required unless they're `optional`. `renamed` maps old keys to current ones."""
+
+    def parse(value: Any, path: str) -> dict[str, Any]:
+        given = _dict(value, path, _("a dict with the keys {keys}", keys=_listed(fields)))
+        written = _spellings(given, path, fields, renamed or {})
+        parsed = {}
+        for key, field in fields.items():
+            where = at(path, written.get(key, key))
+            item = given[written[key]] if key in written else None
+            if not isinstance(field, _Optional):
+                if key not in written:
+                    raise ValidationError(_("{path} is missing the key {key}.", path=path, key=_shown(key)))
+                parsed[key] = field(item, where)
+            elif item is not None or (key in written and field.default) or field.default in ({}, []):
+                parsed[key] = field.parse(item, where)
+            elif field.default is not _OMIT:
+                parsed[key] = field.default
+        return parsed
+
+    return parse
+
+
+def map_of(
+    item: Parser[T], keys: Iterable[str] | None = None, *, renamed: Mapping[str, str] | None = None
+) -> Parser[dict[str, T]]:
+    """A dict whose values are all alike. Its keys are any subset of `keys`, or any strings if that's None."""
+    if keys is not None:
+        return record({key: optional(item) for key in keys}, renamed=renamed)
+
+    def parse(value: Any, path: str) -> dict[str, T]:
+        given = _dict(value, path, _("a dict"))
+        if not all(isinstance(key, str) for key in given):
+            raise invalid(path, value, _("a dict whose keys are strings"))
+        return {key: item(entry, at(path, key)) for key, entry in given.items()}
+
+    return parse
+
+
+def list_of(item: Parser[T]) -> Parser[tuple[T, ...]]:
+    """A list or a tuple."""
+
+    def parse(value: Any, path: str) -> tuple[T, ...]:
+        if not isinstance(value or [], list | tuple):
+            raise invalid(path, value, _("a list"))
+        return tuple(item(entry, at(path, index)) for index, entry in enumerate(value or []))
+
+    return parse
+
+
+def isolated(item: Parser[T]) -> Parser[T | ValidationError]:
+    """Return the error instead of raising it, so that a typo in one entry doesn't cost the points for the others."""
+
+    def parse(value: Any, path: str) -> T | ValidationError:
+        try:
+            return item(value, path)
+        except ValidationError as error:
+            return error
+
+    return parse
+
+
+# Values
+
+
+def choice(options: Iterable[str] | Mapping[str, Any], *, renamed: Mapping[str, str] | None = None) -> Parser[Any]:
+    """One of several words, ignoring case and surrounding spaces.
+
+    If `options` is a mapping, the result is the word's value. `renamed` maps old words to current ones.
+    """
+    results = dict(options) if isinstance(options, Mapping) else {option: option for option in options}
+
+    def parse(value: Any, path: str) -> Any:
+        word = value.strip().lower() if isinstance(value, str) else None
+        if word is None or (word := (renamed or {}).get(word, word)) not in results:
+            raise invalid(path, value, _("one of {choices}", choices=_listed(results)), _hint(value, results))
+        return results[word]
+
+    return parse
+
+
+def integer(least: int = 0, most: float = math.inf) -> Parser[int]:
+    """An int within inclusive bounds."""
+
+    def parse(value: Any, path: str) -> int:
+        if type(value) is not int or not least <= value <= most:
+            raise invalid(path, value, _("an integer {bounds}", bounds=_bounds(least, most)))
+        return value
+
+    return parse
+
+
+def number(least: float = 0, most: float = math.inf) -> Parser[float]:
+    """A finite int or float within inclusive bounds."""
+
+    def parse(value: Any, path: str) -> float:
+        # The second bound rules out infinity, and ints that are too large for a float.
+        if type(value) not in (int, float) or not (least <= value <= most and abs(value) < 1e300):
+            raise invalid(path, value, _("a number {bounds}", bounds=_bounds(least, most)))
+        return float(value)
+
+    return parse
+
+
+def duration(least_s: float = 0.0, *, positive: bool = False) -> Parser[float]:
+    """A duration with a unit, such as "5 min". The result is in seconds."""
+
+    def parse(value: Any, path: str) -> float:
+        seconds = _quantity(quantities.duration_s, value, path)
+        if seconds < least_s:
+            raise invalid(path, value, _("a duration of at least {least}", least=spoken(least_s)))
+        if positive and seconds <= 0:
+            raise invalid(path, value, _("a duration greater than zero"))
+        return seconds
+
+    return parse
+
+
+def percentage(value: Any, path: str) -> float:
+    """Either "50%" or 0.5. The result is between 0 and 1."""
+    return _quantity(quantities.share, value, path)
+
+
+def boolean(value: Any, path: str) -> bool:
+    if not isinstance(value, bool):
+        raise invalid(path, value, _("True or False"))
+    return value
+
+
+def string(value: Any, path: str) -> str:
+    if not isinstance(value, str):
+        raise invalid(path, value, _("a string"))
+    return value
+
+
+def anything(value: Any, path: str) -> Any:
+    """Leave a value unparsed, for a key whose rules depend on another key."""
+    return value
+
+
+def _dict(value: Any, path: str, expected: str) -> dict[Any, Any]:
+    if not isinstance(value or {}, dict):
+        raise invalid(path, value, expected)
+    return value or {}
+
+
+def _spellings(given: Iterable[Any], path: str, keys: Mapping[str, Any], renamed: Mapping[str, str]) -> dict[str, str]:
+    """Map each current key to the key that the learner wrote for it."""
+    written: dict[str, str] = {}
+    for key in given:
+        current = renamed.get(key, key)
+        if current not in keys:
+            message = _("{path} has an unknown key {key}. Valid keys: {keys}.", path=path, key=_shown(key),
+                        keys=_listed(keys))  # fmt: skip
+            raise ValidationError(message + _hint(key, keys))
+        if current in written:
+            old = _shown(written[current] if key == current else key)
+            message = _("{path} has both {old} and {current}, which mean the same thing. Remove {old}.", path=path,
+                        old=old, current=_shown(current))  # fmt: skip
+            raise ValidationError(message)
+        written[current] = key
+    return written
+
+
+def _quantity(parse: Callable[[Any], float], value: Any, path: str) -> float:
+    try:
+        return parse(value)
+    except NotAQuantity as error:
+        raise ValidationError(f"{path}: {error}") from error
+
+
+def _hint(value: Any, words: Iterable[str]) -> str:
+    typed = value[: quantities.SHOWN_CHARS_MAX].strip().lower() if isinstance(value, str) else ""
+    close = difflib.get_close_matches(typed, list(words), n=1, cutoff=0.7)
+    return " " + _("Did you mean {word}?", word=_shown(close[0])) if close else ""
+
+
+def _bounds(least: float, most: float) -> str:
+    # Bounds are written as Python literals in both languages, because the learner will type one.
+    if math.isinf(most):
+        return _("of at least {least}", least=f"{least:.12g}")
+    return _("from {least} to {most}", least=f"{least:.12g}", most=f"{most:.12g}")
+
+
+def _listed(words: Iterable[str]) -> str:
+    return ", ".join(map(_shown, words))
+
+
+def _shown(value: Any) -> str:
+    """A value as a learner would type it: on one line, with the double quotes that the notebooks use."""
+    text = brief(value)
+    return f'"{text[1:-1]}"' if isinstance(value, str) and text.endswith("'") and '"' not in text else text
