@@ -86,7 +86,7 @@ def test_a_share_is_a_part_of_the_whole():
         ("50", "Did you mean"),
         ("150%", "isn't a percentage"),
         ("half", "isn't a percentage"),
-        (None, "no"),
+        (None, "isn't a percentage"),
     ):
         with pytest.raises(NotAQuantity, match=why):
             share(value)
