@@ -4,6 +4,7 @@
 2. The reference solution and every alternative solution must get full marks in every check.
 3. What a learner can't import while being graded (the course's models) can't be imported here either.
 4. Every check needs a mutant, or nothing shows that it finds anything.
+5. Penalties must be in proportion (`penalties.py`), and each failure must be reproducible (`snippets.py`).
 
 A wrong one is stopped at its first failure in the check meant for it (that play runs twice: a flake is a play whose
 second run ends differently). The report says in which play it fell, and how long it survived: the time that the checks
@@ -19,7 +20,6 @@ Nothing is jailed here: that is fast, and it is only for code which is known. Ca
 from __future__ import annotations
 
 import argparse
-import builtins
 import dataclasses
 import fnmatch
 import os
@@ -29,12 +29,17 @@ import time
 from collections.abc import Iterable, Iterator
 from concurrent.futures import ProcessPoolExecutor
 from dataclasses import dataclass, field
-from importlib.util import find_spec
-from itertools import repeat
+from functools import partial
 from multiprocessing import get_context
 from pathlib import Path
-from typing import Any
 
+from autograder.calibration import penalties, snippets
+from autograder.calibration.harness import ANSWER_TIMEOUT_S as ANSWER_TIMEOUT_S
+from autograder.calibration.harness import AVAILABLE as AVAILABLE
+from autograder.calibration.harness import SETTLE_S as SETTLE_S
+from autograder.calibration.harness import Bench as Bench
+from autograder.calibration.harness import available as available
+from autograder.calibration.harness import submission as submission
 from autograder.calibration.loading import EVERY as EVERY
 from autograder.calibration.loading import Candidate as Candidate
 from autograder.calibration.loading import GateError as GateError
@@ -42,16 +47,11 @@ from autograder.calibration.loading import Task as Task
 from autograder.calibration.loading import candidates as candidates
 from autograder.calibration.loading import substitute as substitute
 from autograder.calibration.loading import tasks as tasks
-from autograder.judge.runner import patience
 from faultlab.checks import judging
-from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from faultlab.console import show_everything
 from faultlab.workspace.material import ROOT
 
 COLLATERAL_SEEDS = 2
-SETTLE_S = 0.02
-ANSWER_TIMEOUT_S = 3.0
-AVAILABLE = ("faultlab", "faultlab.errors", "faultlab.checks", "faultlab.sim")
 
 
 @dataclass
@@ -69,64 +69,14 @@ class Result:
     flakes: list[str] = field(default_factory=list)
     also_fails: list[str] = field(default_factory=list)
     broken: list[str] = field(default_factory=list)
+    penalty: penalties.Penalty | None = None
+    snippets: list[snippets.Outcome] = field(default_factory=list)
 
     @property
     def missed(self) -> bool:
         if self.candidate.meant and not self.killed:
             return True
-        return bool(self.alarms or self.flakes or self.broken)
-
-
-# What the checks say of it
-
-
-def available(module: str) -> bool:
-    """Can a learner import this module of the course while being graded? Everything of the laboratory, for one."""
-    return module in AVAILABLE or module.startswith("faultlab.sim.")
-
-
-def submission(candidate: Candidate) -> dict[str, Any]:
-    """The names that a candidate's code defines. An import that the grader refuses ends it there."""
-
-    def guarded(name: str, globals: Any = None, locals: Any = None, fromlist: Any = (), level: int = 0) -> Any:
-        wanted = [name]
-        if name == "faultlab":  # `from faultlab import models` imports a module too
-            wanted += [full for part in fromlist or () if find_spec(full := f"faultlab.{part}")]
-        for module in wanted:
-            if module.partition(".")[0] in ("faultlab", "autograder") and not available(module):
-                raise ModuleNotFoundError(f"{module} isn't available during grading", name=module)
-        return builtins.__import__(name, globals, locals, fromlist, level)
-
-    names = {"__name__": "__main__", "__builtins__": {**vars(builtins), "__import__": guarded}}
-    try:
-        exec(compile(candidate.code, f"<{candidate.name}>", "exec"), names)
-    except ModuleNotFoundError as error:
-        if not candidate.meant or available(error.name or ""):
-            raise GateError(f"{candidate.name}: {error}") from error
-    except Exception as error:
-        raise GateError(f"{candidate.name}: failed to run: {type(error).__name__}: {error}") from error
-    return names
-
-
-class Bench:
-    """One candidate, ready to be judged; a subject whose code hangs is replaced by a new one."""
-
-    def __init__(self, task: Task, candidate: Candidate) -> None:
-        self._task = task
-        self._names = submission(candidate)
-        self._subject = self._new()
-
-    def _new(self) -> Subject:
-        # As the judge does it: a busy machine is no mistake of an implementation.
-        answer_s, settle_s = (seconds * patience() for seconds in (ANSWER_TIMEOUT_S, SETTLE_S))
-        return Subject(LocalChannel(self._names), answer_timeout_s=answer_s, settle_s=settle_s)
-
-    def judge(self, check: judging.Check, seeds: Iterable[int], shorten: bool = False) -> judging.Verdict:
-        objects = [named(name) for name in self._task.objects[check.name]]
-        verdict = judging.judge(check, self._subject, objects, hidden=True, seeds=seeds, shorten=shorten)
-        if verdict.lost:
-            self._subject = self._new()
-        return verdict
+        return bool(self.alarms or self.flakes or self.broken or any(one.problem for one in self.snippets))
 
 
 def examine(task: Task, candidate: Candidate, seeds: int, thorough: bool = False) -> Result:
@@ -163,6 +113,7 @@ def _examine_closely(bench: Bench, check: judging.Check, result: Result, seeds: 
         result.seconds += time.monotonic() - begun
         lost = verdicts[0].status not in (judging.RIGHT, judging.GRADER_ERROR)
         if result.candidate.meant and (lost or thorough):
+            bench.clear_cache()
             verdicts.append(bench.judge(play, chosen))
         result.plays += len(verdicts)
         what = f"{check.name}, {f'seed {chosen[0]}' if chosen else 'examples'}"
@@ -202,8 +153,10 @@ def report(task: Task, results: list[Result], seeds: int, seconds: float) -> Ite
     yield f"\n{task.title}: {len(task.objects)} checks, {seeds} seeds"
     for r in results:
         row = f"  {r.candidate.name:{name_chars}}  {r.candidate.meant or 'right':{check_chars}}  "
+        row += f"{r.penalty}  " if r.penalty else ""
         yield row + (_of_right(r) if not r.candidate.meant else _of_wrong(r, len(task.objects), seeds))
     yield from (f"  ! {r.candidate.name}: {line}" for r in results for line in (*r.alarms, *r.flakes, *r.broken))
+    yield from (f"  ! {r.candidate.name}: {one}" for r in results for one in r.snippets if one.problem)
     yield from (f"  ! no mutant targets {name}" for name in unguarded(task, wrong))
     single = [r for r in wrong if r.candidate.meant != EVERY]
     yield f"  kill rate     {_rate(sum(r.killed for r in wrong), len(wrong), 'mutants')}"
@@ -216,6 +169,10 @@ def report(task: Task, results: list[Result], seeds: int, seconds: float) -> Ite
         longest = max(single, key=lambda r: r.seconds)
         median = statistics.median(r.seconds for r in single)
         yield f"  survival      median {median:.2f} s, longest {longest.seconds:.2f} s ({longest.candidate.name})"
+    if tried := [one for r in results for one in r.snippets]:
+        rate = _rate(sum(not one.problem for one in tried), len(tried), "snippets")
+        yield f"  reproducible  {rate}, {sum(one.hidden for one in tried)} from hidden cases"
+    yield from penalties.report([r.penalty for r in results if r.penalty])
     yield f"  time          {seconds:.0f} s"
 
 
@@ -244,32 +201,72 @@ def unguarded(task: Task, wrong: Iterable[Result]) -> list[str]:
     return [name for name in task.objects if name not in meant]
 
 
-def examine_all(task: Task, chosen: list[Candidate], seeds: int, jobs: int, thorough: bool) -> list[Result]:
+def examine_all(
+    task: Task,
+    chosen: list[Candidate],
+    seeds: int,
+    jobs: int,
+    thorough: bool,
+    with_penalties: bool = False,
+    with_snippets: bool = False,
+) -> list[Result]:
     """`examine` for each, in this process or in several."""
+    one = partial(_examine_and_measure, task, seeds, thorough, with_penalties, with_snippets)
     if jobs == 1:
-        return [examine(task, candidate, seeds, thorough) for candidate in chosen]
+        return list(map(one, chosen))
     with ProcessPoolExecutor(jobs, mp_context=get_context("spawn")) as several:
-        return list(several.map(examine, repeat(task), chosen, repeat(seeds), repeat(thorough)))
+        return list(several.map(one, chosen))
 
 
-def run(root: Path = ROOT, seeds: int = 20, only: str = "*", jobs: int = 1, thorough: bool = False) -> bool:
-    """Print the report of each task whose "<assignment>/<task>" or candidate matches `only`; True if none missed."""
+def _examine_and_measure(
+    task: Task, seeds: int, thorough: bool, with_penalties: bool, with_snippets: bool, candidate: Candidate
+) -> Result:
+    result = examine(task, candidate, seeds, thorough)
+    if candidate.meant and with_penalties:
+        result.penalty = penalties.measure(task, candidate, seeds)
+        result.broken += result.penalty.errors
+    if candidate.meant and with_snippets:
+        result.snippets = snippets.verify(task, candidate, seeds, thorough)
+    return result
+
+
+def run(
+    root: Path = ROOT,
+    seeds: int = 20,
+    only: str = "*",
+    jobs: int = 1,
+    thorough: bool = False,
+    with_penalties: bool = True,
+    with_snippets: bool = False,
+) -> bool:
+    """Print a report for each task whose "<assignment>/<task>" or candidate matches `only`. True if all is well."""
     fine, matched = True, False
+    exercises: dict[str, list[penalties.Penalty]] = {}
+    incomplete = set()
     for task in tasks(root):
         whole = fnmatch.fnmatch(task.title, f"*{only}*")
+        if not whole:
+            incomplete.add(task.assignment)
         chosen = [c for c in candidates(task, root) if whole or fnmatch.fnmatch(c.name, only)]
         if not chosen:
             continue
         matched = True
         begun = time.monotonic()
-        results = examine_all(task, chosen, seeds, jobs, thorough)
+        results = examine_all(task, chosen, seeds, jobs, thorough, with_penalties, with_snippets)
         for line in report(task, results, seeds, time.monotonic() - begun):
             if whole or "no mutant targets" not in line:
                 print(line, flush=True)
         wrong = [r for r in results if r.candidate.meant]
         fine = fine and not any(r.missed for r in results) and not (whole and unguarded(task, wrong))
+        exercises.setdefault(task.assignment, []).extend(r.penalty for r in results if r.penalty)
     if not matched:
         raise GateError(f"No task or implementation matches {only!r}. Check the --only pattern.")
+    for assignment, measured in exercises.items():
+        if measured and assignment not in incomplete:
+            print(f"\n{assignment}: all tasks", *penalties.report(measured), sep="\n")
+            if not penalties.in_proportion(measured):
+                fine = False
+                print(f"  ! at most {penalties.HARSH_RATE_MAX:.0%} of single mistakes may cost more than half")
     return fine
 
 
@@ -284,13 +281,25 @@ def main(arguments: list[str] | None = None) -> int:
         "--jobs", type=int, default=os.cpu_count() or 1, help="number of parallel processes (default: one per CPU core)"
     )
     parser.add_argument("--thorough", action="store_true", help="keep testing a mutant after its first failure")
+    parser.add_argument("--no-penalties", action="store_true", help="don't measure the points lost, which is faster")
+    parser.add_argument(
+        "--snippets", action="store_true", help="verify that each failure's snippet fails the mutant, not the reference"
+    )
     options = parser.parse_args(arguments)
     show_everything()
     try:
-        return 0 if run(seeds=options.seeds, only=options.only, jobs=options.jobs, thorough=options.thorough) else 1
+        fine = run(
+            seeds=options.seeds,
+            only=options.only,
+            jobs=options.jobs,
+            thorough=options.thorough,
+            with_penalties=not options.no_penalties,
+            with_snippets=options.snippets,
+        )
     except GateError as error:
         print(error, file=sys.stderr)
         return 2
+    return 0 if fine else 1
 
 
 if __name__ == "__main__":

@@ -1,0 +1,83 @@
+"""Runs the checks on a known answer in this process. There's no sandbox, so use it only for code that you trust."""
+
+from __future__ import annotations
+
+import builtins
+import ctypes
+import sys
+import traceback
+from collections.abc import Iterable
+from importlib.util import find_spec
+from typing import Any
+
+from autograder.calibration.loading import Candidate, GateError, Task
+from autograder.sandbox.watch import patience
+from faultlab.checks import judging
+from faultlab.checks.judging.subject import LocalChannel, Subject, named
+from faultlab.sim.limit import _drop_what_is_pending
+
+SETTLE_S = 0.02
+ANSWER_TIMEOUT_S = 3.0
+AVAILABLE = ("faultlab", "faultlab.errors", "faultlab.checks", "faultlab.sim")
+
+
+def available(module: str) -> bool:
+    """Can a learner import this module of the course while being graded? Everything of the laboratory, for one."""
+    return module in AVAILABLE or module.startswith("faultlab.sim.")
+
+
+def submission(candidate: Candidate) -> dict[str, Any]:
+    """The names that a candidate's code defines. An import that the grader refuses ends it there."""
+
+    def guarded(name: str, globals: Any = None, locals: Any = None, fromlist: Any = (), level: int = 0) -> Any:
+        wanted = [name]
+        if name == "faultlab":  # `from faultlab import models` imports a module too
+            wanted += [full for part in fromlist or () if find_spec(full := f"faultlab.{part}")]
+        for module in wanted:
+            if module.partition(".")[0] in ("faultlab", "autograder") and not available(module):
+                raise ModuleNotFoundError(f"{module} isn't available during grading", name=module)
+        return builtins.__import__(name, globals, locals, fromlist, level)
+
+    names = {"__name__": "__main__", "__builtins__": {**vars(builtins), "__import__": guarded}}
+    try:
+        exec(compile(candidate.code, f"<{candidate.name}>", "exec"), names)
+    except ModuleNotFoundError as error:
+        if not candidate.meant or available(error.name or ""):
+            raise GateError(f"{candidate.name}: {error}") from error
+    except Exception as error:
+        raise GateError(f"{candidate.name}: failed to run: {type(error).__name__}: {error}") from error
+    return names
+
+
+def stop_threads(names: dict[str, Any]) -> None:
+    """Interrupt every thread that's still in a submission's code, so an endless loop doesn't slow down later runs."""
+    for thread, frame in sys._current_frames().items():
+        if any(caller.f_globals is names for caller, _line in traceback.walk_stack(frame)):
+            ctypes.pythonapi.PyThreadState_SetAsyncExc(ctypes.c_ulong(thread), ctypes.py_object(SystemExit))
+    _drop_what_is_pending()
+
+
+class Bench:
+    """One candidate, ready to be judged. Its checks share cached results, as they do in grading."""
+
+    def __init__(self, task: Task, candidate: Candidate) -> None:
+        self._task = task
+        self._names = submission(candidate)
+        self._subject = self._new()
+
+    def _new(self) -> Subject:
+        # Like the grader, allow more time on a busy machine.
+        answer_s, settle_s = (seconds * patience() for seconds in (ANSWER_TIMEOUT_S, SETTLE_S))
+        return Subject(LocalChannel(self._names), answer_timeout_s=answer_s, settle_s=settle_s)
+
+    def clear_cache(self) -> None:
+        """Make the next check run the code again instead of reusing a result."""
+        self._subject.memo.clear()
+
+    def judge(self, check: judging.Check, seeds: Iterable[int], shorten: bool = False) -> judging.Verdict:
+        objects = [named(name) for name in self._task.objects[check.name]]
+        verdict = judging.judge(check, self._subject, objects, hidden=True, seeds=seeds, shorten=shorten)
+        if verdict.lost:
+            stop_threads(self._names)
+            self._subject = self._new()
+        return verdict

@@ -1,0 +1,36 @@
+"""Every failure card ends with a snippet that fails for the wrong answer and passes for the reference.
+
+`make test` tries one mutant per task, and `make thorough` tries them all.
+"""
+
+import pytest
+
+from autograder.calibration import loading, snippets
+from faultlab.checks.judging import play
+from tests.sampling import THOROUGH, sampled
+
+CASES = [(task, mutant) for task in loading.tasks() for mutant in loading.mutants(task)]
+FIRST = {task.title: mutant for task, mutant in reversed(CASES) if mutant.kind != loading.LAZY}
+
+
+@pytest.mark.parametrize(
+    ("task", "mutant"), sampled(CASES, lambda task, m: m == FIRST[task.title], lambda task, m: f"{task.name}-{m.name}")
+)
+def test_a_snippet_reproduces_its_failure(task, mutant):
+    outcomes = snippets.verify(task, mutant, seeds=20 if THOROUGH else 1)
+    assert not [str(one) for one in outcomes if one.problem]
+
+
+@pytest.mark.parametrize(
+    ("snippet", "problem"),
+    [
+        ("", "has no snippet"),
+        ("pass", "passes for the mutant"),
+        ('check("objectives.loss", print)', "fails for the reference"),
+        ('check("objectives.loss", misspelled)', "raises NameError"),
+    ],
+)
+def test_a_broken_snippet_is_reported(monkeypatch, snippet, problem):
+    (task,) = (task for task in loading.tasks_of("3.3-backup") if task.name == "objectives")
+    monkeypatch.setattr(play, "_snippet", lambda *given: snippet)
+    assert problem in snippets.verify(task, FIRST[task.title], seeds=0)[0].problem
