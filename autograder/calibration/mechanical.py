@@ -1,0 +1,130 @@
+"""Applies mechanical mutations (`operators.py`) to each reference solution, and lists those that get full marks.
+
+Handwritten mutants show only that the checks catch the mistakes that their author thought of. A survivor here is either
+equivalent to the reference under the contract, or a gap in the checks. Telling which takes a person, so survivors don't
+affect the exit status.
+
+Each mutant runs in a forked process, because it may loop forever or use up memory. There's no sandbox.
+
+    python -m autograder.calibration.mechanical [--only PATTERN ...] [--seeds N]
+"""
+
+from __future__ import annotations
+
+import argparse
+import fnmatch
+import os
+import resource
+import signal
+import sys
+import time
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from multiprocessing import get_context
+
+from autograder.calibration.loading import Candidate, GateError, Task, tasks
+from autograder.calibration.mutation import Bench
+from autograder.calibration.operators import mutations
+from faultlab.checks import judging
+
+# The object and function tasks. Protocols take too long to check, and plans aren't code.
+TOPICS = (
+    *("breaker", "retry", "restore", "objectives", "critical", "vector_clock", "resolution", "pn_counter", "or_set"),
+    *("cart", "session", "balancer", "map_reduce", "audit"),
+)
+KILLED, SURVIVED, HUNG, CRASHED = "killed", "survived", "hung", "crashed a check"
+OUTCOMES = (KILLED, SURVIVED, CRASHED)  # indexed by the child's exit status
+MEMORY_BYTES_MAX = 3 << 30
+# A mutant has hung once a check takes this much more CPU time than the slowest one does for the reference.
+SLOWDOWN_MAX, EXTRA_CPU_S = 3, 1.0
+
+
+def _verdicts(task: Task, code: str, seeds: int | None) -> Iterator[judging.Verdict]:
+    """The examples of every check come first, because they're quick and kill most mutants."""
+    bench = Bench(task, Candidate("mechanical", code))
+    checks = [judging.find(name) for name in task.objects]
+    yield from (bench.judge(check, []) for check in checks)
+    for check in checks:
+        yield bench.judge(replace(check, examples=[]), range(check.hidden)[:seeds])
+
+
+def cpu_limit_s(task: Task, seeds: int | None) -> float:
+    """The CPU time that a mutant gets for one check. Running the reference also warms the checks' caches."""
+    slowest_s, start_s = 0.0, time.process_time()
+    for verdict in _verdicts(task, task.reference, seeds):
+        if not verdict:
+            raise GateError(f"{task.title}: the reference solution fails {verdict.check}: {verdict.message}")
+        slowest_s, start_s = max(slowest_s, time.process_time() - start_s), time.process_time()
+    return SLOWDOWN_MAX * slowest_s + EXTRA_CPU_S
+
+
+def outcome(task: Task, code: str, seeds: int | None, limit_s: float) -> str:
+    """Run the checks up to the first failure."""
+    child = get_context("fork").Process(target=_run_child, args=(task, code, seeds, limit_s), daemon=True)
+    child.start()
+    child.join()
+    return OUTCOMES[child.exitcode] if child.exitcode in range(len(OUTCOMES)) else HUNG
+
+
+def _run_child(task: Task, code: str, seeds: int | None, limit_s: float) -> None:
+    result = CRASHED
+    try:
+        with suppress(ValueError):  # macOS doesn't support this limit
+            resource.setrlimit(resource.RLIMIT_AS, (MEMORY_BYTES_MAX, MEMORY_BYTES_MAX))
+        signal.setitimer(signal.ITIMER_PROF, limit_s)
+        for verdict in _verdicts(task, code, seeds):
+            if not verdict:
+                result = CRASHED if verdict.status == judging.GRADER_ERROR else KILLED
+                return
+            signal.setitimer(signal.ITIMER_PROF, limit_s)
+        result = SURVIVED
+    except GateError:  # the code fails as soon as it's loaded
+        result = KILLED
+    finally:
+        os._exit(OUTCOMES.index(result))
+
+
+def report(task: Task, seeds: int | None = None) -> Iterator[str]:
+    """One line for each mutant that survives or crashes a check, then the task's totals."""
+    limit_s = cpu_limit_s(task, seeds)
+    if (control := outcome(task, task.reference, seeds, limit_s)) != SURVIVED:
+        raise GateError(f"{task.title}: the reference solution doesn't pass in a child process ({control})")
+    yield f"\n{task.title}"
+    results = []
+    for mutation in mutations(task.reference):
+        results.append(outcome(task, mutation.code, seeds, limit_s))
+        if results[-1] in (SURVIVED, CRASHED):
+            yield f"  {results[-1]}  {mutation.diff}"
+    counts = ", ".join(f"{results.count(one)} {one}" for one in (SURVIVED, KILLED, HUNG, CRASHED) if one in results)
+    yield f"  {len(results)} mutants: {counts}"
+
+
+def main(arguments: Sequence[str] | None = None) -> int:
+    parser = argparse.ArgumentParser(
+        prog="python -m autograder.calibration.mechanical",
+        description="Make small changes to the reference solutions, and list the ones that still get full marks.",
+    )
+    parser.add_argument(
+        "--only", nargs="+", help="run only matching tasks, such as 'breaker' (default: all object and function tasks)"
+    )
+    parser.add_argument("--seeds", type=int, help="at most this many hidden seeds per check (default: as in grading)")
+    options = parser.parse_args(arguments)
+    if options.seeds is not None and options.seeds < 0:
+        parser.error("--seeds can't be negative")
+    patterns = [f"*{pattern}*" for pattern in options.only] if options.only else [f"*/{topic}" for topic in TOPICS]
+    try:
+        chosen = [task for task in tasks() if any(fnmatch.fnmatch(task.title, pattern) for pattern in patterns)]
+        if not chosen:
+            raise GateError(f"No task matches {' '.join(options.only)!r}. Check the --only pattern.")
+        for task in chosen:
+            for line in report(task, options.seeds):
+                print(line, flush=True)
+    except GateError as error:
+        print(error, file=sys.stderr)
+        return 2
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

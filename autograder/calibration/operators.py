@@ -1,0 +1,162 @@
+"""Mutation operators: the small, mechanical changes that `mechanical.py` makes to a reference solution.
+
+Only functions are changed, and only inside solution blocks. Tests that the solution itself contains are left alone.
+"""
+
+from __future__ import annotations
+
+import ast
+import copy
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass
+from itertools import accumulate
+from typing import Any
+
+from autograder.calibration.loading import SOLUTION_BLOCK
+
+SWAPS: dict[type, tuple[type, ...]] = {
+    ast.Lt: (ast.LtE, ast.GtE),
+    ast.LtE: (ast.Lt, ast.Gt),
+    ast.Gt: (ast.GtE, ast.LtE),
+    ast.GtE: (ast.Gt, ast.Lt),
+    ast.Eq: (ast.NotEq,),
+    ast.NotEq: (ast.Eq,),
+    ast.Is: (ast.IsNot,),
+    ast.IsNot: (ast.Is,),
+    ast.In: (ast.NotIn,),
+    ast.NotIn: (ast.In,),
+    ast.Add: (ast.Sub,),
+    ast.Sub: (ast.Add,),
+    ast.Mult: (ast.Div, ast.Add),
+    ast.Div: (ast.Mult, ast.FloorDiv),
+    ast.FloorDiv: (ast.Div,),
+    ast.Mod: (ast.FloorDiv,),
+    ast.Pow: (ast.Mult,),
+    ast.BitOr: (ast.BitAnd,),
+    ast.BitAnd: (ast.BitOr,),
+    ast.And: (ast.Or,),
+    ast.Or: (ast.And,),
+}
+OPPOSITES = {"min": "max", "max": "min", "any": "all", "all": "any"}
+# Calls that can be replaced by one of their arguments.
+WRAPPERS = {"min", "max", "abs", "sorted", "reversed", "list", "dict", "set", "str", "deepcopy"}
+# Rounding a counter changes nothing, so round only what the name suggests can be fractional.
+FRACTIONAL = re.compile(r"(_s|_time|_interval|_duration|_rate|_size|ratio|tokens|minutes|clock\(\))\W*$")
+DELETABLE = (ast.Expr, ast.Assign, ast.AugAssign, ast.Delete, ast.Raise, ast.Return, ast.Break, ast.Continue)
+DIFF_CONTEXT_CHARS = 50
+
+
+@dataclass(frozen=True)
+class Mutation:
+    """A changed copy of the code. `diff` is one line in the style of `git diff --word-diff`."""
+
+    code: str
+    diff: str
+
+
+def mutations(code: str) -> Iterator[Mutation]:
+    """Every distinct mutation of the code's solution blocks, in source order."""
+    source, tree = code.encode(), ast.parse(code)  # AST columns count bytes
+    line_starts = [0, *accumulate(map(len, source.splitlines(keepends=True)))]
+    blocks = [range(*(code.count("\n", 0, at) for at in block.span())) for block in SOLUTION_BLOCK.finditer(code)]
+    seen = {ast.dump(tree)}
+    for node, role in _nodes(tree):
+        if not any(node.lineno - 1 in block for block in blocks):
+            continue
+        start = line_starts[node.lineno - 1] + node.col_offset
+        end = line_starts[node.end_lineno - 1] + node.end_col_offset
+        before, old, after = source[:start].decode(), source[start:end].decode(), source[end:].decode()
+        for new in _replacements(node, role):
+            changed = before + (f"({new})" if isinstance(node, ast.expr) else new) + after
+            if (shape := ast.dump(ast.parse(changed))) not in seen:
+                seen.add(shape)
+                yield Mutation(changed, f"line {node.lineno}: {_diff(before, old, new, after)}")
+
+
+def _diff(before: str, old: str, new: str, after: str) -> str:
+    left, right = before.rpartition("\n")[2][-DIFF_CONTEXT_CHARS:], after.partition("\n")[0][:DIFF_CONTEXT_CHARS]
+    return " ".join(f"{left}[-{old}-]{{+{new}+}}{right}".split())
+
+
+def _nodes(parent: ast.AST, in_function: bool = False) -> Iterator[tuple[Any, str]]:
+    """The expressions and statements that may be changed, each with the field of its parent that holds it."""
+    for field, value in ast.iter_fields(parent):
+        for node in value if isinstance(value, list) else [value]:
+            if not isinstance(node, ast.AST) or field in ("annotation", "returns") or _is_exempt(node):
+                continue
+            if in_function and isinstance(node, ast.expr | ast.stmt):
+                yield node, field
+            yield from _nodes(node, in_function or isinstance(node, ast.FunctionDef))
+
+
+def _is_exempt(node: ast.AST) -> bool:
+    is_docstring = isinstance(node, ast.Expr) and isinstance(node.value, ast.Constant)
+    is_test = isinstance(node, ast.FunctionDef) and node.name.startswith("test_")
+    return is_docstring or is_test or isinstance(node, ast.JoinedStr | ast.pattern)
+
+
+def _replacements(node: ast.AST, role: str) -> Iterator[str]:
+    yield from map(ast.unparse, _swapped(node))
+    yield from map(ast.unparse, _simplified(node))
+    if role in ("test", "ifs"):
+        yield from ("True", "False")
+    if role == "context_expr":  # a lock
+        yield "__import__('contextlib').nullcontext()"
+    if isinstance(node, DELETABLE):
+        yield "pass"
+    if role != "func" and _may_be_fractional(node):
+        yield from (f"{function}({ast.unparse(node)})" for function in ("int", "round"))
+
+
+def _swapped(node: ast.AST) -> Iterator[ast.AST]:
+    """The node with another operator, function, or constant."""
+    match node:
+        case ast.Compare(ops=ops):
+            for index, op in enumerate(ops):
+                yield from (_with(node, ops=[*ops[:index], new(), *ops[index + 1 :]]) for new in SWAPS[type(op)])
+        case ast.BinOp(op=op) | ast.BoolOp(op=op) | ast.AugAssign(op=op):
+            yield from (_with(node, op=new()) for new in SWAPS.get(type(op), ()))
+        case ast.Call(func=ast.Name(id=name)) if name in OPPOSITES:
+            yield _with(node, func=ast.Name(OPPOSITES[name]))
+        case ast.Constant(value=bool(value)):
+            yield ast.Constant(not value)
+        case ast.Constant(value=int(value) | float(value)):
+            yield from (ast.Constant(value + 1), ast.Constant(value - 1))
+        case ast.Break():
+            yield ast.Continue()
+        case ast.Continue():
+            yield ast.Break()
+
+
+def _simplified(node: ast.AST) -> Iterator[ast.AST]:
+    """The node with one of its parts left out."""
+    match node:
+        case ast.BinOp(left=left, right=right):
+            yield from (left, right)
+        case ast.BoolOp(values=values):
+            yield from (_with(node, values=values[:index] + values[index + 1 :]) for index in range(len(values)))
+        case ast.UnaryOp(operand=operand):
+            yield operand
+        case ast.AugAssign(target=target, value=value):
+            yield ast.copy_location(ast.Assign([target], value), node)
+        case ast.Call(func=ast.Name(id=name) | ast.Attribute(attr=name), args=args) if name in WRAPPERS:
+            yield from (argument for argument in args if not isinstance(argument, ast.Starred))
+        case ast.Call(func=ast.Attribute(value=value, attr="copy"), args=[]):
+            yield value
+        case ast.Tuple(elts=items, ctx=ast.Load()) if len(items) > 1:
+            yield from (_with(node, elts=items[:index] + items[index + 1 :]) for index in range(len(items)))
+
+
+def _may_be_fractional(node: ast.AST) -> bool:
+    if isinstance(node, ast.BinOp):
+        return isinstance(node.op, ast.Div)
+    is_value = isinstance(node, ast.Call) or isinstance(getattr(node, "ctx", None), ast.Load)
+    is_leaf = isinstance(node, ast.Name | ast.Attribute | ast.Subscript) or not getattr(node, "args", True)
+    return is_value and is_leaf and bool(FRACTIONAL.search(ast.unparse(node)))
+
+
+def _with(node: ast.AST, **fields: Any) -> ast.AST:
+    changed = copy.copy(node)
+    vars(changed).update(fields)
+    return changed
