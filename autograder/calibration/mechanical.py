@@ -20,6 +20,7 @@ import sys
 import time
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
+from ctypes import c_double
 from dataclasses import replace
 from multiprocessing import get_context
 
@@ -49,26 +50,18 @@ def _verdicts(task: Task, code: str, seeds: int | None) -> Iterator[judging.Verd
         yield bench.judge(replace(check, examples=[]), range(check.hidden)[:seeds])
 
 
-def cpu_limit_s(task: Task, seeds: int | None) -> float:
-    """The CPU time that a mutant gets for one check. Running the reference also warms the checks' caches."""
-    slowest_s, start_s = 0.0, time.process_time()
-    for verdict in _verdicts(task, task.reference, seeds):
-        if not verdict:
-            raise GateError(f"{task.title}: the reference solution fails {verdict.check}: {verdict.message}")
-        slowest_s, start_s = max(slowest_s, time.process_time() - start_s), time.process_time()
-    return SLOWDOWN_MAX * slowest_s + EXTRA_CPU_S
-
-
-def outcome(task: Task, code: str, seeds: int | None, limit_s: float) -> str:
-    """Run the checks up to the first failure."""
-    child = get_context("fork").Process(target=_run_child, args=(task, code, seeds, limit_s), daemon=True)
+def run(task: Task, code: str, seeds: int | None, limit_s: float = 0.0) -> tuple[str, float]:
+    """Run the checks up to the first failure. Returns the outcome and the CPU time of the slowest check."""
+    context = get_context("fork")
+    slowest_s = context.RawValue("d")
+    child = context.Process(target=_run_child, args=(task, code, seeds, limit_s, slowest_s), daemon=True)
     child.start()
     child.join()
-    return OUTCOMES[child.exitcode] if child.exitcode in range(len(OUTCOMES)) else HUNG
+    return OUTCOMES[child.exitcode] if child.exitcode in range(len(OUTCOMES)) else HUNG, slowest_s.value
 
 
-def _run_child(task: Task, code: str, seeds: int | None, limit_s: float) -> None:
-    result = CRASHED
+def _run_child(task: Task, code: str, seeds: int | None, limit_s: float, slowest_s: c_double) -> None:
+    result, start_s = CRASHED, time.process_time()
     try:
         with suppress(ValueError):  # macOS doesn't support this limit
             resource.setrlimit(resource.RLIMIT_AS, (MEMORY_BYTES_MAX, MEMORY_BYTES_MAX))
@@ -77,6 +70,7 @@ def _run_child(task: Task, code: str, seeds: int | None, limit_s: float) -> None
             if not verdict:
                 result = CRASHED if verdict.status == judging.GRADER_ERROR else KILLED
                 return
+            slowest_s.value, start_s = max(slowest_s.value, time.process_time() - start_s), time.process_time()
             signal.setitimer(signal.ITIMER_PROF, limit_s)
         result = SURVIVED
     except GateError:  # the code fails as soon as it's loaded
@@ -87,13 +81,16 @@ def _run_child(task: Task, code: str, seeds: int | None, limit_s: float) -> None
 
 def report(task: Task, seeds: int | None = None) -> Iterator[str]:
     """One line for each mutant that survives or crashes a check, then the task's totals."""
-    limit_s = cpu_limit_s(task, seeds)
-    if (control := outcome(task, task.reference, seeds, limit_s)) != SURVIVED:
-        raise GateError(f"{task.title}: the reference solution doesn't pass in a child process ({control})")
+    # One check loads what every child needs. Later ones may start servers, whose threads wouldn't survive a fork.
+    next(_verdicts(task, task.reference, seeds))
+    control, slowest_s = run(task, task.reference, seeds)
+    if control != SURVIVED:
+        raise GateError(f"{task.title}: the reference solution doesn't get full marks. Run `make gates` to see why.")
+    limit_s = SLOWDOWN_MAX * slowest_s + EXTRA_CPU_S
     yield f"\n{task.title}"
     results = []
     for mutation in mutations(task.reference):
-        results.append(outcome(task, mutation.code, seeds, limit_s))
+        results.append(run(task, mutation.code, seeds, limit_s)[0])
         if results[-1] in (SURVIVED, CRASHED):
             yield f"  {results[-1]}  {mutation.diff}"
     counts = ", ".join(f"{results.count(one)} {one}" for one in (SURVIVED, KILLED, HUNG, CRASHED) if one in results)
