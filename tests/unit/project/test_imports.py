@@ -22,6 +22,7 @@ from faultlab.legacy import moved
 
 PACKAGE = ROOT / "course" / "faultlab"
 STANDARD = set(sys.stdlib_module_names)
+SANDBOXED = {"faultlab.errors", "faultlab.sim"}
 PROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
 
 
@@ -76,7 +77,11 @@ def breaches(files: Iterator[Path] | list[Path], allowed: set[str], lazy: bool =
         ("errors.py", set()),
         ("sim", {"networkx", "faultlab.sim"}),
         ("models", {"networkx", "faultlab.sim", "faultlab.errors", "faultlab.models"}),
-        ("checks/judging/servant.py", {"faultlab.errors", "faultlab.sim", "faultlab.checks.judging.scripts"}),
+        (
+            "checks/judging/servant.py",
+            {*SANDBOXED, "faultlab.checks.judging.scripts", "faultlab.checks.judging.program"},
+        ),
+        ("checks/judging/program.py", {*SANDBOXED, "faultlab.checks.judging.servant"}),
         ("checks/judging/scripts.py", set()),
     ],
 )

@@ -1,28 +1,21 @@
-"""How it is found out what a learner's code does: the machinery that the checks of all topics share.
+"""What all checks share. docs/writing-checks.md explains how to write one.
 
-A check is a function `run(trial, schedule)` that plays a schedule (a list of plain steps) against a learner's code and
-fails with a sentence. It is registered with *examples*, which everybody sees, and a *generator* of hidden schedules,
-which only the grader runs.
+A check runs test cases against a learner's code: visible examples in the notebook, and hidden ones too in the grader.
+It reaches that code only through messages, so the same check works in a notebook and across the sandbox boundary. A
+failing case is shrunk before it's shown. If a check itself crashes, that's a grader error, which never costs points.
 
-1. A check talks to the code through `Trial` only, so the same check judges an object in the notebook and a process in
-   the sandbox.
-2. A failing schedule is made shorter before it is shown: steps are deleted as long as the check still fails.
-3. Every check demands something (a positive control), so that an answer that does nothing fails all of them.
-4. A mistake of the check itself is a "grader error": it never costs the learner points.
-
->>> check("breaker.threshold", CircuitBreaker)      # the whole content of a test cell in an assignment
-
-Where to read on
-    registry    a check, and how it is found by its name
-    trial       what a check can do and demand
-    play        from schedules to a verdict
-    card        the verdict, as learners see it; `story` and the trace player draw what happened
-    cell        `check` in a notebook, and how the grader reads it
-    subject     the judge's view of the learner's code; `servant` is the other end, `nodes` and `outcomes` are for nodes
-    scripts     callbacks that the servant answers by itself, which saves most messages
-    runs        searches and runs of nodes, judged; `replicas` does it for replicated data
-    forms       plans that people fill in, read entry by entry; `quantities` reads their durations and shares
-    sheet       what such a plan achieves, as a table
+Writing checks
+    spec        object and function tasks, as a model of the contract; `templates` parses the lines of a test case
+    runs        protocols: model checking and seeded runs
+    schema      plans; `scoring` grades them, `quantities` parses their durations, and `sheet` shows the results
+    trial       the low-level API for hand-written checks
+Running checks
+    registry    finds a check by name
+    engine      turns a specification into checks; `program` runs their test cases next to the learner's code
+    play        runs a check's test cases and shrinks a failure
+    card        shows the verdict; `story` draws the calls of a hand-written check
+    cell        `check` in a notebook, and how the grader parses it
+    subject     the RPC client for the learner's code; `servant` is the server, and `scripts` has its stubs
 """
 
 from faultlab.checks.judging.card import (
@@ -37,6 +30,7 @@ from faultlab.checks.judging.card import (
 )
 from faultlab.checks.judging.card import PLAYER_PX as PLAYER_PX  # re-exported for compatibility
 from faultlab.checks.judging.cell import CheckFailed, check
+from faultlab.checks.judging.engine import register_spec
 from faultlab.checks.judging.play import EVENTS_AFTER as EVENTS_AFTER  # re-exported for compatibility
 from faultlab.checks.judging.play import SHRINK_RUNS_MAX as SHRINK_RUNS_MAX  # re-exported for compatibility
 from faultlab.checks.judging.play import SHRINK_SECONDS_MAX as SHRINK_SECONDS_MAX  # re-exported for compatibility
@@ -44,9 +38,12 @@ from faultlab.checks.judging.play import TRACE_CHARS_MAX as TRACE_CHARS_MAX  # r
 from faultlab.checks.judging.play import TRACE_EVENTS_MAX as TRACE_EVENTS_MAX  # re-exported for compatibility
 from faultlab.checks.judging.play import judge
 from faultlab.checks.judging.registry import Check, find, names, register
+from faultlab.checks.judging.spec import EVERY_RULE, Raises, Result, Spec, operation
+from faultlab.checks.judging.templates import Code
 from faultlab.checks.judging.trial import Failed, Trial, TrialClock
 
 __all__ = [
+    "EVERY_RULE",
     "GRADER_ERROR",
     "NOT_ATTEMPTED",
     "PARTLY",
@@ -55,8 +52,12 @@ __all__ = [
     "WRONG",
     "Check",
     "CheckFailed",
+    "Code",
     "Failed",
+    "Raises",
+    "Result",
     "Schedule",
+    "Spec",
     "Trial",
     "TrialClock",
     "Verdict",
@@ -64,5 +65,7 @@ __all__ = [
     "find",
     "judge",
     "names",
+    "operation",
     "register",
+    "register_spec",
 ]

@@ -35,6 +35,7 @@ Messages to the servant
     {"op": "get", "id", "target", "attribute"}                   reads an attribute
     {"op": "value", "id", "target"}                              the object itself as plain data
     {"op": "steps", "id", "target", "steps"}                     steps of the nodes that the target makes, each packed
+    {"op": "program", "id", "lines", "objects", "options"}       runs a whole test case (`program.py`)
     {"op": "reply", "ask", "value"} or {..., "error"}            answers a callback
     {"op": "forget"}                                             drops the references of the trial before
 Messages from the servant
@@ -84,6 +85,8 @@ SCRIPTED_MAX = 256
 NO_THREAD_S = 1.0
 REPEAT_S = 0.01  # well below the silence that the judge takes for a blocked lane
 LIMIT_S = 10.0 / ticks.SLOWER
+CASE_FILE = "<test case>"
+_OWN_FILES = (__file__, __file__.replace("servant.py", "program.py"), CASE_FILE)
 
 # Taken now: a learner may put a clock of their own in its place.
 _monotonic = time.monotonic
@@ -284,20 +287,20 @@ def describe_exception(error: BaseException, keep: Callable[[Any], int]) -> Mess
 
 
 def learner_frames(error: BaseException) -> str:
-    """The traceback without the frames of this file, shortened from the top."""
+    """The traceback without our own frames, shortened from the top."""
     try:
         # Code fails in the same few places thousands of times, and to format one takes longer than the call did.
         places, step = [], error.__traceback__
         while step is not None:
             code = step.tb_frame.f_code
-            if code.co_filename != __file__:
+            if code.co_filename not in _OWN_FILES:
                 places.append((code.co_filename, code, step.tb_lasti))
             step = step.tb_next
         text = _formatted.get(tuple(places))
         if text is None:
             if len(_formatted) >= FORMATTED_MAX:
                 _formatted.clear()
-            frames = [f for f in traceback.extract_tb(error.__traceback__) if f.filename != __file__]
+            frames = [f for f in traceback.extract_tb(error.__traceback__) if f.filename not in _OWN_FILES]
             text = _formatted[tuple(places)] = "".join(traceback.format_list(frames))[-TRACEBACK_CHARS_MAX:]
     except Exception:
         return ""
@@ -464,6 +467,11 @@ class Servant:
 
     def _carry_out(self, message: Message, answer: Message) -> Any:
         """What comes of a call, of reading an attribute or the object itself, encoded."""
+        if message["op"] == "program":
+            from faultlab.checks.judging.program import Program
+
+            objects = {name: self._reference(ref) for name, ref in message["objects"].items()}
+            return Program(objects, *message["options"]).run(message["lines"])
         target = self._reference(message["target"])
         if message["op"] == "get":
             return encode(getattr(target, message["attribute"]), self._keep)

@@ -272,6 +272,12 @@ class Subject:
         finally:
             self.watch = watch
 
+    def run_program(self, lines: Sequence[str], objects: Mapping[str, Ref], *options: Any) -> Any:
+        """Run a whole test case in one message. `options` and the result are those of `program.Program`."""
+        wired = {name: ref.wire() for name, ref in objects.items()}
+        message = {"op": "program", "lines": lines, "objects": wired, "options": options}
+        return self._value(self._wait(self._begin(message, named(""), _("a test case"))))
+
     def _call(self, method: str, args: Sequence[Any], kwargs: Mapping[str, Any]) -> Message:
         given = {k: self._encode(v) for k, v in kwargs.items()}
         return {"op": "call", "method": method, "args": [self._encode(a) for a in args], "kwargs": given}

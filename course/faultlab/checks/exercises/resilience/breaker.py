@@ -1,1146 +1,301 @@
-"""What a circuit breaker must show (exercise 3.2, task 1).
+"""Checks for the circuit breaker (exercise 3.2, task 1).
 
-The contract stands in the assignment; the rules here have its numbers. Each check plays one behaviour and is kind about
-all others:
-
-1. A breaker is opened by as many failures at one moment as it takes (`Rig.trip`), and a closed breaker's own threshold
-   is measured (`needed`) where a check counts. So an off-by-one threshold costs the points of one check.
-2. Where a check does not judge the recovery time, it waits `LONG_S`, longer than any breaker should need.
-3. A call that sends no request counts as refused, whatever it raises; only `breaker.open` asks for the right error.
-4. Every check demands a call that passes and a call that is refused: neither a breaker that lets everything through nor
-   one that refuses everything passes any of them.
-5. Code may take the moment 0 for "never". Only `breaker.recovery_edge` opens a breaker then.
-
-Moments are sums of numbers that binary fractions hold exactly, so that "exactly 10 s" means the same to every
-implementation. Races are made by holding calls at the only places where the judge can: inside the request, and at a
-reading of the clock. A race between two lines that touch neither is not found, and no check pretends to.
+After a wrong transition, the model adopts the state that the breaker reports and keeps going. That way, a breaker that
+opens one failure late is still tested on everything it does once it's open.
 """
 
 from __future__ import annotations
 
-import builtins
-import math
 import random
-from collections.abc import Callable, Iterable
-from dataclasses import dataclass
-from functools import cache
-from typing import Any
+from collections.abc import Iterator
+from typing import Any, ClassVar, NamedTuple
 
-from faultlab.checks.judging import Failed, Schedule, Trial, register
-from faultlab.checks.judging.subject import Outcome, Pending, Ref, SubjectError, SubjectLost
-from faultlab.errors import CircuitOpenError, HTTPError, S3Error
+from faultlab.checks.exercises.resilience import breaker_examples, breaker_live
+from faultlab.checks.judging import EVERY_RULE, Code, Raises, Result, Spec, operation, register, register_spec
+from faultlab.checks.judging.spec import TICK_S, equal, seconds, show
+from faultlab.errors import HTTPError
 from faultlab.i18n import N_, _
-
-THRESHOLD, WINDOW_S, RECOVERY_S = 5, 10.0, 30.0
-FAILURES_TRIED = 12
-LONG_S = 45.0
-START_S = 100.0
-HANG_S = 0.05  # real time: how long a client waits for a server that is known to hang
-PINGS = 5
-STUCK_SETTLES, STUCK_S_MIN = 8, 0.4  # a call is stuck after so many settles without a sound, and so much real time
-
-STATUSES_4XX, STATUSES_5XX = (400, 401, 403, 404, 408, 409, 422, 429, 499), (500, 501, 502, 503, 504, 507, 599)
-BROKEN = ("ConnectionError", "ConnectionResetError", "ConnectionRefusedError", "BrokenPipeError")
-OTHERS = ("ValueError", "KeyError", "PermissionError", "RuntimeError")
-# They look like failures, and rule 3 does not name them. None ends a probe: to the breaker of the chapter another
-# breaker's refusal says nothing about the service.
-LOOKALIKES = {"S3Error(503)": lambda: S3Error(503, "SlowDown"), "CircuitOpenError": CircuitOpenError}
-WITH_RETRY_AFTER = {"HTTPError(429, retry_after_s=5)": 429, "HTTPError(503, retry_after_s=5)": 503}
-FAILURES = (*STATUSES_5XX, 600, "HTTPError(503, retry_after_s=5)", *BROKEN, "TimeoutError")
-EMPTY = (None, "")  # results that are easily taken for none
-ANSWERS = (*STATUSES_4XX, *OTHERS)
-
-# Errors that no breaker raises on purpose: they are bugs, and are reported as such.
-BUGS = ("TypeError", "AttributeError", "NameError", "LookupError", "ArithmeticError", "AssertionError")
-
-
-@dataclass(frozen=True)
-class Made:
-    """A call through the breaker: how it ended, and the numbers of the requests that it sent. Of a repeated call
-    this is the last one; those `before` it sent a request each."""
-
-    outcome: Outcome
-    requests: tuple[int, ...]
-    before: int = 0
-
-    @property
-    def ran(self) -> bool:
-        return bool(self.requests)
-
-
-def outcome_of(kind: Any) -> Any:
-    """What a request of this kind returns or raises: an HTTP status, the name of an error, "ok", or one of `EMPTY`."""
-    if isinstance(kind, int):
-        return HTTPError(kind)
-    if kind in WITH_RETRY_AFTER:
-        return HTTPError(WITH_RETRY_AFTER[kind], 5)
-    if kind in LOOKALIKES:
-        return LOOKALIKES[kind]()
-    if kind and kind.endswith("Error"):
-        return getattr(builtins, kind)("the request failed")
-    return kind
-
-
-def answer(kind: Any) -> Any:
-    """End as a request of this kind does."""
-    if isinstance(outcome := outcome_of(kind), Exception):
-        raise outcome
-    return outcome
-
-
-def _named(kind: Any) -> str:
-    return f"HTTPError({kind})" if isinstance(kind, int) else kind or f"return {kind!r}"
-
-
-class Rig:
-    """A learner's breaker, the service behind it, and the words to judge it by.
-
-    With `hold_clock` every reading of the clock is a gate, through which calls are waved unless a check holds them
-    there. Use it with `with`: calls still held at the end are let go.
-    """
-
-    def __init__(self, t: Trial, hold_clock: bool = False, from_zero: bool = False, **settings: Any) -> None:
-        if t.clock() == 0 and not from_zero:
-            t.clock.advance(START_S)
-        self.t = t
-        self._rounds = max(STUCK_SETTLES, math.ceil(STUCK_S_MIN / t.subject.settle_s))
-        self._lanes: list[Pending] = []
-        self._repeats = t.subject.scripted and not hold_clock
-        if not hold_clock:
-            self.breaker = t.new(t.clock, **settings)
-            return
-        made = t.start(t.objects[0], "", t.gate("clock"), **settings)
-        self.settle(made)
-        if made.outcome is None or made.outcome.error is not None or not isinstance(made.outcome.value, Ref):
-            self._raise_bug(made.outcome)
-            raise Failed(_("A breaker could not be made."))
-        self.breaker = made.outcome.value
-
-    def __enter__(self) -> Rig:
-        return self
-
-    def __exit__(self, *exc: object) -> None:
-        told = len(self.t.story.events)
-        for lane in self._lanes:
-            try:
-                for _round in range(10):
-                    if lane.held is None:
-                        break
-                    lane.resume(self.t.clock() if lane.held == "clock" else "ok")
-            except SubjectLost:
-                break
-        del self.t.story.events[told:]
-
-    # Calls
-
-    def call(
-        self, kind: Any = "ok", lasts_s: float = 0.0, send: Callable[[], Any] | None = None, times: int = 1
-    ) -> Made:
-        """One call whose request lasts so long and ends like `answer(kind)`, or is `send()`; or up to `times`."""
-        requests = []
-
-        def request() -> Any:
-            requests.append(self.t.subject.asks)
-            if lasts_s:
-                self.t.advance(lasts_s)
-            return send() if send else answer(kind)
-
-        if send is None:
-            request.script = ("outcomes", [outcome_of(kind)], times, lasts_s)
-        told = len(self.t.story.events)
-        lane = self.t.subject.start_repeating(times, self.breaker, "call", request)
-        if self.settle(lane) != "done":
-            self._stuck()
-        before = min(lane.before, len(requests), times - 1)
-        if before:
-            # Each of them has left a request and its reply between the call and the outcome of the last one.
-            call = self.t.story.events[told]
-            self.sum_up(told, f"{_named(kind)} × {before}", keep=told + 1 + 2 * before)
-            self.t.story.events.insert(told + 1, call)
-        self._raise_bug(lane.outcome)
-        return Made(lane.outcome, tuple(requests[before:]), before)
-
-    def calls(self, kind: Any, most: int) -> tuple[int, Outcome]:
-        """Calls at one moment until one sends no request: how many did, and how the last one ended."""
-        ran, outcome = 0, Outcome()
-        while ran < most:
-            made = self.call(kind, times=most - ran if self._repeats else 1)
-            ran, outcome = ran + made.before + made.ran, made.outcome
-            if not made.ran:
-                break
-        return ran, outcome
-
-    def runs(self, kind: Any = "ok", why: str = "", **options: Any) -> Made:
-        """A call that must go through; `why` says why."""
-        made = self.call(kind, **options)
-        if not made.ran:
-            self._refused(made.outcome, why)
-        return made
-
-    def refused(self, why: str, kind: Any = "ok") -> Made:
-        """A call that must be refused without a request; `why` says why."""
-        made = self.call(kind)
-        if made.ran:
-            self._fail(N_("At {at} s the request was sent. The call should have been refused: {why}."), why=why)
-        return made
-
-    def fails(self, times: int, why: str) -> None:
-        """Failing calls at one moment, all of which must go through; the story says it in one line."""
-        told = len(self.t.story.events)
-        ran, outcome = self.calls(503, times)
-        if ran < times:
-            self._refused(outcome, why)
-        self.sum_up(told, f"HTTPError(503) × {times}")
-
-    def trip(self, counted: bool = False) -> int:
-        """Open the breaker with failures at one moment; returns how many that took. The story says it in one line.
-
-        Unless the check needs them `counted`, failures at different moments will do as well.
-        """
-        told = len(self.t.story.events)
-        failures, _outcome = self.calls(503, FAILURES_TRIED)
-        last = len(self.t.story.events)
-        if failures < FAILURES_TRIED or not self.call(503).ran:
-            if failures == 0:
-                self._fail(N_("At {at} s the first call was refused. A new breaker is CLOSED."))
-            self.sum_up(told, _("{n} requests fail, and the next call is refused", n=failures))
-            return failures
-        self.sum_up(told, f"HTTPError(503) × {FAILURES_TRIED}", keep=last)
-        message = _(
-            "At {at} s {n} requests in a row failed, and the next one was still sent. The breaker should be OPEN.",
-            at=f"{self.t.clock():g}",
-            n=FAILURES_TRIED,
-        )
-        told = len(self.t.story.events)
-        if all(self.call(503, lasts_s=0.25).ran for _call in range(FAILURES_TRIED)):
-            self.sum_up(told, f"HTTPError(503) × {FAILURES_TRIED}")
-            self.t.fail(message)
-        later = _("It opened only after further failures at later moments.")
-        self.sum_up(told, later)
-        self.t.expect(not counted, f"{message} {later}")
-        return failures
-
-    def sum_up(self, told: int, text: str, keep: int | None = None) -> None:
-        """Put one line in place of the story's events from number `told` to number `keep` (default: the end)."""
-        events = self.t.story.events
-        rest = events[keep:] if keep is not None else []
-        del events[told:]
-        self.t.note(text)
-        events += rest
-
-    def recovered(self, wait_s: float = LONG_S) -> None:
-        """Let the recovery time pass, generously."""
-        self.t.advance(wait_s)
-
-    # Calls that are held
-
-    def hold(self, why: str) -> Pending:
-        """A call that must go through, and is held inside its request."""
-        lane = self.t.start(self.breaker, "call", self.t.gate("request"))
-        self._lanes.append(lane)
-        status = self.settle(lane)
-        if status == "blocked":
-            self._stuck()
-        if status == "done":
-            self._raise_bug(lane.outcome)
-            self._refused(lane.outcome, why)
-        return lane
-
-    def finish(self, lane: Pending, kind: Any = "ok") -> Made:
-        """Let a held request end like `answer(kind)`."""
-        self._release(lane, kind)
-        if self.settle(lane) != "done":
-            self._stuck()
-        self._raise_bug(lane.outcome)
-        return Made(lane.outcome, (0,))
-
-    def to_the_clock(self, lane: Pending, kind: Any, reading: int) -> None:
-        """Let a held request end, and hold the call at that reading of the clock afterwards, if it gets there."""
-        status = self._sure(lane, self._release(lane, kind))
-        for _reading in range(reading - 1):
-            if status == "held":
-                status = self._sure(lane, lane.resume(self.t.clock()))
-
-    def start_at_the_clock(self) -> Pending:
-        """Begin a call and leave it where it first stops: at the clock, in the request, or behind another call."""
-        lane = self.t.start(self.breaker, "call", self.t.gate("request"))
-        self._lanes.append(lane)
-        self._sure(lane, lane.settle())
-        return lane
-
-    def let_go(self, lanes: Iterable[Pending]) -> None:
-        """Wave calls through the clock, in this order, until each has ended or is inside its request."""
-        left, rounds = list(lanes), self._rounds
-        while left:
-            # First those that wait for us: the others may be waiting for them.
-            next_ones = [lane for lane in left if lane.held] or left
-            ready = [lane for lane in next_ones if self._wave(lane, lane.settle()) != "blocked"]
-            left = [lane for lane in left if lane not in ready]
-            rounds -= not ready
-            if rounds == 0:
-                self._stuck()
-
-    def settle(self, lane: Pending) -> str:
-        """Wait for a call, waving it through the clock: "done", "held" in its request, or "blocked" for long."""
-        status = self._wave(lane, lane.settle())
-        for _round in range(self._rounds):
-            if status != "blocked":
-                break
-            status = self._wave(lane, lane.settle())
-        return status
-
-    def _sure(self, lane: Pending, status: str) -> str:
-        """Blocked, or slow because the machine is busy? Calls that need no lock come and go in other threads first."""
-        if status != "blocked":
-            return status
-        told = len(self.t.story.events)
-        for _call in range(PINGS):
-            self.t.value(self.t.objects[0])
-        del self.t.story.events[told:]
-        return "done" if lane.outcome is not None else "held" if lane.held else "blocked"
-
-    def _wave(self, lane: Pending, status: str) -> str:
-        while status == "held" and lane.held == "clock":
-            status = lane.resume(self.t.clock())
-        return status
-
-    @staticmethod
-    def _release(lane: Pending, kind: Any) -> str:
-        try:
-            value = answer(kind)
-        except Exception as error:
-            return lane.fail(error)
-        return lane.resume(value)
-
-    # Words
-
-    def _fail(self, message: str, **values: Any) -> None:
-        self.t.fail(_(message, at=f"{self.t.clock():g}", **values))
-
-    def _refused(self, outcome: Outcome, why: str) -> None:
-        self._fail(
-            N_("At {at} s no request was sent; the call ended with {how}. It should have gone through: {why}."),
-            how=outcome,
-            why=why,
-        )
-
-    def _stuck(self) -> None:
-        self._fail(
-            N_(
-                "At {at} s the call neither went through nor was refused: it waits. Either it waits for another call's "
-                "request, or it takes a lock that it already holds."
-            )
-        )
-
-    @staticmethod
-    def _raise_bug(outcome: Outcome | None) -> None:
-        error = outcome.error if outcome is not None else None
-        if error is None or error.raised_by is not None:
-            return
-        if error.is_a("NotImplementedError") or any(map(error.is_a, BUGS)):
-            raise SubjectError(error)
-
-
-def needed(t: Trial, **settings: Any) -> int:
-    """How many failures at one moment this implementation takes to open; told only if it is not what it should be."""
-    told = len(t.story.events)
-    failures = Rig(t, **settings).trip(counted=True)
-    del t.story.events[told:]
-    if failures != THRESHOLD:
-        t.note(_("This breaker should open after {n} failures at the same moment.", n=failures))
-    return failures
-
-
-# CLOSED
-
-
-def _make_answers(rng: random.Random) -> Schedule:
-    values = [["returns", v] for v in (None, False, 0, "", [], {"balance": 100}, [1, [2, "x"]], 3.5, {})]
-    errors = [["raises", kind] for kind in (*ANSWERS, *FAILURES)]
-    return rng.sample([*rng.sample(values, 3), *rng.sample(errors, 3)], 6)
-
-
-@register(
-    "breaker.answers",
-    title=N_("Rule 1: the request runs once; its result or its exception reaches the caller unchanged"),
-    examples=[[["returns", {"balance": 100}]], [["returns", None], ["raises", 404], ["raises", 503]]],
-    generate=_make_answers,
-)
-def answers(t: Trial, schedule: Schedule) -> None:
-    rig = Rig(t)
-    for step in schedule:
-        _passed_on(rig, *step)
-        t.advance(11)
-    rig.trip()
-    rig.recovered()
-    _passed_on(rig, *(schedule[0] if schedule else ["returns", "ok"]))
-
-
-def _passed_on(rig: Rig, how: str, what: Any) -> None:
-    t = rig.t
-    why = _("nothing has failed for long")
-    made = rig.runs(what, why, send=(lambda: what) if how == "returns" else None)
-    t.equal(len(made.requests), 1, _("How many times the request ran"))
-    error = made.outcome.error
-    if how == "returns":
-        told = _("The request returned {value}, but the call raised {error}.", value=repr(what), error=error)
-        t.expect(error is None, told)
-        t.equal(made.outcome.value, what, _("The result of the call"))
-        return
-    t.expect(
-        error is not None and error.raised_by == made.requests[0],
-        _(
-            "The request raised {what}. The same exception should reach the caller, but the call ended with {how}.",
-            what=f"HTTPError({what})" if isinstance(what, int) else what,
-            how=made.outcome,
-        ),
-    )
-
-
-def _make_threshold(rng: random.Random) -> Schedule:
-    return [rng.randint(0, 6) * 0.25 for _step in range(rng.randint(5, 6))]
-
-
-@register(
-    "breaker.threshold",
-    title=N_("Rule 2: the breaker opens at the fifth failure, not earlier"),
-    examples=[[0, 1, 1, 1, 1, 1]],
-    generate=_make_threshold,
-)
-def threshold(t: Trial, schedule: Schedule) -> None:
-    """The schedule: waits in seconds, each followed by a failing request; together less than the window."""
-    rig = Rig(t)
-    failures = 0
-    for wait_s in [*schedule, *[0] * THRESHOLD]:
-        t.advance(wait_s)
-        if failures >= THRESHOLD:
-            rig.refused(_("{n} requests failed within {window} s", n=failures, window=f"{WINDOW_S:g}"), 503)
-        else:
-            rig.runs(503, _("the number of failures so far is {n}", n=failures))
-            failures += 1
-    rig.refused(_("{n} requests failed within {window} s", n=failures, window=f"{WINDOW_S:g}"))
-
-
-def _make_window(rng: random.Random) -> Schedule:
-    """A lone failure, a burst with a success in it, and two more when the lone one is old.
-
-    The last five lie within ten seconds, though a ten of the clock begins between them, the first failure of all is
-    more than ten seconds ago, and they are not in a row; the last but one makes five in all, but not in the window.
-    """
-    quarter = 0.25
-    old = [[0, 503]] * rng.randint(0, 3)
-    lone_s = rng.randint(0, 3) * quarter
-    burst_s = rng.randint(26, 31) * quarter
-    burst = [[burst_s - lone_s, 503], *[[quarter, 503]] * 2]
-    burst.insert(rng.randint(1, 3), [0, "ok"])
-    gap_s = rng.randint(44, 47) * quarter - burst_s - 2 * quarter
-    return [*old, [20, "ok"], [lone_s, 503], *burst, [gap_s, 503], [quarter, 503]]
-
-
-@register(
-    "breaker.window",
-    title=N_("Rule 2: failures less than 10 s old count, even if calls have succeeded in between"),
-    examples=[
-        [[0, 503], [1, 503], [1, 503], [1, 503], [9, 503], [0, "ok"]],
-        [[1, 503], [1, "ok"], [1, 503], [1, "ok"], [1, 503], [1, "ok"], [1, 503], [1, "ok"], [1, 503], [1, "ok"]],
-    ],
-    generate=_make_window,
-)
-def window(t: Trial, schedule: Schedule) -> None:
-    """The schedule: [wait in seconds, how the request ends]. It goes on until the breaker must be open."""
-    limit = needed(t)
-    rig = Rig(t)
-    failed_at: list[float] = []
-    for wait_s, kind in [*schedule, *[[0, 503]] * limit]:
-        t.advance(wait_s)
-        while any(t.clock() - at == WINDOW_S for at in failed_at):
-            t.advance(0.25)  # the edge itself is another check
-        failed_at = [at for at in failed_at if t.clock() - at < WINDOW_S]
-        why = _("in the last 10 s requests failed at {times} s", times=_times(failed_at))
-        rig.runs(kind, why if failed_at else _("in the last 10 s no request failed"))
-        if kind != "ok":
-            failed_at.append(t.clock())
-        if len(failed_at) >= limit:
-            break
-    rig.refused(_("within 10 s requests failed at {times} s", times=_times(failed_at)))
-
-
-def _times(moments: list[float]) -> str:
-    return ", ".join(f"{at:g}" for at in moments)
-
-
-@register(
-    "breaker.window_edge",
-    title=N_("Rule 2: a failure that is exactly 10 s old no longer counts"),
-    examples=[[10.0], [9.96875]],
-    generate=lambda rng: [rng.choice([10.0, 10.0, 9.75, 9.5]), 10.0],
-)
-def window_edge(t: Trial, schedule: Schedule) -> None:
-    """The schedule: for each age a new breaker, all failures but one at one moment, the last one that much later."""
-    limit = needed(t)
-    for age_s in [*schedule, 9.75]:
-        rig = Rig(t)
-        rig.fails(limit - 1, _("too few requests have failed so far"))
-        t.advance(age_s)
-        rig.runs(503, _("too few requests have failed so far"))
-        if age_s >= WINDOW_S:
-            rig.runs("ok", _("the other failures are exactly {age} s old and no longer count", age=f"{age_s:g}"))
-        else:
-            rig.refused(_("the other failures are {age} s old and still count", age=f"{age_s:g}"))
-
-
-def _make_ends(rng: random.Random) -> Schedule:
-    return [[rng.choice([4.0, 5.5, 8.0, 9.5, 12.0, 30.0]), rng.choice([7.0, 8.5, 9.5])] for _round in range(2)]
-
-
-@register(
-    "breaker.ends",
-    title=N_("Rule 2: a failure happens when its request ends"),
-    examples=[[[9.0, 8.0]]],
-    generate=_make_ends,
-)
-def ends(t: Trial, schedule: Schedule) -> None:
-    """The schedule: [how long the first request lasts before it fails, how long after its end the others fail]."""
-    limit = needed(t)
-    for lasts_s, gap_s in [*schedule, [0, 0]]:
-        rig = Rig(t)
-        rig.runs(503, _("a new breaker is CLOSED"), lasts_s=lasts_s)
-        ended_s = t.clock()
-        t.advance(gap_s)
-        rig.fails(limit - 1, _("too few requests have failed so far"))
-        rig.refused(
-            _(
-                "{n} requests failed within 10 s; the first of them failed at {end} s, when it ended, not at {start} s",
-                n=limit,
-                end=f"{ended_s:g}",
-                start=f"{ended_s - lasts_s:g}",
-            )
-        )
-    _others_grow_old(t, limit)
-
-
-def _others_grow_old(t: Trial, limit: int) -> None:
-    """While a request runs, the other failures become too old, and no call comes that could sort them out."""
-    few, told = _("too few requests have failed so far"), len(t.story.events)
-    rig = Rig(t)
-    rig.fails(limit - 1, few)
-    t.advance(15)
-    rig.runs(503, few)
-    if not rig.call().ran:
-        return  # it never forgets: `breaker.window` judges that
-    del t.story.events[told:]
-    rig = Rig(t)
-    rig.fails(limit - 1, few)
-    rig.runs(503, few, lasts_s=15)
-    rig.runs("ok", _("the other failures are exactly {age} s old and no longer count", age=15))
-
-
-def _make_failures(rng: random.Random) -> Schedule:
-    kinds = [*rng.sample(STATUSES_4XX, 2), *rng.sample(STATUSES_5XX, 2), rng.choice(BROKEN), rng.choice(OTHERS)]
-    return rng.sample([*kinds, "TimeoutError", rng.choice(EMPTY)], 8)
-
-
-@register(
-    "breaker.failures",
-    title=N_("Rule 3: 5xx, broken connections and timeouts are failures; 4xx and all other exceptions are answers"),
-    examples=[
-        [500, "ConnectionResetError", "TimeoutError", 404, "ValueError", None],
-        [502, 504, 429],
-        [599, 408, "PermissionError", *LOOKALIKES],
-        [304, 501, 600, *WITH_RETRY_AFTER],
-    ],
-    generate=_make_failures,
-    hidden=18,
-)
-def failures(t: Trial, schedule: Schedule) -> None:
-    """The schedule: ways in which a request can end. Each is tried on a new breaker, and an answer as a probe too."""
-    for kind in schedule:
-        rig = Rig(t)
-        told = len(t.story.events)
-        ran, _outcome = rig.calls(kind, FAILURES_TRIED)
-        name = _named(kind)
-        rig.sum_up(told, f"{name} × {ran}")
-        if kind in FAILURES:
-            told = _(
-                "After {n} times {kind} the breaker still lets calls through. That is a failure.", n=ran, kind=name
-            )
-            t.expect(0 < ran < FAILURES_TRIED, told)
-        else:
-            told = _("After {n} times {kind} the breaker refused a call. That is an answer.", n=ran, kind=name)
-            t.expect(ran == FAILURES_TRIED, told)
-    rig = Rig(t)
-    rig.trip()
-    for kind in (k for k in schedule if k not in FAILURES and k not in LOOKALIKES):
-        rig.recovered()
-        rig.runs(kind, _("it is a probe"))
-        why = _("the probe was answered with {kind}, and that closes the breaker", kind=kind)
-        rig.runs(503, why)
-        rig.runs("ok", why)
-        rig.trip()
-
-
-# OPEN
-
-
-@register(
-    "breaker.open",
-    title=N_("Rule 4: while OPEN a call raises CircuitOpenError at once, and its request does not run"),
-    examples=[[0, 10], [0, 1, 1, 20]],
-    generate=lambda rng: [rng.randint(0, 9) * 0.5 for _wait in range(rng.randint(2, 5))],
-)
-def open_(t: Trial, schedule: Schedule) -> None:
-    """The schedule: waits in seconds, each followed by a call; together less than the recovery time."""
-    rig = Rig(t)
-    rig.trip()
-    for wait_s in [*schedule, 0]:
-        t.advance(wait_s)
-        _refused_properly(rig, _("the breaker is OPEN"))
-
-
-def _refused_properly(rig: Rig, why: str) -> Outcome:
-    outcome = rig.refused(why).outcome
-    right = outcome.error is not None and outcome.error.is_a("CircuitOpenError")
-    rig.t.expect(
-        right,
-        _(
-            "At {at} s the call should have raised CircuitOpenError: {why}. It ended with {how}.",
-            at=f"{rig.t.clock():g}",
-            why=why,
-            how=outcome,
-        ),
-    )
-    return outcome
-
-
-@register(
-    "breaker.retry_after",
-    title=N_("Rule 4: retry_after_s says in how many seconds a probe may go"),
-    examples=[[0, 10, 15], [{"recovery_time_s": 60.0}, 0.25, 59.5], ["failed probe", 10]],
-    generate=lambda rng: [rng.randint(0, 12) * 0.5 for _wait in range(rng.randint(2, 4))],
-)
-def retry_after(t: Trial, schedule: Schedule) -> None:
-    """The schedule: as in `breaker.open`; a dict holds settings. With "failed probe" the waits follow one."""
-    own = next((step for step in schedule if isinstance(step, dict)), {})
-    rig = Rig(t, **own)
-    rig.trip()
-    if "failed probe" in schedule:
-        rig.recovered()
-        rig.runs(503, _("the breaker opened long ago"))
-    left_s = own.get("recovery_time_s", RECOVERY_S)
-    for wait_s in [*(step for step in schedule if step not in (own, "failed probe")), 0]:
-        t.advance(wait_s)
-        left_s -= wait_s
-        outcome = _refused_properly(rig, _("the breaker is OPEN"))
-        told = outcome.error.attrs.get("retry_after_s") if outcome.error else None
-        number = type(told) in (int, float)
-        near = number and abs(told - left_s) < 1e-6
-        at = f"{t.clock():g}"
-        t.expect(
-            near,
-            _(
-                "At {at} s: retry_after_s should be {expected}, it is {got}.",
-                at=at,
-                expected=f"{left_s:g}",
-                got=f"{told:g}" if number else told,
-            ),
-        )
-
-
-def _make_recovery(rng: random.Random) -> Schedule:
-    refused = [rng.randint(1, 119) * 0.25 for _call in range(rng.randint(0, 3))]
-    return [*sorted([*refused, rng.randint(80, 119) * 0.25]), 30 + rng.randint(1, 40) * 0.25]
-
-
-@register(
-    "breaker.recovery",
-    title=N_("Rule 5: 30 s after the opening a call goes through, even if others were refused meanwhile"),
-    examples=[[29.75, 30.25], [5, 10, 15, 20, 25, 31]],
-    generate=_make_recovery,
-)
-def recovery(t: Trial, schedule: Schedule) -> None:
-    """The schedule: how long after the opening calls come. The first one after the recovery time must go through."""
-    rig = Rig(t)
-    rig.runs(503, _("a new breaker is CLOSED"))
-    t.advance(5)  # the recovery time begins with the last failure, not with the first
-    rig.trip()
-    opened_s = t.clock()
-    for after_s in [*schedule, RECOVERY_S + 1]:
-        t.advance(opened_s + after_s - t.clock())
-        since = _("the breaker opened {after} s ago", after=f"{after_s:g}")
-        if after_s > RECOVERY_S:
-            rig.runs("ok", since)
-            return
-        rig.refused(since)
-
-
-@register(
-    "breaker.recovery_edge",
-    title=N_("Rule 5: a call goes through exactly 30 s after the opening"),
-    examples=[[0]],
-    generate=lambda rng: [rng.randint(0, 400) * 0.25, rng.randint(0, 4000) * 0.25],
-)
-def recovery_edge(t: Trial, schedule: Schedule) -> None:
-    """The schedule: for each wait in seconds a new breaker, which opens after it."""
-    for wait_s in [*schedule, 0]:
-        t.advance(wait_s)
-        rig = Rig(t, from_zero=True)
-        rig.trip(counted=True)
-        t.advance(RECOVERY_S)
-        rig.runs("ok", _("the breaker opened exactly 30 s ago"))
-
-
-@register(
-    "breaker.state",
-    title=N_("Rule 6: state is CLOSED, OPEN or HALF_OPEN, and reading it changes nothing"),
-    examples=[[0, 29, 2, 600]],
-    generate=lambda rng: [rng.randint(0, 120) * 0.25 for _read in range(rng.randint(2, 5))],
-)
-def state(t: Trial, schedule: Schedule) -> None:
-    """The schedule: waits in seconds while the breaker is open, each followed by a look at its state."""
-    with Rig(t) as rig:
-
-        def shows(expected: str, when: str) -> None:
-            t.equal(t.get(rig.breaker, "state"), expected, _("state at {at} s, {when}", at=f"{t.clock():g}", when=when))
-
-        shows("CLOSED", _("before the first call"))
-        rig.trip()
-        for wait_s in [0, *schedule, LONG_S]:
-            t.advance(wait_s)
-            shows("OPEN", _("no call has come since the breaker opened"))
-        probe = rig.hold(_("the breaker opened long ago"))
-        shows("HALF_OPEN", _("while the probe is running"))
-        rig.finish(probe)
-        shows("CLOSED", _("after the probe succeeded"))
-
-
-# HALF_OPEN
-
-
-@register(
-    "breaker.closes",
-    title=N_("Rule 7: a successful probe closes the breaker, and all earlier failures are forgotten"),
-    examples=[[1, 0]],
-    generate=lambda rng: [rng.randint(0, 8) * 0.25 for _failure in range(rng.randint(1, 3))],
-)
-def closes(t: Trial, schedule: Schedule) -> None:
-    """The schedule: waits in seconds before the failures that follow the probe.
-
-    The window is longer than the recovery time, else the failures from before the probe would be too old anyway.
-    """
-    settings = {"window_s": 120.0}
-    limit = needed(t, **settings)
-    rig = Rig(t, **settings)
-    rig.trip()
-    rig.recovered()
-    rig.runs("ok", _("the breaker opened long ago"))
-    for failed in range(limit):
-        t.advance(schedule[failed] if failed < len(schedule) else 0)
-        rig.runs(503, _("the number of failures since the probe closed the breaker is {n}", n=failed))
-    rig.refused(_("the number of failures since the probe closed the breaker is {n}", n=limit))
-
-
-def _make_reopens(rng: random.Random) -> Schedule:
-    rounds = [[rng.randint(4, 80), rng.randint(0, 20), rng.randint(1, 119)] for _round in range(rng.randint(0, 2))]
-    slow = [rng.randint(4, 80), rng.randint(44, 80), rng.randint(80, 119)]
-    return [[quarters * 0.25 for quarters in times] for times in rng.sample([*rounds, slow], len(rounds) + 1)]
-
-
-@register(
-    "breaker.reopens",
-    title=N_("Rule 8: each failed probe opens the breaker for another 30 s"),
-    examples=[[[15, 0, 20]], [[1, 0, 29], [1, 10, 29]]],
-    generate=_make_reopens,
-)
-def reopens(t: Trial, schedule: Schedule) -> None:
-    """The schedule: [how long after the recovery time a probe begins, how long it lasts before it fails, how long
-    after its end a call is still refused]."""
-    rig = Rig(t)
-    rig.trip()
-    for late_s, lasts_s, later_s in schedule:
-        rig.recovered(RECOVERY_S + late_s)
-        rig.runs(503, _("the breaker opened more than 30 s ago"), lasts_s=lasts_s)
-        for wait_s in (0, later_s):
-            t.advance(wait_s)
-            rig.refused(_("{wait} s ago a probe failed", wait=f"{wait_s:g}"))
-    rig.recovered()
-    rig.runs("ok", _("the breaker opened more than 30 s ago"))
-    rig.runs("ok", _("the probe succeeded"))
-
-
-@register(
-    "breaker.probes",
-    title=N_("Rule 9: at most probes_max probes run at once; further calls are refused at once"),
-    examples=[[1], [2], ["again"]],
-    generate=lambda rng: [rng.choice([2, 3]), rng.choice([1, 4])],
-)
-def probes(t: Trial, schedule: Schedule) -> None:
-    """The schedule: values of probes_max, each tried on a new breaker; "again" is several rounds of probes."""
-    for probes_max in schedule or [1]:
-        if probes_max == "again":
-            _probes_again(t)
-            continue
-        with Rig(t, probes_max=probes_max) as rig:
-            rig.trip()
-            rig.recovered()
-            lanes = [
-                rig.hold(_("{n} of {max} probes are running", n=running, max=probes_max))
-                for running in range(probes_max)
-            ]
-            for wait_s in (0, 0, LONG_S):  # however long they take
-                t.advance(wait_s)
-                _refused_properly(rig, _("{n} of {max} probes are running", n=probes_max, max=probes_max))
-            rig.finish(lanes[0])
-            for _call in range(probes_max):  # with those that are still running more than there may be probes
-                rig.hold(_("a probe succeeded"))
-            rig.runs("ok", _("a probe succeeded"))
-
-
-def _probes_again(t: Trial) -> None:
-    """The limit is the same after a probe that failed, and in the next outage."""
-    with Rig(t, probes_max=2) as rig:
-        for kinds in ([503, "ok"], ["ok"]):
-            rig.trip()
-            for kind in kinds:
-                rig.recovered(2 * LONG_S)
-                lanes = [rig.hold(_("{n} of {max} probes are running", n=running, max=2)) for running in range(2)]
-                rig.refused(_("{n} of {max} probes are running", n=2, max=2))
-                for lane in lanes:
-                    rig.finish(lane, kind)
-
-
-# Several calls at once
-
-
-@register(
-    "breaker.unlocked",
-    title=N_("Rule 10: no call waits for another call's request"),
-    examples=[[1], [3]],
-    generate=lambda rng: [rng.randint(1, 4)],
-)
-def unlocked(t: Trial, schedule: Schedule) -> None:
-    """The schedule: how many requests are running while other calls come, each on a new breaker."""
-    for slow in schedule or [1]:
-        with Rig(t) as rig:
-            lanes = [rig.hold(_("the breaker is CLOSED")) for _lane in range(slow)]
-            rig.runs("ok", _("the breaker is CLOSED"))
-            t.get(rig.breaker, "state")
-            rig.trip()
-            rig.refused(_("the breaker is OPEN"))
-            rig.finish(lanes[-1])
-
-
-def _make_late(rng: random.Random) -> Schedule:
-    # The race takes real time, and its example says all.
-    names = sorted(name for name, play in LATE.items() if play is not _probes_end_together)
-    return [[name, rng.randint(20, 100) * 0.25] for name in rng.sample(names, 7)]
-
-
-@register(
-    "breaker.late",
-    title=N_("Rule 11: the outcome of a call changes nothing if the state has changed since the call began"),
-    examples=[
-        [["failure while open", 20], ["failure while open", 5]],
-        [["both probes fail", 5]],
-        [["success while half-open", 5]],
-        [["failures while closed again", 5]],
-        [["success while open", 5], ["failure while half-open", 5]],
-        [["the second probe's success", 5], ["the second probe's failure", 5]],
-        [["the success of a probe from before the last opening", 5]],
-        [["two probes end at the same moment", 5]],
-    ],
-    generate=_make_late,
-)
-def late(t: Trial, schedule: Schedule) -> None:
-    """The schedule: [what comes late, seconds], each on a new breaker."""
-    for name, wait_s in schedule:
-        t.note(_(name))
-        LATE[name](t, wait_s)
-    rig = Rig(t)
-    rig.trip()
-    rig.recovered()
-    rig.runs("ok", _("the breaker opened long ago"))
-
-
-def _late_failure_while_open(t: Trial, wait_s: float) -> None:
-    with Rig(t) as rig:
-        slow = rig.hold(_("a new breaker is CLOSED"))
-        rig.trip()
-        t.advance(wait_s)
-        rig.finish(slow, 503)
-        t.advance(RECOVERY_S + 1 - wait_s)
-        rig.runs("ok", _("the breaker opened 31 s ago, and the late failure prolongs nothing"))
-
-
-def _late_success_while_open(t: Trial, wait_s: float) -> None:
-    with Rig(t) as rig:
-        slow = rig.hold(_("a new breaker is CLOSED"))
-        rig.trip()
-        t.advance(wait_s)
-        t.equal(rig.finish(slow).outcome.value, "ok", _("The result of the call"))
-        rig.refused(_("the breaker is OPEN, and the late success began before that"))
-
-
-def _late_success_while_half_open(t: Trial, wait_s: float) -> None:
-    with Rig(t) as rig:
-        slow = rig.hold(_("a new breaker is CLOSED"))
-        rig.trip()
-        rig.recovered()
-        probe = rig.hold(_("the breaker opened long ago"))
-        t.advance(wait_s)
-        rig.finish(slow)
-        rig.refused(_("a probe is running, and the late success belongs to an earlier call"))
-        rig.finish(probe, 503)
-        rig.refused(_("the probe failed"))
-
-
-def _late_failure_while_half_open(t: Trial, wait_s: float) -> None:
-    with Rig(t) as rig:
-        slow = rig.hold(_("a new breaker is CLOSED"))
-        rig.trip()
-        rig.recovered()
-        probe = rig.hold(_("the breaker opened long ago"))
-        t.advance(wait_s)
-        rig.finish(slow, 503)
-        rig.refused(_("a probe is running, and the late failure belongs to an earlier call"))
-        rig.finish(probe)
-        rig.runs("ok", _("the probe succeeded"))
-
-
-def _late_failures_while_closed_again(t: Trial, wait_s: float) -> None:
-    limit = needed(t)
-    with Rig(t) as rig:
-        slow = [rig.hold(_("a new breaker is CLOSED")) for _lane in range(limit)]
-        rig.trip()
-        rig.recovered()
-        rig.runs("ok", _("the breaker opened long ago"))
-        t.advance(wait_s)
-        for lane in slow:
-            rig.finish(lane, 503)
-        rig.runs("ok", _("the late failures began before the breaker opened"))
-
-
-def _late_probe_success(t: Trial, wait_s: float) -> None:
-    with Rig(t, probes_max=2) as rig:
-        rig.trip()
-        rig.recovered()
-        first, second = (rig.hold(_("fewer than 2 probes are running")) for _lane in range(2))
-        rig.finish(first, 503)
-        t.advance(wait_s)
-        rig.finish(second)
-        rig.refused(_("the first probe failed and opened the breaker; the second one came too late"))
-
-
-def _late_probe_failure(t: Trial, wait_s: float) -> None:
-    limit = needed(t)
-    with Rig(t, probes_max=2) as rig:
-        rig.trip()
-        rig.recovered()
-        first, second = (rig.hold(_("fewer than 2 probes are running")) for _lane in range(2))
-        rig.finish(first)
-        t.advance(wait_s)
-        rig.finish(second, 503)
-        why = _("the first probe closed the breaker; the second one came too late to count")
-        rig.fails(limit - 1, why)
-        rig.runs("ok", why)
-
-
-def _late_probe_fails_too(t: Trial, wait_s: float) -> None:
-    # In so long a window the failures that opened the breaker could open it once more.
-    with Rig(t, probes_max=2, window_s=120.0) as rig:
-        rig.trip()
-        rig.recovered()
-        first, second = (rig.hold(_("fewer than 2 probes are running")) for _lane in range(2))
-        rig.finish(first, 503)
-        t.advance(wait_s)
-        rig.finish(second, 503)
-        t.advance(RECOVERY_S + 1 - wait_s)
-        rig.runs("ok", _("the breaker opened 31 s ago, and the late failure prolongs nothing"))
-
-
-def _late_probe_of_before(t: Trial, wait_s: float) -> None:
-    with Rig(t, probes_max=2) as rig:
-        rig.trip()
-        rig.recovered()
-        first, slow = (rig.hold(_("fewer than 2 probes are running")) for _lane in range(2))
-        rig.finish(first, 503)
-        rig.recovered()
-        probe = rig.hold(_("the breaker opened long ago"))
-        t.advance(wait_s)
-        rig.finish(slow)
-        rig.finish(probe, 503)
-        rig.refused(_("the probe failed"))
-
-
-def _probes_end_together(t: Trial, wait_s: float) -> None:
-    """Either may be the first. Without a lock both find the state unchanged, and both count."""
-    limit = needed(t)
-    with Rig(t, hold_clock=True, probes_max=2) as rig:
-        rig.trip()
-        rig.recovered()
-        lanes = [rig.hold(_("fewer than 2 probes are running")) for _lane in range(2)]
-        t.advance(wait_s)
-        for lane, kind in zip(lanes, ("ok", 503), strict=True):
-            rig.to_the_clock(lane, kind, 1)
-        rig.let_go(lanes)
-        if rig.call().ran:
-            why = _("two probes ended in two threads at once; one closed the breaker, so the other does not count")
-            rig.fails(limit - 1, why)
-            rig.runs("ok", why)
-
-
-LATE = {
-    N_("failure while open"): _late_failure_while_open,
-    N_("success while open"): _late_success_while_open,
-    N_("success while half-open"): _late_success_while_half_open,
-    N_("failure while half-open"): _late_failure_while_half_open,
-    N_("failures while closed again"): _late_failures_while_closed_again,
-    N_("the second probe's success"): _late_probe_success,
-    N_("the second probe's failure"): _late_probe_failure,
-    N_("both probes fail"): _late_probe_fails_too,
-    N_("two probes end at the same moment"): _probes_end_together,
-    N_("the success of a probe from before the last opening"): _late_probe_of_before,
+from faultlab.legacy.moved import old_attributes
+
+__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.breaker")
+
+CLOSED, OPEN, HALF_OPEN = "CLOSED", "OPEN", "HALF_OPEN"
+STATE = "breaker.state"
+DEFAULTS = {"failure_threshold": 5, "window_s": 10.0, "recovery_time_s": 30.0, "probes_max": 1}
+SETTINGS: dict[str, list[float]] = {
+    "failure_threshold": [1, 2, 2, 3, 3, 12],
+    "window_s": [0.5, 4.25, 120.0],
+    "recovery_time_s": [0.0, 0.5, 4.25, 90.0],
+    "probes_max": [2, 3],
 }
+OUTAGE = Code("HTTPError(503)")
+ERROR_NAMES = (
+    "ConnectionError ConnectionResetError BrokenPipeError TimeoutError ValueError KeyError OSError RuntimeError"
+)
+UNUSUAL = [
+    *(Code(f"HTTPError({status})") for status in (304, 400, 404, 408, 429, 499, 500, 501, 502, 504, 599, 600)),
+    *(Code(f"{name}()") for name in ERROR_NAMES.split()),
+    *map(Code, ("HTTPError(429, 5)", "HTTPError(503, 5)", "S3Error(503, 'SlowDown')")),
+    *(None, "", 0, False, {"balance": 100}),
+]
 
 
-def _make_races(rng: random.Random) -> Schedule:
-    return [[rng.randint(2, 3), rng.choice([1, 1, 1, 2]), rng.choice(["first", "last"])]]
+class Finished(NamedTuple):
+    at_s: float
+    failed: bool
 
 
-@register(
+def is_failure(outcome: Any) -> bool:
+    return (
+        outcome.status >= 500 if isinstance(outcome, HTTPError) else isinstance(outcome, ConnectionError | TimeoutError)
+    )
+
+
+@register_spec
+class Breaker(Spec):
+    topic = "breaker"
+    objects = ("CircuitBreaker",)
+    rules: ClassVar = {
+        "answers": N_("Rule 1: The request runs once, and its result or exception reaches the caller"),
+        "threshold": N_("Rule 2: The breaker opens on the fifth failure"),
+        "window": N_("Rule 2: Failures count for 10 s, even with successes in between"),
+        "window_edge": N_("Rule 2: A failure leaves the window when it's exactly 10 s old"),
+        "ends": N_("Rule 2: A failure is recorded when its request finishes"),
+        "failures": N_("Rule 3: Only server errors, connection errors, and timeouts count as failures"),
+        "open": N_("Rule 4: An open breaker rejects calls with CircuitOpenError"),
+        "retry_after": N_("Rule 4: retry_after_s is the time left until a probe is allowed"),
+        "recovery": N_("Rule 5: A probe is admitted after 30 s, even if calls were rejected in the meantime"),
+        "recovery_edge": N_("Rule 5: A probe is admitted exactly 30 s after the breaker opens"),
+        "state": N_("Rule 6: The breaker becomes HALF_OPEN only when a probe starts"),
+        "closes": N_("Rule 7: A successful probe closes the breaker and clears its failures"),
+        "reopens": N_("Rule 8: A failed probe reopens the breaker for another 30 s"),
+        "probes": N_("Rule 9: At most probes_max probes are in flight, and the first to finish decides"),
+        "unlocked": N_("Rule 10: A slow request doesn't block other calls"),
+        "late": N_("Rule 11: An outcome is ignored if the state has changed since its call began"),
+        "settings": N_("Rule 12: Each breaker has its own settings and state"),
+    }
+    examples = breaker_examples.EXAMPLES
+    prelude = "def request(outcome, lasts_s=0): return stub('request', outcome, lasts_s=lasts_s)"
+    waits = (TICK_S, 0.25, 1, 3, 7, 45, 4000)
+    dry_run = True
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.breakers = 0
+
+    @operation("breaker = CircuitBreaker(clock, **{settings})", then=STATE, shrink=["settings"])
+    def new(self, result: Result, settings: dict[str, float]) -> None:
+        self.settings = DEFAULTS | settings
+        self.breakers += 1
+        self.state, self.period, self.probes, self.opened_s, self.has_calls = CLOSED, 0, 0, 0.0, False
+        self.history: list[Finished] = []
+        self.in_flight: dict[int, int] = {}  # each held call's key, and the period in which it began
+        # The rules that have come into play since the last transition. Any of them could explain a wrong state.
+        self.involved: set[str] = set()
+        self.value_of("settings" if settings else EVERY_RULE, result)
+        self.settle(result, CLOSED, ["state", *self.suspects()], _("A new breaker starts out closed."))
+
+    @operation("CircuitBreaker(clock, 1, 2.0, 3.0, 4).call(request(HTTPError(503)))", then=STATE, can_raise=True)
+    def another_breaker(self, result: Result) -> None:
+        self.breakers += 1
+        self.settle(result, self.state, ["settings"], _("This call went through a different breaker."))
+
+    @operation("clock.advance({seconds})", then=STATE, seconds=lambda spec, rng: spec.choose_wait(rng))
+    def advance(self, result: Result, seconds: float) -> None:
+        self.now += seconds
+        self.settle(result, self.state, ["state"], _("Time alone doesn't change the state."))
+
+    @operation("breaker.call(request({outcome}, **{timing}))", then=STATE, shrink=["timing"], can_raise=True)
+    def call(self, result: Result, outcome: Any, timing: dict[str, float]) -> None:
+        if self.admit(result):
+            self.now += timing.get("lasts_s", 0)
+            self.involved |= {"ends"} if timing and self.state == CLOSED else set()
+            self.record(result, outcome, self.period, len(result.calls))
+
+    @operation("breaker.call(spy('request', lambda: breaker.state))", then=STATE, can_raise=True)
+    def read_state_in_request(self, result: Result) -> None:
+        if self.admit(result):
+            what = _("The state during the request")
+            self.expect(["state", "answers", "unlocked"], result, self.state, what=what, keep_going=not result.error)
+            self.record(result, result.value or "ok", self.period, len(result.calls), result.value)
+
+    @operation("begin({key}, breaker.call)", then=STATE, can_raise=True)
+    def begin(self, result: Result, key: int) -> None:
+        if self.admit(result):
+            self.in_flight[key] = self.period
+            self.settle(result, self.state, ["state"], _("The request is still running."))
+
+    @operation("finish({key}, {outcome})", then=STATE, can_raise=True)
+    def finish(self, result: Result, key: int, outcome: Any) -> None:
+        if key in self.in_flight:
+            self.record(result, outcome, self.in_flight.pop(key), 1 + len(result.calls))
+
+    def admit(self, result: Result) -> bool:
+        """Judge the decision to admit or reject a call, and return whether the request was sent."""
+        left_s = self.opened_s + self.settings["recovery_time_s"] - self.now
+        if self.state == CLOSED:
+            allowed, why = True, _("The breaker is closed.")
+            rules = ["answers", "state", *self.suspects()] if self.has_calls or self.suspects() else [EVERY_RULE]
+        elif self.state == OPEN:
+            allowed = left_s <= 0
+            why = _("The breaker opened {ago} ago, and recovery_time_s is {limit}.", ago=seconds(self.now - self.opened_s),
+                    limit=seconds(self.settings["recovery_time_s"]))  # fmt: skip
+            edge = ["recovery_edge"] if abs(left_s) <= TICK_S or self.opened_s == 0 else []
+            rules = [*self.suspects(), *edge, "recovery", *(["open"] if not allowed else [])]
+            rules = ["open", *rules] if self.now == self.opened_s and not allowed else rules
+        else:
+            allowed, rules = self.probes < self.settings["probes_max"], ["probes", *self.suspects()]
+            why = _("Probes in flight: {n}; probes_max: {limit}.", n=self.probes, limit=self.settings["probes_max"])
+        self.has_calls = True
+        self.require_unblocked(result)
+        sent = bool(result.calls) if self.step >= 0 else allowed
+        if allowed:
+            message = _("Expected the request to be sent, but the call {did}. {why}", did=result, why=why)
+        else:
+            message = _("Expected the call to be rejected, but the request was sent. {why}", why=why)
+        can_follow = self.state != CLOSED and (sent or result.then.value == self.state)
+        if self.require(rules, sent == allowed, message, keep_going=can_follow) and not sent:
+            self.expect("open", result, Raises("CircuitOpenError"), why, keep_going=True)
+            if self.state == OPEN and result.error and result.error.is_a("CircuitOpenError"):
+                self.expect(["retry_after", *rules], result.error.attrs.get("retry_after_s"), left_s, why,
+                            what="retry_after_s", tolerance=1e-6, keep_going=True)  # fmt: skip
+            rule = "probes" if self.state == HALF_OPEN else "open"
+            self.settle(result, self.state, [rule], _("A rejected call doesn't change the state."))
+        if sent and self.state == OPEN:
+            self.enter(HALF_OPEN)
+        self.probes += sent
+        return sent
+
+    def record(self, result: Result, outcome: Any, period: int, runs: int, *returned: Any) -> None:
+        """Judge the end of a request that began in `period`."""
+        self.require_unblocked(result)
+        failed, is_late = is_failure(outcome), period != self.period
+        is_usual = outcome == "ok" or (isinstance(outcome, HTTPError) and vars(outcome) == vars(HTTPError(503)))
+        unusual = [] if is_usual or returned else ["failures"]
+        if is_late:
+            self.involved.add("late")
+            expected, rules, why = self.state, ["late"], _("The state has changed since this call began.")
+        elif self.state == HALF_OPEN:
+            self.probes -= 1
+            expected, why = (OPEN, _("The probe failed.")) if failed else (CLOSED, _("The probe succeeded."))
+            others = ["probes"] if self.probes else []
+            rules = [*unusual, *others, *self.involved & {"late"}, "reopens" if failed else "closes"]
+        else:
+            self.involved.update(unusual)
+            expected, rules, why = self.count(failed)
+        if not self.expect("answers", runs, 1, what=_("Times the request ran"), keep_going=True):
+            self.assume(False)
+        passed_on = ["late", "answers"] if is_late else ["answers", *(rules if result.error else ())]
+        if isinstance(outcome, Exception):
+            message = _("Expected the request's own {error} to reach the caller, but the call {did}.",
+                        error=type(outcome).__name__, did=result)  # fmt: skip
+            self.require(passed_on, bool(result.error and result.error.raised_by is not None), message, keep_going=True)
+        elif not returned:
+            self.expect(passed_on, result, outcome, keep_going=True)
+        self.settle(result, expected, rules, why)
+
+    def count(self, failed: bool) -> tuple[str, list[str], str]:
+        """The state that a closed breaker should be in after this outcome, the rules that decide it, and the reason."""
+        self.history.append(Finished(self.now, failed))
+        window_s, threshold = self.settings["window_s"], self.settings["failure_threshold"]
+        times = [one.at_s for one in self.history if one.failed]
+        recent = [at_s for at_s in times if self.now - at_s < window_s]
+        if any(abs(self.now - at_s - window_s) <= TICK_S for at_s in times):
+            self.involved.add("window_edge")
+        if any(not one.failed or one.at_s != self.now for one in self.history):
+            self.involved.add("window")
+        rules = self.suspects()
+        if not rules or threshold - 1 <= len(recent) <= threshold:
+            rules.append("threshold")
+        if len(set(recent)) >= threshold + 7 and rules == ["window"]:
+            rules = [EVERY_RULE]
+        why = _("Failures in the last {window}: {n} (at t = {times}); failure_threshold: {limit}.", n=len(recent),
+                window=seconds(window_s), times=show(recent), limit=threshold)  # fmt: skip
+        return OPEN if failed and len(recent) >= threshold else CLOSED, rules, why
+
+    def suspects(self) -> list[str]:
+        is_custom = self.breakers > 1 or any(self.settings[k] != v for k, v in DEFAULTS.items() if k != "probes_max")
+        involved = self.involved | ({"settings"} if is_custom else set())
+        order = ("late", "reopens", "closes", "failures", "ends", "window_edge", "settings", "window")
+        return [rule for rule in order if rule in involved]
+
+    def require_unblocked(self, result: Result) -> None:
+        if self.in_flight or (result.line.startswith("begin") and result.calls):
+            message = _("This line blocked while another request was running. Is the lock held during the request?")
+            self.require("unlocked", not result.is_stuck and not result.then.is_stuck, message)
+
+    def settle(self, result: Result, expected: str, rules: list[str], why: str) -> None:
+        """Compare the reported state with `expected`, and then follow the breaker."""
+        self.require_unblocked(result)
+        reported = result.then.value
+        is_valid = any(equal(reported, state) for state in (CLOSED, OPEN))
+        if not is_valid and not result.is_stuck and (reported != HALF_OPEN or self.state == OPEN):
+            rules = ["state", *(rules if reported == HALF_OPEN else ())]
+        self.expect([*rules, *(["state"] if reported == HALF_OPEN != expected else ())], result.then, expected, why,
+                    keep_going=True)  # fmt: skip
+        actual = reported if is_valid or reported == self.state else expected
+        if actual != self.state:
+            self.enter(actual)
+
+    def enter(self, state: str) -> None:
+        if state != HALF_OPEN:
+            was_probe = self.state == HALF_OPEN
+            self.involved = {"reopens"} if was_probe and state == OPEN else {"closes"} if self.period else set()
+        self.state, self.period, self.probes, self.opened_s, self.history = state, self.period + 1, 0, self.now, []
+
+    def describe(self, result: Result) -> str:
+        is_call = result.line.startswith(("breaker.call", "begin"))
+        outcome = str(result) if result.error or is_call or result.line.startswith("finish") else ""
+        if result.line.startswith("begin") and result.calls:
+            outcome = _("request running")
+        state = result.then.value if result.then.value in (CLOSED, OPEN, HALF_OPEN) else f"state {result.then}"
+        return "; ".join(filter(None, [outcome, state]))
+
+    def boundaries(self) -> list[float]:
+        if self.state == OPEN:
+            return [self.opened_s + self.settings["recovery_time_s"]]
+        return [one.at_s + self.settings["window_s"] for one in self.history if one.failed]
+
+    def generate(self, rng: random.Random) -> Iterator[str]:
+        custom = rng.choice([0, 0.7, 0.7])
+        yield self.line("new", rng, settings={k: rng.choice(v) for k, v in SETTINGS.items() if rng.random() < custom})
+        # Each case turns on only some features, which keeps the cause of a difference clear.
+        unusual, slow, overlapping = (rng.choice([0, share]) for share in (0.4, 0.2, 0.5))
+        outcomes, failing = rng.sample(UNUSUAL, 3), rng.choice([0.7, 0.95])
+        for key in range(40):
+            usual = OUTAGE if rng.random() < (failing if self.state == CLOSED else 0.5) else "ok"
+            outcome = rng.choice(outcomes) if rng.random() < unusual else usual
+            if rng.random() < (0.5 if self.state == OPEN else 0.15):
+                yield self.line("advance", rng)
+            elif rng.random() >= overlapping:
+                timing = {"lasts_s": self.choose_wait(rng)} if rng.random() < slow else {}
+                yield self.line("call", rng, outcome=outcome, timing=timing)
+            elif len(self.in_flight) < rng.randint(1, 5):
+                yield self.line("begin", rng, key=key)
+            else:
+                yield self.line("finish", rng, key=rng.choice(list(self.in_flight)), outcome=outcome)
+
+
+register(
     "breaker.races",
-    title=N_("Rule 10: if requests fail in several threads at the same moment, all these failures count"),
-    examples=[[[2, 1, "first"]]],
-    generate=_make_races,
-    hidden=6,  # each wait for a blocked call takes real time
-)
-def races(t: Trial, schedule: Schedule) -> None:
-    """The schedule: [threads, the reading of the clock at which each is held after its failure, who goes on first]."""
-    limit = needed(t)
-    for threads, reading, order in [*schedule, [1, 1, "first"]]:
-        with Rig(t, hold_clock=True) as rig:
-            at_once = min(threads, limit)
-            rig.fails(limit - at_once, _("too few requests have failed so far"))
-            lanes = [rig.hold(_("too few requests have failed so far")) for _lane in range(at_once)]
-            for lane in lanes:
-                rig.to_the_clock(lane, 503, reading)
-            rig.let_go(lanes if order == "first" else lanes[::-1])
-            rig.refused(_("{n} requests failed, {m} of them at the same moment", n=limit, m=at_once))
+    title=N_("Rule 10: Requests that finish at the same moment in different threads are recorded one at a time"),
+    examples=[[[2, 1, False]], [["probes", 1, False]]],
+    generate=lambda rng: [[rng.randint(2, 3), rng.choice([1, 1, 2]), rng.random() < 0.5]],
+    hidden=4,  # each wait for a blocked call takes real time
+)(breaker_live.finish_together)
 
-
-def _make_probe_race(rng: random.Random) -> Schedule:
-    probes_max = rng.randint(1, 2)
-    return [[probes_max + rng.randint(1, 2), probes_max, rng.choice(["first", "last"])]]
-
-
-@register(
+register(
     "breaker.probe_race",
-    title=N_("Rules 9 and 10: if several calls come at the same moment, at most probes_max become probes"),
-    examples=[[[2, 1, "first"]]],
-    generate=_make_probe_race,
-    hidden=6,  # each wait for a blocked call takes real time
-)
-def probe_race(t: Trial, schedule: Schedule) -> None:
-    """The schedule: [threads, probes_max, who goes on first]. Each call is held at its first reading of the clock."""
-    for threads, probes_max, order in [*schedule, [1, 1, "first"]]:
-        with Rig(t, hold_clock=True, probes_max=probes_max) as rig:
-            rig.trip()
-            rig.recovered()
-            lanes = [rig.start_at_the_clock() for _lane in range(threads)]
-            rig.let_go(lanes if order == "first" else lanes[::-1])
-            running = sum(lane.held == "request" for lane in lanes)
-            t.equal(
-                running,
-                min(threads, probes_max),
-                _("Requests sent by simultaneous calls ({n}), with probes_max={max}", n=threads, max=probes_max),
-            )
+    title=N_("Rules 9 and 10: When calls arrive at the same moment, at most probes_max become probes"),
+    examples=[[[2, 1, False]]],
+    generate=lambda rng: [[(limit := rng.randint(1, 2)) + rng.randint(1, 2), limit, rng.random() < 0.5]],
+    hidden=4,
+)(breaker_live.begin_together)
 
-
-# The whole
-
-
-def _make_settings(rng: random.Random) -> Schedule:
-    return [[rng.randint(2, 8), rng.choice([20.0, 40.0, 100.0]), rng.choice([60.0, 90.0, 300.0])]]
-
-
-@register(
-    "breaker.settings",
-    title=N_("Rule 12: each breaker has its own settings and its own state"),
-    examples=[[[3, 40.0, 90.0], [8, 20.0, 60.0]], [[11, 40.0, 4.0], [2, 20.0, 0.0]]],
-    generate=_make_settings,
-    hidden=18,
-)
-def settings(t: Trial, schedule: Schedule) -> None:
-    """The schedule: [failure_threshold, window_s, recovery_time_s]."""
-    usual = needed(t)
-    least = max(1, THRESHOLD - usual + 1)  # 1, or what does the same to an implementation that counts wrongly
-    for threshold, window_s, recovery_s in [*schedule, [4, 20.0, 60.0], [least, 20.0, 60.0]]:
-        other = Rig(t)
-        own = {"failure_threshold": threshold, "window_s": window_s, "recovery_time_s": recovery_s}
-        rig = Rig(t, **own)
-        if recovery_s == 0:
-            for _failure in range(threshold + 2):
-                t.advance(0.25)  # the edge itself is another check
-                rig.runs(503, _("with recovery_time_s=0 a probe may go at once"))
-            continue
-        limit = rig.trip(counted=True)
-        t.equal(limit - usual + THRESHOLD, threshold, _("Failures to open it, with failure_threshold={n}", n=threshold))
-        other.runs("ok", _("another breaker is open, not this one"))
-        t.advance(recovery_s * 0.75)
-        rig.refused(_("recovery_time_s={s}, and it opened {t} s ago", s=f"{recovery_s:g}", t=f"{recovery_s * 0.75:g}"))
-        rig = Rig(t, **own)
-        rig.fails(limit - 1, _("too few requests have failed so far"))
-        t.advance(window_s * 0.75)
-        rig.runs(503, _("too few requests have failed so far"))
-        rig.refused(_("{n} requests failed within window_s={s}", n=limit, s=f"{window_s:g}"))
-
-
-def _make_http(rng: random.Random) -> Schedule:
-    steps = [200, 404, 500, 503, "reset"]
-    return [*(rng.choice(steps) for _request in range(rng.randint(3, 8))), *rng.sample(["hang", 404, 200], 2)]
-
-
-@register(
+register(
     "breaker.http",
-    title=N_("All rules: your breaker stands before a real HTTP server that sometimes fails"),
+    title=N_("All rules: The breaker protects a real HTTP server"),
     examples=[[200, 404, 500, 503, "reset", "hang", 200]],
-    generate=_make_http,
-    hidden=6,
-)
-def http(t: Trial, schedule: Schedule) -> None:
-    """The schedule: what the server does with each request. The requests are real; the time is not."""
-    limit = needed(t)
-    rig = Rig(t)
-    server = _server()
-    failed = 0
-    for step in [*schedule, *[503] * limit]:
-        if failed >= limit:
-            break
-        server.plan.set([step], then="ok")
-        rig.runs(why=_("the number of failures so far is {n}", n=failed), send=_get(t, server, step))
-        failed += step not in (200, 404)
-    server.plan.set([], then="ok")
-    arrived = len(server.requests)
-    rig.refused(_("the number of failures so far is {n}", n=failed))
-    t.equal(len(server.requests), arrived, _("Requests that the server got"))
-    rig.recovered()
-    for why in (_("the breaker opened long ago"), _("the probe succeeded")):
-        made = rig.runs(why=why, send=_get(t, server, 200))
-        t.equal(made.outcome.value, 200, _("The result of the call"))
-
-
-def _get(t: Trial, server: Any, step: Any) -> Callable[[], int]:
-    def get() -> int:
-        t.note(_("the server's part: {step}", step=step))
-        return server.operation("/balance", timeout_s=HANG_S if step == "hang" else None)
-
-    return get
-
-
-@cache
-def _server() -> Any:
-    """One server for all trials of this process; it ends with it."""
-    from faultlab.live.http_server import HTTPServer
-
-    server = HTTPServer()
-    server.start()
-    return server
+    generate=lambda rng: [rng.choice([200, 404, 500, 503, "reset"]) for _request in range(rng.randint(3, 8))],
+    hidden=3,
+)(breaker_live.over_http)

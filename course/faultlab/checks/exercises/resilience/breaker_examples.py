@@ -1,0 +1,78 @@
+"""The visible test cases for the circuit breaker, by rule."""
+
+from __future__ import annotations
+
+
+def new(settings: str = "") -> str:
+    return f"breaker = CircuitBreaker(clock{settings and ', '}{settings})\n"
+
+
+def call(outcome: str) -> str:
+    return f"breaker.call(request({outcome}))\n"
+
+
+def wait(seconds: float) -> str:
+    return f"clock.advance({seconds})\n"
+
+
+def begin(*keys: int) -> str:
+    return "".join(f"begin({key}, breaker.call)\n" for key in keys)
+
+
+def finish(key: int, outcome: str = "HTTPError(503)") -> str:
+    return f"finish({key}, {outcome})\n"
+
+
+NEW, OK, FAIL = new(), call("'ok'"), call("HTTPError(503)")
+# One failure more than needed, so a breaker that opens one failure late still gets tested on the other rules.
+TRIP = FAIL * 6
+OPENED, RECOVERED = NEW + wait(100) + TRIP, NEW + wait(100) + TRIP + wait(45)
+TWO_PROBES = new("probes_max=2") + wait(100) + TRIP + wait(45) + begin(1, 2)
+FAILURES = ["HTTPError(500)", "HTTPError(502)", "HTTPError(600)", "ConnectionResetError()", "TimeoutError()"]
+OTHERS = ["HTTPError(404)", "HTTPError(499)", "ValueError()", "S3Error(503, 'SlowDown')", "CircuitOpenError()", "None"]
+
+EXAMPLES = {
+    "answers": [NEW + call("{'balance': 100}") + call("None") + call("HTTPError(404)") + FAIL, RECOVERED + OK],
+    "threshold": [NEW + TRIP + OK, NEW + (wait(0.25) + FAIL) * 13],
+    "window": [
+        NEW + FAIL * 3 + wait(12) + TRIP,
+        NEW + (FAIL + OK) * 6,
+        NEW + FAIL + wait(7) + FAIL * 2 + wait(4) + FAIL * 4,
+    ],
+    "window_edge": [NEW + FAIL * 3 + wait(age_s) + FAIL * 3 for age_s in (10, 9.984375)],
+    "ends": [
+        NEW + call("HTTPError(503), lasts_s=9") + wait(8) + FAIL * 5,
+        NEW + FAIL * 4 + call("HTTPError(503), lasts_s=15"),
+    ],
+    "failures": [
+        *(NEW + call(outcome) * 6 for outcome in FAILURES + OTHERS),
+        *(RECOVERED + call(outcome) + OK for outcome in ("HTTPError(404)", "None")),
+    ],
+    "open": [OPENED + OK + wait(10) + OK],
+    "retry_after": [OPENED + wait(10) + OK + wait(19.5) + OK, RECOVERED + FAIL + wait(10) + OK],
+    "recovery": [NEW + wait(100) + FAIL + wait(5) + TRIP + wait(29) + OK + wait(2) + OK],
+    "recovery_edge": [OPENED + wait(30) + OK, NEW + TRIP + wait(1) + OK + wait(29) + OK],
+    "state": [RECOVERED + "breaker.call(spy('request', lambda: breaker.state))"],
+    "closes": [
+        RECOVERED + OK + TRIP + wait(5) + OK,
+        new("window_s=120.0") + wait(1) + TRIP + wait(45) + OK + TRIP,
+    ],
+    "reopens": [RECOVERED + FAIL + OK + wait(45) + call("HTTPError(503), lasts_s=10") + wait(25) + OK + wait(10) + OK],
+    "probes": [
+        RECOVERED + begin(1) + OK + wait(45) + OK + finish(1, "'ok'") + OK,
+        TWO_PROBES + OK + finish(1, "'ok'") + OK,
+        TWO_PROBES + finish(1) + finish(2) + wait(45) + begin(3, 4) + OK,
+    ],
+    "unlocked": [NEW + begin(1, 2) + OK + TRIP + finish(1, "'ok'")],
+    "late": [
+        NEW + wait(100) + begin(1, 2) + TRIP + wait(20) + finish(1) + finish(2, "'ok'") + wait(11) + OK,
+        NEW + wait(100) + begin(1, 2) + TRIP + wait(45) + begin(3) + finish(1, "'ok'") + finish(2) + OK,
+        TWO_PROBES + finish(1, "'ok'") + finish(2) + TRIP,
+        TWO_PROBES + finish(1) + wait(45) + begin(3) + finish(2, "'ok'"),
+    ],
+    "settings": [
+        new("failure_threshold=3, recovery_time_s=60.5") + wait(1) + TRIP + wait(60.25) + OK + wait(1) + OK,
+        new("window_s=40.0, recovery_time_s=4.0") + FAIL * 3 + wait(30) + FAIL * 3,
+        NEW + FAIL * 3 + NEW + "CircuitBreaker(clock, 1, 2.0, 3.0, 4).call(request(HTTPError(503)))\n" + TRIP,
+    ],
+}

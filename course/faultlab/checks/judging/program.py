@@ -1,0 +1,239 @@
+"""Runs a test case next to the learner's code. A test case is a short Python program, so it takes only one message.
+
+Besides the learner's objects and the exceptions in `faultlab.errors`, a line can use these names:
+
+    clock(), clock.advance(s)       a virtual clock that starts at 0
+    stub(name, *outcomes, lasts_s)  a function that returns or raises each outcome in turn, and repeats the last one
+    spy(name, function)             `function`, with its calls recorded like a stub's
+    begin(key, method)              starts `method(request)` in a thread, and returns once it's inside `request`
+    finish(key, outcome)            ends that request, and returns or raises what `method` then does
+
+This file is copied into the sandbox. It only records what happens; `spec.py` judges the record from outside.
+"""
+
+from __future__ import annotations
+
+import math
+import queue
+import re
+import time
+from collections.abc import Callable, Mapping, Sequence
+from functools import lru_cache
+from types import CodeType
+from typing import Any
+
+from faultlab import errors
+from faultlab.checks.judging.servant import CASE_FILE, NO_THREAD_S, describe_exception, encode
+from faultlab.sim import lanes, ticks
+from faultlab.sim.limit import Watchdog
+
+# A timeout is split into this many waits, so a pause of the whole process uses up only one of them.
+WAITS = 8
+ERRORS = {name: value for name, value in vars(errors).items() if isinstance(value, type)}
+
+
+class Stuck(BaseException):
+    """A line didn't return. Like the next class, it isn't an Exception, so a retry loop won't swallow it."""
+
+
+class TooManyCalls(BaseException):
+    """A line keeps calling its stubs."""
+
+
+class InvalidCase(Exception):
+    """A line uses a variable that no earlier line assigned, for example because shrinking deleted that line."""
+
+
+class Clock:
+    def __init__(self) -> None:
+        self._now_s = 0.0
+
+    def __call__(self) -> float:
+        return self._now_s
+
+    def advance(self, seconds: float) -> None:
+        if not 0 <= seconds < math.inf:
+            raise ValueError(f"can't wait for {seconds!r} seconds")
+        self._now_s += seconds
+
+
+@lru_cache(maxsize=4096)
+def _compiled(line: str) -> tuple[str, CodeType]:
+    """The variable that a line assigns, if any, and its expression."""
+    variable = re.match(r"(\w+) = ", line)
+    return (variable[1] if variable else "", compile(line[variable.end() if variable else 0 :], CASE_FILE, "eval"))
+
+
+@lru_cache(maxsize=16)
+def _compiled_prelude(source: str) -> CodeType:
+    return compile(source, CASE_FILE, "exec")
+
+
+def _no_reference(_value: Any) -> int:
+    return 0
+
+
+class Program:
+    """One run. A line may take `limit_s`, or `blocked_s` while another call is held inside its request."""
+
+    def __init__(self, objects: Mapping[str, Any], prelude: str, calls_max: int, limit_s: float, blocked_s: float):
+        self._calls_max, self._limit_s, self._blocked_s = calls_max, limit_s, blocked_s
+        self._clock = Clock()
+        self._results: list[Any] = []
+        self._calls: list[Any] = []
+        self._raised: dict[int, int] = {}  # the id of a stub's exception -> the index of the call that raised it
+        self._held: dict[Any, tuple[Any, Any]] = {}
+        tools = {"clock": self._clock, "stub": self.stub, "spy": self.spy, "begin": self.begin, "finish": self.finish}
+        self._names = {**ERRORS, "inf": math.inf, "nan": math.nan, **tools, **objects}
+        exec(_compiled_prelude(prelude), self._names)
+
+    def run(self, lines: Sequence[str]) -> list[Any]:
+        """[value, error, stub calls] for each line, encoded. The list ends early if the program can't continue."""
+        try:
+            if lanes.are_stacks():
+                self._watched(lambda: self._run_lines(lines), self._limit_s / ticks.SLOWER)
+            else:
+                # A thread that waits for a lock can't be interrupted, so use one that can be abandoned.
+                self._wait(self._start(lambda: self._run_lines(lines), self._limit_s), self._limit_s)
+        except Stuck as error:
+            return [*self._results, self._failure(error)]
+        finally:
+            for outcomes, _events in self._held.values():
+                outcomes.put(None)
+        return self._results
+
+    def _run_lines(self, lines: Sequence[str]) -> None:
+        for line in lines:
+            self._calls, self._raised = [], {}
+            try:
+                self._results.append([encode(self._evaluate(line), _no_reference), None, self._calls])
+            except Stuck:
+                raise
+            except BaseException as error:
+                self._results.append(self._failure(error))
+                if isinstance(error, InvalidCase | lanes.NoLanes):
+                    return
+
+    def _evaluate(self, line: str) -> Any:
+        variable, code = _compiled(line)
+        try:
+            if self._held and not line.startswith(("begin(", "finish(")):
+                value = self._wait(self._start(lambda: eval(code, self._names), self._blocked_s), self._blocked_s)
+            else:
+                value = eval(code, self._names)
+        except NameError as error:
+            if error.name in code.co_names and error.name not in self._names and _raised_by_case(error):
+                raise InvalidCase(str(error)) from None
+            raise
+        if variable:
+            self._names[variable] = value
+        return value
+
+    def _failure(self, error: BaseException) -> list[Any]:
+        about = describe_exception(error, _no_reference)
+        source = self._raised.get(id(error))
+        attributes = {"$d": [[name, value] for name, value in about["attributes"].items()]}
+        traceback = about["traceback"] if source is None else ""
+        return [None, [about["types"], about["message"], attributes, source, traceback], list(self._calls)]
+
+    # Stubs
+
+    def spy(self, name: str, function: Callable[..., Any]) -> Callable[..., Any]:
+        def recorded(*args: Any, **kwargs: Any) -> Any:
+            index = len(self._calls)
+            if index >= self._calls_max:
+                raise TooManyCalls(f"more than {self._calls_max} calls")
+            self._calls.append([name, [encode(a, _no_reference) for a in (*args, *kwargs.values())], self._clock()])
+            try:
+                return function(*args, **kwargs)
+            except Exception as error:
+                self._raised[id(error)] = index
+                raise
+
+        recorded.__name__ = recorded.__qualname__ = name
+        return recorded
+
+    def stub(self, name: str, *outcomes: Any, lasts_s: float = 0.0) -> Callable[..., Any]:
+        left = list(reversed(outcomes))
+
+        def respond(*_args: Any, **_kwargs: Any) -> Any:
+            self._clock.advance(lasts_s)
+            return _deliver(left.pop() if len(left) > 1 else left[0])
+
+        return self.spy(name, respond)
+
+    # Overlapping calls
+
+    def begin(self, key: Any, method: Callable[[Callable[[], Any]], Any]) -> Any:
+        if key in self._held:
+            raise InvalidCase(f"call {key!r} has already begun")
+        outcomes, events = lanes.Queue(), lanes.Queue()
+        given: list[Any] = []
+
+        def respond() -> Any:
+            if not given:
+                self._held[key] = (outcomes, events)
+                events.put((None, None))
+                given.append(outcomes.get())
+            self._raised[id(given[0])] = 0
+            return _deliver(given[0])
+
+        return self._wait(self._start(lambda: method(self.spy("request", respond)), self._blocked_s, events))
+
+    def finish(self, key: Any, outcome: Any) -> Any:
+        """Does nothing if the call never reached its request."""
+        if key not in self._held:
+            return None
+        outcomes, events = self._held.pop(key)
+        outcomes.put(outcome)
+        return self._wait(events)
+
+    def _watched(self, function: Callable[[], Any], work_s: float) -> Any:
+        with Watchdog(lambda: len(self._results), work_s, math.inf, Stuck):
+            return function()
+
+    def _start(self, function: Callable[[], Any], work_s: float, events: Any = None) -> Any:
+        """Run `function` in a thread. The returned queue gets its (value, error)."""
+        events = events or lanes.Queue()
+
+        def run() -> None:
+            try:
+                events.put((self._watched(function, work_s), None))
+            except BaseException as error:
+                events.put((None, error))
+
+        until_s = time.monotonic() + NO_THREAD_S
+        while True:
+            try:
+                lanes.start(run, name="test case")
+                return events
+            except RuntimeError:  # another sandbox may have used up a shared limit on threads
+                if lanes.are_stacks() or time.monotonic() > until_s:
+                    raise
+                time.sleep(0.01)
+
+    def _wait(self, events: Any, limit_s: float | None = None) -> Any:
+        waits, progress = 0, len(self._results)
+        while waits < WAITS:
+            try:
+                value, error = events.get(timeout=(limit_s or self._blocked_s) / WAITS)
+            except queue.Empty:
+                waits, progress = waits + 1 if progress == len(self._results) else 0, len(self._results)
+                continue
+            if error is not None:
+                raise error
+            return value
+        raise Stuck
+
+
+def _deliver(outcome: Any) -> Any:
+    if isinstance(outcome, Exception):
+        raise outcome.with_traceback(None)
+    return outcome
+
+
+def _raised_by_case(error: BaseException) -> bool:
+    place = error.__traceback__
+    while place is not None and place.tb_next is not None:
+        place = place.tb_next
+    return place is not None and place.tb_frame.f_code.co_filename == CASE_FILE

@@ -1,0 +1,253 @@
+"""The API for writing the checks of an object or function task, as an executable specification.
+
+A `Spec` is a model of the contract. Each `operation` is a line of Python that a test case can contain, plus a method
+that updates the model and says what the line should have done, and under which rule. `engine.register_spec` turns each
+rule into a check. docs/writing-checks.md has a complete example.
+"""
+
+from __future__ import annotations
+
+import random
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Any, ClassVar, NamedTuple, TypeVar
+
+from faultlab.checks.judging.subject import RemoteError
+from faultlab.checks.judging.templates import Template
+from faultlab.i18n import _, number
+
+# Violating this rule fails every check of the specification. It's for answers that do nothing.
+EVERY_RULE = "*"
+# The smallest step of time. It's a power of two, so sums are exact and "exactly 10 s" means the same to everyone.
+TICK_S = 1 / 64
+SHOWN_CHARS_MAX = 300
+
+# One rule, or the rules whose violation could explain a difference, with the most specific first.
+Rules = str | Sequence[str]
+Method = TypeVar("Method", bound=Callable[..., None])
+
+
+class Call(NamedTuple):
+    """One call that the learner's code made to a stub, at `at_s` on the virtual clock."""
+
+    name: str
+    args: list[Any]
+    at_s: float
+
+
+@dataclass
+class Result:
+    """What one line did. `then` is the result of the operation's follow-up line.
+
+    If the error came from a stub unchanged, `error.raised_by` is the index of that call in `calls`.
+    """
+
+    line: str = ""
+    value: Any = None
+    error: RemoteError | None = None
+    calls: list[Call] = field(default_factory=list)
+    then: Result = None  # type: ignore[assignment]  # only operations that declare `then` read it
+
+    @property
+    def is_stuck(self) -> bool:
+        return self.error is not None and self.error.type == "Stuck"
+
+    def calls_to(self, name: str) -> list[Call]:
+        return [call for call in self.calls if call.name == name]
+
+    def __str__(self) -> str:
+        if self.error is None:
+            return _("returned {value}", value=show(self.value))
+        if self.is_stuck:
+            return _("didn't return (an infinite loop or a deadlock)")
+        return _("raised {error}", error=" ".join(str(self.error).split())[:SHOWN_CHARS_MAX])
+
+
+@dataclass(frozen=True)
+class Raises:
+    """An expected exception, by the name of its class or a base class."""
+
+    name: str
+
+    def __repr__(self) -> str:
+        return self.name
+
+
+@dataclass(frozen=True)
+class Violation:
+    rules: tuple[str, ...]
+    message: str
+    step: int
+
+
+class StopCase(Exception):
+    """The model can't follow the learner's code any further."""
+
+
+@dataclass(frozen=True)
+class Operation:
+    template: Template
+    then: Template | None
+    weight: float
+    shrink: Sequence[str]
+    domains: Mapping[str, Any]
+    can_raise: bool
+
+
+def operation(
+    line: str,
+    *,
+    then: str = "",
+    weight: float = 1,
+    shrink: Sequence[str] = (),
+    can_raise: bool = False,
+    **domains: Sequence[Any] | Callable[[Any, random.Random], Any],
+) -> Callable[[Method], Method]:
+    """Declare that a test case can contain `line`. The method gets the `Result` and the placeholders' values.
+
+    A placeholder's domain is a list of values or a function of the model and a random source. `then` is a line that
+    runs right afterward to observe the state. Shrinking may delete items from the lists and dicts named in `shrink`.
+    Unless the line `can_raise`, an exception that the method doesn't object to violates the first rule.
+    """
+
+    def declare(method: Method) -> Method:
+        follow_up = Template(then) if then else None
+        vars(method)["operation"] = Operation(Template(line), follow_up, weight, shrink, domains, can_raise)
+        return method
+
+    return declare
+
+
+def show(value: Any) -> str:
+    """A value as it appears in a message."""
+    text = "{" + ", ".join(sorted(map(repr, value))) + "}" if isinstance(value, set) and value else repr(value)
+    return text if len(text) <= SHOWN_CHARS_MAX else text[: SHOWN_CHARS_MAX - 1] + "…"
+
+
+def equal(actual: Any, expected: Any, tolerance: float = 0.0) -> bool:
+    """Equality in which 1 equals 1.0, but not True."""
+    if type(actual) in (int, float) and type(expected) in (int, float):
+        return bool(actual == expected or expected - tolerance <= actual <= expected + tolerance)
+    return type(actual) is type(expected) and bool(actual == expected)
+
+
+class Spec:
+    """A model of a task's contract. Each test case gets a new instance."""
+
+    topic: ClassVar[str]
+    objects: ClassVar[Sequence[str]]  # what test cases call the objects that the test cell passes to `check`
+    rules: ClassVar[Mapping[str, str]]  # each check's name within the topic, and its title; the most basic comes first
+    examples: ClassVar[Mapping[str, Sequence[str]]]  # the visible test cases of each rule
+    prelude: ClassVar[str] = ""  # Python that defines helpers for the test cases
+    waits: ClassVar[Sequence[float]] = ()  # how far a generated case may advance the clock, besides to a boundary
+    length: ClassVar[int] = 20  # operations in a generated case, after the first
+    cases_per_seed: ClassVar[int] = 5
+    calls_max: ClassVar[int] = 200  # how many stub calls one line may make
+    # Whether the generator reads the model. If so, each generated line is applied to it, and every expectation holds.
+    dry_run: ClassVar[bool] = False
+
+    def __init__(self) -> None:
+        self.now = 0.0
+        self.violations: list[Violation] = []
+        self.satisfied: set[str] = set()
+        self.step = -1  # the index of the line being judged; -1 in a dry run
+
+    @classmethod
+    def operations(cls) -> dict[str, Operation]:
+        """The operations by method name, in the order of their definition, with inherited ones last."""
+        members = {name: getattr(cls, name) for owner in cls.__mro__[:-1] for name in vars(owner)}
+        return {name: member.operation for name, member in members.items() if hasattr(member, "operation")}
+
+    # Judging. Each method returns whether the rule held. A violation ends the case, unless you `keep_going`.
+
+    def require(self, rules: Rules, condition: bool, message: str, *, keep_going: bool = False) -> bool:
+        listed = (rules,) if isinstance(rules, str) else tuple(dict.fromkeys(rules))
+        if condition or self.step < 0:
+            self.satisfied.update(listed)
+            return True
+        self.violations.append(Violation(listed, message, self.step))
+        if not keep_going:
+            raise StopCase
+        return False
+
+    def expect(
+        self,
+        rules: Rules,
+        actual: Any,
+        expected: Any,
+        why: str = "",
+        *,
+        what: str = "",
+        tolerance: float = 0.0,
+        keep_going: bool = False,
+    ) -> bool:
+        """Compare a `Result`, or a value called `what`, with the expected value or `Raises`. `why` is a sentence."""
+        result = actual if isinstance(actual, Result) else Result(value=actual)
+        if isinstance(expected, Raises):
+            holds = result.error is not None and result.error.is_a(expected.name)
+        else:
+            holds = result.error is None and equal(result.value, expected, tolerance)
+        if holds or self.step < 0:
+            return self.require(rules, True, "")
+        wanted = show(expected) + (f" ± {tolerance:g}" if tolerance else "")
+        what = what or (result.line if len(result.line) <= 80 else _("The last call"))
+        if result.error is None:
+            message = _("{what}: expected {expected}, got {got}.", what=what, expected=wanted, got=show(result.value))
+        else:
+            message = _("{what}: expected {expected}, but your code {did}.", what=what, expected=wanted, did=result)
+        return self.require(rules, False, f"{message} {why}".rstrip(), keep_going=keep_going)
+
+    def value_of(self, rules: Rules, result: Result) -> Any:
+        """What the line returned. If it raised an exception instead, that violates the rule and ends the case."""
+        if result.error is not None:
+            self.require(rules, False, _("Your code {did}.", did=result))
+        return result.value
+
+    def assume(self, condition: bool) -> None:
+        """End the case without a violation unless `condition` holds, for inputs that the contract doesn't cover."""
+        if not condition:
+            raise StopCase
+
+    def describe(self, result: Result) -> str:
+        """The comment after a line in the call log."""
+        is_quiet = result.error is None and (result.value is None or " = " in result.line)
+        then = result.then and f"{result.then.line} {result.then}"
+        return "; ".join(filter(None, ["" if is_quiet else str(result), then]))
+
+    # Generating
+
+    def generate(self, rng: random.Random) -> Iterator[str]:
+        """The lines of a hidden test case: the first operation, and then a random mix of the others."""
+        operations = self.operations()
+        first, *others = (name for name in operations if name != "advance" or self.waits)
+        # Varying the mix finds more bugs than one fixed mix, in which the operations keep undoing each other.
+        weights = [operations[name].weight * rng.choice([0.2, 1, 3]) for name in others]
+        for name in [first, *(rng.choices(others, weights, k=self.length) if any(weights) else ())]:
+            yield self.line(name, rng)
+
+    def line(self, name: str, rng: random.Random, **values: Any) -> str:
+        """A line for the operation `name`. Placeholders without a value are drawn from their domains."""
+        declared: Operation = getattr(self, name).operation
+        for key, domain in declared.domains.items():
+            if key not in values:
+                values[key] = domain(self, rng) if callable(domain) else rng.choice(domain)
+        return declared.template.render(values)
+
+    def boundaries(self) -> Sequence[float]:
+        """The times at which the expected behavior changes next. Needs `dry_run`."""
+        return ()
+
+    def choose_wait(self, rng: random.Random) -> float:
+        ahead = [at for at in self.boundaries() if at > self.now]
+        if ahead and rng.random() < 0.7:
+            return max(0.0, rng.choice(ahead) - self.now + rng.choice([-TICK_S, 0, 0, TICK_S]))
+        return rng.choice(self.waits)
+
+    @operation("clock.advance({seconds})", seconds=lambda spec, rng: spec.choose_wait(rng))
+    def advance(self, result: Result, seconds: float) -> None:
+        self.now += seconds
+
+
+def seconds(value: float) -> str:
+    """A duration or a time as it appears in a message, precise enough to tell a boundary from its neighbors."""
+    return f"{number(value, 6)} {_('s')}"

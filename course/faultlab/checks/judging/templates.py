@@ -1,0 +1,104 @@
+"""Converts between an operation's arguments and a line of a test case.
+
+    template = Template("bucket.take({n})")
+    template.render({"n": 2}) == "bucket.take(2)"
+    template.match("bucket.take(2)") == {"n": 2}
+
+`{name}` stands for a literal, an exception such as `HTTPError(503)`, or a variable. As the last argument of a call,
+`*{name}` stands for a list of positional arguments and `**{name}` for a dict of keyword arguments. Parsing never runs
+the line.
+"""
+
+from __future__ import annotations
+
+import ast
+import builtins
+import math
+import re
+from collections.abc import Mapping
+from typing import Any
+
+from faultlab import errors
+
+PLACEHOLDER = re.compile(r"(, )?(\*{0,2})\{(\w+)\}")
+PREFIX = "_placeholder_"
+CONSTANTS = {"inf": math.inf, "nan": math.nan}
+
+
+class Code(str):
+    """Source code as an argument: `Code("a")` is the variable `a`, and `Code("TimeoutError()")` is an exception."""
+
+    def __repr__(self) -> str:
+        return str(self)
+
+
+class Template:
+    def __init__(self, text: str) -> None:
+        self.text = text
+        self._tree = ast.parse(PLACEHOLDER.sub(rf"\1\2{PREFIX}\3", text))
+
+    def render(self, values: Mapping[str, Any]) -> str:
+        def fill(found: re.Match[str]) -> str:
+            comma, stars, name = found.groups()
+            if stars == "**":
+                text = ", ".join(f"{key}={value!r}" for key, value in values[name].items())
+            else:
+                text = ", ".join(map(repr, values[name] if stars else [values[name]]))
+            return (comma or "") + text if text else ""
+
+        return PLACEHOLDER.sub(fill, self.text)
+
+    def match(self, line: str | ast.AST, *, as_code: bool = False) -> dict[str, Any] | None:
+        """The arguments in `line`, or None if it has another form. `as_code` leaves exceptions as `Code`."""
+        nodes: dict[str, Any] = {}
+        try:
+            if _unify(self._tree, ast.parse(line) if isinstance(line, str) else line, nodes):
+                return {name: _value(node, as_code) for name, node in nodes.items()}
+        except (SyntaxError, ValueError, TypeError, RecursionError):
+            pass
+        return None
+
+
+def _placeholder(node: Any) -> str:
+    return node.id.removeprefix(PREFIX) if isinstance(node, ast.Name) and node.id.startswith(PREFIX) else ""
+
+
+def _unify(pattern: Any, node: Any, found: dict[str, Any]) -> bool:
+    if name := _placeholder(pattern):
+        return found.setdefault(name, node) is node or ast.unparse(found[name]) == ast.unparse(node)
+    if isinstance(pattern, list):
+        last = pattern[-1] if pattern else None
+        if isinstance(last, ast.Starred) or (isinstance(last, ast.keyword) and last.arg is None):
+            pattern, node, rest = pattern[:-1], node[: len(pattern) - 1], node[len(pattern) - 1 :]
+            found[_placeholder(last.value)] = rest if isinstance(last, ast.Starred) else _keywords(rest)
+        return len(pattern) == len(node) and all(_unify(a, b, found) for a, b in zip(pattern, node, strict=True))
+    if not isinstance(pattern, ast.AST):
+        return bool(pattern == node)
+    fields = pattern._fields
+    return type(pattern) is type(node) and all(_unify(getattr(pattern, f), getattr(node, f), found) for f in fields)
+
+
+def _keywords(keywords: list[ast.keyword]) -> ast.Dict:
+    return ast.Dict([ast.Constant(keyword.arg) for keyword in keywords], [keyword.value for keyword in keywords])
+
+
+def _value(node: Any, as_code: bool) -> Any:
+    match node:
+        case ast.Constant(value):
+            return value
+        case list(items) | ast.List(items):
+            return [_value(item, as_code) for item in items]
+        case ast.Tuple(items):
+            return tuple(_value(item, as_code) for item in items)
+        case ast.Dict(keys, values):
+            return {_value(key, as_code): _value(value, as_code) for key, value in zip(keys, values, strict=True)}
+        case ast.Name(name):
+            return CONSTANTS.get(name, Code(name))
+        case ast.UnaryOp(ast.USub(), operand):
+            return -_value(operand, as_code)
+        case ast.Call(ast.Name(name), args, keywords):
+            kind = getattr(errors, name, None) or getattr(builtins, name, None)
+            if isinstance(kind, type) and issubclass(kind, Exception):
+                error = kind(*_value(args, False), **_value(_keywords(keywords), False))
+                return Code(ast.unparse(node)) if as_code else error
+    return ast.literal_eval(node)
