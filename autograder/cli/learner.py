@@ -91,17 +91,20 @@ def fetch(assignment: str, language: str | None, again: bool) -> None:
     )
 )
 @click.argument("notebook", required=False)
-def check(notebook: str | None) -> None:
-    from autograder.workflow.check import check_notebook, submit_argument, warnings_for
+@click.option("--all", "show_all", is_flag=True, help=N_("Show every check's result, not just what to fix first."))
+def check(notebook: str | None, show_all: bool = False) -> None:
+    from autograder.workflow.check import cards, run_notebook, submit_argument, summary_of, warnings_for
 
     course = Course()
     path = learner.find_notebook(course, notebook)
-    verdicts = check_notebook(course, path)
-    for grade_id, verdict in verdicts:
-        echo(f"{verdict.check or grade_id}  {verdict.to_text()}\n")
+    checked = run_notebook(course, path)
+    verdicts, summary = checked.judgement.verdicts.values(), summary_of(checked)
+    for card in cards(summary, show_all):
+        echo(card)
+    echo(f"{summary.to_text()}\n")
     for finding in warnings_for(course, path):
         echo(finding, err=True)
-    passed = sum(v.status == "right" for _g, v in verdicts)
+    passed = sum(v.status == "right" for v in verdicts)
     echo(
         ngettext(
             "{path}: {passed} of {n} check passed.",
@@ -112,11 +115,7 @@ def check(notebook: str | None) -> None:
         )
     )
     if passed == len(verdicts):
-        text = N_(
-            "All example cases passed, but grading also runs hidden cases. When you're ready, run `faultlab submit "
-            "{name}`."
-        )
-        echo(_(text, name=submit_argument(course, path)))
+        echo(_("When you're ready, run `faultlab submit {name}`.", name=submit_argument(course, path)))
     sys.exit(0 if passed == len(verdicts) else 1)
 
 

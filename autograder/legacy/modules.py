@@ -39,6 +39,6 @@ MOVED = {
     "autograder.sandbox_watch": "autograder.sandbox.watch",
     "autograder.standing": "autograder.grades.status",
     "autograder.submission": "autograder.submissions.files",
-    "autograder.tasks": "autograder.judge.tasks",
+    "autograder.tasks": "faultlab.checks.judging.tasks",
     "autograder.worker": "autograder.sandbox.worker",
 }

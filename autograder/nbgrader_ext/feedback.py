@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import copy
 from functools import lru_cache
 from pathlib import Path
 from typing import Any, ClassVar
@@ -12,9 +13,10 @@ from nbconvert.filters import Highlight2HTML
 from nbgrader.api import Gradebook
 from nbgrader.preprocessors import GetGrades
 
-from autograder.judge.tasks import tasks_in
 from autograder.nbgrader_ext.markdown_html import markdown_to_html
 from autograder.nbgrader_ext.recording import NO_RESPONSE, entries
+from faultlab.checks.judging.summary import is_summary_cell
+from faultlab.checks.judging.tasks import tasks_in
 from faultlab.i18n import LANGUAGES, _, language, ngettext, number, speaking
 
 TEMPLATES = Path(__file__).parent / "templates"
@@ -49,6 +51,8 @@ def summary(nb: Any) -> list[dict[str, Any]]:
         task: dict[str, Any] = {"title": title, "first": scores[0].grade_id}
         task |= {key: sum(about[key] for about in scores) for key in ("score", "points")}
         task["failed"] = [cell for cell in cells if _has_failed(cell) and not _is_blank(cell)]
+        checks = [cell for cell in task["failed"] if cell.cell_type == "code" and not cell.metadata.nbgrader.solution]
+        task["fix_first"] = checks[0].metadata.nbgrader.grade_id if len(checks) > 1 else None
         task["blank"] = [cell for cell in cells if _has_failed(cell) and _is_blank(cell)]
         task["waiting"] = [cell for cell in cells if cell.metadata.nbgrader.get("waits")]
         tasks.append(task)
@@ -92,6 +96,9 @@ class FeedbackExporter(HTMLExporter):
 
     def from_notebook_node(self, nb: Any, resources: Any = None, **kw: Any) -> tuple[str, dict[str, Any]]:
         spoken = nb.metadata.get("faultlab", {}).get("language")
+        # The page starts with a summary of its own.
+        nb = copy.copy(nb)
+        nb.cells = [cell for cell in nb.cells if "nbgrader" in cell.metadata or not is_summary_cell(cell.source)]
         with speaking(spoken if spoken in LANGUAGES else None):
             resources = self._init_resources(resources or {})
             resources["faultlab"] = {

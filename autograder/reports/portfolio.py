@@ -24,6 +24,7 @@ from autograder.reports import pdf, portfolio_page
 from autograder.sandbox import Limits as Bounds
 from autograder.submissions import sanitize
 from autograder.submissions.files import digest
+from autograder.submissions.notebook_cells import without_snippets
 from autograder.workflow import learner
 from autograder.workflow.check import Checked, cells_of, original_of, run_notebook
 from autograder.workflow.course import Course, CourseError
@@ -172,7 +173,8 @@ def answers(asked: Sequence[str], checked: Checked, limits: Limits) -> list[Any]
     lost = checked.judgement.skipped
     # What never ended once is not waited for again; tests are not run here.
     cells = [
-        Cell("" if i in lost or cell.grade_id else cell.source) for i, cell in enumerate(cells_of(checked.notebook))
+        Cell("" if i in lost or cell.grade_id else without_snippets(cell.source))
+        for i, cell in enumerate(cells_of(checked.notebook))
     ]
     mark = secrets.token_hex(8)
     questions = [Cell(ASK.format(language=language(), expression=one, mark=mark)) for one in asked]

@@ -22,8 +22,9 @@ from pathlib import Path, PurePosixPath
 from typing import Any
 from urllib.parse import unquote
 
+from autograder.submissions.notebook_cells import without_snippets
 from autograder.workflow.check import Checked
-from faultlab.checks.judging import RIGHT, WRONG, Verdict
+from faultlab.checks.judging import PARTLY, RIGHT, WRONG, Verdict
 from faultlab.checks.judging.card import STATUS_NAMES
 from faultlab.i18n import _, language, ngettext
 from faultlab.widgets.kit import theme
@@ -42,7 +43,7 @@ IMAGES = {
     ".svg": "image/svg+xml",
 }
 IMAGE_BYTES_MAX = 1_000_000
-SIGNS = {RIGHT: "✓", WRONG: "✗"}
+SIGNS = {RIGHT: "✓", WRONG: "✗", PARTLY: "◐"}
 
 
 @dataclass(frozen=True)
@@ -98,7 +99,7 @@ def sections(
 
 def _is_learners(cell: Mapping[str, Any], released: set[str]) -> bool:
     about = cell["metadata"].get("nbgrader", {})
-    if not cell["source"].strip() or cell["source"].strip() in released:
+    if not without_snippets(cell["source"]).strip() or cell["source"].strip() in released:
         return False
     return bool(about.get("solution") or about.get("task")) if about else not COURSES_OWN.fullmatch(cell["id"])
 

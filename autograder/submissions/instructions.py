@@ -20,7 +20,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import PurePosixPath
 
 from autograder.submissions.cell_copies import defined_names
-from autograder.submissions.notebook_cells import Data, SubmittedCell
+from autograder.submissions.notebook_cells import Data, SubmittedCell, without_snippets
 from faultlab.i18n import N_, _
 
 # A released line this long identifies its cell. Shorter ones, like a table's "|---|---|", could be in any cell.
@@ -197,7 +197,7 @@ def _find_misplaced(cells: list[SubmittedCell], release: Release, result: Restor
         elif not release.is_unedited(cell):
             text, words_min = release.new_lines(cell), 1
             if release.is_code(cell) and (cell.type == "code" or defined_names(cell.source)):
-                text, words_min = "\n".join(PROSE.findall(text)), CODE_PROSE_WORDS
+                text, words_min = "\n".join(PROSE.findall(without_snippets(text))), CODE_PROSE_WORDS
             if len(WORD.findall(text)) >= words_min:
                 gaps[-1][cell.number] = text
             if release.is_code(cell) and defined_names(cell.source):

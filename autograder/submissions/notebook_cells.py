@@ -2,10 +2,18 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import dataclass, field
 from typing import Any
 
 Data = dict[str, Any]
+# The call that a failed check's card suggests for reproducing the failure.
+SNIPPET = re.compile(r'''^check\("[\w.]+"(?:, \w+)*(?:, seed=-?\d+|, case=r?"""(?:(?!""").)*""")?\)''', re.M | re.S)
+
+
+def without_snippets(source: str) -> str:
+    """A cell's code without the snippets that the learner pasted into it, which aren't their own work."""
+    return SNIPPET.sub("", source)
 
 
 @dataclass(frozen=True)

@@ -6,6 +6,7 @@ The learner's own code is confined where that works, and where it does not it ru
 from __future__ import annotations
 
 import shlex
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -14,7 +15,8 @@ from autograder.judge.runner import Cell, Judgement, Limits, judge_cells
 from autograder.submissions import files as submission_files
 from autograder.submissions import preflight, sanitize
 from autograder.workflow.course import Course, CourseError, trusted_in
-from faultlab.checks.judging import Verdict
+from faultlab.checks.judging.card import GRADER_ERROR, NOT_ATTEMPTED, NOT_HERE, Verdict
+from faultlab.checks.judging.summary import Summary, check_in, outline
 from faultlab.i18n import _
 from faultlab.sim.audit import HASH_SEEDS
 
@@ -30,6 +32,35 @@ class Checked(NamedTuple):
 def check_notebook(course: Course, path: Path) -> list[tuple[str, Verdict]]:
     """Verdicts of the visible tests by grade_id, in the notebook's order; CourseError if it is no such notebook."""
     return list(run_notebook(course, path).judgement.verdicts.items())
+
+
+def summary_of(checked: Checked) -> Summary:
+    """The results by task, as the notebook's last cell shows them."""
+    cells, found = checked.notebook["cells"], checked.judgement.verdicts
+    graded = {cell["metadata"].get("nbgrader", {}).get("grade_id"): cell for cell in cells}
+    verdicts = {check_in(graded[grade_id]) or grade_id: verdict for grade_id, verdict in found.items()}
+    return Summary(outline(cells), verdicts)
+
+
+def cards(summary: Summary, show_all: bool = False) -> Iterator[str]:
+    """For each task, the card of the check to fix first and a line for each other failure. Then any grader errors."""
+    if show_all:
+        yield from map(_card, summary.verdicts.values())
+        return
+    for task in summary.tasks:
+        verdicts = (summary.verdicts[name] for name in task["checks"] if name in summary.verdicts)
+        blank = [verdict for verdict in verdicts if verdict.status == NOT_ATTEMPTED]
+        first, *others = summary.failures(task) or blank[:1] or [None]
+        if first is not None:
+            yield f"== {task['title']} ==\n\n{_card(first)}"
+        if others:
+            headlines = "".join("\n  " + _card(verdict).partition("\n")[0] for verdict in others)
+            yield _("Other failed checks in this task (use --all for details):") + headlines + "\n"
+    yield from (_card(verdict) for verdict in summary.verdicts.values() if verdict.status in (GRADER_ERROR, NOT_HERE))
+
+
+def _card(verdict: Verdict) -> str:
+    return f"{verdict.check}  {verdict.to_text()}\n"
 
 
 def warnings_for(course: Course, path: Path) -> list[str]:

@@ -24,6 +24,12 @@ RUN = """async (beginning) => {
   const outputs = cells.slice(0, last + 1).flatMap((cell) => cell.model.outputs?.toJSON() ?? []);
   return outputs.filter((one) => one.output_type === "error" || one.name === "stderr");
 }"""
+RUN_LAST = """async () => {
+  const { content } = jupyterapp.shell.currentWidget;
+  content.activeCellIndex = content.widgets.length - 1;
+  await jupyterapp.commands.execute("notebook:run-cell");
+  return JSON.stringify(content.activeCell.model.outputs.toJSON());
+}"""
 SOURCE = "(number) => jupyterapp.shell.currentWidget.content.widgets[number].model.sharedModel.source"
 WRITE = "([number, text]) => jupyterapp.shell.currentWidget.content.widgets[number].model.sharedModel.setSource(text)"
 ANSWER = ROOT / "autograder/calibration/answers/3.2-resilience/breaker/event_log.py"
@@ -77,6 +83,7 @@ def test_an_exercise_is_checked_and_the_work_stays_and_can_be_taken_away(open_in
     page.evaluate(WRITE, [task, answer])
     assert page.evaluate(RUN, 'check("breaker.threshold"') == []
     assert page.locator(".fl-card").last.inner_text().startswith("✓")
+    assert "2 of 20 (not run: 18)" in page.evaluate(RUN_LAST)
     page.evaluate("jupyterapp.commands.execute('docmanager:save')")
 
     page.reload()

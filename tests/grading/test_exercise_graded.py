@@ -354,8 +354,11 @@ def test_nbgrader_validate_says_what_check_says(course, tmp_path):
         if c.cell_type == "code"
         and c.metadata.get("nbgrader", {}).get("grade_id") in (None, "breaker-answers", "breaker")
     ]
+    # Neither the summary cell nor a pasted snippet that fails may affect the result.
+    assert "show_summary" in notebook.cells[-1].source
+    notebook.cells.append(nbformat.v4.new_code_cell('check("breaker.threshold", print, seed=0)'))
     nbformat.write(notebook, work)
-    assert "There is no answer here yet" in json.dumps(Validator().validate(str(work))["failed"])
+    assert "not attempted" in json.dumps(Validator().validate(str(work))["failed"])
     answers(notebook)["breaker"].source = answers(solved)["breaker"].source
     nbformat.write(notebook, work)
     assert "failed" not in Validator().validate(str(work))

@@ -13,15 +13,16 @@ from urllib.parse import quote
 import jinja2
 
 from autograder.grades import status
-from autograder.judge.tasks import tasks_in
 from autograder.reports.overview import similarity
 from autograder.reports.overview.mistakes import Mistakes
 from autograder.reports.progress import score_of
 from autograder.submissions import files as submission_files
+from autograder.submissions.notebook_cells import without_snippets
 from autograder.workflow import grading_state, instructor
 from autograder.workflow.course import Course, CourseError
 from faultlab.atomic import atomic_write
 from faultlab.checks.judging import NOT_ATTEMPTED, PARTLY, STATUS_NAMES, WRONG
+from faultlab.checks.judging.tasks import tasks_in
 from faultlab.i18n import _, language, ngettext, number
 
 TEMPLATES = Path(__file__).parents[1] / "templates" / "overview"
@@ -120,7 +121,7 @@ def _answers(path: Path, kind: str) -> Iterator[str]:
     if path.suffix == ".ipynb":
         for cell in submission_files.read_notebook(path)["cells"]:
             if cell["cell_type"] == kind and (kind == "code" or cell["metadata"].get("nbgrader", {}).get("solution")):
-                yield "".join(cell["source"])
+                yield without_snippets("".join(cell["source"]))
     elif kind == "code" and path.is_file():
         yield path.read_text(encoding="utf-8", errors="replace")
 

@@ -6,7 +6,7 @@ A chapter is one MyST Markdown file in `course/src` that holds both languages si
 1. `course/src/<name>.md` becomes `course/en/<name>.ipynb` and `course/ru/<name>.ipynb`. Cells tagged with the other
    language are dropped by nbconvert's tag-removal preprocessor; code is written once and stands in both.
 2. `solutions/<name>.md` becomes `build/source/<language>/<name>/<name>.ipynb`, the instructor's version that nbgrader
-   starts from (git does not keep it).
+   starts from (git does not keep it). It ends with a summary of the results, which is generated from the graded cells.
 3. The preprocessors of nbgrader's own generate step, in nbgrader's order and with the project's configuration, turn
    that into `exercises/<language>/<name>/<name>.ipynb`, the learner's version.
 4. The same sources always give the same bytes: no outputs, no times, and cell ids made from what a cell says.
@@ -31,6 +31,7 @@ from typing import TYPE_CHECKING, Any
 
 from faultlab.atomic import atomic_write
 from faultlab.console import show_everything
+from faultlab.i18n import _, speaking
 from faultlab.workspace import layout
 
 if TYPE_CHECKING:
@@ -228,6 +229,24 @@ def in_language(source: Source, language: str) -> NotebookNode:
     return new_notebook(cells=notebook.cells, metadata=metadata)
 
 
+def with_summary(source: Source, language: str) -> NotebookNode:
+    """An assignment in one language, followed by the cell that sums up its checks. nbgrader ignores that cell."""
+    from nbformat.v4 import new_code_cell, new_markdown_cell
+
+    from faultlab.checks.judging import summary
+
+    notebook = in_language(source, language)
+    tasks = summary.outline(notebook.cells)
+    if any(task["checks"] for task in tasks):
+        with speaking(language):
+            introduction, code = _(summary.INTRODUCTION), summary.cell_source(tasks)
+        hidden = {"jupyter": {"source_hidden": True}}
+        for cell in (new_markdown_cell(introduction), new_code_cell(code, metadata=hidden)):
+            cell.id = _cell_id(source.name, cell, {})
+            notebook.cells.append(cell)
+    return notebook
+
+
 def _tidy_metadata(cell: NotebookNode) -> None:
     tags = [tag for tag in cell.metadata.pop("tags", []) if tag not in LANGUAGES]
     if "hide-input" in tags:
@@ -294,7 +313,7 @@ def assignment(source: Source, config: Any) -> dict[str, tuple[NotebookNode, Not
     """Language to (instructor's notebook, learner's notebook), which are graded the same or a BuildError is raised."""
     made = {}
     for language in LANGUAGES:
-        instructor = in_language(source, language)
+        instructor = with_summary(source, language)
         try:
             made[language] = (instructor, released(instructor, config, source.name))
         except Exception as error:
@@ -376,7 +395,7 @@ def build_instructors_version(text: Path, root: Path) -> None:
     for language in LANGUAGES:
         path = root / "build" / "source" / language / source.name / f"{source.name}.ipynb"
         path.parent.mkdir(parents=True, exist_ok=True)
-        atomic_write(path, as_text(in_language(source, language)))
+        atomic_write(path, as_text(with_summary(source, language)))
 
 
 def build_all(root: Path | str = ROOT, check: bool = False) -> Report:

@@ -6,6 +6,7 @@
 import pytest
 
 from autograder.calibration import loading, snippets
+from autograder.submissions.notebook_cells import without_snippets
 from faultlab.checks.judging import play
 from tests.sampling import THOROUGH, sampled
 
@@ -19,6 +20,7 @@ FIRST = {task.title: mutant for task, mutant in reversed(CASES) if mutant.kind !
 def test_a_snippet_reproduces_its_failure(task, mutant):
     outcomes = snippets.verify(task, mutant, seeds=20 if THOROUGH else 1)
     assert not [str(one) for one in outcomes if one.problem]
+    assert not any(without_snippets(one.snippet) for one in outcomes), "the sanitizer must recognize every snippet"
 
 
 @pytest.mark.parametrize(

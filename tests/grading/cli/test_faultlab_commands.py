@@ -3,6 +3,7 @@
 import csv
 import json
 import os
+import re
 import signal
 import subprocess
 import sys
@@ -61,6 +62,20 @@ def test_feedback_comes_back_to_the_folder_of_the_learner(graded):
 def test_what_is_graded_is_not_graded_again_unless_told(graded):
     assert "Skipped 2 submissions" in faultlab("grade", "counter")
     assert "[1/1] ada" in faultlab("grade", "counter", "--student", "ada", "--again")
+
+
+def test_changed_checks_affect_existing_grades_only_with_again(graded):
+    checks = graded.root / "private" / "counter_checks.py"
+    before, original = graded.grades()["ada"]["cells"], checks.read_text()
+    checks.write_text(original.replace('"n"), 0,', '"n"), 100,'))
+    try:
+        faultlab("grade", "counter")
+        assert graded.grades()["ada"]["cells"] == before
+        faultlab("grade", "counter", "--student", "ada", "--again")
+        assert (before["start"][0], graded.grades()["ada"]["cells"]["start"][0]) == (1.0, 0.0)
+    finally:
+        checks.write_text(original)
+        faultlab("grade", "counter", "--student", "ada", "--again")
 
 
 def test_progress_and_export_show_every_learner(graded):
@@ -160,6 +175,13 @@ def test_the_visible_checks_run_from_a_terminal(graded):
     assert "2 of 2 checks passed" in faultlab("check", path), "the hidden schedules are not run here"
     solve(graded, graded.STUB)
     assert "not attempted" in faultlab("check", path, ok=False)
+
+
+def test_a_terminal_shows_the_failures_and_then_the_summary(graded):
+    path = solve(graded, graded.RIGHT.replace("limit, 0", "limit, 1"))
+    output = faultlab("check", str(path), ok=False)
+    assert re.search(r"Total +0 of 2 +0 of 5 +up to 5", output)
+    assert output.index("the count: expected 1") < output.index("Total") < output.index("What to fix first")
 
 
 def test_the_messages_are_russian_for_whoever_wants_them(graded):

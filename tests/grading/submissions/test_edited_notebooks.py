@@ -14,6 +14,7 @@ from autograder.nbgrader_ext.markdown_html import markdown_to_html
 from autograder.submissions import images, preflight, sanitize
 from autograder.workflow.course import trusted_in
 from faultlab.authoring import build
+from faultlab.checks.judging.summary import is_summary_cell
 
 EXERCISES = Path(__file__).resolve().parents[3] / "exercises"
 NAME, WRITTEN = "3.3-backup", "backup_plan-reasons"
@@ -24,13 +25,15 @@ PNG = base64.b64encode(b"\x89PNG\r\n\x1a\n").decode()
 
 
 class Notebook:
-    """A learner's copy of a released exercise."""
+    """A learner's copy of a released exercise. Without `summary`, the default exercise ends with its written answer."""
 
-    def __init__(self, name=NAME, language="en"):
+    def __init__(self, name=NAME, language="en", summary=False):
         texts = {one: (EXERCISES / one / name / f"{name}.ipynb").read_text(encoding="utf-8") for one in ("en", "ru")}
         self.released = [json.loads(text) for text in texts.values()]
         self.trusted = trusted_in(self.released[0])
         self.data = json.loads(texts[language])
+        for version in () if summary else (self.data, *self.released):
+            version["cells"] = [cell for cell in version["cells"] if not is_summary_cell("".join(cell["source"]))]
         self.cells = self.data["cells"]
         for cell in self.cells:
             cell["source"] = "".join(cell["source"])
@@ -73,7 +76,7 @@ def definition_under_test(examined):
 @pytest.mark.parametrize("language", ["en", "ru"])
 @pytest.mark.parametrize("name", sorted(path.name for path in (EXERCISES / "en").iterdir()))
 def test_an_untouched_exercise_is_unchanged_and_only_gets_the_warning_that_it_is_blank(name, language, tmp_path):
-    notebook = Notebook(name, language)
+    notebook = Notebook(name, language, summary=True)
     examined = notebook.examine()
     assert sources(examined) == [cell["source"] for cell in notebook.cells]
     assert (examined.findings, examined.doubtful, examined.nearby) == ([], [], {})
@@ -224,6 +227,20 @@ def test_an_answer_typed_into_the_question_is_shown_below_it(notebook, keeps_ids
     examined = notebook.examine()
     assert examined.doubtful == [WRITTEN]
     assert sources(examined)[-3:-1] == [released, f"> **Student's text (not part of the assignment):**\n> \n> {PROSE}"]
+
+
+@pytest.mark.parametrize("prefix", ["", "r"])
+def test_a_pasted_snippet_is_not_taken_for_an_answer(notebook, prefix):
+    snippet = f'check("restore.log", plan_restore, case={prefix}"""\n    {PROSE}\n""")'
+    notebook.add(notebook.at(WRITTEN), snippet, "code")
+    examined = notebook.examine()
+    assert (examined.findings, examined.doubtful, examined.nearby) == ([], [], {})
+
+
+def test_a_copy_from_before_the_summary_cell_needs_no_repairs(notebook):
+    notebook.released = Notebook(summary=True).released
+    examined = notebook.examine()
+    assert (examined.findings, examined.doubtful, examined.nearby) == ([], [], {})
 
 
 def test_far_from_a_blank_answer_only_a_long_text_is_taken_for_one(notebook):

@@ -112,6 +112,16 @@ def test_each_language_gets_its_own_prose_and_the_shared_code(project: Path) -> 
     assert russian["metadata"]["kernelspec"]["name"] == "python3"
 
 
+@pytest.mark.parametrize(("language", "heading"), [("en", "## Summary"), ("ru", "## Итоги")])
+def test_an_exercise_ends_with_a_summary_that_nbgrader_ignores(project: Path, language: str, heading: str) -> None:
+    build.build_all(project)
+    *before, introduction, code = notebook(project, f"exercises/{language}/3.9-toy/3.9-toy.ipynb")["cells"]
+    written = build.in_language(build.read_source(project / "solutions/3.9-toy.md", project), language).cells
+    assert [cell["id"] for cell in before] == [cell.id for cell in written]
+    assert sources([introduction])[0].startswith(heading) and "nbgrader" not in code["metadata"]
+    assert '"checks": {"answer.right": 2}, "manual": 0' in sources([code])[0]
+
+
 def test_hide_input_folds_the_code_in_jupyterlab(project: Path) -> None:
     build.build_all(project)
     folded = notebook(project, "course/en/3.9-toy.ipynb")["cells"][1]

@@ -16,7 +16,7 @@ from dataclasses import replace
 from types import FrameType
 from typing import Any
 
-from faultlab.checks.judging.card import NOT_HERE, RIGHT, STATUS_NAMES
+from faultlab.checks.judging.card import NOT_HERE, RIGHT, STATUS_NAMES, Verdict
 from faultlab.checks.judging.play import judge
 from faultlab.checks.judging.registry import find
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
@@ -24,6 +24,8 @@ from faultlab.i18n import _
 from faultlab.sim import lanes
 
 SHOWN_CHARS_MAX = 60
+# The result of each check's last run on its examples, for the exercise's summary.
+LATEST: dict[str, Verdict] = {}
 
 # Before a learner's code imports one.
 lanes.use_locks()
@@ -96,6 +98,8 @@ def check(name: str, *objects: Any, case: str | None = None, seed: int | None = 
         if chosen.generate is None:
             raise ValueError(_("{name} has no hidden test cases, so it doesn't take a seed.", name=name))
         chosen = replace(chosen, examples=[])
+    else:
+        LATEST.pop(name, None)  # in case the learner interrupts this run
     called = _names_of(objects, sys._getframe(1))
     # nbgrader's Validate takes any word on stderr for a failure, and a warning is none.
     with redirect_stderr(sys.stdout):
@@ -103,10 +107,12 @@ def check(name: str, *objects: Any, case: str | None = None, seed: int | None = 
         subject.elsewhere = lambda target, steps: _elsewhere(called[target.target[1]], steps)
         verdict = judge(chosen, subject, [named(key) for key in called], hidden=seed is not None, seeds=[seed or 0])
         lanes.give_up()
-    if verdict.status == RIGHT and (case is not None or seed is not None):
+    if case is None and seed is None:
+        LATEST[name] = verdict
+        if verdict.status == RIGHT and chosen.hidden:
+            verdict.message = _("The example cases passed. Grading also runs hidden cases.")
+    elif verdict.status == RIGHT:
         verdict.message = _("This test case passes.")
-    elif verdict.status == RIGHT and chosen.hidden:
-        verdict.message = _("The example cases passed. Grading also runs hidden cases.")
     display(verdict)
     if verdict.status not in (RIGHT, NOT_HERE):
         raise CheckFailed(f"{_(STATUS_NAMES[verdict.status])}: {verdict.message or _(verdict.title)}")

@@ -1,0 +1,159 @@
+"""The summary at the end of an exercise: passed checks and points per task, and which check to fix first.
+
+The build appends the cell that shows it (`cell_source`). That cell lists the tasks and their points, because a kernel
+can't read its own notebook. `faultlab check` prints the same summary.
+"""
+
+from __future__ import annotations
+
+import html
+import json
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any, TypedDict
+
+from faultlab.checks.judging.card import GRADER_ERROR, NOT_ATTEMPTED, NOT_HERE, PARTLY, RIGHT, WRONG, Verdict
+from faultlab.checks.judging.cell import LATEST, NotATest, parse_test
+from faultlab.checks.judging.tasks import tasks_in
+from faultlab.i18n import LANGUAGES, N_, _, number, speaking
+
+INTRODUCTION = N_(
+    "## Summary\n\nRun the next cell to see your results so far. It shows the latest result of each check, so rerun "
+    "the checks after you change your code."
+)
+# Binds no name that a learner's code might use.
+CALL = "import faultlab.checks\n\nfaultlab.checks.show_summary("
+_UNSCORED = {
+    None: N_("not run: {n}"),
+    NOT_ATTEMPTED: N_("not attempted: {n}"),
+    NOT_HERE: N_("not checked here: {n}"),
+    GRADER_ERROR: N_("grader errors: {n}"),
+}
+
+
+class Task(TypedDict):
+    """A task's title, the points for each of its checks in notebook order, and its manually graded points."""
+
+    title: str
+    checks: dict[str, float]
+    manual: float
+
+
+def outline(cells: Iterable[Mapping[str, Any]]) -> list[Task]:
+    """The tasks of a notebook, from its nbgrader metadata."""
+    tasks = []
+    for title, graded in tasks_in(cells).items():
+        task = Task(title=title, checks={}, manual=0)
+        for cell in graded:
+            points = cell["metadata"]["nbgrader"].get("points", 0)
+            if name := check_in(cell):
+                task["checks"][name] = task["checks"].get(name, 0) + points
+            else:
+                task["manual"] += points
+        tasks.append(task)
+    return tasks
+
+
+def check_in(cell: Mapping[str, Any]) -> str | None:
+    """The check that a graded cell runs, or None if the cell is graded manually."""
+    if cell["cell_type"] != "code" or cell["metadata"]["nbgrader"].get("solution"):
+        return None
+    try:
+        return parse_test("".join(cell["source"]))[0]
+    except NotATest:
+        return None
+
+
+def cell_source(tasks: Sequence[Task]) -> str:
+    """The code of the summary cell. JupyterLab shows only its first line."""
+    rows = "".join(f"    {json.dumps(task, ensure_ascii=False)},\n" for task in tasks)
+    return f"# {_('Show passed checks and points for each task')}\n{CALL}[\n{rows}])"
+
+
+def is_summary_cell(source: str) -> bool:
+    """Whether this is one of the two cells that the build appends."""
+    for language in LANGUAGES:
+        with speaking(language):
+            if source == _(INTRODUCTION):
+                return True
+    return source.partition("\n")[2].startswith(CALL) and source.endswith("])")
+
+
+@dataclass(frozen=True)
+class Summary:
+    """Results by task. `verdicts` has the result of each check that has run, by name."""
+
+    tasks: Sequence[Task]
+    verdicts: Mapping[str, Verdict]
+
+    def failures(self, task: Task) -> list[Verdict]:
+        """A task's failed checks, most basic first. A notebook lists its checks in that order."""
+        found = (self.verdicts[name] for name in task["checks"] if name in self.verdicts)
+        return [verdict for verdict in found if verdict.status in (WRONG, PARTLY)]
+
+    def to_text(self) -> str:
+        rows = self._rows()
+        widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
+        table = "\n".join("  ".join(map(str.ljust, row, widths)).rstrip() for row in rows)
+        advice = "".join(f"\n  {task}\n    {name}  {rule}" for task, name, rule in self._fix_first())
+        return "\n\n".join(filter(None, (table, advice and _("What to fix first:") + advice, self._caveat())))
+
+    def to_html(self) -> str:
+        head, *body, total = self._rows()
+        advice = "".join(
+            f"<li>{html.escape(task)}<br><code>{html.escape(name)}</code> {html.escape(rule)}</li>"
+            for task, name, rule in self._fix_first()
+        )
+        return (
+            '<div class="fl-summary mathjax_ignore"><div style="overflow-x:auto">'
+            f'<table style="margin-left:0;font-size:inherit;table-layout:auto"><thead>{_row(head, "th")}</thead>'
+            f"<tbody>{''.join(_row(row, 'td') for row in body)}{_row(total, 'th')}</tbody></table></div>"
+            + (advice and f"<p><b>{html.escape(_('What to fix first:'))}</b></p><ul>{advice}</ul>")
+            + f"<p>{html.escape(self._caveat())}</p></div>"
+        )
+
+    def _repr_mimebundle_(self, **kwargs: Any) -> dict[str, str]:
+        return {"text/plain": self.to_text(), "text/html": self.to_html()}
+
+    def _rows(self) -> list[list[str]]:
+        """The header, a row for each task, and the total."""
+        checks = {name: points for task in self.tasks for name, points in task["checks"].items()}
+        total = Task(title=_("Total"), checks=checks, manual=sum(task["manual"] for task in self.tasks))
+        rows = [[_("Task"), _("Checks passed"), _("Points"), _("Graded manually")]]
+        rows += map(self._row, [*self.tasks, total])
+        return rows if total["manual"] else [row[:-1] for row in rows]
+
+    def _row(self, task: Task) -> list[str]:
+        checks = task["checks"]
+        manual = _("up to {points}", points=number(task["manual"], 2)) if task["manual"] else "–"
+        if not checks:
+            return [task["title"], "–", "–", manual]
+        ran = {name: self.verdicts[name] for name in checks if name in self.verdicts}
+        statuses = [ran[name].status if name in ran else None for name in checks]
+        passed = _("{score} of {points}", score=statuses.count(RIGHT), points=len(checks))
+        if notes := [_(text, n=statuses.count(status)) for status, text in _UNSCORED.items() if status in statuses]:
+            passed += f" ({', '.join(notes)})"
+        # The grader rounds each check's score too.
+        earned = sum(round(verdict.fraction * checks[name], 2) for name, verdict in ran.items())
+        points = _("{score} of {points}", score=number(earned, 2), points=number(sum(checks.values()), 2))
+        return [task["title"], passed, points, manual]
+
+    def _fix_first(self) -> Iterator[tuple[str, str, str]]:
+        for task in self.tasks:
+            for verdict in self.failures(task)[:1]:
+                yield task["title"], verdict.check, _(verdict.title)
+
+    @staticmethod
+    def _caveat() -> str:
+        return _("These results cover only the example cases. Grading adds hidden cases, so your score may be lower.")
+
+
+def _row(cells: Sequence[str], tag: str) -> str:
+    return "<tr>" + "".join(f'<{tag} style="text-align:left">{html.escape(cell)}</{tag}>' for cell in cells) + "</tr>"
+
+
+def show_summary(tasks: Sequence[Task]) -> None:
+    """Show what each check found the last time that it ran in this kernel."""
+    from IPython.display import display
+
+    display(Summary(tasks, LATEST))
