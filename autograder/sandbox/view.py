@@ -74,7 +74,7 @@ def build_kit() -> Path:
     shutil.copytree(HERE / "kernel", kit / "kernel", ignore=without_caches)
     shutil.copytree(course / "sim", kit / "faultlab" / "sim", ignore=without_caches)
     shutil.copy(course / "errors.py", kit / "faultlab")
-    for name in ("servant.py", "scripts.py", "program.py"):
+    for name in ("servant.py", "scripts.py", "program.py", "packing.py", "world_steps.py"):
         shutil.copy(course / "checks" / "judging" / name, kit / "faultlab" / "checks" / "judging")
     for name in ("worker.py", "launch.py"):
         shutil.copy(HERE / name, kit)

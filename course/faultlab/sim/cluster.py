@@ -151,6 +151,9 @@ class Cluster:
         self._fetched: dict[tuple[int, int], Outcome] = {}
         self._prepared: frozenset[State] = frozenset()
         self._starts_and_timers: dict[tuple[int, tuple[Plain, ...]], int] = {}
+        # Numbering by literal is slow, and every state asks for the same few requests and histories.
+        self._request_inputs: dict[tuple[int, str], int] = {}
+        self._told: dict[tuple[int, str], int] = {}
         self.factories = dict(nodes)
         self.handled = 0
         self.moves: dict[tuple[int, int], _Moved] = {}
@@ -189,6 +192,12 @@ class Cluster:
         number = self._starts_and_timers.get(what)
         if number is None:
             number = self._starts_and_timers[what] = self._inputs.of(what, what)
+        return number
+
+    def _request_input(self, node: int, request: str, call: Plain) -> int:
+        number = self._request_inputs.get((node, request))
+        if number is None:
+            number = self._request_inputs[node, request] = self._input(node, "request", request, call)
         return number
 
     def stepper_of(self, what: int) -> Stepper:
@@ -282,7 +291,7 @@ class Cluster:
             for name in client.to if _may_call(client, done) else ():
                 node = self._position[name]
                 if self.local(locals_[node]).up:
-                    yield locals_[node], self._input(node, "request", *_call(client, done))
+                    yield locals_[node], self._request_input(node, *_call(client, done))
 
     def _may_restart(self, local: int) -> bool:
         now = self.local(local)
@@ -398,13 +407,16 @@ class Cluster:
                 node = self._position[name]
                 if self.local(locals_[node]).up:
                     asked = (locals_, flying, left, waiting, told)
-                    yield (REQUEST, client.name, name), self._moved(asked, self._input(node, "request", request, call))
+                    yield (REQUEST, client.name, name), self._moved(asked, self._request_input(node, request, call))
 
     def _tell(self, answers: int, entry: tuple[Plain, ...]) -> int:
-        told = (*self._answers.items[answers], entry)
-        if not self.history:
-            told = tuple(sorted(told, key=literal))
-        return self._answers.of(told, told)
+        key = (answers, repr(entry))
+        if key not in self._told:
+            told = (*self._answers.items[answers], entry)
+            if not self.history:
+                told = tuple(sorted(told, key=literal))
+            self._told[key] = self._answers.of(told, told)
+        return self._told[key]
 
     def _moved(self, state: State, what: int, gone: tuple[int, ...] = ()) -> State:
         """The state after an input; `gone` are the messages that are on their way no longer."""

@@ -62,13 +62,16 @@ class Elsewhere(Node):
 class HostContext(Context):
     """The context of one step: the time is given, or there is none."""
 
-    __slots__ = ("_now_s",)
+    __slots__ = ("_given_stream", "_now_s")
 
     def __init__(self, step: Step, stream: Random | None) -> None:
         super().__init__(step["name"], step["names"])
-        self._disk = plain(step["disk"])
+        self._disk = step["disk"]  # a handler only ever gets a copy
         self._now_s = step.get("now_s")
-        self._stream = stream
+        self._given_stream = stream
+
+    def _new_stream(self) -> Random:
+        return self._given_stream or super()._new_stream()
 
     @property
     def now_s(self) -> float:
@@ -76,7 +79,10 @@ class HostContext(Context):
 
 
 class Host:
-    """Steps of the nodes that `factory` makes. `running` is the number of the step that is under way, or None."""
+    """Steps of the nodes that `factory` makes. `running` is the number of the step that is under way, or None.
+
+    `used_random` says whether the last step touched `ctx.random`.
+    """
 
     def __init__(self, factory: Factory) -> None:
         self._factory = factory
@@ -84,6 +90,7 @@ class Host:
         self._streams: dict[tuple[Plain, ...], Random] = {}
         self._steps = 0
         self.running: int | None = None
+        self.used_random = False
 
     def steps(self, steps: Iterable[Step]) -> list[Outcome]:
         """The outcome of each; one that fails fails alone."""
@@ -91,7 +98,7 @@ class Host:
 
     def step(self, step: Step) -> Outcome:
         event = step["event"]
-        ctx = HostContext(step, self._stream(step.get("stream")))
+        ctx = HostContext(step, self.stream(step.get("stream")))
         handler = HANDLERS[event[0]]
         self._steps += 1
         try:
@@ -116,7 +123,7 @@ class Host:
         except FAILURES as error:
             return failure(handler, error)
         finally:
-            self.running = None
+            self.running, self.used_random = None, ctx._stream is not None
 
     def _fields(self, owner: str, fields: Mapping[str, Any]) -> dict[str, Plain]:
         copied: dict[str, Plain] = {}
@@ -144,13 +151,27 @@ class Host:
                     return names[name]
         return KNOWN.get(name)
 
-    def _stream(self, name: Iterable[Plain] | None) -> Random | None:
+    def stream(self, name: Iterable[Plain] | None) -> Random | None:
+        """The random numbers of the steps that have this "stream"."""
         if name is None:
             return None
         key = tuple(name)
         if key not in self._streams:
             self._streams[key] = Random(key[1])
         return self._streams[key]
+
+
+def guarded_step(host: Host, step: Step) -> Outcome:
+    """`host.step`, with anything that it raises turned into an outcome, even SystemExit."""
+    handler = HANDLERS[step["event"][0]]
+    try:
+        try:
+            return host.step(step)
+        except BaseException as error:
+            return failure(handler, error)
+    except BaseException as late:
+        # The watchdog may fire just after the handler has returned.
+        return failure(handler, late)
 
 
 def made_by(factory: Factory) -> Node:

@@ -19,7 +19,7 @@ from __future__ import annotations
 import ast
 import math
 from collections import Counter, OrderedDict, defaultdict
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from typing import Any
 
 from faultlab.sim.messages import Message, english
@@ -55,17 +55,18 @@ def plain(value: Plain, depth: int = 0, met: list[type] | None = None) -> Plain:
     if kind is tuple:
         for item in value:
             if type(item) not in ATOMS:
-                return tuple([x if type(x) in ATOMS else plain(x, depth + 1, met) for x in value])
+                return tuple(_items(value, depth + 1, met))
         return value
     if kind is list:
-        return [x if type(x) in ATOMS else plain(x, depth + 1, met) for x in value]
+        return _items(value, depth + 1, met)
     if kind is dict:
-        return {
-            k if type(k) in ATOMS else plain(k, depth + 1, met): v if type(v) in ATOMS else plain(v, depth + 1, met)
-            for k, v in value.items()
-        }
+        copy = {}
+        for k, v in value.items():
+            key = k if type(k) in ATOMS else plain(k, depth + 1, met)
+            copy[key] = v if type(v) in ATOMS else plain(v, depth + 1, met)
+        return copy
     if kind is set:
-        return {x if type(x) in ATOMS else plain(x, depth + 1, met) for x in value}
+        return set(_items(value, depth + 1, met))
     if kind is Message:  # immutable; what a node keeps or sends is only the text
         return value if met is None else english(value)
     copy = plain(_bare(value, _base(kind)), depth, met)
@@ -74,6 +75,14 @@ def plain(value: Plain, depth: int = 0, met: list[type] | None = None) -> Plain:
         return _made(kind, getattr(value, "default_factory", None), copy)
     met.append(kind)
     return copy
+
+
+def _items(values: Iterable[Plain], depth: int, met: list[type] | None) -> list[Plain]:
+    # Simulations spend much of their time here. Before Python 3.12, a comprehension would slow down every call.
+    items = []
+    for item in values:
+        items.append(item if type(item) in ATOMS else plain(item, depth, met))
+    return items
 
 
 def literal(value: Plain) -> str:

@@ -20,7 +20,7 @@ Left out: the time that a handler takes (it is zero), bandwidth, and messages th
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from heapq import heapify, heappop, heappush
 from itertools import count
@@ -51,16 +51,25 @@ _runs = count()
 class WorldContext(Context):
     """A context with a clock, which may be wrong, and with the node's own stream."""
 
-    __slots__ = ("_base_s", "_since_s", "_world", "rate")
+    __slots__ = ("_base_s", "_since_s", "_world", "rate", "remote_steps")
 
     def __init__(self, world: World, name: str, names: tuple[str, ...]) -> None:
         super().__init__(name, names)
         self._world = world
         self._since_s, self._base_s, self.rate = 0.0, 0.0, 1.0
+        self.remote_steps = 0  # counted by a node that runs in another process
 
     @property
     def now_s(self) -> float:
-        return self._base_s + (self._world.now_s - self._since_s) * self.rate
+        return self.clock_at(self._world.now_s)
+
+    def clock_at(self, world_s: float) -> float:
+        """What this node's clock will show at that time, unless a fault changes it."""
+        return self._base_s + (world_s - self._since_s) * self.rate
+
+    def forecast(self) -> Iterator[tuple[Node, WorldContext, Step]]:
+        """See `World.forecast`."""
+        return self._world.forecast()
 
     def set_clock(self, by_s: float, rate: float) -> None:
         """Let the clock jump and change its speed."""
@@ -233,6 +242,30 @@ class World:
         if not self._ended:
             self.now_s = max(self.now_s, end_s)
         return self
+
+    def forecast(self) -> Iterator[tuple[Node, WorldContext, Step]]:
+        """The handler calls that will probably come next, in order, with the "event" and "now_s" of each step.
+
+        It ends at the next fault, client request, or timer that could still be canceled. Handlers may add calls in
+        between. It's empty unless several nodes run in another process, because only they gain from it.
+        """
+        if sum(not slot.watch for slot in self._slots.values()) < 2:
+            return
+        for at_s, _serial, act, *args in sorted(self._heap):
+            if act == self._deliver:
+                wire, _number, message = args[:3]
+                slot = wire.target
+                if slot.status == UP and (wire.source, slot.name) not in self._cuts:
+                    event = ("message", wire.source, message)
+                    yield slot.node, slot.ctx, {"event": event, "now_s": slot.ctx.clock_at(at_s)}
+            elif act == self._fire:
+                slot, timer, serial = args
+                if slot.status == UP and slot.timers.get(timer) == serial:
+                    if at_s > self.now_s:
+                        return
+                    yield slot.node, slot.ctx, {"event": ("timer", timer), "now_s": slot.ctx.now_s}
+            elif act not in (self._lose, self._expire):
+                return
 
     def _stop(self, why: str) -> None:
         self._ended = why

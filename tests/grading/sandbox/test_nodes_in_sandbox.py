@@ -201,7 +201,7 @@ HANDLERS = [
     ("while True: pass", WRONG, "ran too long and was stopped"),
     ("raise SystemExit(3)", WRONG, "SystemExit in on_message"),
     ("raise type('Mine', (BaseException,), {'__str__': lambda self: 1 / 0})", WRONG, "Mine in on_message"),
-    ("ctx.effects.append(('send', 'Z', 1))", WRONG, "('send', 'Z', 1) is no effect"),
+    ("ctx.effects.append(('send', 'Z', 1))", WRONG, "invalid entry in ctx.effects: ('send', 'Z', 1)"),
     ("ctx.effects = Evil()", WRONG, "Evil is not plain data"),
     ("self.shared.append(1); self.n = len(self.shared)", WRONG, "is nondeterministic"),
     ("import random; self.n = random.random()", WRONG, "is nondeterministic"),

@@ -79,9 +79,14 @@ def breaches(files: Iterator[Path] | list[Path], allowed: set[str], lazy: bool =
         ("models", {"networkx", "faultlab.sim", "faultlab.errors", "faultlab.models"}),
         (
             "checks/judging/servant.py",
-            {*SANDBOXED, "faultlab.checks.judging.scripts", "faultlab.checks.judging.program"},
+            {
+                *SANDBOXED,
+                *(f"faultlab.checks.judging.{name}" for name in ("scripts", "program", "packing", "world_steps")),
+            },
         ),
         ("checks/judging/program.py", {*SANDBOXED, "faultlab.checks.judging.servant"}),
+        ("checks/judging/world_steps.py", {*SANDBOXED, "faultlab.checks.judging.packing"}),
+        ("checks/judging/packing.py", set()),
         ("checks/judging/scripts.py", set()),
     ],
 )

@@ -10,21 +10,31 @@
    is two after the first step.
 3. A handler that raises, or does not return, is a failure of its node. A process that is gone ends the trial, whatever
    it was asked.
-4. The model checker asks for many steps at once; a world must ask one by one.
+4. The model checker asks for many steps at once. A world needs them one by one, so it also asks for the steps that it
+   expects next, and discards those that don't happen (`judging/world_steps.py`).
 """
 
 from __future__ import annotations
 
+from collections import deque
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from itertools import islice
+from operator import is_
 from typing import Any
 
-from faultlab.checks.judging.subject import Ref, RemoteError, Subject, SubjectError
-from faultlab.sim.host import KEPT_AS, Abort, Elsewhere, HandlerFailed, Outcome, Step
+from faultlab.checks.judging.outcomes import outcome_of
+from faultlab.checks.judging.packing import PACK_ROOM, NotPlain, pack
+from faultlab.checks.judging.subject import NOT_AN_ANSWER, Ref, RemoteError, Subject, SubjectError, SubjectLost
+from faultlab.checks.judging.world_steps import GUESSES_ROOM, restore
+from faultlab.i18n import _
+from faultlab.sim.host import HANDLERS, KEPT_AS, LINE_CHARS_MAX, Abort, Elsewhere, HandlerFailed, Outcome, Step
 from faultlab.sim.messages import Message
 from faultlab.sim.node import Context, Factory
 from faultlab.sim.plain import Plain
 from faultlab.sim.world import WorldContext
 
+GUESSES_MAX = 24
 NOT_WRITTEN = "NotImplementedError in "  # unused; earlier releases exported it
 
 
@@ -44,16 +54,19 @@ class Remote:
 
     def each(self, steps: Sequence[Step]) -> Iterator[Outcome]:
         """The outcomes one after the other; steps far behind the one at which the caller stops are not run."""
-        for outcome in self._subject.each_step(self._ref, steps):
-            error = outcome.get("error", "")
-            if isinstance(error, Message) and error.values.get("exception") == "NotImplementedError":
-                raise SubjectError(RemoteError(("NotImplementedError",), error, traceback=outcome["traceback"]))
-            yield outcome
+        return map(_attempted, self._subject.each_step(self._ref, steps))
 
     def elsewhere(self, steps: Sequence[Step]) -> list[list[Outcome]]:
         """The outcomes in other processes with another hash seed, a list for each; none where there are none, or for a
         class that has no name by which it is known there."""
         return self._subject.elsewhere(self._ref, steps) if self._ref.target[0] == "$name" else []
+
+
+def _attempted(outcome: Outcome) -> Outcome:
+    error = outcome.get("error")
+    if isinstance(error, Message) and error.values.get("exception") == "NotImplementedError":
+        raise SubjectError(RemoteError(("NotImplementedError",), error, traceback=outcome["traceback"]))
+    return outcome
 
 
 class RemoteNode(Elsewhere):
@@ -62,11 +75,13 @@ class RemoteNode(Elsewhere):
     Its fields are the learner's, as they were after the last handler; nothing else stands in `vars` of it.
     """
 
-    __slots__ = ("_behind", "_kept_as")
+    __slots__ = ("_ahead", "_behind", "_id", "_step")
 
     def __init__(self, behind: Remote) -> None:
         self._behind = behind
-        self._kept_as: dict[str, Plain] = {}
+        self._id = ""
+        self._step: dict[str, Plain] = {}
+        self._ahead: deque[tuple[Step, Any]] = deque()  # steps that have already run, with their raw results
 
     def on_start(self, ctx: Context) -> None:
         self._run(ctx, "start")
@@ -83,16 +98,54 @@ class RemoteNode(Elsewhere):
     def _run(self, ctx: Any, *event: Plain) -> None:
         if not isinstance(ctx, WorldContext):
             raise Abort("a RemoteNode runs in a World; the model checker takes a Remote among its steppers")
-        outcome = self._behind.steps([ctx.step(vars(self) | self._kept_as, event)])[0]
+        step: Step = {"event": event, "now_s": ctx.now_s}
+        if not self._id:
+            step = ctx.step({}, event)
+            self._id = f"{step['stream'][0]} {ctx.name}"
+        self._step.update(step)
+        try:
+            if not self._ahead or self._ahead[0][0] != step:
+                self._fetch(ctx, step)
+            packed, unchanged = self._ahead.popleft()[1]
+            ctx.remote_steps += 1
+            outcome = _attempted(outcome_of(packed, self._step))
+            if "error" not in outcome:
+                restore(outcome, unchanged, self._step)
+        except NOT_AN_ANSWER as error:
+            raise SubjectLost(_("its process sent an invalid response")) from error
         if "error" in outcome:
             raise HandlerFailed(outcome)
-        fields = outcome["fields"]
-        # The trace shows what a node keeps, the same as with the class itself; as what it is kept is the host's matter.
-        self._kept_as = {KEPT_AS: fields.pop(KEPT_AS)} if KEPT_AS in fields else {}
+        fields, disk, old_disk = outcome["fields"], outcome["disk"], self._step["disk"]
+        self._step.update(fields=fields, disk=disk)
         vars(self).clear()
         vars(self).update(fields)
-        ctx.draft = outcome["disk"]
+        # The trace shows a node's data, but not the classes that the host needs to rebuild it.
+        vars(self).pop(KEPT_AS, None)
+        # Writing the disk copies it, so skip that if every entry is still the same object.
+        if list(disk) != list(old_disk) or not all(map(is_, disk.values(), old_disk.values())):
+            ctx.draft = disk
         ctx.effects += outcome["effects"]
+
+    def _fetch(self, ctx: WorldContext, step: Step) -> None:
+        """Run this step, along with the steps that the world expects next at nodes of the same class."""
+        subject, ref = self._behind._subject, self._behind._ref
+        self._ahead.clear()
+        wanted = [(self, step)]
+        request = [[self._id, ctx.remote_steps, pack(step, [3 * PACK_ROOM])]]
+        versions, room = {self._id: ctx.remote_steps}, [GUESSES_ROOM]
+        with suppress(NotPlain):
+            for node, its_ctx, guess in islice(ctx.forecast(), GUESSES_MAX if subject.runs_ahead else 0):
+                if isinstance(node, RemoteNode) and not node._ahead and node._behind._ref == ref:
+                    version = versions[node._id] = versions.get(node._id, its_ctx.remote_steps - 1) + 1
+                    request.append([node._id, version, pack(guess, room)])
+                    wanted.append((node, guess))
+        answer = subject.world_steps(ref, request, f"{ctx.name}.{HANDLERS[step['event'][0]]}")
+        if answer.error is not None:
+            if answer.error.type == "UnknownName":
+                raise SubjectError(answer.error)
+            raise HandlerFailed({"error": str(answer.error)[:LINE_CHARS_MAX], "traceback": answer.error.traceback})
+        for (node, one), result in zip(wanted, answer.value, strict=False):
+            node._ahead.append((one, result))
 
 
 def remote_factory(subject: Subject, ref: Ref) -> Factory:

@@ -12,7 +12,7 @@ from __future__ import annotations
 import math
 from typing import Any
 
-from faultlab.checks.judging.servant import unpack
+from faultlab.checks.judging.packing import unpack
 from faultlab.sim.host import HANDLERS, LINE_CHARS_MAX, TRACEBACK_CHARS_MAX, Outcome, Step, error_line
 from faultlab.sim.node import CANCEL, NOTE, REFUSE, REPLY, SEND, TIMER, Effect
 
@@ -34,13 +34,14 @@ def outcome_of(data: Any, step: Step) -> Outcome:
         raise ValueError("an outcome has fields, disk and effects")
     for name in ("fields", "disk"):
         if type(outcome[name]) is not dict or not all(type(key) is str for key in outcome[name]):
-            return _broken(step, f"the keys of its {name} are not all texts")
+            return _broken(step, f"every key in {name} must be a string")
     names = set(step["names"])
     if len(outcome["effects"]) > EFFECTS_MAX:
-        return _broken(step, f"more than {EFFECTS_MAX} effects")
+        return _broken(step, f"it produced more than {EFFECTS_MAX} effects (messages, timers, and replies)")
     effects = [_effect(effect, names) for effect in outcome["effects"]]
-    wrong = next((given for given, effect in zip(outcome["effects"], effects, strict=True) if effect is None), None)
-    return {**outcome, "effects": effects} if wrong is None else _broken(step, f"{str(wrong)[:80]} is no effect")
+    if None in effects:
+        return _broken(step, f"invalid entry in ctx.effects: {str(outcome['effects'][effects.index(None)])[:80]}")
+    return {**outcome, "effects": effects}
 
 
 def _failure(outcome: Outcome) -> Outcome:
@@ -62,7 +63,7 @@ def _broken(step: Step, why: str) -> Outcome:
 
 def _effect(effect: Any, names: set[str]) -> Effect | None:
     """The effect as a context would have made it, or None if it would not."""
-    if type(effect) is not tuple or not 2 <= len(effect) <= 3 or not all(type(e) is str for e in effect[:2]):
+    if type(effect) is not tuple or not 2 <= len(effect) <= 3 or not type(effect[0]) is type(effect[1]) is str:
         return None
     kind, first, second = KINDS.get(effect[0]), effect[1], effect[-1]
     if kind in (CANCEL, NOTE):

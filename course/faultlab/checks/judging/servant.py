@@ -19,7 +19,8 @@ both, so what a learner sees is what the grader sees:
 5. A call can be bounded in the lines of Python that it goes through: that counts work without a clock, so it says the
    same on a busy machine. Code that means to can defeat it; all that it wins is to be slow.
 6. Steps of a node (`faultlab.sim.host`) come many at once, packed tightly. Each fails alone; what would be too large
-   for one answer, or takes too long, is left to the next.
+   for one answer, or takes too long, is left to the next. The nodes of a world keep their state here, so only
+   changes are sent (`world_steps.py`).
 7. A callback with a script (`scripts.py`) is answered here, and the next message reports the call.
 8. A call with "repeat": [times, callbacks] is made again as long as nothing comes of it that the judge must see: it
    made exactly so many scripted callbacks, and raised no error of its own. The answer is that of the last call, and
@@ -36,6 +37,7 @@ Messages to the servant
     {"op": "value", "id", "target"}                              the object itself as plain data
     {"op": "steps", "id", "target", "steps"}                     steps of the nodes that the target makes, each packed
     {"op": "program", "id", "lines", "objects", "options"}       runs a whole test case (`program.py`)
+    {"op": "world", "id", "target", "steps"}                     steps of a world's nodes: see `world_steps.py`
     {"op": "reply", "ask", "value"} or {..., "error"}            answers a callback
     {"op": "forget"}                                             drops the references of the trial before
 Messages from the servant
@@ -57,11 +59,19 @@ import threading
 import time
 import traceback
 from collections import Counter, OrderedDict, defaultdict
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from typing import Any
 
 from faultlab import errors
+from faultlab.checks.judging.packing import INT_BITS_MAX as INT_BITS_MAX
+from faultlab.checks.judging.packing import KEYS_MAX as KEYS_MAX
+from faultlab.checks.judging.packing import PACK_DEPTH_MAX as PACK_DEPTH_MAX
+from faultlab.checks.judging.packing import PACK_ROOM as PACK_ROOM
+from faultlab.checks.judging.packing import TOO_LARGE_NUMBER as TOO_LARGE_NUMBER
+from faultlab.checks.judging.packing import NotPlain as NotPlain
+from faultlab.checks.judging.packing import pack as pack
+from faultlab.checks.judging.packing import unpack as unpack
 from faultlab.checks.judging.scripts import Script, Scripts
 from faultlab.sim import lanes, ticks
 
@@ -70,12 +80,6 @@ ITEMS_MAX = 250_000
 TEXT_MAX = 4_000_000
 TRACEBACK_CHARS_MAX = 4_000
 FORMATTED_MAX = 256
-# A step's outcome may be as deep as plain data of the laboratory (60), in a list of effects of an outcome.
-PACK_DEPTH_MAX = 64
-PACK_ROOM = 1_000_000
-INT_BITS_MAX = 4_096
-TOO_LARGE_NUMBER = "a number with more than a thousand digits is too large to be looked at"
-KEYS_MAX = 10_000
 # One answer to steps ends when it has used so much room, or taken so many seconds.
 ANSWER_ROOM, ANSWER_SECONDS = 1_000_000, 0.5
 IDLE_S = 1.0  # after which a lane without work ends
@@ -96,10 +100,6 @@ CONTAINERS = (list, tuple, set, frozenset, dict)
 # Classes that make data when they are called; any other that extends a container makes an object.
 DATA = frozenset({*CONTAINERS, Counter, OrderedDict, defaultdict})
 VIEWS = (type({}.keys()), type({}.values()), type({}.items()))
-
-
-class NotPlain(ValueError):
-    """A value is too deep or too large to cross."""
 
 
 def encode(value: Any, keep: Callable[[Any], int], made: bool = False) -> Any:
@@ -164,94 +164,6 @@ def decode(data: Any, reference: Callable[[Message], Any]) -> Any:
     if "$d" in data:
         return {decode(k, reference): decode(v, reference) for k, v in data["$d"]}
     return reference(data)
-
-
-def pack(value: Any, room: list[int]) -> Any:
-    """Plain data as JSON in which each container is one array with a tag, for a third of the depth of `encode`.
-
-    `room` holds how many characters there is room for, about, and how many are left afterwards. NotPlain for what is
-    too deep, too large, or no plain data. Sets go in an order that does not depend on the process.
-    """
-    packed = _pack([value], room, -1)
-    if room[0] < 0:
-        raise NotPlain("it is too large to be looked at")
-    return packed[1]
-
-
-def _pack(container: Any, room: list[int], depth: int) -> list[Any]:
-    kind = type(container)
-    room[0] -= 4 * len(container) + 4
-    if depth > PACK_DEPTH_MAX or room[0] < 0:
-        raise NotPlain("it is too deep or too large to be looked at")
-    if kind in (dict, set) and not _few_or_texts(container):
-        raise NotPlain(f"more than {KEYS_MAX} elements of a set, or keys of a dict, that are not texts")
-    packed: list[Any] = [_TAGS[kind]]
-    items = container
-    if kind is dict:
-        items = [item for pair in container.items() for item in pair]
-    elif kind is set:
-        items = sorted(container, key=repr)
-    for item in items:
-        kind = type(item)
-        if kind is str:
-            room[0] -= len(item)
-            packed.append(item)
-        elif kind in _TAGS:
-            packed.append(_pack(item, room, depth + 1))
-        else:
-            packed.append(_pack_atom(item))
-    return packed
-
-
-def _pack_atom(item: Any) -> Any:
-    kind = type(item)
-    if kind is int and item.bit_length() > INT_BITS_MAX:
-        raise NotPlain(TOO_LARGE_NUMBER)
-    if kind is float and not math.isfinite(item):
-        if math.isnan(item):
-            raise NotPlain("NaN is not plain data: it is not even equal to itself")
-        return ["f", repr(item)]
-    if kind not in _ATOMS:
-        raise NotPlain(f"{kind.__name__} is not plain data")
-    return item
-
-
-def unpack(data: Any) -> Any:
-    """What `pack` packed. LookupError, TypeError or ValueError for anything else."""
-    if type(data) is not list:
-        if type(data) not in _ATOMS:
-            raise ValueError("not packed by pack")
-        return data
-    tag = data[0]
-    if tag == "f":
-        return _INFINITE[data[1]]
-    if tag == "d":
-        values = [x if type(x) in _ATOMS else unpack(x) for x in data]
-        return dict(zip(_keys(values[1::2]), values[2::2], strict=True))
-    values = [x if type(x) in _ATOMS else unpack(x) for x in data[1:]]
-    if tag == "l":
-        return values
-    if tag == "t":
-        return tuple(values)
-    if tag == "s":
-        return set(_keys(values))
-    raise ValueError("not packed by pack")
-
-
-def _keys(values: list[Any]) -> list[Any]:
-    if len(values) > KEYS_MAX and not _few_or_texts(values):
-        raise ValueError("too many keys")
-    return values
-
-
-def _few_or_texts(keys: Collection[Any]) -> bool:
-    # Numbers can be chosen so that all of them fall into one place of a hash table, and each costs a walk past all.
-    return len(keys) <= KEYS_MAX or all(type(key) is str for key in keys)
-
-
-_TAGS = {list: "l", tuple: "t", set: "s", dict: "d"}
-_ATOMS = frozenset({type(None), bool, int, float, str})
-_INFINITE = {"inf": math.inf, "-inf": -math.inf}
 
 
 def exception_class(name: str) -> type[Exception]:
@@ -342,19 +254,6 @@ class _TooLate(BaseException):
 
 class UnknownName(LookupError):
     """The learner's code defines no object of that name."""
-
-
-def _step(hosts: Any, host: Any, step: Message) -> Message:
-    handler = hosts.HANDLERS[step["event"][0]]
-    try:
-        try:
-            return host.step(step)
-        except BaseException as error:
-            # SystemExit too: nobody here wants to leave.
-            return hosts.failure(handler, error)
-    except BaseException as late:
-        # The watchdog may strike just after its handler has returned.
-        return hosts.failure(handler, late)
 
 
 class Servant:
@@ -457,6 +356,8 @@ class Servant:
         try:
             if message["op"] == "steps":
                 answer["outcomes"] = self._steps(message["target"], message["steps"])
+            elif message["op"] == "world":
+                answer["outcomes"] = self._world_steps(message["target"], message["steps"])
             else:
                 answer["value"] = self._carry_out(message, answer)
         except _TooLate:
@@ -519,7 +420,7 @@ class Servant:
         with Watchdog(lambda: host.running):
             for data in steps:
                 room = [PACK_ROOM]
-                outcome = _step(hosts, host, unpack(data))
+                outcome = hosts.guarded_step(host, unpack(data))
                 try:
                     packed.append(pack(hosts.portable(outcome), room))
                 except Exception as error:
@@ -530,6 +431,14 @@ class Servant:
                 if left < 0 or time.monotonic() > until_s or (type(outcome) is dict and "endless" in outcome):
                     break
         return packed
+
+    def _world_steps(self, target: Message, steps: Sequence[Any]) -> list[Any]:
+        key = f"world {target}"
+        if key not in self._hosts:
+            from faultlab.checks.judging.world_steps import WorldHost
+
+            self._hosts[key] = WorldHost(self._reference(target))
+        return self._hosts[key].run(steps)
 
     def _keep(self, item: Any) -> int:
         number = next(self._numbers)

@@ -206,6 +206,8 @@ class Subject:
         self.asks = 0
         self.clock: Callable[[], float] | None = None
         self.scripted = False
+        # Whether a world may run handlers ahead of time. In a notebook, their output would be confusing.
+        self.runs_ahead = not isinstance(channel, LocalChannel)
         # Results that later checks of the same code can reuse. Whoever changes the code must clear this.
         self.memo: dict[Any, Any] = {}
         self._used = True
@@ -308,6 +310,10 @@ class Subject:
             else:
                 yield {"error": str(answer.error)[: host.LINE_CHARS_MAX], "traceback": answer.error.traceback}
                 position, most = position + 1, STEPS_MAX
+
+    def world_steps(self, target: Ref, steps: list[Any], label: str) -> Outcome:
+        """Send a request of `world_steps.py`. The value is the response, which the caller must validate."""
+        return self._wait(self._begin({"op": "world", "steps": steps}, target, label, of_steps=True))
 
     def _outcomes(self, target: Ref, first: host.Step, batch: list[Any]) -> Outcome:
         label = f"{first['name']}.{host.HANDLERS[first['event'][0]]}"

@@ -218,12 +218,74 @@ def scenario(seed, faults=FAULTS):
 def test_a_world_is_the_same_over_the_pipe_to_the_last_event(seed):
     faults = [*FAULTS, *random_faults(seed, "ABC", 8.0, pauses=1, disk_lost=0.5)]
     here = World(dict.fromkeys("ABC", Busy), scenario(seed, faults)).run().trace()
-    behind = remote_factory(subject_of(Busy=Busy), named("Busy"))
+    subject = subject_of(Busy=Busy)
+    subject.runs_ahead = seed > 1
+    behind = remote_factory(subject, named("Busy"))
     there = World(dict.fromkeys("ABC", behind), scenario(seed, faults)).run().trace()
     assert here.of("error") and here.of("note") and here.of("reply") and here.of("refuse") and here.of("duplicate")
     text = next(iter(here.tracebacks.values()))
     assert "twenty is too much" in text and "on_message" in text
     assert there == here
+
+
+class Subtle(Node):
+    """Makes changes that equality can't see, and reports its state."""
+
+    def on_start(self, ctx):
+        self.flags, self.order, self.gone = [1], {"a": 0, "b": 0}, [0]
+        ctx.disk["flags"] = [1]
+        ctx.set_timer("change", 1)
+        ctx.set_timer("report", 2)
+
+    def on_timer(self, ctx, timer):
+        if timer == "change":
+            self.flags, self.order, ctx.disk["flags"] = [True], {"b": 0, "a": 0}, [1.0]
+            del self.gone
+        ctx.note(f"{vars(self)} {ctx.disk}")
+
+
+def test_a_world_sends_only_changes_but_misses_none():
+    behind = remote_factory(subject_of(Subtle=Subtle), named("Subtle"))
+    here, there = (World({"A": node}, Scenario(3.0)).run().trace() for node in (Subtle, behind))
+    assert there.to_json() == here.to_json() and "[True]" in there.of("note")[-1].detail
+
+
+class Dice(Node):
+    """Draws a random number in every handler. A message can cancel a timer that's due at the same moment."""
+
+    def on_start(self, ctx):
+        self.drawn = [ctx.random.random()]
+        ctx.set_timer("first", 0.25)
+        ctx.set_timer("second", 0.25)
+
+    def on_timer(self, ctx, timer):
+        self.drawn = [ctx.random.random(), ctx.now_s]
+        ctx.cancel_timer("second")
+        ctx.broadcast(3)
+
+    def on_message(self, ctx, sender, message):
+        self.drawn = [ctx.random.random(), ctx.now_s, sum(self.drawn)]
+        assert self.drawn[0] > 0.01
+        if message:
+            ctx.send(sender, message - 1)
+
+
+@pytest.mark.parametrize("seed", [1, 2, 3])
+def test_running_ahead_saves_round_trips_and_changes_nothing(seed):
+    faults = [crash("A", 0.2501), restart("A", 0.26), skew("B", 0.1, 1.0, 1.5), restart("C", 1.0)]
+    plan = Scenario(3.0, seed=seed, network=Network(Uniform(0.001, 0.05), duplicate=0.3), faults=faults)
+    subject = subject_of(Dice=Dice)
+    subject.runs_ahead = True
+    behind = remote_factory(subject, named("Dice"))
+    here, there = (World(dict.fromkeys("ABCDE", node), plan).run() for node in (Dice, behind))
+    assert there.trace() == here.trace() and next(subject._ids) < 0.75 * there.handled
+
+
+@pytest.mark.parametrize("unchanged", [None, [["fields", "x"]], [["effects", 0]], [["fields"]], [[[], []]]])
+def test_a_world_rejects_an_invalid_list_of_unchanged_values(unchanged):
+    answer = [[an_outcome(fields={"x": None}, effects=[("note", "n")]), unchanged]]
+    with pytest.raises(SubjectLost):
+        World({"A": remote_factory(Subject(Says({"outcomes": answer})), named("X"))}).run()
 
 
 def test_two_worlds_of_one_trial_have_each_their_own_chance():
@@ -416,8 +478,8 @@ def test_effects_that_a_context_makes_come_through_and_texts_are_cut():
 
 
 def test_fields_and_disk_are_named_by_texts():
-    assert "not all texts" in said(an_outcome(fields={1: 2}))[0]["error"]
-    assert "not all texts" in said(an_outcome(disk={(): 2}))[0]["error"]
+    assert "must be a string" in said(an_outcome(fields={1: 2}))[0]["error"]
+    assert "must be a string" in said(an_outcome(disk={(): 2}))[0]["error"]
 
 
 def test_what_is_packed_comes_out_equal_and_of_the_same_types():

@@ -1,0 +1,117 @@
+"""The learner's side of a world whose nodes run in another process. `nodes.RemoteNode` is the judge's side.
+
+A round trip costs more than most handlers, so the judge sends the step it needs along with the steps it expects next.
+
+    request     [node, version, packed step] for each step. A "start" is whole; other steps have only "event" and
+                "now_s". `version` counts the node's earlier steps, including those before a crash.
+    response    [packed outcome, unchanged] for the first one or more steps. `unchanged` lists ["fields" or "disk",
+                name] for each value that's the same as before the step, and the outcome has None in its place.
+
+If the judge guessed wrong, it asks for the same version again, which rolls back the node's state and random numbers.
+"""
+
+from __future__ import annotations
+
+import marshal
+import time
+from collections.abc import Iterable, Sequence
+from random import Random
+from typing import Any
+
+from faultlab.checks.judging.packing import PACK_ROOM, pack, unpack
+from faultlab.sim import host
+from faultlab.sim.host import Host, Outcome, Step
+from faultlab.sim.limit import Watchdog
+from faultlab.sim.node import Factory
+
+STATE = ("fields", "disk")
+# A guess must never be the reason that a response is too large or too late.
+GUESSES_ROOM, GUESSES_S = 100_000, 0.1
+_SET_MARKER = marshal.dumps(set(), 2)[:1]
+
+
+class WorldHost:
+    """Runs the steps of the nodes that `factory` makes, and keeps their state in between."""
+
+    def __init__(self, factory: Factory) -> None:
+        self._host = Host(factory)
+        # By node and version: a step with the node's state, and the state of its random numbers.
+        self._versions: dict[str, dict[int, tuple[Step, Any]]] = {}
+
+    def run(self, steps: Sequence[Any]) -> list[Any]:
+        """The response to a request."""
+        results: list[Any] = []
+        seen = set()
+        left, until_s = GUESSES_ROOM, time.monotonic() + GUESSES_S
+        with Watchdog(lambda: self._host.running):
+            for node, version, data in steps:
+                if node not in seen:
+                    seen.add(node)
+                    self._settle(node, version)
+                room = [PACK_ROOM]
+                result, failed = self._step(self._versions[node], version, data, room)
+                left -= PACK_ROOM - room[0]
+                if left >= 0 or not results:
+                    results.append(result)
+                if failed or left < 0 or time.monotonic() > until_s:
+                    break
+        return results
+
+    def _settle(self, node: str, version: int) -> None:
+        """Make this the node's only version: the earlier steps happened, and any later ones didn't."""
+        versions = self._versions.get(node, {})
+        step, random_state = versions.get(version, ({}, None))
+        if version + 1 in versions and random_state is not None:
+            self._random(step).setstate(random_state)
+        self._versions[node] = {version: (step, random_state)}
+
+    def _random(self, step: Step) -> Random:
+        random = self._host.stream(step["stream"])
+        assert random is not None
+        return random
+
+    def _step(self, versions: dict[int, Any], version: int, data: Any, room: list[int]) -> tuple[list[Any], bool]:
+        before, random_state = versions[version]
+        step = {**before, **unpack(data)}
+        outcome = host.guarded_step(self._host, step)
+        if self._host.used_random or random_state is None:
+            random_state = self._random(step).getstate()
+        versions[version + 1] = step, random_state
+        try:
+            if type(outcome) is not dict or outcome.keys() != {*STATE, "effects"}:
+                return [pack(host.portable(outcome), room), []], True
+            changes, unchanged = _changes(outcome, step)
+            packed = pack({**changes, "effects": outcome["effects"]}, room)
+        except Exception as error:
+            failure = host.portable(host.failure("the outcome of a handler", error))
+            return [pack(failure, [PACK_ROOM]), []], True
+        # Keep the state as the judge will see it. Packing changes nothing but the order of a set.
+        state = unpack(packed[:-2]) if _SET_MARKER in marshal.dumps(changes, 2) else changes
+        step.update(restore(state, unchanged, step))
+        return [packed, unchanged], False
+
+
+def _changes(outcome: Outcome, before: Step) -> tuple[Outcome, list[list[str]]]:
+    changes, unchanged = {}, []
+    for part in STATE:
+        old = before[part]
+        new = changes[part] = dict(outcome[part])
+        for name, value in new.items():
+            if type(value) in (dict, list, tuple, set) and _identical(value, old.get(name)):
+                new[name] = None
+                unchanged.append([part, name])
+    return changes, unchanged
+
+
+def _identical(one: Any, other: Any) -> bool:
+    # Equality alone would miss a change from 1 to True, or in the order of a dict. Version 2 ignores sharing.
+    return one is other or (one == other and marshal.dumps(one, 2) == marshal.dumps(other, 2))
+
+
+def restore(outcome: Outcome, unchanged: Iterable[Sequence[str]], before: Step) -> Outcome:
+    """Fill in the values that a response left out. LookupError or ValueError if `unchanged` is invalid."""
+    for part, name in unchanged:
+        if part not in STATE or name not in outcome[part]:
+            raise ValueError("only fields and disk entries can be unchanged")
+        outcome[part][name] = before[part][name]
+    return outcome
