@@ -13,8 +13,11 @@ from __future__ import annotations
 
 import random
 from collections.abc import Callable, Iterable, Sequence
+from contextlib import suppress
 from functools import partial
+from typing import NoReturn
 
+from faultlab.checks.exercises.consensus.causes import blame, sample_run
 from faultlab.checks.exercises.consensus.paxos_rules import (
     ANSWER,
     BALLOT,
@@ -24,23 +27,27 @@ from faultlab.checks.exercises.consensus.paxos_rules import (
     OPEN,
     REFUSAL,
     REPORT,
+    ROUNDING_S,
     SILENT,
     TOLD,
     VALUE,
     WAIT,
     WASTE,
     Breach,
+    Handled,
     breaches,
     chosen,
     handled,
     least_wait_s,
     progress,
     promises,
+    role,
+    well_formed,
     words,
 )
-from faultlab.checks.judging import Schedule, Trial, register
-from faultlab.checks.judging.nodes import Remote
-from faultlab.checks.judging.runs import run, search, sound, wrong
+from faultlab.checks.exercises.consensus.searching import memo, remote, search
+from faultlab.checks.judging import Failed, Schedule, Trial, register
+from faultlab.checks.judging.runs import Nodes, run, sound, wrong
 from faultlab.checks.judging.subject import Ref
 from faultlab.i18n import N_, _, number
 from faultlab.models.commit import names
@@ -62,7 +69,7 @@ from faultlab.models.paxos import (
     remembered,
 )
 from faultlab.models.raft_stages import Stuck, story
-from faultlab.sim.cluster import LASTING
+from faultlab.sim.cluster import LASTING, Budget, Cluster
 from faultlab.sim.faults import Schedule as Faults
 from faultlab.sim.faults import crash, partition, random_faults, restart
 from faultlab.sim.latency import Constant, Latency, Uniform
@@ -106,6 +113,9 @@ class Elder(ForgivingAcceptor):
 
 # Judgement
 
+# Timing and extra messages can't cause another violation. A search's trace doesn't even have times.
+HARMLESS = (NACK, WASTE, WAIT)
+
 
 def judged(t: Trial, trace: Trace, nodes: Iterable[str], about: Sequence[str], control_s: float | None = None) -> None:
     """Fail at the first breach that is about one of these things, or about the form of a message; from `control_s`
@@ -113,7 +123,7 @@ def judged(t: Trial, trace: Trace, nodes: Iterable[str], about: Sequence[str], c
     for breach in breaches(trace, nodes):
         silent = breach.about == SILENT and control_s is not None and trace[breach.at].at_s >= control_s
         if breach.about in (FORM, *about) or silent:
-            wrong(t, trace, breach.message, breach.at)
+            _blame(t, trace, breach)
 
 
 def all_answered(t: Trial, trace: Trace, clients: Iterable[str]) -> None:
@@ -121,23 +131,70 @@ def all_answered(t: Trial, trace: Trace, clients: Iterable[str]) -> None:
     told, seconds = {event.other for event in trace.of("reply")}, number(trace.end_s, 1)
     for name in clients:
         if name not in told:
-            _stalled(t, trace, _("{client} is not answered within {seconds} s.", client=name, seconds=seconds))
+            _stalled(t, trace, _("{client} didn't get a response within {seconds} s.", client=name, seconds=seconds))
     if not chosen(remembered(trace)):
-        _stalled(t, trace, _("No value is chosen within {seconds} s.", seconds=seconds))
+        _stalled(t, trace, _("No value was chosen within {seconds} s.", seconds=seconds))
 
 
-def _stalled(t: Trial, trace: Trace, said: str) -> None:
-    """Fail with this sentence, and with the step of a proposer that explains it, if there is one."""
-    for breach in breaches(trace, [node for node in trace.nodes if node.startswith("p")]):
-        if breach.about in (OPEN, MAJORITY, ANSWER):
-            wrong(t, trace, f"{said} {breach.message}", breach.at)
-    wrong(t, trace, said)
+def _stalled(t: Trial, trace: Trace, symptom: str) -> None:
+    """Fail for lack of progress. Timing and extra messages get the blame only if no other rule was violated."""
+    for breach in sorted(breaches(trace, _submitted(t, trace)), key=lambda breach: breach.about in HARMLESS):
+        _blame(t, trace, breach, symptom)
+    wrong(t, trace, symptom)
+
+
+def _submitted(t: Trial, trace: Trace) -> list[str]:
+    """The nodes that run the learner's code, in a check that gets the proposer or both classes."""
+    return [node for node in trace.nodes if role(node) in ("p", "a")[: len(t.objects)]]
+
+
+def _unsafe(t: Trial, trace: Trace, symptom: str, nodes: Iterable[str]) -> None:
+    """Fail with the first violation by these nodes that could lead to the symptom. Returns if there's none."""
+    end = len(trace) if t.at is None else next((step.at for step in handled(trace) if step.at > t.at), len(trace))
+    for breach in breaches(trace, nodes):
+        if breach.at < end and breach.about not in HARMLESS:
+            _blame(t, trace, breach, symptom)
+
+
+def _blame(t: Trial, trace: Trace, breach: Breach, symptom: str = "") -> NoReturn:
+    """Fail with this violation, or with an earlier one by the same node that may have caused it.
+
+    Rule 4 gets the blame only if the violation goes away when the restarts are left out.
+    """
+    first = next((other for other in breaches(trace, [trace[breach.at].node]) if other.about not in HARMLESS), breach)
+    if not symptom and first.at <= breach.at and first != breach:
+        t.keep(trace, breach.at)
+        breach, symptom = first, breach.message
+    cause, kept = breach.message, (t.trace, t.at)
+    if _is_due_to_restart(t, trace, breach):
+        cause = _(
+            "Rule 4: {node} lost state in a restart. It handles the same messages correctly without the restart, but "
+            "with it, this step fails. {what}",
+            node=trace[breach.at].node,
+            what=cause,
+        )
+    t.trace, t.at = kept
+    blame(t, trace, breach.at, cause, symptom)
+
+
+def _is_due_to_restart(t: Trial, trace: Trace, breach: Breach) -> bool:
+    node = trace[breach.at].node
+    steps = [step for step in handled(trace) if step.node == node and step.at <= breach.at]
+    if role(node) != "a" or breach.about == TOLD or all(step.given != "again" for step in steps):
+        return False
+    received = [step.given for step in steps if step.kind == "deliver"]
+    if not all(well_formed(message) and message[1][1] in COURIERS for message in received):
+        return False
+    schedule = [[word, name, round_, *value] for word, (round_, name), *value in received if word in REQUESTS]
+    without_restarts, _control_s = carried(t, schedule, control=[])
+    return all(other.about in (TOLD, NACK) for other in breaches(without_restarts, ["a1"]))
 
 
 # The acceptor, and couriers
 
 STEP_S, LATENCY_S = 0.1, 0.01
 COURIERS = names("p", 3)
+REQUESTS = ("prepare", "accept")
 # Whoever accepts anything accepts one of the two: the ballot that it has promised, or a higher one.
 CONTROL = [["prepare", "p3", 9], ["accept", "p3", 9], ["accept", "p3", 10]]
 SAME_VALUE = [["prepare", "p1", 1], ["accept", "p1", 1, "x"], ["prepare", "p2", 2], ["accept", "p2", 2, "x"]]
@@ -164,7 +221,7 @@ def carried(t: Trial, schedule: Schedule, learners: int = 0, control: Schedule =
             value = (named or [value_of(name, round_)]) if word == "accept" else []
             plans[name].append((at_s, (word, (round_, name), *value)))
     nodes = {name: partial(Courier, "a1", plan) for name, plan in plans.items()}
-    nodes |= {"a1": t.objects[0]} | dict.fromkeys(names("l", learners), partial(Learner, ["a1"]))
+    nodes |= {"a1": t.objects[-1]} | dict.fromkeys(names("l", learners), partial(Learner, ["a1"]))
     end_s = (len(schedule) + len(control) + 1) * STEP_S
     trace = run(t, nodes, Scenario(end_s, network=STEADY, faults=faults))
     return trace, (len(schedule) + 1) * STEP_S
@@ -183,7 +240,7 @@ def _apart_from_accepting(t: Trial, schedule: Schedule, learners: int = 0) -> tu
     for breach in found:
         silent = breach.about == SILENT and trace[breach.at].at_s >= control_s and breach.at not in passed_over
         if breach.about == FORM or silent:
-            wrong(t, trace, breach.message, breach.at)
+            _blame(t, trace, breach)
     end = min((breach.at for breach in found if breach.at in passed_over), default=len(trace))
     return trace, [breach for breach in found if breach.at < end or breach.about == TOLD]
 
@@ -199,7 +256,7 @@ def _steps(rng: random.Random, words_: Sequence[str], count: int) -> Schedule:
 
 @register(
     "paxos.promise",
-    title=N_("An acceptor promises a ballot that is higher than all it has promised, and does not answer others"),
+    title=N_("Rules 1 and 3: An acceptor promises higher ballots and ignores lower ones"),
     examples=[
         [["prepare", "p1", 1], ["prepare", "p2", 1], ["prepare", "p3", 2]],
         [["prepare", "p2", 2], ["prepare", "p1", 2], ["prepare", "p3", 1]],
@@ -217,7 +274,7 @@ def promise(t: Trial, schedule: Schedule) -> None:
 
 @register(
     "paxos.report",
-    title=N_("A promise tells which value was accepted last, and in which ballot"),
+    title=N_("Rule 1: A promise reports the last accepted ballot and value"),
     examples=[
         [["prepare", "p1", 1], ["prepare", "p2", 1]],
         [["prepare", "p1", 1], ["accept", "p1", 1], ["prepare", "p2", 2]],
@@ -232,12 +289,12 @@ def report(t: Trial, schedule: Schedule) -> None:
     trace, found = _apart_from_accepting(t, schedule)
     for breach in found:
         if breach.about == REPORT:
-            wrong(t, trace, breach.message, breach.at)
+            _blame(t, trace, breach)
 
 
 @register(
     "paxos.accept",
-    title=N_("An acceptor accepts a value if the ballot is not lower than its promise, and so promises that ballot"),
+    title=N_("Rules 2 and 3: An acceptor accepts any ballot that isn't lower than its promise"),
     examples=[
         [["prepare", "p1", 1], ["accept", "p1", 1]],
         [["prepare", "p1", 1], ["prepare", "p2", 1], ["accept", "p1", 1], ["accept", "p2", 1]],
@@ -256,7 +313,7 @@ def accept(t: Trial, schedule: Schedule) -> None:
 
 @register(
     "paxos.told",
-    title=N_("The proposer that asked and all learners are told what was accepted, and nobody else"),
+    title=N_("Rule 2: The proposer and every learner each get one `accepted` message"),
     examples=[[0, ["prepare", "p1", 1], ["accept", "p1", 1]], [2, ["prepare", "p2", 1], ["accept", "p2", 1]]],
     generate=lambda rng: [rng.randint(1, 3), *_steps(rng, ["prepare", "accept"], 4), ["accept", "p1", 4]],
     hidden=2,
@@ -267,7 +324,7 @@ def told(t: Trial, schedule: Schedule) -> None:
     trace, found = _apart_from_accepting(t, [step for step in schedule if not isinstance(step, int)], learners)
     for breach in found:
         if breach.about == TOLD:
-            wrong(t, trace, breach.message, breach.at)
+            _blame(t, trace, breach)
 
 
 def _make_memory(rng: random.Random) -> Schedule:
@@ -282,7 +339,7 @@ def _make_memory(rng: random.Random) -> Schedule:
 
 @register(
     "paxos.memory",
-    title=N_("A crash does not make an acceptor forget what it has promised and accepted"),
+    title=N_("Rule 4: An acceptor remembers what it promised and accepted after a crash"),
     examples=[
         [["prepare", "p2", 2], ["restart"], ["prepare", "p1", 1], ["accept", "p1", 1]],
         [["prepare", "p1", 1], ["accept", "p1", 1], ["restart"], ["prepare", "p2", 2]],
@@ -297,9 +354,13 @@ def memory(t: Trial, schedule: Schedule) -> None:
     """The schedule: the messages that arrive, and restarts. Before the first restart nothing is judged."""
     trace, found = _apart_from_accepting(t, schedule)
     again = next((i for i, row in enumerate(trace.rows) if row[1] == "start" and row[5] == "again"), len(trace))
-    for breach in found:
-        if breach.at > again and breach.about not in (TOLD, NACK):
-            wrong(t, trace, _("After a restart: {what}", what=breach.message), breach.at)
+    relevant = [breach for breach in found if breach.about not in (TOLD, NACK)]
+    if not any(breach.at > again for breach in relevant):
+        return
+    if _is_due_to_restart(t, trace, relevant[0]):
+        _blame(t, trace, relevant[0])
+    unrelated = _("This also happens without a restart. The check can't test persistence until it's fixed.")
+    blame(t, trace, relevant[0].at, f"{relevant[0].message} {unrelated}")
 
 
 # The proposer, and acceptors with a past
@@ -372,11 +433,11 @@ SCRIPTS = {
 def scripted(t: Trial, schedule: Schedule, about: Sequence[str]) -> Schedule:
     """Judge the steps that name a script, as far as the proposer follows it, and return the other steps. Both clients
     want the same value, and two nodes that are no acceptors stand by."""
-    nodes = dict.fromkeys(["p1", "p2", "l1"], Node) | dict.fromkeys(names("a", 3), Elder)
+    nodes = {"p1": t.objects[0], "p2": Node, "l1": Node} | dict.fromkeys(names("a", 3), Elder)
     asking = [client(1), client(1, name="c2")]
     for name in (step for step in schedule if isinstance(step, str)):
         try:
-            trace = story(nodes, SCRIPTS[name], asking, steppers={"p1": Remote(t.subject, t.objects[0])})
+            trace = story(script=SCRIPTS[name], clients=asking, **remote(t, nodes))
         except Stuck as stuck:
             trace = stuck.trace
         judged(t, sound(t, trace), ["p1"], about)
@@ -390,7 +451,7 @@ def _make_ballots(rng: random.Random) -> Schedule:
 
 @register(
     "paxos.ballots",
-    title=N_("Each ballot has its proposer's name, and is higher than all that it has used, also before a crash"),
+    title=N_("Rule 5: Each ballot has its proposer's name and a higher round, even after a crash"),
     examples=[[[1]], [[0.05, 1]], [[0.25, 0.9, 2]], ["a second client in phase 2"]],
     generate=_make_ballots,
     hidden=4,
@@ -413,7 +474,7 @@ def _make_majority(rng: random.Random) -> Schedule:
 
 @register(
     "paxos.majority",
-    title=N_("A proposer proposes a value as soon as a majority has promised its ballot, and not before"),
+    title=N_("Rule 6: A proposer sends `accept` as soon as a quorum has promised, and no earlier"),
     examples=[[[1, 0, 1]], [[3, 1, 1]], [[4, 0, 2]], [[4, 1, 3]], [[5, 2, 4]], ["a vote after the retry"]],
     generate=_make_majority,
     hidden=5,
@@ -452,7 +513,7 @@ def _make_pasts(rng: random.Random) -> list[list[Plain] | None]:
 
 @register(
     "paxos.adopt",
-    title=N_("A ballot has one value: the one reported with the highest ballot, or else one that a client wants"),
+    title=N_("Rule 6: A proposer adopts the value with the highest reported ballot, or else a client's"),
     examples=[*([[pasts, seed]] for seed, pasts in enumerate(PASTS)), ["promises after a restart"]],
     generate=lambda rng: [[_make_pasts(rng), rng.randint(1, 10**6)]],
     hidden=8,
@@ -470,7 +531,7 @@ def adopt(t: Trial, schedule: Schedule) -> None:
 
 @register(
     "paxos.answer",
-    title=N_("Every client is answered with the value that a majority has accepted in one ballot"),
+    title=N_("Rule 7: Every client receives the value that a quorum accepted in one ballot"),
     examples=[
         [[[None, None, None], 1]],
         [[[None, OLD, OLD], 2]],
@@ -495,7 +556,7 @@ LONG_CUT = "a long cut"
 
 @register(
     "paxos.retry",
-    title=N_("If a ballot fails, another one follows after a random wait, which doubles each time"),
+    title=N_("Rules 8 and 9: A proposer retries with exponential backoff and jitter"),
     examples=[[[0.0, 1]], [[4.0, 2]], [LONG_CUT]],
     generate=lambda rng: [[round(rng.uniform(1.0, 6.0), 2), rng.randint(1, 10**6)]],
     hidden=4,
@@ -527,12 +588,22 @@ def _long_cut(t: Trial) -> None:
     all_answered(t, trace, ["c2"])
     first, waits = ([s.waits_s.get(RETRY) for s in handled(one) if s.named("prepare")] for one in (begun, trace))
     if first != waits[: len(first)]:
-        wrong(t, trace, _("The same run has other waits when it is played again. Draw them from ctx.random."))
+        wrong(
+            t,
+            trace,
+            _(
+                "Rule 8: Two runs with the same seed produced different retry delays. All randomness must come from "
+                "`ctx.random`."
+            ),
+        )
     # Of 55 even draws none is in a given third of the range less than once in 10 to the power of 9.
     last, least_s = waits[-55:], least_wait_s(len(waits))
     if min(last) > least_s * 4 / 3 or max(last) < least_s * 5 / 3:
         shown = {"low": min(last), "high": max(last), "least": least_s, "most": 2 * least_s}
-        said = N_("The last {n} waits lie between {low} and {high} s. They should be spread from {least} to {most} s.")
+        said = N_(
+            "Rule 8: Expected the retry delays to be spread evenly from {least} to {most} s, but the last {n} "
+            "only range from {low} to {high} s."
+        )
         wrong(t, trace, _(said, n=len(last), **{name: number(s, 2) for name, s in shown.items()}))
 
 
@@ -541,22 +612,41 @@ CHANCE = 0.2
 
 def _by_chance(t: Trial, trace: Trace) -> None:
     """Rule 8: the waits, as multiples of the least one, are spread over 1 to 2, and no two proposers have the same."""
-    found: dict[str, list[float]] = {}
+    ballots_: dict[str, int] = {}
+    # Each delay as a multiple of its w, with the steps that drew it and their w.
+    draws: dict[float, list[tuple[Handled, float]]] = {}
     for step in handled(trace):
         if step.named("prepare"):
-            waits = found.setdefault(step.node, [])
-            waits.append(step.waits_s[RETRY] / least_wait_s(len(waits) + 1))
-    shares = [share for waits in found.values() for share in waits]
-    if not shares:
-        wrong(t, trace, _("A client has asked {node}, but it opens no ballot.", node="p1"))
-    if max(shares) - min(shares) < CHANCE:
-        wrong(t, trace, _("The waits are not random. Rule 8 draws each one from w to 2w."))
-    if len(set(shares)) < len(shares) - 1:
-        wrong(
-            t,
-            trace,
-            _("Two proposers, or two ballots, wait equally long. Each wait should be drawn anew from ctx.random."),
+            ballots_[step.node] = ballots_.get(step.node, 0) + 1
+            least_s = least_wait_s(ballots_[step.node])
+            draws.setdefault(step.waits_s[RETRY] / least_s, []).append((step, least_s))
+    if not draws:
+        wrong(t, trace, _("Rule 5: {node} received a client request but didn't start a ballot.", node="p1"))
+    if max(draws) - min(draws) < CHANCE:
+        text = _(
+            "Rule 8: Expected the retry delays to be spread evenly from w to 2w, but they only range from {low}w to "
+            "{high}w.",
+            low=number(min(draws), 2),
+            high=number(max(draws), 2),
         )
+        wrong(t, trace, text)
+    repeated = [same for same in draws.values() if len(same) > 1]
+    if sum(len(same) - 1 for same in repeated) <= 1:
+        return
+    (first, _least_s), (second, least_s) = min(repeated, key=lambda same: same[1][0].at)[:2]
+    text = _(
+        "Rule 8: Expected independent random delays, but {first} chose {first_s} s and {second} then chose {second_s} "
+        "s. Both are exactly {share}w.",
+        first=first.node,
+        first_s=number(first.waits_s[RETRY], 3),
+        second=second.node,
+        second_s=number(second.waits_s[RETRY], 3),
+        share=number(second.waits_s[RETRY] / least_s, 3),
+    )
+    delays_s = [step.waits_s[RETRY] for same in draws.values() for step, _least_s in same]
+    if all(max(delays_s) - step.waits_s[RETRY] < ROUNDING_S for same in repeated for step, _least_s in same):
+        text += " " + _("No delay is longer than that. The cap applies to w, not to the delay itself.")
+    wrong(t, trace, text, second.at)
 
 
 def ballots_max(seconds: float) -> int:
@@ -572,7 +662,7 @@ DUEL_S = 20.0
 
 @register(
     "paxos.duel",
-    title=N_("Two proposers do not stop each other's ballots for ever, however slow the network is"),
+    title=N_("Rule 8: Competing proposers don't livelock, even on a slow network"),
     examples=[[[2, 0.01, 1]], [[3, 0.05, 1]], [[1, 0.3, 1]]],
     generate=lambda rng: [[rng.randint(2, 4), rng.choice([0.02, 0.05, 0.1, 0.2]), rng.randint(1, 10**6)]],
     hidden=4,
@@ -588,7 +678,8 @@ def duel(t: Trial, schedule: Schedule) -> None:
             opened = sum(bool(step.named("prepare")) for step in handled(trace) if step.node == name)
             if opened > ballots_max(trace.end_s):
                 text = _(
-                    "{node} opens {n} ballots in {seconds} s. Rule 8 allows {most}.",
+                    "Rule 8: {node} retried too often. In {seconds} s, its ballot count reached {n}, and the "
+                    "shortest allowed delays permit {most}.",
                     node=name,
                     n=opened,
                     seconds=number(trace.end_s, 1),
@@ -615,8 +706,11 @@ STATES_MAX, WALKS, WALK_STEPS_MAX = 330, 4, 50
 def searched(t: Trial, proposer: Ref | None, acceptor: Ref | None, schedule: Schedule) -> None:
     """Search these stages with these classes; None stands for those of the course. A stage is its title, which is
     searched breadth first, or [title, seed], through which random ways are taken."""
+    passed = memo(t, "passed", proposer, acceptor)
     for step in [ALONE.title, *schedule]:
         title, seed = (step, None) if isinstance(step, str) else step
+        if (title, seed) in passed:
+            continue
         stage = WAYS[title]
         members = names("a", stage.acceptors)
         nodes = dict.fromkeys(names("p", stage.proposers), proposer or partial(Proposer, members))
@@ -626,10 +720,28 @@ def searched(t: Trial, proposer: Ref | None, acceptor: Ref | None, schedule: Sch
         if seed is None:
             how |= {"timers": stage.timers, "bounds": Bounds(states_max=STATES_MAX)}
             # Where a bound may stop the search, an answer may lie behind it.
-            search(t, nodes, [*promises(values), *(progress() if title == ALONE.title else ())], words(), **how)
+            properties = [*promises(values), *(progress() if title == ALONE.title else ())]
         else:
             how |= {"timers": 1, "walks": WALKS, "steps_max": WALK_STEPS_MAX, "seed": seed, "crashes": 1}
-            search(t, nodes, promises(values), words(), **how)
+            properties = promises(values)
+        try:
+            search(t, nodes, properties, words(), **how)
+        except Failed as failure:
+            if t.trace is None:  # something never happens, so there's no counterexample
+                t.keep(_sample(t, nodes, stage))
+            _unsafe(t, t.trace, str(failure), [name for name, node in nodes.items() if isinstance(node, Ref)])
+            raise
+        passed[title, seed] = True
+
+
+def _sample(t: Trial, nodes: Nodes, stage: Stage) -> Trace:
+    """A run that follows as much of the stage's prefix as it can."""
+    budget = Budget(crashes=stage.crashes, timers=stage.timers)
+    cluster = partial(Cluster, budget=budget, network=LASTING, clients=stage.clients, **remote(t, nodes))
+    for length in range(len(stage.prefix), 0, -1):
+        with suppress(ValueError):
+            return sample_run(cluster(prefix=stage.prefix[:length]))
+    return sample_run(cluster())
 
 
 def _make_ways(*titles: str) -> Callable[[random.Random], Schedule]:
@@ -638,7 +750,7 @@ def _make_ways(*titles: str) -> Callable[[random.Random], Schedule]:
 
 @register(
     "paxos.acceptor_orders",
-    title=N_("Your acceptors and ready-made proposers never choose two values, in any order of messages"),
+    title=N_("Rules 1–4: Your acceptors never let two values be chosen, in any order of messages"),
     examples=[[FEW.title], [RESTARTS], [HAS_ACCEPTED]],
     generate=_make_ways(START, ADOPT),
     hidden=1,
@@ -650,7 +762,7 @@ def acceptor_orders(t: Trial, schedule: Schedule) -> None:
 
 @register(
     "paxos.proposer_orders",
-    title=N_("Your proposers and ready-made acceptors never choose two values, in any order of messages"),
+    title=N_("Rules 5–7: Your proposers never get two values chosen, in any order of messages"),
     examples=[[FEW.title], [BOTH_ASK], [HALF.title], [ADOPT], [PROPOSER_RESTARTS]],
     generate=_make_ways(START, REPORTED),
     hidden=1,
@@ -662,7 +774,7 @@ def proposer_orders(t: Trial, schedule: Schedule) -> None:
 
 @register(
     "paxos.orders",
-    title=N_("Your proposers and your acceptors never choose two values, in any order of messages"),
+    title=N_("Rules 1–7: Your proposers and acceptors together never choose two values, in any order of messages"),
     examples=[[FEW.title], [TWO_VALUES.title], [RESTARTS]],
     generate=_make_ways(START, REPORTED, ADOPT),
     hidden=2,
@@ -684,7 +796,7 @@ def together(t: Trial, proposers: int, acceptors: int, learners: int, scenario: 
 
 @register(
     "paxos.budget",
-    title=N_("Without failures n acceptors and l learners need 4n + nl messages"),
+    title=N_("Rule 9: A failure-free run with n acceptors and l learners takes at most 4n + nl messages"),
     examples=[[[1, 0, 1]], [[3, 1, 1]], [[5, 2, 1]]],
     generate=lambda rng: [[rng.randint(2, 7), rng.randint(0, 3), rng.randint(1, 10**6)]],
     hidden=3,
@@ -697,8 +809,17 @@ def budget(t: Trial, schedule: Schedule) -> None:
         all_answered(t, trace, ["c1", "c2"])
         sent, most = len(trace.of("send")), messages(acceptors, learners)
         if sent > most:
-            wrong(t, trace, _("{sent} messages were sent, but {n} acceptors and {l} learners need only {most}.",
-                              sent=sent, n=acceptors, l=learners, most=most))  # fmt: skip
+            text = _(
+                "Rule 9: The run went over the message budget. With n = {n} and l = {l}, expected at most {most}, "
+                "but the nodes sent {sent}.",
+                sent=sent,
+                n=acceptors,
+                l=learners,
+                most=most,
+            )
+            for breach in breaches(trace, _submitted(t, trace)):
+                _blame(t, trace, breach, text)
+            wrong(t, trace, text)
 
 
 STORM_S, STORM_ENDS_S = 5.0, 60.0
@@ -710,7 +831,9 @@ def _make_storm(rng: random.Random) -> Schedule:
 
 @register(
     "paxos.storm",
-    title=N_("Under random crashes, partitions and losses one value is chosen, and in the end everybody knows it"),
+    title=N_(
+        "Rules 1–9: One value is chosen and every client learns it, despite crashes, partitions, and lost messages"
+    ),
     examples=[[[2, 3, 1]], [[3, 5, 2]]],
     generate=_make_storm,
     hidden=3,
@@ -739,4 +862,6 @@ def _one_outcome(t: Trial, trace: Trace, values: Sequence[Plain]) -> None:
         while broken - held > 1:
             middle = (held + broken) // 2
             held, broken = (middle, broken) if promise_.look(remembered(trace.head(middle)))[0] else (held, middle)
+        t.keep(trace, broken - 1)
+        _unsafe(t, trace, said[promise_.name], _submitted(t, trace))
         wrong(t, trace, said[promise_.name], broken - 1)

@@ -9,7 +9,7 @@ Two ways to judge (`checks/paxos.py` has the runs and searches that are judged).
 
 The rules have the numbers of the assignment.
 
-1-4  acceptor: promise what is higher, be silent about what is lower, accept what is not lower, remember over a crash
+1-4  acceptor: promise what is higher, accept what is not lower, ignore what is lower, remember over a crash
 5    a ballot of its own, higher than all before, sent to every acceptor
 6    with promises of a majority, one value: the one of the highest reported ballot, else that of a client
 7    with votes of a majority in one ballot, the answer to every client
@@ -149,7 +149,7 @@ def _misshapen(step: Handled) -> Iterator[Breach]:
     for at, _to, message in step.sends:
         if _name(message) in LENGTHS and not well_formed(message):
             text = _(
-                "{node} sends {sent}. The exercise has no such message.",
+                "{node} sent {sent}, which doesn't match the message format in the contract.",
                 node=step.node,
                 sent=repr(message),
             )
@@ -174,6 +174,7 @@ class AcceptorWatch(_Watch):
         super().__init__(name)
         self.learners = list(learners)
         self.promised, self.accepted = NO_BALLOT, (NO_BALLOT, None)
+        self._promised_by_accepting = False
 
     def see(self, step: Handled) -> Iterator[Breach]:
         said = [s for s in step.sends if _name(s[2]) in LENGTHS]
@@ -188,14 +189,22 @@ class AcceptorWatch(_Watch):
                 yield self.breach(
                     REFUSAL,
                     said[0][0],
-                    N_("{node} sends {sent}, but nobody has asked for it."),
+                    N_("Rules 1 and 2: {node} sent {sent} without receiving a `prepare` or an `accept`."),
                     sent=repr(said[0][2]),
                 )
 
     def _lower(self, ballot: Ballot, said: Sequence[Sent]) -> Iterator[Breach]:
-        """Rule 2."""
+        """Rule 3."""
         for at, _to, message in said[:1]:
-            text = N_("{node} has promised {promised}, but still answers {ballot} with {sent}.")
+            text = N_(
+                "Rule 3: {node} had promised ballot {promised}, so it must ignore the lower ballot {ballot}. It "
+                "responded with {sent}."
+            )
+            if self._promised_by_accepting:
+                text = N_(
+                    "Rules 2 and 3: {node} had accepted ballot {promised}, which counts as promising it, so it must "
+                    "ignore the lower ballot {ballot}. It responded with {sent}."
+                )
             about = REFUSAL if _name(message) in LENGTHS else NACK
             yield self.breach(about, at, text, promised=self.promised, ballot=ballot, sent=repr(message))
 
@@ -203,25 +212,31 @@ class AcceptorWatch(_Watch):
         """Rule 1."""
         promise = ("promise", ballot, *self.accepted)
         if ballot > self.promised and not said:
-            text = N_("{node} has promised no ballot as high as {ballot}, so it should promise this one. It does not.")
+            text = N_(
+                "Rule 1: Ballot {ballot} is higher than any that {node} has promised. Expected a `promise`, but "
+                "it didn't send one."
+            )
             yield self.breach(SILENT, step.at, text, ballot=ballot)
+        self._promised_by_accepting &= ballot == self.promised
         self.promised = ballot
         for at, to, message in said:
             if (to, message) != (step.other, promise):
                 reports = to == step.other and message[:2] == promise[:2]
-                text = N_("{node} should answer {who} with {expected}, but sends {sent} to {to}.")
+                text = N_("Rule 1: Expected {node} to send {expected} to {who}, but it sent {sent} to {to}.")
                 values = {"who": step.other, "expected": repr(promise), "sent": repr(message), "to": to}
                 yield self.breach(REPORT if reports else SILENT, at, text, **values)
 
     def _accept(self, step: Handled, ballot: Ballot, value: Plain, said: Sequence[Sent]) -> Iterator[Breach]:
-        """Rule 3."""
+        """Rule 2."""
         again = self.accepted == (ballot, value)
+        self._promised_by_accepting |= ballot > self.promised
         self.promised, self.accepted = ballot, (ballot, value)
         if said:
             yield from self._told(step, ballot, value, said, again)
         elif not again:
             text = N_(
-                "{node} has promised no ballot higher than {ballot}, so it should accept in this one. It does not."
+                "Rule 2: Ballot {ballot} is at least as high as any that {node} has promised. Expected an "
+                "`accepted`, but it didn't send one."
             )
             yield self.breach(SILENT, step.at, text, ballot=ballot)
 
@@ -230,18 +245,18 @@ class AcceptorWatch(_Watch):
         missing = [step.other, *self.learners]
         for at, to, message in said:
             if message != accepted:
-                text = N_("{node} should answer with {expected}, but sends {sent}.")
+                text = N_("Rule 2: Expected {node} to send {expected}, but it sent {sent}.")
                 yield self.breach(SILENT, at, text, expected=repr(accepted), sent=repr(message))
             elif to not in missing:
                 text = N_(
-                    "{node} tells {to} that it has accepted a value. Only the proposer that asked and the "
-                    "learners are told, once each."
+                    "Rule 2: {node} sent an extra `accepted` to {to}. It must send exactly one to the proposer "
+                    "and one to each learner."
                 )
                 yield self.breach(TOLD, at, text, to=to)
             else:
                 missing.remove(to)
         if missing and not again:
-            text = N_("{node} has accepted a value in {ballot}, but does not tell {who}.")
+            text = N_("Rule 2: {node} accepted a value in ballot {ballot} but didn't send `accepted` to {who}.")
             yield self.breach(TOLD, step.at, text, ballot=ballot, who=", ".join(missing))
 
 
@@ -296,14 +311,31 @@ class ProposerWatch(_Watch):
         idle = not self.live and not knew
         if not opened:
             if step.kind == "request" and self.ballot is None and not step.answers:
-                yield self.breach(OPEN, step.at, N_("A client has asked {node}, but it opens no ballot."))
+                yield self.breach(
+                    OPEN, step.at, N_("Rule 5: {node} received a client request but didn't start a ballot.")
+                )
             if step.kind == "timer" and step.given == RETRY and self.live and not knew:
-                yield self.breach(WAIT, step.at, N_("The timer of {node} has run out, but it opens no new ballot."))
+                yield self.breach(
+                    WAIT,
+                    step.at,
+                    N_(
+                        "Rule 8: {node}'s retry timer fired before it knew the chosen value, but it didn't start a "
+                        "new ballot."
+                    ),
+                )
             return
         if not self.asked:
-            yield self.breach(OPEN, opened[0][0], N_("{node} opens a ballot, but no client has asked it for anything."))
+            yield self.breach(
+                OPEN, opened[0][0], N_("Rule 5: {node} started a ballot before receiving any client request.")
+            )
         elif step.kind not in ("timer", "start") and not (step.kind == "request" and idle):
-            yield self.breach(OPEN, opened[0][0], N_("{node} opens a ballot while another one is under way."))
+            yield self.breach(
+                OPEN,
+                opened[0][0],
+                N_(
+                    "Rule 5: {node} started a new ballot while another was in progress, without its retry timer firing."
+                ),
+            )
         if all(well_formed(message) for _at, _to, message in opened):
             yield from self._new_ballot(step, opened)
 
@@ -311,16 +343,22 @@ class ProposerWatch(_Watch):
         at, _to, (_word, ballot) = opened[0]
         missing = set(self.acceptors) - {to for _at, to, message in opened if message[1] == ballot}
         if ballot[1] != self.name:
-            text = N_("{node} opens ballot {ballot}. Its ballots should have its own name in them.")
+            text = N_(
+                "Rule 5: {node} started ballot {ballot}. Expected the ballot's second element to be its own name, "
+                "'{node}'."
+            )
             yield self.breach(BALLOT, at, text, ballot=ballot)
         elif ballot[0] <= self.used[0]:
-            text = N_("{node} opens ballot {ballot}, although it has already used round {round}.")
+            text = N_(
+                "Rule 5: {node} started ballot {ballot}. Expected a round higher than {round}, which it has "
+                "already used."
+            )
             yield self.breach(BALLOT, at, text, ballot=ballot, round=self.used[0])
         elif self.used == NO_BALLOT and ballot[0] != 1:
-            text = N_("{node} opens ballot {ballot}. Its first ballot should have round 1.")
+            text = N_("Rule 5: {node}'s first ballot is {ballot}. Expected round 1.")
             yield self.breach(BALLOT, at, text, ballot=ballot)
         if missing:
-            text = N_("{node} opens ballot {ballot}, but does not ask {who}.")
+            text = N_("Rule 5: {node} started ballot {ballot} but didn't send `prepare` to {who}.")
             yield self.breach(BALLOT, at, text, ballot=ballot, who=", ".join(sorted(missing)))
         self.used, self.ballot, self.promises = max(self.used, ballot), ballot, {}
         self.live = True
@@ -331,9 +369,12 @@ class ProposerWatch(_Watch):
         """Rule 8."""
         wait_s, least_s = step.waits_s.get(RETRY), least_wait_s(self.opened)
         if wait_s is None:
-            yield self.breach(WAIT, step.at, N_('{node} opens a ballot, but does not set the timer "retry".'))
+            yield self.breach(WAIT, step.at, N_('Rule 8: {node} started a ballot but didn\'t set the "retry" timer.'))
         elif not least_s - ROUNDING_S <= wait_s <= 2 * least_s + ROUNDING_S:
-            text = N_("Ballot number {n} of {node}: the wait should be {least} s to {most} s, but it is {wait} s.")
+            text = N_(
+                "Rule 8: For ballot number {n} since {node} last started, expected a retry delay of {least} to "
+                "{most} s, but got {wait} s."
+            )
             shown = {"least": least_s, "most": 2 * least_s, "wait": wait_s}
             yield self.breach(WAIT, step.at, text, n=self.opened, **{name: number(s, 3) for name, s in shown.items()})
 
@@ -341,29 +382,32 @@ class ProposerWatch(_Watch):
         """Rule 6."""
         proposed = [s for s in step.named("accept") if well_formed(s[2])]
         enough = len(self.promises) >= self.majority and self.ballot not in self.values and self.known is None
-        count = {"n": len(self.promises), "of": len(self.acceptors)}
+        count = {"n": len(self.promises), "of": len(self.acceptors), "quorum": self.majority}
         if enough and self.live and not proposed:
             text = N_(
-                "{n} of {of} acceptors have promised {ballot} to {node}. That is a majority, but {node} proposes "
-                "nothing."
+                "Rule 6: {node} has promises for ballot {ballot} from a quorum ({n} of {of}), but it didn't send "
+                "`accept`."
             )
             yield self.breach(MAJORITY, step.at, text, ballot=self.ballot, **count)
         for at, _to, (_word, ballot, value) in proposed:
             if ballot in self.values:
                 if value != self.values[ballot]:
-                    text = N_("{node} proposes {value} in ballot {ballot}, in which it has already proposed {before}.")
+                    text = N_(
+                        "Rule 6: {node} proposed {value} in ballot {ballot}, in which it had already proposed "
+                        "{before}. A ballot can have only one value."
+                    )
                     shown = {"value": repr(value), "before": repr(self.values[ballot])}
                     yield self.breach(VALUE, at, text, ballot=ballot, **shown)
             elif ballot != self.ballot:
-                text = N_("{node} proposes in ballot {ballot}, which is not the one that it has opened last.")
+                text = N_("Rule 6: {node} sent `accept` for ballot {ballot}, which isn't its current ballot.")
                 yield self.breach(MAJORITY, at, text, ballot=ballot)
             elif self.known is not None:
-                text = N_("{node} knows what is chosen, but still sends {sent}.")
+                text = N_("Rule 9: {node} already knew the chosen value, but it still sent {sent}.")
                 yield self.breach(MAJORITY, at, text, sent=repr(("accept", ballot, value)))
             elif not enough:
                 text = N_(
-                    "{node} proposes in ballot {ballot}, but only {n} of {of} acceptors have promised it, which "
-                    "is not a majority."
+                    "Rule 6: {node} sent `accept` before it had a quorum. Ballot {ballot} has promises from {n} "
+                    "of {of} acceptors, and a quorum is {quorum}."
                 )
                 yield self.breach(MAJORITY, at, text, ballot=ballot, **count)
             elif self.live or value is None:
@@ -371,18 +415,25 @@ class ProposerWatch(_Watch):
             self.values.setdefault(ballot, value)
         missing = set(self.promises) - {to for _at, to, _message in proposed}
         if enough and self.live and proposed and missing:
-            text = N_("{node} does not send its proposal to {who}, which has promised the ballot.")
+            text = N_(
+                "Rule 6: {node} didn't send `accept` to every acceptor that promised the ballot. It left out {who}."
+            )
             yield self.breach(MAJORITY, proposed[0][0], text, who=", ".join(sorted(missing)))
 
     def _choice(self, at: int, ballot: Ballot, value: Plain) -> Iterator[Breach]:
         highest, reported = max(self.promises.values(), key=lambda report: report[0])
         if highest == NO_BALLOT:
             if value not in self.asked:
-                text = N_("{node} proposes {value} in ballot {ballot}, which no client has asked for.")
-                yield self.breach(VALUE, at, text, value=repr(value), ballot=ballot)
+                wanted = ", ".join(dict.fromkeys(map(repr, self.asked))) or "–"
+                text = N_(
+                    "Rule 6: {node} proposed {value} in ballot {ballot}. No acceptor reported a value, so it must "
+                    "propose one from a client: {expected}."
+                )
+                yield self.breach(VALUE, at, text, value=repr(value), ballot=ballot, expected=wanted)
         elif value != reported:
             text = N_(
-                "{node} proposes {value} in ballot {ballot}; the highest ballot reported is {highest}, with {reported}."
+                "Rule 6: {node} proposed {value} in ballot {ballot}. Expected {reported}, the value reported with "
+                "the highest ballot, {highest}."
             )
             shown = {"value": repr(value), "reported": repr(reported)}
             yield self.breach(VALUE, at, text, ballot=ballot, highest=highest, **shown)
@@ -395,7 +446,10 @@ class ProposerWatch(_Watch):
                 self.known = value
                 self.told.append(value)
             else:
-                text = N_("{node} answers {value}, but has not heard that a majority has accepted it in one ballot.")
+                text = N_(
+                    "Rule 7: {node} sent {value} to a client without hearing that a quorum had accepted that "
+                    "value in a single ballot."
+                )
                 yield self.breach(ANSWER, at, text, value=repr(value))
         for value, ballot in won.items():
             if ballot == self.ballot and self.live and self.known is None:
@@ -403,7 +457,7 @@ class ProposerWatch(_Watch):
         answered = {request for _at, request, _value in step.answers}
         self.waiting = [request for request in self.waiting if request not in answered]
         if self.known is not None and self.waiting:
-            text = N_("{node} knows that {value} is chosen, but does not answer {who}.")
+            text = N_("Rule 7: {node} knows that {value} was chosen, but it didn't respond to {who}.")
             who = ", ".join(sorted(request.rpartition(".")[0] for request in self.waiting))
             yield self.breach(ANSWER, step.at, text, value=repr(self.known), who=who)
             self.waiting = []
@@ -414,10 +468,10 @@ class ProposerWatch(_Watch):
             if not well_formed(message):
                 continue
             if knew:
-                text = N_("{node} knows what is chosen, but still sends {sent}.")
+                text = N_("Rule 9: {node} already knew the chosen value, but it still sent {sent}.")
                 yield self.breach(WASTE, at, text, sent=repr(message))
             elif (to, message) in self.sent:
-                text = N_("{node} sends {sent} to {to} twice.")
+                text = N_("Rule 9: {node} sent {sent} to {to} a second time.")
                 yield self.breach(WASTE, at, text, sent=repr(message), to=to)
             self.sent.add((to, message))
 
@@ -528,17 +582,21 @@ def progress() -> list[Property]:
 def words() -> Mapping[str, str]:
     """The sentence that a learner reads, for each property."""
     return {
-        "form": _("A message does not have the form that the exercise gives."),
-        "agreement": _("Two different values are chosen, or told to clients: agreement is broken."),
-        "validity": _("A value was accepted, or told to a client, which no client has asked for."),
+        "form": _("A message doesn't match the format in the contract."),
+        "agreement": _("Two different values were chosen or sent to clients."),
+        "validity": _("A value that no client proposed was accepted or sent to a client."),
         "one value in a ballot": _(
-            "Two values were proposed in one ballot, or a proposer used a ballot that is not its own."
+            "Two values were proposed in the same ballot, or a proposer used a ballot that isn't its own."
         ),
         "promises are kept": _(
-            "An acceptor has accepted below a ballot that it has promised, or has not reported what it had accepted."
+            "An acceptor's `promise` contradicts what it accepted: it accepted a lower ballot afterward or "
+            "misreported an earlier one."
         ),
-        "what is told is chosen": _("A client was told a value that no majority has accepted in one ballot."),
-        "a value is chosen": _("No value is ever chosen, whatever the order of messages."),
-        "a client is answered": _("No client is ever answered, whatever the order of messages."),
-        "prefix": _("This check first has the nodes take a few steps that the rules demand. Yours do not take them."),
+        "what is told is chosen": _("A client received a value that no quorum had accepted in a single ballot."),
+        "a value is chosen": _("No value is ever chosen, in any order of messages."),
+        "a client is answered": _("No client ever gets a response, in any order of messages."),
+        "prefix": _(
+            "The check couldn't finish setting up its scenario, because a node didn't send a message that the "
+            "rules require."
+        ),
     }

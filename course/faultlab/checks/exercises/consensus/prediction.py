@@ -5,12 +5,13 @@ from __future__ import annotations
 import math
 import re
 from collections.abc import Iterable
+from difflib import get_close_matches
 from typing import Any
 
 from faultlab.checks.judging import Trial
 from faultlab.checks.judging.subject import RemoteError, SubjectError
-from faultlab.i18n import _
-from faultlab.models.raft_story import NAMES
+from faultlab.i18n import N_, _
+from faultlab.models.raft_story import NAMES, answers
 from faultlab.sim.plain import literal
 
 SHOWN_MAX = 80
@@ -41,14 +42,32 @@ def answer_at(t: Trial, path: Path) -> Any:
     if not isinstance(value, dict):
         t.fail(_("PREDICTION should be a dict, as in the template."))
     if not attempted(value.get(path[0])):
+        _reject_misspelling(t, value, path[0])
         raise SubjectError(RemoteError(("NotImplementedError",)))
     for depth, key in enumerate(path, 1):
         if not isinstance(value, dict):
             t.fail(_("{where} should be a dict, as in the template.", where=written(path[: depth - 1])))
         if value.get(key) is None:
-            t.fail(_("{where} is not filled in.", where=written(path[:depth])))
+            t.fail(_("{where} isn't filled in.", where=written(path[:depth])))
         value = value[key]
     return value
+
+
+def _reject_misspelling(t: Trial, prediction: dict[Any, Any], key: str) -> None:
+    """Fail if the answer for `key` may be under an unknown key."""
+    unknown = [other for other, value in prediction.items() if other not in answers() and attempted(value)]
+    meant = {other: get_close_matches(str(other).lower(), answers(), n=1) for other in unknown}
+    suspects = [other for other in unknown if meant[other] == [key]]
+    if key not in prediction:
+        suspects += [other for other in unknown if not meant[other]]
+    if suspects:
+        t.fail(
+            _(
+                "PREDICTION has an unknown key, {unknown}, and no answer for {key}. Check the spelling.",
+                unknown=brief(suspects[0]),
+                key=brief(key),
+            )
+        )
 
 
 def set_at(t: Trial, path: Path, known: Iterable[Any]) -> set[Any]:
@@ -58,17 +77,17 @@ def set_at(t: Trial, path: Path, known: Iterable[Any]) -> set[Any]:
         words = _words(value, known)
         if known == list(NAMES) and len(value) > 1 and not set(words) <= set(known):
             # Quote the whole string: an error about one of its letters would be confusing.
-            t.fail(_('{where} is {value}; write a set of names, such as {{"C", "D"}}.', where=written(path),
-                     value=brief(value)))  # fmt: skip
+            text = N_('Expected {where} to be a set of names, such as {{"C", "D"}}, but got {value}.')
+            t.fail(_(text, where=written(path), value=brief(value)))
         value = words
     elif value == {}:
         value = set()  # beginners often write {} for the empty set
     if not isinstance(value, list | tuple | set):
-        t.fail(_("{where} is {value}; it should be a set.", where=written(path), value=brief(value)))
+        t.fail(_("Expected {where} to be a set, but got {value}.", where=written(path), value=brief(value)))
     for item in value:
         if isinstance(item, bool) or not isinstance(item, str | int | float) or item not in known:
-            t.fail(_("{where} holds {value}; there are {known}.", where=written(path), value=brief(item),
-                     known=_listed(known)))  # fmt: skip
+            text = N_("{where} contains {value}, which isn't valid. Choose from {known}.")
+            t.fail(_(text, where=written(path), value=brief(item), known=_listed(known)))
     return set(value)
 
 
@@ -79,7 +98,7 @@ def _words(text: str, known: list[Any]) -> list[str]:
 
 def _listed(known: list[Any]) -> str:
     if known and isinstance(known[0], int):
-        return _("whole numbers from {least} on", least=known[0])
+        return _("the integers from {least} up", least=known[0])
     return ", ".join(map(repr, known))
 
 

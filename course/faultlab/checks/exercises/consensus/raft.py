@@ -13,24 +13,30 @@ A check takes the class of its step, runs three to five nodes of it in the judge
    and other seeds.
 5. Cases (`judging/raft_decisions.py`) hold single decisions to the contract. Most come first among the examples,
    because their cards name the decision and not the harm that comes of it later.
+6. Whatever fails, `raft_diagnosis` looks for the first rule violation in the trace, and the card leads with that.
 """
 
 from __future__ import annotations
 
 import random
 from collections.abc import Callable, Iterable, Mapping, Sequence
+from contextlib import suppress
+from functools import partial
 from itertools import takewhile
 from random import Random
 from typing import Any
 
-from faultlab.checks.exercises.consensus import raft_decisions, raft_view
+from faultlab.checks.exercises.consensus import raft_decisions, raft_diagnosis, raft_view
+from faultlab.checks.exercises.consensus.causes import blame, sample_run
 from faultlab.checks.exercises.consensus.raft_decisions import CASES, ENTRIES
-from faultlab.checks.exercises.consensus.raft_situations import ELECTABLE, SITUATIONS, STORIES, Situation
+from faultlab.checks.exercises.consensus.raft_situations import ELECTABLE, SITUATIONS, STORIES
 from faultlab.checks.exercises.consensus.raft_view import ELECTION, RAFT, REPLICATION, Reader, frozen, in_form, promises
+from faultlab.checks.exercises.consensus.raft_view import HANDLED as HANDLED  # re-exported for compatibility
+from faultlab.checks.exercises.consensus.searching import memo, remote, search
 from faultlab.checks.judging import Failed, Schedule, Trial, register, runs
 from faultlab.checks.judging.nodes import Remote, RemoteNode
 from faultlab.checks.judging.subject import SubjectError, SubjectLost
-from faultlab.i18n import N_, _, number
+from faultlab.i18n import N_, _, ngettext, number
 from faultlab.legacy.moved import old_signature
 from faultlab.models import raft_properties as promised
 from faultlab.models import raft_stages as stages
@@ -40,11 +46,11 @@ from faultlab.sim.faults import Schedule as Faults
 from faultlab.sim.faults import crash, partition, random_faults, restart
 from faultlab.sim.history import linearizable
 from faultlab.sim.latency import Uniform
-from faultlab.sim.node import NOTE, REPLY, Context, Factory, Node
+from faultlab.sim.node import NOTE, REPLY, Context, Factory
 from faultlab.sim.plain import Plain
 from faultlab.sim.properties import VIOLATED, NodeView, Property, Snapshot, always, eventually, sometimes
 from faultlab.sim.scenario import Client, Network, Scenario
-from faultlab.sim.search import Bounds
+from faultlab.sim.search import Action, Bounds
 from faultlab.sim.trace import Trace
 
 NAMES = "ABCDE"
@@ -56,8 +62,6 @@ TIMEOUT_S, HEARTBEAT_S = (0.15, 0.3), 0.05
 LOOK_EVERY_S = 0.1
 # Where a run or a search is ended that would not end by itself; right ones stay far below.
 HANDLERS_MAX = 8_000
-# The events of a trace that a handler answers; what it does follows them.
-HANDLED = ("start", "deliver", "timer", "request")
 QUESTION = ("request_vote", 1, 0, 0)
 BOUNDS = Bounds(states_max=40_000, seconds_max=40.0)
 
@@ -78,31 +82,27 @@ def explored(
     """
     chosen = SITUATIONS[situation]
     names = [name for name in order if name in NAMES[: chosen.nodes]]
-    how = {"bounds": BOUNDS, **(_staged(t, chosen, names) if chosen.stage else chosen.how)}
+    nodes = dict.fromkeys(names, t.objects[0])
+    how = {"bounds": BOUNDS, **(_staged(t, situation, nodes) if chosen.stage else chosen.how)}
     try:
-        runs.search(t, dict.fromkeys(names, t.objects[0]), properties, words or {}, **how)
+        search(t, nodes, properties, words or {}, **how)
     except Failed:
-        # What never happens has no schedule: the card plays the way to where the search began.
-        if t.trace is None and chosen.stage:
-            t.keep(_way(t, names, how))
+        if t.trace is None:  # something never happens, so there's no counterexample
+            budget = Budget(losses=stages.PLENTY, crashes=stages.PLENTY, timers=how["timers"])
+            start = {"clients": how.get("clients", ()), "prefix": how.get("prefix", ())}
+            t.keep(sample_run(Cluster(budget=budget, **remote(t, nodes), **start)))
         raise
 
 
-def _way(t: Trial, names: Sequence[str], how: Mapping[str, Any]) -> Trace:
-    behind = Remote(t.subject, t.objects[0])
-    steppers = dict.fromkeys(names, behind)
-    budget = Budget(losses=stages.PLENTY, crashes=stages.PLENTY)
-    cluster = Cluster(dict.fromkeys(names, Node), budget=budget, clients=how["clients"], steppers=steppers)
-    return cluster.trace(how["prefix"], _("where the search begins"))
-
-
-def _staged(t: Trial, situation: Situation, names: Sequence[str]) -> dict[str, Any]:
-    behind = Remote(t.subject, t.objects[0])
-    try:
-        stage = situation.stage(dict.fromkeys(names, Node), steppers=dict.fromkeys(names, behind))
-    except stages.Stuck as stuck:
-        _not_led(t, stuck)
-    return stage.then(**situation.how)
+def _staged(t: Trial, name: str, nodes: runs.Nodes) -> dict[str, Any]:
+    situation = SITUATIONS[name]
+    known, key = memo(t, "stages", t.objects[0]), (situation.stage, *nodes)
+    if key not in known:
+        try:
+            known[key] = situation.stage(**remote(t, nodes))
+        except stages.Stuck as stuck:
+            _not_led(t, stuck)
+    return known[key].then(**situation.how)
 
 
 def _not_led(t: Trial, stuck: stages.Stuck) -> None:
@@ -110,25 +110,37 @@ def _not_led(t: Trial, stuck: stages.Stuck) -> None:
     if stuck.wanted[:1] == ("deliver",) and stuck.wanted[3] == "append_entries":
         node = stuck.wanted[1]
         if stuck.trace.state(len(stuck.trace) - 1)[node].get("role") != LEADER:
-            said = _("{node} should have won an election by now, but it is not the leader.", node=node)
+            said = _("Expected {node} to be the leader at this point, but it isn't.", node=node)
             runs.wrong(t, stuck.trace, said)
     runs.wrong(
-        t,
-        stuck.trace,
-        _(
-            "This check first brings the nodes into a certain situation. Yours do not get there ({what}).",
-            what=stuck,
-        ),
+        t, stuck.trace, _("The check couldn't finish setting up its scenario. {why}", why=_stuck_on(stuck.wanted))
     )
+
+
+def _stuck_on(wanted: Action) -> str:
+    match wanted:
+        case ("deliver" | "lose", sender, receiver, message):
+            return _(
+                "Expected {sender} to have sent {sent} to {receiver}, but it hasn't.",
+                sender=sender,
+                sent=f"`{message}`" if isinstance(message, str) else repr(message),
+                receiver=receiver,
+            )
+        case ("timer", node, timer):
+            return _("Expected {node}'s `{timer}` timer to be set, but it isn't.", node=node, timer=timer)
+        case ("request", client, _):
+            return _("Client {client} is still waiting for a response to its previous request.", client=client)
+        case ():
+            return _("The nodes keep sending messages to each other without stopping.")
+    return _("The next step, {step}, isn't possible.", step=repr(wanted))
 
 
 def told(t: Trial, step: str, name: str, order: str) -> tuple[Trace, Trace]:
     """A story: its trace, and the same with its fields in form."""
     script, clients = STORIES[name]
     names = [name for name in order if name in NAMES[:3]]
-    behind = Remote(t.subject, t.objects[0])
     try:
-        trace = stages.story(dict.fromkeys(names, Node), script, clients, steppers=dict.fromkeys(names, behind))
+        trace = stages.story(script=script, clients=clients, **remote(t, dict.fromkeys(names, t.objects[0])))
     except stages.Stuck as stuck:
         _not_led(t, stuck)
     return trace, in_form(t, Reader(step), runs.sound(t, trace))
@@ -137,9 +149,8 @@ def told(t: Trial, step: str, name: str, order: str) -> tuple[Trace, Trace]:
 def decided(t: Trial, step: str, case: raft_decisions.Case) -> None:
     """Play a case as far as the nodes follow it, and judge it by its rule."""
     names, clients = case.nodes.split(), stages.asking(*(word[1] for word in case.script if word[0] == "ask"))
-    steppers = dict.fromkeys(names, Remote(t.subject, t.objects[0]))
     try:
-        trace = stages.story(dict.fromkeys(names, Node), case.script, clients, steppers=steppers)
+        trace = stages.story(script=case.script, clients=clients, **remote(t, dict.fromkeys(names, t.objects[0])))
     except stages.Stuck as stuck:
         trace = stuck.trace
     _obeyed(t, case.rule, trace, in_form(t, Reader(step), runs.sound(t, trace)))
@@ -170,8 +181,8 @@ def _united(step: str, nodes: int | None = None) -> tuple[list[Property], dict[s
         return not isinstance(read, str) and nodes in (None, len(read.up)) and united.predicate(read) is True
 
     told = _(
-        "One election timer ran out, and no message was lost. At the end one node should lead, and all others "
-        "should follow it."
+        "One election timer fired and no messages were lost, but the nodes didn't end up with one leader that all "
+        "the others follow."
     )
     return [reader.form(), eventually(united.name, all_follow)], {united.name: told}
 
@@ -260,7 +271,7 @@ def led(t: Trial, trace: Trace, formed: Trace, after_s: float = 0.0) -> None:
         return
     if any(fields.get("role") == LEADER for fields in formed.at(due_s).values()):
         return
-    said = _("A majority is up and the network works, but no node has been elected by {at} s.", at=number(due_s, 2))
+    said = _("A quorum was up and connected, but no leader was elected by {at} s.", at=number(due_s, 2))
     runs.wrong(t, trace, said, trace.index_at(due_s))
 
 
@@ -285,18 +296,28 @@ def consistent(t: Trial, trace: Trace, answers: int) -> None:
     history = trace.history()
     answered = sum(not o.pending and not o.failed for o in history)
     if answered < answers:
-        runs.wrong(t, trace, _("Only {n} calls of the clients were answered.", n=answered))
+        runs.wrong(
+            t,
+            trace,
+            ngettext(
+                "The clients received {n} response. Expected at least {least}.",
+                "The clients received {n} responses. Expected at least {least}.",
+                answered,
+                least=answers,
+            ),
+        )
     try:
         verdict = linearizable(history)
     except ValueError as error:
-        runs.wrong(t, trace, _("A client got something that cannot be an answer: {error}.", error=error))
+        runs.wrong(t, trace, _("A client received an invalid response: {error}.", error=error))
     if verdict.status != VIOLATED:
         return
     bad = history[verdict.operations[0]] if verdict.operations else None
     if bad is None or bad.returned_s is None:
-        runs.wrong(t, trace, _("The clients' history is not linearizable."))
+        runs.wrong(t, trace, _("The clients' history isn't linearizable."))
     said = _(
-        "{client} asked for {call}, and got {result}. No order of the calls explains this answer.",
+        "The clients' history isn't linearizable: {client} sent {call} and received {result}, which no valid "
+        "order of the requests can produce.",
         client=bad.client,
         call=bad.call,
         result=repr(bad.result),
@@ -314,22 +335,49 @@ def _by_step(step: str) -> Callable[[Callable[[Trial, str, Any], None]], Callabl
 
     def check_of(play: Callable[[Trial, str, Any], None]) -> Callable[[Trial, Schedule], None]:
         def run(t: Trial, schedule: Schedule) -> None:
+            passed = memo(t, "passed", t.objects[0])
             try:
                 if not schedule:
                     explored(t, "one timeout", NAMES, *_united(step))
                 for name, value in schedule:
+                    if (key := (play, name, _variant(name, value))) in passed:
+                        continue
                     if name in CASES:
                         decided(t, step, CASES[name])
                     else:
                         play(t, name, value)
-            except Failed:
+                    passed[key] = True
+            except Failed as failure:
                 if _majority_is_none(t):
-                    t.fail(_("`is_majority` returned None. It should return True or False."))
+                    t.fail(_("Decision 3: `is_majority` returned None. It must return True or False."))
+                _blame_first_violation(t, step, str(failure))
                 raise
 
         return run
 
     return check_of
+
+
+def _variant(name: str, value: Any) -> Any:
+    """What distinguishes two steps of this name. Different orders of five nodes are often the same order of three."""
+    if name not in SITUATIONS and name not in STORIES:
+        return value
+    used = NAMES[: SITUATIONS[name].nodes if name in SITUATIONS else 3]
+    return "".join(node for node in value if node in used)
+
+
+def _blame_first_violation(t: Trial, step: str, symptom: str) -> None:
+    """Fail with the first rule violation that leads up to the symptom. Returns if the trace has none."""
+    if t.trace is None:
+        return
+    end = len(t.trace) if t.at is None else t.at
+    found = []
+    # An exception here would count as a grader error and give the points back, so settle for the symptom.
+    with suppress(Exception):
+        found = [(at, text) for at, text in raft_diagnosis.violations(t.trace, step) if at <= end]
+    if found:
+        at, cause = found[0]
+        blame(t, t.trace, at, cause, "" if any(text == symptom for _at, text in found) else symptom)
 
 
 def _majority_is_none(t: Trial) -> bool:
@@ -351,17 +399,14 @@ def _searched(t: Trial, step: str, situation: str, order: str, promise: str, rea
 
 def _leads_above(term: int) -> Reached:
     """Somebody leads in a term above this one."""
-    said = _(
-        "Some node should be able to win an election here. With your code none ever does, whatever the order of events."
-    )
+    said = _("No node can win an election from this state, in any order of events.")
     return lambda s: any(node.role == LEADER and node.term > term for node in s.up), said
 
 
 def _commits(index: int) -> Reached:
     """Somebody has committed so far."""
     said = _(
-        "It should be possible to commit entry {index} here. With your code it is never committed, whatever the "
-        "order of events.",
+        "Entry {index} is never committed from this state, in any order of events.",
         index=index,
     )
     return lambda s: any(node.commit_index >= index for node in s.up), said
@@ -370,8 +415,7 @@ def _commits(index: int) -> Reached:
 def _all_hold_entries(count: int) -> Reached:
     """All logs are so long."""
     said = _(
-        "All logs should be able to reach {n} entries here. With your code they never do, whatever the order of "
-        "events.",
+        "Entry {n} never reaches every node's log from this state, in any order of events.",
         n=count,
     )
     return lambda s: all(len(node.log) >= count for node in s.up), said
@@ -382,9 +426,7 @@ def _all_hold_entries(count: int) -> Reached:
 
 @register(
     "raft.candidate",
-    title=N_(
-        "A node whose election timer runs out begins a new term, votes for itself and asks all others for their votes"
-    ),
+    title=N_("Decision 1: A node becomes a candidate when its election timer fires"),
     examples=shown("start", "a voter stands twice"),
     generate=lambda rng: orders(rng, "start"),
     hidden=1,
@@ -398,7 +440,7 @@ def candidate(t: Trial, situation: str, order: str) -> None:
         return True if isinstance(read, str) else _as_it_should(read)
 
     reach = _happens(reader, "a candidate", lambda s: any(node.role == CANDIDATE for node in s.up))
-    words = {reach.name: _("A node's election timer has run out, but the node is not a candidate.")}
+    words = {reach.name: _("No node became a candidate when its election timer fired.")}
     explored(t, situation, order, [reader.form(), always("begins a term", begun), reach], words)
 
 
@@ -409,34 +451,37 @@ def _as_it_should(s: Snapshot) -> bool | str:
         if node.role != CANDIDATE:
             if fields != (FOLLOWER, 0, None, None):
                 return _(
-                    "{node} has just started. It should be a follower in term 0, with no vote and no leader.",
+                    "{node} just started. Expected its (role, term, voted_for, leader) to be {expected}, but got "
+                    "{actual}.",
                     node=node.name,
+                    expected=(FOLLOWER, 0, None, None),
+                    actual=fields,
                 )
             continue
         if fields[1:3] != (1, node.name):
             return _(
-                "{node} is a candidate in term {term}, and its vote is {vote}. It should be in term 1 and have "
-                "voted for itself.",
+                "{node} is a candidate for the first time. Expected its (term, voted_for) to be {expected}, but "
+                "got {actual}.",
                 node=node.name,
-                term=node.term,
-                vote=repr(node.voted_for),
+                expected=(1, node.name),
+                actual=fields[1:3],
             )
         asked = {target: frozen(message) for source, target, message in s.flying if source == node.name}
         for other in s.nodes:
             if other != node.name and asked.get(other) != QUESTION:
                 return _(
-                    "{node} is a candidate. It should have sent {question} to {other}, but it has sent {sent}.",
+                    "Expected candidate {node} to send {question} to {other}, but it sent {sent}.",
                     node=node.name,
                     other=other,
                     question=QUESTION,
-                    sent=repr(asked.get(other)),
+                    sent=repr(asked[other]) if other in asked else _("nothing"),
                 )
     return True
 
 
 @register(
     "raft.elected",
-    title=N_("A node with the votes of a majority leads, and all others follow it"),
+    title=N_("Decisions 2–4: One node is elected, and the others follow it"),
     examples=[
         *shown("late questions", "a no before the yeses", "votes for a follower", "one timeout"),
         [["two are down", 1]],
@@ -458,7 +503,7 @@ SAFE_ELECTIONS = ("two timeouts", "rivals", "four nodes", "old votes", "votes of
 
 @register(
     "raft.election_safety",
-    title=N_("A term has one leader at most"),
+    title=N_("Decisions 1–5: There's at most one leader per term"),
     examples=shown(*SAFE_ELECTIONS),
     generate=lambda rng: orders(rng, *SAFE_ELECTIONS),
     hidden=1,
@@ -470,7 +515,7 @@ def election_safety(t: Trial, situation: str, order: str) -> None:
 
 @register(
     "raft.vote_kept",
-    title=N_("A crash does not let a node vote twice"),
+    title=N_("Decision 6: A node doesn't vote twice in a term, even after a crash"),
     examples=shown("a candidate restarts", "a term without a vote", "a leader restarts", "rivals and a crash"),
     generate=lambda rng: orders(rng, "a leader restarts", "rivals and a crash"),
     hidden=1,
@@ -489,7 +534,7 @@ OF_TERMS = (promised.ONE_VOTE, promised.TERMS_GROW, promised.TERMS_EXCHANGED)
 
 @register(
     "raft.terms",
-    title=N_("A node takes over every higher term that it hears of, and its term never goes down"),
+    title=N_("Decisions 5 and 6: Nodes adopt higher terms, and a node's term never decreases"),
     examples=shown("a candidate is two terms behind", "an old question", "an old leader"),
     generate=lambda rng: [*orders(rng, "an old question", "an old leader"), ["faults", rng.randrange(10**6)]],
     hidden=1,
@@ -502,9 +547,9 @@ def terms(t: Trial, name: str, value: Any) -> None:
         faults = random_faults(value, NAMES, 3.0, crashes=3, partitions=4, repair_s=(0.3, 0.8), calm_s=0.3)
         trace, formed = ran(t, ELECTION, value, 3.0, rough=True, faults=faults)
     raft_view.hold(t, formed, trace, OF_TERMS)
-    _no_leader_yet(t, trace, formed)
+    _obeyed(t, raft_decisions.forgets_leader, trace, formed)
     if not any(fields.get("term") for fields in formed.state(len(formed) - 1).values()):
-        runs.wrong(t, trace, _("Nobody has begun a term in {seconds} s.", seconds=number(trace.end_s, 1)))
+        runs.wrong(t, trace, _("No node started an election. They're all still in term 0."))
 
 
 def _sent(trace: Trace) -> dict[int, Any]:
@@ -516,31 +561,9 @@ def _sent(trace: Trace) -> dict[int, Any]:
     return sent
 
 
-def _no_leader_yet(t: Trial, trace: Trace, formed: Trace) -> None:
-    """The trial fails if a node keeps its leader into a higher term that it has from anybody but a leader."""
-    sent = _sent(formed)
-    known: dict[str, dict[str, Plain]] = {name: {} for name in formed.nodes}
-    for event, (_at_s, kind, node, other, message, _detail) in enumerate(formed.rows):
-        if not node:
-            continue
-        before = known[node].get("term", 0)
-        known[node] = fields = known[node] | formed.changes.get(event, {})
-        if kind != "deliver" or sent[message][0] == "append_entries" or sent[message][1] <= before:
-            continue
-        if fields.get("leader") is not None:
-            said = _(
-                "{node} has taken over a higher term from {other}. It cannot know the leader of that term yet, "
-                "but its `leader` is {leader}.",
-                node=node,
-                other=other,
-                leader=fields["leader"],
-            )
-            runs.wrong(t, trace, said, event)
-
-
 @register(
     "raft.split_vote",
-    title=N_("A candidate gives up when another one has won its term; if the votes are split, a new term decides"),
+    title=N_("Decisions 1, 2, and 5: A new election resolves a split vote"),
     examples=[*shown("rivals", "tie"), [["asked twice", 1]]],
     generate=lambda rng: [*orders(rng, "rivals", "tie"), ["asked twice", rng.randrange(10**6)]],
     hidden=1,
@@ -552,8 +575,8 @@ def split_vote(t: Trial, situation: str, order: Any) -> None:
         return
     properties, words = _united(ELECTION)
     said = _(
-        "Two nodes stood for election. If neither won, one more election timer ran out. No message was lost. At "
-        "the end one node should lead, and all others should follow it."
+        "Several candidates competed, with one more election in case of a split vote. No messages were lost, but "
+        "the nodes didn't end up with one leader that all the others follow."
     )
     explored(t, situation, order, properties, dict.fromkeys(words, said))
 
@@ -572,16 +595,10 @@ def _asked_twice(t: Trial, seed: int) -> None:
         granted = any(row[1] == "send" and row[5][0] == "vote" and row[5][2] is True for row in effects)
         # Once it knows the leader of the term, nobody waits for its vote.
         if question in given and not granted and (fields["term"], fields["leader"]) == (question[2], None):
-            said = _(
-                "{node} has voted for {candidate} in term {term}. {candidate} asks again, and should get the same "
-                "answer.",
-                node=node,
-                candidate=other,
-                term=question[2],
-            )
-            runs.wrong(t, trace, said, event)
+            _obeyed(t, partial(raft_decisions.votes, compares_logs=False), trace, formed)
+            runs.wrong(t, trace, _("{node} didn't repeat its vote for {other}.", node=node, other=other), event)
         if granted and question not in given and "election" not in trace.timers.get(event, {}):
-            said = _("{node} votes for {other}, but does not set its election timer again.", node=node, other=other)
+            said = _("{node} voted for {other} but didn't reset its election timer.", node=node, other=other)
             runs.wrong(t, trace, said, event)
         if granted:
             given.add(question)
@@ -590,7 +607,7 @@ def _asked_twice(t: Trial, seed: int) -> None:
 
 @register(
     "raft.stable",
-    title=N_("A leader that works stays, one that is gone is replaced, and election timeouts are random"),
+    title=N_("Decision 5: A healthy leader isn't deposed, and a failed one is replaced"),
     examples=[*shown("deposed"), [["calm", 1]]],
     generate=lambda rng: [*orders(rng, "deposed"), ["calm", rng.randrange(10**6)]],
     hidden=1,
@@ -603,8 +620,8 @@ def stable(t: Trial, name: str, value: Any) -> None:
     reader = Reader(ELECTION)
     again = _happens(reader, "A leads again", lambda s: s["A"].up and s["A"].role == LEADER and s["A"].term > 2)
     said = _(
-        "A was the leader and has heard of a higher term; B is down. A should be able to stand for election again "
-        "and to win with the vote of C. That never happens."
+        "A stepped down after seeing a higher term, and B crashed. A should be able to win a new election with "
+        "C's vote, but it never does."
     )
     explored(t, name, value, [reader.form(), again], {again.name: said})
 
@@ -626,8 +643,8 @@ def _stays(t: Trial, seed: int) -> None:
     if late:
         at_s, term, name = late[0]
         said = _(
-            "At {at} s {node} is elected in term {term}. Nothing had gone wrong for {seconds} s, so the old "
-            "leader should have stayed.",
+            "{node} was elected in term {term} at {at} s. There had been no failures for {seconds} s, so the "
+            "previous leader should have stayed in place.",
             at=number(at_s, 2),
             node=name,
             term=term,
@@ -647,8 +664,8 @@ def _beats(t: Trial, trace: Trace, formed: Trace, since_s: float) -> None:
         sent = sum(row[1:4] == ("send", leader, other) and row[0] > since_s for row in trace.rows)
         if not 0.8 * due <= sent <= 1.2 * due:
             said = _(
-                "{node} leads, and nothing goes wrong. In {seconds} s it should send {due} heartbeats to {other}, "
-                "but it sends {n} messages.",
+                "In {seconds} s without failures, the number of heartbeats from leader {node} to {other} was {n}. "
+                "Expected {due} (±20%).",
                 node=leader,
                 seconds=number(trace.end_s - since_s, 1),
                 due=round(due),
@@ -669,7 +686,7 @@ def _draws(t: Trial, trace: Trace, formed: Trace) -> None:
         drawn.append(due_s - row[0])
         if not least_s - 1e-6 <= drawn[-1] <= most_s + 1e-6:
             said = _(
-                "{node} sets its election timer to {wait} s. It should be between {least} and {most} s.",
+                "{node} set its election timer to {wait} s. Expected {least} to {most} s.",
                 node=row[2],
                 wait=number(drawn[-1], 3),
                 least=number(least_s, 2),
@@ -680,8 +697,12 @@ def _draws(t: Trial, trace: Trace, formed: Trace) -> None:
     thirds = {min(2, int(3 * (wait - least_s) / (most_s - least_s))) for wait in drawn}
     if len(drawn) >= 60 and (len(thirds) < 3 or len({round(wait, 6) for wait in drawn}) < 20):
         said = _(
-            "The election timers were set {n} times, but their lengths are not spread evenly from {least} to {most} s.",
+            "Expected election timeouts to be spread evenly from {least} to {most} s. They range from {low} to {high} "
+            "s (timeouts: {n}, distinct values: {distinct}).",
             n=len(drawn),
+            distinct=len({round(wait, 6) for wait in drawn}),
+            low=number(min(drawn), 3),
+            high=number(max(drawn), 3),
             least=number(least_s, 2),
             most=number(most_s, 2),
         )
@@ -693,7 +714,7 @@ def _draws(t: Trial, trace: Trace, formed: Trace) -> None:
 
 @register(
     "raft.replicated",
-    title=N_("An entry reaches every log and is committed, and all nodes learn that it is"),
+    title=N_("Decisions 8 and 9: An entry is replicated to every node and committed"),
     examples=shown(
         "followers hold different parts", "a call on its way", "two entries at once", "two of five are down", "a leader"
     ),
@@ -714,18 +735,19 @@ def replicated(t: Trial, situation: str, order: str) -> None:
     known = _happens(reader, "known", lambda s: all(node.commit_index == 1 for node in s.nodes.values()))
     words = {
         "stands": _(
-            "A leads, a client has asked it, and no message was lost. At the end every node that is up should hold "
-            "this entry and no other, and A should have committed it."
+            "Leader A received one request, and no messages were lost. Expected A to commit it and every running "
+            "node's log to hold just that entry, but the run ended without reaching that state."
         ),
         known.name: _(
-            "A client has asked the leader, and the leader has sent a heartbeat after that. The commit_index of "
-            "all nodes should become 1, but it never does."
+            "The leader received one request and then sent a heartbeat. Expected `commit_index` to reach 1 on "
+            "every node, but it never does."
         ),
     }
     if count == 2:
         words["stands"] = _(
-            "A leads, two clients have asked it, and one message has taken both entries to a majority. At the end all "
-            "nodes that are up should hold both and no other, and A should have committed both."
+            "Leader A received two requests and replicated both to a quorum in one message. Expected A to commit "
+            "both and every running node's log to hold just those entries, but the run ended without reaching "
+            "that state."
         )
     asked = known if situation == "a leader" else eventually("stands", stands)
     explored(t, situation, order, [reader.form(), asked], words)
@@ -737,7 +759,7 @@ MATCHING = {"two calls": 2, "stale leader": 2, "third leader": 3, "the first ent
 
 @register(
     "raft.log_matching",
-    title=N_("If two logs have the same entry, everything before it is the same too"),
+    title=N_("Decision 8: Two logs that share an entry are identical up to that entry"),
     examples=shown("old messages", "a longer tail differs", "an older entry wins", *MATCHING),
     generate=lambda rng: orders(rng, *rng.sample([*MATCHING], 3)),
     hidden=1,
@@ -750,7 +772,11 @@ def log_matching(t: Trial, situation: str, order: str) -> None:
 
 def _something(t: Trial, trace: Trace, formed: Trace) -> None:
     if not any(fields.get("log") for fields in formed.state(len(formed) - 1).values()):
-        runs.wrong(t, trace, _("In {seconds} s no entry got into any log.", seconds=number(trace.end_s, 1)))
+        runs.wrong(
+            t,
+            trace,
+            _("All logs are still empty after {seconds} s of client requests.", seconds=number(trace.end_s, 1)),
+        )
 
 
 # Each with the highest term in which anybody has led so far.
@@ -759,7 +785,7 @@ UP_TO_DATE = {"stale leader": 2, "rejoin": 1, "a leader": 1}
 
 @register(
     "raft.up_to_date",
-    title=N_("A node that lacks committed entries is not elected, and a node whose log is up to date can be"),
+    title=N_("Decision 7: A node that's missing committed entries can't be elected, but an up-to-date node can"),
     examples=shown("the second candidate is better", "older and longer", *UP_TO_DATE, *ELECTABLE),
     generate=lambda rng: orders(rng, rng.choice(["stale leader", "rejoin"]), rng.choice([*ELECTABLE])),
     hidden=1,
@@ -769,8 +795,8 @@ def up_to_date(t: Trial, situation: str, order: str) -> None:
     if situation in ELECTABLE:
         properties, words = _united(REPLICATION, nodes=2)
         said = _(
-            "Two of three nodes are up, and no message between them is lost. The election timer of the one with "
-            "the better log has run out. At the end it should lead, and the other one should follow it."
+            "Two of the three nodes are up, and no messages between them were lost. The one with an up-to-date "
+            "log started an election, but it didn't end up as the leader with the other node following it."
         )
         explored(t, situation, order, properties, dict.fromkeys(words, said))
         return
@@ -791,7 +817,7 @@ DURABLE = {
 
 @register(
     "raft.durability",
-    title=N_("What a node takes for committed is on the disks of a majority"),
+    title=N_("Decisions 6, 8, and 9: Committed entries are on disk on a quorum of nodes"),
     examples=shown("a log is replaced by one as long", *DURABLE),
     generate=lambda rng: orders(rng, *rng.sample([*DURABLE], 3)),
     hidden=1,
@@ -803,7 +829,7 @@ def durability(t: Trial, situation: str, order: str) -> None:
 
 @register(
     "raft.figure_8",
-    title=N_("An entry of an older term is not committed just because a majority has it (Figure 8 of the paper)"),
+    title=N_("Decision 9: Entries from earlier terms aren't committed by counting replicas"),
     examples=shown("Figure 8", "an old entry", "an old entry before a new one"),
     generate=lambda rng: orders(rng, "Figure 8", "an old entry"),
     hidden=1,
@@ -818,7 +844,7 @@ def figure_8(t: Trial, situation: str, order: str) -> None:
 
 @register(
     "raft.append_only",
-    title=N_("A leader never deletes or changes an entry of its own log"),
+    title=N_("Decisions 7 and 8: A leader never deletes or changes its own entries"),
     examples=shown("a leader is refused"),
     generate=lambda rng: [*orders(rng, "a leader is refused"), ["faults", rng.randrange(10**6)]],
     hidden=1,
@@ -848,7 +874,7 @@ def _torn(t: Trial, seed: int) -> None:
 
 @register(
     "raft.catch_up",
-    title=N_("A node that has missed entries or lost its disk gets everything that it lacks"),
+    title=N_("Decisions 8 and 9: A follower that has fallen behind catches up"),
     examples=[[["cut off", 1]], [["empty disk", 1]]],
     generate=lambda rng: [[rng.choice(["cut off", "empty disk"]), rng.randrange(10**6)]],
     hidden=1,
@@ -923,8 +949,9 @@ def _all_the_same(t: Trial, trace: Trace, formed: Trace) -> None:
     for name, fields in states.items():
         if fields.get("log") != longest or fields["commit_index"] != len(longest):
             said = _(
-                "For a long time all nodes have been able to talk. At the end {node} should hold {n} entries, all "
-                "of them committed. It holds {held}, of which {same} are right, and its commit_index is {index}.",
+                "{node} didn't catch up, even with all nodes up and connected. Expected its log and its "
+                "`commit_index` to reach index {n}. Its log ends at index {held} and matches the longest log up "
+                "to index {same}, and its `commit_index` is {index}.",
                 node=name,
                 n=len(longest),
                 held=len(fields["log"]),
@@ -939,7 +966,7 @@ def _all_the_same(t: Trial, trace: Trace, formed: Trace) -> None:
 
 @register(
     "raft.answers",
-    title=N_("A call is answered with its result, and all nodes carry it out"),
+    title=N_("Clients get correct results"),
     examples=[[["one client", 1]]],
     generate=seeded("one client"),
     hidden=1,
@@ -965,7 +992,7 @@ def answers(t: Trial, _name: str, seed: int) -> None:
     for name, fields in formed.state(len(formed) - 1).items():
         if fields["last_applied"] < len(calls):
             said = _(
-                "At the end {node} has applied only {n} of {held} entries.",
+                "At the end of the run, {node}'s log ends at index {held}, but its `last_applied` is only {n}.",
                 node=name,
                 n=fields["last_applied"],
                 held=len(fields["log"]),
@@ -984,11 +1011,12 @@ def _replies(trace: Trace) -> Replies:
 def _answered(t: Trial, trace: Trace, got: Replies, request: str, call: Plain, result: Plain) -> None:
     """The trial fails unless this request was answered with this result."""
     if request not in got:
-        runs.wrong(t, trace, _("{call} was never answered.", call=call))
+        runs.wrong(t, trace, _("Request {request}, {call}, never got a response.", request=request, call=call))
     event, answer = got[request]
     if type(answer) is not type(result) or answer != result:
         said = _(
-            "{call} should be answered with {result}, but was answered with {answer}.",
+            "Expected the response to request {request}, {call}, to be {result}, but got {answer}.",
+            request=request,
             call=call,
             result=repr(result),
             answer=repr(answer),
@@ -1017,7 +1045,7 @@ def _calls_and_answers(seed: int, count: int = 6) -> tuple[list[Plain], list[Pla
 
 @register(
     "raft.applied",
-    title=N_("All nodes apply the same entries in the same order, also after a restart"),
+    title=N_("All nodes apply the same entries in the same order, even after a restart"),
     examples=shown("a call on its way", "an entry that was given up"),
     generate=lambda rng: [*orders(rng, "an entry that was given up"), ["restarts", rng.randrange(10**6)]],
     hidden=1,
@@ -1027,14 +1055,14 @@ def applied(t: Trial, name: str, value: Any) -> None:
     if name in SITUATIONS:
         done = _happens(Reader(RAFT), "applied", lambda s: s["A"].last_applied == 1)
         words = {
-            done.name: _("A client has asked the leader, and no message was lost. The leader never applies the entry.")
+            done.name: _("The leader received a request and no messages were lost, but it never applied the entry.")
         }
         explored(t, name, value, [*promises(Reader(RAFT), promised.STATE_MACHINE_SAFETY), done], words)
         return
     trace, formed = told(t, RAFT, name, value) if name in STORIES else _restarted(t, value)
     raft_view.hold(t, formed, trace, (promised.STATE_MACHINE_SAFETY,))
     if not any(fields.get("last_applied") for fields in formed.state(len(formed) - 1).values()):
-        runs.wrong(t, trace, _("At the end nobody has applied anything."))
+        runs.wrong(t, trace, _("No node had applied any entries by the end of the run."))
 
 
 def _restarted(t: Trial, seed: int) -> tuple[Trace, Trace]:
@@ -1057,7 +1085,7 @@ def _restarted(t: Trial, seed: int) -> tuple[Trace, Trace]:
 
 @register(
     "raft.refusals",
-    title=N_("Only a leader takes calls, and a call that was refused is never applied"),
+    title=N_("Only the leader accepts requests, and a rejected request is never applied"),
     examples=shown("calls", "succession", "nobody leads yet"),
     generate=lambda rng: orders(rng, "calls", "succession", "nobody leads yet"),
     hidden=1,
@@ -1072,9 +1100,9 @@ def refusals(t: Trial, situation: str, order: str) -> None:
         settled = situation == "calls" and all(node.get("term") == 1 for node in s.nodes.values())
         for kind, request, because in s.told:
             if kind == "refuse" and not (because == "A" if settled else because is None or because in s.nodes):
-                wanted = _("A, because all nodes follow it") if settled else _("the name of a node, or None")
+                wanted = _("'A', the leader that every node follows") if settled else _("a node's name or None")
                 return _(
-                    "Call {request} was refused, and {because} was named as the leader. It should be {wanted}.",
+                    "The rejection of request {request} named {because} as the leader. Expected {wanted}.",
                     request=request,
                     because=repr(because),
                     wanted=wanted,
@@ -1083,7 +1111,7 @@ def refusals(t: Trial, situation: str, order: str) -> None:
 
     reader = Reader(RAFT)
     refused = _happens(reader, "refused", lambda s: any(entry[0] == "refuse" for entry in s.told))
-    words = {refused.name: _("A client has asked a node that is not the leader, and the node does not refuse.")}
+    words = {refused.name: _("A node that isn't the leader received a request but didn't reject it.")}
     kept = promises(reader, promised.REFUSED_NOT_DONE)
     explored(t, situation, order, [*kept, always("named", named), refused], words)
 
@@ -1097,23 +1125,21 @@ def _refused_without_a_leader(t: Trial, name: str, order: str) -> None:
             continue
         request = row[5][0]
         if request not in refused:
-            runs.wrong(
-                t, trace, _("A client has asked a node that is not the leader, and the node does not refuse."), event
-            )
+            runs.wrong(t, trace, _("A node that isn't the leader received a request but didn't reject it."), event)
         at, because = refused[request]
         if because is not None:
             said = _(
-                "Call {request} was refused, and {because} was named as the leader. It should be {wanted}.",
+                "The rejection of request {request} named {because} as the leader. Expected {wanted}.",
                 request=request,
                 because=repr(because),
-                wanted=_("None, because {node} follows nobody", node=row[2]),
+                wanted=_("None, because {node} doesn't know of a leader", node=row[2]),
             )
             runs.wrong(t, trace, said, at)
 
 
 @register(
     "raft.early_answers",
-    title=N_("A call is answered only when it is on the disks of a majority"),
+    title=N_("A request isn't acknowledged until a quorum has it on disk"),
     examples=shown("a call on its way", "two calls"),
     generate=lambda rng: orders(rng, "two calls", "five nodes"),
     hidden=1,
@@ -1121,7 +1147,7 @@ def _refused_without_a_leader(t: Trial, name: str, order: str) -> None:
 @_by_step(RAFT)
 def early_answers(t: Trial, situation: str, order: str) -> None:
     answered = _happens(Reader(RAFT), "answered", lambda s: bool(s.replies))
-    words = {answered.name: _("A client has asked the leader, but never gets an answer.")}
+    words = {answered.name: _("The leader received a request but never responded to it.")}
     explored(t, situation, order, [*promises(Reader(RAFT), promised.DURABILITY), answered], words)
 
 
@@ -1132,7 +1158,7 @@ AGAIN = ("impatient", "answers are lost", "the leader is lost", "too late", "an 
 
 @register(
     "raft.sessions",
-    title=N_("A call that comes several times is carried out once and answered each time"),
+    title=N_("Decision 10: A retried request is executed once, and every retry gets its result"),
     examples=[*shown("a number is skipped"), *([[name, 1]] for name in (*AGAIN, "a third time"))],
     generate=lambda rng: [[name, rng.randrange(10**6)] for name in AGAIN],
     hidden=1,
@@ -1182,7 +1208,7 @@ class _Unheard(RemoteNode):
         for place, effect in enumerate(ctx.effects):
             if effect[0] == REPLY and effect[1] not in self._lost:
                 self._lost.add(effect[1])
-                ctx.effects[place] = (NOTE, _("The answer to {request} is lost.", request=effect[1]))
+                ctx.effects[place] = (NOTE, _("The response to {request} is lost.", request=effect[1]))
 
 
 def _answers_lost(t: Trial, seed: int) -> None:
@@ -1208,7 +1234,7 @@ def _answers_lost(t: Trial, seed: int) -> None:
             runs.wrong(
                 t,
                 trace,
-                _("The answer to {call} was lost. The client asked again, and was not answered.", call=call),
+                _("The response to {call} was lost. The client retried but never got another response.", call=call),
             )
         _answered(t, trace, got, request, call, result)
 
@@ -1216,10 +1242,13 @@ def _answers_lost(t: Trial, seed: int) -> None:
 def _leader_first(t: Trial, seed: int) -> tuple[float, list[str]]:
     """When somebody leads in the run of this seed, and the nodes, the leader first. Up to there every such run is the
     same."""
-    before, formed = ran(t, RAFT, seed, LEADER_WITHIN_S + LOOK_EVERY_S, 3, latency=EVEN, done=_one_leads)
-    led(t, before, formed)
-    leads = [name for name, fields in formed.at(before.end_s).items() if fields["role"] == LEADER]
-    return before.end_s, [*leads, *(name for name in NAMES[:3] if name not in leads)]
+    known = memo(t, "first leader", t.objects[0])
+    if seed not in known:
+        before, formed = ran(t, RAFT, seed, LEADER_WITHIN_S + LOOK_EVERY_S, 3, latency=EVEN, done=_one_leads)
+        led(t, before, formed)
+        leads = [name for name, fields in formed.at(before.end_s).items() if fields["role"] == LEADER]
+        known[seed] = before.end_s, [*leads, *(name for name in NAMES[:3] if name not in leads)]
+    return known[seed]
 
 
 # Calls whose answers would be others once somebody has written 0 to x, or if they were carried out a second time.
@@ -1268,7 +1297,7 @@ class _Overtaken(RemoteNode):
             return
         self._come.add(request)
         super().on_request(ctx, FIRST, OVERTAKEN[0])
-        said = _("{late} is late. An old copy of {request} comes in its place.", late=request, request=FIRST)
+        said = _("{late} is delayed, and a duplicate of {request} arrives instead.", late=request, request=FIRST)
         ctx.effects.insert(0, (NOTE, said))
 
 
@@ -1309,7 +1338,7 @@ class _UnheardTwice(_Overtaken):
                 if not self._lost:
                     self._come.clear()
                 self._lost += 1
-                ctx.effects[place] = (NOTE, _("The answer to {request} is lost.", request=LAST))
+                ctx.effects[place] = (NOTE, _("The response to {request} is lost.", request=LAST))
 
 
 def _third_time(t: Trial, seed: int) -> None:
@@ -1349,17 +1378,17 @@ def _leader_lost(t: Trial, seed: int) -> None:
     )
     if not trace.of("reply"):
         said = _(
-            "The leader {node} has crashed. The other nodes have the client's call in their logs too. The client "
-            "asks them again, but is not answered by {at} s.",
+            "Leader {node} crashed after replicating a request. The client retried on the other nodes but had no "
+            "response by {at} s.",
             node=order[0],
             at=number(trace.end_s, 2),
         )
-        runs.wrong(t, trace, said, trace.index_at(crash_s))
+        runs.wrong(t, trace, said)
 
 
 @register(
     "raft.reads",
-    title=N_("No client reads an old value"),
+    title=N_("Reads never return stale data"),
     examples=shown("an old leader is asked"),
     generate=lambda rng: [*orders(rng, "an old leader is asked"), ["cut off", rng.randrange(10**6)]],
     hidden=1,
@@ -1397,7 +1426,7 @@ EVERYTHING = (
 
 @register(
     "raft.faults",
-    title=N_("Everything together: five nodes, crashes, partitions, lost and repeated messages"),
+    title=N_("All guarantees hold under crashes, partitions, and lost or duplicated messages"),
     examples=[[["faults", 1], ["faults", 17]]],
     generate=seeded("faults"),
     hidden=1,
@@ -1415,7 +1444,7 @@ def faults(t: Trial, _name: str, seed: int) -> None:
 
 @register(
     "raft.recovery",
-    title=N_("Clients are served again within two seconds after a majority can talk again"),
+    title=N_("Service resumes within 2 seconds of a quorum becoming available"),
     examples=[[["calm", 1]]],
     generate=seeded("calm"),
     hidden=1,
@@ -1446,7 +1475,7 @@ def recovery(t: Trial, _name: str, seed: int) -> None:
     trace, formed = ran(t, RAFT, seed, end_s, faults=[*chosen, *down], clients=clients, done=served)
     if promised.served_s(formed, calm_s) > calm_s + LEADER_WITHIN_S:
         said = _(
-            "From {calm} s on a majority is up and can talk. But no leader has committed an entry by {end} s.",
+            "A quorum was up and connected from {calm} s on, but no leader had committed a new entry by {end} s.",
             calm=number(calm_s, 1),
             end=number(calm_s + LEADER_WITHIN_S, 1),
         )

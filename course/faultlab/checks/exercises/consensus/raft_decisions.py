@@ -13,12 +13,13 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
+from functools import partial
 from typing import Any
 
 from faultlab.checks.exercises.consensus.paxos_rules import Handled, handled
 from faultlab.checks.exercises.consensus.raft_situations import ALL, FIVE
 from faultlab.checks.exercises.consensus.raft_view import frozen
-from faultlab.i18n import _
+from faultlab.i18n import N_, _
 from faultlab.models.raft import CANDIDATE, FOLLOWER, LEADER
 from faultlab.models.raft_stages import Script
 from faultlab.sim.trace import Trace
@@ -30,8 +31,8 @@ Breaches = Iterator[tuple[int, str]]
 Rule = Callable[[Trace], Breaches]
 
 
-def _handlers(trace: Trace) -> Iterator[tuple[Handled, Fields, Fields]]:
-    """Each handler but a node's first, with the fields of its node before and after."""
+def transitions(trace: Trace) -> Iterator[tuple[Handled, Fields, Fields]]:
+    """Each handler except a node's first, with the node's fields before and after it."""
     known: dict[str, Fields] = {}
     for step in handled(trace):
         before = known.get(step.node, {})
@@ -40,18 +41,20 @@ def _handlers(trace: Trace) -> Iterator[tuple[Handled, Fields, Fields]]:
             yield step, before, known[step.node]
 
 
-def _received(trace: Trace, name: str) -> Iterator[tuple[Handled, Fields, Fields]]:
-    return (found for found in _handlers(trace) if found[0].kind == "deliver" and found[0].given[0] == name)
+def received(trace: Trace, name: str) -> Iterator[tuple[Handled, Fields, Fields]]:
+    """The transitions that handle a message of this name."""
+    return (found for found in transitions(trace) if found[0].kind == "deliver" and found[0].given[0] == name)
 
 
-def _expect(step: Handled, after: Fields, happened: str, **due: Any) -> Breaches:
-    for field, value in due.items():
-        if after[field] != value:
-            shown = {"field": field, "due": repr(value), "got": repr(after[field])}
-            yield step.at, f"{happened} " + _("Its `{field}` should now be {due}, but is {got}.", **shown)
+def expect(step: Handled, actual: Fields, context: str, **expected: Any) -> Breaches:
+    """A violation for each field that doesn't have its expected value. `context` says what happened."""
+    for field, value in expected.items():
+        if actual[field] != value:
+            shown = {"field": field, "expected": repr(value), "actual": repr(actual[field])}
+            yield step.at, f"{context} " + _("Expected `{field}` to be {expected}, but it's {actual}.", **shown)
 
 
-def _terms(log: Any) -> list[int]:
+def terms_of(log: Any) -> list[int]:
     return [entry[0] for entry in log]
 
 
@@ -60,130 +63,202 @@ def _terms(log: Any) -> list[int]:
 
 def stands(trace: Trace) -> Breaches:
     """Decision 1."""
-    for step, before, after in _handlers(trace):
+    for step, before, after in transitions(trace):
         if (step.kind, step.given) == ("timer", "election") and before["role"] != LEADER:
-            said = _("The election timer of {node} has run out in term {term}.", node=step.node, term=before["term"])
-            yield from _expect(step, after, said, role=CANDIDATE, term=before["term"] + 1, voted_for=step.node)
+            context = _(
+                "Decision 1: {node}'s election timer fired in term {term}, so it must start the next term and vote for "
+                "itself.",
+                node=step.node,
+                term=before["term"],
+            )
+            yield from expect(step, after, context, role=CANDIDATE, term=before["term"] + 1, voted_for=step.node)
 
 
-def votes(trace: Trace) -> Breaches:
-    """Decisions 2 and 7."""
-    for step, before, after in _received(trace, "request_vote"):
+def votes(trace: Trace, compares_logs: bool = True) -> Breaches:
+    """Decision 2, and decision 7 if the class `compares_logs`."""
+    for step, before, after in received(trace, "request_vote"):
         _name, term, last_index, last_term = step.given
         log, vote = before["log"], None if term > before["term"] else before["voted_for"]
         if after["term"] < term or not (isinstance(last_index, int) and isinstance(last_term, int)):
             return
-        up_to_date = (last_term, last_index) >= (log[-1][0] if log else 0, len(log))
-        due = term >= before["term"] and vote in (None, step.other) and up_to_date
-        said = _(
-            "{node} is in term {term}, its vote is {vote}, and the terms in its log are {terms}. It gets {question} "
-            "from {other}.",
-            node=step.node,
-            term=before["term"],
-            vote=repr(before["voted_for"]),
-            terms=_terms(log),
-            question=repr(step.given),
-            other=step.other,
-        )
+        theirs, own = (last_term, last_index), (log[-1][0] if log else 0, len(log))
+        due = term >= before["term"] and vote in (None, step.other) and theirs >= own
         granted = any(message[2] for _at, _to, message in step.named("vote"))
-        yield from _expect(step, after | {"granted": granted}, said, granted=due, voted_for=step.other if due else vote)
+        shown = {"node": step.node, "candidate": step.other, "term": term}
+        if granted == due:
+            context = (
+                _("Decision 2: {node} voted for {candidate} in term {term}.", **shown)
+                if granted
+                else _("Decision 2: {node} rejected {candidate}'s vote request for term {term}.", **shown)
+            )
+            yield from expect(step, after, context, voted_for=step.other if due else vote)
+            continue
+        if term < before["term"]:
+            text = N_(
+                "Decision 2: {node} is in term {current}, but it granted {candidate}'s vote request for term {term}. "
+                "It must reject a candidate whose term is lower than its own."
+            )
+        elif vote not in (None, step.other):
+            text = N_(
+                "Decision 2: {node} voted for {candidate} in term {term}, but it had already voted for {vote}. A node "
+                "can vote for only one candidate per term."
+            )
+        elif granted:
+            text = N_(
+                "Decisions 2 and 7: {node} voted for {candidate} in term {term}. It must reject a candidate whose log "
+                "is less up to date than its own. The last entry's (term, index) is {theirs} for {candidate} and {own} "
+                "for {node}."
+            )
+        elif vote is not None:
+            text = N_(
+                "Decision 2: {node} had voted for {candidate} in term {term}, but it didn't grant the vote again when "
+                "{candidate} repeated its request. It must, because the first response may have been lost."
+            )
+        elif compares_logs:
+            text = N_(
+                "Decisions 2 and 7: {node} didn't vote for {candidate} in term {term}. It must, because it hasn't "
+                "voted in that term and the candidate's log is at least as up to date as its own. The last entry's "
+                "(term, index) is {theirs} for {candidate} and {own} for {node}."
+            )
+        else:
+            text = N_(
+                "Decision 2: {node} didn't vote for {candidate} in term {term}. It must, because it hasn't voted in "
+                "that term."
+            )
+        yield step.at, _(text, current=before["term"], vote=vote, theirs=theirs, own=own, **shown)
 
 
 def wins(trace: Trace) -> Breaches:
     """Decisions 3 and 4."""
     given: dict[tuple[str, int], set[str]] = {}
-    for step, before, after in _received(trace, "vote"):
+    for step, before, after in received(trace, "vote"):
         _name, term, granted = step.given
-        if term != before["term"]:
+        if term > before["term"]:
             continue
-        if before["role"] != CANDIDATE:
+        if before["role"] != CANDIDATE or term < before["term"] or not granted:
             if after["role"] != before["role"] or step.named("append_entries"):
-                said = _(
-                    "{node} counts the vote of {other}, although its role is {role}. Only a candidate counts votes.",
+                text = _(
+                    "Decision 4: {node} counted {sent} from {voter} while its role was {role} in term {term}. Only "
+                    "a candidate counts votes, and only those granted in its current term.",
                     node=step.node,
-                    other=step.other,
+                    sent=repr(step.given),
+                    voter=step.other,
                     role=repr(before["role"]),
+                    term=before["term"],
                 )
-                yield step.at, said
+                yield step.at, text
             continue
         voters = given.setdefault((step.node, term), {step.node})
-        if granted:
-            voters.add(step.other)
-        said = _(
-            "The candidate {node} has the votes of {n} of {nodes} nodes: {voters}.",
+        voters.add(step.other)
+        quorum = len(trace.nodes) // 2 + 1
+        context = _(
+            "Decisions 3 and 4: In term {term}, candidate {node} has votes from {voters}. That's {n} of {nodes}, and a "
+            "quorum is {quorum}.",
             node=step.node,
+            term=term,
+            voters=", ".join(sorted(voters)),
             n=len(voters),
             nodes=len(trace.nodes),
-            voters=", ".join(sorted(voters)),
+            quorum=quorum,
         )
-        yield from _expect(step, after, said, role=LEADER if 2 * len(voters) > len(trace.nodes) else CANDIDATE)
+        yield from expect(step, after, context, role=LEADER if len(voters) >= quorum else CANDIDATE)
+
+
+def saw_higher_term(step: Handled, before: Fields) -> str:
+    return _(
+        "Decision 5: {node} was in term {current} when it received a message from {other} in term {term}. It must move "
+        "to that term as a follower, with no known leader and no vote cast.",
+        node=step.node,
+        current=before["term"],
+        other=step.other,
+        term=step.given[1],
+    )
 
 
 def adopts(trace: Trace) -> Breaches:
     """Decision 5."""
-    for step, before, after in _handlers(trace):
+    for step, before, after in transitions(trace):
         if step.kind == "deliver" and step.given[1] > before["term"]:
-            said = _("{node} has heard of a higher term from {other}.", node=step.node, other=step.other)
-            yield from _expect(step, after, said, term=step.given[1], role=FOLLOWER)
+            context = saw_higher_term(step, before)
+            yield from expect(step, after, context, term=step.given[1], role=FOLLOWER)
             if step.given[0] in ("vote", "appended"):
-                yield from _expect(step, after, said, voted_for=None)
+                yield from expect(step, after, context, voted_for=None)
+
+
+def forgets_leader(trace: Trace) -> Breaches:
+    """Decision 5: only AppendEntries can tell a node the leader of its new term."""
+    for step, before, after in transitions(trace):
+        if step.kind == "deliver" and step.given[1] > before["term"] and step.given[0] != "append_entries":
+            yield from expect(step, after, saw_higher_term(step, before), leader=None)
+
+
+def restarted(node: str) -> str:
+    return _(
+        "Decision 6: {node} crashed and restarted with its disk intact. It must come back as a follower that doesn't "
+        "contradict anything it told other nodes.",
+        node=node,
+    )
 
 
 def remembers(*fields: str) -> Rule:
     """Decision 6, for scripts in which a node has told others of these fields before it crashes."""
 
     def rule(trace: Trace) -> Breaches:
-        for step, before, after in _handlers(trace):
+        for step, before, after in transitions(trace):
             if step.kind == "start":
-                said = _("{node} has crashed and started again with its disk.", node=step.node)
-                yield from _expect(step, after, said, role=FOLLOWER, **{field: before[field] for field in fields})
+                kept = {field: before[field] for field in fields}
+                yield from expect(step, after, restarted(step.node), role=FOLLOWER, **kept)
 
     return rule
 
 
 def merges(trace: Trace) -> Breaches:
     """Decision 8."""
-    for step, before, after in _received(trace, "append_entries"):
+    for step, before, after in received(trace, "append_entries"):
         log = before["log"]
         if not any(message[2] for _at, _to, message in step.named("appended")):
             continue
         match frozen(step.given):
             case (_, _, int(prev), _, tuple(entries), _) if all(type(entry) is tuple and entry for entry in entries):
-                due = log if _terms(log[prev : prev + len(entries)]) == _terms(entries) else log[:prev] + entries
-                if _terms(after["log"]) != _terms(due):
-                    said = _(
-                        "The terms in the log of {node} were {before}. Entries with the terms {entries} have come, "
-                        "which belong after index {index}. The terms should now be {due}, but are {got}.",
+                due = log if terms_of(log[prev : prev + len(entries)]) == terms_of(entries) else log[:prev] + entries
+                if terms_of(after["log"]) != terms_of(due):
+                    text = _(
+                        "Decision 8: {node}'s log had the terms {before} when it received entries with the terms "
+                        "{entries} and prev_log_index={index}. It must add the entries it lacks and truncate only "
+                        "at a conflict. Expected the log's terms to be {expected}, but they're {actual}.",
                         node=step.node,
-                        before=_terms(log),
-                        entries=_terms(entries),
+                        before=terms_of(log),
+                        entries=terms_of(entries),
                         index=prev,
-                        due=_terms(due),
-                        got=_terms(after["log"]),
+                        expected=terms_of(due),
+                        actual=terms_of(after["log"]),
                     )
-                    yield step.at, said
+                    yield step.at, text
 
 
 def commits(trace: Trace) -> Breaches:
-    """Decision 9."""
+    """Decision 9. It stops when a node loses its disk, because the leader may or may not lower its match index."""
     known: dict[tuple[str, int], dict[str, int]] = {}
-    for step, before, after in _received(trace, "appended"):
+    end = next((at for at, row in enumerate(trace.rows) if row[1::4] == ("start", "without its disk")), len(trace))
+    for step, before, after in received(trace.head(end), "appended"):
         _name, term, success, index = step.given
         if (before["role"], before["term"]) != (LEADER, term) or not success or not isinstance(index, int):
             continue
-        terms, held = _terms(before["log"]), known.setdefault((step.node, term), dict.fromkeys(sorted(trace.nodes), 0))
+        terms = terms_of(before["log"])
+        held = known.setdefault((step.node, term), dict.fromkeys(sorted(trace.nodes), 0))
         held |= {step.node: len(terms), step.other: max(index, held[step.other])}
         most = sorted(held.values(), reverse=True)[len(held) // 2]
         due = max(before["commit_index"], most if terms[:most][-1:] == [term] else 0)
-        said = _(
-            "{node} leads in term {term}, and the terms in its log are {terms}. It knows up to which index each node "
-            "holds this log: {held}.",
+        context = _(
+            "Decision 9: {node} is the leader in term {term}, and its log has the terms {terms}. The highest "
+            "index known to be stored on each node is {held}. It must commit the highest entry from its own term "
+            "that's stored on a quorum, and nothing beyond that.",
             node=step.node,
             term=term,
             terms=terms,
             held=held,
         )
-        yield from _expect(step, after, said, commit_index=due)
+        yield from expect(step, after, context, commit_index=due)
 
 
 # Cases
@@ -230,7 +305,7 @@ CASES = {
     "a voter stands twice": Case(stands, (*A_LEADS, ("timeout", "B"), ("timeout", "B"))),
     # C learns of term 2 from its leader. Then it is asked in term 1, in term 2, and in term 1 by the same candidate.
     "late questions": Case(
-        votes,
+        partial(votes, compares_logs=False),
         (
             *(("timeout", name) for name in "BAA"),
             ("talk", "A B"),

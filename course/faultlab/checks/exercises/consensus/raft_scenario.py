@@ -22,33 +22,48 @@ from faultlab.models import raft_story
 
 __getattr__ = old_attributes(__name__, retired.__name__, "faultlab.checks.exercises.consensus.prediction")
 
-# For each of them: the second with which the run ends that a wrong one gets, before the answer can be seen, and what to
-# think about.
+# For each question: the second at which the trace for a wrong answer ends, before it reveals the answer, and a hint.
 QUESTIONS = {
     "first_leader": (
         6,
-        N_("Both candidates have all their answers here, and neither has three votes. Whose timer runs out next, and "
-           "when does that node have its votes?"),
+        N_(
+            "At the end of this trace, neither candidate can reach three votes. Whose election timer fires next, "
+            "and when does that node receive its votes?"
+        ),
     ),
-    "entry": (12, N_("The new leader has just sent its first entry here. Whom will it reach?")),
-    "terms": (18, N_("Whoever stands for election begins a new term, even if nobody elects it. Who stands next?")),
+    "entry": (
+        12,
+        N_("At the end of this trace, the new leader has just sent its no-op entry. Which nodes will receive it?"),
+    ),
+    "terms": (18, N_("A candidate starts a new term even if it doesn't win. Whose election timer fires next?")),
     "electable": (
         22,
-        N_("Look at the last entry of each log here, and at who can hear whom. Which nodes would vote for which?"),
+        N_(
+            "Compare the last entry in each log at the end of this trace, and note which nodes can reach each "
+            "other. Who would vote for each candidate?"
+        ),
     ),
-    "split_brain": (24, N_("A leader goes on leading until it hears of a higher term. Who has heard of one?")),
+    "split_brain": (
+        24,
+        N_("A leader steps down only when it sees a higher term. Which nodes have seen one by second 27?"),
+    ),
     "outage": (
         26,
-        N_("The followers refuse the new leader's first message here, because they lack the entry before the empty "
-           "one. What does it send next, and when does it know that a majority has it?"),
+        N_(
+            "At the end of this trace, the followers reject the leader's first AppendEntries because they don't "
+            "have the entry before the no-op. What does the leader send next, and when does it learn that a "
+            "quorum has it?"
+        ),
     ),
-    "returner": (26, N_("A leader brings the logs of its followers into line with its own. Whom does this one reach?")),
+    "returner": (26, N_("A leader makes its followers' logs match its own. Which nodes can the newest leader reach?")),
     "next_leader": (
         30,
-        N_("The partition is over. Which message tells one of the two leaders of a higher term, and when does it "
-           "arrive?"),
+        N_(
+            "The partition heals right after this trace ends. Which message first tells a leader about a higher "
+            "term, and when does it arrive?"
+        ),
     ),
-}  # fmt: skip
+}
 
 
 def is_short(t: Trial, name: str) -> bool:
@@ -62,11 +77,11 @@ def expect_short(t: Trial, name: str) -> None:
     path, right = (name,), raft_story.answers()[name]
     got = set_at(t, path, raft_story.NAMES) if isinstance(right, set) else answer_at(t, path)
     if not isinstance(right, set) and not is_number(got):
-        t.fail(_("{where} is {value}; it should be a number.", where=written(path), value=brief(got)))
+        t.fail(_("Expected {where} to be a number, but got {value}.", where=written(path), value=brief(got)))
     if got != right:
         until_s, hint = QUESTIONS[name]
         trace = raft_story.story(until_s)
-        message = _("{where}: {value} is not right.", where=written(path), value=brief(got))
+        message = _("{where} is {value}, which is incorrect.", where=written(path), value=brief(got))
         wrong(t, trace, f"{message} {_(hint)}", len(trace) - 1)
 
 
@@ -85,41 +100,41 @@ def also_short(play: Callable[[Trial, Schedule], None]) -> Callable[[Trial, Sche
 
 first_leader = register(
     "raft_scenario.first_leader",
-    title=N_("The first leader after A has crashed"),
+    title=N_("When the first new leader is elected"),
     examples=[["at_14", "elected_s"]],
 )(also_short(retired.first_leader))
 terms = register(
     "raft_scenario.terms",
-    title=N_("How far the terms have come"),
+    title=N_("The highest term"),
     examples=[[9, 14, 24]],
 )(also_short(retired.terms))
 split_brain = register(
     "raft_scenario.split_brain",
-    title=N_("Who leads while the network is cut"),
+    title=N_("Which nodes believe they're the leader"),
     examples=[["at_20", "commits", "steps_down_s"]],
 )(also_short(retired.split_brain))
 entry = register(
     "raft_scenario.entry",
-    title=N_("What becomes of the new leader's first entry"),
+    title=N_("Which logs contain the new leader's no-op entry"),
     examples=[["holders_at_20", "committed_s"]],
 )(also_short(retired.entry))
 electable = register(
     "raft_scenario.electable",
-    title=N_("Who could be elected, if nobody else stood"),
+    title=N_("Which nodes could win an uncontested election"),
     examples=[list(retired.LATENCIES)],
 )(also_short(retired.electable))
 next_leader = register(
     "raft_scenario.next_leader",
-    title=N_("Who leads after the partition"),
+    title=N_("When the cluster has a single leader again"),
     examples=[["at_34", "terms_at_34"]],
 )(also_short(retired.next_leader))
 returner = register(
     "raft_scenario.returner",
-    title=N_("A is back, and with it Ann's write"),
+    title=N_("Which logs contain Ann's write"),
     examples=[["starts_in_term", "roles", "terms_at_34", "anns_entry"]],
 )(also_short(retired.returner))
 outage = register(
     "raft_scenario.outage",
-    title=N_("How long nobody is served"),
+    title=N_("When a leader first commits an entry after the crash"),
     examples=[["total_s", "longest_s"]],
 )(also_short(retired.outage))

@@ -134,7 +134,8 @@ def test_the_shortest_messages_that_show_a_mistake_go_along_with_the_sentence():
     verdict = verdict_on("paxos.promise", acceptor=PromisesAll)
     assert verdict.schedule == [["prepare", "p2", 2], ["prepare", "p1", 2]]
     assert verdict.message == (
-        "a1 has promised (2, 'p2'), but still answers (2, 'p1') with ('promise', (2, 'p1'), (0, ''), None)."
+        "Rule 3: a1 had promised ballot (2, 'p2'), so it must ignore the lower ballot (2, 'p1'). It responded with "
+        "('promise', (2, 'p1'), (0, ''), None)."
     )
     trace = Trace.from_json(verdict.trace)
     assert trace[verdict.at].kind == "send" and trace[verdict.at].detail[:2] == ("promise", (2, "p1"))
@@ -142,9 +143,7 @@ def test_the_shortest_messages_that_show_a_mistake_go_along_with_the_sentence():
 
 def test_a_search_hands_back_the_shortest_order_of_messages():
     verdict = verdict_on("paxos.acceptor_orders", acceptor=PromisesAll)
-    assert verdict.message == (
-        "An acceptor has accepted below a ballot that it has promised, or has not reported what it had accepted."
-    )
+    assert verdict.message.startswith("Rule 3: ") and "Outcome: An acceptor's `promise` contradicts" in verdict.message
     trace = Trace.from_json(verdict.trace)
     # Both are asked, p1's phase 1, p2's prepare at one acceptor, and p1's prepare and accept once more there.
     assert trace.untimed and len(trace.of("deliver")) <= 8 and trace.violated
@@ -153,7 +152,8 @@ def test_a_search_hands_back_the_shortest_order_of_messages():
 def test_a_value_that_is_not_adopted_is_named_with_the_ballot_that_was_reported():
     verdict = verdict_on("paxos.adopt", proposer=Stubborn)
     assert verdict.message == (
-        "p3 proposes 'x' in ballot (1, 'p3'); the highest ballot reported is (1, 'p1'), with 'old'."
+        "Rule 6: p3 proposed 'x' in ballot (1, 'p3'). Expected 'old', the value reported with the highest ballot, "
+        "(1, 'p1')."
     )
     assert len(verdict.schedule) == 1
 
@@ -162,7 +162,7 @@ def test_an_empty_text_that_has_been_accepted_has_to_be_adopted_too():
     check = with_schedule("paxos.adopt", [[[checks.EMPTY, checks.EMPTY, None], 1]])
     assert verdict_on("paxos.adopt", check).status == judging.RIGHT
     verdict = verdict_on("paxos.adopt", check, proposer=Stubborn)
-    assert verdict.message.endswith("the highest ballot reported is (1, 'p1'), with ''.")
+    assert verdict.message.endswith("Expected '', the value reported with the highest ballot, (1, 'p1').")
 
 
 def test_a_way_that_the_nodes_do_not_follow_is_worded():
@@ -173,7 +173,7 @@ def test_a_way_that_the_nodes_do_not_follow_is_worded():
 
     check = with_schedule("paxos.acceptor_orders", [checks.RESTARTS])
     verdict = verdict_on("paxos.acceptor_orders", check, acceptor=PromisesAloneOnly)
-    assert verdict.status == judging.WRONG and "Yours do not take them" in verdict.message
+    assert verdict.message.startswith("Rule 1: ") and "couldn't finish setting up" in verdict.message
 
 
 def test_an_acceptor_that_is_too_strict_keeps_the_points_of_the_other_rules():
@@ -189,7 +189,7 @@ def test_an_acceptor_that_is_too_strict_keeps_the_points_of_the_other_rules():
 def test_every_sentence_is_said_in_russian():
     use_language("ru")
     verdict = verdict_on("paxos.promise", acceptor=PromisesAll)
-    assert verdict.message.startswith("a1 обещал (2, 'p2'), но всё равно отвечает на (2, 'p1')")
+    assert verdict.message.startswith("Правило 3: a1 дал обещание в раунде (2, 'p2')")
     assert all("а" <= word[0].lower() <= "я" for word in paxos_rules.words().values())
 
 
@@ -255,7 +255,7 @@ def test_an_acceptor_that_breaks_a_rule_is_seen_at_once(rows, found):
 
 def test_a_learner_that_is_not_told_is_named():
     (breach,) = breaches(trace_of(ACCEPT, ACCEPTED, ("send", "a1", "l2", ("accepted", B1, "x")), learners=3), ["a1"])
-    assert breach.message == "a1 has accepted a value in (1, 'p1'), but does not tell l1, l3."
+    assert breach.message == "Rule 2: a1 accepted a value in ballot (1, 'p1') but didn't send `accepted` to l1, l3."
 
 
 ASKED = ("request", "p1", "c1", ("c1.1", ("propose", "x")))

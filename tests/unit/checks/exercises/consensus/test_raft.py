@@ -58,7 +58,7 @@ def test_the_model_of_the_course_passes_what_is_shown(name):
 def test_the_model_of_the_course_trusts_the_disks_of_its_followers():
     assert played("raft.catch_up", Raft, ["cut off", 3]).status == judging.RIGHT
     verdict = played("raft.catch_up", Raft, ["empty disk", 3])
-    assert verdict.status == judging.WRONG and "It holds 0" in verdict.message
+    assert verdict.status == judging.WRONG and "Its log ends at index 0" in verdict.message
 
 
 # Fields and messages of another form
@@ -67,13 +67,13 @@ def test_the_model_of_the_course_trusts_the_disks_of_its_followers():
 @pytest.mark.parametrize(
     ("field", "value", "said"),
     [
-        ("role", None, "has no field `role`"),
-        ("role", "boss", "`self.role` is 'boss', and should be one of 'follower', 'candidate', 'leader'"),
-        ("role", ["leader"], "`self.role` is ['leader']"),
-        ("term", "0", "`self.term` is '0', and should be a whole number"),
-        ("term", True, "`self.term` is True"),
-        ("voted_for", 3, "`self.voted_for` is 3, and should be the name of a node, or None"),
-        ("leader", {}, "`self.leader` is {}"),
+        ("role", None, "has no `role` field"),
+        ("role", "boss", "`self.role` to be one of 'follower', 'candidate', 'leader', but it's 'boss'"),
+        ("role", ["leader"], "but it's ['leader']"),
+        ("term", "0", "`self.term` to be a non-negative integer, but it's '0'"),
+        ("term", True, "but it's True"),
+        ("voted_for", 3, "`self.voted_for` to be a node's name or None, but it's 3"),
+        ("leader", {}, "`self.leader` to be a node's name or None, but it's {}"),
     ],
 )
 def test_a_field_of_another_form_is_named_in_one_line(field, value, said):
@@ -88,7 +88,7 @@ def test_a_field_of_another_form_is_named_in_one_line(field, value, said):
 def test_a_log_of_another_form_is_named_in_one_line(value):
     view = NodeView("B", {**raft_view.MISSING, "log": value}, {}, True)
     read = raft_view.Reader(raft_view.REPLICATION).read(view)
-    assert read.startswith("Node B: `self.log` is ") and "a list of pairs" in read
+    assert read.startswith("On node B, expected `self.log` to be a list of ")
     on_disk = NodeView("B", {}, {"log": value}, False)
     assert 'ctx.disk["log"]' in raft_view.Reader(raft_view.REPLICATION).read(on_disk)
 
@@ -106,11 +106,11 @@ def test_lists_and_tuples_are_the_same_and_what_a_step_does_not_have_is_filled_i
 @pytest.mark.parametrize(
     ("message", "said"),
     [
-        (("request_vote", 1), "sends ('request_vote', 1)"),
-        ({"type": "request_vote"}, "sends {'type': 'request_vote'}"),
-        (("hello", 1), "has no such message"),
-        (("vote", "1", True), "has no such message"),
-        (5, "has no such message"),
+        (("request_vote", 1), "sent ('request_vote', 1)"),
+        ({"type": "request_vote"}, "sent {'type': 'request_vote'}"),
+        (("hello", 1), "isn't a valid Raft message"),
+        (("vote", "1", True), "isn't a valid Raft message"),
+        (5, "isn't a valid Raft message"),
     ],
     ids=repr,
 )
@@ -160,7 +160,7 @@ def test_a_leader_that_ignores_a_call_in_its_log_leaves_a_client_without_an_answ
                 super().on_request(ctx, request, call)
 
     verdict = played("raft.sessions", Ignores, [run, 1])
-    assert verdict.status == judging.WRONG and "not answered" in verdict.message
+    assert verdict.status == judging.WRONG and "The client retried" in verdict.message
     assert played("raft.sessions", Raft, [run, 1]).status == judging.RIGHT
 
 
@@ -188,7 +188,7 @@ def test_a_wait_outside_the_range_is_named_with_its_length():
             ctx.set_timer("election", 0.4)
 
     verdict = played("raft.stable", Waits, ["calm", 1])
-    assert "sets its election timer to 0.4 s. It should be between 0.15 and 0.3 s." in verdict.message
+    assert "set its election timer to 0.4 s. Expected 0.15 to 0.3 s." in verdict.message
 
 
 def test_who_takes_its_leader_into_a_new_term_is_named():
@@ -200,7 +200,7 @@ def test_who_takes_its_leader_into_a_new_term_is_named():
                 self.leader = leader
 
     verdict = played("raft.terms", Keeps, ["an old leader", "ABCDE"])
-    assert "A has taken over a higher term from B" in verdict.message and verdict.at is not None
+    assert "Expected `leader` to be None, but it's 'A'." in verdict.message and verdict.at is not None
 
 
 # Nodes that do not get anywhere
@@ -236,16 +236,16 @@ class NeverVotes(Raft):
 
 def test_a_situation_that_is_not_reached_shows_how_far_the_nodes_went():
     verdict = played("raft.up_to_date", Mute, ["stale leader", "ABCDE"])
-    assert "Yours do not get there (step" in verdict.message
+    assert "Expected C to have sent `appended` to B, but it hasn't." in verdict.message
     assert len(verdict.trace["events"]) > 10
 
 
-def test_what_never_happens_shows_the_way_to_where_the_search_began():
+def test_a_search_without_progress_still_shows_a_trace():
     for name, situation in (("raft.log_matching", "two calls"), ("raft.durability", "five nodes")):
         verdict = played(name, Mute, [situation, "ABCDE"])
         assert "never" in verdict.message
         kinds = [row[1] for row in verdict.trace["events"]]
-        assert kinds.count("request") == (2 if situation == "two calls" else 1) and kinds[-1] == "send"
+        assert kinds.count("request") == (2 if situation == "two calls" else 1)
 
 
 @pytest.mark.parametrize(
@@ -295,7 +295,7 @@ def test_a_commit_index_beyond_the_log_is_no_failure_of_the_judge():
     found = raft_view.promises(raft_view.Reader(raft_view.RAFT), *raft_view.SENTENCES)
     said = [p.look(Snapshot(views)) for p in found]
     assert [sentence for holds, sentence in said if not holds] == [
-        "The commit_index of A is 3, but its log holds 0 entries."
+        "A's `commit_index` is 3, but its log ends at index 0."
     ]
 
 
@@ -330,7 +330,7 @@ def test_each_pair_of_logs_stops_the_rule_that_no_other_pair_stops(rule):
 
     verdicts = {pair: played("raft.up_to_date", Compares, [pair, "ABCDE"]) for pair in ELECTABLE}
     assert {pair for pair, verdict in verdicts.items() if verdict.status == judging.WRONG} == stopped
-    assert all("it should lead" in verdicts[pair].message for pair in stopped)
+    assert all("didn't end up as the leader" in verdicts[pair].message for pair in stopped)
 
 
 def test_whoever_compares_logs_as_the_paper_does_wins_from_every_pair_in_any_order_of_the_nodes():
@@ -348,7 +348,7 @@ def test_who_has_voted_and_is_asked_again_has_to_answer_again():
             return term == self.term and self.voted_for is None
 
     verdict = played("raft.split_vote", Mumbles, ["asked twice", 1])
-    assert verdict.status == judging.WRONG and "asks again, and should get the same answer" in verdict.message
+    assert verdict.status == judging.WRONG and "didn't grant the vote again" in verdict.message
 
 
 def test_while_nobody_leads_a_refusal_names_nobody():
@@ -357,7 +357,7 @@ def test_while_nobody_leads_a_refusal_names_nobody():
             ctx.refuse(request, ctx.name)
 
     verdict = played("raft.refusals", Points, ["nobody leads yet", "ABCDE"])
-    assert "'C' was named as the leader. It should be None, because C follows nobody." in verdict.message
+    assert "named 'C' as the leader. Expected None, because C doesn't know of a leader." in verdict.message
 
 
 # Schedules

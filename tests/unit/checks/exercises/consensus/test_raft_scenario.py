@@ -109,7 +109,7 @@ def test_a_value_that_is_left_out_costs_its_entry(path):
     verdict = verdict_at(path, None)
     assert verdict.status in (judging.WRONG, judging.NOT_ATTEMPTED)
     if verdict.status == judging.WRONG:
-        assert verdict.message.endswith("is not filled in.")
+        assert verdict.message.endswith("isn't filled in.")
 
 
 @pytest.mark.parametrize("path", SETS, ids=label)
@@ -181,22 +181,22 @@ def test_the_run_of_the_least_outage_has_it():
     ("path", "value", "said"),
     [
         (("first_leader", "elected_s"), [11], '["elected_s"] should be a dict, as in the template.'),
-        (("first_leader", "elected_s"), {"1": 11}, '["elected_s"][1] is not filled in.'),
+        (("first_leader", "elected_s"), {"1": 11}, "[1] isn't filled in."),
         (("first_leader", "elected_s", 1), "soon", "is 'soon'; it should be a number of seconds, or \"never\"."),
         (("first_leader", "elected_s", 1), True, "is True; it should be a number of seconds"),
         (("first_leader", "elected_s", 1), float("nan"), "it should be a number of seconds"),
-        (("first_leader", "at_14"), 3, "is 3; it should be a set."),
-        (("first_leader", "at_14"), "BF", "holds 'F'; there are 'A', 'B', 'C', 'D', 'E', 'nobody'."),
-        (("first_leader", "at_14"), [["B"]], "holds ['B']; there are 'A'"),
-        (("first_leader", "at_14"), [None, "B"], "holds None; there are 'A'"),
-        (("terms", 9, "BC"), {4.5}, "holds 4.5; there are whole numbers from 1 on."),
-        (("terms", 9, "BC"), {True}, "holds True; there are whole numbers from 1 on."),
-        (("terms", 9, "BC"), {10**30}, "there are whole numbers from 1 on."),
-        (("split_brain", "at_20", "DE"), {"B"}, "holds 'B'; there are 'D', 'E', 'nobody'."),
+        (("first_leader", "at_14"), 3, "to be a set, but got 3."),
+        (("first_leader", "at_14"), "BF", "Choose from 'A', 'B', 'C', 'D', 'E', 'nobody'."),
+        (("first_leader", "at_14"), [["B"]], "contains ['B'], which isn't valid. Choose from 'A'"),
+        (("first_leader", "at_14"), [None, "B"], "contains None, which isn't valid. Choose from 'A'"),
+        (("terms", 9, "BC"), {4.5}, "contains 4.5, which isn't valid. Choose from the integers from 1 up."),
+        (("terms", 9, "BC"), {True}, "contains True, which isn't valid."),
+        (("terms", 9, "BC"), {10**30}, "the integers from 1 up."),
+        (("split_brain", "at_20", "DE"), {"B"}, "Choose from 'D', 'E', 'nobody'."),
         (("split_brain", "steps_down_s"), (27, 26), "it should be two numbers, the smaller one first."),
         (("outage", "total_s"), 23, "is 23; it should be two numbers"),
         (("outage", "total_s"), (23, None), "it should be two numbers"),
-        (("returner", "anns_entry"), "lost", "holds 'l'; there are 'kept', 'overwritten', 'committed'."),
+        (("returner", "anns_entry"), "lost", "Choose from 'kept', 'overwritten', 'committed'."),
     ],
 )
 def test_bad_data_gets_one_line(path, value, said):
@@ -218,7 +218,7 @@ def test_a_prediction_that_is_no_dict_gets_one_line():
 
 def test_an_object_among_the_data_gets_one_line():
     verdict = verdict_at(("electable", 1), object())
-    assert verdict.status == judging.WRONG and "it should be a set" in verdict.message
+    assert verdict.status == judging.WRONG and "to be a set" in verdict.message
 
 
 @pytest.mark.parametrize("name", NAMES)
@@ -248,10 +248,10 @@ def test_a_short_answer_is_judged_and_a_wrong_one_gets_the_run_up_to_what_decide
 @pytest.mark.parametrize(
     ("entry", "value", "said"),
     [
-        ("terms", "six", "is 'six'; it should be a number."),
-        ("outage", {29}, "is {29}; it should be a number."),
-        ("returner", 3, "is 3; it should be a set."),
-        ("electable", "F", "holds 'F'; there are 'A', 'B', 'C', 'D', 'E'."),
+        ("terms", "six", "to be a number, but got 'six'."),
+        ("outage", {29}, "to be a number, but got {29}."),
+        ("returner", 3, "to be a set, but got 3."),
+        ("electable", "F", "contains 'F', which isn't valid. Choose from 'A', 'B', 'C', 'D', 'E'."),
     ],
 )
 def test_a_short_answer_of_another_kind_gets_one_line(entry, value, said):
@@ -261,4 +261,16 @@ def test_a_short_answer_of_another_kind_gets_one_line(entry, value, said):
 
 def test_no_node_is_an_answer_to_a_short_question():
     verdict = verdict_on({"returner": set()}, "raft_scenario.returner")
-    assert verdict.status == judging.WRONG and "is not right" in verdict.message
+    assert verdict.status == judging.WRONG and "is incorrect" in verdict.message
+
+
+@pytest.mark.parametrize(("typo", "template"), [("spilt_brain", {}), ("Split brain", {"split_brain": None}), (7, {})])
+def test_a_misspelled_key_is_named(typo, template):
+    prediction = {**template, typo: {"A"}, "terms": SHORT["terms"]}
+    verdict = verdict_on(prediction, "raft_scenario.split_brain")
+    assert f"unknown key, {typo!r}, and no answer for 'split_brain'" in verdict.message
+    assert verdict_on(prediction, "raft_scenario.terms").status == judging.RIGHT
+
+
+def test_a_misspelled_key_is_not_reported_for_another_question():
+    assert verdict_on({"spilt_brain": {"A"}}, "raft_scenario.outage").status == judging.NOT_ATTEMPTED

@@ -1,0 +1,387 @@
+"""Finds the first step in a failing Raft trace at which a node broke a rule.
+
+This runs only after a check has failed, so it changes the card but never the grade. It applies the graded rules of
+`raft_decisions` and adds the ones below. Those marked "Raft protocol" cover the provided code, which learners with an
+earlier copy of the exercise wrote themselves. No rule may flag a correct implementation.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from dataclasses import replace
+from functools import partial
+from typing import Any
+
+from faultlab.checks.exercises.consensus import raft_decisions as decisions
+from faultlab.checks.exercises.consensus.raft_decisions import Breaches, Fields, Rule, expect, received, transitions
+from faultlab.checks.exercises.consensus.raft_view import (
+    ELECTION,
+    FORMS,
+    HANDLED,
+    RAFT,
+    Reader,
+    frozen,
+    handler_of,
+    normalized,
+)
+from faultlab.i18n import _
+from faultlab.models.raft import CANDIDATE, FOLLOWER, LEADER
+from faultlab.models.raft_properties import agreed
+from faultlab.sim.plain import literal
+from faultlab.sim.trace import Trace
+
+# The exercise defines these fields, but its earlier copies don't, so they may be missing or hold anything.
+OPTIONAL_FIELDS = ("votes", "registers")
+
+
+def violations(trace: Trace, step: str) -> list[tuple[int, str]]:
+    """Every rule violation as (event, message), earliest first. `step` names the class, such as `ELECTION`."""
+    formed, malformed = normalized(Reader(step), trace)
+    end = next((at for at, row in enumerate(formed.rows) if _is_unreadable(row[1], row[5])), None)
+    if end is not None:
+        formed = formed.head(handler_of(formed, end))
+    changes = {
+        at: {name: changed[name] for name in OPTIONAL_FIELDS if name in changed} | dict(formed.changes.get(at, {}))
+        for at, changed in trace.changes.items()
+    }
+    formed = replace(formed, changes=changes, _checkpoints={}, _causes=[])
+    # Within one step, the rules are in the order that the code runs, so the first is the cause of the others.
+    rules: list[Rule] = [
+        _restarts,
+        decisions.stands,
+        decisions.adopts,
+        decisions.forgets_leader,
+        _terms_and_votes,
+        partial(decisions.votes, compares_logs=step != ELECTION),
+        _tallies,
+        decisions.wins,
+        _follows,
+        decisions.merges,
+        _keeps_log,
+        decisions.commits,
+        _commits_only_when_told,
+        *([_applies, _responds] if step == RAFT else []),
+        _announces,
+        _sets_timers,
+    ]
+    found = [violation for rule in rules for violation in rule(formed)]
+    return sorted([*found, *([malformed] if malformed and end is None else [])], key=lambda violation: violation[0])
+
+
+def _is_unreadable(kind: str, detail: Any) -> bool:
+    """Whether the rules have to stop at this event: a handler raised, or a message holds values of the wrong type."""
+    if kind != "send":
+        return kind == "error"
+    match detail:
+        case ("request_vote", _, int(), int()) | ("vote", _, _) | ("appended", _, _, int()):
+            return False
+        case ("append_entries", _, int(previous), int(), entries, int()):
+            return previous < 0 or bool(FORMS["log"](entries)[0])
+    return True
+
+
+def _protocol(text: str) -> str:
+    return _("Raft protocol: {what}", what=text)
+
+
+def _last_term(log: Any) -> int:
+    return int(log[-1][0]) if log else 0
+
+
+# Elections
+
+
+def _restarts(trace: Trace) -> Breaches:
+    """Decision 6. A node may lose changes that it hasn't told anyone about yet."""
+    since_last_send: dict[str, list[tuple[Any, ...]]] = {}
+    for step, before, after in transitions(trace):
+        allowed = since_last_send.setdefault(step.node, [(before["term"], before["voted_for"])])
+        state = (after["term"], after["voted_for"])
+        if step.kind == "start" and step.given == "again":
+            kept = {} if state in allowed else {"term": before["term"], "voted_for": before["voted_for"]}
+            yield from expect(step, after, decisions.restarted(step.node), role=FOLLOWER, **kept)
+        since_last_send[step.node] = [state] if step.sends else [*allowed, state]
+
+
+def _terms_and_votes(trace: Trace) -> Breaches:
+    """Decision 5, for the steps that `decisions.adopts` doesn't cover."""
+    for step, before, after in transitions(trace):
+        if step.kind != "deliver":
+            continue
+        kind, term = step.given[:2]
+        if term <= before["term"] != after["term"]:
+            text = _(
+                "{node} received a message from term {term}, which isn't higher than its own.",
+                node=step.node,
+                term=term,
+            )
+            yield from expect(step, after, _protocol(text), term=before["term"])
+        if term > before["term"] and (kind != "request_vote" or after["voted_for"] != step.other):
+            yield from expect(step, after, decisions.saw_higher_term(step, before), voted_for=None)
+
+
+def _tallies(trace: Trace) -> Breaches:
+    """Decisions 1 and 4: a candidate's `votes` holds only nodes that voted for it in this term."""
+    granted: dict[tuple[str, int], set[str]] = {}
+    for step, before, after in transitions(trace):
+        voters = granted.setdefault((step.node, after["term"]), {step.node})
+        is_vote = step.kind == "deliver" and step.given[0] == "vote"
+        if is_vote and step.given[1] == after["term"] and step.given[2]:
+            voters.add(step.other)
+        tally = after.get("votes")
+        if after["role"] != CANDIDATE or not isinstance(tally, set | list) or not all(type(v) is str for v in tally):
+            continue
+        if set(tally) <= voters:
+            continue
+        shown = {"node": step.node, "term": after["term"], "expected": literal(voters), "actual": literal(tally)}
+        if before["term"] != after["term"]:
+            yield (
+                step.at,
+                _(
+                    "Decision 1: {node} started term {term}, in which only its own vote counts so far. Expected "
+                    "`votes` to be {expected}, but it's {actual}.",
+                    **shown,
+                ),
+            )
+        elif is_vote:
+            yield (
+                step.at,
+                _(
+                    "Decision 4: {node} counted {sent} from {voter}, which isn't a vote granted in its current "
+                    "term, {term}. Expected `votes` to be {expected}, but it's {actual}.",
+                    sent=repr(step.given),
+                    voter=step.other,
+                    **shown,
+                ),
+            )
+
+
+def _announces(trace: Trace) -> Breaches:
+    """Messages carry their sender's term, and a new candidate or leader contacts every other node."""
+    for step, before, after in transitions(trace):
+        for _at, to, message in step.sends:
+            if message[1] != after["term"]:
+                yield step.at, _protocol(_(
+                    "{node} is in term {term}, but it sent {sent} to {other}. Every message must carry its sender's "
+                    "current term.",
+                    node=step.node, term=after["term"], sent=repr(message), other=to,
+                ))  # fmt: skip
+        if (before["role"], before["term"]) == (after["role"], after["term"]) or after["role"] == FOLLOWER:
+            continue
+        if after["role"] == CANDIDATE:
+            request = ("request_vote", after["term"], len(after["log"]), _last_term(after["log"]))
+            reached, what = {to for _at, to, message in step.sends if frozen(message) == request}, repr(request)
+        else:
+            reached, what = {to for _at, to, _message in step.named("append_entries")}, "`append_entries`"
+        if missed := sorted(set(trace.nodes) - reached - {step.node}):
+            yield step.at, _protocol(_(
+                "{node} changed its role to {role} in term {term}, so it must send {sent} to every other node. It "
+                "didn't send that to {others}.",
+                node=step.node, role=repr(after["role"]), term=after["term"], sent=what, others=", ".join(missed),
+            ))  # fmt: skip
+
+
+def _sets_timers(trace: Trace) -> Breaches:
+    """A leader always has a timer for its next heartbeat, and every other node has an election timer."""
+    running: dict[str, set[str]] = {}
+    for at, (_at_s, kind, node, *_rest) in enumerate(trace.rows):
+        if kind == "start" and node not in running:  # `transitions` skips each node's first start
+            running[node] = {name for name, due_s in trace.timers.get(at, {}).items() if due_s is not None}
+    for step, _before, after in transitions(trace):
+        earlier = set() if step.kind == "start" else running[step.node] - set(trace.timers.get(step.at, {}))
+        running[step.node] = timers = (earlier - {step.given} if step.kind == "timer" else earlier) | set(step.waits_s)
+        from_leader = step.kind == "deliver" and tuple(step.given[:2]) == ("append_entries", after["term"])
+        if after["role"] == LEADER and not timers:
+            text = _("{node} is the leader, but it has no timer set to send its next heartbeat.", node=step.node)
+            yield step.at, _protocol(text)
+        elif after["role"] != LEADER and "election" not in timers:
+            text = _("{node} isn't the leader, so it needs an election timer, but none is set.", node=step.node)
+            yield step.at, _protocol(text)
+        elif after["role"] == FOLLOWER and from_leader and "election" not in step.waits_s:
+            text = _("{node} heard from the current leader but didn't reset its election timer.", node=step.node)
+            yield step.at, _protocol(text)
+
+
+# Replication
+
+
+def _follows(trace: Trace) -> Breaches:
+    """How a node responds to AppendEntries, including the consistency check."""
+    for step, before, after in received(trace, "append_entries"):
+        _name, term, previous, previous_term, entries, leader_commit = step.given
+        log, is_current = before["log"], term >= before["term"]
+        matches = previous <= len(log) and _last_term(log[:previous]) == previous_term
+        heard = _protocol(_(
+            "{node} was in term {current} when it received AppendEntries from {leader} with term={term}, "
+            "prev_log_index={index}, and prev_log_term={previous_term}.",
+            node=step.node, current=before["term"], leader=step.other, term=term, index=previous,
+            previous_term=previous_term,
+        ))  # fmt: skip
+        if is_current:
+            yield from expect(step, after, heard, role=FOLLOWER, leader=step.other)
+        responses = [message for _at, _to, message in step.named("appended")]
+        success = is_current and matches
+        if not responses:
+            yield step.at, f"{heard} " + _("It must respond with `appended`, but it didn't.")
+            continue
+        response = {"success": bool(responses[0][2]), "match_index": responses[0][3]}
+        rule = _(
+            "Its log's terms were {terms}. It must accept exactly when the sender's term is current and its log has "
+            "the preceding entry.",
+            terms=decisions.terms_of(log),
+        )
+        yield from expect(step, response, f"{heard} {rule}", success=success)
+        if success and (entries or response["match_index"] > previous):
+            yield from expect(step, response, heard, match_index=previous + len(entries))
+        if success:
+            committed = max(before["commit_index"], min(leader_commit, previous + len(entries)))
+            # Only going too far is a violation here: the node can also catch up on a later message.
+            if after["commit_index"] > committed:
+                yield from expect(step, after, heard, commit_index=committed)
+
+
+def _keeps_log(trace: Trace) -> Breaches:
+    """Decision 6 for the log, and the steps in which a log may change at all."""
+    for step, before, after in transitions(trace):
+        if step.kind == "start" or before["log"] == after["log"]:
+            continue
+        shown = {"node": step.node, "before": _entries(before["log"]), "after": _entries(after["log"])}
+        appends = step.kind == "request" and after["role"] == LEADER and after["log"][:-1] == before["log"]
+        if not appends and not (step.kind == "deliver" and step.given[0] == "append_entries"):
+            yield step.at, _protocol(_(
+                "{node} changed its log from {before} to {after}. A log changes only when a leader appends a client's "
+                "request or a follower accepts AppendEntries.",
+                **shown,
+            ))  # fmt: skip
+        elif step.sends and (saved := after.get("disk.log", ())) != after["log"]:
+            yield (
+                step.at,
+                _(
+                    "Decision 6: {node} told another node about its log without persisting entry {index}. Expected "
+                    '`ctx.disk["log"]` to hold {after}, but it holds {saved}.',
+                    node=step.node,
+                    index=agreed(saved, after["log"]) + 1,
+                    after=shown["after"],
+                    saved=_entries(saved),
+                ),
+            )
+
+
+def _entries(log: Any) -> str:
+    """A log with each command shortened to its request ID."""
+    return repr([(term, command and command[0]) for term, command in log])
+
+
+def _commits_only_when_told(trace: Trace) -> Breaches:
+    for step, before, after in transitions(trace):
+        informed = step.kind == "deliver" and step.given[0] in ("append_entries", "appended")
+        # A restarted node may have persisted its commit index, so a restart is no exception.
+        if not informed and after["commit_index"] > before["commit_index"]:
+            yield step.at, _protocol(_(
+                "{node} raised its `commit_index` to {index} without learning that a quorum has that entry.",
+                node=step.node, index=after["commit_index"],
+            ))  # fmt: skip
+
+
+# The state machine
+
+
+class _Machine:
+    """The state machine that decision 10 describes, after applying a log's first entries."""
+
+    def __init__(self, log: Any) -> None:
+        self.registers: dict[str, Any] = {}
+        self.results: dict[str, Any] = {}
+        self.latest: dict[str, int] = {}
+        self.duplicates: list[str] = []
+        for _term, command in log:
+            if command is not None and (parts := re.fullmatch(r"(.*)\.([0-9]{1,9})", command[0])):
+                self._apply(command[0], parts[1], int(parts[2]), command[1])
+
+    def latest_requests(self) -> set[str]:
+        """The requests that clients may still be waiting for. Older ones can get any response."""
+        return {f"{client}.{number}" for client, number in self.latest.items()}
+
+    def _apply(self, request: str, client: str, number: int, call: Any) -> None:
+        if number <= self.latest.get(client, 0):
+            self.duplicates.append(request)
+            return
+        self.latest[client], self.results[request] = number, None
+        match call:
+            case ("read", str(key)):
+                self.results[request] = self.registers.get(key)
+            case ("write", str(key), value):
+                self.registers[key] = value
+            case ("cas", str(key), expected, value):
+                self.results[request] = self.registers.get(key) == expected
+                if self.results[request]:
+                    self.registers[key] = value
+
+
+def _registers(fields: Fields) -> dict[Any, Any] | None:
+    found = fields.get("registers")
+    return {key: value for key, value in found.items() if value is not None} if isinstance(found, dict) else None
+
+
+def _applies(trace: Trace) -> Breaches:
+    """Decision 10, as far as `registers` shows it."""
+    for step, before, after in transitions(trace):
+        first, last = 0 if step.kind == "start" else before["last_applied"], after["last_applied"]
+        if last < after["commit_index"] <= len(after["log"]):
+            text = _("{node} committed entries but didn't apply them.", node=step.node)
+            yield from expect(step, after, _protocol(text), last_applied=after["commit_index"])
+        if last <= first or step.kind == "start" or not (_registers(before) or _registers(after)):
+            continue
+        earlier, machine = _Machine(after["log"][:first]), _Machine(after["log"][:last])
+        if _registers(before) != earlier.registers or _registers(after) in (None, machine.registers):
+            continue
+        text = _(
+            "Decision 10: {node} applied {requests}. It must execute each new request once and skip any request whose "
+            "number isn't higher than the client's last one.",
+            node=step.node,
+            requests=", ".join(f"{command[0]} {command[1]}" for _term, command in after["log"][first:last] if command),
+        )
+        yield from expect(step, after, text, registers=machine.registers)
+
+
+def _responds(trace: Trace) -> Breaches:
+    """A response reports the result of the request's first execution, and a rejection means that it won't execute."""
+    for step, _before, after in transitions(trace):
+        if step.kind != "request":
+            logged = {command[0] for _term, command in after["log"] if command}
+            for request in _rejected(trace, step.at):
+                if request in logged:
+                    yield step.at, _protocol(_(
+                        "{node} rejected request {request}, but that request is in its log and may still be committed.",
+                        node=step.node, request=request,
+                    ))  # fmt: skip
+        if not step.answers:
+            continue
+        machine = _Machine(after["log"][: after["commit_index"]])
+        for _at, request, result in step.answers:
+            shown = {"node": step.node, "request": request}
+            if request not in machine.results and request not in machine.duplicates:
+                yield step.at, _protocol(_("{node} responded to request {request} before committing it.", **shown))
+            elif request in machine.results and request in machine.latest_requests():
+                expected = machine.results[request]
+                if type(result) is not type(expected) or result != expected:
+                    yield (
+                        step.at,
+                        _(
+                            "Decision 10: {node} responded to request {request} with {actual}. Expected {expected}, "
+                            "the result of executing that request the first time it appears in the log.",
+                            actual=repr(result),
+                            expected=repr(expected),
+                            **shown,
+                        ),
+                    )
+
+
+def _rejected(trace: Trace, handler_at: int) -> Iterator[str]:
+    """The requests that one handler rejected."""
+    for at in range(handler_at + 1, len(trace)):
+        if trace.rows[at][1] in HANDLED:
+            return
+        if trace.rows[at][1] == "refuse":
+            yield trace.rows[at][5][0]

@@ -1,0 +1,74 @@
+"""Runs the model checker on a learner's nodes without computing the same step twice.
+
+The checks set up the same states again and again. In the model checker, a handler's outcome depends only on its node's
+state and its input, so one cache can serve every search and script of a submission.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import Any
+
+from faultlab.checks.judging import Trial, runs
+from faultlab.checks.judging.nodes import Remote
+from faultlab.checks.judging.subject import Ref
+from faultlab.i18n import _
+from faultlab.sim.explore import explore
+from faultlab.sim.host import Outcome, Step
+from faultlab.sim.node import Node
+from faultlab.sim.properties import OK, SOMETIMES, VIOLATED, Property
+from faultlab.wording import said
+
+
+class CachedRemote:
+    """A `Remote` for the model checker that remembers outcomes. Callers share them, so they must not modify them."""
+
+    def __init__(self, t: Trial, ref: Ref) -> None:
+        self._remote = Remote(t.subject, ref)
+        self._known: dict[str, Outcome] = memo(t, "steps", ref)
+
+    def steps(self, steps: Sequence[Step]) -> list[Outcome]:
+        return list(self.each(steps))
+
+    def each(self, steps: Sequence[Step]) -> Iterator[Outcome]:
+        keys = [repr(step) for step in steps]
+        known = [self._known.get(key) for key in keys]
+        fetched = self._remote.each([step for step, outcome in zip(steps, known, strict=True) if outcome is None])
+        for key, cached in zip(keys, known, strict=True):
+            outcome = next(fetched) if cached is None else cached
+            if "error" not in outcome:  # a timeout on a busy machine shouldn't fail the later checks too
+                self._known[key] = outcome
+            yield outcome
+
+
+def memo(t: Trial, what: str, *refs: Ref | None) -> dict[Any, Any]:
+    """A cache for these classes of the learner's that lasts until their code changes."""
+    cache: dict[Any, Any] = t.subject.memo.setdefault((__name__, what, *(ref and ref.target for ref in refs)), {})
+    return cache
+
+
+def remote(t: Trial, nodes: runs.Nodes) -> dict[str, Any]:
+    """The `nodes` and `steppers` arguments of `explore`, `Cluster`, or a script. A `Ref` is a learner's class."""
+    behind = {ref: CachedRemote(t, ref) for ref in nodes.values() if isinstance(ref, Ref)}
+    return {
+        "nodes": {name: Node if isinstance(node, Ref) else node for name, node in nodes.items()},
+        "steppers": {name: behind[node] for name, node in nodes.items() if isinstance(node, Ref)},
+    }
+
+
+def search(t: Trial, nodes: runs.Nodes, properties: Iterable[Property], words: Mapping[str, str], **how: Any) -> None:
+    """Like `runs.search`, but with the cache."""
+    try:
+        result = explore(properties=properties, audit=False, **remote(t, nodes), **how)
+    except ValueError:
+        if how.get("prefix") and runs.PREFIX in words:
+            t.fail(words[runs.PREFIX])
+        raise
+    for name in (found.name for found in result.findings if found.status == VIOLATED and found.name in result.paths):
+        trace = runs.sound(t, result.trace(name))
+        found = next(found for found in trace.findings if found.name == name)
+        at = found.event if found.event >= 0 else len(trace) - 1
+        runs.wrong(t, trace, words.get(name) or said(found.because or name), at)
+    for found in result.findings:
+        if found.kind == SOMETIMES and found.status != OK:
+            t.fail(words.get(found.name) or _("This never happens, in any order of events: {what}.", what=found.name))
