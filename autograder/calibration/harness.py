@@ -67,8 +67,9 @@ class Bench:
 
     def _new(self) -> Subject:
         # Like the grader, allow more time on a busy machine.
-        answer_s, settle_s = (seconds * patience() for seconds in (ANSWER_TIMEOUT_S, SETTLE_S))
-        return Subject(LocalChannel(self._names), answer_timeout_s=answer_s, settle_s=settle_s)
+        factor = patience()
+        answer_s, settle_s = ANSWER_TIMEOUT_S * factor, SETTLE_S * factor
+        return Subject(LocalChannel(self._names), answer_timeout_s=answer_s, settle_s=settle_s, patience=factor)
 
     def clear_cache(self) -> None:
         """Make the next check run the code again instead of reusing a result."""

@@ -68,6 +68,10 @@ class ConfinedWorker:
             part = base64.b64encode(data[at : at + PART_BYTES]).decode()
             self._process.send({"op": "put", "name": name, "data": part})
 
+    def detect_hangs(self, limit_s: float) -> None:
+        """Report calls that are stuck (`hangs.py`). Call this before the first cell."""
+        self.send({"op": "detect_hangs", "limit_s": limit_s})
+
     def run_cell(self, source: str, timeout_s: float) -> CellRun:
         try:
             result = sandbox.run_cell(self._process, f"cell-{next(self._numbers)}", source, timeout_s)

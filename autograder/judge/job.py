@@ -102,6 +102,6 @@ def versions() -> dict[str, str]:
     parts = ("checks", "legacy/raft_scenario", "models", "sim")
     paths = [path for part in parts for path in sorted((course / part).rglob("*.py"))]
     digest = hashlib.sha256()
-    for path in (*paths, *(grader / name for name in ("job.py", "runner.py", "private.py"))):
+    for path in (*paths, *(grader / name for name in ("job.py", "runner.py", "private.py", "hangs.py"))):
         digest.update(path.read_bytes())
     return {"python": platform.python_version(), "checks": digest.hexdigest()[:16]}

@@ -8,6 +8,7 @@ schedules against the worker.
 2. Cells count in their order, as in a notebook: a test sees what the cells above it made.
 3. A worker that was lost (it hangs, died, floods or talks nonsense) is replaced: the cells so far are replayed without
    the statements that never ended, and the checks that remain are judged. The check during which it was lost is wrong.
+   A task's later checks recognize the same kind of hang without waiting for it (`hangs.py`).
 4. A submission has a time budget. When it is spent, the checks that remain are not judged; they earn nothing
    and say why.
 5. What goes wrong on our side (no worker can be started, a check that fails by itself) is a "grader error": no score,
@@ -27,6 +28,7 @@ from dataclasses import dataclass, field, replace
 from typing import Any, Protocol
 
 from autograder.judge import missing_names
+from autograder.judge.hangs import HangMonitor
 from autograder.judge.private import Private
 from autograder.sandbox.process import deeper_than
 from autograder.sandbox.statements import statements
@@ -41,6 +43,7 @@ from faultlab.sim.host import Outcome, Step
 
 EVENTS_KEPT_MAX = 300
 TEXT_KEPT_MAX = 4_000
+LOG_LINE_CHARS_MAX = 2_000
 FIRST_LINE_CHARS_MAX = 80
 MESSAGE_DEPTH_MAX = 120
 # Of two verdicts on one cell the one further to the left stands.
@@ -69,6 +72,11 @@ class Limits:
     restarts_max: int = 100
     messages_max: int = 300_000
     bytes_max: int = 128 << 20
+
+    @property
+    def call_s(self) -> float:
+        """The limit that applies to one call."""
+        return min(self.answer_s, self.cell_s)
 
 
 @dataclass(frozen=True)
@@ -129,15 +137,21 @@ class GuardedChannel:
         self._until = until
         self._left = messages_max
         self._bytes_max = worker.received_bytes + bytes_max
+        self.hangs = HangMonitor()
 
     def send(self, message: dict[str, Any]) -> None:
+        self.hangs.sent(message)
         self._worker.send(message)
 
     def receive(self, timeout_s: float) -> dict[str, Any] | None:
-        left = self._until - time.monotonic()
-        if left <= 0:
+        now = time.monotonic()
+        if now >= self._until:
             raise SubjectLost(_("the check timed out"), timed_out=True)
-        message = self._worker.receive(max(0.0, min(timeout_s, left)))
+        end = min(now + timeout_s, self._until)
+        message = self._worker.receive(max(0.0, end - now))
+        while self.hangs.is_report(message):
+            left = end - time.monotonic()
+            message = self._worker.receive(left) if left > 0 else None
         if message is None:
             return None
         if not _well_formed(message):
@@ -147,6 +161,7 @@ class GuardedChannel:
             raise SubjectLost(_("it exceeded the limit on callbacks"))
         if self._worker.received_bytes > self._bytes_max:
             raise SubjectLost(_("it returned too much data"))
+        self.hangs.received(message)
         return message
 
 
@@ -213,6 +228,14 @@ class _Stage:
         self._done: list[tuple[int, str]] = []
         self._worker: Worker | None = None
         self._started = 0
+        self.hung_tasks: set[str] = set()
+        self._detects_hangs = False
+
+    def begin_check(self, task: str) -> None:
+        """Replace the worker unless it's the right kind: only tasks that have hung get hang detection."""
+        if self._detects_hangs != (task in self.hung_tasks):
+            self._detects_hangs = not self._detects_hangs
+            self.drop()
 
     @property
     def left_s(self) -> float:
@@ -259,6 +282,8 @@ class _Stage:
             self._worker = self._start()
             self.judgement.restarts = self._started
             self._started += 1
+            if self._detects_hangs and hasattr(self._worker, "detect_hangs"):
+                self._worker.detect_hangs(self.limits.call_s)
             for position, source in list(self._done):
                 run = self._worker.run_cell(source, self._cell_s)
                 if run.lost:
@@ -395,6 +420,8 @@ def _with_reason(verdict: Verdict, objects: list[str], stage: _Stage) -> Verdict
 def _judge_check(check: judging.Check, objects: list[str], stage: _Stage, private: Private, hidden: bool) -> Verdict:
     if stage.left_s <= 0:
         return Verdict(check.name, WRONG, title=check.title, message=_not_judged(stage.limits.submission_s))
+    task = check.name.partition(".")[0]
+    stage.begin_check(task)
     try:
         worker = stage.worker()
     except SubjectLost as lost:
@@ -403,10 +430,12 @@ def _judge_check(check: judging.Check, objects: list[str], stage: _Stage, privat
     limits, factor = stage.limits, patience()
     until = min(stage.until, time.monotonic() + limits.check_s * factor)
 
+    answer_s, settle_s = limits.call_s * factor, limits.settle_s * factor
+    channels: list[GuardedChannel] = []
+
     def subject_of(one: Worker) -> Subject:
-        channel = GuardedChannel(one, until, limits.messages_max, limits.bytes_max)
-        answer_s = min(limits.answer_s, limits.cell_s)
-        return Subject(channel, answer_timeout_s=answer_s * factor, settle_s=limits.settle_s * factor)
+        channels.append(GuardedChannel(one, until, limits.messages_max, limits.bytes_max))
+        return Subject(channels[-1], answer_timeout_s=answer_s, settle_s=settle_s, patience=factor)
 
     subject = subject_of(worker)
     subject.memo = stage.memo
@@ -422,7 +451,10 @@ def _judge_check(check: judging.Check, objects: list[str], stage: _Stage, privat
     except Exception as error:
         verdict = grader_error(check.name, f"{type(error).__name__}: {error}", check.title)
         verdict.lost = True
-    if verdict.lost:
+    if verdict.lost or any(channel.hangs.stopped for channel in channels):
+        stage.hung_tasks.add(task)
+    # If an abandoned call were reported as stuck later, the next check would get the blame.
+    if verdict.lost or (task in stage.hung_tasks and channels[0].hangs.running):
         stage.drop()
     return verdict
 
@@ -442,19 +474,27 @@ def _not_judged(submission_s: float) -> str:
 
 
 def bounded(verdict: Verdict) -> Verdict:
-    """The verdict with its texts and its story cut to a size that can be kept and shown."""
+    """The verdict with its texts, its story, and its log cut to a size that can be kept and shown."""
     events = verdict.story.events
     if len(events) > EVENTS_KEPT_MAX:
         left_out = len(events) - EVENTS_KEPT_MAX
         text = ngettext("{n} earlier event omitted", "{n} earlier events omitted", left_out)
         note = Event(events[left_out].at_s, 0, "note", text)
         events = [note, *events[left_out:]]
+    log = [[_cut(text) for text in line] for line in verdict.log[-EVENTS_KEPT_MAX:]]
+    if left_out := len(verdict.log) - len(log):
+        log.insert(0, ["...", ngettext("{n} earlier line omitted", "{n} earlier lines omitted", left_out)])
     return replace(
         verdict,
         story=Story(events),
+        log=log,
         message=verdict.message[:TEXT_KEPT_MAX],
         traceback=verdict.traceback[-TEXT_KEPT_MAX:],
     )
+
+
+def _cut(text: str) -> str:
+    return text if len(text) <= LOG_LINE_CHARS_MAX else f"{text[:LOG_LINE_CHARS_MAX]}..."
 
 
 def replay(verdict: Verdict, subject: Subject, objects: list[str]) -> Verdict:

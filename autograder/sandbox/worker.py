@@ -10,9 +10,10 @@ beside a learner's code.
    grade, so plain Python runs without it, up to the first cell that needs it. Then {"ev": "starting"} and
    {"ev": "started"} say what time is not the cell's.
 3. {"op": "put", "name", "data"} appends data (base64) to a file in the folder in which the cells run.
-4. Every other operation goes to the servant (`faultlab.checks.judging.servant`), which calls the objects that the cells
+4. {"op": "detect_hangs", "limit_s"}, sent before the first cell, turns on `kernel/hangs.py`.
+5. Every other operation goes to the servant (`faultlab.checks.judging.servant`), which calls the objects that the cells
    defined.
-5. It ends when its input ends.
+6. It ends when its input ends.
 
 It shares a process with hostile code, so it is not believed: whatever it writes may have been written by the
 learner. What it does take care of is honest code that happens to break things: cells that exit, print without end,
@@ -171,6 +172,7 @@ class Cells:
         self._link, self._out, self._err = link or types.SimpleNamespace(send=lambda message: None), out, err
         # Modules beside the cells may count on IPython too, and are not looked through.
         self.has_modules = False
+        self.hang_detector: Any = None
         self._shell: Any = None
         self._kernel = importlib.import_module(KERNEL)
         self._module = sys.modules["__main__"] = types.ModuleType("__main__")
@@ -179,7 +181,7 @@ class Cells:
     def run(self, id_: str, source: str, timeout_s: float = DEFAULT_TIMEOUT_S) -> dict[str, Any]:
         name = f"{CELL}{id_}>"
         try:
-            codes = None if self._shell or self.has_modules else plain_python(name, source)
+            codes = None if self._shell or self.has_modules else plain_python(name, source, self.hang_detector)
             error = self._run_in_shell(name, source, timeout_s) if codes is None else self._run_plain(codes)
         except _BaseException as strange:
             error = strange
@@ -210,17 +212,20 @@ class Cells:
             defined = dict(self.namespace)
             self._link.send({"ev": "starting"})
             self._shell = make_shell(self._module)
+            if self.hang_detector:
+                self._shell.ast_transformers.append(self.hang_detector)
             self._link.send({"ev": "started"})
             self.namespace.update(defined)
         return self._shell.execute(name, source, timeout_s)
 
 
-def plain_python(name: str, source: str) -> list[types.CodeType] | None:
+def plain_python(name: str, source: str, transformer: ast.NodeTransformer | None = None) -> list[types.CodeType] | None:
     """A cell compiled: its statements, then the expression whose value it shows. None if it needs IPython."""
     try:
         tree = ast.parse(source, name)
         if NOT_PLAIN.search(source) or any(getattr(node, "id", "") in OF_IPYTHON for node in ast.walk(tree)):
             return None
+        tree = transformer.visit(tree) if transformer else tree
         shows = tree.body and _isinstance(tree.body[-1], ast.Expr) and not source.rstrip().endswith(";")
         last = [compile(ast.Expression(tree.body.pop().value), name, "eval", dont_inherit=True)] if shows else []
         codes = [compile(tree, name, "exec", dont_inherit=True), *last]
@@ -315,7 +320,11 @@ def main() -> None:
             elif message["op"] == "put":
                 put(message["name"], message["data"])
                 cells.has_modules |= message["name"].endswith(".py")
+            elif message["op"] == "detect_hangs":
+                cells.hang_detector = importlib.import_module(f"{KERNEL}.hangs").Detector(link.send, message["limit_s"])
             else:
+                if cells.hang_detector:
+                    cells.hang_detector.operation = message["op"]
                 servant.handle(message)
         except _BaseException as error:
             link.leave_if_forked()

@@ -126,7 +126,7 @@ def test_when_the_time_is_over_the_rest_is_not_judged_and_says_so(tiny_class):
 
 
 def test_a_call_may_take_no_longer_than_a_cell(tiny_class, monkeypatch):
-    monkeypatch.setattr("autograder.judge.runner.patience", lambda: 1.0)
+    monkeypatch.setattr("autograder.judge.runner.patience", lambda: 1.7)  # which the message leaves out
     endless = tiny_class.RIGHT.replace("return self.n", "import threading; threading.Event().wait(3)")
     verdict = judge(tiny_class, endless, limits=Limits(cell_s=0.1)).verdicts["t"]
     assert verdict.status == judging.WRONG
@@ -273,6 +273,12 @@ def test_what_is_kept_of_a_verdict_is_bounded():
     verdict = bounded(judging.Verdict("c", judging.WRONG, message="m" * 99_999, traceback="t" * 99_999, story=story))
     assert len(verdict.story.events) <= 301 and len(verdict.message) <= 4_000 and len(verdict.traceback) <= 4_000
     assert verdict.story.events[-1].at_s == 9_999.0
+
+
+def test_a_long_log_keeps_its_end():
+    log = bounded(judging.Verdict("c", judging.WRONG, log=[[f"f({i})", "x" * 9_999] for i in range(1_000)])).log
+    assert (log[0], log[-1][0]) == (["...", "700 earlier lines omitted"], "f(999)")
+    assert len(log) == 301 and len(log[-1][1]) < 2_010
 
 
 def test_the_same_submission_gets_the_same_verdicts(tiny_class):

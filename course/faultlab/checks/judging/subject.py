@@ -193,8 +193,12 @@ class Subject:
     only if `scripted`: a call that hangs reports nothing, and its story then lacks the last callbacks.
     """
 
-    def __init__(self, channel: Channel, *, answer_timeout_s: float = 10.0, settle_s: float = 0.25) -> None:
+    def __init__(
+        self, channel: Channel, *, answer_timeout_s: float = 10.0, settle_s: float = 0.25, patience: float = 1.0
+    ) -> None:
+        """`patience` is the factor by which the timeouts were extended for a busy machine. Messages leave it out."""
         self._channel = channel
+        self.patience = patience
         self.answer_timeout_s = answer_timeout_s
         self.settle_s = settle_s
         self.watch: Callable[..., None] = lambda kind, **what: None
@@ -357,7 +361,7 @@ class Subject:
         return pending.outcome
 
     def _late(self, pending: Pending) -> SubjectLost:
-        seconds = f"{self.answer_timeout_s:g}"
+        seconds = f"{self.answer_timeout_s / self.patience:g}"
         return SubjectLost(
             _("{call} did not return within {seconds} s", call=pending.label, seconds=seconds), timed_out=True
         )

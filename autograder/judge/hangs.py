@@ -1,0 +1,53 @@
+"""The judge's side of hang detection, which makes a hang cost its timeout once per task instead of once per check.
+
+After a task's code has hung, its remaining checks still run, but in a worker that recognizes hangs early
+(`sandbox/kernel/hangs.py`). A check that never reaches the hang is unaffected.
+"""
+
+from __future__ import annotations
+
+from typing import Any
+
+from autograder.sandbox.kernel.hangs import CODE_CHARS_MAX, ITERATIONS_MAX, LOCK, LOOP, SLEEP
+from faultlab.checks.judging.subject import SubjectLost
+from faultlab.i18n import N_, _, number
+
+REASONS = {
+    LOOP: N_("the loop `{code}` in {function} was still running after {count} iterations"),
+    LOCK: N_("`{code}` in {function} waits for a lock that its own thread still holds"),
+    SLEEP: N_("`{code}` in {function} sleeps for longer than the time limit"),
+}
+
+
+class HangMonitor:
+    """Follows the messages of one check.
+
+    `running` has the calls that haven't returned. `stopped` is true once the worker has cut off a handler or a program.
+    """
+
+    def __init__(self) -> None:
+        self.stopped = False
+        self.running: set[int] = set()
+
+    def sent(self, message: dict[str, Any]) -> None:
+        if "id" in message:
+            self.running.add(message["id"])
+
+    def received(self, message: dict[str, Any]) -> None:
+        if message["ev"] == "done":
+            self.running.discard(message["id"])
+        match message:
+            case {"outcomes": [*_earlier, list(last)]} if "endless" in last:
+                self.stopped = True
+            case {"value": [*_earlier, [None, [["Stuck", *_bases], *_error], _calls]]}:
+                self.stopped = True
+
+    def is_report(self, message: Any) -> bool:
+        """Whether the message reports a stuck call. Raises SubjectLost unless another call could still release it."""
+        match message:
+            case {"ev": "stuck", "reason": str(reason), "code": str(code), "function": str(name)} if reason in REASONS:
+                if len(self.running) == 1:
+                    where = {"code": code[:CODE_CHARS_MAX], "function": name[:CODE_CHARS_MAX]}
+                    raise SubjectLost(_(REASONS[reason], count=number(ITERATIONS_MAX), **where), timed_out=True)
+                return True
+        return False

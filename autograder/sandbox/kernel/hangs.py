@@ -1,0 +1,107 @@
+"""Recognizes a hang without waiting for the timeout. The judge turns this on for a task whose code has already hung.
+
+Nothing here reads a clock, so the result doesn't depend on the machine's load. A call is stuck if it:
+
+- runs one `while` loop in a notebook cell for `ITERATIONS_MAX` iterations,
+- waits with no timeout for a `threading.Lock` that its own thread holds, or
+- sleeps for longer than a call may take.
+
+A stuck call is only reported, because it may be waiting for another call, which only the judge knows. A node's handler
+is stopped instead, just as its watchdog would stop it later. Any other hang runs into the usual timeout.
+"""
+
+from __future__ import annotations
+
+import _thread
+import ast
+import builtins
+import linecache
+import sys
+import threading
+import time
+from collections.abc import Callable
+from types import FrameType
+from typing import Any
+
+ITERATIONS_MAX = 100_000
+LOOP, LOCK, SLEEP = "loop", "lock", "sleep"
+CODE_CHARS_MAX = 100
+COUNTER = """
+{name} = 0
+{name} += 1
+if not {name} % {limit}: _faultlab_stuck({reason!r})
+"""
+
+
+class Detector(ast.NodeTransformer):
+    """Create it before any cell runs, and `visit` each cell. `operation` is what the judge last asked for."""
+
+    def __init__(self, send: Callable[[dict[str, Any]], None], limit_s: float) -> None:
+        self._send = send
+        self.operation = ""
+        real_sleep = time.sleep
+
+        def sleep(seconds: float) -> None:
+            if seconds > limit_s:
+                self.report(SLEEP)
+            real_sleep(seconds)
+
+        vars(builtins)["_faultlab_stuck"] = self.report
+        vars(threading)["Lock"] = type("Lock", (_Lock,), {"_report": self.report})
+        vars(time)["sleep"] = sleep
+
+    def visit_While(self, loop: ast.While) -> ast.AST | list[ast.stmt]:
+        self.generic_visit(loop)
+        # A generator's loop spans many calls.
+        if any(isinstance(node, ast.Yield | ast.YieldFrom) for node in ast.walk(loop)):
+            return loop
+        added = ast.parse(COUNTER.format(name=f"_faultlab_loop_{loop.lineno}", limit=ITERATIONS_MAX, reason=LOOP))
+        for node in ast.walk(added):
+            ast.copy_location(node, loop.test)
+        start, *count = added.body
+        loop.body[:0] = count
+        return [start, loop]
+
+    def report(self, reason: str) -> None:
+        # Cells, the learner's own threads, and test programs have other limits.
+        if threading.current_thread().name != "servant lane":
+            return
+        if self.operation == "steps":
+            from faultlab.sim.limit import HandlerTimeout
+
+            raise HandlerTimeout
+        frame: FrameType = sys._getframe(1)
+        while frame.f_code.co_filename == __file__ and frame.f_back:
+            frame = frame.f_back
+        code = linecache.getline(frame.f_code.co_filename, frame.f_lineno).strip()[:CODE_CHARS_MAX]
+        self._send({"ev": "stuck", "reason": reason, "function": frame.f_code.co_name, "code": code})
+
+
+class _Lock:
+    """A `threading.Lock` that knows which thread holds it."""
+
+    _report: Callable[[str], None]
+
+    def __init__(self) -> None:
+        self._lock = _thread.allocate_lock()
+        self._owner: int | None = None
+
+    def acquire(self, blocking: bool = True, timeout: float = -1) -> bool:
+        if blocking and timeout < 0 and self._owner == _thread.get_ident():
+            self._report(LOCK)
+        acquired = self._lock.acquire(blocking, timeout)
+        if acquired:
+            self._owner = _thread.get_ident()
+        return acquired
+
+    def release(self) -> None:
+        self._owner = None
+        self._lock.release()
+
+    __enter__ = acquire
+
+    def __exit__(self, *_raised: object) -> None:
+        self.release()
+
+    def __getattr__(self, name: str) -> Any:
+        return getattr(object.__getattribute__(self, "_lock"), name)
