@@ -12,7 +12,7 @@ from traitlets.config import Configurable
 from autograder import cli, pipeline
 from faultlab import build
 from faultlab.checks import check
-from faultlab.checks.judging import backup_plans, registry
+from faultlab.checks.judging import backup_plans, registry, schema
 from faultlab.models import retry, timeouts
 from faultlab.widgets.breaker import BreakerPanel
 from tests.compatibility import api
@@ -143,10 +143,10 @@ def test_a_removed_check_is_noticed(monkeypatch):
 
 
 def test_a_removed_plan_key_or_choice_is_noticed(monkeypatch):
-    monkeypatch.setattr(backup_plans, "COPY_KEYS", tuple(key for key in backup_plans.COPY_KEYS if key != "locked"))
+    monkeypatch.delitem(backup_plans.BACKUP_FIELDS, "locked")
     assert any(entry.endswith("/locked") for entry in noticed("plan", "BACKUP_PLAN"))
     monkeypatch.undo()
-    monkeypatch.setattr(backup_plans, "PLACES", backup_plans.PLACES[1:])
+    monkeypatch.setitem(backup_plans.BACKUP_FIELDS, "place", schema.choice(["zone", "region"]))
     assert any("/place=" in entry for entry in noticed("plan", "BACKUP_PLAN"))
 
 

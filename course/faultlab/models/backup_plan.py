@@ -176,7 +176,8 @@ def suffer(
 ) -> Outcome:
     """What the disaster does to a component at the worst moment, and how the plan brings it back.
 
-    People restore in the way that loses least, among those that keep within `needs_h` (downtime, loss) if any does.
+    The team picks the restore that comes closest to `needs_h` (RTO, RPO), so an extra backup never makes things worse.
+    Among equals, it picks the one that loses the least data.
     """
     if component.files and disaster.lost == (HERE,):
         return UNTOUCHED  # a store of files spans the zones of its region
@@ -208,9 +209,11 @@ def suffer(
     return replace(best, remark=_unheard(plan, component, copies)) if disaster.stopped_h else best
 
 
-def _worth(needs_h: tuple[float, float], outcome: Outcome) -> tuple[bool, float, float]:
-    misses = outcome.downtime_h > needs_h[0] + 1e-9 or outcome.loss_h > needs_h[1] + 1e-9
-    return (misses, outcome.loss_h, outcome.downtime_h)
+def _worth(needs_h: tuple[float, float], outcome: Outcome) -> tuple[float, float, float]:
+    # A miss by a factor of two or more earns nothing, so beyond that only the data loss matters.
+    pairs = zip((outcome.downtime_h, outcome.loss_h), needs_h, strict=True)
+    miss = max(1.0 if got <= need + 1e-9 else 2.0 if got >= 2 * need else got / need for got, need in pairs)
+    return (miss, outcome.loss_h, outcome.downtime_h)
 
 
 def _sum(steps: tuple[tuple[str, float], ...]) -> float:

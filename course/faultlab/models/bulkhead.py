@@ -615,7 +615,8 @@ class _Simulation:
     def _leave(self, request: _Request, outcome: str, now_s: float) -> None:
         """The end of a request that was in work."""
         request.pool.memory.used_mb -= request.kind.memory_mb
-        self._end(request, outcome, now_s)
+        request.outcome, request.ended_s = outcome, now_s  # `_end`, inlined because almost every request ends here
+        self.ended.append(request)
 
     def _end(self, request: _Request, outcome: str, now_s: float) -> None:
         request.outcome, request.ended_s = outcome, now_s

@@ -415,9 +415,9 @@ class _Run:
     def _merged(self, states: Iterable[State]) -> State:
         best = NOTHING
         for state in states:
-            if self.union:
+            if self.union and best is not NOTHING:  # the union with nothing would only copy the set
                 best = (max(best[0], state[0]), best[1] | state[1])
-            elif state[0] > best[0]:
+            elif self.union or state[0] > best[0]:
                 best = state
         return best
 
@@ -733,8 +733,13 @@ def staleness_s(result: Result, read: Operation, writes: Iterable[Operation] | N
     """How long before the read began the first write was acknowledged that it lacks; 0 if it lacks none."""
     if writes is None:
         writes = result.writes.get(read.key, ())
-    missed = [w.end_s for w in writes if w.end_s < read.start_s and result.lacks(read.held, w)]
-    return read.start_s - min(missed) if missed else 0.0
+    # This is `result.lacks`, inlined because it runs for every pair of a read and a write.
+    start_s, (stamp, numbers) = read.start_s, read.held
+    if result.kind.shape == REGISTER and result.strategy.merge == LAST_WRITER:
+        missed = [w.end_s for w in writes if w.end_s < start_s and w.stamp > stamp]
+    else:
+        missed = [w.end_s for w in writes if w.end_s < start_s and w.number not in numbers]
+    return start_s - min(missed) if missed else 0.0
 
 
 def _of_answers(result: Result) -> Iterable[Finding]:

@@ -47,7 +47,9 @@ UNCHECKED_MIN = 15.0  # what nobody checks is found by customers
 UNPRACTISED = 3.0
 DRILL_D_MAX, RESTORE_D_MAX = 92.0, 31.0
 LAG_MIN = 0.1
+READY_MIN = 0.5  # with less capacity than this, a warm standby has to start servers first
 ACTIVE_MIN = 0.5  # until a load balancer has noticed; at least half of the servers are there, and that is enough
+FAILOVER_MIN_MAX = 15.0
 REGIONS_LOST_YEAR = 1.0
 MONTHS = 12
 
@@ -140,13 +142,13 @@ def run_book(plan: Plan) -> Failover:
         return timed[name].begin if name in timed else math.inf
 
     trouble = []
-    if NOTICE not in timed or any(timed[name].begin < ends(NOTICE) for name in timed if name != NOTICE):
+    if NOTICE not in timed or any(timed[name].begin < ends(NOTICE) for name in timed if name not in (NOTICE, TELL)):
         trouble.append((NOTICE, BY_CUSTOMERS_MIN))
     if DECIDE not in timed or min(begins(PROMOTE), begins(FENCE)) < ends(DECIDE):
         trouble.append((DECIDE, UNDECIDED_MIN))
     if begins(REDIRECT) < max(ends(PROMOTE), ends(START)) or PROMOTE not in timed or START not in timed:
         trouble.append((REDIRECT, LEADS_NOWHERE_MIN))
-    if TELL not in timed:
+    if TELL not in timed or begins(TELL) < ends(NOTICE):  # a flaw in the runbook, but it delays nothing
         trouble.append((TELL, 0.0))
     if CHECK not in timed or begins(CHECK) < ends(REDIRECT):
         trouble.append((CHECK, UNCHECKED_MIN))
@@ -180,7 +182,7 @@ def lose_region(plan: Plan) -> dict[str, Outcome]:
         if choice.way == ACTIVE:
             down = ACTIVE_MIN + plan.ttl_min
         elif choice.way == WARM:
-            down += 0.0 if plan.ready >= 0.5 else PILOT_MIN * slow
+            down += 0.0 if plan.ready >= READY_MIN else PILOT_MIN * slow
         elif choice.way == PILOT:
             down += PILOT_MIN * slow
         elif plan.restore_d > RESTORE_D_MAX:

@@ -93,9 +93,9 @@ def schedule(steps: Sequence[Step], minutes: Mapping[str, float] | None = None) 
     return done
 
 
-def critical_path(timed: Mapping[str, Timed]) -> list[str]:
-    """The steps without a pause that lead to the last end, in order."""
-    last = max(timed.values(), key=lambda one: one.end, default=None)
+def critical_path(timed: Mapping[str, Timed], until: str = "") -> list[str]:
+    """The chain of steps that determines when the step `until` (by default, the last one) ends, in order."""
+    last = timed[until] if until else max(timed.values(), key=lambda one: one.end, default=None)
     path: list[str] = []
     while last is not None:
         path.insert(0, last.step.name)
@@ -103,9 +103,9 @@ def critical_path(timed: Mapping[str, Timed]) -> list[str]:
     return path
 
 
-def total(timed: Mapping[str, Timed]) -> float:
-    """When the last step ends, in minutes."""
-    return max((one.end for one in timed.values()), default=0.0)
+def total(timed: Mapping[str, Timed], until: str = "") -> float:
+    """When the step `until` (by default, the last one) ends, in minutes."""
+    return timed[until].end if until else max((one.end for one in timed.values()), default=0.0)
 
 
 def runbook_graph(steps: Sequence[Step]) -> DiGraph:
@@ -136,15 +136,16 @@ def runbook_graph(steps: Sequence[Step]) -> DiGraph:
     return graph
 
 
-def spread(steps: Sequence[Step], runs: int = 400, seed: int = 1) -> list[float]:
-    """How long the whole took in so many runs, in minutes, shortest first."""
+def spread(steps: Sequence[Step], runs: int = 400, seed: int = 1, until: str = "") -> list[float]:
+    """The `total` of each run with random durations, in ascending order."""
     drawn: dict[str, list[float]] = {}
     for step in steps:
         low = step.minutes * BEST if step.best is None else step.best
         high = step.minutes * WORST if step.worst is None else step.worst
         chance = stream(seed, step.name)  # its own: another duration here deals nothing else anew
         drawn[step.name] = [chance.triangular(low, high, step.minutes) if high > low else low for _ in range(runs)]
-    return sorted(total(schedule(steps, {name: took[run] for name, took in drawn.items()})) for run in range(runs))
+    durations = ({name: took[run] for name, took in drawn.items()} for run in range(runs))
+    return sorted(total(schedule(steps, minutes), until) for minutes in durations)
 
 
 def percentile(totals: Sequence[float], percent: float) -> float:

@@ -99,7 +99,8 @@ def rejection(name: str, plan: Any) -> str:
     try:
         return "the plan counts as empty" if None in PARSERS[name](plan) else ""
     except (ValueError, KeyError) as error:
-        return str(error)
+        # A suggestion depends on the word, which would make a rejected word look accepted.
+        return str(error).partition(" Did you mean")[0]
 
 
 def with_word(plan: Any, place: Place, word: str) -> Any:

@@ -6,8 +6,9 @@ import pytest
 
 from autograder.calibration import mutation
 from faultlab.checks import judging
-from faultlab.checks.exercises.backup.plan_schema import backup_report, plan_in
-from faultlab.checks.judging.forms import NotAPlan
+from faultlab.checks.exercises.backup.plan_report import backup_report
+from faultlab.checks.exercises.backup.plan_schema import plan_in
+from faultlab.checks.judging.schema import ValidationError
 from faultlab.models.objectives import RENAMED_KEYS
 from faultlab.widgets import objectives_panel, places_panel
 from tests.compatibility.api.plans import reference_plans
@@ -52,14 +53,14 @@ def test_the_old_reference_plan_means_the_same_as_the_current_one():
 @pytest.mark.parametrize(
     ("plan", "message"),
     [
-        ({"copies": {}, "backups": {}}, "both 'copies' and 'backups'"),
-        ({"copies": {"journal": [{"kind": "full", "place": "moon"}]}}, "audit_log, backup 1, location .* same_zone"),
-        ({"backups": {"profiles": [{"kind": "full", "location": "same_zone"}]}}, "interval is missing"),
-        ({"first": {"flood": "restore"}}, "first_action .* deletion, corruption, ransomware"),
+        ({"copies": {}, "backups": {}}, 'both "copies" and "backups"'),
+        ({"copies": {"journal": [{"kind": "full", "place": "moon"}]}}, "moon.* one of .same_zone"),
+        ({"backups": {"profiles": [{"kind": "full", "location": "same_zone"}]}}, 'missing the key "interval"'),
+        ({"first": {"flood": "restore"}}, '"deletion", "corruption", "ransomware"'),
     ],
 )
 def test_errors_quote_the_current_names(plan, message):
-    with pytest.raises(NotAPlan, match=message):
+    with pytest.raises(ValidationError, match=message):
         plan_in(plan)
 
 

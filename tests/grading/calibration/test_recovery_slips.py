@@ -11,7 +11,7 @@ TASKS = {task.name: task for task in mutation.tasks()}
 @pytest.mark.parametrize(
     ("check", "old", "new", "share"),
     [
-        ("dr_plan.promises", '"owner": "commander", ', "", 1),
+        ("dr_plan.runbook", '"owner": "commander", ', "", 1),
         ("dr_plan.mistake", '"owner": "commander", ', "", 1),
         ("backup_plan.years", '"retention": "7 days"', '"kept": "7 days"', 0.75),
         ("failover.slow", "self.unanswered == 3", "self.unanswered == 2", 1),

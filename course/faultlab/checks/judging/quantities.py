@@ -18,7 +18,7 @@ import re
 import unicodedata
 from typing import Any
 
-from faultlab.i18n import N_, _, number, years
+from faultlab.i18n import N_, _, number, percent, years
 
 MINUTE_S, HOUR_S, DAY_S = 60.0, 3600.0, 86400.0
 MONTH_S = 365 * DAY_S / 12  # so that 84 months are seven years
@@ -119,7 +119,7 @@ def spoken(seconds: float) -> str:
 
 
 def against(seconds: float, limit_s: float) -> str:
-    """How long something is away: `spoken`, and more than a limit where both would read the same."""
+    """A duration to show next to its limit. If rounding would hide a miss, it says "just over" the limit."""
     if math.isinf(seconds):
         return _("indefinitely")
     text = spoken(seconds)
@@ -127,8 +127,27 @@ def against(seconds: float, limit_s: float) -> str:
 
 
 def lost(seconds: float, limit_s: float = math.inf) -> str:
-    """How much work is lost, told as in `against`: all of it, where nothing ever comes back."""
+    """A data loss to show next to its RPO, as in `against`."""
     return _("all") if math.isinf(seconds) else against(seconds, limit_s)
+
+
+def seconds_up(value_s: float) -> str:
+    """A latency such as "30 ms" or "4 s", rounded up so that a near miss never looks like the limit."""
+    if math.isinf(value_s):
+        return _("unbounded")
+    if value_s < 1:
+        digits = 0 if value_s > 0.1 else 1
+        return _("{ms} ms", ms=number(_up(value_s * 1000, digits), digits))
+    return _("{s} s", s=number(_up(value_s, 1), 1))
+
+
+def _up(value: float, digits: int) -> float:
+    return math.ceil(value * 10.0**digits - 1e-6) / 10.0**digits
+
+
+def percent_down(rate: float) -> str:
+    """A rate as a percentage, rounded down so that 96.96% never looks like a 97% minimum."""
+    return percent(math.floor(rate * 1000 + 1e-6) / 1000, 1)
 
 
 def _tidy(value: str) -> str:

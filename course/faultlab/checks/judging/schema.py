@@ -7,6 +7,9 @@
 A parser is any function of a value and its path. It returns the parsed value or raises `ValidationError` with one line
 that gives the path, the actual value, and what's allowed. For a rule that spans several keys, write a function that
 calls a parser and then raises `invalid(...)`.
+
+A typo should be charged once. So one check parses the plan strictly and fails on any error, while the others use
+`parse_plan(..., lenient=True)`, which corrects obvious misspellings and treats invalid optional values as missing.
 """
 
 from __future__ import annotations
@@ -14,6 +17,7 @@ from __future__ import annotations
 import difflib
 import math
 from collections.abc import Callable, Iterable, Mapping
+from contextvars import ContextVar
 from dataclasses import dataclass
 from typing import Any, TypeVar
 
@@ -27,32 +31,61 @@ T = TypeVar("T")
 Parser = Callable[[Any, str], T]
 
 _OMIT: Any = object()
+# How similar a word must be for us to suggest it, and to assume that the learner meant it.
+_SUGGEST, _ASSUME = 0.7, 0.8
+_tolerated: ContextVar[list[ValidationError] | None] = ContextVar("tolerated", default=None)
 
 
 class ValidationError(ValueError):
     """A plan, or a part of one, is invalid. The message is one line in the learner's language."""
 
 
-def parse_plan(t: Trial, parse: Callable[[Any], T | None], plan: Ref | None = None) -> T:
+def parse_plan(t: Trial, parse: Callable[[Any], T | None], plan: Ref | None = None, *, lenient: bool = False) -> T:
     """Parse the learner's plan (by default, the first object). A result of None means that it's still blank."""
+    errors: list[ValidationError] = []
+    token = _tolerated.set(errors if lenient else None)
     try:
         parsed = parse(t.value(plan or t.objects[0]))
     except ValidationError as error:
         t.fail(str(error))
+    finally:
+        _tolerated.reset(token)
+    if parsed is None and errors:
+        t.fail(str(errors[0]))
     if parsed is None:
         t.not_attempted()
+    for message in map(str, errors[:3]):
+        t.note(_("Warning: {error}", error=message))
     return parsed
+
+
+def tolerate(error: ValidationError) -> None:
+    """Raise `error`, unless parsing is lenient. The caller then continues with its best reading of the plan."""
+    errors = _tolerated.get()
+    if errors is None:
+        raise error
+    errors.append(error)
+
+
+def intended(value: Any, words: Iterable[str], cutoff: float = _ASSUME) -> str | None:
+    """The word that `value` is a misspelling of, if any."""
+    typed = value[: quantities.SHOWN_CHARS_MAX].strip().lower() if isinstance(value, str) else ""
+    return next(iter(difflib.get_close_matches(typed, list(words), n=1, cutoff=cutoff)), None)
 
 
 def at(path: str, *keys: Any) -> str:
     """The path of an item, written as Python: `PLAN["pools"][0]`."""
-    return path + "".join(f"[{_shown(key)}]" for key in keys)
+    return path + "".join(f"[{shown(key)}]" for key in keys)
 
 
 def invalid(path: str, value: Any, expected: str, hint: str = "") -> ValidationError:
     """The error for a bad value. `expected` is a translated noun phrase."""
-    message = _("{path} is {value}. Expected {expected}.", path=path, value=_shown(value), expected=expected)
+    message = _("{path} is {value}. Expected {expected}.", path=path, value=shown(value), expected=expected)
     return ValidationError(message + hint)
+
+
+def missing(path: str, key: str) -> ValidationError:
+    return ValidationError(_("{path} is missing the key {key}.", path=path, key=shown(key)))
 
 
 # Containers. An empty value of any type, such as None, counts as an empty container.
@@ -87,12 +120,16 @@ def record(
             item = given[written[key]] if key in written else None
             if not isinstance(field, _Optional):
                 if key not in written:
-                    raise ValidationError(_("{path} is missing the key {key}.", path=path, key=_shown(key)))
+                    raise missing(path, key)
                 parsed[key] = field(item, where)
-            elif item is not None or (key in written and field.default) or field.default in ({}, []):
-                parsed[key] = field.parse(item, where)
-            elif field.default is not _OMIT:
-                parsed[key] = field.default
+                continue
+            if item is not None or (key in written and field.default):
+                try:
+                    parsed[key] = field.parse(item, where)
+                except ValidationError as error:
+                    tolerate(error)
+            if key not in parsed and field.default is not _OMIT:
+                parsed[key] = field.parse(field.default, where) if field.default in ({}, []) else field.default
         return parsed
 
     return parse
@@ -125,6 +162,19 @@ def list_of(item: Parser[T]) -> Parser[tuple[T, ...]]:
     return parse
 
 
+def valid_items(item: Parser[T]) -> Parser[tuple[T, ...]]:
+    """Like `list_of`, but lenient parsing drops an invalid item and keeps the others."""
+
+    def parse(value: Any, path: str) -> tuple[T, ...]:
+        items = list_of(isolated(item))(value, path)
+        for entry in items:
+            if isinstance(entry, ValidationError):
+                tolerate(entry)
+        return tuple(entry for entry in items if not isinstance(entry, ValidationError))
+
+    return parse
+
+
 def isolated(item: Parser[T]) -> Parser[T | ValidationError]:
     """Return the error instead of raising it, so that a typo in one entry doesn't cost the points for the others."""
 
@@ -150,7 +200,10 @@ def choice(options: Iterable[str] | Mapping[str, Any], *, renamed: Mapping[str, 
     def parse(value: Any, path: str) -> Any:
         word = value.strip().lower() if isinstance(value, str) else None
         if word is None or (word := (renamed or {}).get(word, word)) not in results:
-            raise invalid(path, value, _("one of {choices}", choices=_listed(results)), _hint(value, results))
+            error = invalid(path, value, _("one of {choices}", choices=_listed(results)), _hint(value, results))
+            if (word := intended(value, results)) is None:
+                raise error
+            tolerate(error)
         return results[word]
 
     return parse
@@ -224,18 +277,23 @@ def _dict(value: Any, path: str, expected: str) -> dict[Any, Any]:
 def _spellings(given: Iterable[Any], path: str, keys: Mapping[str, Any], renamed: Mapping[str, str]) -> dict[str, str]:
     """Map each current key to the key that the learner wrote for it."""
     written: dict[str, str] = {}
-    for key in given:
+    # Known keys go first, so that a misspelled key never displaces a correct one.
+    for key in sorted(given, key=lambda key: renamed.get(key, key) not in keys):
         current = renamed.get(key, key)
         if current not in keys:
-            message = _("{path} has an unknown key {key}. Valid keys: {keys}.", path=path, key=_shown(key),
+            message = _("{path} has an unknown key {key}. Valid keys: {keys}.", path=path, key=shown(key),
                         keys=_listed(keys))  # fmt: skip
-            raise ValidationError(message + _hint(key, keys))
-        if current in written:
-            old = _shown(written[current] if key == current else key)
+            tolerate(ValidationError(message + _hint(key, keys)))
+            if (meant := intended(key, keys)) is not None:
+                written.setdefault(meant, key)
+        elif current in written:
+            old = shown(written[current] if key == current else key)
             message = _("{path} has both {old} and {current}, which mean the same thing. Remove {old}.", path=path,
-                        old=old, current=_shown(current))  # fmt: skip
-            raise ValidationError(message)
-        written[current] = key
+                        old=old, current=shown(current))  # fmt: skip
+            tolerate(ValidationError(message))
+            written[current] = key if key == current else written[current]
+        else:
+            written[current] = key
     return written
 
 
@@ -247,9 +305,8 @@ def _quantity(parse: Callable[[Any], float], value: Any, path: str) -> float:
 
 
 def _hint(value: Any, words: Iterable[str]) -> str:
-    typed = value[: quantities.SHOWN_CHARS_MAX].strip().lower() if isinstance(value, str) else ""
-    close = difflib.get_close_matches(typed, list(words), n=1, cutoff=0.7)
-    return " " + _("Did you mean {word}?", word=_shown(close[0])) if close else ""
+    word = intended(value, words, _SUGGEST)
+    return "" if word is None else " " + _("Did you mean {word}?", word=shown(word))
 
 
 def _bounds(least: float, most: float) -> str:
@@ -260,10 +317,10 @@ def _bounds(least: float, most: float) -> str:
 
 
 def _listed(words: Iterable[str]) -> str:
-    return ", ".join(map(_shown, words))
+    return ", ".join(map(shown, words))
 
 
-def _shown(value: Any) -> str:
+def shown(value: Any) -> str:
     """A value as a learner would type it: on one line, with the double quotes that the notebooks use."""
     text = brief(value)
     return f'"{text[1:-1]}"' if isinstance(value, str) and text.endswith("'") and '"' not in text else text

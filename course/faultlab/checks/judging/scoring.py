@@ -35,7 +35,7 @@ class Requirement:
 
 
 def safety(met: bool, text: str) -> Requirement:
-    """Something that must never happen: losing money or data for good, two primaries, or breaking the law."""
+    """Something that must never happen: permanently losing money or data, two primaries, or breaking the law."""
     return Requirement(text, float(met), is_safety=True)
 
 
@@ -65,30 +65,46 @@ def _credit(miss: float, largest_miss: float) -> float:
     return max(0.0, min(BEST_MISS, 1 - miss / largest_miss))
 
 
-def credit_for(requirements: Iterable[Requirement]) -> float:
-    """The share of the points that these requirements earn together."""
+def all_of(requirements: Iterable[Requirement], text: str, weight: float = 1.0) -> Requirement:
+    """Several targets as one, which earns as much as the weakest of them."""
+    return Requirement(text, min((one.credit for one in requirements), default=1.0), weight=weight)
+
+
+def credit_for(requirements: Iterable[Requirement], *, weakest: bool = False) -> float:
+    """The share of the points that these requirements earn together.
+
+    With `weakest`, the largest miss decides. Use it where doing nothing would meet most of the targets.
+    """
     listed = list(requirements)
     if any(one.is_safety and not one.met for one in listed):
         return 0.0
     targets = [one for one in listed if not one.is_safety]
     if all(one.met for one in targets):
         return 1.0
+    if weakest:
+        return min(one.credit for one in targets)
     return min(BEST_MISS, sum(one.credit * one.weight for one in targets) / sum(one.weight for one in targets))
 
 
-def score(t: Trial, requirements: Iterable[Requirement]) -> float:
+def score(t: Trial, requirements: Iterable[Requirement], *, weakest: bool = False) -> float:
     """Put each requirement on the card and return the check's share of its points. Fails the check if that's 0."""
     listed = list(requirements)
+    missed = sorted((one for one in listed if not one.met), key=lambda one: (not one.is_safety, one.credit))
     for one in listed:
-        partial = not one.met and one.credit > 0
-        credit = " " + _("({share} credit)", share=percent(one.credit, 0)) if partial else ""
-        t.note(f"{'✓' if one.met else '◐' if partial else '✗'} {one.text}{credit}")
-    violated = [one.text for one in listed if one.is_safety and not one.met]
-    if violated:
-        t.fail(_("Safety violation, so this check earns no points. {what}", what=violated[0]))
-    missed = sorted((one for one in listed if not one.met), key=lambda one: one.credit)
-    t.remark = missed[0].text if missed else ""
-    earned = credit_for(listed)
+        if not one.met and one.credit > 0:
+            if one is not missed[0]:  # that one leads the card, which hides only a repeated ✗ by itself
+                t.note(f"◐ {_with_credit(one)}")
+        else:
+            t.note(f"{'✓' if one.met else '✗'} {one.text}")
+    if missed and missed[0].is_safety:
+        t.fail(_("Safety violation, so this check earns no points. {what}", what=missed[0].text))
+    t.remark = _with_credit(missed[0]) if missed else ""
+    earned = credit_for(listed, weakest=weakest)
     if earned == 0:
         t.fail(t.remark)
     return earned
+
+
+def _with_credit(missed: Requirement) -> str:
+    credit = _("({share} credit)", share=percent(missed.credit, 0))
+    return f"{missed.text} {credit}" if missed.credit > 0 else missed.text

@@ -6,7 +6,8 @@
 3. Clients follow when their cached address runs out: the curve begins where the addresses are changed.
 
 The rules are those of `faultlab.models.failover`. A learner's runbook takes the place of the usual ones: a list of
-`Step`, or `{"promote": {"minutes": 2, "after": ["fence"], "owner": "dba"}, ...}`.
+`Step`, or `{"promote": {"minutes": 2, "after": ["fence"], "owner": "dba"}, ...}`. For a `DR_PLAN` or its runbook, the
+panel measures what the checks measure: the time until `redirect` ends, plus penalties and the DNS TTL.
 """
 
 from __future__ import annotations
@@ -19,8 +20,9 @@ from functools import lru_cache
 from typing import Any
 
 from faultlab.i18n import _, plural_forms
+from faultlab.models import dr_plan
 from faultlab.models import failover as model
-from faultlab.models.dr_plan import ACTIONS, OLD_STEP_KEYS, STEP_NAMES
+from faultlab.models.dr_plan import ACTIONS, OLD_STEP_KEYS, REDIRECT, STEP_NAMES
 from faultlab.models.failover import Step, Timed
 from faultlab.widgets.kit.panel import (
     Panel,
@@ -40,7 +42,7 @@ STEPS_MAX = 12
 MINUTES_MAX = 60.0
 FAIR = 0.5  # of an estimate: how far a step is off at most where it is met half of the time
 IN_TURN, TOGETHER, MINE = "in_turn", "together", "mine"
-FAIR_ESTIMATES, HOPEFUL = "fair", "hopeful"
+FAIR_ESTIMATES, HOPEFUL, EXACT = "fair", "hopeful", "exact"
 ASKED, NONE = ("start applications", "fence", "tell customers"), "none"  # which of them decides how long it takes
 # Where the usual panel begins: whoever decides takes his time, and telling customers takes as long as the rest.
 SLOW = [{"of": "together", "step": "decide", "minutes": 5}, {"of": "together", "step": "tell customers", "minutes": 5}]
@@ -79,7 +81,7 @@ def own_steps(steps: Iterable[Any] | Mapping[str, Any]) -> tuple[Step, ...]:
         found = tuple(_read(name, said) for name, said in steps.items())
     else:
         listed: tuple[Any, ...] = tuple(steps)
-        if listed and all(isinstance(step, Mapping) and ("step" in step or "do" in step) for step in listed):
+        if _is_plan_runbook(listed):
             return own_steps(dict(map(_as_in_a_plan, listed)))
         found = listed
         for step in found:
@@ -99,6 +101,19 @@ def own_steps(steps: Iterable[Any] | Mapping[str, Any]) -> tuple[Step, ...]:
         _checked_minutes(step.name, step.minutes)
     model.schedule(found)
     return found
+
+
+def _is_plan_runbook(steps: Any) -> bool:
+    listed = steps if isinstance(steps, list | tuple) else ()
+    return bool(listed) and all(isinstance(step, Mapping) and ("step" in step or "do" in step) for step in listed)
+
+
+def _graded_plan(given: Any) -> dr_plan.Plan | None:
+    """A `DR_PLAN` as the checks read it, or None if it's blank."""
+    from faultlab.checks.exercises.disaster_recovery.plan_schema import plan_in
+
+    read = plan_in(given)
+    return read.plan if read and read.plan.runbook else None
 
 
 def _action(given: Any) -> str:
@@ -145,9 +160,9 @@ def _checked_minutes(name: str, minutes: Any) -> float:
 
 
 @lru_cache(maxsize=64)
-def totals(steps: tuple[Step, ...], seed: int) -> tuple[float, ...]:
-    """How long the whole takes in many runs."""
-    return tuple(round(value, 2) for value in model.spread(steps, RUNS, seed))
+def totals(steps: tuple[Step, ...], seed: int, until: str = "") -> tuple[float, ...]:
+    """How long the runbook takes in many runs, up to the end of the step `until` if there is one."""
+    return tuple(round(value, 2) for value in model.spread(steps, RUNS, seed, until))
 
 
 def fair(step: Step) -> Step:
@@ -155,11 +170,11 @@ def fair(step: Step) -> Step:
     return replace(step, best=step.minutes * (1 - FAIR), worst=step.minutes * (1 + FAIR))
 
 
-def saved_min(steps: Sequence[Step], name: str) -> float:
+def saved_min(steps: Sequence[Step], name: str, until: str = "") -> float:
     """How much sooner all is done if this step takes a minute less."""
     minutes = {step.name: step.minutes for step in steps}
     shorter = minutes | {name: max(0.0, minutes[name] - 1)}
-    return model.total(model.schedule(steps, minutes)) - model.total(model.schedule(steps, shorter))
+    return model.total(model.schedule(steps, minutes), until) - model.total(model.schedule(steps, shorter), until)
 
 
 def minutes_text(value: float) -> str:
@@ -180,6 +195,14 @@ class FailoverPanel(Panel):
 
     def __init__(self, steps: Iterable[Any] | Mapping[str, Any] | None = None, **params: Any) -> None:
         self.books = {IN_TURN: model.IN_TURN, TOGETHER: model.TOGETHER}
+        self.plan: dr_plan.Plan | None = None
+        if isinstance(steps, Mapping) and ("components" in steps or isinstance(steps.get("runbook"), list | tuple)):
+            self.plan = _graded_plan(steps)
+            timed = dr_plan.run_book(self.plan).timed if self.plan else {}
+            runbook = self.plan.runbook if self.plan else ()
+            steps = [replace(step, minutes=timed[step.name].end - timed[step.name].begin) for step in runbook] or None
+        elif steps is not None and _is_plan_runbook(steps):
+            self.plan = dr_plan.Plan({}, own_steps(steps), ttl_min=0)
         if steps is not None:
             given = own_steps(steps)
             usual = next((name for name, book in self.books.items() if book == given), None)
@@ -197,17 +220,22 @@ class FailoverPanel(Panel):
         first = MINE if MINE in self.books else TOGETHER
         # A learner's runbook is held to its own plan at first.
         rto_min = 15 if first != MINE else max(1, math.ceil(model.total(model.schedule(self.books[MINE]))))
+        estimates = [(HOPEFUL, _("Optimistic")), (FAIR_ESTIMATES, _("Unbiased"))]
+        ttl_min: float = 5
+        ttl_step: float = 5
+        if self.plan:
+            estimates.insert(0, (EXACT, _("Exact, as graded")))
+            rto_min, ttl_min, ttl_step = int(dr_plan.FAILOVER_MIN_MAX), self.plan.ttl_min, 0.5
         longest_min = max(model.total(model.schedule(book)) for book in self.books.values())
         return {
             "title": _("Failover runbook timeline"),
-            "question": _kept_question(),
+            "question": _kept_question(is_plan=self.plan is not None),
             "controls": [
                 choice("book", _("Step order"), first, [(name, labels[name]) for name in self.books],
                        menu=len(self.books) > 2),
                 toggle("alone", _("Single responder"), False),
-                choice("estimates", _("Time estimates"), HOPEFUL,
-                       [(HOPEFUL, _("Optimistic")), (FAIR_ESTIMATES, _("Unbiased"))]),
-                slider("ttl_min", _("DNS TTL"), 5, 0, 60, 5, _("min")),
+                choice("estimates", _("Time estimates"), estimates[0][0], estimates, menu=len(estimates) > 2),
+                slider("ttl_min", _("DNS TTL"), ttl_min, 0, max(60, math.ceil(ttl_min)), ttl_step, _("min")),
                 slider("rto_min", _("RTO"), rto_min, 1, max(60, 2 * math.ceil(longest_min)), 1, _("min"), local=True,
                        drawn=True),
                 hidden_list("changed", [] if first == MINE else SLOW),
@@ -273,24 +301,35 @@ class FailoverPanel(Panel):
     def compute(self, params: Mapping[str, Any]) -> dict[str, Any]:
         steps = self._steps(params)
         timed = model.schedule(steps)
-        path, whole_min = model.critical_path(timed), model.total(timed)
-        runs = totals(tuple(map(fair, steps)) if params["estimates"] == FAIR_ESTIMATES else steps, params["seed"])
-        redirect = next((timed[name].end for name in REDIRECTS if name in timed), whole_min)
         ttl, rto = params["ttl_min"], params["rto_min"]
+        until = REDIRECT if self.plan and params["book"] == MINE and REDIRECT in timed else ""
+        # The steps' minutes already include the slowdown from missed drills.
+        penalties = dr_plan.run_book(dr_plan.Plan({}, steps, drill_d=0)).switched_min - timed[until].end if until else 0
+        added = penalties + ttl if until else 0
+        path, whole_min = model.critical_path(timed, until), model.total(timed, until) + added
+        if params["estimates"] == EXACT:
+            runs = (whole_min,) * RUNS
+        else:
+            drawn = tuple(map(fair, steps)) if params["estimates"] == FAIR_ESTIMATES else steps
+            runs = tuple(run + added for run in totals(drawn, params["seed"], until))
+        redirect = next((timed[name].end + penalties for name in REDIRECTS if name in timed), whole_min)
         curve = [[after, model.moved_share(after, ttl)] for after in (0.0, ttl, ttl * model.STRETCH)]
         values = {"whole": minutes_text(whole_min), "path": " → ".join(map(self._named, path))}
         told = _("The runbook takes {whole} min. Its critical path is {path}.", **values)
+        if until:
+            told = _("The failover takes {whole} min, including penalties and the DNS TTL. Its critical path is "
+                     "{path}.", **values)  # fmt: skip
         return {
             "rows": self._rows(steps, timed, path),
             "whole_min": whole_min,
             "runs": runs,
             "clients": [[redirect + after, share] for after, share in curve],
-            "end_min": axis_end_min(max(1.15 * whole_min, runs[int(0.98 * len(runs))], 1.1 * rto)),
+            "end_min": axis_end_min(max(1.15 * whole_min, model.total(timed), runs[int(0.98 * len(runs))], 1.1 * rto)),
             "answers": self._answers(steps, whole_min, runs, params, model.moved_share(rto - redirect, ttl)),
             "columns": [_("Duration (min)"), _("Total if the step is 1 min shorter (min)")],
             "numbers": [
                 number(self._named(step.name), minutes_text(step.minutes),
-                       minutes_text(whole_min - saved_min(steps, step.name)))
+                       minutes_text(whole_min - saved_min(steps, step.name, until)))
                 for step in steps
             ],
             "summary": f"{told} {_told_kept(bisect_right(runs, rto) / len(runs), rto)}",
@@ -382,8 +421,10 @@ def _told_kept(kept: float, rto_min: float) -> str:
     )
 
 
-def _kept_question() -> dict[str, Any]:
+def _kept_question(is_plan: bool = False) -> dict[str, Any]:
     options = [("seldom", _("Under 35%")), ("half", _("35–65%")), ("mostly", _("Over 65%"))]
+    if is_plan:
+        return question(_("In what percentage of runs does your failover finish within the RTO?"), options, name="kept")
     return question(
         _(
             "The simulator runs this runbook many times with random step durations. What percentage of "
@@ -433,7 +474,7 @@ def _words() -> dict[str, Any]:
 
 def failover_panel(steps: Iterable[Any] | Mapping[str, Any] | None = None, **params: Any) -> FailoverPanel:
     """The failover panel; `steps` is your runbook: a list of `Step`, a dict of steps by name, each with its `minutes`,
-    what it comes `after`, and its `owner`, or the runbook of a `DR_PLAN`.
+    what it comes `after`, and its `owner`, or a `DR_PLAN` or its runbook.
 
     `params` set the controls at the start, for example `failover_panel(rto_min=30)`. ValueError in one line for a
     runbook that cannot be followed.

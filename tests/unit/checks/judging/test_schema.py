@@ -5,6 +5,7 @@ from __future__ import annotations
 import copy
 import math
 import random
+from types import SimpleNamespace
 
 import pytest
 
@@ -54,6 +55,17 @@ def test_an_isolated_error_leaves_the_other_entries_alone() -> None:
     parsed = s.map_of(s.isolated(s.integer()))({"a": "one", "b": 2}, "PLAN")
     assert isinstance(parsed["a"], s.ValidationError)
     assert parsed["b"] == 2
+
+
+def test_lenient_parsing_corrects_typos_and_skips_invalid_optional_values() -> None:
+    plan = {"pool": [{"size": 2, "mode": "queu", "timeout": 5, "color": "red"}]}
+    notes = []
+    t = SimpleNamespace(objects=[plan], value=lambda given: given, note=notes.append)
+    parsed = s.parse_plan(t, lambda data: PLAN(data, "PLAN"), lenient=True)
+    assert parsed["pools"] == ({"size": 2, "timeout": 1.0, "mode": 1, "shared": False},)
+    assert notes[0].startswith('Warning: PLAN has an unknown key "pool".')
+    with pytest.raises(s.ValidationError):
+        PLAN(plan, "PLAN")
 
 
 LEAVES = [

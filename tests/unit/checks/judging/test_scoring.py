@@ -9,7 +9,7 @@ from types import SimpleNamespace
 import pytest
 
 from faultlab.checks.judging import Failed
-from faultlab.checks.judging.scoring import BEST_MISS, at_least, at_most, credit_for, safety, score, target
+from faultlab.checks.judging.scoring import BEST_MISS, all_of, at_least, at_most, credit_for, safety, score, target
 
 
 @pytest.mark.parametrize(
@@ -68,3 +68,10 @@ def test_the_card_lists_every_requirement_and_leads_with_the_largest_miss() -> N
 def test_a_safety_violation_forfeits_the_check() -> None:
     with pytest.raises(Failed, match=r"^Safety violation.* Two primaries\.$"):
         score(context(), [target(True, "Up.", weight=100), target(False, "Slow."), safety(False, "Two primaries.")])
+
+
+def test_the_weakest_target_can_decide() -> None:
+    requirements = [target(True, "Up."), at_most(3, 2, "Slow."), at_most(5, 4, "Costly.")]
+    t = context()
+    assert score(t, requirements, weakest=True) == all_of(requirements, "").credit == 0.5
+    assert (t.remark, t.notes) == ("Slow. (50% credit)", ["✓ Up.", "◐ Costly. (75% credit)"])

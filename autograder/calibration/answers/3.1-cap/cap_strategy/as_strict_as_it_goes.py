@@ -1,4 +1,4 @@
-"""Refuses, agrees and limits wherever the needs leave room for it."""
+"""Chooses the strictest settings that the requirements allow."""
 
 STRICT = {"partition_read": "refuse", "partition_write": "refuse"}
 GAME = ["oce", "asia", "us", "eu"]

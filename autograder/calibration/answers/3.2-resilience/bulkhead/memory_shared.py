@@ -1,4 +1,4 @@
-"""Only the reports have a quota of the processor; memory is shared by all, and cannot run out with so few threads."""
+"""Only the reports have a CPU quota. Memory is shared, and can't run out with so few threads."""
 
 BULKHEAD = {
     "pools": [

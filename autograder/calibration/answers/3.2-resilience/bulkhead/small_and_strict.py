@@ -1,4 +1,4 @@
-"""As little of everything as will do: few threads, short queues, a quota for each."""
+"""Uses few threads, short queues, and a quota for every pool."""
 
 BULKHEAD = {
     "pools": [

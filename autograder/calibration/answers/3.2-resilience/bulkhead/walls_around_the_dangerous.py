@@ -1,4 +1,4 @@
-"""Only the reports stand behind a wall of every kind; what API and admin share cannot run out with these numbers."""
+"""Fully isolates only the reports. The API and admin page can't exhaust what they share."""
 
 BULKHEAD = {
     "routes": {"admin": "admin", "reports": "reports", "api": "api"},

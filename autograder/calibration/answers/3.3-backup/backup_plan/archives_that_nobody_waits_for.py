@@ -1,4 +1,4 @@
-"""The archives are fresher than the copies at hand. These meet the objectives, so people restore them."""
+"""The cold archives are fresher, but the team restores the backups that meet the RTO."""
 
 NAMES = ["transactions", "profiles", "documents", "audit_log"]
 AT_HAND = {

@@ -1,4 +1,4 @@
-"""Everything in the cheapest store that is quick enough."""
+"""Uses the cheapest storage class that's fast enough for each dataset."""
 
 NAMES = ["transactions", "profiles", "documents", "audit_log"]
 BACKUP_PLAN = {

@@ -1,4 +1,4 @@
-"""The region's standby waits for nobody, and the log is shipped every five minutes."""
+"""Has an asynchronous remote standby and archives the log every five minutes."""
 
 NAMES = ["transactions", "profiles", "documents", "audit_log"]
 BACKUP_PLAN = {

@@ -1,4 +1,4 @@
-"""Only what must be warm is warm, and promises are as long as they may be."""
+"""Uses warm standbys only where needed, and commits to the maximum RTOs and RPOs."""
 
 DR_PLAN = {
     "components": {

@@ -1,135 +1,97 @@
-"""What a backup plan must achieve (exercise 3.3, task 3).
+"""Checks for the backup plan (exercise 3.3, task 3).
 
-The learner hands in data: copies, what is done first, how often a restore is practised, when an alarm rings. The
-course's simulator (`faultlab.models.backup_plan`) puts the plan through disasters, in the judge's process. Nothing of
-the learner's runs.
-
-1. Each kind of data is a check of its own, and earns a part of its points for each disaster that it survives in time.
-2. All is computed for the worst moment, so there is nothing hidden: what the notebook shows is what is graded.
-3. How a plan reaches the objectives is its own affair.
+`faultlab.models.backup_plan` computes the worst case of each disaster, so there are no hidden test cases. A test case
+lists disasters or datasets. Only `backup_plan.budget` parses the plan strictly.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Sequence
+import math
+from collections.abc import Callable, Sequence
 
-from faultlab.checks.exercises.backup.plan_schema import (
+from faultlab.checks.exercises.backup.plan_report import (
     BUDGET_USD_MONTH,
-    LOCATIONS,
-    YEARS,
+    DISASTER_NAMES,
     backup_report,
-    is_met,
-    needs_of,
-    plan_in,
-    public_name,
-    told,
+    retention,
+    simulate,
+    total_cost,
 )
+from faultlab.checks.exercises.backup.plan_schema import LOCATIONS, parse, plan_in, public_name
 from faultlab.checks.judging import Schedule, Trial, register
-from faultlab.checks.judging.forms import NotAPlan, plan_of
+from faultlab.checks.judging.schema import parse_plan
+from faultlab.checks.judging.scoring import Requirement, at_most, safety, score, target
 from faultlab.i18n import N_, _, number
-from faultlab.models.backup_plan import BANK, DISASTERS, RESTORE, Plan, bill, kept_years, suffer, total_usd_month
+from faultlab.legacy.moved import old_attributes
+from faultlab.models.backup_plan import BANK, Plan, bill, total_usd_month
 
 __all__ = ["backup_report"]
+__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.backup_plan")
 
 ORDINARY = ["zone", "region", "mistake", "damage"]
 
 
-def read_of(t: Trial, names: Sequence[str] = tuple(BANK)) -> Plan:
-    """The learner's plan for these kinds of data."""
-    return plan_of(t, lambda data: plan_in(data, names))
+def _recovers(plan: Plan, name: str, disaster: str) -> Requirement:
+    recovery, why = simulate(plan, name, disaster)
+    text = recovery.describe(f"{public_name(name)}, {_(DISASTER_NAMES[disaster])}")
+    return recovery.requirement(text if recovery.met else f"{text} {why}", critical_rpo_s=recovery.rpo_s)
 
 
-def each(t: Trial, cases: Iterable[tuple[str, str]], judged: Callable[[Plan, str, str], tuple[bool, str]]) -> float:
-    """The share of these cases, each a kind of data and a disaster, of which `judged` says that all is well.
-
-    Each kind of data is read by itself, so a slip of the pen in one costs nothing in the others.
-    """
-    data = t.value(t.objects[0])
-    found, attempted = [], False
-    for name, disaster in cases:
-        try:
-            plan = plan_in(data, [name])
-        except NotAPlan as wrong:
-            attempted = True
-            found.append((False, str(wrong)))
-        else:
-            attempted = attempted or plan is not None
-            found.append(judged(plan or Plan({}), name, disaster))
-    if not attempted:
-        t.not_attempted()
-    return t.part_of(found)
+def _score_datasets(t: Trial, names: Sequence[str], requirement: Callable[[Plan, str], Requirement]) -> float:
+    """Give each dataset an equal share of the points. An invalid dataset loses only its own share."""
+    parsed = parse_plan(t, parse, lenient=True)
+    errors = parsed.errors
+    return score(t, [target(False, str(errors[n])) if n in errors else requirement(parsed.plan, n) for n in names])
 
 
-def _survives(plan: Plan, name: str, disaster: str) -> tuple[bool, str]:
-    needs = needs_of(name, disaster)
-    outcome = suffer(plan, BANK[name], DISASTERS[disaster], needs)
-    met, said = is_met(outcome, needs), f"{public_name(name)}: {told(disaster, outcome, needs)}"
-    if not met and outcome.way == RESTORE:
-        n = plan.copies[name].index(outcome.copy) + 1
-        said += " " + _("Of the copies that are left and reach back far enough, copy {n} loses least.", n=n)
-    return met, said
-
-
-def survive(t: Trial, cases: Iterable[tuple[str, str]]) -> float:
-    """The share of these cases, each a kind of data and a disaster, that end as they should."""
-    return each(t, cases, _survives)
-
-
-def _register(name: str, title: str) -> None:
+def _register_dataset(name: str, title: str) -> None:
     @register(f"backup_plan.{name}", title=title, examples=[ORDINARY])
-    def one(t: Trial, schedule: Schedule) -> float:
-        """The schedule: disasters."""
-        return survive(t, ((name, disaster) for disaster in schedule))
+    def run(t: Trial, disasters: Schedule) -> float:
+        plan = parse_plan(t, lambda data: plan_in(data, [name]), lenient=True)
+        return score(t, [_recovers(plan, name, disaster) for disaster in disasters])
 
 
-_register("transactions", N_("transactions survive zone and region outages, deletion, and corruption"))
-_register("profiles", N_("profiles survive the same"))
-_register("documents", N_("documents survive the same"))
-_register("journal", N_("the audit log survives the same"))
+_register_dataset("transactions", N_("Transactions meet their RTO and RPO in all four disasters"))
+_register_dataset("profiles", N_("Profiles meet their RTO and RPO in all four disasters"))
+_register_dataset("documents", N_("Documents meet their RTO and RPO in all four disasters"))
+_register_dataset("journal", N_("The audit log meets its RTO and RPO in all four disasters"))
 
 
-@register("backup_plan.years", title=N_("every kind of data is there for seven years back"), examples=[list(BANK)])
+@register("backup_plan.years", title=N_("Monthly backups are retained for seven years"), examples=[list(BANK)])
 def years(t: Trial, schedule: Schedule) -> float:
-    """The schedule: kinds of data."""
+    def complies(plan: Plan, name: str) -> Requirement:
+        is_legal, evidence = retention(plan, name)
+        return target(True, evidence) if is_legal else safety(False, evidence)
 
-    def judged(plan: Plan, name: str, _disaster: str) -> tuple[bool, str]:
-        kept = kept_years(plan, BANK[name])
-        said = _("{data}: a state of each month is kept elsewhere for {n} years; it should be {min}.",
-                 data=public_name(name), n=number(kept, 2), min=YEARS)  # fmt: skip
-        return kept >= YEARS, said
-
-    return each(t, ((name, "") for name in schedule), judged)
+    return _score_datasets(t, schedule, complies)
 
 
-@register(
-    "backup_plan.budget", title=N_("the plan costs $10,000 a month at most, and protects everything"), examples=[[]]
-)
-def budget(t: Trial, schedule: Schedule) -> None:
-    plan = read_of(t)
-    bare = [public_name(name) for name in BANK if not _survives(plan, name, "region")[0]]
-    for name, copy, cost in bill(plan):
-        t.note(_("{data}, {copy} in {place}: ${usd} a month", data=public_name(name), copy=public_name(copy.kind),
-                 place=LOCATIONS[copy.place], usd=number(cost)))  # fmt: skip
-    # What protects nothing is cheap.
-    t.expect(
-        not bare, _("The loss of the region is too much for {data}; only then the price counts.", data=", ".join(bare))
-    )
-    usd = total_usd_month(plan)
-    dearest = ", ".join(
-        f"{public_name(name)} {public_name(copy.kind)} ${number(cost)}" for name, copy, cost in bill(plan)[:3]
-    )
-    over = _("The plan costs ${usd} a month; allowed are ${max}. The dearest copies: {dearest}.", usd=number(usd),
-             max=number(BUDGET_USD_MONTH), dearest=dearest)  # fmt: skip
-    t.expect(usd <= BUDGET_USD_MONTH, over)
+@register("backup_plan.budget", title=N_("The plan is valid and costs at most $10,000 a month"), examples=[[]])
+def budget(t: Trial, schedule: Schedule) -> float:
+    plan = parse_plan(t, plan_in)
+    usd, text = total_usd_month(plan), total_cost(plan)
+    if usd > BUDGET_USD_MONTH:
+        items = [f"{public_name(name)} ({public_name(copy.kind)}, {LOCATIONS[copy.place]}) ${number(cost)}"
+                 for name, copy, cost in bill(plan)[:3]]  # fmt: skip
+        text += " " + _("Largest items: {items}.", items="; ".join(items))
+    # Protecting nothing is free, so the budget earns points only for the datasets that the plan protects.
+    unprotected = [name for name in BANK if not _is_protected(plan, name)]
+    missed = [target(False, _("{name} can't be recovered after any disaster, so it earns no share of these points.",
+                              name=public_name(name))) for name in unprotected]  # fmt: skip
+    return score(t, [*missed, at_most(usd, BUDGET_USD_MONTH, text, weight=len(BANK) - len(unprotected))])
 
 
-def _further(name: str, title: str) -> None:
-    @register(f"backup_plan.{name}", title=title, examples=[list(BANK)])
-    def one(t: Trial, schedule: Schedule) -> float:
-        """The schedule: kinds of data."""
-        return survive(t, ((data, name) for data in schedule))
+def _is_protected(plan: Plan, name: str) -> bool:
+    # Zero downtime means that the disaster didn't affect this dataset.
+    return any(0 < simulate(plan, name, disaster)[0].downtime_s < math.inf for disaster in ORDINARY)
 
 
-_further("ransom", N_("every dataset recovers from a ransomware attack"))
-_further("unreadable", N_("every dataset recovers even if one backup is unreadable"))
-_further("stopped", N_("an alert catches stalled backups in time"))
+def _register_disaster(disaster: str, title: str) -> None:
+    @register(f"backup_plan.{disaster}", title=title, examples=[list(BANK)])
+    def run(t: Trial, names: Schedule) -> float:
+        return _score_datasets(t, names, lambda plan, name: _recovers(plan, name, disaster))
+
+
+_register_disaster("ransom", N_("Every dataset recovers from a ransomware attack"))
+_register_disaster("unreadable", N_("Every dataset recovers when one backup is unreadable"))
+_register_disaster("stopped", N_("Every dataset recovers after its backups stall"))

@@ -1,71 +1,46 @@
-"""What a strategy must achieve for each kind of data of three systems (exercise 3.1, task 2).
+"""Checks for the replication strategies (exercise 3.1, task 2).
 
-The learner hands in data: for each kind of data where its copies are, how many of them a read and a write ask, what
-happens when too few can be reached, and how states are merged. The course's simulator (`faultlab.models.cap_strategy`)
-plays requests and cuts with it, in the judge's process, and what comes out is held to the needs of the assignment.
-Nothing of the learner's runs.
-
-1. Each kind of data is a check with points of its own, and looks at its own entry only.
-2. A schedule is a list of seeds. The same seed sends the same requests to every strategy, and the needs hold for each
-   seed alone. The cuts are those of the assignment.
-3. Any strategy that meets the needs is right. Letters ("CP", "AP") are not asked for, and none is compared.
-4. `strategy_report` shows the learner one run of each, with the same words.
+Each kind of data has its own check, which reads only its own entry. A test case is a list of seeds for
+`faultlab.models.cap_strategy`, and the worst run counts. Within a run, the largest miss decides, because even a single
+replica meets most of the requirements.
 """
 
 from __future__ import annotations
 
 import random
-from functools import lru_cache
 
-from faultlab.checks.exercises.cap.strategies import NotAStrategy, demanded, graded, measured, strategy_in
+from faultlab.checks.exercises.cap.strategies import strategy_in
 from faultlab.checks.exercises.cap.strategy_report import strategy_report
+from faultlab.checks.exercises.cap.strategy_requirements import graded, requirement
 from faultlab.checks.judging import Schedule, Trial, register
+from faultlab.checks.judging.schema import parse_plan
+from faultlab.checks.judging.scoring import credit_for, score
 from faultlab.i18n import N_, _
-from faultlab.models.cap_strategy import KINDS, Finding, Kind, Result, Strategy, simulate
+from faultlab.legacy.moved import old_attributes
+from faultlab.models.cap_strategy import KINDS, simulate
 
 __all__ = ["strategy_report"]
+__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.cap_strategy")
 
 SEEDS = [1, 2, 3]
 # With this seed a read follows a write so closely that a cache of 0.1 s misses it.
 MORE_SEEDS = {"allergies": [5]}
-HIDDEN = 2
+HIDDEN = 1
 
 
-def strategy_of(t: Trial, kind: Kind) -> Strategy:
-    """The learner's entry for this kind of data; fails with one line if it makes no sense."""
-    try:
-        strategy = strategy_in(t.value(t.objects[0]), kind)
-    except NotAStrategy as wrong:
-        t.fail(str(wrong))
-    if strategy is None:
-        t.not_attempted()
-    return strategy
-
-
-@lru_cache(maxsize=8)  # a result holds every request
-def _run(name: str, strategy: Strategy, seed: int) -> Result:
-    return simulate(KINDS[name], strategy, seed)
-
-
-def told(kind: Kind, finding: Finding) -> str:
-    """A need and what was measured, in a sentence."""
-    return _("{need}; measured: {got}.", need=demanded(kind, finding), got=measured(finding))
-
-
-def judge(t: Trial, name: str, schedule: Schedule) -> None:
-    """Play the requests of each seed, note what they showed of each need, and name those that were missed."""
+def score_kind(t: Trial, name: str, seeds: Schedule) -> float:
     kind = KINDS[name]
-    strategy = strategy_of(t, kind)
-    for seed in schedule or SEEDS[:1]:
-        found = graded(_run(name, strategy, seed))
-        t.note(_("seed {seed}:", seed=seed))
-        for finding in found:
-            t.note(f"{'✓' if finding.met else '✗'} {told(kind, finding)}")
-        missed = [told(kind, finding) for finding in found if not finding.met]
-        if missed:
-            what = " ".join(f"({n}) {sentence}" for n, sentence in enumerate(missed, start=1))
-            t.fail(_("With seed {seed}, needs missed: {n} of {all}. {what}", seed=seed, n=len(missed),
-                     all=len(found), what=what))  # fmt: skip
+    strategy = parse_plan(t, lambda data: strategy_in(data, kind))
+    runs = []
+    for seed in seeds or SEEDS[:1]:
+        result = simulate(kind, strategy, seed)
+        requirements = [requirement(result, finding) for finding in graded(result)]
+        runs.append((credit_for(requirements, weakest=True), seed, requirements))
+        if runs[-1][0] == 0:
+            break
+    _credit, seed, requirements = min(runs, key=lambda run: run[0])
+    t.note(_("To inspect this run: {call}", call=f'strategy_report(CAP_STRATEGY, "{name}", seed={seed})'))
+    return score(t, requirements, weakest=True)
 
 
 def _seeds(rng: random.Random) -> Schedule:
@@ -76,16 +51,16 @@ def _register(name: str, title: str) -> None:
     seeds = SEEDS + MORE_SEEDS.get(name, [])
 
     @register(f"cap_strategy.{name}", title=title, examples=[seeds], generate=_seeds, hidden=HIDDEN)
-    def one(t: Trial, schedule: Schedule) -> None:
-        judge(t, name, schedule)
+    def run(t: Trial, schedule: Schedule) -> float:
+        return score_kind(t, name, schedule)
 
 
-_register("position", N_("Game, positions: fast in every region, during cuts, too"))
-_register("score", N_("Game, scores: everybody can add points at any time, and none is lost"))
-_register("trade", N_("Game, trades: nothing is sold twice, and whoever is not cut off goes on trading"))
-_register("allergies", N_("Clinics, allergies: always at hand, and an answer that may be incomplete says so"))
-_register("results", N_("Clinics, test results: at hand in every clinic, and stored in two"))
-_register("dispensing", N_("Clinics, dispensing: no prescription is filled twice, and every clinic can look it up"))
-_register("files", N_("Videos, files: fast everywhere, with hardly any questions to other regions"))
-_register("pages", N_("Videos, front pages: at most a minute old, and during a cut rather an old page than none"))
-_register("takedowns", N_("Videos, takedowns: after 60 s they hold everywhere, during cuts, too"))
+_register("position", N_("Positions stay fast and available in every region"))
+_register("score", N_("Scores stay writable everywhere, and no points are lost"))
+_register("trade", N_("No item is sold twice, and connected regions keep trading"))
+_register("allergies", N_("Allergy lists are always available and never silently incomplete"))
+_register("results", N_("Lab results are available at every clinic and stored durably"))
+_register("dispensing", N_("No prescription is filled twice, and every clinic can look one up"))
+_register("files", N_("Files load quickly everywhere, within the remote call budget"))
+_register("pages", N_("Home pages are recent and stay available during a partition"))
+_register("takedowns", N_("Takedowns take effect everywhere within 60 s, even during a partition"))

@@ -1,13 +1,8 @@
-"""What a learner's strategies do, need by need, with the numbers that were measured (exercise 3.1, task 2).
+"""Shows one simulated run of each strategy (exercise 3.1, task 2): every requirement next to its measured result.
 
-`strategy_report(CAP_STRATEGY)` plays one run of each kind of data and shows, for each need, what is demanded, what came
-of it, and whether that is enough; below it, as time passes, what became of the requests in each region. It judges
-nothing that the checks do not judge, with one seed where they take more.
-
-What the picture says
-1. Two rows for each region, reads and writes; each column is a stretch of time. A full bar was answered as the strategy
-   means it; a hollow one with fewer copies or with a mark; a cross stands where nothing was answered.
-2. The band behind a region's rows: it is cut off from the others.
+The chart has two rows per region, reads and writes, and a column per interval of time. A solid bar is a request that
+reached its quorum, a hollow bar one that was provisional or marked, and a cross one that failed. A gray band shows when
+the region is isolated.
 """
 
 from __future__ import annotations
@@ -17,7 +12,9 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import Any
 
-from faultlab.checks.exercises.cap.strategies import NotAStrategy, demanded, graded, measured, strategy_in
+from faultlab.checks.exercises.cap.strategies import strategy_in
+from faultlab.checks.exercises.cap.strategy_requirements import demanded, graded, measured
+from faultlab.checks.judging.schema import ValidationError
 from faultlab.i18n import _, number
 from faultlab.models.cap_strategy import (
     ANSWERED,
@@ -62,10 +59,8 @@ class Entry:
         name, number_of = self.kind.name, len(self.found)
         if self.result is None:
             return self.problem or _("{kind}: no strategy yet", kind=name)
-        missed = sum(not finding.met for finding in self.found)
-        if not missed:
-            return _("{kind}: needs met, {n} of {all}", kind=name, n=number_of, all=number_of)
-        return _("{kind}: needs missed, {n} of {all}", kind=name, n=missed, all=number_of)
+        met = sum(finding.met for finding in self.found)
+        return _("{kind}: {n} of {all} requirements met", kind=name, n=met, all=number_of)
 
 
 @dataclass
@@ -79,7 +74,7 @@ class Report:
         return all(self.entries)
 
     def __str__(self) -> str:
-        lines = [_("This is one run, with seed {seed}. The checks play more of them.", seed=self.seed)]
+        lines = [_("This is a single run (seed {seed}). The checks use several seeds.", seed=self.seed)]
         for entry in self.entries:
             lines.append(f"{entry.sign} {entry.title}")
             for finding in entry.found:
@@ -89,9 +84,9 @@ class Report:
 
     def to_html(self) -> str:
         """For each kind of data a table of its needs and a picture; open where something is missed."""
-        told = html.escape(_("This is one run, with seed {seed}. The checks play more of them.", seed=self.seed))
+        notice = html.escape(_("This is a single run (seed {seed}). The checks use several seeds.", seed=self.seed))
         alone = len(self.entries) == 1
-        return f"<p>{told}</p>" + "".join(_entry_html(entry, alone) for entry in self.entries)
+        return f"<p>{notice}</p>" + "".join(_entry_html(entry, alone) for entry in self.entries)
 
     def _repr_mimebundle_(self, **kwargs: Any) -> dict[str, str]:
         return {"text/plain": str(self), "text/html": self.to_html()}
@@ -104,11 +99,11 @@ def strategy_report(strategies: Any, *names: str, seed: int = 1) -> Report:
     """
     unknown = [name for name in names if name not in ALL]
     if unknown:
-        raise ValueError(_("There is no kind of data {name}; there are {kinds}.", name=repr(unknown[0]),
+        raise ValueError(_("Unknown kind of data {name}. Choose from: {kinds}.", name=repr(unknown[0]),
                            kinds=", ".join(ALL)))  # fmt: skip
     if not names:
-        shown = isinstance(strategies, dict) and [name for name in ALL if strategies.get(name)]
-        names = tuple(KINDS) if EXAMPLE.name not in (shown or ()) else tuple(shown)
+        filled = tuple(name for name in ALL if isinstance(strategies, dict) and strategies.get(name))
+        names = filled if EXAMPLE.name in filled else tuple(KINDS)
     return Report(seed, [_entry(strategies, ALL[name], seed) for name in names])
 
 
@@ -117,7 +112,7 @@ def _entry(strategies: Any, kind: Kind, seed: int) -> Entry:
         strategies = {name: entry for name, entry in strategies.items() if name not in ALL or name == kind.name}
     try:
         strategy = strategy_in(strategies, kind)
-    except NotAStrategy as wrong:
+    except ValidationError as wrong:
         return Entry(kind, str(wrong))
     if strategy is None:
         return Entry(kind)
@@ -129,9 +124,9 @@ def _entry(strategies: Any, kind: Kind, seed: int) -> Entry:
 
 
 def _entry_html(entry: Entry, alone: bool) -> str:
-    colour = {"✓": GREEN, "✗": VERMILLION}.get(entry.sign, ORANGE)
+    color = {"✓": GREEN, "✗": VERMILLION}.get(entry.sign, ORANGE)
     head = f"<b>{entry.sign}</b> {html.escape(entry.title)}"
-    style = f'class="fl-card" style="border-left:4px solid {colour};padding:.4em .9em;margin:.4em 0"'
+    style = f'class="fl-card" style="border-left:4px solid {color};padding:.4em .9em;margin:.4em 0"'
     if entry.result is None:
         return f"<div {style}>{head}</div>"
     opened = " open" if alone or entry.sign == "✗" else ""
@@ -141,7 +136,7 @@ def _entry_html(entry: Entry, alone: bool) -> str:
 
 def _table(entry: Entry) -> str:
     cell = 'style="text-align:left;padding:.2em .8em .2em 0"'
-    heads = "".join(f"<th {cell}>{html.escape(word)}</th>" for word in ("", _("need"), _("measured")))
+    heads = "".join(f"<th {cell}>{html.escape(word)}</th>" for word in ("", _("requirement"), _("measured")))
     rows = []
     for finding in entry.found:
         sign, weight = ("✓", "") if finding.met else ("✗", ";font-weight:600")
@@ -155,7 +150,7 @@ def _picture(result: Result) -> str:
     """The requests of each region as time passes."""
     rows = list(_rows(result))
     height = rows[-1][3] + ROW_PX + AXIS_PX
-    label = html.escape(_("what became of the requests in each region, as time passes"))
+    label = html.escape(_("Request outcomes by region over time"))
     parts = [
         '<div style="overflow-x:auto">'
         f'<svg viewBox="0 0 {WIDTH_PX} {height}" width="100%" style="{SIZE}" role="img" '
@@ -167,9 +162,7 @@ def _picture(result: Result) -> str:
         parts.append(f'<text x="4" y="{y + ROW_PX - 4}">{region}, {words[what]}</text>')
         parts += _bars(result, operations, y)
     parts += _axis(result, height - AXIS_PX + 16)
-    legend = _(
-        "full bar: answered by enough copies; hollow bar: by too few, or marked; cross: not answered; grey: cut off"
-    )
+    legend = _("Solid bar: quorum reached. Hollow bar: served without a quorum. Cross: failed. Gray: region isolated.")
     return "".join(parts) + f'</svg></div><p style="margin:.2em 0;font-size:12px">{html.escape(legend)}</p>'
 
 

@@ -6,11 +6,12 @@ import random
 import pytest
 
 from faultlab.checks import judging
-from faultlab.checks.exercises.cap import cap_strategy as checks
 from faultlab.checks.exercises.cap import strategies
+from faultlab.checks.exercises.cap import strategy_requirements as requirements
+from faultlab.checks.judging.quantities import percent_down, seconds_up
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from faultlab.i18n import use_language
-from faultlab.models.cap_strategy import ANSWERED, KINDS, READ, Finding, Needs, Operation, Strategy, findings
+from faultlab.models.cap_strategy import ANSWERED, KINDS, READ, Finding, Needs, Operation, Strategy, findings, simulate
 
 NAMES = judging.names("cap_strategy")
 GAME, CLINICS = ["eu", "us", "asia", "oce"], ["city", "second", "west", "north"]
@@ -115,7 +116,7 @@ def test_the_old_names_of_the_default_choices_still_work():
     old = with_trade(partition_read="refuse", partition_write="refuse", merge="last_writer")
     new = with_trade(partition_read="reject", partition_write="reject", merge="last_write_wins")
     assert verdict_on(old).message == verdict_on(new).message
-    assert "nothing is sold twice" in verdict_on(old).message
+    assert "no item is sold twice" in verdict_on(old).message
 
 
 def test_for_ever_may_be_written_as_infinity():
@@ -134,34 +135,24 @@ def test_schedules_are_plain_seeds(name):
 @pytest.mark.parametrize(
     ("answer", "said"),
     [
-        (None, "CAP_STRATEGY should be a dict"),
-        ({"trades": RIGHT["trade"]}, "CAP_STRATEGY has 'trades'; there are position"),
-        (RIGHT | {"trade": {}, "trades": RIGHT["trade"]}, "CAP_STRATEGY has 'trades'; there are position"),
-        (RIGHT | {"trade": "CP"}, "trade: a strategy should be a dict, not 'CP'."),
-        (with_trade(quorum=2), "trade: there is no key 'quorum'; there are replicas"),
-        (with_trade(copies=GAME), "trade has both 'copies' and 'replicas'"),
-        (with_trade(replicas=[]), "trade: replicas is []"),
-        (with_trade(replicas="eu"), "trade: replicas is 'eu'"),
-        (with_trade(replicas=["eu", "eu"]), "different regions out of eu, us"),
-        (with_trade(replicas=["city", "west"]), "different regions out of eu, us"),
-        (with_trade(replicas=[["eu"]]), "trade: replicas is [['eu']]"),
-        (with_trade(read_quorum=0), "trade: read_quorum is 0; it should be a whole number from 1 to 3"),
-        (with_trade(read_quorum=True), "trade: read_quorum is True"),
-        (with_trade(write_quorum=2.0), "trade: write_quorum is 2.0"),
-        (with_trade(write_quorum=4), "trade: write_quorum is 4"),
-        (
-            with_trade(partition_read="accept"),
-            "partition_read is 'accept'; it should be one of reject, serve_stale, mark_stale.",
-        ),
-        (with_trade(partition_write=None), "partition_write is None; it should be one of reject, accept."),
-        (with_trade(merge=["consensus"]), "merge is ['consensus']; it should be one of"),
-        (with_trade(merge="set"), "trade: 'set' cannot merge this shape of data; last_write_wins, consensus can."),
-        (with_trade(cache_ttl_s=None), "cache_ttl_s is None; it should be a number of seconds from 0 to"),
-        (with_trade(cache_ttl_s=float("nan")), "cache_ttl_s is nan"),
-        (with_trade(cache_ttl_s=10**5000), "a number with more than a thousand digits is too large"),
-        (with_trade(cache_ttl_s=2e9), "it should be a number of seconds from 0 to 1,000,000,000."),
-        (with_trade(replicas=["eu"] * 10_000), "…; it should be a list"),
-        (with_trade(max_staleness_s=-1), "max_staleness_s is -1"),
+        (None, "CAP_STRATEGY is None. Expected a dict."),
+        ({"trades": RIGHT["trade"]}, 'Did you mean "trade"?'),
+        (RIGHT | {"trade": {}, "trades": RIGHT["trade"]}, 'CAP_STRATEGY has an unknown key "trades".'),
+        (RIGHT | {"trade": "CP"}, 'CAP_STRATEGY["trade"] is "CP". Expected a dict'),
+        (with_trade(quorum=2), 'unknown key "quorum". Valid keys: "replicas"'),
+        (with_trade(copies=GAME), 'has both "copies" and "replicas"'),
+        (with_trade(replicas=[]), '["replicas"] is []'),
+        (with_trade(replicas="eu"), '["replicas"] is "eu". Expected a list.'),
+        (with_trade(replicas=["eu"] * 10_000), "…. Expected a list of one or more regions, without duplicates."),
+        (with_trade(replicas=["city", "west"]), '["replicas"][0] is "city". Expected one of "eu", "us"'),
+        (with_trade(read_quorum=0), '["read_quorum"] is 0. Expected an integer from 1 to 3.'),
+        (with_trade(write_quorum=4), '["write_quorum"] is 4'),
+        (with_trade(partition_read="accept"), 'Expected one of "reject", "serve_stale", "mark_stale".'),
+        (with_trade(merge=None), '["merge"] is None'),
+        (with_trade(merge="set"), 'applies to this kind of data: "last_write_wins", "consensus".'),
+        (with_trade(cache_ttl_s=float("nan")), '["cache_ttl_s"] is nan'),
+        (with_trade(cache_ttl_s=2e9), "Expected a number from 0 to 1000000000."),
+        (with_trade(max_staleness_s=-1), '["max_staleness_s"] is -1'),
     ],
 )
 def test_what_cannot_be_a_strategy_is_named(answer, said):
@@ -178,7 +169,7 @@ def test_every_need_has_words_for_what_is_demanded_and_for_what_came_of_it(need,
     for met in (True, False):
         blamed = {} if met or need == "asked_max" else {"faults": 3, "first": first}
         finding = Finding(need, met, 0.5, 0.25, "eu", {"eu": 0.25} if by_region else {}, **blamed)
-        demanded, measured = strategies.demanded(KINDS["trade"], finding), strategies.measured(finding)
+        demanded, measured = requirements.demanded(KINDS["trade"], finding), requirements.measured(finding)
         assert demanded and measured and "{" not in demanded + measured
         if blamed:
             assert ("12.25" if language == "en" else "12,25") in measured and "eu" in measured
@@ -186,35 +177,38 @@ def test_every_need_has_words_for_what_is_demanded_and_for_what_came_of_it(need,
 
 def test_a_short_cut_is_named_where_a_need_holds_in_it_only():
     kind = KINDS["takedowns"]
-    found = {f.need: f for f in findings(checks._run("takedowns", Strategy(("eu",), merge="set"), 1))}
-    reads, writes = (strategies.demanded(kind, found[f"{what}_answered_in"]) for what in ("reads", "writes"))
-    assert reads == "during the cut of 20 s, 97% of the reads in every region are answered"
-    assert writes == "during cuts, 97% of the writes in eu, us, oce are accepted"
+    found = {f.need: f for f in findings(simulate(kind, Strategy(("eu",), merge="set"), 1))}
+    reads, writes = (requirements.demanded(kind, found[f"{what}_answered_in"]) for what in ("reads", "writes"))
+    assert reads == "during the 20 s partition, at least 97% of reads succeed in every region"
+    assert writes == "during a partition, at least 97% of writes succeed in eu, us, oce"
 
 
 @pytest.mark.parametrize(
     ("shown", "said"),
     [
-        (strategies.seconds(0.03), "30 ms"),
-        (strategies.seconds(0.030001), "30.1 ms"),
-        (strategies.seconds(4.0), "4 s"),
-        (strategies.seconds(4.0001), "4.1 s"),
-        (strategies.seconds(float("inf")), "without end"),
-        (strategies.percent(0.97), "97%"),
-        (strategies.percent(0.96999), "96.9%"),
+        (seconds_up(0.03), "30 ms"),
+        (seconds_up(0.030001), "30.1 ms"),
+        (seconds_up(4.0), "4 s"),
+        (seconds_up(4.0001), "4.1 s"),
+        (seconds_up(float("inf")), "unbounded"),
+        (percent_down(0.97), "97%"),
+        (percent_down(0.96999), "96.9%"),
     ],
 )
 def test_what_misses_a_need_by_little_is_not_rounded_to_what_is_demanded(shown, said):
     assert shown == said
 
 
-def test_a_failure_names_the_seed_and_each_need_that_was_missed_with_what_was_measured():
+def test_a_safety_violation_leads_the_card_and_the_other_requirements_follow():
     verdict = verdict_on(with_trade(merge="last_write_wins"))
-    assert verdict.message.startswith("With seed 1, needs missed: 2 of 7. (1) nothing is sold twice")
-    assert "measured: things for which this is not so:" in verdict.message
-    assert "(2) nothing that was accepted is lost; measured:" in verdict.message
+    assert verdict.message.startswith("Safety violation") and "no item is sold twice. Measured: " in verdict.message
+    assert "✓ Required: p95 read latency is at most 4 s." in verdict.to_text()
+    assert "✗ Required: no accepted write is lost." in verdict.to_text()
+    assert 'strategy_report(CAP_STRATEGY, "trade", seed=1)' in verdict.to_text()
 
 
-def test_a_failure_notes_the_needs_that_were_met_too():
-    text = verdict_on(with_trade(merge="last_write_wins")).to_text()
-    assert "✓ 95 of 100 reads take 4 s at most" in text and "✗ nothing is sold twice" in text
+@pytest.mark.parametrize("ttls_s", [(30, 2, 1, 0), (30, 80, 100, 3600)], ids=["too short", "too long"])
+def test_a_cache_ttl_earns_less_the_further_off_it_is(ttls_s):
+    pages = [{"pages": RIGHT["pages"] | {"cache_ttl_s": ttl_s}} for ttl_s in ttls_s]
+    credits = [verdict_on(answer, "cap_strategy.pages").fraction for answer in pages]
+    assert 1 == credits[0] > credits[1] > credits[2] > credits[3] == 0

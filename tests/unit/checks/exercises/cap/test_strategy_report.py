@@ -23,12 +23,10 @@ PROFILE = {"copies": GAME, "write": 2}
 
 def test_each_need_stands_with_its_sign_and_what_was_measured():
     text = str(strategy_report(STRATEGIES, "position", "trade"))
-    assert "✓ position: needs met, 5 of 5" in text
-    assert "    ✓ 95 of 100 reads take 30 ms at most [eu: 1 ms]" in text
-    assert "✗ trade: needs missed, 2 of 7" in text
-    assert re.search(
-        r"✗ nothing is sold twice \[things for which this is not so: \d+; the first at [\d.]+ s in \w+\]", text
-    )
+    assert "✓ position: 5 of 5 requirements met" in text
+    assert "    ✓ p95 read latency is at most 30 ms [1 ms in eu]" in text
+    assert "✗ trade: 5 of 7 requirements met" in text
+    assert re.search(r"✗ no item is sold twice \[\d+ violations \(first: a write in \w+ at [\d.]+ s\)\]", text)
 
 
 def test_without_names_every_kind_of_data_is_there_once():
@@ -39,7 +37,7 @@ def test_without_names_every_kind_of_data_is_there_once():
 def test_what_is_empty_or_cannot_be_played_is_said_at_its_kind_of_data_only():
     signs = {entry.kind.name: (entry.sign, entry.title) for entry in strategy_report(STRATEGIES).entries}
     assert signs["score"] == ("○", "score: no strategy yet")
-    assert signs["files"][0] == "✗" and "['mars']" in signs["files"][1]
+    assert signs["files"][0] == "✗" and '"mars"' in signs["files"][1]
     assert signs["position"][0] == signs["takedowns"][0] == "✓"
 
 

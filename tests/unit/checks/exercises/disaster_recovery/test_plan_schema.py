@@ -5,8 +5,9 @@ import re
 
 import pytest
 
-from faultlab.checks.exercises.disaster_recovery.plan_schema import dr_report, plan_in, troubles
-from faultlab.checks.judging.forms import NotAPlan
+from faultlab.checks.exercises.disaster_recovery.plan_report import dr_report
+from faultlab.checks.exercises.disaster_recovery.plan_schema import plan_in
+from faultlab.checks.judging.schema import ValidationError
 from faultlab.widgets.failover import own_steps
 
 RENAMED = {
@@ -42,23 +43,24 @@ def test_old_and_current_keys_give_the_same_plan():
 
 
 def test_feedback_on_an_old_plan_uses_the_current_step_names():
-    assert troubles(plan_in(OLD).plan)[0].startswith("notify begins before detect")
     report = repr(dr_report(OLD))
+    assert "notify starts at minute 0, but detect doesn't finish until minute 2." in report
     assert "scale_up" in report
-    assert not re.search(r"\b(notice|start|check|tell)\b", report)
+    assert not re.search(r"\b(notice|start(?! \(min)|check|tell)\b", report)
 
 
 @pytest.mark.parametrize(
     ("change", "message"),
     [
         ({"practice": {}}, "both .practice. and .testing."),
-        ({"runbook": [{"step": "reboot"}]}, "detect, decide, fence, promote, scale_up, redirect, verify, notify"),
-        ({"runbook": [{"step": ["detect"]}]}, "should be one of detect"),
-        ({"runbook": [{"step": "notice"}, {"step": "detect"}]}, "detect .* twice"),
-        ({"runbook": [{"step": "verify"}]}, "verify needs an owner"),
+        ({"runbook": [{"step": "reboot"}]}, '"promote", "scale_up", "redirect", "verify", "notify"'),
+        ({"runbook": [{"step": ["detect"]}]}, "Expected one of .detect"),
+        ({"runbook": [{"step": "notice"}, {"step": "detect"}]}, "detect twice"),
+        ({"runbook": [{"step": "verify"}]}, "verify step needs an .owner"),
+        ({"runbook": [{"step": "detect", "after": ["notice"]}]}, "cycle: detect → detect"),
         ({"runbook": [{"step": "detect", "after": ["tell"]}]}, "detect comes after notify"),
     ],
 )
 def test_errors_quote_the_current_names(change, message):
-    with pytest.raises(NotAPlan, match=message):
+    with pytest.raises(ValidationError, match=message):
         plan_in(CURRENT | change)

@@ -3,14 +3,16 @@
 import copy
 import json
 import random
+import re
 
 import pytest
 
 from faultlab.checks import judging
 from faultlab.checks.exercises.resilience import bulkhead as checks
+from faultlab.checks.exercises.resilience.bulkhead_schema import scaled_to_fit
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from faultlab.i18n import use_language
-from faultlab.models.bulkhead import Design
+from faultlab.models.bulkhead import Design, PoolSpec
 from tests.replicated import with_schedule
 
 NAMES = judging.names("bulkhead")
@@ -67,65 +69,63 @@ def test_an_empty_design_is_not_attempted(name):
 
 
 @pytest.mark.parametrize(
-    ("design", "said"),
+    ("design", "message"),
     [
-        (None, 'BULKHEAD should be a dict with the keys "pools" and "routes".'),
-        ({"pools": []}, 'BULKHEAD should be a dict with the keys "pools" and "routes".'),
-        ({"pools": {}, "routes": {}}, "should be a list of dicts"),
-        (changed(["pools", 1], "reports"), "Pool number 2 should be a dict with a name"),
-        (changed(["pools", 1, "name"], "api"), "Two pools have the name 'api'."),
-        (changed(["pools", 0, "threads"], 0), "Pool 'api': threads is 0; it should be a whole number from 1 on."),
-        (changed(["pools", 0, "threads"], True), "threads is True; it should be a whole number"),
-        (changed(["pools", 0, "threads"], 2.5), "threads is 2.5; it should be a whole number"),
-        (changed(["pools", 0, "threads"], None), "threads is None; it should be a whole number"),
-        (changed(["pools", 0, "queue"], -1), "queue is -1; it should be a whole number from 0 on"),
-        (changed(["pools", 0, "connections"], "8"), "connections is '8'; it should be a whole number"),
-        (changed(["pools", 0, "cpu_share"], 70), "cpu_share is 70; it should be a number from 0.001 to 1"),
-        (changed(["pools", 0, "cpu_share"], float("nan")), "cpu_share is nan; it should be a number"),
-        (changed(["pools", 0, "memory_mb"], float("inf")), "memory_mb is inf; it should be a number from 1 on"),
-        (changed(["pools", 0, "thread"], 4), "'thread' is not one of the keys threads, queue"),
-        (changed(["routes"], {"api": "api", "reports": "reports"}), 'does not say which pool serves "admin"'),
-        (changed(["routes", "admin"], "office"), "\"admin\" is routed to 'office', and no pool has that name."),
-        (changed(["routes", "admin"], ["admin"]), "\"admin\" is routed to ['admin'], and no pool has that name."),
-        (changed(["routes", "mail"], "api"), "has 'mail'; there are api, reports, admin"),
-        (changed(["pools", 0, "threads"], 60), "have threads = 70; the machine has 64."),
-        (changed(["pools", 0, "connections"], 16), "have connections = 24; the machine has 16."),
-        (changed(["pools", 0, "cpu_share"], 0.9), "have cpu_share = 1.2; the machine has 1."),
-        (changed(["pools", 0, "memory_mb"], 16384), "have memory_mb = 20484; the machine has 16384."),
+        ("pools", 'BULKHEAD is "pools". Expected a dict with the keys "pools", "routes".'),
+        ({"pools": []}, 'BULKHEAD is missing the key "routes".'),
+        (changed(["pools", 1], "reports"), 'BULKHEAD["pools"][1] is "reports". Expected a dict'),
+        (changed(["pools", 1, "name"], "api"), 'Two pools are named "api".'),
+        (changed(["pools", 0, "threads"], 0), '["threads"] is 0. Expected an integer from 1 to 10000.'),
+        (changed(["pools", 0, "threads"], object()), "Expected an integer from 1"),
+        (changed(["pools", 0, "queue"], -1), '["queue"] is -1. Expected an integer from 0'),
+        (changed(["pools", 0, "cpu_share"], 70), '["cpu_share"] is 70. Expected a number from 0.001 to 1.'),
+        (changed(["pools", 0, "memory_mb"], float("inf")), '["memory_mb"] is inf. Expected a number from 1'),
+        (changed(["pools", 0, "thread"], 4), 'unknown key "thread". Valid keys: "name", "threads", "queue"'),
+        (changed(["routes"], {"api": "api", "reports": "reports"}), '["routes"] is missing the key "admin".'),
+        (changed(["routes", "admin"], "office"), 'is "office". Expected the name of a pool ("api", "reports"'),
+        (changed(["routes", "mail"], "api"), 'unknown key "mail"'),
+        (changed(["pools", 0, "connections"], 16), "Total connections: 24 (the machine has 16)."),
     ],
 )
-def test_bad_data_gets_one_line(design, said):
-    for name in ("bulkhead.budget", "bulkhead.incident"):
-        verdict = verdict_on(design, name)
-        assert verdict.status == judging.WRONG and said in verdict.message and "\n" not in verdict.message
+def test_bad_data_gets_one_line(design, message):
+    verdict = verdict_on(design)
+    assert verdict.status == judging.WRONG and message in verdict.message and "\n" not in verdict.message
 
 
-def test_an_object_among_the_data_gets_one_line():
-    verdict = verdict_on(changed(["pools", 0, "threads"], object()))
-    assert verdict.status == judging.WRONG and "it should be a whole number from 1 on" in verdict.message
+def credit(design, name):
+    return verdict_on(design, check=with_schedule(f"bulkhead.{name}", [])).fraction
 
 
-@pytest.mark.parametrize(
-    ("design", "paid_in", "said"),
-    [
-        (changed(["pools", 0, "connections"], 9), "bulkhead.budget", "gives pool 'api' only 8"),
-        (changed(["pools", 0, "queue"], 0), "bulkhead.day", "even on an ordinary day"),
-    ],
-)
-def test_a_slip_is_paid_for_in_full_once(design, paid_in, said):
-    paid, other = (verdict_on(design, check=with_schedule(name, [])) for name in (paid_in, "bulkhead.reports_hang"))
-    assert (paid.fraction, other.fraction) == (0, checks.SLIP_FRACTION) and said in other.message
+def test_an_oversized_design_or_a_typo_is_charged_once():
+    oversized, typo = changed(["pools", 0, "connections"], 9), changed(["routes", "admin"], "admn")
+    assert [credit(design, "budget") for design in (oversized, typo)] == [0.75, 0]
+    assert [credit(design, "reports_hang") for design in (oversized, typo)] == [1, 1]
 
 
-def test_a_slip_does_not_excuse_a_missing_wall():
-    shared = {**LEAST, "pools": [{"name": "all", "threads": 16}]}
-    assert verdict_on(shared, check=with_schedule("bulkhead.reports_hang", [])).fraction == 0
+def test_an_invalid_pool_costs_only_its_own_workload():
+    assert credit(changed(["pools", 2, "threads"], 1.5), "day") == 0.75
+    assert credit({**LEAST, "pools": [{"name": "all"}]}, "idle") == 0
+
+
+def test_less_capacity_for_the_api_never_earns_more():
+    credits = [credit(changed(["pools", 0, "cpu_share"], share), "day") for share in (0.7, 0.56, 0.54, 0.4)]
+    assert credits == sorted(credits, reverse=True) and 0.5 < credits[1] < 1 and credits[-1] == 0.5
+
+
+def test_any_design_is_scaled_to_fit():
+    rng = random.Random(0)
+    for _ in range(200):
+        pools = [PoolSpec(str(n), rng.randint(1, 99), 0, rng.choice([None, 0, 1, 9]), rng.uniform(0.001, 1),
+                          rng.uniform(1, 2e4)) for n in range(rng.randint(1, 5))]  # fmt: skip
+        fitted = scaled_to_fit(Design(tuple(pools), {}))
+        assert not checks.MACHINE.overcommitted(fitted) and scaled_to_fit(fitted) == fitted
+        assert all(0 < new.threads <= old.threads for old, new in zip(pools, fitted.pools, strict=True))
 
 
 def test_a_pool_for_which_nothing_is_left_is_named():
     design = changed(["pools", 0, "connections"], 10)
     del design["pools"][2]["connections"]
-    assert "Pool 'admin' has no connections of its own" in verdict_on(design).message
+    assert 'Pool "admin" doesn\'t set connections' in verdict_on(design).message
 
 
 def test_limits_may_be_left_out():
@@ -133,10 +133,9 @@ def test_limits_may_be_left_out():
     assert verdict_on({**RIGHT, "pools": bare}).status == judging.RIGHT
 
 
-def test_a_failure_says_what_became_of_the_requests_and_when():
+def test_a_failure_says_what_became_of_the_requests():
     verdict = verdict_on(changed(["routes", "admin"], "reports"), "bulkhead.incident")
-    assert "admin: at least 99% of the requests should be served; of " in verdict.message
-    assert "The first that was not served came at " in verdict.message
+    assert re.search(r"admin.* Success rate: [\d.]+% \(minimum: 99%\)\..* timed out: \d+", verdict.message)
     assert verdict.schedule == []  # any seed shows it
 
 
@@ -154,4 +153,4 @@ def test_the_machine_holds_the_right_design():
 def test_a_verdict_speaks_the_language_of_the_learner():
     use_language("ru")
     verdict = verdict_on(LEAST, "bulkhead.day")
-    assert "обслужить надо не меньше 99,5% запросов" in verdict.message and "обычный день" in verdict.to_text()
+    assert "(минимум: 99,5%)" in verdict.message and "обычном трафике" in verdict.to_text()

@@ -1,0 +1,151 @@
+"""The objectives of a backup plan, and the explanations that its cards and its report share."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from faultlab.checks.exercises.backup.plan_schema import LOCATIONS, parse, public_name
+from faultlab.checks.judging.quantities import HOUR_S, lost, spoken
+from faultlab.checks.judging.recovery_targets import Recovery
+from faultlab.checks.judging.schema import ValidationError
+from faultlab.checks.judging.sheet import Report, Row, Sheet
+from faultlab.i18n import N_, _, number, years
+from faultlab.models.backup_plan import (
+    BANK,
+    DISASTERS,
+    RESTORE,
+    STANDBY,
+    Outcome,
+    Plan,
+    bill,
+    kept_years,
+    suffer,
+    total_usd_month,
+)
+
+BUDGET_USD_MONTH = 10_000
+YEARS = 7
+MINUTE_H, DAY_H = 1 / 60, 24.0
+
+# The RTO and RPO in hours, by dataset and disaster. Those in AFTER are the same for every dataset.
+NEEDS: dict[str, dict[str, tuple[float, float]]] = {
+    "transactions": {"zone": (5 * MINUTE_H, 0.5 * MINUTE_H), "region": (5 * MINUTE_H, 0.5 * MINUTE_H),
+                     "mistake": (1.5, 5 * MINUTE_H), "damage": (4, 1)},
+    "profiles": {"zone": (2, 4), "region": (2, 4), "mistake": (2, 4), "damage": (4, DAY_H)},
+    "documents": {"zone": (1, 4), "region": (1, 4), "mistake": (1, 4), "damage": (4, DAY_H)},
+    "journal": {"zone": (DAY_H, DAY_H), "region": (DAY_H, DAY_H), "mistake": (DAY_H, DAY_H), "damage": (DAY_H, DAY_H)},
+}  # fmt: skip
+AFTER = {"ransom": (DAY_H, 2 * DAY_H), "unreadable": (DAY_H, 2 * DAY_H), "stopped": (DAY_H, 2 * DAY_H)}
+
+DISASTER_NAMES = {
+    "zone": N_("zone outage"),
+    "region": N_("region outage"),
+    "mistake": N_("accidental data deletion"),
+    "damage": N_("corruption, found after 7 days"),
+    "ransom": N_("ransomware, found after 14 days"),
+    "unreadable": N_("unreadable backup"),
+    "stopped": N_("stalled backups"),
+}
+STEPS = {
+    "notice": N_("detection"), "work out what to do": N_("improvising without a first_action"),
+    "decide": N_("decision"), "promote": N_("promotion"), "clients follow": N_("client reconnection"),
+    "try the standby": N_("futile failover"), "wait for the archive": N_("backup retrieval"),
+    "open the copy": N_("redirecting requests"), "load": N_("loading the backup"), "replay the log": N_("log replay"),
+    "check": N_("verification"), "wait for the archived log": N_("log retrieval"),
+}  # fmt: skip
+REMARKS = {
+    "not practised": N_("Failover is slower because restores aren't tested at least every 92 days."),
+    "no alarm": N_("No alert fired when the backups stalled."),
+    "false alarms": N_("The alert also fires during normal operation, so the team muted it."),
+}
+REASONS = {
+    "no copy": N_("No usable backup is left."),
+    "never restored": N_("The backups are unusable because restores aren't tested at least every 92 days."),
+    "too short": N_("The last good backup had expired by the time it was needed."),
+    "not locked": N_("The attacker deleted every backup that wasn't immutable."),
+}
+
+
+def needs_of(name: str, disaster: str) -> tuple[float, float]:
+    """A dataset's RTO and RPO in a disaster, in hours."""
+    return AFTER[disaster] if disaster in AFTER else NEEDS[name][disaster]
+
+
+def recovery_of(outcome: Outcome, needs: tuple[float, float]) -> Recovery:
+    return Recovery(*(hours * HOUR_S for hours in (outcome.downtime_h, outcome.loss_h, *needs)))
+
+
+def simulate(plan: Plan, name: str, disaster: str) -> tuple[Recovery, str]:
+    """How a dataset fares in a disaster, and why."""
+    needs = needs_of(name, disaster)
+    outcome = suffer(plan, BANK[name], DISASTERS[disaster], needs)
+    why = explain(outcome)
+    if outcome.way == RESTORE and outcome.copy is not None:
+        copy = outcome.copy
+        why = _("Restored from the {kind} backup in {location} (interval: {interval}).", kind=public_name(copy.kind),
+                location=LOCATIONS[copy.place], interval=spoken(copy.every_h * HOUR_S)) + f" {why}"  # fmt: skip
+    return recovery_of(outcome, needs), why
+
+
+def explain(outcome: Outcome) -> str:
+    """What the downtime consists of, or why there's no recovery."""
+    if outcome.reason:
+        return _(REASONS[outcome.reason])
+    steps = " + ".join(f"{_(STEPS[name])} {spoken(hours * HOUR_S)}" for name, hours in outcome.steps if hours)
+    sentences = [_("Downtime = {steps}.", steps=steps)] if steps else []
+    return " ".join([*sentences, *([_(REMARKS[outcome.remark])] if outcome.remark else [])])
+
+
+def retention(plan: Plan, name: str) -> tuple[bool, str]:
+    """Whether a dataset complies with the retention law, and the evidence."""
+    kept = kept_years(plan, BANK[name])
+    values = {"name": public_name(name), "required": years(YEARS)}
+    if not kept:
+        return False, _("{name} has no backup that runs at least monthly and is stored outside the primary zone. The "
+                        "law requires keeping one for {required}.", **values)  # fmt: skip
+    return kept >= YEARS, _("{name}: monthly backups are retained for {kept}. The law requires {required}.",
+                            kept=spoken(kept * 365 * DAY_H * HOUR_S), **values)  # fmt: skip
+
+
+def total_cost(plan: Plan) -> str:
+    return _("The plan costs ${usd} a month, and the budget is ${budget}.", usd=number(total_usd_month(plan)),
+             budget=number(BUDGET_USD_MONTH))  # fmt: skip
+
+
+def backup_report(data: Any) -> Report:
+    """Show how each dataset fares in each disaster, and what the plan costs."""
+    try:
+        parsed = parse(data)
+    except ValidationError as error:
+        return Report([Sheet(f"✗ {error}", ())])
+    plan, errors = (parsed.plan, parsed.errors) if parsed else (Plan({}), {})
+    blank = _("no backups yet")
+    sheets = []
+    for name in BANK:
+        if plan.copies.get(name):
+            sheets.append(_dataset_sheet(plan, name))
+        else:
+            sheets.append(Sheet(f"✗ {errors[name]}" if name in errors else f"○ {public_name(name)}: {blank}", ()))
+    return Report([*sheets, _cost_sheet(plan)] if parsed and not errors else sheets)
+
+
+def _dataset_sheet(plan: Plan, name: str) -> Sheet:
+    rows = []
+    for key, disaster in DISASTERS.items():
+        recovery, why = simulate(plan, name, key)
+        downtime, loss = recovery.cells()
+        # A restore also rolls back everything written since the incident began, which the RPO doesn't cover.
+        total_loss = lost(disaster.since_h * HOUR_S + recovery.loss_s)
+        rows.append(Row((_(DISASTER_NAMES[key]), downtime, total_loss, loss), recovery.met, why))
+    columns = (_("disaster"), _("downtime / RTO"), _("total data loss"), _("loss before the incident / RPO"))
+    is_legal, evidence = retention(plan, name)
+    return Sheet(public_name(name), columns, rows, f"{'✓' if is_legal else '✗'} {evidence}")
+
+
+def _cost_sheet(plan: Plan) -> Sheet:
+    rows = [Row((public_name(name), public_name(copy.kind), LOCATIONS[copy.place],
+                 "" if copy.kind == STANDBY else copy.store.name, f"${number(cost)}"))
+            for name, copy, cost in bill(plan)]  # fmt: skip
+    columns = (_("dataset"), _("kind"), _("location"), _("storage class"), "$")
+    sign = "✓" if total_usd_month(plan) <= BUDGET_USD_MONTH else "✗"
+    return Sheet(_("Cost per month"), columns, rows, f"{sign} {total_cost(plan)}")

@@ -1,0 +1,155 @@
+"""Turns what the simulator measured into scored requirements, for the checks and the report of exercise 3.1, task 2."""
+
+from __future__ import annotations
+
+import math
+from dataclasses import replace
+
+from faultlab.checks.judging.quantities import percent_down, seconds_up
+from faultlab.checks.judging.scoring import Requirement, at_least, at_most, safety, target
+from faultlab.i18n import _, ngettext, number
+from faultlab.models.cap_strategy import ANSWERED, READ, Finding, Kind, Result, findings, staleness_s
+
+SAFETY = ("none_lost", "one_order", "fresh", "age_s_max")
+SUCCESS_RATES = ("reads_answered_in", "writes_answered_in", "reads_whole", "writes_whole")
+# A success rate earns nothing at this fraction of its minimum.
+NO_CREDIT_BELOW = 0.8
+
+
+def graded(result: Result) -> list[Finding]:
+    """The findings for the stated requirements. A read of `trade` may be stale, so only its sales need one order."""
+    found = findings(result)
+    if result.kind.name != "trade":
+        return found
+    sales = replace(result, operations=[op for op in result.operations if op.kind != READ])
+    of_sales = next(finding for finding in findings(sales) if finding.need == "one_order")
+    return [of_sales if finding.need == "one_order" else finding for finding in found]
+
+
+def requirement(result: Result, finding: Finding) -> Requirement:
+    text = describe(result.kind, finding)
+    if finding.need in SAFETY:
+        return safety(finding.met, text)
+    if finding.met or finding.need == "regions_min":
+        return target(finding.met, text)
+    if finding.need in SUCCESS_RATES:
+        return at_least(finding.got, finding.wanted, text, zero_at=NO_CREDIT_BELOW * finding.wanted)
+    if finding.need == "settled_s":
+        took_s = _convergence_s(result)
+        last = _("Reads were still stale {time} after a partition healed.", time=seconds_up(took_s))
+        return at_most(took_s, finding.wanted, f"{text} {last}")
+    return at_most(finding.got, finding.wanted, text)
+
+
+def _convergence_s(result: Result) -> float:
+    """The longest time after a partition healed at which a read still missed an earlier write."""
+    system = result.kind.system
+    reads = [op for op in result.operations if (op.kind, op.outcome) == (READ, ANSWERED)]
+    return max(
+        op.start_s - cut.to_s
+        for cut in system.cuts
+        for op in reads
+        if op.start_s >= cut.to_s
+        and not system.is_cut(op.start_s)
+        and staleness_s(result, op, [write for write in result.writes.get(op.key, ()) if write.end_s < cut.to_s])
+    )
+
+
+def describe(kind: Kind, finding: Finding) -> str:
+    return _("Required: {required}. Measured: {actual}.", required=demanded(kind, finding), actual=measured(finding))
+
+
+def demanded(kind: Kind, finding: Finding) -> str:
+    """The requirement, as a clause."""
+    limit = seconds_up(finding.wanted)
+    match finding.need:
+        case "read_s_max":
+            return _("p95 read latency is at most {max}", max=limit)
+        case "write_s_max":
+            return _("p95 write latency is at most {max}", max=limit)
+        case "stale_s_max":
+            return _("p95 staleness is at most {max}", max=limit)
+        case "asked_max":
+            return _("remote calls per 100 requests don't exceed {max}", max=number(finding.wanted, 1))
+        case "age_s_max":
+            return _("no read is more than {max} out of date", max=limit)
+        case "fresh":
+            return _("an unmarked response includes every acknowledged entry")
+        case "one_order" if kind.name == "trade":
+            return _("no item is sold twice")
+        case "one_order":
+            return _("no prescription is filled twice, and no unmarked response is stale")
+        case "none_lost":
+            return _("no accepted write is lost")
+        case "regions_min":
+            return ngettext("an acknowledged write is stored in at least {n} region",
+                            "an acknowledged write is stored in at least {n} regions", finding.wanted)  # fmt: skip
+        case "settled_s":
+            return _("within {max} after a partition heals, reads include all earlier writes", max=limit)
+    return _availability(kind, finding)
+
+
+def _availability(kind: Kind, finding: Finding) -> str:
+    rate, needs = percent_down(finding.wanted), kind.needs
+    if finding.need == "reads_whole":
+        return _("during a partition, at least {min} of reads in each connected region reach a quorum", min=rate)
+    if finding.need == "writes_whole":
+        return _("during a partition, at least {min} of writes in each connected region are acknowledged", min=rate)
+    regions = getattr(needs, finding.need)
+    where = _("in every region") if regions == kind.system.regions else _("in {regions}", regions=", ".join(regions))
+    if finding.need == "writes_answered_in":
+        return _("during a partition, at least {min} of writes succeed {where}", min=rate, where=where)
+    if needs.cut_s_max is None:
+        return _("during a partition, at least {min} of reads succeed {where}", min=rate, where=where)
+    length_s = max(cut.to_s - cut.from_s for cut in kind.system.cuts if cut.to_s - cut.from_s <= needs.cut_s_max)
+    return _("during the {length} partition, at least {min} of reads succeed {where}", length=seconds_up(length_s),
+             min=rate, where=where)  # fmt: skip
+
+
+def measured(finding: Finding) -> str:
+    """What the run showed, as a phrase."""
+    if finding.by_region:
+        return _by_region(finding) + _first(finding)
+    if finding.need == "asked_max":
+        return number(finding.got, 1)
+    if finding.need == "age_s_max" and finding.met:
+        return _("up to {time}", time=seconds_up(finding.got))
+    if finding.met:
+        return _("no violations")
+    n = finding.faults
+    match finding.need:
+        case "age_s_max" | "fresh":
+            text = ngettext("{n} stale read, up to {time} out of date", "{n} stale reads, up to {time} out of date", n,
+                            time=seconds_up(finding.got))  # fmt: skip
+        case "settled_s":
+            text = ngettext("{n} stale read", "{n} stale reads", n)
+        case "none_lost":
+            text = ngettext("{n} lost write", "{n} lost writes", n)
+        case "regions_min":
+            text = ngettext("{n} write stored in too few regions", "{n} writes stored in too few regions", n)
+        case _:
+            text = ngettext("{n} violation", "{n} violations", n)
+    return text + _first(finding)
+
+
+def _by_region(finding: Finding) -> str:
+    """The regions that miss the target, or the one that comes closest to missing it."""
+    wanted, is_rate = finding.wanted, finding.need in SUCCESS_RATES
+    missed = [region for region, got in finding.by_region.items() if (got < wanted if is_rate else got > wanted)]
+    shown = percent_down if is_rate else _latency
+    values = ((region, shown(finding.by_region[region])) for region in missed or [finding.region])
+    return ", ".join(_("{value} in {region}", value=value, region=region) for region, value in values)
+
+
+def _latency(value_s: float) -> str:
+    """The simulator counts a failed request as infinitely slow."""
+    return _("over 5% of requests fail") if math.isinf(value_s) else seconds_up(value_s)
+
+
+def _first(finding: Finding) -> str:
+    if finding.first is None:
+        return ""
+    values = {"at": number(finding.first.start_s, 2), "region": finding.first.region}
+    if finding.first.kind == READ:
+        return " " + _("(first: a read in {region} at {at} s)", **values)
+    return " " + _("(first: a write in {region} at {at} s)", **values)

@@ -1,0 +1,81 @@
+"""The schema of `BULKHEAD` (exercise 3.2, task 3), and the machine that a design has to fit."""
+
+from __future__ import annotations
+
+import math
+from dataclasses import replace
+from typing import Any
+
+from faultlab.checks.judging import schema
+from faultlab.checks.judging.schema import ValidationError, optional, tolerate
+from faultlab.i18n import _
+from faultlab.models.bulkhead import Design, Machine, PoolSpec
+
+API, REPORTS, ADMIN = FUNCTIONS = ("api", "reports", "admin")
+MACHINE = Machine(cores=8, memory_mb=16_384, connections=16)
+THREADS_MAX = 64
+CAPACITY = {"threads": THREADS_MAX, "connections": MACHINE.connections, "cpu_share": 1, "memory_mb": MACHINE.memory_mb}
+
+POOL = schema.record(
+    {
+        "name": schema.string,
+        "threads": schema.integer(1, 10_000),
+        "queue": optional(schema.integer(0, 10**9), 0),
+        "connections": optional(schema.integer(0, 10_000), None),
+        "cpu_share": optional(schema.number(0.001, 1), None),
+        "memory_mb": optional(schema.number(1, 10**9), None),
+    }
+)
+DESIGN = schema.record({"pools": schema.valid_items(POOL), "routes": schema.map_of(schema.string, FUNCTIONS)})
+
+
+def parse(data: Any) -> Design | None:
+    """Parse a `BULKHEAD`, or return None if it's blank. Lenient parsing can leave a workload without a route."""
+    parts = DESIGN(data, "BULKHEAD")
+    if not parts["pools"] and not parts["routes"]:
+        return None
+    pools: dict[str, PoolSpec] = {}
+    for spec in (PoolSpec(**entry) for entry in parts["pools"]):
+        if pools.setdefault(spec.name, spec) is not spec:
+            tolerate(ValidationError(_("Two pools are named {name}.", name=schema.shown(spec.name))))
+    path, routes = schema.at("BULKHEAD", "routes"), {}
+    for workload in FUNCTIONS:
+        pool = parts["routes"].get(workload)
+        if pool is None:
+            tolerate(schema.missing(path, workload))
+        elif pool not in pools:
+            expected = _("the name of a pool ({names})", names=", ".join(map(schema.shown, list(pools)[:5])))
+            tolerate(schema.invalid(schema.at(path, workload), pool, expected))
+        pool = pool if pool in pools else schema.intended(pool or workload, pools)
+        if pool is not None:
+            routes[workload] = pool
+    return Design(tuple(pools.values()), routes)
+
+
+def reserved(design: Design, resource: str) -> float:
+    """How much of a resource the pools reserve in total. Rounding keeps 0.68 + 0.27 + 0.05 from exceeding 1."""
+    return float(round(sum(getattr(pool, resource) or 0 for pool in design.pools), 9))
+
+
+def scaled_to_fit(design: Design) -> Design:
+    """Reduce each overcommitted resource by the same factor in every pool."""
+    for resource, capacity in CAPACITY.items():
+        total = reserved(design, resource)
+        if total <= capacity:
+            continue
+        amounts = {p.name: getattr(p, resource) * capacity / total for p in design.pools if getattr(p, resource)}
+        if resource in ("threads", "connections"):
+            amounts = _rounded(amounts, int(capacity))
+        elif resource == "memory_mb":  # whole megabytes, so that rounding errors can't push the total over
+            amounts = {name: math.floor(amount) for name, amount in amounts.items()}
+        pools = (replace(p, **{resource: amounts[p.name]}) if p.name in amounts else p for p in design.pools)
+        design = Design(tuple(pools), design.routes)
+    return design
+
+
+def _rounded(amounts: dict[str, float], total: int) -> dict[str, Any]:
+    """Assign `total` units one at a time: first one to each pool, then to whichever is furthest below its amount."""
+    whole = dict.fromkeys(amounts, 0)
+    for _unit in range(total):
+        whole[max(whole, key=lambda name: (whole[name] == 0, amounts[name] - whole[name]))] += 1
+    return whole

@@ -1,0 +1,64 @@
+"""Scores one recovery against its RTO and RPO, for the backup plan and the disaster recovery plan alike."""
+
+from __future__ import annotations
+
+import math
+from dataclasses import dataclass
+
+from faultlab.checks.judging.quantities import against, lost, spoken
+from faultlab.checks.judging.scoring import Requirement, all_of, at_most, safety
+from faultlab.i18n import _
+
+# Absorbs rounding errors from converting between units.
+TOLERANCE_S = 1e-6
+
+
+@dataclass(frozen=True)
+class Recovery:
+    """What a disaster cost, and the objectives. An infinite objective means that there's no limit."""
+
+    downtime_s: float
+    loss_s: float
+    rto_s: float
+    rpo_s: float
+
+    @property
+    def meets_rto(self) -> bool:
+        return self.downtime_s <= self.rto_s + TOLERANCE_S
+
+    @property
+    def meets_rpo(self) -> bool:
+        return self.loss_s <= self.rpo_s + TOLERANCE_S
+
+    @property
+    def met(self) -> bool:
+        return self.meets_rto and self.meets_rpo
+
+    def cells(self) -> tuple[str, str]:
+        """The downtime and the data loss, each next to its objective, for a report."""
+        downtime = _("no recovery") if math.isinf(self.downtime_s) else against(self.downtime_s, self.rto_s)
+        return f"{downtime} / {limit(self.rto_s)}", f"{lost(self.loss_s, self.rpo_s)} / {limit(self.rpo_s)}"
+
+    def describe(self, subject: str) -> str:
+        values = {"subject": subject, "rto": limit(self.rto_s), "rpo": limit(self.rpo_s)}
+        if math.isinf(self.downtime_s):
+            return _("{subject}: never recovers (RTO: {rto}, RPO: {rpo}).", **values)
+        if self.meets_rto:
+            result = _("met the RTO and RPO") if self.meets_rpo else _("missed the RPO")
+        else:
+            result = _("missed the RTO") if self.meets_rpo else _("missed the RTO and RPO")
+        return _("{subject}: {result}. Downtime: {downtime} (RTO: {rto}). Data loss: {loss} (RPO: {rpo}).",
+                 result=result, downtime=against(self.downtime_s, self.rto_s), loss=lost(self.loss_s, self.rpo_s),
+                 **values)  # fmt: skip
+
+    def requirement(self, text: str, critical_rpo_s: float = math.inf) -> Requirement:
+        """The worse of the two misses decides. Losing more than twice `critical_rpo_s` is a safety violation."""
+        if self.loss_s > 2 * critical_rpo_s + TOLERANCE_S:
+            return safety(False, text)
+        misses = [] if self.meets_rto else [at_most(self.downtime_s, self.rto_s, text)]
+        misses += [] if self.meets_rpo else [at_most(self.loss_s, self.rpo_s, text)]
+        return all_of(misses, text)
+
+
+def limit(seconds: float) -> str:
+    return _("no limit") if math.isinf(seconds) else spoken(seconds)
