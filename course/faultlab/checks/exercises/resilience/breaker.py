@@ -29,12 +29,10 @@ SETTINGS: dict[str, list[float]] = {
     "probes_max": [2, 3],
 }
 OUTAGE = Code("HTTPError(503)")
-ERROR_NAMES = (
-    "ConnectionError ConnectionResetError BrokenPipeError TimeoutError ValueError KeyError OSError RuntimeError"
-)
+ERROR_NAMES = ("Connection", "ConnectionReset", "BrokenPipe", "Timeout", "Value", "Key", "OS", "Permission", "Runtime")
 UNUSUAL = [
     *(Code(f"HTTPError({status})") for status in (304, 400, 404, 408, 429, 499, 500, 501, 502, 504, 599, 600)),
-    *(Code(f"{name}()") for name in ERROR_NAMES.split()),
+    *(Code(f"{name}Error()") for name in ERROR_NAMES),
     *map(Code, ("HTTPError(429, 5)", "HTTPError(503, 5)", "S3Error(503, 'SlowDown')")),
     *(None, "", 0, False, {"balance": 100}),
 ]
@@ -89,7 +87,7 @@ class Breaker(Spec):
         self.breakers += 1
         self.state, self.period, self.probes, self.opened_s, self.has_calls = CLOSED, 0, 0, 0.0, False
         self.history: list[Finished] = []
-        self.in_flight: dict[int, int] = {}  # each held call's key, and the period in which it began
+        self.in_flight: dict[int, tuple[int, float]] = {}  # by key: the period and the time at which it began
         # The rules that have come into play since the last transition. Any of them could explain a wrong state.
         self.involved: set[str] = set()
         self.value_of("settings" if settings else EVERY_RULE, result)
@@ -108,7 +106,7 @@ class Breaker(Spec):
     @operation("breaker.call(request({outcome}, **{timing}))", then=STATE, shrink=["timing"], can_raise=True)
     def call(self, result: Result, outcome: Any, timing: dict[str, float]) -> None:
         if self.admit(result):
-            self.now += timing.get("lasts_s", 0)
+            self.now += timing.get("lasts_s", 0) * max(1, len(result.calls))
             self.involved |= {"ends"} if timing and self.state == CLOSED else set()
             self.record(result, outcome, self.period, len(result.calls))
 
@@ -122,27 +120,29 @@ class Breaker(Spec):
     @operation("begin({key}, breaker.call)", then=STATE, can_raise=True)
     def begin(self, result: Result, key: int) -> None:
         if self.admit(result):
-            self.in_flight[key] = self.period
+            self.in_flight[key] = (self.period, self.now)
             self.settle(result, self.state, ["state"], _("The request is still running."))
 
     @operation("finish({key}, {outcome})", then=STATE, can_raise=True)
     def finish(self, result: Result, key: int, outcome: Any) -> None:
         if key in self.in_flight:
-            self.record(result, outcome, self.in_flight.pop(key), 1 + len(result.calls))
+            period, began_s = self.in_flight.pop(key)
+            self.involved |= {"ends"} if began_s < self.now and self.state == CLOSED else set()
+            self.record(result, outcome, period, 1 + len(result.calls))
 
     def admit(self, result: Result) -> bool:
         """Judge the decision to admit or reject a call, and return whether the request was sent."""
         left_s = self.opened_s + self.settings["recovery_time_s"] - self.now
-        if self.state == CLOSED:
-            allowed, why = True, _("The breaker is closed.")
-            rules = ["answers", "state", *self.suspects()] if self.has_calls or self.suspects() else [EVERY_RULE]
+        if self.breakers == 1 and not self.has_calls and self.settings == DEFAULTS:
+            allowed, rules, why = True, [EVERY_RULE], _("A new breaker starts out closed.")
+        elif self.state == CLOSED:
+            allowed, rules, why = True, ["answers", "state", *self.suspects()], _("The breaker is closed.")
         elif self.state == OPEN:
             allowed = left_s <= 0
-            why = _("The breaker opened {ago} ago, and recovery_time_s is {limit}.", ago=seconds(self.now - self.opened_s),
-                    limit=seconds(self.settings["recovery_time_s"]))  # fmt: skip
+            ago, limit = seconds(self.now - self.opened_s), seconds(self.settings["recovery_time_s"])
+            why = _("The breaker opened {ago} ago, and recovery_time_s is {limit}.", ago=ago, limit=limit)
             edge = ["recovery_edge"] if abs(left_s) <= TICK_S or self.opened_s == 0 else []
-            rules = [*self.suspects(), *edge, "recovery", *(["open"] if not allowed else [])]
-            rules = ["open", *rules] if self.now == self.opened_s and not allowed else rules
+            rules = [*self.suspects(), *edge, "recovery", *([] if allowed else ["open"])]
         else:
             allowed, rules = self.probes < self.settings["probes_max"], ["probes", *self.suspects()]
             why = _("Probes in flight: {n}; probes_max: {limit}.", n=self.probes, limit=self.settings["probes_max"])
@@ -153,7 +153,7 @@ class Breaker(Spec):
             message = _("Expected the request to be sent, but the call {did}. {why}", did=result, why=why)
         else:
             message = _("Expected the call to be rejected, but the request was sent. {why}", why=why)
-        can_follow = self.state != CLOSED and (sent or result.then.value == self.state)
+        can_follow = self.state != CLOSED and EVERY_RULE not in rules and (sent or result.then.value == self.state)
         if self.require(rules, sent == allowed, message, keep_going=can_follow) and not sent:
             self.expect("open", result, Raises("CircuitOpenError"), why, keep_going=True)
             if self.state == OPEN and result.error and result.error.is_a("CircuitOpenError"):
@@ -183,8 +183,7 @@ class Breaker(Spec):
         else:
             self.involved.update(unusual)
             expected, rules, why = self.count(failed)
-        if not self.expect("answers", runs, 1, what=_("Times the request ran"), keep_going=True):
-            self.assume(False)
+        self.expect("answers", runs, 1, what=_("Times the request ran"), keep_going=True)
         passed_on = ["late", "answers"] if is_late else ["answers", *(rules if result.error else ())]
         if isinstance(outcome, Exception):
             message = _("Expected the request's own {error} to reach the caller, but the call {did}.",
@@ -240,7 +239,8 @@ class Breaker(Spec):
     def enter(self, state: str) -> None:
         if state != HALF_OPEN:
             was_probe = self.state == HALF_OPEN
-            self.involved = {"reopens"} if was_probe and state == OPEN else {"closes"} if self.period else set()
+            cause = {"reopens"} if was_probe and state == OPEN else {"closes"} if self.period else set()
+            self.involved = cause | (self.involved & {"ends"} if self.state == CLOSED else set())
         self.state, self.period, self.probes, self.opened_s, self.history = state, self.period + 1, 0, self.now, []
 
     def describe(self, result: Result) -> str:
@@ -257,15 +257,17 @@ class Breaker(Spec):
         return [one.at_s + self.settings["window_s"] for one in self.history if one.failed]
 
     def generate(self, rng: random.Random) -> Iterator[str]:
-        custom = rng.choice([0, 0.7, 0.7])
-        yield self.line("new", rng, settings={k: rng.choice(v) for k, v in SETTINGS.items() if rng.random() < custom})
         # Each case turns on only some features, which keeps the cause of a difference clear.
-        unusual, slow, overlapping = (rng.choice([0, share]) for share in (0.4, 0.2, 0.5))
-        outcomes, failing = rng.sample(UNUSUAL, 3), rng.choice([0.7, 0.95])
-        for key in range(40):
-            usual = OUTAGE if rng.random() < (failing if self.state == CLOSED else 0.5) else "ok"
+        custom, unusual, slow, overlapping, spread = (rng.choice([0, share]) for share in (0.8, 0.4, 0.2, 0.7, 0.2))
+        settings = {name: rng.choice(values) for name, values in SETTINGS.items() if rng.random() < custom}
+        if overlapping:  # what overlapping calls do matters most at transitions, so make those frequent
+            settings |= {"failure_threshold": rng.choice([1, 2]), "probes_max": rng.choice([1, 2, 3])}
+        yield self.line("new", rng, settings=settings)
+        outcomes = rng.sample(UNUSUAL, 3)
+        for key in range(30):
+            usual = "ok" if rng.random() < (spread if self.state == CLOSED else 0.5) else OUTAGE
             outcome = rng.choice(outcomes) if rng.random() < unusual else usual
-            if rng.random() < (0.5 if self.state == OPEN else 0.15):
+            if not key or rng.random() < (0.4 if self.state == OPEN else spread):
                 yield self.line("advance", rng)
             elif rng.random() >= overlapping:
                 timing = {"lasts_s": self.choose_wait(rng)} if rng.random() < slow else {}
