@@ -79,6 +79,7 @@ class Program:
     def __init__(self, objects: Mapping[str, Any], prelude: str, calls_max: int, limit_s: float, blocked_s: float):
         self._calls_max, self._limit_s, self._blocked_s = calls_max, limit_s, blocked_s
         self._clock = Clock()
+        self._is_over = False
         self._results: list[Any] = []
         self._calls: list[Any] = []
         self._raised: dict[int, int] = {}  # the id of a stub's exception -> the index of the call that raised it
@@ -98,12 +99,15 @@ class Program:
         except Stuck as error:
             return [*self._results, self._failure(error)]
         finally:
-            for outcomes, _events in self._held.values():
+            self._is_over = True
+            for outcomes, _events in list(self._held.values()):
                 outcomes.put(None)
         return self._results
 
     def _run_lines(self, lines: Sequence[str]) -> None:
         for line in lines:
+            if self._is_over:  # this thread was abandoned, and has since been unblocked
+                return
             self._calls, self._raised = [], {}
             try:
                 self._results.append([encode(self._evaluate(line), _no_reference), None, self._calls])
@@ -117,7 +121,8 @@ class Program:
     def _evaluate(self, line: str) -> Any:
         variable, code = _compiled(line)
         try:
-            if self._held and not line.startswith(("begin(", "finish(")):
+            # In a browser, the program runs in place, where nothing can time out a wait for a lock.
+            if self._held and lanes.are_stacks() and not line.startswith(("begin(", "finish(")):
                 value = self._wait(self._start(lambda: eval(code, self._names), self._blocked_s), self._blocked_s)
             else:
                 value = eval(code, self._names)
@@ -213,12 +218,12 @@ class Program:
                 time.sleep(0.01)
 
     def _wait(self, events: Any, limit_s: float | None = None) -> Any:
-        waits, progress = 0, len(self._results)
-        while waits < WAITS:
+        waited_s, progress, step_s = 0.0, len(self._results), self._blocked_s / WAITS
+        while waited_s < (limit_s if limit_s and not self._held else self._blocked_s):
             try:
-                value, error = events.get(timeout=(limit_s or self._blocked_s) / WAITS)
+                value, error = events.get(timeout=step_s)
             except queue.Empty:
-                waits, progress = waits + 1 if progress == len(self._results) else 0, len(self._results)
+                waited_s, progress = waited_s + step_s if progress == len(self._results) else 0, len(self._results)
                 continue
             if error is not None:
                 raise error

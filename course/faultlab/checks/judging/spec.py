@@ -10,11 +10,12 @@ from __future__ import annotations
 import random
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from functools import lru_cache
 from typing import Any, ClassVar, NamedTuple, TypeVar
 
 from faultlab.checks.judging.subject import RemoteError
 from faultlab.checks.judging.templates import Template
-from faultlab.i18n import _, number
+from faultlab.i18n import _, language, number
 
 # Violating this rule fails every check of the specification. It's for answers that do nothing.
 EVERY_RULE = "*"
@@ -250,4 +251,9 @@ class Spec:
 
 def seconds(value: float) -> str:
     """A duration or a time as it appears in a message, precise enough to tell a boundary from its neighbors."""
+    return _seconds(value, language())
+
+
+@lru_cache(maxsize=4096)  # models build a message for every step, and formatting is most of that work
+def _seconds(value: float, _language: str) -> str:
     return f"{number(value, 6)} {_('s')}"
