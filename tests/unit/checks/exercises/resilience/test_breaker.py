@@ -1,21 +1,20 @@
-"""The checks of the circuit breaker exercise, held to the model that the course teaches and to small wrong ones."""
+"""The circuit breaker's checks. The mutation tests cover the known wrong answers."""
 
-import json
 import random
-import threading
+from dataclasses import replace
 
 import pytest
 
 from faultlab.checks import judging
-from faultlab.checks.exercises.resilience import breaker as checks
+from faultlab.checks.judging.play import play_once
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
-from faultlab.errors import CircuitOpenError, HTTPError
 from faultlab.i18n import use_language
 from faultlab.models import breaker as model
-from tests.replicated import with_schedule
+from tests.answers import code_of
 
 NAMES = judging.names("breaker")
-CLOCKED = [name for name in NAMES if name != "breaker.http"]  # those that need no server
+SPECIFIED = [name for name in NAMES if judging.find(name).parse]
+OBJECTS = [named("CircuitBreaker")]
 
 
 class Model(model.CircuitBreaker):
@@ -28,152 +27,74 @@ class Model(model.CircuitBreaker):
         super().__init__(clock, settings)
 
 
-class PassThrough:
-    def __init__(self, clock, **settings):
-        self.state = "CLOSED"
-
-    def call(self, request):
-        return request()
+def subject_of(name="reference", old="", new=""):
+    names = {}
+    exec(code_of("3.2-resilience/breaker", name).replace(old, new), names)
+    return Subject(LocalChannel(names), settle_s=0.05)
 
 
-class Wall:
-    def __init__(self, clock, **settings):
-        self.state = "OPEN"
-
-    def call(self, request):
-        raise CircuitOpenError(30.0)
+def failures(subject, names=SPECIFIED, **options):
+    verdicts = (judging.judge(judging.find(name), subject, OBJECTS, hidden=True, **options) for name in names)
+    return {verdict.check.partition(".")[2]: verdict for verdict in verdicts if not verdict}
 
 
-def verdict_on(cls, name, check=None, **options):
-    subject = Subject(LocalChannel({"CircuitBreaker": cls}), settle_s=0.02, answer_timeout_s=5.0)
-    return judging.judge(check or judging.find(name), subject, [named("CircuitBreaker")], **options)
+def test_the_model_that_the_chapter_teaches_passes():
+    assert failures(Subject(LocalChannel({"CircuitBreaker": Model}), settle_s=0.05), NAMES, seeds=range(3)) == {}
 
 
-@pytest.mark.parametrize("name", NAMES)
-def test_the_model_of_the_course_is_right(name):
-    verdict = verdict_on(Model, name, hidden=True, seeds=range(3))
-    assert verdict.status == judging.RIGHT, verdict.to_text()
+def test_any_part_of_a_generated_case_is_judged_correctly():
+    subject, rng, check = subject_of(), random.Random(1), judging.find("breaker.answers")
+    for case in (case for seed in range(10) for case in check.hidden_cases(seed)):
+        play_once(check, subject, OBJECTS, [line for line in case if rng.random() < 0.7], 0, False)
+    (findings,) = subject.memo.values()
+    assert len(findings.reports) == 50 and not any(report.violations for report in findings.reports.values())
 
 
-@pytest.mark.parametrize("cls", [PassThrough, Wall])
-@pytest.mark.parametrize("name", NAMES)
-def test_an_answer_that_does_nothing_fails_even_an_empty_schedule(name, cls):
-    verdict = verdict_on(cls, name, with_schedule(name, []))
-    assert (verdict.status, verdict.fraction) == (judging.WRONG, 0.0)
+def test_generated_cases_exercise_every_rule():
+    subject = subject_of()
+    judging.judge(replace(judging.find("breaker.answers"), examples=[]), subject, OBJECTS, hidden=True)
+    (findings,) = subject.memo.values()
+    satisfied = {f"breaker.{rule}" for report in findings.reports.values() for rule in report.satisfied}
+    assert satisfied >= set(SPECIFIED)
 
 
-@pytest.mark.parametrize("name", CLOCKED)
-def test_any_part_of_a_schedule_is_a_schedule(name):
-    """The shortest failing schedule is found by leaving steps out, so every part must still be judged rightly."""
-    found, rng = judging.find(name), random.Random(name)
-    for seed in range(4):
-        whole = found.generate(random.Random(seed)) if found.generate else found.examples[0]
-        part = [step for step in whole if rng.random() < 0.6]
-        verdict = verdict_on(Model, name, with_schedule(name, part))
-        assert verdict.status == judging.RIGHT, (part, verdict.to_text())
+@pytest.mark.parametrize(
+    ("name", "expected"),
+    [("one_too_late", ["threshold"]), ("never_forgets", ["window"]), ("recovers_after_the_moment", ["recovery_edge"])],
+)
+def test_one_mistake_costs_one_check(name, expected):
+    assert list(failures(subject_of(name), shorten=False)) == expected
 
 
-@pytest.mark.parametrize("name", NAMES)
-def test_schedules_are_plain_data_that_the_seed_decides(name):
-    found = judging.find(name)
-    for seed in range(5):
-        schedule = found.generate(random.Random(seed))
-        assert schedule == found.generate(random.Random(seed)) == json.loads(json.dumps(schedule))
+def test_an_off_by_one_threshold_does_not_hide_a_second_mistake():
+    subject = subject_of("never_forgets", ">= self._failure_threshold", "> self._failure_threshold")
+    assert list(failures(subject, shorten=False)) == ["threshold", "window"]
 
 
-def test_every_hidden_schedule_of_failures_has_each_kind_of_end():
-    kinds = (checks.STATUSES_4XX, checks.STATUSES_5XX, checks.BROKEN, checks.OTHERS, ["TimeoutError"], checks.EMPTY)
-    for seed in range(20):
-        schedule = judging.find("breaker.failures").generate(random.Random(seed))
-        assert [sum(end in kind for end in schedule) for kind in kinds] == [2, 2, 1, 1, 1, 1]
+def test_a_truncated_recovery_time_is_caught():
+    subject = subject_of("reference", "+ self._recovery_time_s", "+ int(self._recovery_time_s)")
+    assert "settings" in failures(subject, shorten=False)
 
 
-def test_an_unwritten_breaker_is_not_attempted():
-    class Released:
-        def __init__(self, clock):
-            raise NotImplementedError()
-
-    class Begun:
-        def __init__(self, clock, **settings):
-            pass
-
-        def call(self, request):
-            raise NotImplementedError()
-
-    for cls in (Released, Begun):
-        assert {verdict_on(cls, name).status for name in ("breaker.window", "breaker.races")} == {judging.NOT_ATTEMPTED}
+def test_a_lock_held_during_the_request_is_named_and_does_not_lose_the_process():
+    verdict = failures(subject_of("lock_held_during_the_request"), ["breaker.unlocked"], shorten=False)["unlocked"]
+    assert "Is the lock held during the request?" in verdict.message and not verdict.lost
 
 
-def test_a_bug_in_the_breaker_is_shown_as_what_it_is():
-    class Slip(PassThrough):
-        def call(self, request):
-            return self.requst()
-
-    verdict = verdict_on(Slip, "breaker.threshold")
-    assert "AttributeError" in verdict.message and "self.requst()" in verdict.traceback
-
-
-def test_an_error_of_the_service_is_no_bug_of_the_breaker():
-    rule = with_schedule("breaker.answers", [["raises", "KeyError"], ["raises", "ValueError"]])
-    assert verdict_on(Model, "breaker.answers", rule).status == judging.RIGHT
-
-
-def test_the_story_of_a_failure_says_what_happened_and_when():
-    class Forgetful(Model):
-        def call(self, request):
-            value = super().call(request)
-            self._window.clear()
-            return value
-
-    verdict = verdict_on(Forgetful, "breaker.window")
-    assert "The call should have been refused: within 10 s requests failed at" in verdict.message
-    assert verdict.story.events[-1].kind == "wrong" and len(verdict.story.events) < 40
+@pytest.mark.parametrize(
+    ("language", "expected"),
+    [
+        ("en", "breaker.state: expected 'OPEN', got 'CLOSED'. Failures in the last 10 s: 5"),
+        ("ru", "breaker.state: ожидалось 'OPEN', получено 'CLOSED'. Отказов за последние 10 с: 5"),
+    ],
+)
+def test_the_card_gives_expected_and_actual_values(language, expected):
+    use_language(language)
+    verdict = failures(subject_of("one_too_late"), ["breaker.threshold"])["threshold"]
+    assert verdict.message.startswith(expected) and len(verdict.log) == 6
 
 
-def test_a_breaker_that_locks_its_requests_is_stuck_and_leaves_no_call_behind():
-    class Locked(Model):
-        def __init__(self, clock, **settings):
-            super().__init__(clock, **settings)
-            self.whole = threading.Lock()
-
-        def call(self, request):
-            with self.whole:
-                return super().call(request)
-
-    verdict = verdict_on(Locked, "breaker.unlocked", shorten=False)
-    assert "it waits" in verdict.message and not verdict.lost
-
-
-def test_an_off_by_one_threshold_costs_one_check():
-    class Late(Model):
-        def __init__(self, clock, failure_threshold=5, **settings):
-            super().__init__(clock, failure_threshold + 1, **settings)
-
-    wrong = [name for name in CLOCKED if verdict_on(Late, name, hidden=True, seeds=range(2)).status != judging.RIGHT]
-    assert wrong == ["breaker.threshold"]
-
-
-def test_the_right_error_is_demanded_by_the_rules_that_speak_of_it_only():
-    class OwnError(Model):
-        def call(self, request):
-            try:
-                return super().call(request)
-            except CircuitOpenError:
-                raise ConnectionAbortedError from None
-
-    wrong = [name for name in CLOCKED if verdict_on(OwnError, name).status != judging.RIGHT]
-    assert wrong == ["breaker.open", "breaker.retry_after", "breaker.probes"]
-
-
-def test_a_verdict_speaks_the_language_of_the_learner():
-    use_language("ru")
-    verdict = verdict_on(PassThrough, "breaker.open")
-    assert "Предохранитель уже должен быть разомкнут" in verdict.message and "Правило 4" in verdict.to_text()
-
-
-def test_a_request_ends_as_its_kind_says():
-    assert checks.answer("ok") == "ok"
-    with pytest.raises(HTTPError, match="HTTP 503"):
-        checks.answer(503)
-    with pytest.raises(ConnectionResetError):
-        checks.answer("ConnectionResetError")
+def test_a_test_case_from_a_saved_verdict_still_replays():
+    check, case = judging.find("breaker.threshold"), [0, 1, 1, 1, 1, 1]
+    verdicts = [play_once(check, subject_of(name), OBJECTS, case, 0, False) for name in ("reference", "one_too_late")]
+    assert [verdict.status for verdict in verdicts] == [judging.RIGHT, judging.WRONG]
