@@ -34,14 +34,15 @@ def python(tmp_path_factory: pytest.TempPathFactory) -> Path:
     return built((shared.parent if "PYTEST_XDIST_WORKER" in os.environ else shared) / "site") / "python"
 
 
-def ran(python: Path, folder: Path, notebooks: list[list[str]]) -> list[dict[str, Any]]:
+def ran(python: Path, folder: Path, notebooks: list[list[str]], jspi: bool = True) -> list[dict[str, Any]]:
     """What came of each cell."""
     paths = []
     for number, sources in enumerate(notebooks):
         (folder / f"{number}.json").write_text(json.dumps(sources), encoding="utf-8")
         paths.append(f"/repository/{number}.json")
     node = tools.node_program()
-    command = [node, "--experimental-wasm-jspi", "--no-warnings", HERE / "run.mjs", python, folder, HERE / "cells.py"]
+    flag = "--experimental-wasm-jspi" if jspi else "--no-experimental-wasm-jspi"
+    command = [node, flag, "--no-warnings", HERE / "run.mjs", python, folder, HERE / "cells.py"]
     done = subprocess.run([*map(str, command), *paths], capture_output=True, text=True, timeout=300)
     assert done.returncode == 0, (done.stdout + done.stderr)[-3000:]
     return [json.loads(line) for line in done.stdout.splitlines()]
@@ -93,3 +94,14 @@ class Endless(CircuitBreaker):
     cells = ran(python, tmp_path, [[*(s for s in ready if "_panel" not in s), locked, endless, *checks]])
     cards = [cell["shown"][0].splitlines()[0][0] for cell in cells[-len(checks) :]]
     assert cards == ["✓", "✓", "–", "✗", "✗"], cells[-len(checks) :]
+
+
+def test_without_jspi_only_checks_with_overlapping_calls_are_skipped(python: Path, tmp_path: Path) -> None:
+    """Safari lacks JavaScript Promise Integration."""
+    answers = build.in_language(build.read_source(build.ROOT / build.ASSIGNMENTS / "3.2-resilience.md"), "en").cells
+    sources = [cell.source for cell in answers if cell.cell_type == "code" and "_panel" not in cell.source]
+    cells = [cell for cell in ran(python, tmp_path, [sources], jspi=False) if cell["source"].startswith("check(")]
+    signs = {cell["source"].split('"')[1]: cell["shown"][0][0] for cell in cells}
+    assert set(signs.values()) == {"✓", "–"}
+    skipped = {name for name, sign in signs.items() if sign == "–" and not name.endswith("_server")}
+    assert skipped == {f"breaker.{rule}" for rule in ("probes", "unlocked", "races", "probe_race", "late")}

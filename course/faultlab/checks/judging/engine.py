@@ -56,6 +56,10 @@ class Report:
     stopped: bool = False
     lost: SubjectLost | None = None
 
+    def supports(self, rule: str) -> bool:
+        """Whether the rule held, and isn't a suspect in a violation that ended the case."""
+        return rule in self.satisfied and not (self.stopped and self.violations and rule in self.violations[-1].rules)
+
 
 @dataclass
 class Findings:
@@ -243,7 +247,7 @@ class Engine:
             if is_charged or first == EVERY_RULE:
                 t.minimal_case = case[: violation.step + 1]
                 self._fail(t, report, violation, violation.message)
-        if rule not in report.satisfied and (is_pasted or (report.violations and self._is_blocked(t, rule, is_own))):
+        if not report.supports(rule) and (is_pasted or (report.violations and self._is_blocked(t, rule, is_own))):
             if not report.violations:
                 t.fail(_("This test case doesn't exercise the rule, so it can't pass."))
             first_violation = report.violations[0]
@@ -268,7 +272,7 @@ class Engine:
     def _is_blocked(self, t: Trial, rule: str, is_own: bool) -> bool:
         if not t.hidden:
             reports = (self.report(t, case, required=True) for case in self.examples[rule])
-            return is_own and not any(rule in report.satisfied for report in reports)
+            return is_own and not any(report.supports(rule) for report in reports)
         # Without this, code that memorizes the examples would lose only the rule that hidden cases test first.
         cases = self.hidden()
         if any(rule in self.report(t, case).satisfied for case in cases):
