@@ -57,7 +57,7 @@ def run(task: Task, code: str, seeds: int | None, limit_s: float = 0.0) -> tuple
     child = context.Process(target=_run_child, args=(task, code, seeds, limit_s, slowest_s), daemon=True)
     child.start()
     child.join()
-    return OUTCOMES[child.exitcode] if child.exitcode in range(len(OUTCOMES)) else HUNG, slowest_s.value
+    return next((name for status, name in enumerate(OUTCOMES) if status == child.exitcode), HUNG), slowest_s.value
 
 
 def _run_child(task: Task, code: str, seeds: int | None, limit_s: float, slowest_s: c_double) -> None:

@@ -113,7 +113,7 @@ def blocks(rows: Iterable[Row]) -> dict[str, final_grade.Block]:
 def _total(grade: final_grade.Block) -> tuple[str, str]:
     total = grade.total
     score = _("{score} of {points}", score=number(total.earned, 1), points=final_grade.POINTS)
-    remarks = [_("passed")] if grade.passed else []
+    remarks = [_("course passed")] if grade.passed else []
     if total.waiting:
         remarks.append(ngettext("up to {n} point awaiting grading", "up to {n} points awaiting grading", total.waiting))
     return score, "; ".join(remarks)

@@ -50,10 +50,10 @@ def cards(summary: Summary, show_all: bool = False) -> Iterator[str]:
     for task in summary.tasks:
         verdicts = (summary.verdicts[name] for name in task["checks"] if name in summary.verdicts)
         blank = [verdict for verdict in verdicts if verdict.status == NOT_ATTEMPTED]
-        first, *others = summary.failures(task) or blank[:1] or [None]
-        if first is not None:
-            yield f"== {task['title']} ==\n\n{_card(first)}"
-        if others:
+        failures = summary.failures(task) or blank[:1]
+        if failures:
+            yield f"== {task['title']} ==\n\n{_card(failures[0])}"
+        if others := failures[1:]:
             headlines = "".join("\n  " + _card(verdict).partition("\n")[0] for verdict in others)
             yield _("Other failed checks in this task (use --all for details):") + headlines + "\n"
     yield from (_card(verdict) for verdict in summary.verdicts.values() if verdict.status in (GRADER_ERROR, NOT_HERE))

@@ -6,6 +6,7 @@ were changed: `test_gates.py` has right solutions of their tasks too. `make thor
 fetched and not touched, and the solution with the same mistake.
 """
 
+import html
 import json
 import os
 import shutil
@@ -23,6 +24,7 @@ from autograder.judge.runner import Private
 from autograder.reports.overview.page import Overview
 from autograder.workflow.course import Course
 from faultlab.authoring import build
+from faultlab.i18n import catalogue
 from faultlab.sim.trace import Trace
 from tests.sampling import THOROUGH, sampled
 from tests.touched import changed
@@ -269,8 +271,8 @@ def test_a_mistake_in_one_task_costs_nothing_in_the_others(graded):
 
 def test_the_feedback_tells_in_the_language_of_the_notebook_what_happened(graded):
     text = graded.page("begun").read_text(encoding="utf-8")
-    assert '<html lang="ru">' in text and "неверно" in text
-    assert "fl-story" in text or "<iframe srcdoc" in text
+    assert '<html lang="ru">' in text and f"✗ {catalogue('ru')['failed']}" in text
+    assert "check(&quot;" in text.partition("fl-card")[2], "the snippet"
 
 
 def test_the_feedback_begins_with_the_task_that_failed_and_its_sum(resilience):
@@ -278,7 +280,7 @@ def test_the_feedback_begins_with_the_task_that_failed_and_its_sum(resilience):
     found = resilience.verdicts("begun")
     score = sum(v["score"] for name, v in found.items() if name.startswith("breaker"))
     first, second, _third = head.split('<tr class="task">')[1:]
-    assert f"{score:g} из 40" in first and found["breaker-threshold"]["message"] in first
+    assert f"{score:g} из 40" in first and found["breaker-threshold"]["message"][:100] in html.unescape(first)
     assert "#breaker-window" not in first
     assert "0 из 35" in second and "29 ячеек без ответа" in second
 
