@@ -501,13 +501,20 @@ class History:
 
 def history(s: Snapshot) -> History:
     """The history in the messages of a snapshot."""
+    return _history(s, {})
+
+
+def _history(s: Snapshot, checked: dict[int, tuple[Plain, bool | None]]) -> History:
+    """`checked` remembers whether each message is well formed, or None if it isn't one of the four. It's keyed by
+    identity, because a search's snapshots share their messages, and it keeps them alive so that no ID is reused."""
     found = History()
     for source, _to, message in s.flying:
-        if _name(message) in LENGTHS:
-            if well_formed(message):
-                found.note(source, message)
-            else:
-                found.misshapen.append(message)
+        if (known := checked.get(id(message))) is None:
+            known = checked[id(message)] = message, well_formed(message) if _name(message) in LENGTHS else None
+        if known[1]:
+            found.note(source, message)
+        elif known[1] is not None:
+            found.misshapen.append(message)
     return found
 
 
@@ -527,10 +534,11 @@ class _LastHistory:
     def __init__(self) -> None:
         self._last: Snapshot | None = None
         self._told = History()
+        self._checked: dict[int, tuple[Plain, bool | None]] = {}
 
     def __call__(self, s: Snapshot) -> History:
         if s is not self._last:
-            self._last, self._told = s, history(s)
+            self._last, self._told = s, _history(s, self._checked)
         return self._told
 
 

@@ -59,6 +59,7 @@ class Reader:
     def __init__(self, step: str) -> None:
         self.demanded = [field for one in STEPS[: STEPS.index(step) + 1] for field in FIELDS[one]]
         self._known: dict[int, tuple[NodeView, NodeView | str]] = {}
+        self._logs: dict[str, Formed] = {}
         self._last: tuple[Snapshot, Snapshot | str] | None = None
 
     def read(self, view: NodeView) -> NodeView | str:
@@ -98,15 +99,22 @@ class Reader:
             if field not in view.fields:
                 return _("Node {node} has no `{field}` field.", node=view.name, field=field)
             value = view.fields[field]
-            wrong, fields[field] = FORMS[field](value)
+            wrong, fields[field] = self._read_log(value) if field == "log" else FORMS[field](value)
             if wrong:
                 return _not_in_form(view.name, f"self.{field}", value, wrong)
         disk = {"log": ()}
         if "log" in self.demanded and "log" in view.disk:
-            wrong, disk["log"] = _log(view.disk["log"])
+            wrong, disk["log"] = self._read_log(view.disk["log"])
             if wrong:
                 return _not_in_form(view.name, 'ctx.disk["log"]', view.disk["log"], wrong)
         return NodeView(view.name, fields, disk, view.up)
+
+    def _read_log(self, value: Plain) -> Formed:
+        # Most steps leave the log as it was. Unlike ==, the repr tells 1 from True.
+        key = repr(value)
+        if key not in self._logs:
+            self._logs[key] = _log(value)
+        return self._logs[key]
 
 
 Formed = tuple[str, Any]
