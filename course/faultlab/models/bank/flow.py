@@ -22,7 +22,7 @@ Source of rule 1: J. Little, "A Proof for the Queuing Formula: L = λW", 1961.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from math import ceil, exp, inf
 from typing import Any, NamedTuple
 
@@ -77,6 +77,13 @@ class Bulkheads:
     pools: Mapping[str, int] = field(default_factory=lambda: {SHARED: CONNECTIONS})
     uses: Mapping[str, str] = field(default_factory=lambda: dict.fromkeys(LINES, SHARED))
     guards: Mapping[str, Guard] = field(default_factory=lambda: dict.fromkeys(SERVICES, Guard()))
+
+    def fitted(self) -> Bulkheads:
+        """If the pools add up to more connections than the database allows, shrink them all in proportion."""
+        total = max(CONNECTIONS, sum(self.pools.values()))
+        return replace(
+            self, pools={name: max(1, round(size * CONNECTIONS / total)) for name, size in self.pools.items()}
+        )
 
 
 @dataclass

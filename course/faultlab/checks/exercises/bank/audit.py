@@ -1,158 +1,86 @@
-"""The log that an auditor reads (capstone, task 3): `audit_line` makes one line of text of an event.
-
-1. It says when, who, what, to what, with what result, and from where (PCI DSS 4.0, 10.2.2).
-2. No card number stands there in full, not even in what somebody typed: at most the first six and the last four digits
-   are shown (3.4.1, 3.5.1).
-3. One event is one line. Else a note could bring a line of its own, about somebody else.
-"""
-
-from __future__ import annotations
+"""The specification of `audit_line` (capstone, task 3), which follows PCI DSS 4.0, sections 3.4.1 and 10.2.2."""
 
 import random
 import re
+from collections.abc import Iterator
+from typing import ClassVar
 
-from faultlab.checks.judging import Schedule, Trial, register
-from faultlab.checks.judging.quantities import brief
+from faultlab.checks.judging import EVERY_RULE, Result, Spec, operation, register_spec
 from faultlab.i18n import N_, _
+from faultlab.legacy.moved import old_attributes
 
-BREAKS = ("\n", "\r\n", "\r", "\u2028")
-FIELDS = ("when", "who", "what", "object", "result", "from")
-CARD = re.compile(r"\d(?:(?:\r\n|[ \r\n-])?\d){12,18}")
-ROW = re.compile(r"\d(?:[ -]?\d)*")
-SHORTEST = 13
-FIRST, LAST = 6, 4  # digits that may be shown
-LINE_CHARS_MAX = 400
+__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.audit")
 
-
-def _event(**values: str) -> dict[str, str]:
-    usual = {"when": "2027-03-01T09:30:00Z", "who": "ann", "what": "read", "object": "account 8812", "result": "done",
-             "from": "10.0.4.7", "note": ""}  # fmt: skip
-    return usual | values
+USUAL = {"when": "2027-03-01T09:30:00Z", "who": "ann", "what": "read", "object": "account 8812", "result": "done",
+         "from": "10.0.4.7", "note": ""}  # fmt: skip
+BREAKS = ("\r\n", *"\n\r\v\f\x1c\x1d\x1e\x85\u2028\u2029")
+CARD = re.compile(rf"\d(?:(?:[ -]|{'|'.join(BREAKS)})?\d){{12,18}}")
+TEXTS = ('Zoë said "it\'s  <50%"; a|b, c=d', "order 123456789012, о. петров", "C:\\2027.03.01.093000.csv", "no, " * 70)
+FORMATS = (*TEXTS, "first{0}second{0}{0}third", "{1}", "lost {1} today{0}call", "PAN{1}exp", "{1}, {2}, or {3}")
 
 
-def _line(t: Trial, event: dict[str, str]) -> str:
-    got = t.call(t.objects[0], "", dict(event))
-    if not isinstance(got, str):
-        t.fail(_("audit_line returned {got}; it should be a text.", got=brief(got)))
-    return str(got)
+def call(**changes: str) -> str:
+    return f"audit_line({USUAL | changes})"
 
 
-def _shown(line: str) -> str:
-    """A line with its end, where the note usually stands; `brief` would cut that off."""
-    return repr(line[:LINE_CHARS_MAX]) + "…" * (len(line) > LINE_CHARS_MAX)
-
-
-def _is_about(t: Trial, event: dict[str, str], line: str) -> None:
-    """A line that says nothing has no card and no break either. A single field that is missing is left to `fields`."""
-    there = sum(event[name].lower() in line.lower() for name in FIELDS)
-    t.expect(2 * there >= len(FIELDS), _("The line {line} leaves out most of the event.", line=_shown(line)))
-
-
-def _events(rng: random.Random) -> Schedule:
-    values = {
-        "who": rng.choice(["ann", "batch-7", "о. петров"]),
-        "what": rng.choice(["read", "transfer 250.00 USD", "change limit"]),
-        "result": rng.choice(["done", "refused", "error 503"]),
+@register_spec
+class AuditLine(Spec):
+    topic = "audit"
+    objects = ("audit_line",)
+    rules: ClassVar = {
+        "fields": N_("Rule 1: The line includes every value verbatim"),
+        "cards": N_("Rule 2: Card numbers are masked in every field"),
+        "lines": N_("Rule 3: Each event takes exactly one line"),
     }
-    return [_event(**values, object=f"account {rng.randint(1000, 999999)}")]
+    examples: ClassVar = {
+        "fields": [call(), *(call(note=text) for text in TEXTS)],
+        "cards": [
+            call(object="card 4111111111111111"),
+            "\n".join(call(**{field: "4929317560428853"}) for field in USUAL),
+            call(who="PAN6304000000000000123exp", note="use 5555 5555 5555 4444, not 3782-822463-10005"),
+            call(note="2200 1234\r\n56789"),
+        ],
+        "lines": ["\n".join(call(**{field: "first\nsecond\rthird\u2028fourth"}) for field in USUAL)],
+    }
 
+    @operation("audit_line({event})")
+    def audit_line(self, result: Result, event: dict[str, str]) -> None:
+        cards = [card for value in event.values() for card in CARD.finditer(value)]
+        multiline = [value.splitlines() for value in event.values() if len(value.splitlines()) > 1]
+        line = self.value_of(["cards"] * bool(cards) + ["lines"] * bool(multiline) + ["fields"], result)
+        # A line that says nothing would satisfy rules 2 and 3 for free.
+        if not isinstance(line, str) or sum(value.lower() in line.lower() for value in event.values() if value) < 3:
+            self.require(
+                EVERY_RULE, False, _("Expected a string with the event's values, but your code {did}.", did=result)
+            )
+        if len(line.splitlines()) > 1 or any(parts[0] in line for parts in multiline):
+            self.expect("lines", len(line.splitlines()), 1, what=_("Number of lines"), keep_going=True)
+        for field, value in event.items():
+            for piece in map(str.strip, CARD.sub("\n", value).splitlines()):
+                missing = _('The line is missing {text} from "{field}".', text=repr(piece), field=field)
+                self.require("fields", piece in line, missing, keep_going=True)
+        runs = [re.sub(r"\D", "", run) for run in re.findall(r"\d(?:[ -]?\d)*", line)]
+        for card in cards:
+            self._masked(card, line, runs)
+        if long := next((run for run in runs if len(run) >= 13), None):
+            self.require("cards", False, _("The line contains {digits}, which reads as a card number.", digits=long))
 
-@register(
-    "audit.fields",
-    title=N_("a line says when, who, what, to what, with what result, and from where"),
-    examples=[
-        [_event()],
-        [_event(who="zoë", result="refused", what="transfer 1200.50 USD", note='says "call me back"')],
-        [_event(object="order 123456789012")],
-        [_event(object="C:\\bank\\rates 2027.03.01.093000", note="two  spaces; a|b, c=d, it's <50%")],
-        [_event(note="the customer called again, " * 10 + "and gave up")],
-        [_event(result="blocked 4111111111111111", note="lost 5555555555554444 on Monday\nwants a new one")],
-    ],
-    generate=_events,
-    hidden=4,
-)
-def fields(t: Trial, schedule: Schedule) -> None:
-    for event in schedule or [_event()]:
-        line = _line(t, event)
-        for name in (*FIELDS, "note"):
-            # Rules 2 and 3 change cards and line breaks, and nothing around them.
-            for piece in CARD.sub("\n", event[name]).splitlines():
-                told = _(
-                    "The line {line} lacks “{field}”: {value}.", line=_shown(line), field=name, value=piece.strip()
-                )
-                t.expect(piece.strip() in line, told)
+    def _masked(self, typed: re.Match[str], line: str, runs: list[str]) -> None:
+        """A masked card may keep its separators, and any character can stand in for an asterisk."""
+        card, before = re.sub(r"\D", "", typed[0]), typed.string[: typed.start()]
+        rules = ["cards", "lines", "fields"] if len(typed[0].splitlines()) > 1 else ["cards"]
+        message = _("Expected asterisks followed by {last}, the end of card {card}.", last=card[-4:], card=card)
+        self.require([*rules, "fields"], card[-4:] in re.sub("[ -]", "", line), message)
+        self.require("cards", not before or before + card[-4:] not in line or card.startswith(card[-4:]), message)
+        too_much = any(run in card and len(run) > (6 if card.startswith(run) else 4) for run in runs)
+        message = _("The line shows more of card {card} than its first six and last four digits.", card=card)
+        self.require(rules, not too_much and card not in re.sub(r"[^\d*]", "", line), message)
 
+    def generate(self, rng: random.Random) -> Iterator[str]:
+        def card(separators: list[str]) -> str:
+            first, *digits = rng.choices("0123456789", k=rng.randint(13, 19))
+            return first + "".join(rng.choice(separators) + digit for digit in digits)
 
-def _card(rng: random.Random) -> str:
-    """A card number as somebody may type it."""
-    digits = [rng.choice("3456"), *(rng.choice("0123456789") for _digit in range(rng.randint(12, 18)))]
-    return "".join(digit + rng.choice(["", "", "", " ", "-"]) for digit in digits).strip(" -")
-
-
-def _typed(rng: random.Random) -> Schedule:
-    field = rng.choice(["who", "what", "object", "result", "from", "note"])
-    return [_event(**{field: rng.choice(["see {}.", "PAN{}", "{}, or {}", "{}"]).format(_card(rng), _card(rng))})]
-
-
-@register(
-    "audit.cards",
-    title=N_("no card number stands in the log, wherever it came from"),
-    examples=[
-        [_event(object="card 4111111111111111")],
-        [_event(note="customer says 5555 5555 5555 4444, not 3782-822463-10005")],
-        [_event(who="PAN6304000000000000000")],
-        [_event(note="4222 2222\n22222")],
-        [_event(note="4012 8888\r\n8888 1881")],
-        [_event(note="2200123456789019exp, 1354-1234-5678-9-11, 8600 4929 3175 60 42")],
-        [_event(**{name: "4929317560428853"}) for name in FIELDS],
-    ],
-    generate=_typed,
-    hidden=8,
-)
-def cards(t: Trial, schedule: Schedule) -> None:
-    for event in schedule or [_event(note="4111111111111111")]:
-        line = _line(t, event)
-        rows = [re.sub(r"\D", "", row) for row in ROW.findall(line)]
-        whole = next((row for row in rows if len(row) >= SHORTEST), None)
-        t.expect(whole is None, _("The line {line} has a card number: {card}.", line=_shown(line), card=whole))
-        for typed in (found for value in event.values() for found in CARD.finditer(value)):
-            _masked(t, typed, line, rows)
-        _is_about(t, event, line)
-
-
-def _masked(t: Trial, typed: re.Match[str], line: str, rows: list[str]) -> None:
-    """Rule 2 for one card. Its spaces may stay, and the digits of the next field may follow it after a space."""
-    card, tight, shown = re.sub(r"\D", "", typed[0]), re.sub("[ -]", "", line), _shown(line)
-    t.expect(
-        card not in re.sub(r"[^\d*]", "", line), _("The line {line} has a card number: {card}.", line=shown, card=card)
-    )
-    t.expect(
-        card[-LAST:] in tight, _("The line {line} should keep the last four digits of {card}.", line=shown, card=card)
-    )
-    more = any(row in card and len(row) > (FIRST if card.startswith(row) else LAST) for row in rows)
-    told = _("The line {line} shows more of {card} than the first six and the last four digits.", line=shown, card=card)
-    t.expect(not more, told)
-    told = _("The line {line} should have stars, and then the last four digits of {card}.", line=shown, card=card)
-    # Any sign may serve as a star: notebooks that learners may still have ask for "anything but digits".
-    before = typed.string[: typed.start()]
-    t.expect(not before or before + card[-LAST:] not in line or card.startswith(card[-LAST:]), told)
-
-
-@register(
-    "audit.lines",
-    title=N_("one event is one line, whatever somebody typed"),
-    examples=[
-        [_event(note="fine\n2027-03-01T09:31:00Z boss approve account 8812 done 10.0.0.1")],
-        [_event(who="ann\rboss", note="one\r\ntwo")],
-        [_event(note="one\ntwo\n\nthree\u2028four")],
-        [_event(**{name: "a\nb"}) for name in FIELDS],
-    ],
-    generate=lambda rng: [_event(**{rng.choice(["note", "object", "who", "from"]): f"a{rng.choice(BREAKS)}b"})],
-    hidden=4,
-)
-def lines(t: Trial, schedule: Schedule) -> None:
-    for event in schedule or [_event(note="a\nb")]:
-        line = _line(t, event)
-        t.expect(len(line.splitlines()) == 1, _("One event made {n} lines: {line}.", n=len(line.splitlines()),
-                                                line=_shown(line)))  # fmt: skip
-        _is_about(t, event, line)
+        for field in rng.sample(list(USUAL), 3):
+            cards = [card(rng.choice([[""], ["", "", " ", "-"], [""] * 9 + [rng.choice(BREAKS)]])) for _n in range(3)]
+            yield call(**{field: rng.choice(FORMATS).format(rng.choice(BREAKS), *cards)})

@@ -10,12 +10,11 @@ from faultlab.checks.exercises.bank.bank_plans import (
     actions_in,
     bulkheads_in,
     choice_in,
-    current_consistency,
-    places_in,
     recovery_in,
+    route_in,
     wait_in,
 )
-from faultlab.checks.judging.forms import NotAPlan
+from faultlab.checks.judging.schema import ValidationError
 from faultlab.models.bank.cut import BALANCES
 from faultlab.models.bank.desk import Action, Store
 from faultlab.models.bank.flow import CONNECTION
@@ -35,15 +34,15 @@ def my_bank(
 ) -> Design:
     """The bank with your parts. What is empty, cannot be read, or raises NotImplementedError stays as it was."""
     balances = _read(lambda: choice_in(cap, BALANCES), cap)
-    places = _read(lambda: places_in(consistency, tuple(current_consistency(consistency))), consistency) or {}
+    route = _read(lambda: route_in(consistency, "displayed balance"), consistency)
     return Design(
         desk=partial(YourDesk, breaker) if breaker and _is_written(lambda: breaker(Store())) else NAIVE.desk,
         retry=(lambda *asked: wait_in(retry(*asked)))
         if retry and _is_written(lambda: retry(False, CONNECTION, 1, 0.5))
         else NAIVE.retry,
-        bulkheads=_read(lambda: bulkheads_in(bulkheads), bulkheads) or NAIVE.bulkheads,
+        bulkheads=(_read(lambda: bulkheads_in(bulkheads), bulkheads) or NAIVE.bulkheads).fitted(),
         recovery=_read(lambda: recovery_in(recovery), recovery) or NAIVE.recovery,
-        looks=LOOKS[places.get("displayed balance", "primary")],
+        looks=LOOKS[route or "primary"],
         west_looks=balances.answers if balances else NAIVE.west_looks,
         west_usd_max=balances.accept_usd if balances else NAIVE.west_usd_max,
     )
@@ -68,7 +67,7 @@ class YourDesk:
 def _read(reader: Callable[[], Part | None], data: Any) -> Part | None:
     try:
         return reader() if data else None
-    except NotAPlan:
+    except ValidationError:
         return None
 
 

@@ -1,197 +1,140 @@
-"""The learner's data for the bank (exercise `capstone-banking`), read entry by entry into what the models run.
+"""Schemas for the capstone's plans, and for the values that the learner's code returns.
 
-Each reader of a plan returns None where the notebook's empty form was not touched. All of them raise `NotAPlan` with
-one line that says where and what is wrong.
-
-Notebooks from earlier releases spell some keys and choices differently. The readers accept both spellings, and their
-messages quote the current one.
+Each `*_in` function returns what the bank's models take, or None if the plan is still blank. Invalid input raises
+`ValidationError`. Keys and choices from earlier releases still work.
 """
 
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Iterable, Mapping
 from math import inf
-from typing import Any
+from typing import Any, TypeVar
 
-from faultlab.checks.judging.forms import Found, NotAPlan, dict_of, known, one_of, read, with_current_keys, word
 from faultlab.checks.judging.quantities import MINUTE_S, brief
-from faultlab.i18n import _, number
-from faultlab.models.bank import cut, reads, stores
-from faultlab.models.bank.demand import CONNECTIONS, LINES, SERVICES
-from faultlab.models.bank.desk import ASK, SEND, Action
-from faultlab.models.bank.flow import LATER, PASS, REFUSE, Bulkheads, Guard
-from faultlab.models.bank.recovery import (
-    ADDRESS,
-    CONTROLLER,
-    EITHER,
-    FAR,
-    HERE,
-    PERSON,
-    PROXY,
-    RESTART,
-    ZONE,
-    Recovery,
-    Takeover,
+from faultlab.checks.judging.schema import (
+    Parser,
+    ValidationError,
+    anything,
+    at,
+    boolean,
+    choice,
+    duration,
+    integer,
+    invalid,
+    map_of,
+    optional,
+    record,
 )
+from faultlab.i18n import _
+from faultlab.legacy.moved import old_attributes
+from faultlab.models.bank import cut, flow, reads, recovery, stores
+from faultlab.models.bank.demand import LINES, SERVICES
+from faultlab.models.bank.desk import ASK, SEND, Action
 
-# More than any limit of the exercise, and little enough to reckon with.
+T = TypeVar("T")
+
+# Larger numbers are clamped to this, so the models can't overflow.
 MOST = 10**9
-TAKEOVER_KEYS = ("check_interval", "failure_threshold", "trigger", "fence", "redirect")
 AMOUNT = re.compile(r"(?:\$|usd)?\s*(\d{1,3}(?:[, ]\d{3})+|\d+)(\.\d{1,2}|\.0+)?\s*(?:\$|usd|dollars?|долл\w*)?")
+FLAG = optional(boolean, False)
 
-# Old key -> current key.
-OLD_CAP_KEYS = {"changes": "writes", "answers": "stale_reads"}
-OLD_POOL_KEYS = {"cash": "atm", "calls": "call_center"}
-OLD_SERVICE_KEYS = {"without": "fallback"}
-OLD_STORE_KEYS = {"copies": "backup_interval", "log": "wal_archive"}
-OLD_RECOVERY_KEYS = {"confirmed": "sync_standby"}
-OLD_TAKEOVER_KEYS = {
-    "check": "check_interval",
-    "misses": "failure_threshold",
-    "decides": "trigger",
-    "clients": "redirect",
-}
-OLD_CONSISTENCY_KEYS = {"balance shown": "displayed balance"}
 
-# Current choice -> the model's name for it, which is also its old spelling.
+def model_choice(options: Mapping[str, str]) -> Parser[str]:
+    """Maps the learner's word to the model's name. Earlier releases used the model's names, so those work too."""
+    return choice(options, renamed={name: word for word, name in options.items()})
+
+
+def _count(value: Any, path: str) -> int:
+    return min(integer(1)(value, path), MOST)
+
+
+def _entry(
+    data: Any, name: str, keys: Iterable[str], key: str, parse: Parser[T], renamed: Mapping[str, str] | None = None
+) -> T | None:
+    """Parse one entry by itself, so that a typo in another entry doesn't affect it."""
+    spellings = [key, *(old for old, current in (renamed or {}).items() if current == key)]
+    own = {one: data[one] for one in spellings if data.get(one)} if isinstance(data, dict) else {}
+    # If the entry is missing, reading the whole plan reveals a misspelled key.
+    given = map_of(anything, keys, renamed=renamed)(own or data, name)
+    if own:
+        return parse(given[key], at(name, next(iter(own))))
+    if any(given.values()):
+        raise ValidationError(_("{path} isn't filled in yet.", path=at(name, key)))
+    return None
+
+
+# Task 1
+
 MERGES = {"last_write_wins": cut.LAST, "sum": cut.ADD, "union": cut.ALL}
-FALLBACKS = {"reject": REFUSE, "skip": PASS, "defer": LATER}
-TRIGGERS = {"manual": PERSON, "automatic": CONTROLLER}
-REDIRECTS = {"restart": RESTART, "dns": ADDRESS, "proxy": PROXY}
-SYNC_STANDBYS = {"none": HERE, "zone": ZONE, "region": FAR, "either": EITHER}
 
 
-def option(where: str, value: Any, choices: Mapping[str, str]) -> str:
-    """The model's name for a choice, given either its current spelling or its old one."""
-    if isinstance(value, str) and word(value) in choices.values():
-        return str(word(value))
-    return choices[one_of(where, value, tuple(choices))]
+def _accepts_writes(value: Any, path: str) -> float:
+    return float(choice({"reject": 0, "accept": inf}, renamed={"refuse": "reject"})(value, path))
 
 
-def pool_key(line: str) -> str:
-    """The key under which `BULKHEADS["pools"]` lists one of the model's lines."""
-    return OLD_POOL_KEYS.get(line, line)
-
-
-def yes(where: str, value: Any) -> bool:
-    """True or False; a missing entry is False."""
-    if value is not None and not isinstance(value, bool):
-        raise NotAPlan(_("{part} is {value}; it should be True or False.", part=where, value=brief(value)))
-    return bool(value)
-
-
-def count(where: str, value: Any, least: int = 1) -> int:
-    """A whole number; `MOST` for a larger one."""
-    if not isinstance(value, int) or isinstance(value, bool) or value < least:
-        raise NotAPlan(
-            _("{part} is {value}; it should be a whole number from {least} on.", part=where, value=brief(value),
-              least=least)
-        )  # fmt: skip
-    return min(value, MOST)
-
-
-def entries(name: str, data: Any, keys: tuple[str, ...]) -> dict[str, dict[Any, Any]] | None:
-    """The dicts in `data` by their keys; None if all of them are empty."""
-    if not isinstance(data, dict):
-        raise NotAPlan(_("{name} should be a dict with the keys {keys}.", name=name, keys=", ".join(keys)))
-    known(name, data, keys)
-    found = {key: dict_of(key, data.get(key)) for key in keys}
-    return found if any(found.values()) else None
-
-
-def alone(data: Any, key: str) -> Any:
-    """One entry of a plan, so that a slip in another costs it nothing. Where it is missing, the whole plan: its reader
-    then names a key that is misspelt."""
-    return {key: data[key]} if isinstance(data, dict) and data.get(key) else data
-
-
-def each_in(
-    data: Any, names: Sequence[str], read_in: Callable[[Any], dict[str, Found] | None]
-) -> dict[str, Found | NotAPlan] | None:
-    """What `read_in` makes of each entry alone, or why it cannot be run."""
-    found: dict[str, Found | NotAPlan] = {}
-    for name in names:
-        try:
-            plan = read_in(alone(data, name))
-        except NotAPlan as wrong:
-            found[name] = wrong
-            continue
-        if plan is None:
-            return None
-        found[name] = plan.get(name, NotAPlan(_("{name} has no plan yet.", name=name)))
-    return found
-
-
-# ---------------------------------------------------------------- task 1
+def _offline_limit_usd(value: Any, path: str) -> float:
+    if isinstance(value, str) and (amount := AMOUNT.fullmatch(value.strip().lower())):
+        return float(re.sub(r"\D", "", amount[1]) + (amount[2] or ""))
+    if type(value) in (int, float) and 0 <= value < inf:
+        return float(min(value, MOST))
+    try:
+        return _accepts_writes(value, path)
+    except ValidationError:
+        raise invalid(path, value, _('"reject", "accept", or a limit such as "$50"')) from None
 
 
 def choice_in(data: Any, kind: str) -> cut.Choice | None:
-    """What `CAP` says of one kind of data."""
-    found = entries("CAP", alone(data, kind), cut.KINDS)
-    if found is None:
+    """The policy in `CAP` for one kind of data."""
+    writes = _offline_limit_usd if kind == cut.BALANCES else _accepts_writes
+    schema = record(
+        {"writes": writes, "stale_reads": FLAG, "merge": optional(model_choice(MERGES))},
+        renamed={"changes": "writes", "answers": "stale_reads"},
+    )
+    policy = _entry(data, "CAP", cut.KINDS, kind, schema)
+    if policy is None:
         return None
-    entry = with_current_keys(kind, found[kind], OLD_CAP_KEYS)
-    if not entry:
-        raise NotAPlan(_("{name} has no plan yet.", name=kind))
-    known(kind, entry, ("writes", "stale_reads", "merge"))
-    accept_usd = _accepted_usd(f"{kind}, writes", entry.get("writes"), kind == cut.BALANCES)
-    # Without the key the newest version stays. That suits preferences only; elsewhere the card names the cause.
-    if accept_usd and "merge" not in entry and kind != cut.PREFERENCES:
-        raise NotAPlan(_("{part} is missing.", part=f"{kind}, merge"))
-    return cut.Choice(accept_usd, yes(f"{kind}, stale_reads", entry.get("stale_reads")),
-                      option(f"{kind}, merge", entry.get("merge", cut.LAST), MERGES))  # fmt: skip
+    # The default, last write wins, would lose data for any kind but preferences.
+    if policy["writes"] and "merge" not in policy and kind != cut.PREFERENCES:
+        raise ValidationError(_('{path} accepts writes, so it needs a "merge" rule.', path=at("CAP", kind)))
+    return cut.Choice(policy["writes"], policy["stale_reads"], policy.get("merge", cut.LAST))
 
 
-def _accepted_usd(where: str, value: Any, is_money: bool) -> float:
-    text = value.strip().lower() if isinstance(value, str) else value
-    if text in ("reject", "refuse", "accept"):
-        return inf if text == "accept" else 0.0
-    amount = AMOUNT.fullmatch(text) if isinstance(text, str) else None
-    if is_money and amount:
-        return float(re.sub(r"\D", "", amount[1]) + (amount[2] or ""))
-    if is_money and isinstance(value, int | float) and not isinstance(value, bool) and 0 <= value < inf:
-        return float(min(value, MOST))
-    choices = _('"reject", "accept", or a limit such as "$50"') if is_money else '"reject", "accept"'
-    raise NotAPlan(_("{part} is {value}; it should be one of {choices}.", part=where, value=brief(value),
-                     choices=choices))  # fmt: skip
+# Task 2
+
+# The model's name for a workload -> its key in the plan, where the two differ.
+POOL_KEYS = {"cash": "atm", "calls": "call_center"}
+FALLBACKS = {"reject": flow.REFUSE, "skip": flow.PASS, "defer": flow.LATER}
 
 
-# ---------------------------------------------------------------- task 2
+def pool_key(workload: str) -> str:
+    return POOL_KEYS.get(workload, workload)
 
 
-def bulkheads_in(data: Any) -> Bulkheads | None:
-    """`BULKHEADS`: connections for each line, and what stands before each service."""
-    found = entries("BULKHEADS", data, ("pools", "services"))
-    if found is None or not (found["pools"] or any(found["services"].values())):
+SERVICE = record(
+    {"timeout": duration(positive=True), "breaker": FLAG, "fallback": model_choice(FALLBACKS)},
+    renamed={"without": "fallback"},
+)
+BULKHEADS = record(
+    {
+        "pools": record(dict.fromkeys(map(pool_key, LINES), _count), renamed=POOL_KEYS),
+        "services": record(dict.fromkeys(SERVICES, SERVICE)),
+    }
+)
+
+
+def bulkheads_in(data: Any) -> flow.Bulkheads | None:
+    """`BULKHEADS` as written. Its pools may add up to more than the database allows: see `Bulkheads.fitted`."""
+    outline = record({"pools": optional(anything, None), "services": optional(map_of(anything), {})})(data, "BULKHEADS")
+    if not (outline["pools"] or any(outline["services"].values())):
         return None
-    sizes = with_current_keys("pools", found["pools"], OLD_POOL_KEYS)
-    keys = {line: pool_key(line) for line in LINES}
-    known("pools", sizes, tuple(keys.values()))
-    missing = next((key for key in keys.values() if key not in sizes), None)
-    if missing:
-        raise NotAPlan(_("pools: {line} has no connections yet.", line=missing))
-    pools = {line: count(f"pools, {key}", sizes[key]) for line, key in keys.items()}
-    if sum(pools.values()) > CONNECTIONS:
-        raise NotAPlan(_("pools: {n} connections together; the database has {most}.", n=number(sum(pools.values())),
-                         most=CONNECTIONS))  # fmt: skip
-    known("services", found["services"], tuple(SERVICES))
-    guards = {name: _guard(name, dict_of(name, found["services"].get(name))) for name in SERVICES}
-    return Bulkheads(pools, {line: line for line in LINES}, guards)
-
-
-def _guard(name: str, entry: Mapping[Any, Any]) -> Guard:
-    entry = with_current_keys(name, entry, OLD_SERVICE_KEYS)
-    known(name, entry, ("timeout", "breaker", "fallback"))
-    timeout_s = read(f"{name}, timeout", entry.get("timeout"))
-    if timeout_s <= 0:
-        raise NotAPlan(_("{part}: no answer comes in no time.", part=f"{name}, timeout"))
-    return Guard(timeout_s, yes(f"{name}, breaker", entry.get("breaker")),
-                 option(f"{name}, fallback", entry.get("fallback"), FALLBACKS))  # fmt: skip
+    plan = BULKHEADS(data, "BULKHEADS")
+    guards = {name: flow.Guard(*service.values()) for name, service in plan["services"].items()}
+    return flow.Bulkheads({name: plan["pools"][pool_key(name)] for name in LINES}, {n: n for n in LINES}, guards)
 
 
 def actions_in(method: str, got: Any) -> list[Action]:
-    """What a method of the `PaymentBreaker` returned. One action alone is meant as a list of one, and None as none."""
+    """The requests that a `PaymentBreaker` method returned. None and a bare request are accepted too."""
     if got is None:
         return []
     listed = list(got) if isinstance(got, list | tuple) else [got]
@@ -200,90 +143,91 @@ def actions_in(method: str, got: Any) -> list[Action]:
     for action in listed:
         pair = isinstance(action, list | tuple) and len(action) == 2
         if not pair or action[0] not in (SEND, ASK) or not isinstance(action[1], str):
-            raise NotAPlan(_('{method} returned {got}; it should be a list of actions such as ("send", "p1").',
-                             method=method, got=brief(got)))  # fmt: skip
+            raise ValidationError(_('{method} returned {got}. Expected a list of requests, such as [("send", "p1")].',
+                                    method=method, got=brief(got)))  # fmt: skip
     return [(action[0], action[1]) for action in listed]
 
 
 def wait_in(got: Any) -> float | None:
-    """What `database_retry` returned: seconds, or None to give up."""
+    """The delay that `database_retry` returned, or None to give up."""
     if got is not None and (not isinstance(got, int | float) or isinstance(got, bool) or not 0 <= got < MOST):
-        raise NotAPlan(_("database_retry returned {got}; it should be a number of seconds, or None.", got=brief(got)))
+        raise ValidationError(_("database_retry returned {got}. Expected a delay in seconds, or None.", got=brief(got)))
     return got
 
 
-# ---------------------------------------------------------------- task 3
+# Task 3
+
+STORE = record(
+    {"standby": FLAG, "backup_interval": optional(duration(MINUTE_S), None), "wal_archive": FLAG},
+    renamed={"copies": "backup_interval", "log": "wal_archive"},
+)
+TAKEOVER: dict[str, Any] = {
+    "check_interval": duration(1.0),
+    "failure_threshold": _count,
+    "trigger": model_choice({"manual": recovery.PERSON, "automatic": recovery.CONTROLLER}),
+    "fence": FLAG,
+    "redirect": model_choice({"restart": recovery.RESTART, "dns": recovery.ADDRESS, "proxy": recovery.PROXY}),
+}
+OLD_TAKEOVER_KEYS = {
+    "check": "check_interval",
+    "misses": "failure_threshold",
+    "decides": "trigger",
+    "clients": "redirect",
+}
+FAILOVERS = {
+    "server": record(TAKEOVER, renamed=OLD_TAKEOVER_KEYS),
+    "region": record({**TAKEOVER, "witness": FLAG}, renamed=OLD_TAKEOVER_KEYS),
+}
+SYNC_STANDBYS = {"none": recovery.HERE, "zone": recovery.ZONE, "region": recovery.FAR, "either": recovery.EITHER}
+
+
+def _keeping(value: Any, path: str) -> stores.Keeping:
+    store = STORE(value, path)
+    return stores.Keeping(store["standby"], store["wal_archive"], (store["backup_interval"] or inf) / MINUTE_S)
+
+
+def store_in(data: Any, name: str) -> stores.Keeping | None:
+    """The protection in `STORES` for one store."""
+    return _entry(data, "STORES", stores.STORES, name, _keeping)
 
 
 def keeping_in(data: Any) -> dict[str, stores.Keeping] | None:
-    """`STORES`: how each kind of data is kept. What has no plan yet is left out."""
-    found = entries("STORES", data, tuple(stores.STORES))
-    if found is None:
+    """Every store in `STORES` that's filled in."""
+    given = map_of(anything, stores.STORES)(data, "STORES")
+    return {name: _keeping(value, at("STORES", name)) for name, value in given.items() if value} or None
+
+
+def recovery_in(data: Any, only: str | None = None) -> recovery.Recovery | None:
+    """`RECOVERY`. With `only` ("server" or "region"), the other failover is ignored and keeps the naive settings."""
+    wanted = [only] if only else list(FAILOVERS)
+    shared: dict[str, Any] = {"sync_standby": model_choice(SYNC_STANDBYS), "reconcile": FLAG}
+    renamed = {"confirmed": "sync_standby"}
+    given = map_of(anything, [*FAILOVERS, *shared], renamed=renamed)(data, "RECOVERY")
+    if not any(map(given.get, wanted)):
         return None
-    kept = {}
-    for name, given in found.items():
-        if entry := with_current_keys(name, given, OLD_STORE_KEYS):
-            known(name, entry, ("standby", "backup_interval", "wal_archive"))
-            where, interval = f"{name}, backup_interval", entry.get("backup_interval")
-            copies_min = inf if interval is None else read(where, interval) / MINUTE_S
-            if copies_min < 1:
-                raise NotAPlan(_("{part}: a copy takes time; it cannot be made all the time.", part=where))
-            standby, log = (yes(f"{name}, {key}", entry.get(key)) for key in ("standby", "wal_archive"))
-            kept[name] = stores.Keeping(standby, log, copies_min)
-    return kept
+    fields = {key: parse if key in wanted else optional(anything) for key, parse in FAILOVERS.items()}
+    plan = record({**fields, **shared}, renamed=renamed)(data, "RECOVERY")
+    takeovers = {key: recovery.Takeover(*(plan[key][field] for field in TAKEOVER)) for key in wanted}
+    witness = "region" in wanted and plan["region"]["witness"]
+    return recovery.Recovery(**takeovers, witness=witness, confirmed=plan["sync_standby"], reconcile=plan["reconcile"])
 
 
-def recovery_in(data: Any, only: str | None = None) -> Recovery | None:
-    """`RECOVERY`: who takes over, when a server is lost and when a region is. With `only` ("server" or "region") the
-    other takeover is not read, and stays as it is today."""
-    keys = ("server", "region", "sync_standby", "reconcile")
-    if not isinstance(data, dict):
-        raise NotAPlan(_("{name} should be a dict with the keys {keys}.", name="RECOVERY", keys=", ".join(keys)))
-    data = with_current_keys("RECOVERY", data, OLD_RECOVERY_KEYS)
-    known("RECOVERY", data, keys)
-    server, region = (dict_of(key, data.get(key)) if only in (None, key) else {} for key in ("server", "region"))
-    if not server and not region:
-        return None
-    server = with_current_keys("server", server, OLD_TAKEOVER_KEYS)
-    region = with_current_keys("region", region, OLD_TAKEOVER_KEYS)
-    known("server", server, TAKEOVER_KEYS)
-    known("region", region, (*TAKEOVER_KEYS, "witness"))
-    return Recovery(
-        Takeover() if only == "region" else _takeover("server", server),
-        Takeover() if only == "server" else _takeover("region", region),
-        yes("region, witness", region.get("witness")),
-        option("sync_standby", data.get("sync_standby"), SYNC_STANDBYS),
-        yes("reconcile", data.get("reconcile")),
-    )
+# Task 4
+
+READS = ("withdrawal", "credit limit", "displayed balance", "profile", "offers", "statistics")
+OLD_READS = {"balance shown": "displayed balance"}
 
 
-def _takeover(where: str, entry: Mapping[Any, Any]) -> Takeover:
-    if not entry:
-        raise NotAPlan(_("{name} has no plan yet.", name=where))
-    every_s = read(f"{where}, check_interval", entry.get("check_interval"))
-    if every_s < 1:
-        raise NotAPlan(_("{part}: the shortest interval is 1 s.", part=f"{where}, check_interval"))
-    return Takeover(
-        every_s,
-        count(f"{where}, failure_threshold", entry.get("failure_threshold")),
-        option(f"{where}, trigger", entry.get("trigger"), TRIGGERS),
-        yes(f"{where}, fence", entry.get("fence")),
-        option(f"{where}, redirect", entry.get("redirect"), REDIRECTS),
-    )
-
-
-# ---------------------------------------------------------------- task 4
-
-
-def current_consistency(data: Any) -> Any:
-    """`CONSISTENCY` with its current keys. Anything but a dict is left for `places_in` to reject."""
-    return with_current_keys("CONSISTENCY", data, OLD_CONSISTENCY_KEYS) if isinstance(data, dict) else data
+def route_in(data: Any, name: str) -> str | None:
+    """Where `CONSISTENCY` sends one kind of read."""
+    return _entry(data, "CONSISTENCY", READS, name, choice(reads.PLACES), OLD_READS)
 
 
 def places_in(data: Any, names: tuple[str, ...]) -> dict[str, str] | None:
-    """`CONSISTENCY`: where each kind of data is read. What is not decided yet is left out."""
-    if not isinstance(data, dict):
-        raise NotAPlan(_("{name} should be a dict with the keys {keys}.", name="CONSISTENCY", keys=", ".join(names)))
-    data = current_consistency(data)
-    known("CONSISTENCY", data, names)
-    return {name: one_of(name, data[name], reads.PLACES) for name in names if data.get(name)} or None
+    """Every route in `CONSISTENCY` that's filled in."""
+    given = map_of(anything, [OLD_READS.get(name, name) for name in names], renamed=OLD_READS)(data, "CONSISTENCY")
+    routes = {name: choice(reads.PLACES)(value, at("CONSISTENCY", name)) for name, value in given.items() if value}
+    return routes or None
+
+
+__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.bank_plans")

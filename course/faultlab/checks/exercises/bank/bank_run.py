@@ -1,41 +1,39 @@
-"""The whole bank with parts of the learner's.
-
-Their code answers in the place of the bank's own, and what went wrong with a payment is told as a story.
-"""
+"""Plugs the learner's code into the whole bank, and explains what happened to a payment that went wrong."""
 
 from __future__ import annotations
 
 from collections.abc import Container
 from typing import Any
 
-from faultlab.checks.exercises.bank.bank_plans import actions_in
-from faultlab.checks.judging.forms import understood
+from faultlab.checks.exercises.bank.bank_plans import actions_in, wait_in
 from faultlab.checks.judging.quantities import brief
+from faultlab.checks.judging.schema import ValidationError
+from faultlab.checks.judging.scoring import safety, score
 from faultlab.checks.judging.subject import Ref, Served
 from faultlab.checks.judging.trial import Trial
-from faultlab.i18n import N_, _
+from faultlab.i18n import N_, _, number
 from faultlab.models.bank import desk as desks
 from faultlab.models.bank import money
 
 TOLD = {
-    money.ENTERED: N_("The payment is taken from the account."),
-    money.DONE: N_("The customer is told that it is done."),
-    money.GONE: N_("It is entered in a book that is thrown away later."),
-    money.NOT_ENTERED: N_("There is no connection to the database."),
-    money.UNSURE: N_("The database does not answer: was it entered?"),
-    money.ARRIVED: N_("The money arrives at the other bank."),
-    money.RECONCILED: N_("It is found on the processor's list, and entered again."),
-    desks.SEND: N_("The desk sends it."),
-    desks.ASK: N_("The desk asks whether it was paid."),
-    desks.PAID: N_("The processor says: paid."),
-    desks.UNPAID: N_("The processor says: not paid."),
-    desks.ERROR: N_("The processor refuses."),
-    desks.SILENCE: N_("The processor does not answer."),
+    money.ENTERED: N_("The ledger debits the account."),
+    money.DONE: N_("The bank confirms the payment to the customer."),
+    money.GONE: N_("The debit reaches a primary whose writes are later discarded."),
+    money.NOT_ENTERED: N_('The write to the ledger fails with "connection".'),
+    money.UNSURE: N_('The write to the ledger fails with "timeout", so its outcome is unknown.'),
+    money.ARRIVED: N_("The money reaches the recipient's bank."),
+    money.RECONCILED: N_("Reconciliation adds the missing debit to the ledger."),
+    desks.SEND: N_("Your breaker sends the payment."),
+    desks.ASK: N_("Your breaker queries the payment's status."),
+    desks.PAID: N_('The processor responds with "paid".'),
+    desks.UNPAID: N_('The processor responds with "unpaid".'),
+    desks.ERROR: N_('The processor responds with "error".'),
+    desks.SILENCE: N_("The request to the processor times out."),
 }
 WRONG = {
-    money.TWICE: N_("Payments that were made twice: {n}."),
-    money.LOST: N_("Payments that left an account and never arrived: {n}."),
-    money.MADE: N_("Payments that arrived, though no account was debited: {n}."),
+    money.TWICE: N_("Sampled payments that were debited or paid twice: {n} (allowed: 0)."),
+    money.LOST: N_("Sampled payments that were debited but never paid: {n} (allowed: 0)."),
+    money.MADE: N_("Sampled payments that were paid but never debited: {n} (allowed: 0)."),
 }
 
 
@@ -63,27 +61,35 @@ class TheirDesk:
 
 
 def actions_of(t: Trial, method: str, got: Any, known: Container[str]) -> list[desks.Action]:
-    """What a method of the desk returned: actions, each with a payment that the desk was given."""
-    actions = understood(t, actions_in, method, got)
+    """Validate the requests that a `PaymentBreaker` method returned. Each must be about a `known` payment."""
+    try:
+        actions = actions_in(method, got)
+    except ValidationError as error:
+        t.fail(str(error))
     for _action, payment in actions:
         if payment not in known:
-            t.fail(_("{payment} is not a payment that the desk was given.", payment=brief(payment)))
+            t.fail(_("{method} returned a request for {payment}, but pay was never called with that ID.",
+                     method=method, payment=brief(payment)))  # fmt: skip
     return actions
 
 
+def delay_of(t: Trial, got: Any) -> float | None:
+    """Validate what `database_retry` returned."""
+    try:
+        return wait_in(got)
+    except ValidationError as error:
+        t.fail(str(error))
+
+
 def tell(t: Trial, payment: money.Payment) -> None:
-    """The story of one payment, event by event."""
-    for event in payment.story:
-        t.clock.advance_to(max(t.clock(), event.at_s))
-        t.note(_(TOLD[event.what]))
+    """Put one payment's history on the card."""
+    t.log.append(["# " + _("History of payment {payment}:", payment=payment.name), ""])
+    t.log += [[f"# {number(event.at_s, 2)} {_('s')}: {_(TOLD[event.what])}", ""] for event in payment.story]
 
 
 def demand_right(t: Trial, count: money.Count) -> None:
-    """No payment was lost, made, or moved twice; if one was, the shortest story shows how."""
-    for what, told in WRONG.items():
-        wrong = count.wrong(what)
-        if wrong:
-            shortest = count.shortest(what)
-            if shortest is not None:
-                tell(t, shortest)
-            t.fail(_(told, n=len(wrong)))
+    """Fail if money was lost, created, or moved twice, and show the simplest example."""
+    for what, message in WRONG.items():
+        if example := count.shortest(what):
+            tell(t, example)
+            score(t, [safety(False, _(message, n=number(len(count.wrong(what)))))])

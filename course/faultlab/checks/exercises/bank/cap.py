@@ -1,99 +1,75 @@
-"""What the west of the bank does while the regions are cut from each other (capstone, task 1).
-
-The learner hands in a choice for each of five kinds of data. `faultlab.models.bank.cut` plays ten minutes of a cut
-under it, in the judge's process, and the outcome is held to what the bank demands. Nothing is hidden.
-"""
+"""Checks for `CAP`, the bank's policies for a network partition (capstone, task 1). There are no hidden test cases."""
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from typing import Any, NamedTuple
+from typing import Any
 
 from faultlab.checks.exercises.bank.bank_plans import choice_in
+from faultlab.checks.exercises.bank.requirements import combined, percent_down, sheet_of, weakest
 from faultlab.checks.judging import Schedule, Trial, register
-from faultlab.checks.judging.forms import NotAPlan, plan_of
-from faultlab.checks.judging.sheet import Report, Row, Sheet
+from faultlab.checks.judging.schema import parse_plan
+from faultlab.checks.judging.scoring import Requirement, at_least, at_most, safety, score, target
+from faultlab.checks.judging.sheet import Report, report_of
 from faultlab.i18n import N_, _, number
+from faultlab.legacy.moved import old_attributes
 from faultlab.models.bank.cut import AUDIT, BALANCES, FRAUD, HISTORY, KINDS, PREFERENCES, Choice, Outcome, cut
 
 SERVED, OVERDRAWN_USD_MAX = 0.80, 10_000
 SEEDS = [1, 2, 3]
-
-
-class Need(NamedTuple):
-    """Whether an outcome is good enough, and the sentence that says so."""
-
-    met: Callable[[Outcome], bool]
-    told: Callable[[Outcome], str]
-
-
-def percent(share: float) -> str:
-    return number(100 * share, 0)
-
-
-CASH = Need(
-    lambda o: o.served >= SERVED,
-    lambda o: _("The west serves {n}% of the withdrawals that the accounts allow; the bank demands {least}%.",
-                n=percent(o.served), least=percent(SERVED)),
-)  # fmt: skip
-OVERDRAWN = Need(
-    lambda o: o.overdrawn_usd <= OVERDRAWN_USD_MAX,
-    lambda o: _("Accounts that were emptied on both sides are overdrawn by ${usd}; the bank bears ${most}.",
-                usd=number(o.overdrawn_usd), most=number(OVERDRAWN_USD_MAX)),
-)  # fmt: skip
-BALANCE_LEFT = Need(
-    lambda o: not o.missing,
-    lambda o: _("After the merge {n} balances do not know what the other side has paid out.", n=number(o.missing)),
-)
-CHANGES = Need(lambda o: o.served > 0, lambda o: _("The west takes {n}% of the changes.", n=percent(o.served)))
-ENTRIES = Need(lambda o: not o.missing, lambda o: _("After the merge {n} entries are missing.", n=number(o.missing)))
-ONE_VALUE = Need(
-    lambda o: not o.missing,
-    lambda o: _("After the merge {n} customers have no single, newest value.", n=number(o.missing)),
-)
-STOLEN = Need(
-    lambda o: not o.missing,
-    lambda o: _("After the merge {n} stolen cards are not found: no side counted enough.", n=number(o.missing)),
-)
-ANSWERS = Need(lambda o: o.answered > 0, lambda o: _("The west answers {n}% of the questions.", n=percent(o.answered)))
-COMPLETE = Need(
-    lambda o: not o.incomplete,
-    lambda o: _("Auditors got {n} lists that lacked entries, and took them for complete.", n=number(o.incomplete)),
-)
-
-NEEDS = {
-    BALANCES: (CASH, OVERDRAWN, BALANCE_LEFT, ANSWERS),
-    HISTORY: (CHANGES, ENTRIES, ANSWERS),
-    PREFERENCES: (CHANGES, ONE_VALUE, ANSWERS),
-    FRAUD: (CHANGES, STOLEN, ANSWERS),
-    AUDIT: (CHANGES, ENTRIES, COMPLETE),
-}
+WRITES_WEIGHT = 4  # reads weigh 1
 TITLES = {
-    BALANCES: N_("customers get cash, accounts are hardly overdrawn, and balances are right afterwards"),
-    HISTORY: N_("the history goes on, and is complete afterwards"),
-    PREFERENCES: N_("preferences can be changed, and the newest stays"),
-    FRAUD: N_("payments are counted on both sides, and stolen cards are found"),
-    AUDIT: N_("everything is recorded, and no auditor is misled"),
+    BALANCES: N_("Customers can withdraw cash, overdrafts stay within budget, and balances end up correct"),
+    HISTORY: N_("The transaction history stays available and loses nothing"),
+    PREFERENCES: N_("Preferences stay available and converge on the latest value"),
+    FRAUD: N_("Every payment is counted, and stolen cards are detected"),
+    AUDIT: N_("Every action is recorded, and auditors never get an incomplete log"),
 }
 
 
-def found(kind: str, outcome: Outcome) -> list[tuple[bool, str]]:
-    return [(need.met(outcome), need.told(outcome)) for need in NEEDS[kind]]
+def partition_requirements(kind: str, policy: Choice) -> list[Requirement]:
+    """Simulate the partition with each seed, and take the worst value of each measurement."""
+    runs = [cut(kind, policy, seed) for seed in SEEDS]
+    result = Outcome(
+        min(run.served for run in runs),
+        min(run.answered for run in runs),
+        max(run.missing for run in runs),
+        max(run.overdrawn_usd for run in runs),
+        max(run.incomplete for run in runs),
+    )
+    intact, missing = not result.missing, number(result.missing)
+    writes = _("Writes accepted in us-west-2: {actual} (required: 100%).", actual=percent_down(result.served))
+    reads = _("Reads served in us-west-2: {actual} (required: 100%).", actual=percent_down(result.answered))
+    entries = _("Entries lost in the merge: {n} (allowed: 0).", n=missing)
+    accepts, serves = result.served == 1, result.answered == 1
+
+    if kind == BALANCES:
+        balances = _("Balances that are wrong after the merge: {n} (allowed: 0).", n=missing)
+        return [_withdrawals(result), target(serves, reads), safety(intact, balances)]
+    if kind == HISTORY:
+        return [target(accepts, writes, WRITES_WEIGHT), target(serves, reads), safety(intact, entries)]
+    if kind == PREFERENCES:
+        latest = _("Customers left with anything but their latest value after the merge: {n} (allowed: 0).", n=missing)
+        return [weakest([target(accepts, writes), target(intact, latest)], WRITES_WEIGHT), target(serves, reads)]
+    if kind == FRAUD:
+        stolen = _("Stolen cards that the merged counts fail to detect: {n} (allowed: 0).", n=missing)
+        return [safety(accepts, writes), safety(serves, reads), safety(intact, stolen)]
+    misled = _("Incomplete logs given to auditors: {n} (allowed: 0).", n=number(result.incomplete))
+    return [safety(accepts, writes), safety(not result.incomplete, misled), safety(intact, entries)]
 
 
-def worst(kind: str, choice: Choice) -> list[tuple[bool, str]]:
-    """What the least lucky of the runs comes to."""
-    runs = [found(kind, cut(kind, choice, seed)) for seed in SEEDS]
-    return min(runs, key=lambda run: sum(met for met, _told in run))
+def _withdrawals(result: Outcome) -> Requirement:
+    served = _("Withdrawals that succeed in us-west-2: {actual} (required: at least {goal}).",
+               actual=percent_down(result.served), goal=percent_down(SERVED))  # fmt: skip
+    overdrafts = _("Total overdrafts: ${actual} (budget: ${limit}).", actual=number(result.overdrawn_usd),
+                   limit=number(OVERDRAWN_USD_MAX))  # fmt: skip
+    both = [at_least(result.served, SERVED, served), at_most(result.overdrawn_usd, OVERDRAWN_USD_MAX, overdrafts)]
+    return weakest(both, WRITES_WEIGHT)
 
 
 def _register(kind: str) -> None:
     @register(f"cap.{kind}", title=TITLES[kind], examples=[[]])
-    def one(t: Trial, schedule: Schedule) -> None:
-        outcome = worst(kind, plan_of(t, lambda data: choice_in(data, kind)))
-        for met, told in outcome:
-            t.note(f"{'✓' if met else '✗'} {told}")
-        t.expect(all(met for met, _told in outcome), next((told for met, told in outcome if not met), ""))
+    def run(t: Trial, schedule: Schedule) -> float:
+        return score(t, partition_requirements(kind, parse_plan(t, lambda data: choice_in(data, kind))))
 
 
 for _kind in KINDS:
@@ -101,17 +77,14 @@ for _kind in KINDS:
 
 
 def cap_report(data: Any) -> Report:
-    """What ten minutes of a cut come to under the choices of `CAP`."""
-    sheets = []
-    for kind in KINDS:
-        try:
-            choice = choice_in(data, kind)
-        except NotAPlan as wrong:
-            sheets.append(Sheet(f"✗ {wrong}", ()))
-            continue
-        if choice is None:
-            nothing = _("no plan yet")
-            return Report([Sheet(f"○ {nothing}", ())])
-        rows = [Row((told,), met) for met, told in worst(kind, choice)]
-        sheets.append(Sheet(kind, ("",), rows))
-    return Report(sheets)
+    """Simulate a ten-minute partition with the policies in `CAP`."""
+
+    def report(kind: str) -> Report:
+        return report_of(
+            data, lambda data: choice_in(data, kind), lambda one: [sheet_of(kind, partition_requirements(kind, one))]
+        )
+
+    return combined(map(report, KINDS))
+
+
+__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.cap")

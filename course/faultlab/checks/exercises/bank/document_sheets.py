@@ -13,12 +13,12 @@ TITLES = {
     "detection": N_("Detection"),
     "response": N_("Failover steps"),
     "rollback": N_("Failback steps"),
-    "unit": N_("Unit tests of the patterns"),
-    "integration": N_("Integration tests of failovers"),
+    "unit": N_("Unit tests"),
+    "integration": N_("Integration tests"),
     "chaos": N_("Chaos experiments"),
-    "performance": N_("Performance while a part is missing"),
+    "performance": N_("Performance tests with one component down"),
 }
-TO = {"staff": N_("to the staff"), "customers": N_("to the customers"), "regulator": N_("to the regulator")}
+TO = {"staff": N_("Staff"), "customers": N_("Customers"), "regulator": N_("Regulator")}
 
 
 def show_runbook(data: Any) -> Report:
@@ -39,16 +39,16 @@ def _report(data: Any, read_in: Callable[[Any], Document | None], sheets: Callab
 
 
 def _runbook(found: Document) -> list[Sheet]:
-    columns = (_("step"), _("who"), _("it has worked if"), _("otherwise"))
+    columns = (_("Action"), _("Owner"), _("Verification"), _("On failure"))
     sheets = [_sheet(found, name, columns, ("do", "who", "check", "else")) for name in STEPS]
     approval, messages = found.entries["approval"][0], found.entries["messages"][0]
-    told = Sheet(_("Approval of a failover"), (_("who"), _("if")), [Row((approval["who"], approval["if"]))])
+    told = Sheet(_("Failover approval"), (_("Owner"), _("Condition")), [Row((approval["who"], approval["if"]))])
     rows = [Row((_(TO[name]), messages[name])) for name in RECIPIENTS if messages[name]]
-    return [sheets[0], told, *sheets[1:], Sheet(_("Messages"), ("", _("text")), rows)]
+    return [sheets[0], told, *sheets[1:], Sheet(_("Messages"), (_("Audience"), _("Message")), rows)]
 
 
 def _tests(found: Document) -> list[Sheet]:
-    columns = (_("what fails"), _("expected"), _("measured by"), _("stopped by"))
+    columns = (_("Injected fault"), _("Expected result"), _("Measurement"), _("Abort condition"))
     return [_sheet(found, name, columns, ("fails", "expect", "measure", "stop")) for name in TESTS]
 
 

@@ -1,31 +1,33 @@
-"""An outside payment processor as a check plays it: it pays, refuses, or is silent, and remembers every payment.
+"""A simulated payment processor that drives the learner's `PaymentBreaker` (capstone, task 2).
 
-It runs a desk for payments (capstone, task 2) second by second: new payments, answers when they are due, and a tick at
-each full second. A schedule is a list of events:
+It delivers new payments, responses when they're due, and a tick every second. A test case is a list of events:
 
-    ["pay", n]            n payments come, a tenth of a second apart
-    ["burst", n]          n payments come at one moment, and so do their answers
+    ["pay", n]            n payments arrive, 0.1 s apart
+    ["burst", n]          n payments arrive at the same instant, and so do their responses
     ["wait", seconds]     time passes
-    ["works"]             from now on it pays and answers
-    ["refuses"]           it answers everything with an error
-    ["silent"]            it answers nothing, and pays every second payment that it gets
-    ["restart"]           the desk stops, and a new one begins with what was saved
+    ["works"]             from now on, the processor handles every request
+    ["refuses"]           it responds to every request with an error
+    ["silent"]            every request times out, but every other payment is made anyway
+    ["restart"]           the breaker crashes, and a new one starts from the saved state
 
-`Rules` is the breaker as the contract has it. It follows what is sent and answered, and says what the desk may do.
+What the processor does depends on what the breaker returns, so a test case can't be written out as a list of calls.
 """
 
 from __future__ import annotations
 
+import math
+from contextlib import suppress
 from heapq import heappop, heappush
 from itertools import count
 from typing import Any
 
 from faultlab.checks.exercises.bank.bank_run import actions_of
+from faultlab.checks.exercises.bank.idle_ticks import tick_until_request
 from faultlab.checks.judging.card import Schedule
 from faultlab.checks.judging.quantities import brief
-from faultlab.checks.judging.subject import Ref, Served
+from faultlab.checks.judging.subject import Ref, Served, SubjectError
 from faultlab.checks.judging.trial import Trial
-from faultlab.i18n import N_, _, number
+from faultlab.i18n import N_, _, ngettext
 from faultlab.models.bank.desk import (
     BATCH,
     ERROR,
@@ -45,17 +47,19 @@ BURST = "burst"
 ANSWERS_S = {WORKS: 1.0, REFUSES: 0.1, SILENT: 9.5}
 # No two answers are a whole number of seconds apart, so that no window ends at the very moment of a failure.
 APART_S = 0.000_7
-APART_STEPS = 700  # together less than half a second: rule 4 promises each answer within 10 s
+APART_STEPS = 700  # together less than half a second: the contract guarantees a response within 10 s
 QUIET_S = 150
+LOG_LINES_MAX = 200
+IDLE_TICKS_MIN = 5  # a shorter run is cheaper to deliver tick by tick
 STATES = {
-    WORKS: N_("The processor works."),
-    REFUSES: N_("The processor answers everything with an error."),
-    SILENT: N_("The processor does not answer any more."),
+    WORKS: N_("The processor recovers."),
+    REFUSES: N_("The processor starts returning errors."),
+    SILENT: N_("The processor starts timing out."),
 }
 
 
 class Rules:
-    """The breaker, as far as it can be seen from outside."""
+    """The state that the contract prescribes for the breaker, given the requests and responses so far."""
 
     def __init__(self) -> None:
         self.failures: list[float] = []
@@ -72,21 +76,27 @@ class Rules:
                 self.failures, self.open_until_s = [], now_s + OPEN_S
 
     def told(self, now_s: float) -> str:
-        """The numbers that decide what may go out now."""
-        now = number(now_s, 2)
+        """Explain which state the breaker should be in, and why."""
         if self.open_until_s is None:
             recent = sum(at_s > now_s - WINDOW_S for at_s in self.failures)
-            return _("Failures that count at {now} s: {n}.", now=now, n=recent)
+            return ngettext("The breaker should be closed: {n} failure counts toward the threshold of {threshold}.",
+                            "The breaker should be closed: {n} failures count toward the threshold of {threshold}.",
+                            recent, threshold=FAILURES)  # fmt: skip
         if self.probe is not None:
-            return _("Nothing else may go out until the answer about {payment} is there.", payment=self.probe)
-        return _("It is {now} s. The failure at {at} s opened it until the first tick after {until} s.", now=now,
-                 at=number(self.open_until_s - OPEN_S, 2), until=number(self.open_until_s, 2))  # fmt: skip
+            return _("The breaker should be half-open and waiting for the response to its probe, {payment}.",
+                     payment=self.probe)  # fmt: skip
+        return _("The failure at {start} s should have opened the breaker until the first tick after {end} s.",
+                 start=round(self.open_until_s - OPEN_S, 4), end=round(self.open_until_s, 4))  # fmt: skip
 
     def room(self, now_s: float) -> int:
         """How many actions a tick may have."""
         if self.open_until_s is None:
             return BATCH
         return int(now_s >= self.open_until_s and self.probe is None)
+
+
+class _ProbeDue(Exception):
+    """Ends a test case early."""
 
 
 class Processor:
@@ -104,18 +114,30 @@ class Processor:
         self.silent_ones = 0
         self.desks = 0
         self.burst = False
+        self.changed_s = 0.0  # when `state` last changed
+        self.end_at_probe = False
+        self.tell(_("Ticks that returned no requests are omitted."))
         self.desk: Ref = self.start()
 
     def start(self) -> Ref:
         self.desks += 1
         self.out, self.rules = {}, Rules()
+        self.t.log.append(["breaker = PaymentBreaker(store)", ""])
         return self.t.new(Served("Store", {"load": self.store.load, "save": self.save}))
 
     def save(self, data: Any) -> None:
         self.store.save(data)
 
-    def play(self, schedule: Schedule) -> None:
-        """The schedule, and then enough quiet time for everything that waits."""
+    def play(self, schedule: Schedule, until_probe: bool = False) -> None:
+        """Run a test case, then give the breaker time to drain its queue.
+
+        With `until_probe`, stop when the first probe is due, so that a mistake in rule 3 isn't charged to rule 2.
+        """
+        self.end_at_probe = until_probe
+        with suppress(_ProbeDue):
+            self._play(schedule)
+
+    def _play(self, schedule: Schedule) -> None:
         payments = count(1)
         events: list[Any] = [*schedule, [WORKS], [WAIT, QUIET_S]]
         for what, *more in events:
@@ -131,20 +153,19 @@ class Processor:
             elif what == WAIT:
                 self.until(self.now_s + more[0])
             elif what == RESTART:
-                self.t.note(_("The desk stops, and starts again."))
+                self.tell(_("The process crashes and restarts."))
                 self.desk = self.start()
             elif what != self.state:
-                self.state = what
+                self.state, self.changed_s = what, self.now_s
                 self.tell(_(STATES[what]))
         if not all(self.paid.values()):  # a desk may take one tick to ask about a payment, and another to send it
             self.until(self.now_s + 2 * len(self.paid))
 
     def tell(self, text: str) -> None:
-        self.t.clock.advance_to(self.now_s)
-        self.t.note(text)
+        self.t.log.append([f"# {text}", ""])
 
     def fail(self, told: str) -> None:
-        """Fail, and say why the breaker is as it is."""
+        """Fail, and explain which state the breaker should be in."""
         self.t.fail(f"{told} {self.rules.told(self.now_s)}")
 
     def until(self, end_s: float) -> None:
@@ -158,19 +179,38 @@ class Processor:
                 self.now_s, _serial, payment, answer, desk = heappop(self.due)
                 if desk == self.desks:
                     self.answer(payment, answer)
+            elif (last_s := self._idle_until_s(min(due_s, end_s))) - self.next_tick_s >= IDLE_TICKS_MIN:
+                self._idle_ticks(last_s)
             else:
                 self.now_s, self.next_tick_s = self.next_tick_s, self.next_tick_s + 1
                 self.tick()
         self.now_s = end_s
 
-    # What the desk is told, and what it does
+    def _idle_until_s(self, next_event_s: float) -> int:
+        """The last tick at which the contract still expects no requests, if nothing happens before `next_event_s`."""
+        if self.rules.open_until_s is not None and self.rules.probe is None:
+            return min(math.floor(next_event_s), math.ceil(self.rules.open_until_s) - 1)
+        is_idle = self.rules.probe is not None or self.unpaid.keys() <= self.out.keys()
+        return math.floor(next_event_s) if is_idle else 0
+
+    def _idle_ticks(self, last_s: int) -> None:
+        self.now_s, got, error = tick_until_request(self.t, self.desk, int(self.next_tick_s), last_s)
+        self.next_tick_s = self.now_s + 1
+        if got is not None or error:
+            self.t.log.append([f"breaker.tick({self.now_s})", "" if error else brief(got)])
+        if error:
+            raise SubjectError(error)
+        self.do(actions_of(self.t, "tick", got, self.paid), self.rules.room(self.now_s))
+
+    # Calls to the breaker
 
     def pay(self, payment: str) -> None:
         self.unpaid[payment], self.paid[payment] = None, 0
         closed = self.rules.open_until_s is None
         actions = self.ask("pay", payment)
         if self.strict and closed and (SEND, payment) not in actions:
-            self.fail(_("{payment} was not sent at once, though the breaker is closed.", payment=payment))
+            self.fail(_("Rule 1: pay must send a new payment immediately. Expected {expected}, got {got}.",
+                        expected=[(SEND, payment)], got=brief(actions)))  # fmt: skip
         self.do(actions, int(closed))
 
     def answer(self, payment: str, answer: str) -> None:
@@ -182,40 +222,57 @@ class Processor:
 
     def tick(self) -> None:
         room = self.rules.room(self.now_s)
+        probe_due = room and self.rules.open_until_s is not None
+        if probe_due and self.end_at_probe:
+            raise _ProbeDue
         waiting = [payment for payment in self.unpaid if payment not in self.out]
         actions = self.ask("tick")
         if self.strict and room and waiting and not actions:
-            told = _(
-                "Nothing goes out with this tick, though the breaker lets payments pass. Waiting: {n}.", n=len(waiting)
-            )
-            self.fail(told)
-        if self.rules.open_until_s is not None and room and actions:
-            self.rules.probe = actions[0][1]
+            self.t.log.append([f"breaker.tick({self.now_s!r})", "[]"])
+            if probe_due:
+                self.fail(_("Rule 3: Expected one probe on this tick, got no requests."))
+            self.fail(_("Rule 1: Expected at least one request on this tick, got none. Waiting payments: {ids}.",
+                        ids=brief(waiting)))  # fmt: skip
         self.do(actions, room)
+        if probe_due and actions:
+            self.rules.probe = actions[0][1]
 
     def ask(self, method: str, *args: str) -> list[tuple[str, str]]:
-        """Call the desk; a list of actions comes back."""
-        got = self.t.quietly(self.desk, method, round(self.now_s, 4), *args)
-        if got or method != "tick":
-            shown = ", ".join([number(self.now_s, 1), *map(repr, args)])
-            self.tell(f"{method}({shown}) → {brief(got)}")
+        """Call the breaker, log the call, and return its requests."""
+        log, arguments = self.t.log, (round(self.now_s, 4), *args)
+        log.append([f"breaker.{method}({', '.join(map(repr, arguments))})", ""])
+        if len(log) > LOG_LINES_MAX:
+            log[1:3] = [["# ...", ""]]
+        got = self.t.quietly(self.desk, method, *arguments)
+        log[-1][1] = brief(got)
+        if method == "tick" and got in ([], None):
+            log.pop()
         return actions_of(self.t, method, got, self.paid)
 
     def do(self, actions: list[tuple[str, str]], room: int) -> None:
         if self.strict and len(actions) > room:
-            if room > 1:
-                self.t.fail(_("{n} payments go out at once; {most} may.", n=len(actions), most=room))
-            if self.rules.open_until_s is None:
-                self.t.fail(_("{payment} should wait for the next tick.", payment=actions[-1][1]))
-            self.fail(_("{payment} goes out, though the breaker is open.", payment=actions[-1][1]))
+            self._too_many(actions, room)
         for action, payment in actions:
             if payment in self.out:
-                self.t.fail(_("{payment} goes out again before its answer is there.", payment=payment))
+                self.t.fail(_("Rule 5: {payment} already has a request in flight, but the breaker made another.",
+                              payment=payment))  # fmt: skip
             self.out[payment] = action
             step = next(self.serial) % APART_STEPS
             apart_s = APART_S * (1 if self.burst else step)
             heappush(self.due, (self.now_s + ANSWERS_S[self.state] + apart_s, next(self.serial),
                                 payment, self.carry_out(action, payment), self.desks))  # fmt: skip
+
+    def _too_many(self, actions: list[tuple[str, str]], room: int) -> None:
+        got = brief(actions)
+        if room > 1:
+            self.t.fail(_("Rule 1: Expected at most {limit} requests per tick, got {n}.", limit=room, n=len(actions)))
+        if self.rules.open_until_s is None:
+            self.t.fail(_("Rule 1: Resends and status queries must wait for a tick, but this call returned {got}.",
+                          got=got))  # fmt: skip
+        if room:
+            self.fail(_("Rule 3: Expected one probe on this tick, got {got}.", got=got))
+        rule = 3 if self.rules.probe else 2
+        self.fail(_("Rule {rule}: Expected no requests, got {got}.", rule=rule, got=got))
 
     def carry_out(self, action: str, payment: str) -> str:
         """What the processor does, and what it will answer."""
@@ -226,6 +283,8 @@ class Processor:
             if self.state == WORKS or self.silent_ones % 2:
                 self.paid[payment] += 1
                 if self.paid[payment] > 1 and not self.strict:  # rule 5 has checks of its own
-                    self.t.fail(_("{payment} was paid twice.", payment=payment))
+                    self.t.fail(
+                        _("{payment} was paid twice: an earlier send had already gone through.", payment=payment)
+                    )
             return PAID if self.state == WORKS else SILENCE
         return SILENCE if self.state == SILENT else PAID if self.paid[payment] else UNPAID

@@ -1,178 +1,217 @@
-"""What the bank's plan for a lost server, a lost region and a cut cable must achieve (capstone, task 3).
-
-`STORES`, `RECOVERY`, `FAILBACK` and `CALENDAR` are data. The course's models run them, in the judge's process, and
-nothing is hidden.
-"""
+"""Checks for `STORES`, `RECOVERY`, `FAILBACK`, and `CALENDAR` (capstone, task 3). There are no hidden test cases."""
 
 from __future__ import annotations
 
 import datetime
 from dataclasses import replace
 from itertools import pairwise
-from math import inf
+from math import ceil, inf
 from typing import Any
 
-from faultlab.checks.exercises.bank.bank_plans import each_in, keeping_in, option, recovery_in
+from faultlab.checks.exercises.bank.bank_plans import keeping_in, model_choice, recovery_in, store_in
+from faultlab.checks.exercises.bank.requirements import sheet_of, weakest
 from faultlab.checks.judging import Schedule, Trial, register
-from faultlab.checks.judging.forms import NotAPlan, list_of, plan_of
-from faultlab.checks.judging.quantities import MINUTE_S, against, brief, lost, spoken
+from faultlab.checks.judging.quantities import MINUTE_S, against, spoken
+from faultlab.checks.judging.schema import ValidationError, at, invalid, list_of, parse_plan
+from faultlab.checks.judging.scoring import Requirement, at_most, safety, score, target
 from faultlab.checks.judging.sheet import Report, Row, Sheet, report_of
-from faultlab.i18n import N_, _, number
+from faultlab.i18n import N_, _, ngettext, number
+from faultlab.legacy.moved import old_attributes
 from faultlab.models.bank import stores
 from faultlab.models.bank.demand import CUT, DATABASE, REGION, STUTTER, Fault
-from faultlab.models.bank.failback import COMPARE, FOLLOW, PROMOTE, SAVE, SEND, STOP, fail_back
+from faultlab.models.bank.failback import COMPARE, FOLLOW, MINUTES, PROMOTE, SAVE, SEND, STOP, fail_back
+from faultlab.models.bank.money import FORGOTTEN
 from faultlab.models.bank.play import RPO_S, RTO_S, SOUND, Run, play
-from faultlab.models.bank.recovery import CLIENTS, NOTICE, Recovery
-
-# ---------------------------------------------------------------- five kinds of data
+from faultlab.models.bank.recovery import CLIENTS, NOTICE, Recovery, Roles, roles
 
 
-def store_findings(name: str, keeping: stores.Keeping) -> list[tuple[bool, str]]:
-    """What a lost server and a deletion by mistake come to, held to the table of the exercise."""
+def _downtime(down_s: float, rto_s: float, weight: float = 1.0) -> Requirement:
+    text = _("Downtime: {actual} (RTO: {limit}).", actual=against(down_s, rto_s), limit=spoken(rto_s))
+    return at_most(down_s, rto_s, text, weight=weight)
+
+
+def _data_loss(loss_s: float, rpo_s: float) -> Requirement:
+    text = _("Data loss: {actual} (RPO: {limit}).", actual=against(loss_s, rpo_s), limit=spoken(rpo_s))
+    return at_most(loss_s, rpo_s, text)
+
+
+# Backups and standbys
+
+LEDGER = ("accounts", "transactions")
+LEDGER_WEIGHT = 2
+LEDGER_LOSS_MAX_MIN = 60  # beyond this, a missed RPO becomes a safety violation
+
+
+def store_requirements(name: str, keeping: stores.Keeping) -> list[Requirement]:
+    """One requirement for each risk that the store has objectives for."""
     store = stores.STORES[name]
-    cases = [(_("server lost"), stores.after_failure(store, keeping), (store.rto_min, store.rpo_min))]
+    risks = [(_("server failure"), stores.after_failure(store, keeping), (store.rto_min, store.rpo_min))]
     if store.mistake_min:
-        cases.append((_("deleted by mistake"), stores.after_mistake(store, keeping), store.mistake_min))
-    found = []
-    for what, loss, (down_min, loss_min) in cases:
-        if loss.down_min == inf:
-            found.append((False, _("{name}, {what}: there is no copy, so the data are gone.", name=name, what=what)))
-            continue
-        told = _("{name}, {what}: away for {down} of {down_max}, {loss} of work lost of {loss_max}.", name=name,
-                 what=what, down=against(loss.down_min * MINUTE_S, down_min * MINUTE_S),
-                 down_max=spoken(down_min * MINUTE_S), loss=lost(loss.loss_min * MINUTE_S, loss_min * MINUTE_S),
-                 loss_max=spoken(loss_min * MINUTE_S))  # fmt: skip
-        found.append((loss.down_min <= down_min and loss.loss_min <= loss_min, told))
-    return found
+        risks.append((_("accidental deletion"), stores.after_mistake(store, keeping), store.mistake_min))
+    requirements = []
+    for risk, loss, (rto_min, rpo_min) in risks:
+        one = weakest(
+            [
+                _downtime(loss.down_min * MINUTE_S, rto_min * MINUTE_S),
+                _data_loss(loss.loss_min * MINUTE_S, rpo_min * MINUTE_S),
+            ]
+        )
+        if loss.loss_min == inf:
+            one = Requirement(_("There's no backup, so all the data is lost."), 0.0, is_safety=_is_durable(name))
+        elif name in LEDGER and loss.loss_min > LEDGER_LOSS_MAX_MIN:
+            one = safety(False, one.text + " " + _("The ledger must never lose more than an hour of writes."))
+        requirements.append(replace(one, text=f"{name}, {risk}. {one.text}"))
+    return requirements
 
 
-@register(
-    "recovery.stores",
-    title=N_("each kind of data comes back in time, after a lost server and after a mistake"),
-    examples=[list(stores.STORES)],
-)
+def _is_durable(name: str) -> bool:
+    return stores.STORES[name].mistake_min is not None
+
+
+@register("recovery.stores", title=N_("Every store meets its RTO and RPO"), examples=[[]])
 def kept(t: Trial, schedule: Schedule) -> float:
-    """The schedule: kinds of data."""
-    keepings = plan_of(t, lambda data: each_in(data, tuple(stores.STORES), keeping_in))
-    found = []
-    for name in schedule:
-        keeping = keepings[name]
-        of_store = [(False, str(keeping))] if isinstance(keeping, NotAPlan) else store_findings(name, keeping)
-        found.append((all(met for met, _told in of_store), next((told for met, told in of_store if not met),
-                                                                of_store[0][1])))  # fmt: skip
-    return t.part_of(found)
+    """`schedule` can limit the check to some of the stores."""
+    data = t.value(t.objects[0])
+    requirements = []
+    for name in schedule or stores.STORES:
+        try:
+            risks = store_requirements(name, store_in(data, name) or t.not_attempted())
+        except ValidationError as error:
+            # Counts as no protection at all. Otherwise, leaving a store out would beat protecting it badly.
+            text = f"{error} " + _("That leaves {name} without a backup.", name=name)
+            risks = [Requirement(text, 0.0, is_safety=_is_durable(name))]
+        violated = [one for one in risks if one.is_safety]
+        summary = _("{name} meets its objectives.", name=name)
+        requirements += violated[:1] or [weakest(risks, LEDGER_WEIGHT if name in LEDGER else 1, summary)]
+    return score(t, requirements)
 
 
-@register("recovery.money", title=N_("all of it costs $12,000 a month at most"), examples=[[]])
-def money(t: Trial, schedule: Schedule) -> None:
-    keepings = plan_of(t, keeping_in)
-    missing = [name for name in stores.STORES if name not in keepings]
-    # What is not there costs nothing.
-    t.expect(not missing, _("{name} has no plan yet.", name=missing[0] if missing else ""))
-    t.expect(stores.cost_usd_month(keepings) <= stores.BUDGET_USD_MONTH, _bill(keepings))
+def _budget(keepings: dict[str, stores.Keeping]) -> Requirement:
+    cost_usd = stores.cost_usd_month(keepings)
+    text = _("Monthly cost: ${actual} (budget: ${limit}).", actual=number(ceil(cost_usd)),
+             limit=number(stores.BUDGET_USD_MONTH))  # fmt: skip
+    return at_most(cost_usd, stores.BUDGET_USD_MONTH, text)
 
 
-def _bill(keepings: dict[str, stores.Keeping]) -> str:
-    return _("It is ${usd} a month; allowed are ${max}.", usd=number(stores.cost_usd_month(keepings), 0),
-             max=number(stores.BUDGET_USD_MONTH))  # fmt: skip
+@register("recovery.money", title=N_("Backups and standbys stay within the monthly budget"), examples=[[]])
+def money(t: Trial, schedule: Schedule) -> float:
+    keepings = parse_plan(t, keeping_in, lenient=True)
+    for name in stores.STORES:
+        keeping = keepings.get(name, stores.Keeping())
+        if not keeping.standby and keeping.copies_min == inf:
+            t.fail(_("{path} has no standby or backup. The budget counts only if every store has one or the other.",
+                     path=at("STORES", name)))  # fmt: skip
+    return score(t, [_budget(keepings)])
 
 
 def store_report(data: Any) -> Report:
-    """What becomes of the five kinds of data, and what it costs."""
-    return report_of(data, keeping_in, _kept_sheets)
+    """Each store's downtime and data loss under `STORES`, and the total cost."""
+
+    def sheets(keepings: dict[str, stores.Keeping]) -> list[Sheet]:
+        risks = [
+            one for name in stores.STORES for one in store_requirements(name, keepings.get(name, stores.Keeping()))
+        ]
+        return [sheet_of(_("Recovery objectives and cost"), [*risks, _budget(keepings)])]
+
+    return report_of(data, keeping_in, sheets)
 
 
-def _kept_sheets(keepings: dict[str, stores.Keeping]) -> list[Sheet]:
-    rows = [Row((told,), met) for name, keeping in keepings.items() for met, told in store_findings(name, keeping)]
-    return [Sheet(_("What comes back, and when"), ("",), rows, _bill(keepings))]
+# Failover
 
-
-# ---------------------------------------------------------------- two scenarios
-
-SILENT_S, UNTIL_S = 12, 900
-UNFENCED = N_("Nothing cuts the old primary off: when it is back, there are two primaries.")
+FAULT_S, SILENT_S, PARTITION_S, UNTIL_S = 60, 12, 800, 900
+RTO_WEIGHT = 2
+UNFENCED = N_("The old primary isn't fenced, so the bank has two primaries when it comes back.")
 
 
 def run_with(recovery: Recovery, *faults: Fault) -> Run:
-    """The bank with this recovery; all other parts are sound."""
+    """Run the bank with this recovery plan and the reference design for everything else."""
     return play(replace(SOUND, recovery=recovery), faults, UNTIL_S)
 
 
-def server_findings(recovery: Recovery) -> list[tuple[bool, str]]:
-    """Scenario 1: the primary's server dies; and a primary that is only silent for a moment."""
-    dies, silent = run_with(recovery, Fault(DATABASE, 60)), run_with(recovery, Fault(STUTTER, 60, SILENT_S))
-    met, told = _forgotten(dies)
+def _down_s(outcome: Roles) -> float:
+    return sum(span.to_s - span.from_s for span in outcome.down)
+
+
+def _failover(recovery: Recovery, fault: str, fenced: bool) -> list[Requirement]:
+    run = run_with(recovery, Fault(fault, FAULT_S))
+    loss = _data_loss(run.forgotten_s, RPO_S)
+    # A forgotten payment never reached the processor, so it counts toward the RPO instead.
+    mismatches = sum(payment.wrong not in ("", FORGOTTEN) for payment in run.money.payments)
+    ledger = _(
+        "Sampled payments on which the ledger and the processor disagree: {n} (allowed: 0).", n=number(mismatches)
+    )
     return [
-        _away(dies),
-        (met, told if recovery.server.fence else told + " " + _(UNFENCED)),
-        _right(dies),
-        (len(silent.roles.starts) == 0, _("A primary that is silent for {n} s is replaced: {yes}.", n=SILENT_S,
-                                          yes=_("yes") if silent.roles.starts else _("no"))),
-    ]  # fmt: skip
+        _downtime(_down_s(run.roles), RTO_S, RTO_WEIGHT),
+        safety(fenced, _("The old primary is fenced.") if fenced else _(UNFENCED)),
+        safety(loss.met, loss.text),
+        safety(not mismatches, ledger),
+    ]
 
 
-def region_findings(recovery: Recovery) -> list[tuple[bool, str]]:
-    """Scenario 2: the regions are cut from each other; and then one of them is lost."""
-    gone, parted = run_with(recovery, Fault(REGION, 60)), run_with(recovery, Fault(CUT, 60, 800))
-    second = bool(parted.roles.astray)
-    told = _("While the regions are cut from each other there are two primaries: {yes}.",
-             yes=_("yes") if second else _("no"))  # fmt: skip
-    if not second and not recovery.region.fence:  # us-east-1 is back the next day, when the run is long over
-        second, told = True, _(UNFENCED)
+def server_requirements(recovery: Recovery) -> list[Requirement]:
+    """The primary crashes. In a second simulation, it only stalls."""
+    stable = not roles(recovery, [Fault(STUTTER, FAULT_S, SILENT_S)]).starts
+    if stable:
+        stall = _("A {stall} stall doesn't trigger a failover.", stall=spoken(SILENT_S))
+    else:
+        stall = _("A {stall} stall can trigger a failover, because it can span enough health checks to reach your "
+                  "threshold of {n}.", stall=spoken(SILENT_S), n=recovery.server.misses)  # fmt: skip
+    return [*_failover(recovery, DATABASE, recovery.server.fence), target(stable, stall)]
+
+
+def region_requirements(recovery: Recovery) -> list[Requirement]:
+    """us-east-1 goes down. In a second simulation, the regions are partitioned."""
+    partition = roles(recovery, [Fault(CUT, FAULT_S, PARTITION_S)])
+    if partition.astray:
+        primaries = _("The controller mistakes the partition for an outage and promotes us-west-2, so the bank has two "
+                      "primaries.")  # fmt: skip
+    else:
+        primaries = _("During the partition, us-east-1 remains the only primary.")
+    if partition.down:
+        payments = _("During the partition, us-east-1 can't acknowledge payments, because it waits for us-west-2.")
+    else:
+        payments = _("During the partition, us-east-1 keeps accepting payments.")
     return [
-        _away(gone),
-        _forgotten(gone),
-        _right(gone),
-        (not second, told),
-        (not parted.roles.down, _("While they are cut, payments can be entered in us-east-1: {yes}.",
-                                  yes=_("no") if parted.roles.down else _("yes"))),
-    ]  # fmt: skip
+        *_failover(recovery, REGION, recovery.region.fence),
+        safety(not partition.astray, primaries),
+        target(not partition.down, payments),
+    ]
 
 
-def _away(run: Run) -> tuple[bool, str]:
-    down_s = sum(span.to_s - span.from_s for span in run.roles.down)
-    return down_s <= RTO_S, _("No payment can be entered for {down}; the objective is {max}.",
-                              down=against(down_s, RTO_S), max=spoken(RTO_S))  # fmt: skip
-
-
-def _forgotten(run: Run) -> tuple[bool, str]:
-    return run.forgotten_s <= RPO_S, _("{loss} of confirmed work are lost; the objective is {max}.",
-                                       loss=spoken(run.forgotten_s), max=spoken(RPO_S))  # fmt: skip
-
-
-def _right(run: Run) -> tuple[bool, str]:
-    wrong = [payment for payment in run.money.payments if payment.wrong and payment.wrong != "forgotten"]
-    return not wrong, _("Payments that the books and the processor disagree about: {n}.", n=number(len(wrong)))
-
-
-@register("recovery.server", title=N_("scenario 1: the primary's server dies"), examples=[[]])
+@register("recovery.server", title=N_("The bank fails over after a crash, but not after a brief stall"), examples=[[]])
 def server(t: Trial, schedule: Schedule) -> float:
-    return t.part_of(server_findings(plan_of(t, lambda data: recovery_in(data, "server"))), needs_first=True)
+    return score(t, server_requirements(parse_plan(t, lambda data: recovery_in(data, "server"))))
 
 
-@register("recovery.region", title=N_("scenario 2: the regions are cut, and one is lost"), examples=[[]])
+@register(
+    "recovery.region", title=N_("The bank fails over in a regional outage, but not in a partition"), examples=[[]]
+)
 def region(t: Trial, schedule: Schedule) -> float:
-    return t.part_of(region_findings(plan_of(t, lambda data: recovery_in(data, "region"))), needs_first=True)
+    return score(t, region_requirements(parse_plan(t, lambda data: recovery_in(data, "region"))))
 
 
 def recovery_report(data: Any) -> Report:
-    """Both scenarios under this plan, and how long each phase of a takeover lasts."""
-    return report_of(data, recovery_in, _takeover_sheets)
+    """The results of both failover checks for `RECOVERY`, and a timeline of each failover."""
+    return report_of(data, recovery_in, _failover_sheets)
 
 
-def _takeover_sheets(recovery: Recovery) -> list[Sheet]:
-    titles = {server_findings: _("Scenario 1: the server dies"), region_findings: _("Scenario 2: the regions")}
-    sheets = [Sheet(title, ("",), [Row((told,), met) for met, told in found(recovery)])
-              for found, title in titles.items()]  # fmt: skip
-    phases = run_with(recovery, Fault(DATABASE, 60)).roles.phases
-    names = {NOTICE: "detect", CLIENTS: "redirect"}
-    rows = [Row((names.get(name, name), spoken(begin_s - 60), spoken(end_s - 60))) for name, begin_s, end_s in phases]
-    return [*sheets, Sheet(_("The takeover of scenario 1"), (_("phase"), _("from"), _("to")), rows)]
+def _failover_sheets(recovery: Recovery) -> list[Sheet]:
+    def timeline(title: str, fault: str) -> Sheet:
+        names = {NOTICE: "detect", CLIENTS: "redirect"}
+        phases = roles(recovery, [Fault(fault, 0)]).phases
+        rows = [Row((names.get(name, name), spoken(start_s), spoken(end_s))) for name, start_s, end_s in phases]
+        return Sheet(title, (_("Phase"), _("Starts at"), _("Ends at")), rows)
+
+    return [
+        sheet_of(_("Primary crash and stall"), server_requirements(recovery)),
+        sheet_of(_("Regional outage and partition"), region_requirements(recovery)),
+        timeline(_("Timeline of the server failover"), DATABASE),
+        timeline(_("Timeline of the regional failover"), REGION),
+    ]
 
 
-# ---------------------------------------------------------------- the way back
+# Failback
 
-# Current name -> the model's name, which is also its old spelling.
 FAILBACK_STEPS = {
     "export": SAVE,
     "promote": PROMOTE,
@@ -183,81 +222,111 @@ FAILBACK_STEPS = {
 }
 
 
-@register("recovery.failback", title=N_("the way back loses nothing, and customers wait 5 min at most"), examples=[[]])
-def failback(t: Trial, schedule: Schedule) -> None:
-    order = plan_of(t, order_in)
-    back = fail_back(order)
-    t.expect(not back.unsaved, _("resync runs before export, so the payments that only us-east-1 had are lost."))
-    t.expect(not back.two_primaries, _("us-east-1 is promoted while us-west-2 still takes payments."))
-    t.expect(not back.behind, _("Nobody knows whether us-east-1 has the last payments when it is promoted."))
-    t.expect(not back.nobody, _("Customers are sent to us-east-1 before it takes payments."))
-    t.expect(back.down_min <= RTO_S / MINUTE_S, _("Customers wait {n} min.", n=back.down_min))
-
-
 def order_in(data: Any) -> list[str] | None:
-    """The steps in the learner's order."""
-    steps = [option(f"FAILBACK, {n}", step, FAILBACK_STEPS) for n, step in enumerate(list_of("FAILBACK", data), 1)]
-    if not steps:
-        return None
-    missing = next((name for name, step in FAILBACK_STEPS.items() if steps.count(step) != 1), None)
-    if missing:
-        raise NotAPlan(_("FAILBACK: {step} should stand there once.", step=missing))
-    return steps
+    """The steps of `FAILBACK`, by the model's names."""
+    steps = list(list_of(model_choice(FAILBACK_STEPS))(data, "FAILBACK"))
+    for name, step in FAILBACK_STEPS.items():
+        if steps and steps.count(step) != 1:
+            raise ValidationError(ngettext('FAILBACK lists "{step}" {n} time. Expected it exactly once.',
+                                           'FAILBACK lists "{step}" {n} times. Expected it exactly once.',
+                                           steps.count(step), step=name))  # fmt: skip
+    return steps or None
 
 
-# ---------------------------------------------------------------- a year of tests
+@register(
+    "recovery.failback", title=N_("The failback loses no payments and takes the bank down only briefly"), examples=[[]]
+)
+def failback(t: Trial, schedule: Schedule) -> float:
+    order = parse_plan(t, order_in)
+    result = fail_back(order)
+    violations = {
+        _('"resync" runs before "export", so it erases the payments that only us-east-1 had.'): result.unsaved,
+        _(
+            '"promote" runs before "stop_writes", so both regions accept payments at the same time.'
+        ): result.two_primaries,
+        _('us-east-1 is promoted without a "verify" that covers the final payment from us-west-2.'): result.behind,
+    }
+    if result.nobody:
+        ready = _('"redirect" runs before "promote", so customers reach a region that isn\'t ready.')
+    else:
+        ready = _("Customers are redirected only after us-east-1 is ready.")
+    # An early redirect doesn't end the outage, and may even start it.
+    cutover = [order.index(step) for step in (STOP, PROMOTE, SEND)]
+    down_s = MINUTE_S * sum(MINUTES[step] for step in order[min(cutover) : max(cutover) + 1])
+    unsafe = [safety(False, text) for text, violated in violations.items() if violated]
+    return score(t, [*unsafe, target(not result.nobody, ready), _downtime(down_s, RTO_S)])
+
+
+# Drill schedule
 
 YEAR = 2027
 RESTORE, OTHER_REGION, DISASTER = TESTS = ("restore", "region", "disaster")
-# Current name -> internal name, which is also its old spelling.
 DRILLS = {"restore": RESTORE, "failover": OTHER_REGION, "disaster": DISASTER}
 APART_D = {RESTORE: 35, OTHER_REGION: 100, DISASTER: 366}
-QUIET = ((11, 15), (1, 10))  # from one day to the other nothing is switched over: the busiest weeks
+DRILL_WEIGHTS = {RESTORE: 2, OTHER_REGION: 2, DISASTER: 1}
+QUIET = ((11, 15), (1, 10))  # the first and last days of the change freeze
+BAD_DATES_MAX = 3  # this many cost all the credit for one kind of drill
+Drill = tuple[str, datetime.date]
 
 
-@register("recovery.calendar", title=N_("tests are often enough, and never when they hurt"), examples=[[]])
-def calendar(t: Trial, schedule: Schedule) -> None:
-    tests = plan_of(t, tests_in)
-    names = {kind: name for name, kind in DRILLS.items()}
-    for drill, apart_d in APART_D.items():
-        what, days = names[drill], sorted(day for kind, day in tests if kind == drill)
-        t.expect(bool(days), _("There is no test “{what}” in {year}.", what=what, year=str(YEAR)))
-        # The year before and the year after have the same plan.
-        around = [days[-1].replace(year=YEAR - 1), *days, days[0].replace(year=YEAR + 1)]
-        gap_d, before = max(((b - a).days, a) for a, b in pairwise(around))
-        t.expect(gap_d <= apart_d, _("After {day} there is no test “{what}” for {n} days; {max} are allowed.",
-                                     day=before.isoformat(), what=what, n=gap_d, max=apart_d))  # fmt: skip
-    others = [day for what, day in tests if what != RESTORE]
-    twice = next((day for day in others if others.count(day) > 1), None)
-    t.expect(twice is None, _("{day}: two tests on one day.", day=twice.isoformat() if twice else ""))
-    for drill, day in tests:
-        if drill != RESTORE:
-            what = names[drill]
-            t.expect(day.weekday() < 4, _("{day}, “{what}”: on a Friday or a weekend nobody is there afterwards.",
-                                          day=day.isoformat(), what=what))  # fmt: skip
-            busy = (day.month, day.day) >= QUIET[0] or (day.month, day.day) <= QUIET[1]
-            t.expect(not busy, _("{day}, “{what}”: these are the busiest weeks of the year.", day=day.isoformat(),
-                                 what=what))  # fmt: skip
-
-
-def tests_in(data: Any) -> list[tuple[str, datetime.date]] | None:
-    """The tests of the year, each with its day."""
-    found = []
-    for n, entry in enumerate(list_of("CALENDAR", data), 1):
-        where = f"CALENDAR, {n}"
-        if not isinstance(entry, list | tuple) or len(entry) != 2:
-            raise NotAPlan(_('{part} is {value}; it should be like ("restore", "{year}-03-01").', part=where,
-                             value=brief(entry), year=str(YEAR)))  # fmt: skip
-        found.append((option(where, entry[0], DRILLS), _day(where, entry[1])))
-    return found or None
-
-
-def _day(where: str, value: Any) -> datetime.date:
+def _drill(value: Any, path: str) -> Drill:
+    if not isinstance(value, list | tuple) or len(value) != 2:
+        raise invalid(path, value, _('a pair such as ("restore", "{year}-03-01")', year=YEAR))
+    kind = model_choice(DRILLS)(value[0], at(path, 0))
     try:
-        day = datetime.date.fromisoformat(value)
+        day = datetime.date.fromisoformat(value[1])
     except (TypeError, ValueError):
-        raise NotAPlan(_('{part} is {value}; a day is written like "{year}-03-01".', part=where, value=brief(value),
-                         year=str(YEAR))) from None  # fmt: skip
+        day = datetime.date.min
     if day.year != YEAR:
-        raise NotAPlan(_("{part} is {value}; the plan is for {year}.", part=where, value=brief(value), year=str(YEAR)))
-    return day
+        raise invalid(at(path, 1), value[1], _('a date in {year}, such as "{year}-03-01"', year=YEAR))
+    return kind, day
+
+
+def tests_in(data: Any) -> list[Drill] | None:
+    """The drills in `CALENDAR`."""
+    return list(list_of(_drill)(data, "CALENDAR")) or None
+
+
+def _frequency(name: str, days: list[datetime.date]) -> Requirement:
+    if not days:
+        return target(False, _('There\'s no "{name}" drill in {year}.', name=name, year=YEAR))
+    # The schedule repeats, so the last gap ends with next year's first drill.
+    gap_d, start = max(((b - a).days, a) for a, b in pairwise([*days, days[0].replace(year=YEAR + 1)]))
+    limit_d = APART_D[DRILLS[name]]
+    text = ngettext('Longest gap between "{name}" drills: {n} day, starting {start} (limit: {limit}).',
+                    'Longest gap between "{name}" drills: {n} days, starting {start} (limit: {limit}).',
+                    gap_d, name=name, start=start, limit=limit_d)  # fmt: skip
+    return at_most(gap_d, limit_d, text)
+
+
+def _bad_dates(name: str, days: list[datetime.date], taken: set[datetime.date]) -> list[str]:
+    """Explain each date that a risky drill can't use, and add the dates to `taken`."""
+    problems = []
+    for day in days:
+        if day in taken:
+            problems.append(
+                _('The "{name}" drill on {day} shares its date with another risky drill.', name=name, day=day)
+            )
+        elif day.weekday() >= 4:
+            problems.append(_('The "{name}" drill on {day} falls on a Friday or a weekend.', name=name, day=day))
+        elif not QUIET[1] < (day.month, day.day) < QUIET[0]:
+            problems.append(_('The "{name}" drill on {day} falls within the change freeze.', name=name, day=day))
+        taken.add(day)
+    return problems
+
+
+@register("recovery.calendar", title=N_("Drills are frequent enough and avoid risky dates"), examples=[[]])
+def calendar(t: Trial, schedule: Schedule) -> float:
+    drills = parse_plan(t, tests_in)
+    taken: set[datetime.date] = set()
+    requirements = []
+    for name, kind in DRILLS.items():
+        days = sorted(day for one, day in drills if one == kind)
+        targets = [_frequency(name, days)]
+        if kind != RESTORE and (problems := _bad_dates(name, days, taken)):
+            targets.append(at_most(len(problems), 0, " ".join(problems[:BAD_DATES_MAX]), zero_at=BAD_DATES_MAX))
+        requirements.append(weakest(targets, DRILL_WEIGHTS[kind]))
+    return score(t, requirements)
+
+
+__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.recovery")

@@ -1,32 +1,47 @@
-"""What keeps one failure of the bank from becoming ten (capstone, task 2).
+"""Checks for `PaymentBreaker`, `database_retry`, and `BULKHEADS` (capstone, task 2).
 
-`PaymentBreaker` is played second by second against a processor that fails (`judging/processor.py`), and
-`database_retry` is held to its table. `BULKHEADS` are data: the course's model of the bank runs them, in the judge's
-process, through a slow fraud check and through a bad release of the mobile application. In the end all three run
-together.
+The breaker runs against a failing payment processor (`processor.py`), and the bulkheads run in the bank's load model.
+The last check runs all three together.
 """
 
 from __future__ import annotations
 
 import random
+from collections.abc import Iterable
 from dataclasses import replace
 from typing import Any
 
 from faultlab.checks.exercises.bank.bank_design import my_bank
-from faultlab.checks.exercises.bank.bank_plans import bulkheads_in, pool_key, wait_in
-from faultlab.checks.exercises.bank.bank_run import TheirDesk, demand_right
+from faultlab.checks.exercises.bank.bank_plans import bulkheads_in, pool_key
+from faultlab.checks.exercises.bank.bank_run import TheirDesk, delay_of, demand_right
 from faultlab.checks.exercises.bank.processor import BURST, PAY, REFUSES, RESTART, SILENT, WAIT, WORKS, Processor
+from faultlab.checks.exercises.bank.requirements import percent_down, percent_up, sheet_of, weakest
 from faultlab.checks.judging import Schedule, Trial, register
-from faultlab.checks.judging.forms import plan_of, understood
-from faultlab.checks.judging.sheet import Report, Row, Sheet, report_of
-from faultlab.i18n import N_, _, number
-from faultlab.models.bank.demand import DATABASE, LINES, SILENCE, SLOW_BUREAU, SLOW_FRAUD, STUTTER, SURGE, Fault
+from faultlab.checks.judging.quantities import brief, spoken
+from faultlab.checks.judging.schema import parse_plan
+from faultlab.checks.judging.scoring import Requirement, at_least, at_most, safety, score, target
+from faultlab.checks.judging.sheet import Report, Sheet, report_of
+from faultlab.i18n import N_, _, ngettext, number
+from faultlab.legacy.moved import old_attributes
+from faultlab.models.bank.demand import (
+    CONNECTIONS,
+    DATABASE,
+    LINES,
+    SERVICES,
+    SILENCE,
+    SLOW_BUREAU,
+    SLOW_FRAUD,
+    STUTTER,
+    SURGE,
+    Fault,
+)
 from faultlab.models.bank.flow import CONNECTION, DEADLOCK, REFUSED, TIMEOUT, Bulkheads
 from faultlab.models.bank.play import ATTEMPTS, NAIVE, SOUND, Run, database_retry, play
 
 __all__ = ["bulkhead_report", "my_bank"]
 
 HIDDEN = 8
+TOLERANCE_S = 1e-6
 
 
 # ---------------------------------------------------------------- the breaker
@@ -49,7 +64,7 @@ def _trouble(kinds: list[str]) -> Any:
 
 @register(
     "resilience.opens",
-    title=N_("after five failures within 30 s nothing goes out for 60 s; before that everything does"),
+    title=N_("Rules 1 and 2: The breaker opens on the fifth failure within 30 s"),
     examples=[
         [[PAY, 4], [WAIT, 5], [PAY, 2]],
         [[REFUSES], [PAY, 5], [WAIT, 3], [PAY, 2], [WAIT, 50]],
@@ -82,7 +97,7 @@ def _trouble(kinds: list[str]) -> Any:
     hidden=HIDDEN,
 )
 def opens(t: Trial, schedule: Schedule) -> None:
-    Processor(t, strict=True).play(schedule)
+    Processor(t, strict=True).play(schedule, until_probe=True)
 
 
 def _opened(rng: random.Random) -> Schedule:
@@ -95,7 +110,7 @@ OPENED = [[PAY, 1], [REFUSES], [PAY, 5]]
 
 @register(
     "resilience.recovers",
-    title=N_("then one payment goes out; its answer closes the breaker, or it stays open for another 60 s"),
+    title=N_("Rules 3 and 4: Only the probe decides whether an open breaker closes"),
     examples=[
         [*OPENED, [PAY, 1], [WAIT, 30], [WORKS], [WAIT, 60]],
         [*OPENED, [WAIT, 90], [WORKS], [WAIT, 20], [PAY, 1], [WAIT, 60]],
@@ -118,17 +133,18 @@ def recovers(t: Trial, schedule: Schedule) -> None:
 
 
 def _settled(t: Trial, schedule: Schedule) -> None:
-    """Play it; in the end every payment has been paid. `Processor` fails for one that is paid twice."""
+    """Every payment must be made by the end. `Processor` itself catches one that's made twice."""
     processor = Processor(t, strict=False)
     processor.play([*schedule, [PAY, 1], [WAIT, 5]])
-    lost = [payment for payment, times in processor.paid.items() if not times]
-    told = _("Payments that never arrive: {n}, {payment} among them.", n=len(lost), payment=lost[0] if lost else "")
-    t.expect(not lost, told)
+    if lost := [payment for payment, times in processor.paid.items() if not times]:
+        t.fail(ngettext("{n} payment was never made, even though the processor had been healthy for {wait}: {ids}.",
+                        "{n} payments were never made, even though the processor had been healthy for {wait}: {ids}.",
+                        len(lost), wait=spoken(processor.now_s - processor.changed_s), ids=brief(lost)))  # fmt: skip
 
 
 @register(
     "resilience.loses_nothing",
-    title=N_("whatever the processor refuses is paid later"),
+    title=N_("Rule 5: Every payment is made exactly once, despite errors"),
     examples=[
         [[REFUSES], [PAY, 1], [WORKS], [WAIT, 5]],
         [[REFUSES], [PAY, 8], [WAIT, 20], [PAY, 3]],
@@ -143,7 +159,7 @@ def loses_nothing(t: Trial, schedule: Schedule) -> None:
 
 @register(
     "resilience.doubles_nothing",
-    title=N_("what had no answer is paid once: it may have been paid already, or not"),
+    title=N_("Rule 5: Every payment is made exactly once, despite timeouts"),
     examples=[
         [[SILENT], [PAY, 1], [WAIT, 3], [WORKS], [WAIT, 15]],
         [[SILENT], [PAY, 2], [WAIT, 3], [WORKS]],
@@ -169,7 +185,7 @@ def _stops(rng: random.Random) -> Schedule:
 
 @register(
     "resilience.restarts",
-    title=N_("a desk that stops and starts again loses and doubles nothing"),
+    title=N_("Rule 6: A restart never loses or duplicates a payment"),
     examples=[
         [[REFUSES], [PAY, 3], [WAIT, 1], [RESTART], [WORKS]],
         [[PAY, 2], [RESTART], [WAIT, 5]],
@@ -192,28 +208,36 @@ def restarts(t: Trial, schedule: Schedule) -> None:
 # ---------------------------------------------------------------- the retry
 
 
-def _wait_s(t: Trial, write: bool, error: str, attempt: int, chance: float) -> float | None:
-    return understood(t, wait_in, t.call(t.objects[0], "", write, error, attempt, chance))
+def _delay_s(t: Trial, *arguments: Any) -> float | None:
+    """Call `database_retry`. Each call stands alone, so the log keeps only the latest."""
+    t.log[:] = [[f"database_retry{arguments!r}", ""]]
+    got = t.quietly(t.objects[0], "", *arguments)
+    t.log[0][1] = brief(got)
+    return delay_of(t, got)
 
 
 @register(
     "resilience.retry_limits",
-    title=N_("reads and writes are repeated as often as the table says, and nothing else is"),
+    title=N_("Each kind of error gets the right number of attempts"),
     examples=[[[write, error] for error in (CONNECTION, DEADLOCK, TIMEOUT, REFUSED) for write in (False, True)]],
 )
 def retry_limits(t: Trial, schedule: Schedule) -> None:
-    """The schedule: pairs of "is it a write?" and an error."""
+    """Each step of `schedule` is a `write` flag and an error."""
     for write, error in schedule or [[False, CONNECTION]]:
-        most = ATTEMPTS.get(error, (1, 1))[write]
+        limit = ATTEMPTS.get(error, (1, 1))[write]
         for attempt in range(1, 8):
-            got = _wait_s(t, write, error, attempt, 0.5)
-            what = _("write") if write else _("read")
-            if attempt < most and got is None:
-                t.fail(_("A {what} with the error “{error}” is given up after attempt {n}; allowed: {most}.", what=what,
-                         error=error, n=attempt, most=most))  # fmt: skip
-            if attempt >= most and got is not None:
-                t.fail(_("A {what} with the error “{error}” is repeated after attempt {n}; allowed: {most}.", what=what,
-                         error=error, n=attempt, most=most))  # fmt: skip
+            got = _delay_s(t, write, error, attempt, 0.5)
+            if (got is None) != (attempt >= limit):
+                rule = (
+                    ngettext('A write that fails with "{error}" gets {n} attempt.',
+                             'A write that fails with "{error}" gets {n} attempts.', limit, error=error)
+                    if write
+                    else ngettext('A read that fails with "{error}" gets {n} attempt.',
+                                  'A read that fails with "{error}" gets {n} attempts.', limit, error=error)
+                )  # fmt: skip
+                if got is None:
+                    t.fail(rule + " " + _("After attempt {n}, expected a delay, got None.", n=attempt))
+                t.fail(rule + " " + _("After attempt {n}, expected None, got {got}.", n=attempt, got=repr(got)))
 
 
 def _failures(rng: random.Random) -> Schedule:
@@ -223,7 +247,7 @@ def _failures(rng: random.Random) -> Schedule:
 
 @register(
     "resilience.retry_waits",
-    title=N_("delays grow exponentially, with jitter"),
+    title=N_("Retries use exponential backoff with full jitter"),
     examples=[
         [[False, CONNECTION, attempt, 0.5] for attempt in (1, 2, 3, 4)],
         [[True, CONNECTION, 4, 0.9], [True, DEADLOCK, 2, 0.5], [False, TIMEOUT, 1, 0.25], [False, CONNECTION, 1, 0.0]],
@@ -232,116 +256,140 @@ def _failures(rng: random.Random) -> Schedule:
     hidden=4,
 )
 def retry_waits(t: Trial, schedule: Schedule) -> None:
-    """The schedule: whether it is a write, the error, the number of the attempt, and the chance."""
-    for write, error, attempt, chance in schedule or [[False, CONNECTION, 2, 0.5]]:
-        got, expected = _wait_s(t, write, error, attempt, chance), chance * 0.1 * 2 ** (attempt - 1)
-        if got is None or abs(got - expected) > 1e-6:
-            t.fail(_("After attempt {n}, with jitter {jitter}, the wait should be {expected} s; it is {got}.",
-                     n=attempt, jitter=number(chance, 2), expected=number(expected, 4),
-                     got="None" if got is None else number(got, 4)))  # fmt: skip
+    """Each step of `schedule` holds the arguments of one call."""
+    for write, error, attempt, jitter in schedule or [[False, CONNECTION, 2, 0.5]]:
+        got, expected = _delay_s(t, write, error, attempt, jitter), jitter * 0.1 * 2 ** (attempt - 1)
+        if got is None or abs(got - expected) > TOLERANCE_S:
+            t.fail(_("Wrong delay after attempt {n} with jitter {jitter}: expected {expected} (within {tolerance}), "
+                     "got {got}.", n=attempt, jitter=jitter, expected=f"{expected:.6g}", tolerance=f"{TOLERANCE_S:f}",
+                     got=repr(got)))  # fmt: skip
 
 
 # ---------------------------------------------------------------- the bulkheads
 
 CASCADE = [Fault(SLOW_FRAUD, 30, 240), Fault(SLOW_BUREAU, 120, 120)]
+MOBILE_SURGE = [Fault(SURGE, 30, 120)]
 GOOD, FULL, CALM_S = 0.99, 0.9, 20
 UNTIL_S = 330
+# Pools that were never sized still serve most requests, so the credit has to run out well above zero.
+NO_CREDIT_SUCCESS = 0.75
+NO_CREDIT_CONNECTIONS = 500
+PAYMENTS_WEIGHT = 2
 
 
 def run_bulkheads(bulkheads: Bulkheads, faults: list[Fault]) -> Run:
-    """The bank with these bulkheads. Its retries are sound, or they would take what the pools have saved."""
-    return play(replace(NAIVE, retry=database_retry, bulkheads=bulkheads), faults, UNTIL_S)
+    """Run the bank with these bulkheads and the reference retry policy, so that a retry storm can't mask them."""
+    return play(replace(NAIVE, retry=database_retry, bulkheads=bulkheads.fitted()), faults, UNTIL_S)
 
 
 def served(run: Run, line: str) -> float:
-    """The share of a line's requests that were answered."""
+    """The fraction of a workload's requests that succeeded."""
     arriving = sum(second.arriving[line] for second in run.seconds)
     return 1 - sum(second.given_up[line] for second in run.seconds) / arriving
 
 
-def findings(run: Run, least: dict[str, float]) -> list[tuple[bool, str]]:
-    found = []
-    for line, share in least.items():
-        got = served(run, line)
-        told = _("{line}: {got}% of the requests are answered; it should be {least}%.", line=pool_key(line),
-                 got=number(100 * got, 1), least=number(100 * share, 0))  # fmt: skip
-        found.append((got >= share, told))
-    return found
-
-
-def unchecked(run: Run) -> tuple[bool, str]:
-    passed = sum(second.unchecked for second in run.seconds)
-    return not passed, _("Payments and credits that pass without a check: {n}.", n=number(passed))
-
-
-def calm_findings(run: Run) -> list[tuple[bool, str]]:
-    """Before anything fails: the services are heard, and no pool is full to the brim."""
-    calm = run.seconds[CALM_S]
-    fullest = max(calm.used, key=lambda pool: calm.used[pool] / run.design.bulkheads.pools[pool])
-    share = calm.used[fullest] / run.design.bulkheads.pools[fullest]
+def success_rates(run: Run, workloads: Iterable[str], goal: float, zero_at: float = 0.0) -> list[Requirement]:
+    """One requirement per workload, worst first."""
     return [
-        *((not failed, _("On an ordinary day {name} answers in time: {yes}.", name=name,
-                         yes=_("no") if failed else _("yes"))) for name, failed in calm.unheard.items()),
-        (share <= FULL, _("On an ordinary day {n}% of the connections of {line} are in use; it should be {most}% at "
-                          "most.", n=number(100 * share, 0), line=pool_key(fullest), most=number(100 * FULL))),
+        at_least(rate, goal, _("Success rate of {workload}: {actual} (required: at least {goal}).",
+                               workload=pool_key(name), actual=percent_down(rate), goal=percent_down(goal)),
+                 zero_at=zero_at)
+        for rate, name in sorted((served(run, name), name) for name in workloads)
     ]  # fmt: skip
 
 
-def cascade_findings(bulkheads: Bulkheads) -> list[tuple[bool, str]]:
-    """Scenario 3: the fraud check becomes slow, and then the credit bureau."""
+def all_checked(run: Run) -> Requirement:
+    skipped = sum(second.unchecked for second in run.seconds)
+    return safety(
+        not skipped, _("Requests that skipped the fraud or credit check: {n} (allowed: 0).", n=number(skipped))
+    )
+
+
+def normal_load(run: Run) -> list[Requirement]:
+    """Timeouts and utilization before anything fails."""
+    second, pools, guards = run.seconds[CALM_S], run.design.bulkheads.pools, run.design.bulkheads.guards
+    requirements = []
+    for name, timed_out in second.unheard.items():
+        text = _("Normal latency of {service}: {latency} (your timeout: {timeout}).", service=name,
+                 latency=spoken(SERVICES[name].answer_s), timeout=spoken(guards[name].timeout_s))  # fmt: skip
+        requirements.append(target(not timed_out, text))
+    utilization, pool = max((second.used[pool] / size, pool) for pool, size in pools.items())
+    text = _("Busiest pool under normal load: {pool}, at {actual} utilization (limit: {limit}).", pool=pool_key(pool),
+             actual=percent_up(utilization), limit=percent_up(FULL))  # fmt: skip
+    return [*requirements, at_most(utilization, FULL, text, zero_at=1.0)]
+
+
+def _connections(bulkheads: Bulkheads) -> Requirement:
+    total = sum(bulkheads.pools.values())
+    text = _("Total connections: {actual} (limit: {limit}).", actual=number(total), limit=CONNECTIONS)
+    if total > CONNECTIONS:
+        text += " " + _("The simulation shrinks every pool in proportion to fit.")
+    return at_most(total, CONNECTIONS, text, zero_at=NO_CREDIT_CONNECTIONS)
+
+
+def cascade_requirements(bulkheads: Bulkheads) -> list[Requirement]:
+    """Normal load, then a slow fraud check and a slow credit bureau."""
     run = run_bulkheads(bulkheads, CASCADE)
-    lines = dict.fromkeys(("payments", *LINES), GOOD)  # payments first: it is their service that fails
-    return [*findings(run, lines), *calm_findings(run), unchecked(run)]
-
-
-def surge_findings(bulkheads: Bulkheads) -> list[tuple[bool, str]]:
-    """The mobile application asks eight times as often."""
-    run = run_bulkheads(bulkheads, [Fault(SURGE, 30, 120)])
-    return findings(run, {line: GOOD for line in LINES if line != "mobile"})
-
-
-def bulkhead_report(data: Any) -> Report:
-    """What both trials come to under `BULKHEADS`."""
-    return report_of(data, bulkheads_in, _trial_sheets)
-
-
-def _trial_sheets(bulkheads: Bulkheads) -> list[Sheet]:
-    trials = {_("The fraud check is slow"): cascade_findings, _("The mobile application asks too much"): surge_findings}
+    others = [name for name in LINES if name != "payments"]
     return [
-        Sheet(title, ("",), [Row((told,), met) for met, told in found(bulkheads)]) for title, found in trials.items()
+        weakest([_connections(bulkheads), *normal_load(run)], summary=_("Normal load stays within every limit.")),
+        weakest(success_rates(run, ["payments"], GOOD, NO_CREDIT_SUCCESS), PAYMENTS_WEIGHT),
+        weakest(
+            success_rates(run, others, GOOD, NO_CREDIT_SUCCESS), summary=_("The other workloads meet their targets.")
+        ),
+        all_checked(run),
     ]
 
 
-@register("resilience.cascade", title=N_("a slow fraud check stays a slow fraud check"), examples=[[]])
+def surge_requirements(bulkheads: Bulkheads) -> list[Requirement]:
+    """The mobile app sends eight times its usual traffic."""
+    others = [name for name in LINES if name != "mobile"]
+    return success_rates(run_bulkheads(bulkheads, MOBILE_SURGE), others, GOOD, NO_CREDIT_SUCCESS)
+
+
+def bulkhead_report(data: Any) -> Report:
+    """How `BULKHEADS` handles normal load, slow dependencies, and a traffic surge."""
+    return report_of(data, bulkheads_in, _bulkhead_sheets)
+
+
+def _bulkhead_sheets(bulkheads: Bulkheads) -> list[Sheet]:
+    run = run_bulkheads(bulkheads, CASCADE)
+    return [
+        sheet_of(_("Normal load"), [_connections(bulkheads), *normal_load(run)]),
+        sheet_of(_("Slow dependencies"), [*success_rates(run, LINES, GOOD), all_checked(run)]),
+        sheet_of(_("Mobile traffic surge"), surge_requirements(bulkheads)),
+    ]
+
+
+@register("resilience.cascade", title=N_("A slow dependency doesn't cause a cascading failure"), examples=[[]])
 def cascade(t: Trial, schedule: Schedule) -> float:
-    return t.part_of(cascade_findings(plan_of(t, bulkheads_in)), needs_first=True)
+    return score(t, cascade_requirements(parse_plan(t, bulkheads_in)))
 
 
-@register("resilience.channels", title=N_("a channel that asks too much takes nothing from the others"), examples=[[]])
-def channels(t: Trial, schedule: Schedule) -> None:
-    bulkheads = plan_of(t, bulkheads_in)
-    found = surge_findings(bulkheads)
-    for met, told in found:
-        t.note(f"{'✓' if met else '✗'} {told}")
-    t.expect(all(met for met, _told in found), next((told for met, told in found if not met), ""))
+@register("resilience.channels", title=N_("A traffic surge in one workload doesn't affect the others"), examples=[[]])
+def channels(t: Trial, schedule: Schedule) -> float:
+    return score(t, surge_requirements(parse_plan(t, bulkheads_in, lenient=True)), weakest=True)
 
 
 # ---------------------------------------------------------------- all of it together
 
 
-@register("resilience.bank", title=N_("the whole bank with your three parts, while services fail"), examples=[[]])
-def bank(t: Trial, schedule: Schedule) -> None:
+@register(
+    "resilience.bank", title=N_("The whole bank survives a series of failures without losing money"), examples=[[]]
+)
+def bank(t: Trial, schedule: Schedule) -> float:
     retry, pools = t.objects[1], t.objects[2]
     payments: set[str] = set()
-    bulkheads = plan_of(t, bulkheads_in, pools)
     design = replace(
         SOUND,
+        bulkheads=parse_plan(t, bulkheads_in, pools, lenient=True).fitted(),
         desk=lambda store: TheirDesk(t, store, payments),
-        retry=lambda *asked: understood(t, wait_in, t.quietly(retry, "", *asked)),
-        bulkheads=bulkheads,
+        retry=lambda *arguments: delay_of(t, t.quietly(retry, "", *arguments)),
     )
     faults = [Fault(SLOW_FRAUD, 20, 150), Fault(SILENCE, 40, 60), Fault(STUTTER, 120, 12), Fault(DATABASE, 180)]
     run = play(design, faults, UNTIL_S)
     demand_right(t, run.money)
-    found = findings(run, dict.fromkeys(LINES, 0.5))
-    t.expect(all(met for met, _told in found), next((told for met, told in found if not met), ""))
+    return score(t, success_rates(run, LINES, 0.5), weakest=True)
+
+
+__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.resilience")

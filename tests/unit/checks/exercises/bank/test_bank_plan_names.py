@@ -5,15 +5,16 @@ from pathlib import Path
 
 import pytest
 
-from faultlab.authoring import build
 from faultlab.checks.exercises.bank.bank_documents import runbook_in
 from faultlab.checks.exercises.bank.consistency import NEEDS
 from faultlab.checks.exercises.bank.resilience import bulkhead_report, my_bank
 from faultlab.checks.judging import RIGHT, find, judge
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
+from faultlab.workspace.material import ROOT
 from tests.compatibility.api import plans
 
 OLD = plans.reference_plans(Path(plans.__file__).parents[1] / "12aa5a4")
+SOLUTIONS = ROOT / "solutions/capstone-banking.md"
 KEYS = {
     "CAP": {"changes": "writes", "answers": "stale_reads"},
     "BULKHEADS": {"cash": "atm", "calls": "call_center", "without": "fallback"},
@@ -51,9 +52,10 @@ def verdict(check, plan):
 
 
 def solution(grade_id):
-    cells = build.read_source(build.ROOT / build.ASSIGNMENTS / "capstone-banking.md").notebook.cells
-    (cell,) = [cell for cell in cells if cell.metadata.get("nbgrader", {}).get("grade_id") == grade_id]
-    return ast.literal_eval(ast.parse(cell.source).body[-1].value)
+    """Cuts the plan out of the Markdown, which is much faster than parsing the notebook."""
+    cell = SOLUTIONS.read_text("utf-8").partition(f'"grade_id": "{grade_id}"')[2]
+    source = cell.partition("### BEGIN SOLUTION")[2].partition("### END SOLUTION")[0]
+    return ast.literal_eval(ast.parse(source).body[-1].value)
 
 
 @pytest.mark.parametrize("name", KEYS)
@@ -83,9 +85,13 @@ def test_the_check_and_the_panel_both_read_the_old_name_for_the_displayed_balanc
 @pytest.mark.parametrize(
     ("check", "plan", "quoted"),
     [
-        ("cap.history", {"history": {"changes": "maybe"}}, "history, writes"),
-        ("cap.history", {"history": {"changes": "accept", "writes": "accept"}}, "Remove 'changes'"),
-        ("recovery.server", OLD["RECOVERY"] | {"confirmed": "there"}, "none, zone, region, either"),
+        (
+            "cap.history",
+            {"history": {"changes": "maybe"}},
+            'CAP["history"]["changes"] is "maybe". Expected one of "reject", "accept".',
+        ),
+        ("cap.history", {"history": {"changes": "accept", "writes": "accept"}}, 'Remove "changes"'),
+        ("recovery.server", OLD["RECOVERY"] | {"confirmed": "there"}, '"none", "zone", "region", "either"'),
         ("recovery.failback", OLD["FAILBACK"][1:], "export"),
         ("recovery.calendar", [entry for entry in OLD["CALENDAR"] if entry[0] != "region"], "failover"),
         ("documents.runbook", OLD["RUNBOOK"] | {"rollback": []}, "failback"),
@@ -97,7 +103,7 @@ def test_a_message_about_an_old_plan_quotes_current_names(check, plan, quoted):
 
 def test_the_bulkhead_report_names_pools_as_the_plan_does():
     report = str(bulkhead_report(OLD["BULKHEADS"]))
-    assert "atm:" in report and "call_center:" in report and "cash" not in report
+    assert "of atm:" in report and "of call_center:" in report and "cash" not in report
 
 
 def test_an_automatic_regional_failover_passes_both_the_recovery_check_and_the_runbook_check():

@@ -84,13 +84,13 @@ def test_what_a_learner_writes_stays_text_in_the_picture() -> None:
 @pytest.mark.parametrize(
     ("change", "gap"),
     [
-        ({"stores": {"ledger": LEDGER | {"encryption": ""}}}, "ledger does not say how its data are encrypted."),
-        ({"channels": {"web": {"calls": {"bnak": "requests"}}}}, "web calls bnak, and there is no such part."),
+        ({"stores": {"ledger": LEDGER | {"encryption": ""}}}, 'ledger needs "encryption"'),
+        ({"channels": {"web": {"calls": {"bnak": "requests"}}}}, "web calls bnak, but no component has that name."),
         (
             {"outside": {"regulator": {"calls": {"ledger": "all"}}}},
-            "regulator calls ledger directly. Put a service between",
+            "regulator calls ledger directly.",
         ),
-        ({"stores": {"ledger": LEDGER | {"region": "us-east-1"}}}, "There is no store in us-west-2."),
+        ({"stores": {"ledger": LEDGER | {"region": "us-east-1"}}}, "us-west-2 needs at least one store."),
     ],
 )
 def test_a_gap_in_the_architecture_has_a_sentence(change: dict, gap: str) -> None:

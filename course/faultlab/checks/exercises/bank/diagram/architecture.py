@@ -27,7 +27,7 @@ from faultlab.checks.exercises.bank.bank_documents import (
 from faultlab.checks.exercises.bank.diagram.architecture_rows import COLUMNS, Row, place
 from faultlab.checks.exercises.bank.diagram.lettering import FONT, clipped, line_svg, width_px, wrap
 from faultlab.checks.exercises.bank.diagram.wiring import Place, Run, Street, Wire, Wiring
-from faultlab.checks.judging.forms import NotAPlan
+from faultlab.checks.judging.schema import ValidationError
 from faultlab.checks.judging.sheet import Report, Sheet
 from faultlab.i18n import _
 
@@ -198,7 +198,7 @@ class Drawing:
 
     def _twins_lines(self, row: Row) -> list[str]:
         room = self.starts[-2] + self.column - self.starts[self.plan.west] - 2 * PAD
-        return wrap(_("also here: {names}", names=", ".join(row.twins)), TEXT, room)
+        return wrap(_("Also in this region: {names}", names=", ".join(row.twins)), TEXT, room)
 
     # The picture
 
@@ -345,7 +345,7 @@ def draw_architecture(data: Any) -> Picture:
     """The picture of an `ARCHITECTURE`: `draw_architecture(ARCHITECTURE)`."""
     try:
         found = architecture_in(data)
-    except NotAPlan as wrong:
+    except ValidationError as wrong:
         return Picture([Sheet(f"✗ {wrong}", ())])
     if found is None:
         nothing = _("nothing written yet")

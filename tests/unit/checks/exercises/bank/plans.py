@@ -1,0 +1,32 @@
+"""Plans that earn full credit, for tests to vary."""
+
+from faultlab.checks import judging
+from faultlab.checks.judging.subject import LocalChannel, Subject, named
+from faultlab.models.bank.play import POOLS
+
+GUARD = {"timeout": "500 ms", "breaker": True, "fallback": "defer"}
+BULKHEADS = {"pools": POOLS, "services": {"fraud": GUARD, "bureau": GUARD}}
+LEDGER = {"standby": True, "backup_interval": "1 day", "wal_archive": True}
+STORES = {
+    "accounts": LEDGER,
+    "transactions": LEDGER,
+    "sessions": {"backup_interval": "10 min"},
+    "configuration": {"backup_interval": "30 min"},
+    "analytics": {"backup_interval": "12 h"},
+}
+TAKEOVER = {"check_interval": "5 s", "failure_threshold": 4, "trigger": "automatic", "fence": True, "redirect": "proxy"}
+RECOVERY = {"server": TAKEOVER, "region": {**TAKEOVER, "witness": True}, "sync_standby": "either", "reconcile": True}
+CONSISTENCY = {
+    "withdrawal": "primary",
+    "credit limit": "primary",
+    "displayed balance": "session",
+    "profile": "session",
+    "offers": "any",
+    "statistics": "any",
+}
+
+
+def verdict_on(check, *answers):
+    objects = {f"answer_{n}": answer for n, answer in enumerate(answers)}
+    subject = Subject(LocalChannel(objects), answer_timeout_s=10.0)
+    return judging.judge(judging.find(check), subject, list(map(named, objects)), shorten=False)
