@@ -22,12 +22,12 @@ AVAILABLE = ("faultlab", "faultlab.errors", "faultlab.checks", "faultlab.sim")
 
 
 def available(module: str) -> bool:
-    """Can a learner import this module of the course while being graded? Everything of the laboratory, for one."""
+    """Whether a learner can import this course module during grading."""
     return module in AVAILABLE or module.startswith("faultlab.sim.")
 
 
 def submission(candidate: Candidate) -> dict[str, Any]:
-    """The names that a candidate's code defines. An import that the grader refuses ends it there."""
+    """The names that a candidate's code defines. A mutant stops at an import that the grader would reject."""
 
     def guarded(name: str, globals: Any = None, locals: Any = None, fromlist: Any = (), level: int = 0) -> Any:
         wanted = [name]

@@ -77,7 +77,7 @@ def in_proportion(measured: Sequence[Penalty]) -> bool:
 def report(measured: Sequence[Penalty]) -> Iterator[str]:
     """The distribution for a task or an exercise, line by line."""
     if single := [one for one in measured if not one.kind]:
-        yield "  penalties     single mistakes by the share of the task that they cost"
+        yield "  penalties     single mistakes by percentage of the task's points lost"
         counts = Counter(BUCKETS[max(0, math.ceil(one.share * len(BUCKETS)) - 1)] for one in single)
         for bucket in BUCKETS:
             bar = "#" * math.ceil(BAR_CHARS * counts[bucket] / len(single))

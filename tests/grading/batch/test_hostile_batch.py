@@ -11,6 +11,7 @@ from bs4 import BeautifulSoup
 from nbformat.v4 import new_code_cell, new_markdown_cell
 
 from autograder.workflow import instructor
+from faultlab.i18n import catalogue
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.slow]
 
@@ -310,7 +311,7 @@ def test_the_feedback_page_needs_no_network(batch):
 def test_the_feedback_speaks_the_language_of_the_notebook(batch):
     page = batch.page("russian")
     assert '<html lang="ru">' in page
-    assert "неверно" in page and "0 из 4 баллов" in page
+    assert f"✗ {catalogue('ru')['failed']}" in page and "0 из 4 баллов" in page
 
 
 def test_a_record_holds_what_a_verdict_rests_on_and_repeats_it(batch):
