@@ -247,9 +247,9 @@ class Engine:
             if is_charged or first == EVERY_RULE:
                 t.minimal_case = case[: violation.step + 1]
                 self._fail(t, report, violation, violation.message)
-        if not report.supports(rule) and (is_pasted or (report.violations and self._is_blocked(t, rule, is_own))):
-            if not report.violations:
-                t.fail(_("This test case doesn't exercise the rule, so it can't pass."))
+        if is_pasted and not report.violations and (report.stopped or not case):
+            t.fail(_("This test case is incomplete, or it uses inputs that the contract doesn't cover."))
+        if report.violations and not report.supports(rule) and (is_pasted or self._is_blocked(t, rule, is_own)):
             first_violation = report.violations[0]
             blocked = _("This rule can't be tested until you fix another failure. {what}", what=first_violation.message)
             self._fail(t, report, first_violation, blocked)

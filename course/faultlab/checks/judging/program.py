@@ -17,9 +17,10 @@ import math
 import queue
 import re
 import time
-from collections.abc import Callable, Mapping, Sequence
+from collections import Counter, defaultdict, deque
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import lru_cache
-from types import CodeType
+from types import CodeType, FunctionType
 from typing import Any
 
 from faultlab import errors
@@ -79,6 +80,7 @@ class Program:
     def __init__(self, objects: Mapping[str, Any], prelude: str, calls_max: int, limit_s: float, blocked_s: float):
         self._calls_max, self._limit_s, self._blocked_s = calls_max, limit_s, blocked_s
         self._clock = Clock()
+        self._shared = [(container, container.copy()) for container in _shared_containers(objects.values())]
         self._is_over = False
         self._results: list[Any] = []
         self._calls: list[Any] = []
@@ -102,6 +104,10 @@ class Program:
             self._is_over = True
             for outcomes, _events in list(self._held.values()):
                 outcomes.put(None)
+            # State that leaked into the next case would fail unrelated rules, and no snippet could reproduce that.
+            for container, before in self._shared:
+                container.clear()
+                (container.extend if isinstance(container, list | deque) else container.update)(before)
         return self._results
 
     def _run_lines(self, lines: Sequence[str]) -> None:
@@ -229,6 +235,19 @@ class Program:
                 raise error
             return value
         raise Stuck
+
+
+def _shared_containers(objects: Iterable[Any]) -> list[Any]:
+    """The mutable class attributes and default arguments of the learner's classes and functions."""
+    values = list(objects)
+    functions = [value for value in values if isinstance(value, FunctionType)]
+    classes = [base for value in values if isinstance(value, type) for base in value.__mro__[:-1]]
+    members = [
+        member for cls in classes for name, member in vars(cls).items() if name == "__init__" or name[:2] != "__"
+    ]
+    functions += [member for member in members if isinstance(member, FunctionType)]
+    defaults = [default for function in functions for default in function.__defaults__ or ()]
+    return [value for value in (*members, *defaults) if type(value) in (list, dict, set, deque, defaultdict, Counter)]
 
 
 def _deliver(outcome: Any) -> Any:

@@ -118,7 +118,7 @@ def test_a_line_that_is_no_operation_is_refused_without_running_it(line):
 
 @pytest.mark.parametrize("case", ["", "bucket.take(1)"])
 def test_a_pasted_case_that_tests_nothing_does_not_pass(case):
-    with pytest.raises(CheckFailed, match="doesn't exercise the rule"):
+    with pytest.raises(CheckFailed, match="is incomplete"):
         check("bucket.burst", answer()["TokenBucket"], case=case)
 
 
@@ -161,3 +161,8 @@ def test_a_hang_costs_its_own_check_and_the_full_timeout_only_once(hang):
 def test_the_learners_text_stays_text_on_the_card():
     verdict = grade(answer("return False", 'return \'<script>"""\''))["bucket.burst"]
     assert "<script>" not in verdict.to_html() and "script" not in verdict.snippet
+
+
+def test_state_in_a_class_attribute_does_not_leak_into_the_next_case():
+    names = answer("    def take(self, n):", "    taken = []\n\n    def take(self, n):\n        self.taken.append(n)")
+    assert failed(names) == [] and names["TokenBucket"].taken == []
