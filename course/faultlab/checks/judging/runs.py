@@ -13,10 +13,12 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
-from typing import NoReturn
+from typing import Any, NoReturn
 
+from faultlab.checks.judging.evidence import Cause
 from faultlab.checks.judging.subject import Ref
 from faultlab.checks.judging.trial import Trial
 from faultlab.i18n import _, number
@@ -36,7 +38,7 @@ Nodes = Mapping[str, Ref | Factory]
 Words = Mapping[str, str]
 
 
-def search(t: Trial, nodes: Nodes, properties: Iterable[Property], words: Words, **how) -> Exploration:
+def search(t: Trial, nodes: Nodes, properties: Iterable[Property], words: Words, **how: Any) -> Exploration:
     """`Trial.explore`, and the trial fails with what it finds: a property violated, a `sometimes` that was not reached,
     a handler that raised. `words` maps names of properties to sentences, and `PREFIX` to that for a staged way which
     the nodes do not follow. What bounds left open is no failure."""
@@ -53,7 +55,7 @@ def search(t: Trial, nodes: Nodes, properties: Iterable[Property], words: Words,
     # A search that a bound has stopped leaves open what it has not seen, and has not seen it all the same.
     missing = next((f for f in result.findings if f.kind == SOMETIMES and f.status != "ok"), None)
     if missing is not None:
-        t.fail(words.get(missing.name) or _("It never happens that {what}.", what=missing.name))
+        t.fail(words.get(missing.name) or _("The model checker found no run in which {what}.", what=missing.name))
     return result
 
 
@@ -71,8 +73,7 @@ def sound(t: Trial, trace: Trace) -> Trace:
         event = trace[failed]
         wrong(t, trace, _raised(event.node, str(event.detail)), failed, trace.tracebacks.get(failed, ""))
     if trace.rows and trace.rows[-1][1] == "end":
-        wrong(t, trace, _("The nodes do not come to rest: {n} events in {seconds} s.", n=len(trace),
-                          seconds=number(trace.end_s, 3)))  # fmt: skip
+        wrong(t, trace, _runaway(trace))
     return trace
 
 
@@ -92,7 +93,13 @@ def wrong(t: Trial, trace: Trace, message: str, at: int | None = None, traceback
     t.keep(trace.with_findings(Finding(_("the check"), "always", VIOLATED, message, event)), at)
     t.traceback = traceback
     t.fail(message)
-    raise AssertionError("a trial that fails does not go on")
+
+
+def explain(t: Trial, trace: Trace, symptom: str, at: int, cause: Cause | None) -> NoReturn:
+    """Fail with a symptom seen at event `at`. If its cause is known, add that and open the trace there instead."""
+    if cause is None:
+        wrong(t, trace, symptom, at)
+    wrong(t, trace, f"{symptom} {cause.text}", cause.event)
 
 
 def _fail(t: Trial, trace: Trace, found: Finding, words: Words) -> NoReturn:
@@ -106,11 +113,25 @@ def _fail(t: Trial, trace: Trace, found: Finding, words: Words) -> NoReturn:
     t.keep(trace.with_findings(replace(found, because=message)), at)
     t.traceback = traceback
     t.fail(message)
-    raise AssertionError("a trial that fails does not go on")
+
+
+def _runaway(trace: Trace) -> str:
+    kinds = Counter(row[1] for row in trace.rows)
+    return _(
+        "The simulator reached its event limit after {seconds} s of simulated time. Messages sent: {messages}. Timers "
+        "fired: {timers}.",
+        seconds=number(trace.end_s, 3),
+        messages=number(kinds["send"]),
+        timers=number(kinds["timer"]),
+    )
 
 
 def _raised(node: str, error: str) -> str:
     if isinstance(error, Message) and "exception" not in error.values:
         handler = error.values["handler"]
-        return _("Node {node}: {handler} did not return. Is there an endless loop?", node=node, handler=handler)
+        return _(
+            "Node {node}: {handler} ran too long and was stopped. Check it for an infinite loop.",
+            node=node,
+            handler=handler,
+        )
     return _("Node {node} raised {error}.", node=node, error=error)

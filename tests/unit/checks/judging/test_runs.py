@@ -78,7 +78,10 @@ def test_what_must_happen_and_does_not_is_wrong():
     assert searched(Selfish, SOMEBODY).status == judging.RIGHT
     found = searched(Idle, ONE_LEADER, SOMEBODY)
     assert (found.status, found.message) == (judging.WRONG, "Nobody ever leads.")
-    assert searched(Idle, sometimes("it rains", lambda s: False)).message == "It never happens that it rains."
+    assert (
+        searched(Idle, sometimes("it rains", lambda s: False)).message
+        == "The model checker found no run in which it rains."
+    )
 
 
 def test_what_must_hold_in_the_end_comes_with_the_run_that_ends_without_it():
@@ -102,7 +105,7 @@ def test_a_handler_that_does_not_return_is_named():
                 pass
 
     found = searched(Endless, SOMEBODY)
-    assert found.message == "Node A: on_timer did not return. Is there an endless loop?"
+    assert found.message == "Node A: on_timer ran too long and was stopped. Check it for an infinite loop."
 
 
 def test_a_handler_that_is_not_written_is_no_attempt():
@@ -131,7 +134,7 @@ def test_nodes_without_rest_are_stopped_and_named():
     def play(t):
         runs.run(t, nodes(t), Scenario(until_s=60, events_max=300))
 
-    assert "The nodes do not come to rest" in verdict(Chatty, play).message
+    assert "reached its event limit" in verdict(Chatty, play).message
 
 
 def test_a_check_says_its_own_sentence_of_a_run():

@@ -1,209 +1,340 @@
-"""What a failover controller must show (exercise 3.4, task 2): a standby that takes over, and never two primaries.
+"""The checks of the failover controller (exercise 3.4, task 2).
 
-The learner's node decides; the servers, the power switch and the router are those of `faultlab.models.fencing`. What is
-judged is what happens to them: who takes writes, and where clients are sent.
+The learner's node decides. The servers, the power switch, and the router come from `faultlab.models.fencing`.
 
-1. Runs in a world have times: a healthy primary is left alone, a dead one is replaced in time.
-2. Searches have none: a ping may be answered after any number of timers, which is how a slow primary looks.
-3. A class may send a step more often than it must, but it has to stop when all are answered.
-4. Only `watches` and `takes_over` count pings. The other checks ask what becomes of a failover once it has begun.
+Each mistake is charged to one check. `watches` and `takes_over` judge timing, and `fences` and `order` judge the order
+of the commands. The other checks add one kind of fault and compare the result with a plain failover by the same
+controller, so they charge only for what that fault changes.
 """
 
 from __future__ import annotations
 
 import random
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass
 from itertools import pairwise
-from typing import Any
+from typing import Any, NoReturn
 
+from faultlab.checks.exercises.disaster_recovery.failover_trace import PROMOTE, STEPS, USE, Run, Step
 from faultlab.checks.judging import Schedule, Trial, register
-from faultlab.checks.judging.runs import hold, run, search, wrong
-from faultlab.checks.judging.subject import Ref
-from faultlab.i18n import N_, _, number
-from faultlab.models.fencing import CONTROLLER, EAST, MISSES, POWER, ROUTER, WEST, around, safety, takes_writes
+from faultlab.checks.judging.evidence import Cause, event_at, seconds, shared
+from faultlab.checks.judging.runs import sound, wrong
+from faultlab.checks.judging.scoring import at_most
+from faultlab.i18n import N_, _
+from faultlab.legacy.moved import old_attributes
+from faultlab.models.fencing import CONTROLLER, EAST, MISSES, POWER, ROUTER, WEST, around, safety
+from faultlab.sim.cluster import NO_FAILURE
 from faultlab.sim.faults import Fault, crash, cut, delay, drop, duplicate, pause, restart
 from faultlab.sim.latency import Constant, Uniform
-from faultlab.sim.node import Factory
-from faultlab.sim.properties import Property, sometimes
 from faultlab.sim.scenario import Network, Scenario
 from faultlab.sim.search import Bounds
 from faultlab.sim.trace import Trace
 
+__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.failover")
+
 HIDDEN = 4
-UNTIL_S = 16.0
-# Three pings, a second each, and a second until the next would be due; then three steps that are answered at once.
+UNTIL_S, LONG_S = 16.0, 30.0
+EVENTS_PER_S = 250
+# Three pings a second apart, up to a second before the first of them, and three commands.
 SOONEST_S, LATEST_S, LOST_S = 2.9, 5.0, 1.1
-QUICK_S = 0.5  # three steps, each answered at once
-SPARE_S = 1.5  # a step that is sent between two ticks may wait for the second one to be sent again
+QUICK_S = 0.5  # for three commands that are acknowledged immediately
+SPARE_S = 1.5  # a command sent between two ticks may be resent at the second one
 PING_SLACK_S = 0.1
+RESTART_S = 7.5  # to restart and detect the failure again
 AT_START_S = 0.001  # before the first ping arrives
-NEARLY = 0.75  # of the points, where a rule is broken and the clients are served in time all the same
+# Test cases give their times for a controller that starts the failover at BEGIN_S, as rule 2 requires.
+DOWN_S, BEGIN_S = 3.5, 7.0
+NEARLY = 0.75  # the most that a failover earns if it works but breaks a timing rule
 LATE = ["late", EAST, CONTROLLER]
 BOUNDS = Bounds(states_max=30_000)
-
-WORDS = {
-    "one primary": N_(
-        "Both servers take writes: the standby was promoted before the power of the old primary was off."
-    ),
-    "clients find a primary": N_("The clients are sent to west, which takes no writes yet."),
-    "the standby takes over": N_("The standby never takes over, whatever happens."),
-}
+INVARIANTS = {PROMOTE: "one primary", USE: "clients find a primary"}
 
 
-def played(t: Trial, faults: Sequence[Fault], seed: int = 1, until_s: float = UNTIL_S) -> Trace:
-    """A run of the learner's controller; never two primaries in it."""
+def _simulate(t: Trial, faults: Sequence[Fault], until_s: float = UNTIL_S, seed: int = 1) -> Run:
     network = Network(Uniform(0.005, 0.05) if seed > 1 else Constant(0.01))
-    scenario = Scenario(until_s, seed=seed, network=network, faults=list(faults), events_max=4_000)
-    trace = run(t, {**around(), CONTROLLER: t.objects[0]}, scenario)
-    rules = [rule for rule in safety() if rule.kind == "always"]
-    return hold(t, trace, rules, {name: _(told) for name, told in WORDS.items()})
+    scenario = Scenario(until_s, seed=seed, network=network, faults=faults, events_max=round(EVENTS_PER_S * until_s))
+    nodes = {**around(), CONTROLLER: t.objects[0]}
+    return shared(t, ("failover", repr(faults), until_s, seed), lambda: Run(t.world(nodes, scenario).run().trace()))
 
 
-def moment_of(trace: Trace, node: str, message: tuple[str, ...]) -> float | None:
-    """When `node` first sent this message."""
-    return next((e.at_s for e in trace if e.kind == "send" and e.node == node and e.detail == message), None)
+def _fail(t: Trial, run: Run, cause: Cause) -> NoReturn:
+    wrong(t, run.trace, cause.text, cause.event)
 
 
-def _sent(trace: Trace, *targets: str) -> list[float]:
-    """When the controller sent something to one of these."""
-    return [e.at_s for e in trace if e.kind == "send" and e.node == CONTROLLER and e.other in targets]
+def _errors(trace: Trace | None) -> set[str]:
+    return {error.error for error in trace.errors} if trace is not None else set()
 
 
-def _moments(moments_s: Sequence[float]) -> str:
-    return "; ".join(number(at_s, 2) for at_s in moments_s[:8]) + ("; …" if moments_s[8:] else "") or "-"
+def _no_new_errors(t: Trial, trace: Trace | None, known: Collection[str]) -> None:
+    """Fail for an exception or a runaway run. `known` has the exceptions that another check charges for."""
+    if trace is not None and not (_errors(trace) and _errors(trace) <= set(known)):
+        sound(t, trace)
 
 
-def _steps_told(trace: Trace) -> str:
-    power, west, router = (_moments(_sent(trace, node)) for node in (POWER, WEST, ROUTER))
-    return _(
-        "Your steps, in seconds: cut ({cut}), promote ({promote}), use ({use}).", cut=power, promote=west, use=router
-    )
+def _missed(run: Run, steps: Sequence[Step], by_s: float) -> Cause | None:
+    """What went wrong if the last of these steps wasn't done in time."""
+    done_s = run.done_s(steps[-1])
+    if done_s is not None and done_s <= by_s:
+        return None
+    values = {"command": steps[-1].command, "due": seconds(by_s)}
+    if done_s is None:
+        symptom = _("Expected {command} to take effect by {due} s, but it didn't.", **values)
+    else:
+        symptom = _(
+            "Expected {command} to take effect by {due} s, but that took until {at} s.", **values, at=seconds(done_s)
+        )
+    cause = run.stall(steps, by_s)
+    return Cause(cause.event, f"{symptom} {cause.text}".rstrip())
 
 
-def taken_over(t: Trial, trace: Trace, dead_s: float, late_s: float = 0.0) -> None:
-    """Fail unless the clients were sent to the standby in time after the death of the primary."""
-    off_s, done_s = moment_of(trace, POWER, ("off", EAST)), moment_of(trace, ROUTER, ("using", WEST))
-    if off_s is not None and off_s < dead_s:
-        wrong(t, trace, _("east answers, and a failover begins at {s} s.", s=number(off_s, 1)), trace.index_at(off_s))
-    end_s = dead_s + LATEST_S + late_s
-    if done_s is None or done_s > end_s:
-        late = _("east is dead since {dead} s, and by {end} s the clients are not sent to west.",
-                 dead=number(dead_s, 1), end=number(end_s, 1))  # fmt: skip
-        wrong(t, trace, f"{late} {_steps_told(trace)}", trace.index_at(min(end_s, trace.end_s)))
+def _require(t: Trial, run: Run, steps: Sequence[Step], by_s: float, context: str) -> None:
+    if missed := _missed(run, steps, by_s):
+        sound(t, run.trace)  # an exception is the better explanation
+        wrong(t, run.trace, f"{context} {missed.text}", missed.event)
+
+
+def _went_down(at_s: float) -> str:
+    return _("The primary went down at {at} s.", at=seconds(at_s))
+
+
+@dataclass(frozen=True)
+class _Baseline:
+    """A failover with no fault but the primary's crash. `steps` are those that the controller performed, in order."""
+
+    run: Run
+    steps: list[Step]
+    begin_s: float
+    done_s: float
+
+    @property
+    def shift_s(self) -> float:
+        return self.begin_s - BEGIN_S
+
+    @property
+    def extra_s(self) -> float:
+        """How much longer the commands take than they should."""
+        return max(0.0, self.done_s - self.begin_s - QUICK_S)
+
+
+def _baseline(t: Trial, needed: Step = PROMOTE, *, needs_reason: bool = False) -> _Baseline:
+    """Fails unless the controller gets as far as `needed`, because doing nothing would be safe under every fault."""
+    run = _simulate(t, [crash(EAST, DOWN_S)], LONG_S)
+    context = _("This check needs a working failover.")
+    _require(t, run, STEPS[: STEPS.index(needed) + 1], LONG_S, f"{context} {_went_down(DOWN_S)}")
+    if needs_reason and run.commands[0].at_s < DOWN_S:
+        _fail(t, run, run.false_alarm())
+    done = sorted((at_s, step) for step in STEPS if (at_s := run.done_s(step)) is not None)
+    return _Baseline(run, [step for _at_s, step in done], run.commands[0].at_s, done[-1][0])
+
+
+def _search(t: Trial, timers: int, **faults: Any) -> dict[str, Trace]:
+    """A counterexample for each invariant that some order of events violates."""
+    # Allow one timer more than this controller needs for a failover, however slow or fine-grained its timers are.
+    timers = max(timers, _timers_to_fail_over(t) + 1)
+
+    def counterexamples() -> dict[str, Trace]:
+        nodes = {**around(), CONTROLLER: t.objects[0]}
+        rules = [rule for rule in safety() if rule.name in INVARIANTS.values()]
+        how = {"bounds": BOUNDS, "timers": timers, "audit": False, **faults}
+        result = t.explore(nodes, rules, **how)
+        # One violation must not hide another, but every call of a handler that hangs would cost its full timeout.
+        if result.paths and all(error.traceback for error in result.errors):
+            result = t.explore(nodes, rules, stop_early=False, **how)
+        return {name: result.trace(name) for name in result.paths}
+
+    return shared(t, ("failover search", timers, repr(faults)), counterexamples)
+
+
+def _timers_to_fail_over(t: Trial) -> int:
+    run = _simulate(t, [crash(EAST, AT_START_S)], LONG_S)
+    last = max((sends[0].event for step in STEPS if (sends := run.sends(step))), default=0)
+    return sum(row[1] == "timer" for row in run.trace.rows[:last])
+
+
+def _out_of_order(t: Trial, step: Step, timers: int = 4) -> tuple[Run, Cause] | None:
+    """A run without lost messages or restarts in which this command is sent too early."""
+    base = _baseline(t)
+    # A controller that can't reach the power switch can't fence, so it must never promote.
+    isolated = [cut(*link, DOWN_S) for node in (EAST, POWER) for link in ((CONTROLLER, node), (node, CONTROLLER))]
+    for run in (base.run, _simulate(t, isolated, LONG_S)):
+        if cause := run.premature(step):
+            return run, cause
+    trace = _search(t, timers).get(INVARIANTS[step])
+    found = Run(trace) if trace is not None else None
+    return (found, cause) if found and (cause := found.premature(step)) else None
+
+
+def _no_new_mistakes(t: Trial, base: _Baseline, traces: Collection[Trace]) -> None:
+    """Fail for a premature command or an exception that `fences`, `order`, and `slow` don't already charge for."""
+    known = _errors(base.run.trace) | _errors(_search(t, 4).get(NO_FAILURE))
+    for trace in traces:
+        run = Run(trace)
+        for step in INVARIANTS:
+            if (cause := run.premature(step)) and not _out_of_order(t, step):
+                _fail(t, run, cause)
+        _no_new_errors(t, trace, known)
 
 
 @register(
     "failover.watches",
-    title=N_("a primary that answers stays the primary, and is asked once a second"),
+    title=N_("Rules 1 and 2: Pings go out once a second, and a healthy primary isn't replaced"),
     examples=[[[]], [[2, 3]], [[1, 2, 4, 6]]],
     generate=lambda rng: [[n := rng.randint(1, 6), n + 1, n + 3, n + 4, n + 6]],
     hidden=HIDDEN,
 )
 def watches(t: Trial, schedule: Schedule) -> None:
-    """The schedule: lists of pings that are lost, at most two in a row."""
+    """Each entry lists the pings that are lost, at most two in a row."""
     for lost in schedule or [[]]:
-        trace = played(t, [drop(CONTROLLER, EAST, n) for n in lost])
-        cut_s = moment_of(trace, POWER, ("off", EAST)) or moment_of(trace, WEST, ("promoted",))
-        if cut_s is not None:
-            told = _("east answers, and a failover begins at {s} s.", s=number(cut_s, 1))
-            if lost:
-                told += " " + _("These pings were lost, never three in a row: {lost}.", lost=", ".join(map(str, lost)))
-            wrong(t, trace, told, trace.index_at(cut_s))
-        _once_a_second(t, trace, repeats=bool(lost))
-        if not lost:  # a slow answer does not put the next ping off
-            _once_a_second(t, played(t, [delay(EAST, CONTROLLER, 2, 0.6)]), repeats=False)
+        _check_pings(t, _simulate(t, [drop(CONTROLLER, EAST, n) for n in lost]), may_resend=bool(lost))
+        if not lost:  # a slow reply must not postpone the next ping
+            _check_pings(t, _simulate(t, [delay(EAST, CONTROLLER, 2, 0.6)]), may_resend=False)
 
 
-def _once_a_second(t: Trial, trace: Trace, repeats: bool) -> None:
-    """Rule 1. With `repeats`, pings may come closer: rule 6 can be read to ask for a lost one again."""
-    pings = [e.at_s for e in trace if e.kind == "send" and e.node == CONTROLLER and e.detail == ("ping",)]
-    gaps = [later - earlier for earlier, later in pairwise([*pings, UNTIL_S])]
-    rare = not pings or pings[0] > PING_SLACK_S or max(gaps) > 1 + PING_SLACK_S
-    often = len(pings) > 2 * UNTIL_S or (not repeats and any(gap < 1 - PING_SLACK_S for gap in gaps[:-1]))
-    if rare or often:
-        wrong(t, trace, _("east should be asked at the start and then once a second; it was asked {n} times in {s} s. "
-                          "Your pings, in seconds: {pings}",
-                          n=len(pings), s=number(UNTIL_S), pings=_moments(pings)))  # fmt: skip
+def _check_pings(t: Trial, run: Run, *, may_resend: bool) -> None:
+    """With `may_resend`, pings may be closer together, because rule 6 can be read as covering lost pings."""
+    trace, pings = sound(t, run.trace), run.pings
+    if run.commands:
+        _fail(t, run, run.false_alarm())
+    if not pings or pings[0].at_s > PING_SLACK_S:
+        text = _(
+            "Expected your controller to send ('ping',) to east at startup, but it sent no ping in the first 0.1 s."
+        )
+        wrong(t, trace, text, event_at(trace, PING_SLACK_S))
+    for earlier, later in pairwise(pings):
+        gap_s = later.at_s - earlier.at_s
+        if gap_s > 1 + PING_SLACK_S or (gap_s < 1 - PING_SLACK_S and (not may_resend or len(pings) > 2 * UNTIL_S)):
+            text = _(
+                "Your controller sent a ping at {earlier} s and the next one at {later} s. Expected an interval of 1 "
+                "s (±0.1 s), but it was {gap} s.",
+                earlier=seconds(earlier.at_s),
+                later=seconds(later.at_s),
+                gap=seconds(gap_s),
+            )
+            wrong(t, trace, text, later.event)
+    if pings[-1].at_s < UNTIL_S - 1 - PING_SLACK_S:
+        text = _(
+            "Your controller sent its last ping at {at} s. Expected one every second until the run ended at {end} s.",
+            at=seconds(pings[-1].at_s),
+            end=seconds(UNTIL_S),
+        )
+        wrong(t, trace, text, event_at(trace, pings[-1].at_s + 1 + PING_SLACK_S))
 
 
 @register(
     "failover.takes_over",
-    title=N_("a dead primary is replaced within 5 s, and not before three pings were unanswered"),
+    title=N_("Rule 2: A dead primary is replaced within 5 s, after three failed health checks"),
     examples=[[3.5], [0.5], [7.125], [AT_START_S]],
     generate=lambda rng: [rng.randint(2, 36) / 4 + 0.125],
     hidden=HIDDEN,
 )
 def takes_over(t: Trial, schedule: Schedule) -> float:
-    """The schedule: when the primary dies, in seconds."""
-    for dead_s in schedule or [3.5]:
-        trace = played(t, [crash(EAST, dead_s)], seed=round(dead_s * 8))
-        taken_over(t, trace, dead_s)
-        off_s = moment_of(trace, POWER, ("off", EAST))
-        if off_s is None:  # `fences` judges that
-            continue
-        if dead_s > AT_START_S and off_s < dead_s + SOONEST_S:  # `watches` judges a count that begins too high
-            early = _("The power of east was cut {s} s after its death: fewer than three pings were unanswered.",
-                      s=number(off_s - dead_s, 1))  # fmt: skip
-            wrong(t, trace, early, trace.index_at(off_s))
-        since_s = next((at_s for at_s in _sent(trace, EAST) if at_s >= dead_s - AT_START_S), off_s)
-        if off_s > since_s + MISSES + QUICK_S:
-            t.remark = _("No ping has an answer from {since} s on, so the cut is due at {due} s; it came at {s} s.",
-                         since=number(since_s, 1), due=number(since_s + MISSES, 1), s=number(off_s, 1))  # fmt: skip
-            return NEARLY
+    """Each entry is the time at which the primary crashes."""
+    for down_s in schedule or [DOWN_S]:
+        run = _simulate(t, [crash(EAST, down_s)], max(UNTIL_S, down_s + 2 * LATEST_S), seed=round(down_s * 8))
+        sound(t, run.trace)
+        # If the primary is down from the start, an early failover means a count that starts too high: see `watches`.
+        if run.commands and run.commands[0].at_s < (down_s + SOONEST_S - 0.01 if down_s > AT_START_S else down_s):
+            _fail(t, run, run.false_alarm())
+        done_s, due_s = run.done_s(USE), down_s + LATEST_S
+        if missed := _missed(run, STEPS, due_s) or _sluggish(run):
+            t.remark = f"{_went_down(down_s)} {missed.text}"
+            credit = 0.0 if done_s is None else at_most(done_s - down_s, LATEST_S, "").credit
+            if not credit:
+                wrong(t, run.trace, t.remark, missed.event)
+            t.keep(run.trace, missed.event)
+            return min(NEARLY, credit)
     return 1.0
 
 
-@register("failover.fences", title=N_("never two primaries, in whatever order the messages come"), examples=[[4]])
-def fences(t: Trial, schedule: Schedule) -> None:
-    """The schedule: how many timers may run out."""
-    rules = [rule for rule in safety() if rule.name == "one primary"]
-    rules.append(sometimes("the standby takes over", lambda state: WEST in takes_writes(state)))
-    _search(t, rules, schedule)
-    # The controller alone is cut off, from east and from the power switch. It cannot fence, so it must not promote.
-    played(t, [cut(*link, 3.5) for a in (EAST, POWER) for link in ((CONTROLLER, a), (a, CONTROLLER))])
+def _sluggish(run: Run) -> Cause | None:
+    """An avoidable delay in a failover that finished in time."""
+    first = run.commands[0]
+    pings = run.unanswered(first.event)
+    if pings and first.at_s > pings[0].at_s + MISSES + QUICK_S:
+        text = _(
+            "The first unanswered ping went out at {since} s, so the failover was due at {due} s (±0.5 s), but it "
+            "started at {at} s.",
+            since=seconds(pings[0].at_s),
+            due=seconds(pings[0].at_s + MISSES),
+            at=seconds(first.at_s),
+        )
+        return Cause(pings[min(MISSES, len(pings) - 1)].event, text)
+    return _missed(run, STEPS, first.at_s + QUICK_S)
 
 
 @register(
-    "failover.order", title=N_("clients are sent to the standby when it takes writes, not before"), examples=[[4]]
+    "failover.fences",
+    title=N_("Rule 3: No order of messages leads to split-brain"),
+    examples=[[4]],
+)
+def fences(t: Trial, schedule: Schedule) -> None:
+    """Each entry is the number of timers that may fire in the model checker."""
+    for timers in schedule or [4]:
+        if found := _out_of_order(t, PROMOTE, timers):
+            _fail(t, *found)
+
+
+@register(
+    "failover.order",
+    title=N_("Rule 3: Clients are routed to the standby only after it accepts writes"),
+    examples=[[4]],
 )
 def order(t: Trial, schedule: Schedule) -> None:
-    """The schedule: how many timers may run out."""
-    rules = [rule for rule in safety() if rule.name != "one primary"]
-    _search(t, rules, schedule)
-
-
-def _search(t: Trial, rules: list[Property], schedule: Schedule, **how: Any) -> None:
-    words = {name: _(told) for name, told in WORDS.items()}
-    nodes: dict[str, Ref | Factory] = {**around(), CONTROLLER: t.objects[0]}
+    """Each entry is the number of timers that may fire in the model checker."""
+    _baseline(t, USE)
     for timers in schedule or [4]:
-        search(t, nodes, rules, words, bounds=BOUNDS, timers=timers, **how)
+        if found := _out_of_order(t, USE, timers):
+            _fail(t, *found)
 
 
 @register(
     "failover.slow",
-    title=N_("a primary that only seemed dead does not stop the failover that has begun"),
-    # The late answer comes during each of the three steps, and after them.
+    title=N_("Rule 4: A late reply doesn't interrupt the failover"),
+    # The late reply arrives during each of the three steps, and after them.
     examples=[[[3.5, 7.005]], [[3.5, 7.025]], [[3.5, 7.045]], [[3.5, 7.5]]],
     generate=lambda rng: [[3.5, 6.0 + rng.randint(0, 16) / 8]],
     hidden=HIDDEN,
 )
 def slow(t: Trial, schedule: Schedule) -> None:
-    """The schedule: from when to when the primary stands still."""
-    for from_s, to_s in schedule or [[3.5, 7.005]]:
-        trace = played(t, pause(EAST, from_s, to_s))
-        cut_s = moment_of(trace, POWER, ("off", EAST))
-        done_s = moment_of(trace, ROUTER, ("using", WEST))
-        if cut_s is not None and (done_s is None or done_s > cut_s + QUICK_S):
-            told = _("east has no power since {s} s, and the clients are still sent there.", s=number(cut_s, 1))
-            wrong(t, trace, f"{told} {_steps_told(trace)}", trace.index_at(min(cut_s + QUICK_S, trace.end_s)))
-    # Somebody has to take over at all.
-    taken_over(t, played(t, [crash(EAST, 3.5)]), 3.5, 6.0)
+    """Each entry has the start and the end of a pause of the primary."""
+    base = _baseline(t, needs_reason=True)
+    for from_s, to_s in schedule or [[DOWN_S, 7.005]]:
+        run, cause = _with_late_reply(t, base, from_s, to_s)
+        # An exception that comes after the late reply was handled is only a consequence.
+        if cause and not any(error.event <= cause.event + 1 for error in run.trace.errors):
+            _fail(t, run, cause)
+        _no_new_errors(t, run.trace, _errors(base.run.trace))
+        if cause:
+            _fail(t, run, cause)
+    _no_new_errors(t, _search(t, 4).get(NO_FAILURE), _errors(base.run.trace))
+
+
+def _pause(base: _Baseline, from_s: float, to_s: float) -> list[Fault]:
+    return pause(EAST, from_s, max(from_s + AT_START_S, to_s + base.shift_s))
+
+
+def _with_late_reply(t: Trial, base: _Baseline, from_s: float, to_s: float) -> tuple[Run, Cause | None]:
+    run = _simulate(t, _pause(base, from_s, to_s), UNTIL_S + base.shift_s)
+    if not run.commands:  # the primary recovered in time
+        return run, None
+    first = run.commands[0]
+    missed = _missed(run, base.steps, first.at_s + QUICK_S + base.extra_s)
+    late = next((pong for pong in run.pongs if pong.event > first.event), None)
+    if missed is None or late is None:
+        return run, missed
+    text = _(
+        "The failover started at {begin} s, and a late ('pong',) arrived from east at {at} s. Without that reply, "
+        "your controller finishes the failover.",
+        begin=seconds(first.at_s),
+        at=seconds(late.at_s),
+    )
+    return run, Cause(late.event, f"{text} {missed.text}")
 
 
 @register(
     "failover.losses",
-    title=N_("what is not answered is sent again: lost and doubled messages delay the failover, and nothing else"),
+    title=N_("Rule 6: The failover survives lost and duplicated messages"),
     examples=[
         [["lose", CONTROLLER, POWER]],
         [["lose", WEST, CONTROLLER]],
@@ -217,33 +348,37 @@ def slow(t: Trial, schedule: Schedule) -> None:
     hidden=HIDDEN,
 )
 def losses(t: Trial, schedule: Schedule) -> float:
-    """The schedule: what befalls the next message from one node to another. With `LATE` east only stands still, and
-    answers during the failover. The empty schedule is the search, which chooses a loss by itself."""
+    """Each entry says what happens to the next message on a link. With `LATE`, the primary only pauses and replies
+    during the failover. An empty test case runs the model checker, which picks a message to lose."""
+    base = _baseline(t, needs_reason=True)
     if not schedule:
-        _search(t, safety(), [4], losses=1)
+        _no_new_mistakes(t, base, _search(t, 4, losses=1).values())
         return 1.0
-    faults = pause(EAST, 3.5, 7.5) if LATE in schedule else [crash(EAST, 3.5)]
+    if LATE in schedule and _with_late_reply(t, base, DOWN_S, 7.005)[1]:  # `slow` charges for that
+        return 1.0
+    faults = _pause(base, DOWN_S, 7.5) if LATE in schedule else [crash(EAST, DOWN_S)]
     counts: Counter[tuple[str, str]] = Counter()
     for what, source, target in (entry for entry in schedule if entry != LATE):
         counts[source, target] += 1
         faults.append((drop if what == "lose" else duplicate)(source, target, counts[source, target]))
-    trace = played(t, faults, until_s=UNTIL_S + len(schedule))
-    steps, done_s = _sent(trace, POWER, WEST, ROUTER), moment_of(trace, ROUTER, ("using", WEST))
-    if LATE in schedule and not steps:  # east was back before this controller gave up on it
+    run = _simulate(t, faults, UNTIL_S + base.shift_s + len(schedule))
+    _no_new_mistakes(t, base, [run.trace])
+    due_s = base.begin_s + base.extra_s + SPARE_S + LOST_S * len(schedule)
+    _require(t, run, base.steps, due_s, _("The network lost or duplicated messages."))
+    last = run.commands[-1]
+    ack = next((p for p in run.received if p.peer == last.peer and p.event < last.event), None)
+    if ack is None or last.at_s <= due_s + SPARE_S:
         return 1.0
-    end_s = steps[0] + SPARE_S + LOST_S * len(schedule) if steps else UNTIL_S
-    if done_s is None or done_s > end_s:
-        told = _("By {end} s the clients are not sent to west. Send a step again each second, "
-                 "until its own answer comes.",
-                 end=number(end_s, 1))  # fmt: skip
-        wrong(t, trace, f"{told} {_steps_told(trace)}", trace.index_at(min(end_s, trace.end_s)))
-    taken_over(t, trace, 3.5, end_s)  # a failover without a reason earns nothing
-    if steps[-1] > end_s + SPARE_S:
-        t.remark = _(
-            "All three steps have their answers, and one is still sent again at {s} s.", s=number(steps[-1], 1)
-        )
-        return NEARLY
-    return 1.0
+    t.remark = _(
+        "Your controller received {ack} at {at} s, but was still resending {command} at {end} s. Expected it to stop "
+        "once the command was acknowledged.",
+        ack=ack.message,
+        at=seconds(ack.at_s),
+        command=last.message,
+        end=seconds(last.at_s),
+    )
+    t.keep(run.trace, next(p.event for p in run.commands if p.peer == last.peer and p.event > ack.event))
+    return NEARLY
 
 
 def _link(rng: random.Random) -> list[str]:
@@ -253,21 +388,38 @@ def _link(rng: random.Random) -> list[str]:
 
 @register(
     "failover.again",
-    title=N_("a controller that fails and starts again finishes what it began, with one primary"),
+    title=N_("Rule 7: The controller recovers safely from its own crash"),
     examples=[[4]],
 )
 def again(t: Trial, schedule: Schedule) -> None:
-    """The schedule: how many timers may run out."""
-    healthy = played(t, _restarted(3.5))
-    begun_s = moment_of(healthy, POWER, ("off", EAST))
-    if begun_s is not None:
-        wrong(t, healthy, _("east answers, and a failover begins at {s} s.", s=number(begun_s, 1)),
-              healthy.index_at(begun_s))  # fmt: skip
-    for at_s in (6.505, 7.015, 7.035):
-        faults = [crash(EAST, 3.5), *_restarted(at_s)]
-        trace = played(t, faults)
-        taken_over(t, trace, 3.5, 6.0)
-    _search(t, safety(), schedule, crashes=1, crashable=[CONTROLLER])
+    """Each entry is the number of timers that may fire in the model checker."""
+    base = _baseline(t, needs_reason=True)
+    healthy = _simulate(t, _restarted(DOWN_S))
+    if healthy.commands:
+        first = healthy.commands[0]
+        text = _(
+            "Your controller restarted at 4 s and started a failover at {at} s, although east was healthy.",
+            at=seconds(first.at_s),
+        )
+        wrong(t, healthy.trace, text, first.event)
+    _no_new_mistakes(t, base, [healthy.trace])
+    for at_s in (base.begin_s + after_s for after_s in (-0.495, 0.015, 0.035)):
+        due_s = base.begin_s + max(0.0, base.shift_s) + base.extra_s + RESTART_S
+        run = _simulate(t, [crash(EAST, DOWN_S), *_restarted(at_s)], due_s + SPARE_S)
+        _no_new_mistakes(t, base, [run.trace])
+        done_s = run.done_s(base.steps[-1])
+        if done_s is None or done_s > due_s:
+            sound(t, run.trace)
+            text = _(
+                "Your controller restarted at {at} s while east was down. Expected {command} to take effect by {due} "
+                "s, but it didn't.",
+                at=seconds(at_s + 0.5),
+                command=base.steps[-1].command,
+                due=seconds(due_s),
+            )
+            wrong(t, run.trace, text, event_at(run.trace, at_s + 0.5))
+    for timers in schedule or [4]:
+        _no_new_mistakes(t, base, _search(t, timers, crashes=1, crashable=[CONTROLLER]).values())
 
 
 def _restarted(at_s: float) -> list[Fault]:

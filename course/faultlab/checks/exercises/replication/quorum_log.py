@@ -1,11 +1,8 @@
-"""What a log that waits for a majority must show (exercise 3.7, task 4).
+"""The checks of the log that waits for a quorum (exercise 3.7, task 4).
 
-What messages look like is the learner's own affair. The judge sees what clients see: what a node answers when it is
-asked for its log, and when a write is acknowledged.
-
-1. A run is staged by time: with steady latencies it is known who can have heard of a write at which moment.
-2. Whether an acknowledged write really stood on a majority of the disks is asked of the disks: the run is played again,
-   at the moment of the acknowledgement all nodes lose their power, and each of them is started alone and read.
+The message format is the learner's choice, so the checks judge only what clients see: the logs that nodes return, and
+when writes are acknowledged. To find out which disks had a write when it was acknowledged, a check repeats the run,
+cuts the power at that moment, and then restarts and reads each node in isolation.
 """
 
 from __future__ import annotations
@@ -17,8 +14,9 @@ from itertools import pairwise
 
 from faultlab.checks.judging import Schedule, Trial, register
 from faultlab.checks.judging.calls import READ, WRITE, Op, operations
+from faultlab.checks.judging.evidence import Cause, event_at, seconds, sent_by, trigger
 from faultlab.checks.judging.quantities import brief
-from faultlab.checks.judging.runs import run, wrong
+from faultlab.checks.judging.runs import explain, run, wrong
 from faultlab.i18n import N_, _, number
 from faultlab.sim.faults import Fault, crash, cut, delay, heal, loss, partition, restart
 from faultlab.sim.faults import Schedule as Faults
@@ -69,21 +67,37 @@ def played(
 
 
 def _one_log(t: Trial, trace: Trace, ops: Sequence[Op]) -> None:
-    longest: list[Plain] = []
-    told = [op for op in ops if op.call[0] == READ]
-    for op in told:
-        if op.kind != "reply" or op.back_s > op.at_s or not isinstance(op.value, list):
-            if op.kind == "reply" and op.back_s <= op.at_s:
-                wrong(t, trace, _("{node} is read at {at} s. It should answer with a list, not {got}.", node=op.node,
-                                  at=op.at, got=brief(op.value)), op.index)  # fmt: skip
-            wrong(t, trace, _("{node} was asked to read at {at} s; it should answer at once with a list.",
-                              node=op.node, at=op.at), _moment(trace, op.at_s))  # fmt: skip
-        if len(op.value) > len(longest):
-            longest = op.value
-    for op in told:
-        if not _alike(op.value, longest[: len(op.value)]):
-            wrong(t, trace, _("{node} has {log}, and another node has {other}: the logs do not begin alike.",
-                              node=op.node, log=repr(op.value), other=repr(longest)), op.index)  # fmt: skip
+    reads = [op for op in ops if op.call[0] == READ]
+    for op in reads:
+        if op.kind != "reply" or op.back_s > op.at_s:
+            text = _(
+                "{node} received ('read',) at {at} s. Expected it to reply immediately, but it didn't.",
+                node=op.node,
+                at=op.at,
+            )
+            wrong(t, trace, text, event_at(trace, op.at_s))
+        if not isinstance(op.value, list):
+            text = _(
+                "{node} received ('read',) at {at} s. Expected a list, got {got}.",
+                node=op.node,
+                at=op.at,
+                got=brief(op.value),
+            )
+            wrong(t, trace, text, op.index)
+    longest = max(reads, key=lambda op: (len(op.value), op.node == PRIMARY), default=None)
+    for op in reads:
+        if longest and not _is_prefix(op.value, longest.value):
+            text = _(
+                "Two logs diverge: {node} returned {log} at {at} s, but {other} returned {longer} at {then} s.",
+                node=op.node,
+                log=op.value,
+                at=op.at,
+                other=longest.node,
+                longer=longest.value,
+                then=longest.at,
+            )
+            written = [one.call[1] for one in ops if one.call[0] == WRITE and one.node == PRIMARY]
+            explain(t, trace, text, op.index, _bad_update(trace, op, written) or _bad_update(trace, longest, written))
 
 
 def _alike(log: Sequence[Plain], other: Sequence[Plain]) -> bool:
@@ -91,44 +105,113 @@ def _alike(log: Sequence[Plain], other: Sequence[Plain]) -> bool:
     return repr(list(log)) == repr(list(other))
 
 
-def _moment(trace: Trace, at_s: float) -> int:
-    return min(trace.index_at(min(at_s, trace.end_s)), len(trace) - 1)
+def _is_prefix(log: Sequence[Plain], longer: Sequence[Plain]) -> bool:
+    return _alike(log, longer[: len(log)])
+
+
+def _bad_update(trace: Trace, read: Op, written: Sequence[Plain]) -> Cause | None:
+    """The first step that shortened this node's log or put a wrong value in it, if a field holds the log as a list."""
+    fields = trace.state(read.index)[read.node]
+    names = [name for name, value in fields.items() if type(value) is list and _alike(value, read.value)]
+    # Several lists may be empty, or equal by chance. The log is the one that held the written values.
+    for name in sorted(names, key=lambda name: name.startswith("disk.")):
+        before: list[Plain] = []
+        for event in range(read.index):
+            now = trace.changes.get(event, {}).get(name) if trace.rows[event][2] == read.node else None
+            if type(now) is not list:
+                continue
+            if (before or read.value) and (len(now) < len(before) or not _is_prefix(now, written)):
+                field = f"ctx.disk[{name[5:]!r}]" if name.startswith("disk.") else f"self.{name}"
+                text = _(
+                    "It first went wrong at {at} s, when {field} on {node} changed from {before} to {after}.",
+                    at=seconds(trace.rows[event][0]),
+                    field=field,
+                    node=read.node,
+                    before=before,
+                    after=now,
+                )
+                return Cause(event, f"{text} {trigger(trace, event)}")
+            if not _is_prefix(now, written):
+                break
+            before = now
+    return None
+
+
+def _silence(trace: Trace, replicas: Sequence[str], end_s: float) -> Cause | None:
+    """The primary's last message to these replicas, if it sent them nothing in the second before `end_s`."""
+    sent = [p for p in sent_by(trace, PRIMARY) if p.peer in replicas and p.at_s < end_s]
+    if not sent or sent[-1].at_s > end_s - CATCH_UP_S:
+        return None
+    text = _(
+        "A's last message to {nodes} before then was sent at {at} s.",
+        nodes=", ".join(replicas),
+        at=seconds(sent[-1].at_s),
+    )
+    return Cause(sent[-1].event, text)
 
 
 def answered(t: Trial, trace: Trace, ops: Iterable[Op], after_s: float = 0.0) -> None:
-    """Fail unless each of these writes is acknowledged in time."""
+    """Fail unless each of these writes is acknowledged in time. A quorum is reachable from `after_s` on."""
     for op in ops:
-        end_s = max(op.at_s, after_s) + ANSWER_S
-        if op.kind != "reply" or op.back_s > end_s + 0.01:
-            wrong(t, trace, _("A was asked for {call} at {at} s, and has not acknowledged it by {end} s, although a "
-                              "majority can be reached.", call=op.text, at=op.at, end=number(end_s, 2)),
-                  _moment(trace, end_s))  # fmt: skip
+        since_s = max(op.at_s, after_s)
+        end_s = since_s + ANSWER_S
+        if op.kind == "refuse":
+            text = _(
+                "A received {call} at {at} s. Expected it to acknowledge the write, but it rejected it.",
+                call=op.call,
+                at=op.at,
+            )
+            wrong(t, trace, text, op.index)
+        if not op.kind or op.back_s > end_s + 0.01:
+            text = _(
+                "A received {call} at {at} s and could reach a quorum from {since} s on. Expected an acknowledgment "
+                "by {due} s, but there was none by then.",
+                call=op.call,
+                at=op.at,
+                since=number(since_s, 2),
+                due=number(end_s, 2),
+            )
+            explain(t, trace, text, event_at(trace, end_s), _silence(trace, trace.nodes[1:], end_s))
 
 
 def holds(t: Trial, trace: Trace, op: Op, log: Sequence[Plain]) -> None:
-    """Fail unless this read shows that log."""
+    """Fail unless this read returned that log."""
     if not _alike(op.value, log):
-        wrong(t, trace, _("{node} is read at {at} s. Its log should be {wanted}, but is {got}.", node=op.node,
-                          at=op.at, wanted=repr(list(log)), got=repr(op.value)), op.index)  # fmt: skip
+        text = _(
+            "A client read {node}'s log at {at} s. Expected {expected}, got {got}.",
+            node=op.node,
+            at=op.at,
+            expected=list(log),
+            got=op.value,
+        )
+        explain(t, trace, text, op.index, _bad_update(trace, op, log) or _silence(trace, [op.node], op.at_s))
 
 
 def in_place(t: Trial, trace: Trace, writes: Iterable[Op], log: Sequence[Plain]) -> None:
-    """Fail unless each of these acknowledged writes stands in its place of this log."""
+    """Fail unless each of these writes was acknowledged with its index in this log."""
     for op in writes:
-        if type(op.value) is not int or op.value < 1:
-            wrong(t, trace, _("{call} was acknowledged with {value}; it should be its place in the log, from 1 on.",
-                              call=op.text, value=repr(op.value)), op.index)  # fmt: skip
-        if not _alike(log[op.value - 1 : op.value], [op.call[1]]):
-            wrong(t, trace, _("{call} was acknowledged as number {place}. The log is {log}.", call=op.text,
-                              place=op.value, log=repr(list(log))), op.index)  # fmt: skip
+        if type(op.value) is not int or op.value < 1 or not _alike(log[op.value - 1 : op.value], [op.call[1]]):
+            text = _(
+                "A acknowledged {call} with {got}. Expected the entry's index, starting at 1, in the log {log}.",
+                call=op.call,
+                got=brief(op.value),
+                log=list(log),
+            )
+            wrong(t, trace, text, op.index)
 
 
 def in_a_row(t: Trial, trace: Trace, writes: Iterable[Op]) -> None:
-    """Fail unless the places of these writes follow each other. Where the count begins is for `copies` to judge."""
+    """Fail unless these writes got consecutive indexes. `copies` judges where the count starts."""
     for earlier, later in pairwise(writes):
         if type(earlier.value) is int and later.value != earlier.value + 1:
-            wrong(t, trace, _("{call} is number {place} in the log, after number {before}.", call=later.text,
-                              place=later.value, before=earlier.value), later.index)  # fmt: skip
+            text = _(
+                "A acknowledged {call} with {got}. Expected {expected}, because the previous write got index {before}.",
+                call=later.call,
+                got=brief(later.value),
+                expected=earlier.value + 1,
+                before=earlier.value,
+            )
+            wrong(t, trace, text, later.index)
 
 
 def _make_counts(rng: random.Random) -> Schedule:
@@ -137,7 +220,7 @@ def _make_counts(rng: random.Random) -> Schedule:
 
 @register(
     "quorum_log.copies",
-    title=N_("Rules 1 to 3: what is written at A stands in every log, in the same order"),
+    title=N_("Rules 1 to 3: Every server ends up with the primary's log"),
     examples=[[[3, 1]], [[5, 2]]],
     generate=_make_counts,
     hidden=4,
@@ -156,8 +239,12 @@ def copies(t: Trial, schedule: Schedule) -> None:
         answered(t, trace, here)
         for op in ops:
             if op.node == stranger and op.call[0] == WRITE and op.kind != "refuse":
-                wrong(t, trace, _("{node} is not the primary; it should refuse {call}.", node=op.node, call=op.text),
-                      _moment(trace, op.at_s))  # fmt: skip
+                text = _(
+                    "{node} is a replica, so it should have rejected {call} with ctx.refuse, but it didn't.",
+                    node=op.node,
+                    call=op.call,
+                )
+                wrong(t, trace, text, event_at(trace, op.at_s))
         last = [op for op in ops if op.at_s == 4.5]
         wanted = [*VALUES, *[v for v in last[0].value if str(v).startswith("twin")]]
         if len(wanted) != len(here):
@@ -175,7 +262,7 @@ def _make_minorities(rng: random.Random) -> Schedule:
 
 @register(
     "quorum_log.majority",
-    title=N_("Rule 1: a write is acknowledged when a majority has it on disk, no sooner and no later"),
+    title=N_("Rule 1: A write is acknowledged once a quorum has it on disk, and no sooner"),
     examples=[[[3, "C"]], [[5, "BD"]], [[4, "D"]]],
     generate=_make_minorities,
     hidden=4,
@@ -194,8 +281,15 @@ def majority(t: Trial, schedule: Schedule) -> None:
         holds(t, trace, ops[2], ["first", "second"])
         answered(t, trace, ops[:1])
         if ops[1].kind == "reply" and ops[1].back_s < 6.0:
-            wrong(t, trace, _("A reaches {n} of {count} nodes, itself included, and acknowledges {call} all the same.",
-                              n=alone, count=count, call=ops[1].text), ops[1].index)  # fmt: skip
+            text = _(
+                "A acknowledged {call} while it could reach only {n} of {count} servers, counting itself. A quorum is "
+                "{quorum}.",
+                call=ops[1].call,
+                n=alone,
+                count=count,
+                quorum=count // 2 + 1,
+            )
+            wrong(t, trace, f"{text} {trigger(trace, ops[1].index)}", ops[1].index)
         if not t.hidden:  # it depends on the count alone, and the examples have every count
             _stands_on_a_majority(t, count)
 
@@ -233,13 +327,17 @@ def _power_fails(
         again, found = played(t, count, asks, off_s + 0.3, faults, network, compared=False)
         having = [one.node for one in found if one.call[0] == READ and repr(op.call[1]) in repr(one.value)]
         if 2 * len(having) <= count:
-            if not having:
-                wrong(t, again, _("When {call} is acknowledged, at {at} s, it stands on no disk: after a power failure "
-                                  "every log is without it.", call=op.text, at=number(op.back_s, 2)),
-                      _moment(again, op.back_s))  # fmt: skip
-            wrong(t, again, _("When {call} is acknowledged, at {at} s, it stands on the disks of {nodes}: no majority "
-                              "of {count}.", call=op.text, at=number(op.back_s, 2),
-                              nodes=", ".join(having), count=count), _moment(again, op.back_s))  # fmt: skip
+            text = _("A acknowledged {call} at {at} s.", call=op.call, at=seconds(op.back_s))
+            result = _(
+                "The check then crashed and restarted every server. Expected at least {quorum} of {count} to recover "
+                "the entry, but only {n} did.",
+                quorum=count // 2 + 1,
+                count=count,
+                n=f"{len(having)} ({', '.join(having)})" if having else 0,
+            )
+            event = event_at(again, op.back_s)
+            event = next((one.index for one in found if one.call == op.call and one.kind), event)
+            wrong(t, again, f"{text} {trigger(trace, op.index)} {result}", event)
 
 
 def _away_for_long(t: Trial, count: int) -> None:
@@ -251,9 +349,14 @@ def _away_for_long(t: Trial, count: int) -> None:
     sent = Counter((e.node, e.other, repr(e.detail)) for e in trace.of("send") if 0 <= e.at_s - from_s < span_s)
     for (node, other, message), times in sent.items():
         if times > REPEATS_A_SECOND_MAX * span_s + 1:
-            wrong(t, trace, _("{node} sends {what} to {other} {n} times a second; ten times are allowed.", node=node,
-                              what=message, other=other, n=number(times / span_s, 1)),
-                  _moment(trace, from_s))  # fmt: skip
+            text = _(
+                "{node} sent {payload} to {other} at a rate of {rate} per second. The limit is 10 per second.",
+                node=node,
+                payload=message,
+                other=other,
+                rate=number(times / span_s, 1),
+            )
+            wrong(t, trace, text, event_at(trace, from_s))
     holds(t, trace, ops[-1], ["a"])
 
 
@@ -283,7 +386,7 @@ def _make_troubles(rng: random.Random) -> Schedule:
 
 @register(
     "quorum_log.catches_up",
-    title=N_("Rules 3 and 4: whoever has missed something gets it within 1 s, in order, and nothing twice"),
+    title=N_("Rules 3 and 4: Replicas catch up within 1 s after the network recovers"),
     examples=[
         [[3, "down", 1]],
         [[4, "lost", 2]],
@@ -333,7 +436,7 @@ def _make_crashes(rng: random.Random) -> Schedule:
 
 @register(
     "quorum_log.remembers",
-    title=N_("Rule 5: what stands in a log outlives a crash, also at A, and new writes follow it"),
+    title=N_("Rule 5: Logs survive crashes, and replication resumes"),
     examples=[[[3, 2.0]]],
     generate=_make_crashes,
     hidden=3,
@@ -353,10 +456,10 @@ def remembers(t: Trial, schedule: Schedule) -> None:
         trace, ops = played(t, count, asks, back_s + 3.0, faults)
         writes = [op for op in ops if op.call[0] == WRITE]
         answered(t, trace, writes)
-        in_a_row(t, trace, writes)
         for op in ops:
             if op.call[0] == READ:
                 holds(t, trace, op, old if op.at_s < back_s + 1.0 else [*old, "d"])
+        in_a_row(t, trace, writes)
     if not t.hidden:
         _fails_while_others_lack_something(t)
         _fail_twice(t)
@@ -373,8 +476,14 @@ def _fail_twice(t: Trial) -> None:
     before = {op.node: op.value for op in ops if op.at_s == 2.55}
     for op in ops:
         if op.at_s == 3.0 and repr(op.value) != repr(before[op.node]):
-            wrong(t, trace, _("{node} has {log}. It crashes twice, and then it has {got}.", node=op.node,
-                              log=repr(before[op.node]), got=repr(op.value)), _moment(trace, op.at_s))  # fmt: skip
+            text = _(
+                "{node} crashed and restarted twice. Expected its log to still be {expected}, got {got}.",
+                node=op.node,
+                expected=repr(before[op.node]),
+                got=repr(op.value),
+            )
+            cause = _bad_update(trace, op, list("abcdefghijk")) if type(op.value) is list else None
+            explain(t, trace, text, event_at(trace, op.at_s), cause)
 
 
 def _fails_while_others_lack_something(t: Trial) -> None:

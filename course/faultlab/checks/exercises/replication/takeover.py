@@ -1,12 +1,10 @@
-"""What a controller that replaces a primary must show (exercise 3.7, task 5): no acknowledged write is lost.
+"""The checks of the controller that replaces a primary without losing an acknowledged write (exercise 3.7, task 5).
 
-The learner's node decides; the servers are those of `faultlab.models.replication`, which acknowledge a write when two
-of three have it. What is judged is what happens to them: who leads in which epoch, and what the newest primary has.
+The learner's node decides. The servers come from `faultlab.models.replication`, and acknowledge a write once two of
+the three have it. A controller may send more messages than it needs to.
 
-1. Runs in a world have times: a healthy primary is left alone, a dead one is replaced in time.
-2. Searches have none: any message may come late, and any timer early.
-3. A class may send more messages than it must.
-4. Only `replaces` judges when a primary counts as dead. The other checks wait for the change, whenever it comes.
+Each mistake is charged to one check. `replaces` judges when a primary counts as dead and whether a second failover
+works, and `most_advanced` judges which server is promoted. The other checks leave out whatever depends on those.
 """
 
 from __future__ import annotations
@@ -14,11 +12,15 @@ from __future__ import annotations
 from collections.abc import Iterable
 from functools import partial
 from itertools import pairwise
+from typing import Any, NoReturn
 
+from faultlab.checks.exercises.replication.takeover_trace import Run
 from faultlab.checks.judging import Schedule, Trial, register
-from faultlab.checks.judging.runs import hold, search, sound, wrong
+from faultlab.checks.judging.evidence import Cause, event_at, received_by, seconds, shared, times
+from faultlab.checks.judging.quantities import brief
+from faultlab.checks.judging.runs import explain, sound, wrong
 from faultlab.checks.judging.subject import Ref
-from faultlab.i18n import N_, _, number
+from faultlab.i18n import N_, _
 from faultlab.models.replication import FIRST, PRIMARY, SERVERS, Position
 from faultlab.models.takeover import CONTROLLER, lost, newest_primary, servers
 from faultlab.sim.faults import (
@@ -38,21 +40,21 @@ from faultlab.sim.faults import Schedule as Faults
 from faultlab.sim.latency import Constant, Uniform
 from faultlab.sim.node import Context, Factory, Node
 from faultlab.sim.plain import Plain
-from faultlab.sim.properties import Property, Snapshot, always
+from faultlab.sim.properties import VIOLATED, Property, Snapshot, always, judge
 from faultlab.sim.scenario import Client, Link, Network, Scenario
 from faultlab.sim.search import Bounds
-from faultlab.sim.trace import Event, Trace
+from faultlab.sim.trace import Event, Finding, Trace
 
 HIDDEN = 4
-# Three questions, a second each, and up to a second before the first of them: then a new epoch begins. Two more steps
-# are answered at once; who waits a second with the last one hears of it in `late`.
+# Three health checks a second apart, and up to a second before the first of them. Then come two quick round trips.
 SOONEST_S, NOTICED_S, LATEST_S, ROUND_S = 2.9, 4.1, 5.2, 1.1
 AT_ONCE_S = 0.15
 BOUNDS = Bounds(states_max=12_000)
+ONE_PRIMARY, NOTHING_LOST = "one primary for each epoch", "nothing acknowledged is lost"
 
 
 def rules() -> list[Property]:
-    """The promises of `faultlab.models.takeover`, with sentences that name who broke them."""
+    """The invariants of `faultlab.models.takeover`, with messages that name the servers."""
 
     def one_for_each_epoch(s: Snapshot) -> bool | str:
         leading: dict[Plain, str] = {}
@@ -60,7 +62,9 @@ def rules() -> list[Property]:
             if s[name].get("role") == PRIMARY:
                 epoch = s[name].get("epoch")
                 if epoch in leading:
-                    return _("{one} and {other} both lead in epoch {n}.", one=leading[epoch], other=name, n=epoch)
+                    return _(
+                        "{one} and {other} are both primary in epoch {n}.", one=leading[epoch], other=name, n=epoch
+                    )
                 leading[epoch] = name
         return True
 
@@ -68,13 +72,14 @@ def rules() -> list[Property]:
         missing, leader = lost(s), newest_primary(s.nodes)
         if not missing or leader is None:
             return True
-        return _("{name} leads in epoch {n}, and lacks {value}, which was acknowledged.", name=leader.name,
-                 n=leader.get("epoch"), value=repr(missing[0]))  # fmt: skip
+        return _(
+            "{name} is the primary of epoch {n}, but the acknowledged write {value} is missing from its log.",
+            name=leader.name,
+            n=leader.get("epoch"),
+            value=repr(missing[0]),
+        )
 
-    return [
-        always("one primary for each epoch", one_for_each_epoch),
-        always("nothing acknowledged is lost", nothing_lost),
-    ]
+    return [always(ONE_PRIMARY, one_for_each_epoch), always(NOTHING_LOST, nothing_lost)]
 
 
 def played(
@@ -86,7 +91,27 @@ def played(
     more: Iterable[Client] = (),
     writing: bool = True,
 ) -> Trace:
-    """A run of the learner's controller. If `writing`, two clients write in turn; nothing acknowledged is lost."""
+    """A run of the learner's controller that fails if an invariant is violated. If `writing`, two clients write."""
+    return _judged(t, _simulate(t, faults, until_s, network, seed, more, writing), rules())
+
+
+def _run(t: Trial, *args: Any, **options: Any) -> Trace:
+    """Like `played`, but without charging for lost writes if `most_advanced` already does."""
+    trace = _simulate(t, *args, **options)
+    if _violation(trace, rules()) is None:
+        return _judged(t, trace, [])
+    return _judged(t, trace, rules()[:1] if _promotes_badly(t) else rules())
+
+
+def _simulate(
+    t: Trial,
+    faults: Faults,
+    until_s: float = 12.0,
+    network: Network | None = None,
+    seed: int = 1,
+    more: Iterable[Client] = (),
+    writing: bool = True,
+) -> Trace:
     writes = [
         Client(
             name, [("write", f"{name} {i}") for i in range(int(3 * until_s))], SERVERS, start_s, 0.4, 0.3, retry=True
@@ -99,23 +124,51 @@ def played(
         clients=[*writes, *more],
         events_max=20_000,
     )  # fmt: skip
-    trace = t.world({**servers(), CONTROLLER: t.objects[0]}, scenario).run().trace()
+    nodes = {**servers(), CONTROLLER: t.objects[0]}
+    return shared(t, ("takeover", repr(scenario.to_json())), lambda: t.world(nodes, scenario).run().trace())
+
+
+def _violation(trace: Trace, invariants: list[Property]) -> Finding | None:
+    violated = [f for f in judge(trace, invariants).findings if f.status == VIOLATED] if invariants else []
+    return min(violated, key=lambda finding: finding.event, default=None)
+
+
+def _judged(t: Trial, trace: Trace, invariants: list[Property]) -> Trace:
     _understood(t, trace)
-    return hold(t, sound(t, trace), rules(), {})
+    violation = _violation(sound(t, trace), invariants)
+    if violation is None:
+        return trace
+    delivered = sorted(p for name in SERVERS for p in received_by(trace, name) if p.event <= violation.event)
+    epochs = [p.message[1] for p in delivered if p.peer == CONTROLLER and p.message[0] == "lead"] or [1]
+    run = Run(trace)
+    if violation.name == ONE_PRIMARY:
+        cause = run.reused_epoch(epochs[-1])
+    else:
+        cause = run.bad_promotion(max(epochs)) or run.reused_epoch(max(epochs))
+    if cause is None or cause.event > violation.event:
+        wrong(t, trace, violation.because, violation.event)
+    wrong(t, trace, _("{cause} The result: {symptom}", cause=cause.text, symptom=violation.because), cause.event)
 
 
 def _understood(t: Trial, trace: Trace) -> None:
-    """Fail if a server raised: these are the course's own, so the controller has sent it what it cannot read."""
+    """The servers are the course's own, so one that raises was sent a message that it can't parse."""
     failed = next((i for i, row in enumerate(trace.rows) if row[1] == "error" and row[2] in SERVERS), None)
     if failed is not None:
-        wrong(t, trace, _("{node} cannot read a message of your controller. A server knows (\"lead\", epoch) and "
-                          "(\"seal\", epoch), and an epoch is a whole number.", node=trace[failed].node),
-              failed - 1)  # fmt: skip
+        server = trace[failed].node
+        packet = [p for p in received_by(trace, server) if p.event < failed][-1]
+        text = _(
+            "{server} couldn't process {payload}. Expected ('lead', epoch) or ('seal', epoch), where epoch is an "
+            "integer.",
+            server=server,
+            payload=brief(packet.message),
+        )
+        wrong(t, trace, text, packet.event)
 
 
 def orders(trace: Trace, name: str) -> list[Event]:
     """The controller's messages of this name."""
-    return [e for e in trace.of("send") if e.node == CONTROLLER and list(e.detail)[:1] == [name]]
+    run = Run(trace)
+    return [trace[command.event] for command in run.commands if command.message[0] == name]
 
 
 def reigns(trace: Trace) -> list[tuple[float, str, int]]:
@@ -130,101 +183,170 @@ def reigns(trace: Trace) -> list[tuple[float, str, int]]:
 
 
 def replaced(t: Trial, trace: Trace, dead_s: float, whose: str = FIRST) -> str:
-    """Fail unless another server leads in time after a death; the answer is its name."""
+    """The server that takes over after `whose` crashes. Fails if that happens too early or too late."""
     for at_s, node, _epoch in reigns(trace):
-        if at_s < dead_s + SOONEST_S and at_s > dead_s - 1.0:
-            wrong(t, trace, _("{name} is silent since {dead} s, and at {s} s {node} leads: fewer than three questions "
-                              "were unanswered.", name=whose, dead=number(dead_s, 1), s=number(at_s, 1), node=node),
-                  trace.index_at(at_s))  # fmt: skip
+        if dead_s - 1.0 < at_s < dead_s + SOONEST_S:
+            text = _(
+                "Your controller promoted {node} at {at} s, but {name} went down at {down} s. Expected no failover "
+                "before {due} s.",
+                node=node,
+                at=seconds(at_s),
+                name=whose,
+                down=seconds(dead_s),
+                due=seconds(dead_s + SOONEST_S),
+            )
+            cause = Run(trace).false_alarm(min(dead_s, at_s - 1.0)) or Cause(event_at(trace, at_s), text)
+            wrong(t, trace, cause.text, cause.event)
         if dead_s < at_s <= dead_s + LATEST_S and node != whose:
             return node
-    end_s = min(dead_s + LATEST_S, trace.end_s)
-    wrong(t, trace, _("{name} is silent since {dead} s, and by {end} s no other server leads.", name=whose,
-                      dead=number(dead_s, 1), end=number(end_s, 1)), trace.index_at(end_s))  # fmt: skip
+    _not_replaced(t, trace, dead_s, whose, min(dead_s + LATEST_S, trace.end_s))
 
 
 def followed(t: Trial, trace: Trace, dead_s: float, whose: str = FIRST) -> tuple[float, str]:
-    """Fail unless another server leads after a death, however soon or late; the answer is when, and its name."""
-    for at_s, node, _epoch in reigns(trace):
-        if at_s > dead_s and node != whose:
-            return at_s, node
-    wrong(t, trace, _("{name} is silent since {dead} s, and by {end} s no other server leads.", name=whose,
-                      dead=number(dead_s, 1), end=number(trace.end_s, 1)))  # fmt: skip
+    """When another server takes over from `whose`, and its name. Fails only if none does."""
+    return _successor(trace, dead_s, whose) or _not_replaced(t, trace, dead_s, whose, trace.end_s)
+
+
+def _successor(trace: Trace, dead_s: float, whose: str) -> tuple[float, str] | None:
+    return next(((at_s, node) for at_s, node, _epoch in reigns(trace) if at_s > dead_s and node != whose), None)
+
+
+def _not_replaced(t: Trial, trace: Trace, dead_s: float, whose: str, due_s: float) -> NoReturn:
+    text = _(
+        "{name} stopped responding at {down} s. Expected another server to be primary in a new epoch by {due} s, but "
+        "none was.",
+        name=whose,
+        down=seconds(dead_s),
+        due=seconds(due_s),
+    )
+    explain(t, trace, text, event_at(trace, due_s), Run(trace).stall(dead_s, due_s))
+
+
+def _recovers(t: Trial, trace: Trace, context: str, since_s: float, after_s: float) -> None:
+    """Fail unless a write is acknowledged after `after_s`. The search for a cause starts at `since_s`."""
+    if not any(reply.at_s > after_s for reply in trace.of("reply")):
+        text = _(
+            "Expected the cluster to acknowledge writes again, but it acknowledged none between {start} s and {end} s.",
+            start=seconds(after_s),
+            end=seconds(trace.end_s),
+        )
+        explain(t, trace, f"{context} {text}", event_at(trace, after_s), Run(trace).stall(since_s, trace.end_s))
+
+
+def _behind(server: str) -> list[Fault]:
+    return [cut(FIRST, server, 1.0), heal(3.4), crash(FIRST, 3.35)]
+
+
+def _promotes_badly(t: Trial) -> bool:
+    """Whether the controller loses a write in a plain failover."""
+    return any(_violation(_simulate(t, _behind(server)), rules()[1:]) is not None for server in SERVERS[1:])
+
+
+def _fails_over_twice(t: Trial) -> bool:
+    """Whether the controller replaces a successor too, in the first example of `replaces`."""
+    faults = [crash(FIRST, 3.5), restart(FIRST, 10.0)]
+    first = _successor(_simulate(t, faults, 11.5), 3.5, FIRST)
+    if first is None:
+        return True  # not even one failover works, so there's nothing to excuse
+    return _successor(_simulate(t, [*faults, crash(first[1], 11.5)], 18.5), 11.5, first[1]) is not None
 
 
 @register(
     "takeover.watches",
-    title=N_("a primary that answers stays the primary, and is asked once a second"),
+    title=N_("Rules 1 and 2: A healthy primary is checked once a second and isn't replaced"),
     examples=[[[]], [[2, 3]], [[1, 2, 4, 6]]],
     generate=lambda rng: [[n := rng.randint(1, 5), n + 1, n + 3, n + 4, n + 6]],
     hidden=HIDDEN,
 )
 def watches(t: Trial, schedule: Schedule) -> None:
-    """The schedule: lists of questions that are lost, at most two in a row."""
+    """Each entry lists the health checks that are lost, at most two in a row."""
     _begins_with_a(t)
     for unheard in schedule or [[]]:
-        # Answers take their time, and must not put the next question off.
+        # Responses are slow, and must not postpone the next health check.
         lost_ones = [drop(CONTROLLER, FIRST, n) for n in unheard]
         trace = played(t, lost_ones, network=Network(Constant(0.15)), writing=False)
         sealed = orders(trace, "seal")
         if sealed or reigns(trace):
             at_s = sealed[0].at_s if sealed else reigns(trace)[0][0]
-            wrong(t, trace, _("A answers, and at {s} s another epoch begins.", s=number(at_s, 1)),
-                  trace.index_at(at_s))  # fmt: skip
+            text = _("A was healthy, but a failover started at {at} s.", at=seconds(at_s))
+            cause = Run(trace).false_alarm(0.0) or Cause(event_at(trace, at_s), text)
+            wrong(t, trace, cause.text, cause.event)
         asked = [e.at_s for e in orders(trace, "lead") if e.other == FIRST]
-        gaps = [later - earlier for earlier, later in zip([0.0, *asked], [*asked, trace.end_s], strict=True)]
-        if not asked or max(gaps) > 1.1 or len(asked) > trace.end_s + 2:
-            wrong(t, trace, _("A should be asked once a second; it was asked {n} times in {s} s.", n=len(asked),
-                              s=number(trace.end_s)))  # fmt: skip
+        gaps = list(pairwise([0.0, *asked, trace.end_s]))
+        off_s = [earlier + ROUND_S for earlier, later in gaps if later - earlier > ROUND_S]
+        if len(asked) > trace.end_s + 2:
+            off_s += [later for earlier, later in gaps[1:] if later - earlier < 1.0]
+        if off_s:
+            text = _(
+                "Expected a health check of A every second (±0.1 s) for {end} s. Your controller sent them at these "
+                "times, in seconds: {times}",
+                end=seconds(trace.end_s),
+                times=times(asked),
+            )
+            wrong(t, trace, text, event_at(trace, min(off_s)))
 
 
 def _begins_with_a(t: Trial) -> None:
     trace = _with_silent_servers(t, {}, AT_ONCE_S)
     if not any(e.other == FIRST and list(e.detail) == ["lead", 1] for e in orders(trace, "lead")):
-        sent = ", ".join(f"{e.detail!r} → {e.other}" for e in trace.of("send")) or "-"
-        wrong(t, trace, _("The controller should send ('lead', 1) to A when it starts. It sends: {sent}", sent=sent))
+        sent = ", ".join(f"{brief(e.detail)} → {e.other}" for e in trace.of("send")[:3])
+        if not sent:
+            wrong(t, trace, _("Expected your controller to send ('lead', 1) to A at startup, but it sent nothing."))
+        wrong(
+            t, trace, _("Expected your controller to send ('lead', 1) to A at startup, but it sent {sent}.", sent=sent)
+        )
 
 
 @register(
     "takeover.replaces",
-    title=N_("a dead primary is replaced in time, and so is its successor"),
+    title=N_("Rules 2 to 4: A dead primary is replaced on time, and so is its successor"),
     examples=[[3.5], [0.5]],
     generate=lambda rng: [rng.randint(2, 16) / 4 + 0.125],
     hidden=HIDDEN,
 )
 def replaces(t: Trial, schedule: Schedule) -> None:
-    """The schedule: when the primary dies, in seconds. Two seconds after the change it is back, and then its successor
-    dies."""
+    """Each entry is the time at which the primary crashes. It comes back later, and then its successor crashes."""
     for dead_s in schedule or [3.5]:
         first = [crash(FIRST, dead_s), restart(FIRST, dead_s + 6.5)]
-        trace = played(t, first, dead_s + 8.0)
+        trace = _run(t, first, dead_s + 8.0)
         successor = replaced(t, trace, dead_s)
-        sealed_s = next((e.at_s for e in trace if e.kind == "send" and e.detail[0] == "seal"), trace.end_s)
-        if sealed_s > dead_s + NOTICED_S:
-            wrong(t, trace, _("A is silent since {dead} s. Three questions are unanswered, and a new epoch begins only "
-                              "at {s} s.", dead=number(dead_s, 1), s=number(sealed_s, 1)),
-                  trace.index_at(sealed_s))  # fmt: skip
+        # A controller that skips the seal is charged in `most_advanced`, if that loses a write.
+        seals = orders(trace, "seal") or [e for e in orders(trace, "lead") if e.detail[1] > 1 and _promotes_badly(t)]
+        if not seals or seals[0].at_s > dead_s + NOTICED_S:
+            text = _(
+                "A went down at {down} s. Expected your controller to send seal by {due} s, after three failed health "
+                "checks, but it hadn't.",
+                down=seconds(dead_s),
+                due=seconds(dead_s + NOTICED_S),
+            )
+            wrong(t, trace, text, event_at(trace, dead_s + NOTICED_S))
         again_s = dead_s + 8.0
-        trace = played(t, [*first, crash(successor, again_s)], again_s + 7.0)
+        trace = _run(t, [*first, crash(successor, again_s)], again_s + 7.0)
         replaced(t, trace, again_s, whose=successor)
-        late = [e for e in trace.of("reply") if e.at_s > again_s + LATEST_S]
-        if not late:
-            wrong(t, trace, _("After the second change no write is acknowledged any more."))
+        context = _("The second primary, {name}, went down at {at} s.", name=successor, at=seconds(again_s))
+        _recovers(t, trace, context, again_s, again_s + LATEST_S)
     if not t.hidden:
         _never_answers(t)
 
 
 def _never_answers(t: Trial) -> None:
-    """Each primary is silent from its first question on. The message that appoints a successor may count as a question
-    or not."""
+    """No primary ever responds. The message that promotes a successor may or may not count as a health check."""
     trace = _with_silent_servers(t, dict.fromkeys(SERVERS, (1, 0)), 9.0)
     leads = orders(trace, "lead")
     for epoch in list(dict.fromkeys(e.detail[1] for e in leads))[:2]:
         asked = list({e.at_s: e for e in leads if e.detail[1] == epoch}.values())
-        if len(asked) not in ((3,) if epoch == 1 else (3, 4)):
-            wrong(t, trace, _("{name} never answers in epoch {epoch}. It should get three questions before a new epoch "
-                              "begins, and gets {n}.", name=asked[0].other, epoch=epoch, n=len(asked)),
-                  trace.index_at(asked[-1].at_s))  # fmt: skip
+        allowed = (3,) if epoch == 1 else (3, 4)
+        if len(asked) not in allowed:
+            text = _(
+                "{name} didn't respond to any {command}. Expected your controller to start a new epoch after "
+                "{expected} of them, but it sent {count}.",
+                name=asked[0].other,
+                command=asked[0].detail,
+                expected="–".join(map(str, allowed)),
+                count=len(asked),
+            )
+            too_many = len(asked) > allowed[-1]
+            wrong(t, trace, text, event_at(trace, asked[allowed[-1]].at_s if too_many else asked[-1].at_s + ROUND_S))
 
 
 class _Silent(Node):
@@ -248,18 +370,17 @@ def _with_silent_servers(t: Trial, positions: dict[str, Position], until_s: floa
 
 @register(
     "takeover.most_advanced",
-    title=N_("the most advanced server takes over: no acknowledged write is lost, in whatever order messages come"),
+    title=N_("Rule 4: A failover loses no acknowledged write"),
     examples=[["every order"], ["B"], ["C"], ["older but longer"], ["positions"]],
 )
 def most_advanced(t: Trial, schedule: Schedule) -> None:
-    """The schedule: stories. A search of all orders; one replica that is behind when the primary dies; a server that
-    comes back with a log that is longer than that of the others, and older; the old primary is the furthest."""
+    """Each entry names a scenario: the model checker, a replica that's behind when the primary crashes, a server that
+    returns with a longer but older log, or an old primary that's the most advanced."""
     for story in schedule or ["B"]:
         if story == "every order":
-            _search(t, timers=4)
+            _search(t, rules(), timers=4)
         elif story in SERVERS:
-            behind = [cut(FIRST, story, 1.0), heal(3.4), crash(FIRST, 3.35)]
-            followed(t, played(t, behind), 3.35)
+            followed(t, played(t, _behind(story)), 3.35)
         elif story == "positions":
             _old_primary_is_furthest(t)
         else:
@@ -270,10 +391,8 @@ def _old_primary_is_furthest(t: Trial) -> None:
     positions = {FIRST: (1, 10), "B": (1, 9)}
     trace = _with_silent_servers(t, positions, 6.0)
     lead = next((e for e in orders(trace, "lead") if e.detail[1] != 1), None)
-    if lead is not None and lead.other != FIRST:
-        wrong(t, trace, _("A is at {a}, B is at {b}, and C is silent. A should get the lead; {name} gets it.",
-                          a=positions[FIRST], b=positions["B"], name=lead.other),
-              trace.index_at(lead.at_s))  # fmt: skip
+    if lead is not None and lead.other != FIRST and (cause := Run(trace).bad_promotion(lead.detail[1])):
+        wrong(t, trace, cause.text, cause.event)
 
 
 def _older_but_longer(t: Trial) -> None:
@@ -285,18 +404,17 @@ def _older_but_longer(t: Trial) -> None:
     played(t, [*faults, crash(successor, 6.0), heal(6.01)], 13.0, more=alone)
 
 
-def _search(t: Trial, **how: int) -> None:
+def _search(t: Trial, invariants: list[Property], **how: int) -> None:
     nodes: dict[str, Ref | Factory] = {**servers(), CONTROLLER: t.objects[0]}
     writer = [Client("ann", [("write", "x")], FIRST)]
-    search(t, nodes, rules(), {}, clients=writer, bounds=BOUNDS, **how)
+    result = t.explore(nodes, invariants, clients=writer, bounds=BOUNDS, audit=False, **how)
+    for name in result.paths:
+        _judged(t, result.trace(name), invariants)
 
 
 @register(
     "takeover.late",
-    title=N_(
-        "late, lost and doubled messages may delay the change, but do no other harm; answers of an old epoch do not "
-        "count"
-    ),
+    title=N_("Rules 3 to 5: A failover tolerates delayed, lost, and duplicated messages"),
     examples=[[["lose", "B"]], [["late", "C"]], [["old", FIRST]], [["storm", 2]], [["twice", "B"]], [["slow", "C"]]],
     generate=lambda rng: [["storm", rng.randint(3, 10**6)]],
     hidden=5,
@@ -307,36 +425,48 @@ def late(t: Trial, schedule: Schedule) -> None:
         if what == "storm":
             _storm(t, who)
         elif what == "old":
-            _old_answers(t)
+            if _fails_over_twice(t):
+                _old_answers(t)
             _too_late_an_answer(t)
         elif what == "twice":
             # One server that is behind answers twice, and the other one cannot be heard yet: that is no majority.
             faults = [duplicate("B", CONTROLLER, 1), cut(FIRST, "B", 1.0), cut("C", CONTROLLER, 1.0), crash(FIRST, 3.5)]
-            followed(t, played(t, [*faults, heal(8.5)]), 3.5)
+            followed(t, _run(t, [*faults, heal(8.5)]), 3.5)
             _two_are_gone(t)
         elif what == "slow":
             _slow_to_seal(t, who)
         else:
             faults = [drop(who, CONTROLLER, n) if what == "lose" else delay(who, CONTROLLER, n, 0.9) for n in (1, 2)]
-            followed(t, played(t, [crash(FIRST, 3.5), *faults]), 3.5)
+            followed(t, _run(t, [crash(FIRST, 3.5), *faults]), 3.5)
 
 
 def _slow_to_seal(t: Trial, who: str) -> None:
     """The second answer takes over two seconds. Seals go out once a second until it comes, and then the lead."""
     network = Network(Constant(0.01), links={(who, CONTROLLER): Link(Constant(2.3))})
-    trace = played(t, [crash(FIRST, 0.5)], 10.0, network, writing=False)
+    trace = _run(t, [crash(FIRST, 0.5)], 10.0, network, writing=False)
     led_s, _successor = followed(t, trace, 0.5)
     seals = [e.at_s for e in orders(trace, "seal") if e.other == who] or [0.0]
+    if (seals == [0.0] or led_s < seals[0] + 2.3) and _promotes_badly(t):  # it doesn't wait for two responses
+        return
     heard_s = seals[0] + 2.31
     seals = sorted({at_s for at_s in seals if at_s < heard_s})
     if len(seals) > 4 or any(later - earlier > ROUND_S for earlier, later in pairwise([*seals, heard_s])):
-        wrong(t, trace, _("{name} should get a seal once a second until its answer comes, at {s} s. It gets one at "
-                          "{times} s.", name=who, s=number(heard_s, 1), times="; ".join(number(s, 1) for s in seals)),
-              trace.index_at(heard_s))  # fmt: skip
+        text = _(
+            "Expected your controller to send seal to {name} once a second (±0.1 s) until its response arrived at "
+            "{at} s. It sent seal at these times, in seconds: {times}",
+            name=who,
+            at=seconds(heard_s),
+            times=times(seals),
+        )
+        wrong(t, trace, text, event_at(trace, min([*seals[1:2], seals[0] + ROUND_S])))
     if led_s > heard_s + AT_ONCE_S:
-        wrong(t, trace, _("The second server answers its seal at {s} s. One of the two should get the lead at once, "
-                          "and gets it only at {led} s.", s=number(heard_s, 1), led=number(led_s, 1)),
-              trace.index_at(heard_s))  # fmt: skip
+        text = _(
+            "The second sealed response arrived at {at} s. Expected a new primary within 0.15 s, but that took until "
+            "{led} s.",
+            at=seconds(heard_s),
+            led=seconds(led_s),
+        )
+        wrong(t, trace, text, event_at(trace, heard_s + 1e-6))
 
 
 def _old_answers(t: Trial) -> None:
@@ -344,44 +474,50 @@ def _old_answers(t: Trial) -> None:
     epoch begins, and just then A's answer of the second one arrives. What it says of A's log is old, and the third
     server is behind."""
     network = Network(Constant(0.01), links={(FIRST, CONTROLLER): Link(Constant(9.0))})
-    _at_s, successor = followed(t, played(t, [], 6.0, network), 0.0)
+    _at_s, successor = followed(t, _run(t, [], 6.0, network), 0.0)
     behind = next(name for name in SERVERS if name not in (FIRST, successor))
-    played(t, [cut(successor, behind, 5.0), crash(successor, 8.5)], 24.0, network)
+    _run(t, [cut(successor, behind, 5.0), crash(successor, 8.5)], 24.0, network)
     # Only one server can be heard in the third epoch, and A's old answer is not the second.
-    trace = played(t, [crash(successor, 6.0)], 15.0, network, writing=False)
+    trace = _run(t, [crash(successor, 6.0)], 15.0, network, writing=False)
     known = {e.detail[1] for e in orders(trace, "seal") if e.at_s < 6.0}
     for lead in orders(trace, "lead"):
-        if lead.detail[1] > max(known, default=1):
-            wrong(t, trace, _("{name} gets the lead of epoch {n} before two servers have answered its seal. An answer "
-                              "for an older epoch does not count.", name=lead.other, n=lead.detail[1]),
-                  trace.index_at(lead.at_s))  # fmt: skip
+        cause = Run(trace).bad_promotion(lead.detail[1]) if lead.detail[1] > max(known, default=1) else None
+        if cause and not _promotes_badly(t):
+            wrong(t, trace, cause.text, cause.event)
     # The first answer of all comes when another primary has been dead for two seconds.
     faults = [crash(FIRST, 3.5), restart(FIRST, 9.5)]
     never, at_last = drop(FIRST, CONTROLLER, 1), delay(FIRST, CONTROLLER, 1, 14.5)
-    _at_s, successor = followed(t, played(t, [*faults, never], writing=False), 3.5)
+    _at_s, successor = followed(t, _run(t, [*faults, never], writing=False), 3.5)
     faults.append(crash(successor, 12.5))
-    due_s, _name = followed(t, played(t, [*faults, never], 21.0, writing=False), 12.5, successor)
-    trace = played(t, [*faults, at_last], 21.0, writing=False)
+    due_s, _name = followed(t, _run(t, [*faults, never], 21.0, writing=False), 12.5, successor)
+    trace = _run(t, [*faults, at_last], 21.0, writing=False)
     led_s, _name = followed(t, trace, 12.5, successor)
     if led_s > due_s + 0.5:
-        wrong(t, trace, _("{name} is dead, and an answer for epoch 1 comes late. It should not count, but it puts the "
-                          "change off from {due} s to {s} s.", name=successor, due=number(due_s, 1),
-                          s=number(led_s, 1)), trace.index_at(14.6))  # fmt: skip
+        stale = next(p for p in received_by(trace, CONTROLLER) if p.at_s > 12.5 and p.peer == FIRST)
+        text = _(
+            "{name} went down at 12.5 s, and a delayed {payload} from A arrived at {at} s. Expected your controller "
+            "to ignore it, but it postponed the failover from {due} s to {led} s.",
+            name=successor,
+            payload=stale.message,
+            at=seconds(stale.at_s),
+            due=seconds(due_s),
+            led=seconds(led_s),
+        )
+        wrong(t, trace, text, stale.event)
 
 
 def _too_late_an_answer(t: Trial) -> None:
     """A stands still for a while, and is further than the others. It answers the seal when another server leads
     already."""
     alone = [cut(FIRST, name, 2.0) for name in SERVERS[1:]]
-    played(t, [*alone, *pause(FIRST, 3.5, 7.5), heal(9.0)])
+    _run(t, [*alone, *pause(FIRST, 3.5, 7.5), heal(9.0)])
 
 
 def _two_are_gone(t: Trial) -> None:
     """The primary and another server are dead. The old primary comes back, and two servers are a majority again."""
     faults = [crash(FIRST, 3.5), crash("C", 3.6), restart(FIRST, 9.0)]
-    trace = played(t, faults, 14.0)
-    if not any(e.at_s > 12.0 for e in trace.of("reply")):
-        wrong(t, trace, _("A and B are there since 9 s, and after 12 s no write is acknowledged."))
+    trace = _run(t, faults, 14.0)
+    _recovers(t, trace, _("A and C went down at about 3.5 s, and A came back at 9 s."), 3.5, 12.0)
 
 
 def _storm(t: Trial, seed: int) -> None:
@@ -389,14 +525,14 @@ def _storm(t: Trial, seed: int) -> None:
     acknowledged."""
     faults = random_faults(seed, SERVERS, 12.0, crashes=3, pauses=1, repair_s=(1.0, 6.0), calm_s=2.0)
     slow = Network(Uniform(0.01, 0.8 if seed % 2 else 0.3), duplicate=0.1)
-    trace = played(t, faults, 24.0, slow, seed)
-    if not any(e.at_s > 20.0 for e in trace.of("reply")):
-        wrong(t, trace, _("Nothing has failed since 10 s, and after 20 s no write is acknowledged."))
+    trace = _run(t, faults, 24.0, slow, seed)
+    if _fails_over_twice(t):
+        _recovers(t, trace, _("All crashes and partitions ended by 12 s."), 12.0, 20.0)
 
 
 @register(
     "takeover.restarts",
-    title=N_("a controller that fails and starts again never gives one epoch to two servers"),
+    title=N_("Rule 6: The controller recovers safely from its own crashes"),
     examples=[[3.5]],
     generate=lambda rng: [rng.randint(8, 20) / 4 + 0.125],
     hidden=HIDDEN,
@@ -410,13 +546,13 @@ def restarts(t: Trial, schedule: Schedule) -> None:
         dead: list[Fault | Faults] = [crash(FIRST, dead_s)]
         for first, after_s in ((dead, 3.515), (dead, 3.525), (away, 5.0), (short, 3.515)):
             at_s = dead_s + after_s
-            trace = played(t, [*first, crash(CONTROLLER, at_s), restart(CONTROLLER, at_s + 0.2)], dead_s + 11.0)
-            if not any(e.at_s > dead_s + 10.0 for e in trace.of("reply")):
-                wrong(t, trace, _("The controller failed at {s} s, and was back soon. Long afterwards no write is "
-                                  "acknowledged.", s=number(at_s, 2)))  # fmt: skip
+            trace = _run(t, [*first, crash(CONTROLLER, at_s), restart(CONTROLLER, at_s + 0.2)], dead_s + 11.0)
+            context = _("Your controller crashed at {at} s and restarted 0.2 s later.", at=seconds(at_s))
+            _recovers(t, trace, context, at_s, dead_s + 10.0)
     if not t.hidden:
-        _fails_after_each_change(t)
-        _search(t, timers=4, crashes=1)
+        if _fails_over_twice(t):
+            _fails_after_each_change(t)
+        _search(t, rules()[:1] if _promotes_badly(t) else rules(), timers=4, crashes=1)
 
 
 def _fails_after_each_change(t: Trial) -> None:
@@ -425,6 +561,6 @@ def _fails_after_each_change(t: Trial) -> None:
     at_s, leader = 0.5, FIRST
     for _change in range(3):
         faults.append(partition([[leader], [name for name in (*SERVERS, CONTROLLER) if name != leader]], at_s))
-        at_s, leader = followed(t, played(t, faults, at_s + 10.0, writing=False), at_s, leader)
+        at_s, leader = followed(t, _run(t, faults, at_s + 10.0, writing=False), at_s, leader)
         at_s += 0.001
         faults += [crash(CONTROLLER, at_s), restart(CONTROLLER, at_s + 0.2)]

@@ -113,7 +113,7 @@ def test_who_knows_what_no_message_has_told_it_keeps_something_outside_itself():
 
 
 def test_a_run_that_would_not_end_by_itself_is_ended_and_said_so():
-    assert "do not come to rest" in verdict_on("cap_register.ap_heals", NeverRests).message
+    assert "reached its event limit" in verdict_on("cap_register.ap_heals", NeverRests).message
 
 
 def test_who_tells_the_others_every_30_ms_is_not_taken_for_one_that_never_rests():

@@ -285,7 +285,7 @@ def test_nodes_that_never_come_to_rest_are_stopped():
             ctx.send(sender, ("vote", self.term, False))
 
     verdict = played("raft.terms", Storms, ["faults", 1])
-    assert verdict.status == judging.WRONG and "do not come to rest" in verdict.message
+    assert verdict.status == judging.WRONG and "reached its event limit" in verdict.message
 
 
 def test_a_commit_index_beyond_the_log_is_no_failure_of_the_judge():

@@ -1,0 +1,199 @@
+"""What a controller did in one run of `takeover`, and the first step at which it broke the contract."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from faultlab.checks.judging.evidence import Cause, Packet, received_by, seconds, sent_by, trigger
+from faultlab.i18n import _
+from faultlab.models.replication import FIRST, SERVERS
+from faultlab.models.takeover import CONTROLLER, MAJORITY, MISSES
+from faultlab.sim.trace import Trace
+
+RESEND_S = 1.1
+
+
+class Command(NamedTuple):
+    event: int
+    at_s: float
+    server: str
+    message: tuple[str, int]
+
+    @property
+    def epoch(self) -> int:
+        return self.message[1]
+
+
+class Run:
+    """The controller's messages in a trace. Each method that finds a cause returns None if there's no evidence."""
+
+    def __init__(self, trace: Trace) -> None:
+        self.trace = trace
+        self.received = received_by(trace, CONTROLLER)
+        self.commands = [
+            Command(p.event, p.at_s, p.peer, p.message)
+            for p in sent_by(trace, CONTROLLER)
+            if isinstance(p.message, tuple | list) and len(p.message) == 2 and isinstance(p.message[1], int | float)
+        ]
+        self.leads = [c for c in self.commands if c.message[0] == "lead"]
+        self.seals = [c for c in self.commands if c.message[0] == "seal"]
+
+    def _cause(self, command: Command, text: str) -> Cause:
+        return Cause(command.event, f"{text} {trigger(self.trace, command.event)}")
+
+    def sealed(self, epoch: int, before: int) -> dict[str, Packet]:
+        """Each server's first `sealed` response for this epoch that arrived before that event."""
+        found: dict[str, Packet] = {}
+        for packet in self.received:
+            if packet.event < before and packet.message[:2] == ("sealed", epoch):
+                found.setdefault(packet.peer, packet)
+        return found
+
+    def unanswered(self, before: int) -> list[Command]:
+        """The health checks of the latest primary since its last response, up to that event."""
+        leads = [c for c in self.leads if c.event < before]
+        if not leads:
+            return []
+        epoch = leads[-1].epoch
+        answers = (p.event for p in self.received if p.event < before and p.message == ("leading", epoch))
+        reset = max(answers, default=-1)
+        return [c for c in leads if c.event > reset and c.epoch == epoch]
+
+    def false_alarm(self, since_s: float) -> Cause | None:
+        """The first new epoch since then, if it came before three failed health checks."""
+        for position, command in enumerate(self.commands):
+            is_new = command.epoch > max([1, *(c.epoch for c in self.commands[:position])])
+            if is_new and command.at_s >= since_s:
+                count = len(self.unanswered(command.event))
+                text = _(
+                    "Your controller started epoch {epoch} at {at} s. Expected 3 unanswered health checks in a row by "
+                    "then, but the count was {count}.",
+                    epoch=command.epoch,
+                    at=seconds(command.at_s),
+                    count=count,
+                )
+                return Cause(command.event, text) if count < MISSES else None
+        return None
+
+    def bad_promotion(self, epoch: int) -> Cause | None:
+        """Rule 4: this epoch's primary was chosen too early, or wasn't the most advanced sealed server."""
+        lead = next((c for c in self.leads if c.epoch == epoch), None)
+        if lead is None or epoch == 1:
+            return None
+        positions = {name: packet.message[2] for name, packet in self.sealed(epoch, lead.event).items()}
+        sent = _("Your controller sent {command} to {server}.", command=lead.message, server=lead.server)
+        if len(positions) < MAJORITY:
+            text = _(
+                "Expected two different servers to be sealed for epoch {epoch} first, but it had heard from {count}.",
+                epoch=epoch,
+                count=len(positions),
+            )
+            return self._cause(lead, f"{sent} {text}")
+        best = max(positions, key=positions.__getitem__)
+        if positions.get(lead.server) == positions[best]:
+            return None
+        text = _(
+            "Expected it to promote {best}, because the sealed servers reported these positions: {positions}.",
+            best=best,
+            positions=positions,
+        )
+        return Cause(lead.event, f"{sent} {text}")
+
+    def reused_epoch(self, epoch: int) -> Cause | None:
+        """Rules 3 and 6: this epoch was started again, or given to a second server."""
+        leads = [c for c in self.leads if c.epoch == epoch]
+        if not leads:
+            return None
+        owner = FIRST if epoch == 1 else leads[0].server
+        second = next((c for c in leads if c.server != owner), None)
+        restarts = (i for i, row in enumerate(self.trace.rows) if row[1:3] == ("start", CONTROLLER))
+        # Resending a seal to the third server is harmless, so only a seal from a later incarnation counts.
+        forgot = 0 if epoch == 1 else next((i for i in restarts if i > leads[0].event), len(self.trace))
+        seal = next((c for c in self.seals if c.epoch == epoch and c.event > forgot), None)
+        command = min(filter(None, (seal, second)), default=None)
+        if command is None:
+            return None
+        text = _(
+            "Your controller sent {command} to {server}, but it had already made {owner} the primary of epoch "
+            "{epoch}. A new primary needs a higher epoch.",
+            command=command.message,
+            server=command.server,
+            owner=owner,
+            epoch=epoch,
+        )
+        return self._cause(command, text)
+
+    def stall(self, since_s: float, until_s: float) -> Cause | None:
+        """Why the cluster got no working primary between those times."""
+        commands = [c for c in self.commands if since_s <= c.at_s <= until_s]
+        for command in commands:
+            highest = max(c.epoch for c in self.commands if c.event <= command.event)
+            if command.epoch < highest:
+                text = _(
+                    "Your controller sent {command} at {at} s, although it had already started epoch {epoch}.",
+                    command=command.message,
+                    at=seconds(command.at_s),
+                    epoch=highest,
+                )
+                return self._cause(command, text)
+        seals = [c for c in commands if c.message[0] == "seal"]
+        if not seals:
+            return self._undetected(commands)
+        return self.reused_epoch(seals[0].epoch) or self._stuck_sealing(seals, until_s)
+
+    def _undetected(self, commands: list[Command]) -> Cause | None:
+        for command in commands:
+            missed = self.unanswered(command.event)
+            # The message that promotes a server doesn't have to count as a health check.
+            if len(missed) > MISSES and missed[0].epoch == command.epoch:
+                text = _(
+                    "At {at} s, {count} health checks in a row were unanswered, but your controller sent another one "
+                    "instead of starting a new epoch.",
+                    at=seconds(command.at_s),
+                    count=len(missed),
+                )
+                return Cause(command.event, text)
+        return None
+
+    def _stuck_sealing(self, seals: list[Command], until_s: float) -> Cause | None:
+        epoch = seals[0].epoch
+        newer = next((c for c in seals if c.epoch > epoch), None)
+        end = newer.event if newer else self.trace.index_at(until_s) + 1
+        sealed = self.sealed(epoch, end)
+        if any(c.epoch == epoch and c.event < end for c in self.leads):
+            return None
+        if len(sealed) >= MAJORITY:
+            second = list(sealed.values())[MAJORITY - 1]
+            text = _(
+                "By {at} s, two servers were sealed for epoch {epoch}, but your controller didn't send lead to either.",
+                at=seconds(second.at_s),
+                epoch=epoch,
+            )
+            return Cause(second.event, text)
+        if newer:
+            text = _(
+                "Your controller abandoned epoch {epoch} at {at} s and started another before two servers had "
+                "responded.",
+                epoch=epoch,
+                at=seconds(newer.at_s),
+            )
+            return self._cause(newer, text)
+        for server in (name for name in SERVERS if name not in sealed):
+            sent = [c for c in self.seals if (c.server, c.epoch) == (server, epoch) and c.event < end]
+            if not sent:
+                text = _(
+                    "Your controller started epoch {epoch} at {at} s, but didn't send seal to {server}.",
+                    epoch=epoch,
+                    at=seconds(seals[0].at_s),
+                    server=server,
+                )
+                return Cause(seals[0].event, text)
+            if until_s - sent[-1].at_s > RESEND_S:
+                text = _(
+                    "Your controller sent {command} to {server} at {at} s and got no response, but didn't resend it.",
+                    command=sent[-1].message,
+                    server=server,
+                    at=seconds(sent[-1].at_s),
+                )
+                return Cause(sent[-1].event, text)
+        return None

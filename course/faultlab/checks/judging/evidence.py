@@ -1,0 +1,109 @@
+"""Reads a trace to find the step where a protocol first went wrong, so that a card can point there."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Hashable, Iterable
+from typing import NamedTuple, TypeVar
+
+from faultlab.checks.judging.quantities import brief
+from faultlab.checks.judging.trial import Trial
+from faultlab.i18n import _, number
+from faultlab.sim.plain import Plain
+from faultlab.sim.trace import Trace
+
+Result = TypeVar("Result")
+HANDLER_EVENTS = ("start", "deliver", "timer", "request")
+TIMES_SHOWN_MAX = 8
+
+
+class Packet(NamedTuple):
+    """A message that a node sent or received at `event` of a trace. `peer` is the node at the other end."""
+
+    event: int
+    at_s: float
+    peer: str
+    message: Plain
+    is_duplicate: bool = False
+
+
+class Cause(NamedTuple):
+    """The event where things first went wrong, and what to say about it."""
+
+    event: int
+    text: str
+
+
+def sent_by(trace: Trace, node: str) -> list[Packet]:
+    return [
+        Packet(index, at_s, other, detail)
+        for index, (at_s, kind, where, other, _number, detail) in enumerate(trace.rows)
+        if kind == "send" and where == node
+    ]
+
+
+def received_by(trace: Trace, node: str) -> list[Packet]:
+    """The messages delivered to a node. Of two copies, the one that arrives second is the duplicate."""
+    originals: dict[int, tuple[int, Plain]] = {}
+    seen, found = set(), []
+    for index, (at_s, kind, where, other, serial, detail) in enumerate(trace.rows):
+        if kind == "send":
+            originals[serial] = serial, detail
+        elif kind == "duplicate":
+            originals[serial] = originals[detail]
+        elif kind == "deliver" and where == node:
+            original, message = originals[serial]
+            found.append(Packet(index, at_s, other, message, original in seen))
+            seen.add(original)
+    return found
+
+
+def handler_of(trace: Trace, event: int) -> int:
+    """The event whose handler produced this one, such as the delivery that led to a reply."""
+    node = trace.rows[event][2]
+    return next(i for i in range(event, -1, -1) if trace.rows[i][1] in HANDLER_EVENTS and trace.rows[i][2] == node)
+
+
+def trigger(trace: Trace, event: int) -> str:
+    """A sentence that says what the node was handling at this event."""
+    index = handler_of(trace, event)
+    cause = trace[index]
+    if cause.kind == "timer":
+        return _("This happened when the timer {timer} fired.", timer=repr(cause.detail))
+    if cause.kind == "start":
+        if cause.detail == "first":
+            return _("This happened in on_start.")
+        return _("This happened in on_start, after a restart.")
+    if cause.kind == "request":
+        return _("This happened in on_request.")
+    packet = next(packet for packet in received_by(trace, cause.node) if packet.event == index)
+    if packet.is_duplicate:
+        return _(
+            "This happened when a duplicate of {payload} arrived from {sender}.",
+            payload=brief(packet.message),
+            sender=packet.peer,
+        )
+    return _("This happened when {payload} arrived from {sender}.", payload=brief(packet.message), sender=packet.peer)
+
+
+def event_at(trace: Trace, at_s: float) -> int:
+    """The last event up to that time."""
+    return max(0, trace.index_at(at_s))
+
+
+def seconds(value: float) -> str:
+    return number(value, 3)
+
+
+def times(values: Iterable[float]) -> str:
+    """The first few times as a list. Semicolons separate them, because Russian has a decimal comma."""
+    listed = list(values)
+    return "; ".join(map(seconds, listed[:TIMES_SHOWN_MAX])) + ("; …" if listed[TIMES_SHOWN_MAX:] else "")
+
+
+def shared(t: Trial, key: Hashable, compute: Callable[[], Result]) -> Result:
+    """Compute a result once for all the checks of the same code. `compute` must not fail the check."""
+    full_key = (key, tuple(t.objects))
+    if full_key not in t.subject.memo:
+        t.subject.memo[full_key] = compute()
+    result: Result = t.subject.memo[full_key]
+    return result
