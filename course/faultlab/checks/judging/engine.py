@@ -22,7 +22,7 @@ from faultlab.checks.judging.card import Schedule
 from faultlab.checks.judging.registry import CHECKS, Check
 from faultlab.checks.judging.spec import EVERY_RULE, Call, Operation, Result, Spec, StopCase, Violation, seconds
 from faultlab.checks.judging.subject import NOT_AN_ANSWER, RemoteError, SubjectError, SubjectLost
-from faultlab.checks.judging.trial import Trial
+from faultlab.checks.judging.trial import Failed, Trial
 from faultlab.i18n import _
 from faultlab.sim import lanes
 from faultlab.sim.lanes import NoLanes
@@ -241,12 +241,18 @@ class Engine:
             return self._judge_released_format(rule, t, case)
         is_pasted, is_own = isinstance(case, Pasted), case in self.examples[rule]
         report = self.report(t, case, required=is_own or is_pasted)
-        for violation in report.violations:
+        for violation in sorted(report.violations, key=lambda violation: violation.credit):
             first, *others = violation.rules
             is_charged = first == rule and (is_pasted or not others or self._broken(t).isdisjoint(others))
             if is_charged or first == EVERY_RULE:
                 t.minimal_case = case[: violation.step + 1]
-                self._fail(t, report, violation, violation.message)
+                try:
+                    self._fail(t, report, violation, violation.message)
+                except Failed:
+                    if not violation.credit:
+                        raise
+                t.remark = violation.message
+                return violation.credit
         if is_pasted and not report.violations and (report.stopped or not case):
             t.fail(_("This test case is incomplete, or it uses inputs that the contract doesn't cover."))
         if report.violations and not report.supports(rule) and (is_pasted or self._is_blocked(t, rule, is_own)):

@@ -79,6 +79,7 @@ class Violation:
     rules: tuple[str, ...]
     message: str
     step: int
+    credit: float = 0.0
 
 
 class StopCase(Exception):
@@ -152,6 +153,7 @@ class Spec:
         self.violations: list[Violation] = []
         self.satisfied: set[str] = set()
         self.step = -1  # the index of the line being judged; -1 in a dry run
+        self.credit = 0.0  # the share of its check's points that a violation leaves; raise it for a minor corner case
 
     @classmethod
     def operations(cls) -> dict[str, Operation]:
@@ -166,7 +168,7 @@ class Spec:
         if condition or self.step < 0:
             self.satisfied.update(listed)
             return True
-        self.violations.append(Violation(listed, message, self.step))
+        self.violations.append(Violation(listed, message, self.step, self.credit))
         if not keep_going:
             raise StopCase
         return False
