@@ -1,128 +1,99 @@
-"""What a calculator of RPO and RTO must show (exercise 3.3, task 2).
+"""Checks for worst-case data loss and downtime (exercise 3.3, task 2)."""
 
-The learner's `worst_case(policy)` says what an incident costs at its worst moment: (loss, downtime), in hours.
-`faultlab.models.objectives` has the reference. A schedule is a list of policies with the keys of earlier releases,
-which are renamed before the learner sees them.
+import random
+from collections.abc import Iterator
+from typing import Any, ClassVar
+
+from faultlab.checks.judging import Result, Spec, operation, register_spec
+from faultlab.checks.judging.spec import equal
+from faultlab.i18n import N_, _
+from faultlab.legacy.moved import old_attributes
+from faultlab.models.objectives import RENAMED_KEYS
+
+__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.objectives")
+
+TOLERANCE_H = 0.01
+VALUE_RANGES: dict[str, list[Any]] = {  # the examples use the first value
+    "backup_interval": [24, 1, 2.5, 6, 168],
+    "backup_duration": [2, 0.375, 1, 7.25, 30],
+    "archive_interval": [None],
+    "data_size": [600, 62.5, 250, 4000],
+    "restore_rate": [300, 37.5, 400, 900],
+    "wal_rate": [3, 0, 0.75, 40],
+    "replay_rate": [90, 12.5, 50, 200],
+    "detection_time": [0.25, 0, 0.125, 1.5],
+    "decision_time": [0.5, 0, 0.25, 2],
+    "verification_time": [1, 0, 0.625],
+}
+# For answers written before the keys were renamed. One dict with both sets would break a function that unpacks it.
+ACCEPT_OLD_KEYS = f"""
+def worst_case(policy, function=worst_case, renamed={RENAMED_KEYS}):
+    try:
+        return function(dict(policy))
+    except Exception:
+        try:
+            return function({{old: policy[current] for old, current in renamed.items()}})
+        except Exception as error:
+            if not any(repr(key) in str(error) for pair in renamed.items() for key in pair):
+                raise
+        raise
 """
 
-from __future__ import annotations
 
-import math
-import random
-from collections.abc import Callable
-from typing import Any
-
-from faultlab.checks.judging import Schedule, Trial, register
-from faultlab.checks.judging.quantities import brief
-from faultlab.checks.judging.subject import SubjectError
-from faultlab.i18n import N_, _, number
-from faultlab.models import objectives
-
-HIDDEN = 6
-LOSS, DOWNTIME = 0, 1
-DAILY = {"every": 24, "takes": 2, "log_every": None, "size": 600, "speed": 300, "log_size": 3, "replay": 90,
-         "notice": 0.25, "decide": 0.5, "check": 0.25}  # fmt: skip
-# A schedule's keys, and the model's names for them.
-FIELDS = {
-    "every": "every_h",
-    "takes": "takes_h",
-    "log_every": "log_every_h",
-    "size": "size_gb",
-    "speed": "restore_gb_h",
-    "log_size": "log_gb_h",
-    "replay": "replay_gb_h",
-    "notice": "notice_h",
-    "decide": "decide_h",
-    "check": "check_h",
-}
+def calls(archive_interval: float, **changes: float) -> list[str]:
+    """One policy, first without WAL archiving and then with it."""
+    policy = {key: values[0] for key, values in VALUE_RANGES.items()} | changes
+    return [f"worst_case({policy | {'archive_interval': interval}})" for interval in (None, archive_interval)]
 
 
-def expected(policy: dict[str, Any]) -> tuple[float, float]:
-    """What the reference says."""
-    return objectives.worst_case(objectives.Policy(**{name: policy[given] for given, name in FIELDS.items()}))
+NIGHTLY = "\n".join(calls(0.25))
 
 
-def _renamed(policy: dict[str, Any]) -> dict[str, Any]:
-    return {objectives.RENAMED_KEYS[key]: value for key, value in policy.items()}
+@register_spec
+class Objectives(Spec):
+    topic = "objectives"
+    objects = ("worst_case",)
+    rules: ClassVar = {
+        "loss": N_("Rules 1 and 2: Worst-case data loss without WAL archiving"),
+        "log": N_("Rule 2: Worst-case data loss with WAL archiving"),
+        "downtime": N_("Rule 3: Worst-case downtime without WAL archiving"),
+        "replay": N_("Rules 3 and 4: Worst-case downtime includes WAL replay"),
+    }
+    examples: ClassVar = {rule: [NIGHTLY] for rule in rules} | {
+        "loss": [NIGHTLY, "\n".join(calls(2, backup_interval=2, backup_duration=5))],
+        "replay": [NIGHTLY, "\n".join(calls(0.25, wal_rate=0))],
+    }
+    prelude = ACCEPT_OLD_KEYS
+    cases_per_seed = 3
 
+    def __init__(self) -> None:
+        super().__init__()
+        self.carried: dict[str, tuple[float, float]] = {}  # the learner's results without archiving, by policy
 
-def _is_pair(got: Any) -> bool:
-    return isinstance(got, tuple | list) and len(got) == 2
+    @operation("worst_case({policy})")
+    def worst_case(self, result: Result, policy: dict[str, Any]) -> None:
+        archive_h, age_h = policy["archive_interval"], policy["backup_interval"] + policy["backup_duration"]
+        team_h = policy["detection_time"] + policy["decision_time"] + policy["verification_time"]
+        restore_h = team_h + policy["data_size"] / policy["restore_rate"]
+        replay_share = policy["wal_rate"] / policy["replay_rate"] if archive_h else 0
+        rules = ["log", "replay"] if archive_h else ["loss", "downtime"]
+        match result.value:
+            case [int() | float() as loss, int() | float() as downtime]:
+                pass
+            case _:
+                message = _("Expected two numbers, (loss, downtime), but your code {did}.", did=result)
+                self.require(rules[::-1], False, message, keep_going=not archive_h)
+                return
+        self.expect(rules[0], loss, archive_h or age_h, what="loss", tolerance=TOLERANCE_H, keep_going=True)
+        allowed = [restore_h + age_h * replay_share]
+        if not archive_h and 0 < loss < 1e9 and abs(downtime) < 1e9:
+            self.carried[repr(policy)] = (loss, downtime)
+        elif own := self.carried.get(repr(policy | {"archive_interval": None})):
+            # A mistake that shows without archiving carries over into this result, so it isn't charged again.
+            allowed += [own[1] + age * replay_share for age in (age_h, own[0])]
+        expected_h = next((h for h in allowed if equal(downtime, h, TOLERANCE_H)), round(allowed[0], 4))
+        self.expect(rules[1], downtime, expected_h, what="downtime", tolerance=TOLERANCE_H, keep_going=True)
 
-
-def _is_right(got: Any, policy: dict[str, Any], which: int) -> bool:
-    if not _is_pair(got) or type(got[which]) not in (int, float):
-        return False
-    return math.isclose(got[which], expected(policy)[which], rel_tol=1e-6, abs_tol=1e-6)
-
-
-def _answer(t: Trial, policy: dict[str, Any], which: int) -> Any:
-    """Call the learner's function with the current keys, or with the old ones if it was written for those.
-
-    One dict with both sets of keys would break a function that unpacks it, as in `Policy(**policy)`.
-    """
-    current = t.attempt(t.objects[0], "", _renamed(policy))
-    if current.error is None and _is_right(current.value, policy, which):
-        return current.value
-    old = t.attempt(t.objects[0], "", dict(policy))
-    if old.error is None and (current.error is not None or _is_right(old.value, policy, which)):
-        return old.value
-    if current.error is None:
-        return current.value
-    assert old.error is not None
-    raise SubjectError(current.error if objectives.is_about_a_key(old.error.message) else old.error)
-
-
-def judge(t: Trial, schedule: Schedule, which: int) -> None:
-    """Ask for each policy, and hold one of the two numbers to the reference."""
-    for policy in schedule:
-        got = _answer(t, policy, which)
-        right = _is_pair(got)
-        t.expect(right, _("The answer should be (loss, downtime), two numbers of hours; it was {got}.", got=brief(got)))
-        wanted = expected(policy)[which]
-        what = _("The worst loss") if which == LOSS else _("The longest downtime")
-        if not _is_right(got, policy, which):
-            t.note(", ".join(f"{name}: {value}" for name, value in _renamed(policy).items()))
-            t.fail(_("{what} was {got} hours; it should be {wanted}.", what=what, got=brief(got[which]),
-                     wanted=number(wanted, 3)))  # fmt: skip
-
-
-def policies(log: bool) -> Callable[[random.Random], Schedule]:
-    """A generator of policies, with or without a log."""
-
-    def one(rng: random.Random) -> dict[str, Any]:
-        every = rng.choice([1, 3, 6, 12, 24, 168])
-        return {
-            "every": every,
-            "takes": every * rng.choice([0.125, 0.25, 0.5, 0.75]),
-            "log_every": every * rng.choice([0.125, 0.25, 1]) if log else None,
-            "size": rng.choice([100, 250, 800]),
-            "speed": rng.choice([100, 400, 900]),
-            "log_size": rng.choice([1, 2, 8]),
-            "replay": rng.choice([50, 200]),
-            "notice": rng.choice([0, 0.125, 1]),
-            "decide": rng.choice([0, 0.25, 2]),
-            "check": rng.choice([0, 0.5]),
-        }
-
-    return lambda rng: [one(rng) for _policy in range(6)]
-
-
-def _register(name: str, title: str, which: int, log: bool, examples: list[Schedule]) -> None:
-    @register(f"objectives.{name}", title=title, examples=examples, generate=policies(log), hidden=HIDDEN)
-    def one(t: Trial, schedule: Schedule) -> None:
-        judge(t, schedule, which)
-
-
-WITH_LOG = {**DAILY, "log_every": 0.25}
-# No two parts of the sum are equal here, and no interval divides another.
-UNEVEN = {**DAILY, "every": 6, "takes": 0.625, "size": 500, "speed": 400, "decide": 0, "check": 0.5}
-OVERLAPPING = {**DAILY, "every": 2, "takes": 5}  # the next backup starts before this one is complete
-LOGGED: list[Schedule] = [[WITH_LOG], [{**UNEVEN, "log_every": 1.125}], [{**OVERLAPPING, "log_every": 2}]]
-
-_register("loss", N_("what is lost at the worst moment, without a log"), LOSS, False,
-          [[DAILY], [{**DAILY, "every": 4, "takes": 1}], [UNEVEN], [OVERLAPPING]])  # fmt: skip
-_register("log", N_("what is lost at the worst moment, with a log"), LOSS, True, LOGGED)
-_register("downtime", N_("how long it takes until work goes on, without a log"), DOWNTIME, False, [[DAILY], [UNEVEN]])
-_register("replay", N_("how long it takes when a log has to be replayed"), DOWNTIME, True,
-          [*LOGGED, [{**WITH_LOG, "log_size": 0}]])  # fmt: skip
+    def generate(self, rng: random.Random) -> Iterator[str]:
+        policy = {key: rng.choice(values) for key, values in VALUE_RANGES.items() if key != "archive_interval"}
+        yield from calls(policy["backup_interval"] * rng.choice([0.125, 0.25, 1]), **policy)

@@ -1,216 +1,101 @@
-"""What a planner of restores must show (exercise 3.3, task 1).
-
-The learner's `plan_restore(backups, logs, target)` gets a heap of backups and pieces of log, and says what to restore
-in which order, and what moment is reached. `faultlab.models.backup` has the reference.
-
-1. A schedule is a list of heaps, [backups, logs, target]; a backup is [name, base, state, ok].
-2. Each check turns on what it judges and leaves the rest out: damage, chains and logs cost their own points.
-3. Moments are whole or half hours, which every way to add them up keeps exactly.
-"""
-
-from __future__ import annotations
+"""Checks for the restore planner (exercise 3.3, task 1)."""
 
 import random
-from collections.abc import Callable
-from typing import Any
+from collections.abc import Iterator
+from typing import Any, ClassVar
 
-from faultlab.checks.judging import Schedule, Trial, register
-from faultlab.checks.judging.quantities import brief
-from faultlab.i18n import N_, _, number
-from faultlab.models.backup import Backup, recovery
+from faultlab.checks.judging import Result, Spec, operation, register_spec
+from faultlab.i18n import N_, _
+from faultlab.legacy.moved import old_attributes
+from faultlab.models.backup import replay
 
-HIDDEN = 10
-NAMES_SHOWN = 20
-NAMES = ("ash", "birch", "cedar", "elm", "fir", "hazel", "larch", "maple", "oak", "pine", "rowan", "willow")
-Heap = list[Any]
+__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.restore")
 
 
-def expected(heap: Heap) -> tuple[list[str], float] | None:
-    """What the reference restores, and the moment that it reaches."""
-    backups, logs, target = heap
-    known = [Backup(name, "", state, state, 0.0, base, ok) for name, base, state, ok in backups]
-    found = recovery(known, target, [(begin, end) for begin, end in logs])
-    return None if found is None else ([link.name for link in found.links], found.moment_h)
+def backup(name: str, base: str | None, state: float, ok: bool = True) -> dict[str, Any]:
+    return {"name": name, "base": base, "state": state, "ok": ok}
 
 
-def judge(t: Trial, schedule: Schedule, names_only: bool = False) -> None:
-    """Hand each heap over, and compare the plan that comes back; `names_only` leaves the moment to other checks."""
-    for heap in schedule:
-        backups, logs, target = heap
-        given = [{"name": name, "base": base, "state": state, "ok": ok} for name, base, state, ok in backups]
-        _tell(t, heap)
-        got = t.call(t.objects[0], "", given, [tuple(piece) for piece in logs], target)
-        _compare(t, got, expected(heap), names_only)
+def call(target: float, *backups: dict[str, Any], wal: str = "") -> str:
+    return f"plan_restore({list(backups)}, [{wal}], {target})\n"
 
 
-def _tell(t: Trial, heap: Heap) -> None:
-    backups, logs, target = heap
-    for name, base, state, ok in sorted(backups, key=lambda backup: backup[2]):
-        on = _("a full backup") if base is None else _("builds on {base}", base=base)
-        state_of = _("{name}: state of {h} h, {on}", name=name, h=number(state, 1), on=on)
-        t.note(state_of if ok else _("{backup}, cannot be read", backup=state_of))
-    if logs:
-        pieces = ", ".join(f"{number(begin, 1)}–{number(end, 1)}" for begin, end in sorted(logs))
-        t.note(_("log, in hours: {pieces}", pieces=pieces))
-    t.note(_("target: {h} h", h=number(target, 1)))
+MON, TUE, WED = backup("mon", None, 0), backup("tue", None, 24), backup("wed", None, 48)
+THU, FRI, LATE = backup("thu", "wed", 72), backup("fri", "thu", 96), backup("late", None, 24.5)
+ON_MON, CORRUPT = TUE | {"base": "mon"}, {"ok": False}
 
 
-def _compare(t: Trial, got: Any, wanted: tuple[list[str], float] | None, names_only: bool) -> None:
-    if wanted is None:
-        t.expect(got is None, _("Nothing here can be restored, so the answer is None; it was {got}.", got=brief(got)))
-        return
-    names, moment = wanted
-    if got is None:
-        t.fail(_("The answer was None, but {names} can be restored.", names=", ".join(names)))
-    right = isinstance(got, tuple | list) and len(got) == 2 and isinstance(got[0], tuple | list)
-    t.expect(right, _("Expected (names, recovery_point) or None, but got {got}.", got=brief(got)))
-    plan = list(got[0])
-    if plan != names:
-        t.fail(_("Restored were {got}; it should be {names}.", got=_listed(plan), names=", ".join(names)))
-    if names_only:
-        return
-    exact = type(got[1]) in (int, float) and got[1] == moment
-    t.expect(exact, _("The recovery point was {got}; it should be {h}.", got=brief(got[1]), h=number(moment, 1)))
+@register_spec
+class Restore(Spec):
+    topic = "restore"
+    objects = ("plan_restore",)
+    rules: ClassVar = {
+        "newest": N_("Rule 3: The plan uses the newest backup at or before the target"),
+        "chain": N_("Rule 1: The plan lists the whole restore chain in order"),
+        "damaged": N_("Rule 2: A backup with a corrupt or missing link is skipped"),
+        "nothing": N_("Rules 2 and 3: The result is None exactly when no backup qualifies"),
+        "log": N_("Rules 4 and 5: WAL replay stops at the target or at the first gap"),
+        "together": N_("All rules: WAL replay also works with incremental backups and broken chains"),
+    }
+    examples: ClassVar = {
+        "newest": [call(30, TUE, WED, MON), call(48, TUE, WED), call(30, TUE), call(30, TUE, LATE)],
+        "chain": [call(30, MON, ON_MON), call(100, FRI, WED, THU) + call(100, WED, THU, FRI | {"base": "wed"})],
+        "damaged": [call(80, THU | CORRUPT, WED), call(80, TUE, WED | CORRUPT, THU), call(100, FRI, WED)],
+        "nothing": [call(10), call(10, TUE), call(10, MON), call(80, THU)],
+        "log": [call(40, TUE, wal=wal) for wal in ("(20, 30)", "(30, 50), (24, 30)", "(20, 30), (31, 50)")],
+        "together": [call(90, WED, THU, wal="(70, 80)"), call(90, THU | CORRUPT, WED, wal="(40, 80)")],
+    }
 
+    @operation("plan_restore({backups}, {logs}, {target})", shrink=["backups", "logs"])
+    def plan(self, result: Result, backups: list[dict[str, Any]], logs: list[Any], target: float) -> None:
+        states: dict[str, float] = {}  # oldest first
+        chains: dict[str | None, list[str]] = {None: []}  # only of the backups that can be restored
+        for one in sorted(backups, key=lambda one: one["state"]):
+            states[one["name"]] = one["state"]
+            if one["ok"] and one["base"] in chains:
+                chains[one["name"]] = [*chains[one["base"]], one["name"]]
+        eligible = [name for name in states if states[name] <= target]
+        best = next((name for name in reversed(eligible) if name in chains), None)
+        involved = ["damaged"] * any(name not in chains for name in eligible) + ["chain"] * (len(chains[best]) > 1)
+        match result.value:
+            case [[*names], point]:
+                chosen = next((name for name in reversed(states) if name in names), None)
+            case _:
+                chosen = None
+        why = _("The newest restorable backup at or before the target is {name}.", name=repr(best))
+        if chosen is not None and chosen not in eligible:
+            rules, why = ["newest"], _("Backup {name} is newer than the target.", name=repr(chosen))
+        elif chosen not in chains:
+            rules, why = ["damaged"], _("The chain of {name} has a corrupt or missing link.", name=repr(chosen))
+        elif best is None:
+            rules = ["nothing", *involved] if result.error else ["nothing"]
+            why = _("No restorable backup is at or before the target.")
+        elif chosen is None:
+            rules = ["log"] * bool(logs and result.error) + involved + ["nothing"] * (not result.error) + ["newest"]
+        else:
+            rules = ["chain"] if chosen == best and names != chains[best] else [*involved, "newest"]
+        if best is None:
+            self.expect(rules, result, None, why)
+            return
+        reached = replay(states[best], target, logs)
+        if chosen is None:
+            self.expect(rules, result, (chains[best], reached), why)
+        self.expect(rules, names, chains[best], why, what="names")
+        is_combined = involved and (reached != states[best] or reached != point)
+        why = _("Backup {name} restores the database to {state}.", name=repr(best), state=states[best])
+        self.expect(["together", "log"] if is_combined else "log", point, reached, why, what="recovery_point")
 
-def _listed(names: list[Any]) -> str:
-    """Name by name: `brief` of the whole would cut a long chain off before the link that is wrong."""
-    shown = ", ".join(map(brief, names[:NAMES_SHOWN]))
-    return f"[{shown}, …]" if len(names) > NAMES_SHOWN else f"[{shown}]"
-
-
-def heaps(chains: bool = False, damage: float = 0.0, logs: bool = False) -> Callable[[random.Random], Schedule]:
-    """A generator of heaps: with backups that build on others, with a share that cannot be read, with pieces of log."""
-
-    def one(rng: random.Random) -> Heap:
-        names = rng.sample(NAMES, rng.randint(3, 8))
-        backups: list[list[Any]] = []
-        state = 0.0
-        for name in names:
-            state += rng.choice([1, 2, 6, 12.5, 24])
-            older = [backup[0] for backup in backups]
-            full = not chains or not older or rng.random() < 0.25
-            # Mostly on the one before, sometimes on an older one: both kinds of chain come together.
-            base = None if full else older[-1] if rng.random() < 0.6 else rng.choice(older)
-            backups.append([name, base, state, rng.random() >= damage])
-        if damage and rng.random() < 0.3:  # a link that somebody has deleted
-            gone = rng.choice(backups[:-1])
-            backups.remove(gone)
-        pieces = _pieces(rng, state + 12) if logs else []
-        target = rng.choice([backup[2] for backup in backups] + [state + rng.randint(0, 12), rng.randint(1, 60) / 2])
-        rng.shuffle(backups)
-        return [backups, pieces, target]
-
-    return lambda rng: [one(rng) for _heap in range(6)]
-
-
-def _pieces(rng: random.Random, until: float) -> list[list[float]]:
-    """Pieces of log from 0 on, some overlapping, with a gap now and then, in no order."""
-    found, at = [], 0.0
-    while at < until:
-        end = at + rng.choice([0.5, 2, 4, 8])
-        if rng.random() < 0.85:
-            found.append([max(0.0, at - rng.choice([0, 0, 1])), end])
-        at = end
-    rng.shuffle(found)
-    return found
-
-
-FULLS: list[list[Any]] = [
-    ["thu", None, 72, True],
-    ["mon", None, 0, True],
-    ["wed", None, 48, True],
-    ["tue", None, 24, True],
-]
-WEEK: list[list[Any]] = [
-    ["mon", None, 0, True],
-    ["tue", "mon", 24, True],
-    ["wed", "tue", 48, True],
-    ["thu", "wed", 72, True],
-]
-SINCE_FULL: list[list[Any]] = [
-    ["mon", None, 0, True],
-    ["tue", "mon", 24, True],
-    ["wed", "mon", 48, True],
-    ["thu", "mon", 72, True],
-]
-# In no order, one inside another, and the target within a piece.
-LOG: list[list[Any]] = [[55, 70], [50, 55], [40, 50], [41, 42]]
-# The newest is neither listed first nor last, and shares its hour with another.
-CLOSE: list[list[Any]] = [["ash", None, 6, True], ["elm", None, 6.5, True], ["oak", None, 5.5, True]]
-# The newest builds on the older of two full backups, and its chain is not the longest.
-BRANCHES: list[list[Any]] = [*WEEK[:3], ["thu", None, 72, True], ["fri", "mon", 96, True]]
-FORTNIGHT: list[list[Any]] = [[f"d{n}", f"d{n - 1}" if n else None, 24 * n, True] for n in range(14)]
-
-
-def _with(backups: list[list[Any]], name: str) -> list[list[Any]]:
-    return [[n, base, state, ok and n != name] for n, base, state, ok in backups]
-
-
-register(
-    "restore.newest",
-    title=N_("the newest full backup that is not after the target"),
-    examples=[[[FULLS, [], 30], [FULLS, [], 48], [FULLS, [], 200]], [[CLOSE, [], 7], [CLOSE[::-1], [], 7]]],
-    generate=heaps(),
-    hidden=HIDDEN,
-)(judge)
-
-
-@register(
-    "restore.chain",
-    title=N_("a backup with all that it builds on, the full one first"),
-    examples=[[[WEEK, [], 60], [SINCE_FULL, [], 60]], [[BRANCHES, [], 100]], [[FORTNIGHT, [], 320]]],
-    generate=heaps(chains=True),
-    hidden=HIDDEN,
-)
-def chain(t: Trial, schedule: Schedule) -> None:
-    judge(t, schedule, names_only=True)
-
-
-@register(
-    "restore.damaged",
-    title=N_("a missing or unreadable link ends the chain, and an older one is used"),
-    examples=[
-        [[_with(WEEK, "tue"), [], 72], [_with(SINCE_FULL, "tue"), [], 72]],
-        [[[WEEK[0], *WEEK[2:]], [], 72]],  # tue is not there, and wed builds on it
-    ],
-    generate=heaps(chains=True, damage=0.25),
-    hidden=HIDDEN,
-)
-def damaged(t: Trial, schedule: Schedule) -> None:
-    # With everything readable there has to be a plan too.
-    judge(t, [*schedule, [WEEK, [], 72]], names_only=True)
-
-
-@register(
-    "restore.nothing",
-    title=N_("None where nothing can be restored, and only there"),
-    examples=[[[_with(WEEK, "mon"), [], 72], [[], [], 10], [[["mon", None, 24, True]], [[0, 30]], 10], [WEEK, [], 0]]],
-)
-def nothing(t: Trial, schedule: Schedule) -> None:
-    judge(t, schedule)
-    if not any(expected(heap) for heap in schedule):  # shortened: the control stays
-        judge(t, [[WEEK, [], 0]])
-
-
-register(
-    "restore.log",
-    title=N_("the log leads on from the restored state, up to the target or the first gap"),
-    examples=[
-        [[FULLS, LOG, 60]],
-        [[FULLS, [[56, 70], [47, 55]], 60]],
-        [[FULLS, [[0, 30]], 60]],
-        [[FULLS, [[48, 50], [48, 57.5], [48, 52]], 60]],
-    ],
-    generate=heaps(logs=True),
-    hidden=HIDDEN,
-)(judge)
-
-
-register(
-    "restore.together",
-    title=N_("all of it together: chains, damage and the log"),
-    examples=[[[_with(WEEK, "thu"), [[50, 66], [70, 80], [24, 50]], 75]], [[WEEK, [], 60]]],
-    generate=heaps(chains=True, damage=0.15, logs=True),
-    hidden=HIDDEN,
-)(judge)
+    def generate(self, rng: random.Random) -> Iterator[str]:
+        incremental, damaged, archived = (rng.choice([0, share, share]) for share in (0.8, 0.3, 0.8))
+        for size in (rng.randint(1, 4), rng.randint(4, 7), 14 if incremental and not damaged else 3):
+            backups: list[dict[str, Any]] = []
+            times = sorted(quarter / 4 for quarter in rng.sample(range(4 * size), size))
+            for name, state in zip(rng.sample("abcdefghijklmn", size), times, strict=True):
+                is_full = not backups or (size < 14 and rng.random() >= incremental)
+                base = None if is_full else rng.choice(backups if rng.random() < 2 / size else backups[-1:])["name"]
+                backups.append(backup(name, base, state, rng.random() >= damaged))
+            target = max(0, rng.choice(times[size // 2 :]) + rng.choice([-0.25, 0, 0.25, 2.5, 30, 30]))
+            begins = [max(0, rng.choice(times[size // 2 :]) + rng.choice([-1, 0, 0, 0.25, 1, 2])) for _i in range(8)]
+            logs = [(begin, begin + rng.choice([0.25, 0.5, 1, 2, 4])) for begin in begins if rng.random() < archived]
+            kept = [one for one in rng.sample(backups, size) if rng.random() >= damaged / 2]
+            yield self.line("plan", rng, backups=kept, logs=logs, target=target)

@@ -1,173 +1,120 @@
-"""What a finder of the critical path must show (exercise 3.4, task 1).
+"""Checks for the critical path of a runbook (exercise 3.4, task 1)."""
 
-`critical_path(steps)` gets the steps of a runbook, and says how long the whole takes and which steps decide it. A
-schedule is a list of runbooks, [[name, minutes, after], ...]. Where several paths are the longest, any of them is
-right.
-"""
-
-from __future__ import annotations
-
-import math
 import random
-from collections.abc import Callable
+from collections.abc import Iterator
 from itertools import pairwise
-from typing import Any
+from typing import Any, ClassVar
 
-from faultlab.checks.judging import Schedule, Trial, register
-from faultlab.checks.judging.quantities import brief
-from faultlab.checks.judging.subject import SubjectError
-from faultlab.checks.judging.trial import Failed
-from faultlab.i18n import N_, _, number
+from faultlab.checks.judging import Raises, Result, Spec, operation, register_spec
+from faultlab.checks.judging.spec import equal, show
+from faultlab.i18n import N_, _
+from faultlab.legacy.moved import old_attributes
 
-HIDDEN = 10
-NAMES = ("notice", "decide", "fence", "promote", "start", "redirect", "check", "tell", "restore", "build")
-Steps = dict[str, dict[str, Any]]
+__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.critical")
+
+STEP_NAMES = ("detect", "decide", "fence", "promote", "start", "redirect", "verify", "notify", "restore")
+TOLERANCE = 1e-6
+CORNER_CREDIT = 5 / 6
 
 
-def ends_of(steps: Steps) -> dict[str, float]:
-    """When each step ends, at the earliest."""
+def call(**steps: tuple[Any, ...]) -> str:
+    """A call in which each step is given as (minutes, *prerequisites)."""
+    return f"critical_path({ {name: {'minutes': step[0], 'after': list(step[1:])} for name, step in steps.items()} })\n"
+
+
+def duration(steps: dict[str, Any]) -> float | None:
+    """When the last step finishes, or None if some step can never start."""
     ends: dict[str, float] = {}
-    while len(ends) < len(steps):
-        for name, step in steps.items():
-            if name not in ends and all(before in ends for before in step["after"]):
-                ends[name] = step["minutes"] + max((ends[before] for before in step["after"]), default=0)
-    return ends
+    while ready := [name for name, step in steps.items() if name not in ends and ends.keys() >= set(step["after"])]:
+        for name in ready:
+            ends[name] = steps[name]["minutes"] + max((ends[before] for before in steps[name]["after"]), default=0)
+    return round(max(ends.values(), default=0), 9) if len(ends) == len(steps) else None
 
 
-def given(book: list[list[Any]]) -> Steps:
-    return {name: {"minutes": minutes, "after": list(after)} for name, minutes, after in book}
+def random_steps(rng: random.Random, minutes: list[float]) -> dict[str, tuple[Any, ...]]:
+    names = rng.sample(STEP_NAMES, rng.randint(1, 9))
+    steps = [(name, (rng.choice(minutes), *rng.sample(names[:i], min(i, rng.choice([0, 1, 1, 2, 3])))))
+             for i, name in enumerate(names)]  # fmt: skip
+    return dict(rng.sample(steps, len(steps)))
 
 
-def _told(t: Trial, steps: Steps) -> None:
-    for name, step in steps.items():
-        after = ", ".join(step["after"]) or "-"
-        t.note(_("{name}: {n} min, after {after}", name=name, n=number(step["minutes"], 1), after=after))
+SEQUENCE = call(detect=(1,), fence=(0.5, "detect"), promote=(2, "fence"))
 
 
-def _answer(t: Trial, steps: Steps) -> tuple[Any, list[Any]]:
-    _told(t, steps)
-    got = t.call(t.objects[0], "", steps)
-    right = isinstance(got, tuple | list) and len(got) == 2 and isinstance(got[1], tuple | list)
-    t.expect(right, _("The answer should be (minutes, names); it was {got}.", got=brief(got)))
-    return got[0], list(got[1])
+@register_spec
+class CriticalPath(Spec):
+    topic = "critical"
+    objects = ("critical_path",)
+    rules: ClassVar = {
+        "length": N_("Rules 1 and 2: minutes is the time at which the last step finishes"),
+        "path": N_("Rule 3: names lists the steps of a critical path in order"),
+    }
+    examples: ClassVar = {
+        "length": [call(fence=(2, "decide"), notify=(30,), decide=(5,)), call(detect=(0,))],
+        "path": [
+            SEQUENCE,
+            call(detect=(2,), start=(10, "detect"), decide=(4, "detect"), restore=(9, "decide"),
+                 verify=(3, "start", "restore", "decide")),
+            call(detect=(0,), fence=(0.1, "detect"), promote=(0.2, "fence")),
+        ],
+    }  # fmt: skip
+
+    @operation("critical_path({steps})", shrink=["steps"])
+    def find(self, result: Result, steps: dict[str, Any]) -> None:
+        expected = duration(steps)
+        self.assume(bool(steps) and expected is not None)
+        is_corner = any(step["minutes"] == 0 or step["minutes"] % 0.5 for step in steps.values())
+        self.credit = CORNER_CREDIT if is_corner else 0
+        match result.value:
+            case [minutes, [*names]]:
+                self.expect("length", minutes, expected, what="minutes", tolerance=TOLERANCE, keep_going=True)
+            case _:
+                self.require(
+                    ["length", "path"], False, _("Expected (minutes, names), but your code {did}.", did=result)
+                )
+        if not names or not all(isinstance(name, str) and name in steps for name in names):
+            self.require("path", False, _("names: expected a list of step names, got {got}.", got=show(names)))
+        for a, b in pairwise(names):
+            if a not in steps[b]["after"]:
+                self.require("path", False, _("{b} follows {a} in your path, but doesn't depend on it.", a=a, b=b))
+        if steps[names[0]]["after"]:
+            self.require("path", False, _("Your path starts with {name}, which has prerequisites.", name=names[0]))
+        total = round(sum(steps[name]["minutes"] for name in names), 9)
+        # A path that agrees with a wrong duration is the same mistake.
+        rules = ["path", "length"] if equal(minutes, total, TOLERANCE) else ["path"]
+        self.expect(rules, total, expected, what=_("Total minutes along your path"), tolerance=TOLERANCE)
+
+    def generate(self, rng: random.Random) -> Iterator[str]:
+        for minutes in ([1, 2, 3], [0.5, 1, 2, 5, 8, 90], [0, 0, 0.1, 0.2, 0.7, 3]):
+            yield call(**random_steps(rng, minutes)).strip()
 
 
-def books(rng: random.Random) -> Schedule:
-    """Runbooks with several branches, listed in no order."""
+@register_spec
+class InvalidSteps(Spec):
+    """A separate specification, so code that loops forever on a cycle is still fully tested on valid input."""
 
-    def one() -> list[list[Any]]:
-        names = rng.sample(NAMES, rng.randint(3, 9))
-        book = [[name, rng.choice([0.5, 1, 2, 3, 5, 8]), rng.sample(names[:i], min(i, rng.choice([0, 1, 1, 2, 3])))]
-                for i, name in enumerate(names)]  # fmt: skip
-        rng.shuffle(book)
-        return book
+    topic = "critical"
+    objects = ("critical_path",)
+    rules: ClassVar = {"circle": N_("Rule 4: A cycle or an unknown prerequisite raises ValueError")}
+    examples: ClassVar = {
+        "circle": [
+            call(detect=(1,), fence=(1, "start"), promote=(2, "fence"), start=(6, "promote")) + SEQUENCE,
+            call(verify=(3, "redirect")) + call(fence=(1, "fence")),
+        ]
+    }
+    cases_per_seed = 2
 
-    return [one() for _book in range(6)]
+    @operation("critical_path({steps})", shrink=["steps"], can_raise=True)
+    def reject(self, result: Result, steps: dict[str, Any]) -> None:
+        self.assume(bool(steps))
+        if duration(steps) is None:
+            self.expect("circle", result, Raises("ValueError"), _("At least one of these steps can never start."))
+        elif result.error and result.error.is_a("ValueError"):
+            self.require("circle", False, _("These steps are valid, but your code {did}.", did=result))
 
-
-BOOK = [["notice", 2, []], ["decide", 3, ["notice"]], ["start", 8, ["notice"]], ["promote", 1, ["decide"]],
-        ["redirect", 1, ["promote", "start"]]]  # fmt: skip
-# The long chain begins with a short step. What ends last before the check is neither the longest step nor listed last.
-SHORT_FIRST = [["notice", 2, []], ["start", 10, ["notice"]], ["decide", 4, ["notice"]], ["restore", 9, ["decide"]],
-               ["check", 3, ["restore", "start"]]]  # fmt: skip
-# What ends last stands alone, neither first nor last in the list.
-APART = [["fence", 2, ["decide"]], ["promote", 1, ["fence"]], ["tell", 30, []], ["decide", 5, []]]
-# A part of the steps can be done in both.
-CIRCLE = [["notice", 1, []], ["fence", 1, ["notice", "promote"]], ["promote", 2, ["start"]], ["start", 6, ["fence"]]]
-UNKNOWN = [["notice", 1, []], ["check", 3, ["notice", "redirect"]]]
-ITSELF = [["notice", 1, []], ["fence", 1, ["notice", "fence"]]]
-# No step leads into the circle, or out of it.
-ASIDE = [["notice", 1, []], ["fence", 1, ["promote"]], ["promote", 2, ["fence"]]]
-LINE = [["notice", 1, []], ["fence", 1, ["notice"]], ["promote", 2, ["fence"]]]
-BACKWARDS = [["check", 3, ["redirect"]], ["redirect", 0.5, ["promote"]], *LINE[::-1]]
-# Two paths are the longest. They come late in "after", and steps that have no part in them end at the same time.
-TIED = [["tell", 5, []], ["notice", 1, []], ["decide", 2, []], ["start", 5, []], ["build", 5, []], ["fence", 5, []],
-        ["check", 3, ["notice", "decide", "start", "build"]]]  # fmt: skip
-# Steps that take no time, and minutes that floats do not keep exactly.
-CORNERS: Schedule = [
-    [["notice", 0, []], ["decide", 3, ["notice"]], ["fence", 0, ["decide"]], ["promote", 2, ["fence"]]],
-    [["notice", 0, []]],
-    [["fence", 0.1, []], ["promote", 0.2, ["fence"]]],
-]
-WITHOUT_CORNERS = 5 / 6
-EXAMPLES: list[Schedule] = [[BOOK], [SHORT_FIRST], [APART], [BACKWARDS], [TIED], CORNERS]
-
-
-def _earned(t: Trial, schedule: Schedule, judge: Callable[[Trial, Schedule], None]) -> float:
-    """The part of the points: an answer that fails only `CORNERS` has understood the task, and keeps most of them."""
-    try:
-        judge(t, schedule)
-    except (Failed, SubjectError) as why:
-        if schedule != CORNERS:
-            raise
-        said = _("Your code raised {error}.", error=why.error) if isinstance(why, SubjectError) else str(why)
-        t.remark = " ".join([said, _("A step may take 0 min, or a fraction such as 0.1.")])
-        return WITHOUT_CORNERS
-    return 1.0
-
-
-@register(
-    "critical.length",
-    title=N_("how long the whole takes, when everything begins as early as it can"),
-    examples=EXAMPLES,
-    generate=books,
-    hidden=HIDDEN,
-)
-def length(t: Trial, schedule: Schedule) -> float:
-    return _earned(t, schedule, _length)
-
-
-def _length(t: Trial, schedule: Schedule) -> None:
-    for book in schedule:
-        steps = given(book)
-        minutes, _names = _answer(t, steps)
-        wanted = max(ends_of(given(book)).values())
-        right = type(minutes) in (int, float) and math.isclose(minutes, wanted)
-        t.expect(right, _("It takes {wanted} min; the answer was {got}.", wanted=number(wanted, 1), got=brief(minutes)))
-
-
-@register(
-    "critical.path",
-    title=N_("the steps that decide it, in order, from one that waits for nothing to the last end"),
-    examples=EXAMPLES,
-    generate=books,
-    hidden=HIDDEN,
-)
-def path(t: Trial, schedule: Schedule) -> float:
-    return _earned(t, schedule, _path)
-
-
-def _path(t: Trial, schedule: Schedule) -> None:
-    for book in schedule:
-        steps = given(book)
-        _minutes, names = _answer(t, steps)
-        known = given(book)
-        unknown = next((name for name in names if not isinstance(name, str) or name not in known), None)
-        t.expect(
-            unknown is None and bool(names), _("The path was {got}; it should have names of steps.", got=brief(names))
-        )
-        for before, after in pairwise(names):
-            follows = before in known[after]["after"]
-            t.expect(follows, _("{after} does not wait for {before}.", after=after, before=before))
-        t.expect(not known[names[0]]["after"], _("{name} is not the beginning: it waits for others.", name=names[0]))
-        takes, wanted = sum(known[name]["minutes"] for name in names), max(ends_of(known).values())
-        t.expect(math.isclose(takes, wanted),
-                 _("The path {got} takes {takes} min; the critical one takes {wanted}.", got=", ".join(names),
-                   takes=number(takes, 1), wanted=number(wanted, 1)))  # fmt: skip
-
-
-@register(
-    "critical.circle",
-    title=N_("ValueError where steps wait for each other, or for one that does not exist"),
-    examples=[[CIRCLE, UNKNOWN, ITSELF, ASIDE]],
-)
-def circle(t: Trial, schedule: Schedule) -> None:
-    for book in schedule:
-        steps = given(book)
-        _told(t, steps)
-        outcome = t.attempt(t.objects[0], "", steps)
-        refused = outcome.error is not None and outcome.error.is_a("ValueError")
-        t.expect(refused, _("These steps can never all be done; the answer should be a ValueError, and was {got}.",
-                            got=str(outcome)))  # fmt: skip
-    # Who refuses everything refuses nothing. This comes last, so it also meets what an error has left behind.
-    _length(t, [LINE])
+    def generate(self, rng: random.Random) -> Iterator[str]:
+        steps = random_steps(rng, [0.5, 1, 2])
+        ring = rng.sample(list(steps), rng.randint(1, min(4, len(steps))))
+        for a, b in pairwise([*ring, ring[0]]) if rng.random() < 0.7 else [("approve", ring[0])]:
+            steps[b] += (a,) * (a not in steps[b])
+        yield from (call(**steps) + SEQUENCE).splitlines()
