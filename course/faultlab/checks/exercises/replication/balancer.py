@@ -1,234 +1,147 @@
-"""What a load balancer must show (exercise 3.7, task 2, and a further one).
+"""Checks for the load balancers (exercise 3.7, task 2)."""
 
-A schedule is a list of events: "request" (the balancer chooses), ["done", n] and ["failed", n] (of the requests that
-are open, the one at place n, counted from the oldest, ends), and ["wait", seconds]. The judge counts the open requests
-itself. ["workers", names] begins anew with these workers, and "other" makes a second balancer beside the first.
+import math
+import random
+from collections.abc import Iterator
+from typing import ClassVar
+
+from faultlab.checks.judging import Code, Result, Spec, operation, register_spec
+from faultlab.checks.judging.spec import seconds
+from faultlab.i18n import N_, _
+from faultlab.legacy.moved import old_attributes
+
+__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.balancer")
+
+PENALTY_S = 10
+REQUESTS, NOISE = 1000, 80  # five standard deviations
+
+
+def example(*steps: tuple[str, float] | tuple[str, float, bool]) -> str:
+    """(request, now_s) starts a request, and (request, now_s, ok) finishes it."""
+    forms = {2: "{} = balancer.choose({})", 3: "balancer.done({}, {}, {})"}
+    return "\n".join(["balancer = Balancer(['B', 'A'])", *(forms[len(step)].format(*step) for step in steps)])
+
+
+@register_spec
+class Balancer(Spec):
+    topic = "balancer"
+    objects = ("Balancer",)
+    rules: ClassVar = {
+        "fewest": N_("Rule 1: The worker with the fewest in-flight requests gets the next one"),
+        "turns": N_("Rule 2: A tie goes to the worker that was chosen least recently"),
+        "failures": N_("Rule 3: A failed request counts as in flight for another 10 s"),
+    }
+    examples: ClassVar = {
+        "fewest": [example(("r1", 0), ("r2", 1), ("r2", 2, True), ("r3", 3))],
+        "turns": [example(("r1", 0), ("r1", 0, True), ("r2", 0), ("r2", 0, True), ("r3", 0))],
+        "failures": [
+            example(("r1", 0), ("r1", 0.5, False), ("r2", 1), ("r2", 1, True), ("r3", 10.25)),
+            example(("r1", 0), ("r2", 0), ("r2", 0.5, False), ("r3", 10.75)),
+        ],
+    }
+
+    @operation("balancer = Balancer({workers})", shrink=["workers"])
+    def new(self, result: Result, workers: list[str]) -> None:
+        self.assume(bool(workers))
+        self.workers, self.order = workers, list(workers)  # `order` starts with the least recently chosen
+        self.in_flight: dict[str, str] = {}  # each request's worker
+        self.failed: list[tuple[str, float]] = []
+
+    @operation("Balancer({workers}).choose(0)")
+    def another_balancer(self, result: Result, workers: list[str]) -> None:
+        """Mustn't affect the first one."""
+
+    @operation("balancer.done({request}, {now_s}, {ok})")
+    def done(self, result: Result, request: str, now_s: float, ok: bool) -> None:
+        self.assume(request in self.in_flight)
+        worker = self.in_flight.pop(request)
+        self.failed += [] if ok else [(worker, now_s)]
+        if result.error:
+            self.value_of(["failures", "fewest"] if self.failed else "fewest", result)
+
+    @operation("{request} = balancer.choose({now_s})")
+    def choose(self, result: Result, request: str, now_s: float) -> None:
+        self.assume(all(now_s - at_s != PENALTY_S for _worker, at_s in self.failed))  # the contract allows either
+        active = {worker: list(self.in_flight.values()).count(worker) for worker in self.workers}
+        recent = [worker for worker, at_s in self.failed if now_s - at_s < PENALTY_S]
+        load = {worker: active[worker] + recent.count(worker) for worker in self.workers}
+        best, chosen = min(self.order, key=load.__getitem__), result.value
+        why = _("In flight: {active}.", active=active)
+        if self.failed and chosen != best:
+            ages = ", ".join(f"{worker}: {seconds(now_s - at_s)}" for worker, at_s in self.failed)
+            why += " " + _("Time since each failure: {ages}.", ages=ages)
+        counting = ["failures", "fewest"] if self.failed else ["fewest"]
+        if chosen not in self.workers or load[chosen] > load[best]:
+            self.expect(counting, result, best, why, what="choose")
+        # A rule counts as satisfied only where it decides the outcome.
+        self.satisfied.update(counting if best != min(self.order, key=active.__getitem__) else ["fewest"])
+        if chosen != best or best != min(self.workers, key=load.__getitem__):
+            why += " " + _("Least recently chosen first: {order}.", order=self.order)
+            self.expect(["turns", *counting * (chosen != best)], result, best, why, what="choose", keep_going=True)
+        self.in_flight[request] = chosen
+        self.order.sort(key=lambda worker: worker == chosen)
+
+    def describe(self, result: Result) -> str:
+        return str(result) if ".choose" in result.line else super().describe(result)
+
+    def generate(self, rng: random.Random) -> Iterator[str]:
+        workers, failing = rng.sample("ABCD", rng.choice([1, 2, 2, 3, 3, 4])), rng.choice([0, 0.3, 0.7])
+        yield self.line("new", rng, workers=workers)
+        now_s, requests, expiries = rng.choice([0, 0.75, 500.5]), [], []
+        for number in range(1, 31):
+            edges = [at_s + rng.choice([-0.0625, 0.0625]) for at_s in expiries if at_s > now_s + 0.0625]
+            now_s = rng.choice([now_s] * 5 + [now_s + rng.choice([0.375, 3]), *edges[-2:]])
+            if rng.random() < 0.03:
+                yield self.line("another_balancer", rng, workers=workers)
+            elif len(requests) < rng.randint(1, 6):
+                requests.append(Code(f"r{number}"))
+                yield self.line("choose", rng, request=requests[-1], now_s=now_s)
+            else:
+                request, ok = requests.pop(rng.randrange(len(requests))), rng.random() >= failing
+                expiries += [] if ok else [now_s + PENALTY_S]
+                yield self.line("done", rng, request=request, now_s=now_s, ok=ok)
+
+
+@register_spec
+class TwoChoices(Spec):
+    topic = "balancer"
+    objects = ("TwoChoices",)
+    rules: ClassVar = {"two_choices": N_("The less loaded of two randomly sampled workers gets the request")}
+    examples: ClassVar = {
+        "two_choices": ["count_choices({'A': 2, 'B': 1})", "count_choices({'A': 0, 'B': 2, 'C': 1, 'D': 3})"]
+    }
+    cases_per_seed, length = 1, 0
+    prelude = f"""
+import collections, random
+def count_choices(in_flight):
+    random.seed(repr(in_flight))  # so a submission always gets the same grade
+    balancer, wanted, started = TwoChoices(list(in_flight)), collections.Counter(in_flight), collections.Counter()
+    def choose():
+        if (worker := balancer.choose(0.0)) not in list(in_flight):
+            raise ValueError(f"choose returned {{worker!r}}, which isn't a worker")
+        return worker
+    while wanted - started and started.total() < 400:
+        started[choose()] += 1
+    for worker in (started - wanted).elements():
+        balancer.done(worker, 0.0, True)
+    chosen = dict.fromkeys(in_flight, 0)
+    for request in range({REQUESTS}):
+        chosen[worker := choose()] += 1
+        balancer.done(worker, 0.0, request % 2 == 0)
+    return chosen
 """
 
-from __future__ import annotations
-
-import random
-from typing import Any
-
-from faultlab.checks.judging import Schedule, Trial, register
-from faultlab.checks.judging.quantities import brief
-from faultlab.i18n import N_, _, number
-
-HIDDEN = 8
-WORKERS = ["A", "B", "C", "D"]
-FAILURE_S = 10.0
-REQUEST, DONE, FAILED, WAIT = "request", "done", "failed", "wait"
-ANEW, OTHER = "workers", "other"
-DRAWS = 600
-
-
-class _Count:
-    """What is open where, as the contract has it."""
-
-    def __init__(self, workers: list[str]) -> None:
-        self.now_s = 0.0
-        self.open: list[str] = []
-        self.failed: list[tuple[str, float]] = []
-        self.turns = list(workers)  # the worker whose last turn is longest ago stands first
-
-    def load(self, worker: str) -> int:
-        failures = sum(name == worker and self.now_s < at_s + FAILURE_S for name, at_s in self.failed)
-        return self.open.count(worker) + failures
-
-    def fewest(self) -> list[str]:
-        least = min(map(self.load, self.turns))
-        return [worker for worker in self.turns if self.load(worker) == least]
-
-    def told(self) -> str:
-        return ", ".join(f"{worker} {self.load(worker)}" for worker in sorted(self.turns))
-
-    def failures_told(self) -> str:
-        """A further sentence for a card, if anything has failed."""
-        if not self.failed:
-            return ""
-        ages = "; ".join(f"{name} {number(self.now_s - at_s, 3)}" for name, at_s in self.failed)
-        return " " + _("These numbers include the failures of the last 10 s. Seconds since each failure: {ages}.",
-                       ages=ages)  # fmt: skip
-
-
-def _is_one_of(t: Trial, chosen: Any, workers: list[str]) -> None:
-    if chosen not in workers:
-        t.fail(_("choose returned {got}; it should be one of {names}.", got=brief(chosen),
-                 names=", ".join(sorted(workers))))  # fmt: skip
-
-
-def _play(t: Trial, schedule: Schedule, ties: bool) -> None:
-    """Play the events against a new balancer; with `ties` the choice among equals is held to rule 2 too."""
-    balancer, count = t.new(list(WORKERS)), _Count(WORKERS)
-    event: Any
-    for event in [*schedule, REQUEST]:
-        if event == REQUEST:
-            chosen, right = t.call(balancer, "choose", count.now_s), count.fewest()
-            _is_one_of(t, chosen, count.turns)
-            if chosen not in right:
-                t.fail(_("Open requests: {open}. {got} gets the next one; {right} has fewer.", open=count.told(),
-                         got=chosen, right=right[0]) + count.failures_told())  # fmt: skip
-            if ties and chosen != right[0]:
-                t.fail(_("Open requests: {open}. {got} gets the next one, but {right} has waited longest for its turn.",
-                         open=count.told(), got=chosen, right=right[0]) + count.failures_told())  # fmt: skip
-            count.open.append(chosen)
-            count.turns.remove(chosen)
-            count.turns.append(chosen)
-        elif event == OTHER:
-            t.note(_("a second balancer is made; the calls go on to the first"))
-            t.new(list(count.turns))
-        elif event[0] == ANEW:
-            balancer, count = t.new(list(event[1])), _Count(event[1])
-        elif event[0] == WAIT:
-            count.now_s += event[1]
-            t.note(_("{seconds} s pass", seconds=number(event[1], 3)))
-        elif count.open:
-            worker = count.open.pop(event[1] % len(count.open))
-            if event[0] == FAILED:
-                count.failed.append((worker, count.now_s))
-            t.call(balancer, "done", worker, count.now_s, event[0] == DONE)
-
-
-def _events(rng: random.Random, failures: bool = False) -> Schedule:
-    events: Schedule = [REQUEST] * rng.randint(1, 6)
-    for _event in range(20):
-        ends = [rng.choice([DONE, FAILED] if failures else [DONE]), rng.choice([-1, -1, rng.randint(0, 9)])]
-        events.append(rng.choice([REQUEST, REQUEST, ends, ends, [WAIT, rng.choice([0.75, 3, 6])]]))
-    return events
-
-
-@register(
-    "balancer.fewest",
-    title=N_("a request goes to a worker with the fewest open requests"),
-    examples=[
-        [REQUEST] * 7,
-        [*[REQUEST] * 4, [DONE, 2]],
-        [*[REQUEST] * 8, [DONE, 1], [DONE, 1], REQUEST],
-        [*[REQUEST] * 8, [DONE, 0], [DONE, -1], [DONE, 2]],
-        [*[REQUEST] * 4, [DONE, 2], OTHER],
-    ],
-    generate=_events,
-    hidden=HIDDEN,
-)
-def fewest(t: Trial, schedule: Schedule) -> None:
-    _play(t, schedule, ties=False)
-
-
-@register(
-    "balancer.turns",
-    title=N_("among equals it goes to the one that has waited longest for its turn"),
-    examples=[
-        [REQUEST, [DONE, 0], REQUEST, [DONE, 0]],
-        [*[REQUEST] * 5, [DONE, 0], [DONE, 0], [DONE, 2]],
-        [[ANEW, ["C", "A", "B"]], REQUEST],
-        [*[REQUEST] * 4, [DONE, 1], [DONE, 0]],
-        # B has two requests out of turn, and A one after them. Neither totals nor the list decide from then on.
-        [*[REQUEST] * 4, [DONE, 1], REQUEST, [DONE, -1], REQUEST, [DONE, 0], *[REQUEST] * 3],
-        # A failure does not move a worker's turn.
-        [*[REQUEST] * 4, [FAILED, 0]],
-    ],
-    generate=_events,
-    hidden=HIDDEN,
-)
-def turns(t: Trial, schedule: Schedule) -> None:
-    _play(t, schedule, ties=True)
-
-
-@register(
-    "balancer.failures",
-    title=N_("a failure counts as an open request for 10 s"),
-    examples=[
-        # A has failed, and the three others have served a request each: it is not A's turn.
-        [REQUEST, [FAILED, 0], *[REQUEST, [DONE, 0]] * 3],
-        [REQUEST, [FAILED, 0], *[REQUEST, [DONE, 0]] * 3, [WAIT, 9.5]],
-        # A has failed twice, and after more than 10 s it is the only one without an open request.
-        [*[REQUEST] * 4, [FAILED, 0], REQUEST, [FAILED, -1], [WAIT, 10.5]],
-        # It fails three times, and each failure counts.
-        [*[REQUEST] * 4, [FAILED, 0], REQUEST, [FAILED, -1], *[REQUEST] * 4, [FAILED, -1], *[REQUEST] * 3],
-        # The 10 s begin at the very moment at which the request fails.
-        [REQUEST, [WAIT, 2.875], [FAILED, 0], *[REQUEST, [DONE, 0]] * 3, [WAIT, 9.875]],
-        # Each failure has its own 10 s, at one worker and at two.
-        [*[REQUEST] * 8, [FAILED, 3], [WAIT, 6], [FAILED, -1], [WAIT, 6], REQUEST],
-        [*[REQUEST] * 4, [FAILED, 3], [WAIT, 6], [FAILED, 2], [WAIT, 6]],
-        # A failure counts beside what is open, and a success does not end it.
-        [*[REQUEST] * 8, [FAILED, 0], [DONE, -1], REQUEST, [DONE, 3], *[REQUEST] * 3],
-        [*[REQUEST] * 8, [FAILED, 0], [DONE, 3], [DONE, -1], [DONE, 2]],
-    ],
-    generate=lambda rng: _events(rng, failures=True),
-    hidden=HIDDEN,
-)
-def failures(t: Trial, schedule: Schedule) -> None:
-    _play(t, schedule, ties=False)
-    # One that attracts everything by failing at once is what the rule is for.
-    _play(t, [REQUEST, [FAILED, 0]] * 3, ties=False)
-
-
-@register(
-    "balancer.two_choices",
-    title=N_("two different workers are drawn, and the one with fewer open requests gets the request"),
-    examples=[[[0, 1, 2, 3]], [[0, 2, 1, 3]]],
-    generate=lambda rng: [rng.sample(range(5), 4)],
-    hidden=3,
-)
-def two_choices(t: Trial, schedule: Schedule) -> None:
-    """The schedule: how many requests are open at each worker. Many further requests come, each of which ends at
-    once."""
-    _both_are_drawn(t)
-    for loads in schedule or [[0, 1, 2, 3]]:
-        balancer = t.new(list(WORKERS))
-        _load(t, balancer, loads)
-        drawn = dict.fromkeys(WORKERS, 0)
-        for request in range(DRAWS):
-            chosen = t.call(balancer, "choose", 0.0)
-            _is_one_of(t, chosen, WORKERS)
-            drawn[chosen] += 1
-            t.call(balancer, "done", chosen, 0.0, request % 2 == 0)
-        _as_expected(t, loads, drawn)
-
-
-def _both_are_drawn(t: Trial) -> None:
-    """Two workers leave nothing to chance. A mistake in counting shows here at one request, and not as a share."""
-    pair = WORKERS[:2]
-    balancer, count = t.new(list(pair)), _Count(pair)
-    for request in range(18):
-        chosen = t.call(balancer, "choose", 0.0)
-        _is_one_of(t, chosen, pair)
-        if chosen not in count.fewest():
-            t.fail(_("There are two workers, so both are drawn. Open requests: {open}. {got} gets the next one, "
-                     "although it has more.", open=count.told(), got=chosen))  # fmt: skip
-        count.open.append(chosen)
-        if request % 6 == 5:
-            for _ended in range(2):
-                count.open.remove(chosen)
-                t.call(balancer, "done", chosen, 0.0, request < 6)
-
-
-def _load(t: Trial, balancer: Any, loads: list[int]) -> None:
-    """Bring the balancer to these numbers of open requests: many are opened, and those that are too many end."""
-    wanted, found = dict(zip(WORKERS, loads, strict=True)), dict.fromkeys(WORKERS, 0)
-    for _request in range(400):
-        if all(found[worker] >= wanted[worker] for worker in WORKERS):
-            break
-        chosen = t.call(balancer, "choose", 0.0)
-        if chosen in found:
-            found[chosen] += 1
-    for worker in WORKERS:
-        for _request in range(found[worker] - wanted[worker]):
-            t.call(balancer, "done", worker, 0.0, True)
-
-
-def _as_expected(t: Trial, loads: list[int], drawn: dict[str, int]) -> None:
-    """Of the six pairs of four workers each is drawn equally often; who is the better one in how many?"""
-    told = ", ".join(f"{worker} {load}" for worker, load in zip(WORKERS, loads, strict=True))
-    for worker, load in zip(WORKERS, loads, strict=True):
-        others = [other for name, other in zip(WORKERS, loads, strict=True) if name != worker]
-        least, most = sum(load < other for other in others), sum(load <= other for other in others)
-        share = drawn[worker] / DRAWS
-        # 600 draws: five standard deviations on either side are 0.1.
-        if not least / 6 - 0.1 <= share <= most / 6 + 0.1 or (most == 0 and drawn[worker]):
-            if most == 0:
-                t.fail(_("Open requests: {open}. {worker} has the most, and gets new ones all the same. The two that "
-                         "are drawn must be different.", open=told, worker=worker))  # fmt: skip
-            t.fail(_("Open requests: {open}. {worker} should get about {wanted}% of the next ones, and gets {share}%.",
-                     open=told, worker=worker, wanted=number(100 * (least + most) / 12),
-                     share=number(100 * share)))  # fmt: skip
+    @operation("count_choices({loads})", loads=lambda _spec, rng: {name: rng.randint(0, 4) for name in "ABCDE"})
+    def count_choices(self, result: Result, loads: dict[str, int]) -> None:
+        counts, pairs = self.value_of("two_choices", result), math.comb(len(loads), 2)
+        why = _("With {loads} in flight, 1,000 more requests ran one at a time, half with ok=False.", loads=loads)
+        for worker, load in loads.items():
+            # The worker wins the pairs in which the other one is busier, and it may win the ties.
+            low = sum(load < other for other in loads.values()) / pairs
+            high = (sum(load <= other for other in loads.values()) - 1) / pairs
+            expected, slack = round(REQUESTS * (low + high) / 2), round(REQUESTS * (high - low) / 2) + NOISE
+            got, what = (
+                counts.get(worker) if isinstance(counts, dict) else None,
+                _("Requests sent to {name}", name=worker),
+            )
+            self.expect("two_choices", got, expected, why, what=what, tolerance=slack if high else 0)

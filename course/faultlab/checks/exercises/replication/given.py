@@ -1,8 +1,8 @@
 # mypy: disallow_untyped_defs=False
-"""Five classes that look right, as the exercise shows them (3.7, task 3).
+"""The five buggy classes of the bug hunt, exactly as exercise 3.7 shows them.
 
-They stand here a second time because a learner's schedule is played against them, and not against the repaired class
-in the notebook. Each mistake was found in code that was written to teach. `cases.py` says what each class promises.
+A learner's schedule runs against these copies, because the learner edits the ones in the notebook. `cases.py` has their
+guarantees.
 """
 
 

@@ -1,172 +1,157 @@
-"""The hunt (exercise 3.7, task 3): five classes that look right, a schedule that exposes each, and the repair.
+"""Checks for the bug hunt (exercise 3.7, task 3): the learner's schedule exposes a bug, and their class fixes it.
 
-`hunt.<case>` gets the learner's schedule, a list of events, and plays it against the class as the exercise has it: the
-promise has to break. `hunt.<case>_repaired` gets the learner's class and the same schedule, and plays that and many
-others against the class. It says nothing before the learner's schedule has shown the defect: a card for the untouched
-class would give the answer away.
+These aren't built on `Spec`. The same schedule has to run on both the original and the repaired class, and it's the
+learner's data, so it must never become code that the grader runs.
 """
 
-from __future__ import annotations
-
+import ast
 import random
 from collections.abc import Callable, Sequence
 from functools import partial
 from typing import Any
 
 from faultlab.checks.exercises.replication.cases import CASES, HOLDS, Call, Case, Event, Impossible
-from faultlab.checks.judging import Schedule, Trial, register
-from faultlab.checks.judging.forms import NotAPlan, plan_of
-from faultlab.checks.judging.quantities import brief
+from faultlab.checks.judging import Check, Schedule, Trial, register
+from faultlab.checks.judging.forms import plan_of
+from faultlab.checks.judging.registry import CHECKS
+from faultlab.checks.judging.schema import ValidationError
+from faultlab.checks.judging.spec import show
 from faultlab.i18n import N_, _
+from faultlab.legacy.moved import old_attributes
+
+__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.hunt")
 
 EVENTS_MAX, HIDDEN = 10, 10
 OLD_EVENT_NAMES = {"again": "redeliver"}
+TITLES = {
+    "tasks": (N_("Your schedule leaves a task unfinished"), N_("Every submitted task is eventually completed")),
+    "replica": (N_("Your schedule makes the replica diverge"), N_("The replica always matches the primary")),
+    "lag": (N_("Your schedule makes the monitor misreport the lag"), N_("Lag is the age of the oldest pending write")),
+    "text": (N_("Your schedule garbles the document"), N_("The document is complete and in its original order")),
+    "client": (N_("Your schedule loses, duplicates, or reorders a write"), N_("Every write arrives once and in order")),
+}
+X1, X2 = ["write", "x", 1], ["write", "x", 2]
+EXAMPLES: dict[str, list[Schedule]] = {
+    "tasks": [[*(["submit", task] for task in tasks), ["died", who]] for tasks in ("a", "abc") for who in "AB"],
+    "replica": [
+        [X1, X2, ["redeliver", 1]],
+        [X1, X2, ["wait", 1], ["write", "x", 0], ["redeliver", 1], ["redeliver", 2]],
+    ],
+    "lag": [[["write"], ["wait", 4], ["write"], ["wait", 0.5], ["replay"], ["wait", 5], ["replay"], ["write"]]],
+    "text": [[["finished", 1], ["finished", 1]], [["finished", 3], ["finished", 2]]],
+    "client": [[["down"], X1, X1, X2, ["write", "y", 3], ["down after", 1], ["write", "y", 4]]],
+}
+# The values that each argument of an event can have in a generated schedule.
+DOMAINS: dict[str, dict[str, list[Sequence[Any]]]] = {
+    "tasks": {"finished": ["AB"], "died": ["AB"]},
+    "replica": {"write": [["x", "y", 7], [0, False, 1, "", "a"]], "wait": [[0, 1, 3600]], "redeliver": [range(1, 6)]},
+    "lag": {"wait": [[0.25, 0.5, 2, 3600]]},
+    "text": {"finished": [[1, 2, 3]]},
+    "client": {"write": ["zyx", range(5)], "down after": [range(4)]},
+}
 
 
 def events_of(case: Case, value: Any) -> list[Event] | None:
-    """The learner's schedule; None if there is none yet, NotAPlan if it is no list of these events."""
+    """Parse the learner's schedule. Returns None if it's still empty."""
     if not isinstance(value, list | tuple):
-        raise NotAPlan(_("The schedule should be a list of events, not {value}.", value=brief(value)))
-    if not value:
-        return None
+        raise ValidationError(_("The schedule must be a list of events, not {value}.", value=show(value)))
     if len(value) > EVENTS_MAX:
-        raise NotAPlan(_("The schedule has {n} events; {most} are allowed.", n=len(value), most=EVENTS_MAX))
-    return [_event(case, place, event) for place, event in enumerate(value, 1)]
+        raise ValidationError(_("The schedule is too long: the limit is 10 events, and it has {n}.", n=len(value)))
+    return [_event(case, number, event) for number, event in enumerate(value, 1)] or None
 
 
-def _event(case: Case, place: int, event: Any) -> Event:
-    # A lone ("up") is the text "up": nobody means anything else by it.
-    found = (event,) if isinstance(event, str) else event
-    name = found[0] if isinstance(found, list | tuple) and found and _is_text(found[0]) else ""
-    name = OLD_EVENT_NAMES.get(name, name)
-    kinds = case.events.get(name)
-    if kinds is None:
-        raise NotAPlan(_("Event {n} is {event}; it should be one of {events}.", n=place, event=brief(event),
-                         events=", ".join(case.events)))  # fmt: skip
-    if len(found) != 1 + len(kinds) or not all(map(isinstance, found[1:], kinds)):
-        raise NotAPlan(_("Event {n} is {event}; see the table of events.", n=place, event=brief(event)))
-    return (name, *found[1:])
+def _event(case: Case, number: int, event: Any) -> Event:
+    # ("up") is a string, but it can only mean ("up",).
+    name, *values = event if isinstance(event, list | tuple) and event else [event]
+    name = OLD_EVENT_NAMES.get(name, name) if isinstance(name, str) else ""
+    where = {"n": number, "event": show(event)}
+    if name not in case.events:
+        names = ", ".join(case.events)
+        raise ValidationError(_("Event {n}, {event}, must start with one of: {names}.", names=names, **where))
+    if len(values) != len(case.events[name]) or not all(map(isinstance, values, case.events[name])):
+        raise ValidationError(_("Event {n}, {event}, has the wrong arguments. See the table of events.", **where))
+    return (name, *values)
 
 
-def _is_text(value: Any) -> bool:
-    return isinstance(value, str)
+def _parse(case: Case, text: str) -> Schedule:
+    try:
+        events = [ast.literal_eval(line.strip()) for line in text.splitlines() if line.strip()]
+    except (SyntaxError, ValueError):
+        raise ValidationError(_("Each line of the test case must be one event, written as a tuple.")) from None
+    return [_event(case, number, event) for number, event in enumerate(events, 1)]
 
 
-def _expose(case: Case, t: Trial, schedule: Schedule) -> None:
-    """The learner's schedule breaks the promise of the given class."""
-    events = plan_of(t, lambda value: events_of(case, value))
-    for event in events:
-        t.note(" ".join(map(str, event)))
-    if not _broken(case, t, events):
-        t.fail(_(HOLDS))
+def _play(case: Case, t: Trial, events: Sequence[Event], new: Callable[..., Call], lenient: bool) -> str:
+    """Run a schedule on the objects that `new` constructs, and log the calls to the latest one."""
 
+    def comment(text: str) -> None:
+        t.log[-1][1] = "; ".join(filter(None, [t.log[-1][1], text]))
 
-def _broken(case: Case, t: Trial, events: Sequence[Event]) -> str:
-    """How these events break the promise of the given class; "" if they do not."""
+    def send(function: Call, key: Any, value: Any) -> None:
+        try:
+            function(key, value)
+        except ConnectionError:
+            comment(f"send({show(key)}, {show(value)}) " + _("raised {error}", error="ConnectionError"))
+            raise
+        comment(f"send({show(key)}, {show(value)})")
 
-    def make(*arguments: Any) -> Call:
-        suspect = case.given(*arguments)
-        return lambda method, *values: getattr(suspect, method)(*values)
+    def call(target: Call, method: str, *values: Any) -> Any:
+        t.log.append([f"obj.{method}({', '.join(map(show, values))})", ""])
+        if (value := target(method, *values)) is not None:
+            comment(_("returned {value}", value=show(value)))
+        return value
+
+    def make(*values: Any) -> Call:
+        shown = ", ".join("send" if callable(value) else show(value) for value in values)
+        t.log[:] = [[f"obj = {case.given.__name__}({shown})", ""]]
+        return partial(call, new(*(partial(send, value) if callable(value) else value for value in values)))
 
     try:
-        return case.play(make, events, False)
+        return case.play(make, events, lenient)
     except Impossible as why:
-        t.fail(_("This cannot happen: {why}.", why=why))
-        raise
+        t.fail(str(why))
 
 
-def _repaired(case: Case, t: Trial, schedule: Schedule) -> None:
-    """The learner's class keeps its promise, under the learner's own schedule first."""
+def _exposes_bug(case: Case, t: Trial, events: Sequence[Event]) -> bool:
+    def new(*values: Any) -> Call:
+        original = case.given(*values)
+        return lambda method, *arguments: getattr(original, method)(*arguments)
 
-    def make(*arguments: Any) -> Call:
-        return partial(t.call, t.new(*arguments))
-
-    own = plan_of(t, lambda value: events_of(case, value), t.objects[1])
-    if not _broken(case, t, own):
-        t.fail(_("First find a schedule that breaks the class as it was given."))
-    for events in (own, [tuple(event) for event in schedule]):
-        broken = case.play(make, events, True)
-        if broken:
-            t.fail(broken)
+    return bool(_play(case, t, events, new, lenient=False))
 
 
-def _random(case: Case, values: Callable[[random.Random, str], Sequence[Any]], rng: random.Random) -> Schedule:
-    names = [*case.events, *[name for name in case.events if name in ("write", "submit", "finished")]]
-    return [[name, *values(rng, name)] for name in rng.choices(names, k=rng.randint(6, 16))]
+def _check_schedule(case: Case, t: Trial, _schedule: Schedule) -> None:
+    t.expect(_exposes_bug(case, t, plan_of(t, partial(events_of, case))), _(HOLDS))
 
 
-def _tasks(rng: random.Random, name: str) -> Sequence[Any]:
-    # The contract leaves open whether two tasks of one name are two, so the names differ.
-    return [f"task {rng.getrandbits(32):08x}"] if name == "submit" else [rng.choice("AB")]
+def _check_repair(case: Case, t: Trial, schedule: Schedule) -> None:
+    """An empty test case stands for the learner's own schedule."""
+    own = plan_of(t, partial(events_of, case), t.objects[1])
+    # Until then, a card about the unchanged class would give the bug away.
+    t.expect(_exposes_bug(case, t, own), _("Your fix is graded only once your schedule reproduces the bug."))
+    t.minimal_case = [repr(tuple(event)) for event in schedule]
+    if violation := _play(case, t, schedule or own, lambda *values: partial(t.call, t.new(*values)), lenient=True):
+        t.fail(violation)
 
 
-def _replica(rng: random.Random, name: str) -> Sequence[Any]:
-    if name == "write":
-        return [rng.choice("xyz"), rng.choice([0, False, 1, "", "a"])]
-    return [rng.choice([0, 1, 3600]) if name == "wait" else rng.randint(1, 6)]
+def _generate(name: str, rng: random.Random) -> Schedule:
+    kinds = list(CASES[name].events)
+    weights = [rng.choice([0.3, 1, 3]) * (2 if kind in ("write", "submit", "finished") else 1) for kind in kinds]
+    # The contract doesn't say whether two tasks with the same name are distinct, so every task has its own.
+    return [
+        [kind, f"t{number}"] if kind == "submit" else [kind, *map(rng.choice, DOMAINS[name].get(kind, ()))]
+        for number, kind in enumerate(rng.choices(kinds, weights, k=rng.randint(4, 24)))
+    ]
 
-
-def _lag(rng: random.Random, name: str) -> Sequence[Any]:
-    return [rng.choice([0.5, 2, 3600])] if name == "wait" else []
-
-
-def _text(rng: random.Random, name: str) -> Sequence[Any]:
-    return [rng.randint(1, 3)]
-
-
-def _client(rng: random.Random, name: str) -> Sequence[Any]:
-    if name == "write":
-        return [rng.choice("xy"), rng.randint(0, 99)]
-    return [rng.randint(0, 3)] if name == "down after" else []
-
-
-TITLES = {
-    "tasks": (N_("a schedule after which a task is never done"),
-              N_("every task that was submitted is done in the end")),
-    "replica": (N_("a schedule after which replica and primary differ"), N_("the replica has what the primary has")),
-    "lag": (N_("a schedule after which the monitor is wrong"),
-            N_("the lag is the age of the oldest change that the replica lacks")),
-    "text": (N_("a schedule after which the text is wrong"), N_("the text is whole, and in its order")),
-    "client": (N_("a schedule after which writes are lost, doubled or out of order"),
-               N_("no write is lost or doubled, and they stay in their order")),
-}  # fmt: skip
-# What each repaired class is shown first.
-EXAMPLES: dict[str, list[Schedule]] = {
-    "tasks": [
-        [["submit", "a"], ["submit", "b"], ["submit", "c"]],
-        [["submit", "a"], ["submit", "b"], ["died", "A"]],
-        [["died", "B"], ["submit", "a"], ["submit", "b"], ["submit", "c"]],
-        [["submit", "a"], ["submit", "b"], ["submit", "c"], ["died", "A"]],
-        *([["submit", "a"], ["died", worker]] for worker in "AB"),
-        *([["submit", "a"], ["finished", worker], ["died", worker]] for worker in "AB"),
-    ],
-    "replica": [
-        [["write", "x", 1], ["write", "y", 2]],
-        [["write", "x", 1], ["write", "x", 2], ["redeliver", 1]],
-        [["write", "x", 1], ["write", "x", 2], ["wait", 1], ["write", "x", 3], ["redeliver", 1], ["redeliver", 2]],
-        [*(["write", "x", value] for value in (1, 1, 0, 1, 2)), ["redeliver", 1]],
-    ],
-    "lag": [
-        [["write"], ["replay"], ["wait", 3600], ["write"]],
-        [["write"], ["wait", 4], ["write"], ["wait", 10], ["replay"], ["wait", 5]],
-        [["write"], ["write"], ["wait", 0.5], ["write"], ["replay"], ["replay"], ["replay"]],
-    ],
-    "text": [[["finished", 2]], [["finished", 1], ["finished", 1]], [["finished", 3], ["finished", 2]]],
-    "client": [
-        [["down"], ["write", "x", 1], ["up"], ["write", "x", 2]],
-        [["down"], ["write", "x", 1], ["write", "x", 1]],
-        [["down"], ["write", "x", 1], ["write", "x", 2], ["write", "y", 3], ["down after", 1], ["write", "y", 4]],
-        [["down"], *(["write", key, value] for value, key in enumerate("zyx" * 4))],
-    ],
-}
-VALUES = {"tasks": _tasks, "replica": _replica, "lag": _lag, "text": _text, "client": _client}
 
 for _name, _case in CASES.items():
-    register(f"hunt.{_name}", title=TITLES[_name][0], examples=[[]])(partial(_expose, _case))
-    register(
+    register(f"hunt.{_name}", title=TITLES[_name][0], examples=[[]])(partial(_check_schedule, _case))
+    CHECKS[f"hunt.{_name}_repaired"] = Check(
         f"hunt.{_name}_repaired",
-        title=TITLES[_name][1],
-        examples=EXAMPLES[_name],
-        generate=partial(_random, _case, VALUES[_name]),
-        hidden=HIDDEN,
-    )(partial(_repaired, _case))
+        TITLES[_name][1],
+        partial(_check_repair, _case),
+        [[], *EXAMPLES[_name]],
+        partial(_generate, _name),
+        HIDDEN,
+        parse=partial(_parse, _case),
+    )

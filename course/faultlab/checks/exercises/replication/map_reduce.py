@@ -1,156 +1,98 @@
-"""What a MapReduce with dying workers must show (exercise 3.7, a further task).
-
-The learner's function gets the parts of a text, a number of workers, and two functions of the judge's: `ask(worker,
-part)` gives the pairs that a worker makes of a part, or raises ConnectionError, from which moment on that worker is
-dead; `reduce(key, values)`.
-
-What a worker makes of a part is the *job*. Where workers die the job is the plainest one, so that a mistake in
-grouping the pairs fails only the check of the result.
-"""
-
-from __future__ import annotations
+"""Checks for fault-tolerant MapReduce (exercise 3.7, optional task)."""
 
 import random
-from collections.abc import Callable
-from typing import Any
+from collections.abc import Iterator
+from typing import Any, ClassVar
 
-from faultlab.checks.judging import Schedule, Trial, register
-from faultlab.checks.judging.quantities import brief
-from faultlab.checks.judging.subject import SubjectError
+from faultlab.checks.judging import Raises, Result, Spec, operation, register_spec
+from faultlab.checks.judging.spec import show
 from faultlab.i18n import N_, _
+from faultlab.legacy.moved import old_attributes
 
-HIDDEN = 5
-TEXTS = [["to be or", "not to be"], ["a a", "b", "a c", "c b a"], ["one"], ["x y", "", "y x x"], ["a b", "a b", "b"]]
-LETTERS = list("abcdefghijkl")
-PLACES, LENGTHS, WHOLE = "places", "lengths", "whole"
-DONE = "done"  # the one key of the plainest job
-Pairs = list[tuple[Any, Any]]
-JOBS: dict[str, Callable[[str], Pairs]] = {
-    PLACES: lambda part: [(word, place) for place, word in enumerate(part.split(), 1)],
-    # The empty text has one word here: its key, its value and its result are all false.
-    LENGTHS: lambda part: [(len(word), word) for word in part.split(" ")],
-    WHOLE: lambda part: [(DONE, part)],
-}
+__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.map_reduce")
 
+# The empty string has a falsy key, value, and result, and "the" has no pairs at all.
+PRELUDE = """
+def words_by_length(workers, dies_after):
+    tasks_left = [dies_after.get(worker, inf) for worker in range(workers)]
+    def run(worker, part):
+        if worker not in range(workers):
+            raise ValueError(f"there's no worker {worker!r}")
+        tasks_left[worker] -= 1
+        if tasks_left[worker] < 0:
+            raise ConnectionError(f"worker {worker} is dead")
+        return [(len(word), word) for word in part.split(" ") if word != "the"]
+    return lambda worker, part: spy("ask", run)(worker, part)
 
-class _Workers:
-    """The judge's workers: how many parts each still does before it dies, and what was asked of them."""
-
-    def __init__(self, parts: list[str], last: dict[int, int], count: int, job: str = WHOLE) -> None:
-        self.parts, self.left, self.count, self.job = parts, dict(last), count, job
-        self.dead: set[int] = set()
-        self.disturbed: int | None = None  # the first dead worker that was asked again
-
-    def ask(self, worker: Any, part: Any) -> Pairs:
-        if type(worker) is not int or not 0 <= worker < self.count:
-            raise ValueError(f"there is no worker {worker!r}: they are numbered from 0 to {self.count - 1}")
-        if part not in self.parts:
-            raise ValueError(f"this is none of the parts: {part!r}")
-        if worker in self.dead:
-            self.disturbed = worker if self.disturbed is None else self.disturbed
-            raise ConnectionError(f"worker {worker} is gone")
-        if self.left.get(worker, 99) == 0:
-            self.dead.add(worker)
-            raise ConnectionError(f"worker {worker} is gone")
-        self.left[worker] = self.left.get(worker, 99) - 1
-        return JOBS[self.job](part)
+def reduce(key, values):
+    return key and (key, values)
+"""
+WORDS = ["a", "I", "to", "be", "or", "is", "not", "the", ""]
 
 
-def reduce_all(key: Any, values: Any) -> str:
-    """Not commutative on purpose: the values in their order."""
-    if key != DONE and not isinstance(values, list):
-        raise TypeError(f"reduce takes a list of values, not {brief(values)}")
-    return (f"{key}:" if key else "") + "-".join(map(str, values))
+def call(parts: list[str], workers: int, dies_after: dict[int, int]) -> str:
+    return f"map_reduce({parts}, {workers}, words_by_length({workers}, dies_after={dies_after}), reduce)"
 
 
-def wanted(parts: list[str], job: str = PLACES) -> dict[Any, str]:
-    found: dict[Any, list[Any]] = {}
-    for part in parts:
-        for key, value in JOBS[job](part):
-            found.setdefault(key, []).append(value)
-    return {key: reduce_all(key, values) for key, values in found.items()}
+@register_spec
+class MapReduce(Spec):
+    topic = "map_reduce"
+    objects = ("map_reduce",)
+    rules: ClassVar = {
+        "result": N_("Rule 1: Each key's values are reduced in input order"),
+        "death": N_("Rule 2: A dead worker's part is reassigned, and that worker is never called again"),
+        "nobody_left": N_("Rule 3: RuntimeError is raised if every worker dies before the job is done"),
+    }
+    examples: ClassVar = {
+        "result": [call(parts, 2, {}) for parts in (["to be or", "not to be"], ["to", "the", "", "be", "to"], [])],
+        "death": [call(["to", "be", "or"], 3, {0: 0, 2: 0}), call(["to", "be", "or", "is"], 3, {0: 1, 1: 0})],
+        "nobody_left": [call(["to", "be"], 1, {0: 1}), call(["to", "be", "or", "is", "a"], 2, {0: 1, 1: 0})],
+    }
+    prelude = PRELUDE
+    cases_per_seed = 10
 
+    @operation(
+        "map_reduce({parts}, {workers}, words_by_length({workers}, dies_after={dies_after}), reduce)",
+        shrink=["parts", "dies_after"],
+        can_raise=True,
+    )
+    def run(self, result: Result, parts: list[str], workers: int, dies_after: dict[int, int]) -> None:
+        groups: dict[int, list[str]] = {}
+        for word in (word for part in parts for word in part.split(" ") if word != "the"):
+            groups.setdefault(len(word), []).append(word)
+        expected = {key: key and (key, values) for key, values in groups.items()}
+        finished: list[Any] = []
+        lost: dict[int, Any] = {}  # the part that each dead worker was given
+        for worker in range(workers):
+            asked = [call.args[-1] for call in result.calls if call.args[:1] == [worker]]
+            limit = dies_after.get(worker, len(asked))
+            finished += asked[:limit]
+            if len(asked) > limit:
+                lost[worker] = asked[limit]
+            if len(asked) > limit + 1:
+                message = _("Worker {worker} raised ConnectionError, but your code called it again.", worker=worker)
+                self.require("death", False, message, keep_going=True)
+        if len(lost) == workers and result.value != expected:
+            why = _("Every worker has died.")
+            self.expect(["nobody_left", "death"], result, Raises("RuntimeError"), why, what="map_reduce")
+            return
+        for worker, part in lost.items():
+            message = _("Worker {worker} died on {part}, and no live worker took over.", worker=worker, part=show(part))
+            self.require("death", part in finished, message)
+        why = _(
+            'Here, ask returns (len(word), word) for each word except "the", '
+            "and reduce returns (key, values), or 0 for key 0."
+        )
+        rules = ["death", "result"] if lost else ["result"]
+        self.expect(rules, result, expected, why, what="map_reduce", keep_going=bool(lost) and not result.error)
 
-def _play(t: Trial, parts: list[str], count: int, last: dict[int, int], job: str = PLACES) -> None:
-    workers = _Workers(parts, last, count, job)
-    outcome = t.attempt(t.objects[0], "", list(parts), count, workers.ask, reduce_all)
-    if workers.disturbed is not None:
-        t.fail(_("Worker {n} is dead, and was asked again.", n=workers.disturbed))
-    if outcome.error is not None:
-        if not outcome.error.is_a("RuntimeError"):
-            raise SubjectError(outcome.error)
-        t.traceback = outcome.error.traceback
-        t.fail(_("Worker {n} is alive, but your code raised {error}.", n=min(set(range(count)) - workers.dead),
-                 error=outcome.error))  # fmt: skip
-    got, right = outcome.value, wanted(parts, job)
-    if got == right:
-        return
-    # A long result is cut short on the card, perhaps before the place that matters.
-    if isinstance(got, dict) and got.keys() == right.keys():
-        key = next(key for key in right if got[key] != right[key])
-        t.fail(_("For {parts} the result at key {key} should be {wanted}; it was {got}.", parts=brief(parts),
-                 key=repr(key), wanted=repr(right[key]), got=brief(got[key])))  # fmt: skip
-    t.fail(_("For {parts} the result should be {wanted}; it was {got}.", parts=brief(parts), wanted=right,
-             got=brief(got)))  # fmt: skip
+    def describe(self, result: Result) -> str:
+        asked = ", ".join(f"ask({', '.join(map(show, call.args))})" for call in result.calls[:12])
+        return "; ".join(filter(None, [asked + ", …" * (len(result.calls) > 12), str(result)]))
 
-
-def _words(rng: random.Random) -> list[str]:
-    return [" ".join(rng.choices("abcde", k=rng.randint(0, 4))) + f" {i}" for i in range(rng.randint(2, 7))]
-
-
-@register(
-    "map_reduce.result",
-    title=N_("the values of each key, reduced in the order of the parts"),
-    examples=[
-        *([[text, 2]] for text in TEXTS),
-        [[["to be", "", "or", "to be"], 2, LENGTHS]],
-        [[LETTERS, 3, WHOLE]],
-        [[[], 2]],
-    ],
-    generate=lambda rng: [[_words(rng), rng.randint(1, 4)]],
-    hidden=HIDDEN,
-)
-def result(t: Trial, schedule: Schedule) -> None:
-    """The schedule: texts, and for each the number of workers, and perhaps a job. Nobody dies."""
-    for parts, count, *job in schedule or [[TEXTS[0], 2]]:
-        _play(t, parts, count, {}, *job)
-
-
-def _deaths(rng: random.Random) -> Schedule:
-    count = rng.randint(2, 4)
-    dying = rng.sample(range(count), rng.randint(1, count - 1))
-    return [[LETTERS[: rng.randint(2, 7)], count, [[worker, rng.randint(0, 2)] for worker in dying]]]
-
-
-@register(
-    "map_reduce.death",
-    title=N_("the part of a worker that dies is given to another one, and the dead are not asked again"),
-    examples=[
-        [[LETTERS[:4], 2, [[0, 1]]]],
-        [[LETTERS[:4], 3, [[0, 0], [1, 1]]]],
-        [[LETTERS[:2], 2, [[1, 0]]]],
-        # One of seven is left, whichever end the search for it begins at.
-        *([[LETTERS[:2], 7, [[worker, 0] for worker in range(7) if worker != left]]] for left in (6, 0)),
-    ],
-    generate=_deaths,
-    hidden=HIDDEN,
-)
-def death(t: Trial, schedule: Schedule) -> None:
-    """The schedule: texts, the number of workers, and which of them die after how many parts."""
-    for parts, count, dying in schedule or [[LETTERS[:4], 2, [[0, 1]]]]:
-        _play(t, parts, count, dict(dying), WHOLE)
-
-
-@register(
-    "map_reduce.nobody_left",
-    title=N_("RuntimeError when every worker is dead and parts are left"),
-    examples=[[[TEXTS[1], 2]], [[LETTERS[:3], 2]], [[LETTERS[:2], 1]]],
-)
-def nobody_left(t: Trial, schedule: Schedule) -> None:
-    _play(t, LETTERS[:4], 2, {0: 1}, WHOLE)  # who refuses everything refuses nothing
-    for parts, count in schedule or [[TEXTS[1], 2]]:
-        workers = _Workers(parts, dict.fromkeys(range(count), 1), count)
-        outcome = t.attempt(t.objects[0], "", list(parts), count, workers.ask, reduce_all)
-        refused = outcome.error is not None and outcome.error.is_a("RuntimeError")
-        t.expect(refused, _("Every worker is dead; parts left: {n}. It should raise RuntimeError; it came to "
-                            "{got}.", n=len(parts) - count, got=str(outcome)))  # fmt: skip
+    def generate(self, rng: random.Random) -> Iterator[str]:
+        workers, dying = rng.choice([1, 2, 3, 4, 8]), rng.choice([0, 0.5, 1])
+        parts = [" ".join(rng.choices(WORDS, k=rng.randint(1, 3))) for _part in range(rng.choice([0, 1, 2, 3, 5, 12]))]
+        spared, most = rng.randint(0, workers), rng.choice([0, 2])
+        dies_after = {w: rng.randint(0, most) for w in range(workers) if w != spared and rng.random() < dying}
+        yield call(parts + rng.sample(parts, len(parts) // 3), workers, dies_after)

@@ -1,162 +1,84 @@
-"""What a session must show that reads from replicas (exercise 3.7, task 1).
-
-A schedule is a list of events: ["wrote", epoch, index], ["read", epoch, index], and ["choose", [[replica, epoch,
-index], ...]]. The judge keeps the two promises itself, and holds each choice to them. Several replicas may be right.
-["other", epoch, index] is a write of another person, in a session of their own.
-"""
-
-from __future__ import annotations
+"""Checks for read routing with session guarantees (exercise 3.7, task 1)."""
 
 import random
-from typing import Any
+from collections.abc import Iterator
+from typing import ClassVar
 
-from faultlab.checks.judging import Schedule, Trial, register
-from faultlab.checks.judging.quantities import brief
+from faultlab.checks.judging import Result, Spec, operation, register_spec
 from faultlab.i18n import N_, _
+from faultlab.legacy.moved import old_attributes
 
-HIDDEN = 10
-PRIMARY = "primary"
-NAMES = ("B", "C", "D")
-WROTE, READ, CHOOSE, OTHER = "wrote", "read", "choose", "other"
-Position = tuple[int, int]
-BEHIND = {
-    WROTE: N_("The session has written up to {seen}, and reads from {name}, which is at {position}."),
-    READ: N_("The session has read what stands at {seen}, and now reads from {name}, which is at {position}."),
-}
+__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.session")
+
+POSITIONS = [(1, 0), (1, 1), (1, 9), (1, 10), (1, 11), (1, 5_000_000), (2, 3), (2, 4), (2, 10), (3, 1)]
+REASONS = {"own_writes": N_("This user wrote at {seen}."), "no_way_back": N_("This user has already read at {seen}.")}
 
 
-def _play(t: Trial, schedule: Schedule, counts: str = "") -> None:
-    """Play the events against a new session. Its choices must not be behind what `counts`: its own writes, or its
-    reads. Without that they are held to rule 3 alone, so that one mistake fails one check."""
-    session = t.new()
-    seen: dict[str, Position] = {WROTE: (0, 0), READ: (0, 0)}
-    for what, *rest in schedule:
-        if what == OTHER:
-            t.note(_("another person begins a session, and writes"))
-            t.call(t.new(), WROTE, tuple(rest))
-            continue
-        if what != CHOOSE:
-            position = (rest[0], rest[1])
-            seen[what] = max(seen[what], position)
-            t.call(session, what, position)
-            continue
-        replicas = {name: (epoch, index) for name, epoch, index in rest[0]}
-        chosen = t.call(session, CHOOSE, dict(replicas))
-        if isinstance(chosen, str) and chosen in replicas:
-            if counts and replicas[chosen] < seen[counts]:
-                t.fail(_(BEHIND[counts], seen=seen[counts], name=chosen, position=replicas[chosen]))
-        elif not counts:
-            _needs_primary(t, chosen, replicas, max(seen.values()))
+def example(*calls: str) -> str:
+    return "\nsession.".join(["session = Session()", *calls])
 
 
-def _needs_primary(t: Trial, chosen: Any, replicas: dict[str, Position], seen: Position) -> None:
-    if chosen != PRIMARY:
-        t.fail(_("choose returned {got}; it should be one of {names}, or \"primary\".", got=brief(chosen),
-                 names=", ".join(replicas) or "-"))  # fmt: skip
-    for name, position in replicas.items():
-        if position >= seen:
-            t.fail(_("The session has seen nothing beyond {seen}. {name} is at {position}, but the session asks the "
-                     "primary.", seen=seen, name=name, position=position))  # fmt: skip
-
-
-def _newest_counts(kind: str) -> list[Schedule]:
-    """What writes and reads have in common: the newest position counts, for good, and its epoch decides first."""
+def examples_for(method: str) -> list[str]:
     return [
-        [[kind, 1, 9], [kind, 1, 10], [CHOOSE, [["B", 1, 10]]], [CHOOSE, [["C", 1, 9]]]],
-        [[kind, 1, 9], [kind, 2, 3], [CHOOSE, [["B", 2, 2]]], [CHOOSE, [["C", 1, 5_000_000]]]],
-        [[kind, 2, 3], [kind, 1, 9], [kind, 1, 8], [CHOOSE, [["B", 1, 9]]]],
-        [[CHOOSE, [["B", 1, 4]]], [kind, 1, 5], [CHOOSE, [["B", 1, 4], ["C", 1, 5]]]],
+        example(f"{method}((1, 7))", "choose({'B': (1, 6)})", "choose({'B': (1, 6), 'C': (1, 7)})"),
+        example(f"{method}((1, 8))", f"{method}((1, 6))", "choose({'B': (1, 7)})"),
+        example(f"{method}((2, 3))", "choose({'B': (2, 4)})", "choose({'B': (1, 9)})"),
     ]
 
 
-def _replicas(rng: random.Random, epoch: int, index: int) -> list[list[Any]]:
-    """Replicas around a position: some behind it, some at it, some of an older epoch with a longer log."""
-    found = []
-    for name in rng.sample(NAMES, rng.randint(1, 3)):
-        where = rng.choice(["behind", "there", "further", "older"])
-        place = {"behind": max(0, index - rng.randint(1, 3)), "there": index, "further": index + rng.randint(1, 3)}
-        found.append([name, epoch - 1, index + 2] if where == "older" else [name, epoch, place[where]])
-    return found
+WRITES, READS = examples_for("wrote"), examples_for("read")
 
 
-def _story(rng: random.Random, kinds: list[str]) -> Schedule:
-    epoch, index, events = 1, rng.randint(1, 5), []
-    for _event in range(12):
-        if rng.random() < 0.15:
-            epoch, index = epoch + 1, max(1, index - rng.randint(0, 3))
-        index += rng.randint(0, 2)
-        # Answers overtake each other, so an older position may be told after a newer one.
-        told = max(1, index - rng.choice([0, 0, 0, 2]))
-        events += [[rng.choice(kinds), epoch, index]] + [[rng.choice(kinds), epoch, told]] * (told < index)
-        events.append([CHOOSE, _replicas(rng, epoch, index)])
-    return events
+@register_spec
+class Session(Spec):
+    topic = "session"
+    objects = ("Session",)
+    rules: ClassVar = {
+        "own_writes": N_("Rule 1: The chosen replica has everything this user has written"),
+        "no_way_back": N_("Rule 2: The chosen replica isn't behind anything this user has read"),
+        "spares_primary": N_("Rule 3: A read goes to the primary only if no replica is eligible"),
+    }
+    examples: ClassVar = {"own_writes": WRITES, "no_way_back": READS, "spares_primary": [WRITES[0], READS[0]]}
+    cases_per_seed = 12
 
+    @operation("session = Session()")
+    def new(self, result: Result) -> None:
+        self.seen: dict[str, tuple[int, int]] = {}  # the position that each rule requires
+        self.is_plain = True  # no epochs, other users, or earlier choices, which all the rules share
 
-@register(
-    "session.own_writes",
-    title=N_("the session reads what it has written"),
-    examples=[
-        [[WROTE, 1, 7], [CHOOSE, [["B", 1, 6], ["C", 1, 5]]], [CHOOSE, [["B", 1, 6], ["C", 1, 7]]]],
-        [[WROTE, 2, 4], [CHOOSE, [["B", 1, 9], ["C", 2, 3]]]],
-        [[WROTE, 1, 8], [WROTE, 1, 6], [CHOOSE, [["B", 1, 7]]]],
-        [[WROTE, 1, 6], [READ, 1, 4], [CHOOSE, [["B", 1, 5]]]],
-        [[WROTE, 1, 6], [OTHER, 1, 2], [CHOOSE, [["B", 1, 5]]]],
-        *_newest_counts(WROTE),
-    ],
-    generate=lambda rng: _story(rng, [WROTE, WROTE, READ]),
-    hidden=HIDDEN,
-)
-def own_writes(t: Trial, schedule: Schedule) -> None:
-    _play(t, schedule, WROTE)
-    _serves(t)
+    @operation("session.wrote({position})")
+    def wrote(self, result: Result, position: tuple[int, int], rule: str = "own_writes") -> None:
+        self.value_of(rule, result)
+        self.seen[rule] = max(self.seen.get(rule, position), position)
 
+    @operation("session.read({position})")
+    def read(self, result: Result, position: tuple[int, int]) -> None:
+        self.wrote(result, position, "no_way_back")
 
-@register(
-    "session.no_way_back",
-    title=N_("the session never reads something older than what it has read already"),
-    examples=[
-        [[READ, 1, 9], [CHOOSE, [["B", 1, 8]]], [CHOOSE, [["B", 1, 8], ["C", 1, 9]]]],
-        [[WROTE, 1, 3], [READ, 1, 6], [CHOOSE, [["C", 1, 4]]]],
-        [[READ, 2, 3], [WROTE, 2, 2], [CHOOSE, [["C", 2, 2]]]],
-        [[READ, 1, 9], [READ, 1, 7], [CHOOSE, [["B", 1, 8]]]],
-        *_newest_counts(READ),
-    ],
-    generate=lambda rng: _story(rng, [READ, READ, WROTE]),
-    hidden=HIDDEN,
-)
-def no_way_back(t: Trial, schedule: Schedule) -> None:
-    _play(t, schedule, READ)
-    _serves(t)
+    @operation("Session().wrote({position})")
+    def other_user(self, result: Result, position: tuple[int, int]) -> None:
+        self.is_plain = False
 
+    @operation("session.choose({replicas})", shrink=["replicas"])
+    def choose(self, result: Result, replicas: dict[str, tuple[int, int]]) -> None:
+        is_plain = self.is_plain and all(epoch == 1 for epoch, _index in [*replicas.values(), *self.seen.values()])
+        involved, self.is_plain = [*self.seen, *["own_writes"] * (not is_plain)], False
+        eligible = [name for name, at in replicas.items() if all(at >= seen for seen in self.seen.values())]
+        allowed = _(" or ").join(map(repr, eligible or ["primary"]))
+        message = _("Expected {allowed}, but choose {did}.", allowed=allowed, did=result)
+        if result.value in list(replicas):
+            for rule, seen in sorted(self.seen.items(), reverse=True):
+                holds = replicas[result.value] >= seen
+                self.require([rule, *involved * (not holds)], holds, f"{message} {_(REASONS[rule], seen=seen)}")
+        elif eligible or result.value != "primary":
+            self.require(["spares_primary", *([] if is_plain else REASONS)], False, message)
+        elif replicas:
+            self.satisfied.add("spares_primary")
 
-def _serves(t: Trial) -> None:
-    """Who never reads from a replica keeps every promise, and needs no replicas."""
-    session, replicas = t.new(), {"B": (99, 5), "C": (99, 5)}
-    if t.call(session, CHOOSE, dict(replicas)) in ("B", "C"):
-        return
-    t.call(session, WROTE, (1, 1))
-    t.call(session, READ, (1, 1))
-    chosen = t.call(session, CHOOSE, dict(replicas))
-    if chosen not in ("B", "C"):
-        _needs_primary(t, chosen, replicas, (1, 1))
-
-
-@register(
-    "session.spares_primary",
-    title=N_("a replica that is far enough is used; the primary only where there is none"),
-    examples=[
-        [[CHOOSE, [["B", 1, 0], ["C", 1, 0]]], [WROTE, 1, 1], [CHOOSE, [["B", 1, 0], ["C", 1, 1]]]],
-        [[WROTE, 1, 5], [CHOOSE, [["B", 1, 4]]], [CHOOSE, []], [CHOOSE, [["B", 1, 5]]]],
-        [[WROTE, 1, 9], [CHOOSE, [["B", 2, 3]]]],
-        [[WROTE, 1, 6], [READ, 1, 4], [CHOOSE, [["B", 1, 5], ["C", 1, 6]]]],
-        *([[kind, 1, 9], [kind, 2, 3], [CHOOSE, [["B", 2, 3], ["C", 1, 9]]]] for kind in (WROTE, READ)),
-        [[WROTE, 1, 2], [CHOOSE, [["B", 1, 8]]], [CHOOSE, [["C", 1, 3]]]],
-        [[WROTE, 1, 2], [OTHER, 1, 8], [CHOOSE, [["B", 1, 3]]]],
-    ],
-    generate=lambda rng: _story(rng, [WROTE, READ]),
-    hidden=HIDDEN,
-)
-def spares_primary(t: Trial, schedule: Schedule) -> None:
-    _play(t, schedule)
-    # Who takes any replica spares the primary too.
-    _play(t, [[READ, 2, 5], [WROTE, 2, 5], [CHOOSE, [["B", 1, 1]]]], WROTE)
+    def generate(self, rng: random.Random) -> Iterator[str]:
+        positions = rng.sample(POSITIONS, 4)
+        methods = rng.choice([["wrote"], ["read"], ["wrote", "read"]]) * 3 + ["other_user", "choose", "choose"]
+        yield self.line("new", rng)
+        for name in [*rng.choices(methods, k=rng.randint(0, 7)), "choose", "choose"]:
+            replicas = {replica: rng.choice(positions) for replica in rng.sample("BCD", rng.choice([0, 1, 1, 2, 3]))}
+            yield self.line(name, rng, position=rng.choice(positions), replicas=replicas)

@@ -1,4 +1,4 @@
-"""The hunt of exercise 3.7: what counts as a schedule, and that it is played against the classes of the notebook."""
+"""The bug hunt of exercise 3.7: what counts as a schedule, and what the cards show."""
 
 import inspect
 
@@ -6,8 +6,9 @@ import pytest
 
 from faultlab.authoring import build
 from faultlab.checks import judging
-from faultlab.checks.exercises.replication.cases import CASES
+from faultlab.checks.exercises.replication.cases import CASES, HOLDS
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
+from tests.answers import code_of
 
 SOURCE = (build.ROOT / build.ASSIGNMENTS / "3.7-controller-responder.md").read_text(encoding="utf-8")
 NAMES = list(CASES)
@@ -43,7 +44,7 @@ def test_before_the_defect_is_found_no_card_tells_of_it(name):
     untouched = judged(f"hunt.{name}_repaired", CASES[name].given, [])
     assert untouched.status == judging.NOT_ATTEMPTED
     harmless = judged(f"hunt.{name}_repaired", CASES[name].given, HARMLESS[name])
-    assert harmless.message == "First find a schedule that breaks the class as it was given."
+    assert harmless.message == "Your fix is graded only once your schedule reproduces the bug."
     assert not harmless.schedule
 
 
@@ -51,21 +52,29 @@ def test_before_the_defect_is_found_no_card_tells_of_it(name):
 def test_a_redelivery_is_judged_the_same_under_its_old_name(event):
     exposing = [("write", "x", 1), (event, 1), ("write", "y", 2)]
     assert judged("hunt.replica", exposing).status == judging.RIGHT
-    assert judged("hunt.replica", exposing[:2]).message == "With these events the class keeps its promise."
+    assert judged("hunt.replica", exposing[:2]).message == HOLDS
 
 
 @pytest.mark.parametrize(
     ("name", "schedule", "said"),
     [
-        ("tasks", "submit a", "The schedule should be a list of events, not 'submit a'."),
-        ("tasks", [("submit", "a")] * 11, "The schedule has 11 events; 10 are allowed."),
-        ("tasks", [("begin", "a")], "Event 1 is ('begin', 'a'); it should be one of submit, finished, died."),
-        ("tasks", [("submit", "a", "b")], "Event 1 is ('submit', 'a', 'b'); see the table of events."),
-        ("tasks", [("finished", "A")], "This cannot happen: worker A has nothing to finish."),
-        ("replica", [("redeliver", 1)], "This cannot happen: there is no change number 1 yet."),
-        ("lag", [("wait", -1)], "This cannot happen: -1 is not a number of seconds."),
-        ("text", [("finished", 4)], "This cannot happen: there are parts 1 to 3."),
-        ("client", ["down", ("up",)], "With these events the class keeps its promise."),
+        ("tasks", "submit a", "The schedule must be a list of events, not 'submit a'."),
+        ("tasks", [("submit", "a")] * 11, "The schedule is too long: the limit is 10 events, and it has 11."),
+        ("tasks", [("begin", "a")], "Event 1, ('begin', 'a'), must start with one of: submit, finished, died."),
+        ("tasks", [("submit", 1)], "Event 1, ('submit', 1), has the wrong arguments. See the table of events."),
+        ("tasks", [("finished", "A")], "Event 1, ('finished', 'A'), can't happen: that worker isn't running a task."),
+        (
+            "replica",
+            [("redeliver", 1)],
+            "Event 1, ('redeliver', 1), can't happen: there's no write with that number yet.",
+        ),
+        (
+            "lag",
+            [("wait", -1)],
+            "Event 1, ('wait', -1), can't happen: the wait must be a nonnegative number of seconds.",
+        ),
+        ("text", [("finished", 4)], "Event 1, ('finished', 4), can't happen: the parts are numbered 1 to 3."),
+        ("client", ["down", ("up",)], HOLDS),
     ],
 )
 def test_a_schedule_that_shows_nothing_is_answered_with_one_line(name, schedule, said):
@@ -75,3 +84,35 @@ def test_a_schedule_that_shows_nothing_is_answered_with_one_line(name, schedule,
 
 def test_an_empty_schedule_is_no_attempt():
     assert judged("hunt.tasks", []).status == judging.NOT_ATTEMPTED
+
+
+@pytest.mark.parametrize(
+    ("mutant", "name"), [("at_the_same_time_or_later", "replica"), ("no_translation_twice", "text")]
+)
+def test_the_call_log_shows_only_the_run_that_failed(mutant, name):
+    names, class_name = {}, CASES[name].given.__name__
+    exec(code_of("3.7-controller-responder/hunt", mutant), names)
+    verdict = judged(f"hunt.{name}_repaired", names[class_name], SCHEDULES[name])
+    assert verdict.status == judging.WRONG
+    assert verdict.to_text().count(f"{class_name}()") == 1
+
+
+@pytest.mark.parametrize(
+    ("assigned", "reason"),
+    [
+        ({"A": "b"}, "which is dead"),
+        ({"B": "b"}, "which is still busy"),
+        ({"C": "b"}, "which doesn't exist"),
+    ],
+)
+def test_the_card_says_why_a_worker_cannot_take_a_task(assigned, reason):
+    responses = iter([{}, {"B": "a"}, assigned])
+    events = [("died", "A"), ("submit", "a"), ("submit", "b")]
+    assert reason in CASES["tasks"].play(lambda _workers: lambda *_call: next(responses), events, True)
+
+
+def test_a_pasted_case_must_be_a_list_of_events():
+    parse = judging.find("hunt.tasks_repaired").parse
+    assert parse("\n  ('submit', 'a')\n") == [("submit", "a")]
+    with pytest.raises(ValueError, match="must be one event"):
+        parse("submit(a)")
