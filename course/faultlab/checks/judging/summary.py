@@ -67,7 +67,8 @@ def check_in(cell: Mapping[str, Any]) -> str | None:
 def cell_source(tasks: Sequence[Task]) -> str:
     """The code of the summary cell. JupyterLab shows only its first line."""
     rows = "".join(f"    {json.dumps(task, ensure_ascii=False)},\n" for task in tasks)
-    return f"# {_('Show passed checks and points for each task')}\n{CALL}[\n{rows}])"
+    comment = _("Show passed checks and points for each task")
+    return f"# {comment}\n{CALL}[\n{rows}])"
 
 
 def is_summary_cell(source: str) -> bool:
