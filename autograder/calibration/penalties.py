@@ -3,7 +3,8 @@
 In each exercise, at most one in ten single mistakes may cost more than half of its task. The limit doesn't apply to
 safety violations, lazy answers, or tasks with one or two checks, where any failed check costs about half.
 
-A mutant runs on every check of its task, but with fewer hidden seeds than in grading, so its loss is a lower bound.
+A mutant runs on every check of its task. Checks without a specification get fewer hidden seeds than in grading, so the
+loss on those is a lower bound.
 """
 
 from __future__ import annotations
@@ -58,7 +59,8 @@ def measure(task: Task, mutant: Candidate, seeds: int = SEEDS_MAX) -> Penalty:
     lost, errors = 0.0, []
     for name, points in task.points.items():
         check = judging.find(name)
-        verdict = bench.judge(check, range(min(seeds, SEEDS_MAX, check.hidden)))
+        is_cheap = bool(check.pool)  # a specification's checks share their test cases
+        verdict = bench.judge(check, range(check.hidden if is_cheap else min(seeds, SEEDS_MAX, check.hidden)))
         if verdict and mutant.meant in (name, EVERY):  # a later seed catches it
             verdict = bench.judge(check, range(check.hidden))
         if verdict.status == judging.GRADER_ERROR:

@@ -19,7 +19,7 @@ check("raft.vote_kept", Forgetful)
 """
 
 
-@pytest.mark.parametrize(("language", "wrong"), [("en", "wrong"), ("ru", "неверно")])
+@pytest.mark.parametrize(("language", "wrong"), [("en", "failed"), ("ru", "не зачтено")])
 def test_a_failed_check_plays_the_schedule_that_breaks_the_protocol(notebook_page, language, wrong):
     notebook = notebook_page
     notebook.put(CODE.format(language=language), errors=True)

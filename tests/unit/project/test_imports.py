@@ -154,7 +154,8 @@ def test_every_module_that_registers_checks_is_listed_as_a_topic() -> None:
     registering = {
         name.removeprefix("faultlab.checks.exercises.")
         for name, path in modules().items()
-        if path.name != "__init__.py" and "faultlab.checks.judging.register" in imports(path)
+        if path.name != "__init__.py"
+        and {f"faultlab.checks.judging.{name}" for name in ("register", "register_spec")} & {*imports(path)}
     }
     assert registering == set(TOPICS.values())
     assert not [topic for topic in TOPICS if not judging.names(topic)]

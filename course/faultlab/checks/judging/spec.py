@@ -214,7 +214,7 @@ class Spec:
     def describe(self, result: Result) -> str:
         """The comment after a line in the call log."""
         is_quiet = result.error is None and (result.value is None or " = " in result.line)
-        then = result.then and f"{result.then.line} {result.then}"
+        then = f"{result.then.line} {result.then}" if result.then else ""
         return "; ".join(filter(None, ["" if is_quiet else str(result), then]))
 
     # Generating
