@@ -23,6 +23,7 @@ class Op:
     value: Plain = None
     back_s: float = 0.0
     index: int = -1
+    asked: int = -1  # the event at which the call reached its node
 
     @property
     def text(self) -> str:
@@ -47,13 +48,13 @@ def operations(trace: Trace) -> list[Op]:
             down.discard(event.node)
         elif event.kind == "request" and event.node not in down:
             request, call = event.detail
-            found.setdefault(request, Op(event.other, event.node, call, event.at_s))
+            found.setdefault(request, Op(event.other, event.node, call, event.at_s, asked=index))
         elif event.kind in ("reply", "refuse"):
             request, value = event.detail
             op = found.get(request)
             if op is not None and not op.kind:
                 place = (op.client, op.node, op.call, op.at_s)
-                found[request] = Op(*place, event.kind, value, event.at_s, index)
+                found[request] = Op(*place, event.kind, value, event.at_s, index, op.asked)
     return list(found.values())
 
 

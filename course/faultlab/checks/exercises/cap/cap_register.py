@@ -1,39 +1,42 @@
-"""The checks of the CAP exercise: a register that is linearizable (CP), and one that always answers (AP).
+"""The checks of the linearizable (CP) and the always-available (AP) register (exercise 3.1, task 1).
 
-What messages look like is the learner's own business, so the judge reads none of them. It sees what clients see: who
-asked which node for what, what was answered, and when. That is enough, because both promises are promises to clients.
+The message format is the learner's choice, so a verdict depends only on what clients see: which node got which call,
+what it replied, and when. Once a check has failed, `register_trace.py` looks inside the nodes for the cause.
 
-1. A call is a client of its own, so that calls at one node may overlap, and none waits for another.
-2. Runs are staged by time: with a latency of 10 ms it is known what has arrived when a link is cut. Where that depends
-   on how a class works (how many rounds it needs), nothing is demanded but what holds for each of them: linearizability
-   for CP, convergence for AP, and that somebody is answered.
-3. A refused call had no effect. This is judged by the history: a value that was refused, and is read, fits in no order.
-4. The searches lead three nodes to the middle of a write, and try every order of messages from there.
-5. The form of an AP answer (None for a write, no stamp with a value) is judged in `ap_at_once`. The other runs look
-   past it, so that one slip does not cost every point.
+1. Each call comes from its own client, so calls to one node can overlap.
+2. Scenarios are timed: with a latency of 10 ms, it's known what has arrived when a partition starts. Where that depends
+   on the implementation, a check requires only what holds for all of them.
+3. The form of a reply (None for a write, no stamp with a value) is charged only in `cp_calls` and `ap_at_once`.
 """
 
 from __future__ import annotations
 
 import random
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
 from itertools import pairwise
+from typing import Any, NoReturn
 
+from faultlab.checks.exercises.cap.register_trace import Replicas, out_of_touch, stopped_sending
 from faultlab.checks.judging import Schedule, Trial, register
 from faultlab.checks.judging.calls import READ, WRITE, Op, operations, same
-from faultlab.checks.judging.runs import run, search, wrong
+from faultlab.checks.judging.evidence import Cause, event_at, seconds
+from faultlab.checks.judging.quantities import brief
+from faultlab.checks.judging.runs import explain, run, sound, wrong
 from faultlab.i18n import N_, _, number
-from faultlab.sim.explore import Exploration
+from faultlab.legacy.moved import old_attributes
 from faultlab.sim.faults import Schedule as Faults
 from faultlab.sim.faults import crash, cut, delay, heal, loss, partition, random_faults, restart, skew
 from faultlab.sim.history import VIOLATED, causal_convergence, linearizable
+from faultlab.sim.history.recorded import recorded
 from faultlab.sim.latency import Constant, Uniform
 from faultlab.sim.plain import Plain
-from faultlab.sim.properties import Property, Snapshot, always, sometimes
+from faultlab.sim.properties import Property, Snapshot, always
 from faultlab.sim.scenario import Client, Network, Scenario
 from faultlab.sim.search import Bounds
 from faultlab.sim.trace import Trace
+
+__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.cap_register")
 
 NAMES = "ABCDE"
 # Where a run is ended that would not end by itself (a timer that is set for at once, again and again): handlers of a
@@ -65,7 +68,7 @@ def played(
     seed: int = 1, any_form: bool = False,
 ) -> tuple[Trace, list[Op]]:  # fmt: skip
     """The run of the learner's class under these names, and what became of each call, in the order of asking. Calls to
-    a node that is down reach nobody, and are none. `any_form`: see rule 5."""
+    a node that is down reach nobody, and are none. `any_form`: see rule 3."""
     clients = [
         Client(f"c{i}", [call], node, at_s, timeout_s=until_s) for i, (at_s, node, call) in enumerate(sorted_(asks), 1)
     ]
@@ -82,9 +85,7 @@ def _has_stamp(value: Plain) -> bool:
 
 
 def _in_form(op: Op) -> Op:
-    if op.call[0] == WRITE:
-        return replace(op, value=None)
-    return replace(op, value=op.value[1]) if _has_stamp(op.value) else op
+    return replace(op, value=_bare(op.value, op.call[0] == WRITE)) if op.kind == "reply" else op
 
 
 def sorted_(asks: Iterable[Ask]) -> list[Ask]:
@@ -94,113 +95,181 @@ def sorted_(asks: Iterable[Ask]) -> list[Ask]:
 # Judgement
 
 
+def _received(op: Op) -> str:
+    return _("{node} received {call} at {at} s.", node=op.node, call=op.call, at=op.at)
+
+
 def answered(t: Trial, trace: Trace, ops: Iterable[Op], within_s: float = ANSWER_S, after_s: float = 0.0) -> None:
-    """Fail unless each of these is answered `within_s` seconds of its call, or of the moment `after_s` if that is
-    later."""
+    """Fail unless each call gets a reply within `within_s` of its arrival, or of `after_s` if that's later."""
     for op in ops:
+        due_s = max(op.at_s, after_s) + within_s
         if op.kind == "refuse":
-            wrong(t, trace, _("{node} was asked for {call} at {at} s and refuses, although it can reach a majority.",
-                              node=op.node, call=op.text, at=op.at), op.index)  # fmt: skip
-        late = op.back_s > max(op.at_s, after_s) + within_s + SLACK_S
-        if not op.kind or late:
-            end_s = max(op.at_s, after_s) + within_s
-            wrong(t, trace, _("{node} was asked for {call} at {at} s, and has not answered by {end} s, although it can "
-                              "reach a majority.", node=op.node, call=op.text, at=op.at, end=number(end_s, 2)),
-                  _moment(trace, end_s))  # fmt: skip
+            text = _(
+                "It could reach a quorum in time, so it should have replied, but it rejected the call at {at} s.",
+                at=seconds(op.back_s),
+            )
+        elif not op.kind or op.back_s > due_s + SLACK_S:
+            text = _(
+                "It could reach a quorum in time, so a reply was due by {due} s (±0.05 s), but there was none by then.",
+                due=seconds(due_s),
+            )
+        else:
+            continue
+        end_s = min(op.back_s, due_s) if op.kind else due_s
+        event = op.index if op.kind == "refuse" else event_at(trace, due_s)
+        explain(t, trace, f"{_received(op)} {text}", event, stopped_sending(trace, op, end_s, RETRY_MAX_S + SLACK_S))
 
 
 def refused(t: Trial, trace: Trace, ops: Iterable[Op]) -> None:
-    """Fail unless each of these is refused, neither too soon nor too late: no majority could be reached."""
-    for op in ops:
+    """Fail unless each call, which can't reach a quorum, is rejected neither too soon nor too late."""
+    listed = list(ops)
+    # A coordinator that settles for too few nodes may then wait forever in round 2. That's only a consequence.
+    keys = sorted({op.call[1] for op in listed})
+    hasty = min((cause for key in keys for cause in Replicas(trace, listed, key).without_quorum()), default=None)
+    for op in listed:
         patient(t, trace, op)
-        late = not op.kind or op.back_s > op.at_s + REFUSE_MAX_S + SLACK_S
-        if op.kind == "reply" and not late:
-            wrong(t, trace, _("{node} cannot reach a majority, but answers {call} with {result}.", node=op.node,
-                              call=op.text, result=repr(op.value)), op.index)  # fmt: skip
-        if late:
-            wrong(t, trace, _("{node} was asked for {call} at {at} s and cannot reach a majority. It should have "
-                              "refused within {seconds} s.", node=op.node, call=op.text, at=op.at,
-                              seconds=number(REFUSE_MAX_S, 0)), _moment(trace, op.at_s + REFUSE_MAX_S))  # fmt: skip
+        due_s = op.at_s + REFUSE_MAX_S
+        in_time = bool(op.kind) and op.back_s <= due_s + SLACK_S
+        if op.kind == "refuse" and in_time:
+            continue
+        if in_time:
+            text = _(
+                "It couldn't reach a quorum, so it should have rejected the call, but it returned {got}.",
+                got=brief(op.value),
+            )
+        else:
+            text = _(
+                "It couldn't reach a quorum, so a rejection was due by {due} s (±0.05 s), but there was none by then.",
+                due=seconds(due_s),
+            )
+        _blame(t, trace, f"{_received(op)} {text}", op.index if in_time else event_at(trace, due_s), hasty)
 
 
 def patient(t: Trial, trace: Trace, op: Op) -> None:
-    """Fail if this was refused too soon."""
+    """Fail if this call was rejected too soon."""
     if op.kind == "refuse" and op.back_s < op.at_s + REFUSE_MIN_S - SLACK_S:
-        wrong(t, trace, _("{node} refuses {call} after {seconds} s. It should go on asking for at least 1 s.",
-                          node=op.node, call=op.text, seconds=number(op.back_s - op.at_s, 2)), op.index)  # fmt: skip
+        text = _(
+            "Expected it to keep trying for at least 1 s (±0.05 s), but it rejected the call after {waited} s.",
+            waited=seconds(op.back_s - op.at_s),
+        )
+        wrong(t, trace, f"{_received(op)} {text}", op.index)
 
 
-def _moment(trace: Trace, at_s: float) -> int:
-    return min(trace.index_at(min(at_s, trace.end_s)), len(trace) - 1)
+def _blame(t: Trial, trace: Trace, symptom: str, event: int, cause: Cause | None) -> NoReturn:
+    """Fail with the cause first, if there is one."""
+    if cause is None or cause.event > event:
+        wrong(t, trace, symptom, event)
+    wrong(t, trace, _("{cause} The result: {symptom}", cause=cause.text, symptom=symptom), cause.event)
 
 
-def one_register(t: Trial, trace: Trace, ops: Sequence[Op]) -> None:
-    """Fail unless the clients' history is that of one register: linearizable, refused calls left out."""
-    taken = [op.call for op in ops if op.kind != "refuse"]  # another write may have brought the same value
-    refused_values = [op for op in ops if op.kind == "refuse" and op.call[0] == WRITE and op.call not in taken]
-    for op in ops:
-        if op.kind != "reply":
-            continue
-        if op.call[0] == WRITE and op.value is not None:
-            wrong(t, trace, _("{node} answers {call} with {result}; a write is answered with None.", node=op.node,
-                              call=op.text, result=repr(op.value)), op.index)  # fmt: skip
-        for ghost in refused_values:
+def _returns_none(t: Trial, trace: Trace, op: Op) -> None:
+    if op.kind == "reply" and op.call[0] == WRITE and op.value is not None:
+        text = _("{node} replied to {call} with {got}. Expected None.", node=op.node, call=op.call, got=brief(op.value))
+        wrong(t, trace, text, op.index)
+
+
+def one_register(t: Trial, trace: Trace, ops: Sequence[Op], durable: bool = False) -> None:
+    """Fail unless the history is linearizable without the rejected calls. `durable` only affects the explanation."""
+    taken = [op.call for op in ops if op.kind != "refuse"]  # another write may have had the same value
+    rejected = [op for op in ops if op.kind == "refuse" and op.call[0] == WRITE and op.call not in taken]
+    for op in (op for op in ops if op.kind == "reply"):
+        _returns_none(t, trace, op)
+        for ghost in rejected:
             if op.call[0] == READ and op.call[1] == ghost.call[1] and same(op.value, ghost.call[2]):
-                wrong(t, trace, _("{node} refused {call}, but {reader} reads this value. A write that was refused "
-                                  "must never take effect.", node=ghost.node, call=ghost.text, reader=op.node),
-                      op.index)  # fmt: skip
-    try:
-        verdict = linearizable(trace.history())
-    except ValueError as error:
-        wrong(t, trace, _("A client got something that cannot be an answer: {error}.", error=error))
-    if verdict.status != VIOLATED:
-        return
-    history = trace.history()
-    blamed = history[verdict.operations[0]].client if verdict.operations else ""
-    bad = next((op for op in ops if op.client == blamed and op.kind), None)
+                text = _(
+                    "{node} rejected {call}, but a read on {reader} returned that value. A rejected write must have "
+                    "no effect.",
+                    node=ghost.node,
+                    call=ghost.call,
+                    reader=op.node,
+                )
+                replicas = Replicas(trace, [ghost], op.call[1])
+                early = min(replicas.without_quorum(), default=None)
+                _blame(t, trace, text, ghost.index, early or replicas.rejected_too_late(ghost))
+    bad = _misfit(ops)
     if bad is None:
-        wrong(t, trace, _("The clients' history is not linearizable."))
-    said = _("{node} was asked for {call} at {at} s and answers {result}. That contradicts what other "
-             "clients were told.", node=bad.node, call=bad.text, result=repr(bad.value), at=bad.at)  # fmt: skip
-    wrong(t, trace, said + _told_before(ops, bad), bad.index)
+        return
+    text = _(
+        "{node} replied to {call} with {got}, which isn't linearizable.",
+        node=bad.node,
+        call=bad.call,
+        got=brief(bad.value),
+    )
+    if expected := _allowed_values(ops, bad):
+        text += " " + _("Given the earlier responses, expected {expected}.", expected=" / ".join(expected))
+    _blame(t, trace, text, bad.index, Replicas(trace, ops, bad.call[1]).cp_cause(bad.index, durable=durable))
 
 
-def _told_before(ops: Iterable[Op], bad: Op) -> str:
-    before = [op for op in ops if op.kind == "reply" and op.call[1] == bad.call[1] and op.index < bad.index]
-    told = [
-        f"{op.text} → {op.value!r} ({op.node})" if op.call[0] == READ else f"{op.text} ({op.node})"
-        for op in before[-3:]
-    ]
-    return " " + _("The last calls that were answered before it: {calls}.", calls=", ".join(told)) if told else ""
+def _misfit(ops: Sequence[Op]) -> Op | None:
+    """The first completed call that no linearization can explain."""
+    ordered = sorted(ops, key=lambda op: op.asked)
+    events = [(op.asked, (op.at_s, "call", f"c{n}.1", op.call)) for n, op in enumerate(ordered)]
+    events += [(op.index, (op.back_s, op.kind, f"c{n}.1", op.value)) for n, op in enumerate(ordered) if op.kind]
+    verdict = linearizable(recorded(entry for _event, entry in sorted(events, key=lambda pair: pair[0])))
+    return ordered[verdict.operations[0]] if verdict.status == VIOLATED else None
+
+
+def _allowed_values(ops: Sequence[Op], bad: Op) -> list[str]:
+    """What this read could have returned."""
+    before = [op for op in ops if op.call[1] == bad.call[1] and op.asked < bad.index and op is not bad]
+    before = [replace(op, kind="") if op.index > bad.index and op.kind == "reply" else op for op in before]
+    values = {repr(value): value for value in [None, *(op.call[2] for op in before if op.call[0] == WRITE)]}
+    return [text for text, value in values.items() if _misfit([*before, replace(bad, value=value)]) is None]
 
 
 def _informed(t: Trial, trace: Trace, ops: Iterable[Op]) -> None:
-    """Fail if a read was answered with a value that no message can have brought to that node: whoever knows it all the
-    same has it from a class attribute or a global, which are no part of a node."""
-    writes = [(i, row[5][1]) for i, row in enumerate(trace.rows) if row[1] == "request" and row[5][1][0] == WRITE]
-    for op in ops:
-        if op.kind != "reply" or op.call[0] != READ or op.value is None:
-            continue
-        if _has_stamp(op.value):
-            wrong(t, trace, _("{node} answers {call} at {at} s with {result}. That is the stamp and the value. "
-                              "A client expects the value alone.", node=op.node, call=op.text, at=op.at,
-                              result=repr(op.value)), op.index)  # fmt: skip
-        past = trace.causal_past(op.index)
-        if not any(i in past and call[1] == op.call[1] and same(call[2], op.value) for i, call in writes):
-            wrong(t, trace, _("{node} answers {call} at {at} s with {result}, but no message in this run has "
-                              "brought it that value. Do you keep something outside self and ctx.disk? Class "
-                              "attributes and globals are shared by all nodes and all runs.",
-                              node=op.node, call=op.text, at=op.at,
-                              result=repr(op.value)), op.index)  # fmt: skip
+    """Fail if a read returned a value that no chain of messages could have brought to that node."""
+    known: dict[str, frozenset[tuple[str, str]]] = dict.fromkeys(trace.nodes, frozenset())
+    carried: dict[int, frozenset[tuple[str, str]]] = {}
+    reads = {op.index: op for op in ops if op.kind == "reply" and op.call[0] == READ and op.value is not None}
+    for event, (_at_s, kind, node, _other, serial, detail) in enumerate(trace.rows):
+        if kind == "send":
+            carried[serial] = known[node]
+        elif kind == "duplicate":
+            carried[serial] = carried[detail]
+        elif kind == "deliver" and not carried[serial] <= known[node]:
+            known[node] |= carried[serial]
+        elif kind == "request" and detail[1][0] == WRITE:
+            known[node] |= {(detail[1][1], repr(detail[1][2]))}
+        elif (op := reads.get(event)) and (op.call[1], repr(op.value)) not in known[node]:
+            keys = sorted(key for key, value in known[node] if value == repr(op.value))
+            wrong(t, trace, _unexplained(trace, op, keys), event)
+
+
+def _unexplained(trace: Trace, read: Op, other_keys: Sequence[str]) -> str:
+    text = _("{node} replied to {call} with {got}.", node=read.node, call=read.call, got=brief(read.value))
+    if _has_stamp(read.value):
+        return f"{text} " + _("Expected only the value, without its stamp.")
+    if other_keys:
+        return f"{text} " + _("That value was written to another key, {key}.", key=repr(other_keys[0]))
+    text += " " + _("No write of that value had reached this node, either directly or through other nodes.")
+    written = any(row[1] == "request" and row[5][1][2:] == (read.value,) for row in trace.rows[: read.index])
+    if written and repr(read.value) not in repr(trace.state(read.index)[read.node]):
+        text += " " + _(
+            "The value isn't in self or ctx.disk either, so check for a global or a class attribute, which all nodes "
+            "share."
+        )
+    return text
 
 
 def says(t: Trial, trace: Trace, op: Op, expected: Plain, because: str = "") -> None:
-    """Fail unless this read was answered with that value."""
+    """Fail unless this read returned that value."""
     if op.kind != "reply" or not same(op.value, expected):
         _at_once(t, trace, op)
-        said = _("{node} answers {call} at {at} s with {result}; it should be {expected}.", node=op.node,
-                 call=op.text, at=op.at, result=repr(op.value), expected=repr(expected))  # fmt: skip
-        wrong(t, trace, f"{said} {because}".rstrip(), op.index)
+        text = _("Expected {expected}, got {got}.", expected=repr(expected), got=brief(op.value))
+        _ap_failure(t, trace, f"{_received(op)} {text} {because}".rstrip(), op)
+
+
+def _ap_failure(t: Trial, trace: Trace, symptom: str, read: Op) -> NoReturn:
+    cause = Replicas(trace, operations(trace), read.call[1]).ap_cause(read.index)
+    if cause is None and not trace.untimed:
+        explain(t, trace, symptom, read.index, out_of_touch(trace, read, CONVERGE_S))
+    _blame(t, trace, symptom, read.index, cause)
+
+
+def _cp_run(t: Trial, *args: Any, **options: Any) -> tuple[Trace, list[Op]]:
+    """`played`, for the CP checks that leave the form of a reply to `cp_calls`."""
+    return played(t, *args, **options, any_form=True)
 
 
 def apart(names: Sequence[str], *groups: Iterable[str]) -> list[list[str]]:
@@ -222,7 +291,7 @@ ODD_VALUES = (0, "", False, 1, "one")
 
 @register(
     "cap_register.cp_calls",
-    title=N_("What was written can be read at every node"),
+    title=N_("Every node serves reads and writes when nothing fails"),
     examples=[[[3, 1]], [[4, 2]], [[5, 3]]],
     generate=_make_calls,
     hidden=4,
@@ -254,7 +323,7 @@ def _make_sides(rng: random.Random) -> Schedule:
 
 @register(
     "cap_register.cp_majority",
-    title=N_("A side with a majority goes on answering"),
+    title=N_("Progress: The majority side keeps serving requests"),
     examples=[[[3, "BC", "cut", 1]], [[5, "ABD", "down", 2]], [[4, "ACD", "cut", 3]], [[5, "CDE", "cut", 2]]],
     generate=_make_sides,
     hidden=5,
@@ -280,7 +349,7 @@ def cp_majority(t: Trial, schedule: Schedule) -> None:
         late += [write(1.05 + 0.2 * i, majority[0], f"y{i}", "y") for i in range(2)]
         late += [write(late_s, others[0], "late y", "y"), read(6.8, majority[0], "y")]
         asks += [*late, *(read(4.7 + 0.3 * i, node) for i, node in enumerate([*majority, *others][:4]))]
-        trace, ops = played(t, names, asks, 8.0, faults, QUICK, seed)
+        trace, ops = _cp_run(t, names, asks, 8.0, faults, QUICK, seed)
         answered(t, trace, ops)
         one_register(t, trace, ops)
 
@@ -293,7 +362,7 @@ def _make_minority(rng: random.Random) -> Schedule:
 
 @register(
     "cap_register.cp_refusal",
-    title=N_("A side without a majority refuses, and what it has refused never takes effect"),
+    title=N_("Rejection: A node without a quorum rejects calls, and rejected writes have no effect"),
     examples=[[[3, "A", 1]], [[5, "BC", 2]], [[4, "AD", 3]]],
     generate=_make_minority,
     hidden=5,
@@ -313,15 +382,16 @@ def cp_refusal(t: Trial, schedule: Schedule) -> None:
         asks += [read(5.5, cut_off[-1]), write(6.0, cut_off[0], "new")]
         asks += [read(6.5 + 0.3 * i, node) for i, node in enumerate(names)]
         network = Network(Uniform(0.005, 0.02), duplicate=0.5)
-        trace, ops = played(t, names, asks, 9.0, partition(apart(names, cut_off), 0.8, 5.0), network, seed)
-        answered(t, trace, [*ops[:2], *ops[during:]])
+        trace, ops = _cp_run(t, names, asks, 9.0, partition(apart(names, cut_off), 0.8, 5.0), network, seed)
+        answered(t, trace, ops[:2])
         refused(t, trace, ops[2:during])
+        answered(t, trace, ops[during:])
         one_register(t, trace, ops)
 
 
 @register(
     "cap_register.cp_begun",
-    title=N_("A write that is interrupted by a cut is either refused or completed, never both"),
+    title=N_("A write that's interrupted by a partition either completes or has no effect"),
     examples=[[[3, 5]], [[3, 15]], [[3, 25]], [[3, 35]], [[5, 15]], [[5, 25]], [[5, 35]]],
     generate=lambda rng: [[rng.randint(3, 5), rng.randint(1, 60)]],
     hidden=5,
@@ -334,7 +404,7 @@ def cp_begun(t: Trial, schedule: Schedule) -> None:
         asks = [write(0.3, "B", "old"), write(1.0, "A", "begun"), write(1.0, "A", 0, "y")]
         asks += [read(2.0, "C"), read(2.5, "C", "y"), read(3.5, "B")]
         asks += [read(7.5 + 0.2 * i, node, key) for i, node in enumerate(names) for key in "xy"]
-        trace, ops = played(t, names, asks, 10.0, partition(apart(names, "A"), 1.0 + cut_ms / 1000, 5.0))
+        trace, ops = _cp_run(t, names, asks, 10.0, partition(apart(names, "A"), 1.0 + cut_ms / 1000, 5.0))
         begun = ops[1:3]
         answered(t, trace, [ops[0], *ops[3:]])
         refused(t, trace, [op for op in begun if op.kind == "refuse" and op.back_s > op.at_s + REFUSE_MAX_S + SLACK_S])
@@ -383,7 +453,7 @@ STORIES = ("writer", "third", "seldom", *OF_THREE)
 
 @register(
     "cap_register.cp_reads",
-    title=N_("Once a read has returned the new value, no later read returns the old one"),
+    title=N_("Linearizability: Once a read returns a value, no later read returns an older one"),
     examples=[
         [["writer", 3, 1]],
         [["third", 5, 1]],
@@ -403,7 +473,7 @@ def cp_reads(t: Trial, schedule: Schedule) -> None:
         names = NAMES[: 3 if story in OF_THREE else count]
         asks, faults = _stories(story, names, random.Random(seed))
         asks += [read(7.5 + 0.3 * i, node) for i, node in enumerate(names)]
-        trace, ops = played(t, names, asks, 10.0, faults, seed=seed)
+        trace, ops = _cp_run(t, names, asks, 10.0, faults, seed=seed)
         answered(t, trace, [ops[0], *ops[-len(names) :]])
         one_register(t, trace, ops)
 
@@ -440,7 +510,7 @@ def _stories(story: str, names: str, rng: random.Random) -> tuple[list[Ask], lis
 
 @register(
     "cap_register.cp_retry",
-    title=N_("Calls are answered although messages get lost"),
+    title=N_("Progress: Calls complete despite lost messages"),
     examples=[[[3, 0, 0.4]], [[5, 15, 0.4]], [[4, 25, 0.05]]],
     generate=lambda rng: [[rng.randint(3, 5), rng.randint(0, 40), round(rng.uniform(0.02, 0.45), 2)]],
     hidden=4,
@@ -453,7 +523,7 @@ def cp_retry(t: Trial, schedule: Schedule) -> None:
         asks = [write(0.3, "B", "old"), write(1.0, "A", "new"), read(1.0, "B"), read(1.0, "C", "y")]
         asks += [read(4.0, "C")]
         faults = partition([[name] for name in names], off_from_s, off_from_s + off_s)
-        trace, ops = played(t, names, asks, 6.0, faults)
+        trace, ops = _cp_run(t, names, asks, 6.0, faults)
         for op in ops:
             patient(t, trace, op)
         # Asked again in time, and the two rounds of 20 ms each.
@@ -467,7 +537,7 @@ def _make_memory(rng: random.Random) -> Schedule:
 
 @register(
     "cap_register.cp_memory",
-    title=N_("After a crash a node still has what it confirmed before"),
+    title=N_("Crash recovery: The CP register keeps every stored value"),
     examples=[
         [["all", 3, 1]],
         [["one by one", 5, 2]],
@@ -487,7 +557,7 @@ def cp_memory(t: Trial, schedule: Schedule) -> None:
         names = NAMES[:count]
         asks, faults, network = _crashes(how, names, random.Random(seed))
         asks += [read(16.0 + 0.5 * i, name, key) for i, name in enumerate(names) for key in "xy"]
-        trace, ops = played(t, names, asks, 20.0, faults, network, seed)
+        trace, ops = _cp_run(t, names, asks, 20.0, faults, network, seed)
         # Where messages are slower than the contract says, an answer is demanded of one write and one read only.
         last = [op for op in ops if op.at_s >= 16.0]
         for some in ([op for op in ops if op.call[0] == WRITE], last):
@@ -495,7 +565,7 @@ def cp_memory(t: Trial, schedule: Schedule) -> None:
                 answered(t, trace, some[:1])
         if how != "slow":
             answered(t, trace, last)
-        one_register(t, trace, ops)
+        one_register(t, trace, ops, durable=True)
 
 
 def _crashes(how: str, names: str, rng: random.Random) -> tuple[list[Ask], list[Faults], Network]:
@@ -533,78 +603,91 @@ def _crashes(how: str, names: str, rng: random.Random) -> tuple[list[Ask], list[
     return asks, faults, Network(Uniform(0.01, 0.2), duplicate=0.3)
 
 
-LINEARIZABLE, NEW, WRITTEN = "linearizable", "the new value is read", "the write is answered"
-CAUSAL = "causal convergence"
+LINEARIZABLE, CAUSAL = "linearizable", "causal convergence"
 STATES_MAX, WALKS, WALK_STEPS_MAX = 5_000, 40, 60
 
 
-def holds() -> list[Property]:
-    return [always(LINEARIZABLE, lambda s: linearizable(s.history()).status != VIOLATED), *reached()]
+def _invariant(name: str, model: Callable[[Any], Any], in_real_time: bool) -> Property:
+    """The clients' history satisfies this model. Many states share a history, so each one is judged only once."""
+    known: dict[str, bool] = {}
+
+    def predicate(s: Snapshot) -> bool:
+        told = list(s.told)
+        while told and told[-1][0] == "call":  # a call that has only just started can't cause a violation
+            told.pop()
+        key = repr(told if in_real_time else sorted(told, key=lambda entry: entry[1]))
+        if key not in known:
+            writes = {entry[1] for entry in told if entry[0] == "call" and entry[2][0] == WRITE}
+            entries = (
+                (float(n), kind, request, _bare(value, request in writes) if kind == "reply" else value)
+                for n, (kind, request, value) in enumerate(told)
+            )
+            known[key] = model(recorded(entries)).status != VIOLATED
+        return known[key]
+
+    return always(name, predicate)
 
 
-def reached() -> list[Property]:
-    """What must be possible, or nothing has been shown."""
-    return [
-        sometimes(NEW, lambda s: any(request.startswith(("bob", "cy")) and v == 1 for request, v in s.replies)),
-        sometimes(WRITTEN, lambda s: any(request.startswith("ann") for request, _v in s.replies)),
-    ]
+def _bare(reply: Plain, is_write: bool) -> Plain:
+    return None if is_write else reply[1] if _has_stamp(reply) else reply
 
 
-def words() -> dict[str, str]:
-    return {
-        LINEARIZABLE: _(
-            "The clients got answers that contradict each other. A single register could not have given them."
-        ),
-        NEW: _("Nobody ever reads the value that was written, whatever the order of messages."),
-        WRITTEN: _("The write is never answered, whatever the order of messages."),
-        CAUSAL: _(
-            "A node goes back to a value that it had already replaced, or two nodes disagree about which of two "
-            "writes is newer."
-        ),
-    }
+def _counterexample(t: Trial, invariant: Property, **how: Any) -> Trace | None:
+    """A run of three nodes that violates the invariant. Fails if a handler raises."""
+    result = t.explore(dict.fromkeys("ABC", t.objects[0]), [invariant], history=True, audit=False, **how)
+    return sound(t, result.trace()) if result.paths else None
 
 
 # The first round of a write at A of three nodes, whatever its messages say: asked, B has heard, A has heard of B.
 FIRST_ROUND = (("request", "ann", "A"), ("deliver", "A", "B"), ("deliver", "B", "A"))
 
 
-def _searched(t: Trial, properties: Sequence[Property], prefix: Sequence[Plain], **how) -> Exploration:
-    """Search from after the prefix; from the start, if the class cannot be led along it: messages are its own."""
+def _searched(t: Trial, prefix: Sequence[Plain] = (), **how: Any) -> None:
+    """Search from the end of the prefix, or from the start if this class sends different messages."""
     clients = [
         Client("ann", [(WRITE, "x", 1)], "A"),
         Client("bob", [(READ, "x")], "A B"),
         Client("cy", [(READ, "x")], "C"),
     ]
-    nodes = dict.fromkeys("ABC", t.objects[0])
-    how = {"clients": clients, "timers": 0, "history": True, **how}
-    if prefix:
-        try:
-            return search(t, nodes, properties, words(), prefix=prefix, **how)
-        except ValueError:
-            pass
-    return search(t, nodes, properties, words(), **how)
+    invariant = _invariant(LINEARIZABLE, linearizable, in_real_time=True)
+    try:
+        trace = _counterexample(t, invariant, clients=clients, timers=0, prefix=prefix, **how)
+    except ValueError:
+        trace = _counterexample(t, invariant, clients=clients, timers=0, **how)
+    if trace is not None:
+        ops = [_in_form(op) for op in operations(trace)]
+        one_register(t, trace, ops)
+        wrong(t, trace, _("These responses aren't linearizable: {responses}.", responses=_responses(ops)))
+
+
+def _responses(ops: Iterable[Op]) -> str:
+    replied = sorted((op for op in ops if op.kind == "reply"), key=lambda op: op.index)
+    return "; ".join(f"{op.node}: {op.call}" + f" → {brief(op.value)}" * (op.call[0] == READ) for op in replied)
 
 
 @register(
     "cap_register.cp_orders",
-    title=N_("One write and two reads agree, whatever the order of messages"),
+    title=N_("Linearizability: One write and two reads stay consistent when messages are reordered"),
     examples=[["every order"], [["walks", 1]]],
     generate=lambda rng: [["walks", rng.randint(1, 10**6)]],
     hidden=2,
 )
 def cp_orders(t: Trial, schedule: Schedule) -> None:
     """The schedule: "every order" after the first round of the write, or random ways from the start with a seed."""
+    # A register that never replies, or never replicates, would be safe in every order.
+    trace, ops = _cp_run(t, "ABC", [write(0.1, "A", 1), read(1.2, "C")], 2.5)
+    answered(t, trace, ops)
+    one_register(t, trace, ops)
     for step in schedule or [["walks", 1]]:
         if step == "every order":
-            # Where a bound may stop the search, what must be possible may lie behind it.
-            _searched(t, holds()[:1], FIRST_ROUND, bounds=Bounds(states_max=STATES_MAX))
+            _searched(t, FIRST_ROUND, bounds=Bounds(states_max=STATES_MAX))
         else:
-            _searched(t, holds(), (), walks=WALKS, steps_max=WALK_STEPS_MAX, seed=step[1])
+            _searched(t, walks=WALKS, steps_max=WALK_STEPS_MAX, seed=step[1])
 
 
 @register(
     "cap_register.cp_cost",
-    title=N_("While nothing fails, a call takes at most 4(n − 1) messages between n nodes"),
+    title=N_("When nothing fails, a call uses at most 4(n − 1) messages on n nodes"),
     examples=[[[3, 1]], [[5, 2]]],
     generate=_make_calls,
     hidden=2,
@@ -617,14 +700,21 @@ def cp_cost(t: Trial, schedule: Schedule) -> None:
         for i in range(8):
             node, at_s = rng.choice(names), 0.3 + 0.3 * i
             asks.append(write(at_s, node, f"{node}{i}") if i % 2 == 0 else read(at_s, node))
-        trace, ops = played(t, names, asks, 8.0, network=QUICK, seed=seed)
+        trace, ops = _cp_run(t, names, asks, 8.0, network=QUICK, seed=seed)
         answered(t, trace, ops)
         one_register(t, trace, ops)
         sent = sum(event.node != event.other for event in trace.of("send"))
         most = 4 * (count - 1) * len(ops)
         if sent > most:
-            wrong(t, trace, _("{sent} messages were sent for {n} calls; {most} are enough.", sent=sent, n=len(ops),
-                              most=most))  # fmt: skip
+            text = _(
+                "Expected at most {most} messages for {calls} calls on {count} nodes with no failures, but the total "
+                "was {sent}.",
+                most=most,
+                calls=len(ops),
+                count=count,
+                sent=sent,
+            )
+            wrong(t, trace, text)
 
 
 def _make_storm(rng: random.Random) -> Schedule:
@@ -654,7 +744,7 @@ def _storm(t: Trial, count: int, seed: int, end: Faults = (), any_form: bool = F
 
 @register(
     "cap_register.cp_storm",
-    title=N_("No answer is wrong under random crashes, cuts and lost messages"),
+    title=N_("The CP register stays linearizable under random crashes, partitions, and message loss"),
     examples=[[[5, 1]], [[3, 2]]],
     generate=_make_storm,
     hidden=5,
@@ -662,9 +752,9 @@ def _storm(t: Trial, count: int, seed: int, end: Faults = (), any_form: bool = F
 def cp_storm(t: Trial, schedule: Schedule) -> None:
     """The schedule: for each run how many nodes there are, and a seed."""
     for count, seed in schedule or [[3, 1]]:
-        trace, ops = _storm(t, count, seed)
+        trace, ops = _storm(t, count, seed, any_form=True)
         answered(t, trace, [op for op in ops if op.at_s >= STORM_ENDS_S - 3.1])
-        one_register(t, trace, ops)
+        one_register(t, trace, ops, durable=True)
 
 
 # AP
@@ -673,14 +763,15 @@ def cp_storm(t: Trial, schedule: Schedule) -> None:
 def _at_once(t: Trial, trace: Trace, op: Op) -> None:
     """Fail unless the call was answered by the handler that it reached."""
     if op.kind == "refuse":
-        wrong(t, trace, _("{node} refuses {call}. It should answer every request.", node=op.node, call=op.text),
-              op.index)  # fmt: skip
+        wrong(t, trace, f"{_received(op)} " + _("Expected a reply, but it rejected the call."), op.index)
     if not op.kind or op.back_s > op.at_s:
-        wrong(t, trace, _("{node} was asked for {call} at {at} s and does not answer at once.", node=op.node,
-                          call=op.text, at=op.at), _moment(trace, op.at_s))  # fmt: skip
-    if op.call[0] == WRITE and op.value is not None:
-        wrong(t, trace, _("{node} answers {call} with {result}; a write is answered with None.", node=op.node,
-                          call=op.text, result=repr(op.value)), op.index)  # fmt: skip
+        wrong(
+            t,
+            trace,
+            f"{_received(op)} " + _("Expected an immediate reply, but on_request returned without one."),
+            op.asked,
+        )
+    _returns_none(t, trace, op)
 
 
 def always_answered(t: Trial, trace: Trace, ops: Iterable[Op]) -> None:
@@ -694,10 +785,17 @@ def agreed(t: Trial, trace: Trace, ops: Sequence[Op], healed_s: float) -> dict[s
     for op in ops:
         one = found.setdefault(op.call[1], op)
         if not same(one.value, op.value):
-            wrong(t, trace, _("{call}: {node} answers {result}, and {other} answers {value}, {seconds} s after "
-                              "messages get through again.", call=op.text, node=one.node,
-                              result=repr(one.value), other=op.node, value=repr(op.value),
-                              seconds=number(op.at_s - healed_s, 1)), op.index)  # fmt: skip
+            text = _(
+                "The replicas still disagreed {waited} s after the network recovered: for {call}, {node} returned "
+                "{got} and {other} returned {value}.",
+                waited=number(op.at_s - healed_s, 1),
+                call=op.call,
+                node=one.node,
+                got=brief(one.value),
+                other=op.node,
+                value=brief(op.value),
+            )
+            _ap_failure(t, trace, text, op)
     return {key: op.value for key, op in found.items()}
 
 
@@ -711,14 +809,20 @@ def later_wins(t: Trial, trace: Trace, ops: Sequence[Op], final: dict[str, Plain
             writes = op.call[0] == WRITE
             written = written or writes
             if writes and op.node in knew and not same(op.call[2], value):
-                wrong(t, trace, _("{node} already had {old} when it was asked at {at} s to write {new}. So {new} "
-                                  "has the higher stamp and should stay, but in the end the value is {old}.",
-                                  node=op.node, old=repr(value),
-                                  new=repr(op.call[2]), at=op.at))  # fmt: skip
+                text = _(
+                    "{node} already had {old} when it received {call} at {at} s. Expected the later write to win, but "
+                    "the replicas converged on {old}.",
+                    node=op.node,
+                    old=repr(value),
+                    call=op.call,
+                    at=op.at,
+                )
+                _blame(t, trace, text, op.index, Replicas(trace, ops, key).ap_cause(op.index))
             if same(op.call[2] if writes else op.value, value):
                 knew.add(op.node)
         if written and value is None:
-            wrong(t, trace, _("Writes to {key} were answered, but in the end it has no value.", key=key))
+            text = _("Writes to {key} were acknowledged, but the final reads returned None.", key=repr(key))
+            _blame(t, trace, text, len(trace) - 1, Replicas(trace, ops, key).ap_cause(len(trace)))
 
 
 def _make_cuts(rng: random.Random) -> Schedule:
@@ -728,7 +832,7 @@ def _make_cuts(rng: random.Random) -> Schedule:
 
 @register(
     "cap_register.ap_at_once",
-    title=N_("Every request is answered at once, during a cut, too"),
+    title=N_("Rule 1: Every request gets an immediate reply, even during a partition"),
     examples=[[[3, "A", 1]], [[5, "BD", 2]], [[2, "A", 3]]],
     generate=_make_cuts,
     hidden=4,
@@ -753,7 +857,7 @@ def ap_at_once(t: Trial, schedule: Schedule) -> None:
 
 @register(
     "cap_register.ap_spreads",
-    title=N_("All nodes learn of a write at once"),
+    title=N_("Rule 4: Every write reaches all nodes immediately on a healthy network"),
     examples=[[[3, 1]], [[5, 2]], [[2, 3]]],
     generate=lambda rng: [[rng.randint(2, 5), rng.randint(1, 10**6)]],
     hidden=4,
@@ -770,12 +874,13 @@ def ap_spreads(t: Trial, schedule: Schedule) -> None:
         trace, ops = played(t, names, asks, 3.5, network=QUICK, seed=seed, any_form=True)
         always_answered(t, trace, ops)
         for op, value in zip([op for op in ops if op.call[0] == READ], expected, strict=True):
-            says(t, trace, op, value)
+            because = _("That value was written 0.05 s earlier, and messages take at most 0.02 s.")
+            says(t, trace, op, value, because if value is not None else "")
 
 
 @register(
     "cap_register.ap_heals",
-    title=N_("2 s after the end of a cut all nodes give the same answers"),
+    title=N_("Rule 4: Replicas converge within 2 s after a partition heals"),
     examples=[[[3, "A", 1]], [[5, "BD", 2]], [[2, "A", 3]], ["long"], ["many keys"], ["busy"], ["one way"]],
     generate=_make_cuts,
     hidden=5,
@@ -818,14 +923,14 @@ def _catches_up(t: Trial, story: str) -> None:
     asks += [read(healed_s + CONVERGE_S, "B", key) for key in keys]
     faults: Faults = [cut("A", "B", 0.312) if story == "one way" else partition("A | B", 0.312), heal(healed_s)]
     trace, ops = played(t, "AB", asks, healed_s + CONVERGE_S + 0.1, faults, any_form=True)
-    because = _("A wrote it during a cut that ended at {at} s.", at=number(healed_s, 1))
+    because = _("A accepted that write during a partition that healed at {at} s.", at=number(healed_s, 1))
     for op in ops[-len(keys) :]:
         says(t, trace, op, "new", because)
 
 
 @register(
     "cap_register.ap_relay",
-    title=N_("A node passes on what it has heard from others"),
+    title=N_("Rule 4: Nodes relay the values they receive"),
     examples=[[["B", "A", "C"]], [["C", "B", "A"]]],
     generate=lambda rng: [rng.sample("ABCDE", rng.choice([3, 4]))],
     hidden=3,
@@ -841,7 +946,11 @@ def ap_relay(t: Trial, schedule: Schedule) -> None:
         faults.append(crash(chain[0], 2.0))
         asks.append(read(end_s, chain[-1]))
         trace, ops = played(t, sorted(chain), asks, end_s + 0.1, faults, QUICK, any_form=True)
-        says(t, trace, ops[-1], "news")
+        because = _(
+            "The value could get there only along the path {path}, and each link was up for 2 s.",
+            path=" → ".join(chain),
+        )
+        says(t, trace, ops[-1], "news", because)
 
 
 def _make_writers(rng: random.Random) -> Schedule:
@@ -854,7 +963,7 @@ def _make_writers(rng: random.Random) -> Schedule:
 
 @register(
     "cap_register.ap_last_writer",
-    title=N_("Of two writes all nodes keep the one with the higher stamp"),
+    title=N_("Rules 2 and 3: The write with the highest stamp wins"),
     examples=[
         [["apart", 3, [["A", 2], ["B", 1]]]],
         [["apart", 3, [["A", 1], ["C", 1], ["B", 1]]]],
@@ -909,7 +1018,7 @@ def ap_last_writer(t: Trial, schedule: Schedule) -> None:
         asks += [read(3.0 + CONVERGE_S, name) for name in names]
         trace, ops = played(t, names, asks, 5.1, faults, any_form=True)
         always_answered(t, trace, ops)
-        because = _("By the rules that write has the highest stamp, {stamp}.", stamp=repr(stamp))
+        because = _("Under rule 2, the expected value has the highest stamp, {stamp}.", stamp=repr(stamp))
         for op in ops:
             if op.call[0] == READ and op.at_s > 2.0:
                 says(t, trace, op, expected, because)
@@ -917,7 +1026,7 @@ def ap_last_writer(t: Trial, schedule: Schedule) -> None:
 
 @register(
     "cap_register.ap_memory",
-    title=N_("After a crash a node still has what it wrote and what it heard"),
+    title=N_("Crash recovery: The AP register keeps the values it wrote and received"),
     examples=[[["own", "A"]], [["heard", "B"]], [["stamp", "A"]], [["own", "C"]], [["both", "B"]]],
     generate=lambda rng: [[rng.choice(["own", "heard", "stamp"]), rng.choice("ABC")]],
     hidden=4,
@@ -952,7 +1061,7 @@ def ap_memory(t: Trial, schedule: Schedule) -> None:
 
 @register(
     "cap_register.ap_orders",
-    title=N_("No node goes back to an older value, whatever the order of messages"),
+    title=N_("Rules 2 and 3: Reordered messages don't bring back an overwritten value"),
     examples=[[1], [2]],
     generate=lambda rng: [rng.randint(1, 10**6)],
     hidden=2,
@@ -960,26 +1069,27 @@ def ap_memory(t: Trial, schedule: Schedule) -> None:
 def ap_orders(t: Trial, schedule: Schedule) -> None:
     """The schedule: seeds of random ways through the orders of messages of three nodes, two of which are asked to
     write, and read."""
-    # The search would take a value that comes with its stamp for an old one; a run names the real mistake.
-    played(t, "AB", [write(0.1, "A", 1), read(0.2, "A")], 0.3)
+    # A register that never replies, or never replicates, would be safe in every order.
+    asks = [write(0.1, "A", 1), read(0.1 + CONVERGE_S, "C")]
+    trace, ops = played(t, "ABC", asks, 0.2 + CONVERGE_S, any_form=True)
+    says(t, trace, ops[1], 1)
     for seed in schedule or [1]:
         clients = [
             Client("ann", [(WRITE, "x", 1), (WRITE, "x", 2)], "A"),
             Client("bob", [(WRITE, "x", 3), (READ, "x"), (READ, "x"), (READ, "x")], "B"),
             Client("cy", [(READ, "x"), (READ, "x"), (READ, "x")], "C"),
         ]
-        how = {"clients": clients, "timers": 1, "history": True, "walks": WALKS, "steps_max": 40, "seed": seed}
-        read_it = sometimes(NEW, lambda s: any(request.startswith("cy") and v is not None for request, v in s.replies))
-        search(t, dict.fromkeys("ABC", t.objects[0]), [always(CAUSAL, _causal), read_it], words(), **how)
-
-
-def _causal(s: Snapshot) -> bool:
-    return causal_convergence(s.history()).status != VIOLATED
+        invariant = _invariant(CAUSAL, causal_convergence, in_real_time=False)
+        found = _counterexample(t, invariant, clients=clients, timers=1, walks=WALKS, steps_max=40, seed=seed)
+        if found is not None:
+            ops = [_in_form(op) for op in operations(found)]
+            text = _("No single order of the writes explains these responses: {responses}.", responses=_responses(ops))
+            _ap_failure(t, found, text, max(ops, key=lambda op: op.index))
 
 
 @register(
     "cap_register.ap_storm",
-    title=N_("All nodes agree in the end, after random crashes, cuts and lost messages"),
+    title=N_("The AP register converges after random crashes, partitions, and message loss"),
     examples=[[[5, 1]], [[3, 2]]],
     generate=_make_storm,
     hidden=5,

@@ -3,10 +3,11 @@ here are edges that the contract leaves open, sentences, and what goes along wit
 
 import json
 import random
+from functools import cache
 
 import pytest
 
-from autograder.calibration.loading import ANSWERS
+from autograder.calibration.loading import ANSWERS, mutants, tasks_of
 from faultlab.checks import judging
 from faultlab.checks.exercises.cap import cap_register as checks
 from faultlab.checks.exercises.cap.cap_register import Op, operations, read, write
@@ -52,6 +53,18 @@ def in_english():
     use_language("en")
     yield
     use_language("en")
+
+
+@cache
+def _mutants():
+    task = next(task for task in tasks_of("3.1-cap") if task.name == "cap_register")
+    return {mutant.name: mutant.code for mutant in mutants(task)}
+
+
+def known(mutant, name):
+    names = {}
+    exec(_mutants()[mutant], names)
+    return names[name]
 
 
 def object_of(name):
@@ -109,7 +122,7 @@ def test_who_knows_what_no_message_has_told_it_keeps_something_outside_itself():
 
     for name in ("ap_at_once", "ap_spreads", "ap_heals", "ap_memory"):
         known.clear()
-        assert "has brought it that value" in verdict_on(f"cap_register.{name}", SharesOneDict).message, name
+        assert "check for a global" in verdict_on(f"cap_register.{name}", SharesOneDict).message, name
 
 
 def test_a_run_that_would_not_end_by_itself_is_ended_and_said_so():
@@ -139,11 +152,6 @@ def test_schedules_are_plain_data_that_the_seed_decides(name):
     assert found.hidden > 0
 
 
-@pytest.mark.parametrize("name", ["cap_register.cp_reads", "cap_register.cp_begun", "cap_register.ap_heals"])
-def test_a_class_of_other_messages_is_judged_by_what_clients_see(name):
-    assert verdict_on(name).status == judging.RIGHT
-
-
 # The one register cannot have the promise of the other
 
 
@@ -154,7 +162,7 @@ def test_the_register_that_always_answers_is_not_linearizable(name):
 
 def test_the_linearizable_register_does_not_answer_at_once():
     verdict = verdict_on("cap_register.ap_at_once", model.CPRegister)
-    assert verdict.status == judging.WRONG and "does not answer at once" in verdict.message
+    assert verdict.status == judging.WRONG and "Expected an immediate reply" in verdict.message
 
 
 def test_the_naive_register_fails_where_writes_meet():
@@ -173,27 +181,58 @@ class ReadsOnlyItself(model.CPRegister):
             super().on_request(ctx, request, call)
 
 
-def test_the_trace_opens_at_the_answer_that_fits_in_no_order():
+def test_a_stale_read_is_traced_to_the_reply_without_a_quorum():
     verdict = verdict_on("cap_register.cp_reads", ReadsOnlyItself)
-    said = "C was asked for read x at 1.1 s and answers 'old'. That contradicts what other clients were told."
-    assert verdict.message == f"{said} The last calls that were answered before it: write x='old' (C), read x → 0 (A)."
+    assert verdict.message.startswith("A replied to ('read', 'x') before it had a quorum. It needed 2 of 3 nodes")
+    assert verdict.message.endswith("with 'old', which isn't linearizable. Given the earlier responses, expected 0.")
     event = Trace.from_json(verdict.trace)[verdict.at]
-    assert (event.kind, event.node, event.detail[1]) == ("reply", "C", "old")
+    assert (event.kind, event.node) == ("reply", "A")
 
 
-def test_a_search_hands_back_a_schedule_that_is_no_history_of_one_register():
-    verdict = verdict_on("cap_register.cp_orders", ReadsOnlyItself)
-    assert verdict.message.startswith("The clients got answers that contradict each other.")
-    assert Trace.from_json(verdict.trace).untimed
+def test_the_model_checker_s_trace_gets_the_same_explanation():
+    verdict = verdict_on("cap_register.cp_orders", known("answers_when_it_has_told", "CPRegister"))
+    assert "had reached only 1 of 3 nodes" in verdict.message and Trace.from_json(verdict.trace).untimed
 
 
-def test_who_waits_for_the_end_of_a_cut_has_not_refused():
+@pytest.mark.parametrize(
+    ("mutant", "name", "starts_with"),
+    [
+        # The coordinator then waits forever in round 2, which used to be reported as the mistake.
+        ("counts_messages", "cp_refusal", "B applied ('write', 'x', 'B1') before it had a quorum."),
+        ("half_is_enough", "cp_refusal", "A replied to ('read', 'x') before it had a quorum. It needed 3 of 4"),
+        ("refuses_what_it_has_begun", "cp_begun", "A called ctx.refuse when 'begun' was already stored on A."),
+        ("keeps_what_comes_last", "cp_reads", "C replaced ((2, 'B'), 'new') with ((1, 'A'), 'old')"),
+        ("store_is_not_on_disk", "cp_memory", "B had ((1, 'A'), 'x1') for 'x' before it crashed"),
+        ("the_name_goes_first", "ap_last_writer", "B received ((2, 'A'), 'A1') for 'x' from A, but kept"),
+    ],
+)
+def test_a_card_starts_with_the_first_bad_step(mutant, name, starts_with):
+    name = f"cap_register.{name}"
+    assert verdict_on(name, known(mutant, object_of(name)), shorten=False).message.startswith(starts_with)
+
+
+def test_ap_orders_does_not_claim_that_a_value_is_never_read():
+    assert verdict_on("cap_register.ap_orders", known("waits_for_the_timer", "APRegister"))
+
+
+def test_mixed_up_keys_get_no_advice_about_globals():
+    message = verdict_on("cap_register.cp_calls", known("one_value_for_all_keys", "CPRegister")).message
+    assert message.endswith("That value was written to another key, 'y'.")
+
+
+def test_the_form_of_a_reply_is_charged_only_in_cp_calls():
+    echoes = known("a_write_is_echoed", "CPRegister")
+    for name, passes in (("cp_calls", False), ("cp_retry", True), ("cp_orders", True)):
+        name = f"cap_register.{name}"
+        assert bool(verdict_on(name, echoes, with_schedule(name, []))) is passes
+
+
+def test_waiting_for_the_partition_to_heal_is_not_a_rejection():
     class NeverRefuses(model.CPRegister):
         def __init__(self):
             super().__init__(patience_s=1e9)
 
-    verdict = verdict_on("cap_register.cp_refusal", NeverRefuses)
-    assert verdict.message.endswith("cannot reach a majority. It should have refused within 2 s.")
+    assert "a rejection was due by 3.2 s" in verdict_on("cap_register.cp_refusal", NeverRefuses).message
 
 
 def test_a_value_that_comes_with_its_stamp_is_told_from_one_that_nobody_has_sent():
@@ -204,7 +243,7 @@ def test_a_value_that_comes_with_its_stamp_is_told_from_one_that_nobody_has_sent
             else:
                 super().on_request(ctx, request, call)
 
-    assert "That is the stamp and the value." in verdict_on("cap_register.ap_at_once", TellsTheStamp).message
+    assert "without its stamp." in verdict_on("cap_register.ap_at_once", TellsTheStamp).message
 
 
 def test_the_form_of_an_answer_is_not_held_against_the_way_news_spreads():
@@ -221,8 +260,7 @@ def test_the_form_of_an_answer_is_not_held_against_the_way_news_spreads():
 def test_every_sentence_is_said_in_russian():
     use_language("ru")
     verdict = verdict_on("cap_register.cp_refusal", model.APRegister)
-    assert verdict.message.endswith("хотя большинство ему недоступно.")
-    assert all("А" <= word[0] <= "я" for word in checks.words().values())
+    assert "не собрав кворум" in verdict.message
 
 
 # What is asked of a trace

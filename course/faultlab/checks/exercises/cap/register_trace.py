@@ -1,0 +1,289 @@
+"""Finds the step at which a register first went wrong, to explain a failure that clients have already seen.
+
+It reads the replicas from the trace: any field that maps keys to `(stamp, value)`, as `self.store` does in the starter
+code. A class that stores its data differently gets no explanation. Nothing here decides whether a check passes.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
+
+from faultlab.checks.judging.calls import READ, WRITE, Op, same
+from faultlab.checks.judging.evidence import Cause, handler_of, received_by, seconds, sent_by, trigger
+from faultlab.checks.judging.quantities import brief
+from faultlab.i18n import _
+from faultlab.sim.plain import Plain
+from faultlab.sim.trace import Trace
+
+
+class Entry(NamedTuple):
+    stamp: tuple[float, str]
+    value: Plain
+
+    def __str__(self) -> str:
+        return brief(tuple(self))
+
+
+class Update(NamedTuple):
+    """A change to one key on one node."""
+
+    event: int
+    node: str
+    before: Entry
+    after: Entry
+
+
+NOTHING = Entry((0, ""), None)
+
+
+def _entry(data: Plain) -> Entry | None:
+    match data:
+        case [[int() | float() as number, str() as name], value]:
+            return Entry((number, name), value)
+    return None
+
+
+class Replicas:
+    """The history of one key on every node. `ops` are the client calls, and `field` is where the data lives."""
+
+    def __init__(self, trace: Trace, ops: Sequence[Op], key: str) -> None:
+        self.trace, self.key = trace, key
+        self.ops = [op for op in ops if op.call[1] == key]
+        self.quorum = len(trace.nodes) // 2 + 1
+        fields = {
+            name
+            for changed in trace.changes.values()
+            for name, data in changed.items()
+            if type(data) is dict and _entry(data.get(key)) and not name.startswith("disk.")
+        }
+        self.field = "store" if "store" in fields else min(fields) if len(fields) == 1 else ""
+        self.updates: list[Update] = []
+        held = dict.fromkeys(trace.nodes, NOTHING)
+        for event, changed in sorted(trace.changes.items()):
+            if type(data := changed.get(self.field)) is dict:
+                node, entry = trace.rows[event][2], _entry(data.get(key)) or NOTHING
+                if repr(entry) != repr(held[node]):
+                    self.updates.append(Update(event, node, held[node], entry))
+                    held[node] = entry
+
+    def cp_cause(self, until: int, *, durable: bool) -> Cause | None:
+        """The first mistake of a `CPRegister` up to that event. Without `durable`, a restart may lose data."""
+        return _first(until, self.without_quorum(), self._regressions(durable), self._cp_stamps(), self._unreplicated())
+
+    def ap_cause(self, until: int) -> Cause | None:
+        """The first mistake of an `APRegister` up to that event."""
+        return _first(until, self._regressions(durable=True), self._ap_stamps(), self._ignored())
+
+    def _held(self, node: str, event: int) -> Entry:
+        return next((u.after for u in reversed(self.updates) if u.node == node and u.event <= event), NOTHING)
+
+    def _created(self) -> Iterator[tuple[Update, list[Op]]]:
+        """The first appearance of each entry, with the writes of that value that were in flight."""
+        seen = {repr(NOTHING)}
+        for update in self.updates:
+            if repr(update.after) not in seen:
+                seen.add(repr(update.after))
+                writes = [op for op in self.ops if op.call[0] == WRITE and same(op.call[2], update.after.value)]
+                yield update, [op for op in writes if op.asked <= update.event and not 0 <= op.index < update.event]
+
+    def _heard(self, op: Op, event: int) -> list[str]:
+        """The coordinator, and every node that it has heard from since the call arrived."""
+        rows = self.trace.rows[op.asked : event + 1]
+        return sorted({op.node, *(row[3] for row in rows if row[1] == "deliver" and row[2] == op.node)})
+
+    def without_quorum(self) -> Iterator[Cause]:
+        """Replies, and new values stored, before the coordinator could have had a quorum."""
+        steps = [(op, op.index, True) for op in self.ops if op.kind == "reply"]
+        steps += [(ops[0], update.event, False) for update, ops in self._created() if len(ops) == 1]
+        for op, event, is_reply in steps:
+            if len(heard := self._heard(op, event)) < self.quorum:
+                what = (
+                    _("{node} replied to {call} before it had a quorum.", node=op.node, call=op.call)
+                    if is_reply
+                    else _("{node} applied {call} before it had a quorum.", node=op.node, call=op.call)
+                )
+                count = _(
+                    "It needed {quorum} of {count} nodes, but had heard from only {n}, counting itself ({nodes}).",
+                    quorum=self.quorum,
+                    count=len(self.trace.nodes),
+                    n=len(heard),
+                    nodes=", ".join(heard),
+                )
+                yield Cause(event, f"{what} {count}")
+
+    def rejected_too_late(self, write: Op) -> Cause | None:
+        """The rejection of a write, if a replica had already stored its value."""
+        stored = {u.node for u in self.updates if u.event <= write.index and same(u.after.value, write.call[2])}
+        if not stored:
+            return None
+        text = _(
+            "{node} called ctx.refuse when {value} was already stored on {nodes}.",
+            node=write.node,
+            value=repr(write.call[2]),
+            nodes=", ".join(sorted(stored)),
+        )
+        return Cause(write.index, text)
+
+    def _regressions(self, durable: bool) -> Iterator[Cause]:
+        for event, node, before, after in self.updates:
+            is_restart = self.trace.rows[event][1] == "start"
+            if is_restart and durable and after.stamp < before.stamp:
+                text = _(
+                    "{node} had {before} for {key} before it crashed, but restarted with {after}.",
+                    node=node,
+                    key=repr(self.key),
+                    before=before,
+                    after=after,
+                )
+                yield Cause(event, text)
+            elif not is_restart and after.stamp <= before.stamp:
+                text = _(
+                    "{node} replaced {before} with {after}, whose stamp isn't higher.",
+                    node=node,
+                    before=before,
+                    after=after,
+                )
+                yield Cause(event, f"{text} {trigger(self.trace, event)}")
+
+    def _cp_stamps(self) -> Iterator[Cause]:
+        created: list[Entry] = []
+        for (event, node, _before, entry), writes in self._created():
+            twin = next((other for other in created if other.stamp == entry.stamp), None)
+            origin = next((other for other in created if same(other.value, entry.value)), None)
+            if twin:
+                yield Cause(event, self._twins(node, entry, twin))
+            elif origin and not writes:
+                text = _(
+                    "{node} stored {entry}, but that value was written as {origin}. Only a write may create a stamp.",
+                    node=node,
+                    entry=entry,
+                    origin=origin,
+                )
+                yield Cause(event, text)
+            created.append(entry)
+        # A write that a replica ignores leaves no entry, so look at what the coordinator had when it replied.
+        for op in (op for op in self.ops if op.call[0] == WRITE and op.kind == "reply" and self.field):
+            earlier = [one for one in self.ops if one.kind == "reply" and one.index < op.asked]
+            newest = max((self._entry_of(one) or NOTHING for one in earlier), key=lambda e: e.stamp, default=NOTHING)
+            update = next((u for u, writes in self._created() if writes == [op]), None)
+            if update and update.after.stamp <= newest.stamp:
+                text = _(
+                    "{node} stored {call} as {entry}. Expected a higher stamp than in {newest}, which a client had "
+                    "already seen.",
+                    node=update.node,
+                    call=op.call,
+                    entry=update.after,
+                    newest=newest,
+                )
+                yield Cause(update.event, text)
+
+    def _twins(self, node: str, entry: Entry, twin: Entry) -> str:
+        return _("{node} stored {entry}, but {twin} already had the same stamp.", node=node, entry=entry, twin=twin)
+
+    def _entry_of(self, op: Op) -> Entry | None:
+        """The newest entry with the value that this call wrote or read."""
+        value = op.value if op.call[0] == READ else op.call[2]
+        entries = [u.after for u in self.updates if u.event <= op.index and same(u.after.value, value)]
+        return max(entries, key=lambda entry: entry.stamp, default=None)
+
+    def _unreplicated(self) -> Iterator[Cause]:
+        for op in self.ops:
+            entry = self._entry_of(op) if op.kind == "reply" else None
+            if entry is None or entry.value is None:
+                continue
+            having = sorted({u.node for u in self.updates if u.event <= op.index and u.after.stamp >= entry.stamp})
+            if len(having) < self.quorum:
+                text = _(
+                    "{node} replied to {call} when {entry} had reached only {n} of {count} nodes ({nodes}). A quorum "
+                    "is {quorum}.",
+                    node=op.node,
+                    call=op.call,
+                    entry=entry,
+                    n=len(having),
+                    count=len(self.trace.nodes),
+                    nodes=", ".join(having),
+                    quorum=self.quorum,
+                )
+                yield Cause(op.index, text)
+
+    def _ap_stamps(self) -> Iterator[Cause]:
+        for op in self.ops:
+            if (
+                op.call[0] != WRITE
+                or op.kind != "reply"
+                or not self.field
+                or handler_of(self.trace, op.index) != op.asked
+            ):
+                continue
+            before, after = self._held(op.node, op.asked - 1), self._held(op.node, op.asked)
+            store = self.trace.state(op.asked - 1)[op.node].get(self.field)
+            entries = filter(None, map(_entry, store.values() if type(store) is dict else ()))
+            highest = max((entry.stamp[0] for entry in entries), default=0)
+            allowed = sorted({(before.stamp[0] + 1, op.node), (highest + 1, op.node)})
+            if after.stamp not in allowed or not same(after.value, op.call[2]):
+                text = _(
+                    "After {call}, expected {node} to hold the new value with the stamp {stamps}, but it held {after}.",
+                    call=op.call,
+                    node=op.node,
+                    stamps=" / ".join(map(repr, allowed)),
+                    after=after,
+                )
+                yield Cause(op.asked, text)
+
+    def _ignored(self) -> Iterator[Cause]:
+        for node in self.trace.nodes if self.field else ():
+            for packet in received_by(self.trace, node):
+                kept = self._held(node, packet.event)
+                if newer := next((e for e in self._entries_in(packet.message) if e.stamp > kept.stamp), None):
+                    text = _(
+                        "{node} received {newer} for {key} from {sender}, but kept {kept}, which has a lower stamp.",
+                        node=node,
+                        newer=newer,
+                        key=repr(self.key),
+                        sender=packet.peer,
+                        kept=kept,
+                    )
+                    yield Cause(packet.event, text)
+                    break
+
+    def _entries_in(self, message: Plain) -> Iterator[Entry]:
+        if type(message) is dict and (entry := _entry(message.get(self.key))):
+            yield entry
+        elif isinstance(message, dict | list | tuple):
+            for part in message.values() if isinstance(message, dict) else message:
+                yield from self._entries_in(part)
+
+
+def _first(until: int, *causes: Iterator[Cause]) -> Cause | None:
+    found = (cause for some in causes for cause in some if cause.event <= until)
+    return min(found, key=lambda cause: cause.event, default=None)
+
+
+def stopped_sending(trace: Trace, op: Op, due_s: float, retry_s: float) -> Cause | None:
+    """The coordinator's last message before a deadline, if it then waited longer than it may between retries."""
+    sent = [p for p in sent_by(trace, op.node) if p.event > op.asked and p.at_s <= due_s]
+    if not sent or due_s - sent[-1].at_s <= retry_s:
+        return None
+    text = _(
+        "{node} sent no messages between {start} s and {end} s.",
+        node=op.node,
+        start=seconds(sent[-1].at_s),
+        end=seconds(due_s),
+    )
+    return Cause(sent[-1].event, text)
+
+
+def out_of_touch(trace: Trace, read: Op, quiet_s: float) -> Cause | None:
+    """The last message that the reading node received, if none arrived for this long before the read."""
+    heard = [p for p in received_by(trace, read.node) if p.event < read.asked and p.peer != read.node]
+    since_s = heard[-1].at_s if heard else 0.0
+    if read.at_s - since_s < quiet_s:
+        return None
+    text = _(
+        "{node} received no messages between {start} s and {end} s.",
+        node=read.node,
+        start=seconds(since_s),
+        end=seconds(read.at_s),
+    )
+    return Cause(read.index, text)
