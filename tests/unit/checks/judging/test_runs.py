@@ -71,7 +71,7 @@ def test_a_violated_property_fails_with_the_check_s_sentence_and_the_shortest_sc
     assert [event.kind for event in trace if event.kind == "timer"] == ["timer", "timer"]
     assert [f.because for f in trace.findings] == ["Two nodes lead at once."] and trace.findings[0].event == found.at
     text = found.to_text()
-    assert "A: timer 'election'   [role='leader']" in text and "!! one leader: Two nodes lead at once." in text
+    assert "A: timer 'election' fires   [role='leader']" in text and "!! one leader: Two nodes lead at once." in text
 
 
 def test_what_must_happen_and_does_not_is_wrong():
@@ -164,7 +164,7 @@ def test_a_trace_too_big_to_keep_costs_the_picture_and_not_the_verdict(monkeypat
     assert (found.status, found.message, found.trace) == (judging.WRONG, "Two nodes lead at once.", None)
 
 
-@pytest.mark.parametrize(("language", "told"), [("en", "gets from"), ("ru", "получает от")])
+@pytest.mark.parametrize(("language", "told"), [("en", "receives from"), ("ru", "получает от")])
 def test_the_card_plays_the_schedule_in_a_frame_of_its_own_and_tells_it_as_text(language, told):
     use_language(language)
     found = searched(Raising, SOMEBODY)

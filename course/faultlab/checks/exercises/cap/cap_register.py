@@ -243,8 +243,9 @@ def _unexplained(trace: Trace, read: Op, other_keys: Sequence[str]) -> str:
     if other_keys:
         return f"{text} " + _("That value was written to another key, {key}.", key=repr(other_keys[0]))
     text += " " + _("No write of that value had reached this node, either directly or through other nodes.")
-    written = any(row[1] == "request" and row[5][1][2:] == (read.value,) for row in trace.rows[: read.index])
-    if written and repr(read.value) not in repr(trace.state(read.index)[read.node]):
+    written = any(row[1] == "request" and row[5][1][2:] == (read.value,) for row in trace.rows)
+    # A falsy value may just be the class's own default for a missing key.
+    if read.value and written and repr(read.value) not in repr(trace.state(read.index)[read.node]):
         text += " " + _(
             "The value isn't in self or ctx.disk either, so check for a global or a class attribute, which all nodes "
             "share."
