@@ -1,7 +1,7 @@
 """Checks for the critical path of a runbook (exercise 3.4, task 1)."""
 
 import random
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from itertools import pairwise
 from typing import Any, ClassVar
 
@@ -31,7 +31,7 @@ def duration(steps: dict[str, Any]) -> float | None:
     return round(max(ends.values(), default=0), 9) if len(ends) == len(steps) else None
 
 
-def random_steps(rng: random.Random, minutes: list[float]) -> dict[str, tuple[Any, ...]]:
+def random_steps(rng: random.Random, minutes: Sequence[float]) -> dict[str, tuple[Any, ...]]:
     names = rng.sample(STEP_NAMES, rng.randint(1, 9))
     steps = [(name, (rng.choice(minutes), *rng.sample(names[:i], min(i, rng.choice([0, 1, 1, 2, 3])))))
              for i, name in enumerate(names)]  # fmt: skip

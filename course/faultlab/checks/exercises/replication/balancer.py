@@ -87,7 +87,9 @@ class Balancer(Spec):
     def generate(self, rng: random.Random) -> Iterator[str]:
         workers, failing = rng.sample("ABCD", rng.choice([1, 2, 2, 3, 3, 4])), rng.choice([0, 0.3, 0.7])
         yield self.line("new", rng, workers=workers)
-        now_s, requests, expiries = rng.choice([0, 0.75, 500.5]), [], []
+        now_s = rng.choice([0, 0.75, 500.5])
+        requests: list[Code] = []
+        expiries: list[float] = []
         for number in range(1, 31):
             edges = [at_s + rng.choice([-0.0625, 0.0625]) for at_s in expiries if at_s > now_s + 0.0625]
             now_s = rng.choice([now_s] * 5 + [now_s + rng.choice([0.375, 3]), *edges[-2:]])
