@@ -1,0 +1,55 @@
+"""The visible test cases for `Retry` and `RetryBudget`, by rule."""
+
+from __future__ import annotations
+
+from typing import Any
+
+
+def new(point: Any = 1, permanent: str = "ValueError", **changes: Any) -> str:
+    settings = {"attempts_max": 10, "base_s": 1.0, "cap_s": 64.0, "deadline_s": 1e6} | changes
+    fakes = f"clock=clock, sleep=clock.advance, uniform=uniform_at({point!r}), is_retryable=all_except({permanent})"
+    return f"retry = Retry({fakes}, {', '.join(f'{key}={value}' for key, value in settings.items())})\n"
+
+
+def call(*outcomes: str, lasts_s: float = 0) -> str:
+    return f"retry.call(operation([{', '.join(outcomes)}]{f', lasts_s={lasts_s}' if lasts_s else ''}))\n"
+
+
+def bucket(ratio: float, initial: float) -> str:
+    return f"budget = RetryBudget(ratio={ratio}, initial={initial}, tokens_max=4.0)\n"
+
+
+def deposit(times: int) -> str:
+    return f"repeat({times}, budget.deposit)\n"
+
+
+NEW, OK, TIMEOUT, PERMANENT, SPEND = new(), "'ok'", "TimeoutError()", "ValueError()", "budget.spend()\n"
+DOWN, RETRY_AFTER = call(TIMEOUT), call("HTTPError(429, 30)", "S3Error(503, 'SlowDown', 5.5)", "HTTPError(503)", OK)
+DEADLINE = new(cap_s=1.0, deadline_s=3.5)
+
+RETRY = {
+    "answers": [NEW + call(TIMEOUT, OK) + call("None"), DEADLINE + call(OK, lasts_s=4)],
+    "attempts": [new(attempts_max=n) + call(TIMEOUT, "HTTPError(503, 1)") * 2 for n in (3, 1)],
+    "refused": [new(attempts_max=0) + new(attempts_max=-1) + new(attempts_max=1)],
+    "last_error": [NEW + call(TIMEOUT, PERMANENT), new(attempts_max=2) + call(TIMEOUT, "ConnectionResetError()")],
+    "retryable": [NEW + call(PERMANENT), new(permanent="HTTPError") + call(PERMANENT, "HTTPError(403, 5)")],
+    "jitter": [new(point) + call(TIMEOUT, TIMEOUT, OK) * 2 for point in (0, 0.5, "random")],
+    "backoff": [new(base_s=base_s, cap_s=1e4) + DOWN * 2 for base_s in (1.0, 0.0)],
+    "cap": [new(point, base_s=base_s, cap_s=5.0) + DOWN for point, base_s in ((1, 1.0), (0.5, 1.0), (1, 8.0))],
+    "retry_after": [new(cap_s=4.0) + RETRY_AFTER, new(0.5, base_s=3.0) + call("HTTPError(503, 1)", OK)],
+    "last_wait": [new(attempts_max=2) + DOWN, NEW + call(PERMANENT)],
+    "deadline": [DEADLINE + "clock.advance(50)\n" + case for case in (DOWN, call(TIMEOUT, lasts_s=1), RETRY_AFTER)],
+    "deadline_edge": [new(base_s=s, cap_s=s, deadline_s=2.0) + call(TIMEOUT, lasts_s=2 - s) for s in (1.5, 0.0)],
+}
+LONG = {
+    "jitter": [*RETRY["jitter"], new("random", base_s=64.0, attempts_max=101) + DOWN * 6],
+    "long": [new(cap_s=8.0, attempts_max=1_100) + DOWN],
+}
+DEPOSITS = [(0.1, 10), (0.3, 10), (0.0625, 16), (0.333, 3)]
+BUCKET = {
+    "tokens": [bucket(0.25, 1.75) + SPEND * 2 + deposit(1) + SPEND, bucket(0.75, 0.0) + SPEND + deposit(9) + SPEND * 5],
+    "tenths": [bucket(ratio, 1.0) + SPEND * 2 + deposit(times) + SPEND * 4 for ratio, times in DEPOSITS],
+}
+# Each case starts with a call that runs out of tokens, so code that ignores the budget can't pass any of it.
+EXHAUSTED = bucket(0.5, 0.25) + new(cap_s=1.0, deadline_s=9.5, budget="budget") + DOWN
+BUDGET = {"budget": [EXHAUSTED + DOWN * 3, EXHAUSTED + call(PERMANENT) + RETRY_AFTER + SPEND * 2]}

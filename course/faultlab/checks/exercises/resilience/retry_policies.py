@@ -1,0 +1,120 @@
+"""Scores `POLICIES` (exercise 3.2, task 2). The policies are simulated, so a bug in `Retry` costs nothing here."""
+
+from __future__ import annotations
+
+import math
+from array import array
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from functools import cache, partial
+from typing import Any, NamedTuple
+
+from faultlab.checks.judging import Trial, register
+from faultlab.checks.judging.schema import anything, at, integer, map_of, number, parse_plan, record
+from faultlab.checks.judging.scoring import Requirement, at_least, at_most, score
+from faultlab.checks.judging.spec import seconds
+from faultlab.i18n import N_, _, percent
+from faultlab.sim import stream
+
+RUNS, SIMULATED_MAX = 1_000, 100  # calls per scenario, and attempts per call
+
+
+class Scenario(NamedTuple):
+    """Attempts fail for `down_s`, and at least `failures` times. The last three fields are requirements, unless 0."""
+
+    what: str
+    down_s: float = 0
+    failures: int = 0
+    retry_after_s: float = 0
+    success: float = 0
+    attempts: int = 0
+    time_s: float = 0
+
+
+DOWN = partial(Scenario, N_("The service never recovers"), math.inf)
+BLIP = partial(Scenario, N_("Only the first attempt fails"), failures=1, success=0.95)
+SCENARIOS = {
+    "s3_outage": [Scenario(N_("S3 is down for 20 s"), 20, success=0.98, attempts=10)],
+    "s3_slow_down": [Scenario(N_("S3 returns Retry-After: 15 twice"), failures=2, retry_after_s=15, success=0.98)],
+    "s3_limits": [DOWN(attempts=10, time_s=60), BLIP(time_s=2)],
+    "smtp_greylisting": [Scenario(N_("The server returns 451 for 300 s"), 300, success=0.95, attempts=10)],
+    "smtp_limits": [DOWN(attempts=10, time_s=900), BLIP()],
+    "redis_loading": [Scenario(N_("Redis returns LOADING for 0.05 s"), 0.05, success=0.9, attempts=5)],
+    "redis_limits": [DOWN(attempts=5, time_s=0.2), BLIP()],
+}
+TITLES = {
+    "s3_outage": N_("S3 policy: Uploads survive a 20 s outage"),
+    "s3_slow_down": N_("S3 policy: Uploads survive throttling"),
+    "s3_limits": N_("S3 policy: An upload stays within its limits and recovers quickly from one failure"),
+    "smtp_greylisting": N_("Email policy: Receipts get past greylisting"),
+    "smtp_limits": N_("Email policy: Sending stays within its limits and survives one failure"),
+    "redis_loading": N_("Redis policy: Cache updates survive a restart"),
+    "redis_limits": N_("Redis policy: A cache update stays within its limits and survives one failure"),
+}
+
+
+def _limit(value: Any, path: str) -> float:
+    return 1e6 if value == math.inf else number()(value, path)
+
+
+POLICY = record({"attempts_max": integer(1), "base_s": number(), "cap_s": _limit, "deadline_s": _limit})
+
+
+def policy(t: Trial, name: str) -> dict[str, Any]:
+    """The learner's policy for one service. A mistake in another service's policy doesn't matter."""
+
+    def parse(plan: Any) -> dict[str, Any] | None:
+        own = map_of(anything)(plan, "POLICIES").get(name)
+        is_blank = isinstance(own, dict) and all(value is None for value in own.values())
+        return None if is_blank else POLICY(own, at("POLICIES", name))
+
+    return parse_plan(t, parse, t.objects[-1])
+
+
+@cache
+def _jitter(run: int) -> Sequence[float]:
+    """Every policy gets the same random numbers, so luck can't rank a worse one higher."""
+    rng = stream(run, "policy")
+    return array("d", [rng.random() for _wait in range(SIMULATED_MAX)])
+
+
+def simulate(own: dict[str, Any], scenario: Scenario, run: int) -> tuple[bool, int, float]:
+    """Whether one call succeeds, how many attempts it makes, and how long it takes."""
+    now_s, bound_s = 0.0, min(own["base_s"], own["cap_s"])
+    for attempt, jitter in enumerate(_jitter(run), start=1):
+        if now_s >= scenario.down_s and attempt > scenario.failures:
+            return True, attempt, now_s
+        next_s = now_s + max(scenario.retry_after_s, jitter * bound_s)
+        if attempt == own["attempts_max"] or next_s > own["deadline_s"]:
+            break
+        now_s, bound_s = next_s, min(2 * bound_s, own["cap_s"])
+    return False, attempt, now_s
+
+
+def measure(own: dict[str, Any], scenario: Scenario) -> Iterator[Requirement]:
+    successes, attempts, times_s = zip(*(simulate(own, scenario, run) for run in range(RUNS)), strict=True)
+    rate, most, longest_s = sum(successes) / RUNS, max(attempts), max(times_s)
+    if 0 < scenario.success - rate <= 0.02:  # a near miss may be bad luck
+        rate = max(rate, sum(simulate(own, scenario, run)[0] for run in range(10 * RUNS)) / (10 * RUNS))
+    if goal := scenario.success:
+        text = _(
+            "The success rate is {rate}; the target is at least {goal}.", rate=percent(rate, 2), goal=percent(goal)
+        )
+        yield at_least(rate, goal, text)
+    if limit := scenario.attempts:
+        shown = f"{most}+" if most == SIMULATED_MAX else most
+        yield at_most(most, limit, _("Attempts per call: up to {n}; the limit is {limit}.", n=shown, limit=limit))
+    if limit_s := scenario.time_s:
+        time = seconds(math.ceil(longest_s * 1000) / 1000)  # rounded up, so that a miss never looks like a match
+        text = _("A call takes up to {time}; the limit is {limit}.", time=time, limit=seconds(limit_s))
+        yield at_most(longest_s, limit_s, text)
+
+
+def grade(name: str, t: Trial, _case: list[Any]) -> float:
+    own = policy(t, name.partition("_")[0])
+    found = [(_(scenario.what), one) for scenario in SCENARIOS[name] for one in measure(own, scenario)]
+    return score(t, [replace(one, text=f"{what}. {one.text}") for what, one in found], weakest=True)
+
+
+for _name, _title in TITLES.items():
+    register(f"retry.{_name}", title=_title, examples=[[]])(partial(grade, _name))
