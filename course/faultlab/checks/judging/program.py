@@ -13,6 +13,7 @@ This file is copied into the sandbox. It only records what happens; `spec.py` ju
 
 from __future__ import annotations
 
+import itertools
 import math
 import queue
 import re
@@ -165,11 +166,12 @@ class Program:
         return recorded
 
     def stub(self, name: str, *outcomes: Any, lasts_s: float = 0.0) -> Callable[..., Any]:
-        left = list(reversed(outcomes))
+        # The stub keeps every outcome alive. Otherwise a new exception could get the id of one that it raised.
+        turns = itertools.count()
 
         def respond(*_args: Any, **_kwargs: Any) -> Any:
             self._clock.advance(lasts_s)
-            return _deliver(left.pop() if len(left) > 1 else left[0])
+            return _deliver(outcomes[min(next(turns), len(outcomes) - 1)])
 
         return self.spy(name, respond)
 
