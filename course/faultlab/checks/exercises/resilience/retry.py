@@ -80,7 +80,7 @@ class Bucket(Spec):
 
 @register_spec
 class Retries(Bucket):
-    objects = ("Retry",)
+    objects: ClassVar[tuple[str, ...]] = ("Retry",)
     rules: ClassVar = {
         "answers": N_("Rule 1: The call returns the result of the first successful attempt"),
         "attempts": N_("Rule 2: A call makes up to attempts_max attempts, including the first"),
