@@ -7,7 +7,7 @@ import math
 from collections.abc import Collection
 from typing import Any
 
-# A step's outcome may be as deep as plain data of the laboratory (60), in a list of effects of an outcome.
+# Plain data can be 60 levels deep, and an outcome wraps it in a few more.
 PACK_DEPTH_MAX = 64
 PACK_ROOM = 1_000_000
 INT_BITS_MAX = 4_096
@@ -107,6 +107,6 @@ def _few_or_texts(keys: Collection[Any]) -> bool:
     return len(keys) <= KEYS_MAX or all(type(key) is str for key in keys)
 
 
-_TAGS = {list: "l", tuple: "t", set: "s", dict: "d"}
+_TAGS: dict[type, str] = {list: "l", tuple: "t", set: "s", dict: "d"}
 _ATOMS = frozenset({type(None), bool, int, float, str})
 _INFINITE = {"inf": math.inf, "-inf": -math.inf}

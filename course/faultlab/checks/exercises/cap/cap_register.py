@@ -14,6 +14,7 @@ from __future__ import annotations
 import random
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
+from functools import partial
 from itertools import pairwise
 from typing import Any, NoReturn
 
@@ -25,8 +26,8 @@ from faultlab.checks.judging.quantities import brief
 from faultlab.checks.judging.runs import explain, run, sound, wrong
 from faultlab.i18n import N_, _, number
 from faultlab.legacy.moved import old_attributes
+from faultlab.sim.faults import Fault, crash, cut, delay, heal, loss, partition, random_faults, restart, skew
 from faultlab.sim.faults import Schedule as Faults
-from faultlab.sim.faults import crash, cut, delay, heal, loss, partition, random_faults, restart, skew
 from faultlab.sim.history import VIOLATED, causal_convergence, linearizable
 from faultlab.sim.history.recorded import recorded
 from faultlab.sim.latency import Constant, Uniform
@@ -268,9 +269,8 @@ def _ap_failure(t: Trial, trace: Trace, symptom: str, read: Op) -> NoReturn:
     _blame(t, trace, symptom, read.index, cause)
 
 
-def _cp_run(t: Trial, *args: Any, **options: Any) -> tuple[Trace, list[Op]]:
-    """`played`, for the CP checks that leave the form of a reply to `cp_calls`."""
-    return played(t, *args, **options, any_form=True)
+# For the CP checks that leave the form of a reply to `cp_calls`.
+_cp_run = partial(played, any_form=True)
 
 
 def apart(names: Sequence[str], *groups: Iterable[str]) -> list[list[str]]:
@@ -335,7 +335,7 @@ def cp_majority(t: Trial, schedule: Schedule) -> None:
     for count, majority, how, seed in schedule or [[3, "BC", "cut", 1]]:
         names, rng = NAMES[:count], random.Random(seed)
         others = [name for name in names if name not in majority]
-        faults: list[Faults] = [[crash(name, 1.0), restart(name, 4.0)] for name in others]
+        faults: list[Fault | Faults] = [[crash(name, 1.0), restart(name, 4.0)] for name in others]
         if how == "cut":
             faults = [partition(apart(names, majority), 1.0, 4.0)]
         asks = [write(0.3, names[0], "old")]
@@ -431,11 +431,11 @@ STEPS_WITH_CRASHES = {
 }
 
 
-def _stepped(steps: str) -> tuple[list[Ask], list[Faults]]:
+def _stepped(steps: str) -> tuple[list[Ask], list[Fault | Faults]]:
     """Calls and faults. A step lasts as long as `TwoRounds` waits before it asks again. A write that stays half done
     begins in the second half of its step, so that it is always repeated while the links are cut."""
     asks: list[Ask] = [write(0.1, "A", "first", "y")]
-    faults: list[Faults] = []
+    faults: list[Fault | Faults] = []
     for i, step in enumerate(steps.split(", ")):
         group, does, *value = step.split()
         at_s = round(0.4 + 0.2 * i + (0.1 if does in ("begins", "repeats") else 0.0), 1)
@@ -479,13 +479,14 @@ def cp_reads(t: Trial, schedule: Schedule) -> None:
         one_register(t, trace, ops)
 
 
-def _stories(story: str, names: str, rng: random.Random) -> tuple[list[Ask], list[Faults]]:
+def _stories(story: str, names: str, rng: random.Random) -> tuple[list[Ask], list[Fault | Faults]]:
     """Calls and faults. The write at A has got to one node; a read sees it, and the next one comes at a node that has
     heard nothing. In "late" it is the write itself that is late. "two writers" choose the same number. "beside" a write
     a read finds an older value, and must not put it above the new one. Where one node alone has the new value this is
     0, which is a value to be passed on like any other."""
     if story in STEPS:
         return _stepped(STEPS[story])
+    faults: list[Fault | Faults]
     last = rng.choice(names[2:] if len(names) == 3 else names[3:])
     asks = [write(0.3, last, "old"), write(1.0, "A", 0 if story in ("writer", "third") else "new")]
     if story == "writer":  # nobody but A itself has it
@@ -569,10 +570,11 @@ def cp_memory(t: Trial, schedule: Schedule) -> None:
         one_register(t, trace, ops, durable=True)
 
 
-def _crashes(how: str, names: str, rng: random.Random) -> tuple[list[Ask], list[Faults], Network]:
+def _crashes(how: str, names: str, rng: random.Random) -> tuple[list[Ask], list[Fault | Faults], Network]:
     """Calls, faults and a network of one kind of crash."""
     if how in STEPS_WITH_CRASHES:
         return *_stepped(STEPS_WITH_CRASHES[how]), STEADY
+    faults: list[Fault | Faults]
     asks = [write(0.3, "B", 0, "y"), write(0.6, "A", "x1")]
     if how == "all":
         # A, which has written, is back later than the others.
@@ -867,7 +869,8 @@ def ap_spreads(t: Trial, schedule: Schedule) -> None:
     """The schedule: for each run how many nodes there are, and a seed. Nothing fails."""
     for count, seed in schedule or [[3, 1]]:
         names, rng = NAMES[:count], random.Random(seed)
-        asks, expected = [read(0.05, names[-1])], [None]
+        asks = [read(0.05, names[-1])]
+        expected: list[Plain] = [None]
         for i in range(8):
             key, value, at_s = rng.choice("xy"), rng.choice([*ODD_VALUES, f"v{i}"]), 0.2 + 0.4 * i
             asks += [write(at_s, rng.choice(names), value, key), *(read(at_s + 0.05, name, key) for name in names)]
@@ -940,7 +943,8 @@ def ap_relay(t: Trial, schedule: Schedule) -> None:
     """The schedule: chains of nodes. The first of a chain is asked to write, and then each one can talk to the next
     one alone, for 2 s."""
     for chain in schedule or [["B", "A", "C"]]:
-        asks, faults, end_s = [write(0.5, chain[0], "news")], [], 2.0 * (len(chain) - 1)
+        faults: list[Fault | Faults] = []
+        asks, end_s = [write(0.5, chain[0], "news")], 2.0 * (len(chain) - 1)
         for i, pair in enumerate(pairwise(chain)):
             groups = [list(pair), *([name] for name in chain if name not in pair)]
             faults.append(partition(groups, 2.0 * i))
@@ -993,7 +997,7 @@ def ap_last_writer(t: Trial, schedule: Schedule) -> None:
             asks = [ask for one in writes for ask in one]
             name, times = max(who, key=lambda pair: (pair[1], pair[0])) if who else ("A", 0)
             expected, stamp = f"{name}{times - 1}", (times, name)
-            faults: list[Faults] = [partition([[name] for name in names], 0.0, 3.0)]
+            faults: list[Fault | Faults] = [partition([[name] for name in names], 0.0, 3.0)]
         elif story == "after":
             first, second, times = who
             asks = [write(0.3 + 0.1 * i, first, f"old {i}") for i in range(times)] + [write(2.0, second, "new")]
@@ -1044,7 +1048,7 @@ def ap_memory(t: Trial, schedule: Schedule) -> None:
         asks += [write(0.46, other, f"more {i}") for i in range(3)] if what == "stamp" else []
         asks += [write(2.5, node, "new")] if what == "stamp" else [read(2.5, node)]
         asks += [read(3.0 + CONVERGE_S, name) for name in names]
-        faults: list[Faults] = [alone, [crash(node, crash_s), restart(node, 2.0)]]
+        faults: list[Fault | Faults] = [alone, [crash(node, crash_s), restart(node, 2.0)]]
         if what == "both":
             asks += [write(0.3, node, "mine", "y"), read(2.6, node, "y")]
             faults.append([cut(node, name, 0.25) for name in names if name != node])
@@ -1100,7 +1104,7 @@ def ap_storm(t: Trial, schedule: Schedule) -> None:
     once: what they have then is from their disks."""
     for count, seed in schedule or [[3, 1]]:
         down_s = STORM_S + CONVERGE_S + 0.5
-        all_down: list[Faults] = [[crash(name, down_s), restart(name, down_s + 0.5)] for name in NAMES[:count]]
+        all_down: list[Fault | Faults] = [[crash(name, down_s), restart(name, down_s + 0.5)] for name in NAMES[:count]]
         trace, ops = _storm(t, count, seed, all_down, any_form=True)
         always_answered(t, trace, ops)
         final = agreed(t, trace, [op for op in ops if op.at_s >= STORM_ENDS_S - 3.1], STORM_S)

@@ -19,7 +19,7 @@ from typing import Any, NoReturn
 from faultlab.checks.exercises.disaster_recovery.failover_trace import PROMOTE, STEPS, USE, Run, Step
 from faultlab.checks.judging import Schedule, Trial, register
 from faultlab.checks.judging.evidence import Cause, event_at, seconds, shared
-from faultlab.checks.judging.runs import sound, wrong
+from faultlab.checks.judging.runs import Nodes, sound, wrong
 from faultlab.checks.judging.scoring import at_most
 from faultlab.i18n import N_, _
 from faultlab.legacy.moved import old_attributes
@@ -54,7 +54,7 @@ INVARIANTS = {PROMOTE: "one primary", USE: "clients find a primary"}
 def _simulate(t: Trial, faults: Sequence[Fault], until_s: float = UNTIL_S, seed: int = 1) -> Run:
     network = Network(Uniform(0.005, 0.05) if seed > 1 else Constant(0.01))
     scenario = Scenario(until_s, seed=seed, network=network, faults=faults, events_max=round(EVENTS_PER_S * until_s))
-    nodes = {**around(), CONTROLLER: t.objects[0]}
+    nodes: Nodes = {**around(), CONTROLLER: t.objects[0]}
     return shared(t, ("failover", repr(faults), until_s, seed), lambda: Run(t.world(nodes, scenario).run().trace()))
 
 
@@ -134,7 +134,7 @@ def _search(t: Trial, timers: int, **faults: Any) -> dict[str, Trace]:
     timers = max(timers, _timers_to_fail_over(t) + 1)
 
     def counterexamples() -> dict[str, Trace]:
-        nodes = {**around(), CONTROLLER: t.objects[0]}
+        nodes: Nodes = {**around(), CONTROLLER: t.objects[0]}
         rules = [rule for rule in safety() if rule.name in INVARIANTS.values()]
         how = {"bounds": BOUNDS, "timers": timers, "audit": False, **faults}
         result = t.explore(nodes, rules, **how)

@@ -18,7 +18,7 @@ from faultlab.checks.exercises.replication.takeover_trace import Run
 from faultlab.checks.judging import Schedule, Trial, register
 from faultlab.checks.judging.evidence import Cause, event_at, received_by, seconds, shared, times
 from faultlab.checks.judging.quantities import brief
-from faultlab.checks.judging.runs import explain, sound, wrong
+from faultlab.checks.judging.runs import Nodes, explain, sound, wrong
 from faultlab.checks.judging.subject import Ref
 from faultlab.i18n import N_, _
 from faultlab.models.replication import FIRST, PRIMARY, SERVERS, Position
@@ -124,8 +124,8 @@ def _simulate(
         clients=[*writes, *more],
         events_max=20_000,
     )  # fmt: skip
-    nodes = {**servers(), CONTROLLER: t.objects[0]}
-    return shared(t, ("takeover", repr(scenario.to_json())), lambda: t.world(nodes, scenario).run().trace())
+    nodes: Nodes = {**servers(), CONTROLLER: t.objects[0]}
+    return t.world(nodes, scenario).run().trace()
 
 
 def _violation(trace: Trace, invariants: list[Property]) -> Finding | None:
@@ -239,16 +239,22 @@ def _behind(server: str) -> list[Fault]:
 
 def _promotes_badly(t: Trial) -> bool:
     """Whether the controller loses a write in a plain failover."""
-    return any(_violation(_simulate(t, _behind(server)), rules()[1:]) is not None for server in SERVERS[1:])
+    runs = (_simulate(t, _behind(server)) for server in SERVERS[1:])
+    return shared(t, "promotes badly", lambda: any(_violation(run, rules()[1:]) is not None for run in runs))
 
 
 def _fails_over_twice(t: Trial) -> bool:
-    """Whether the controller replaces a successor too, in the first example of `replaces`."""
-    faults = [crash(FIRST, 3.5), restart(FIRST, 10.0)]
-    first = _successor(_simulate(t, faults, 11.5), 3.5, FIRST)
-    if first is None:
-        return True  # not even one failover works, so there's nothing to excuse
-    return _successor(_simulate(t, [*faults, crash(first[1], 11.5)], 18.5), 11.5, first[1]) is not None
+    """Whether the controller replaces a successor too, as in the first example of `replaces`."""
+
+    def simulate() -> bool:
+        faults = [crash(FIRST, 3.5), restart(FIRST, 10.0)]
+        first = _successor(_simulate(t, faults, 11.5, writing=False), 3.5, FIRST)
+        if first is None:
+            return True  # not even one failover works, so there's nothing to excuse
+        trace = _simulate(t, [*faults, crash(first[1], 11.5)], 24.0, writing=False)
+        return _successor(trace, 11.5, first[1]) is not None
+
+    return shared(t, "fails over twice", simulate)
 
 
 @register(

@@ -8,6 +8,7 @@ from faultlab.checks.judging.evidence import Cause, Packet, received_by, seconds
 from faultlab.i18n import _
 from faultlab.models.replication import FIRST, SERVERS
 from faultlab.models.takeover import CONTROLLER, MAJORITY, MISSES
+from faultlab.sim.plain import Plain
 from faultlab.sim.trace import Trace
 
 RESEND_S = 1.1
@@ -17,11 +18,12 @@ class Command(NamedTuple):
     event: int
     at_s: float
     server: str
-    message: tuple[str, int]
+    message: Plain
 
     @property
     def epoch(self) -> int:
-        return self.message[1]
+        epoch: int = self.message[1]
+        return epoch
 
 
 class Run:

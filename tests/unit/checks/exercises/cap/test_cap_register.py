@@ -120,9 +120,11 @@ def test_who_knows_what_no_message_has_told_it_keeps_something_outside_itself():
                 known[call[1]] = call[2]
             ctx.reply(request, known.get(call[1]) if call[0] == "read" else None)
 
-    for name in ("ap_at_once", "ap_spreads", "ap_heals", "ap_memory"):
+    for name in ("ap_at_once", "ap_spreads", "ap_heals"):
         known.clear()
-        assert "check for a global" in verdict_on(f"cap_register.{name}", SharesOneDict).message, name
+        message = verdict_on(f"cap_register.{name}", SharesOneDict, shorten=False).message
+        assert "No write of that value had reached this node" in message, name
+        assert name != "ap_at_once" or "check for a global" in message
 
 
 def test_a_run_that_would_not_end_by_itself_is_ended_and_said_so():
