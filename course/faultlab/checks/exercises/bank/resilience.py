@@ -62,6 +62,14 @@ def _trouble(kinds: list[str]) -> Any:
     return schedule
 
 
+def _failures_in_a_window(rng: random.Random) -> Schedule:
+    """Half of these cases put the fifth failure just inside or just outside the window, between two ticks."""
+    if rng.random() < 0.5:
+        return list(_trouble([REFUSES])(rng))
+    first = [[WAIT, rng.choice([0.3, 0.5])], [REFUSES], [PAY, 1], [WORKS]]
+    return [*first, [WAIT, rng.choice([29.5, 29.7])], [REFUSES], [PAY, 4], [WORKS], [WAIT, 0.1], [PAY, 1]]
+
+
 @register(
     "resilience.opens",
     title=N_("Rules 1 and 2: The breaker opens on the fifth failure within 30 s"),
@@ -93,8 +101,8 @@ def _trouble(kinds: list[str]) -> Any:
         [[SILENT], [PAY, 1], [REFUSES], [WAIT, 20]],
         [[REFUSES], [BURST, 5]],
     ],
-    generate=_trouble([REFUSES]),
-    hidden=HIDDEN,
+    generate=_failures_in_a_window,
+    hidden=2 * HIDDEN,
 )
 def opens(t: Trial, schedule: Schedule) -> None:
     Processor(t, strict=True).play(schedule, until_probe=True)
