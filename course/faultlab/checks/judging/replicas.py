@@ -1,378 +1,336 @@
-"""Replicas of a learner's that exchange states, and the merge diagram of what went wrong.
+"""The base specification for replicated data types, whose replicas sync by merging each other's entire state.
 
-A schedule is a list of plain steps:
-
-    ["do", replica, method, ...]    a change, at one replica; the topic says what it means
-    ["send", source, target, n]     letter n: the state of `source` as it is now, on its way to `target`
-    ["deliver", n]                  letter n arrives: once, twice, late, or never
-    ["sync", source, target]        a letter that arrives at once
-    ["restart", replica]            a new object of that name, which gets the last state of the old one by `merge`
-
-1. What a replica should show is not asked of another implementation. Each change has a number, and says which earlier
-   changes it takes away, of those that its replica knew. A state stands for the set of changes that are known, a merge
-   is the union of two such sets, and what counts are the known changes that no known change takes away (Burckhardt et
-   al., "Replicated Data Types: Specification, Verification, Optimality", POPL 2014, specify data types so). In sets of
-   known changes, order and repetition cannot matter; that is the law which the code is held to.
-2. A replica is looked at after everything that happens to it, so a trial fails at the step that shows it first.
-3. Whatever part of a schedule is left is a schedule: a letter that was not sent does not arrive.
-4. A trial that fails keeps a trace of updates and merges (`sim.trace`), which the card plays: the replicas are its
-   nodes, the states its messages. At a message stands what its sender showed; the state itself, in whatever form it
-   is, is a field of the sender.
+The model doesn't merge states. It tracks which updates each replica knows and which of those have been canceled, so a
+merge is a set union, where order and repetition can't matter. A replica's value follows from the updates that are still
+in effect (Burckhardt et al., "Replicated Data Types: Specification, Verification, Optimality", POPL 2014).
 """
 
 from __future__ import annotations
 
-import json
 import random
-from collections.abc import Callable, Sequence
-from dataclasses import dataclass
-from typing import Any, NoReturn
+import re
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass, replace
+from itertools import pairwise
+from typing import Any, ClassVar, NamedTuple
 
-from faultlab.checks.judging.card import Schedule
-from faultlab.checks.judging.subject import Outcome, Ref, SubjectError
-from faultlab.checks.judging.trial import Failed, Trial
+from faultlab.checks.judging.spec import Operation, Raises, Result, Spec, operation, show
+from faultlab.checks.judging.subject import Ref
+from faultlab.checks.judging.templates import Code, Template
 from faultlab.i18n import _
-from faultlab.sim.plain import ATOMS, literal
-from faultlab.sim.trace import Finding, Row, Trace
+from faultlab.legacy.moved import old_attributes
 
-# A text counts once for each begun piece of this length, a whole number for each begun piece of so many bits.
+__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.replicas")
+
 TEXT_CHARS, NUMBER_BITS = 32, 64
-SHOWN_CHARS_MAX, SIZE_KEPT_MAX = 160, 100
+STATE_CHARS_MAX = 1_000
+READ = "read({replica})"  # `Replicated.operations` replaces this with the data type's own query
+PRELUDE = """
+import json
+from faultlab.checks.judging.servant import bounded, decode, encode
+
+def transmit(data):
+    return decode(json.loads(json.dumps(encode(data, lambda item: 0))), lambda reference: None)
+
+copy = spy("copy", transmit)
+
+def restart(replica, state):
+    replica.merge(state)
+    return replica
+
+def repeat(times, *lines):
+    names = {**globals(), "copy": transmit}
+    for i in range(times):
+        for line in lines:
+            try:
+                exec(compile(line.replace("{i}", str(i)), "<test case>", "exec"), names)
+            except ValueError:
+                pass
+    globals().update(names, copy=copy)
+"""
+# Examples and generators abbreviate the lines that pass a state. `s1` is a state that's still in transit.
+SHORTHAND = {
+    r"(\w+) -> (s\d+)": r"\2 = copy(\1.state())",
+    r"(s\d+) -> (\w+)": r"\2.merge(copy(\1))",
+    r"(\w+) -> (\w+)": r"\2.merge(copy(\1.state()))",
+}
 
 
-@dataclass(frozen=True)
-class Change:
-    """A change: what it is, to what, and how much; the numbers of the changes that it takes away."""
-
+@dataclass(frozen=True, eq=False)
+class Update:
+    replica: str
     kind: str
     item: Any = None
     amount: Any = None
-    takes: frozenset[int] = frozenset()
+    line: str = ""
 
 
-@dataclass(frozen=True)
-class _Letter:
-    state: Any
-    known: frozenset[int]
-    gone: frozenset[int]
-    source: str
-    target: str
-    number: int
+class Merge(NamedTuple):
+    """What the receiver had in effect `before`, and whether the state was partly known, outdated, or secondhand."""
+
+    before: set[Update]
+    overlaps: bool
+    is_stale: bool
+    is_relayed: bool
 
 
 def size(value: Any) -> int:
-    """How many numbers and texts plain data has, keys included; long ones count several times, containers not at all.
-
-    So it does not matter how a state is nested. Only an empty container counts, once: a state could be written in them.
-    """
+    """The size of a state, as the exercise defines it. Empty containers count because they could encode data."""
     if isinstance(value, dict):
-        return max(1, sum(size(k) + size(v) for k, v in value.items()))
+        return max(1, sum(size(key) + size(item) for key, item in value.items()))
     if isinstance(value, list | tuple | set):
         return max(1, sum(map(size, value)))
     if isinstance(value, str):
         return max(1, -(-len(value) // TEXT_CHARS))
-    if isinstance(value, int):
-        return max(1, -(-value.bit_length() // NUMBER_BITS))
-    return 1
+    return max(1, -(-value.bit_length() // NUMBER_BITS)) if isinstance(value, int) else 1
 
 
 def is_plain(value: Any) -> bool:
-    """Is there no object in it that stayed with the learner's code?"""
-    return type(value) in ATOMS or _no_objects(value)
-
-
-def _no_objects(value: Any) -> bool:
     if isinstance(value, dict):
-        return all(is_plain(k) and (type(v) in ATOMS or is_plain(v)) for k, v in value.items())
-    if isinstance(value, list | tuple | set):
-        return all(type(x) in ATOMS or is_plain(x) for x in value)
-    return not isinstance(value, Ref)
+        return all(map(is_plain, value)) and all(map(is_plain, value.values()))
+    return all(map(is_plain, value)) if isinstance(value, list | tuple | set) else not isinstance(value, Ref)
 
 
-def shown(value: Any) -> str:
-    """Plain data in a sentence: the keys of a dict in order, and not too long."""
-    try:
-        text = literal(value) if is_plain(value) else repr(value)
-    except (TypeError, ValueError):
-        text = repr(value)
-    return text if len(text) <= SHOWN_CHARS_MAX else text[: SHOWN_CHARS_MAX - 1] + "…"
+def when(condition: object, text: str) -> list[str]:
+    return [text] if condition else []
 
 
-def anew(value: Any) -> Any:
-    """Equal JSON data in other objects, as the grader's pipe makes it: `is` for `==` must fail in a notebook too."""
-    return json.loads(json.dumps(value))
+class Replicated(Spec):
+    """A subclass adds the operations that `update` a replica, and implements `expected`, `differences`, and `suspects`.
 
+    Scenarios are steps separated by semicolons: lines, or shorthand such as `a -> b`, `restart a`, and
+    `100 times a.add('x') & a -> b`. The replicas that they mention are created first.
+    """
 
-def surplus(these: Sequence[Any], those: Sequence[Any]) -> list[Any]:
-    """The values that the first list has more often than the second."""
-    return [value for value in these if these.count(value) > those.count(value)]
+    query: ClassVar[str]  # the method that returns a replica's value
+    scenarios: ClassVar[Mapping[str, Sequence[str]]]  # the visible examples
+    # Every hidden case starts this way, so code that ignores updates or merges can't satisfy any later rule.
+    opening: ClassVar[str]
+    workloads: ClassVar[Sequence[str]] = ()  # long runs that must not make the state grow
+    replicas: ClassVar[Sequence[str]] = ("a", "b", "c", "west")
+    local_rule, merge_rule, restart_rule, size_rule = "local", "merge", "restart", "size"
+    independent: ClassVar[Sequence[str]] = ()  # rules whose violation doesn't affect the rest of the case
+    prelude = PRELUDE
+    length = 18
+    cases_per_seed = 5
+    dry_run = True
 
+    def __init_subclass__(cls) -> None:
+        cls.examples = {rule: ["\n".join(cls.script(text)) for text in texts] for rule, texts in cls.scenarios.items()}
 
-def _small(value: Any) -> bool:
-    return is_plain(value) and size(value) < SIZE_KEPT_MAX
+    def __init__(self) -> None:
+        super().__init__()
+        self.created: list[str] = []
+        self.updates: list[Update] = []
+        # By variable: a replica, or a state or context that was taken from one.
+        self.known: dict[str, set[Update]] = {}
+        self.canceled: dict[str, set[Update]] = {}
+        self.senders: dict[str, str] = {}
+        self.has_restarted = self.has_rejected = self.has_repeated = False
 
+    @classmethod
+    def operations(cls) -> dict[str, Operation]:
+        query = Template(f"{{replica}}.{cls.query}()")
+        return {n: replace(op, then=op.then and query) for n, op in super().operations().items() if n != "advance"}
 
-class Diagram:
-    """Updates and merges as a trace: one event a moment, so that they stand in their order."""
+    @classmethod
+    def expand(cls, step: str) -> str:
+        if found := re.fullmatch(r"(\d+) times (.*)", step):
+            return f"repeat({found[1]}, {', '.join(repr(cls.expand(part)) for part in found[2].split(' & '))})"
+        if found := re.fullmatch(r"(new|restart) (\w+)", step):
+            action, replica = found.groups()
+            new = f"{cls.objects[0]}({replica.upper() if len(replica) == 1 else replica!r})"
+            return f"{replica} = {new}" if action == "new" else f"{replica} = restart({new}, copy({replica}.state()))"
+        for form, line in SHORTHAND.items():
+            step = re.sub(f"^{form}$", line, step)
+        return step
 
-    def __init__(self, names: Sequence[str]) -> None:
-        self.names = tuple(names)
-        self.rows: list[Row] = []
-        self.changes: dict[int, dict[str, Any]] = {}
-        self._letters = 0
+    @classmethod
+    def script(cls, scenario: str, replicas: Sequence[str] = ()) -> list[str]:
+        used = [name for name in cls.replicas if name in replicas or re.search(rf"\b{name}\b", scenario)]
+        return [cls.expand(step) for step in (*(f"new {name}" for name in used), *scenario.split("; "))]
 
-    def add(self, kind: str, node: str, other: str = "", number: int = -1, detail: Any = None) -> int:
-        """The index of the new event."""
-        self.rows.append((float(len(self.rows)), kind, node, other, number, detail))
-        return len(self.rows) - 1
+    # What a data type defines
 
-    def letter(self, source: str, target: str, content: Any) -> int:
-        """A message sets out; its number."""
-        self._letters += 1
-        self.add("send", source, target, self._letters, content if _small(content) else shown(content))
-        return self._letters
-
-    def copy(self, source: str, target: str, number: int) -> int:
-        self._letters += 1
-        self.add("duplicate", source, target, self._letters, number)
-        return self._letters
-
-    def sent_at(self, index: int, target: str, content: Any) -> int:
-        """Event `index` turns out to be the sending of a message to `target`; its number, the second time of a copy."""
-        at_s, kind, source, _other, number, _detail = self.rows[index]
-        if kind == "send":
-            return self.copy(source, target, number)
-        self._letters += 1
-        self.rows[index] = (at_s, "send", source, target, self._letters, content)
-        return self._letters
-
-    def shows(self, **fields: Any) -> None:
-        """What the node of the last event shows now."""
-        plain = {k: v if _small(v) else shown(v) for k, v in fields.items()}
-        self.changes.setdefault(len(self.rows) - 1, {}).update(plain)
-
-    def trace(self, wrong: str = "") -> Trace:
-        at = len(self.rows) - 1
-        found = (Finding(_("the check"), "always", "violated", wrong, at),) if wrong else ()
-        return Trace(self.names, self.rows, self.changes, end_s=float(max(at, 0)), findings=found)
-
-
-class Group:
-    """Replicas of a learner's class, and what each should know. A topic subclasses it: `do` makes a change, `read`
-    asks a replica what it shows, `should` says what it should. Use it with `with`: a trial that fails gets the
-    diagram."""
-
-    def __init__(self, t: Trial, names: Sequence[str], why: str = "") -> None:
-        self.t = t
-        self.names = list(names)
-        self.why = why
-        self.diagram = Diagram(names)
-        self.changes: list[Change] = []
-        # The numbers of the changes that each replica knows, and of those which these take away.
-        self.known: dict[str, frozenset[int]] = dict.fromkeys(names, frozenset())
-        self.gone: dict[str, frozenset[int]] = dict.fromkeys(names, frozenset())
-        self.shown: dict[str, Any] = {}
-        self._letters: dict[Any, _Letter] = {}
-        self.refs: dict[str, Ref] = {}
-        for name in names:
-            self.diagram.add("start", name, detail="first")
-            self.refs[name] = t.new(name)
-
-    def __enter__(self) -> Group:
-        return self
-
-    def __exit__(self, kind: object, error: BaseException | None, traceback: object) -> None:
-        if isinstance(error, Failed):
-            self._keep(str(error))
-        elif isinstance(error, SubjectError):
-            node = self.diagram.rows[-1][2]
-            self.diagram.add("error", node, detail=str(error.error)[:SHOWN_CHARS_MAX])
-            self.t.traceback = error.error.traceback
-            self._keep(str(error.error))
-
-    def _keep(self, wrong: str) -> None:
-        trace = self.diagram.trace(wrong)
-        self.t.keep(trace, len(trace) - 1)
-
-    # What the topics say
-
-    def do(self, name: str, method: str, *args: Any) -> None:
-        """A change: call the replica, and `record` what it means."""
+    def expected(self, live: list[Update]) -> Any:
+        """What the query returns when these updates are in effect."""
         raise NotImplementedError
 
-    def read(self, name: str) -> Any:
-        """What the replica shows."""
+    def differences(self, actual: Any, expected: Any) -> set[Any]:
+        """The items that are wrong. None stands for the value as a whole."""
         raise NotImplementedError
 
-    def should(self, name: str) -> Any:
-        """What it should show."""
+    def suspects(self, replica: str, item: Any, merge: Merge) -> list[str]:
+        """The rules that decide what the replica shows for `item` after a merge, with the most specific first."""
+        return [self.merge_rule]
+
+    def show_expected(self, expected: Any) -> str:
+        return show(expected)
+
+    def size_max(self, replica: str) -> int:
         raise NotImplementedError
 
-    # Steps
+    # The model
 
-    def play(self, schedule: Schedule) -> None:
-        """Carry out the steps, and look at each replica after what happened to it."""
-        for step in schedule:
-            match step:
-                case ["do", name, method, *args]:
-                    self.do(name, method, *args)
-                    self.look(name)
-                case ["send", source, target, n]:
-                    self.send(source, target, n)
-                case ["deliver", n]:
-                    self.deliver(n)
-                case ["sync", source, target]:
-                    self.sync(source, target)
-                case ["restart", name]:
-                    self.restart(name)
+    def live(self, replica: str, item: Any = None) -> list[Update]:
+        known, canceled = self.known[replica], self.canceled[replica]
+        return [u for u in self.updates if item in (None, u.item) and u in known and u not in canceled]
 
-    def call(self, name: str, method: str, *args: Any) -> Any:
-        """Call a replica, as an event of the diagram."""
-        self.diagram.add("note", name, detail=f"{method}({', '.join(map(repr, args))})")
-        return self.t.call(self.refs[name], method, *args)
+    def update(self, result: Result, update: Update, rules: Sequence[str], cancels: Iterable[Update] = ()) -> None:
+        self.updates.append(update := replace(update, line=result.line))
+        self.known[update.replica].add(update)
+        self.canceled[update.replica].update(cancels)
+        self.observe(result, update.replica, {None: rules})
 
-    def attempt(self, name: str, method: str, *args: Any) -> Outcome:
-        """The same, where an error may be the right answer."""
-        self.diagram.add("note", name, detail=f"{method}({', '.join(map(repr, args))})")
-        return self.t.attempt(self.refs[name], method, *args)
+    def reject(self, result: Result, replica: str) -> None:
+        self.has_rejected = True
+        if self.step >= 0:
+            self.expect("refuses", result, Raises("ValueError"))
+            self.compare(result.then, replica, {None: ["refuses"]}, _("A rejected call must not change anything."))
 
-    def often(self, name: str, text: str) -> None:
-        """Many changes that the diagram tells in one line; they are made by calls of the trial."""
-        self.diagram.add("note", name, detail=text)
+    def observe(self, result: Result, replica: str, rules: Mapping[Any, Sequence[str]]) -> None:
+        """Judge a line and the replica's value after it. `rules` has the suspects for each item, and last for None."""
+        if self.step >= 0:
+            self.transmitted(self.involving(rules[None], False), result)
+            self.compare(result.then, replica, rules)
 
-    def record(self, name: str, change: Change) -> int:
-        """A replica has made this change; its number."""
-        self.changes.append(change)
-        self.known[name] |= {len(self.changes) - 1}
-        self.gone[name] |= change.takes
-        return len(self.changes) - 1
+    @contextmanager
+    def unobserved(self) -> Iterator[None]:
+        step, self.step, satisfied = self.step, -1, set(self.satisfied)
+        yield
+        self.step, self.satisfied = step, satisfied
 
-    def state(self, name: str) -> Any:
-        """What the replica sends to others."""
-        state = self.t.call(self.refs[name], "state")
-        if not is_plain(state):
-            self.fail(_("state() of {replica} should return plain data, but there is an object in it: {state}.",
-                        replica=name, state=shown(state)))  # fmt: skip
-        return state
+    def involving(self, rules: Sequence[str], holds: bool) -> list[str]:
+        """A bad restart shows only later, and nothing was observed during a `repeat`, so any rule may be to blame."""
+        others = self.rules if self.has_repeated and not holds else ()
+        return [*when(self.has_restarted, self.restart_rule), *rules, *others]
 
-    def send(self, source: str, target: str, n: Any) -> None:
-        state = self.state(source)
-        if source not in self.shown:
-            self.shown[source] = self.read(source)
-        number = self.diagram.letter(source, target, self.shown[source])
-        self.diagram.shows(state=state)
-        self._letters[n] = _Letter(state, self.known[source], self.gone[source], source, target, number)
+    def transmitted(self, rules: Sequence[str], result: Result) -> None:
+        for data in (call.args for call in result.calls if not is_plain(call.args)):
+            message = _("Replicas can exchange only plain data, but this contains an object: {data}", data=show(*data))
+            self.require(rules, False, message)
+        self.value_of(rules, result)
 
-    def deliver(self, n: Any) -> None:
-        letter = self._letters.get(n)
-        if letter is None:
+    def compare(self, query: Result, replica: str, rules: Mapping[Any, Sequence[str]], why: str = "") -> None:
+        expected = self.expected(self.live(replica))
+        wrong = self.differences(self.value_of(self.involving(rules[None], False), query), expected)
+        for item, listed in rules.items():
+            holds = not wrong if item is None else item not in wrong
+            message = ""
+            if not holds:
+                shown = {"what": query.line, "expected": self.show_expected(expected), "got": show(query.value)}
+                message = _("{what}: expected {expected}, got {got}.", **shown)
+                message = f"{message} {why or self.explain(replica, item)}".rstrip()
+            keep_going = any(rule in self.independent for rule in listed)
+            self.require(self.involving(listed, holds), holds, message, keep_going=keep_going)
+            wrong.discard(item)
+
+    def explain(self, replica: str, item: Any) -> str:
+        lines = [update.line for update in self.live(replica, item) if update.kind != "remove"]
+        if item is not None and not lines:
+            return _("No addition of {item} is in effect on `{replica}`.", item=show(item), replica=replica)
+        if not 0 < len(lines) <= 5:
+            return ""
+        return _("Updates in effect on `{replica}`: {updates}.", replica=replica, updates=", ".join(lines))
+
+    def describe(self, result: Result) -> str:
+        passed = [_("passed {data}", data=repr(call.args[0])[:STATE_CHARS_MAX]) for call in result.calls]
+        return "; ".join(filter(None, [*passed, super().describe(result)]))
+
+    # Operations that all data types have
+
+    @operation("{state} = copy({replica}.state())", weight=0)
+    def save(self, result: Result, state: str, replica: str) -> None:
+        self.transmitted([self.merge_rule], result)
+        self.require(self.merge_rule, True, "")
+        self.known[state], self.canceled[state] = set(self.known[replica]), set(self.canceled[replica])
+        self.senders[state] = replica
+
+    @operation("{replica} = restart({cls}({name}), copy({replica}.state()))", then=READ, weight=0)
+    def restart(self, result: Result, replica: str, cls: str, name: str) -> None:
+        self.has_restarted = True
+        self.observe(result, replica, {None: [self.merge_rule, self.local_rule]})
+
+    @operation("{replica} = {cls}({name})", then=READ, weight=0)
+    def create(self, result: Result, replica: str, cls: str, name: str) -> None:
+        self.assume(replica not in self.known)
+        self.created.append(replica)
+        self.known[replica], self.canceled[replica] = set(), set()
+        self.value_of(self.local_rule, result)
+        if result.then.error or self.differences(result.then.value, self.expected([])):
+            self.expect(self.local_rule, result.then, self.expected([]), keep_going=True)
+        self.require(self.local_rule, True, "")
+
+    @operation("{replica}.merge(copy({source}.state()))", then=READ, weight=0)
+    def sync(self, result: Result, replica: str, source: str) -> None:
+        mine, theirs, sender = self.known[replica], self.known[source], self.senders.get(source, source)
+        is_stale = theirs <= mine or any(update.replica == sender for update in mine - theirs)
+        is_relayed = any(update.replica != sender for update in theirs - mine)
+        merge = Merge(mine - self.canceled[replica], not mine.isdisjoint(theirs), is_stale, is_relayed)
+        mine |= theirs
+        self.canceled[replica] |= self.canceled[source]
+        if self.step >= 0:
+            items = sorted({update.item for update in mine} - {None})
+            self.observe(result, replica, {item: self.suspects(replica, item, merge) for item in (*items, None)})
+
+    @operation("{replica}.merge(copy({source}))", then=READ, weight=0)
+    def deliver(self, result: Result, replica: str, source: str) -> None:
+        self.sync(result, replica, source)
+
+    @operation("{replica}.state()", then=READ, weight=0)
+    def measure(self, result: Result, replica: str) -> None:
+        self.observe(result, replica, {None: [self.merge_rule]})
+        actual, limit = size(result.value), self.size_max(replica)
+        message = _("The size of the state is {size}, but the limit here is {limit}.", size=actual, limit=limit)
+        self.require([self.size_rule, *when(self.has_rejected, "refuses")], actual <= limit, message)
+
+    @operation("repeat({times}, *{lines})", shrink=["lines"], weight=0)
+    def repeat(self, result: Result, times: int, lines: list[str]) -> None:
+        """Runs the lines without observing the replicas. In a string, `{i}` stands for the number of the round."""
+        forms = self.operations().items()
+        calls = [next(((n, v) for n, op in forms if (v := op.template.match(line))), ("", {})) for line in lines]
+        self.assume(all({v.get("replica"), v.get("source", v.get("replica"))} <= self.known.keys() for _n, v in calls))
+        self.has_repeated = True
+        with self.unobserved():
+            for i in range(times):
+                for line, (name, values) in zip(lines, calls, strict=True):
+                    item = {"item": values["item"].replace("{i}", str(i))} if "item" in values else {}
+                    getattr(self, name)(Result(line, then=Result()), **values | item)
+        self.value_of([self.local_rule, *self.rules], result)
+
+    # Generating
+
+    def generate(self, rng: random.Random) -> Iterator[str]:
+        replicas = self.replicas[: rng.choice([1, 2, 2, 3, 3, 3, 3, 4])]
+        yield from self.script(self.opening if len(replicas) > 1 else self.opening.partition("; ")[0], replicas)
+        if len(replicas) > 1 and self.workloads and rng.random() < 0.1:
+            yield from map(self.expand, (rng.choice(self.workloads), *(f"{name}.state()" for name in replicas)))
             return
-        delivered = any(row[1] == "deliver" and row[4] == letter.number for row in self.diagram.rows)
-        number = self.diagram.copy(letter.source, letter.target, letter.number) if delivered else letter.number
-        self.diagram.add("deliver", letter.target, letter.source, number)
-        self.t.call(self.refs[letter.target], "merge", letter.state)
-        self.heard(letter.target, letter.known, letter.gone)
-        self.look(letter.target)
+        yield from self.mix(rng, replicas)
+        yield from (self.expand(f"{a} -> {b}") for a, b in pairwise([*replicas, *replicas[-2::-1]]))
 
-    def heard(self, name: str, known: frozenset[int], gone: frozenset[int]) -> None:
-        """A replica has merged a state that stood for these changes."""
-        self.known[name] |= known
-        self.gone[name] |= gone
-
-    def sync(self, source: str, target: str) -> None:
-        self.send(source, target, None)
-        self.deliver(None)
-
-    def meet(self) -> None:
-        """Everybody hears of everything: to the first, and back from it."""
-        first, *others = self.names
-        for other in others:
-            self.sync(other, first)
-        for other in others:
-            self.sync(first, other)
-
-    def restart(self, name: str) -> None:
-        state = self.state(name)
-        self.diagram.add("crash", name, detail="fault")
-        self.diagram.add("start", name, detail="again")
-        self.refs[name] = self.t.new(name)
-        self.t.call(self.refs[name], "merge", state)
-        self.look(name)
-
-    def renew(self, name: str) -> Any:
-        """One of many restarts that the diagram tells in one line; the state that it went on from."""
-        state = self.state(name)
-        self.refs[name] = self.t.new(name)
-        self.t.call(self.refs[name], "merge", state)
-        return state
-
-    # Judgement
-
-    def live(self, name: str, item: Any = None, kind: str = "") -> dict[int, Change]:
-        """The changes that count at a replica: those it knows and knows no change to have taken away."""
-        found = {n: self.changes[n] for n in sorted(self.known[name] - self.gone[name])}
-        return {n: c for n, c in found.items() if (item is None or c.item == item) and (not kind or c.kind == kind)}
-
-    def look(self, name: str) -> None:
-        """Does the replica show what it should?"""
-        got, expected = self.read(name), self.should(name)
-        before, self.shown[name] = self.shown.get(name), got
-        self.diagram.shows(shows=got)
-        if (type(got) is not type(expected) or got != expected) and not self.excused(got, expected):
-            message = _("{replica} shows {got}; it should show {expected}.", replica=name, got=shown(got),
-                        expected=shown(expected))  # fmt: skip
-            self.fail(f"{message} {self.explain(name, before)}".rstrip())
-
-    def excused(self, got: Any, expected: Any) -> bool:
-        """Is this difference left to another check?"""
-        return False
-
-    def explain(self, name: str, before: Any) -> str:
-        """What to say of a replica that shows something wrong now, and showed `before` (None: it was not asked)."""
-        return _(self.reason()) if self.reason() else ""
-
-    def sender(self) -> str:
-        """Whose state was merged in the last event; "" if that event was no arrival of a state."""
-        _at_s, kind, _node, other, *_rest = self.diagram.rows[-1]
-        return other if kind == "deliver" else ""
-
-    def has_restarted(self) -> bool:
-        return any(row[1] == "crash" for row in self.diagram.rows)
-
-    def reason(self) -> str:
-        """The rule that the last event breaks; "" where the story cannot tell."""
-        return self.why
-
-    def fail(self, message: str) -> NoReturn:
-        self.t.fail(message)
-        raise AssertionError("a trial that fails does not go on")
-
-
-# Schedules
-
-
-def gossip(
-    rng: random.Random, names: Sequence[str], change: Callable[[str], list[Any]], steps: int, restarts: bool = False
-) -> Schedule:
-    """Changes, and letters that are late, doubled, out of order and lost. `change` makes the rest of a "do" step."""
-    schedule: Schedule = []
-    sent = 0
-    for _step in range(steps):
-        a, b = rng.sample(list(names), 2)
-        roll = rng.random()
-        if roll < 0.45:
-            schedule.append(["do", a, *change(a)])
-        elif roll < 0.65:
-            schedule.append(["send", a, b, sent])
-            sent += 1
-        elif roll < 0.85 and sent:
-            schedule.append(["deliver", rng.randrange(sent)])
-        elif roll < 0.93 or not restarts:
-            schedule.append(["sync", a, b])
-        else:
-            schedule.append(["restart", a])
-    return schedule
-
-
-def names_of(rng: random.Random, most: int = 4) -> list[str]:
-    return list("ABCDE"[: rng.randint(3, most)])
+    def mix(self, rng: random.Random, replicas: Sequence[str]) -> Iterator[str]:
+        """Each case draws on only a few values and features, so updates collide and mistakes show up in isolation."""
+        operations = self.operations()
+        domains = {key: d for op in operations.values() for key, d in op.domains.items() if not callable(d)}
+        pools = {key: rng.choices(domain, k=rng.choice([1, 2, 3, 6])) for key, domain in domains.items()}
+        weights = {name: op.weight * rng.choice([0.1, 1, 1, 2]) for name, op in operations.items()}
+        if len(replicas) > 1:
+            total = sum(weights.values())
+            weights |= {"sync": 0.7 * total, "restart": rng.choice([0, 0, 0.15]) * total}
+        delay_rate = rng.choice([0, 0.5]) if len(replicas) > 1 else 0
+        for name in rng.choices(list(weights), list(weights.values()), k=self.length):
+            first, second = (rng.sample(replicas, len(replicas)) * 2)[:2]
+            is_delayed = rng.random() < delay_rate
+            if name == "restart":
+                yield self.expand(f"restart {first}")
+            elif name == "sync":
+                # An old state that arrives right after a new one reveals what the replica failed to remember.
+                sources = [second, *list(self.senders)[-2:]] if is_delayed else [second]
+                yield from (self.expand(f"{source} -> {first}") for source in sources)
+            else:
+                line = self.line(name, rng, replica=Code(first), **{k: rng.choice(pool) for k, pool in pools.items()})
+                # Sequence numbers must reach two digits.
+                yield f"repeat(9, {line!r})" if operations[name].then and rng.random() < 0.04 else line
+                yield from map(self.expand, when(is_delayed, f"{first} -> s{len(self.senders) + 1}"))

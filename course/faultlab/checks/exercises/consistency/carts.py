@@ -130,7 +130,7 @@ RIGHT_CARTS = tuple(dressed(Cart, form, order) for form, order in ((0, 0), (1, 1
 
 
 class DoesNothing(Cart):
-    rule = N_("It does nothing at all.")
+    rule = N_("Its methods do nothing.")
 
     def add(self, item: str, quantity: int = 1) -> None: ...
 
@@ -138,7 +138,7 @@ class DoesNothing(Cart):
 
 
 class AddReplaces(Cart):
-    rule = N_("A second `add` of the same item replaces the first (rule 1).")
+    rule = N_("A second `add` of an item replaces the first (rule 1).")
 
     def add(self, item: str, quantity: int = 1) -> None:
         self.check(quantity, 1)
@@ -146,7 +146,7 @@ class AddReplaces(Cart):
 
 
 class OneAtATime(Cart):
-    rule = N_("`add` puts in one, whatever quantity it is given (rule 1).")
+    rule = N_("`add` always adds one unit, whatever the quantity (rule 1).")
 
     def add(self, item: str, quantity: int = 1) -> None:
         super().add(item)
@@ -170,7 +170,7 @@ class TakesNegative(Cart):
 
 
 class RemovesOne(Cart):
-    rule = N_("`remove` takes out one, not all (rule 1).")
+    rule = N_("`remove` removes one unit instead of all of them (rule 1).")
 
     def remove(self, item: str) -> None:
         left = self.items().get(item, 0) - 1
@@ -190,14 +190,14 @@ class ShowsNone(Cart):
 
 
 class GreaterQuantity(Cart):
-    rule = N_("If two devices add the same item, only the greater quantity is left, not the sum (rule 4).")
+    rule = N_("When two devices add the same item, it keeps the larger quantity instead of the sum (rule 4).")
 
     def quantity(self, entries: dict[str, list[int]]) -> int:
         return max([*self.wanted(entries), *(entry[PUT] - entry[PUT_GONE] for entry in entries.values())], default=0)
 
 
 class AddsAtMerge(Cart):
-    rule = N_("A merge adds up quantities, so a state that comes twice counts twice (rules 4 and 7).")
+    rule = N_("`merge` adds the quantities, so a duplicated state counts twice (rules 4 and 7).")
 
     def join(self, mine: list[int], theirs: list[int]) -> None:
         put = mine[PUT] + theirs[PUT]
@@ -206,14 +206,14 @@ class AddsAtMerge(Cart):
 
 
 class LastCartWins(Cart):
-    rule = N_("A merge replaces the cart by the other one, and what was put in here is lost (rule 4).")
+    rule = N_("`merge` overwrites the cart with the incoming state, which loses local additions (rule 4).")
 
     def take(self, lines: Lines) -> None:
         self.lines = {item: {device: [*entry] for device, entry in lines[item].items()} for item in lines}
 
 
 class OnlyNewItems(Cart):
-    rule = N_("A merge takes over only items that were not there yet (rule 4).")
+    rule = N_("`merge` ignores items that are already in the cart (rule 4).")
 
     def take(self, lines: Lines) -> None:
         super().take({item: entries for item, entries in lines.items() if item not in self.items()})
@@ -223,7 +223,7 @@ class OnlyNewItems(Cart):
 
 
 class ComesBack(Cart):
-    rule = N_("An item that was removed on one device comes back when another device still has it (rule 5).")
+    rule = N_("A removed item comes back from a device that still has it (rule 5).")
 
     def join(self, mine: list[int], theirs: list[int]) -> None:
         super().join(mine, theirs)
@@ -231,7 +231,7 @@ class ComesBack(Cart):
 
 
 class RemovalWins(Cart):
-    rule = N_("A removal also takes out what another device has added meanwhile (rule 5).")
+    rule = N_("A removal also cancels concurrent additions on other devices (rule 5).")
 
     def take(self, lines: Lines) -> None:
         removed = [i for i, entries in lines.items() if self.gone(entries) != self.gone(self.lines.get(i, {}))]
@@ -245,14 +245,14 @@ class RemovalWins(Cart):
 
 
 class GoneForEver(Cart):
-    rule = N_("An item that was removed once cannot be put in again (rule 5).")
+    rule = N_("An item that was removed can't be added again (rule 5).")
 
     def items(self) -> dict[str, int]:
         return {i: q for i, q in super().items().items() if not any(e[PUT_GONE] for e in self.lines[i].values())}
 
 
 class AllOrNothing(Cart):
-    rule = N_("If more of an item is added after its removal, the removed quantity comes back too (rule 5).")
+    rule = N_("Adding an item after a removal also restores the removed units (rule 5).")
 
     def quantity(self, entries: dict[str, list[int]]) -> int:
         put = sum(entry[PUT] for entry in entries.values() if entry[PUT] > entry[PUT_GONE])
@@ -263,21 +263,21 @@ class AllOrNothing(Cart):
 
 
 class NoQuestion(Cart):
-    rule = N_("It never reports a conflict: `conflicts` is always empty (rule 6).")
+    rule = N_("`conflicts` always returns an empty dict (rule 6).")
 
     def conflicts(self) -> dict[str, list[int]]:
         return {}
 
 
 class SetsAddUp(Cart):
-    rule = N_("If one device sets the quantity to 3 and another one to 5, the cart has 8 (rule 6).")
+    rule = N_("Concurrent assignments of 3 and 5 give a quantity of 8 (rule 6).")
 
     def quantity(self, entries: dict[str, list[int]]) -> int:
         return sum(self.wanted(entries)) + sum(entry[PUT] - entry[PUT_GONE] for entry in entries.values())
 
 
 class AsksForEver(Cart):
-    rule = N_("After the customer's answer the conflict is still there on the other device (rule 6).")
+    rule = N_("It keeps reporting a conflict that has been resolved (rule 6).")
 
     def __init__(self, device: str) -> None:
         super().__init__(device)
@@ -292,7 +292,7 @@ class AsksForEver(Cart):
 
 
 class AsksAboutAgreement(Cart):
-    rule = N_("If two devices set the same quantity, it reports a conflict (rule 6).")
+    rule = N_("It reports a conflict when two devices assign the same quantity (rule 6).")
 
     def conflicts(self) -> dict[str, list[int]]:
         wanted = {item: sorted(self.wanted(entries)) for item, entries in self.lines.items()}
@@ -300,7 +300,7 @@ class AsksAboutAgreement(Cart):
 
 
 class LeastWins(Cart):
-    rule = N_("During a conflict `items` shows the least of the quantities, not the greatest (rule 6).")
+    rule = N_("During a conflict, `items` shows the smallest assignment instead of the largest (rule 6).")
 
     def quantity(self, entries: dict[str, list[int]]) -> int:
         return min(self.wanted(entries), default=0) + sum(entry[PUT] - entry[PUT_GONE] for entry in entries.values())
@@ -310,7 +310,7 @@ class LeastWins(Cart):
 
 
 class OnlyItsOwn(Cart):
-    rule = N_("Its state has only its own changes, not those that it has heard of (rule 7).")
+    rule = N_("It doesn't relay updates from other devices (rule 7).")
 
     def packed(self, lines: Lines) -> Any:
         return {i: {d: self.told(d, entry) for d, entry in entries.items()} for i, entries in lines.items()}
@@ -323,7 +323,7 @@ class OnlyItsOwn(Cart):
 
 
 class OldStateWins(Cart):
-    rule = N_("An old state that comes late overwrites newer changes of the same device (rule 7).")
+    rule = N_("A stale state overwrites newer updates from the same device (rule 7).")
 
     def take(self, lines: Lines) -> None:
         for item, entries in lines.items():
@@ -333,7 +333,7 @@ class OldStateWins(Cart):
 
 
 class StartsAnew(Cart):
-    rule = N_("After a restart it counts from 0 again, and others ignore its next changes (rule 8).")
+    rule = N_("Its counters start from 0 after a restart, so its next additions are lost (rule 8).")
 
     def __init__(self, device: str) -> None:
         super().__init__(device)
@@ -346,7 +346,7 @@ class StartsAnew(Cart):
 
 
 class KeepsEverything(Cart):
-    rule = N_("Its state grows with every change (rule 9).")
+    rule = N_("Its state grows with every update (rule 9).")
 
     def __init__(self, device: str) -> None:
         super().__init__(device)

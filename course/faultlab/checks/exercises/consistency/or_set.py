@@ -1,372 +1,112 @@
-"""What an observed-remove set must show (exercise 3.6, task 4).
-
-The contract stands in the assignment; the rules here have its numbers. An item is in the set while an addition counts
-that no known removal has seen (`judging/replicas.py`). Every check begins with an addition that is seen elsewhere and a
-removal, which a set that does nothing fails.
-
-A set can show too much or too little. A check that is about one of the two leaves the other to other checks, or a `>=`
-for a `>` would cost nearly all points. It does so only for a set that gets the simplest case right: a plain union never
-loses an item, and earns nothing by that.
-
-How much metadata is allowed: with r replicas and i items there are at most r * i additions that nobody has replaced. An
-addition needs an item, a replica and a number; a bound of `NUMBERS_EACH` for each of r * (i + 1) leaves room for other
-shapes, and none for a tombstone for each removal.
-"""
+"""Checks for the OR-Set (exercise 3.6, task 4). An item is in the set while any of its additions is in effect."""
 
 from __future__ import annotations
 
-import random
-from typing import Any
+from typing import Any, ClassVar
 
-from faultlab.checks.judging import Schedule, Trial, register
-from faultlab.checks.judging.replicas import Change, Group, anew, gossip, names_of, shown, size, surplus
-from faultlab.checks.judging.subject import SubjectError
-from faultlab.i18n import N_, _
+from faultlab.checks.judging import Result, operation, register_spec
+from faultlab.checks.judging.replicas import READ, Merge, Replicated, Update, when
+from faultlab.i18n import N_
+from faultlab.legacy.moved import old_attributes
 
-ADD, REMOVE = "add", "remove"
-ITEMS = ("ant", "bee", "cat", "dog")
-NUMBERS, NUMBERS_EACH = 20, 8
-ROUNDS = 60
-TOO_MUCH, TOO_LITTLE = "too much", "too little"
-MANY_ITEMS, RESTARTS = 80, 30
-ORDINARY = N_("On one replica it is an ordinary set (rule 1).")
+__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.or_set")
+
+# Python doesn't intern a string with a space in it, so comparing items with `is` fails on "red fox".
+TAGS = ["ox", "ox", "ox", "ox", "red fox", "red fox", "", "Ox"]
+SHARED = "a.add('ox'); a -> b"
 
 
-class Sets(Group):
-    """Replicas of a set."""
+@register_spec
+class ORSet(Replicated):
+    topic = "or_set"
+    objects = ("ORSet",)
+    query = "items"
+    merge_rule = "converges"
+    rules: ClassVar = {
+        "local": N_("Rule 1: On one replica, it behaves like an ordinary set"),
+        "contains": N_("Rules 1 and 3: contains() agrees with items()"),
+        "converges": N_("Rules 3 and 4: A merge keeps the additions from both replicas"),
+        "observed": N_("Rules 2 and 3: A removal cancels every addition it has seen, on every replica"),
+        "concurrent": N_("Rule 2: An addition wins over a concurrent removal"),
+        "again": N_("Rule 2: A removed item can be added again"),
+        "old": N_("Rule 4: A stale state never restores a removed item or drops a newer one"),
+        "restart": N_("Rule 5: A restarted replica resumes from its last state"),
+        "size": N_("Rule 6: The state doesn't grow with the number of updates"),
+    }
+    opening = "a.add('ox'); a.add('emu'); a -> b; a.remove('emu'); a -> b"
+    workloads = (
+        "100 times a.add('tag {i}') & a.remove('tag {i}')",
+        "60 times restart a & a.add('ant')",
+        "60 times a.add('ant') & a.add('bee')",
+        "60 times a.add('ant') & a -> b & b.remove('ant')",
+    )
+    scenarios: ClassVar = {
+        "local": [
+            "a.remove('ox'); a.add('red fox'); a.add('red fox'); a.add('ox'); a.remove('ox'); a.remove('red fox')"
+        ],
+        "contains": [f"{SHARED}; b.contains('ox'); a.remove('ox'); a.contains('ox'); c.contains('ox')"],
+        "converges": ["a.add('ox'); b.add(''); a -> b; b -> c; a.add('bee'); a -> c; 8 times a.add('ant'); a -> c"],
+        "observed": [
+            f"{SHARED}; a.remove('ox'); a -> b; a.add('ox'); b.add('ox'); a -> b; b.remove('ox'); b -> a",
+            f"{SHARED}; c.add('ox'); a.remove('ox'); c -> a; a -> b; c.remove('ox'); c -> b",
+        ],
+        "concurrent": [
+            f"{SHARED}; a.remove('ox'); b.add('ox'); a -> b; b -> a",
+            "a.add('ox'); b.remove('ox'); a -> b",
+            "a.add('ox'); c.add('ox'); a -> b; c -> b; a.remove('ox'); a -> b; c.remove('ox'); c -> b",
+        ],
+        "again": [f"{SHARED}; b.remove('ox'); b -> a; a.add('ox'); a -> b"],
+        "old": [
+            f"{SHARED}; b.remove('ox'); a -> b",
+            f"{SHARED}; a.add('ant'); a -> s1; a.remove('ant'); a -> b; s1 -> b",
+            f"{SHARED}; a -> s1; a.add('ant'); a -> b; s1 -> b",
+        ],
+        "restart": [f"{SHARED}; a.remove('ox'); a -> b; restart a; a.add('ant'); a -> b"],
+        "size": [f"a.add('ox'); a -> b; {workload}; a.state(); b.state()" for workload in workloads],
+    }
 
-    # Only the checks of rule 1 mind an error from removing what is not there: nearly every schedule does that.
-    strict = False
-    forgives: tuple[str, ...] = ()
+    def removals(self, replica: str, item: str) -> int:
+        return sum(update.kind == "remove" and update.item == item for update in self.known[replica])
 
-    def do(self, name: str, method: str, *args: Any) -> None:
-        if method == REMOVE and not self.strict and args[0] not in self.should(name):
-            self.attempt(name, method, *args)
-        else:
-            self.call(name, method, *anew(args))
-        self.note(name, method, args[0])
+    def additions(self, replica: str, item: str) -> list[Update]:
+        return [update for update in self.live(replica, item) if update.kind == "add"]
 
-    def note(self, name: str, method: str, item: str) -> None:
-        """The change has been made. A removal takes the additions that it has seen."""
-        seen = frozenset(self.live(name, item)) if method == REMOVE else frozenset()
-        self.record(name, Change(method, item, takes=seen))
+    @operation("{replica}.add({item})", then=READ, weight=1.5, item=TAGS)
+    def add(self, result: Result, replica: str, item: str) -> None:
+        # An addition's amount is the number of removals of its item that it has seen.
+        removals = self.removals(replica, item)
+        self.update(result, Update(replica, "add", item, removals), [*when(removals, "again"), "local"])
 
-    def read(self, name: str) -> Any:
-        got = self.t.call(self.refs[name], "items")
-        if not isinstance(got, list | tuple | set) or len(got) != len({repr(item) for item in got}):
-            self.fail(_("items() of {replica} should return the items, each of them once. It returns {got}.",
-                        replica=name, got=shown(got)))  # fmt: skip
-        return sorted(got, key=repr)
+    @operation("{replica}.remove({item})", then=READ, item=TAGS)
+    def remove(self, result: Result, replica: str, item: str) -> None:
+        additions = self.additions(replica, item)
+        is_foreign = any(update.replica != replica for update in additions)
+        self.update(
+            result, Update(replica, "remove", item), [*when(is_foreign, "observed"), "local"], cancels=additions
+        )
 
-    def should(self, name: str) -> list[str]:
-        return sorted({change.item for change in self.live(name, kind=ADD).values()})
+    @operation("{replica}.contains({item})", weight=0.4, item=[*TAGS, "emu"])
+    def contains(self, result: Result, replica: str, item: str) -> None:
+        expected = bool(self.additions(replica, item))
+        self.expect(self.involving(["contains"], result.value is expected), result, expected, keep_going=True)
 
-    def excused(self, got: Any, expected: Any) -> bool:
-        found = {TOO_MUCH: surplus(got, expected), TOO_LITTLE: surplus(expected, got)}
-        return all(fault in self.forgives and self._simplest(fault) for fault, items in found.items() if items)
+    def expected(self, live: list[Update]) -> set[str]:
+        return {update.item for update in live if update.kind == "add"}
 
-    def _simplest(self, fault: str) -> bool:
-        """Do two new replicas pass on a removal (TOO_MUCH), or keep the additions of both (TOO_LITTLE)?"""
-        t, told = self.t, len(self.t.story.events)
-        try:
-            a, b = t.new("A"), t.new("B")
-            t.call(a, ADD, "emu")
-            t.call(a if fault == TOO_MUCH else b, ADD, "ox")
-            t.call(b, "merge", t.call(a, "state"))
-            if fault == TOO_MUCH:
-                t.call(a, REMOVE, "emu")
-                t.call(b, "merge", t.call(a, "state"))
-            got = t.call(b, "items")
-        except SubjectError:
-            return False
-        finally:
-            del t.story.events[told:]
-        return isinstance(got, list | tuple | set) and "ox" in got and ("emu" in got) == (fault == TOO_LITTLE)
+    def differences(self, actual: Any, expected: set[str]) -> set[Any]:
+        if not isinstance(actual, list | tuple | set) or not all(isinstance(item, str) for item in actual):
+            return {None}
+        return set(actual) ^ expected if len(set(actual)) == len(actual) else {None}
 
-    def explain(self, name: str, before: Any) -> str:
-        got, expected = self.shown[name], self.should(name)
-        removed = [self.changes[n].item for n in self.gone[name]]
-        stale = [item for item in surplus(got, expected) if item in removed]
-        if stale and self.diagram.rows[-1][1] == "note":
-            return _("remove takes out all additions of {item} that this replica knows, whoever has made them "
-                     "(rule 2).", item=shown(stale[0]))  # fmt: skip
-        if not self.sender():
-            return _(self.why if self.has_restarted() else ORDINARY)
-        if stale and stale[0] in (before or []):
-            return _("{other} knew that {item} was removed, but the merge has kept it (rule 3).",
-                     other=self.sender(), item=shown(stale[0]))  # fmt: skip
-        if stale:
-            return _("{item} was removed, and the merge has brought it back. An addition that is known to be removed "
-                     "is not new (rules 3 and 4).", item=shown(stale[0]))  # fmt: skip
-        if (lost := surplus(expected, got)) and not self.has_restarted():
-            return _("{item} is missing, although one of its additions was not removed. Each add is a new addition, "
-                     "and a merge keeps it until it is removed (rules 2 and 3).", item=shown(lost[0]))  # fmt: skip
-        return _(self.why)
+    def suspects(self, replica: str, item: str | None, merge: Merge) -> list[str]:
+        if item is None:
+            return ["converges", "local"]
+        additions, removals = self.additions(replica, item), self.removals(replica, item)
+        if not additions:
+            return ["observed" if any(u.kind == "add" and u.item == item for u in merge.before) else "old"]
+        concurrent = when(any(update.amount < removals for update in additions), "concurrent")
+        again = when(any(update.amount for update in additions), "again")
+        return [*concurrent, *again, *when(merge.is_stale, "old"), "converges"]
 
-
-def begun(t: Trial, why: str, names: str = "ABC") -> Sets:
-    """Sets of which the first has "ox", which the second has seen; an "emu" has come and gone."""
-    group = Sets(t, names, why)
-    a, b = names[:2]
-    with group:
-        group.play([["do", a, ADD, "ox"], ["do", a, ADD, "emu"], ["do", a, REMOVE, "emu"], ["sync", a, b]])
-    return group
-
-
-def _change(rng: random.Random, items: tuple[str, ...] = ITEMS) -> list[Any]:
-    return [rng.choice([ADD, ADD, REMOVE]), rng.choice(items)]
-
-
-@register(
-    "or_set.local",
-    title=N_("on one replica, add and remove work as in an ordinary set"),
-    examples=[
-        [["do", "A", ADD, "ant"], ["do", "A", ADD, "ant"], ["do", "A", REMOVE, "ant"], ["do", "A", REMOVE, "bee"]],
-        [["do", "A", ADD, "fox"], ["do", "A", ADD, "o"], ["do", "A", ADD, "Ox"], ["do", "A", ADD, ""]],
-    ],
-    generate=lambda rng: [["do", "A", *_change(rng, ITEMS[:2])] for _step in range(rng.randint(4, 10))],
-    hidden=10,
-)
-def local(t: Trial, schedule: Schedule) -> None:
-    group = Sets(t, "A", ORDINARY)
-    group.strict = True
-    with group:
-        group.look("A")
-        group.play([["do", "A", REMOVE, "ox"], ["do", "A", ADD, "ox"], *schedule, ["do", "A", REMOVE, "ox"]])
-
-
-@register(
-    "or_set.contains",
-    title=N_("contains agrees with items"),
-    examples=[[["do", "A", ADD, "ant"], ["sync", "A", "B"], ["do", "B", REMOVE, "ant"]]],
-    generate=lambda rng: gossip(rng, "AB", lambda _name: _change(rng, ITEMS[:2]), 10),
-    hidden=5,
-)
-def contains(t: Trial, schedule: Schedule) -> None:
-    # C has had nothing to do, and hears of nothing.
-    with begun(t, N_("A merge drops only the additions that one side knows to be removed (rule 3).")) as group:
-        group.strict, group.forgives = True, (TOO_MUCH, TOO_LITTLE)
-        group.play(schedule)
-        for name in group.names:
-            listed = group.read(name)
-            for item in ("ox", "emu", *ITEMS):
-                got, expected = t.call(group.refs[name], "contains", item), item in listed
-                if got is not expected:
-                    group.fail(_("{replica}.contains({item}) is {got}; it should be {expected}.",
-                                 replica=name, item=repr(item), got=shown(got), expected=expected))  # fmt: skip
-
-
-def _concurrent(rng: random.Random) -> Schedule:
-    item, adder, remover = rng.choice(ITEMS), *rng.sample("ABC", 2)
-    third = next(n for n in "ABC" if n not in (adder, remover))
-    schedule: Schedule = [["do", remover, ADD, item], ["sync", remover, third], ["sync", remover, adder]]
-    schedule = rng.choice([schedule, schedule[:2]])
-    changes = [["do", adder, ADD, item], ["do", remover, REMOVE, item]]
-    merges = [["sync", adder, third], ["sync", remover, third], ["sync", adder, remover], ["sync", remover, adder]]
-    return schedule + rng.sample(changes, 2) + rng.sample(merges, 4)
-
-
-@register(
-    "or_set.concurrent",
-    title=N_("an item stays if it was added while another replica removed it"),
-    examples=[
-        [["do", "A", ADD, "ox"], ["do", "B", REMOVE, "ox"], ["sync", "A", "B"], ["sync", "B", "A"]],
-        # Two additions of one item meet, and a removal knows only one of them: the first, then the second.
-        [["do", "C", ADD, "ox"], ["sync", "C", "B"], ["do", "A", REMOVE, "ox"], ["sync", "A", "B"]],
-        [["do", "C", ADD, "ox"], ["sync", "C", "B"], ["do", "C", REMOVE, "ox"], ["sync", "C", "B"]],
-        # B adds what it already has from A.
-        [["do", "B", ADD, "ox"], ["do", "A", REMOVE, "ox"], ["sync", "A", "B"]],
-    ],
-    generate=_concurrent,
-    hidden=10,
-)
-def concurrent(t: Trial, schedule: Schedule) -> None:
-    with begun(t, N_("A removal removes the additions that its replica knows, and no others (rule 2).")) as group:
-        group.forgives = (TOO_MUCH,)
-        group.play(schedule)
-        group.play([["do", "C", ADD, "fox"], ["sync", "C", "A"], ["do", "A", REMOVE, "fox"], ["do", "C", ADD, "fox"]])
-        group.play([["sync", "A", "C"], ["sync", "C", "A"]])
-        # What C has never seen it cannot remove, not even for later.
-        group.play([["do", "A", ADD, "yak"], ["do", "C", REMOVE, "yak"], ["sync", "A", "C"]])
-
-
-def _observed(rng: random.Random) -> Schedule:
-    item = rng.choice(ITEMS)
-    adders = rng.sample("ABC", rng.randint(1, 3))
-    remover = rng.choice("ABC")
-    heard = [["sync", name, remover] for name in adders if name != remover]
-    told = [["sync", remover, name] for name in "ABC" if name != remover]
-    return [["do", name, ADD, item] for name in adders] + heard + [["do", remover, REMOVE, item]] + told
-
-
-@register(
-    "or_set.observed",
-    title=N_("a replica can remove what others have added, and every replica learns of the removal"),
-    examples=[
-        [["do", "B", REMOVE, "ox"], ["sync", "B", "C"], ["sync", "C", "A"]],
-        [["do", "C", ADD, "ox"], ["sync", "C", "B"], ["do", "B", REMOVE, "ox"], ["sync", "B", "C"]],
-    ],
-    generate=_observed,
-    hidden=10,
-)
-def observed(t: Trial, schedule: Schedule) -> None:
-    with begun(t, N_("A removal removes the additions that its replica knows, and no others (rule 2).")) as group:
-        group.forgives = (TOO_LITTLE,)
-        group.play(schedule)
-        group.play([["do", "C", ADD, "fox"], ["sync", "C", "B"], ["do", "B", REMOVE, "fox"], ["sync", "B", "C"]])
-
-
-def _again(rng: random.Random) -> Schedule:
-    item, schedule = rng.choice(ITEMS), []
-    for _round in range(rng.randint(1, 3)):
-        a, b, c = rng.sample("ABC", 3)
-        schedule += [["do", a, ADD, item], ["sync", a, b], ["do", b, REMOVE, item], ["sync", b, c], ["sync", b, a]]
-    return [*schedule, ["do", c, ADD, item], ["sync", c, a], ["sync", a, b]]
-
-
-@register(
-    "or_set.again",
-    title=N_("an item that was removed can be added again on any replica"),
-    examples=[[["do", "A", REMOVE, "ox"], ["do", "A", ADD, "ox"], ["sync", "A", "B"]]],
-    generate=_again,
-    hidden=10,
-)
-def again(t: Trial, schedule: Schedule) -> None:
-    with begun(t, N_("An item that was removed can be added again (rule 2).")) as group:
-        group.forgives = (TOO_MUCH,)
-        group.play(schedule)
-        group.play([["do", "A", REMOVE, "ox"], ["sync", "A", "B"], ["do", "B", ADD, "ox"], ["sync", "B", "A"]])
-
-
-@register(
-    "or_set.old",
-    title=N_("an old state neither brings a removed item back nor removes a new one"),
-    examples=[
-        [["send", "A", "B", 1], ["do", "B", REMOVE, "ox"], ["deliver", 1], ["sync", "B", "A"]],
-        [["send", "A", "B", 1], ["do", "A", REMOVE, "ox"], ["do", "A", ADD, "ox"], ["sync", "A", "B"], ["deliver", 1]],
-        # The removal overtakes the addition.
-        [["do", "A", ADD, "ant"], ["send", "A", "B", 1], ["do", "A", REMOVE, "ant"], ["sync", "A", "B"],
-         ["deliver", 1]],
-        # A replica's own addition comes back to it.
-        [["do", "A", REMOVE, "ox"], ["sync", "B", "A"]],
-    ],
-    generate=lambda rng: gossip(rng, "ABC", lambda _name: _change(rng, ITEMS[:3]), 26),
-    hidden=10,
-)  # fmt: skip
-def old(t: Trial, schedule: Schedule) -> None:
-    with begun(
-        t, N_("An old or repeated state brings nothing removed back, and removes nothing new (rule 4).")
-    ) as group:
-        group.play([["send", "A", "C", "old"], *schedule, ["do", "A", ADD, "hen"], ["send", "A", "C", "older"]])
-        group.play([["do", "A", REMOVE, "ox"], ["do", "A", REMOVE, "hen"], ["sync", "A", "C"]])
-        group.play([["deliver", "older"], ["deliver", "old"], ["sync", "C", "B"], ["deliver", "older"]])
-
-
-@register(
-    "or_set.converges",
-    title=N_("replicas that know of the same changes show the same items"),
-    examples=[
-        [["do", "B", ADD, "ant"], ["do", "C", ADD, "ant"], ["sync", "B", "A"], ["do", "A", REMOVE, "ant"]],
-        # The one who removes knows fewer additions than the other.
-        [["do", "B", REMOVE, "ox"], ["do", "A", ADD, "ant"], ["sync", "A", "B"]],
-        [["do", "B", REMOVE, "ox"], ["do", "A", ADD, "ant"], ["sync", "B", "A"]],
-        # Each of two additions is removed by a replica that does not know the other removal.
-        [["do", "C", ADD, "ox"], ["do", "A", REMOVE, "ox"], ["sync", "C", "A"], ["sync", "A", "B"],
-         ["do", "C", REMOVE, "ox"], ["sync", "C", "B"]],
-        # An empty text is an item, and the tenth addition comes after the second.
-        [*(["do", "A", ADD, ""] for _time in range(8)), ["sync", "A", "B"]],
-    ],
-    generate=lambda rng: gossip(rng, names_of(rng), lambda _name: _change(rng, ITEMS[:3]), 30),
-    hidden=10,
-)  # fmt: skip
-def converges(t: Trial, schedule: Schedule) -> None:
-    with begun(t, N_("A merge drops only the additions that one side knows to be removed (rule 3)."), "ABCD") as group:
-        group.play(schedule)
-        group.meet()
-
-
-@register(
-    "or_set.restart",
-    title=N_("after a restart a replica goes on from its own last state"),
-    examples=[[["do", "B", ADD, "ant"], ["restart", "B"], ["do", "B", ADD, "ant"], ["sync", "B", "A"]]],
-    generate=lambda rng: gossip(rng, "ABC", lambda _name: _change(rng, ITEMS[:2]), 20, restarts=True),
-    hidden=10,
-)
-def restart(t: Trial, schedule: Schedule) -> None:
-    with begun(
-        t, N_("A restarted replica merges its own last state, and goes on from there (rule 5)."), "ABCD"
-    ) as group:
-        group.play(schedule)
-        # The new addition must not look like the one that the other has seen removed.
-        group.play([["do", "A", ADD, "fox"], ["sync", "A", "B"], ["do", "B", REMOVE, "fox"]])
-        group.play([["restart", "A"], ["do", "A", ADD, "fox"], ["sync", "A", "B"], ["sync", "B", "A"]])
-        # An empty set has a past, too.
-        group.play([["do", "D", ADD, "hen"], ["sync", "D", "B"], ["do", "B", REMOVE, "hen"]])
-        group.play([["do", "D", REMOVE, "hen"], ["restart", "D"], ["do", "D", ADD, "hen"], ["sync", "D", "B"]])
-
-
-def _busy(rng: random.Random) -> Schedule:
-    """Which replicas add and remove in turn, and whether they change one item or several."""
-    return [[rng.choice("ABC"), rng.choice("ABC"), rng.choice(ITEMS)] for _turn in range(2)]
-
-
-@register(
-    "or_set.size",
-    title=N_("the state grows with the items in the set, not with the number of changes"),
-    examples=[[["A", "A", "ant"], ["many items", "C"]]],
-    generate=_busy,
-    hidden=2,
-)
-def state_size(t: Trial, schedule: Schedule) -> None:
-    with begun(t, N_("A merge drops only the additions that one side knows to be removed (rule 3).")) as group:
-        group.forgives = (TOO_MUCH, TOO_LITTLE)
-        for step in [*schedule, ["A", "B", "ox"]]:
-            match step:
-                case ["many items", name]:
-                    _many_items(group, name)
-                case [adder, remover, item]:
-                    _add_and_remove(group, adder, remover, item)
-        group.play([["do", "A", ADD, "ant"], ["do", "B", ADD, "bee"], ["do", "C", ADD, "ant"]])
-        group.often("A", f"(add('ant'), add('bee')) × {ROUNDS // 2}")
-        for item in ("ant", "bee") * (ROUNDS // 2):
-            t.call(group.refs["A"], ADD, item)
-            group.note("A", ADD, item)
-        group.meet()
-        for name in group.names:
-            _fits(group, name)
-
-
-def _fits(group: Sets, name: str) -> None:
-    state, there = group.state(name), len(group.should(name))
-    most = NUMBERS + NUMBERS_EACH * len(group.names) * (there + 1)
-    if size(state) > most:
-        group.fail(_("After {n} changes there are {there} items on {replica}, and its state has {size} "
-                     "numbers and texts; at most {most} are allowed: {state}", n=len(group.changes),
-                     replica=name, there=there, size=size(state), most=most, state=shown(state)))  # fmt: skip
-
-
-def _many_items(group: Sets, name: str) -> None:
-    """Neither an item that is gone nor a restart may leave anything behind."""
-    group.often(name, _("{n} different items are added and removed, with restarts in between", n=MANY_ITEMS))
-    for n in range(MANY_ITEMS):
-        for method in (ADD, REMOVE):
-            group.t.call(group.refs[name], method, f"item {n}")
-            group.note(name, method, f"item {n}")
-        if n < RESTARTS:
-            group.renew(name)
-    _fits(group, name)
-
-
-def _add_and_remove(group: Sets, adder: str, remover: str, item: str) -> None:
-    """Many times the same; two replicas are synchronised often, so that a removal always has seen the addition."""
-    both = adder != remover
-    rounds = ROUNDS // 2 if both else ROUNDS
-    group.often(adder, f"add({item!r}), {remover}: remove({item!r}) × {rounds}")
-    for _round in range(rounds):
-        group.t.call(group.refs[adder], ADD, item)
-        group.note(adder, ADD, item)
-        if both:
-            group.t.call(group.refs[remover], "merge", group.state(adder))
-            group.heard(remover, group.known[adder], group.gone[adder])
-        group.t.call(group.refs[remover], REMOVE, item)
-        group.note(remover, REMOVE, item)
+    def size_max(self, replica: str) -> int:
+        return 20 + 8 * len(self.created) * (len(self.expected(self.live(replica))) + 1)

@@ -1,322 +1,146 @@
-"""What three ways to resolve a conflict must show (exercise 3.6, task 2).
-
-The contract stands in the assignment; the rules here have its numbers. The register with siblings is held to sets of
-known writes (`judging/replicas.py`): a write takes away those that its writer had read, and no others, whatever the
-replica that stores it has learned meanwhile. Its contexts are the learner's own: they are handed back as they came.
-"""
+"""Checks for the three conflict resolution strategies (exercise 3.6, task 2)."""
 
 from __future__ import annotations
 
 import random
-from typing import Any
+from collections.abc import Iterator
+from typing import Any, ClassVar
 
-from faultlab.checks.judging import Schedule, Trial, register
-from faultlab.checks.judging.replicas import Change, Group, gossip, is_plain, shown, surplus
+from faultlab.checks.judging import Code, Result, Spec, operation, register_spec
+from faultlab.checks.judging.replicas import READ, Replicated, Update, when
 from faultlab.i18n import N_, _
+from faultlab.legacy.moved import old_attributes
 
-WRITERS = ("A", "B", "C", "D")
+__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.resolution")
 
-
-# Last writer wins
-
-
-def writes(rng: random.Random, least: int = 2, tied: bool = False) -> list[list[Any]]:
-    """Writes [value, moment, writer], no two with the same moment and writer."""
-    found: dict[tuple[float, str], list[Any]] = {}
-    for n in range(rng.randint(least, 6)):
-        time_s, writer = 10.0 if tied else rng.randint(0, 40) / 4, rng.choice(WRITERS)
-        if tied or all(time_s != moment for moment, _writer in found):
-            found[time_s, writer] = [f"v{n}", time_s, writer]
-    return list(found.values())
+VALUES = ["red", "green", "blue", "black", "white", "pink", 0, "", None]
+TIMES_S = [-3.0, -2.0, 0.0, 3.0001, 3.0002, 9.75, 10.0]
+NAMES = ["A", "B", "a", "node9", "node10", "node2"]
 
 
-def _held(t: Trial, schedule: Schedule, why: str) -> None:
-    """Each list of writes, in several orders."""
-    for listed in schedule:
-        versions = [{"value": value, "time_s": time_s, "writer": writer} for value, time_s, writer in listed]
-        expected = max(versions, key=lambda v: (v["time_s"], v["writer"]))["value"] if versions else None
-        for _order in range(4):
-            got = t.call(t.objects[0], "", versions)
-            if type(got) is not type(expected) or got != expected:
-                message = _("For {versions} last_writer returns {got}; it should return {expected}.",
-                            versions=repr(versions), got=shown(got), expected=shown(expected))  # fmt: skip
-                t.fail(f"{message} {_(why)}")
-            t.rng.shuffle(versions)
+def last_writer(*versions: tuple[Any, float, str]) -> str:
+    return f"last_writer({[dict(zip(('value', 'time_s', 'writer'), version, strict=True)) for version in versions]})"
 
 
-@register(
-    "resolution.latest",
-    title=N_("the version with the greatest time_s wins, wherever it stands in the list"),
-    examples=[
-        [[[5, 1.0, "A"], [7, 3.0, "B"], [2, 2.0, "C"]]],
-        # Moments that are close, and a writer with two versions.
-        [[["new", 3.0002, "A"], ["old", 3.0001, "B"]], [["new", 5.0, "A"], ["old", 4.0, "A"]]],
-        # None is a value, and a moment may be negative.
-        [[["old", 1.0, "B"], [None, 2.0, "A"]], [["old", -3.0, "B"], ["new", -2.0, "A"]]],
-    ],
-    generate=lambda rng: [writes(rng) for _step in range(5)],
-    hidden=8,
-)
-def latest(t: Trial, schedule: Schedule) -> None:
-    why = N_("The version with the greatest time_s wins (rule 1).")
-    # Values and moments of 0, and empty texts, are values and moments like others.
-    nothing = [[["first", 0.0, "B"]], [[0, 2.0, "A"], [5, 1.0, "B"]], [["", 2.0, "A"], ["old", 1.0, "B"]]]
-    _held(t, [*schedule, [["x", 2.5, "B"], ["y", 10.0, "A"]], [["z", 9.75, "C"]], *nothing, []], why)
+@register_spec
+class LastWriter(Spec):
+    topic = "resolution"
+    objects = ("last_writer",)
+    rules: ClassVar = {
+        "latest": N_("Rule 1: The version with the highest time_s wins"),
+        "ties": N_("Rule 2: The highest writer breaks a tie"),
+    }
+    examples: ClassVar = {
+        "latest": [
+            last_writer(("red", 9.75, "B"), ("blue", 10.0, "A"), ("green", 2.5, "C")),
+            last_writer((0, 0.0, "A"), ("red", -1.0, "B")),
+            last_writer(),
+        ],
+        "ties": [last_writer(("red", 4.0, "node10"), ("blue", 4.0, "node9"), ("green", 4.0, "node2"))],
+    }
+    cases_per_seed = 2
+
+    @operation("last_writer({versions})", shrink=["versions"])
+    def resolve(self, result: Result, versions: list[dict[str, Any]]) -> None:
+        winner = max(versions, key=lambda version: (version["time_s"], version["writer"]), default={"value": None})
+        tied = sum(version["time_s"] == winner["time_s"] for version in versions)
+        is_simple_tie = 1 < tied == len(versions) and winner["value"] and winner["time_s"] > 0
+        self.expect(
+            [*when(tied > 1, "ties"), *when(not is_simple_tie, "latest")], result, winner["value"], what="last_writer()"
+        )
+
+    def generate(self, rng: random.Random) -> Iterator[str]:
+        for _call in range(5):
+            times_s = rng.sample(TIMES_S, rng.choice([1, 2, 2, 7]))
+            stamps = rng.sample(
+                [(time_s, name) for time_s in times_s for name in NAMES], rng.choice([0, 1, 2, 2, 3, 5])
+            )
+            yield last_writer(*((value, *stamp) for value, stamp in zip(rng.sample(VALUES, 5), stamps, strict=False)))
 
 
-@register(
-    "resolution.ties",
-    title=N_("if several versions have the same time_s, the greater writer wins"),
-    examples=[
-        [[["left", 4.0, "A"], ["right", 4.0, "B"]]],
-        # Python compares texts letter by letter, and capitals come first.
-        [[["x", 1.0, "node10"], ["y", 1.0, "node9"]], [["x", 1.0, "B"], ["y", 1.0, "a"]]],
-    ],
-    generate=lambda rng: [writes(rng, 3, tied=True) for _step in range(5)],
-    hidden=8,
-)
-def ties(t: Trial, schedule: Schedule) -> None:
-    why = N_("If time_s is equal, the greater writer wins. So all replicas choose the same value (rule 2).")
-    always = [
-        [["x", 1.0, "B"], ["a", 1.0, "C"]],
-        [["a", 1.0, "B"], ["x", 1.0, "C"]],
-        [["q", 1.0, "D"], ["r", 2.0, "A"]],
-    ]
-    _held(t, [*schedule, *always], why)
+def any_context(spec: Register, rng: random.Random) -> Code:
+    return Code(rng.choice(spec.contexts[-3:] or ["None"]))
 
 
-# Semantic merge
+@register_spec
+class Register(Replicated):
+    """A write cancels the writes that its client had seen, whatever the replica has learned since."""
+
+    topic = "resolution"
+    objects = ("Register",)
+    query = "read"
+    local_rule, merge_rule, restart_rule = "replaces", "merges", "merges"
+    rules: ClassVar = {
+        "replaces": N_("Rule 4: A write overwrites the value that its client read"),
+        "concurrent": N_("Rule 4: A client that hasn't seen any value overwrites nothing"),
+        "settles": N_("Rule 4: One write overwrites all the siblings that its client read"),
+        "stale": N_("Rule 4: A write with a stale context keeps newer values as siblings"),
+        "merges": N_("Rules 5 and 6: Merges and restarts keep exactly the values that weren't overwritten"),
+    }
+    opening = "a.write('draft', None); ctx1 = copy(a.read()[1]); a -> b"
+    scenarios: ClassVar = {
+        "replaces": [
+            "a.write('red', None); ctx = copy(a.read()[1]); a.write(0, copy(ctx))",
+            "a.write('red', None); a -> b; ctx = copy(b.read()[1]); b.write('red', copy(ctx))",
+        ],
+        "concurrent": ["ctx = copy(a.read()[1]); a.write('red', None); a.write('blue', None); a.write(0, copy(ctx))"],
+        "settles": ["a.write('red', None); a.write('blue', None); ctx = copy(a.read()[1]); a.write('red', copy(ctx))"],
+        "stale": ["a.write('red', None); ctx = copy(a.read()[1]); a.write('blue', copy(ctx)); a.write(0, copy(ctx))"],
+        "merges": [
+            "a.write('red', None); b.write('red', None); b.write(None, None); a -> b; b -> a",
+            "a.write('red', None); restart a; a.write(0, None)",
+            "a.write('red', None); a -> b; ctx = copy(b.read()[1]); b.write('red', copy(ctx)); a -> b; b -> a",
+            "a.write('red', None); ctx = copy(a.read()[1]); b.write('blue', copy(ctx)); a -> b",
+        ],
+    }
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.contexts: list[str] = []
+
+    @operation("{context} = copy({replica}.read()[1])", context=lambda spec, rng: Code(f"ctx{len(spec.contexts) + 1}"))
+    def read(self, result: Result, context: str, replica: str) -> None:
+        self.transmitted(["replaces"], result)
+        self.contexts.append(context)
+        # A replica may know a write only from a context that overwrote it, and it must pass that on too.
+        self.known[context] = self.known[replica] | self.canceled[replica]
+
+    @operation("{replica}.write({value}, None)", then=READ, weight=0.5, value=VALUES)
+    def write_blindly(self, result: Result, replica: str, value: Any) -> None:
+        self.write(result, replica, value, "")
+
+    @operation("{replica}.write({value}, copy({context}))", then=READ, value=VALUES, context=any_context)
+    def write(self, result: Result, replica: str, value: Any, context: str) -> None:
+        seen, siblings = self.known.get(context, set()), self.live(replica)
+        overwritten = len(seen.intersection(siblings))
+        kept = when(overwritten < len(siblings), "stale" if seen else "concurrent")
+        rules = [*when(overwritten > 1, "settles"), *kept, *when(overwritten or not kept, "replaces")]
+        self.update(result, Update(replica, "write", amount=value), rules, cancels=seen)
+
+    def expected(self, live: list[Update]) -> list[Any]:
+        return [update.amount for update in live]
+
+    def differences(self, actual: Any, expected: list[Any]) -> set[Any]:
+        is_pair = isinstance(actual, list | tuple) and len(actual) == 2 and isinstance(actual[0], list | tuple)
+        return set() if is_pair and sorted(map(repr, actual[0])) == sorted(map(repr, expected)) else {None}
+
+    def show_expected(self, expected: list[Any]) -> str:
+        return _("{values} (in any order) and a context", values=expected)
 
 
-@register(
-    "resolution.sums",
-    title=N_("the merged counter contains the changes of all copies"),
-    examples=[
-        [[10, [13, 15]]],
-        [[2, [0, -1, 1]]],
-    ],
-    generate=lambda rng: [[rng.randint(-9, 30), _copies(rng)] for _step in range(6)],
-    hidden=8,
-)
-def sums(t: Trial, schedule: Schedule) -> None:
-    for base, changes in [*schedule, [10, [13, 13]], [4, [4, 1, 6]], [5, []], [3, [1, 2]], [0, [2, 3]], [3, [0, 5]]]:
-        got, expected = t.call(t.objects[0], "", base, changes), base + sum(copy - base for copy in changes)
-        if type(got) is not int or got != expected:
-            t.fail(_("merge_counter({base}, {copies}) returns {got}; it should return {expected}. The changes of all "
-                     "copies count, equal ones too (rule 7).", base=base, copies=changes, got=shown(got),
-                     expected=expected))  # fmt: skip
+@register_spec
+class MergeCounter(Spec):
+    topic = "resolution"
+    objects = ("merge_counter",)
+    rules: ClassVar = {"sums": N_("Rule 7: The merged counter includes every replica's net change")}
+    examples: ClassVar = {"sums": ["merge_counter(10, [13, 15])", "merge_counter(2, [0, 0, -1])"]}
+    cases_per_seed = 2
 
-
-def _copies(rng: random.Random) -> list[int]:
-    made = [rng.randint(-9, 40) for _copy in range(rng.randint(0, 4))]
-    return made + made[:1] if rng.random() < 0.4 else made
-
-
-# Siblings
-
-
-class Registers(Group):
-    """Replicas of a register. Step: ["do", replica, "write", value, context], where the context is a number under which
-    an earlier step ["do", replica, "read", number] has read, or None."""
-
-    def __init__(self, t: Trial, names: str, why: str = "") -> None:
-        super().__init__(t, names, why)
-        self.contexts: dict[Any, tuple[Any, frozenset[int]]] = {None: (None, frozenset())}
-
-    def do(self, name: str, method: str, *args: Any) -> None:
-        if method == "read":
-            self.remember(name, args[0])
-            return
-        value, n = args
-        context, seen = self.contexts.get(n, (None, frozenset()))
-        self.call(name, "write", value, context)
-        self.record(name, Change("write", amount=value, takes=seen))
-
-    def remember(self, name: str, n: Any) -> None:
-        """A client reads, and keeps what it got."""
-        values, context = self._answer(name)
-        self.diagram.add("note", name, detail=f"read() → {shown(values)}")
-        # A replica may know of a write only from the context that has replaced it, and passes that on too.
-        self.contexts[n] = (context, self.known[name] | self.gone[name])
-
-    def _answer(self, name: str) -> tuple[Any, Any]:
-        got = self.t.call(self.refs[name], "read")
-        is_pair = isinstance(got, tuple | list) and len(got) == 2
-        if not is_pair or not isinstance(got[0], tuple | list) or not is_plain(got):
-            self.fail(_("read() of {replica} should return a list of values and a context, both of plain data. It "
-                        "returns {got}.",
-                        replica=name, got=shown(got)))  # fmt: skip
-        return got
-
-    def read(self, name: str) -> Any:
-        return sorted(self._answer(name)[0], key=repr)
-
-    def should(self, name: str) -> list[Any]:
-        return sorted((change.amount for change in self.live(name).values()), key=repr)
-
-    def explain(self, name: str, before: Any) -> str:
-        got, expected = self.shown[name], self.should(name)
-        replaced = [self.changes[n].amount for n in self.gone[name]]
-        stale, lost = [value for value in surplus(got, expected) if value in replaced], surplus(expected, got)
-        if lost and self.has_restarted():
-            return _("{value} is missing, although no write has replaced it. A replica has restarted before: it must "
-                     "go on from its own last state (rules 4 to 6).", value=shown(lost[0]))  # fmt: skip
-        if self.sender() and stale:
-            return _("One of the two replicas knew that {value} was replaced, so it must be gone after the merge "
-                     "(rule 5).", value=shown(stale[0]))  # fmt: skip
-        if self.sender() and lost:
-            return _("Neither replica knows a write that replaces this {value}, so it must be there after the "
-                     "merge (rule 5).", value=shown(lost[0]))  # fmt: skip
-        if stale:
-            return _("A write replaces the values that its context knows (rule 4).")
-        return _("A write does not replace values that its context does not know (rule 4).") if lost else _(self.why)
-
-    def update(self, name: str, value: Any) -> None:
-        """What a client does that has read first."""
-        self.play([["do", name, "read", "own"], ["do", name, "write", value, "own"]])
-
-
-def begun(t: Trial, why: str, names: str = "ABC") -> Registers:
-    """Registers of which the first has "start", which it has written over, and the second has it from there."""
-    group = Registers(t, names, why)
-    with group:
-        group.play([["do", names[0], "write", "draft", None]])
-        group.update(names[0], "start")
-        group.sync(names[0], names[1])
-    return group
-
-
-def _value(rng: random.Random) -> str:
-    return f"v{rng.randrange(1000)}"
-
-
-def _updates(rng: random.Random, names: str = "AB") -> Schedule:
-    schedule: Schedule = []
-    for n in range(rng.randint(1, 4)):
-        a, b = rng.sample(names, 2)
-        schedule += [["do", a, "read", n], ["do", a, "write", _value(rng), n], ["sync", a, b]]
-    return schedule
-
-
-@register(
-    "resolution.replaces",
-    title=N_("a write replaces the values that its client has read, on every replica"),
-    examples=[
-        [["do", "B", "read", 1], ["do", "B", "write", "new", 1], ["sync", "B", "A"]],
-        # The client writes at a replica that has not heard of what it has read.
-        [["do", "A", "read", 1], ["do", "C", "write", "new", 1], ["do", "C", "read", 2], ["do", "A", "write", "z", 2]],
-    ],
-    generate=_updates,
-    hidden=10,
-)
-def replaces(t: Trial, schedule: Schedule) -> None:
-    with begun(t, N_("A write replaces the values that its context knows (rule 4)."), "ABC") as group:
-        group.look("C")  # nobody has written there, and it has heard of nothing
-        group.play(schedule)
-        # 0 and an empty text are values like others, and a value may be written once more.
-        for value in (0, "", "after", "after"):
-            group.update("B", value)
-        group.sync("B", "A")
-
-
-@register(
-    "resolution.concurrent",
-    title=N_("if two clients write without knowing of each other, both values stay"),
-    examples=[[["do", "A", "write", "alice@old.com", None], ["do", "B", "write", "alice@new.com", None]]],
-    generate=lambda rng: [["do", rng.choice("ABC"), "write", _value(rng), None] for _step in range(rng.randint(1, 4))],
-    hidden=10,
-)
-def concurrent(t: Trial, schedule: Schedule) -> None:
-    group = Registers(t, "ABC", N_("A write does not replace values that its context does not know (rule 4)."))
-    with group:
-        group.remember("C", "empty")  # a client that has read, and found nothing
-        group.play([["do", "A", "write", "one", None], ["do", "B", "write", "two", None], *schedule])
-        group.play([["do", "A", "write", "three", "empty"], ["sync", "A", "C"], ["sync", "B", "C"]])
-
-
-@register(
-    "resolution.settles",
-    title=N_("a client that has read several values replaces them all with one write"),
-    examples=[[["do", "C", "write", "third", None], ["sync", "C", "A"]]],
-    generate=lambda rng: [["do", rng.choice("ABC"), "write", _value(rng), None] for _step in range(rng.randint(1, 4))],
-    hidden=8,
-)
-def settles(t: Trial, schedule: Schedule) -> None:
-    with begun(t, N_("A write replaces the values that its context knows (rule 4).")) as group:
-        group.play([["do", "B", "write", "other", None], *schedule])
-        group.meet()
-        group.update("C", "settled")
-        group.play([["sync", "A", "C"], ["sync", "C", "A"], ["sync", "C", "B"]])
-        # The user may choose one of the siblings as it is.
-        group.play([["do", "A", "write", "left", None], ["do", "A", "write", "right", None]])
-        group.update("A", "left")
-        group.sync("A", "B")
-
-
-def _stale(rng: random.Random) -> Schedule:
-    """Clients that read at one moment, and write one after the other."""
-    schedule: Schedule = []
-    for n in range(rng.randint(1, 3)):
-        name = rng.choice("AB")
-        schedule.append(["do", name, "read", n])
-        schedule += [["do", name, "write", _value(rng), n] for _client in range(rng.randint(2, 3))]
-        schedule.append(["sync", *rng.sample("AB", 2)])
-    return schedule
-
-
-@register(
-    "resolution.stale",
-    title=N_("if two clients have read the same value and both write, both new values stay, even at one replica"),
-    examples=[
-        [["do", "A", "read", 1], ["do", "A", "write", "ann", 1], ["do", "A", "write", "bob", 1]],
-        # The client knows one of two values.
-        [["do", "A", "read", 1], ["do", "A", "write", "ann", None], ["do", "A", "write", "bob", 1]],
-    ],
-    generate=_stale,
-    hidden=10,
-)
-def stale(t: Trial, schedule: Schedule) -> None:
-    with begun(
-        t, N_("A write replaces what its client has read, not what the replica has learned since (rule 4)."), "AB"
-    ) as group:
-        group.play(schedule)
-        group.play([["do", "A", "read", "x"], ["do", "A", "write", "first", "x"], ["do", "A", "write", "second", "x"]])
-        group.sync("A", "B")
-
-
-def _write(rng: random.Random) -> list[Any]:
-    return ["write", _value(rng), rng.choice([None, 0, 1, 2])] if rng.random() < 0.6 else ["read", rng.randrange(3)]
-
-
-@register(
-    "resolution.merges",
-    title=N_("old, repeated and reordered states bring no replaced value back, and lose none"),
-    examples=[
-        [["send", "A", "B", 1], ["do", "B", "read", 1], ["do", "B", "write", "new", 1], ["deliver", 1]],
-        [["restart", "A"], ["do", "A", "write", "new", None], ["sync", "A", "B"]],
-        # An old state does not make a replica forget the newer writes that it knew.
-        [["do", "A", "write", "x", None], ["send", "A", "B", 1], ["sync", "A", "B"], ["do", "B", "read", 1],
-         ["do", "B", "write", "y", 1], ["deliver", "old"], ["deliver", 1]],
-        # The write that replaces a value overtakes it.
-        [["do", "B", "read", 1], ["do", "B", "write", "new", 1], ["sync", "B", "C"], ["sync", "A", "C"]],
-        # 0 is a value, and the tenth write comes after the second.
-        [*(["do", "A", "write", n, None] for n in range(8)), ["sync", "A", "B"], ["sync", "A", "B"]],
-        # Of two writes of an equal value only one is replaced.
-        [["do", "B", "read", 1], ["do", "B", "write", "start", 1], ["sync", "B", "A"]],
-        # C knows of the replaced value from a context only.
-        [["do", "A", "read", 1], ["do", "C", "write", "new", 1], ["sync", "A", "C"]],
-        # None is a value.
-        [["do", "A", "write", None, None], ["sync", "A", "B"], ["sync", "A", "B"]],
-        # Two replicas show the same, but by different writes.
-        [["do", "C", "write", "start", None], ["sync", "A", "C"]],
-    ],
-    generate=lambda rng: gossip(rng, "ABC", lambda _name: _write(rng), 24, restarts=True),
-    hidden=15,
-)  # fmt: skip
-def merges(t: Trial, schedule: Schedule) -> None:
-    with begun(t, N_("The order of merges does not matter, nor does a state that comes twice (rule 5).")) as group:
-        group.play([["send", "A", "B", "old"], *schedule])
-        group.update("B", "late")
-        group.play([["deliver", "old"], ["sync", "B", "C"], ["sync", "B", "C"]])
-        group.play([["do", name, "write", "equal", None] for name in "AAB"])
-        group.meet()
+    @operation(
+        "merge_counter({base}, {values})",
+        shrink=["values"],
+        base=range(-3, 12),
+        values=lambda spec, rng: rng.choices(range(-3, 12), k=rng.randint(0, 5)),
+    )
+    def merge(self, result: Result, base: int, values: list[int]) -> None:
+        self.expect("sums", result, base + sum(value - base for value in values))

@@ -1,338 +1,153 @@
-"""What a vector clock must show (exercise 3.6, task 1).
-
-The contract stands in the assignment; the rules here have its numbers. Each process is followed by the sets of events
-that it can know of: of every other process the first so many. What a clock should say are their numbers. Entries of 0
-may be kept or left out; they are compared without.
-"""
+"""Checks for the vector clock (exercise 3.6, task 1). A clock may keep or omit entries of 0."""
 
 from __future__ import annotations
 
 import random
-from collections.abc import Sequence
-from typing import Any, NoReturn
+from collections.abc import Iterator
+from typing import ClassVar
 
-from faultlab.checks.judging import Failed, Schedule, Trial, register
-from faultlab.checks.judging.replicas import Diagram, anew, shown
-from faultlab.checks.judging.subject import SubjectError
-from faultlab.i18n import N_, _
+from faultlab.checks.judging import Code, Result, Spec, operation, register_spec
+from faultlab.checks.judging.replicas import PRELUDE, when
+from faultlab.checks.judging.spec import equal
+from faultlab.i18n import N_
+from faultlab.legacy.moved import old_attributes
 
-PROCESSES = "ABC"
-BEFORE, AFTER, EQUAL, CONCURRENT = "before", "after", "equal", "concurrent"
-# The events of the figure in the chapter: at a process, and for a message its number on the way out and in.
-FIGURE = [["A"], ["B"], ["C"], ["A"], ["A", "to", 1], ["C"], ["B", "from", 1], ["B", "to", 2], ["A", "from", 2]]
-RULES = {
-    "tick": N_("An event adds 1 to the entry of its own process, and changes no other entry (rule 2)."),
-    "send": N_("Sending is an event too (rule 3)."),
-    "receive": N_("On arrival, take the greater number of each entry, then add 1 for the arrival itself (rule 4)."),
-}
+__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.vector_clock")
 
-
-class Processes:
-    """Processes with a learner's clock each, and what these should say. Use it with `with`, for the diagram."""
-
-    def __init__(self, t: Trial, names: Sequence[str] = PROCESSES, why: str = "") -> None:
-        self.t, self.why = t, why
-        self.diagram = Diagram(list(names))
-        self.should: dict[str, dict[str, int]] = {name: {} for name in names}
-        self.mail: dict[Any, tuple[str, Any, dict[str, int], int]] = {}
-        self.stamps: list[tuple[str, dict[str, int]]] = []
-        self.clocks = {}
-        for name in names:
-            self.diagram.add("start", name, detail="first")
-            self.clocks[name] = t.new(name)
-
-    def __enter__(self) -> Processes:
-        return self
-
-    def __exit__(self, kind: object, error: BaseException | None, traceback: object) -> None:
-        if isinstance(error, SubjectError):
-            self.t.traceback = error.error.traceback
-        if isinstance(error, Failed | SubjectError):
-            trace = self.diagram.trace(str(error))
-            self.t.keep(trace, len(trace) - 1)
-
-    def play(self, schedule: Schedule) -> None:
-        """Steps: ["A"] an event, ["A", "to", n] message n leaves A, ["A", "from", n] it arrives, if it was sent,
-        ["A", "anew"] A starts again, ["A", "gets", vector] a message with this vector arrives."""
-        for step in schedule:
-            match step:
-                case [name]:
-                    self.event(name)
-                case [name, "anew"]:
-                    self.begin_anew(name)
-                case [name, "gets", vector]:
-                    self.diagram.add("note", name, detail=f"receive({shown(vector)})")
-                    self.arrive(name, vector, vector)
-                case [name, "to", n]:
-                    self.send(name, n)
-                case [name, "from", n] if n in self.mail and self.mail[n][0] != name:
-                    self.receive(name, n)
-
-    def begin_anew(self, name: str) -> None:
-        """The process has forgotten everything. The others still know of its earlier events, and may tell it."""
-        self.diagram.add("crash", name, detail="fault")
-        self.diagram.add("start", name, detail="again")
-        self.clocks[name] = self.t.new(name)
-        self.should[name] = {}
-
-    def look_at_new(self) -> None:
-        """Clocks that no event has touched yet."""
-        for name, clock in self.clocks.items():
-            got = self.t.call(clock, "vector")
-            if not same(got, {}):
-                self.diagram.add("note", name, detail="vector()")
-                self.diagram.shows(vector=got)
-                self.t.fail(_("Process {name} has had no event yet, but its vector() is {got}. All entries should be "
-                              "0 (rule 1).", name=name, got=shown(got)))  # fmt: skip
-
-    def event(self, name: str) -> None:
-        self.diagram.add("note", name, detail="tick()")
-        self.tick(name)
-        self.look(name, self.t.call(self.clocks[name], "tick"), "tick()")
-
-    def send(self, name: str, n: Any) -> None:
-        self.tick(name)
-        got = self.t.call(self.clocks[name], "send")
-        # Where it goes is known when it arrives: until then the picture has an event, and no message.
-        index = self.diagram.add("note", name, detail="send()")
-        self.look(name, got, "send()")
-        self.mail[n] = (name, got, dict(self.should[name]), index)
-
-    def receive(self, name: str, n: Any) -> None:
-        source, vector, known, index = self.mail[n]
-        self.diagram.add("deliver", name, source, self.diagram.sent_at(index, name, vector))
-        self.arrive(name, vector, known)
-
-    def arrive(self, name: str, vector: Any, known: dict[str, int]) -> None:
-        for process, count in known.items():
-            self.should[name][process] = max(count, self.should[name].get(process, 0))
-        self.tick(name)
-        self.look(name, self.t.call(self.clocks[name], "receive", vector), f"receive({shown(vector)})")
-
-    def tick(self, name: str) -> None:
-        self.should[name][name] = self.should[name].get(name, 0) + 1
-
-    def look(self, name: str, answer: Any, call: str) -> None:
-        """Both the answer and the clock should be the vector of the event."""
-        expected = self.should[name]
-        self.stamps.append((name, dict(expected)))
-        kept = self.t.call(self.clocks[name], "vector")
-        self.diagram.shows(vector=kept)
-        why = RULES[call.partition("(")[0]]
-        if same(kept, expected):
-            why = N_("The clock is right, but the method must also return the whole new vector.")
-        elif isinstance(kept, dict) and expected.keys() - kept.keys() - self.clocks.keys():
-            why = N_("New processes may turn up at any time (rule 1).")
-        for got, what in ((kept, "vector()"), (answer, call)):
-            if not same(got, expected):
-                self.why = why
-                self.fail(_("After {call} of process {name}, {what} is {got}; it should be {expected}.", call=call,
-                            name=name, what=what, got=shown(got), expected=shown(expected)))  # fmt: skip
-
-    def fail(self, message: str) -> NoReturn:
-        self.t.fail(f"{message} {_(self.why)}" if self.why else message)
-        raise AssertionError("a trial that fails does not go on")
+Vector = dict[str, int]
+CLOCKS = {"a": "A", "b": "B", "node": "node 7"}
+COUNTS = [1, 2, 3, 9, 10, 1000]
+VECTOR = "{clock}.vector()"
+NEW = "a = VectorClock('A')\n"
 
 
-def same(got: Any, expected: dict[str, int]) -> bool:
-    """Is it a dict with these entries? Those of 0 may be there or not."""
-    if not isinstance(got, dict) or not all(type(count) is int for count in got.values()):
-        return False
-    return {p: n for p, n in got.items() if n} == {p: n for p, n in expected.items() if n}
+def order(first: Vector, second: Vector) -> str:
+    less = any(first.get(name, 0) < count for name, count in second.items())
+    more = any(second.get(name, 0) < count for name, count in first.items())
+    return "concurrent" if less and more else "before" if less else "after" if more else "equal"
 
 
-def order(first: dict[str, int], second: dict[str, int]) -> str:
-    """How the first vector stands to the second; entries that are not there are 0."""
-    names = {*first, *second}
-    less = any(first.get(n, 0) < second.get(n, 0) for n in names)
-    more = any(first.get(n, 0) > second.get(n, 0) for n in names)
-    return CONCURRENT if less and more else BEFORE if less else AFTER if more else EQUAL
+def any_clock(spec: Clock, rng: random.Random) -> Code:
+    return Code(rng.choice(list(spec.vectors)))
 
 
-def _ticks(rng: random.Random) -> Schedule:
-    return [[rng.choice(PROCESSES)] for _step in range(rng.randint(2, 6))]
+def any_message(spec: Clock, rng: random.Random) -> Vector:
+    """A clock's current vector, or an arbitrary one, which may be stale or ahead of the receiver's own entry."""
+    arbitrary = {name: rng.choice([0, *COUNTS]) for name in rng.sample([*CLOCKS.values(), "P"], rng.randint(0, 3))}
+    return rng.choice([arbitrary, spec.vectors[any_clock(spec, rng)]])
 
 
-@register(
-    "vector_clock.tick",
-    title=N_("an event of a process adds 1 to its own entry"),
-    examples=[[["A"], ["A"], ["B"]]],
-    generate=_ticks,
-    hidden=8,
-)
-def tick(t: Trial, schedule: Schedule) -> None:
-    with Processes(t, [*PROCESSES, "node 1"]) as processes:
-        processes.look_at_new()
-        processes.play([["B"], *schedule, ["A"], ["node 1"]])
+@register_spec
+class Clock(Spec):
+    topic = "vector_clock"
+    objects = ("VectorClock",)
+    rules: ClassVar = {
+        "tick": N_("Rule 2: An event increments the process's own entry"),
+        "send": N_("Rule 3: Sending a message is an event"),
+        "receive": N_("Rule 4: Receiving takes the larger count for each entry, then counts as an event"),
+        "unknown": N_("Rules 1 and 4: A message can mention processes that the clock hasn't seen"),
+        "causality": N_("Rules 2–5: A process passes on everything it has seen"),
+    }
+    examples: ClassVar = {
+        "tick": [NEW + "a.tick()\na.tick()\nnode = VectorClock('node 7')\nnode.tick()"],
+        "send": [NEW + "a.tick()\na.send()\na.send()"],
+        "receive": [
+            NEW + "a.tick()\na.receive({'A': 1})\na.receive({'A': 5})\na.tick()",
+            NEW + "a.receive({'B': 9})\na.receive({'B': 10})\na.receive({'A': 1, 'B': 9})",
+        ],
+        "unknown": [NEW + "a.tick()\na.receive({'P': 3})\na.receive({'Q': 0})\na.receive({})"],
+        "causality": [NEW + "a.receive({'B': 2})\na.tick()\na.send()"],
+    }
+    length = 12
+    cases_per_seed = 3
+    dry_run = True
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.processes: dict[str, str] = {}
+        self.vectors: dict[str, Vector] = {}
+
+    def expect_vector(self, rules: list[str], result: Result, expected: Vector, keep_going: bool = False) -> None:
+        entries = result.value.items() if isinstance(result.value, dict) else [(None, None)]
+        is_right = {name: count for name, count in entries if not equal(count, 0)} == expected
+        self.expect(rules, result, result.value if is_right else expected, keep_going=keep_going)
+
+    def event(self, rules: list[str], result: Result, clock: str, message: Vector) -> None:
+        before, process = self.vectors[clock], self.processes[clock]
+        after = before | {name: count for name, count in message.items() if count > before.get(name, 0)}
+        self.vectors[clock] = after = after | {process: after.get(process, 0) + 1}
+        for part in (result, result.then):
+            self.expect_vector(rules, part, after)
+
+    @operation("{clock} = VectorClock({process})", then=VECTOR)
+    def create(self, result: Result, clock: str, process: str) -> None:
+        self.processes[clock], self.vectors[clock] = process, {}
+        self.value_of("tick", result)
+        self.expect_vector(["tick"], result.then, {}, keep_going=True)
+
+    def has_heard(self, clock: str) -> bool:
+        return bool(self.vectors[clock].keys() - {self.processes[clock]})
+
+    @operation("{clock}.tick()", then=VECTOR, clock=any_clock)
+    def tick(self, result: Result, clock: str) -> None:
+        self.event([*when(self.has_heard(clock), "causality"), "tick"], result, clock, {})
+
+    @operation("{clock}.send()", then=VECTOR, clock=any_clock)
+    def send(self, result: Result, clock: str) -> None:
+        self.event([*when(self.has_heard(clock), "causality"), "send", "tick"], result, clock, {})
+
+    @operation("{clock}.receive({message})", then=VECTOR, shrink=["message"], clock=any_clock, message=any_message)
+    def receive(self, result: Result, clock: str, message: Vector) -> None:
+        new = message.keys() - {self.processes[clock], *self.vectors[clock]}
+        is_taken_in = isinstance(result.value, dict) and all(message[name] and name in result.value for name in new)
+        if new and is_taken_in:
+            self.require("unknown", True, "")
+        self.event([*when(not message or (new and not is_taken_in), "unknown"), "receive"], result, clock, message)
+
+    def generate(self, rng: random.Random) -> Iterator[str]:
+        for clock in rng.sample(list(CLOCKS), rng.randint(1, 3)):
+            yield self.line("create", rng, clock=Code(clock), process=CLOCKS[clock])
+        for name in rng.choices(["tick", "send", "receive", "receive"], k=self.length):
+            yield self.line(name, rng)
 
 
-@register(
-    "vector_clock.send",
-    title=N_("sending is an event, and its vector goes with the message"),
-    examples=[[["A", "to", 1], ["A"], ["A", "to", 2]]],
-    generate=lambda rng: [rng.choice([["A"], ["A", "to", n], ["B", "to", n]]) for n in range(rng.randint(2, 7))],
-    hidden=8,
-)
-def send(t: Trial, schedule: Schedule) -> None:
-    with Processes(t) as processes:
-        processes.play([["A"], *schedule, ["B", "to", "last"]])
+@register_spec
+class Comparison(Spec):
+    topic = "vector_clock"
+    objects = ("VectorClock",)
+    rules: ClassVar = {
+        "compare": N_("Rule 5: compare() tells before, after, and concurrent apart"),
+        "equal": N_("Rule 5: compare() recognizes equal vectors"),
+        "missing": N_("Rules 1 and 5: compare() treats a missing entry as 0"),
+    }
+    examples: ClassVar = {
+        "compare": [
+            "VectorClock.compare({'A': 9, 'B': 1000}, copy({'A': 10, 'B': 1000}))",
+            "VectorClock.compare({'A': 3, 'B': 1}, copy({'B': 2, 'A': 1}))",
+        ],
+        "equal": ["VectorClock.compare({'A': 1, 'B': 2}, copy({'B': 2, 'A': 1}))\nVectorClock.compare({}, copy({}))"],
+        "missing": [
+            "VectorClock.compare({'A': 1, 'B': 1}, copy({'A': 1}))",
+            "VectorClock.compare({'A': 1}, copy({'A': 1, 'B': 0}))",
+        ],
+    }
+    prelude = PRELUDE
+    cases_per_seed = 3
 
+    # Without `copy`, equal counts would be the same object, and comparing them with `is` would work.
+    @operation("VectorClock.compare({first}, copy({second}))", shrink=["first", "second"])
+    def compare(self, result: Result, first: Vector, second: Vector) -> None:
+        expected = order(first, second)
+        has_gaps = first.keys() != second.keys() or 0 in (*first.values(), *second.values())
+        self.expect([*when(has_gaps, "missing"), "equal" if expected == "equal" else "compare"], result, expected)
 
-def _mail(rng: random.Random) -> Schedule:
-    """Messages between processes that have not all heard of each other; some arrive late or twice."""
-    schedule: Schedule = []
-    for n in range(rng.randint(3, 8)):
-        a, b = rng.sample(PROCESSES, 2)
-        schedule += [[a, "to", n], *([[b]] * rng.randint(0, 2)), [b, "from", rng.randint(0, n)]]
-    return schedule
-
-
-@register(
-    "vector_clock.receive",
-    title=N_("receive takes the greater number of each entry, then adds 1 to the process's own"),
-    examples=[
-        FIGURE,
-        # Old entries and a new one in one message.
-        [["C"], ["C", "to", 1], ["A", "from", 1]],
-        # An arrival is an event even if it tells nothing new: the clock's own vector, the same twice, an old one.
-        [["A", "gets", {"A": 2, "B": 2, "C": 2}], ["A", "from", "c"], ["A", "from", "c"], ["A", "from", "b"]],
-        # An entry grows from 9 to 10, and does not go back.
-        [["A", "gets", {"C": 9}], ["A", "gets", {"C": 10}], ["A", "gets", {"C": 9}]],
-    ],
-    generate=_mail,
-    hidden=12,
-)
-def receive(t: Trial, schedule: Schedule) -> None:
-    with Processes(t) as processes:
-        # All have heard of all.
-        processes.play([["A", "to", "a"], ["B", "from", "a"], ["B", "to", "b"], ["C", "from", "b"], ["C", "to", "c"]])
-        processes.play([["A", "from", "c"], ["B", "from", "c"], *schedule])
-        processes.play(
-            [["A"], ["A"], ["A", "to", "x"], ["B"], ["B", "from", "x"], ["B", "to", "y"], ["A", "from", "y"]]
-        )
-        # B knows more of A than A itself does: only here does it matter which comes first, the maximum or the event.
-        processes.play([["A", "anew"], ["A", "from", "y"], ["A"]])
-
-
-@register(
-    "vector_clock.unknown",
-    title=N_("a process that nobody has announced is taken in and passed on"),
-    examples=[[["p7", 3]]],
-    generate=lambda rng: [[f"p{rng.randint(10, 99)}", rng.randint(1, 9)] for _step in range(rng.randint(1, 4))],
-    hidden=8,
-)
-def unknown(t: Trial, schedule: Schedule) -> None:
-    with Processes(t, "AB") as processes:
-        heard: dict[str, int] = {}
-        for name, count in [*schedule, ["Z", 2]]:
-            # Of one process two states, of which the second may be the older one.
-            heard[name] = max(count, heard.get(name, 0))
-            processes.diagram.names += (name,) if name not in processes.diagram.names else ()
-            index = processes.diagram.add("note", name, detail="send()")
-            processes.mail["far"] = (name, {name: count}, {name: count}, index)
-            processes.receive("A", "far")
-        processes.play([["A", "to", 1], ["B", "from", 1]])
-        processes.play([["B", "gets", {"Y": 0}], ["B", "gets", {}]])
-
-
-def pair(rng: random.Random) -> list[dict[str, int]]:
-    """Two vectors with entries for the same processes, all from 1 on, and not equal."""
-    names = [f"p{n}" for n in range(rng.randint(2, 4))]
-    first = {name: rng.randint(1, 4) for name in names}
-    second = {name: max(1, count + rng.choice([0, 0, 1, 2])) for name, count in first.items()}
-    if rng.random() < 0.5:
-        second = {name: rng.randint(1, 4) for name in names}
-    if first == second:
-        second[names[0]] += 1
-    return rng.sample([first, second], 2)
-
-
-LESS = N_('"before" means that no entry is greater and at least one is less (rule 5).')
-
-
-def compared(t: Trial, pairs: Schedule, why: str, of_equal: bool = False) -> None:
-    """Each pair, both ways round. `of_equal`: `why` is told of equal vectors only."""
-    for vectors in pairs:
-        for first, second in (vectors, vectors[::-1]):
-            got, expected = t.call(t.objects[0], "compare", first, anew(second)), order(first, second)
-            if got != expected:
-                message = _("compare({first}, {second}) is {got}; it should be {expected}.", first=shown(first),
-                            second=shown(second), got=shown(got), expected=shown(expected))  # fmt: skip
-                t.fail(f"{message} {_(LESS if of_equal and expected != EQUAL else why)}")
-
-
-@register(
-    "vector_clock.compare",
-    title=N_("compare tells before, after and concurrent apart"),
-    examples=[
-        [[{"A": 1, "B": 2}, {"A": 2, "B": 2}], [{"A": 3, "B": 1}, {"A": 1, "B": 2}]],
-        # Equal sums, keys in another order, and numbers of different lengths.
-        [[{"A": 1, "B": 2}, {"B": 1, "A": 2}], [{"A": 9, "B": 1000}, {"A": 10, "B": 1000}]],
-    ],
-    generate=lambda rng: [pair(rng) for _step in range(8)],
-    hidden=8,
-)
-def compare(t: Trial, schedule: Schedule) -> None:
-    always = [[{"A": 1, "B": 5}, {"A": 2, "B": 5}], [{"A": 1, "B": 5}, {"A": 2, "B": 1}]]
-    compared(t, [*schedule, *always], LESS)
-
-
-@register(
-    "vector_clock.equal",
-    title=N_("equal vectors are equal, not concurrent"),
-    examples=[[[{"A": 1, "B": 2}, {"B": 2, "A": 1}]]],
-    generate=lambda rng: [[v, dict(reversed(v.items()))] for v, _other in (pair(rng) for _step in range(4))],
-    hidden=5,
-)
-def equal(t: Trial, schedule: Schedule) -> None:
-    why = N_("Two equal vectors know the same events, so there is no conflict (rule 5).")
-    compared(t, [*schedule, [{"A": 2}, {"A": 2}], [{}, {}], [{"A": 1, "B": 5}, {"A": 2, "B": 5}]], why, of_equal=True)
-
-
-def _gaps(rng: random.Random) -> list[dict[str, int]]:
-    """A pair in which entries are missing, or are there as 0."""
-    gapped = []
-    for vector in pair(rng):
-        kept = {name: count for name, count in vector.items() if rng.random() < 0.6}
-        gapped.append({**kept, **({f"p{rng.randint(0, 5)}": 0} if rng.random() < 0.4 and not kept else {})})
-    return gapped
-
-
-@register(
-    "vector_clock.missing",
-    title=N_("in a comparison, a process that is missing in a vector has 0"),
-    examples=[
-        [[{"A": 1}, {"B": 1}], [{"A": 1}, {"A": 1, "B": 1}], [{"A": 1, "B": 0}, {"A": 1}]],
-        [[{}, {"A": 0}], [{"A": 1, "B": 0}, {"A": 1, "p7": 2}]],
-    ],
-    generate=lambda rng: [_gaps(rng) for _step in range(8)],
-    hidden=8,
-)
-def missing(t: Trial, schedule: Schedule) -> None:
-    always = [[{"A": 1}, {"A": 1, "B": 2}], [{"A": 1, "C": 2}, {"A": 1, "B": 2}], [{}, {"A": 1}]]
-    compared(t, [*schedule, *always], N_("A process that is missing in a vector has 0 there (rule 1)."))
-
-
-@register(
-    "vector_clock.causality",
-    title=N_("one event is before another if it can have influenced it, and only then"),
-    examples=[FIGURE],
-    generate=_mail,
-    hidden=10,
-)
-def causality(t: Trial, schedule: Schedule) -> None:
-    with Processes(
-        t, why=N_("An event is before another one if it can have influenced it (rules 2 to 5).")
-    ) as processes:
-        processes.play([["C"], *schedule, ["A", "to", "x"], ["B", "from", "x"]])
-        told = [(name, vector) for name, vector in processes.stamps]
-        pairs = [(i, j) for j in range(len(told)) for i in range(j)]
-        for i, j in t.rng.sample(pairs, min(len(pairs), 24)):
-            got = t.call(t.objects[0], "compare", told[i][1], told[j][1])
-            # The events are in an order in which they can have happened: the later one is never before.
-            expected = BEFORE if told[j][1].get(told[i][0], 0) >= told[i][1][told[i][0]] else CONCURRENT
-            if got != expected:
-                processes.fail(_("For the events {first} and {second}, compare returns {got}; it should return "
-                                 "{expected}.",
-                                 first=f"{told[i][0]} {told[i][1]}", second=f"{told[j][0]} {told[j][1]}",
-                                 got=shown(got), expected=shown(expected)))  # fmt: skip
+    def generate(self, rng: random.Random) -> Iterator[str]:
+        # Starting with an easy pair keeps a constant answer from satisfying any rule.
+        yield self.line("compare", rng, first={"A": 1, "B": 1}, second={"A": 2, "B": 2})
+        for _call in range(5):
+            first = {name: rng.choice(COUNTS) for name in "ABCD"[: rng.randint(0, 4)]}
+            second = {name: rng.choice([count, count, rng.choice(COUNTS)]) for name, count in reversed(first.items())}
+            for vector in rng.sample([first, second], rng.choice([0, 0, 1, 2])):
+                vector.pop(rng.choice("ABCD"), None)
+                vector.update({rng.choice("ABE"): rng.choice([0, 0, 1])})
+            yield self.line("compare", rng, first=first, second=second)

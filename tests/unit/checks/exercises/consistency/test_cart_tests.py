@@ -1,32 +1,14 @@
-"""The checks of the shopping cart and of the learner's tests, held to right and wrong carts."""
+"""The checks of the learner's own cart tests."""
 
-import dataclasses
 import random
 
 import pytest
 
 from faultlab.checks import judging
-from faultlab.checks.exercises.consistency import cart as checks
 from faultlab.checks.exercises.consistency import carts
-from faultlab.models.cart import CounterCart
-from tests.replicated import (
-    any_part_of_a_schedule_is_one,
-    fails_even_an_empty_schedule,
-    plain_data_that_the_seed_decides,
-    right,
-    trace_of,
-    verdict_on,
-)
+from tests.replicated import right, verdict_on
 
-NAMES = judging.names("cart")
-OF_TESTS = [name for name in NAMES if ".tests_" in name]
-OF_CARTS = [name for name in NAMES if name not in OF_TESTS]
-GROUPS = [(group, cart) for group, found in carts.WRONG_CARTS.items() for cart in found]
-
-
-@pytest.fixture(autouse=True)
-def smaller(monkeypatch):
-    monkeypatch.setattr(checks, "LARGE_ITEMS", 400)
+OF_TESTS = [name for name in judging.names("cart") if ".tests_" in name]
 
 
 def both(*made):
@@ -104,94 +86,9 @@ def by_way_of_others(Cart):
 SUITE = [test_alone, removal, conflict, by_way_of_others]
 
 
-@pytest.mark.parametrize("cart", carts.RIGHT_CARTS)
-@pytest.mark.parametrize("name", OF_CARTS)
-def test_the_judges_right_carts_keep_every_rule(name, cart):
-    right(cart, name, range(2))
-
-
-@pytest.mark.parametrize("name", ["local", "sets", "refuses", "sums", "removal", "offline", "restart", "size", "large"])
-def test_only_conflicts_need_settings_that_are_no_additions(name):
-    """So an answer to the core of the exercise, which has no conflicts, gets all other points."""
-
-    class Core(carts.Cart):
-        def set_quantity(self, item, quantity):
-            self.check(quantity, 0)
-            self.remove(item)
-            if quantity:
-                self.add(item, quantity)
-
-        def conflicts(self):
-            return {}
-
-    right(Core, f"cart.{name}", range(12))
-
-
-@pytest.mark.parametrize(("group", "cart"), GROUPS, ids=lambda value: getattr(value, "__name__", value))
-def test_each_of_the_judges_wrong_carts_breaks_a_rule_and_says_which(group, cart):
-    found = (verdict_on(cart, name, hidden=True, seeds=range(6), shorten=False) for name in OF_CARTS)
-    assert judging.WRONG in (verdict.status for verdict in found), group
-    assert "rule" in cart.rule
-
-
-@pytest.mark.parametrize("name", OF_CARTS)
-def test_a_cart_that_does_nothing_fails_even_an_empty_schedule(name):
-    fails_even_an_empty_schedule(carts.DoesNothing, name)
-
-
-@pytest.mark.parametrize("name", OF_CARTS)
-def test_any_part_of_a_schedule_is_a_schedule(name):
-    any_part_of_a_schedule_is_one(carts.RIGHT_CARTS[1], name)
-
-
-@pytest.mark.parametrize("name", NAMES)
-def test_schedules_are_plain_data_that_the_seed_decides(name):
-    plain_data_that_the_seed_decides(name)
-
-
-def test_the_counter_cart_of_the_models_asks_nothing_and_adds_up_settings():
-    """Its `set` adds the difference, and so two devices that both set 3 have more than they wanted."""
-
-    class Counted(carts.Cart):
-        def __init__(self, device):
-            self.device, self.kept = device, CounterCart()
-
-        def set_quantity(self, item, quantity):
-            self.kept = self.kept.set(self.device, item, quantity)
-
-        def items(self):
-            return self.kept.value
-
-    one, other = Counted("phone"), Counted("tablet")
-    one.set_quantity("milk", 3)
-    other.set_quantity("milk", 3)
-    assert one.kept.merge(other.kept).value == {"milk": 6}
-
-
-def test_a_shortened_failure_is_a_merge_diagram_of_the_devices():
-    verdict = verdict_on(carts.ComesBack, "cart.removal", hidden=True)
-    trace = trace_of(verdict)
-    assert trace.nodes == checks.DEVICES and {"send", "deliver", "note"} <= {e.kind for e in trace}
-
-
-def test_work_is_counted_in_lines_and_not_in_seconds():
-    class Walks(carts.Cart):
-        def entry(self, item, device):
-            for known in self.lines:
-                if known == item:
-                    break
-            return super().entry(item, device)
-
-    verdict = verdict_on(Walks, "cart.large")
-    assert "executes more than 160000 lines of Python" in verdict.message
-
-
-# The learner's tests
-
-
 @pytest.mark.parametrize("name", OF_TESTS)
 def test_tests_that_tell_right_from_wrong_are_right(name):
-    right(SUITE, name, range(3))
+    right(SUITE, name, [0])
 
 
 @pytest.mark.parametrize("name", OF_TESTS)
@@ -223,14 +120,14 @@ def test_one_false_alarm_costs_all_and_says_what_the_test_did():
         verdict = verdict_on([*SUITE, alarm], name)
         assert verdict.status == judging.WRONG
         line = alarm.__code__.co_firstlineno + 3
-        assert f"alarm (line {line}) fails on a cart that keeps every rule: AssertionError" in verdict.message
-        told = [event.text for event in verdict.story.events]
-        assert any("phone.add('milk', 2)" in line for line in told) and any("→ {'milk': 2}" in line for line in told)
+        assert f"alarm (line {line}) failed on a correct cart: AssertionError" in verdict.message
+        told = [line for line, _outcome in verdict.log]
+        assert any("phone.add('milk', 2)" in line for line in told) and any("# {'milk': 2}" in line for line in told)
 
 
 def test_a_cart_that_was_missed_is_told_by_the_rule_that_it_breaks():
     verdict = verdict_on([test_alone], "cart.tests_conflicts")
-    assert verdict.message.startswith("All your tests pass on a wrong cart.") and "(rule 6)" in verdict.message
+    assert verdict.message.startswith("All your tests passed on a buggy cart.") and "(rule 6)" in verdict.message
 
 
 def test_a_cart_tells_nothing_of_itself_but_by_its_answers():
@@ -258,14 +155,13 @@ def test_the_order_of_the_carts_is_another_one_each_time():
 
     for _time in range(4):
         orders.append([])
-        hidden_only = dataclasses.replace(judging.find("cart.tests_local"), examples=[])
-        verdict_on([notes], "cart.tests_local", hidden_only, hidden=True, seeds=[0])
+        verdict_on([notes], "cart.tests_local")
     assert len({tuple(order) for order in orders}) > 1
 
 
 @pytest.mark.parametrize("given", [[], [1], "tests", {"a": 1}])
 def test_what_is_no_list_of_functions_is_told_so(given):
-    assert "CART_TESTS should be a list of functions" in verdict_on(given, "cart.tests_right").message
+    assert "CART_TESTS must be a list of functions" in verdict_on(given, "cart.tests_right").message
 
 
 def test_whatever_a_test_gives_to_a_cart_is_no_mistake_of_the_check():
@@ -297,8 +193,8 @@ def test_all_tests_together_have_a_number_of_calls_too():
         for _call in range(2_600):
             cart.items()
 
-    assert verdict_on([long], "cart.tests_right").message.startswith("All your tests pass on a wrong cart.")
-    assert "more than 5,000 calls in all tests together" in verdict_on([long, long], "cart.tests_right").message
+    assert verdict_on([long], "cart.tests_right").message.startswith("All your tests passed on a buggy cart.")
+    assert "more than 5,000 calls in total" in verdict_on([long, long], "cart.tests_right").message
 
 
 def test_who_passes_every_cart_once_and_fails_it_when_asked_again_has_found_nothing():
@@ -309,4 +205,4 @@ def test_who_passes_every_cart_once_and_fails_it_when_asked_again_has_found_noth
         assert len(calls) <= 8
 
     verdict = verdict_on([counts], "cart.tests_sync")
-    assert verdict.status == judging.WRONG and "passes once and fails once" in verdict.message
+    assert verdict.status == judging.WRONG and "isn't deterministic" in verdict.message

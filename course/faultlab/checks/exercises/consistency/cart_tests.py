@@ -1,0 +1,118 @@
+"""Checks of the learner's own cart tests (exercise 3.6, task 5), which run on the correct and buggy carts in `carts`.
+
+A suite that fails a correct cart earns nothing, so tests that always fail, or fail at random, catch no bugs.
+"""
+
+from __future__ import annotations
+
+import random
+import re
+from collections.abc import Callable
+from functools import partial
+from typing import Any
+
+from faultlab.checks.exercises.consistency import carts
+from faultlab.checks.judging import Schedule, Trial, register
+from faultlab.checks.judging.spec import show
+from faultlab.checks.judging.subject import Outcome, Ref, Served
+from faultlab.i18n import N_, _
+
+# With these limits, one check stays within the grader's limit on messages.
+CALLS_MAX, CALLS_IN_ALL = 3_000, 5_000
+LOGGED_CALLS_MAX = 12
+GROUPS = {
+    "right": N_("Rule 11: Your tests pass on every correct cart and fail on one that does nothing"),
+    "local": N_("Rules 1–3: Your tests catch bugs on a single device"),
+    "sums": N_("Rule 4: Your tests catch lost and duplicated additions"),
+    "removal": N_("Rule 5: Your tests catch carts that remove too much or too little"),
+    "conflicts": N_("Rule 6: Your tests catch bugs in conflict handling"),
+    "sync": N_("Rules 7–9: Your tests catch bugs in merges, restarts, and state size"),
+}
+
+
+def named(number: int, ended: Outcome) -> str:
+    """A failed test's function and line, or its position in the list if it has no name."""
+    frame = re.search(r"line (\d+), in (\w+)$", ended.error.traceback if ended.error else "", re.MULTILINE)
+    return _("{name} (line {line})", name=frame[2], line=frame[1]) if frame else _("Test {n}", n=number)
+
+
+def served(cart: type[carts.Cart], log: list[str], calls_max: int = CALLS_MAX) -> Callable[[Any], Served]:
+    """The `Cart` class that a test receives. The carts stay with the grader, so a test can't look inside them."""
+
+    def call(device: Any, instance: carts.Cart, name: str, /, *args: Any, **kwargs: Any) -> Any:
+        if len(log) >= calls_max:
+            scope = f"{CALLS_MAX:,} calls in one test" if calls_max == CALLS_MAX else f"{CALLS_IN_ALL:,} calls in total"
+            raise RuntimeError(f"more than {scope}")
+        log.append(f"{device}.{name}({', '.join([*map(show, args), *(f'{k}={show(v)}' for k, v in kwargs.items())])})")
+        try:
+            value = getattr(instance, name)(*args, **kwargs)
+        except ValueError:
+            raise
+        except Exception as error:  # a test can pass anything, and that mustn't count as a grader error
+            raise TypeError(f"{name}: {type(error).__name__}") from error
+        log[-1] += f"  # {show(value)}" if name in ("items", "conflicts") else ""
+        return value
+
+    def new(device: Any = "device") -> Served:
+        instance = cart(device)
+        return Served("Cart", {name: partial(call, device, instance, name) for name in carts.METHODS})
+
+    new.__name__ = "Cart"
+    return new
+
+
+class Suite:
+    """The learner's tests."""
+
+    def __init__(self, t: Trial) -> None:
+        self.t = t
+        t.subject.watch = lambda kind, **what: None  # the card shows only the calls of the test that failed
+        self.tests = tests = t.value(t.objects[0])
+        if not isinstance(tests, list | tuple) or not tests or not all(isinstance(test, Ref) for test in tests):
+            t.fail(_("CART_TESTS must be a list of functions that take a Cart class, but it's {got}.", got=show(tests)))
+
+    def outcome(self, cart: type[carts.Cart]) -> tuple[int, Outcome, list[str]]:
+        """The first failing test's number (from 1, or 0 if all pass), its outcome, and its calls."""
+        spent = 0
+        for number, test in enumerate(self.tests, start=1):
+            log: list[str] = []
+            ended = self.t.attempt(test, "", served(cart, log, min(CALLS_MAX, CALLS_IN_ALL - spent)))
+            if not ended.ok:
+                return number, ended, log
+            spent += len(log)
+        return 0, Outcome(), []
+
+    def passes(self, cart: type[carts.Cart]) -> None:
+        number, ended, log = self.outcome(cart)
+        if number:
+            self.t.log = [[line, ""] for line in log[-LOGGED_CALLS_MAX:]]
+            self.t.fail(_("{test} failed on a correct cart: {error}", test=named(number, ended), error=ended.error))
+
+    def missed(self, cart: type[carts.Cart]) -> None:
+        """Report a buggy cart that passed, after running the tests again to tell a gap from a flaky test."""
+        if number := self.outcome(cart)[0]:
+            self.t.fail(_("Test {n} isn't deterministic: it both passed and failed on the same cart.", n=number))
+        self.t.fail(_("All your tests passed on a buggy cart. {bug}", bug=_(cart.rule)))
+
+
+def catches(group: str, t: Trial, case: Schedule) -> None:
+    suite = Suite(t)
+    buggy = [
+        carts.dressed(cart, t.rng.randrange(len(carts.FORMS)), t.rng.randrange(len(carts.ORDERS)))
+        for cart in carts.WRONG_CARTS.get(group, [carts.DoesNothing])
+    ]
+    # Seeds are public, so with a seeded order a test could just count its runs. Honest tests can't tell the difference.
+    everything = [*carts.RIGHT_CARTS, *buggy]
+    failed = {cart: suite.outcome(cart)[0] for cart in random.SystemRandom().sample(everything, len(everything))}
+    for cart in filter(failed.get, carts.RIGHT_CARTS):
+        suite.passes(cart)
+        t.fail(_("Test {n} isn't deterministic: it both passed and failed on the same cart.", n=failed[cart]))
+    for cart in buggy:
+        if not failed[cart]:
+            suite.missed(cart)
+
+
+for _group, _title in GROUPS.items():
+    # Only one buggy cart stands between a random test and the first check's points, so grading runs that check twice.
+    _again = (lambda rng: []) if _group == "right" else None
+    register(f"cart.tests_{_group}", title=_title, examples=[[]], generate=_again, hidden=1)(partial(catches, _group))

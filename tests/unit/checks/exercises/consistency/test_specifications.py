@@ -1,0 +1,118 @@
+"""The specifications of exercise 3.6. The mutation tests cover which mistakes they catch."""
+
+import random
+from functools import cache
+
+import pytest
+
+from autograder.calibration.harness import submission
+from autograder.calibration.loading import Candidate, tasks
+from faultlab.checks import judging
+from faultlab.checks.exercises.consistency import cart, carts, or_set, pn_counter, resolution, vector_clock
+from faultlab.checks.judging import replicas
+from faultlab.checks.judging.subject import LocalChannel, Subject, named
+from faultlab.workspace.material import ROOT
+from tests.replicated import verdict_on, with_schedule
+
+REPLICATED = [resolution.Register, pn_counter.PNCounter, or_set.ORSet, cart.Cart]
+SPECS = [*REPLICATED, vector_clock.Clock, vector_clock.Comparison, resolution.LastWriter, resolution.MergeCounter]
+
+
+@cache
+def reference(topic, name):
+    task = next(task for task in tasks(ROOT) if task.title == f"3.6-consistency/{topic}")
+    return submission(Candidate("reference", task.reference))[name]
+
+
+def failures(spec, answer, **options):
+    subject = Subject(LocalChannel({"Answer": answer}))
+    checks = {rule: judging.find(f"{spec.topic}.{rule}") for rule in spec.rules}
+    verdicts = {rule: judging.judge(check, subject, [named("Answer")], **options) for rule, check in checks.items()}
+    return {rule: verdict for rule, verdict in verdicts.items() if not verdict}
+
+
+@pytest.mark.parametrize("spec", SPECS)
+def test_generated_cases_exercise_every_rule_and_the_reference_passes(spec):
+    subject = Subject(LocalChannel({"Answer": reference(spec.topic, spec.objects[0])}))
+    name = f"{spec.topic}.{next(iter(spec.rules))}"
+    cases = [case for seed in range(8) for case in judging.find(name).hidden_cases(seed)]
+    for case in cases:
+        assert judging.judge(with_schedule(name, case), subject, [named("Answer")])
+    reports = [report for findings in subject.memo.values() for report in findings.reports.values()]
+    assert not any(report.violations or report.stopped for report in reports)
+    assert set().union(*(report.satisfied for report in reports)) == set(spec.rules)
+
+
+@pytest.mark.parametrize("spec", REPLICATED)
+def test_a_case_stays_valid_when_shrinking_deletes_lines(spec):
+    rng, name = random.Random(0), f"{spec.topic}.{spec.merge_rule}"
+    for case in judging.find(name).hidden_cases(0):
+        part = [line for line in case if rng.random() < 0.85]
+        verdict = verdict_on(reference(spec.topic, spec.objects[0]), name, with_schedule(name, part))
+        assert verdict, verdict.to_text()
+
+
+@pytest.mark.parametrize("spec", REPLICATED)
+def test_an_unwritten_class_is_not_attempted(spec):
+    def unwritten(name):
+        raise NotImplementedError
+
+    assert [verdict.status for verdict in failures(spec, unwritten).values()] == [judging.NOT_ATTEMPTED] * len(
+        spec.rules
+    )
+
+
+def test_a_counter_that_ignores_merges_earns_only_the_local_rules():
+    ignores = type("Ignores", (reference("pn_counter", "PNCounter"),), {"merge": lambda self, state: None})
+    failed = failures(pn_counter.PNCounter, ignores, hidden=True, shorten=False)
+    assert set(failed) == {"merge", "repeated", "restart", "size"}
+
+
+def test_a_cart_without_the_optional_assignments_loses_only_their_checks():
+    class Basic(carts.Cart):
+        def set_quantity(self, item, quantity):
+            self.check(quantity, 0)
+            self.remove(item)
+            if quantity:
+                self.add(item, quantity)
+
+    assert set(failures(cart.Cart, Basic, hidden=True, shorten=False)) == {"conflicts", "settles"}
+
+
+@pytest.mark.parametrize("correct", carts.RIGHT_CARTS)
+def test_the_correct_sample_carts_follow_the_contract(correct):
+    assert not failures(cart.Cart, correct)
+
+
+@pytest.mark.parametrize("buggy", [one for group in carts.WRONG_CARTS.values() for one in group])
+def test_the_buggy_sample_carts_violate_the_contract(buggy):
+    assert any(not verdict_on(buggy, f"cart.{rule}", shorten=False) for rule in cart.Cart.rules)
+
+
+def test_the_call_log_shows_the_state_that_was_passed():
+    verdict = verdict_on(carts.GreaterQuantity, "cart.sums")
+    assert verdict.message == (
+        "phone.items(): expected {'milk': 5}, got {'milk': 3}. "
+        "Updates in effect on `phone`: phone.add('milk', 2), tablet.add('milk', 3)."
+    )
+    assert verdict.log[-1] == [
+        "phone.merge(copy(tablet.state()))",
+        "✗ passed {'milk': {'tablet': [3, 0, 0, 0, 0]}}; phone.items() returned {'milk': 3}",
+    ]
+
+
+def test_a_state_must_be_plain_data():
+    leaks = type("Leaks", (carts.Cart,), {"state": lambda self: [self]})
+    assert "only plain data" in verdict_on(leaks, "cart.offline").message
+
+
+def test_size_counts_scalars_and_empty_containers():
+    assert replicas.size({"A": [1, 2.5, None], "B": ()}) == 6
+    assert [replicas.size(value) for value in ("x" * 33, 1 << 64, "", {("A", 1): {"x"}})] == [2, 2, 1, 3]
+
+
+@pytest.mark.parametrize("case", [[], [["do", "tablet", "add", "milk", 3]]])
+def test_a_saved_case_in_the_released_format_still_runs(case):
+    check = with_schedule("cart.sums", case)
+    assert verdict_on(carts.Cart, check.name, check)
+    assert verdict_on(carts.GreaterQuantity, check.name, check).status == judging.WRONG
