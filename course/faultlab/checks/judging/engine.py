@@ -237,7 +237,9 @@ class Engine:
     # Judging
 
     def judge(self, rule: str, t: Trial, case: Schedule) -> float | None:
-        if not all(isinstance(line, str) and self.match(line) for line in case):
+        # Earlier releases added fixed steps to every case, so their cases often shrank to an empty list.
+        is_bare = not case and not isinstance(case, Pasted | Original)
+        if is_bare or not all(isinstance(line, str) and self.match(line) for line in case):
             return self._judge_released_format(rule, t, case)
         is_pasted, is_own = isinstance(case, Pasted), case in self.examples[rule]
         report = self.report(t, case, required=is_own or is_pasted)
@@ -308,6 +310,8 @@ class Engine:
         with suppress(ModuleNotFoundError):
             importlib.import_module(f"faultlab.legacy.checks.{self.spec.topic}")
         released = importlib.import_module("faultlab.legacy.checks").RELEASED.get(f"{self.spec.topic}.{rule}")
+        if released is None and not case:
+            return None
         if released is None:
             self._step(next(str(line) for line in case if not self.match(str(line))))
         return released(t, case)  # type: ignore[no-any-return]

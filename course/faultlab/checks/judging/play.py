@@ -145,7 +145,7 @@ def _shrink(check: Check, subject: Subject, objects: Sequence[Ref], verdict: Ver
 
     def still_fails(case: Schedule) -> bool:
         nonlocal verdict, runs_left
-        if runs_left <= 0 or time.monotonic() > end:
+        if (check.simplify and not case) or runs_left <= 0 or time.monotonic() > end:
             return False
         again = play_once(check, subject, objects, case, verdict.seed or 0, verdict.hidden)
         runs_left = 0 if again.lost else runs_left - 1
