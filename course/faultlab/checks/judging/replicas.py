@@ -100,7 +100,7 @@ class Replicated(Spec):
     """A subclass adds the operations that `update` a replica, and implements `expected`, `differences`, and `suspects`.
 
     Scenarios are steps separated by semicolons: lines, or shorthand such as `a -> b`, `restart a`, and
-    `100 times a.add('x') & a -> b`. The replicas that they mention are created first.
+    `100 times a.add('x') & a -> b`. A scenario starts by creating the replicas it mentions.
     """
 
     query: ClassVar[str]  # the method that returns a replica's value
@@ -203,7 +203,7 @@ class Replicated(Spec):
 
     def involving(self, rules: Sequence[str], holds: bool) -> list[str]:
         """A bad restart shows only later, and nothing was observed during a `repeat`, so any rule may be to blame."""
-        others = self.rules if self.has_repeated and not holds else ()
+        others = [rule for rule in self.rules if self.has_repeated and not holds and rule not in self.independent]
         return [*when(self.has_restarted, self.restart_rule), *rules, *others]
 
     def transmitted(self, rules: Sequence[str], result: Result) -> None:
@@ -297,7 +297,7 @@ class Replicated(Spec):
                 for line, (name, values) in zip(lines, calls, strict=True):
                     item = {"item": values["item"].replace("{i}", str(i))} if "item" in values else {}
                     getattr(self, name)(Result(line, then=Result()), **values | item)
-        self.value_of([self.local_rule, *self.rules], result)
+        self.value_of(self.involving([self.local_rule], False), result)
 
     # Generating
 

@@ -1,7 +1,7 @@
 """Checks for the shopping cart (exercise 3.6, task 5). `cart_tests` has the checks of the learner's own tests.
 
 The model treats `set_quantity` as an assignment (rule 6). A cart that adds units instead (rule 2) shows the same
-quantities unless two assignments are in effect at once, so only the optional checks judge that situation.
+quantities unless two assignments are both in effect, so only the optional checks judge that situation.
 """
 
 from __future__ import annotations
@@ -22,6 +22,7 @@ from faultlab.sim import ticks
 __getattr__ = old_attributes(__name__, "faultlab.legacy.checks.cart")
 
 GROCERIES, QUANTITIES = ["milk", "milk", "tea"], [-1, 0, 0, 1, 2, 2, 3, 3, 9, 10]
+AMOUNTS = [[], [1], [2], [2], [3], [9], [0], [-1]]
 # The full size would take 20 s in a browser. The limit for one update shrinks too, so a full scan still exceeds it.
 LARGE_ITEMS, LARGE_DEVICES = 2_500 if ticks.NEEDED else 10_000, 8
 LINES_EACH, LINES_ONE = 400, LARGE_ITEMS * 2 // 5
@@ -84,18 +85,12 @@ class Cart(Replicated):
         ],
         "settles": [
             "phone.set_quantity('milk', 3); tablet.set_quantity('milk', 3); phone -> tablet; tablet.conflicts()",
-            f"{CONTESTED}; tablet.set_quantity('milk', 4); tablet -> phone; phone.conflicts()",
+            f"{CONTESTED}; tablet.set_quantity('milk', 4); tablet.conflicts(); tablet -> phone; phone.conflicts()",
         ],
         "size": [f"{SHARED}; {workload}; phone.state(); tablet.state()" for workload in workloads],
     }
 
-    @operation(
-        "{replica}.add({item}, *{by})",
-        then=READ,
-        can_raise=True,
-        item=GROCERIES,
-        by=[[], [1], [2], [2], [3], [9], [0], [-1]],
-    )
+    @operation("{replica}.add({item}, *{by})", then=READ, can_raise=True, item=GROCERIES, by=AMOUNTS)
     def add(self, result: Result, replica: str, item: str, by: list[int]) -> None:
         quantity = by[0] if by else 1
         if quantity < 1:
@@ -130,10 +125,11 @@ class Cart(Replicated):
         self.expect(self.involving([rule, *others], result.value == expected), result, expected, keep_going=True)
 
     def assignments(self, replica: str) -> dict[str, list[int]]:
-        live = self.live(replica)
-        return {item: assigned(self.live(replica, item)) for item in sorted({u.item for u in live if u.kind == "set"})}
+        items = sorted({update.item for update in self.live(replica) if update.kind == "set"})
+        return {item: assigned(self.live(replica, item)) for item in items}
 
     def compare(self, query: Result, replica: str, rules: Mapping[Any, Sequence[str]], why: str = "") -> None:
+        """Contested items are judged first, and by rule 6, whatever the last line did."""
         contested = {}
         for item, listed in self.assignments(replica).items():
             if len(listed) > 1:
@@ -143,6 +139,7 @@ class Cart(Replicated):
         super().compare(query, replica, {**contested, **rules, **contested}, why)
 
     def mix(self, rng: random.Random, replicas: Sequence[str]) -> Iterator[str]:
+        """Start some cases with conflicts, and ask for `conflicts()` whenever there could be one."""
         for replica, item in product(replicas, ("milk", "tea")) if rng.random() < 0.2 else ():
             yield self.line("set_quantity", rng, replica=Code(replica), item=item)
         for line in super().mix(rng, replicas):
@@ -182,6 +179,8 @@ class Cart(Replicated):
 
 @register_spec
 class LargeCart(Cart):
+    """One fixed test case. It counts lines instead of seconds, so a busy machine gives the same grade."""
+
     rules: ClassVar = {"large": N_("Rules 9 and 10: A large cart stays within the limits on size and running time")}
     replicas = tuple(f"d{n}" for n in range(LARGE_DEVICES))
     steps = (

@@ -1,4 +1,4 @@
-"""Checks for the PN-Counter (exercise 3.6, task 3). A replica's value is the sum of the updates that it knows."""
+"""Checks for the PN-Counter (exercise 3.6, task 3). A replica's value is the sum of its known updates."""
 
 from __future__ import annotations
 

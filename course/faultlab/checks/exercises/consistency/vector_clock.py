@@ -8,7 +8,6 @@ from typing import ClassVar
 
 from faultlab.checks.judging import Code, Result, Spec, operation, register_spec
 from faultlab.checks.judging.replicas import PRELUDE, when
-from faultlab.checks.judging.spec import equal
 from faultlab.i18n import N_
 from faultlab.legacy.moved import old_attributes
 
@@ -69,7 +68,7 @@ class Clock(Spec):
 
     def expect_vector(self, rules: list[str], result: Result, expected: Vector, keep_going: bool = False) -> None:
         entries = result.value.items() if isinstance(result.value, dict) else [(None, None)]
-        is_right = {name: count for name, count in entries if not equal(count, 0)} == expected
+        is_right = {name: count for name, count in entries if count != 0} == expected
         self.expect(rules, result, result.value if is_right else expected, keep_going=keep_going)
 
     def event(self, rules: list[str], result: Result, clock: str, message: Vector) -> None:
