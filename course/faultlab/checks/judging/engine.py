@@ -189,10 +189,15 @@ class Engine:
             _name, declared, values = self._step(line)
             lines += [line, declared.then.render(values)] if declared.then else [line]
         blocked_s = max(BLOCKED_S_MIN, 8 * t.subject.settle_s)
-        limit_s = t.subject.answer_timeout_s * (0.06 if findings.hangs else 0.6)
+        timeout_s = t.subject.answer_timeout_s
+        limit_s = timeout_s * self.spec.time_factor * (0.06 if findings.hangs else 0.6)
         objects = dict(zip(self.spec.objects, t.objects, strict=False))
         t.subject.watch = lambda kind, **what: None  # the call log replaces the story
-        answer = t.subject.run_program(lines, objects, self.spec.prelude, self.spec.calls_max, limit_s, blocked_s)
+        t.subject.answer_timeout_s *= self.spec.time_factor
+        try:
+            answer = t.subject.run_program(lines, objects, self.spec.prelude, self.spec.calls_max, limit_s, blocked_s)
+        finally:
+            t.subject.answer_timeout_s = timeout_s
         try:
             results = [_result(line, *record) for line, record in zip(lines, answer, strict=False)]
         except NOT_AN_ANSWER as error:

@@ -144,6 +144,7 @@ class Spec:
     waits: ClassVar[Sequence[float]] = ()  # how far a generated case may advance the clock, besides to a boundary
     length: ClassVar[int] = 20  # operations in a generated case, after the first
     cases_per_seed: ClassVar[int] = 5
+    time_factor: ClassVar[float] = 1  # multiplies the timeouts, for test cases that do a lot of work
     calls_max: ClassVar[int] = 200  # how many stub calls one line may make
     # Whether the generator reads the model. If so, each generated line is applied to it, and every expectation holds.
     dry_run: ClassVar[bool] = False

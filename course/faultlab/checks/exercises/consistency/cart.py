@@ -198,6 +198,7 @@ def within(lines, cart, method, *args):
     return bounded(lambda: getattr(cart, method)(*args), lines)
 """
     cases_per_seed = 0
+    time_factor = 6
 
     def require(self, rules: Rules, condition: bool, message: str, *, keep_going: bool = False) -> bool:
         return super().require("large", condition, message)
