@@ -25,7 +25,7 @@ def deposit(times: int) -> str:
 
 NEW, OK, TIMEOUT, PERMANENT, SPEND = new(), "'ok'", "TimeoutError()", "ValueError()", "budget.spend()\n"
 DOWN, RETRY_AFTER = call(TIMEOUT), call("HTTPError(429, 30)", "S3Error(503, 'SlowDown', 5.5)", "HTTPError(503)", OK)
-DEADLINE = new(cap_s=1.0, deadline_s=3.5)
+FLAKY, DEADLINE = call(TIMEOUT, TIMEOUT, TIMEOUT, OK), new(cap_s=1.0, deadline_s=3.5)
 
 RETRY = {
     "answers": [NEW + call(TIMEOUT, OK) + call("None"), DEADLINE + call(OK, lasts_s=4)],
@@ -33,9 +33,9 @@ RETRY = {
     "refused": [new(attempts_max=0) + new(attempts_max=-1) + new(attempts_max=1)],
     "last_error": [NEW + call(TIMEOUT, PERMANENT), new(attempts_max=2) + call(TIMEOUT, "ConnectionResetError()")],
     "retryable": [NEW + call(PERMANENT), new(permanent="HTTPError") + call(PERMANENT, "HTTPError(403, 5)")],
-    "jitter": [new(point) + call(TIMEOUT, TIMEOUT, OK) * 2 for point in (0, 0.5, "random")],
-    "backoff": [new(base_s=base_s, cap_s=1e4) + DOWN * 2 for base_s in (1.0, 0.0)],
-    "cap": [new(point, base_s=base_s, cap_s=5.0) + DOWN for point, base_s in ((1, 1.0), (0.5, 1.0), (1, 8.0))],
+    "jitter": [new(point) + FLAKY * 2 for point in (0, 0.5, "random")],
+    "backoff": [NEW + FLAKY * 2, new(cap_s=1e4) + DOWN, new(base_s=0.0) + FLAKY],
+    "cap": [new(point, base_s=base_s, cap_s=5.0) + FLAKY for point, base_s in ((1, 2.0), (0.5, 2.0), (1, 8.0))],
     "retry_after": [new(cap_s=4.0) + RETRY_AFTER, new(0.5, base_s=3.0) + call("HTTPError(503, 1)", OK)],
     "last_wait": [new(attempts_max=2) + DOWN, NEW + call(PERMANENT)],
     "deadline": [DEADLINE + "clock.advance(50)\n" + case for case in (DOWN, call(TIMEOUT, lasts_s=1), RETRY_AFTER)],
@@ -43,7 +43,7 @@ RETRY = {
 }
 LONG = {
     "jitter": [*RETRY["jitter"], new("random", base_s=64.0, attempts_max=101) + DOWN * 6],
-    "long": [new(cap_s=8.0, attempts_max=1_100) + DOWN],
+    "long": [new(cap_s=8.0, attempts_max=1_100) + DOWN, new(cap_s=1.0, attempts_max=200, deadline_s=102.5) + DOWN],
 }
 DEPOSITS = [(0.1, 10), (0.3, 10), (0.0625, 16), (0.333, 3)]
 BUCKET = {
@@ -52,4 +52,4 @@ BUCKET = {
 }
 # Each case starts with a call that runs out of tokens, so code that ignores the budget can't pass any of it.
 EXHAUSTED = bucket(0.5, 0.25) + new(cap_s=1.0, deadline_s=9.5, budget="budget") + DOWN
-BUDGET = {"budget": [EXHAUSTED + DOWN * 3, EXHAUSTED + call(PERMANENT) + RETRY_AFTER + SPEND * 2]}
+BUDGET = {"budget": [EXHAUSTED, EXHAUSTED + DOWN * 3, EXHAUSTED + call(PERMANENT) + RETRY_AFTER + SPEND * 2]}

@@ -69,7 +69,7 @@ def test_a_shrunk_case_is_still_judged_correctly(name):
     assert verdict, verdict.to_text()
 
 
-@pytest.mark.parametrize("answer", ["one_attempt_too_many", "no_jitter", "deadline_itself_is_too_late"])
+@pytest.mark.parametrize("answer", ["one_attempt_too_few", "no_jitter", "deadline_itself_is_too_late"])
 def test_one_mistake_fails_one_check(answer):
     bench = Bench(TASK, ANSWERS[answer])
     assert [name for name in OFFLINE if not bench.judge(judging.find(name), [])] == [ANSWERS[answer].meant]
