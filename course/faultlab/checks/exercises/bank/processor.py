@@ -139,7 +139,7 @@ class Processor:
 
     def _play(self, schedule: Schedule) -> None:
         payments = count(1)
-        events: list[Any] = [*schedule, [WORKS], [WAIT, QUIET_S]]
+        events: list[Any] = [*schedule, [WORKS]]
         for what, *more in events:
             if what == PAY:
                 for _payment in range(more[0]):
@@ -158,6 +158,11 @@ class Processor:
             elif what != self.state:
                 self.state, self.changed_s = what, self.now_s
                 self.tell(_(STATES[what]))
+        end_s = self.now_s + QUIET_S
+        # Rules 1 to 4 have nothing left to test once the queue is empty. Rule 5 does, since a resend can come late.
+        while self.strict and self.now_s < end_s and (self.unpaid or self.out):
+            self.until(min(end_s, self.now_s + QUIET_S / 5))
+        self.until(self.now_s + 2 if self.strict else end_s)
         if not all(self.paid.values()):  # a desk may take one tick to ask about a payment, and another to send it
             self.until(self.now_s + 2 * len(self.paid))
 

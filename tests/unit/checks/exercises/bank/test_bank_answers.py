@@ -113,7 +113,7 @@ def test_a_request_in_a_run_of_idle_ticks_is_judged_at_its_own_tick():
 
 
 def test_an_exception_in_a_run_of_idle_ticks_names_its_tick():
-    verdict = verdict_on("resilience.opens", desk(tick=lambda self, now_s: [] if 1 / (now_s - 99) else None))
+    verdict = verdict_on("resilience.restarts", desk(tick=lambda self, now_s: [] if 1 / (now_s - 99) else None))
     assert "ZeroDivisionError" in verdict.message and "<lambda>" in verdict.traceback
     assert verdict.log[-1][0] == "breaker.tick(99.0)"
 
