@@ -16,13 +16,13 @@ from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import cache, lru_cache, partial
-from typing import Any, NoReturn, TypeVar
+from typing import Any, TypeVar
 
 from faultlab.checks.judging.card import Schedule
 from faultlab.checks.judging.registry import CHECKS, Check
 from faultlab.checks.judging.spec import EVERY_RULE, Call, Operation, Result, Spec, StopCase, Violation, seconds
 from faultlab.checks.judging.subject import NOT_AN_ANSWER, RemoteError, SubjectError, SubjectLost
-from faultlab.checks.judging.trial import Failed, Trial
+from faultlab.checks.judging.trial import Trial
 from faultlab.i18n import _
 from faultlab.sim import lanes
 from faultlab.sim.lanes import NoLanes
@@ -253,19 +253,17 @@ class Engine:
             is_charged = first == rule and (is_pasted or not others or self._broken(t).isdisjoint(others))
             if is_charged or first == EVERY_RULE:
                 t.minimal_case = case[: violation.step + 1]
-                try:
-                    self._fail(t, report, violation, violation.message)
-                except Failed:
-                    if not violation.credit:
-                        raise
+                self._show(t, report, violation)
+                if not violation.credit:
+                    t.fail(violation.message)
                 t.remark = violation.message
                 return violation.credit
         if is_pasted and not report.violations and (report.stopped or not case):
             t.fail(_("This test case is incomplete, or it uses inputs that the contract doesn't cover."))
         if report.violations and not report.supports(rule) and (is_pasted or self._is_blocked(t, rule, is_own)):
-            first_violation = report.violations[0]
-            blocked = _("This rule can't be tested until you fix another failure. {what}", what=first_violation.message)
-            self._fail(t, report, first_violation, blocked)
+            cause = report.violations[0]
+            self._show(t, report, cause)
+            t.fail(_("This rule can't be tested until you fix another failure. {what}", what=cause.message))
         return None
 
     def _broken(self, t: Trial) -> set[str]:
@@ -292,7 +290,8 @@ class Engine:
             return False
         return sum(self.report(t, case).stopped for case in cases) > len(cases) / 2
 
-    def _fail(self, t: Trial, report: Report, violation: Violation, message: str) -> NoReturn:
+    def _show(self, t: Trial, report: Report, violation: Violation) -> None:
+        """Put the call log and the traceback on the card."""
         shown = report.results[: violation.step + 1]
         last = shown[-1][0]
         for error in (part.error for part in (last.then, last) if part and part.error and part.error.raised_by is None):
@@ -308,7 +307,6 @@ class Engine:
         t.log[-1][1] = f"✗ {t.log[-1][1]}".strip()
         if len(t.log) > LOG_LINES_MAX:
             t.log[1 : 2 - LOG_LINES_MAX] = [["...", ""]]
-        t.fail(message)
 
     def _judge_released_format(self, rule: str, t: Trial, case: Sequence[Any]) -> float | None:
         """Saved verdicts and private checks can still hold test cases in the format of earlier releases."""

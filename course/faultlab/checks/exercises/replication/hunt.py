@@ -12,7 +12,7 @@ from typing import Any
 
 from faultlab.checks.exercises.replication.cases import CASES, HOLDS, Call, Case, Event, Impossible
 from faultlab.checks.judging import Check, Schedule, Trial, register
-from faultlab.checks.judging.forms import plan_of
+from faultlab.checks.judging.schema import parse_plan
 from faultlab.checks.judging.registry import CHECKS
 from faultlab.checks.judging.schema import ValidationError
 from faultlab.checks.judging.spec import show
@@ -121,12 +121,12 @@ def _exposes_bug(case: Case, t: Trial, events: Sequence[Event]) -> bool:
 
 
 def _check_schedule(case: Case, t: Trial, _schedule: Schedule) -> None:
-    t.expect(_exposes_bug(case, t, plan_of(t, partial(events_of, case))), _(HOLDS))
+    t.expect(_exposes_bug(case, t, parse_plan(t, partial(events_of, case))), _(HOLDS))
 
 
 def _check_repair(case: Case, t: Trial, schedule: Schedule) -> None:
     """An empty test case stands for the learner's own schedule."""
-    own = plan_of(t, partial(events_of, case), t.objects[1])
+    own = parse_plan(t, partial(events_of, case), t.objects[1])
     # Until then, a card about the unchanged class would give the bug away.
     t.expect(_exposes_bug(case, t, own), _("Your fix is graded only once your schedule reproduces the bug."))
     t.minimal_case = [repr(tuple(event)) for event in schedule]
