@@ -22,6 +22,8 @@ from pathlib import Path
 from autograder.sandbox import folders
 
 HERE = Path(__file__).resolve().parent
+# The only parts of the checks that run next to the learner's code.
+JUDGING_MODULES = ("packing", "program", "scripts", "servant", "wire", "world_steps")
 GRADER = HERE.parent
 
 
@@ -74,8 +76,8 @@ def build_kit() -> Path:
     shutil.copytree(HERE / "kernel", kit / "kernel", ignore=without_caches)
     shutil.copytree(course / "sim", kit / "faultlab" / "sim", ignore=without_caches)
     shutil.copy(course / "errors.py", kit / "faultlab")
-    for name in ("servant.py", "scripts.py", "program.py", "packing.py", "world_steps.py"):
-        shutil.copy(course / "checks" / "judging" / name, kit / "faultlab" / "checks" / "judging")
+    for name in JUDGING_MODULES:
+        shutil.copy(course / "checks" / "judging" / f"{name}.py", kit / "faultlab" / "checks" / "judging")
     for name in ("worker.py", "launch.py"):
         shutil.copy(HERE / name, kit)
     for cache in matplotlib_cache().glob("fontlist-*.json"):

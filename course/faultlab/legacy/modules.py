@@ -17,6 +17,7 @@ MOVED = {
     "faultlab.checks.judging.cases": "faultlab.checks.exercises.replication.cases",
     "faultlab.checks.judging.document_sheets": "faultlab.checks.exercises.bank.document_sheets",
     "faultlab.checks.judging.dr_plans": "faultlab.checks.exercises.disaster_recovery.plan_schema",
+    "faultlab.checks.judging.forms": "faultlab.legacy.checks.forms",
     "faultlab.checks.judging.given": "faultlab.checks.exercises.replication.given",
     "faultlab.checks.judging.lettering": "faultlab.checks.exercises.bank.diagram.lettering",
     "faultlab.checks.judging.paxos_rules": "faultlab.checks.exercises.consensus.paxos_rules",

@@ -15,6 +15,7 @@ import pytest
 from packaging.requirements import Requirement
 from packaging.utils import canonicalize_name
 
+from autograder.sandbox.view import JUDGING_MODULES
 from faultlab.authoring.build import ROOT
 from faultlab.checks import judging
 from faultlab.checks.exercises import TOPICS
@@ -22,7 +23,7 @@ from faultlab.legacy import moved
 
 PACKAGE = ROOT / "course" / "faultlab"
 STANDARD = set(sys.stdlib_module_names)
-SANDBOXED = {"faultlab.errors", "faultlab.sim"}
+IN_SANDBOX = {"faultlab.errors", "faultlab.sim", *(f"faultlab.checks.judging.{name}" for name in JUDGING_MODULES)}
 PROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
 
 
@@ -77,17 +78,7 @@ def breaches(files: Iterator[Path] | list[Path], allowed: set[str], lazy: bool =
         ("errors.py", set()),
         ("sim", {"networkx", "faultlab.sim"}),
         ("models", {"networkx", "faultlab.sim", "faultlab.errors", "faultlab.models"}),
-        (
-            "checks/judging/servant.py",
-            {
-                *SANDBOXED,
-                *(f"faultlab.checks.judging.{name}" for name in ("scripts", "program", "packing", "world_steps")),
-            },
-        ),
-        ("checks/judging/program.py", {*SANDBOXED, "faultlab.checks.judging.servant"}),
-        ("checks/judging/world_steps.py", {*SANDBOXED, "faultlab.checks.judging.packing"}),
-        ("checks/judging/packing.py", set()),
-        ("checks/judging/scripts.py", set()),
+        *((f"checks/judging/{name}.py", IN_SANDBOX) for name in JUDGING_MODULES),
     ],
 )
 def test_the_core_runs_wherever_python_runs(folder: str, allowed: set[str]) -> None:
@@ -120,6 +111,8 @@ DEPTH = {folder: depth for depth, layer in enumerate(LAYERS) for folder in layer
 ALLOWED_UPWARD = {("faultlab.checks.exercises.consensus", "faultlab.legacy")}
 # Instructors may still keep their own mutants in the layout of earlier releases.
 ALLOWED_UPWARD |= {("autograder.calibration", "autograder.legacy")}
+# Exercise 3.4 passes its plan to the failover panel, which must read it exactly as the checks do.
+ALLOWED_UPWARD |= {("faultlab.widgets", "faultlab.checks.exercises.disaster_recovery")}
 
 
 def folder_of(module):
@@ -157,7 +150,9 @@ def test_every_module_that_registers_checks_is_listed_as_a_topic() -> None:
         if path.name != "__init__.py"
         and {f"faultlab.checks.judging.{name}" for name in ("register", "register_spec")} & {*imports(path)}
     }
-    assert registering == set(TOPICS.values())
+    prefix = "faultlab.checks.exercises."
+    loaded = {name.removeprefix(prefix) for module in TOPICS.values() for name in imports(modules()[prefix + module])}
+    assert set(TOPICS.values()) <= registering <= {*TOPICS.values(), *loaded, *(n.rpartition(".")[0] for n in loaded)}
     assert not [topic for topic in TOPICS if not judging.names(topic)]
 
 

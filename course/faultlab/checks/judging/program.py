@@ -25,12 +25,13 @@ from types import CodeType, FunctionType
 from typing import Any
 
 from faultlab import errors
-from faultlab.checks.judging.servant import CASE_FILE, NO_THREAD_S, describe_exception, encode
+from faultlab.checks.judging.wire import CASE_FILE, describe_exception, encode
 from faultlab.sim import lanes, ticks
 from faultlab.sim.limit import Watchdog
 
 # A timeout is split into this many waits, so a pause of the whole process uses up only one of them.
 WAITS = 8
+NO_THREAD_S = 1.0
 ERRORS = {name: value for name, value in vars(errors).items() if isinstance(value, type)}
 
 

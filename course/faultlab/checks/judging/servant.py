@@ -50,20 +50,16 @@ have answered since the last one, each as [lane, ask, handle, args].
 
 from __future__ import annotations
 
-import builtins
 import itertools
-import math
 import queue
 import sys
 import threading
 import time
-import traceback
 from collections import Counter, OrderedDict, defaultdict
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from typing import Any
 
-from faultlab import errors
 from faultlab.checks.judging.packing import INT_BITS_MAX as INT_BITS_MAX
 from faultlab.checks.judging.packing import KEYS_MAX as KEYS_MAX
 from faultlab.checks.judging.packing import PACK_DEPTH_MAX as PACK_DEPTH_MAX
@@ -73,13 +69,22 @@ from faultlab.checks.judging.packing import NotPlain as NotPlain
 from faultlab.checks.judging.packing import pack as pack
 from faultlab.checks.judging.packing import unpack as unpack
 from faultlab.checks.judging.scripts import Script, Scripts
+from faultlab.checks.judging.wire import CONTAINERS as CONTAINERS
+from faultlab.checks.judging.wire import DATA as DATA
+from faultlab.checks.judging.wire import DEPTH_MAX as DEPTH_MAX
+from faultlab.checks.judging.wire import FORMATTED_MAX as FORMATTED_MAX
+from faultlab.checks.judging.wire import ITEMS_MAX as ITEMS_MAX
+from faultlab.checks.judging.wire import TEXT_MAX as TEXT_MAX
+from faultlab.checks.judging.wire import TRACEBACK_CHARS_MAX as TRACEBACK_CHARS_MAX
+from faultlab.checks.judging.wire import VIEWS as VIEWS
+from faultlab.checks.judging.wire import Message as Message
+from faultlab.checks.judging.wire import decode as decode
+from faultlab.checks.judging.wire import describe_exception as describe_exception
+from faultlab.checks.judging.wire import encode as encode
+from faultlab.checks.judging.wire import exception_class as exception_class
+from faultlab.checks.judging.wire import learner_frames as learner_frames
 from faultlab.sim import lanes, ticks
 
-DEPTH_MAX = 40
-ITEMS_MAX = 250_000
-TEXT_MAX = 4_000_000
-TRACEBACK_CHARS_MAX = 4_000
-FORMATTED_MAX = 256
 # One answer to steps ends when it has used so much room, or taken so many seconds.
 ANSWER_ROOM, ANSWER_SECONDS = 1_000_000, 0.5
 IDLE_S = 1.0  # after which a lane without work ends
@@ -89,137 +94,9 @@ SCRIPTED_MAX = 256
 NO_THREAD_S = 1.0
 REPEAT_S = 0.01  # well below the silence that the judge takes for a blocked lane
 LIMIT_S = 10.0 / ticks.SLOWER
-CASE_FILE = "<test case>"
-_OWN_FILES = (__file__, __file__.replace("servant.py", "program.py"), CASE_FILE)
 
 # Taken now: a learner may put a clock of their own in its place.
 _monotonic = time.monotonic
-
-Message = dict[str, Any]
-CONTAINERS = (list, tuple, set, frozenset, dict)
-# Classes that make data when they are called; any other that extends a container makes an object.
-DATA = frozenset({*CONTAINERS, Counter, OrderedDict, defaultdict})
-VIEWS = (type({}.keys()), type({}.values()), type({}.items()))
-
-
-def encode(value: Any, keep: Callable[[Any], int], made: bool = False) -> Any:
-    """`value` as JSON data; objects that are not plain data are handed to `keep`, which returns the number of their
-    reference. With `made` it is what a class has made: an object, even if the class extends dict."""
-    if value is None or type(value) is bool or (type(value) is float and math.isfinite(value)):
-        return value
-    budget = [ITEMS_MAX]
-
-    def refer(item: Any) -> Message:
-        return {"$ref": keep(item), "type": type(item).__name__}
-
-    def walk(item: Any, depth: int, hashed: bool = False) -> Any:
-        budget[0] -= 1
-        if depth > DEPTH_MAX or budget[0] < 0:
-            raise NotPlain("the value is too deep or too large to be looked at")
-        kind = type(item)
-        if item is None or kind is bool:
-            return item
-        # By the type, and by the base class's own methods: a subclass may lie about what it is.
-        if issubclass(kind, int):
-            if int.bit_length(item) > INT_BITS_MAX:  # Python writes no number of more than 4300 digits
-                raise NotPlain(TOO_LARGE_NUMBER)
-            return int.__int__(item)
-        if issubclass(kind, float):
-            number = float.__float__(item)
-            return number if math.isfinite(number) else {"$f": repr(number)}
-        if issubclass(kind, str):
-            if str.__len__(item) > TEXT_MAX:
-                raise NotPlain(f"a text of more than {TEXT_MAX:,} characters is too large to be looked at")
-            return str.__str__(item)
-        if issubclass(kind, tuple):
-            return {"$t": [walk(x, depth + 1, hashed) for x in tuple.__iter__(item)]}
-        if hashed:  # a key here, and what it would be there can be none
-            return refer(item)
-        if issubclass(kind, list):
-            return [walk(x, depth + 1) for x in list.__iter__(item)]
-        if issubclass(kind, dict):
-            return {"$d": [[walk(k, depth + 1, True), walk(v, depth + 1)] for k, v in dict.items(item)]}
-        if issubclass(kind, (set, frozenset)):
-            items = set.__iter__(item) if issubclass(kind, set) else frozenset.__iter__(item)
-            return {"$s": [walk(x, depth + 1, True) for x in items]}
-        return [walk(x, depth + 1) for x in item] if kind in VIEWS else refer(item)
-
-    if made and type(value) not in DATA and issubclass(type(value), CONTAINERS):
-        return refer(value)
-    return walk(value, 0)
-
-
-def decode(data: Any, reference: Callable[[Message], Any]) -> Any:
-    """The value that `data` stands for; a reference or a callback handle is looked up by `reference`."""
-    if isinstance(data, list):
-        return [decode(x, reference) for x in data]
-    if not isinstance(data, dict):
-        return data
-    if "$f" in data:
-        return float(data["$f"])
-    if "$t" in data:
-        return tuple(decode(x, reference) for x in data["$t"])
-    if "$s" in data:
-        return {decode(x, reference) for x in data["$s"]}
-    if "$d" in data:
-        return {decode(k, reference): decode(v, reference) for k, v in data["$d"]}
-    return reference(data)
-
-
-def exception_class(name: str) -> type[Exception]:
-    """The class of that name among `faultlab.errors` and Python's own; RuntimeError where there is none."""
-    for place in (errors, builtins):
-        found = getattr(place, name, None)
-        if isinstance(found, type) and issubclass(found, Exception):
-            return found
-    return RuntimeError
-
-
-def describe_exception(error: BaseException, keep: Callable[[Any], int]) -> Message:
-    """An exception as plain data: class names from the most specific on, message, attributes, and the learner's own
-    frames."""
-    attributes = {}
-    for name, value in list(vars(error).items())[:50]:
-        if not name.startswith("_"):
-            try:
-                attributes[name] = encode(value, keep)
-            except NotPlain:
-                continue
-    try:
-        message = str(error)[:2_000]
-    except Exception:
-        message = ""
-    return {
-        "types": [c.__name__ for c in type(error).__mro__ if c not in (object, BaseException)],
-        "message": message,
-        "attributes": attributes,
-        "raised_by": getattr(error, "_faultlab_ask", None),
-        "traceback": learner_frames(error),
-    }
-
-
-def learner_frames(error: BaseException) -> str:
-    """The traceback without our own frames, shortened from the top."""
-    try:
-        # Code fails in the same few places thousands of times, and to format one takes longer than the call did.
-        places, step = [], error.__traceback__
-        while step is not None:
-            code = step.tb_frame.f_code
-            if code.co_filename not in _OWN_FILES:
-                places.append((code.co_filename, code, step.tb_lasti))
-            step = step.tb_next
-        text = _formatted.get(tuple(places))
-        if text is None:
-            if len(_formatted) >= FORMATTED_MAX:
-                _formatted.clear()
-            frames = [f for f in traceback.extract_tb(error.__traceback__) if f.filename not in _OWN_FILES]
-            text = _formatted[tuple(places)] = "".join(traceback.format_list(frames))[-TRACEBACK_CHARS_MAX:]
-    except Exception:
-        return ""
-    return text
-
-
-_formatted: dict[tuple[Any, ...], str] = {}
 
 
 class TooManyLines(RuntimeError):

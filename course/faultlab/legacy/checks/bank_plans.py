@@ -6,9 +6,9 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 from faultlab.checks.exercises.bank.bank_plans import MOST
-from faultlab.checks.judging.forms import Found, NotAPlan, dict_of, known
 from faultlab.checks.judging.quantities import brief
 from faultlab.i18n import _
+from faultlab.legacy.checks.forms import Found, NotAPlan, dict_of, known
 
 TAKEOVER_KEYS = ("check_interval", "failure_threshold", "trigger", "fence", "redirect")
 

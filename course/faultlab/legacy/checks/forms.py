@@ -6,7 +6,8 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import Any, TypeVar
 
 from faultlab.checks.judging.quantities import NotAQuantity, brief, duration_s, share, spoken
-from faultlab.checks.judging.schema import ValidationError
+from faultlab.checks.judging.schema import ValidationError, parse_plan
+from faultlab.checks.judging.subject import Ref
 from faultlab.checks.judging.trial import Trial
 from faultlab.i18n import _
 
@@ -14,6 +15,10 @@ Found = TypeVar("Found")
 
 
 NotAPlan = ValidationError
+
+
+def plan_of(t: Trial, read_in: Callable[[Any], Found | None], plan: Ref | None = None) -> Found:
+    return parse_plan(t, read_in, plan)
 
 
 def understood(t: Trial, read_in: Callable[..., Found], *given: Any) -> Found:

@@ -12,9 +12,8 @@ from typing import Any
 
 from faultlab.checks.exercises.replication.cases import CASES, HOLDS, Call, Case, Event, Impossible
 from faultlab.checks.judging import Check, Schedule, Trial, register
-from faultlab.checks.judging.schema import parse_plan
 from faultlab.checks.judging.registry import CHECKS
-from faultlab.checks.judging.schema import ValidationError
+from faultlab.checks.judging.schema import ValidationError, parse_plan
 from faultlab.checks.judging.spec import show
 from faultlab.i18n import N_, _
 from faultlab.legacy.moved import old_attributes
