@@ -150,9 +150,11 @@ def test_every_module_that_registers_checks_is_listed_as_a_topic() -> None:
         if path.name != "__init__.py"
         and {f"faultlab.checks.judging.{name}" for name in ("register", "register_spec")} & {*imports(path)}
     }
-    prefix = "faultlab.checks.exercises."
-    loaded = {name.removeprefix(prefix) for module in TOPICS.values() for name in imports(modules()[prefix + module])}
-    assert set(TOPICS.values()) <= registering <= {*TOPICS.values(), *loaded, *(n.rpartition(".")[0] for n in loaded)}
+    loaded, files = [f"faultlab.checks.exercises.{module}" for module in TOPICS.values()], modules()
+    for name in loaded:  # grows, because a topic's module may import others that register checks
+        imported = {part for module in imports(files[name]) for part in (module, module.rpartition(".")[0])}
+        loaded += (imported & files.keys()) - set(loaded)
+    assert set(TOPICS.values()) <= registering <= {name.removeprefix("faultlab.checks.exercises.") for name in loaded}
     assert not [topic for topic in TOPICS if not judging.names(topic)]
 
 

@@ -1,6 +1,6 @@
 """The checks, one folder per exercise.
 
-A check is named "<topic>.<behavior>", and one module registers all the checks of a topic. The other modules in an
+A check is named "<topic>.<behavior>", and importing a topic's module registers all of its checks. The other modules in an
 exercise's folder support those.
 """
 
