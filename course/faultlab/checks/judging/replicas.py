@@ -27,11 +27,14 @@ TEXT_CHARS, NUMBER_BITS = 32, 64
 STATE_CHARS_MAX = 1_000
 READ = "read({replica})"  # `Replicated.operations` replaces this with the data type's own query
 PRELUDE = """
-import json
+import json, marshal
 from faultlab.checks.judging.servant import bounded, decode, encode
 
 def transmit(data):
-    return decode(json.loads(json.dumps(encode(data, lambda item: 0))), lambda reference: None)
+    try:
+        return marshal.loads(marshal.dumps(data, 2))  # version 2 shares no objects, not even strings
+    except ValueError:  # a Counter, for example
+        return decode(json.loads(json.dumps(encode(data, lambda item: 0))), lambda reference: None)
 
 copy = spy("copy", transmit)
 
