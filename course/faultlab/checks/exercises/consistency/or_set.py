@@ -35,7 +35,7 @@ class ORSet(Replicated):
     }
     opening = "a.add('ox'); a.add('emu'); a -> b; a.remove('emu'); a -> b"
     workloads = (
-        "100 times a.add('tag {i}') & a.remove('tag {i}')",
+        "150 times a.add('tag {i}') & a.remove('tag {i}')",
         "60 times restart a & a.add('ant')",
         "60 times a.add('ant') & a.add('bee')",
         "60 times a.add('ant') & a -> b & b.remove('ant')",

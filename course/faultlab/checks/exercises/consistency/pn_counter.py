@@ -66,8 +66,8 @@ class PNCounter(Replicated):
         return set() if equal(actual, expected) else {None}
 
     def suspects(self, replica: str, item: None, merge: Merge) -> list[str]:
-        rules = ["merge", *when(merge.overlaps, "repeated")]
-        return [*(reversed(rules) if merge.is_stale else rules), *when(self.expected(self.live(replica)) < 0, "local")]
+        rules = ["repeated"] if merge.is_stale and merge.overlaps else ["merge", *when(merge.overlaps, "repeated")]
+        return [*rules, *when(self.expected(self.live(replica)) < 0, "local")]
 
     def size_max(self, replica: str) -> int:
         return 10 + 6 * len(self.created)

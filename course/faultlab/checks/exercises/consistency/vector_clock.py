@@ -97,7 +97,7 @@ class Clock(Spec):
 
     @operation("{clock}.receive({message})", then=VECTOR, shrink=["message"], clock=any_clock, message=any_message)
     def receive(self, result: Result, clock: str, message: Vector) -> None:
-        new = message.keys() - {self.processes[clock], *self.vectors[clock]}
+        new = message.keys() - self.vectors[clock].keys()
         is_taken_in = isinstance(result.value, dict) and all(message[name] and name in result.value for name in new)
         if new and is_taken_in:
             self.require("unknown", True, "")
