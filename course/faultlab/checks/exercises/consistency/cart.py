@@ -39,7 +39,7 @@ class Cart(Replicated):
     topic = "cart"
     objects = ("Cart",)
     query = "items"
-    replicas = ("phone", "tablet", "laptop", "tv")
+    replicas: ClassVar[Sequence[str]] = ("phone", "tablet", "laptop", "tv")
     merge_rule = "offline"
     independent = ("conflicts", "settles")
     rules: ClassVar = {

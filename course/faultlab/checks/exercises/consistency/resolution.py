@@ -42,7 +42,8 @@ class LastWriter(Spec):
 
     @operation("last_writer({versions})", shrink=["versions"])
     def resolve(self, result: Result, versions: list[dict[str, Any]]) -> None:
-        winner = max(versions, key=lambda version: (version["time_s"], version["writer"]), default={"value": None})
+        ranked = sorted(versions, key=lambda version: (version["time_s"], version["writer"]))
+        winner: dict[str, Any] = ranked[-1] if ranked else {"value": None}
         tied = sum(version["time_s"] == winner["time_s"] for version in versions)
         is_simple_tie = 1 < tied == len(versions) and winner["value"] and winner["time_s"] > 0
         self.expect(
