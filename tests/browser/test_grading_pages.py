@@ -212,7 +212,7 @@ def test_the_assignment_list_fetches_the_exercise_in_the_language_lab_was_opened
 def test_validate_names_the_checks_that_fail_and_says_why_in_that_language(validated):
     assert 'check("breaker.reopens", CircuitBreaker)' in validated
     assert 'check("breaker.threshold", CircuitBreaker)' not in validated
-    assert "неверно: " in validated and "ответа нет: " in validated
+    assert "не зачтено: " in validated and "ответа нет: " in validated
 
 
 def test_a_submission_stands_in_the_list(handed_in):
@@ -235,7 +235,7 @@ def test_autograding_from_the_formgrader_is_done_by_the_judge(lab_ru, autograded
 
 def test_the_page_for_grading_by_hand_shows_verdicts_and_words(graded_by_hand):
     assert WORDS in graded_by_hand
-    assert "неверно" in graded_by_hand and "верно" in graded_by_hand
+    assert "✗ не зачтено" in graded_by_hand and "✓ зачтено" in graded_by_hand
 
 
 def test_the_feedback_tells_the_score_the_stories_and_what_the_person_said(feedback):
@@ -243,7 +243,7 @@ def test_the_feedback_tells_the_score_the_stories_and_what_the_person_said(feedb
     text = frame.locator("body").inner_text()
     points = re.search(r"(\d+) (?:/|из) 100", text)
     assert points and 7 < int(points[1]) < 47
-    assert COMMENT in text and "неверно" in text
+    assert COMMENT in text and "не зачтено" in text
     assert frame.locator(".fl-story svg").first.is_visible()
 
 

@@ -24,6 +24,7 @@ from autograder.judge.runner import Private
 from autograder.reports.overview.page import Overview
 from autograder.workflow.course import Course
 from faultlab.authoring import build
+from faultlab.checks.judging.story import Story
 from faultlab.i18n import catalogue
 from faultlab.sim.trace import Trace
 from tests.sampling import THOROUGH, sampled
@@ -328,10 +329,20 @@ def test_the_schedule_in_the_feedback_plays_without_a_network(disaster):
 
 
 @pytest.mark.browser
-def test_the_feedback_fits_a_phone_and_its_story_can_be_scrubbed_without_a_network(resilience):
+def test_the_feedback_fits_a_phone_and_shows_the_call_log_without_a_network(resilience):
     with offline_page(resilience.page("begun")) as shown:
         shown.set_viewport_size({"width": 360, "height": 800})
         assert shown.evaluate("document.documentElement.scrollWidth") == 360
+        assert "# ✗" in shown.locator(".fl-card pre").first.inner_text()
+
+
+@pytest.mark.browser
+def test_the_diagram_of_a_hand_written_check_can_be_scrubbed(tmp_path):
+    story = Story()
+    for second in range(5):
+        story.add(second, 1, "call", "call(request)")
+    (tmp_path / "story.html").write_text(story.to_html(), encoding="utf-8")
+    with offline_page(tmp_path / "story.html") as shown:
         slider = shown.locator(".fl-story input[type=range]").first
         steps = shown.locator(".fl-story").first.locator("[data-step]")
         assert steps.count() > 3

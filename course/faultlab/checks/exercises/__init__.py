@@ -1,7 +1,7 @@
 """The checks, one folder per exercise.
 
-A check is named "<topic>.<behavior>", and importing a topic's module registers all of its checks. The other modules in an
-exercise's folder support those.
+A check is named "<topic>.<behavior>", and importing a topic's module registers all of its checks. The other modules
+in an exercise's folder support those.
 """
 
 # Each topic's module, relative to this package.

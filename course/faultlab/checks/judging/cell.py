@@ -18,7 +18,7 @@ from typing import Any
 
 from faultlab.checks.judging.card import NOT_HERE, RIGHT, STATUS_NAMES, Verdict
 from faultlab.checks.judging.play import judge
-from faultlab.checks.judging.registry import find
+from faultlab.checks.judging.registry import Check, find
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from faultlab.i18n import _
 from faultlab.sim import lanes
@@ -64,6 +64,22 @@ class CheckFailed(Exception):
         return textwrap.wrap(str(self), 90)
 
 
+class BadArgument(ValueError):
+    """A `case` or `seed` that the check can't use. A notebook shows only the message."""
+
+    def _render_traceback_(self) -> list[str]:
+        return [str(self)]
+
+
+def _with_case(chosen: Check, case: str) -> Check:
+    if chosen.parse is None:
+        raise BadArgument(_("{name} doesn't take a case. To run a hidden test case, pass its seed.", name=chosen.name))
+    try:
+        return replace(chosen, examples=[chosen.parse(str(case))], generate=None)
+    except ValueError as error:
+        raise BadArgument(str(error)) from None
+
+
 def _elsewhere(factory: Any, steps: Sequence[Any]) -> list[list[Any]]:
     from faultlab.sim.audit import other_processes
 
@@ -91,12 +107,10 @@ def check(name: str, *objects: Any, case: str | None = None, seed: int | None = 
 
     chosen = find(name)
     if case is not None:
-        if chosen.parse is None:
-            raise ValueError(_("{name} doesn't take a case. To run a hidden test case, pass its seed.", name=name))
-        chosen = replace(chosen, examples=[chosen.parse(case)], generate=None)
+        chosen = _with_case(chosen, case)
     elif seed is not None:
         if chosen.generate is None:
-            raise ValueError(_("{name} has no hidden test cases, so it doesn't take a seed.", name=name))
+            raise BadArgument(_("{name} has no hidden test cases, so it doesn't take a seed.", name=name))
         chosen = replace(chosen, examples=[])
     else:
         LATEST.pop(name, None)  # in case the learner interrupts this run

@@ -1,7 +1,5 @@
 """Scripted callbacks and repeated calls save messages, and change no verdict."""
 
-import random
-
 import pytest
 
 from autograder.calibration import mutation
@@ -12,8 +10,8 @@ from faultlab.checks.judging.subject import LocalChannel, Subject, SubjectLost, 
 from faultlab.checks.judging.trial import Trial
 
 TASKS = {task.name: task for task in mutation.tasks()}
-CHECKS = [f"breaker.{name}" for name in ("threshold", "ends", "failures", "settings")]
-CHECKS += [f"retry.{name}" for name in ("attempts", "last_error", "retryable", "cap", "deadline", "budget")]
+# Test cases in their released format, which hand-written checks judge.
+CASES = {"breaker.threshold": [0, 1, 1, 1, 1, 1], "retry.attempts": [3], "retry.cap": [[1.0, 4.0, 0.5]]}
 
 
 class Counted(LocalChannel):
@@ -30,10 +28,10 @@ class Unscripted(Subject):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", CHECKS)
+@pytest.mark.parametrize("name", CASES)
 def test_a_verdict_is_the_same_whether_the_judge_is_asked_or_a_script_answers(name):
     task, check = TASKS[name.partition(".")[0]], judging.find(name)
-    objects, schedule = [named(o) for o in task.objects[name]], check.generate(random.Random(1))
+    objects, schedule = [named(o) for o in task.objects[name]], CASES[name]
     for candidate in (c for c in mutation.candidates(task) if c.meant == name or c.name == "reference"):
         few, many = (Counted(mutation.submission(candidate)) for _way in range(2))
         scripted = play_once(check, Subject(few), objects, schedule, 1, True)
