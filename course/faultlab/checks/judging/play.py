@@ -128,13 +128,13 @@ def _not_written(traceback: str) -> str:
 
 
 def _kept(trace: Trace, at: int | None) -> tuple[dict[str, Any] | None, int | None]:
-    """A trace as it can be kept with a grade: not much beyond the moment that matters, and nothing that is too big."""
-    if at is not None:
-        trace = trace.head(at + 1 + EVENTS_AFTER)
-    if len(trace) > TRACE_EVENTS_MAX:
-        return None, None
-    data = trace.to_json()
-    return (data, at) if len(json.dumps(data)) <= TRACE_CHARS_MAX else (None, None)
+    """The part of a trace to save with a grade: through the last violation if that fits, or else through event `at`."""
+    violations = [finding.event for finding in trace.findings if finding.status == "violated"]
+    for last in [None] if at is None else dict.fromkeys([max([at, *violations]), at]):
+        head = trace if last is None else trace.head(last + 1 + EVENTS_AFTER)
+        if len(head) <= TRACE_EVENTS_MAX and len(json.dumps(data := head.to_json())) <= TRACE_CHARS_MAX:
+            return data, at
+    return None, None
 
 
 def _shrink(check: Check, subject: Subject, objects: Sequence[Ref], verdict: Verdict) -> Verdict:
