@@ -62,7 +62,8 @@ class Verdict:
         """The card as text, for terminals and screen readers."""
         headline = f"{self._headline()}: {_(self.title)}" + (f"\n  {self.message}" if self.message else "")
         if self.trace is not None:
-            details = trace_text(Trace.from_json(self.trace), self.at)
+            lines = trace_text(Trace.from_json(self.trace), self.at).splitlines()
+            details = "\n".join(line for line in lines if not self._repeats_message(line))
         elif self.log:
             details = textwrap.indent(_log_text(self.log), "  ")
         elif self._is_checklist():
@@ -100,6 +101,10 @@ class Verdict:
     def _headline(self) -> str:
         share = f" ({percent(self.fraction, 0)})" if self.status == PARTLY else ""
         return f"{_SIGNS[self.status]} {_(STATUS_NAMES[self.status])}{share}"
+
+    def _repeats_message(self, line: str) -> bool:
+        because = line.partition(": ")[2]
+        return line.startswith("!! ") and bool(because) and because in self.message
 
     def _is_checklist(self) -> bool:
         """Whether the check only made notes, as a plan's does, so there's no sequence of calls to draw."""

@@ -256,6 +256,9 @@ def _told(event: TraceEvent, sent: Mapping[int, Plain]) -> str:
             return _("{node} starts", node=node)
         case "crash":
             return _("{node} crashes", node=node)
+        case "cut":
+            links = ", ".join(f"{source} -> {target}" for source, target in detail)
+            return _("network partition: {links} blocked", links=links) if links else _("the network partition heals")
         case "error":
             return _("{node} raises {error}", node=node, error=detail)
         case "note":
