@@ -5,7 +5,7 @@ import random
 import pytest
 
 from faultlab.checks import judging
-from faultlab.checks.exercises.consistency import carts
+from faultlab.checks.exercises.consistency import cart_tests, carts
 from tests.replicated import right, verdict_on
 
 OF_TESTS = [name for name in judging.names("cart") if ".tests_" in name]
@@ -187,14 +187,16 @@ def test_a_test_that_never_stops_calling_is_stopped():
     assert "more than 3,000 calls in one test" in verdict_on([endless], "cart.tests_right").message
 
 
-def test_all_tests_together_have_a_number_of_calls_too():
+def test_all_tests_together_have_a_number_of_calls_too(monkeypatch):
+    monkeypatch.setattr(cart_tests, "CALLS_IN_ALL", 50)
+
     def long(Cart):
         cart = Cart("phone")
-        for _call in range(2_600):
+        for _call in range(26):
             cart.items()
 
     assert verdict_on([long], "cart.tests_right").message.startswith("All your tests passed on a buggy cart.")
-    assert "more than 5,000 calls in total" in verdict_on([long, long], "cart.tests_right").message
+    assert "more than 50 calls in total" in verdict_on([long, long], "cart.tests_right").message
 
 
 def test_who_passes_every_cart_once_and_fails_it_when_asked_again_has_found_nothing():

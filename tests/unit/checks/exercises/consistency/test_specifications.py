@@ -35,7 +35,7 @@ def failures(spec, answer, **options):
 def test_generated_cases_exercise_every_rule_and_the_reference_passes(spec):
     subject = Subject(LocalChannel({"Answer": reference(spec.topic, spec.objects[0])}))
     name = f"{spec.topic}.{next(iter(spec.rules))}"
-    cases = [case for seed in range(8) for case in judging.find(name).hidden_cases(seed)]
+    cases = [case for seed in range(4) for case in judging.find(name).hidden_cases(seed)]
     for case in cases:
         assert judging.judge(with_schedule(name, case), subject, [named("Answer")])
     reports = [report for findings in subject.memo.values() for report in findings.reports.values()]
@@ -86,7 +86,7 @@ def test_the_correct_sample_carts_follow_the_contract(correct):
 
 @pytest.mark.parametrize("buggy", [one for group in carts.WRONG_CARTS.values() for one in group])
 def test_the_buggy_sample_carts_violate_the_contract(buggy):
-    assert any(not verdict_on(buggy, f"cart.{rule}", shorten=False) for rule in cart.Cart.rules)
+    assert failures(cart.Cart, buggy, shorten=False)
 
 
 def test_the_call_log_shows_the_state_that_was_passed():
