@@ -23,7 +23,7 @@ Message = dict[str, Any]
 CONTAINERS = (list, tuple, set, frozenset, dict)
 # Classes that make data when they are called; any other that extends a container makes an object.
 DATA = frozenset({*CONTAINERS, Counter, OrderedDict, defaultdict})
-VIEWS = (type({}.keys()), type({}.values()), type({}.items()))
+VIEWS: tuple[type, ...] = (type({}.keys()), type({}.values()), type({}.items()))
 
 
 def encode(value: Any, keep: Callable[[Any], int], made: bool = False) -> Any:
