@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+from tests.answers import code_of
+
 CODE = """
 import faultlab
 faultlab.use_language("{language}")
@@ -33,8 +35,8 @@ def test_a_failed_check_plays_the_schedule_that_breaks_the_protocol(notebook_pag
     assert clock.inner_text() != opened
     assert player.locator(".fl-pl-verdicts").inner_text()
     notebook.screenshot(f"card-{language}", card)
-    card.locator("summary").last.click()
-    assert "voted_for" in card.locator("pre").last.inner_text()
+    card.locator("summary").nth(1).click()
+    assert "voted_for" in card.locator("pre").first.inner_text()
     assert not [text for text in notebook.complaints if "sandbox" not in text.lower()]
 
 
@@ -45,3 +47,20 @@ def test_an_untrusted_card_asks_for_a_rerun_where_the_player_was(notebook_page):
     page.evaluate("() => { jupyterapp.shell.currentWidget.content.widgets[0].model.trusted = false }")
     page.locator(".fl-card iframe").wait_for(state="detached")
     assert line in page.locator(".fl-card").inner_text()
+
+
+def test_the_snippet_on_a_card_reproduces_its_failure(notebook_page):
+    setup = f"""
+import faultlab
+faultlab.use_language("en")
+from faultlab.checks import check
+{code_of("3.2-resilience/breaker", "one_too_late")}
+"""
+    notebook_page.put(setup + 'check("breaker.threshold", CircuitBreaker)', errors=True)
+    card = notebook_page.page.locator(".fl-card")
+    message = card.locator("p").first.inner_text()
+    card.locator("summary").last.click()
+    snippet = card.locator("pre").last.inner_text()
+    assert "expected 'OPEN', got 'CLOSED'" in message and "case=" in snippet
+    notebook_page.put(setup + snippet, errors=True)
+    assert card.locator("p").first.inner_text() == message

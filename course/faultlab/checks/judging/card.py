@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import html
+import re
 import textwrap
 from dataclasses import dataclass, field
 from typing import Any
@@ -83,7 +84,8 @@ class Verdict:
             f"<div><b>{html.escape(self._headline())}</b> · {title}</div>"
         ]
         if self.message:
-            parts.append(f'<p style="margin:.4em 0;overflow-wrap:anywhere">{html.escape(self.message)}</p>')
+            message = re.sub(r"`([\w.]+)`", r"<code>\1</code>", html.escape(self.message))
+            parts.append(f'<p style="margin:.4em 0;overflow-wrap:anywhere">{message}</p>')
         if self.traceback:
             parts.append(_code(self.traceback))
         if self.trace is not None:
@@ -137,7 +139,7 @@ def _code(text: str, style: str = "", from_end: bool = False) -> str:
     frame = "max-height:22em;overflow:auto" + (";display:flex;flex-direction:column-reverse" if from_end else "")
     return (
         f'<div style="{frame}"><pre style="margin:.3em 0 .3em 1em;white-space:pre-wrap;overflow-wrap:anywhere;'
-        f'flex:none;{style}">{html.escape(text)}</pre></div>'
+        f'word-break:normal;flex:none;{style}">{html.escape(text)}</pre></div>'
     )
 
 
