@@ -150,22 +150,23 @@ def test_what_was_graded_is_not_graded_again(old_course):
 
 @pytest.mark.slow
 @pytest.mark.sandbox
-def test_the_same_work_still_has_the_same_points(old_course):
-    """Ada's answer is right: fetched at that time, it still has full marks."""
+def test_old_grades_change_only_on_request_and_old_work_is_still_graded_fairly(old_course):
+    """Ada's answer is correct. Bob's has one mistake, which the releases charged in three checks."""
+    scores = unpadded((old_course / "progress.txt").read_text("utf-8"))
+    faultlab("grade", "likes")
+    shown = unpadded(faultlab("progress"))
+    assert all(now.startswith(then) for now, then in zip(shown, scores, strict=True))
     points = {}
     for student in ("ada", "bob"):
         record = old_course / "grading" / "autograded" / student / "likes" / "verdicts.json"
         then = read(record)["verdicts"]
         assert "[1/1]" in faultlab("grade", "likes", "--again", "--student", student)
         now = read(record)["verdicts"]
-        assert {k: (v["status"], v["score"]) for k, v in now.items()} == {
-            k: (v["status"], v["score"]) for k, v in then.items()
-        }
+        assert now.keys() == then.keys() and all(now[cell]["score"] >= then[cell]["score"] for cell in then)
         points[student] = sum(v["score"] for v in now.values())
-    assert points == {"ada": 15.0, "bob": 6.0}
-    shown = unpadded(faultlab("progress"))
-    scores = unpadded((old_course / "progress.txt").read_text("utf-8"))
-    assert all(now.startswith(then) for now, then in zip(shown, scores, strict=True)), "a person's points stay"
+    assert points == {"ada": 15.0, "bob": 12.0} and now["pn_counter-repeated"]["status"] == "wrong"
+    ada, bob = unpadded(faultlab("progress"))
+    assert ada.startswith("ada likes 16.5 of 17") and bob.startswith("bob likes 13.5 of 17"), "manual points stay"
 
 
 @pytest.mark.thorough

@@ -11,6 +11,7 @@ import pytest
 
 from autograder.calibration import held_out, mutation
 from faultlab.checks import judging
+from faultlab.checks.exercises import TOPICS
 from tests.sampling import THOROUGH, sampled
 from tests.touched import changed
 
@@ -29,7 +30,7 @@ CHANGED = changed()
 
 def is_changed(task):
     places = (
-        f"course/faultlab/checks/{task.name}.py",
+        f"course/faultlab/checks/exercises/{TOPICS[task.name].replace('.', '/')}",
         f"solutions/{task.assignment}.md",
         f"autograder/calibration/answers/{task.title}/",
     )
@@ -44,6 +45,8 @@ def in_sample(task, candidate):
 @pytest.mark.parametrize(("task", "candidate"), sampled(CASES, in_sample, lambda task, c: f"{task.name}-{c.name}"))
 def test_the_checks_tell_wrong_from_right(task, candidate):
     seeds = SEEDS if candidate.meant or is_changed(task) or THOROUGH else 1
+    if candidate.meant in task.objects and (target := judging.find(candidate.meant)).pool:
+        seeds = target.hidden  # a specification relies on generated cases instead of one example per mistake
     result = mutation.examine(task, candidate, seeds)
     assert not result.missed, (result.alarms, result.flakes, result.broken)
 

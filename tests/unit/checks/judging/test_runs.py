@@ -71,7 +71,7 @@ def test_a_violated_property_fails_with_the_check_s_sentence_and_the_shortest_sc
     assert [event.kind for event in trace if event.kind == "timer"] == ["timer", "timer"]
     assert [f.because for f in trace.findings] == ["Two nodes lead at once."] and trace.findings[0].event == found.at
     text = found.to_text()
-    assert "A: timer 'election' fires   [role='leader']" in text and "!! one leader: Two nodes lead at once." in text
+    assert "A: timer 'election' fires   [role='leader']" in text and text.count("Two nodes lead at once.") == 1
 
 
 def test_what_must_happen_and_does_not_is_wrong():
