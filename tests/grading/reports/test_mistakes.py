@@ -22,7 +22,7 @@ def verdict():
 
 
 def is_recognized(mistakes, verdict):
-    return any(text.endswith("a failed probe is one failure of five.") for text in mistakes.like(verdict, "en"))
+    return any(text.endswith("so one failed probe doesn't reopen it.") for text in mistakes.like(verdict, "en"))
 
 
 @pytest.fixture
