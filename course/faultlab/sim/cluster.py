@@ -21,6 +21,7 @@ Source: stateright and DSLabs for handlers that are searched as they are run; TL
 
 from __future__ import annotations
 
+import marshal
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import permutations
@@ -98,8 +99,20 @@ class _Numbers:
     def __init__(self) -> None:
         self.items: list[Any] = []
         self._known: dict[str, int] = {}
+        self._by_bytes: dict[bytes, int] = {}
 
     def of(self, item: Any, key: Plain) -> int:
+        # Equal bytes mean equal data, and marshal is many times faster than `literal`.
+        try:
+            data = marshal.dumps(key, 2)
+        except ValueError:
+            return self._by_literal(item, key)
+        number = self._by_bytes.get(data)
+        if number is None:
+            number = self._by_bytes[data] = self._by_literal(item, key)
+        return number
+
+    def _by_literal(self, item: Any, key: Plain) -> int:
         text = literal(key)
         number = self._known.get(text)
         if number is None:

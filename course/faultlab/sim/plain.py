@@ -85,6 +85,10 @@ def _items(values: Iterable[Plain], depth: int, met: list[type] | None) -> list[
     return items
 
 
+# The model checker calls `literal` for every step, so containers skip the recursive call for these types.
+_AS_REPR = frozenset({type(None), bool, int, str})
+
+
 def literal(value: Plain) -> str:
     """`value` as a Python literal; the same text for equal data of equal types.
 
@@ -98,13 +102,17 @@ def literal(value: Plain) -> str:
     if kind in ATOMS:
         return repr(value)
     if kind is tuple:
-        inside = ", ".join(map(literal, value))
+        inside = ", ".join([repr(x) if type(x) in _AS_REPR else literal(x) for x in value])
         return f"({inside},)" if len(value) == 1 else f"({inside})"
     if kind is list:
-        return f"[{', '.join(map(literal, value))}]"
+        return f"[{', '.join([repr(x) if type(x) in _AS_REPR else literal(x) for x in value])}]"
     if kind is dict:
-        pairs = sorted((literal(k), literal(v)) for k, v in value.items())
-        return "{" + ", ".join(f"{k}: {v}" for k, v in pairs) + "}"
+        pairs = [
+            (repr(k) if type(k) is str else literal(k), repr(v) if type(v) in _AS_REPR else literal(v))
+            for k, v in value.items()
+        ]
+        pairs.sort()
+        return "{" + ", ".join(map(": ".join, pairs)) + "}"
     if kind is set:
         return "{" + ", ".join(sorted(map(literal, value))) + "}" if value else "set()"
     return literal(_bare(value, _base(kind)))

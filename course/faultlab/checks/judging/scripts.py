@@ -8,6 +8,7 @@ if it had been asked. A script holds inputs only, never what the check expects.
     ("clock",)                              the time, which comes with every message; a reading is not reported
     ("sleep",)                              moves the clock by its argument
     ("uniform", draw)                       the point at that share of the way between its two arguments
+    ("accept",)                             returns None if its one argument is JSON data
     ("none_of", names)                      whether the class of an exception has none of these names
     ("outcomes", outcomes, times, lasts_s)  moves the clock, and returns or raises the next of them, in a circle
 
@@ -18,6 +19,7 @@ that moves the clock is for checks in which one call runs at a time. This file i
 from __future__ import annotations
 
 import itertools
+import json
 from collections.abc import Callable, Sequence
 from typing import Any
 
@@ -46,6 +48,16 @@ class Scripts:
 
     def uniform(self, draw: float) -> Script:
         return lambda args: {"value": args[0] + draw * (args[1] - args[0])} if _are_numbers(args, 2) else None
+
+    def accept(self) -> Script:
+        def reply(args: Sequence[Any]) -> dict[str, Any] | None:
+            try:
+                json.dumps(args)
+            except (TypeError, ValueError, RecursionError):
+                return None
+            return {"value": None} if len(args) == 1 else None
+
+        return reply
 
     def none_of(self, names: Sequence[str]) -> Script:
         def reply(args: Sequence[Any]) -> dict[str, Any] | None:

@@ -331,7 +331,11 @@ class Servant:
         if "$cb" in data:
             return self._proxy(data["$cb"], data.get("name", "callback"), data.get("script", ()))
         if "$served" in data:
-            proxies = {name: staticmethod(self._proxy(handle, name)) for name, handle in data["$served"].items()}
+            scripts = data.get("scripts", {})
+            proxies = {
+                name: staticmethod(self._proxy(handle, name, scripts.get(name, ())))
+                for name, handle in data["$served"].items()
+            }
             return type(data["name"], (), proxies)()
         if "$error" in data:
             return self._build(data["$error"])

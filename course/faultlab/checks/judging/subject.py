@@ -501,7 +501,9 @@ class Subject:
         if isinstance(value, Exception):
             return {"$error": _raise_by_name(value, self._encode)}
         if isinstance(value, Served):
-            return {"$served": {n: self._handle(n, m) for n, m in value.methods.items()}, "name": value.name}
+            handles = {name: self._handle(name, method) for name, method in value.methods.items()}
+            scripts = {name: self._script(method).get("script", ()) for name, method in value.methods.items()}
+            return {"$served": handles, "name": value.name, "scripts": scripts}
         if isinstance(value, Gate) or callable(value):
             name = (
                 value.name
