@@ -68,6 +68,7 @@ class Findings:
     reports: dict[tuple[str, ...], Report] = field(default_factory=dict)
     broken: dict[bool, set[str]] = field(default_factory=dict)  # by whether the hidden cases are included
     hangs: int = 0
+    hopeless: Schedule | None = None  # a case that hangs and fails every check, so nothing else needs to run
 
 
 def register_spec(spec: SpecType) -> SpecType:
@@ -172,6 +173,8 @@ class Engine:
                 return Report()
             try:
                 findings.reports[key] = self._compare(case, self._run(t, case, findings))
+                if findings.hangs and any(EVERY_RULE in found.rules[:1] for found in findings.reports[key].violations):
+                    findings.hopeless = case
             except NoLanes:
                 if required:
                     raise
@@ -195,7 +198,8 @@ class Engine:
         t.subject.watch = lambda kind, **what: None  # the call log replaces the story
         t.subject.answer_timeout_s *= self.spec.time_factor
         try:
-            answer = t.subject.run_program(lines, objects, self.spec.prelude, self.spec.calls_max, limit_s, blocked_s)
+            options = (self.spec.prelude, self.spec.calls_max, limit_s, blocked_s, limit_s / t.subject.patience)
+            answer = t.subject.run_program(lines, objects, *options)
         finally:
             t.subject.answer_timeout_s = timeout_s
         try:
@@ -247,6 +251,8 @@ class Engine:
         if is_bare or not all(isinstance(line, str) and self.match(line) for line in case):
             return self._judge_released_format(rule, t, case)
         is_pasted, is_own = isinstance(case, Pasted), case in self.examples[rule]
+        if hopeless := self._findings(t).hopeless:
+            case = hopeless
         report = self.report(t, case, required=is_own or is_pasted)
         for violation in sorted(report.violations, key=lambda violation: violation.credit):
             first, *others = violation.rules

@@ -77,10 +77,13 @@ def _no_reference(_value: Any) -> int:
 
 
 class Program:
-    """One run. A line may take `limit_s`, or `blocked_s` while another call is held inside its request."""
+    """One run. A line may use `cpu_s` of CPU time and take `limit_s`, or `blocked_s` while another call is held."""
 
-    def __init__(self, objects: Mapping[str, Any], prelude: str, calls_max: int, limit_s: float, blocked_s: float):
+    def __init__(
+        self, objects: Mapping[str, Any], prelude: str, calls_max: int, limit_s: float, blocked_s: float, cpu_s: float
+    ) -> None:
         self._calls_max, self._limit_s, self._blocked_s = calls_max, limit_s, blocked_s
+        self._cpu_s = cpu_s
         self._clock = Clock()
         self._shared = [(container, container.copy()) for container in _shared_containers(objects.values())]
         self._is_over = False
@@ -96,10 +99,10 @@ class Program:
         """[value, error, stub calls] for each line, encoded. The list ends early if the program can't continue."""
         try:
             if lanes.are_stacks():
-                self._watched(lambda: self._run_lines(lines), self._limit_s / ticks.SLOWER)
+                self._watched(lambda: self._run_lines(lines), self._cpu_s / ticks.SLOWER)
             else:
                 # A thread that waits for a lock can't be interrupted, so use one that can be abandoned.
-                self._wait(self._start(lambda: self._run_lines(lines), self._limit_s), self._limit_s)
+                self._wait(self._start(lambda: self._run_lines(lines), self._cpu_s), self._limit_s)
         except Stuck as error:
             return [*self._results, self._failure(error)]
         finally:

@@ -98,3 +98,11 @@ def test_a_test_case_from_a_saved_verdict_still_replays():
     check, case = judging.find("breaker.threshold"), [0, 1, 1, 1, 1, 1]
     verdicts = [play_once(check, subject_of(name), OBJECTS, case, 0, False) for name in ("reference", "one_too_late")]
     assert [verdict.status for verdict in verdicts] == [judging.RIGHT, judging.WRONG]
+
+
+def test_a_breaker_that_always_hangs_runs_only_once():
+    subject = subject_of("reference", "            self._let_through()", "            while True: pass")
+    subject.answer_timeout_s = 1.0
+    assert len(failures(subject)) == len(SPECIFIED)
+    (findings,) = subject.memo.values()
+    assert len(findings.reports) == 1
