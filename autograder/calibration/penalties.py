@@ -43,7 +43,7 @@ class Penalty:
 
     @property
     def is_limited(self) -> bool:
-        return not self.kind and self.checks >= CHECKS_MIN
+        return not self.kind and self.checks >= CHECKS_MIN and self.points > 0
 
     @property
     def is_harsh(self) -> bool:
@@ -77,7 +77,8 @@ def in_proportion(measured: Sequence[Penalty]) -> bool:
 
 
 def report(measured: Sequence[Penalty]) -> Iterator[str]:
-    """The distribution for a task or an exercise, line by line."""
+    """The distribution for a task or an exercise, line by line. Tasks that are worth no points are left out."""
+    measured = [one for one in measured if one.points]
     if single := [one for one in measured if not one.kind]:
         yield "  penalties     single mistakes by percentage of the task's points lost"
         counts = Counter(BUCKETS[max(0, math.ceil(one.share * len(BUCKETS)) - 1)] for one in single)
