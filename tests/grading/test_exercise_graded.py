@@ -289,7 +289,7 @@ def test_the_feedback_begins_with_the_task_that_failed_and_its_sum(resilience):
 def test_the_page_of_the_class_names_the_mistake_and_who_has_the_published_solution(resilience):
     overview = Overview(Course(resilience.root), resilience.name)
     ((like, theirs),) = overview.checks["breaker-threshold"].groups.items()
-    assert "begun" in dict(theirs) and any("above the threshold" in mistake for mistake in like)
+    assert "begun" in dict(theirs) and any("one failure late" in mistake for mistake in like)
     assert not overview.checks["breaker-window"].groups
     close = dict(overview.similar("code")[1])
     assert close["solved"] == 1 and "begun" not in close

@@ -133,7 +133,7 @@ def test_an_exercise_is_handed_in_graded_and_exported(graded):
 def test_the_overview_names_a_known_mistake_without_a_clone(graded):
     graded.faultlab("overview", NAME)
     page = (graded.folder / "grading" / "overview" / f"{NAME}.html").read_text(encoding="utf-8")
-    assert "A message carries the vector of the event before it: sending does not count." in page
+    assert "send() doesn't count as an event." in page
 
 
 def test_a_chapter_runs(reader):
