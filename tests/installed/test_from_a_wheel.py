@@ -4,6 +4,7 @@ One story: an empty folder, the course laid out in it, an exercise fetched, solv
 and an update that meets what the reader has done.
 """
 
+import html
 import json
 import os
 import socket
@@ -133,7 +134,7 @@ def test_an_exercise_is_handed_in_graded_and_exported(graded):
 def test_the_overview_names_a_known_mistake_without_a_clone(graded):
     graded.faultlab("overview", NAME)
     page = (graded.folder / "grading" / "overview" / f"{NAME}.html").read_text(encoding="utf-8")
-    assert "send() doesn't count as an event." in page
+    assert "send() doesn't count as an event." in html.unescape(page)
 
 
 def test_a_chapter_runs(reader):
