@@ -113,6 +113,7 @@ def catches(group: str, t: Trial, case: Schedule) -> None:
 
 
 for _group, _title in GROUPS.items():
-    # Only one buggy cart stands between a random test and the first check's points, so grading runs that check twice.
-    _again: Any = (lambda rng: []) if _group == "right" else None
-    register(f"cart.tests_{_group}", title=_title, examples=[[]], generate=_again, hidden=1)(partial(catches, _group))
+    # A suite that fails at random can get lucky in one round, so grading runs a second one.
+    register(f"cart.tests_{_group}", title=_title, examples=[[]], generate=lambda rng: [], hidden=1)(
+        partial(catches, _group)
+    )
