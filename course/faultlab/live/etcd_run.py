@@ -379,7 +379,7 @@ class _Story:
         return round(self.now_s() - began_s, 4)
 
     def look_for_lost_writes(self) -> None:
-        there = set(self.cluster.get_all(KEY).values())
+        there = set(self.cluster.get_all(KEY, timeout_s=30).values())
         self.events = [replace(e, applied=e.value in there) if e.kind == WRITE else e for e in self.events]
 
 
