@@ -53,7 +53,7 @@ MONEY_PENALTY, OTHER_PENALTY = 3 / 8, 2 / 8
 
 @cache
 def _simulate(need: Need, place: str) -> tuple[tuple[bool, ...], float]:
-    """Whether each guarantee holds, and the share of reads that reach the primary."""
+    """Whether each guarantee holds, and the fraction of reads that reach the primary."""
     runs = [play(place, need.writers, seed) for seed in SEEDS]
     holds = tuple(all(guarantee(run.history).status != VIOLATED for run in runs) for guarantee in need.promises)
     return holds, sum(run.primary for run in runs) / len(runs)
