@@ -1,0 +1,224 @@
+"""Snapshots of a node's data, and the changes between them.
+
+A node stores its whole log after every operation. To write only what changed, we keep a private copy (a snapshot) and
+compare the next value to it. A snapshot shares deeply immutable parts with the node, so those compare by identity.
+Nothing may mutate a snapshot.
+
+A change is JSON data, in one of these forms:
+
+    ["=", packed]                   a new value
+    ["+", packed]                   a suffix for a string or bytes
+    ["s", removed, added]           a set's elements, packed
+    ["l", steps]                    a sequence's items
+    ["d", key steps, item steps]    a dict's entries or an object's attributes
+
+The steps build a new list from the old one: `[start, count]` keeps old items, `[position, change]` edits one, and
+`["=", packed]` adds one.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from operator import is_
+from typing import Any
+
+from faultlab.live.nodes import shapes
+from faultlab.live.nodes.matching import Match, match_entries, match_items, same, same_elements
+from faultlab.sim.plain import DEPTH_MAX, from_literal, plain
+
+Change = list[Any]
+# A shorter string is simply stored again.
+SUFFIX_MIN = 64
+
+
+def pack(value: Any) -> Any:
+    return repr(plain(value, 0, []))
+
+
+def unpack(data: Any, classes: Any) -> Any:
+    return from_literal(data)
+
+
+def snapshot(value: Any, previous: Any = None) -> Any:
+    """A private copy of `value` that reuses the unchanged parts of the snapshot `previous`.
+
+    Raises TypeError if `value` holds something that a node can't store.
+    """
+    return _snapshot(value, previous, 0)
+
+
+def _snapshot(value: Any, previous: Any, depth: int) -> Any:
+    kind = type(value)
+    if value is previous or kind in shapes.ATOMS:
+        return value
+    shape = shapes.shape(kind)
+    if shape in (shapes.ATOM, shapes.OPAQUE) or depth > DEPTH_MAX:
+        return plain(value, depth)
+    keys, items = shapes.split(value)
+    if type(previous) is not kind or shapes.settings(previous) != shapes.settings(value):
+        new_keys = keys and [_snapshot(key, None, depth + 1) for key in keys]
+        new_items = [item if type(item) in shapes.ATOMS else _snapshot(item, None, depth + 1) for item in items]
+    elif shape == shapes.SET:
+        kept = previous & value
+        if not (same_elements(kept, value) and same_elements(kept, previous)):
+            return _snapshot(value, None, depth)
+        if len(kept) == len(previous) == len(value):
+            return previous
+        new_keys = None
+        new_items = [*(previous - (previous - value)), *(_snapshot(item, None, depth + 1) for item in value - previous)]
+    else:
+        old_keys, old_items = shapes.split(previous)
+        if keys is None or old_keys is None:
+            new_keys, new_items = None, _copy(old_items, items, match_items(old_items, items), depth)
+        else:
+            key_matches, item_matches = match_entries(old_keys, old_items, keys, items)
+            new_keys, new_items = (
+                _copy(old_keys, keys, key_matches, depth),
+                _copy(old_items, items, item_matches, depth),
+            )
+        if _identical(new_items, old_items) and _identical(new_keys or [], old_keys or []):
+            return previous
+    if shapes.is_frozen(kind) and _identical(new_items, items):
+        return value
+    return shapes.join(value, new_keys, new_items)
+
+
+def _copy(old: list[Any], new: list[Any], matches: Iterable[Match], depth: int) -> list[Any]:
+    copied: list[Any] = []
+    for start, size, unchanged in matches:
+        if start is not None and unchanged:
+            copied += old[start : start + size]
+        else:
+            copied.append(_snapshot(new[len(copied)], None if start is None else old[start], depth + 1))
+    return copied
+
+
+def _identical(left: list[Any], right: list[Any]) -> bool:
+    return len(left) == len(right) and all(map(is_, left, right))
+
+
+def diff(old: Any, new: Any) -> Change | None:
+    """The change from one snapshot to another, or None if they hold exactly the same data."""
+    if old is new:
+        return None
+    kind = type(new)
+    if type(old) is not kind:
+        return ["=", pack(new)]
+    shape = shapes.shape(kind)
+    if shape in (shapes.ATOM, shapes.OPAQUE):
+        if same([old], [new]):
+            return None
+        if kind in (str, bytes) and len(old) >= SUFFIX_MIN and new.startswith(old):
+            return ["+", pack(new[len(old) :])]
+        return ["=", pack(new)]
+    if shapes.settings(old) != shapes.settings(new):
+        return ["=", pack(new)]
+    if shape == shapes.SET:
+        removed, added = old - new, new - old
+        if not same_elements(old - removed, new):
+            return ["=", pack(new)]
+        return ["s", list(map(pack, removed)), list(map(pack, added))] if removed or added else None
+    (old_keys, old_items), (keys, items) = shapes.split(old), shapes.split(new)
+    if keys is None or old_keys is None:
+        steps = _steps(old_items, items, match_items(old_items, items))
+        return None if steps == _keep_all(old_items) else ["l", steps]
+    key_matches, item_matches = match_entries(old_keys, old_items, keys, items)
+    key_steps, steps = _steps(old_keys, keys, key_matches), _steps(old_items, items, item_matches)
+    return None if key_steps == steps == _keep_all(old_items) else ["d", key_steps, steps]
+
+
+def _steps(old: list[Any], new: list[Any], matches: Iterable[Match]) -> list[Change]:
+    steps: list[Change] = []
+    position, kept_until = 0, None
+    for start, size, unchanged in matches:
+        if start is None:
+            steps.append(["=", pack(new[position])])
+            kept_until = None
+        elif not unchanged and (change := diff(old[start], new[position])):
+            steps.append(change if change[0] == "=" else [start, change])
+            kept_until = None
+        else:
+            if start != kept_until:
+                steps.append([start, 0])
+            steps[-1][1] += size
+            kept_until = start + size
+        position += size
+    return steps
+
+
+def _keep_all(items: list[Any]) -> list[Change]:
+    return [[0, len(items)]] if items else []
+
+
+def patch(old: Any, change: Change | None, classes: Any = None) -> Any:
+    """The snapshot that `change` turns `old` into. Raises ValueError if the change doesn't fit."""
+    return replay(old, [change], classes)
+
+
+def replay(old: Any, changes: Iterable[Change | None], classes: Any = None) -> Any:
+    """Like `patch` for each change in turn, but without copying a growing log once per change."""
+    try:
+        for change in changes:
+            if change is not None:
+                old = _apply(old, change, classes)
+        return _close(old)
+    except (LookupError, TypeError, AttributeError, RecursionError) as error:
+        raise ValueError(f"the change doesn't fit the value ({type(error).__name__}: {error})") from error
+
+
+class _Open:
+    """A container that's being edited in place."""
+
+    def __init__(self, value: Any) -> None:
+        self.template = value
+        self.keys, items = shapes.split(value)
+        self.items: Any = set(items) if shapes.shape(type(value)) == shapes.SET else items
+
+
+def _apply(value: Any, change: Change, classes: Any) -> Any:
+    match change:
+        case ["=", packed]:
+            return unpack(packed, classes)
+        case ["+", packed]:
+            return value + unpack(packed, classes)
+    opened = value if type(value) is _Open else _Open(value)
+    match change:
+        case ["s", removed, added]:
+            opened.items.difference_update(unpack(packed, classes) for packed in removed)
+            opened.items.update(unpack(packed, classes) for packed in added)
+        case ["l", steps] if opened.keys is None:
+            _edit(opened.items, steps, classes)
+        case ["d", key_steps, steps] if opened.keys is not None:
+            _edit(opened.keys, key_steps, classes)
+            _edit(opened.items, steps, classes)
+        case _:
+            raise TypeError("unknown kind of change")
+    return opened
+
+
+def _edit(items: list[Any], steps: list[Change], classes: Any) -> None:
+    # Items that keep their position stay where they are, so an append costs the same for any length.
+    settled = 0
+    rest: list[Any] = []
+    for start, step in steps:
+        if start == "=":
+            rest.append(unpack(step, classes))
+        elif type(step) is not int:
+            rest.append(_apply(items[start], step, classes))
+        elif not 0 <= start <= start + step <= len(items):
+            raise IndexError("it keeps items that don't exist")
+        elif start == settled and not rest:
+            settled += step
+        else:
+            rest += items[start : start + step]
+    items[settled:] = rest
+
+
+def _close(value: Any) -> Any:
+    if type(value) is not _Open:
+        return value
+    return shapes.join(value.template, value.keys and _close_all(value.keys), _close_all(value.items))
+
+
+def _close_all(items: Iterable[Any]) -> list[Any]:
+    return list(map(_close, items)) if _Open in map(type, items) else list(items)

@@ -1,0 +1,259 @@
+"""A node's `ctx.disk` as a real file: an append-only log of changes, compacted from time to time.
+
+The file starts with a line that names its format. Each record after it is one line: a record separator byte, a CRC-32
+in hex, and the JSON `[sequence number, change]`. The first record holds the whole state.
+
+A save appends one record and syncs it, so a crash can tear only the last one, which recovery drops. A bad record with
+a good one after it is corruption, and recovery stops. Damage to the last record looks like a torn write.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import re
+import zlib
+from collections.abc import Iterator
+from itertools import compress, repeat
+from operator import is_not
+from pathlib import Path
+from typing import Any
+
+from faultlab.errors import FaultlabError
+from faultlab.i18n import _
+from faultlab.live.nodes import delta
+from faultlab.live.nodes.matching import same
+
+FILE_NAME = "disk.log"
+VERSION = 1
+HEADER = b"faultlab disk %d\n" % VERSION
+# Rewriting the state only after the file has grown by a multiple keeps the average cost of a save constant.
+COMPACT_FACTOR = 4
+COMPACT_MIN_BYTES = 256 * 1024
+
+_HEADER = re.compile(rb"faultlab disk (\d{1,9})\n")
+_RECORD = re.compile(rb"\x1e([0-9a-f]{8})([^\x1e\n]+)\n")  # JSON escapes both delimiters
+_MISSING = object()
+
+
+class DiskError(FaultlabError, OSError):
+    """The data folder can't be read or written. The message is one line for the user."""
+
+
+class Disk:
+    """What a node has stored in `folder`, or only in memory if `folder` is None.
+
+    `contents` is the stored dict. Don't mutate it: change a `draft()` and `save` that.
+    """
+
+    def __init__(self, folder: Path | None, classes: Any = None) -> None:
+        self.contents: dict[str, Any] = {}
+        self._log = None if folder is None else _Log(Path(folder))
+        if self._log is not None:
+            try:
+                self.contents = self._log.recover(classes)
+            except BaseException:
+                self.close()
+                raise
+
+    @property
+    def bytes_written(self) -> int:
+        """Bytes written since the disk was opened, including compactions."""
+        return 0 if self._log is None else self._log.bytes_written
+
+    def draft(self) -> dict[str, Any]:
+        """A private copy of the contents, for `ctx.disk`."""
+        return delta.snapshot(self.contents)
+
+    def save(self, draft: dict[str, Any]) -> list[str]:
+        """Store `draft` atomically and durably, and return the sorted names that changed.
+
+        Raises TypeError for a value that can't be stored and DiskError if the write fails. Both keep the old contents.
+        """
+        if wrong := set(map(type, draft)) - {str}:
+            raise TypeError(f"a key of ctx.disk must be a str, not {wrong.pop().__name__}")
+        old, new = self.contents, delta.snapshot(dict(dict.items(draft)), self.contents)
+        if self._log is not None and (change := delta.diff(old, new)):
+            self._log.append(change)
+            self._log.compact_if_due(new)
+        self.contents = new
+        replaced = compress(new, map(is_not, new.values(), map(old.get, new, repeat(_MISSING))))
+        changed = [name for name in replaced if not same([old.get(name, _MISSING)], [new[name]])]
+        return sorted([*changed, *(old.keys() - new.keys())])
+
+    def close(self) -> None:
+        """Release the folder. Everything that was saved is already durable."""
+        if self._log is not None:
+            self._log.close()
+
+
+class _Log:
+    """The file, and the lock on its folder."""
+
+    def __init__(self, folder: Path) -> None:
+        self.folder, self.path, self.temporary = folder, folder / FILE_NAME, folder / f"{FILE_NAME}.new"
+        self.bytes_written = 0
+        self._file = self._directory = -1
+        self._size = self._records = self._compact_at = 0
+        self._rename_pending = False
+
+    def recover(self, classes: Any) -> dict[str, Any]:
+        try:
+            self._lock()
+            self.temporary.unlink(missing_ok=True)
+            if not self.path.exists():
+                self._rewrite({})
+                return {}
+            data = self.path.read_bytes()
+            contents = self._replay(data, classes)
+            self._file = os.open(self.path, os.O_WRONLY)
+            os.ftruncate(self._file, self._size)
+            # The last process may have died between a write or a rename and its fsync.
+            os.fsync(self._file)
+            os.fsync(self._directory)
+            return contents
+        except DiskError:
+            raise
+        except OSError as error:
+            raise DiskError(
+                _("Can't open the data folder {path}: {reason}.", path=self.folder, reason=error.strerror)
+            ) from error
+
+    def _lock(self) -> None:
+        import fcntl  # not in the browser or on Windows, which still import this module
+
+        created = [folder for folder in (self.folder, *self.folder.parents) if not folder.exists()]
+        self.folder.mkdir(parents=True, exist_ok=True)
+        for folder in created:
+            _sync_folder(folder.parent)
+        self._directory = os.open(self.folder, os.O_RDONLY)
+        try:
+            fcntl.flock(self._directory, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            raise DiskError(
+                _("Another node is using the data folder {path}. Stop it, or choose another folder.", path=self.folder)
+            ) from None
+
+    def _replay(self, data: bytes, classes: Any) -> dict[str, Any]:
+        header = _HEADER.match(data)
+        if header is None:
+            raise self._corrupt(0)
+        if int(header[1]) != VERSION:
+            raise DiskError(
+                _(
+                    "{path} has format version {found}, but this Faultlab reads only version {known}. Update it.",
+                    path=self.path,
+                    found=int(header[1]),
+                    known=VERSION,
+                )
+            )
+        self._size = header.end()
+        try:
+            contents = delta.replay(None, self._changes(data), classes)
+        except ValueError as error:
+            raise DiskError(
+                _(
+                    "Can't load {path}: {reason}. Restore the classes it was written with, or delete its folder.",
+                    path=self.path,
+                    reason=error,
+                )
+            ) from error
+        if type(contents) is not dict:  # even the first record is bad, which a crash can't cause
+            raise self._corrupt(header.end())
+        return contents
+
+    def _changes(self, data: bytes) -> Iterator[delta.Change]:
+        for record in _RECORD.finditer(data, self._size):
+            if zlib.crc32(record[2]) != int(record[1], 16):
+                continue
+            number, change = json.loads(record[2])
+            if record.start() != self._size or number != self._records:
+                raise self._corrupt(self._size)
+            yield change
+            self._size, self._records = record.end(), number + 1
+            if number == 0:
+                self._plan_compaction()
+
+    def _corrupt(self, offset: int) -> DiskError:
+        return DiskError(
+            _(
+                "{path} is corrupt at byte {offset}. Restore it from a backup, or delete its folder to start over.",
+                path=self.path,
+                offset=offset,
+            )
+        )
+
+    def append(self, change: delta.Change) -> None:
+        record = _record(self._records, change)
+        try:
+            self._sync_rename()
+            self._write(self._file, record, self._size)
+        except OSError as error:
+            with contextlib.suppress(OSError):
+                os.ftruncate(self._file, self._size)
+            raise DiskError(
+                _("Can't write to {path}: {reason}. Earlier writes are safe.", path=self.path, reason=error.strerror)
+            ) from error
+        self._size += len(record)
+        self._records += 1
+
+    def compact_if_due(self, contents: dict[str, Any]) -> None:
+        if self._size < self._compact_at:
+            return
+        try:
+            self._rewrite(contents)
+        except OSError:  # such as a full disk; the log still has everything, so try again later
+            self._plan_compaction()
+
+    def _plan_compaction(self) -> None:
+        self._compact_at = COMPACT_FACTOR * self._size + COMPACT_MIN_BYTES
+
+    def _rewrite(self, contents: dict[str, Any]) -> None:
+        data = HEADER + _record(0, delta.diff(None, contents))
+        file = os.open(self.temporary, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
+        try:
+            self._write(file, data, 0)
+            os.replace(self.temporary, self.path)
+        except OSError:
+            os.close(file)
+            self.temporary.unlink(missing_ok=True)
+            raise
+        replaced, self._file = self._file, file
+        self._size, self._records, self._rename_pending = len(data), 1, True
+        self._plan_compaction()
+        if replaced >= 0:
+            os.close(replaced)
+        self._sync_rename()
+
+    def _sync_rename(self) -> None:
+        # Until this succeeds, a power failure could bring back the old file and lose what's appended to the new one.
+        if self._rename_pending:
+            os.fsync(self._directory)
+            self._rename_pending = False
+
+    def _write(self, file: int, data: bytes, offset: int) -> None:
+        while data:
+            written = os.pwrite(file, data, offset)
+            self.bytes_written += written
+            data, offset = data[written:], offset + written
+        os.fsync(file)
+
+    def close(self) -> None:
+        for descriptor in (self._file, self._directory):
+            if descriptor >= 0:
+                os.close(descriptor)
+        self._file = self._directory = -1
+
+
+def _record(number: int, change: delta.Change | None) -> bytes:
+    body = json.dumps([number, change], separators=(",", ":")).encode()
+    return b"\x1e%08x%s\n" % (zlib.crc32(body), body)
+
+
+def _sync_folder(folder: Path) -> None:
+    descriptor = os.open(folder, os.O_RDONLY)
+    try:
+        os.fsync(descriptor)
+    finally:
+        os.close(descriptor)

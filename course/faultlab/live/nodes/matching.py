@@ -1,0 +1,162 @@
+"""Find what two versions of a value have in common, exactly: 1, 1.0, and True all differ, and so does dict order.
+
+This runs over a node's whole log on every write, so it avoids a Python loop per entry. It compares many values at a
+time, one level of nesting after another, with `map` and `itertools`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from itertools import chain, compress, repeat
+from operator import is_, is_not
+from typing import Any, NamedTuple
+
+from faultlab.live.nodes import shapes
+from faultlab.sim.plain import literal
+
+# This many equal items in a row show that two lists are back in step. Fewer would match by accident.
+ANCHOR = 8
+BLOCK_MAX = 1024
+
+
+class Match(NamedTuple):
+    """Where the next `size` items of the new list come from."""
+
+    start: int | None  # their position in the old list, or None for a new item
+    size: int  # more than 1 only if they're `unchanged`
+    unchanged: bool  # if False, the item may differ from the old one
+
+
+def same(left: list[Any], right: list[Any]) -> bool:
+    """Whether two lists hold exactly the same data."""
+    if len(left) != len(right):
+        return False
+    if all(map(is_, left, right)):
+        return True
+    distinct = list(map(is_not, left, right))
+    left, right = list(compress(left, distinct)), list(compress(right, distinct))
+    kinds = list(map(type, left))
+    if kinds != list(map(type, right)):
+        return False
+    present = set(kinds)
+    if len(present) == 1:
+        return _same_of_kind(kinds[0], left, right)
+    for kind in present:
+        chosen = list(map(is_, kinds, repeat(kind)))
+        if not _same_of_kind(kind, list(compress(left, chosen)), list(compress(right, chosen))):
+            return False
+    return True
+
+
+def _same_of_kind(kind: type, left: list[Any], right: list[Any]) -> bool:
+    if kind in shapes.ATOMS:
+        return left == right
+    if kind is float:
+        return list(map(float.hex, left)) == list(map(float.hex, right))  # 0.0 == -0.0
+    shape = shapes.shape(kind)
+    if shape == shapes.ATOM:  # enum members, which are equal only if they're identical
+        return False
+    if shape == shapes.OPAQUE:
+        return list(map(_fingerprint, left)) == list(map(_fingerprint, right))
+    container = shapes.base(kind)
+    if list(map(container.__len__, left)) != list(map(container.__len__, right)):
+        return False
+    if kind not in (tuple, list, dict) and list(map(shapes.settings, left)) != list(map(shapes.settings, right)):
+        return False
+    if shape == shapes.SET:
+        return all(map(same_elements, left, right))
+    readers = (container.keys, container.values) if shape == shapes.MAPPING else (container.__iter__,)
+    return all(
+        same(list(chain.from_iterable(map(read, left))), list(chain.from_iterable(map(read, right))))
+        for read in readers
+    )
+
+
+def same_elements(part: Any, whole: Any) -> bool:
+    """Whether every element of the set `part` is in the set `whole`, with the same types."""
+    twins = dict(zip(whole, whole, strict=True))
+    return same(list(part), list(map(twins.get, part, repeat(_MISSING))))
+
+
+def match_items(old: list[Any], new: list[Any]) -> Iterator[Match]:
+    """Cover `new` with items of `old`, in order. The cost of an edit grows with its size, not with the lists'."""
+    i = j = 0
+    while j < len(new):
+        if min(len(old), len(new)) >= ANCHOR and (size := _run(old, i, new, j)):
+            yield Match(i, size, True)
+            i, j = i + size, j + size
+            continue
+        removed, added = _gap(old, i, new, j)
+        for offset in range(added):
+            yield Match(i + offset if offset < removed else None, 1, False)
+        i, j = i + removed, j + added
+
+
+def match_entries(
+    old_keys: list[Any], old_items: list[Any], keys: list[Any], items: list[Any]
+) -> tuple[list[Match], list[Match]]:
+    """The matches for a mapping's keys and for its items. An item is compared to the old one under the same key."""
+    key_matches = [Match(0, len(keys), True)] if keys and same(old_keys, keys) else list(match_items(old_keys, keys))
+    item_matches: list[Match] = []
+    positions: dict[Any, int] | None = None
+    j = 0
+    for start, size, unchanged in key_matches:
+        if start is not None and unchanged:
+            end = j + size
+            while j < end:
+                run = _run(old_items, start, items, j, end - j) if len(keys) >= ANCHOR else 0
+                item_matches.append(Match(start, run or 1, run > 0))
+                start, j = start + (run or 1), j + (run or 1)
+            continue
+        if positions is None:
+            positions = dict(zip(old_keys, range(len(old_keys)), strict=True))
+        item_matches.append(Match(positions.get(keys[j]), 1, False))
+        j += 1
+    return key_matches, item_matches
+
+
+def _run(old: list[Any], i: int, new: list[Any], j: int, limit: int | None = None) -> int:
+    """How many items in a row are the same, from `old[i]` and `new[j]` on."""
+    limit = min(len(old) - i, len(new) - j) if limit is None else limit
+    done, block, growth = 0, 1, 8
+    while block := min(block, limit - done):
+        if same(old[i + done : i + done + block], new[j + done : j + done + block]):
+            done += block
+            block = min(block * growth, BLOCK_MAX)
+        else:
+            block, growth = block // 2, 1
+    return done
+
+
+def _gap(old: list[Any], i: int, new: list[Any], j: int) -> tuple[int, int]:
+    """How many items to skip in each list to get back in step."""
+    rest = len(old) - i, len(new) - j
+    if min(rest) < ANCHOR:
+        return rest
+    if same(old[i + 1 : i + ANCHOR], new[j + 1 : j + ANCHOR]):
+        return 1, 1
+    window = 2 * ANCHOR
+    while True:
+        before, after = _anchors(old[i : i + window]), _anchors(new[j : j + window])
+        gaps = [(before[anchor], added) for anchor, added in after.items() if anchor in before]
+        if gaps := [gap for gap in gaps if gap != (0, 0)]:
+            return min(gaps, key=sum)
+        if window >= max(rest):
+            return rest
+        window *= 4
+
+
+def _anchors(items: list[Any]) -> dict[tuple[str, ...], int]:
+    """The first position of each run of ANCHOR items."""
+    prints = list(map(_fingerprint, items))
+    return {tuple(prints[at : at + ANCHOR]): at for at in reversed(range(len(items) - ANCHOR + 1))}
+
+
+def _fingerprint(value: Any) -> str:
+    try:
+        return literal(value)
+    except (TypeError, ValueError, RecursionError):  # matches nothing valid, and the caller reports it when copying
+        return ""
+
+
+_MISSING = object()
