@@ -1,0 +1,1 @@
+"""Run `Node` classes as real processes. Start with `cluster.py`."""

@@ -1,0 +1,269 @@
+"""Run one node on an asyncio loop, with real timers and a real disk. The caller supplies the network.
+
+As in the simulator, a handler is atomic: its disk writes are durable before any of its effects happen, and if it
+raises, nothing happens and the node has crashed. Runners exchange these frames:
+
+    ["message", number, value]          a node's message, numbered for the trace
+    ["request", request, value]         a forwarded call
+    ["reply" or "refuse", request, value]
+
+Each value is JSON text, so that it's encoded and measured before the handler commits.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import json
+import time
+from collections.abc import Callable, Iterable
+from random import Random
+from typing import Any, Protocol
+
+from faultlab.live.nodes.calls import REJECTED, Call, Response
+from faultlab.live.nodes.disk import Disk
+from faultlab.sim.codec import Classes, pack, unpack
+from faultlab.sim.host import FAILURES, HANDLERS, Outcome, failure, made_by
+from faultlab.sim.messages import msg
+from faultlab.sim.node import CANCEL, REFUSE, REPLY, SEND, TIMER, Context, Effect, Factory, Node, demand_end
+
+Frame = list[Any]
+VALUE_BYTES_MAX = 64 * 2**20
+# How long a forwarded request waits for a response before it's retried.
+FORWARD_TIMEOUT_S = 0.5
+ORIGINS_MAX = 10_000
+
+to_json = json.JSONEncoder(separators=(",", ":"), check_circular=False).encode
+
+
+def encode(value: Any) -> str:
+    """`value` as JSON text. Raises ValueError if it's too large to send."""
+    text = to_json(pack(value))
+    if len(text) > VALUE_BYTES_MAX:
+        raise ValueError(
+            msg(
+                "can't send {size} MiB in one message, because the limit is {limit} MiB; send it in smaller parts",
+                size=round(len(text) / 2**20, 1),
+                limit=VALUE_BYTES_MAX / 2**20,
+            )
+        )
+    return text
+
+
+def decode(text: str, classes: Classes | None) -> Any:
+    """The reverse of `encode`. Raises ValueError for anything else."""
+    try:
+        return unpack(json.loads(text), classes)
+    except RecursionError:
+        raise ValueError("the value is nested too deeply") from None
+
+
+class Observer(Protocol):
+    """Sees every handler call, to record a trace."""
+
+    def inspect(self, node: Node) -> None:
+        """Called before the handler commits. Raising an exception fails the handler."""
+
+    def record(self, at_s: float, event: Frame, effects: list[Effect], error: Outcome | None) -> None:
+        """Called after the disk is durable, but before the effects happen."""
+
+
+class RealContext(Context):
+    """A context with the machine's clock, unseeded randomness, and a real disk."""
+
+    __slots__ = ("_stored", "epoch_s")
+
+    def __init__(self, name: str, names: Iterable[str], disk: Disk) -> None:
+        super().__init__(name, names)
+        self._stored, self.epoch_s = disk, 0.0
+
+    @property
+    def disk(self) -> dict[str, Any]:
+        if self.draft is None:
+            self.draft = self._stored.draft()
+        return self.draft
+
+    @property
+    def now_s(self) -> float:
+        return time.monotonic() - self.epoch_s
+
+    def _new_stream(self) -> Random:
+        return Random()
+
+
+class Runner:
+    """One node, from its start to its crash. Call every method from the event loop's thread.
+
+    `send(peer, frame)` gets JSON data for the peer's `receive`. It must not block or raise, but it may drop the frame.
+    If a handler fails, `error` becomes {"error": one line, "traceback": text}, and `on_crash` is called with it.
+    `respond(frame)` gets the responses that no `submit` is known to be waiting for; by default, they go to all peers.
+    """
+
+    def __init__(
+        self,
+        factory: Factory,
+        name: str,
+        names: Iterable[str],
+        *,
+        disk: Disk,
+        send: Callable[[str, Frame], None],
+        classes: Classes | None = None,
+        on_crash: Callable[[Outcome], None] | None = None,
+        respond: Callable[[Frame], None] | None = None,
+        observer: Observer | None = None,
+    ) -> None:
+        self.name, self.names, self.disk = name, tuple(names), disk
+        self.classes = Classes(factory) if classes is None else classes
+        self.node = Node()
+        self.error: Outcome | None = None
+        self.running: int | None = None  # counts handler calls, for a watchdog; None between them
+        self._factory, self._send, self._on_crash, self._observer = factory, send, on_crash, observer
+        self._respond = respond or self.broadcast
+        self._ctx = RealContext(name, self.names, disk)
+        self._up = False
+        self._handled = 0
+        # Starting from the clock keeps message numbers unique across restarts.
+        self._number = time.monotonic_ns() // 1000
+        self._timers: dict[str, asyncio.TimerHandle] = {}
+        self._calls: dict[str, Call] = {}
+        self._origins: dict[str, str] = {}
+
+    def start(self, epoch_s: float | None = None) -> None:
+        """Create the node and run `on_start`. `ctx.now_s` counts from `epoch_s` on the monotonic clock, or from now."""
+        self._loop = asyncio.get_running_loop()
+        self._ctx.epoch_s = time.monotonic() if epoch_s is None else epoch_s
+        self._up = True
+        self._handle(["start"])
+
+    def stop(self) -> None:
+        """Cancel the timers and ignore all further input."""
+        self._up = False
+        while self._timers:
+            self._timers.popitem()[1].cancel()
+        for call in self._calls.values():
+            call.stop()
+
+    def receive(self, sender: str, frame: Frame) -> None:
+        """Handle a frame from another runner. Raises ValueError, without touching the node, if it's malformed."""
+        if sender not in self.names:
+            raise ValueError(f"unknown node {str(sender)[:60]!r}")
+        match frame:
+            case ["message", int(number), str(text)]:
+                self._handle(["message", sender, number], sender, decode(text, self.classes))
+            case ["request", str(request), str(text)]:
+                self._origins[request] = sender
+                if len(self._origins) > ORIGINS_MAX:
+                    del self._origins[next(iter(self._origins))]
+                self.request(request, text)
+            case ["reply" | "refuse" as kind, str(request), str(text)]:
+                if request in self._calls:
+                    self._calls[request].respond(sender, kind, decode(text, self.classes))
+            case _:
+                raise ValueError("malformed frame")
+
+    def request(self, request: str, text: str, called_us: int = -1) -> None:
+        """Run `on_request` with an encoded call. `called_us` is the client's timestamp, for the trace."""
+        self._handle(["request", request, text, called_us], request, decode(text, self.classes))
+
+    async def submit(self, request: str, call: Any, timeout_s: float, forward: bool = False) -> Response:
+        """Give the node a client's request, and wait up to `timeout_s` for the outcome.
+
+        With `forward`, a rejected request goes to the node that the rejection names, or else to the peers in turn. It's
+        retried under the same ID, so the protocol must deduplicate requests.
+        """
+        if request in self._calls:
+            raise ValueError(f"request {request!r} is already in flight")
+        text = encode(call)
+        if not self._up:
+            return Response(REJECTED)
+
+        def ask(node: str) -> bool:
+            if node == self.name:
+                self.request(request, text)
+            else:
+                self._send(node, ["request", request, text])
+            return True
+
+        self._calls[request] = pending = Call(self.names, self.name)
+        try:
+            return await pending.run(ask, FORWARD_TIMEOUT_S if forward else timeout_s, timeout_s, retry=forward)
+        finally:
+            del self._calls[request]
+
+    def broadcast(self, frame: Frame) -> None:
+        """Send a frame to every other runner."""
+        for peer in self._ctx.peers:
+            self._send(peer, frame)
+
+    def _handle(self, event: Frame, *arguments: Any) -> None:
+        if not self._up:
+            return
+        ctx, handler = self._ctx, HANDLERS[event[0]]
+        at_s = ctx.now_s
+        self._handled += 1
+        try:
+            self.running = self._handled
+            if event[0] == "start":
+                handler = "__init__"
+                self.node = made_by(self._factory)
+                handler = "on_start"
+            returned = getattr(self.node, handler)(ctx, *arguments)
+            self.running = None
+            if returned is not None:
+                demand_end(returned)
+            effects = [self._encoded(effect) for effect in ctx.effects]
+            if self._observer is not None:
+                self._observer.inspect(self.node)
+            if ctx.draft is not None:
+                self.disk.save(ctx.draft)
+        except FAILURES as error:
+            self.running = None
+            self._crash(at_s, event, handler, error)
+            return
+        ctx.effects, ctx.draft = [], None
+        if self._observer is not None:
+            self._observer.record(at_s, event, effects, None)
+        for effect in effects:
+            self._apply(*effect)
+
+    def _encoded(self, effect: Effect) -> Effect:
+        if effect[0] == SEND:
+            self._number += 1
+            return SEND, effect[1], encode(effect[2]), self._number, effect[2]
+        if effect[0] in (REPLY, REFUSE):
+            return effect[0], effect[1], encode(effect[2])
+        return effect
+
+    def _apply(self, kind: str, name: str, *values: Any) -> None:
+        if kind == SEND:
+            frame = ["message", values[1], values[0]]
+            if name == self.name:
+                self._loop.call_soon(self.receive, name, frame)
+            else:
+                self._send(name, frame)
+        elif kind in (TIMER, CANCEL):
+            if name in self._timers:
+                self._timers.pop(name).cancel()
+            if kind == TIMER:
+                self._timers[name] = self._loop.call_later(values[0], self._fire, name)
+        elif kind in (REPLY, REFUSE):
+            frame, origin = [kind, name, values[0]], self._origins.pop(name, None)
+            if name in self._calls:
+                self.receive(self.name, frame)
+            elif origin is not None:
+                self._send(origin, frame)
+            else:
+                self._respond(frame)
+
+    def _fire(self, timer: str) -> None:
+        del self._timers[timer]
+        self._handle(["timer", timer], timer)
+
+    def _crash(self, at_s: float, event: Frame, handler: str, error: BaseException) -> None:
+        self.stop()
+        # The traceback starts at the handler, as it does in the simulator.
+        frames = error.__traceback__
+        self.error = failure(handler, error.with_traceback(frames and frames.tb_next))
+        if self._observer is not None:
+            self._observer.record(at_s, event, [], self.error)
+        if self._on_crash is not None:
+            self._on_crash(self.error)
