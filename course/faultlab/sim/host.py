@@ -22,9 +22,11 @@ from __future__ import annotations
 import os
 import traceback
 from collections.abc import Iterable, Mapping
+from functools import cached_property
 from random import Random
 from typing import Any
 
+from faultlab.sim.classes import Classes
 from faultlab.sim.limit import HandlerTimeout
 from faultlab.sim.messages import Message, english, msg
 from faultlab.sim.node import Context, Factory, Node, demand_end
@@ -91,6 +93,11 @@ class Host:
         self._steps = 0
         self.running: int | None = None
         self.used_random = False
+
+    @cached_property
+    def classes(self) -> Classes:
+        """For `codec.unpack`: the classes that these nodes use."""
+        return Classes(self._factory)
 
     def steps(self, steps: Iterable[Step]) -> list[Outcome]:
         """The outcome of each; one that fails fails alone."""

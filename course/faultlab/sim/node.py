@@ -31,6 +31,7 @@ import random
 from collections.abc import AsyncGenerator, Callable, Coroutine, Generator, Iterable
 from typing import Any
 
+from faultlab.sim.parts import Own
 from faultlab.sim.plain import ATOMS, Plain, plain
 
 # Kinds of effects: what a handler wants to happen once it has returned.
@@ -39,10 +40,11 @@ SEND, TIMER, CANCEL, REPLY, REFUSE, NOTE = "send", "timer", "cancel", "reply", "
 Effect = tuple[Any, ...]
 
 
-class Context:
+class Context(Own):
     """What a handler may do. It belongs to one node, and it is good only until the handler returns."""
 
     __slots__ = ("_disk", "_known", "_stream", "draft", "effects", "name", "peers")
+    _own_name = "ctx"
 
     def __init__(self, name: str, names: Iterable[str]) -> None:
         self.name = name
@@ -130,8 +132,10 @@ class Context:
         self.draft = None
 
 
-class Node:
+class Node(Own):
     """Base class of every participant; each handler may be left out. See the rules of this module."""
+
+    _own_name = "self"
 
     def on_start(self, ctx: Context) -> None:
         """The node begins, for the first time or after a crash (then `ctx.disk` holds what it had stored)."""

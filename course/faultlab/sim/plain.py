@@ -1,235 +1,293 @@
-"""Plain data: what nodes keep, send and store.
+"""The values that nodes keep, send, and store, and how they're copied.
 
-1. Plain data is None, bool, int, float (no NaN), str, and lists, tuples, sets and dicts of plain data. An object of a
-   class is not plain: it may share memory with another node, and no network carries it.
-2. `plain` copies. What a node sends is copied when it is sent and again when it is delivered, so two nodes never hold
-   the same list.
-3. `literal` writes plain data as a Python literal, and equal data always as the same text: the elements of a set and
-   the keys of a dict are put in order. So the text can be compared, hashed, kept in a file and shown to a learner.
-   `from_literal` reads it back.
-4. An object of a class that extends one of these kinds (a Counter, a defaultdict, a named tuple, a class of one's own)
-   is such data, and it is of its class. A network, a disk and a literal carry the data only. The memory of a node keeps
-   the class too: `kinds` tells it as plain data, and `with_kinds` makes of both what there was.
+Nodes can use everyday Python values, nested in any way:
 
-Left out: frozenset and bytes, which no protocol of the course needs.
+- None, bool, int, float (except NaN), str, bytes, list, tuple, set, and dict
+- deque, frozenset, defaultdict, Counter, OrderedDict, and the other standard types listed in `sim/parts.py`
+- dataclasses, enums, named tuples, and instances of other Python classes
+- classes, functions, and bound methods
+
+A copy keeps its types, but shares nothing mutable with the original, so two nodes never hold the same list. It's made
+without calling `__init__` or `__post_init__`. What can't be copied raises a TypeError that says where it is: a lock, a
+socket, a file, a generator, a reference cycle, or a dict key that's compared by identity.
 """
 
 from __future__ import annotations
 
 import ast
-import math
-from collections import Counter, OrderedDict, defaultdict
+import marshal
+from collections import OrderedDict, defaultdict
 from collections.abc import Callable, Iterable
+from operator import is_
 from typing import Any
 
+from faultlab.sim import legacy
+from faultlab.sim.legacy import BASES as BASES
+from faultlab.sim.legacy import KINDS as KINDS
+from faultlab.sim.legacy import KNOWN as KNOWN
+from faultlab.sim.legacy import Known as Known
+from faultlab.sim.legacy import kinds as kinds
+from faultlab.sim.legacy import with_kinds as with_kinds
 from faultlab.sim.messages import Message, english
+from faultlab.sim.parts import ENUM, FUNCTION, NAME, OBJECT, OWN, Parts, Unsupported, layout, take_apart
+from faultlab.sim.standins import StandIn, from_untrusted, put_together
+from faultlab.sim.text import NAN as NAN
+from faultlab.sim.text import literal as literal
+from faultlab.sim.text import readable
 
-# What needs neither a copy nor a look inside; a float may be NaN.
+# These need neither a copy nor a check. A float isn't among them, because it may be NaN.
 ATOMS = frozenset({type(None), bool, int, str})
 DEPTH_MAX = 60
-KINDS = "None, bool, int, float, str, list, tuple, set, and dict"
-NAN = "NaN is not plain data, because it isn't equal to itself; use None instead"
-# The kinds that can be extended; of a class that extends two, the first.
-BASES = (OrderedDict, dict, list, set, tuple, int, float, str)
-# Kinds that are known by their names everywhere.
-KNOWN = {kind.__name__: kind for kind in (*BASES, bool, defaultdict, Counter)}
+PATH_CHARS_MAX = 120
+_TOO_DEEP = f"the data is nested more than {DEPTH_MAX} levels deep"
 
 Plain = Any
 
 
-def plain(value: Plain, depth: int = 0, met: list[type] | None = None) -> Plain:
-    """A copy of `value` that shares nothing mutable with it; TypeError if it is not plain data.
+class Visited(list[Any]):
+    """The mutable objects that `copied` has passed, so that a caller can tell whether one occurs twice.
 
-    What extends a kind of plain data is copied as what it is, or, with `met`, as the kind that it extends; then its
-    class is put into `met`.
+    `own` permits references to the node and its context. It holds {"self": node, "ctx": context} for the original and
+    for the copy; a copy that belongs to no node gets stand-ins.
+    `typed` becomes true if the copy holds anything but built-in data.
     """
+
+    own: tuple[dict[str, Any], dict[str, Any]] | None = None
+    typed = False
+
+
+def plain(value: Plain, depth: int = 0, met: list[type] | None = None) -> Plain:
+    """A copy of `value` with the same types that shares nothing mutable with it. TypeError if it isn't supported.
+
+    `met` is for code written for earlier releases: subclasses are then copied as their built-in base and listed there.
+    """
+    if type(value) is Message and met is None:
+        return value
+    try:
+        copy = copied(value, depth)
+    except Unsupported as error:
+        path, reason = explain(error)
+        raise TypeError(f"value{path}: {reason}" if path else reason) from None
+    return copy if met is None else legacy.without_kinds(copy, met)
+
+
+def copied(value: Plain, depth: int = 0, visited: Visited | None = None) -> Plain:
+    """`plain` for callers that report `Unsupported` themselves. Both engines spend much of their time here."""
     kind = type(value)
     if kind in ATOMS:
         return value
     if kind is float:
         if value != value:
-            raise TypeError(NAN)
+            raise Unsupported(NAN)
         return value
     if depth > DEPTH_MAX:
-        raise TypeError(f"the data is nested more than {DEPTH_MAX} levels deep; check whether it contains itself")
+        raise Unsupported(_TOO_DEEP)
     if kind is tuple:
         for item in value:
             if type(item) not in ATOMS:
-                return tuple(_items(value, depth + 1, met))
+                return tuple(_items(value, depth + 1, visited))
         return value
     if kind is list:
-        return _items(value, depth + 1, met)
+        if visited is not None:
+            visited.append(value)
+        return _items(value, depth + 1, visited)
     if kind is dict:
+        if visited is not None:
+            visited.append(value)
         copy = {}
         for k, v in value.items():
-            key = k if type(k) in ATOMS else plain(k, depth + 1, met)
-            copy[key] = v if type(v) in ATOMS else plain(v, depth + 1, met)
+            key = k if type(k) in ATOMS else _key(k, depth + 1, visited)
+            try:
+                copy[key] = v if type(v) in ATOMS else copied(v, depth + 1, visited)
+            except Unsupported as error:
+                error.trail.append((value, f"[{readable(key)}]"))
+                raise
         return copy
     if kind is set:
-        return set(_items(value, depth + 1, met))
-    if kind is Message:  # immutable; what a node keeps or sends is only the text
-        return value if met is None else english(value)
-    copy = plain(_bare(value, _base(kind)), depth, met)
-    if met is None:
-        _name(value)
-        return _made(kind, getattr(value, "default_factory", None), copy)
-    met.append(kind)
-    return copy
+        if visited is not None:
+            visited.append(value)
+        elements = set()
+        for item in value:
+            elements.add(item if type(item) in ATOMS else _key(item, depth + 1, visited))
+        return elements
+    if kind is Message:
+        return english(value)
+    return value if kind is bytes else _copied_object(value, depth + 1, visited)
 
 
-def _items(values: Iterable[Plain], depth: int, met: list[type] | None) -> list[Plain]:
-    # Simulations spend much of their time here. Before Python 3.12, a comprehension would slow down every call.
-    items = []
-    for item in values:
-        items.append(item if type(item) in ATOMS else plain(item, depth, met))
+def _items(values: Iterable[Plain], depth: int, visited: Visited | None) -> list[Plain]:
+    # Before Python 3.12, a comprehension would slow down every call.
+    items: list[Plain] = []
+    try:
+        for item in values:
+            items.append(item if type(item) in ATOMS else copied(item, depth, visited))
+    except Unsupported as error:
+        error.trail.append((values, f"[{len(items)}]"))
+        raise
     return items
 
 
-# The model checker calls `literal` for every step, so containers skip the recursive call for these types.
-_AS_REPR = frozenset({type(None), bool, int, str})
+def _key(key: Plain, depth: int, visited: Visited | None) -> Plain:
+    try:
+        copy = copied(key, depth, visited)
+    except Unsupported as error:
+        error.trail.clear()  # a key has no path
+        raise
+    if copy is not key and copy != key:
+        raise Unsupported(
+            f"{type(key).__name__} can't be a dict key or set element, because a copy wouldn't equal it; "
+            "use @dataclass(frozen=True)"
+        )
+    return copy
 
 
-def literal(value: Plain) -> str:
-    """`value` as a Python literal; the same text for equal data of equal types.
+def _copied_object(value: Any, depth: int, visited: Visited | None) -> Any:
+    form, kind, args, attributes = take_apart(value)
+    if form == OWN:
+        return _own(value, kind, visited)
+    frozen = form == FUNCTION or layout(type(value)).frozen
+    if visited is not None:
+        visited.typed = True
+    if form in (ENUM, NAME):
+        return value
+    if visited is not None and not frozen:
+        visited.append(value)
+    if kind is defaultdict and (visited is None or visited.own is None):
+        args = (_portable(args[0], depth), args[1])
+    new_attributes, name = {}, ""
+    try:
+        new_args = tuple([copied(item, depth, visited) for item in args]) if args else args
+        for name, item in attributes.items():
+            new_attributes[name] = item if type(item) in ATOMS else copied(item, depth, visited)
+    except Unsupported as error:
+        if kind is OrderedDict and len(error.trail) >= 2:  # its path goes by key, not by position in the list of pairs
+            error.trail[-2:] = [(value, f"[{readable(error.trail[-2][0][0])}]")]
+        else:
+            error.trail.append((value, f".{name}" if name else ""))
+        raise
+    if kind is OrderedDict:
+        for key in value:
+            _key(key, depth, None)
+    if frozen and all(map(is_, new_args, args)) and all(map(is_, new_attributes.values(), attributes.values())):
+        return value
+    return put_together(Parts(form, kind, new_args, new_attributes))
 
-    TypeError if it is not plain data, ValueError for NaN, which is equal to nothing.
-    """
+
+def _own(value: Any, name: str, visited: Visited | None) -> Any:
+    if visited is None or visited.own is None:
+        if isinstance(value, StandIn):
+            return value
+    elif isinstance(value, StandIn) or value is visited.own[0].get(name):
+        visited.typed = True
+        return visited.own[1][name] if name in visited.own[1] else put_together(Parts(OWN, name, (), {}))
+    raise Unsupported("a node and its ctx can't be given to another node or stored on disk; use the node's name")
+
+
+def _portable(factory: Any, depth: int) -> Any:
+    """A defaultdict's factory, or None if it can't leave the node, like `lambda: len(ctx.peers)`. The items can."""
+    try:
+        copied(factory, depth)
+    except Unsupported:
+        return None
+    return factory
+
+
+def explain(error: Unsupported) -> tuple[str, str]:
+    """The path to an unsupported value, such as "['B'].lock", and what's wrong with it."""
+    path, reason, seen = "", str(error), set()
+    for container, step in reversed(error.trail):
+        if id(container) in seen:
+            reason = "it contains itself, and a reference cycle can't be copied"
+            break
+        seen.add(id(container))
+        path += step
+    return path if len(path) <= PATH_CHARS_MAX else path[: PATH_CHARS_MAX - 1] + "…", reason
+
+
+def checked(value: Plain, owner: str, verb: str, place: str, visited: Visited | None = None) -> Plain:
+    """A copy of `value`, or a TypeError such as "A can't store self.peers['B'].lock: lock objects can't be copied"."""
+    try:
+        return copied(value, 0, visited)
+    except Unsupported as error:
+        raise rejection(error, owner, verb, place) from None
+
+
+def rejection(error: Unsupported, owner: str, verb: str, place: str) -> TypeError:
+    """The error that `checked` raises."""
+    path, reason = explain(error)
+    return TypeError(f"{owner} can't {verb} {place}{path}: {reason}")
+
+
+def is_builtin(value: Plain) -> bool:
+    """Whether a value consists only of built-in types, so that `==` and `repr` see all of it. It runs at C speed."""
+    try:
+        marshal.dumps(value, 2)
+    except ValueError:
+        return False
+    return True
+
+
+def rebuilt(value: Plain, change: Callable[[Plain], Plain]) -> Plain:
+    """A value of the same type, with `change` applied to each of its items, keys, and attributes."""
     kind = type(value)
-    if kind is float:
-        if math.isnan(value):
-            raise ValueError(NAN)
-        return repr(value) if math.isfinite(value) else ("1e999" if value > 0 else "-1e999")
-    if kind in ATOMS:
-        return repr(value)
-    if kind is tuple:
-        inside = ", ".join([repr(x) if type(x) in _AS_REPR else literal(x) for x in value])
-        return f"({inside},)" if len(value) == 1 else f"({inside})"
-    if kind is list:
-        return f"[{', '.join([repr(x) if type(x) in _AS_REPR else literal(x) for x in value])}]"
+    if kind in ATOMS or kind in (float, bytes, Message):
+        return value
+    if kind in (list, tuple, set):
+        return kind(map(change, value))
     if kind is dict:
-        pairs = [
-            (repr(k) if type(k) is str else literal(k), repr(v) if type(v) in _AS_REPR else literal(v))
-            for k, v in value.items()
-        ]
-        pairs.sort()
-        return "{" + ", ".join(map(": ".join, pairs)) + "}"
-    if kind is set:
-        return "{" + ", ".join(sorted(map(literal, value))) + "}" if value else "set()"
-    return literal(_bare(value, _base(kind)))
+        return {change(key): change(item) for key, item in value.items()}
+    form, named, args, attributes = take_apart(value)
+    if form in (ENUM, NAME, OWN):
+        return value
+    attributes = {name: change(item) for name, item in attributes.items()}
+    return put_together(Parts(form, named, tuple(map(change, args)), attributes))
 
 
 def in_order(value: Plain) -> Plain:
-    """The same data with every dict filled in the order in which `literal` writes it."""
+    """The same value with every dict filled in the order in which `literal` writes it."""
     kind = type(value)
     if kind is dict:
         return {k: in_order(value[k]) for k in sorted(value, key=literal)}
     if kind is list or kind is tuple:
         return kind([x if type(x) in ATOMS else in_order(x) for x in value])
-    return value
+    return value if kind in ATOMS or kind is set else rebuilt(value, in_order)
 
 
 def from_literal(text: str) -> Plain:
-    """The data that `literal` wrote; ValueError for any other text."""
+    """The value that `literal` wrote, with stand-ins for classes. It runs no code. ValueError for any other text."""
     try:
-        return plain(ast.literal_eval(text))  # which also reads bytes and complex numbers
-    except (SyntaxError, TypeError, MemoryError, RecursionError) as error:
-        raise ValueError(f"not a literal of plain data: {text[:80]!r}") from error
+        return copied(_read(ast.parse(text.lstrip(" \t"), mode="eval").body))
+    except (SyntaxError, TypeError, ValueError, OverflowError, MemoryError, RecursionError) as error:
+        raise ValueError(f"not a valid literal: {text[:80]!r}") from error
 
 
-# What extends plain data
-
-Known = Callable[[str], Any]
-
-
-def kinds(value: Plain, known: Known) -> Plain:
-    """The classes in `value` that extend plain data, as plain data: None if there are none, the name of its own, or
-    (name or "", those inside by key or position), and the order of the keys if it is an OrderedDict.
-
-    TypeError for a class that `known` does not find by its name.
-    """
-    kind = type(value)
-    if kind in ATOMS or kind is float or kind is Message:
-        return None
-    name = "" if kind in _EXACT else _name(value, known)
-    base = _base(kind)
-    keyed = issubclass(base, dict)
-    items = base.items(value) if keyed else enumerate(base.__iter__(value)) if base in (list, tuple) else ()
-    inside = {place: lost for place, item in items if (lost := kinds(item, known)) is not None}
-    for key in base.__iter__(value) if keyed or base is set else ():
-        if kinds(key, known) is not None:
-            raise TypeError(
-                f"{type(key).__name__} is not plain data as a dict key or set element; convert it to its base type"
-            )
-    if base is OrderedDict:
-        return name, inside, list(OrderedDict.__iter__(value))
-    return (name, inside) if inside else name or None
+def _read(node: ast.expr | None) -> Plain:
+    match node:
+        case ast.Constant(value) if type(value) in ATOMS or type(value) in (float, bytes):
+            return value
+        case ast.Tuple(items):
+            return tuple(map(_read, items))
+        case ast.List(items):
+            return list(map(_read, items))
+        case ast.Dict(keys, items):
+            return dict(zip(map(_read, keys), map(_read, items), strict=True))
+        case ast.Set(items):
+            return set(map(_read, items))
+        case ast.UnaryOp(ast.USub() | ast.UAdd() as sign, ast.Constant(int() | float() as number)):
+            return -number if isinstance(sign, ast.USub) else number
+        case ast.Call(ast.Name("set"), [], []):
+            return set()
+        case ast.Call(ast.Name(name)):
+            return _read_object(OBJECT, name, node)
+        case ast.Call(ast.Subscript(ast.Name(name) | ast.Constant(str(name)), ast.Name(form))):
+            return _read_object(form, name, node)
+    raise ValueError("unexpected syntax")
 
 
-def with_kinds(value: Plain, lost: Plain, known: Known) -> Any:
-    """The object of which `kinds` told `lost`, and `plain`, with a list `met`, made `value`. It may use up `value`."""
-    name, inside, *order = (lost, {}) if type(lost) is str else lost
-    if type(value) is tuple:
-        value = tuple([with_kinds(x, inside[i], known) if i in inside else x for i, x in enumerate(value)])
-    else:
-        for place, what in inside.items():
-            value[place] = with_kinds(value[place], what, known)
-    if order:
-        value = {key: value[key] for key in order[0]}
-    name, _, factory = name.rstrip(")").partition("(")
-    return _made(known(name), known(factory) if factory else None, value) if name else value
-
-
-def _base(kind: type) -> Any:
-    """The kind of plain data that `kind` is or extends; TypeError if there is none."""
-    for base in BASES:
-        if issubclass(kind, base):
-            return base
-    raise TypeError(f"{kind.__name__} is not plain data; use only {KINDS}")
-
-
-def _bare(value: Any, base: Any) -> Plain:
-    """The data in `value`, read by the base class's own methods: a subclass may lie about what it is."""
-    if issubclass(base, dict):
-        return dict(base.items(value))
-    return base(base.__iter__(value)) if base in (list, set, tuple) else _ATOM_IN[base](value)
-
-
-def _name(value: Any, known: Known | None = None) -> str:
-    """The kind of `value` as text, such as "Votes" or "defaultdict(set)". TypeError in one line, which says what to
-    write instead, if that does not tell all that is to be told."""
-    kind, factory = type(value), getattr(value, "default_factory", None)
-    if not _found(kind, known):
-        use = _base(kind).__name__
-        raise TypeError(f"{kind.__name__} is not plain data; define the class at the top level, or use a {use}")
-    if factory is not None and not _found(factory, known):
-        raise TypeError(f"a {kind.__name__} with a lambda is not plain data; use defaultdict(int) or setdefault")
-    if _base(kind) not in _ATOM_IN and object.__getstate__(value):
-        raise TypeError(f"{kind.__name__} is not plain data, because it has its own attributes; move them to self")
-    return f"{kind.__name__}({factory.__name__})" if factory is not None else kind.__name__
-
-
-def _found(thing: Any, known: Known | None) -> bool:
-    name = getattr(thing, "__qualname__", "")
-    return name.isidentifier() and (known is None or known(name) is thing)
-
-
-def _made(kind: Any, factory: Any, data: Plain) -> Any:
-    """An object of `kind` that holds `data`. Its __init__ is not asked: it may want other arguments."""
-    base = _base(kind)
-    if base in _ATOM_IN:
-        return kind(data)
-    if base is tuple:
-        return tuple.__new__(kind, data)
-    made = base.__new__(kind)
-    if issubclass(kind, defaultdict):
-        made.default_factory = factory
-    if issubclass(base, dict):
-        for key, value in data.items():
-            base.__setitem__(made, key, value)
-    else:
-        (list.extend if base is list else set.update)(made, data)
-    return made
-
-
-_EXACT = frozenset({dict, list, set, tuple})
-_ATOM_IN = {int: int.__int__, float: float.__float__, str: str.__str__}
+def _read_object(form: str, name: str, call: ast.Call) -> Plain:
+    attributes: dict[str, Plain] = {}
+    for item in call.keywords:
+        attributes.update({item.arg: _read(item.value)} if item.arg else _read(item.value))
+    if not all(type(key) is str for key in attributes):
+        raise ValueError("an attribute name must be a string")
+    return from_untrusted(Parts(form, name, tuple(map(_read, call.args)), attributes))

@@ -1,0 +1,164 @@
+"""Names for classes and functions that are the same in every process, and the way back from a name to the class."""
+
+from __future__ import annotations
+
+import builtins
+import dis
+import sys
+import zlib
+from collections import deque
+from collections.abc import Iterator
+from contextlib import suppress
+from functools import cached_property, lru_cache, partial
+from types import BuiltinFunctionType, CellType, CodeType, FunctionType, MethodType, ModuleType
+from typing import Any
+from weakref import WeakKeyDictionary, WeakValueDictionary
+
+from faultlab.sim.parts import CONTENTS, STANDARD, attributes_of, layout, short_name
+
+REACHABLE_MAX = 100_000
+_EVERYWHERE = {kind.__name__: kind for kind in (bool, *CONTENTS, *STANDARD)}
+# Numbers for classes that share both their module and their qualified name, such as two results of one function.
+_suffixes: WeakKeyDictionary[Any, str] = WeakKeyDictionary()
+# What this process has named. A class that a handler defines as it runs can't be found in any other way.
+_named: WeakValueDictionary[str, Any] = WeakValueDictionary()
+
+
+def name_of(kind: Any) -> str:
+    """The full name of a class or function, such as "raft:Raft.Entry". A standard type has no module."""
+    name = _full_name(kind)
+    _named[name] = kind
+    return name
+
+
+def _full_name(kind: Any) -> str:
+    if _EVERYWHERE.get(kind.__name__) is kind:
+        return str(kind.__name__)
+    if type(kind) is FunctionType and "<" in kind.__qualname__:
+        return f"{kind.__globals__.get('__name__')}:{kind.__code__.co_qualname}#{_digest(kind.__code__):08x}"
+    return f"{kind.__module__}:{kind.__qualname__}{_suffixes.get(kind, '')}"
+
+
+@lru_cache(maxsize=1024)
+def _digest(code: CodeType) -> int:
+    """Tells the lambdas of one function apart, regardless of the file and line that they were compiled at."""
+    words = []
+    for step in dis.get_instructions(code):
+        value = step.argval
+        if isinstance(value, CodeType):
+            value = _digest(value)
+        elif isinstance(value, frozenset):
+            value = sorted(map(repr, value))
+        # Python compiles `module.function()` differently if the import is in the same file.
+        if step.opname != "PUSH_NULL":
+            words.append((step.opname.replace("METHOD", "ATTR"), None if step.opcode in dis.hasjrel else value))
+    return zlib.crc32(ascii(words).encode())
+
+
+class Classes:
+    """The classes and functions that the code of one or more node factories can reach, by name.
+
+    It follows the globals, closures, defaults, annotations, and class attributes that the code uses, and never imports
+    anything. Create it before packing any values, because it also numbers the classes that share a name.
+    """
+
+    def __init__(self, *factories: Any) -> None:
+        self._by_name: dict[str, Any] = {}
+        for kind in _reachable(factories):
+            number = 1
+            while not _same(self._by_name.setdefault(_full_name(kind), kind), kind):
+                number += 1
+                _suffixes[kind] = f"#{number}"
+
+    def find(self, name: str) -> Any:
+        """The class or function with this name, or None."""
+        found = _EVERYWHERE.get(name) or self._by_name.get(name)
+        if found is None:
+            found = _named.get(name)
+        if found is not None:
+            return found
+        # A notebook's code may run under another module name, and `literal` writes only the short name.
+        matches = self._by_short_name.get(short_name(name), [])
+        if ":" in name:
+            matches = [full for full in matches if full.partition(":")[2] == name.partition(":")[2]]
+        return self._by_name[matches[0]] if len(matches) == 1 else None
+
+    @cached_property
+    def _by_short_name(self) -> dict[str, list[str]]:
+        names: dict[str, list[str]] = {}
+        for full in self._by_name:
+            names.setdefault(short_name(full), []).append(full)
+        return names
+
+
+def _same(one: Any, other: Any) -> bool:
+    # The name of a nested function already includes a digest of its code.
+    return one is other or (type(other) is FunctionType and "<" in other.__qualname__)
+
+
+def _reachable(roots: tuple[Any, ...]) -> Iterator[Any]:
+    """Classes and functions, in an order that depends only on the code."""
+    seen: dict[int, Any] = {}
+    waiting = deque(roots)
+    while waiting and len(seen) < REACHABLE_MAX:
+        item = waiting.popleft()
+        if id(item) in seen or type(item) in (type(None), bool, int, float, str, bytes):
+            continue
+        seen[id(item)] = item
+        if isinstance(item, type | FunctionType) or _is_builtin_function(item):
+            yield item
+            if _is_library(item):
+                continue
+        waiting.extend(_references(item))
+
+
+def _is_builtin_function(item: Any) -> bool:
+    return type(item) is BuiltinFunctionType and isinstance(item.__self__, ModuleType)
+
+
+def _is_library(item: Any) -> bool:
+    module = str(item.__module__)
+    # `make_dataclass` and `types.new_class` put the caller's class in the module `types`.
+    standard = module.partition(".")[0] in sys.stdlib_module_names and module not in ("types", "builtins", "abc")
+    return standard or module.startswith("faultlab.sim.")
+
+
+def _references(item: Any) -> list[Any]:
+    if isinstance(item, type):
+        return [*item.__bases__, *vars(item).values()]
+    if isinstance(item, FunctionType):
+        return _used_by(item)
+    if isinstance(item, dict):
+        return [type(item), *dict.keys(item), *dict.values(item), getattr(item, "default_factory", None)]
+    if isinstance(item, list | tuple | set | frozenset | deque):
+        return [type(item), *item]
+    if isinstance(item, partial):
+        return [item.func, item.args, item.keywords]
+    if isinstance(item, MethodType | staticmethod | classmethod):
+        return [item.__func__, getattr(item, "__self__", None)]
+    if isinstance(item, property):
+        return [item.fget, item.fset]
+    form, _base, slots, _frozen = layout(type(item))
+    return [type(item), *attributes_of(item, slots).values()] if form else []
+
+
+def _used_by(function: FunctionType) -> list[Any]:
+    code, scope = function.__code__, function.__globals__
+    found = [function.__defaults__, function.__kwdefaults__, vars(function)]
+    found += [scope.get(name, getattr(builtins, name, None)) for name in code.co_names]
+    for cell in function.__closure__ or ():
+        with suppress(ValueError):  # not assigned yet
+            found.append(cell.cell_contents)
+    # A class that's only received, never constructed, may appear in an annotation and nowhere else.
+    for annotation in function.__annotations__.values():
+        words = annotation.replace("|", " ").split() if isinstance(annotation, str) else ()
+        found += [annotation, *map(scope.get, words)]
+    modules = [item for item in found if isinstance(item, ModuleType)]
+    for module in modules:
+        members = [vars(module).get(name) for name in code.co_names]
+        modules += [item for item in members if isinstance(item, ModuleType) and item not in modules]
+        found += members
+    for inner in code.co_consts:
+        if isinstance(inner, CodeType):
+            found.append(FunctionType(inner, scope, closure=tuple(CellType() for _name in inner.co_freevars)))
+    return found

@@ -1,0 +1,237 @@
+"""The wire format for everything that a node stores or sends: over the grader's pipe, over TCP, and on disk.
+
+    data = pack(value)                    # JSON data
+    unpack(data, Classes(Raft))           # the value, with its real classes
+    unpack(data)                          # the value, with inert stand-ins (`sim/standins.py`)
+
+None, bools, strings, and ordinary numbers are themselves. Everything else is an array that starts with a tag:
+
+    ["l", ...]  ["t", ...]  ["s", ...]    a list, a tuple, a set
+    ["d", key, value, ...]                a dict, in its own order
+    ["f", "inf"]  ["i", hex]  ["b", base64]
+    ["o", form, name, number of args, *args, attribute, value, ...]     see `sim/parts.py`
+
+Without `classes`, `unpack` is safe for untrusted data: it doesn't import, unpickle, or run anything.
+"""
+
+from __future__ import annotations
+
+import base64
+import itertools
+import math
+from collections import OrderedDict
+from collections.abc import Collection
+from types import MethodType
+from typing import Any
+
+from faultlab.sim.classes import Classes as Classes
+from faultlab.sim.classes import name_of
+from faultlab.sim.messages import Message, english
+from faultlab.sim.parts import (
+    ENUM,
+    FORMS,
+    FUNCTION,
+    METHOD,
+    NAME,
+    OBJECT,
+    OWN,
+    STANDARD_TYPE,
+    Parts,
+    Unsupported,
+    layout,
+    take_apart,
+)
+from faultlab.sim.standins import from_untrusted, put_together
+from faultlab.sim.text import NAN
+
+# A value can be 60 levels deep, and an outcome wraps it in a few more.
+PACK_DEPTH_MAX = 64
+PACK_ROOM = 1_000_000
+INT_BITS_MAX = 4_096
+TOO_LARGE_NUMBER = "a number with more than a thousand digits is too large to be looked at"
+KEYS_MAX = 10_000
+# Each name costs a new stand-in class, and each collision costs a comparison in Python.
+NAMES_MAX, COLLISIONS_MAX = 500, 100
+
+_TAGS: dict[type, str] = {list: "l", tuple: "t", set: "s", dict: "d"}
+_ATOMS = frozenset({type(None), bool, int, float, str})
+_INFINITE = {"inf": math.inf, "-inf": -math.inf}
+
+
+class NotPlain(ValueError):
+    """A value is unsupported, too deep, or too large to be packed."""
+
+
+def pack(value: Any, room: list[int] | None = None) -> Any:
+    """A value as JSON data. The order of a set's elements doesn't depend on the process. Raises `NotPlain`.
+
+    `room` holds roughly how many characters may be used, and is reduced by that amount. With it, the limits for
+    untrusted data apply too (`INT_BITS_MAX` and `KEYS_MAX`). Without it, only the depth is limited.
+    """
+    left: list[Any] = [math.inf] if room is None else room
+    packed = _pack([value], left, -1)
+    if left[0] < 0:
+        raise NotPlain("it is too large to be looked at")
+    return packed[1]
+
+
+def _pack(container: Any, room: list[Any], depth: int) -> list[Any]:
+    outer = type(container)
+    room[0] -= 4 * len(container) + 4
+    if depth > PACK_DEPTH_MAX or room[0] < 0:
+        raise NotPlain("it is too deep or too large to be looked at")
+    packed: list[Any] = [_TAGS[outer]]
+    items = container
+    if outer is dict or outer is set:
+        if len(container) > KEYS_MAX:
+            _limit_keys(container, room)
+        if outer is dict:
+            items = itertools.chain.from_iterable(container.items())
+    for item in items:
+        kind = type(item)
+        if kind is str:
+            room[0] -= len(item)
+            packed.append(item)
+        elif kind in _TAGS:
+            packed.append(_pack(item, room, depth + 1))
+        elif item is None or (kind is int and 0 <= item < 2**30):  # the common cases, without a call
+            packed.append(item)
+        else:
+            packed.append(_pack_other(item, room, depth + 1))
+    if outer is set:
+        packed[1:] = sorted(packed[1:], key=repr)
+    return packed
+
+
+def _limit_keys(keys: Collection[Any], room: list[Any]) -> None:
+    if room[0] != math.inf and not _all_strings(keys):
+        raise NotPlain(f"more than {KEYS_MAX} elements of a set, or keys of a dict, that are not texts")
+
+
+def _pack_other(item: Any, room: list[Any], depth: int) -> Any:
+    kind = type(item)
+    if kind is int and item.bit_length() > INT_BITS_MAX:
+        if room[0] != math.inf:
+            raise NotPlain(TOO_LARGE_NUMBER)
+        return ["i", hex(item)]
+    if kind is float and not math.isfinite(item):
+        if math.isnan(item):
+            raise NotPlain(NAN)
+        return ["f", repr(item)]
+    if kind in _ATOMS:
+        return item
+    if kind is bytes or kind is Message:
+        text = base64.b64encode(item).decode() if kind is bytes else english(item)
+        room[0] -= len(text)
+        return ["b", text] if kind is bytes else text
+    try:
+        form, named, args, attributes = take_apart(item)
+    except Unsupported as error:
+        raise NotPlain(str(error)) from None
+    if kind is OrderedDict and len(item) > KEYS_MAX:
+        _limit_keys(item, room)
+    name = "method" if form == METHOD else named if type(named) is str else name_of(named)
+    packed = _pack([form, name, len(args), *args, *itertools.chain.from_iterable(attributes.items())], room, depth)
+    packed[0] = "o"
+    return packed
+
+
+def unpack(data: Any, classes: Classes | None = None, *, trusted: bool = False) -> Any:
+    """The inverse of `pack`. Raises ValueError if the data is malformed.
+
+    A class that `classes` doesn't know becomes a stand-in. Passing `classes` or `trusted` lifts the limits for
+    untrusted data, so that everything packed without `room` can be read.
+    """
+    try:
+        return _unpack(["l", data], _Reader(classes, trusted or classes is not None), -1)[0]
+    except ValueError:
+        raise
+    except Exception as error:  # with real classes, this includes whatever their `__hash__` raises
+        raise ValueError(f"malformed data ({type(error).__name__}: {str(error)[:80]})") from error
+
+
+def _unpack(data: Any, reader: _Reader, depth: int) -> Any:
+    if type(data) is not list or depth > PACK_DEPTH_MAX + 1:
+        raise ValueError("malformed data: it's nested too deeply, or wasn't made by pack")
+    tag = data[0]
+    values = data[1:]
+    # This is the hottest loop in judging a protocol, and most containers are too small to repay a comprehension.
+    position = 0
+    for item in values:
+        if type(item) not in _ATOMS:
+            values[position] = _unpack(item, reader, depth + 1)
+        position += 1  # noqa: SIM113
+    if tag == "t":
+        return tuple(values)
+    if tag == "l":
+        return values
+    if tag == "d":
+        return dict(zip(reader.keys(values[::2]), values[1::2], strict=True))
+    if tag == "s":
+        return set(reader.keys(values))
+    if tag == "o":
+        return reader.value(*values)
+    (text,) = values
+    if tag == "f":
+        return _INFINITE[text]
+    if tag == "b" and type(text) is str:
+        return base64.b64decode(text, validate=True)
+    if tag == "i" and reader.trusted:
+        return int(text, 16)
+    raise ValueError("malformed data: unknown tag")
+
+
+class _Reader:
+    """The settings of one call to `unpack`, and the class names that it has seen."""
+
+    __slots__ = ("classes", "names", "trusted")
+
+    def __init__(self, classes: Classes | None, trusted: bool) -> None:
+        self.classes, self.trusted = classes, trusted
+        self.names: dict[tuple[Any, ...], Any] = {}
+
+    def keys(self, keys: list[Any]) -> list[Any]:
+        """The keys of a dict or set. Numbers can be chosen to collide, which makes filling it take quadratic time."""
+        if len(keys) > COLLISIONS_MAX and not self.trusted:
+            if len(keys) > KEYS_MAX and not _all_strings(keys):
+                raise ValueError("too many keys")
+            if self.names and len(keys) - len(set(map(hash, keys))) > COLLISIONS_MAX:
+                raise ValueError("too many keys with the same hash")
+        return keys
+
+    def value(self, form: Any, name: Any, count: Any, *rest: Any) -> Any:
+        if form not in FORMS or type(name) is not str or type(count) is not int or not 0 <= count <= len(rest):
+            raise ValueError("malformed data: invalid object header")
+        args, labels = rest[:count], rest[count::2]
+        if not _all_strings(labels):
+            raise ValueError("malformed data: an attribute name must be a string")
+        parts = Parts(form, name, args, dict(zip(labels, rest[count + 1 :: 2], strict=True)))
+        key = (form, name, type(args[0]) if args and form in (OBJECT, ENUM) else None)
+        if key not in self.names:
+            if len(self.names) >= NAMES_MAX and not self.trusted:
+                raise ValueError(f"more than {NAMES_MAX} different classes")
+            self.names[key] = real_kind(form, name, self.classes)
+        if form == STANDARD_TYPE and name == "OrderedDict":
+            if not all(type(pair) is tuple for pair in args[0]):
+                raise ValueError("malformed data: an OrderedDict must consist of pairs")
+            self.keys([pair[0] for pair in args[0]])
+        kind = self.names[key]
+        return from_untrusted(parts) if kind is None else put_together(parts._replace(kind=kind))
+
+
+def real_kind(form: str, name: str, classes: Classes | None) -> Any:
+    """The class or function that `classes` has for this name, or None. ValueError if it has a different form."""
+    if classes is None or form == OWN:
+        return None
+    if form == METHOD:
+        return MethodType
+    kind = classes.find(name)
+    if kind is None or form == NAME:
+        return kind
+    if not (hasattr(kind, "__code__") if form == FUNCTION else isinstance(kind, type) and layout(kind).form == form):
+        raise ValueError(f"the data doesn't match the definition of {name}")
+    return kind
+
+
+def _all_strings(keys: Collection[Any]) -> bool:
+    return all(type(key) is str for key in keys)

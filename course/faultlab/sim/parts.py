@@ -1,0 +1,322 @@
+"""Taking a value apart and building it again, without calling its constructor.
+
+Copying, comparing, printing, and serializing all handle None, bool, int, float, str, bytes, list, tuple, set, and dict
+themselves. They hand every other value to `take_apart`, so this module alone decides what a node may store or send.
+
+    form        what                                  args                          attributes
+    standard    a type in `STANDARD`                  its constructor's arguments   (only SimpleNamespace has any)
+    object      a dataclass or another Python class   the container it extends      `__dict__` and `__slots__`
+    tuple       a named tuple                         its `__dict__`, if any        its fields
+    enum        an enum member                        the int or str it extends     name and value
+    name        a class or a top-level function       -                             -
+    function    a lambda or a nested function         its default arguments         the variables it captures
+    method      a bound method                        the object and the name       -
+    own         the node itself, or its `ctx`         -                             -
+"""
+
+from __future__ import annotations
+
+import ast
+import dis
+import enum
+import itertools
+from collections import Counter, OrderedDict, defaultdict, deque
+from collections.abc import Callable
+from contextlib import suppress
+from datetime import date, datetime, timedelta
+from decimal import Decimal
+from fractions import Fraction
+from functools import lru_cache, partial
+from types import (
+    BuiltinFunctionType,
+    CellType,
+    CodeType,
+    FunctionType,
+    MemberDescriptorType,
+    MethodType,
+    ModuleType,
+    SimpleNamespace,
+)
+from typing import Any, NamedTuple
+from uuid import UUID
+
+STANDARD_TYPE, OBJECT, TUPLE, ENUM, NAME = "standard", "object", "tuple", "enum", "name"
+FUNCTION, METHOD, OWN = "function", "method", "own"
+FORMS = (STANDARD_TYPE, OBJECT, TUPLE, ENUM, NAME, FUNCTION, METHOD, OWN)
+
+
+class Parts(NamedTuple):
+    """One row of the table above. `kind` is the class or function, or only its name if the value is a stand-in."""
+
+    form: str
+    kind: Any
+    args: tuple[Any, ...]
+    attributes: dict[str, Any]
+
+
+class Unsupported(TypeError):
+    """A value that can't be copied. `trail` lists the (container, step) pairs that lead to it, innermost first."""
+
+    def __init__(self, reason: str) -> None:
+        super().__init__(reason)
+        self.trail: list[tuple[Any, str]] = []
+
+
+class Described:
+    """Base class of the values that carry their own `Parts` (`sim/standins.py`)."""
+
+    __slots__ = ()
+    _parts: Parts
+
+
+class Own:
+    """Base class of `Node` and `Context`. A node's state may refer to both, and a copy holds `_own_name` instead."""
+
+    __slots__ = ()
+    _own_name: str
+
+
+def _count_args(counter: Any) -> tuple[Any, ...]:
+    # A counter reveals its position only in its repr.
+    try:
+        return tuple(ast.literal_eval(repr(counter).removeprefix("count").replace(")", ",)")))
+    except (ValueError, SyntaxError):
+        raise Unsupported("itertools.count is supported only with int and float arguments") from None
+
+
+# For each type: how to get the arguments, and how to build a value from them. Subclasses may override any method, so
+# the contents are read through the base class.
+STANDARD: dict[type, tuple[Callable[[Any], tuple[Any, ...]], Callable[..., Any]]] = {
+    frozenset: (lambda v: (set(frozenset.__iter__(v)),), frozenset),
+    bytearray: (lambda v: (bytes(memoryview(v)),), bytearray),
+    deque: (lambda v: (list(deque.__iter__(v)), *([] if v.maxlen is None else [v.maxlen])), deque),
+    OrderedDict: (lambda v: (list(OrderedDict.items(v)),), OrderedDict),
+    defaultdict: (lambda v: (v.default_factory, dict(dict.items(v))), defaultdict),
+    Counter: (lambda v: (dict(v),), Counter),
+    SimpleNamespace: (lambda v: (), SimpleNamespace),
+    range: (lambda v: (v.start, v.stop, *([] if v.step == 1 else [v.step])), range),
+    itertools.count: (_count_args, itertools.count),
+    complex: (lambda v: (v.real, v.imag), complex),
+    Fraction: (lambda v: (v.numerator, v.denominator), Fraction),
+    Decimal: (lambda v: (float("nan") if v.is_nan() else str(v),), Decimal),
+    UUID: (lambda v: (str(v),), UUID),
+    timedelta: (lambda v: (v.days, v.seconds, v.microseconds), timedelta),
+    date: (lambda v: (v.year, v.month, v.day), date),
+    datetime: (lambda v: (v.isoformat(),), datetime.fromisoformat),
+    partial: (lambda v: (v.func, v.args, v.keywords), lambda call, args, named: partial(call, *args, **named)),
+}
+
+# The types that a class may extend, most specific first, and how to read the contents as exactly that type.
+CONTENTS: dict[type, Callable[[Any], Any]] = {
+    OrderedDict: lambda v: OrderedDict(OrderedDict.items(v)),
+    defaultdict: lambda v: defaultdict(v.default_factory, dict.items(v)),
+    dict: lambda v: dict(dict.items(v)),
+    list: lambda v: list(list.__iter__(v)),
+    set: lambda v: set(set.__iter__(v)),
+    deque: lambda v: deque(deque.__iter__(v), v.maxlen),
+    bytearray: lambda v: bytearray(memoryview(v)),
+    tuple: lambda v: tuple(tuple.__iter__(v)),
+    frozenset: lambda v: frozenset(frozenset.__iter__(v)),
+    bytes: lambda v: bytes(memoryview(v)),
+    int: int.__int__,
+    float: float.__float__,
+    str: str.__str__,
+}
+IMMUTABLE_BASES = (tuple, frozenset, bytes, int, float, str)
+# Their classes are written in Python, but stand for threads, files, and other things outside the node.
+_RESOURCES = {"asyncio", "concurrent", "logging", "multiprocessing", "queue", "subprocess", "tempfile", "threading"}
+_HEAP_TYPE, _IMMUTABLE_TYPE = 1 << 9, 1 << 8
+
+
+class Layout(NamedTuple):
+    """What all instances of a class have in common. `frozen` instances are immutable and compare by value."""
+
+    form: str
+    base: Any = None
+    slots: dict[str, Any] = {}  # noqa: RUF012
+    frozen: bool = False
+
+
+@lru_cache(maxsize=4096)
+def layout(kind: Any) -> Layout:
+    """How instances of a class are taken apart. `form` is "" if they can't be."""
+    if kind in STANDARD:
+        return Layout(STANDARD_TYPE, frozen=kind.__hash__ not in (None, object.__hash__))
+    if issubclass(kind, Own):
+        return Layout(OWN)
+    base = next((base for base in CONTENTS if issubclass(kind, base)), None)
+    if issubclass(kind, enum.Enum):
+        return Layout(ENUM, base, frozen=True)
+    readable = (*(base or object).__mro__, SimpleNamespace)
+    hides_state = (c not in readable and _native(c) and c.__basicsize__ > object.__basicsize__ for c in kind.__mro__)
+    if (_native(kind) and base is None) or any(hides_state) or str(kind.__module__).partition(".")[0] in _RESOURCES:
+        return Layout("")
+    slots = slots_of(kind)
+    options = vars(kind).get("__dataclass_params__")
+    frozen = bool(options and options.frozen and options.eq and base is None)
+    frozen = frozen or (base in IMMUTABLE_BASES and not kind.__dictoffset__ and not slots)
+    return Layout(TUPLE if base is tuple and hasattr(kind, "_fields") else OBJECT, base, slots, frozen)
+
+
+@lru_cache(maxsize=4096)
+def slots_of(kind: Any) -> dict[str, Any]:
+    """The descriptors of a class's slots, including inherited ones."""
+    return {
+        name: slot
+        for c in reversed(kind.__mro__)
+        if "__slots__" in vars(c)
+        for name, slot in vars(c).items()
+        if type(slot) is MemberDescriptorType
+    }
+
+
+def _native(kind: type) -> bool:
+    """Whether a class is implemented in C."""
+    built_in = kind.__flags__ & (_HEAP_TYPE | _IMMUTABLE_TYPE) != _HEAP_TYPE
+    return built_in or type(vars(kind).get("__new__")) is BuiltinFunctionType
+
+
+def attributes_of(value: Any, slots: dict[str, Any]) -> dict[str, Any]:
+    """An object's slots and `__dict__`, read without running any of its code."""
+    found = {}
+    for name, slot in slots.items():
+        with suppress(AttributeError):
+            found[name] = slot.__get__(value)
+    if type(value).__dictoffset__:
+        found.update(object.__getattribute__(value, "__dict__"))
+        found.pop("__orig_class__", None)  # the annotation that `Box[int]()` leaves behind
+    return found
+
+
+def set_attributes(value: Any, slots: dict[str, Any], attributes: dict[str, Any]) -> None:
+    """The inverse of `attributes_of`. It also works on a frozen dataclass."""
+    for name in slots.keys() & attributes.keys() if slots else ():
+        slots[name].__set__(value, attributes[name])
+    if rest := {name: item for name, item in attributes.items() if name not in slots} if slots else attributes:
+        object.__getattribute__(value, "__dict__").update(rest)
+
+
+def take_apart(value: Any) -> Parts:
+    """The parts of a value, which still belong to it. Raises `Unsupported` for a lock, a file, a generator, etc."""
+    kind = type(value)
+    if issubclass(kind, Described):
+        return value._parts
+    form, base, slots, _frozen = layout(kind)
+    if form == OBJECT:
+        return Parts(form, kind, (CONTENTS[base](value),) if base else (), attributes_of(value, slots))
+    if form == TUPLE:
+        extra = attributes_of(value, slots)
+        return Parts(form, kind, (extra,) if extra else (), dict(zip(kind._fields, tuple.__iter__(value), strict=True)))
+    if form == ENUM:
+        return _member(value, base)
+    if form == STANDARD_TYPE:
+        return Parts(form, kind, STANDARD[kind][0](value), dict(vars(value)) if kind is SimpleNamespace else {})
+    if form == OWN:
+        return Parts(form, value._own_name, (), {})
+    return _code(value)
+
+
+def _member(member: Any, base: type | None) -> Parts:
+    args = (CONTENTS[base](member),) if base in IMMUTABLE_BASES else ()
+    # The name identifies a member, so a value such as `object()` can be left out.
+    value = member._value_ if _is_constant(member._value_) else None
+    return Parts(ENUM, type(member), args, {"name": member._name_, "value": value})
+
+
+def _is_constant(value: Any) -> bool:
+    if type(value) is tuple:
+        return all(map(_is_constant, value))
+    return type(value) in (type(None), bool, int, float, str, bytes) and value == value
+
+
+def _code(value: Any) -> Parts:
+    kind = type(value)
+    if kind is FunctionType and "<" in value.__qualname__:
+        return _function(value)
+    if kind is FunctionType or issubclass(kind, type):
+        return Parts(NAME, value, (), {})
+    if kind is MethodType or kind is BuiltinFunctionType:
+        owner = value.__self__
+        if owner is None or isinstance(owner, ModuleType):
+            return Parts(NAME, value, (), {})
+        # A private or decorated method is stored under a name other than its own.
+        aliases = (name for c in type(owner).__mro__ for name, f in vars(c).items() if type(f) is FunctionType)
+        for name in itertools.chain([getattr(value, "__name__", "")], aliases):
+            if getattr(owner, name, None) == value:
+                return Parts(METHOD, MethodType, (owner, name), {})
+    raise Unsupported(f"{kind.__name__} objects can't be copied")
+
+
+def _function(function: Any) -> Parts:
+    code = function.__code__
+    if _rebinds(code):
+        raise Unsupported("a function that assigns to a nonlocal variable can't be copied; keep the variable in self")
+    captured = {}
+    for name, cell in zip(code.co_freevars, function.__closure__ or (), strict=True):
+        with suppress(ValueError):  # not assigned yet
+            captured[name] = cell.cell_contents
+    defaults = (function.__defaults__, function.__kwdefaults__)
+    return Parts(FUNCTION, function, defaults if any(defaults) else (), captured)
+
+
+@lru_cache(maxsize=1024)
+def _rebinds(code: CodeType) -> bool:
+    return any(i.opname == "STORE_DEREF" and i.argval in code.co_freevars for i in dis.get_instructions(code))
+
+
+def build(parts: Parts) -> Any:
+    """The value that has these parts. `parts.kind` must be the real class or function."""
+    form, kind, args, attributes = parts
+    if form in (OBJECT, TUPLE):
+        _form, base, slots, _frozen = layout(kind)
+        if form == TUPLE:
+            made, attributes = tuple.__new__(kind, [attributes[name] for name in kind._fields]), dict(*args)
+        else:
+            made = filled(kind, base, *args) if base else _empty(kind, *args)
+        set_attributes(made, slots, attributes)
+        return made
+    if form == STANDARD_TYPE:
+        return STANDARD[kind][1](*args, **attributes)
+    if form == ENUM:
+        return kind(attributes["value"]) if issubclass(kind, enum.Flag) else kind[attributes["name"]]
+    if form == FUNCTION:
+        cells = [CellType(attributes[name]) if name in attributes else CellType() for name in kind.__code__.co_freevars]
+        function = FunctionType(kind.__code__, kind.__globals__, closure=tuple(cells))
+        function.__defaults__, function.__kwdefaults__ = args or (None, None)
+        return function
+    if form == METHOD:
+        method = getattr(*args)
+        if type(method) not in (MethodType, BuiltinFunctionType):
+            raise TypeError(f"{args[1]} isn't a method")
+        return method
+    return kind
+
+
+def _empty(kind: Any) -> Any:
+    return SimpleNamespace.__new__(kind) if issubclass(kind, SimpleNamespace) else object.__new__(kind)
+
+
+def filled(kind: Any, base: Any, contents: Any) -> Any:
+    """An instance of `kind`, which extends `base`, with these contents."""
+    if type(contents) is not base:
+        raise TypeError(f"{kind.__name__} extends {base.__name__}, not {type(contents).__name__}")
+    if base in IMMUTABLE_BASES:
+        return base.__new__(kind, contents)
+    made = base.__new__(kind)
+    if base is OrderedDict:
+        for key, item in contents.items():
+            OrderedDict.__setitem__(made, key, item)
+    elif base is defaultdict:
+        base.__init__(made, contents.default_factory, contents)
+    elif base is deque:
+        base.__init__(made, contents, contents.maxlen)
+    else:
+        base.__init__(made, contents)
+    return made
+
+
+def short_name(kind: Any) -> str:
+    """The name of `Parts.kind` for people: "Entry" for a class whose full name is "raft:Raft.Entry#2"."""
+    if type(kind) is not str:
+        return str(kind.__name__)
+    return kind.partition("#")[0].rpartition(":")[2].rpartition(".")[2]

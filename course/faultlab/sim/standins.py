@@ -1,0 +1,167 @@
+"""Inert stand-ins for values whose class isn't available, as in the judge or in a trace that was loaded from a file.
+
+A stand-in has the original's attributes and class name, but none of its code. If the original extends a built-in type,
+so does the stand-in: a named tuple is still a tuple, and a member of a `StrEnum` still equals its string. Other
+stand-ins compare and hash by value. Treat all of them as read-only.
+"""
+
+from __future__ import annotations
+
+from collections import Counter, OrderedDict, defaultdict, deque
+from functools import lru_cache
+from types import SimpleNamespace
+from typing import Any
+
+from faultlab.sim.parts import (
+    CONTENTS,
+    ENUM,
+    FUNCTION,
+    IMMUTABLE_BASES,
+    METHOD,
+    NAME,
+    OBJECT,
+    OWN,
+    STANDARD_TYPE,
+    TUPLE,
+    Described,
+    Own,
+    Parts,
+    build,
+    filled,
+    short_name,
+)
+from faultlab.sim.text import literal, readable
+
+NAME_CHARS_MAX = 500
+# The standard types that are safe to build from untrusted data, and the types of their arguments. A `range` or a
+# `Decimal` isn't, because a few bytes can describe one that takes hours to iterate over or convert.
+_CONTAINERS: dict[str, tuple[type, list[tuple[type, ...]]]] = {
+    "frozenset": (frozenset, [(set,)]),
+    "bytearray": (bytearray, [(bytes,)]),
+    "deque": (deque, [(list,), (list, int)]),
+    "OrderedDict": (OrderedDict, [(list,)]),
+    "Counter": (Counter, [(dict,)]),
+    "defaultdict": (defaultdict, [(object, dict)]),
+    "SimpleNamespace": (SimpleNamespace, [()]),
+}
+# The usual factories of a defaultdict, which are harmless to call.
+_FACTORIES = {kind.__name__: kind for kind in (bool, *CONTENTS, Counter)}
+
+
+class StandIn(Described):
+    """Base class of all stand-ins."""
+
+    def __getattr__(self, name: str) -> Any:
+        parts = vars(self).get("_parts")
+        if parts is None or name.startswith("__") or name not in parts.attributes:
+            raise AttributeError(f"{type(self).__name__!r} object has no attribute {name!r}")
+        return parts.attributes[name]
+
+    def __repr__(self) -> str:
+        form, _kind, args, attributes = self._parts
+        if form == ENUM:
+            return f"<{readable(self)}: {attributes['value']!r}>"
+        if form == OBJECT and args:
+            return repr(args[0])
+        if form not in (OBJECT, TUPLE):
+            return readable(self)
+        return f"{type(self).__name__}({', '.join(f'{name}={item!r}' for name, item in attributes.items())})"
+
+    def __str__(self) -> str:
+        form, _kind, args, _attributes = self._parts
+        return str(args[0]) if form in (OBJECT, ENUM) and args else readable(self) if form == ENUM else repr(self)
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return put_together, (self._parts,)
+
+    def __reduce_ex__(self, protocol: Any) -> tuple[Any, ...]:
+        return self.__reduce__()
+
+
+class _ByValue(StandIn):
+    # Python salts the hash of a string, so an attacker can't make these collide.
+    def _key(self) -> str:
+        if "_literal" not in vars(self):
+            self._literal = literal(self)
+        return self._literal
+
+    def __eq__(self, other: object) -> bool:
+        return self._key() == other._key() if isinstance(other, _ByValue) else NotImplemented
+
+    def __hash__(self) -> int:
+        return hash(self._key())
+
+
+class _Code(_ByValue):
+    def __call__(self, *args: Any, **named: Any) -> Any:
+        # A KeyError makes a defaultdict with this factory behave like a dict.
+        raise KeyError(f"the code of {self!r} isn't available here")
+
+
+class _NamedTuple(StandIn, tuple[Any, ...]):
+    @property
+    def _fields(self) -> tuple[str, ...]:
+        return tuple(self._parts.attributes)
+
+    def __getattribute__(self, name: str) -> Any:
+        # `entry.index` and `entry.count` are common fields, and they hide the tuple's methods.
+        if name in ("index", "count") and name in self._parts.attributes:
+            return self._parts.attributes[name]
+        return tuple.__getattribute__(self, name)
+
+
+def put_together(parts: Parts) -> Any:
+    """The inverse of `take_apart`: the real value if `parts.kind` is a class or function, and otherwise a stand-in."""
+    form, kind, args, _attributes = parts
+    if form == METHOD:
+        # A method of the node is a stand-in in every copy, and real again once the copy is given to a node.
+        real = isinstance(args[0], Own) or (type(kind) is not str and not isinstance(args[0], StandIn))
+        return build(parts) if real else _stand_in(parts._replace(kind="method"))
+    return _stand_in(parts) if type(kind) is str else build(parts)
+
+
+def from_untrusted(parts: Parts) -> Any:
+    """A stand-in or a standard container for parts that came from outside. ValueError if no value has such parts."""
+    form, name, args, attributes = parts
+    types = tuple(map(type, args))
+    if form == STANDARD_TYPE and name in _CONTAINERS:
+        kind, signatures = _CONTAINERS[name]
+        valid = ((object, *types[1:]) if kind is defaultdict else types) in signatures
+        if valid and (not attributes or kind is SimpleNamespace):
+            return build(parts._replace(kind=kind))
+    elif form == NAME and name in _FACTORIES and not args and not attributes:
+        return _FACTORIES[name]
+    elif len(name) <= NAME_CHARS_MAX and name.isprintable() and _well_formed(form, types, attributes):
+        return put_together(parts)
+    raise ValueError(f"invalid contents for {name[:40]!r}")
+
+
+def _well_formed(form: str, types: tuple[type, ...], attributes: dict[str, Any]) -> bool:
+    if form == OBJECT:
+        return not types or (len(types) == 1 and types[0] in CONTENTS)
+    if form == ENUM:
+        named = list(attributes) == ["name", "value"] and type(attributes["name"]) in (str, type(None))
+        return named and (not types or (len(types) == 1 and types[0] in IMMUTABLE_BASES))
+    if form == TUPLE:
+        return types in ((), (dict,))
+    if form == METHOD:
+        return types[1:] == (str,) and not attributes
+    return form in (STANDARD_TYPE, FUNCTION) or (form in (NAME, OWN) and not types and not attributes)
+
+
+def _stand_in(parts: Parts) -> Any:
+    form, name, args, attributes = parts
+    made: Any
+    if form == TUPLE:
+        made = _class(short_name(name), _NamedTuple)(attributes.values())
+    elif form in (OBJECT, ENUM) and args:
+        made = filled(_class(short_name(name), StandIn, type(args[0])), type(args[0]), args[0])
+    else:
+        made = _class(short_name(name), _Code if form in (NAME, FUNCTION, METHOD) else _ByValue)()
+    made._parts = parts
+    return made
+
+
+@lru_cache(maxsize=1024)
+def _class(name: str, *bases: type) -> Any:
+    return type(name, bases, {})

@@ -1,0 +1,227 @@
+"""A node's state: copying it out of the node and back in, and noticing what changed.
+
+The simulator and a real process keep one node object alive, but the model checker and the grader rebuild it from its
+fields for every step. Both must behave the same, so the fields also describe how the node's objects are connected:
+
+- A reference to the node or its `ctx`, including a bound method, is a stand-in until the fields go into a node again.
+- If one mutable object is reachable in several ways, the extra field `SHARED` lists the paths to it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping
+from operator import is_
+from typing import Any
+
+from faultlab.sim.messages import Message
+from faultlab.sim.parts import (
+    ENUM,
+    FUNCTION,
+    METHOD,
+    NAME,
+    OWN,
+    Parts,
+    Unsupported,
+    attributes_of,
+    layout,
+    set_attributes,
+    slots_of,
+    take_apart,
+)
+from faultlab.sim.plain import ATOMS, Plain, Visited, copied, rejection
+from faultlab.sim.standins import put_together
+
+# No attribute can have this name.
+SHARED = "(shared)"
+_SCALARS = ATOMS | {float, bytes, Message}
+
+Path = tuple[Any, ...]
+
+
+def variables(node: Any) -> dict[str, Any]:
+    """What a node has in `self`, including its slots. These are the node's own objects, not copies."""
+    slots = slots_of(type(node))
+    return attributes_of(node, slots) if slots else vars(node)
+
+
+def fields_of(node: Any, ctx: Any) -> dict[str, Plain]:
+    """A copy of a node's state that `restore` can put into another node. TypeError if a value isn't supported."""
+    visited = Visited()
+    visited.own = ({"self": node, "ctx": ctx}, {})
+    state, fields = variables(node), {}
+    try:
+        for name, value in state.items():
+            fields[name] = value if type(value) in ATOMS else copied(value, 0, visited)
+    except Unsupported as error:
+        raise rejection(error, ctx.name, "store", f"self.{name}") from None
+    if len(visited) > len(set(map(id, visited))) and (shared := _shared_paths(state)):
+        fields[SHARED] = shared
+    return fields
+
+
+def restore(node: Any, ctx: Any, fields: Mapping[str, Plain]) -> None:
+    """Give a blank node a copy of these fields."""
+    visited = Visited()
+    visited.own = ({}, {"self": node, "ctx": ctx})
+    state = {}
+    for name, value in fields.items():
+        state[name] = value if type(value) in ATOMS else copied(value, 0, visited)
+    if SHARED in state:
+        state = _reconnected(state, state.pop(SHARED))
+    set_attributes(node, slots_of(type(node)), state)
+
+
+def visible(fields: dict[str, Plain]) -> dict[str, Plain]:
+    """The fields that a trace or a property shows."""
+    return {name: value for name, value in fields.items() if name != SHARED} if SHARED in fields else fields
+
+
+def _is_mutable(value: Any) -> bool:
+    kind = type(value)
+    if kind in _SCALARS or kind is tuple:
+        return False
+    return kind in (list, dict, set) or not (layout(kind).frozen or take_apart(value).form in (NAME, FUNCTION, OWN))
+
+
+def _children(value: Any) -> Iterator[tuple[Any, Any]]:
+    """The (step, child) pairs of a value. A step stays valid in a copy, and when `symmetry` renames the nodes."""
+    kind = type(value)
+    if kind is list or kind is tuple:
+        yield from enumerate(value)
+    elif kind is dict or kind is set:
+        for key in value:
+            yield (key,), key
+            if kind is dict:
+                yield (key, None), value[key]
+    elif kind not in _SCALARS and (parts := take_apart(value)).form != ENUM:
+        yield from enumerate(parts.args)
+        yield from ((f".{name}", item) for name, item in parts.attributes.items())
+
+
+def _shared_paths(state: dict[str, Any]) -> set[frozenset[Path]]:
+    # The objects are kept too, or Python would reuse the ID of a temporary one.
+    found: dict[int, tuple[Any, list[Path]]] = {}
+
+    def visit(value: Any, path: Path) -> None:
+        if _is_mutable(value):
+            found.setdefault(id(value), (value, []))[1].append(path)
+        for step, child in _children(value):
+            if type(child) not in _SCALARS:
+                visit(child, (*path, step))
+
+    for name, value in state.items():
+        visit(value, (f".{name}",))
+    return {frozenset(paths) for _value, paths in found.values() if len(paths) > 1}
+
+
+def _reconnected(state: dict[str, Any], shared: set[frozenset[Path]]) -> dict[str, Any]:
+    """The same state with one object for each group of paths."""
+    groups = {path: group for group in shared for path in group}
+    made: dict[frozenset[Path], Any] = {}
+
+    def visit(value: Any, path: Path) -> Any:
+        group = groups.get(path)
+        if group in made:
+            return made[group]
+        value = _with_children(value, lambda step, child: visit(child, (*path, step)))
+        return value if group is None else made.setdefault(group, value)
+
+    return {name: visit(value, (f".{name}",)) for name, value in state.items()}
+
+
+def _with_children(value: Any, change: Callable[[Any, Any], Any]) -> Any:
+    kind = type(value)
+    new = [child if type(child) in _SCALARS else change(step, child) for step, child in _children(value)]
+    if not new:
+        return value
+    if kind is dict:
+        return dict(zip(new[::2], new[1::2], strict=True))
+    if kind in (list, tuple, set):
+        return kind(new)
+    form, named, args, attributes = take_apart(value)
+    new_attributes = dict(zip(attributes, new[len(args) :], strict=True))
+    return put_together(Parts(form, named, tuple(new[: len(args)]), new_attributes))
+
+
+def same(value: Any, copy: Any) -> bool:
+    """Whether `value` still has the types and contents of its earlier `copy`. It doesn't rely on `__eq__`."""
+    if value is copy:
+        return True
+    kind = type(value)
+    if kind in _SCALARS:
+        return (str if kind is Message else kind) is type(copy) and value == copy
+    if kind in (list, tuple, dict, set):
+        if kind is not type(copy) or len(value) != len(copy):
+            return False
+        if kind is dict:
+            return all(key in copy and same(item, copy[key]) for key, item in value.items())
+        if kind is set:
+            twins = {item: item for item in copy}
+            return all(item in twins and same(item, twins[item]) for item in value)
+        return all(map(is_, value, copy)) or all(map(same, value, copy))
+    if type(copy) in _SCALARS or type(copy) in (list, tuple, dict, set):
+        return False
+    try:
+        new, old = take_apart(value), take_apart(copy)
+    except Unsupported:
+        return False
+    return _kind(new) == _kind(old) and same(new.args, old.args) and same(new.attributes, old.attributes)
+
+
+def _kind(parts: Parts) -> tuple[str, Any]:
+    if parts.form == FUNCTION and type(parts.kind) is not str:
+        return parts.form, parts.kind.__code__
+    return parts.form, None if parts.form == METHOD else parts.kind
+
+
+class Changes:
+    """Tracks what a trace shows of one node's `self` or disk. `gone` is the value reported for a deleted field."""
+
+    __slots__ = ("_gone", "_on_disk", "_shown", "_typed")
+
+    def __init__(self, gone: Any, on_disk: bool = False) -> None:
+        self._gone, self._on_disk = gone, on_disk
+        self._shown: dict[str, Plain] = {}
+        # The fields that hold more than built-in data, so `==` can't be trusted with them.
+        self._typed: set[str] = set()
+
+    def copy(self) -> Changes:
+        twin = Changes(self._gone, self._on_disk)
+        twin._shown, twin._typed = dict(self._shown), set(self._typed)
+        return twin
+
+    def since_last(self, now: Mapping[str, Any], node: Any, ctx: Any) -> dict[str, Plain]:
+        """Copies of the fields that changed since the last call. TypeError if a value isn't supported."""
+        changed: dict[str, Plain] = {}
+        shown, typed, gone = self._shown, self._typed, self._gone
+        prefix = "disk." if self._on_disk else ""
+        for name, value in now.items():
+            old = shown.get(name, gone)
+            if typed and name in typed:
+                if same(value, old):
+                    continue
+                typed.remove(name)
+            elif type(value) is type(old) and value == old and old is not gone:
+                continue
+            if type(value) not in ATOMS:
+                value = self._copy(name, value, node, ctx)
+                if type(value) is str and value == old:  # a translatable message
+                    continue
+            shown[name] = changed[prefix + name] = value
+        if len(now) < len(shown):
+            for name in [name for name in shown if name not in now]:
+                del shown[name]
+                typed.discard(name)
+                changed[prefix + name] = gone
+        return changed
+
+    def _copy(self, name: str, value: Any, node: Any, ctx: Any) -> Plain:
+        visited = Visited()
+        visited.own = ({"self": node, "ctx": ctx}, {})
+        try:
+            copy = copied(value, 0, visited)
+        except Unsupported as error:
+            raise rejection(error, ctx.name, "store", f"self.{name}") from None
+        if visited.typed:
+            self._typed.add(name)
+        return copy
