@@ -13,6 +13,8 @@ started again, and `etcd_lock()` shows what a lock on them is worth. `postgres_l
 backups and its standby, to be destroyed and brought back. `sentinel_failover()` kills a real Redis master, and measures
 what it takes to replace it. `run_on_workers()` has processes of its own carry out tasks, and kills one of them.
 
+`NodeCluster` runs the simulator's `Node` classes, unchanged, as real processes.
+
 Servers and proxy are context managers. Leaving one stops its threads and frees its port. Each module is imported when
 something of it is asked for, and heavy libraries when a server starts.
 
@@ -35,14 +37,17 @@ _MODULES = {
     "PATIENCE_S": "server",
     "TIMEOUT_S": "server",
     "BankLedger": "postgres.ledger",
+    "ClusterError": "nodes.errors",
     "EtcdCluster": "etcd_cluster",
     "EtcdError": "etcd_cluster",
     "Failover": "postgres.failover",
     "FaultProxy": "proxy",
     "HTTPServer": "http_server",
+    "NodeCluster": "nodes.cluster",
     "Plan": "server",
     "Recording": "etcd_run",
     "RedisServer": "redis_server",
+    "RejectedError": "nodes.errors",
     "S3Server": "s3_server",
     "SMTPServer": "smtp_server",
     "SentinelFailover": "redis_sentinel",

@@ -24,6 +24,8 @@ The plan has one step per connection:
    client of your own calls `refused()`.
 4. `records` has one entry per connection: the step, the bytes in each direction, whether the request was complete and
    answered.
+5. An upstream whose protocol is "stream" has long-lived connections and no requests. The proxy buffers none of its
+   bytes and keeps only the latest `records`. A plan affects new connections; `disconnect()` resets the open ones.
 
 Left out: bandwidth, loss of single packets (TCP hides it), UDP, TLS.
 """
@@ -33,7 +35,7 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import socket
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -42,6 +44,7 @@ from faultlab.live.server import HOST, LoopService, Service, Step, is_number, re
 CHUNK_BYTES = 65536
 SETTLE_S = 1.0
 BACKLOG = 128
+STREAM, STREAM_RECORDS_MAX = "stream", 100
 
 PLAIN = ("pass", "refuse", "reset", "hang", "lose_request", "lose_reply", "hang_reply")
 HANDSHAKE = (b"HELLO", b"AUTH", b"CLIENT", b"SELECT", b"PING")
@@ -118,7 +121,8 @@ class FaultProxy(LoopService):
         self.upstream = upstream
         self.protocol = upstream.protocol
         self.records: list[Record] = []
-        self._complete = COMPLETE[upstream.protocol]
+        self._complete = None if upstream.protocol == STREAM else COMPLETE[upstream.protocol]
+        self._forgotten = 0
 
     @staticmethod
     def knows(step: Step) -> bool:
@@ -136,7 +140,7 @@ class FaultProxy(LoopService):
     @property
     def connections(self) -> int:
         """How many connections were attempted, refused ones included."""
-        return len(self.records)
+        return self._forgotten + len(self.records)
 
     def operation(self, *args: Any, **options: Any) -> Any:
         """The upstream's `operation`, through this proxy."""
@@ -147,6 +151,18 @@ class FaultProxy(LoopService):
         if self.plan.peek() == ("refuse",):
             self.records.append(Record(self.plan.take()))
             self._in_loop(self._listen())
+
+    def disconnect(self) -> None:
+        """Reset every open connection. Once this returns, they forward nothing more."""
+        if self._thread:
+            self._in_loop(self._disconnect())
+
+    async def _disconnect(self) -> None:
+        handlers = list(self._handlers)
+        await asyncio.sleep(0)  # a handler that's canceled before it starts would never close its socket
+        for handler in handlers:
+            handler.cancel()
+        await asyncio.gather(*handlers, return_exceptions=True)
 
     def settle(self) -> None:
         """Return when no connection is being handled any more, or after a second; then all the counts stand."""
@@ -200,6 +216,9 @@ class FaultProxy(LoopService):
                 client, _ = await loop.sock_accept(listener)
                 record = Record(self.plan.take())
                 self.records.append(record)
+                if self.protocol == STREAM and len(self.records) > STREAM_RECORDS_MAX:
+                    del self.records[0]
+                    self._forgotten += 1
                 handler = asyncio.create_task(self._handle(client, record))
                 self._handlers.add(handler)
                 handler.add_done_callback(self._handlers.discard)
@@ -209,7 +228,7 @@ class FaultProxy(LoopService):
     async def _handle(self, client: socket.socket, record: Record) -> None:
         client.setblocking(False)
         client.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        with client:
+        with client, _reset_if_canceled(client):
             match record.step:
                 case ("reset",):
                     reset(client)
@@ -255,7 +274,7 @@ class FaultProxy(LoopService):
             if len(chunk) > room:
                 await _send(server, chunk[:room])
                 raise _Cut
-            if not record.request_complete:
+            if self._complete and not record.request_complete:
                 record._sent += chunk
                 with contextlib.suppress(ValueError):  # not this protocol: never complete
                     record.request_complete = self._complete(record._sent)
@@ -291,6 +310,16 @@ class FaultProxy(LoopService):
                 _end(client)
         finally:
             record._over.set()
+
+
+@contextlib.contextmanager
+def _reset_if_canceled(client: socket.socket) -> Iterator[None]:
+    try:
+        yield
+    except asyncio.CancelledError:
+        with contextlib.suppress(OSError):
+            reset(client)
+        raise
 
 
 async def _receive(sock: socket.socket) -> bytes:

@@ -116,6 +116,7 @@ class Runner:
         self.node = Node()
         self.error: Outcome | None = None
         self.running: int | None = None  # counts handler calls, for a watchdog; None between them
+        self.handled_s = 0.0  # when the latest handler began
         self._factory, self._send, self._on_crash, self._observer = factory, send, on_crash, observer
         self._respond = respond or self.broadcast
         self._ctx = RealContext(name, self.names, disk)
@@ -141,6 +142,11 @@ class Runner:
             self._timers.popitem()[1].cancel()
         for call in self._calls.values():
             call.stop()
+
+    def fail(self, where: str, error: BaseException) -> None:
+        """Crash the node because of an error outside its handlers."""
+        self.handled_s = round(self._ctx.now_s, 6)
+        self._crash(["failure"], where, error)
 
     def receive(self, sender: str, frame: Frame) -> None:
         """Handle a frame from another runner. Raises ValueError, without touching the node, if it's malformed."""
@@ -198,7 +204,7 @@ class Runner:
         if not self._up:
             return
         ctx, handler = self._ctx, HANDLERS[event[0]]
-        at_s = ctx.now_s
+        self.handled_s = round(ctx.now_s, 6)
         self._handled += 1
         try:
             self.running = self._handled
@@ -217,11 +223,11 @@ class Runner:
                 self.disk.save(ctx.draft)
         except FAILURES as error:
             self.running = None
-            self._crash(at_s, event, handler, error)
+            self._crash(event, handler, error)
             return
         ctx.effects, ctx.draft = [], None
         if self._observer is not None:
-            self._observer.record(at_s, event, effects, None)
+            self._observer.record(self.handled_s, event, effects, None)
         for effect in effects:
             self._apply(*effect)
 
@@ -258,12 +264,12 @@ class Runner:
         del self._timers[timer]
         self._handle(["timer", timer], timer)
 
-    def _crash(self, at_s: float, event: Frame, handler: str, error: BaseException) -> None:
+    def _crash(self, event: Frame, handler: str, error: BaseException) -> None:
         self.stop()
         # The traceback starts at the handler, as it does in the simulator.
         frames = error.__traceback__
         self.error = failure(handler, error.with_traceback(frames and frames.tb_next))
         if self._observer is not None:
-            self._observer.record(at_s, event, [], self.error)
+            self._observer.record(self.handled_s, event, [], self.error)
         if self._on_crash is not None:
             self._on_crash(self.error)

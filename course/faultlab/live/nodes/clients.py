@@ -1,0 +1,122 @@
+"""The requests of a cluster's clients, and the history of what they saw. Runs on the cluster's event loop."""
+
+from __future__ import annotations
+
+import reprlib
+from collections import Counter
+from collections.abc import Sequence
+from typing import Any
+
+from faultlab.i18n import _, number
+from faultlab.live.nodes.calls import OK, REJECTED, Call
+from faultlab.live.nodes.child import CRASHED
+from faultlab.live.nodes.errors import ClusterError, RejectedError
+from faultlab.live.nodes.runner import Frame, decode
+from faultlab.live.nodes.supervisor import Supervisor
+from faultlab.live.nodes.tracing import ClientEvent
+from faultlab.sim.codec import Classes
+from faultlab.sim.history.operations import Operation
+from faultlab.sim.history.recorded import CALL, recorded
+
+
+class Clients:
+    """All clients of one run. Each numbers its requests from `first_number`."""
+
+    def __init__(self, supervisor: Supervisor, classes: Classes, first_number: int) -> None:
+        self.events: list[ClientEvent] = []
+        self._supervisor, self._classes, self._first_number = supervisor, classes, first_number
+        self._counts: Counter[str] = Counter()
+        self._targets: dict[str, str] = {}
+        self._calls: dict[str, Call] = {}
+        self._stopped = False
+        supervisor.on_response, supervisor.on_crash = self._responded, self._crashed
+
+    async def call(
+        self, client: str, text: str, nodes: Sequence[str], timeout_s: float, deadline_s: float, retry: bool
+    ) -> Any:
+        """The reply to an encoded call. See `NodeClient.call` for the errors."""
+        if any(request.rpartition(".")[0] == client for request in self._calls):
+            raise ClusterError(_("Client {name} is already in a call. Give each thread its own client.", name=client))
+        supervisor = self._supervisor
+        request = f"{client}.{self._first_number + self._counts[client]}"
+        self._counts[client] += 1
+        first = self._targets.get(client, nodes[0])
+        call = Call(nodes, first if first in nodes else nodes[0])
+        began_s, known_errors, logged = supervisor.now_s(), len(supervisor.errors), len(self.events)
+
+        def ask(node: str) -> bool:
+            # A crash elsewhere may not matter, but after a full timeout it's the likely cause.
+            suspect = len(supervisor.errors) > known_errors and supervisor.now_s() - began_s >= timeout_s
+            all_down = all(supervisor.status[name] == CRASHED for name in nodes)
+            if self._stopped or (supervisor.failed and (suspect or all_down)) or (all_down and not retry):
+                call.stop()
+                return False
+            event = ClientEvent(self._now_us(), "request", node, request, text)
+            frame = ["request", request, text, event.at_us]
+            if sent := supervisor.status[node] != CRASHED and supervisor.children[node].connection.send(frame):
+                self.events.append(event)
+            return sent
+
+        self._calls[request], status = call, ""
+        try:
+            status, value = await call.run(ask, timeout_s, deadline_s, retry)
+        finally:
+            del self._calls[request]
+            self._targets[client] = call.target
+            asked = any(event.request == request for event in self.events[logged:])
+            if asked and status not in (OK, REJECTED):
+                self.events.append(ClientEvent(self._now_us(), "give up", "", request, text))
+        if status == OK:
+            return value
+        raise self._error(request, status, value, asked, supervisor.now_s() - began_s)
+
+    def stop(self) -> None:
+        """End the calls in flight."""
+        self._stopped = True
+        for call in self._calls.values():
+            call.stop()
+
+    def history(self) -> tuple[Operation, ...]:
+        return recorded(
+            (e.at_us / 1e6, CALL if e.kind == "request" else e.kind, e.request, decode(e.text, self._classes))
+            for e in self.events.copy()
+            if e.kind != "give up"
+        )
+
+    def _error(self, request: str, status: str, reason: Any, asked: bool, took_s: float) -> Exception:
+        failure = next(map(self._supervisor.failure, reversed(self._supervisor.failed)), "")
+        if status == REJECTED:
+            if asked:
+                line = _("Request {request} was rejected (reason: {reason}).", request=request, reason=_brief(reason))
+            else:
+                line = _("Request {request} wasn't sent, because no node was available.", request=request)
+            return RejectedError(f"{line} {failure}".rstrip(), reason)
+        if self._stopped:
+            return ClusterError(_("The cluster stopped during request {request}.", request=request))
+        line = _(
+            "Request {request} got no response in {seconds} s, so it may or may not have been applied.",
+            request=request,
+            seconds=number(took_s, 2),
+        )
+        return ClusterError(f"{line} {failure}") if failure else TimeoutError(line)
+
+    def _now_us(self) -> int:
+        """Strictly increasing, so it orders the history and identifies an attempt."""
+        return max(round(self._supervisor.now_s() * 1e6), self.events[-1].at_us + 1 if self.events else 0)
+
+    def _responded(self, node: str, frame: Frame) -> None:
+        kind, request, text, handled_s = frame
+        if request in self._calls and self._calls[request].respond(node, kind, decode(text, self._classes)):
+            self.events.append(ClientEvent(self._now_us(), kind, node, request, text, handled_s))
+
+    def _crashed(self, node: str) -> None:
+        for call in self._calls.values():
+            if node in self._supervisor.failed and call.target == node:
+                call.stop()  # a retry would probably crash the next node too
+            call.disconnected(node)
+
+
+def _brief(value: Any) -> str:
+    shortener = reprlib.Repr()
+    shortener.maxstring = shortener.maxother = 200
+    return shortener.repr(value)

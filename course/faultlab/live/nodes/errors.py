@@ -1,0 +1,19 @@
+"""What a `NodeCluster` and its clients raise, besides ValueError and TimeoutError."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from faultlab.errors import FaultlabError
+
+
+class ClusterError(FaultlabError):
+    """The cluster can't do what was asked, or a handler crashed its node. The message is one line."""
+
+
+class RejectedError(ClusterError):
+    """A request was definitely not applied. `reason` is the last one that a node gave to `ctx.refuse`."""
+
+    def __init__(self, message: str, reason: Any = None) -> None:
+        super().__init__(message)
+        self.reason = reason

@@ -1,0 +1,65 @@
+"""The process that holds a cluster's fault proxies, one for each direction of each link.
+
+In the notebook's own process, they'd compete with the learner's cells for the GIL, and a busy cell would look like a
+network outage.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import itertools
+import resource
+import time
+from types import SimpleNamespace
+from typing import Any, cast
+
+from faultlab.live.nodes import control
+from faultlab.live.nodes.transport import reserve
+from faultlab.live.proxy import STREAM, FaultProxy
+from faultlab.live.server import HOST, Service
+
+FILES_PER_LINK = 16
+
+
+class Network:
+    """Proxies in front of the nodes' `ports`."""
+
+    def __init__(self, ports: dict[str, int]) -> None:
+        self._reserved = [reserve(port) for port in ports.values()]
+        self._cuts: set[tuple[str, ...]] = set()
+        self._proxies: dict[tuple[str, ...], FaultProxy] = {}
+        for source, target in itertools.permutations(ports, 2):
+            upstream = SimpleNamespace(protocol=STREAM, host=HOST, port=ports[target])
+            self._proxies[source, target] = proxy = FaultProxy(cast(Service, upstream))
+            proxy.start()
+
+    def handle(self, kind: str, *values: Any) -> Any:
+        if kind == "ports":
+            return [[*link, proxy.port] for link, proxy in self._proxies.items()]
+        return self._cut(set(map(tuple, values[0])))
+
+    def _cut(self, cuts: set[tuple[str, ...]]) -> float:
+        """Cut exactly these links. Returns a time at which both the old and the new cuts were in place."""
+        for link in cuts - self._cuts:
+            self._proxies[link].plan.set(then="reset")
+            self._proxies[link].disconnect()
+        at_s = time.monotonic()
+        for link in self._cuts - cuts:
+            self._proxies[link].plan.set(then="pass")
+        self._cuts = cuts
+        return at_s
+
+
+async def main() -> None:
+    settings = control.read_settings()
+    soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
+    if 0 <= soft < (needed := FILES_PER_LINK * len(settings["ports"]) ** 2):
+        with contextlib.suppress(ValueError, OSError):
+            resource.setrlimit(resource.RLIMIT_NOFILE, (needed if hard < 0 else min(needed, hard), hard))
+    connection = await control.connect(settings, Network(settings["ports"]).handle)
+    await connection.closed
+
+
+if __name__ == "__main__":
+    asyncio.run(main())

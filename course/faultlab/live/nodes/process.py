@@ -1,0 +1,144 @@
+"""A node's process: a `Runner`, with TCP links to its peers and a control channel to its parent.
+
+Client requests and their responses use the control channel. As in the simulator, a partition doesn't affect them, and
+any node can respond to a request that another one received.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import linecache
+import os
+import pickle
+import time
+from collections.abc import Coroutine
+from enum import Enum
+from pathlib import Path
+from typing import Any
+
+from faultlab.live.nodes import control
+from faultlab.live.nodes.disk import Disk
+from faultlab.live.nodes.recorder import Recorder
+from faultlab.live.nodes.runner import Frame, Runner, encode
+from faultlab.live.nodes.transport import Inbound, Link, reserve
+from faultlab.sim import messages
+from faultlab.sim.codec import Classes
+from faultlab.sim.host import FAILURES, Outcome
+from faultlab.sim.limit import Watchdog
+
+# Twice the simulator's limit, because a real node's log and messages grow much larger.
+HANDLER_CPU_S = 2.0
+PAUSE_S = 1.0
+
+
+class NodeProcess:
+    """Loads the node's code and disk. The node starts when the parent says so, once all its peers are listening."""
+
+    def __init__(self, settings: dict[str, Any]) -> None:
+        self._settings, self._name, self._token = settings, settings["name"], settings["token"]
+        factories, self._front_end, sources = pickle.loads(settings["code"])
+        linecache.cache.update(sources)
+        classes = Classes(*factories.values())
+        disk = Disk(Path(settings["folder"]), classes)
+        self._recorder = Recorder(settings["trace"], self._name, disk) if settings["trace"] else None
+        self._links: dict[str, Link] = {}
+        self._tasks: list[asyncio.Task[None]] = []
+        self._watched_s = time.monotonic()
+        self._listener = reserve(settings["port"])
+        self._listener.listen()
+        self.runner = Runner(
+            factories[self._name],
+            self._name,
+            factories,
+            disk=disk,
+            send=lambda peer, frame: self._links[peer].send(frame),
+            classes=classes,
+            on_crash=self._crashed,
+            respond=self._respond,
+            observer=self._recorder,
+        )
+
+    async def run(self) -> None:
+        self._parent = await control.connect(self._settings, self._handle)
+        with Watchdog(self._running, HANDLER_CPU_S):
+            await self._parent.closed
+
+    def _running(self) -> int | None:
+        # The watchdog asks several times a second. A longer gap was a pause, which doesn't count against the handler.
+        before_s, self._watched_s = self._watched_s, time.monotonic()
+        return self.runner.running if self._watched_s - before_s < PAUSE_S else None
+
+    def _handle(self, kind: str, *values: Any) -> Any:
+        if kind == "request":
+            return self.runner.request(*values)
+        return {"ping": lambda: None, "start": self._start, "role": self._role, "state": self._state}[kind](*values)
+
+    def _start(self, epoch_s: float, ports: dict[str, int], how: str) -> None:
+        self._links = {peer: Link(port, self._token, self._name) for peer, port in ports.items()}
+        if self._recorder is not None:
+            self._recorder.how = how
+        self.runner.start(epoch_s)
+        self._background("listen", self._listen())
+        if self._front_end is not None:
+            self._background("front_end", self._serve())
+
+    def _background(self, where: str, work: Coroutine[Any, Any, None]) -> None:
+        async def guarded() -> None:
+            try:
+                await work
+            except FAILURES as error:
+                self.runner.fail(where, error)
+
+        self._tasks.append(asyncio.create_task(guarded()))
+
+    async def _listen(self) -> None:
+        self._server = await asyncio.get_running_loop().create_server(
+            lambda: Inbound(self._token, self._links, self.runner.receive), sock=self._listener
+        )
+
+    async def _serve(self) -> None:
+        await self._front_end(self.runner)
+
+    def _role(self) -> list[Any] | None:
+        """[role, term], or None if the node has no role."""
+        node: Any = self.runner.node
+        if not hasattr(node, "role"):
+            return None
+        role, term = node.role, getattr(node, "term", 0)
+        if isinstance(role, Enum):
+            role = role.value if str(role.value).lower() == "leader" else role.name
+        return [str(role).lower(), term if isinstance(term, int | float) else 0]
+
+    def _state(self) -> dict[str, str]:
+        disk = {f"disk.{name}": value for name, value in self.runner.disk.contents.items()}
+        try:
+            return {"value": encode({**vars(self.runner.node), **disk})}
+        except (TypeError, ValueError) as error:
+            return {"error": str(error)}
+
+    def _respond(self, frame: Frame) -> None:
+        self._parent.send([*frame, self.runner.handled_s])
+        if self._front_end is not None:
+            self.runner.broadcast(frame)
+
+    def _crashed(self, error: Outcome) -> None:
+        self._parent.send(["error", messages.to_json(error["error"]), error["traceback"]])
+        # Exit at once, but not before the parent has the responses of earlier handlers and this error.
+        self._listener.close()
+        if self._parent.transport.get_write_buffer_size() == 0:
+            os._exit(1)
+        self._parent.transport.close()
+
+
+async def main() -> None:
+    try:
+        process = NodeProcess(control.read_settings())
+    except Exception as error:
+        # The parent reports the last line of output.
+        print(" ".join((str(error) if isinstance(error, OSError) else f"{type(error).__name__}: {error}").split()))
+        os._exit(1)
+    await process.run()
+
+
+if __name__ == "__main__":
+    asyncio.run(main())

@@ -1,0 +1,94 @@
+"""A node's share of the trace: one line of JSON per handler call, appended to a file. `tracing.py` merges the files.
+
+    [time, event, effects, changed fields, deleted fields, error]
+
+A line is written before the handler's effects happen, so the file never lacks the cause of something a peer saw. If the
+node is killed between its fsync and that line, the trace shows the new disk contents at the next start.
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Mapping
+from typing import Any
+
+from faultlab.live.nodes.delta import diff, snapshot
+from faultlab.live.nodes.disk import Disk
+from faultlab.live.nodes.runner import Frame, to_json
+from faultlab.sim import messages
+from faultlab.sim.host import Outcome
+from faultlab.sim.node import SEND, Effect, Node
+
+FILE_BYTES_MAX = 8 * 2**20
+# A message this large is stored as a change to the previous one, because a leader keeps resending its log's tail.
+LARGE_BYTES = 512
+FULL = "full"
+
+
+class Recorder:
+    """A runner's observer. Set `how` to the start event's detail before the node starts."""
+
+    def __init__(self, path: str, name: str, disk: Disk) -> None:
+        self.how = "first"
+        self._name, self._disk = name, disk
+        self._file = os.open(path, os.O_WRONLY | os.O_APPEND)
+        self._size = os.fstat(self._file).st_size
+        self._fields: dict[str, Any] = {}
+        self._recorded: dict[str, Any] = {}
+        self._large: dict[str, Any] = {}
+        self._write(b"\n")  # ends a line that the previous process left unfinished
+
+    def inspect(self, node: Node) -> None:
+        if self._size >= FILE_BYTES_MAX:
+            return
+        fields = {}
+        for name, value in vars(node).items():
+            try:
+                fields[name] = snapshot(value, self._fields.get(name))
+            except TypeError as error:
+                raise TypeError(f"{self._name} can't store this value in self.{name}: {error}") from None
+        self._fields = fields
+
+    def record(self, at_s: float, event: Frame, effects: list[Effect], error: Outcome | None) -> None:
+        if self._size >= FILE_BYTES_MAX:
+            return
+        now = {} if error else dict(self._fields)
+        for name, value in self._disk.contents.items():
+            now[f"disk.{name}"] = value
+        line = [
+            at_s,
+            ["start", self.how] if event[0] == "start" else event,
+            [self._send(*effect[1:]) if effect[0] == SEND else effect for effect in effects],
+            _changes(self._recorded, now),
+            [] if error else list(self._recorded.keys() - now.keys()),
+            error and [messages.to_json(error["error"]), error["traceback"]],
+        ]
+        self._recorded = now
+        data = f"{to_json(line)}\n".encode()
+        if self._size + len(data) >= FILE_BYTES_MAX:
+            # Padding the file to its limit tells later processes to record nothing.
+            self._write(f"{to_json([at_s, [FULL], [], {}, [], None])}\n".encode().ljust(FILE_BYTES_MAX - self._size))
+        else:
+            self._write(data)
+
+    def _send(self, peer: str, text: str, number: int, message: Any) -> Effect:
+        if len(text) < LARGE_BYTES:
+            return SEND, peer, number, text
+        previous, self._large[peer] = self._large.get(peer), message
+        return SEND, peer, number, diff(previous, message)
+
+    def _write(self, data: bytes) -> None:
+        if self._size < FILE_BYTES_MAX:
+            self._size += len(data)
+            while data:
+                data = data[os.write(self._file, data) :]
+
+
+def _changes(old: Mapping[str, Any], new: Mapping[str, Any]) -> dict[str, Any]:
+    changes = {}
+    for name, value in new.items():
+        if name not in old:
+            changes[name] = diff(None, value)
+        elif value is not old[name] and (change := diff(old[name], value)):
+            changes[name] = change
+    return changes

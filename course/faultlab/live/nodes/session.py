@@ -1,0 +1,108 @@
+"""One run of a cluster, from start to stop. It has its own event loop thread, so it also works in a notebook."""
+
+from __future__ import annotations
+
+import asyncio
+import concurrent.futures
+import os
+import threading
+from collections.abc import Coroutine, Mapping
+from pathlib import Path
+from typing import Any, TypeVar
+
+from faultlab.atomic import atomic_write
+from faultlab.i18n import _
+from faultlab.live.nodes.clients import Clients
+from faultlab.live.nodes.errors import ClusterError
+from faultlab.live.nodes.shipping import ship
+from faultlab.live.nodes.supervisor import Supervisor
+from faultlab.sim.codec import Classes
+from faultlab.sim.node import Factory
+
+Result = TypeVar("Result")
+# A state machine on a kept disk remembers request IDs, and would take a new run's "ann.1" for a duplicate.
+REQUESTS_PER_RUN = 10**9
+
+
+class Session:
+    """A supervisor and its clients. Call `close` exactly once."""
+
+    def __init__(self, factories: Mapping[str, Factory], folder: Path | None, record: bool, front_end: Any) -> None:
+        code = ship(factories, front_end)
+        self.classes = Classes(*factories.values())
+        self._folder_lock, run = (None, 0) if folder is None else _claim(folder)
+        self.supervisor = Supervisor(tuple(factories), code, folder, record)
+        self.clients = Clients(self.supervisor, self.classes, run * REQUESTS_PER_RUN + 1)
+        self.open = True
+        self._closing = asyncio.Event()
+        self._submitting = threading.Lock()
+        self._loop = asyncio.new_event_loop()
+        self._thread = threading.Thread(target=self._serve, name="faultlab-NodeCluster", daemon=True)
+        self._thread.start()
+
+    def run(self, work: Coroutine[Any, Any, Result], interruptible: bool = False) -> Result:
+        """Wait for `work` on the loop. Unless it's `interruptible`, it finishes even after a KeyboardInterrupt."""
+        with self._submitting:
+            if not self.open:
+                work.close()
+                raise not_running()
+            future = asyncio.run_coroutine_threadsafe(work, self._loop)
+        try:
+            return future.result()
+        except concurrent.futures.CancelledError:
+            raise not_running() from None
+        except BaseException as error:
+            if interruptible:
+                future.cancel()
+            # The event loop's frames would only bury the one line that matters.
+            raise (error.with_traceback(None) if isinstance(error, ClusterError | TimeoutError) else error) from None
+
+    def close(self, wait: bool = True) -> None:
+        """Stop everything. Without `wait`, this is safe to call from a finalizer."""
+        if self.open:
+            self.open = False
+            self._loop.call_soon_threadsafe(self._closing.set)
+        if wait:
+            self._thread.join()
+
+    def _serve(self) -> None:
+        try:
+            with asyncio.Runner(loop_factory=lambda: self._loop) as runner:
+                runner.run(self._until_closed())
+        finally:
+            if self._folder_lock is not None:
+                os.close(self._folder_lock)
+
+    async def _until_closed(self) -> None:
+        await self._closing.wait()
+        with self._submitting:  # from here on, no new work reaches the loop
+            self.clients.stop()
+        await self.supervisor.stop()
+
+
+def not_running() -> ClusterError:
+    return ClusterError(_("The cluster isn't running. Call start(), or use it in a with block."))
+
+
+def _claim(folder: Path) -> tuple[int, int]:
+    """Lock a data folder, and count this run. Returns the lock's descriptor and the number of earlier runs."""
+    import fcntl  # missing in the browser and on Windows, which still import this module
+
+    lock = None
+    try:
+        folder.mkdir(parents=True, exist_ok=True)
+        lock = os.open(folder, os.O_RDONLY)
+        fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        counter = folder / "runs"
+        runs = int(counter.read_text()) if counter.exists() else 0
+        atomic_write(counter, f"{runs + 1}\n")
+    except (OSError, ValueError) as error:
+        if lock is not None:
+            os.close(lock)
+        if isinstance(error, BlockingIOError):
+            line = _("Another cluster is using {path}. Stop it, or choose another folder.", path=folder)
+        else:
+            reason = error.strerror if isinstance(error, OSError) else _("its file named runs is corrupt")
+            line = _("Can't use {path} as a data folder: {reason}.", path=folder, reason=reason)
+        raise ClusterError(line) from None
+    return lock, runs

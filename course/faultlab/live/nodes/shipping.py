@@ -1,0 +1,79 @@
+"""Pickle the nodes' code for their processes, including classes that exist only in a notebook.
+
+The result goes to a child's standard input and nowhere else. Nothing that arrives on a socket is ever unpickled.
+"""
+
+from __future__ import annotations
+
+import io
+import linecache
+import sys
+from collections.abc import Mapping
+from types import FunctionType, ModuleType
+from typing import Any
+
+import cloudpickle
+
+from faultlab.i18n import _
+from faultlab.live.nodes.errors import ClusterError
+
+
+class _Pickler(cloudpickle.Pickler):
+    """Also copies the code of modules that were loaded from a path or a string, which a child couldn't import."""
+
+    def __init__(self, file: io.BytesIO) -> None:
+        super().__init__(file)
+        self.registered: list[ModuleType] = []
+        self._seen = {"__main__", *cloudpickle.list_registry_pickle_by_value()}
+
+    def reducer_override(self, obj: Any) -> Any:
+        name = obj.__module__ if isinstance(obj, type | FunctionType) else None
+        if name in sys.modules and name not in self._seen:
+            self._seen.add(name)
+            if not _importable(name):
+                cloudpickle.register_pickle_by_value(sys.modules[name])
+                self.registered.append(sys.modules[name])
+        return super().reducer_override(obj)
+
+
+def _importable(name: str) -> bool:
+    package = name.partition(".")[0]
+    return any(finder.find_spec(package, None) for finder in sys.meta_path if hasattr(finder, "find_spec"))
+
+
+def _dumps(value: Any) -> bytes:
+    file = io.BytesIO()
+    pickler = _Pickler(file)
+    try:
+        pickler.dump(value)
+    finally:
+        for module in pickler.registered:
+            cloudpickle.unregister_pickle_by_value(module)
+    return file.getvalue()
+
+
+def ship(factories: Mapping[str, Any], front_end: Any) -> bytes:
+    """A pickle of (factories, front end, source lines). Raises ClusterError, naming the part that can't be pickled."""
+    # IPython keeps each cell's text in the line cache, without a modification time. Tracebacks need it.
+    sources = {file: entry for file, entry in linecache.cache.copy().items() if len(entry) == 4 and entry[1] is None}
+    try:
+        return _dumps((dict(factories), front_end, sources))
+    except Exception as error:
+        parts = [*factories.values(), front_end]
+        culprit = next((part for part in parts if not _can_pickle(part)), parts[0])
+        culprit = getattr(culprit, "func", culprit)
+        raise ClusterError(
+            _(
+                "Can't send {name} to a node's process: {reason}. Check the global variables and arguments it uses.",
+                name=getattr(culprit, "__name__", type(culprit).__name__),
+                reason=" ".join(str(error).split())[:200].rstrip("."),
+            )
+        ) from None
+
+
+def _can_pickle(value: Any) -> bool:
+    try:
+        _dumps(value)
+    except Exception:
+        return False
+    return True

@@ -1,0 +1,211 @@
+"""Starts, watches, and stops a cluster's processes. Everything here runs on the cluster's own event loop."""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import secrets
+import shutil
+import signal
+import sys
+import tempfile
+import time
+from collections.abc import Callable, Iterable
+from functools import partial
+from pathlib import Path
+from typing import Any
+from urllib.parse import quote
+
+from faultlab.i18n import _
+from faultlab.live.keeper import Reaper
+from faultlab.live.nodes.child import CRASHED, PAUSED, UP, Child
+from faultlab.live.nodes.errors import ClusterError
+from faultlab.live.nodes.runner import Frame
+from faultlab.live.nodes.transport import reserve
+from faultlab.sim import messages
+from faultlab.sim.handler_errors import HandlerError
+from faultlab.sim.trace import Row
+from faultlab.wording import said
+
+START_TIMEOUT_S = 60.0
+PING_TIMEOUT_S = 1.0
+PRINTED_LINES_MAX = 1000
+POLL_S = 0.005
+
+
+class Supervisor:
+    """The processes of one run. `on_response(node, frame)` gets replies and rejections, and `on_crash(node)` exits."""
+
+    def __init__(self, names: tuple[str, ...], code: bytes, folder: Path | None, record: bool) -> None:
+        self.names, self._code, self._folder, self._record = names, code, folder, record
+        self.children: dict[str, Child] = {}
+        self.status = dict.fromkeys(names, CRASHED)
+        self.errors: list[HandlerError] = []
+        self.failed: dict[str, HandlerError] = {}  # the nodes that are down because of an error
+        self.faults: list[Row] = []
+        self.cuts: set[tuple[str, str]] = set()
+        self.on_response: Callable[[str, Frame], None] = lambda node, frame: None
+        self.on_crash: Callable[[str], None] = lambda node: None
+        self._token = secrets.token_hex(16)
+        self._epoch_s = time.monotonic()
+        self._cleanup = contextlib.AsyncExitStack()
+        self._lock = asyncio.Lock()
+        self._traces: dict[str, Path] = {}
+        self._final: tuple[float, dict[str, bytes]] | None = None
+        self._running = False
+        self._printed = 0
+
+    def now_s(self) -> float:
+        return time.monotonic() - self._epoch_s
+
+    async def start(self) -> None:
+        """Raises ClusterError if a process can't start. Call `stop` even then."""
+        async with self._lock:
+            self._temporary = Path(tempfile.mkdtemp(prefix="faultlab-nodes-"))
+            self._cleanup.callback(shutil.rmtree, self._temporary, ignore_errors=True)
+            self._reaper = Reaper(self._temporary)
+            self._cleanup.callback(self._reaper.end)
+            self._ports = {name: self._cleanup.enter_context(reserve()).getsockname()[1] for name in self.names}
+            for index, name in enumerate(self.names if self._record else ()):
+                self._traces[name] = self._temporary / f"trace-{index}"
+                self._traces[name].touch()
+            self._network = Child(lambda frame: None, lambda status: None, partial(self._print, "network"))
+            self._cleanup.push_async_callback(self._network.kill)
+            await self._network.spawn("faultlab.live.nodes.network", "proxies", {"ports": self._ports}, self._reaper)
+            for name in self.names:
+                await self._spawn(name)
+            self._links = await self._ask_network("ports")
+            for name in self.names:
+                await self._ask_starting(name, "ping")
+            self._epoch_s, self._running = time.monotonic(), True
+            await asyncio.gather(*(self._begin(name, "first") for name in self.names))
+
+    async def stop(self) -> None:
+        """Kill every process, keep the recordings, and remove the temporary folder."""
+        async with self._lock:
+            self._running, end_s = False, self.now_s()
+            try:
+                await asyncio.gather(*(child.kill() for child in self.children.values()))
+                self._final = end_s, self.recordings()[1]
+            finally:
+                await self._cleanup.aclose()
+
+    def recordings(self) -> tuple[float, dict[str, bytes]]:
+        """A time, and each node's recording as of that time or later."""
+        return self._final or (self.now_s(), {name: path.read_bytes() for name, path in self._traces.items()})
+
+    async def kill(self, name: str) -> None:
+        async with self._lock:
+            await self.children[name].kill()
+
+    async def restart(self, name: str, disk: bool) -> None:
+        async with self._lock:
+            if self.status[name] != CRASHED:
+                # It may have been killed from outside a moment ago.
+                with contextlib.suppress(ConnectionError, TimeoutError):
+                    await asyncio.wait_for(self.children[name].ask("ping"), PING_TIMEOUT_S)
+            if self.status[name] != CRASHED and not self.children[name].connection.transport.is_closing():
+                raise ClusterError(_("Node {name} is still running. Kill it before you restart it.", name=name))
+            await self.children[name].kill()
+            await self._ask_network("ports")
+            if not disk and self._data(name).exists():
+                shutil.rmtree(self._data(name))
+            await self._spawn(name)
+            await self._ask_starting(name, "ping")
+            await self._begin(name, "again" if disk else "without its disk")
+
+    async def pause(self, name: str) -> None:
+        async with self._lock:
+            self.demand_alive(name)
+            while self.status[name] == UP:
+                self.children[name].signal(signal.SIGSTOP)
+                await asyncio.sleep(POLL_S)
+
+    async def resume(self, name: str) -> None:
+        async with self._lock:
+            self.demand_alive(name)
+            self._changed(name, UP)
+            self.children[name].signal(signal.SIGCONT)
+
+    async def cut(self, links: Iterable[tuple[str, str]], keep: bool = False) -> None:
+        """Cut `links`. Without `keep`, restore all the others."""
+        async with self._lock:
+            self.cuts = {*links, *(self.cuts if keep else ())}
+            at_s = await self._ask_network("cut", list(self.cuts)) - self._epoch_s
+            self.faults.append((at_s, "cut", "", "", -1, sorted(self.cuts)))
+
+    def demand_alive(self, name: str) -> None:
+        if self.status[name] == CRASHED:
+            raise ClusterError(self.failure(name) or _("Node {name} is down. Restart it first.", name=name))
+
+    def failure(self, name: str) -> str:
+        """One line about the error that brought the node down, or ""."""
+        if name not in self.failed:
+            return ""
+        return _(
+            "Node {name} crashed: {error}", name=name, error=said(str(self.failed[name])).removeprefix(f"{name}: ")
+        )
+
+    def _data(self, name: str) -> Path:
+        return (self._folder or self._temporary) / f"node-{quote(name, safe='')}"
+
+    async def _spawn(self, name: str) -> None:
+        self.failed.pop(name, None)
+        settings = {"name": name, "code": self._code, "token": self._token, "port": self._ports[name]}
+        settings |= {"folder": str(self._data(name)), "trace": str(self._traces.get(name, ""))}
+        child = Child(partial(self._received, name), partial(self._changed, name), partial(self._print, name))
+        self.children[name] = child
+        await child.spawn("faultlab.live.nodes.process", quote(name), settings, self._reaper)
+
+    async def _begin(self, name: str, how: str) -> None:
+        ports = {target: port for source, target, port in self._links if source == name}
+        self.status[name] = UP
+        await self._ask_starting(name, "start", self._epoch_s, ports, how)
+
+    async def _ask_starting(self, name: str, *question: Any) -> None:
+        child = self.children[name]
+        try:
+            await asyncio.wait_for(child.ask(*question), START_TIMEOUT_S)
+        except (ConnectionError, TimeoutError):
+            await child.kill()
+            if name not in self.failed:  # an error in `on_start` is an ordinary crash
+                reason = child.last_line or _("its process didn't respond")
+                raise ClusterError(_("Node {name} couldn't start: {reason}", name=name, reason=reason)) from None
+
+    async def _ask_network(self, *question: Any) -> Any:
+        try:
+            return await asyncio.wait_for(self._network.ask(*question), START_TIMEOUT_S)
+        except (ConnectionError, TimeoutError):
+            raise ClusterError(_("The cluster's proxy process isn't responding. Start a new cluster.")) from None
+
+    def _received(self, name: str, frame: Frame) -> None:
+        if frame[0] != "error":
+            self.on_response(name, frame)
+            return
+        self.failed[name] = error = HandlerError(-1, name, messages.from_json(frame[1]), frame[2])
+        self.errors.append(error)
+        self._changed(name, CRASHED)
+        _show(f"{self.failure(name)}\n{error.traceback}".rstrip(), sys.stderr)
+
+    def _changed(self, name: str, status: str) -> None:
+        if self.status[name] in (status, CRASHED):
+            return
+        self.status[name] = status
+        if self._running:
+            kind = {UP: "resume", PAUSED: "pause", CRASHED: "crash"}[status]
+            self.faults.append((self.now_s(), kind, name, "", -1, None))
+        if status == CRASHED:
+            self.on_crash(name)
+
+    def _print(self, name: str, line: str) -> None:
+        self._printed += 1
+        if self._printed <= PRINTED_LINES_MAX:
+            _show(f"[{name}] {line}", sys.stdout)
+        elif self._printed == PRINTED_LINES_MAX + 1:
+            _show(_("The nodes have reached the limit on printed output, so the rest is hidden."), sys.stdout)
+
+
+def _show(text: str, stream: Any) -> None:
+    with contextlib.suppress(OSError, ValueError):  # a closed stream must not block the nodes
+        stream.write(f"{text}\n")
+        stream.flush()

@@ -1,0 +1,272 @@
+"""Merge the nodes' recordings, the faults, and what clients saw into one `Trace`.
+
+All processes share the machine's monotonic clock, so sorting by time gives a causal order. Nothing can observe a lost
+message. One that was never delivered is marked as lost at the first event that explains why.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import sys
+from bisect import bisect_left
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import Any, NamedTuple
+
+from faultlab.live.nodes.delta import patch
+from faultlab.live.nodes.recorder import FILE_BYTES_MAX, FULL
+from faultlab.live.nodes.runner import decode
+from faultlab.sim import messages
+from faultlab.sim.codec import Classes
+from faultlab.sim.messages import msg
+from faultlab.sim.node import CANCEL, NOTE, REPLY, SEND, TIMER
+from faultlab.sim.trace import GONE, Row, Trace, ignored_response
+
+# A trace holds every version of a growing log, so its size is quadratic even though the recording's is linear.
+STATE_BYTES_MAX = 512 * 2**20
+CUT, UNEXPLAINED = "the link is cut", "lost by chance"
+
+
+class ClientEvent(NamedTuple):
+    """A request, reply, refuse, or give up, as the client saw it. `handled_s` identifies the responding handler."""
+
+    at_us: int
+    kind: str
+    node: str
+    request: str
+    text: str
+    handled_s: float = 0.0
+
+
+def build(
+    recordings: Mapping[str, bytes],
+    faults: Iterable[Row],
+    seen: Sequence[ClientEvent],
+    end_s: float,
+    classes: Classes,
+    title: str,
+) -> Trace:
+    """The trace up to `end_s`, a time from before the recordings were read. Later records may lack their causes."""
+    records = [(name, line) for name, data in recordings.items() for line in _lines(data) if line[0] <= end_s]
+    stop_s = min((line[0] for _name, line in records if line[1][0] == FULL), default=None)
+    if stop_s is not None:
+        records = [(name, line) for name, line in records if line[0] < stop_s]
+    events = [(name, line[1]) for name, line in records]
+    handled = {event[3] for _name, event in events if event[0] == "request"}
+    merger = _Merger(classes, seen, {(event[1], event[2]) for _name, event in events if event[0] == "message"})
+
+    steps: list[tuple[Any, ...]] = [(line[0], merger.handler, name, *line[1:]) for name, line in records]
+    steps += [(row[0], merger.fault, row[1], row[2], row[5]) for row in faults]
+    steps += [
+        (event.at_us / 1e6, merger.unhandled, event)
+        for event in seen
+        if event.kind == "give up" or (event.kind == "request" and event.at_us not in handled)
+    ]
+    limit = msg("recording stopped at its limit of {size} MiB per node", size=FILE_BYTES_MAX / 2**20)
+    for at_s, step, *arguments in sorted(steps, key=lambda step: step[0]):
+        if stop_s is not None and at_s >= stop_s:
+            break
+        if merger.state_bytes > STATE_BYTES_MAX:
+            stop_s, limit = at_s, msg("the trace stops at its memory limit of {size} MiB", size=STATE_BYTES_MAX / 2**20)
+            break
+        merger.now_s = at_s
+        step(*arguments)
+    if stop_s is not None:
+        merger.now_s = end_s = stop_s
+        merger.log("end", "", detail=limit)
+    return Trace(
+        nodes=tuple(recordings),
+        rows=merger.rows,
+        changes=merger.changes,
+        timers=merger.timers,
+        tracebacks=merger.tracebacks,
+        end_s=max(end_s, merger.now_s),
+        title=title,
+        clients=tuple(merger.clients),
+    )
+
+
+def _lines(data: bytes) -> Iterator[list[Any]]:
+    for line in data.splitlines():
+        with contextlib.suppress(ValueError):  # blank, or torn by a kill
+            yield json.loads(line)
+
+
+class _Node:
+    """What the trace has shown of one node so far."""
+
+    def __init__(self) -> None:
+        self.up = self.paused = self.started = False
+        self.fields: dict[str, Any] = {}
+        self.timers: set[str] = set()
+        self.large: dict[str, Any] = {}
+
+
+class _Merger:
+    """Turns records into rows. Call its methods in time order."""
+
+    def __init__(self, classes: Classes, seen: Sequence[ClientEvent], delivered: set[tuple[str, int]]) -> None:
+        self.now_s = 0.0
+        self.rows: list[Row] = []
+        self.changes: dict[int, dict[str, Any]] = {}
+        self.timers: dict[int, dict[str, float | None]] = {}
+        self.tracebacks: dict[int, str] = {}
+        self.clients: dict[str, None] = {}
+        self.state_bytes = 0
+        self._classes, self._delivered = classes, delivered
+        self._responses = {(e.node, e.handled_s, e.kind, e.request): e.at_us for e in seen if e.handled_s}
+        self._waiting: Counter[str] = Counter()  # requests from front ends, whose clients we can't see
+        self._nodes: defaultdict[str, _Node] = defaultdict(_Node)
+        self._numbers: dict[tuple[str, int], int] = {}
+        self._undelivered: defaultdict[tuple[str, str], list[int]] = defaultdict(list)
+        self._cuts: set[tuple[str, str]] = set()
+        self._counted: set[int] = set()
+
+    def log(self, kind: str, node: str, other: str = "", number: int = -1, detail: Any = None) -> None:
+        self.rows.append((self.now_s, kind, node, other, number, detail))
+
+    def unhandled(self, event: ClientEvent) -> None:
+        at_us = event.at_us if event.kind == "request" else -1
+        self._log_client(event.kind, event.node, event.request, event.text, at_us)
+
+    def fault(self, kind: str, name: str, detail: Any) -> None:
+        node = self._nodes[name]
+        if kind == "cut":
+            self.log(kind, "", detail=detail)
+            self._cuts = set(detail)
+            for link in detail:
+                if not self._nodes[link[1]].paused:  # a paused node may already have them in its buffer
+                    self._lose(link, CUT)
+        elif kind == "crash" and node.up:
+            self._crash(name, "fault")
+        elif kind in ("pause", "resume") and node.up and node.paused != (kind == "pause"):
+            node.paused = kind == "pause"
+            self.log(kind, name)
+
+    def handler(
+        self, name: str, event: list[Any], effects: list[Any], changed: dict[str, Any], deleted: list[str], error: Any
+    ) -> None:
+        node = self._nodes[name]
+        self.fault("resume", name, None)  # a SIGCONT from outside may be noticed only after the node has run
+        self._log_cause(name, event)
+        index = len(self.rows) - 1
+        if event[0] == "start":
+            # A new process records everything from scratch.
+            before, node.fields = node.fields, {}
+            deleted = [field for field in before if field not in changed]
+        if changes := self._patch(node.fields, changed) | dict.fromkeys(deleted, GONE):
+            self.changes[index] = changes
+        for field in deleted:
+            node.fields.pop(field, None)
+        for kind, subject, *values in effects:
+            if kind == SEND:
+                self._send(name, subject, *values)
+            elif kind == NOTE:
+                self.log("note", name, detail=subject)
+            elif kind == TIMER:
+                node.timers.add(subject)
+                self.timers.setdefault(index, {})[subject] = self.now_s + values[0]
+            elif kind != CANCEL:
+                self._respond(name, kind, subject, values[0])
+            elif subject in node.timers:
+                node.timers.remove(subject)
+                self.timers.setdefault(index, {})[subject] = None
+        if error:
+            self.tracebacks[len(self.rows)] = error[1]
+            self.log("error", name, detail=messages.from_json(error[0]))
+            self._crash(name, "error")
+        # Only now, because a handler's rows must stay together.
+        for peer in dict.fromkeys(effect[1] for effect in effects if effect[0] == SEND):
+            receiver = self._nodes[peer]
+            if (name, peer) in self._cuts:
+                self._lose((name, peer), CUT)
+            elif receiver.started and not receiver.up:
+                self._lose((name, peer), f"{peer} is down")
+
+    def _log_cause(self, name: str, event: list[Any]) -> None:
+        node = self._nodes[name]
+        match event:
+            case ["start", how]:
+                node.up = node.started = True
+                self.log("start", name, detail=how)
+            case ["message", sender, original]:
+                number = self._numbers[sender, original]
+                # A link keeps its order, so earlier messages were dropped by a full queue or a broken connection.
+                self._lose((sender, name), UNEXPLAINED, before=number)
+                self.log("deliver", name, sender, number)
+            case ["timer", timer]:
+                node.timers.discard(timer)
+                self.log("timer", name, detail=timer)
+            case ["request", request, text, called_us]:
+                if called_us < 0:
+                    self._waiting[request] += 1
+                self._log_client("request", name, request, text, called_us)
+
+    def _patch(self, fields: dict[str, Any], changed: Mapping[str, Any]) -> dict[str, Any]:
+        patched: dict[str, Any] = {}
+        for field, change in changed.items():
+            # A log in memory and its copy on disk usually change together, and can then share one list.
+            twin = field.removeprefix("disk.")
+            if twin in patched and fields.get(twin) is fields.get(field) and repr(changed[twin]) == repr(change):
+                patched[field] = patched[twin]
+            else:
+                patched[field] = self._count(patch(fields.get(field), change, self._classes))
+        fields.update(patched)
+        return patched
+
+    def _count(self, value: Any, depth: int = 3) -> Any:
+        """Add the large containers in `value` to `state_bytes`. The trace keeps them alive, so their IDs are unique."""
+        size = sys.getsizeof(value)
+        if size > 1024:
+            self.state_bytes += 0 if id(value) in self._counted else size
+            self._counted.add(id(value))
+        elif depth:
+            parts = value if isinstance(value, dict | list | tuple) else getattr(value, "__dict__", ())
+            for part in parts.values() if isinstance(parts, dict) else parts:
+                self._count(part, depth - 1)
+        return value
+
+    def _send(self, name: str, peer: str, original: int, stored: Any) -> None:
+        if isinstance(stored, str):
+            message = decode(stored, self._classes)
+        else:
+            large = self._nodes[name].large
+            message = large[peer] = self._count(patch(large.get(peer), stored, self._classes))
+        number = self._numbers[name, original] = len(self._numbers)
+        self.log("send", name, peer, number, message)
+        if (name, original) not in self._delivered:
+            self._undelivered[name, peer].append(number)
+
+    def _respond(self, name: str, kind: str, request: str, text: str) -> None:
+        seen_us = self._responses.pop((name, self.now_s, kind, request), -1)
+        if seen_us < 0:
+            if not self._waiting[request]:
+                self.log("note", name, detail=ignored_response(request))
+                return
+            self._waiting[request] = 0 if kind == REPLY else self._waiting[request] - 1
+        self._log_client(kind, name, request, text, seen_us)
+
+    def _log_client(self, kind: str, node: str, request: str, text: str, at_us: int) -> None:
+        client = request.rpartition(".")[0] or request
+        self.clients[client] = None
+        self.log(kind, node, client, at_us, (request, decode(text, self._classes)))
+
+    def _crash(self, name: str, why: str) -> None:
+        node = self._nodes[name]
+        node.up = node.paused = False
+        node.fields = {field: value for field, value in node.fields.items() if field.startswith("disk.")}
+        node.timers, node.large = set(), {}
+        self.log("crash", name, detail=why)
+        for source, target in list(self._undelivered):
+            if target == name:
+                self._lose((source, target), f"{name} crashed")
+            elif source == name and not self._nodes[target].paused:
+                self._lose((source, target), UNEXPLAINED)
+
+    def _lose(self, link: tuple[str, str], why: str, before: int = sys.maxsize) -> None:
+        if numbers := self._undelivered.get(link):
+            count = bisect_left(numbers, before)
+            for number in numbers[:count]:
+                self.log("lose", link[1], link[0], number, why)
+            del numbers[:count]
