@@ -18,33 +18,33 @@ The steps build a new list from the old one: `[start, count]` keeps old items, `
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from operator import is_
 from typing import Any
 
 from faultlab.live.nodes import shapes
-from faultlab.live.nodes.matching import Match, match_entries, match_items, same, same_elements
-from faultlab.sim.plain import DEPTH_MAX, from_literal, plain
+from faultlab.live.nodes.matching import ANCHOR, Match, all_immutable, match_entries, match_items, same, same_elements
+from faultlab.sim.codec import Classes, pack, unpack
+from faultlab.sim.parts import Unsupported
+from faultlab.sim.plain import DEPTH_MAX, copied, plain
 
 Change = list[Any]
+Copier = Callable[[Any, Any, int], Any]
 # A shorter string is simply stored again.
 SUFFIX_MIN = 64
 
 
-def pack(value: Any) -> Any:
-    return repr(plain(value, 0, []))
-
-
-def unpack(data: Any, classes: Any) -> Any:
-    return from_literal(data)
-
-
-def snapshot(value: Any, previous: Any = None) -> Any:
+def snapshot(value: Any, previous: Any = None, copy: Callable[[Any], Any] = plain) -> Any:
     """A private copy of `value` that reuses the unchanged parts of the snapshot `previous`.
 
-    Raises TypeError if `value` holds something that a node can't store.
+    If `value` holds something that can't be stored as it is, `copy(value)` decides: it raises a TypeError that says
+    what and where, or it returns a copy without the problem.
     """
-    return _snapshot(value, previous, 0)
+    try:
+        return _snapshot(value, previous, 0)
+    except Unsupported:
+        pass
+    return copy(value)
 
 
 def _snapshot(value: Any, previous: Any, depth: int) -> Any:
@@ -52,30 +52,27 @@ def _snapshot(value: Any, previous: Any, depth: int) -> Any:
     if value is previous or kind in shapes.ATOMS:
         return value
     shape = shapes.shape(kind)
-    if shape in (shapes.ATOM, shapes.OPAQUE) or depth > DEPTH_MAX:
-        return plain(value, depth)
+    if shape == shapes.LEAF or depth > DEPTH_MAX:
+        return copied(value, depth)
     keys, items = shapes.split(value)
-    if type(previous) is not kind or shapes.settings(previous) != shapes.settings(value):
-        new_keys = keys and [_snapshot(key, None, depth + 1) for key in keys]
-        new_items = [item if type(item) in shapes.ATOMS else _snapshot(item, None, depth + 1) for item in items]
+    if not shapes.same_class(value, previous):
+        new_keys = keys and _copy_all(keys, depth, _key)
+        new_items = _copy_all(items, depth, _key if shape == shapes.SET else _snapshot)
     elif shape == shapes.SET:
-        kept = previous & value
-        if not (same_elements(kept, value) and same_elements(kept, previous)):
+        kept = previous - (previous - value)
+        if not same_elements(kept, value):
             return _snapshot(value, None, depth)
         if len(kept) == len(previous) == len(value):
             return previous
-        new_keys = None
-        new_items = [*(previous - (previous - value)), *(_snapshot(item, None, depth + 1) for item in value - previous)]
+        new_keys, new_items = None, [*kept, *_copy_all(list(value - previous), depth, _key)]
     else:
         old_keys, old_items = shapes.split(previous)
         if keys is None or old_keys is None:
-            new_keys, new_items = None, _copy(old_items, items, match_items(old_items, items), depth)
+            new_keys, matches = None, list(match_items(old_items, items))
         else:
-            key_matches, item_matches = match_entries(old_keys, old_items, keys, items)
-            new_keys, new_items = (
-                _copy(old_keys, keys, key_matches, depth),
-                _copy(old_items, items, item_matches, depth),
-            )
+            key_matches, matches = match_entries(old_keys, old_items, keys, items)
+            new_keys = _copy(old_keys, keys, key_matches, depth, _key)
+        new_items = _copy(old_items, items, matches, depth, _snapshot)
         if _identical(new_items, old_items) and _identical(new_keys or [], old_keys or []):
             return previous
     if shapes.is_frozen(kind) and _identical(new_items, items):
@@ -83,14 +80,27 @@ def _snapshot(value: Any, previous: Any, depth: int) -> Any:
     return shapes.join(value, new_keys, new_items)
 
 
-def _copy(old: list[Any], new: list[Any], matches: Iterable[Match], depth: int) -> list[Any]:
-    copied: list[Any] = []
+def _key(key: Any, previous: Any, depth: int) -> Any:
+    copy = _snapshot(key, previous, depth)
+    if copy is not key and copy != key:
+        raise Unsupported("a key must be compared by value")
+    return copy
+
+
+def _copy_all(values: list[Any], depth: int, copy: Copier) -> list[Any]:
+    if len(values) >= ANCHOR and all_immutable(values, DEPTH_MAX - depth):
+        return values
+    return [value if type(value) in shapes.ATOMS else copy(value, None, depth + 1) for value in values]
+
+
+def _copy(old: list[Any], new: list[Any], matches: list[Match], depth: int, copy: Copier) -> list[Any]:
+    copies: list[Any] = []
     for start, size, unchanged in matches:
         if start is not None and unchanged:
-            copied += old[start : start + size]
+            copies += old[start : start + size]
         else:
-            copied.append(_snapshot(new[len(copied)], None if start is None else old[start], depth + 1))
-    return copied
+            copies.append(copy(new[len(copies)], None if start is None else old[start], depth + 1))
+    return copies
 
 
 def _identical(left: list[Any], right: list[Any]) -> bool:
@@ -102,16 +112,14 @@ def diff(old: Any, new: Any) -> Change | None:
     if old is new:
         return None
     kind = type(new)
-    if type(old) is not kind:
+    if not shapes.same_class(old, new):
         return ["=", pack(new)]
     shape = shapes.shape(kind)
-    if shape in (shapes.ATOM, shapes.OPAQUE):
+    if shape == shapes.LEAF:
         if same([old], [new]):
             return None
         if kind in (str, bytes) and len(old) >= SUFFIX_MIN and new.startswith(old):
             return ["+", pack(new[len(old) :])]
-        return ["=", pack(new)]
-    if shapes.settings(old) != shapes.settings(new):
         return ["=", pack(new)]
     if shape == shapes.SET:
         removed, added = old - new, new - old
@@ -150,12 +158,12 @@ def _keep_all(items: list[Any]) -> list[Change]:
     return [[0, len(items)]] if items else []
 
 
-def patch(old: Any, change: Change | None, classes: Any = None) -> Any:
+def patch(old: Any, change: Change | None, classes: Classes | None = None) -> Any:
     """The snapshot that `change` turns `old` into. Raises ValueError if the change doesn't fit."""
     return replay(old, [change], classes)
 
 
-def replay(old: Any, changes: Iterable[Change | None], classes: Any = None) -> Any:
+def replay(old: Any, changes: Iterable[Change | None], classes: Classes | None = None) -> Any:
     """Like `patch` for each change in turn, but without copying a growing log once per change."""
     try:
         for change in changes:
@@ -175,17 +183,17 @@ class _Open:
         self.items: Any = set(items) if shapes.shape(type(value)) == shapes.SET else items
 
 
-def _apply(value: Any, change: Change, classes: Any) -> Any:
+def _apply(value: Any, change: Change, classes: Classes | None) -> Any:
     match change:
         case ["=", packed]:
-            return unpack(packed, classes)
+            return unpack(packed, classes, trusted=True)
         case ["+", packed]:
-            return value + unpack(packed, classes)
+            return value + unpack(packed, classes, trusted=True)
     opened = value if type(value) is _Open else _Open(value)
     match change:
         case ["s", removed, added]:
-            opened.items.difference_update(unpack(packed, classes) for packed in removed)
-            opened.items.update(unpack(packed, classes) for packed in added)
+            opened.items.difference_update(unpack(packed, classes, trusted=True) for packed in removed)
+            opened.items.update(unpack(packed, classes, trusted=True) for packed in added)
         case ["l", steps] if opened.keys is None:
             _edit(opened.items, steps, classes)
         case ["d", key_steps, steps] if opened.keys is not None:
@@ -196,13 +204,13 @@ def _apply(value: Any, change: Change, classes: Any) -> Any:
     return opened
 
 
-def _edit(items: list[Any], steps: list[Change], classes: Any) -> None:
+def _edit(items: list[Any], steps: list[Change], classes: Classes | None) -> None:
     # Items that keep their position stay where they are, so an append costs the same for any length.
     settled = 0
     rest: list[Any] = []
     for start, step in steps:
         if start == "=":
-            rest.append(unpack(step, classes))
+            rest.append(unpack(step, classes, trusted=True))
         elif type(step) is not int:
             rest.append(_apply(items[start], step, classes))
         elif not 0 <= start <= start + step <= len(items):

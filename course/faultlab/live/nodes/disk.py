@@ -23,7 +23,10 @@ from typing import Any
 from faultlab.errors import FaultlabError
 from faultlab.i18n import _
 from faultlab.live.nodes import delta
+from faultlab.live.nodes.draft import Draft
 from faultlab.live.nodes.matching import same
+from faultlab.sim.codec import Classes
+from faultlab.sim.plain import checked
 
 FILE_NAME = "disk.log"
 VERSION = 1
@@ -47,7 +50,7 @@ class Disk:
     `contents` is the stored dict. Don't mutate it: change a `draft()` and `save` that.
     """
 
-    def __init__(self, folder: Path | None, classes: Any = None) -> None:
+    def __init__(self, folder: Path | None, classes: Classes | None = None) -> None:
         self.contents: dict[str, Any] = {}
         self._log = None if folder is None else _Log(Path(folder))
         if self._log is not None:
@@ -64,16 +67,21 @@ class Disk:
 
     def draft(self) -> dict[str, Any]:
         """A private copy of the contents, for `ctx.disk`."""
-        return delta.snapshot(self.contents)
+        return Draft(self.contents)
 
-    def save(self, draft: dict[str, Any]) -> list[str]:
+    def save(self, draft: dict[str, Any], owner: str = "A node") -> list[str]:
         """Store `draft` atomically and durably, and return the sorted names that changed.
 
         Raises TypeError for a value that can't be stored and DiskError if the write fails. Both keep the old contents.
         """
         if wrong := set(map(type, draft)) - {str}:
             raise TypeError(f"a key of ctx.disk must be a str, not {wrong.pop().__name__}")
-        old, new = self.contents, delta.snapshot(dict(dict.items(draft)), self.contents)
+
+        def copy(values: dict[str, Any]) -> dict[str, Any]:
+            return {name: checked(value, owner, "store", f"ctx.disk[{name!r}]") for name, value in values.items()}
+
+        # dict.items doesn't make a `Draft` copy the values that the handler left alone.
+        old, new = self.contents, delta.snapshot(dict(dict.items(draft)), self.contents, copy)
         if self._log is not None and (change := delta.diff(old, new)):
             self._log.append(change)
             self._log.compact_if_due(new)
@@ -98,7 +106,7 @@ class _Log:
         self._size = self._records = self._compact_at = 0
         self._rename_pending = False
 
-    def recover(self, classes: Any) -> dict[str, Any]:
+    def recover(self, classes: Classes | None) -> dict[str, Any]:
         try:
             self._lock()
             self.temporary.unlink(missing_ok=True)
@@ -135,7 +143,7 @@ class _Log:
                 _("Another node is using the data folder {path}. Stop it, or choose another folder.", path=self.folder)
             ) from None
 
-    def _replay(self, data: bytes, classes: Any) -> dict[str, Any]:
+    def _replay(self, data: bytes, classes: Classes | None) -> dict[str, Any]:
         header = _HEADER.match(data)
         if header is None:
             raise self._corrupt(0)

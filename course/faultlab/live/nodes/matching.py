@@ -6,16 +6,19 @@ time, one level of nesting after another, with `map` and `itertools`.
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterator
-from itertools import chain, compress, repeat
+from enum import Enum
+from itertools import compress, repeat, starmap, zip_longest
 from operator import is_, is_not
 from typing import Any, NamedTuple
 
 from faultlab.live.nodes import shapes
-from faultlab.sim.plain import literal
+from faultlab.sim.text import fingerprint
 
-# This many equal items in a row show that two lists are back in step. Fewer would match by accident.
-ANCHOR = 8
+# This many equal items in a row show that two lists are back in step. Fewer would match by accident, and in
+# a long list with few distinct values, it takes more.
+ANCHOR, ANCHOR_MAX = 8, 32
 BLOCK_MAX = 1024
 
 
@@ -38,14 +41,13 @@ def same(left: list[Any], right: list[Any]) -> bool:
     kinds = list(map(type, left))
     if kinds != list(map(type, right)):
         return False
-    present = set(kinds)
-    if len(present) == 1:
+    if len(present := set(kinds)) == 1:
         return _same_of_kind(kinds[0], left, right)
-    for kind in present:
-        chosen = list(map(is_, kinds, repeat(kind)))
-        if not _same_of_kind(kind, list(compress(left, chosen)), list(compress(right, chosen))):
-            return False
-    return True
+    return all(_same_of_kind(kind, _select(left, kinds, kind), _select(right, kinds, kind)) for kind in present)
+
+
+def _select(values: list[Any], kinds: list[type], kind: type) -> list[Any]:
+    return list(compress(values, map(is_, kinds, repeat(kind))))
 
 
 def _same_of_kind(kind: type, left: list[Any], right: list[Any]) -> bool:
@@ -54,22 +56,30 @@ def _same_of_kind(kind: type, left: list[Any], right: list[Any]) -> bool:
     if kind is float:
         return list(map(float.hex, left)) == list(map(float.hex, right))  # 0.0 == -0.0
     shape = shapes.shape(kind)
-    if shape == shapes.ATOM:  # enum members, which are equal only if they're identical
-        return False
-    if shape == shapes.OPAQUE:
+    if shape == shapes.LEAF:
         return list(map(_fingerprint, left)) == list(map(_fingerprint, right))
-    container = shapes.base(kind)
-    if list(map(container.__len__, left)) != list(map(container.__len__, right)):
-        return False
-    if kind not in (tuple, list, dict) and list(map(shapes.settings, left)) != list(map(shapes.settings, right)):
-        return False
     if shape == shapes.SET:
-        return all(map(same_elements, left, right))
-    readers = (container.keys, container.values) if shape == shapes.MAPPING else (container.__iter__,)
+        return left == right and all(map(same_elements, left, right))
     return all(
-        same(list(chain.from_iterable(map(read, left))), list(chain.from_iterable(map(read, right))))
-        for read in readers
+        starmap(same, zip_longest(shapes.columns(kind, left), shapes.columns(kind, right), fillvalue=[_MISSING]))
     )
+
+
+def all_immutable(values: list[Any], levels: int) -> bool:
+    """Whether the values are valid and can never change. Past this many levels of nesting, the answer is False."""
+    kinds = list(map(type, values))
+    for kind in set(kinds) - shapes.ATOMS:
+        chosen = _select(values, kinds, kind)
+        if kind is float:
+            immutable = not any(map(math.isnan, chosen))
+        elif levels > 0 and shapes.is_frozen(kind):
+            columns = shapes.columns(kind, chosen)
+            immutable = all(all_immutable(column, levels - 1) for column in columns)
+        else:
+            immutable = issubclass(kind, Enum)
+        if not immutable:
+            return False
+    return True
 
 
 def same_elements(part: Any, whole: Any) -> bool:
@@ -135,9 +145,10 @@ def _gap(old: list[Any], i: int, new: list[Any], j: int) -> tuple[int, int]:
         return rest
     if same(old[i + 1 : i + ANCHOR], new[j + 1 : j + ANCHOR]):
         return 1, 1
-    window = 2 * ANCHOR
+    size = min(max(ANCHOR, min(rest) // 4), ANCHOR_MAX)
+    window = 2 * size
     while True:
-        before, after = _anchors(old[i : i + window]), _anchors(new[j : j + window])
+        before, after = _anchors(old[i : i + window], size), _anchors(new[j : j + window], size)
         gaps = [(before[anchor], added) for anchor, added in after.items() if anchor in before]
         if gaps := [gap for gap in gaps if gap != (0, 0)]:
             return min(gaps, key=sum)
@@ -146,15 +157,15 @@ def _gap(old: list[Any], i: int, new: list[Any], j: int) -> tuple[int, int]:
         window *= 4
 
 
-def _anchors(items: list[Any]) -> dict[tuple[str, ...], int]:
-    """The first position of each run of ANCHOR items."""
+def _anchors(items: list[Any], size: int) -> dict[tuple[str, ...], int]:
+    """The first position of each run of `size` items."""
     prints = list(map(_fingerprint, items))
-    return {tuple(prints[at : at + ANCHOR]): at for at in reversed(range(len(items) - ANCHOR + 1))}
+    return {tuple(prints[at : at + size]): at for at in reversed(range(len(items) - size + 1))}
 
 
 def _fingerprint(value: Any) -> str:
     try:
-        return literal(value)
+        return fingerprint(value, dict_order=True)
     except (TypeError, ValueError, RecursionError):  # matches nothing valid, and the caller reports it when copying
         return ""
 

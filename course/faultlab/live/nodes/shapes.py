@@ -1,76 +1,93 @@
-"""One view of all containers and objects, so that deltas don't need a case for each class."""
+"""One view of all containers and objects, so that deltas don't need a case for each class.
+
+A sequence or a set has items, and a mapping has keys and items. An object is a mapping too: its keys are the positions
+of its `Parts.args`, followed by its attribute names. Anything else is a leaf, which is only stored as a whole.
+"""
 
 from __future__ import annotations
 
-import enum
-from collections import OrderedDict, defaultdict, deque
-from collections.abc import Iterable
-from functools import cache
+from collections import OrderedDict
+from collections.abc import Iterator
+from functools import lru_cache
+from itertools import chain
 from typing import Any
 
-# A sequence has items. A mapping has keys and items, and so does an object: its attribute names and values.
-ATOM, SEQUENCE, MAPPING, OBJECT, SET, OPAQUE = "atom", "sequence", "mapping", "object", "set", "opaque"
+from faultlab.sim import parts
+from faultlab.sim.messages import Message
+from faultlab.sim.standins import StandIn, put_together
+
+LEAF, SEQUENCE, SET, MAPPING, OBJECT = "leaf", "sequence", "set", "mapping", "object"
 ATOMS = frozenset({type(None), bool, int, str, bytes})
-_BASES = (tuple, list, deque, OrderedDict, dict, set, frozenset)
+_SHAPES = {list: SEQUENCE, tuple: SEQUENCE, set: SET, frozenset: SET, dict: MAPPING, OrderedDict: MAPPING}
 
 
-@cache
-def shape(kind: type) -> str:
-    """How to take a value of this class apart. An opaque value is only copied and stored as a whole."""
-    if kind in ATOMS or kind is float or issubclass(kind, enum.Enum):
-        return ATOM
-    if issubclass(kind, tuple | list | deque):
-        return SEQUENCE
-    if issubclass(kind, dict):
-        return MAPPING
-    if kind is set or kind is frozenset:
-        return SET
-    return OPAQUE
+@lru_cache(maxsize=4096)
+def shape(kind: Any) -> str:
+    if kind in _SHAPES:
+        return _SHAPES[kind]
+    if kind in ATOMS or kind in (float, Message):
+        return LEAF
+    has_parts = issubclass(kind, StandIn) or parts.layout(kind).form in (parts.OBJECT, parts.TUPLE, parts.STANDARD_TYPE)
+    return OBJECT if has_parts else LEAF
 
 
-@cache
-def base(kind: type) -> Any:
-    """The built-in container that `kind` extends. We call its methods, because a subclass may override them."""
-    return next((container for container in _BASES if issubclass(kind, container)), object)
-
-
-@cache
 def is_frozen(kind: type) -> bool:
-    """Whether a value of this class can't change as long as its parts don't."""
-    return issubclass(kind, tuple | frozenset)
+    """Whether a container or object of this class can't change as long as its items don't."""
+    return kind in (tuple, frozenset) or (shape(kind) == OBJECT and parts.layout(kind).frozen)
 
 
-def settings(value: Any) -> tuple[Any, ...]:
-    """Everything about `value` except its keys and items."""
-    return type(value), value.maxlen if isinstance(value, deque) else None, getattr(value, "default_factory", None)
+def same_class(left: Any, right: Any) -> bool:
+    """Stand-ins for different classes can have the same type, so they're compared by their full names."""
+    return type(left) is type(right) and (not isinstance(left, StandIn) or left._parts[:2] == right._parts[:2])
 
 
 def split(value: Any) -> tuple[list[Any] | None, list[Any]]:
     """New lists of the keys (None for a sequence or a set) and the items."""
-    container = base(type(value))
-    if issubclass(container, dict):
-        return list(container.keys(value)), list(container.values(value))
-    return None, list(container.__iter__(value))
+    if type(value) not in _SHAPES:
+        _form, _kind, args, attributes = parts.take_apart(value)
+        return [*range(len(args)), *attributes], [*args, *attributes.values()]
+    return (list(value), list(value.values())) if isinstance(value, dict) else (None, list(value))
 
 
-def join(template: Any, keys: Iterable[Any] | None, items: list[Any]) -> Any:
-    """The reverse of `split`: a value with the settings of `template`. It may keep `items`."""
+def join(template: Any, keys: list[Any] | None, items: list[Any]) -> Any:
+    """The reverse of `split`: a value of the same class as `template`. It may keep `items`."""
     kind = type(template)
-    container = base(kind)
-    if kind is list:
-        return items
-    if container is tuple or container is frozenset:
-        return container.__new__(kind, items)
-    value = container.__new__(kind)
-    if container is deque:
-        deque.__init__(value, items, template.maxlen)
-    elif keys is None:
-        container.__init__(value, items)
-    elif container is dict:
-        dict.update(value, zip(keys, items, strict=True))
-    else:
-        for key, item in zip(keys, items, strict=True):
-            OrderedDict.__setitem__(value, key, item)
-    if isinstance(template, defaultdict):
-        value.default_factory = template.default_factory
-    return value
+    if keys is None:
+        return items if kind is list else kind(items)
+    if kind in _SHAPES:
+        return kind(zip(keys, items, strict=True))
+    count = sum(type(key) is int for key in keys)
+    attributes = dict(zip(keys[count:], items[count:], strict=True))
+    return put_together(parts.take_apart(template)._replace(args=tuple(items[:count]), attributes=attributes))
+
+
+def columns(kind: Any, values: list[Any]) -> Iterator[list[Any]]:
+    """Everything inside many containers or objects of one class, as a few flat lists.
+
+    The common classes take no Python code per value. Sizes come first, so a comparison can stop before a large copy.
+    """
+    if kind in _SHAPES:
+        yield list(map(len, values))
+        yield list(chain.from_iterable(values))
+        if issubclass(kind, dict):
+            yield list(chain.from_iterable(map(kind.values, values)))
+        return
+    form, base, slots, _frozen = parts.layout(kind)
+    if form == parts.STANDARD_TYPE or base not in (None, tuple) or issubclass(kind, StandIn):
+        yield from _columns_of_parts(values)
+        return
+    try:
+        fields = [list(map(slot.__get__, values)) for slot in slots.values()]
+    except AttributeError:  # a slot without a value
+        yield from _columns_of_parts(values)
+        return
+    yield from fields
+    if base is tuple:
+        yield list(map(tuple.__len__, values))
+        yield list(chain.from_iterable(map(tuple.__iter__, values)))
+    if kind.__dictoffset__:
+        yield from columns(dict, list(map(vars, values)))
+
+
+def _columns_of_parts(values: list[Any]) -> Iterator[list[Any]]:
+    yield from map(list, zip(*map(parts.take_apart, values), strict=True))

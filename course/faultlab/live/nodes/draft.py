@@ -1,0 +1,58 @@
+"""The dict that a handler sees as `ctx.disk`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any
+
+from faultlab.live.nodes.delta import snapshot
+
+
+class Draft(dict[str, Any]):
+    """A private copy of the stored dict that copies each value only when it's first read.
+
+    Most handlers only assign, as in `ctx.disk["log"] = self.log`, and shouldn't pay for a copy of the old log.
+    """
+
+    __slots__ = ("_stored",)
+
+    def __init__(self, stored: dict[str, Any]) -> None:
+        super().__init__(stored)
+        self._stored = stored
+
+    def __getitem__(self, name: str) -> Any:
+        value = super().__getitem__(name)
+        if value is self._stored.get(name):
+            value = self[name] = snapshot(value)
+        return value
+
+    def __iter__(self) -> Iterator[str]:
+        # With this override, `dict(draft)`, `**draft`, `|`, `copy`, and `update` all read through `__getitem__`.
+        return super().__iter__()
+
+    def get(self, name: str, default: Any = None) -> Any:
+        return self[name] if name in self else default  # noqa: SIM401
+
+    def setdefault(self, name: str, default: Any = None) -> Any:
+        super().setdefault(name, default)
+        return self[name]
+
+    def pop(self, name: str, *default: Any) -> Any:
+        self.get(name)
+        return super().pop(name, *default)
+
+    def popitem(self) -> tuple[str, Any]:
+        self._copy_all()
+        return super().popitem()
+
+    def values(self) -> Any:
+        self._copy_all()
+        return super().values()
+
+    def items(self) -> Any:
+        self._copy_all()
+        return super().items()
+
+    def _copy_all(self) -> None:
+        for name in self:
+            self.get(name)
