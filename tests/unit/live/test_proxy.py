@@ -2,6 +2,7 @@
 
 import socket
 import threading
+from types import SimpleNamespace
 
 import pytest
 
@@ -198,3 +199,22 @@ def test_an_interim_reply_is_not_the_reply():
     assert is_interim(interim * 2)
     assert not is_interim(interim + b"HTTP/1.1 200 OK\r\n")
     assert not is_interim(b"HTTP/1.1 200 OK\r\n\r\n")
+
+
+def test_a_stream_is_not_buffered_and_can_be_disconnected():
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        upstream = SimpleNamespace(protocol="stream", host="127.0.0.1", port=listener.getsockname()[1])
+        with FaultProxy(upstream) as proxy, socket.create_connection((proxy.host, proxy.port), 30) as client:
+            with listener.accept()[0] as server:
+                client.sendall(b"hello")
+                assert server.recv(5, socket.MSG_WAITALL) == b"hello"
+                assert not proxy.records[0]._sent
+                proxy.plan.set(then="reset")
+                proxy.disconnect()
+                assert server.recv(1) == b""
+            with pytest.raises(ConnectionResetError):
+                client.recv(1)
+            for _ in range(120):
+                with pytest.raises(ConnectionResetError), socket.create_connection((proxy.host, proxy.port)) as late:
+                    late.recv(1)
+            assert (proxy.connections, len(proxy.records)) == (121, 100)

@@ -84,7 +84,7 @@ class Clients:
         )
 
     def _error(self, request: str, status: str, reason: Any, asked: bool, took_s: float) -> Exception:
-        failure = next(map(self._supervisor.failure, reversed(self._supervisor.failed)), "")
+        failure = self._supervisor.last_failure()
         if status == REJECTED:
             if asked:
                 line = _("Request {request} was rejected (reason: {reason}).", request=request, reason=_brief(reason))
@@ -93,12 +93,15 @@ class Clients:
             return RejectedError(f"{line} {failure}".rstrip(), reason)
         if self._stopped:
             return ClusterError(_("The cluster stopped during request {request}.", request=request))
+        if failure:
+            outcome = _("Request {request} may or may not have been applied.", request=request)
+            return ClusterError(f"{failure}. {outcome}")
         line = _(
             "Request {request} got no response in {seconds} s, so it may or may not have been applied.",
             request=request,
             seconds=number(took_s, 2),
         )
-        return ClusterError(f"{line} {failure}") if failure else TimeoutError(line)
+        return TimeoutError(line)
 
     def _now_us(self) -> int:
         """Strictly increasing, so it orders the history and identifies an attempt."""

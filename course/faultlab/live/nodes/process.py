@@ -25,6 +25,7 @@ from faultlab.sim import messages
 from faultlab.sim.codec import Classes
 from faultlab.sim.host import FAILURES, Outcome
 from faultlab.sim.limit import Watchdog
+from faultlab.sim.state import fields_of, visible
 
 # Twice the simulator's limit, because a real node's log and messages grow much larger.
 HANDLER_CPU_S = 2.0
@@ -40,7 +41,7 @@ class NodeProcess:
         linecache.cache.update(sources)
         classes = Classes(*factories.values())
         disk = Disk(Path(settings["folder"]), classes)
-        self._recorder = Recorder(settings["trace"], self._name, disk) if settings["trace"] else None
+        self._recorder = Recorder(settings["trace"], disk) if settings["trace"] else None
         self._links: dict[str, Link] = {}
         self._tasks: list[asyncio.Task[None]] = []
         self._watched_s = time.monotonic()
@@ -69,9 +70,11 @@ class NodeProcess:
         return self.runner.running if self._watched_s - before_s < PAUSE_S else None
 
     def _handle(self, kind: str, *values: Any) -> Any:
-        if kind == "request":
-            return self.runner.request(*values)
-        return {"ping": lambda: None, "start": self._start, "role": self._role, "state": self._state}[kind](*values)
+        actions = {"request": self.runner.request, "start": self._start, "role": self._role, "state": self._state}
+        try:
+            return None if kind == "ping" else actions[kind](*values)
+        except FAILURES as error:  # such as a `role` property that raises
+            self.runner.fail(kind, error)
 
     def _start(self, epoch_s: float, ports: dict[str, int], how: str) -> None:
         self._links = {peer: Link(port, self._token, self._name) for peer, port in ports.items()}
@@ -112,7 +115,7 @@ class NodeProcess:
     def _state(self) -> dict[str, str]:
         disk = {f"disk.{name}": value for name, value in self.runner.disk.contents.items()}
         try:
-            return {"value": encode({**vars(self.runner.node), **disk})}
+            return {"value": encode(visible(fields_of(self.runner.node, self.runner.ctx)) | disk)}
         except (TypeError, ValueError) as error:
             return {"error": str(error)}
 

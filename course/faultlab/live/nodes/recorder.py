@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import os
 from collections.abc import Mapping
+from functools import partial
 from typing import Any
 
 from faultlab.live.nodes.delta import diff, snapshot
@@ -17,7 +18,9 @@ from faultlab.live.nodes.disk import Disk
 from faultlab.live.nodes.runner import Frame, to_json
 from faultlab.sim import messages
 from faultlab.sim.host import Outcome
-from faultlab.sim.node import SEND, Effect, Node
+from faultlab.sim.node import SEND, Context, Effect, Node
+from faultlab.sim.plain import ATOMS, Visited, checked
+from faultlab.sim.state import variables
 
 FILE_BYTES_MAX = 8 * 2**20
 # A message this large is stored as a change to the previous one, because a leader keeps resending its log's tail.
@@ -28,9 +31,9 @@ FULL = "full"
 class Recorder:
     """A runner's observer. Set `how` to the start event's detail before the node starts."""
 
-    def __init__(self, path: str, name: str, disk: Disk) -> None:
+    def __init__(self, path: str, disk: Disk) -> None:
         self.how = "first"
-        self._name, self._disk = name, disk
+        self._disk = disk
         self._file = os.open(path, os.O_WRONLY | os.O_APPEND)
         self._size = os.fstat(self._file).st_size
         self._fields: dict[str, Any] = {}
@@ -38,16 +41,14 @@ class Recorder:
         self._large: dict[str, Any] = {}
         self._write(b"\n")  # ends a line that the previous process left unfinished
 
-    def inspect(self, node: Node) -> None:
-        if self._size >= FILE_BYTES_MAX:
-            return
-        fields = {}
-        for name, value in vars(node).items():
-            try:
-                fields[name] = snapshot(value, self._fields.get(name))
-            except TypeError as error:
-                raise TypeError(f"{self._name} can't store this value in self.{name}: {error}") from None
-        self._fields = fields
+    def inspect(self, node: Node, ctx: Context) -> None:
+        if self._size < FILE_BYTES_MAX:
+            self._fields = {
+                name: value
+                if type(value) in ATOMS
+                else snapshot(value, self._fields.get(name), partial(_copy, node, ctx, name))
+                for name, value in variables(node).items()
+            }
 
     def record(self, at_s: float, event: Frame, effects: list[Effect], error: Outcome | None) -> None:
         if self._size >= FILE_BYTES_MAX:
@@ -92,3 +93,10 @@ def _changes(old: Mapping[str, Any], new: Mapping[str, Any]) -> dict[str, Any]:
         elif value is not old[name] and (change := diff(old[name], value)):
             changes[name] = change
     return changes
+
+
+def _copy(node: Node, ctx: Context, name: str, value: Any) -> Any:
+    """The slow path: copy a field that refers to its node or its ctx, or raise the simulator's error for it."""
+    visited = Visited()
+    visited.own = ({"self": node, "ctx": ctx}, {})
+    return checked(value, ctx.name, "store", f"self.{name}", visited)

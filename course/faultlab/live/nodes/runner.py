@@ -13,6 +13,7 @@ Each value is JSON text, so that it's encoded and measured before the handler co
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import json
 import time
 from collections.abc import Callable, Iterable
@@ -22,7 +23,7 @@ from typing import Any, Protocol
 from faultlab.live.nodes.calls import REJECTED, Call, Response
 from faultlab.live.nodes.disk import Disk
 from faultlab.sim.codec import Classes, pack, unpack
-from faultlab.sim.host import FAILURES, HANDLERS, Outcome, failure, made_by
+from faultlab.sim.host import HANDLERS, Outcome, failure, made_by
 from faultlab.sim.messages import msg
 from faultlab.sim.node import CANCEL, REFUSE, REPLY, SEND, TIMER, Context, Effect, Factory, Node, demand_end
 
@@ -60,7 +61,7 @@ def decode(text: str, classes: Classes | None) -> Any:
 class Observer(Protocol):
     """Sees every handler call, to record a trace."""
 
-    def inspect(self, node: Node) -> None:
+    def inspect(self, node: Node, ctx: Context) -> None:
         """Called before the handler commits. Raising an exception fails the handler."""
 
     def record(self, at_s: float, event: Frame, effects: list[Effect], error: Outcome | None) -> None:
@@ -119,7 +120,7 @@ class Runner:
         self.handled_s = 0.0  # when the latest handler began
         self._factory, self._send, self._on_crash, self._observer = factory, send, on_crash, observer
         self._respond = respond or self.broadcast
-        self._ctx = RealContext(name, self.names, disk)
+        self.ctx = RealContext(name, self.names, disk)
         self._up = False
         self._handled = 0
         # Starting from the clock keeps message numbers unique across restarts.
@@ -131,7 +132,7 @@ class Runner:
     def start(self, epoch_s: float | None = None) -> None:
         """Create the node and run `on_start`. `ctx.now_s` counts from `epoch_s` on the monotonic clock, or from now."""
         self._loop = asyncio.get_running_loop()
-        self._ctx.epoch_s = time.monotonic() if epoch_s is None else epoch_s
+        self.ctx.epoch_s = time.monotonic() if epoch_s is None else epoch_s
         self._up = True
         self._handle(["start"])
 
@@ -145,7 +146,7 @@ class Runner:
 
     def fail(self, where: str, error: BaseException) -> None:
         """Crash the node because of an error outside its handlers."""
-        self.handled_s = round(self._ctx.now_s, 6)
+        self.handled_s = round(self.ctx.now_s, 6)
         self._crash(["failure"], where, error)
 
     def receive(self, sender: str, frame: Frame) -> None:
@@ -197,13 +198,13 @@ class Runner:
 
     def broadcast(self, frame: Frame) -> None:
         """Send a frame to every other runner."""
-        for peer in self._ctx.peers:
+        for peer in self.ctx.peers:
             self._send(peer, frame)
 
     def _handle(self, event: Frame, *arguments: Any) -> None:
         if not self._up:
             return
-        ctx, handler = self._ctx, HANDLERS[event[0]]
+        ctx, handler = self.ctx, HANDLERS[event[0]]
         self.handled_s = round(ctx.now_s, 6)
         self._handled += 1
         try:
@@ -218,16 +219,18 @@ class Runner:
                 demand_end(returned)
             effects = [self._encoded(effect) for effect in ctx.effects]
             if self._observer is not None:
-                self._observer.inspect(self.node)
+                self._observer.inspect(self.node, ctx)
             if ctx.draft is not None:
-                self.disk.save(ctx.draft)
-        except FAILURES as error:
+                self.disk.save(ctx.draft, self.name)
+            if self._observer is not None:
+                self._observer.record(self.handled_s, event, effects, None)
+        except BaseException as error:  # the loop would log even a CancelledError and go on with a half-run handler
             self.running = None
             self._crash(event, handler, error)
+            if isinstance(error, KeyboardInterrupt):
+                raise
             return
         ctx.effects, ctx.draft = [], None
-        if self._observer is not None:
-            self._observer.record(self.handled_s, event, effects, None)
         for effect in effects:
             self._apply(*effect)
 
@@ -270,6 +273,7 @@ class Runner:
         frames = error.__traceback__
         self.error = failure(handler, error.with_traceback(frames and frames.tb_next))
         if self._observer is not None:
-            self._observer.record(self.handled_s, event, [], self.error)
+            with contextlib.suppress(OSError):  # a full disk may be the very error
+                self._observer.record(self.handled_s, event, [], self.error)
         if self._on_crash is not None:
             self._on_crash(self.error)

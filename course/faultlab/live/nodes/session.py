@@ -6,18 +6,20 @@ import asyncio
 import concurrent.futures
 import os
 import threading
+import weakref
 from collections.abc import Coroutine, Mapping
 from pathlib import Path
 from typing import Any, TypeVar
 
 from faultlab.atomic import atomic_write
 from faultlab.i18n import _
+from faultlab.live.nodes import tracing
 from faultlab.live.nodes.clients import Clients
 from faultlab.live.nodes.errors import ClusterError
-from faultlab.live.nodes.shipping import ship
 from faultlab.live.nodes.supervisor import Supervisor
 from faultlab.sim.codec import Classes
 from faultlab.sim.node import Factory
+from faultlab.sim.trace import Trace
 
 Result = TypeVar("Result")
 # A state machine on a kept disk remembers request IDs, and would take a new run's "ann.1" for a duplicate.
@@ -25,9 +27,11 @@ REQUESTS_PER_RUN = 10**9
 
 
 class Session:
-    """A supervisor and its clients. Call `close` exactly once."""
+    """A supervisor and its clients."""
 
     def __init__(self, factories: Mapping[str, Factory], folder: Path | None, record: bool, front_end: Any) -> None:
+        from faultlab.live.nodes.shipping import ship  # the browser has no cloudpickle
+
         code = ship(factories, front_end)
         self.classes = Classes(*factories.values())
         self._folder_lock, run = (None, 0) if folder is None else _claim(folder)
@@ -39,6 +43,12 @@ class Session:
         self._loop = asyncio.new_event_loop()
         self._thread = threading.Thread(target=self._serve, name="faultlab-NodeCluster", daemon=True)
         self._thread.start()
+        self._finalizer: weakref.finalize[..., Any] | None = None
+
+    def close_with(self, owner: object) -> None:
+        """Close when `owner` is garbage collected, as when rerunning a cell replaces a cluster."""
+        self._finalizer = weakref.finalize(owner, self.close, wait=False)
+        self._finalizer.atexit = False  # that's the reaper's job
 
     def run(self, work: Coroutine[Any, Any, Result], interruptible: bool = False) -> Result:
         """Wait for `work` on the loop. Unless it's `interruptible`, it finishes even after a KeyboardInterrupt."""
@@ -62,8 +72,24 @@ class Session:
         if self.open:
             self.open = False
             self._loop.call_soon_threadsafe(self._closing.set)
+        if self._finalizer is not None:
+            self._finalizer.detach()
         if wait:
             self._thread.join()
+
+    def trace(self, title: str) -> Trace:
+        def snapshot() -> tuple[Any, ...]:
+            return *self.supervisor.recordings(), self.supervisor.faults.copy(), self.clients.events.copy()
+
+        async def on_loop() -> tuple[Any, ...]:
+            return snapshot()
+
+        try:
+            end_s, recordings, faults, seen = self.run(on_loop())
+        except ClusterError:  # stopped, or stopping
+            self._thread.join()
+            end_s, recordings, faults, seen = snapshot()
+        return tracing.build(recordings, faults, seen, end_s, self.classes, title)
 
     def _serve(self) -> None:
         try:

@@ -7,9 +7,10 @@ from __future__ import annotations
 
 import io
 import linecache
+import marshal
 import sys
 from collections.abc import Mapping
-from types import FunctionType, ModuleType
+from types import CodeType, FunctionType, ModuleType
 from typing import Any
 
 import cloudpickle
@@ -27,6 +28,8 @@ class _Pickler(cloudpickle.Pickler):
         self._seen = {"__main__", *cloudpickle.list_registry_pickle_by_value()}
 
     def reducer_override(self, obj: Any) -> Any:
+        if type(obj) is CodeType:  # cloudpickle drops the file name, which tracebacks need
+            return marshal.loads, (marshal.dumps(obj),)
         name = obj.__module__ if isinstance(obj, type | FunctionType) else None
         if name in sys.modules and name not in self._seen:
             self._seen.add(name)

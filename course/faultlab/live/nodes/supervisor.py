@@ -13,7 +13,7 @@ import time
 from collections.abc import Callable, Iterable
 from functools import partial
 from pathlib import Path
-from typing import Any
+from typing import Any, TextIO
 from urllib.parse import quote
 
 from faultlab.i18n import _
@@ -38,6 +38,7 @@ class Supervisor:
 
     def __init__(self, names: tuple[str, ...], code: bytes, folder: Path | None, record: bool) -> None:
         self.names, self._code, self._folder, self._record = names, code, folder, record
+        self.quiet = False
         self.children: dict[str, Child] = {}
         self.status = dict.fromkeys(names, CRASHED)
         self.errors: list[HandlerError] = []
@@ -53,6 +54,7 @@ class Supervisor:
         self._traces: dict[str, Path] = {}
         self._final: tuple[float, dict[str, bytes]] | None = None
         self._running = False
+        self._loading: set[str] = set()
         self._printed = 0
 
     def now_s(self) -> float:
@@ -146,11 +148,16 @@ class Supervisor:
             "Node {name} crashed: {error}", name=name, error=said(str(self.failed[name])).removeprefix(f"{name}: ")
         )
 
+    def last_failure(self) -> str:
+        """The same for the latest error whose node is still down."""
+        return next(map(self.failure, reversed(self.failed)), "")
+
     def _data(self, name: str) -> Path:
         return (self._folder or self._temporary) / f"node-{quote(name, safe='')}"
 
     async def _spawn(self, name: str) -> None:
         self.failed.pop(name, None)
+        self._loading.add(name)
         settings = {"name": name, "code": self._code, "token": self._token, "port": self._ports[name]}
         settings |= {"folder": str(self._data(name)), "trace": str(self._traces.get(name, ""))}
         child = Child(partial(self._received, name), partial(self._changed, name), partial(self._print, name))
@@ -160,6 +167,7 @@ class Supervisor:
     async def _begin(self, name: str, how: str) -> None:
         ports = {target: port for source, target, port in self._links if source == name}
         self.status[name] = UP
+        self._loading.discard(name)
         await self._ask_starting(name, "start", self._epoch_s, ports, how)
 
     async def _ask_starting(self, name: str, *question: Any) -> None:
@@ -185,7 +193,7 @@ class Supervisor:
         self.failed[name] = error = HandlerError(-1, name, messages.from_json(frame[1]), frame[2])
         self.errors.append(error)
         self._changed(name, CRASHED)
-        _show(f"{self.failure(name)}\n{error.traceback}".rstrip(), sys.stderr)
+        self._show(f"{self.failure(name)}\n{error.traceback}".rstrip(), sys.stderr)
 
     def _changed(self, name: str, status: str) -> None:
         if self.status[name] in (status, CRASHED):
@@ -198,14 +206,16 @@ class Supervisor:
             self.on_crash(name)
 
     def _print(self, name: str, line: str) -> None:
+        if name in self._loading:
+            return  # it's about a failed start, which raises an error with the same line
         self._printed += 1
         if self._printed <= PRINTED_LINES_MAX:
-            _show(f"[{name}] {line}", sys.stdout)
+            self._show(f"[{name}] {line}", sys.stdout)
         elif self._printed == PRINTED_LINES_MAX + 1:
-            _show(_("The nodes have reached the limit on printed output, so the rest is hidden."), sys.stdout)
+            self._show(_("The nodes have reached the limit on printed output, so the rest is hidden."), sys.stdout)
 
-
-def _show(text: str, stream: Any) -> None:
-    with contextlib.suppress(OSError, ValueError):  # a closed stream must not block the nodes
-        stream.write(f"{text}\n")
-        stream.flush()
+    def _show(self, text: str, stream: TextIO) -> None:
+        if not self.quiet:
+            with contextlib.suppress(OSError, ValueError):  # a closed stream must not block the nodes
+                stream.write(f"{text}\n")
+                stream.flush()
