@@ -30,7 +30,7 @@ from faultlab.sim.explore import Exploration, explore
 from faultlab.sim.faults import crash, heal, partition, restart
 from faultlab.sim.latency import Constant
 from faultlab.sim.messages import msg
-from faultlab.sim.node import Factory, label
+from faultlab.sim.node import Factory, is_called
 from faultlab.sim.plain import Plain
 from faultlab.sim.scenario import Client, Link, Network, Scenario
 from faultlab.sim.search import Action
@@ -138,7 +138,7 @@ class _Play:
 
 def _means(wanted: Action, action: Action) -> bool:
     shortened = len(wanted) == 4 and isinstance(wanted[3], str) and wanted[:3] == action[:3]
-    return label(action[3]) == wanted[3] if shortened else wanted == action[: len(wanted)]
+    return is_called(action[3], wanted[3]) if shortened else wanted == action[: len(wanted)]
 
 
 def asking(*names: str) -> list[Client]:

@@ -8,7 +8,8 @@ ordinary mistakes break it, and all are invisible in a run that happens to come 
 2. Chance or time that does not come from `ctx`, and the order of a set, which depends on the hash seed of the process.
    Computed at once again, or in another process with another hash seed, the outcome differs.
 3. The order in which a dict was filled. It is the same in every run, but the model checker takes dicts with equal
-   contents for equal. Computed again on a dict that was filled the other way round, the outcome differs.
+   contents for equal. Computed again on a dict that was filled the other way round, the outcome differs. This one
+   isn't the node's fault, so `explore` then searches again and keeps the order.
 
 So a part of what the search computed is computed again, in this process and in two others. What differs is named, and
 where it is kept if it is kept in the class.
@@ -18,27 +19,27 @@ Left out: mistakes that show only in steps which are not in the sample.
 
 from __future__ import annotations
 
-import ast
 import base64
-import builtins
-import dis
-import inspect
 import json
-import linecache
 import os
 import subprocess
 import sys
-from collections.abc import Iterator, Mapping, Sequence
-from functools import partial
+from collections import deque
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 from random import Random
-from types import CodeType, FunctionType, ModuleType
+from types import ModuleType
 from typing import Any
 
 from faultlab.sim.cluster import FIFO, Cluster
+from faultlab.sim.codec import Classes, has_stand_ins, pack, unpack
 from faultlab.sim.host import HANDLERS, Host, Outcome, Step
 from faultlab.sim.messages import msg
-from faultlab.sim.plain import from_literal, literal, plain
+from faultlab.sim.plain import literal, rebuilt, shown
+from faultlab.sim.shipping import NoSource as NoSource
+from faultlab.sim.shipping import shipped as shipped
+from faultlab.sim.state import visible
+from faultlab.sim.text import fingerprint
 
 SAMPLE_MAX = 300
 VALUE_CHARS_MAX = 100
@@ -51,10 +52,6 @@ HASH_SEEDS = ("1729", "4104")
 Job = tuple[Any, list[Step], list[Outcome]]
 
 
-class NoSource(Exception):
-    """Another process cannot run the code, or does not answer; the message says why."""
-
-
 def suspect(cluster: Cluster, sample_max: int = SAMPLE_MAX) -> tuple[list[str], str]:
     """Sentences on what is wrong with the nodes of a cluster that was searched (none if nothing was found), and why the
     other processes could not be asked ("" if they were, or if an answer was found without them).
@@ -62,12 +59,21 @@ def suspect(cluster: Cluster, sample_max: int = SAMPLE_MAX) -> tuple[list[str], 
     Nodes behind a pipe are computed again there, in another order, and if their stepper can have that done `elsewhere`,
     by processes that have the code already, then there.
     """
+    return audit(cluster, sample_max)[:2]
+
+
+def audit(cluster: Cluster, sample_max: int = SAMPLE_MAX) -> tuple[list[str], str, bool]:
+    """What `suspect` returns, and whether a handler depends on the insertion order of a dict."""
+    order_matters = False
     found: list[str] = []
     jobs: list[Job] = []
     remote: list[tuple[Any, list[Step]]] = []
     for stepper, factory, steps, first_time in _samples(cluster, sample_max):
         before = _kept_in_class(stepper)
-        again = _compare_again(stepper, steps, first_time) or _compare_turned(stepper, steps, cluster.network == FIFO)
+        again = _compare_again(stepper, steps, first_time)
+        if not again and not cluster.dict_order:
+            again = _compare_turned(stepper, steps, cluster.network == FIFO)
+            order_matters |= bool(again)
         shared = [name for name, text in _kept_in_class(stepper).items() if before.get(name) != text]
         if shared:
             found.append(
@@ -84,14 +90,14 @@ def suspect(cluster: Cluster, sample_max: int = SAMPLE_MAX) -> tuple[list[str], 
         elif hasattr(stepper, "elsewhere"):
             remote.append((stepper, steps))
     if found:
-        return list(dict.fromkeys(found)), ""
+        return list(dict.fromkeys(found)), "", order_matters
     try:
         for stepper, steps in remote:
             here = stepper.steps(steps)
             found += [text for there in stepper.elsewhere(steps) for text in _compare(steps, here, there)]
-        return found[:1] or (_compare_elsewhere(jobs) if jobs else []), ""
+        return found[:1] or (_compare_elsewhere(jobs) if jobs else []), "", False
     except NoSource as error:
-        return [], str(error)
+        return [], str(error), False
 
 
 def _samples(cluster: Cluster, sample_max: int) -> Iterator[tuple[Any, Any, list[Step], list[Outcome]]]:
@@ -114,7 +120,7 @@ def _kept_in_class(stepper: Any) -> dict[str, str]:
         f"{c.__name__}.{name}": repr(value)
         for c in (kind.__mro__ if kind else ())
         for name, value in vars(c).items()
-        if not name.startswith("__") and isinstance(value, list | dict | set)
+        if not name.startswith("__") and isinstance(value, list | dict | set | deque)
     }
 
 
@@ -149,7 +155,7 @@ def _compare_again(stepper: Any, steps: Sequence[Step], first_time: Sequence[Out
 def _compare_turned(stepper: Any, steps: Sequence[Step], links_in_order: bool) -> list[str]:
     """Each step again with every dict filled backwards: for the model checker that is the same state."""
     turned = [{name: _turned(part) for name, part in step.items()} for step in steps]
-    some = [i for i, step in enumerate(steps) if repr(step) != repr(turned[i])]
+    some = [i for i, step in enumerate(steps) if fingerprint(step, True) != fingerprint(turned[i], True)]
     firsts, seconds = (stepper.steps([several[i] for i in some]) for several in (steps, turned))
     for i, first, second in zip(some, firsts, seconds, strict=True):
         if _text(_sorted(first, links_in_order)) != _text(_sorted(second, links_in_order)):
@@ -165,9 +171,9 @@ def _compare_turned(stepper: Any, steps: Sequence[Step], links_in_order: bool) -
 
 
 def _turned(value: Any) -> Any:
-    if isinstance(value, dict):
+    if type(value) is dict:
         return {k: _turned(v) for k, v in reversed(value.items())}
-    return type(value)(map(_turned, value)) if isinstance(value, list | tuple) else value
+    return value if type(value) is set else rebuilt(value, _turned)
 
 
 def _sorted(outcome: Outcome, links_in_order: bool) -> Outcome:
@@ -190,7 +196,7 @@ def _compare_elsewhere(jobs: Sequence[Job]) -> list[str]:
 def _compare(steps: Sequence[Step], here: Sequence[Outcome], there: Sequence[Outcome]) -> list[str]:
     """What differs first, as a list of one sentence; an empty one if nothing does."""
     for step, first, second in zip(steps, here, there, strict=True):
-        if _text(first) != _text(second):
+        if second and _text(first) != _text(second):
             return [
                 msg(
                     "{call} behaves differently in another process: {difference}. A set's iteration order varies "
@@ -210,7 +216,7 @@ def _text(outcome: Outcome) -> str:
 
 def _where(step: Step) -> str:
     kind, *what = step["event"]
-    return f"{step['name']}.{HANDLERS[kind]}({_short(', '.join(map(repr, what)))})"
+    return f"{step['name']}.{HANDLERS[kind]}({_short(', '.join(map(shown, what)))})"
 
 
 def _difference(first: Outcome, second: Outcome) -> str:
@@ -220,14 +226,14 @@ def _difference(first: Outcome, second: Outcome) -> str:
         if one and two:
             return msg("one call failed with “{first}” and another with “{second}”", first=one, second=two)
         return msg("one call succeeded and another failed with “{error}”", error=one or two)
-    one, two = (repr(outcome.get("effects")) for outcome in (first, second))
+    one, two = (shown(outcome.get("effects")) for outcome in (first, second))
     if one != two:
         return msg("one call had the effects {first} and another had {second}", first=_short(one), second=_short(two))
     for part, path in (("disk", "ctx.disk[{!r}]"), ("fields", "self.{}")):
-        here, there = first.get(part, {}), second.get(part, {})
+        here, there = visible(first.get(part, {})), visible(second.get(part, {}))
         for name in {**here, **there}:
-            one, two = repr(here.get(name)), repr(there.get(name))
-            if here.get(name) != there.get(name):
+            one, two = shown(here.get(name)), shown(there.get(name))
+            if literal(here.get(name)) != literal(there.get(name)):
                 return msg(
                     "{variable} was {first} after one call and {second} after another",
                     variable=path.format(name),
@@ -249,9 +255,11 @@ def other_processes(
 ) -> list[list[list[Outcome]]]:
     """For each hash seed, from a fresh Python, and for each job (a factory and its steps) the outcomes.
 
+    The outcomes hold stand-ins. An outcome is empty if its step uses a class that the factory's code never mentions.
     NoSource if the code cannot be brought there, or if a process does not answer.
     """
-    lines = [{"code": shipped(factory), "steps": [literal(dict(s)) for s in steps]} for factory, steps in jobs]
+    Classes(*(factory for factory, _steps in jobs))  # numbers the classes that share a name
+    lines = [{"code": shipped(factory), "steps": [pack(dict(s)) for s in steps]} for factory, steps in jobs]
     package = str(Path(__file__).resolve().parents[2])
     path = os.pathsep.join([package, *filter(None, sys.path)])
     command = [sys.executable, "-c", "from faultlab.sim.audit import answer; answer()"]
@@ -263,7 +271,7 @@ def other_processes(
             started.append(subprocess.Popen(command, env=environment, **pipes))  # type: ignore[call-overload]
         texts = [process.communicate(json.dumps(lines), timeout=ANSWER_SECONDS_MAX)[0] for process in started]
         answers = [json.loads(base64.b64decode(text.splitlines()[-1])) for text in texts]
-        return [[[from_literal(outcome) for outcome in job] for job in answer] for answer in answers]
+        return [[[unpack(outcome, trusted=True) for outcome in job] for job in answer] for answer in answers]
     except (OSError, subprocess.TimeoutExpired, ValueError, IndexError) as error:
         raise NoSource(msg("the process didn't respond ({exception})", exception=type(error).__name__)) from error
     finally:
@@ -276,97 +284,12 @@ def answer() -> None:
     """Such a process: read the code and the steps from standard input, write the outcomes."""
     outcomes = []
     for job in json.load(sys.stdin):
-        names: dict[str, Any] = {"__name__": "__shipped__"}
-        exec(compile(job["code"], "<shipped>", "exec"), names)
-        steps = Host(names["shipped_factory"]).steps(from_literal(text) for text in job["steps"])
-        outcomes.append([literal(plain(outcome)) for outcome in steps])
+        # A dataclass looks for its module in `sys.modules`.
+        module = sys.modules["__shipped__"] = ModuleType("__shipped__")
+        exec(compile(job["code"], "<shipped>", "exec"), vars(module))
+        host = Host(module.shipped_factory)
+        steps = [unpack(data, host.classes) for data in job["steps"]]
+        outcomes.append([pack({} if has_stand_ins(step) else host.step(step)) for step in steps])
     # The nodes may print: what counts is the last line.
     print()
     print(base64.b64encode(json.dumps(outcomes).encode()).decode())
-
-
-def shipped(factory: Any) -> str:
-    """Python source that defines `shipped_factory` in an empty module, with what it needs; NoSource if that is not
-    possible.
-
-    A class of an importable module is imported. One of a notebook is sent as its text, together with the functions,
-    classes, modules and constants of the notebook that it names.
-    """
-    parts: dict[str, str] = {}
-    expression = _expression(factory, parts)
-    return "\n".join(["from __future__ import annotations", *parts.values(), f"shipped_factory = {expression}", ""])
-
-
-def _expression(item: Any, parts: dict[str, str]) -> str:
-    """Python for a factory or an argument of one; what it names is put into `parts`."""
-    if isinstance(item, partial):
-        parts.setdefault("functools", "import functools")
-        given = [_expression(value, parts) for value in (item.func, *item.args)]
-        given += [f"{name}={_expression(value, parts)}" for name, value in item.keywords.items()]
-        return f"functools.partial({', '.join(given)})"
-    if isinstance(item, type | FunctionType):
-        if not item.__qualname__.isidentifier():
-            raise NoSource(
-                msg("{name} must be defined at the top level of a module or notebook", name=item.__qualname__)
-            )
-        module = sys.modules.get(item.__module__)
-        _collect(item.__name__, item, vars(module) if module else {}, parts)
-        return item.__name__
-    try:
-        return literal(item)
-    except (TypeError, ValueError) as error:
-        raise NoSource(_not_plain(_short(repr(item)))) from error
-
-
-def _collect(name: str, item: Any, names: Mapping[str, Any], parts: dict[str, str]) -> None:
-    """Put the definition of `name` into `parts`, after everything that it needs."""
-    if name in parts or getattr(builtins, name, None) is item:
-        return
-    if isinstance(item, ModuleType):
-        parts[name] = f"import {item.__name__} as {name}"
-    elif isinstance(item, type | FunctionType):
-        home = sys.modules.get(item.__module__)
-        if item.__module__ != "__main__" and getattr(home, "__file__", None):
-            parts[name] = f"from {item.__module__} import {item.__qualname__} as {name}"
-            return
-        source = _source(item)
-        parts[name] = ""  # it may name itself
-        for used in sorted(_globals_of(compile(source, "<shipped>", "exec"))):
-            if used in names and used != name:
-                _collect(used, names[used], names, parts)
-        parts.pop(name)
-        parts[name] = source
-    else:
-        try:
-            parts[name] = f"{name} = {literal(item)}"
-        except (TypeError, ValueError) as error:
-            raise NoSource(_not_plain(name)) from error
-
-
-def _not_plain(name: str) -> str:
-    return msg("{name} isn't plain data, so it can't be sent to another process", name=name)
-
-
-def _source(item: type | FunctionType) -> str:
-    """The text of a class or function, of a notebook's too; NoSource if there is none."""
-    try:
-        return inspect.cleandoc("\n" + inspect.getsource(item))
-    except (OSError, TypeError) as error:
-        # A class of a notebook has no file of its own; but its methods know the cell.
-        methods = [f.__code__ for f in vars(item).values() if isinstance(f, FunctionType)]
-        for code in methods:
-            text = "".join(linecache.getlines(code.co_filename))
-            for node in ast.walk(ast.parse(text)):
-                named = isinstance(node, ast.ClassDef) and node.name == item.__name__
-                if named and node.lineno <= code.co_firstlineno <= (node.end_lineno or 0):
-                    return ast.get_source_segment(text, node) or ""
-        raise NoSource(msg("the source code of {name} isn't available", name=item.__name__)) from error
-
-
-def _globals_of(code: CodeType) -> set[str]:
-    """The names that a piece of code, or code inside it, looks up outside of itself."""
-    found = {i.argval for i in dis.get_instructions(code) if i.opname in ("LOAD_GLOBAL", "LOAD_NAME")}
-    for constant in code.co_consts:
-        if isinstance(constant, CodeType):
-            found |= _globals_of(constant)
-    return found

@@ -81,6 +81,8 @@ class Classes:
         matches = self._by_short_name.get(short_name(name), [])
         if ":" in name:
             matches = [full for full in matches if full.partition(":")[2] == name.partition(":")[2]]
+        elif not name.isidentifier():  # "<lambda>" could be any of them
+            return None
         return self._by_name[matches[0]] if len(matches) == 1 else None
 
     @cached_property

@@ -27,13 +27,15 @@ from dataclasses import dataclass
 from itertools import permutations
 from typing import Any, Protocol
 
-from faultlab.sim.host import KEPT_AS, Host, Outcome, Step
+from faultlab.sim.host import Host, Outcome, Step
 from faultlab.sim.messages import joined
-from faultlab.sim.node import CANCEL, NOTE, REFUSE, REPLY, SEND, TIMER, Factory, label
-from faultlab.sim.plain import Plain, in_order, literal, plain
-from faultlab.sim.properties import NodeView, Snapshot
-from faultlab.sim.scenario import Client, Scenario
+from faultlab.sim.node import CANCEL, NOTE, REFUSE, REPLY, SEND, TIMER, Factory, is_called
+from faultlab.sim.plain import ATOMS, Plain, for_reading, in_order, is_builtin, literal, plain, rebuilt, shown
+from faultlab.sim.properties import NodeView, Responses, Snapshot
+from faultlab.sim.scenario import Client, Scenario, with_real_calls
 from faultlab.sim.search import Action
+from faultlab.sim.state import same, visible
+from faultlab.sim.text import MARK, fingerprint
 from faultlab.sim.trace import GONE, Row, Trace, ignored_response
 
 UNORDERED, FIFO, LASTING = "unordered", "fifo", "lasting"
@@ -96,28 +98,26 @@ class _Moved:
 class _Numbers:
     """Gives equal data one number, and different data different ones."""
 
-    def __init__(self) -> None:
+    def __init__(self, dict_order: bool) -> None:
         self.items: list[Any] = []
+        self._dict_order = dict_order
         self._known: dict[str, int] = {}
         self._by_bytes: dict[bytes, int] = {}
 
     def of(self, item: Any, key: Plain) -> int:
-        # Equal bytes mean equal data, and marshal is many times faster than `literal`.
+        # Equal bytes mean equal data, and marshal is many times faster than `fingerprint`.
         try:
             data = marshal.dumps(key, 2)
         except ValueError:
-            return self._by_literal(item, key)
+            data = b""
         number = self._by_bytes.get(data)
         if number is None:
-            number = self._by_bytes[data] = self._by_literal(item, key)
-        return number
-
-    def _by_literal(self, item: Any, key: Plain) -> int:
-        text = literal(key)
-        number = self._known.get(text)
-        if number is None:
-            number = self._known[text] = len(self.items)
-            self.items.append(item)
+            text = fingerprint(key, self._dict_order)
+            number = self._known.setdefault(text, len(self.items))
+            if number == len(self.items):
+                self.items.append(item)
+            if data and MARK not in text:  # marshal writes bytes and bytearray alike
+                self._by_bytes[data] = number
         return number
 
 
@@ -131,12 +131,14 @@ class Cluster:
 
     `nodes` maps names to classes. `steppers` maps names to whoever runs their steps, for code that lives elsewhere.
     `prefix` is a schedule that leads to where the search begins; its steps may be shortened: ("deliver", "A", "B")
-    takes the first message of that link, ("deliver", "A", "B", "vote") the first of that name. ValueError if a step is
-    not possible.
+    takes the first message of that link, ("deliver", "A", "B", "vote") the first with that label or class.
+    ValueError if a step is not possible.
     `symmetry` lists groups of names that may change places: their classes must be the same, a name must occur in fields
     and messages only as itself, and no property may tell them apart.
     With `history` the calls and answers are kept in their order, for properties of histories; without it only the
     answers are, and fewer states differ.
+    With `dict_order`, dicts keep their insertion order, as they do in the simulator. Without it, states that differ
+    only in that order count as one, and handlers get their dicts sorted.
     """
 
     def __init__(
@@ -150,12 +152,14 @@ class Cluster:
         symmetry: Iterable[Sequence[str]] = (),
         history: bool = False,
         steppers: Mapping[str, Stepper] | None = None,
+        dict_order: bool = False,
     ) -> None:
         if network not in NETWORKS:
             raise ValueError(f"unknown network {network!r}; choose from {', '.join(NETWORKS)}")
         self.names = tuple(nodes)
-        self.network, self.history = network, history
-        self.budget, self.clients = budget or Budget(), tuple(clients)
+        self.network, self.history, self.dict_order = network, history, dict_order
+        self.budget = budget or Budget()
+        self.clients = tuple(with_real_calls(client, nodes.values()) for client in clients)
         hosts: dict[Any, Stepper] = {}
         self.steppers = [
             (steppers or {}).get(name) or hosts.setdefault(factory, Host(factory)) for name, factory in nodes.items()
@@ -166,13 +170,17 @@ class Cluster:
         self._starts_and_timers: dict[tuple[int, tuple[Plain, ...]], int] = {}
         # Numbering by literal is slow, and every state asks for the same few requests and histories.
         self._request_inputs: dict[tuple[int, str], int] = {}
-        self._told: dict[tuple[int, str], int] = {}
+        self._told: dict[tuple[int, str, str, str], int] = {}
+        self._fingerprints: dict[int, str] = {}
         self.factories = dict(nodes)
         self.handled = 0
         self.moves: dict[tuple[int, int], _Moved] = {}
         self._position = {name: i for i, name in enumerate(self.names)}
-        self._locals, self._inputs, self._answers = _Numbers(), _Numbers(), _Numbers()
+        self._locals, self._inputs, self._answers = (_Numbers(dict_order) for _table in range(3))
+        # What properties see of each local state, message, and list of answers.
         self._views: list[NodeView] = []
+        self._flights: dict[int, tuple[str, str, Plain]] = {}
+        self._tellings: dict[int, tuple[tuple[Plain, ...], ...]] = {}
         _check_names(nodes, self.clients, groups := [tuple(group) for group in symmetry])
         self._renamings = _renamings(groups)
         self._renamed: dict[tuple[str, int, int], int] = {}
@@ -193,7 +201,8 @@ class Cluster:
         key = (local.node, local.up, local.fields, local.disk, local.timers, local.failed)
         number = self._locals.of(local, key)
         if number == len(self._views):
-            self._views.append(NodeView(self.names[local.node], local.fields, local.disk, local.up))
+            fields, disk = for_reading((visible(local.fields), local.disk))
+            self._views.append(NodeView(self.names[local.node], fields, disk, local.up))
         return number
 
     def _input(self, node: int, *event: Plain) -> int:
@@ -224,8 +233,9 @@ class Cluster:
         fields = {} if event[0] == "start" else state.fields
         disk = {} if event == ("start", "empty") else state.disk
         event = event[:1] if event[0] == "start" else event
-        # States that differ only in how a dict was filled are one state, so a handler is not to see how it was.
-        fields, disk, event = in_order(fields), in_order(disk), in_order(event)
+        if not self.dict_order:
+            # States that differ only in how a dict was filled are one state, so a handler is not to see how it was.
+            fields, disk, event = in_order(fields), in_order(disk), in_order(event)
         return {"name": self.names[node], "names": list(self.names), "fields": fields, "disk": disk, "event": event}
 
     def move(self, local: int, what: int) -> _Moved:
@@ -328,13 +338,15 @@ class Cluster:
         return state
 
     def _stage(self, wanted: Action) -> None:
-        for action, after in self.successors(self.begun):
-            if _means(wanted, action):
+        possible = self.successors(self.begun)
+        chosen = _chosen(wanted, [action for action, _after in possible])
+        for action, after in possible:
+            if action is chosen:
                 self.prefix.append(action)
                 self._on_the_way.append(self.begun)
                 self.begun = after
                 return
-        others = [repr(action) for action, _after in self.successors(self.begun)]
+        others = [shown(action) for action, _after in possible]
         first = ", ".join(others[:4]) + ", ..." * (len(others) > 4) if others else "none"
         raise ValueError(
             f"prefix, step {len(self.prefix) + 1}: {wanted!r} isn't possible in this state; possible steps: {first}"
@@ -423,7 +435,12 @@ class Cluster:
                     yield (REQUEST, client.name, name), self._moved(asked, self._request_input(node, request, call))
 
     def _tell(self, answers: int, entry: tuple[Plain, ...]) -> int:
-        key = (answers, repr(entry))
+        kind, request, value = entry
+        # Every value belongs to a client or to a recorded move, so its ID is never reused.
+        text = self._fingerprints.get(id(value))
+        if text is None:
+            text = self._fingerprints[id(value)] = fingerprint(value, self.dict_order)
+        key = (answers, kind, request, text)
         if key not in self._told:
             told = (*self._answers.items[answers], entry)
             if not self.history:
@@ -471,15 +488,23 @@ class Cluster:
     def snapshot(self, state: State) -> Snapshot:
         locals_, flying, _left, _desks, answers = state
         views = self._views
-        told = self._answers.items[answers]
+        told = self._tellings.get(answers)
+        if told is None:
+            told = for_reading(self._answers.items[answers])
+            told = self._tellings[answers] = Responses(told) if self.clients and not self.history else told
+        flights = self._flights
         failed = next((self.local(n) for n in locals_ if self.local(n).failed), None)
         return Snapshot(
             {name: views[n] for name, n in zip(self.names, locals_, strict=True)},
             [entry[1:] for entry in told if entry[0] == REPLY],
-            [(event[1], self.names[node], event[2]) for node, event in (self._inputs.items[f] for f in flying)],
+            [flights.get(what) or self._flight(what) for what in flying],
             told,
             joined([self.names[failed.node], failed.failed], ": ") if failed else "",
         )
+
+    def _flight(self, what: int) -> tuple[str, str, Plain]:
+        node, (_kind, source, message) = self._inputs.items[what]
+        return self._flights.setdefault(what, (source, self.names[node], for_reading(message)))
 
     # Symmetry
 
@@ -521,9 +546,50 @@ class Cluster:
 
     # Traces
 
+    def find(self, state: State, action: Action) -> tuple[Action, State] | None:
+        """The successor for a step that isn't shortened, or None if the step isn't possible."""
+        possible = self.successors(state)
+        # Messages of different classes may be equal, like any two named tuples, and some classes have no `__eq__`.
+        exact = (pair for pair in possible if same(action, pair[0]))
+        return next(exact, None) or next((pair for pair in possible if pair[0] == action), None)
+
+    def replays_in_order(self, actions: Iterable[Action]) -> bool:
+        """Whether each handler on a schedule does the same when its dicts have their real insertion order."""
+        recorder = _Recorder(self)
+        recorder.record([*self.prefix, *actions], "")
+        real: dict[str, Outcome] = {}
+        sent: dict[str, Plain] = {}
+        for local, what in recorder.moves:
+            step, expected = dict(self.step_of(local, what)), self.moves[local, what].outcome
+            name, event = step["name"], self._inputs.items[what][1]
+            as_searched = fingerprint(step, dict_order=True)
+            if name in real and event != ("start", "empty"):
+                step["disk"] = real[name]["disk"]
+                step["fields"] = {} if event[0] == "start" else real[name]["fields"]
+            if event[0] == "message":
+                step["event"] = (*event[:2], sent.get(fingerprint(event[1:]), event[2]))
+            elif event[0] == "request":
+                step["event"] = event
+            outcome = expected
+            if fingerprint(step, dict_order=True) != as_searched:
+                outcome = self.stepper_of(what).steps([step])[0]
+                if _summary(outcome) != _summary(expected):
+                    return False
+            if "error" not in outcome:
+                real[name] = outcome
+                sent |= {fingerprint((name, e[2])): e[2] for e in outcome["effects"] if e[0] == SEND}
+        return True
+
     def trace(self, actions: Iterable[Action], title: str = "") -> Trace:
         """The prefix and a schedule as an untimed trace; ValueError if a step is not possible."""
         return _Recorder(self).record([*self.prefix, *actions], title)
+
+
+def _summary(outcome: Outcome) -> Plain:
+    """An outcome without the order of its dicts and effects."""
+    if "error" in outcome:
+        return outcome["error"]
+    return literal((outcome["fields"], outcome["disk"])), sorted(map(literal, outcome["effects"]))
 
 
 def _may_call(client: Client, done: int) -> bool:
@@ -549,11 +615,18 @@ def _without(flying: tuple[int, ...], message: int) -> tuple[int, ...]:
     return (*flying[:place], *flying[place + 1 :])
 
 
+def _chosen(wanted: Action, possible: Sequence[Action]) -> Action | None:
+    """The step that a step of a prefix stands for. An exact match comes before one that's merely equal."""
+    exact = (action for action in possible if wanted and same(tuple(wanted), action[: len(wanted)]))
+    first = next((action for action in possible if _means(wanted, action)), None)
+    return first if first is not None and is_builtin((tuple(wanted), first)) else next(exact, first)
+
+
 def _means(wanted: Action, action: Action) -> bool:
     """Does a step of a prefix, which may be shortened, stand for this one?"""
     if not wanted:
         return False
-    if len(wanted) == 4 and wanted[:3] == action[:3] and label(action[3]) == wanted[3]:
+    if len(wanted) == 4 and wanted[:3] == action[:3] and is_called(action[3], wanted[3]):
         return True
     return tuple(wanted) == action[: len(wanted)]
 
@@ -579,7 +652,7 @@ def _renamings(groups: Iterable[Sequence[str]]) -> list[dict[str, str]]:
 
 
 def rename(value: Plain, names: Mapping[str, str]) -> Plain:
-    """Plain data with every text that is one of `names` replaced, keys of dicts and elements of sets too."""
+    """A value with every text that is one of `names` replaced, keys of dicts and elements of sets too."""
     kind = type(value)
     if kind is str:
         return names.get(value, value)
@@ -587,7 +660,7 @@ def rename(value: Plain, names: Mapping[str, str]) -> Plain:
         return kind(rename(item, names) for item in value)
     if kind is dict:
         return {rename(k, names): rename(v, names) for k, v in value.items()}
-    return value
+    return value if kind in ATOMS else rebuilt(value, lambda item: rename(item, names))
 
 
 class _Recorder:
@@ -599,9 +672,10 @@ class _Recorder:
         self.changes: dict[int, dict[str, Plain]] = {}
         self.timers: dict[int, dict[str, float | None]] = {}
         self.tracebacks: dict[int, str] = {}
+        self.moves: list[tuple[int, int]] = []
         self.numbers = 0
-        self.under_way: list[tuple[int, tuple[str, str, Plain]]] = []
-        self.arrived: list[tuple[int, tuple[str, str, Plain]]] = []
+        self.under_way: list[tuple[int, tuple[str, str, str]]] = []
+        self.arrived: list[tuple[int, tuple[str, str, str]]] = []
         self.shown: dict[str, dict[str, Plain]] = {name: {} for name in cluster.names}
         self.waiting: set[str] = set()
         self.at = 0.0
@@ -614,11 +688,11 @@ class _Recorder:
             self._handler(down[name], cluster._input(node, "start", "disk"), ("start", name, "", -1, "first"))
         for action in actions:
             self.at += 1
-            after = next((s for a, s in cluster.successors(state) if a == action), None)
-            if after is None:
+            found = cluster.find(state, action)
+            if found is None:
                 raise ValueError(f"step {self.at:.0f}: {action!r} isn't possible in this state")
-            self._act(action, state)
-            state = after
+            self._act(found[0], state)
+            state = found[1]
         return Trace(
             nodes=cluster.names,
             rows=tuple(self.rows),
@@ -653,7 +727,7 @@ class _Recorder:
 
     def _message(self, kind: str, action: Action, state: State) -> None:
         source, target, content, *nth = action
-        message = (source, target, content)
+        message = (source, target, fingerprint(content, self.cluster.dict_order))
         places = [i for i, (_n, m) in enumerate(self.under_way) if m == message]
         place = places[nth[0] - 1 if nth else 0] if places else None
         if kind != AGAIN and place is not None:
@@ -677,6 +751,7 @@ class _Recorder:
 
     def _handler(self, local: int, what: int, row: tuple[Any, ...]) -> None:
         outcome = self.cluster.move(local, what).outcome
+        self.moves.append((local, what))
         self._row(*row)
         index, name = len(self.rows) - 1, row[1]
         if "error" in outcome:
@@ -686,14 +761,14 @@ class _Recorder:
             self.tracebacks[len(self.rows) - 1] = outcome["traceback"]
             self._crash(name, "error")
             return
-        fields = {k: v for k, v in outcome["fields"].items() if k != KEPT_AS}
+        fields = visible(outcome["fields"])
         self._show(index, name, {**fields, **{f"disk.{k}": v for k, v in outcome["disk"].items()}})
         for kind, *rest in outcome["effects"]:
             self._effect(index, name, kind, *rest)
 
     def _show(self, index: int, name: str, now: dict[str, Plain]) -> None:
         before, self.shown[name] = self.shown[name], now
-        changed = {k: v for k, v in now.items() if k not in before or literal(before[k]) != literal(v)}
+        changed = {k: v for k, v in now.items() if k not in before or fingerprint(before[k]) != fingerprint(v)}
         changed |= {k: GONE for k in before if k not in now}
         if changed:
             self.changes[index] = changed
@@ -702,7 +777,7 @@ class _Recorder:
         if kind == SEND:
             number = self._number()
             self._row("send", name, first, number, second)
-            message = (name, first, second)
+            message = (name, first, fingerprint(second, self.cluster.dict_order))
             if self.cluster.network != LASTING or all(m != message for _n, m in (*self.under_way, *self.arrived)):
                 self.under_way.append((number, message))
         elif kind in (TIMER, CANCEL):

@@ -41,6 +41,7 @@ from faultlab.sim.parts import (
     layout,
     take_apart,
 )
+from faultlab.sim.plain import is_builtin, objects_in
 from faultlab.sim.standins import from_untrusted, put_together
 from faultlab.sim.text import NAN
 
@@ -150,6 +151,16 @@ def unpack(data: Any, classes: Classes | None = None, *, trusted: bool = False) 
         raise ValueError(f"malformed data ({type(error).__name__}: {str(error)[:80]})") from error
 
 
+def has_stand_ins(value: Any) -> bool:
+    """Whether a value holds a stand-in for a class or function."""
+    return not is_builtin(value) and any(type(p.kind) is str and p.form not in (OWN, METHOD) for p in objects_in(value))
+
+
+def revived(value: Any, classes: Classes) -> Any:
+    """A value with its stand-ins replaced by real objects, as far as `classes` knows them."""
+    return unpack(pack(value), classes) if has_stand_ins(value) else value
+
+
 def _unpack(data: Any, reader: _Reader, depth: int) -> Any:
     if type(data) is not list or depth > PACK_DEPTH_MAX + 1:
         raise ValueError("malformed data: it's nested too deeply, or wasn't made by pack")
@@ -210,7 +221,7 @@ class _Reader:
         if key not in self.names:
             if len(self.names) >= NAMES_MAX and not self.trusted:
                 raise ValueError(f"more than {NAMES_MAX} different classes")
-            self.names[key] = real_kind(form, name, self.classes)
+            self.names[key] = _real_kind(form, name, self.classes)
         if form == STANDARD_TYPE and name == "OrderedDict":
             if not all(type(pair) is tuple for pair in args[0]):
                 raise ValueError("malformed data: an OrderedDict must consist of pairs")
@@ -219,7 +230,7 @@ class _Reader:
         return from_untrusted(parts) if kind is None else put_together(parts._replace(kind=kind))
 
 
-def real_kind(form: str, name: str, classes: Classes | None) -> Any:
+def _real_kind(form: str, name: str, classes: Classes | None) -> Any:
     """The class or function that `classes` has for this name, or None. ValueError if it has a different form."""
     if classes is None or form == OWN:
         return None

@@ -9,6 +9,8 @@
    (`sim/audit.py`): a part of the outcomes is computed again, in another order and in other processes with other hash
    seeds. A handler that gives another answer is not deterministic, or shares state with other nodes, and the result
    says so.
+4. To save states, the search first ignores the insertion order of dicts. If the audit finds a handler that depends on
+   it, or a counterexample doesn't replay with the real order, the search is repeated with the order preserved.
 """
 
 from __future__ import annotations
@@ -17,7 +19,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from faultlab.sim import search
-from faultlab.sim.audit import suspect
+from faultlab.sim.audit import audit as audit_of
 from faultlab.sim.cluster import AGAIN as AGAIN  # re-exported for compatibility
 from faultlab.sim.cluster import CRASH as CRASH  # re-exported for compatibility
 from faultlab.sim.cluster import DELIVER as DELIVER  # re-exported for compatibility
@@ -142,10 +144,12 @@ def explore(
     every = (*properties, always(NO_FAILURE, lambda s: s.failure or True))
     hosts = {factory: Host(factory) for factory in nodes.values()}
     running = {name: (steppers or {}).get(name) or hosts[factory] for name, factory in nodes.items()}
-    options = {"budget": budget, "network": network, "clients": clients, "prefix": prefix, "history": history}
+    options = {"budget": budget, "network": network, "clients": tuple(clients), "prefix": prefix, "history": history}
 
-    def run(groups: Iterable[Sequence[str]]) -> tuple[Cluster, Result]:
-        cluster = Cluster(nodes, **options, symmetry=groups, steppers=running)
+    groups, suspicions = [tuple(group) for group in symmetry], []
+
+    def search_once(dict_order: bool) -> tuple[Cluster, Result]:
+        cluster = Cluster(nodes, **options, symmetry=groups, steppers=running, dict_order=dict_order)
         if walks:
             ways = {"count": walks, "steps_max": steps_max, "seed": seed, "bounds": limits}
             return cluster, search.walks(cluster, every, stop_early=stop_early, **ways)
@@ -153,10 +157,9 @@ def explore(
             return cluster, search.guided(cluster, score, every, limits, stop_early=stop_early)
         return cluster, search.breadth_first(cluster, every, limits, stop_early=stop_early)
 
-    with Watchdog(lambda: next((host.running for host in hosts.values() if host.running is not None), None)):
-        suspicions: list[str] = []
+    def run(dict_order: bool) -> tuple[Cluster, Result]:
         try:
-            cluster, result = run(symmetry)
+            return search_once(dict_order)
         except BrokenSymmetry:
             suspicions.append(
                 msg(
@@ -164,7 +167,22 @@ def explore(
                     "This can happen when a node's name is embedded in a longer string."
                 )
             )
-            cluster, result = run(())
-        found, unchecked = suspect(cluster) if audit else ([], "")
+            groups.clear()
+            return search_once(dict_order)
+
+    with Watchdog(lambda: next((host.running for host in hosts.values() if host.running is not None), None)):
+        cluster, result = run(dict_order=False)
+        found, unchecked, order_matters = audit_of(cluster) if audit else ([], "", False)
+        if order_matters or not (found or _replays_in_order(cluster, result)):
+            cluster, result = run(dict_order=True)
+            found, unchecked, _order_matters = audit_of(cluster) if audit else ([], "", False)
     made = {"cluster": cluster, "suspicions": (*suspicions, *found), "unchecked": unchecked, "properties": every}
     return Exploration(**vars(result), **made)
+
+
+def _replays_in_order(cluster: Cluster, result: Result) -> bool:
+    """Whether every counterexample leads to the same state when dicts keep their insertion order."""
+    paths = [result.paths[f.name] for f in result.findings if f.status == VIOLATED and f.name in result.paths]
+    if not paths or any("endless" in moved.outcome for moved in cluster.moves.values()):
+        return True
+    return all(map(cluster.replays_in_order, paths))

@@ -1,4 +1,4 @@
-"""The host: runs one handler of a node as a pure function of plain data.
+"""The host: runs one handler of a node as a pure function of its state and input.
 
     outcome = Host(Raft).step({"name": "A", "names": ["A", "B"], "fields": {...}, "disk": {...},
                                "event": ("message", "B", ("vote", 3))})
@@ -6,10 +6,9 @@
 1. A step makes a fresh object, gives it the fields, runs one handler, and says what the fields, the disk and the
    effects are now. Nothing is remembered from step to step: whatever a class hides in global variables shows as a step
    that does not come out the same twice.
-2. Everything that goes in and comes out is plain data, so the host may live in another process. The grader's does, with
-   the learner's class in it; the model checker and the world then run outside and ask it.
-3. What a node keeps in `self` comes back as it was, also a `defaultdict(set)`, or an object of a class of one's own
-   that extends list. The fields then have one more, `KEPT_AS`, which names the classes of the others (`plain.kinds`).
+2. `sim/codec.py` can pack everything that goes in and comes out, so the host may live in another process. The grader's
+   does, with the learner's class in it; the model checker and the world then run outside and ask it.
+3. What a node keeps in `self` comes back with the same types and the same connections between objects (`sim/state.py`).
 4. A step without `now_s` has no time. With `stream`, which is (run, text), chance comes from the node's stream of that
    text in that run: the one thing that goes on from step to step.
 
@@ -24,20 +23,19 @@ import traceback
 from collections.abc import Iterable, Mapping
 from functools import cached_property
 from random import Random
-from typing import Any
 
 from faultlab.sim.classes import Classes
+from faultlab.sim.legacy import KEPT_AS as KEPT_AS
 from faultlab.sim.limit import HandlerTimeout
 from faultlab.sim.messages import Message, english, msg
 from faultlab.sim.node import Context, Factory, Node, demand_end
-from faultlab.sim.plain import ATOMS, KNOWN, Plain, kinds, plain, with_kinds
+from faultlab.sim.plain import Plain, copied
+from faultlab.sim.state import fields_of, restore
 
 Step = Mapping[str, Plain]
 Outcome = dict[str, Plain]
 HANDLERS = {"start": "on_start", "message": "on_message", "timer": "on_timer", "request": "on_request"}
 NAME_CHARS_MAX, LINE_CHARS_MAX, TRACEBACK_CHARS_MAX = 100, 300, 4_000
-# No name that a field of `self` could have.
-KEPT_AS = "(kept as)"
 HERE = os.path.dirname(__file__)
 
 
@@ -116,47 +114,17 @@ class Host:
                 self.kind, handler = type(node), doing
             if event[0] != "start":
                 node = object.__new__(self.kind)
-                fields = plain(step["fields"])
-                if KEPT_AS in fields:
-                    for name, what in fields.pop(KEPT_AS).items():
-                        fields[name] = with_kinds(fields[name], what, self._known)
-                vars(node).update(fields)
-            demand_end(getattr(node, handler)(ctx, *plain(event[1:])))
+                restore(node, ctx, step["fields"])
+            demand_end(getattr(node, handler)(ctx, *copied(event[1:], -1)))
             self.running = None
             disk = ctx.commit() if ctx.draft is not None else ctx._disk
-            return {"fields": self._fields(step["name"], vars(node)), "disk": disk, "effects": ctx.effects}
+            return {"fields": fields_of(node, ctx), "disk": disk, "effects": ctx.effects}
         except Abort:
             raise
         except FAILURES as error:
             return failure(handler, error)
         finally:
             self.running, self.used_random = None, ctx._stream is not None
-
-    def _fields(self, owner: str, fields: Mapping[str, Any]) -> dict[str, Plain]:
-        copied: dict[str, Plain] = {}
-        kept_as: dict[str, Plain] = {}
-        met: list[type] = []
-        for name, value in fields.items():
-            if type(value) in ATOMS:
-                copied[name] = value
-                continue
-            try:
-                copied[name] = plain(value, 0, met)
-                if met:
-                    kept_as[name] = kinds(value, self._known)
-                    met.clear()
-            except TypeError as error:
-                raise TypeError(f"{owner} can't store this value in self.{name}: {error}") from None
-        return {**copied, KEPT_AS: kept_as} if kept_as else copied
-
-    def _known(self, name: str) -> Any:
-        """What the node's code means by a name: what the learner has defined, or a kind that everybody knows."""
-        for kind in self.kind.__mro__ if self.kind else ():
-            # The methods know where they were written, also if that is a notebook or no module at all.
-            for names in (getattr(f, "__globals__", {}) for f in vars(kind).values()):
-                if name in names:
-                    return names[name]
-        return KNOWN.get(name)
 
     def stream(self, name: Iterable[Plain] | None) -> Random | None:
         """The random numbers of the steps that have this "stream"."""

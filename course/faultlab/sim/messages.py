@@ -8,7 +8,7 @@ Each returns a `Message`: the English string, which also remembers its template 
 in the reader's language. Templates must be string literals, because that's how the translation tests find them.
 
 Any string operation (an f-string, `+`, a slice) returns plain English, so combine messages with `joined`, or pass one
-as a value of another. These messages are for people; what nodes send each other is plain data (`sim/plain.py`).
+as a value of another. These messages are for people; for what nodes send each other, see `sim/plain.py`.
 """
 
 from __future__ import annotations

@@ -12,10 +12,10 @@
    a client asks for something. It answers through `ctx` and returns. It owns no clock, no socket, no thread.
 2. A handler is atomic. What it sent, replied and put on its disk happens when it returns. If it raises, none of it
    happens, and the node has crashed.
-3. State is what the node keeps in `self`, and it is plain data (`sim/plain.py`). It is lost in a crash. What stands in
-   `ctx.disk` when a handler returns survives, and the new object that is started after the crash finds it there. `self`
-   may also hold what extends plain data, such as a `defaultdict(set)` or a named tuple. What is sent, answered or put
-   on the disk arrives as the dict or the tuple that it extends.
+3. State is what the node keeps in `self`, and it's lost in a crash. What's in `ctx.disk` when a handler returns
+   survives, and the new object that starts after the crash finds it there. State, messages, and the disk can hold
+   everyday Python values, such as dataclasses, enums, deques, and helper objects (`sim/plain.py` has the list).
+   Messages and the disk are copied by value and keep their types.
 4. Two runs of a handler on equal state and equal input do the same. So chance comes from `ctx.random`, time from
    `ctx.now_s`, and nothing from global variables, from attributes of the class, or from the order of a set.
 
@@ -31,8 +31,10 @@ import random
 from collections.abc import AsyncGenerator, Callable, Coroutine, Generator, Iterable
 from typing import Any
 
-from faultlab.sim.parts import Own
-from faultlab.sim.plain import ATOMS, Plain, plain
+from faultlab.sim.messages import english
+from faultlab.sim.parts import ENUM, NAME, OBJECT, TUPLE, Own, Unsupported, short_name, take_apart
+from faultlab.sim.plain import ATOMS, SCALARS, Plain, checked, copied, is_builtin, rejection
+from faultlab.sim.text import readable
 
 # Kinds of effects: what a handler wants to happen once it has returned.
 SEND, TIMER, CANCEL, REPLY, REFUSE, NOTE = "send", "timer", "cancel", "reply", "refuse", "note"
@@ -56,15 +58,18 @@ class Context(Own):
         self._stream: random.Random | None = None
 
     def send(self, to: str, message: Plain) -> None:
-        """Send `message` (plain data) to the node `to`: it may arrive late, twice, or never.
+        """Send a copy of `message` to the node `to`. It may arrive late, twice, or never.
 
-        By custom it is a tuple whose first element names it, such as ("vote", 3). TypeError if it is not plain data,
-        ValueError if there is no node `to`.
+        A message is usually a dataclass, a named tuple, or a tuple that starts with its name, such as ("vote", 3).
+        TypeError if it can't be copied, and ValueError if there's no node `to`.
         """
         if to not in self._known:
             known = ", ".join(sorted(self._known))
             raise ValueError(f"{self.name} can't send to {to!r}: no such node (choose from {known})")
-        self.effects.append((SEND, to, message if type(message) in ATOMS else plain(message, 0, [])))
+        try:
+            self.effects.append((SEND, to, message if type(message) in ATOMS else copied(message)))
+        except Unsupported as error:
+            raise rejection(error, self.name, "send", "message") from None
 
     def broadcast(self, message: Plain) -> None:
         """Send `message` to every other node, one message each."""
@@ -84,11 +89,11 @@ class Context(Own):
 
     def reply(self, request: str, result: Plain = None) -> None:
         """Answer the client's `request`, now or in any later handler of any node; a second answer is ignored."""
-        self.effects.append((REPLY, _text(request, "a request ID"), plain(result, 0, [])))
+        self.effects.append((REPLY, _text(request, "a request ID"), checked(result, self.name, "send", "result")))
 
     def refuse(self, request: str, because: Plain = None) -> None:
         """Tell the client that `request` was not and will not be carried out."""
-        self.effects.append((REFUSE, _text(request, "a request ID"), plain(because, 0, [])))
+        self.effects.append((REFUSE, _text(request, "a request ID"), checked(because, self.name, "send", "because")))
 
     def note(self, text: str) -> None:
         """Write a remark into the trace, for whoever reads it; it changes nothing."""
@@ -98,7 +103,7 @@ class Context(Own):
     def disk(self) -> dict[str, Plain]:
         """What survives a crash: a dict. It is written when the handler returns, as a whole, or not at all."""
         if self.draft is None:
-            self.draft = plain(self._disk)
+            self.draft = copied(self._disk)
         return self.draft
 
     @property
@@ -123,7 +128,7 @@ class Context(Own):
         for key in self.draft or ():
             _text(key, "a key of ctx.disk")
         # Copied: `ctx.disk["log"] = self.log` must not leave the disk and the memory with one list.
-        self._disk, self.draft = plain(self.draft, 0, []), None
+        self._disk, self.draft = checked(self.draft, self.name, "store", "ctx.disk"), None
         return self._disk
 
     def abandon(self) -> None:
@@ -162,15 +167,34 @@ def demand_end(returned: Any) -> None:
 
 
 def label(message: Plain) -> str:
-    """The short name of a message for a picture: its first word if it is a tuple or list, its "type" if it is a
-    dict."""
-    if isinstance(message, (tuple, list)) and message and isinstance(message[0], str):
-        return message[0]
-    if isinstance(message, dict):
+    """The short name of a message for a diagram: its class, the first word of a tuple or list, or a dict's "type"."""
+    named = None
+    if type(message) not in (tuple, list, dict) and (name := _class_name(message)):
+        return name
+    if isinstance(message, (tuple, list)) and message:
+        named = message[0]
+    elif isinstance(message, dict):
         named = message.get("type", message.get("kind"))
-        if isinstance(named, str):
-            return named
-    return str(message)[:24]
+    if isinstance(named, str):
+        return english(named)
+    if name := _class_name(named):
+        return name
+    return (str(message) if isinstance(message, str) or is_builtin(message) else readable(message))[:24]
+
+
+def is_called(message: Plain, name: Plain) -> bool:
+    """Whether a schedule can refer to a message by `name`: its label, its class, or a named tuple's first word."""
+    first = message[0] if isinstance(message, tuple | list) and message else None
+    return name in (label(message), type(message)) or (isinstance(first, str) and first == name)
+
+
+def _class_name(value: Plain) -> str:
+    if type(value) in SCALARS or type(value) in (tuple, list, dict, set):
+        return ""
+    form, kind, _args, attributes = take_apart(value)
+    if form == ENUM and not isinstance(value, str):
+        return attributes["name"] or short_name(kind)
+    return short_name(kind) if form in (OBJECT, TUPLE, NAME) else ""
 
 
 def _text(value: Any, what: str) -> str:

@@ -76,6 +76,15 @@ class Own:
     _own_name: str
 
 
+class SteadyDefaults(defaultdict[Any, Any]):
+    """A defaultdict that doesn't grow when it's read, so that a property can't change the state that it looks at."""
+
+    def __missing__(self, key: Any) -> Any:
+        if self.default_factory is None:
+            raise KeyError(key)
+        return self.default_factory()
+
+
 def _count_args(counter: Any) -> tuple[Any, ...]:
     # A counter reveals its position only in its repr.
     try:
@@ -201,6 +210,8 @@ def take_apart(value: Any) -> Parts:
     kind = type(value)
     if issubclass(kind, Described):
         return value._parts
+    if kind is SteadyDefaults:
+        kind = defaultdict
     form, base, slots, _frozen = layout(kind)
     if form == OBJECT:
         return Parts(form, kind, (CONTENTS[base](value),) if base else (), attributes_of(value, slots))

@@ -14,10 +14,9 @@ socket, a file, a generator, a reference cycle, or a dict key that's compared by
 
 from __future__ import annotations
 
-import ast
 import marshal
 from collections import OrderedDict, defaultdict
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
 from operator import is_
 from typing import Any
 
@@ -29,14 +28,27 @@ from faultlab.sim.legacy import Known as Known
 from faultlab.sim.legacy import kinds as kinds
 from faultlab.sim.legacy import with_kinds as with_kinds
 from faultlab.sim.messages import Message, english
-from faultlab.sim.parts import ENUM, FUNCTION, NAME, OBJECT, OWN, Parts, Unsupported, layout, take_apart
-from faultlab.sim.standins import StandIn, from_untrusted, put_together
+from faultlab.sim.parsing import parse
+from faultlab.sim.parts import (
+    ENUM,
+    FUNCTION,
+    METHOD,
+    NAME,
+    OWN,
+    Parts,
+    SteadyDefaults,
+    Unsupported,
+    layout,
+    take_apart,
+)
+from faultlab.sim.standins import StandIn, put_together
 from faultlab.sim.text import NAN as NAN
 from faultlab.sim.text import literal as literal
 from faultlab.sim.text import readable
 
 # These need neither a copy nor a check. A float isn't among them, because it may be NaN.
 ATOMS = frozenset({type(None), bool, int, str})
+SCALARS = ATOMS | {float, bytes, Message}
 DEPTH_MAX = 60
 PATH_CHARS_MAX = 120
 _TOO_DEEP = f"the data is nested more than {DEPTH_MAX} levels deep"
@@ -145,7 +157,7 @@ def _copied_object(value: Any, depth: int, visited: Visited | None) -> Any:
     form, kind, args, attributes = take_apart(value)
     if form == OWN:
         return _own(value, kind, visited)
-    frozen = form == FUNCTION or layout(type(value)).frozen
+    frozen = form in (FUNCTION, METHOD) or type(kind) is str or layout(type(value)).frozen
     if visited is not None:
         visited.typed = True
     if form in (ENUM, NAME):
@@ -187,7 +199,9 @@ def _portable(factory: Any, depth: int) -> Any:
     """A defaultdict's factory, or None if it can't leave the node, like `lambda: len(ctx.peers)`. The items can."""
     try:
         copied(factory, depth)
-    except Unsupported:
+    except Unsupported as error:
+        if str(error) == _TOO_DEEP:  # a cycle, which has to end the whole copy
+            raise
         return None
     return factory
 
@@ -219,7 +233,7 @@ def rejection(error: Unsupported, owner: str, verb: str, place: str) -> TypeErro
 
 
 def is_builtin(value: Plain) -> bool:
-    """Whether a value consists only of built-in types, so that `==` and `repr` see all of it. It runs at C speed."""
+    """Whether `==` and `repr` see all of a value: it has only built-in containers, scalars, and byte strings."""
     try:
         marshal.dumps(value, 2)
     except ValueError:
@@ -227,10 +241,37 @@ def is_builtin(value: Plain) -> bool:
     return True
 
 
+def shown(value: Plain) -> str:
+    """`repr` for built-in data, and `readable` for the rest."""
+    return repr(value) if is_builtin(value) else readable(value)
+
+
+def objects_in(value: Plain) -> Iterator[Parts]:
+    """The parts of everything in a value that isn't built-in data."""
+    waiting = [value]
+    while waiting:
+        item = waiting.pop()
+        kind = type(item)
+        if kind in (list, tuple, set, dict):
+            waiting += [*item, *item.values()] if kind is dict else item
+        elif kind not in SCALARS:
+            parts = take_apart(item)
+            waiting += [*parts.args, *parts.attributes.values()]
+            yield parts
+
+
+def for_reading(value: Plain) -> Plain:
+    """A value as a property sees it: the same object, unless it holds a defaultdict, which must not grow."""
+    if type(value) in ATOMS or is_builtin(value) or all(parts.kind is not defaultdict for parts in objects_in(value)):
+        return value
+    copy = rebuilt(value, for_reading)
+    return SteadyDefaults(copy.default_factory, copy) if type(copy) is defaultdict else copy
+
+
 def rebuilt(value: Plain, change: Callable[[Plain], Plain]) -> Plain:
     """A value of the same type, with `change` applied to each of its items, keys, and attributes."""
     kind = type(value)
-    if kind in ATOMS or kind in (float, bytes, Message):
+    if kind in SCALARS:
         return value
     if kind in (list, tuple, set):
         return kind(map(change, value))
@@ -256,38 +297,6 @@ def in_order(value: Plain) -> Plain:
 def from_literal(text: str) -> Plain:
     """The value that `literal` wrote, with stand-ins for classes. It runs no code. ValueError for any other text."""
     try:
-        return copied(_read(ast.parse(text.lstrip(" \t"), mode="eval").body))
+        return copied(parse(text))
     except (SyntaxError, TypeError, ValueError, OverflowError, MemoryError, RecursionError) as error:
         raise ValueError(f"not a valid literal: {text[:80]!r}") from error
-
-
-def _read(node: ast.expr | None) -> Plain:
-    match node:
-        case ast.Constant(value) if type(value) in ATOMS or type(value) in (float, bytes):
-            return value
-        case ast.Tuple(items):
-            return tuple(map(_read, items))
-        case ast.List(items):
-            return list(map(_read, items))
-        case ast.Dict(keys, items):
-            return dict(zip(map(_read, keys), map(_read, items), strict=True))
-        case ast.Set(items):
-            return set(map(_read, items))
-        case ast.UnaryOp(ast.USub() | ast.UAdd() as sign, ast.Constant(int() | float() as number)):
-            return -number if isinstance(sign, ast.USub) else number
-        case ast.Call(ast.Name("set"), [], []):
-            return set()
-        case ast.Call(ast.Name(name)):
-            return _read_object(OBJECT, name, node)
-        case ast.Call(ast.Subscript(ast.Name(name) | ast.Constant(str(name)), ast.Name(form))):
-            return _read_object(form, name, node)
-    raise ValueError("unexpected syntax")
-
-
-def _read_object(form: str, name: str, call: ast.Call) -> Plain:
-    attributes: dict[str, Plain] = {}
-    for item in call.keywords:
-        attributes.update({item.arg: _read(item.value)} if item.arg else _read(item.value))
-    if not all(type(key) is str for key in attributes):
-        raise ValueError("an attribute name must be a string")
-    return from_untrusted(Parts(form, name, tuple(map(_read, call.args)), attributes))

@@ -27,7 +27,7 @@ from faultlab.sim.history.operations import Operation
 from faultlab.sim.history.recorded import recorded
 from faultlab.sim.history.verdict import UNKNOWN, Verdict
 from faultlab.sim.messages import Message, joined, msg
-from faultlab.sim.plain import Plain
+from faultlab.sim.plain import Plain, for_reading
 from faultlab.sim.trace import GONE, Finding, Trace
 from faultlab.sim.truth import doubts, inconclusive
 
@@ -73,6 +73,14 @@ class NodeView:
         return f"{self.name}({inside})" if self.up else f"{self.name}(down)"
 
 
+class Responses(tuple[tuple[Plain, ...], ...]):
+    """What the clients were told in a search without `history=True`: no calls, and in no particular order."""
+
+
+class NoHistory(ValueError):
+    """A property asked for the history in a search that doesn't keep one. It ends the search."""
+
+
 class Snapshot:
     """All nodes at one moment: `s["A"].term`, `s.up` (the nodes that are up), `s.nodes` (all of them).
 
@@ -99,8 +107,11 @@ class Snapshot:
 
     def history(self) -> tuple[Operation, ...]:
         """What the clients have seen so far, for the checkers of `sim/history`; moments count what passed."""
-        if self.told and self.told[0][0] != "call":
-            raise ValueError(msg("client requests weren't recorded; call explore with history=True"))
+        if isinstance(self.told, Responses) or (self.told and self.told[0][0] != "call"):
+            why = msg("client requests weren't recorded; call explore with history=True")
+            if (reasons := doubts.get()) is not None:
+                reasons.append(why)  # a predicate that catches the exception still proves nothing
+            raise NoHistory(why)
         return recorded((float(moment), *entry) for moment, entry in enumerate(self.told))
 
     @property
@@ -131,6 +142,8 @@ class Property:
                 return (False if self.kind == ALWAYS else None), mistake
             else:
                 holds, because = _meaning(answer)
+        except NoHistory as error:
+            raise error.with_traceback(None) from None
         except Exception as error:
             holds = False
             because = msg(
@@ -241,6 +254,8 @@ class _Course:
         """Go past the event of that index, the next one."""
         trace = self._trace
         _at_s, kind, node, other, number, detail = trace.rows[index]
+        if kind in ("send", "reply", "request", "refuse"):
+            detail = for_reading(detail)
         if kind in ("start", "crash") or index in trace.changes:
             self._views[node] = _after(kind, trace.changes.get(index, {}), self._views[node])
         if kind == "send":
@@ -268,6 +283,7 @@ def _after(kind: str, changed: Mapping[str, Plain], view: NodeView) -> NodeView:
     """A node after an event of that kind, which changed these fields."""
     fields, disk = {} if kind == "crash" else dict(view.fields), view.disk
     for name, value in changed.items():
+        value = for_reading(value)
         if name.startswith("disk."):
             disk = {**disk, name[5:]: value}
             if value is GONE:

@@ -9,13 +9,14 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from faultlab.sim import latency as latencies
+from faultlab.sim.codec import Classes, has_stand_ins, revived
 from faultlab.sim.faults import Fault, Schedule, flat
 from faultlab.sim.latency import Latency, Uniform
-from faultlab.sim.plain import Plain, from_literal, literal, plain
+from faultlab.sim.plain import Plain, checked, from_literal, literal
 
 SCHEMA = 1
 
@@ -105,7 +106,8 @@ class Client:
             rules = {"to": "must name at least one node", "timeout_s": "must be finite and at least 1e-6"}
             rule = rules.get(bad[0], "must be finite and 0 or more")
             raise ValueError(f"client {name!r}: {bad[0]} {rule}; got {times.get(bad[0], to)!r}")
-        made = {"name": name, "calls": tuple(map(plain, calls)), "to": nodes, "retry": retry} | times
+        copies = tuple(checked(call, f"client {name!r}", "send", f"calls[{i}]") for i, call in enumerate(calls))
+        made = {"name": name, "calls": copies, "to": nodes, "retry": retry} | times
         for key, value in made.items():
             object.__setattr__(self, key, value)
 
@@ -116,6 +118,13 @@ class Client:
     @classmethod
     def from_json(cls, data: Mapping[str, Any]) -> Client:
         return cls(**{**data, "calls": [from_literal(text) for text in data["calls"]]})
+
+
+def with_real_calls(client: Client, factories: Iterable[Any]) -> Client:
+    """A client that came from JSON has stand-ins in its calls, but the nodes need instances of their own classes."""
+    if not has_stand_ins(client.calls):
+        return client
+    return replace(client, calls=revived(client.calls, Classes(*factories)))
 
 
 @dataclass(frozen=True)

@@ -65,7 +65,8 @@ class StandIn(Described):
             return repr(args[0])
         if form not in (OBJECT, TUPLE):
             return readable(self)
-        return f"{type(self).__name__}({', '.join(f'{name}={item!r}' for name, item in attributes.items())})"
+        fields = (f"{name if name.isidentifier() else repr(name)}={item!r}" for name, item in attributes.items())
+        return f"{type(self).__name__}({', '.join(fields)})"
 
     def __str__(self) -> str:
         form, _kind, args, _attributes = self._parts
@@ -131,21 +132,23 @@ def from_untrusted(parts: Parts) -> Any:
             return build(parts._replace(kind=kind))
     elif form == NAME and name in _FACTORIES and not args and not attributes:
         return _FACTORIES[name]
-    elif len(name) <= NAME_CHARS_MAX and name.isprintable() and _well_formed(form, types, attributes):
+    elif len(name) <= NAME_CHARS_MAX and name.isprintable() and _well_formed(parts, types):
         return put_together(parts)
     raise ValueError(f"invalid contents for {name[:40]!r}")
 
 
-def _well_formed(form: str, types: tuple[type, ...], attributes: dict[str, Any]) -> bool:
+def _well_formed(parts: Parts, types: tuple[type, ...]) -> bool:
+    form, _name, args, attributes = parts
     if form == OBJECT:
         return not types or (len(types) == 1 and types[0] in CONTENTS)
     if form == ENUM:
         named = list(attributes) == ["name", "value"] and type(attributes["name"]) in (str, type(None))
+        named = named and (attributes["name"] or "").isprintable()
         return named and (not types or (len(types) == 1 and types[0] in IMMUTABLE_BASES))
     if form == TUPLE:
         return types in ((), (dict,))
     if form == METHOD:
-        return types[1:] == (str,) and not attributes
+        return types[1:] == (str,) and args[1].isprintable() and not attributes
     return form in (STANDARD_TYPE, FUNCTION) or (form in (NAME, OWN) and not types and not attributes)
 
 

@@ -28,12 +28,11 @@ from faultlab.sim.parts import (
     slots_of,
     take_apart,
 )
-from faultlab.sim.plain import ATOMS, Plain, Visited, copied, rejection
+from faultlab.sim.plain import ATOMS, SCALARS, Plain, Visited, copied, rejection
 from faultlab.sim.standins import put_together
 
 # No attribute can have this name.
 SHARED = "(shared)"
-_SCALARS = ATOMS | {float, bytes, Message}
 
 Path = tuple[Any, ...]
 
@@ -78,9 +77,11 @@ def visible(fields: dict[str, Plain]) -> dict[str, Plain]:
 
 def _is_mutable(value: Any) -> bool:
     kind = type(value)
-    if kind in _SCALARS or kind is tuple:
+    if kind in SCALARS or kind is tuple:
         return False
-    return kind in (list, dict, set) or not (layout(kind).frozen or take_apart(value).form in (NAME, FUNCTION, OWN))
+    if kind in (list, dict, set):
+        return True
+    return not layout(kind).frozen and take_apart(value).form not in (NAME, FUNCTION, METHOD, OWN)
 
 
 def _children(value: Any) -> Iterator[tuple[Any, Any]]:
@@ -93,7 +94,7 @@ def _children(value: Any) -> Iterator[tuple[Any, Any]]:
             yield (key,), key
             if kind is dict:
                 yield (key, None), value[key]
-    elif kind not in _SCALARS and (parts := take_apart(value)).form != ENUM:
+    elif kind not in SCALARS and (parts := take_apart(value)).form != ENUM:
         yield from enumerate(parts.args)
         yield from ((f".{name}", item) for name, item in parts.attributes.items())
 
@@ -106,7 +107,7 @@ def _shared_paths(state: dict[str, Any]) -> set[frozenset[Path]]:
         if _is_mutable(value):
             found.setdefault(id(value), (value, []))[1].append(path)
         for step, child in _children(value):
-            if type(child) not in _SCALARS:
+            if type(child) not in SCALARS:
                 visit(child, (*path, step))
 
     for name, value in state.items():
@@ -131,7 +132,7 @@ def _reconnected(state: dict[str, Any], shared: set[frozenset[Path]]) -> dict[st
 
 def _with_children(value: Any, change: Callable[[Any, Any], Any]) -> Any:
     kind = type(value)
-    new = [child if type(child) in _SCALARS else change(step, child) for step, child in _children(value)]
+    new = [child if type(child) in SCALARS else change(step, child) for step, child in _children(value)]
     if not new:
         return value
     if kind is dict:
@@ -148,7 +149,7 @@ def same(value: Any, copy: Any) -> bool:
     if value is copy:
         return True
     kind = type(value)
-    if kind in _SCALARS:
+    if kind in SCALARS:
         return (str if kind is Message else kind) is type(copy) and value == copy
     if kind in (list, tuple, dict, set):
         if kind is not type(copy) or len(value) != len(copy):
@@ -159,7 +160,7 @@ def same(value: Any, copy: Any) -> bool:
             twins = {item: item for item in copy}
             return all(item in twins and same(item, twins[item]) for item in value)
         return all(map(is_, value, copy)) or all(map(same, value, copy))
-    if type(copy) in _SCALARS or type(copy) in (list, tuple, dict, set):
+    if type(copy) in SCALARS or type(copy) in (list, tuple, dict, set):
         return False
     try:
         new, old = take_apart(value), take_apart(copy)

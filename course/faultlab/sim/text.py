@@ -81,7 +81,7 @@ def _head(parts: Parts, style: int) -> str:
         return f"{MARK}{form} {repr(kind) if type(kind) is str else id(kind.__code__ if form == FUNCTION else kind)}"
     name = short_name(kind)
     name = name if _is_identifier(name) else repr(name)
-    return name if form == OBJECT and name.isidentifier() and name != "set" else f"{name}[{form}]"
+    return name if form == OBJECT and not parts.args and name.isidentifier() and name != "set" else f"{name}[{form}]"
 
 
 def _arguments(parts: Parts, style: int) -> str:

@@ -3,7 +3,8 @@
 1. Events are stored, states are derived. Event `i` may change fields of one node; the state after event `i` is what all
    changes up to it add up to. Checkpoints on the way make the state at any index quick.
 2. Losses are in it: a message that arrives nowhere has a `send` and a `lose`, and the `lose` says when, and why.
-3. Everything in it is plain data. In JSON the values stand as Python literals, so that a tuple comes back as a tuple.
+3. Its values are copies with their original types. In JSON they're literals (`sim/text.py`), so a tuple comes back as a
+   tuple. An instance of a node's own class comes back as a stand-in, unless `from_json` is given the classes.
 4. A trace of the model checker is `untimed`: its events have a place in the order and no moment, `at_s` counts steps.
 
     kind          node        other      number    detail
@@ -26,6 +27,8 @@
     note          who         -          -         the text
     end           -           -          -         why the run ended
 
+In a run of real processes, the `number` of `request`, `reply`, and `refuse` is the client's own time in microseconds.
+
 The details of `start`, `crash`, and `lose` are fixed codes of the stored format, although they read like English. Those
 of `error`, `note`, and `end` are for people and may be translatable (`sim/messages.py`), as may the title and a
 finding's reason. JSON has their English text in place, and their templates under the optional key `messages`.
@@ -35,19 +38,21 @@ Source of the form: porcupine and Jepsen for histories, ShiViz and DSLabs for wh
 
 from __future__ import annotations
 
+import pickle
 from bisect import bisect_right
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from types import MappingProxyType
+from types import MappingProxyType, MethodType
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from faultlab.sim.codec import Classes, revived
 from faultlab.sim.handler_errors import HandlerError, with_location
 from faultlab.sim.history.operations import Operation
 from faultlab.sim.history.recorded import CALL, REFUSE, REPLY, recorded
 from faultlab.sim.messages import Message, english, joined, msg, nmsg
 from faultlab.sim.messages import from_json as message_from_json
 from faultlab.sim.messages import to_json as message_to_json
-from faultlab.sim.plain import Plain, from_literal, literal, plain
+from faultlab.sim.plain import Plain, copied, from_literal, is_builtin, literal, objects_in, shown
 from faultlab.sim.truth import inconclusive
 
 if TYPE_CHECKING:
@@ -163,10 +168,20 @@ class Trace:
         return joined(["Trace(", joined([summary, *map(str, self.errors[:1])], "; "), ")"])
 
     def __eq__(self, other: object) -> bool:
-        return isinstance(other, Trace) and self._shallow(but="tracebacks") == other._shallow(but="tracebacks")
+        if not isinstance(other, Trace):
+            return False
+        mine, theirs = (trace._shallow(but="tracebacks") for trace in (self, other))
+        values = [(fields.pop("rows"), dict(fields.pop("changes"))) for fields in (mine, theirs)]
+        return mine == theirs and _equal(*values)
 
     def __reduce__(self) -> tuple[Any, ...]:
-        return Trace.from_json, (self.to_json(),)
+        kinds = {parts.kind for parts in objects_in((self.rows, dict(self.changes))) if isinstance(parts.kind, type)}
+        kinds.discard(MethodType)
+        try:
+            pickle.dumps(kinds)
+        except (pickle.PicklingError, AttributeError):  # a local or redefined class
+            kinds = set()
+        return (_unpickled, (self.to_json(), *kinds)) if kinds else (Trace.from_json, (self.to_json(),))
 
     __hash__ = None  # type: ignore[assignment]
 
@@ -192,7 +207,7 @@ class Trace:
     # States
 
     def state(self, index: int) -> States:
-        """The fields of every node after event `index` (-1: before anything), as plain data; a field of the disk is
+        """The fields of every node after event `index` (-1: before anything), as copies; a field of the disk is
         called `disk.<name>`. IndexError if there is no such event."""
         if not -1 <= index < len(self.rows):
             raise IndexError(f"event {index} is out of range: the length of the trace is {len(self.rows)}")
@@ -204,7 +219,7 @@ class Trace:
             self._advance(states, i)
             if (i + 1) % CHECKPOINT_EVERY == 0:
                 self._checkpoints[i + 1] = {n: dict(f) for n, f in states.items()}
-        return plain(states)
+        return copied(states, -2)
 
     def at(self, at_s: float) -> States:
         """The fields of every node at a moment, after everything that happened up to it."""
@@ -233,7 +248,9 @@ class Trace:
     def history(self) -> tuple[Operation, ...]:
         """What the clients saw, for the checkers of `sim/history`."""
         kinds = {"request": CALL, "reply": REPLY, "refuse": REFUSE}
-        return recorded((row[0], kinds[row[1]], *row[5]) for row in self.rows if row[1] in kinds)
+        rows = (row for row in self.rows if row[1] in kinds)
+        entries = [(row[4] / 1e6 if row[4] >= 0 else row[0], kinds[row[1]], *row[5]) for row in rows]
+        return recorded(sorted(entries, key=lambda entry: entry[0]))
 
     # Causality
 
@@ -335,8 +352,15 @@ class Trace:
         } | ({"messages": messages} if messages else {})
 
     @classmethod
-    def from_json(cls, data: Any) -> Trace:
-        """What `to_json` wrote; ValueError in one line for anything else, or for another schema."""
+    def from_json(cls, data: Any, classes: Classes | None = None) -> Trace:
+        """What `to_json` wrote; ValueError in one line for anything else, or for another schema.
+
+        Pass `classes=codec.Classes(MyNode)` to get instances of that node's classes instead of stand-ins.
+        """
+
+        def read(text: str) -> Plain:
+            return from_literal(text) if classes is None else revived(from_literal(text), classes)
+
         try:
             if data["schema"] != SCHEMA:
                 raise ValueError(f"the trace uses schema {data['schema']!r}, but this version reads schema {SCHEMA}")
@@ -347,13 +371,13 @@ class Trace:
                 """The text in place is the authority: a template that no longer matches it is ignored."""
                 return messages[place] if place in messages and messages[place] == text else text
 
-            rows = (_row(row, names) for row in data["events"])
+            rows = (_row(row, names, read) for row in data["events"])
             findings = (Finding(**f) for f in data["findings"])
             return cls(
                 nodes=tuple(data["nodes"]),
                 rows=[(*row[:5], restored(f"event {i}", row[5])) for i, row in enumerate(rows)],
                 changes={
-                    int(i): {name: GONE if text is None else from_literal(text) for name, text in fields.items()}
+                    int(i): {name: GONE if text is None else read(text) for name, text in fields.items()}
                     for i, fields in data["changes"].items()
                 },
                 timers={int(i): set_ for i, set_ in data["timers"].items()},
@@ -379,20 +403,35 @@ class Trace:
         return "\n".join(with_location(line, self.tracebacks.get(index, "")) for index, line in enumerate(lines))
 
 
+def _unpickled(data: Any, *kinds: type) -> Trace:
+    return Trace.from_json(data, Classes(*kinds))
+
+
+def _equal(one: Plain, other: Plain) -> bool:
+    """Like `==`, but it compares objects by class name and contents, so a stand-in equals its original."""
+    if is_builtin((one, other)):
+        return one == other
+    if type(one) is type(other) is dict and all(type(key) in (int, str) for key in (*one, *other)):
+        return one.keys() == other.keys() and all(_equal(item, other[key]) for key, item in one.items())
+    if type(one) is type(other) is tuple:
+        return len(one) == len(other) and all(map(_equal, one, other))
+    return literal(one) == literal(other)
+
+
 def _finding_json(finding: Finding) -> dict[str, Any]:
     """`unknown_at` is written only if it's set, so a stored trace is saved again exactly as it was."""
     fields = {name: english(value) if type(value) is Message else value for name, value in vars(finding).items()}
     return {name: value for name, value in fields.items() if name != "unknown_at" or value >= 0}
 
 
-def _row(data: Any, names: set[str]) -> Row:
+def _row(data: Any, names: set[str], read: Callable[[str], Plain]) -> Row:
     """An event as it stands in JSON; ValueError if it cannot be one of these nodes and clients."""
     at_s, kind, node, other, number, detail = data
     if kind not in KINDS:
         raise ValueError(f"a trace has no event {kind!r}")
     if type(at_s) not in (int, float) or type(number) is not int or not {node, other} <= names:
         raise ValueError(f"not an event of this trace: {str(data)[:80]}")
-    return at_s, kind, node, other, number, from_literal(detail)
+    return at_s, kind, node, other, number, read(detail)
 
 
 def _direct_causes(rows: Sequence[Row]) -> Iterator[tuple[int, ...]]:
@@ -433,23 +472,25 @@ def _label(index: int, event: Event, messages: Mapping[int, Plain]) -> str:
 
 
 def _brief(value: Plain) -> str:
-    parts = value if isinstance(value, tuple | list) else [value]
-    return " ".join(" ".join(f"{part:g}" if isinstance(part, float) else str(part) for part in parts).split())
+    parts = value if type(value) in (tuple, list) else [value]
+    words = (f"{part:g}" if type(part) is float else part if isinstance(part, str) else shown(part) for part in parts)
+    return " ".join(" ".join(words).split())
 
 
 def _line(event: Event, sent: Mapping[int, Plain], untimed: bool) -> str:
     at = f"{event.at_s:6.0f} " if untimed else f"{event.at_s:9.4f} s"
     node, other, detail = event.node, event.other, event.detail
+    payload, message = shown(detail), shown(sent.get(event.number))
     texts = {
-        "send": f"{node} -> {other}  {detail!r}",
+        "send": f"{node} -> {other}  {payload}",
         "duplicate": f"{node} => {other}  duplicate of message {detail}",
-        "deliver": f"{node} <- {other}  {sent.get(event.number)!r}",
-        "lose": f"{other} -x {node}  {sent.get(event.number)!r} is lost: {detail}",
-        "timer": f"{node}: timer {detail!r}",
-        "request": f"{node} <- client {other}  {detail!r}",
-        "reply": f"{node} -> client {other}  {detail!r}",
-        "refuse": f"{node} -> client {other}  rejected: {detail!r}",
-        "give up": f"client {other} gives up on {detail!r}",
+        "deliver": f"{node} <- {other}  {message}",
+        "lose": f"{other} -x {node}  {message} is lost: {detail}",
+        "timer": f"{node}: timer {payload}",
+        "request": f"{node} <- client {other}  {payload}",
+        "reply": f"{node} -> client {other}  {payload}",
+        "refuse": f"{node} -> client {other}  rejected: {payload}",
+        "give up": f"client {other} gives up on {payload}",
         "error": f"{node} fails: {detail}",
     }
     text = texts.get(event.kind, f"{node} {event.kind} {'' if detail is None else detail}".strip())

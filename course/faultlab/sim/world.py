@@ -27,18 +27,21 @@ from itertools import count
 from random import Random
 from types import MethodType
 from typing import Any
+from warnings import warn_explicit
 
 from faultlab.sim import faults as fault
 from faultlab.sim.faults import Fault, Schedule
-from faultlab.sim.handler_errors import warn
+from faultlab.sim.handler_errors import HandlerWarning, warn
 from faultlab.sim.host import FAILURES, Abort, Elsewhere, Step, failure, made_by
 from faultlab.sim.latency import Constant
 from faultlab.sim.limit import Watchdog
 from faultlab.sim.messages import nmsg
 from faultlab.sim.node import CANCEL, NOTE, REFUSE, SEND, TIMER, Context, Factory, Node, demand_end
-from faultlab.sim.plain import ATOMS, Plain, plain
+from faultlab.sim.parts import slots_of
+from faultlab.sim.plain import ATOMS, Plain, copied
 from faultlab.sim.properties import Property, judge
-from faultlab.sim.scenario import Client, Link, Network, Scenario
+from faultlab.sim.scenario import Client, Link, Network, Scenario, with_real_calls
+from faultlab.sim.state import Changes, fields_of, restore, variables
 from faultlab.sim.streams import stream, stream_text
 from faultlab.sim.trace import GONE, Row, Trace, ignored_response
 
@@ -77,7 +80,7 @@ class WorldContext(Context):
 
     def copy_to(self, twin: WorldContext) -> None:
         """Give another world's context the same disk, clock and chance."""
-        twin._disk = plain(self._disk)
+        twin._disk = copied(self._disk)
         twin._since_s, twin._base_s, twin.rate = self._since_s, self._base_s, self.rate
         if self._stream is not None:
             twin.random.setstate(self._stream.getstate())
@@ -102,6 +105,7 @@ class _Slot:
     """A node in the world: the object that runs now, its timers, and what of its state the trace has seen."""
 
     __slots__ = ("ctx", "factory", "held", "links", "name", "node", "shown", "shown_disk", "status", "timers", "watch")
+    __slots__ += ("variables",)
 
     def __init__(self, world: World, name: str, names: tuple[str, ...], factory: Factory) -> None:
         self.name, self.factory = name, factory
@@ -112,8 +116,8 @@ class _Slot:
         self.timers: dict[str, int] = {}
         self.held: list[tuple[Any, ...]] = []
         self.links: dict[str, _Wire] = {}
-        self.shown: dict[str, Plain] = {}
-        self.shown_disk: dict[str, Plain] = {}
+        self.variables: Callable[[Node], dict[str, Any]] = vars
+        self.shown, self.shown_disk = Changes(GONE), Changes(GONE, on_disk=True)
 
     def copy_to(self, twin: _Slot) -> None:
         """Bring another world's slot into the state of this one, sharing nothing that changes."""
@@ -121,8 +125,8 @@ class _Slot:
             raise ValueError(f"this World can't be copied, because {self.name} runs in another process")
         twin.status, twin.timers = self.status, dict(self.timers)
         twin.node = object.__new__(type(self.node))
-        vars(twin.node).update(plain(vars(self.node)))
-        twin.shown, twin.shown_disk = dict(self.shown), dict(self.shown_disk)
+        restore(twin.node, twin.ctx, fields_of(self.node, self.ctx))
+        twin.variables, twin.shown, twin.shown_disk = self.variables, self.shown.copy(), self.shown_disk.copy()
         self.ctx.copy_to(twin.ctx)
         for name, wire in self.links.items():
             wire.copy_to(twin.links[name])
@@ -174,7 +178,7 @@ class World:
     """A run in the making. `nodes` maps names to classes (or functions that make a node).
 
     `run()` runs to the end of the scenario, or to a moment; `trace()` is what has happened so far. Without `record`
-    nothing is kept, which is several times as fast, and states are not held to be plain data.
+    nothing is kept, which is several times as fast, and nothing copies or validates what the nodes have in `self`.
     """
 
     def __init__(
@@ -208,7 +212,7 @@ class World:
         weather = any(f.kind == fault.LOSS for f in self.scenario.faults)
         for slot in self._slots.values():
             slot.links = {t.name: _Wire(self.scenario, slot.name, t, weather) for t in self._slots.values()}
-        self._desks = {c.name: _Desk(c) for c in self.scenario.clients}
+        self._desks = {c.name: _Desk(with_real_calls(c, nodes.values())) for c in self.scenario.clients}
         for slot in self._slots.values():
             self._at(0.0, self._start, slot, "first")
         # Faults before everything else of their moment: what goes wrong has gone wrong for whoever asks just then.
@@ -360,6 +364,7 @@ class World:
             self._fail(slot, error, "__init__")
             return
         slot.watch = not isinstance(slot.node, Elsewhere)
+        slot.variables = variables if slot.watch and slots_of(type(slot.node)) else vars
         self._handle(slot, slot.node.on_start)
 
     def _handle(self, slot: _Slot, handler: Callable[..., Any], *args: Any) -> None:
@@ -392,16 +397,22 @@ class World:
                     self._carry_out(slot, *effect)
 
     def _show_state(self, slot: _Slot, disk: dict[str, Plain] | None) -> None:
-        changed: dict[str, Plain] = {}
-        _compare(slot.name, vars(slot.node), slot.shown, changed, "")
+        changed = slot.shown.since_last(slot.variables(slot.node), slot.node, slot.ctx)
         if disk is not None:
-            _compare(slot.name, disk, slot.shown_disk, changed, "disk.")
+            changed.update(slot.shown_disk.since_last(disk, None, slot.ctx))
         self._note_changes(changed)
 
     def _show_disk(self, slot: _Slot) -> None:
-        changed: dict[str, Plain] = {}
-        _compare(slot.name, slot.ctx._disk, slot.shown_disk, changed, "disk.")
-        self._note_changes(changed)
+        self._note_changes(slot.shown_disk.since_last(slot.ctx._disk, None, slot.ctx))
+
+    def _warn_about_state(self) -> None:
+        """Report the first value that would have crashed its node if states were recorded."""
+        try:
+            for slot in self._slots.values():
+                if slot.watch:
+                    fields_of(slot.node, slot.ctx)
+        except TypeError as error:
+            warn_explicit(str(error), HandlerWarning, "<simulate>", 0)
 
     def _note_changes(self, changed: dict[str, Plain]) -> None:
         """Changes and timers belong to the event to which the handler answers, not to what it sent. What stands there
@@ -455,7 +466,7 @@ class World:
     def _crash(self, slot: _Slot, why: str) -> None:
         if slot.status == DOWN:
             return
-        slot.status, slot.node, slot.shown = DOWN, Node(), {}
+        slot.status, slot.node, slot.shown = DOWN, Node(), Changes(GONE)
         slot.timers.clear()
         self._log("crash", slot.name, detail=why)
         held, slot.held = slot.held, []
@@ -525,7 +536,7 @@ class World:
                 return
         if self._rows is not None:
             self._rows.append((self.now_s, "deliver", slot.name, wire.source, number, None))
-        self._handle(slot, slot.node.on_message, wire.source, message if type(message) in ATOMS else plain(message))
+        self._handle(slot, slot.node.on_message, wire.source, message if type(message) in ATOMS else copied(message))
 
     def _lose(self, wire: _Wire, number: int, why: str) -> None:
         self._log("lose", wire.target.name, wire.source, number, why)
@@ -628,7 +639,7 @@ class World:
         if slot.status == PAUSED:
             slot.held.append((self._hear, slot, request, call))
         elif slot.status == UP:
-            self._handle(slot, slot.node.on_request, request, plain(call))
+            self._handle(slot, slot.node.on_request, request, copied(call))
 
     def _answer(self, slot: _Slot, kind: str, request: str, result: Plain) -> None:
         desk = self._desks.get(request.rpartition(".")[0])
@@ -664,28 +675,6 @@ def across(groups: tuple[tuple[str, ...], ...]) -> set[tuple[str, str]]:
     return {(a, b) for one in groups for other in groups if one is not other for a in one for b in other}
 
 
-def _compare(
-    owner: str, now: Mapping[str, Plain], shown: dict[str, Plain], changed: dict[str, Plain], prefix: str
-) -> None:
-    """Bring `shown` up to date with `now`, and put what differs into `changed`. TypeError for what is not plain."""
-    for key, value in now.items():
-        old = shown.get(key, GONE)
-        if type(value) is type(old) and value == old and old is not GONE:
-            continue
-        try:
-            # As the data that it is: a trace neither needs the class of a defaultdict nor may grow by being read.
-            copied = plain(value, 0, [])
-        except TypeError as error:
-            where = f"self.{key}" if not prefix else f"ctx.disk[{key!r}]"
-            raise TypeError(f"{owner} can't store this value in {where}: {error}") from None
-        if type(copied) is not type(old) or copied != old:
-            shown[key] = changed[prefix + key] = copied
-    if len(now) < len(shown):
-        for key in [k for k in shown if k not in now]:
-            del shown[key]
-            changed[prefix + key] = GONE
-
-
 def simulate(
     nodes: Mapping[str, Factory],
     until_s: float = 10.0,
@@ -704,13 +693,16 @@ def simulate(
     `faults` is a schedule (`sim/faults.py`), `clients` ask the nodes; the trace has in its `findings` what each of the
     `properties` came to. ValueError in one line for a scenario that speaks of a node which is not there. A run that
     does not end by itself ends after `events_max` handlers. Without `states` the trace has the events alone, which is
-    quicker where many runs are counted.
+    quicker where many runs are counted; an unsupported value in `self` is then only a warning at the end of the run.
 
     A handler that raises crashes its node, and the run continues. A `HandlerWarning` then shows the exception and its
     line, and `trace.errors` has the tracebacks. A `World` records the same errors without a warning.
     """
     scenario = Scenario(until_s, seed=seed, network=network, faults=faults, clients=clients, events_max=events_max)
-    trace = World(nodes, scenario, states=states).run().trace(title)
+    world = World(nodes, scenario, states=states).run()
+    trace = world.trace(title)
     warn(trace.errors)
+    if not states:
+        world._warn_about_state()
     watched = list(properties)
     return judge(trace, watched) if watched else trace

@@ -57,11 +57,15 @@ def predict_suspects() -> dict[str, Json]:
 def _suspicion(trace: Trace) -> Json:
     suspects = {name: _kept(trace, IN_THE_CUT_S, name, "suspects") or [] for name in "ABC"}
     answer = ("nobody", "one", "both")[min(len(suspects["C"]), 2)]
-    shown = {name: f"[{', '.join(names)}]" for name, names in suspects.items()}
+    shown = {name: f"[{', '.join(_listed(names))}]" for name, names in suspects.items()}
     because = _(
         "At 2 s, the list of suspects is {a} on A, {b} on B, and {c} on C.", a=shown["A"], b=shown["B"], c=shown["C"]
     )
     return {"main": outcome(answer, because)}
+
+
+def _listed(names: Plain) -> list[str]:
+    return sorted(map(str, names)) if isinstance(names, set | frozenset) else list(map(str, names))
 
 
 def _kept(trace: Trace, at_s: float, node: str, field: str) -> Plain:

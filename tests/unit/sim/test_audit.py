@@ -9,7 +9,7 @@ from functools import partial
 
 import pytest
 
-from faultlab.sim import Node, explore
+from faultlab.sim import Node, always, explore, sometimes
 from faultlab.sim.audit import NoSource, other_processes, shipped, suspect
 from faultlab.sim.host import Host
 from faultlab.sim.search import Bounds
@@ -127,10 +127,28 @@ class Broadcasts(Firstcomer):
 
 
 @pytest.mark.slow
-def test_a_handler_to_which_it_matters_how_a_dict_was_filled_is_shown():
-    (text,) = suspicions(Firstcomer)
-    assert "C.on_timer('decide') depends on a dict's insertion order" in text
-    assert suspicions(Broadcasts) == suspicions(Broadcasts, network="fifo") == ()
+def test_a_search_keeps_the_order_of_dicts_only_if_a_handler_depends_on_it():
+    wins = [sometimes(name, lambda s, name=name: s["C"].decided == name) for name in "AB"]
+    result = explore(dict.fromkeys("ABC", Firstcomer), wins)
+    assert result.cluster.dict_order and not result.suspicions
+    assert [finding.status for finding in result.findings[:2]] == ["ok", "ok"]
+    assert result.trace("B").state(len(result.trace("B")) - 1)["C"]["decided"] == "B"
+    sorted_search = explore(dict.fromkeys("ABC", Firstcomer), audit=False).cluster
+    assert "C.on_timer('decide') depends on a dict's insertion order" in suspect(sorted_search)[0][0]
+    for network in ("unordered", "fifo"):
+        assert not explore(dict.fromkeys("ABC", Broadcasts), network=network).cluster.dict_order
+
+
+def test_sorting_a_dict_never_causes_a_false_counterexample_even_without_the_audit():
+    class Oldest(Node):
+        def on_start(self, ctx):
+            self.waiting, self.served = {9: "first", 10: "second"}, None
+            ctx.set_timer("serve", 1)
+
+        def on_timer(self, ctx, timer):
+            self.served = next(iter(self.waiting.values()))
+
+    assert explore({"A": Oldest}, [always("in order", lambda s: s["A"].served != "second")], audit=False).ok
 
 
 def test_the_text_of_a_result_names_what_is_suspicious():

@@ -644,10 +644,10 @@ def test_a_handler_that_raises_violates_a_property_of_every_exploration(handler)
         (object(), "self.x: object"),
         (float("nan"), "NaN"),
         ({1: [object()]}, "object"),
-        (lambda: 1, "function"),
+        (iter([]), "list_iterator"),
     ],
 )
-def test_a_node_that_keeps_what_is_not_plain_fails(field, words):
+def test_a_node_that_keeps_an_unsupported_value_fails(field, words):
     class Keeps(Node):
         def on_start(self, ctx):
             self.x = field

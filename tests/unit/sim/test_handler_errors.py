@@ -75,7 +75,7 @@ def test_an_error_without_a_line_is_shown_too():
             self.thing = object()
 
     (warning,) = printed(lambda: simulate({"A": KeepsAnObject}))
-    assert "TypeError in on_start: A can't store this value in self.thing" in warning
+    assert "TypeError in on_start: A can't store self.thing" in warning
 
 
 def test_the_line_of_a_notebook_cell_is_shown():

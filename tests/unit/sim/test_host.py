@@ -1,4 +1,4 @@
-"""The host: a handler as a pure function of plain data."""
+"""The host: a handler as a pure function of its state and input."""
 
 from collections import defaultdict
 from pathlib import Path
@@ -6,7 +6,8 @@ from pathlib import Path
 import pytest
 
 from faultlab.sim import Constant, Network, Node, Scenario, World
-from faultlab.sim.host import KEPT_AS, LINE_CHARS_MAX, TRACEBACK_CHARS_MAX, Abort, Elsewhere, HandlerFailed, Host
+from faultlab.sim.codec import pack, unpack
+from faultlab.sim.host import LINE_CHARS_MAX, TRACEBACK_CHARS_MAX, Abort, Elsewhere, HandlerFailed, Host
 from faultlab.sim.plain import literal, plain
 from faultlab.sim.streams import stream_text
 
@@ -94,15 +95,13 @@ class Keeps(Node):
         ctx.send(sender, self.log)
 
 
-def test_what_a_node_keeps_comes_back_as_it_was_though_only_plain_data_leaves_the_host():
-    host = Host(Keeps)
-    outcome = host.step(step("start"))
+def test_what_a_node_keeps_comes_back_with_its_types_even_after_a_trip_through_the_judge():
+    outcome = Host(Keeps).step(step("start"))
     for message in "xy":
-        assert literal(plain(outcome, 0, met := [])) == literal(outcome) and met == []
-        outcome = Host(Keeps).step(step("message", "B", message, fields=outcome["fields"]))
-    assert outcome["fields"].pop(KEPT_AS) == {"votes": "defaultdict(set)", "log": "Log"}
+        host, in_the_judge = Host(Keeps), unpack(pack(outcome["fields"]))
+        outcome = host.step(unpack(pack(step("message", "B", message, fields=in_the_judge)), host.classes))
     assert outcome["fields"] == {"votes": {"x": {"B"}, "y": {"B"}}, "log": [(None, "x"), ((None, "x"), "y")], "term": 1}
-    assert type(outcome["effects"][0][2]) is list
+    assert type(outcome["effects"][0][2]) is Log
 
 
 class Wrong(Node):
@@ -126,7 +125,7 @@ class Wrong(Node):
         ("exit", "SystemExit in on_message"),
         (
             "keep",
-            "TypeError in on_message: A can't store this value in self.file: object is not plain data",
+            "TypeError in on_message: A can't store self.file: object objects can't be copied",
         ),
         ("deep", "RecursionError in on_message"),
     ],

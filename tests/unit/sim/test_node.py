@@ -54,24 +54,24 @@ class Role(StrEnum):
     LEADER = "leader"
 
 
-def test_what_extends_plain_data_is_sent_answered_and_stored_as_what_it_extends(ctx):
+def test_messages_responses_and_the_disk_keep_their_types(ctx):
     votes = defaultdict(lambda: 0, {Role.LEADER: Counter("aa")})
-    ctx.send("B", (Role.LEADER, votes))
+    ctx.send("B", votes)
     ctx.reply("ann.1", votes)
     ctx.refuse("ann.2", votes)
     ctx.disk["votes"] = votes
-    assert {repr(effect[2]) for effect in ctx.effects} == {"('leader', {'leader': {'a': 2}})", "{'leader': {'a': 2}}"}
-    assert repr(ctx.commit()) == "{'votes': {'leader': {'a': 2}}}"
+    assert {repr(copy) for copy in (*(effect[2] for effect in ctx.effects), ctx.commit()["votes"])} == {repr(votes)}
 
 
-class Thing:
-    pass
+def test_a_defaultdict_whose_factory_needs_the_node_is_sent_without_the_factory(ctx):
+    ctx.send("B", defaultdict(lambda: len(ctx.peers), a=1))
+    assert (ctx.effects[0][2], ctx.effects[0][2].default_factory) == ({"a": 1}, None)
 
 
-@pytest.mark.parametrize("thing", [Thing(), Thing, lambda: 1, b"x", math.nan, [Thing()], {"a": (math.nan,)}])
-def test_a_message_or_an_answer_that_is_not_plain_data_is_refused_and_nothing_is_sent(ctx, thing):
+@pytest.mark.parametrize("thing", [object(), Node(), math.nan, [iter([])], {"a": (math.nan,)}])
+def test_an_unsupported_message_or_response_is_rejected_and_nothing_is_sent(ctx, thing):
     for attempt in (lambda: ctx.send("B", thing), lambda: ctx.broadcast(thing), lambda: ctx.reply("ann.1", thing)):
-        with pytest.raises(TypeError, match="plain data"):
+        with pytest.raises(TypeError, match=r"^A can't send (message|result)"):
             attempt()
     assert ctx.effects == []
 
@@ -127,9 +127,9 @@ def test_the_keys_of_a_disk_are_texts(ctx):
         ctx.commit()
 
 
-def test_a_disk_holds_plain_data_only(ctx):
-    ctx.disk["x"] = Thing()
-    with pytest.raises(TypeError, match="Thing is not plain data"):
+def test_an_unsupported_value_on_the_disk_is_rejected(ctx):
+    ctx.disk["x"] = object()
+    with pytest.raises(TypeError, match=r"A can't store ctx.disk\['x'\]: object objects"):
         ctx.commit()
 
 

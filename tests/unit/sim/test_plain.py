@@ -4,6 +4,7 @@ import math
 from collections import Counter, OrderedDict, defaultdict
 from enum import IntEnum, StrEnum
 from itertools import pairwise
+from random import Random
 from typing import NamedTuple
 
 import pytest
@@ -96,18 +97,14 @@ def test_the_infinities_are_plain_data():
     assert from_literal(literal([math.inf, -math.inf])) == [math.inf, -math.inf]
 
 
-class Thing:
-    pass
-
-
-@pytest.mark.parametrize("value", [Thing(), Thing, len, b"x", 1j, frozenset(), range(3), ..., iter([])])
+@pytest.mark.parametrize("value", [object(), ..., iter([]), math, {}.keys(), ValueError(), Random()])
 def test_an_object_is_refused_by_the_name_of_its_class(value):
     for function in (plain, literal):
-        with pytest.raises(TypeError, match=f"{type(value).__name__} is not plain data"):
+        with pytest.raises(TypeError, match=f"{type(value).__name__} objects can't be copied"):
             function([1, {"a": value}])
 
 
-# What extends plain data
+# Subclasses, and the released helpers for them (`sim/legacy.py`)
 
 
 class Votes(dict):
@@ -224,9 +221,8 @@ def local():
     ],
 )
 def test_what_would_not_come_back_as_it_was_is_refused_with_what_to_write_instead(value, advice):
-    for function in (plain, lambda v: kinds(v, known)):
-        with pytest.raises(TypeError, match=advice):
-            function([value])
+    with pytest.raises(TypeError, match=advice):
+        kinds([value], known)
     assert plain([value], 0, []) == [value]  # a network carries the data in it
 
 
@@ -265,7 +261,10 @@ def test_data_may_be_nested_as_deep_as_is_said_and_no_deeper():
         "x",
         "len([])",
         "__import__('os')",
-        "b'x'",
+        "Entry[nothing]()",
+        "deque[standard](3)",
+        "Role[enum](value=1)",
+        "Entry(**{1: 2})",
         "1+2j",
         "...",
         "nan",

@@ -204,10 +204,22 @@ def test_a_witness_cannot_pass_for_an_invariant_of_the_same_name():
         simulate({"A": Ticks}, properties=twins)
 
 
-def test_a_history_that_the_search_did_not_record_is_not_judged():
-    prop = always("causal", lambda s: causal(s.history()))
-    finding = explore({"A": Amnesiac}, [prop], clients=WRITE_AND_READ, audit=False).findings[0]
-    assert finding.status == "violated" and "with history=True" in finding.because
+@pytest.mark.parametrize("kind", [always, sometimes, eventually])
+@pytest.mark.parametrize("node", [Amnesiac, Node], ids=["responds", "never responds"])
+def test_forgetting_history_is_an_error_that_says_so(kind, node):
+    with pytest.raises(ValueError, match=r"^client requests weren't recorded; call explore with history=True$"):
+        explore({"A": node}, [kind("causal", lambda s: causal(s.history()))], clients=WRITE_AND_READ, audit=False)
+
+
+def test_a_predicate_that_hides_the_missing_history_proves_nothing():
+    def careless(s):
+        try:
+            return causal(s.history())
+        except ValueError:
+            return True
+
+    finding = explore({"A": Amnesiac}, [always("causal", careless)], clients=WRITE_AND_READ, audit=False).findings[0]
+    assert finding.status == "open" and "with history=True" in finding.because
 
 
 def test_the_generals_results_are_true_only_on_success_and_a_failure_is_still_detected():

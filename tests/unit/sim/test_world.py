@@ -5,6 +5,7 @@ import json
 import os
 import subprocess
 import sys
+import threading
 from collections import Counter
 from pathlib import Path
 
@@ -656,7 +657,8 @@ def test_what_is_due_at_one_moment_happens_in_the_order_in_which_it_was_planned_
 
 
 class Kept:
-    pass
+    def __init__(self):
+        self.lock = threading.Lock()
 
 
 def boom(*_args):
@@ -667,8 +669,8 @@ def keep_object(self, ctx, *_args):
     self.thing = Kept()
 
 
-def keep_context(self, ctx, *_args):
-    self.ctx = ctx
+def send_context(self, ctx, *_args):
+    ctx.send("B", ctx)
 
 
 def keep_nan(self, ctx, *_args):
@@ -697,11 +699,11 @@ def recurse(self, ctx, *_args):
 
 MISTAKES = [
     (boom, "ValueError in {}: the reason in two lines"),
-    (keep_object, "TypeError in {}: A can't store this value in self.thing: Kept is not plain data"),
-    (keep_context, "TypeError in {}: A can't store this value in self.ctx:"),
-    (keep_nan, "TypeError in {}: A can't store this value in self.rate: NaN"),
-    (send_object, "TypeError in {}: Kept is not plain data"),
-    (store_object, "TypeError in {}: Kept is not plain data"),
+    (keep_object, "TypeError in {}: A can't store self.thing.lock: lock objects can't be copied"),
+    (send_context, "TypeError in {}: A can't send message: a node and its ctx can't be given to another node"),
+    (keep_nan, "TypeError in {}: A can't store self.rate: NaN"),
+    (send_object, "TypeError in {}: A can't send message"),
+    (store_object, "TypeError in {}: A can't store ctx.disk["),
     (store_number_as_key, "TypeError in {}: a key of ctx.disk must be a str, not int"),
     (lambda self, ctx, *_a: ctx.send("Z", 1), "ValueError in {}: A can't send to 'Z': no such node"),
     (lambda self, ctx, *_a: ctx.set_timer("t", -1), "ValueError in {}: timer 't': delay_s must be a finite number"),
@@ -745,7 +747,7 @@ def test_a_mistake_in_a_handler_is_a_crash_of_that_node_and_nothing_that_the_han
     said, (traceback,) = error.detail, trace.tracebacks.values()
     assert said.startswith(line.format(handler))
     assert len(said.splitlines()) == 1
-    assert Path(__file__).name in traceback or "can't store" in said or "ctx.disk" in said or "Kept" in said
+    assert Path(__file__).name in traceback or "can't store" in said or "ctx.disk" in said
     assert [(e.node, e.detail) for e in trace.of("crash")] == [("A", "error")]
     assert not trace.of("note")
     assert [e.node for e in trace.of("send")] == ["B"]

@@ -11,8 +11,8 @@
 3. A fault added at the cursor forks the future. Python replays from the same seed, so the events before it are the same
    ones, and only those after them travel (`Wire`): the browser says which trace it `have`s, the answer says how many of
    its leading events are `kept`. A browser that has another trace, or none, is sent the whole.
-4. Everything that nodes keep and send is shown as a Python literal, and travels as text in a table of strings. It is
-   never HTML.
+4. Everything that nodes keep and send is shown much as Python would print it (`sim/text.py`), and travels as text in a
+   table of strings. It is never HTML.
 
 A topic subclasses `PlayerPanel`: it says what is run (`scenario`) and what the panel consists of (`describe`), and may
 have views of its own (`playerPicture` in `player.js`).
@@ -39,9 +39,10 @@ from faultlab.i18n import _, ngettext
 from faultlab.sim.faults import Fault, Schedule, flat
 from faultlab.sim.handler_errors import with_location
 from faultlab.sim.node import Factory, label
-from faultlab.sim.plain import Plain, literal
+from faultlab.sim.plain import Plain
 from faultlab.sim.properties import Property, judge
 from faultlab.sim.scenario import Client, Network, Scenario
+from faultlab.sim.text import readable
 from faultlab.sim.timeline import Timeline
 from faultlab.sim.trace import GONE, KINDS, Trace
 from faultlab.widgets.kit import modules
@@ -66,7 +67,7 @@ Answers = Callable[[Trace], Mapping[str, Mapping[str, str]]]
 def _shown(value: Plain) -> str:
     # Most values are small tuples of these, and then Python's own form is the same, and quicker.
     flat_tuple = type(value) is tuple and SIMPLE.issuperset(map(type, value))
-    text = repr(value) if flat_tuple or type(value) in SIMPLE else literal(value)
+    text = repr(value) if flat_tuple or type(value) in SIMPLE else readable(value)
     return text if len(text) <= TEXT_MAX else f"{text[:TEXT_MAX]}… ({len(text)})"
 
 
@@ -141,7 +142,7 @@ class Wire:
             "kind": _packed("B", [NUMBER_OF[kind] for kind in kinds]),
             "node": _packed("b", [names[name] for name in nodes]),
             "other": _packed("b", [names[name] for name in others]),
-            "number": _packed("i", numbers),
+            "number": _packed("i", [n if n < 2**31 else -1 for n in numbers]),  # a client's time may not fit
             "detail": _packed("i", [p[0] for p in pairs]),
             "extra": _packed("i", [p[1] for p in pairs]),
             "change_event": _packed("i", [c[0] for c in changed]),

@@ -4,7 +4,7 @@ import { clamp, html, line, mark, marks, OWN_KEYS, placeIn, round, setAttributes
 import { button } from "../controls.js";
 import { makeVerdicts } from "./states.js";
 import { nodeSign, shortened, SPACE, SpaceDiagram, textWidth, messageWords, ZOOM_STEP } from "./space.js";
-import { cutsAt, inFlight, nextOf, roleAt, statusAt } from "./trace.js";
+import { bare, cutsAt, inFlight, nextOf, roleAt, statusAt } from "./trace.js";
 
 const HEIGHT = { tools: 32, diagram: 366, verdicts: 24, graph: 164 };
 const SIDE_PX = 196;
@@ -232,7 +232,6 @@ function drawNodes(group, player, places, { width, height, r, inside, roles, tol
 // The role of a node and the field that matters first, as "leader, term 3"; the role alone where there is no room for both.
 function roleWords(player, who, room) {
   const { trace, state, roleField, spec } = player;
-  const bare = (text) => (text ?? "").replace(/^['"]|['"]$/g, "");
   const role = roleField < 0 ? "" : bare(trace.texts[state[who * trace.fields.length + roleField]]);
   const others = spec.fields.filter((f) => trace.fields.indexOf(f) !== roleField).slice(0, 1)
     .map((f) => [f, player.value(who, f)]).filter(([, v]) => v !== null && v.length < 14).map(([f, v]) => `${f} ${bare(v)}`);

@@ -250,8 +250,13 @@ export const cutsAt = (trace, index) => trace.cuts.findLast(([i]) => i <= index)
 // Which texts mean that a node leads, asks to lead, or follows: by the usual words, in whatever field holds the role.
 const ROLE_WORDS = { leader: "leader", primary: "leader", coordinator: "leader", master: "leader", candidate: "candidate", "pre-candidate": "candidate" };
 
+// A string without its quotes, or an enum member without its class: "LEADER" for Role.LEADER.
+export function bare(text) {
+  return String(text ?? "").replace(/^['"]|['"]$|^[A-Za-z_]\w*\.(?=\w+$)/g, "");
+}
+
 export function roleOf(text) {
-  return ROLE_WORDS[String(text ?? "").replace(/^['"]|['"]$/g, "").toLowerCase()] ?? "follower";
+  return ROLE_WORDS[bare(text).toLowerCase()] ?? "follower";
 }
 
 export function roleField(trace, names) {

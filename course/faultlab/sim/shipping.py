@@ -1,0 +1,137 @@
+"""A node's code as source text, so that the model checker's audit can run it in another process."""
+
+from __future__ import annotations
+
+import ast
+import builtins
+import dis
+import inspect
+import linecache
+import sys
+from collections.abc import Iterator, Mapping
+from functools import partial
+from types import BuiltinFunctionType, CodeType, FunctionType, ModuleType
+from typing import Any
+
+from faultlab.sim.codec import pack
+from faultlab.sim.messages import msg
+from faultlab.sim.parts import METHOD, STANDARD_TYPE
+from faultlab.sim.plain import literal, objects_in, plain
+
+NAME_CHARS_MAX = 100
+# The shipped code doesn't evaluate annotations, but `@dataclass` looks these up by name.
+_ANNOTATIONS = {"ClassVar": "typing", "InitVar": "dataclasses", "KW_ONLY": "dataclasses"}
+
+
+class NoSource(Exception):
+    """Another process cannot run the code, or does not answer; the message says why."""
+
+
+def shipped(factory: Any) -> str:
+    """Python source that defines `shipped_factory` in an empty module, with what it needs; NoSource if that is not
+    possible.
+
+    A class of an importable module is imported. One of a notebook is sent as its text, together with the functions,
+    classes, modules and constants of the notebook that it names.
+    """
+    parts: dict[str, str] = {}
+    expression = _expression(factory, parts)
+    return "\n".join(["from __future__ import annotations", *parts.values(), f"shipped_factory = {expression}", ""])
+
+
+def _expression(item: Any, parts: dict[str, str]) -> str:
+    """Python for a factory or an argument of one; what it names is put into `parts`."""
+    if isinstance(item, partial):
+        parts.setdefault("functools", "import functools")
+        given = [_expression(value, parts) for value in (item.func, *item.args)]
+        given += [f"{name}={_expression(value, parts)}" for name, value in item.keywords.items()]
+        return f"functools.partial({', '.join(given)})"
+    if isinstance(item, type | FunctionType) or _is_importable(item):
+        if not item.__qualname__.isidentifier():
+            raise NoSource(
+                msg("{name} must be defined at the top level of a module or notebook", name=item.__qualname__)
+            )
+        module = sys.modules.get(item.__module__)
+        _collect(item.__name__, item, vars(module) if module else {}, parts)
+        return item.__name__
+    return _constant(repr(item)[:NAME_CHARS_MAX], item, parts)
+
+
+def _constant(name: str, value: Any, parts: dict[str, str]) -> str:
+    try:
+        objects = list(objects_in(plain(value)))
+    except TypeError as error:
+        raise NoSource(msg("{name} can't be copied to another process", name=name)) from error
+    if not objects:
+        return literal(value)
+    kinds = dict.fromkeys(found.kind for found in objects if found.form not in (STANDARD_TYPE, METHOD))
+    parts.setdefault("_codec", "from faultlab.sim import codec as _codec")
+    return f"_codec.unpack({pack(value)!r}, _codec.Classes({', '.join(_expression(kind, parts) for kind in kinds)}))"
+
+
+def _collect(name: str, item: Any, names: Mapping[str, Any], parts: dict[str, str]) -> None:
+    """Put the definition of `name` into `parts`, after everything that it needs."""
+    if name in parts or getattr(builtins, name, None) is item:
+        return
+    if isinstance(item, ModuleType):
+        parts[name] = f"import {item.__name__} as {name}"
+    elif _is_importable(item):
+        parts[name] = f"from {item.__module__} import {item.__qualname__} as {name}"
+    elif isinstance(item, type | FunctionType):
+        source = _source(name, item, names)
+        for word, module in _ANNOTATIONS.items():
+            if word in source:
+                parts.setdefault(word, f"from {module} import {word}")
+        parts[name] = ""  # it may name itself
+        for used in sorted(_globals_of(compile(source, "<shipped>", "exec"))):
+            if used in names and used != name:
+                _collect(used, names[used], names, parts)
+        parts.pop(name)
+        parts[name] = source
+    else:
+        parts[name] = f"{name} = {_constant(name, item, parts)}"
+
+
+def _is_importable(item: Any) -> bool:
+    if not isinstance(item, type | FunctionType | BuiltinFunctionType) or item.__module__ in ("__main__", None):
+        return False
+    home = sys.modules.get(item.__module__)
+    return item.__module__ in sys.builtin_module_names or bool(getattr(home, "__file__", None))
+
+
+def _source(name: str, item: type | FunctionType, names: Mapping[str, Any]) -> str:
+    """The statement that defines a class or function under this name; NoSource if it can't be found."""
+    # A class doesn't know its notebook cell, but its methods do.
+    functions = [item] if isinstance(item, FunctionType) else vars(item).values()
+    for code in (f.__code__ for f in map(inspect.unwrap, filter(inspect.isfunction, functions))):
+        for lines, text in _definitions(item.__name__, "".join(linecache.getlines(code.co_filename))):
+            if code.co_firstlineno in lines:
+                return text if name == item.__name__ else f"{text}\n{name} = {item.__name__}"
+    # Without methods, take the latest definition in the script, or in IPython's list of the cells that were run.
+    for cell in reversed(names.get("_ih") or ["".join(linecache.getlines(names.get("__file__", "")))]):
+        if found := list(_definitions(name, cell)):
+            return found[-1][1]
+    raise NoSource(msg("the source code of {name} isn't available", name=item.__name__))
+
+
+def _definitions(name: str, source: str) -> Iterator[tuple[range, str]]:
+    """The line numbers and the text of each statement that defines a name, such as `Point = namedtuple(...)`."""
+    try:
+        tree = ast.parse(source)
+    except SyntaxError:
+        return
+    for node in ast.walk(tree):
+        if isinstance(node, ast.ClassDef | ast.FunctionDef) and node.name == name:
+            first = min(part.lineno for part in (node, *node.decorator_list))
+            yield range(first, (node.end_lineno or first) + 1), ast.unparse(node)
+        elif isinstance(node, ast.Assign) and node in tree.body and ast.unparse(node.targets[0]) == name:
+            yield range(0), ast.unparse(node)
+
+
+def _globals_of(code: CodeType) -> set[str]:
+    """The names that a piece of code, or code inside it, looks up outside of itself."""
+    found = {i.argval for i in dis.get_instructions(code) if i.opname in ("LOAD_GLOBAL", "LOAD_NAME")}
+    for constant in code.co_consts:
+        if isinstance(constant, CodeType):
+            found |= _globals_of(constant)
+    return found
