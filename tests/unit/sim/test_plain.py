@@ -183,7 +183,7 @@ def told(value):
 def test_what_extends_plain_data_is_the_same_again_when_its_classes_are_told_in_plain_data(value):
     met = []
     bare, classes = plain(value, 0, met), kinds(value, known)
-    assert literal(bare) == literal(value) == literal(from_literal(literal(value)))
+    assert bare == value and literal(value) == literal(from_literal(literal(value)))
     assert kinds(bare, known) is None and bool(met) == (classes is not None)
     if met:
         # As far as text, in whatever order the dicts are filled there.
