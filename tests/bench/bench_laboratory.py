@@ -7,6 +7,8 @@
    handlers on live objects, copies the whole state with `copy.deepcopy` for each transition, and knows its states by
    the same text. Both find the same number of states.
 3. Five resource managers, 8,832 states: how long it takes, and the peak of memory for each state.
+4. For nodes that use only built-in data, both engines take at most 1.1 times the CPU time that they took at commit
+   BASELINE, before they supported other types. The two versions take turns, and each one's best round counts.
 
 Run it by `make bench`. It exits with 1 when a statement does not hold.
 """
@@ -14,17 +16,23 @@ Run it by `make bench`. It exits with 1 when a statement does not hold.
 from __future__ import annotations
 
 import copy
+import json
+import os
+import subprocess
 import sys
+import tempfile
 import time
 import tracemalloc
 from collections.abc import Callable, Iterator
+from pathlib import Path
 from statistics import median
 from typing import Any
 
 import simpy
 
+from faultlab.models.raft import Raft
 from faultlab.models.two_phase_commit import specified
-from faultlab.sim import Constant, Network, Node, Scenario, World, explore
+from faultlab.sim import Client, Constant, Network, Node, Scenario, World, always, explore, simulate
 from faultlab.sim.node import CANCEL, SEND, TIMER, Context
 from faultlab.sim.plain import literal
 
@@ -32,6 +40,9 @@ ROUNDS, MESSAGES = 9, 60_000
 WITHOUT_TRACE_MIN, WITH_TRACE_MIN, CHECKER_MIN = 3.0, 1.0, 5.0
 STATES = {3: 288, 5: 8_832}
 SECONDS_MAX = 10.0
+BASELINE, BASELINE_ROUNDS, SLOWDOWN_MAX = "87370a5d", 7, 1.1
+MEASURE = "--measure"
+ROOT = Path(__file__).resolve().parents[2]
 
 
 # 1. Ping-pong
@@ -138,6 +149,54 @@ def our_search(count: int) -> tuple[int, float]:
     return result.states, result.states / (time.process_time() - begun)
 
 
+# 4. Built-in data, beside an earlier commit
+
+
+def workloads() -> dict[str, Callable[[], object]]:
+    raft = dict.fromkeys("ABC", Raft)
+    writes = [Client("ann", [("write", "x", n) for n in range(100)], "A B C", retry=True)]
+    watched = [always("terms", lambda s: all(node.term >= 0 for node in s.up))]
+    return {
+        "ping-pong, no trace": lambda: ours(record=False),
+        "ping-pong, full trace": lambda: ours(record=True),
+        "Raft, simulated": lambda: simulate(raft, 60, clients=writes),
+        "Raft, simulated with a property": lambda: simulate(raft, 60, clients=writes, properties=watched),
+        "Raft, model-checked": lambda: explore(raft, watched, timers=2, depth_max=9, audit=False),
+        "two-phase commit, model-checked": lambda: our_search(4),
+    }
+
+
+def cpu_s(run: Callable[[], object]) -> float:
+    begun = time.process_time()
+    run()
+    return time.process_time() - begun
+
+
+def measured(root: Path) -> dict[str, float]:
+    """The CPU time of each workload, in a new process that imports the course from `root`."""
+    environment = {**os.environ, "PYTHONPATH": str(root / "course"), "PYTHONHASHSEED": "0"}
+    command = [sys.executable, os.path.abspath(__file__), MEASURE]
+    return json.loads(subprocess.run(command, env=environment, stdout=subprocess.PIPE, check=True).stdout)
+
+
+def as_fast_as_before() -> bool:
+    archive = subprocess.run(["git", "archive", BASELINE, "course/faultlab"], cwd=ROOT, capture_output=True)
+    if archive.returncode:
+        sys.exit(f"Can't read commit {BASELINE}. Run this benchmark in a clone with the full history.")
+    with tempfile.TemporaryDirectory() as baseline:
+        subprocess.run(["tar", "x"], cwd=baseline, input=archive.stdout, check=True)
+        rounds = [(measured(ROOT), measured(Path(baseline))) for _ in range(BASELINE_ROUNDS)]
+    print(f"\n{'CPU seconds':<70}{'now':>12}{BASELINE:>12}{'ratio':>8}{'at most':>10}")
+    good = True
+    for name in rounds[0][0]:
+        now_s, before_s = (min(pair[side][name] for pair in rounds) for side in (0, 1))
+        within = now_s / before_s <= SLOWDOWN_MAX
+        print(f"{name:<70}{now_s:>12.3f}{before_s:>12.3f}{now_s / before_s:>8.2f}{SLOWDOWN_MAX:>10.2f}", end="")
+        print("" if within else "  MISSED")
+        good &= within
+    return good
+
+
 # The report
 
 
@@ -170,8 +229,11 @@ def main() -> bool:
         f"\ntwo-phase commit, 5 managers: {result.states:,} states, {result.generated:,} transitions, {seconds:.1f} s,"
         f" {result.handled} handlers run, {peak / result.states:,.0f} bytes a state at the peak"
     )
-    return good and result.states == STATES[5] and seconds < SECONDS_MAX
+    return as_fast_as_before() and good and result.states == STATES[5] and seconds < SECONDS_MAX
 
 
 if __name__ == "__main__":
-    sys.exit(not main())
+    if sys.argv[1:] == [MEASURE]:
+        print(json.dumps({name: cpu_s(run) for name, run in workloads().items()}))
+    else:
+        sys.exit(not main())

@@ -309,7 +309,7 @@ def _empty(kind: Any) -> Any:
 
 def filled(kind: Any, base: Any, contents: Any) -> Any:
     """An instance of `kind`, which extends `base`, with these contents."""
-    if type(contents) is not base:
+    if type(contents) is not base and (type(contents), base) != (SteadyDefaults, defaultdict):
         raise TypeError(f"{kind.__name__} extends {base.__name__}, not {type(contents).__name__}")
     if base in IMMUTABLE_BASES:
         return base.__new__(kind, contents)

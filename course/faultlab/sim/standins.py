@@ -30,7 +30,7 @@ from faultlab.sim.parts import (
     filled,
     short_name,
 )
-from faultlab.sim.text import literal, readable
+from faultlab.sim.text import fingerprint, readable
 
 NAME_CHARS_MAX = 500
 # The standard types that are safe to build from untrusted data, and the types of their arguments. A `range` or a
@@ -82,9 +82,9 @@ class StandIn(Described):
 class _ByValue(StandIn):
     # Python salts the hash of a string, so an attacker can't make these collide.
     def _key(self) -> str:
-        if "_literal" not in vars(self):
-            self._literal = literal(self)
-        return self._literal
+        if "_fingerprint" not in vars(self):
+            self._fingerprint = fingerprint(self)
+        return self._fingerprint
 
     def __eq__(self, other: object) -> bool:
         return self._key() == other._key() if isinstance(other, _ByValue) else NotImplemented
@@ -158,7 +158,8 @@ def _stand_in(parts: Parts) -> Any:
     if form == TUPLE:
         made = _class(short_name(name), _NamedTuple)(attributes.values())
     elif form in (OBJECT, ENUM) and args:
-        made = filled(_class(short_name(name), StandIn, type(args[0])), type(args[0]), args[0])
+        base = defaultdict if isinstance(args[0], defaultdict) else type(args[0])
+        made = filled(_class(short_name(name), StandIn, base), base, args[0])
     else:
         made = _class(short_name(name), _Code if form in (NAME, FUNCTION, METHOD) else _ByValue)()
     made._parts = parts
