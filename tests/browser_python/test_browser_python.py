@@ -64,6 +64,12 @@ def test_every_chapter_runs_through(python: Path, tmp_path: Path) -> None:
     assert any("from a recorded run" in cell["said"] or "показан сохранённый прогон" in cell["said"] for cell in cells)
 
 
+def test_nodes_can_use_the_same_values_as_in_jupyter(python: Path, tmp_path: Path) -> None:
+    table = (HERE.parent / "values.py").read_text(encoding="utf-8")
+    checks = ["for name in SUPPORTED: check_supported(name)", "for name in UNSUPPORTED: check_unsupported(name)"]
+    assert [cell["error"] or None for cell in ran(python, tmp_path, [[table, *checks]])] == [None] * 3
+
+
 def test_an_exercise_is_checked_with_calls_that_overlap(python: Path, tmp_path: Path) -> None:
     """A lock that is held during a request, an endless loop, and a server that a browser cannot start."""
     answers = build.in_language(build.read_source(build.ROOT / build.ASSIGNMENTS / "3.2-resilience.md"), "en").cells
