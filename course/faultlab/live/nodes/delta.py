@@ -89,14 +89,18 @@ def _key(key: Any, previous: Any, depth: int) -> Any:
 
 def _copy_all(values: list[Any], depth: int, copy: Copier) -> list[Any]:
     if len(values) >= ANCHOR and all_immutable(values, DEPTH_MAX - depth):
-        return values
+        return values.copy()
     return [value if type(value) in shapes.ATOMS else copy(value, None, depth + 1) for value in values]
 
 
 def _copy(old: list[Any], new: list[Any], matches: list[Match], depth: int, copy: Copier) -> list[Any]:
+    if matches == [Match(0, len(old), True)]:
+        return old
     copies: list[Any] = []
     for start, size, unchanged in matches:
-        if start is not None and unchanged:
+        if start is not None and unchanged and not copies:
+            copies = old[start : start + size]
+        elif start is not None and unchanged:
             copies += old[start : start + size]
         else:
             copies.append(copy(new[len(copies)], None if start is None else old[start], depth + 1))
@@ -104,7 +108,7 @@ def _copy(old: list[Any], new: list[Any], matches: list[Match], depth: int, copy
 
 
 def _identical(left: list[Any], right: list[Any]) -> bool:
-    return len(left) == len(right) and all(map(is_, left, right))
+    return left is right or (len(left) == len(right) and all(map(is_, left, right)))
 
 
 def diff(old: Any, new: Any) -> Change | None:
@@ -180,7 +184,7 @@ class _Open:
     def __init__(self, value: Any) -> None:
         self.template = value
         self.keys, items = shapes.split(value)
-        self.items: Any = set(items) if shapes.shape(type(value)) == shapes.SET else items
+        self.items: Any = set(items) if shapes.shape(type(value)) == shapes.SET else items.copy()
 
 
 def _apply(value: Any, change: Change, classes: Classes | None) -> Any:

@@ -128,7 +128,9 @@ def match_entries(
 def _run(old: list[Any], i: int, new: list[Any], j: int, limit: int | None = None) -> int:
     """How many items in a row are the same, from `old[i]` and `new[j]` on."""
     limit = min(len(old) - i, len(new) - j) if limit is None else limit
-    done, block, growth = 0, 1, 8
+    # The usual case is a log of shared entries that has only grown, which needs no slices.
+    done = next(compress(range(limit), map(is_not, old, new)), limit) if i == j == 0 else 0
+    block, growth = 1, 8
     while block := min(block, limit - done):
         if same(old[i + done : i + done + block], new[j + done : j + done + block]):
             done += block

@@ -42,7 +42,9 @@ def same_class(left: Any, right: Any) -> bool:
 
 
 def split(value: Any) -> tuple[list[Any] | None, list[Any]]:
-    """New lists of the keys (None for a sequence or a set) and the items."""
+    """The keys (None for a sequence or a set) and the items. A list's items are the list itself, not a copy."""
+    if type(value) is list:
+        return None, value
     if type(value) not in _SHAPES:
         _form, _kind, args, attributes = parts.take_apart(value)
         return [*range(len(args)), *attributes], [*args, *attributes.values()]
