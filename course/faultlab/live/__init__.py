@@ -57,6 +57,7 @@ _MODULES = {
     "etcd_lock": "etcd_fencing",
     "failover_recording": "etcd_run",
     "failover_run": "etcd_run",
+    "kill_leaders": "nodes.drill",
     "postgres_failover": "postgres.recorded",
     "postgres_lab": "postgres.recorded",
     "postgres_stale_reads": "postgres.recorded",

@@ -33,6 +33,9 @@ class ProgressLine:
         size = _("{done} of {total} MB", done=round(done_bytes / 1e6), total=round(total_bytes / 1e6))
         self._draw(f"{self._title} [{'#' * filled:-<{WIDTH}}] {size}")
 
+    def show(self, step: str) -> None:
+        self._draw(f"{step}...")
+
     def finish(self, message: str) -> None:
         self._erase()
         print(message, file=self._stream, flush=True)

@@ -1,0 +1,208 @@
+"""A failover drill: kill the leader of a real cluster again and again under load, and check what the clients saw.
+
+Each client repeats three calls. It writes a key of its own, which is read back at the end to find lost writes. Then it
+reads a shared key and replaces that value with a compare-and-set, which gives the linearizability checker contention.
+
+On loopback, replication takes about a millisecond, so a plain kill almost never catches a write that only the leader
+has. Every other kill therefore starts with a short partition, during which the leader gets one more write.
+
+Killing one node at a time never tests the disk, because the other two still have the log in memory. So before the
+final reads, the drill kills and restarts all three.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import itertools
+import math
+import os
+import threading
+import time
+from concurrent.futures import Future, ThreadPoolExecutor
+from typing import TYPE_CHECKING, Any
+
+from faultlab.i18n import N_, _, number
+from faultlab.live.browser import IN_BROWSER, say_recorded
+from faultlab.live.nodes import recording
+from faultlab.live.nodes.errors import ClusterError, RejectedError
+from faultlab.live.nodes.report import DrillReport, Failover, completed
+from faultlab.live.progress import ProgressLine
+from faultlab.sim.node import Factory
+
+if TYPE_CHECKING:
+    from faultlab.live.nodes.cluster import NodeClient, NodeCluster
+
+NODES = "ABC"
+CLIENTS = ("ann", "bob", "cat", "dan", "eve", "fay", "gus", "hal")
+PROBE, SHARED_KEY = "probe", "x"
+KILLS_MAX = 100
+# The pause between a client's calls keeps the trace readable and the log short.
+THINK_S = 0.05
+STEADY_S = 0.1
+# Shorter than the course's election timeout, so the isolated node is still the only leader when it's killed.
+ISOLATION_S = 0.1
+ATTEMPT_S = 0.5
+
+
+def kill_leaders(node_class: Factory, kills: int = 3, clients: int = 3, *, timeout_s: float = 5.0) -> DrillReport:
+    """Run three nodes as real processes under `clients` concurrent clients, and SIGKILL the leader `kills` times.
+
+    The class must follow the contract of exercise 3.5: a `role` field, and the calls read, write, and cas, each applied
+    at most once. The drill stops early, and the report says why, if a handler raises or the cluster is unavailable for
+    `timeout_s`. Where processes can't run, such as in a browser, this returns a recording of the reference Raft.
+    """
+    _check_arguments(node_class, kills, clients, timeout_s)
+    if IN_BROWSER:
+        say_recorded(_("A cluster of processes"))
+        return recording.load()
+    if os.name != "posix":
+        print(_("A real cluster needs Linux, macOS, or WSL, so this output is from a recorded run."))
+        return recording.load()
+    from faultlab.live.nodes.cluster import NodeCluster
+
+    cluster = NodeCluster(dict.fromkeys(NODES, node_class), quiet=True)
+    # The cluster stops first, which ends the calls that the pool's threads are waiting for.
+    with ThreadPoolExecutor(clients + 1) as pool, ProgressLine(_("Starting the cluster")) as progress, cluster:
+        drill, problem = _Drill(cluster, pool, CLIENTS[:clients], timeout_s), ""
+        try:
+            drill.run(kills, progress)
+        except (ClusterError, TimeoutError) as error:
+            problem = str(error)
+        finally:
+            drill.done.set()
+    return DrillReport(cluster.history(), drill.failovers, cluster.trace, cluster.errors(), problem)
+
+
+def _check_arguments(node_class: Any, kills: Any, clients: Any, timeout_s: Any) -> None:
+    if not callable(node_class):
+        raise TypeError(_("kill_leaders needs a class, such as Raft, not {value}.", value=type(node_class).__name__))
+    for name, value, limit in (("kills", kills, KILLS_MAX), ("clients", clients, len(CLIENTS))):
+        if type(value) is not int or not 1 <= value <= limit:
+            values = {"name": name, "limit": limit, "value": repr(value)}
+            raise ValueError(_("{name} must be a whole number from 1 to {limit}, not {value}.", **values))
+    if not isinstance(timeout_s, int | float) or not 0 < timeout_s < math.inf:
+        values = {"name": "timeout_s", "value": repr(timeout_s)}
+        raise ValueError(_("{name} must be a positive, finite number, not {value}.", **values))
+
+
+class _Drill:
+    """One run. It raises ClusterError or TimeoutError if it can't continue."""
+
+    def __init__(
+        self, cluster: NodeCluster, pool: ThreadPoolExecutor, names: tuple[str, ...], timeout_s: float
+    ) -> None:
+        self.failovers: list[Failover] = []
+        self.done = threading.Event()
+        self._cluster, self._pool, self._timeout_s = cluster, pool, timeout_s
+        self._clients = [self._client(name) for name in names]
+        self._probes = itertools.count(1)
+
+    def run(self, kills: int, progress: ProgressLine) -> None:
+        self._cluster.leader(self._timeout_s)
+        self._await_write(N_("A leader was elected, but it didn't acknowledge a write within {seconds} s."))
+        load = [self._pool.submit(self._work, client) for client in self._clients]
+        for kill in range(1, kills + 1):
+            progress.show(_("Killing the leader: {kill} of {kills}", kill=kill, kills=kills))
+            self._fail_over(isolate=kill % 2 == 1)
+        self.done.set()
+        for future in load:
+            future.result()
+        progress.show(_("Restarting every node and reading the writes back"))
+        self._restart_all()
+        keys = [write.call[1] for write in completed(self._cluster.history(), "write")]
+        step = len(self._clients)
+        list(self._pool.map(self._read_back, self._clients, [keys[first::step] for first in range(step)]))
+
+    def _fail_over(self, isolate: bool) -> None:
+        cluster = self._cluster
+        time.sleep(STEADY_S)
+        self._stop_on_error()
+        leader = cluster.leader(self._timeout_s)
+        failover = Failover(leader, cluster.now_s(), None, isolate)
+        self.failovers.append(failover)
+        stranded = self._isolate(leader) if isolate else None
+        cluster.kill(leader)
+        if stranded is not None:
+            cluster.heal()
+            stranded.result()
+        self._await_write(N_("The cluster didn't acknowledge a write within {seconds} s of losing its leader."))
+        self.failovers[-1] = failover._replace(duration_s=cluster.now_s() - failover.at_s)
+        # Let the new leader replicate its write first. The old one could otherwise win again, and hide what it lost.
+        time.sleep(STEADY_S)
+        cluster.restart(leader)
+
+    def _restart_all(self) -> None:
+        self._stop_on_error()
+        for name in NODES:
+            self._cluster.kill(name)
+        for name in NODES:
+            self._cluster.restart(name)
+        self._await_write(N_("The cluster didn't acknowledge a write within {seconds} s of a full restart."))
+
+    def _stop_on_error(self) -> None:
+        if errors := self._cluster.errors():
+            raise ClusterError(str(errors[0]))
+
+    def _isolate(self, leader: str) -> Future[Any]:
+        """Cut the leader off from its peers, and send it a write that it can't replicate."""
+        self._cluster.partition([[leader], [name for name in NODES if name != leader]])
+        probe = self._cluster.client(PROBE, leader, timeout_s=self._timeout_s, retry=False)
+        stranded = self._pool.submit(_attempt, probe, self._probe_write())
+        time.sleep(ISOLATION_S)
+        # This question queues behind the write, so even on a busy machine the leader handles the write before it dies.
+        with contextlib.suppress(TimeoutError):
+            self._cluster.leader(ATTEMPT_S)
+        return stranded
+
+    def _await_write(self, complaint: str) -> None:
+        try:
+            self._client(PROBE).call(self._probe_write())
+        except (RejectedError, TimeoutError):
+            raise TimeoutError(_(complaint, seconds=number(self._timeout_s, 2))) from None
+
+    def _probe_write(self) -> tuple[str, str, int]:
+        count = next(self._probes)
+        return "write", f"{PROBE}-{count}", count
+
+    def _work(self, client: NodeClient) -> None:
+        for count in itertools.count(1):
+            key = f"{client.name}-{count}"
+            _attempt(client, ("write", key, count))
+            if self.done.wait(THINK_S):
+                return
+            seen = _attempt(client, ("read", SHARED_KEY))
+            if self.done.wait(THINK_S):
+                return
+            _attempt(client, ("cas", SHARED_KEY, seen, key))
+            if self.done.wait(THINK_S):
+                return
+
+    def _read_back(self, client: NodeClient, keys: list[str]) -> None:
+        for key in keys:
+            try:
+                client.call(("read", key))
+            except (RejectedError, TimeoutError):
+                values = {"key": key, "seconds": number(self._timeout_s, 2)}
+                raise TimeoutError(
+                    _("The cluster didn't respond to a read of {key} within {seconds} s.", **values)
+                ) from None
+
+    def _client(self, name: str) -> NodeClient:
+        return self._cluster.client(name, timeout_s=ATTEMPT_S, deadline_s=self._timeout_s)
+
+
+def _attempt(client: NodeClient, call: tuple[Any, ...]) -> Any:
+    """The reply, or None if there's none. Either way, the history has the outcome."""
+    try:
+        return client.call(call)
+    except (ClusterError, TimeoutError):
+        return None
+
+
+if __name__ == "__main__":
+    from faultlab.models.raft import Raft
+
+    print(report := kill_leaders(Raft))
+    if not report:
+        raise SystemExit("The drill failed, so the recording wasn't replaced.")
+    recording.save(report)

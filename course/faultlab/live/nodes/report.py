@@ -1,0 +1,209 @@
+"""The result of a leader-kill drill, and how a notebook or a terminal shows it."""
+
+from __future__ import annotations
+
+import html
+import statistics
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass
+from functools import cached_property
+from typing import Any, NamedTuple
+
+from faultlab.console import escape_controls
+from faultlab.i18n import _, ngettext, number
+from faultlab.live.nodes.window import window
+from faultlab.sim.handler_errors import HandlerError, with_location
+from faultlab.sim.history import OK, UNKNOWN, VIOLATED, Operation, Verdict, linearizable
+from faultlab.sim.messages import msg
+from faultlab.sim.trace import Trace
+from faultlab.wording import said
+
+LOST_SHOWN, FAILOVERS_SHOWN, VALUE_CHARS_MAX = 5, 5, 60
+# A failover's window opens a heartbeat early, and shows only the start of an outage that never ended.
+BEFORE_S, AFTER_S, STUCK_SHOWN_S = 0.06, 0.01, 1.0
+INFO = "info"
+SIGNS = {OK: "✓", VIOLATED: "✗", UNKNOWN: "?", INFO: "·"}
+COLORS = {OK: "#009E73", VIOLATED: "#D55E00", UNKNOWN: "#E69F00", INFO: "#56B4E9"}
+
+
+class Failover(NamedTuple):
+    """The leader `node` failed at `at_s` in the trace, and a write succeeded again `duration_s` later.
+
+    If it was `isolated` first, the failure starts with the partition. `duration_s` is None if no write succeeded.
+    """
+
+    node: str
+    at_s: float
+    duration_s: float | None
+    isolated: bool
+
+
+class LostWrite(NamedTuple):
+    """A write that was acknowledged at `acknowledged_s`, although a later read returned `found`."""
+
+    key: str
+    value: Any
+    found: Any
+    acknowledged_s: float
+
+
+@dataclass(frozen=True, repr=False, eq=False)
+class DrillReport:
+    """What `kill_leaders` saw. As a condition, it's true only if your class finished the drill and passed.
+
+    `problem` says why the drill stopped early, or is empty. If `recorded` is true, this is a stored run of the
+    reference Raft, which says nothing about your class.
+    """
+
+    history: Sequence[Operation]
+    failovers: Sequence[Failover]
+    _build_trace: Callable[[], Trace]
+    errors: Sequence[HandlerError] = ()
+    problem: str = ""
+    recorded: bool = False
+
+    @cached_property
+    def trace(self) -> Trace:
+        """Everything that happened, in the same form as a simulated run."""
+        return self._build_trace()
+
+    @cached_property
+    def acknowledged(self) -> list[Operation]:
+        """The writes that the cluster acknowledged. Each one has its own key."""
+        return completed(self.history, "write")
+
+    @cached_property
+    def lost(self) -> list[LostWrite]:
+        """The acknowledged writes that a later read didn't find."""
+        return [
+            LostWrite(write.call[1], write.call[2], read.result, write.returned_s or 0.0)
+            for write, read in self._read_back
+            if read.result != write.call[2]
+        ]
+
+    @cached_property
+    def _read_back(self) -> list[tuple[Operation, Operation]]:
+        reads = {read.call[1]: read for read in completed(self.history, "read")}
+        return [(write, reads[write.call[1]]) for write in self.acknowledged if write.call[1] in reads]
+
+    @cached_property
+    def verdict(self) -> Verdict:
+        """Whether the clients' history is linearizable."""
+        return linearizable(self.history)
+
+    def failover_trace(self, kill: int = 1) -> Trace:
+        """The part of `trace` around one kill (the first is 1), short enough to step through in `trace_panel`."""
+        if type(kill) is not int or not 1 <= kill <= len(self.failovers):
+            raise ValueError(
+                _("There's no kill number {kill}. Kills in this run: {n}.", kill=repr(kill), n=len(self.failovers))
+            )
+        node, at_s, duration_s, _isolated = self.failovers[kill - 1]
+        if self.trace.end_s < at_s + (duration_s or 0.0):
+            raise ValueError(_("The trace hit its size limit before kill {kill}. Choose an earlier one.", kill=kill))
+        end_s = min(at_s + (STUCK_SHOWN_S if duration_s is None else duration_s + AFTER_S), self.trace.end_s)
+        if self.recorded:
+            title = msg("Recording of the reference Raft: leader {node} is killed", node=node)
+        else:
+            title = msg("Kill {kill}: leader {node} fails", kill=kill, node=node)
+        return window(self.trace, at_s - BEFORE_S, end_s, title)
+
+    def __bool__(self) -> bool:
+        return self._headline()[0] == OK
+
+    def __repr__(self) -> str:
+        (status, headline), details = self._headline(), self._details()
+        lines = [f"{SIGNS[status]} {headline}", *(f"  {SIGNS[sign]} {text}" for sign, text in details)]
+        return escape_controls("\n".join(lines))
+
+    def _repr_html_(self) -> str:
+        status, headline = self._headline()
+        rows = "".join(
+            f'<div style="display:flex;gap:.5em;margin-top:.3em"><b style="flex:0 0 1em">{SIGNS[sign]}</b>'
+            f"<span>{html.escape(text)}</span></div>"
+            for sign, text in self._details()
+        )
+        return (
+            f'<div class="fl-card mathjax_ignore" style="border-left:4px solid {COLORS[status]};padding:.4em .9em;'
+            f'margin:.4em 0;overflow-wrap:anywhere"><b>{SIGNS[status]} {html.escape(headline)}</b>{rows}</div>'
+        )
+
+    def _headline(self) -> tuple[str, str]:
+        if self.recorded:
+            return INFO, _("This is a recording of the reference Raft. Your code didn't run.")
+        if self.errors:
+            return VIOLATED, _error_line(self.errors[0])
+        if self.problem:
+            return VIOLATED, self.problem
+        if not self.acknowledged:
+            return VIOLATED, _("The cluster didn't acknowledge any writes.")
+        if self.lost:
+            lost = len(self.lost)
+            return VIOLATED, ngettext(
+                "The cluster lost {n} acknowledged write.", "The cluster lost {n} acknowledged writes.", lost
+            )
+        if self.verdict.status == VIOLATED:
+            return VIOLATED, _("The cluster kept its writes, but returned inconsistent results.")
+        if self.verdict.status == UNKNOWN or len(self._read_back) < len(self.acknowledged):
+            return UNKNOWN, _("The drill was inconclusive. Run it again with fewer kills or clients.")
+        kills = len(self.failovers)
+        return OK, ngettext("The cluster survived {n} leader kill.", "The cluster survived {n} leader kills.", kills)
+
+    def _details(self) -> Iterator[tuple[str, str]]:
+        if not self.acknowledged:
+            return
+        yield from self._write_details()
+        reason = said(self.verdict.because)
+        summaries = {
+            OK: _("The history is linearizable: {reason}.", reason=reason),
+            VIOLATED: _("The history isn't linearizable: {reason}.", reason=reason),
+            UNKNOWN: _("Linearizability is undecided: {reason}.", reason=reason),
+        }
+        yield self.verdict.status, summaries[self.verdict.status]
+        for error in self.errors[1:]:
+            yield VIOLATED, _error_line(error)
+        yield from self._failover_details()
+
+    def _write_details(self) -> Iterator[tuple[str, str]]:
+        counts = {"acknowledged": len(self.acknowledged), "read": len(self._read_back), "lost": len(self.lost)}
+        status = VIOLATED if self.lost else OK if counts["read"] == counts["acknowledged"] else UNKNOWN
+        shown = {name: number(count) for name, count in counts.items()}
+        yield (
+            status,
+            _(
+                "Writes: {acknowledged} acknowledged, {read} read back after a restart of all nodes, {lost} lost.",
+                **shown,
+            ),
+        )
+        for key, value, found, at_s in self.lost[:LOST_SHOWN]:
+            values = {"key": key, "value": value, "at": number(at_s, 2), "found": repr(found)[:VALUE_CHARS_MAX]}
+            yield VIOLATED, _("{key} = {value} was acknowledged at {at} s, but read back as {found}.", **values)
+        if len(self.lost) > LOST_SHOWN:
+            yield INFO, _("The report's .lost attribute lists all the lost writes.")
+
+    def _failover_details(self) -> Iterator[tuple[str, str]]:
+        times_ms = [1000 * failover.duration_s for failover in self.failovers if failover.duration_s is not None]
+        if len(self.failovers) > FAILOVERS_SHOWN and times_ms:
+            values = {"median": number(statistics.median(times_ms)), "longest": number(max(times_ms))}
+            yield INFO, _("Failover time: the median was {median} ms, and the longest was {longest} ms.", **values)
+            return
+        for kill, (node, _at_s, duration_s, isolated) in enumerate(self.failovers, 1):
+            if isolated:
+                fault = _("Kill {kill}: leader {node} was isolated, then killed.", kill=kill, node=node)
+            else:
+                fault = _("Kill {kill}: leader {node} was killed.", kill=kill, node=node)
+            if duration_s is None:
+                yield VIOLATED, fault + " " + _("Writes never resumed.")
+            else:
+                yield INFO, fault + " " + _("Failover took {ms} ms.", ms=number(1000 * duration_s))
+
+
+def completed(history: Sequence[Operation], name: str) -> list[Operation]:
+    """The calls of one kind, such as "write", that got a reply."""
+    return [done for done in history if done.call[0] == name and not done.pending and not done.failed]
+
+
+def _error_line(error: HandlerError) -> str:
+    values = {"name": error.node, "error": said(with_location(error.error, error.traceback))}
+    if "NotImplementedError" in error.error:
+        return _("The class isn't finished yet. Node {name} crashed: {error}", **values)
+    return _("Node {name} crashed: {error}", **values)

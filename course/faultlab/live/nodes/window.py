@@ -1,0 +1,82 @@
+"""Cut a short, readable part out of a long trace."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator
+from typing import Any
+
+from faultlab.sim.messages import msg
+from faultlab.sim.trace import Row, Trace
+
+
+def window(trace: Trace, start_s: float, end_s: float, title: str) -> Trace:
+    """The events between two moments at which every node is up, with times counted from `start_s`.
+
+    It opens with each node's state and whatever was in flight. It omits a node's repeated rejections of one request,
+    because clients that poll for a new leader would crowd out the election.
+    """
+    first, end = trace.index_at(start_s) + 1, trace.index_at(end_s) + 1
+    states, pending = trace.state(first - 1), _pending_timers(trace, first)
+    opening = msg("state at {seconds} s into the run", seconds=round(float(start_s), 3))
+    rows: list[Row] = [(0.0, "note", node, "", -1, opening) for node in trace.nodes]
+    changes: dict[int, Any] = {at: states[node] for at, node in enumerate(trace.nodes)}
+    timers = {at: _shifted(pending[node], start_s) for at, node in enumerate(trace.nodes)}
+    rows += [(0.0, *trace.rows[index][1:]) for index in _in_flight(trace, first, end)]
+    tracebacks = {}
+    repeats = set(_repeated_rejections(trace, first, end))
+    for index in range(first, end):
+        if index in repeats:
+            continue
+        if index in trace.changes:
+            changes[len(rows)] = trace.changes[index]
+        if index in trace.timers:
+            timers[len(rows)] = _shifted(trace.timers[index], start_s)
+        if index in trace.tracebacks:
+            tracebacks[len(rows)] = trace.tracebacks[index]
+        rows.append((round(trace.rows[index][0] - start_s, 6), *trace.rows[index][1:]))
+    clients = tuple(client for client in trace.clients if any(row[3] == client for row in rows))
+    length_s = round(end_s - start_s, 6)
+    return Trace(trace.nodes, rows, changes, timers, length_s, tracebacks=tracebacks, title=title, clients=clients)
+
+
+def _shifted(timers: Any, start_s: float) -> dict[str, float | None]:
+    return {name: None if due_s is None else round(due_s - start_s, 6) for name, due_s in timers.items()}
+
+
+def _pending_timers(trace: Trace, first: int) -> dict[str, dict[str, float]]:
+    pending: dict[str, dict[str, Any]] = {node: {} for node in trace.nodes}
+    for index, (_at_s, kind, node, _other, _number, detail) in enumerate(trace.rows[:first]):
+        if kind == "crash":
+            pending[node].clear()
+        elif kind == "timer":
+            pending[node].pop(detail, None)
+        if index in trace.timers:
+            pending[node].update(trace.timers[index])
+    return {node: {name: due_s for name, due_s in due.items() if due_s is not None} for node, due in pending.items()}
+
+
+def _in_flight(trace: Trace, first: int, end: int) -> list[int]:
+    """The earlier sends and requests that the window delivers, loses, or responds to."""
+    inside = trace.rows[first:end]
+    messages = {row[4] for row in inside if row[1] in ("deliver", "lose")}
+    requests = {row[5][0] for row in inside if row[1] in ("reply", "refuse", "give up")}
+    earlier = list(enumerate(trace.rows[:first]))
+    last_attempts = {row[5][0]: index for index, row in earlier if row[1] == "request" and row[5][0] in requests}
+    sends = [index for index, row in earlier if row[1] == "send" and row[4] in messages]
+    return sorted([*sends, *last_attempts.values()])
+
+
+def _repeated_rejections(trace: Trace, first: int, end: int) -> Iterator[int]:
+    """The requests that changed nothing and got the same rejection as before, and those rejections."""
+    attempts: dict[tuple[str, str], int] = {}
+    seen: Counter[tuple[str, str, str]] = Counter()
+    for index in range(first, end):
+        _at_s, kind, node, _client, _number, detail = trace.rows[index]
+        if kind == "request" and not trace.changes.get(index) and not trace.timers.get(index):
+            attempts[node, detail[0]] = index
+        elif kind == "refuse" and (node, detail[0]) in attempts:
+            attempt, rejection = attempts.pop((node, detail[0])), (node, detail[0], repr(detail[1]))
+            seen[rejection] += 1
+            if seen[rejection] > 1:
+                yield from (attempt, index)
