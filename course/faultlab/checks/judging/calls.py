@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from faultlab.checks.judging.shapes import bare
 from faultlab.i18n import number
 from faultlab.sim.plain import Plain
 from faultlab.sim.trace import Trace
@@ -38,7 +39,7 @@ class Op:
 
 
 def operations(trace: Trace) -> list[Op]:
-    """What became of each request of a trace that reached a node; of several answers the first."""
+    """What became of each request of a trace that reached a node; of several answers the first, made `bare`."""
     found: dict[str, Op] = {}
     down: set[str] = set()
     for index, event in enumerate(trace):
@@ -54,7 +55,7 @@ def operations(trace: Trace) -> list[Op]:
             op = found.get(request)
             if op is not None and not op.kind:
                 place = (op.client, op.node, op.call, op.at_s)
-                found[request] = Op(*place, event.kind, value, event.at_s, index, op.asked)
+                found[request] = Op(*place, event.kind, bare(value), event.at_s, index, op.asked)
     return list(found.values())
 
 

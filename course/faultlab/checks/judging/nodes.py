@@ -4,10 +4,9 @@
     World(dict.fromkeys("ABC", remote_factory(subject, ref)), scenario).run().trace()
 
 1. The network, the clock, the faults, the clients and the properties are here, with the judge. Only handlers are run in
-   the learner's process, one step at a time, and what comes back is plain data (`judging/outcomes.py`).
+   the learner's process, one step at a time, and what comes back is inert data (`judging/outcomes.py`).
 2. A run over the pipe is the same run as with the class itself: the same schedule, the same random numbers, the same
-   counterexample. What differs is what a class shares behind the back of plain data: an object in two fields at once
-   is two after the first step.
+   counterexample. The learner's objects are stand-ins here (`sim/standins.py`), and real again in their process.
 3. A handler that raises, or does not return, is a failure of its node. A process that is gone ends the trial, whatever
    it was asked.
 4. The model checker asks for many steps at once. A world needs them one by one, so it also asks for the steps that it
@@ -24,14 +23,15 @@ from operator import is_
 from typing import Any
 
 from faultlab.checks.judging.outcomes import outcome_of
-from faultlab.checks.judging.packing import PACK_ROOM, NotPlain, pack
 from faultlab.checks.judging.subject import NOT_AN_ANSWER, Ref, RemoteError, Subject, SubjectError, SubjectLost
 from faultlab.checks.judging.world_steps import GUESSES_ROOM, restore
 from faultlab.i18n import _
-from faultlab.sim.host import HANDLERS, KEPT_AS, LINE_CHARS_MAX, Abort, Elsewhere, HandlerFailed, Outcome, Step
+from faultlab.sim.codec import PACK_ROOM, NotPlain, pack
+from faultlab.sim.host import HANDLERS, LINE_CHARS_MAX, Abort, Elsewhere, HandlerFailed, Outcome, Step
 from faultlab.sim.messages import Message
 from faultlab.sim.node import Context, Factory
 from faultlab.sim.plain import Plain
+from faultlab.sim.state import SHARED
 from faultlab.sim.world import WorldContext
 
 GUESSES_MAX = 24
@@ -119,8 +119,8 @@ class RemoteNode(Elsewhere):
         self._step.update(fields=fields, disk=disk)
         vars(self).clear()
         vars(self).update(fields)
-        # The trace shows a node's data, but not the classes that the host needs to rebuild it.
-        vars(self).pop(KEPT_AS, None)
+        for name in _HIDDEN.intersection(fields):
+            del vars(self)[name]
         # Writing the disk copies it, so skip that if every entry is still the same object.
         if list(disk) != list(old_disk) or not all(map(is_, disk.values(), old_disk.values())):
             ctx.draft = disk
@@ -146,6 +146,10 @@ class RemoteNode(Elsewhere):
             raise HandlerFailed({"error": str(answer.error)[:LINE_CHARS_MAX], "traceback": answer.error.traceback})
         for (node, one), result in zip(wanted, answer.value, strict=False):
             node._ahead.append((one, result))
+
+
+# A field such as `self.on_message = self.follow` must not replace a method here. Only the host needs `SHARED`.
+_HIDDEN = frozenset({SHARED, *(name for name, member in vars(RemoteNode).items() if callable(member))})
 
 
 def remote_factory(subject: Subject, ref: Ref) -> Factory:

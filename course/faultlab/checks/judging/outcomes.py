@@ -1,7 +1,7 @@
 """What comes back of a node's step, held to its form: a learner's process may answer anything.
 
-1. An outcome is a dict of plain data, as `faultlab.sim.host` says. What has another form was not made by our servant,
-   and the process is not asked again (`ValueError`).
+1. An outcome is a dict, as `faultlab.sim.host` says, with inert stand-ins for the learner's objects. What has another
+   form was not made by our servant, and the process is not asked again (`ValueError`).
 2. Effects are held to what a `Context` would have let pass: known kinds, names of nodes that there are, delays that are
    finite numbers. Code that wrote into `ctx.effects` by hand can break that; then its handler has failed, no more.
 3. Nothing here says whether an outcome is right. A process that makes up its outcomes is a node with other handlers.
@@ -12,7 +12,7 @@ from __future__ import annotations
 import math
 from typing import Any
 
-from faultlab.checks.judging.packing import unpack
+from faultlab.sim.codec import unpack
 from faultlab.sim.host import HANDLERS, LINE_CHARS_MAX, TRACEBACK_CHARS_MAX, Outcome, Step, error_line
 from faultlab.sim.node import CANCEL, NOTE, REFUSE, REPLY, SEND, TIMER, Effect
 

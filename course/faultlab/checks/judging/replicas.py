@@ -15,7 +15,7 @@ from dataclasses import dataclass, replace
 from itertools import pairwise
 from typing import Any, ClassVar, NamedTuple
 
-from faultlab.checks.judging.spec import Operation, Raises, Result, Spec, operation, show
+from faultlab.checks.judging.spec import Call, Operation, Raises, Result, Spec, operation, show
 from faultlab.checks.judging.subject import Ref
 from faultlab.checks.judging.templates import Code, Template
 from faultlab.i18n import _
@@ -27,16 +27,15 @@ TEXT_CHARS, NUMBER_BITS = 32, 64
 STATE_CHARS_MAX = 1_000
 READ = "read({replica})"  # `Replicated.operations` replaces this with the data type's own query
 PRELUDE = """
-import json, marshal
-from faultlab.checks.judging.servant import bounded, decode, encode
+from faultlab.checks.judging.servant import bounded
+from faultlab.checks.judging.transfer import scalars, shown, transmit
 
-def transmit(data):
-    try:
-        return marshal.loads(marshal.dumps(data, 2))  # version 2 shares no objects, not even strings
-    except ValueError:  # a Counter, for example
-        return decode(json.loads(json.dumps(encode(data, lambda item: 0))), lambda reference: None)
+log_copy = spy("copy", lambda text: None)
 
-copy = spy("copy", transmit)
+def copy(data):
+    sent = transmit(data)
+    log_copy(shown(sent))
+    return sent
 
 def restart(replica, state):
     replica.merge(state)
@@ -57,6 +56,7 @@ SHORTHAND = {
     r"(\w+) -> (s\d+)": r"\2 = copy(\1.state())",
     r"(s\d+) -> (\w+)": r"\2.merge(copy(\1))",
     r"(\w+) -> (\w+)": r"\2.merge(copy(\1.state()))",
+    r"(\w+)\.state\(\)": r"scalars(copy(\1.state()))",
 }
 
 
@@ -93,6 +93,11 @@ def is_plain(value: Any) -> bool:
     if isinstance(value, dict):
         return all(map(is_plain, value)) and all(map(is_plain, value.values()))
     return all(map(is_plain, value)) if isinstance(value, list | tuple | set) else not isinstance(value, Ref)
+
+
+def copied(call: Call) -> str:
+    """What a call to `copy` passed. The text comes from the learner's process, so it may hold control characters."""
+    return "".join(char if char.isprintable() else " " for char in "".join(map(str, call.args))[:STATE_CHARS_MAX])
 
 
 def when(condition: object, text: str) -> list[str]:
@@ -195,7 +200,7 @@ class Replicated(Spec):
     def observe(self, result: Result, replica: str, rules: Mapping[Any, Sequence[str]]) -> None:
         """Judge a line and the replica's value after it. `rules` has the suspects for each item, and last for None."""
         if self.step >= 0:
-            self.transmitted(self.involving(rules[None], False), result)
+            self.value_of(self.involving(rules[None], False), result)
             self.compare(result.then, replica, rules)
 
     @contextmanager
@@ -208,12 +213,6 @@ class Replicated(Spec):
         """A bad restart shows only later, and nothing was observed during a `repeat`, so any rule may be to blame."""
         others = [rule for rule in self.rules if self.has_repeated and not holds and rule not in self.independent]
         return [*when(self.has_restarted, self.restart_rule), *rules, *others]
-
-    def transmitted(self, rules: Sequence[str], result: Result) -> None:
-        for data in (call.args for call in result.calls if not is_plain(call.args)):
-            message = _("Replicas can exchange only plain data, but this contains an object: {data}", data=show(*data))
-            self.require(rules, False, message)
-        self.value_of(rules, result)
 
     def compare(self, query: Result, replica: str, rules: Mapping[Any, Sequence[str]], why: str = "") -> None:
         expected = self.expected(self.live(replica))
@@ -238,14 +237,14 @@ class Replicated(Spec):
         return _("Updates in effect on `{replica}`: {updates}.", replica=replica, updates=", ".join(lines))
 
     def describe(self, result: Result) -> str:
-        passed = [_("passed {data}", data=repr(call.args[0])[:STATE_CHARS_MAX]) for call in result.calls]
+        passed = [_("passed {data}", data=copied(call)) for call in result.calls]
         return "; ".join(filter(None, [*passed, super().describe(result)]))
 
     # Operations that all data types have
 
     @operation("{state} = copy({replica}.state())", weight=0)
     def save(self, result: Result, state: str, replica: str) -> None:
-        self.transmitted([self.merge_rule], result)
+        self.value_of(self.merge_rule, result)
         self.require(self.merge_rule, True, "")
         self.known[state], self.canceled[state] = set(self.known[replica]), set(self.canceled[replica])
         self.senders[state] = replica
@@ -281,7 +280,7 @@ class Replicated(Spec):
     def deliver(self, result: Result, replica: str, source: str) -> None:
         self.sync(result, replica, source)
 
-    @operation("{replica}.state()", then=READ, weight=0)
+    @operation("scalars(copy({replica}.state()))", then=READ, weight=0)
     def measure(self, result: Result, replica: str) -> None:
         self.observe(result, replica, {None: [self.merge_rule]})
         actual, limit = size(result.value), self.size_max(replica)

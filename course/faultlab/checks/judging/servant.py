@@ -18,9 +18,9 @@ both, so what a learner sees is what the grader sees:
    callbacks from there.
 5. A call can be bounded in the lines of Python that it goes through: that counts work without a clock, so it says the
    same on a busy machine. Code that means to can defeat it; all that it wins is to be slow.
-6. Steps of a node (`faultlab.sim.host`) come many at once, packed tightly. Each fails alone; what would be too large
-   for one answer, or takes too long, is left to the next. The nodes of a world keep their state here, so only
-   changes are sent (`world_steps.py`).
+6. Steps of a node (`faultlab.sim.host`) come many at once, packed by `sim.codec`. Each fails alone; what would be too
+   large for one answer, or takes too long, is left to the next. Values are rebuilt with the learner's classes here,
+   and as inert stand-ins in the judge. A world's nodes keep their state here, so only changes cross (`world_steps.py`).
 7. A callback with a script (`scripts.py`) is answered here, and the next message reports the call.
 8. A call with "repeat": [times, callbacks] is made again as long as nothing comes of it that the judge must see: it
    made exactly so many scripted callbacks, and raised no error of its own. The answer is that of the last call, and
@@ -60,15 +60,8 @@ from collections.abc import Callable, Sequence
 from contextlib import suppress
 from typing import Any
 
-from faultlab.checks.judging.packing import INT_BITS_MAX as INT_BITS_MAX
-from faultlab.checks.judging.packing import KEYS_MAX as KEYS_MAX
-from faultlab.checks.judging.packing import PACK_DEPTH_MAX as PACK_DEPTH_MAX
-from faultlab.checks.judging.packing import PACK_ROOM as PACK_ROOM
-from faultlab.checks.judging.packing import TOO_LARGE_NUMBER as TOO_LARGE_NUMBER
-from faultlab.checks.judging.packing import NotPlain as NotPlain
-from faultlab.checks.judging.packing import pack as pack
-from faultlab.checks.judging.packing import unpack as unpack
 from faultlab.checks.judging.scripts import Script, Scripts
+from faultlab.checks.judging.transfer import opaque
 from faultlab.checks.judging.wire import CONTAINERS as CONTAINERS
 from faultlab.checks.judging.wire import DATA as DATA
 from faultlab.checks.judging.wire import DEPTH_MAX as DEPTH_MAX
@@ -84,6 +77,15 @@ from faultlab.checks.judging.wire import encode as encode
 from faultlab.checks.judging.wire import exception_class as exception_class
 from faultlab.checks.judging.wire import learner_frames as learner_frames
 from faultlab.sim import lanes, ticks
+from faultlab.sim.codec import INT_BITS_MAX as INT_BITS_MAX
+from faultlab.sim.codec import KEYS_MAX as KEYS_MAX
+from faultlab.sim.codec import PACK_DEPTH_MAX as PACK_DEPTH_MAX
+from faultlab.sim.codec import PACK_ROOM as PACK_ROOM
+from faultlab.sim.codec import TOO_LARGE_NUMBER as TOO_LARGE_NUMBER
+from faultlab.sim.codec import Classes
+from faultlab.sim.codec import NotPlain as NotPlain
+from faultlab.sim.codec import pack as pack
+from faultlab.sim.codec import unpack as unpack
 
 # One answer to steps ends when it has used so much room, or taken so many seconds.
 ANSWER_ROOM, ANSWER_SECONDS = 1_000_000, 0.5
@@ -297,7 +299,7 @@ class Servant:
         with Watchdog(lambda: host.running):
             for data in steps:
                 room = [PACK_ROOM]
-                outcome = hosts.guarded_step(host, unpack(data))
+                outcome = hosts.guarded_step(host, unpack(data, host.classes))
                 try:
                     packed.append(pack(hosts.portable(outcome), room))
                 except Exception as error:
@@ -333,10 +335,12 @@ class Servant:
         if "$served" in data:
             scripts = data.get("scripts", {})
             proxies = {
-                name: staticmethod(self._proxy(handle, name, scripts.get(name, ())))
-                for name, handle in data["$served"].items()
+                name: self._proxy(handle, name, scripts.get(name, ())) for name, handle in data["$served"].items()
             }
-            return type(data["name"], (), proxies)()
+            if "stores_for" in data:
+                classes = Classes(self._reference(data["stores_for"]))
+                proxies = {name: opaque(proxy, name, classes) for name, proxy in proxies.items()}
+            return type(data["name"], (), {name: staticmethod(proxy) for name, proxy in proxies.items()})()
         if "$error" in data:
             return self._build(data["$error"])
         return self._objects[data["$ref"]]

@@ -118,10 +118,14 @@ class Gate:
 class Served:
     """An object of the judge's that the learner's code gets as an argument or as the result of a callback: it has these
     methods there, and each call of one is a callback. So a learner's tests can run against an implementation that they
-    cannot look into."""
+    cannot look into.
+
+    If the methods only store values and return them, `stores_for` is the learner's class that calls them. It can then
+    pass anything that a node can keep, and the methods get an opaque string."""
 
     name: str
     methods: Mapping[str, Callable[..., Any]]
+    stores_for: Ref | None = None
 
     def __repr__(self) -> str:
         return f"<{self.name} object>"
@@ -503,7 +507,8 @@ class Subject:
         if isinstance(value, Served):
             handles = {name: self._handle(name, method) for name, method in value.methods.items()}
             scripts = {name: self._script(method).get("script", ()) for name, method in value.methods.items()}
-            return {"$served": handles, "name": value.name, "scripts": scripts}
+            owner = {"stores_for": value.stores_for.wire()} if value.stores_for else {}
+            return {"$served": handles, "name": value.name, "scripts": scripts, **owner}
         if isinstance(value, Gate) or callable(value):
             name = (
                 value.name

@@ -10,7 +10,7 @@ from collections.abc import Callable
 from typing import Any
 
 from faultlab import errors
-from faultlab.checks.judging.packing import INT_BITS_MAX, TOO_LARGE_NUMBER, NotPlain
+from faultlab.sim.codec import INT_BITS_MAX, TOO_LARGE_NUMBER, NotPlain
 
 DEPTH_MAX = 40
 ITEMS_MAX = 250_000

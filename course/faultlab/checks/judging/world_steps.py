@@ -18,16 +18,18 @@ from collections.abc import Iterable, Sequence
 from random import Random
 from typing import Any
 
-from faultlab.checks.judging.packing import PACK_ROOM, pack, unpack
+from faultlab.checks.judging.shapes import exact_key
 from faultlab.sim import host
+from faultlab.sim.codec import PACK_ROOM, pack, unpack
 from faultlab.sim.host import Host, Outcome, Step
 from faultlab.sim.limit import Watchdog
 from faultlab.sim.node import Factory
 
 STATE = ("fields", "disk")
+_SMALL = frozenset({type(None), bool, int, float, str})  # cheaper to send than to compare
 # A guess must never be the reason that a response is too large or too late.
 GUESSES_ROOM, GUESSES_S = 100_000, 0.1
-_SET_MARKER = marshal.dumps(set(), 2)[:1]
+_SET_MARKER, _FROZENSET_MARKER = marshal.dumps(set(), 2)[:1], marshal.dumps(frozenset(), 2)[:1]
 
 
 class WorldHost:
@@ -72,7 +74,7 @@ class WorldHost:
 
     def _step(self, versions: dict[int, Any], version: int, data: Any, room: list[int]) -> tuple[list[Any], bool]:
         before, random_state = versions[version]
-        step = {**before, **unpack(data)}
+        step = {**before, **unpack(data, self._host.classes)}
         outcome = host.guarded_step(self._host, step)
         if self._host.used_random or random_state is None:
             random_state = self._random(step).getstate()
@@ -82,11 +84,11 @@ class WorldHost:
                 return [pack(host.portable(outcome), room), []], True
             changes, unchanged = _changes(outcome, step)
             packed = pack({**changes, "effects": outcome["effects"]}, room)
+            # Keep the state as the judge will see it. Packing changes nothing but the order of a set.
+            state = unpack(packed[:-2], self._host.classes) if _may_hold_set(changes) else changes
         except Exception as error:
             failure = host.portable(host.failure("the outcome of a handler", error))
             return [pack(failure, [PACK_ROOM]), []], True
-        # Keep the state as the judge will see it. Packing changes nothing but the order of a set.
-        state = unpack(packed[:-2]) if _SET_MARKER in marshal.dumps(changes, 2) else changes
         step.update(restore(state, unchanged, step))
         return [packed, unchanged], False
 
@@ -97,15 +99,23 @@ def _changes(outcome: Outcome, before: Step) -> tuple[Outcome, list[list[str]]]:
         old = before[part]
         new = changes[part] = dict(outcome[part])
         for name, value in new.items():
-            if type(value) in (dict, list, tuple, set) and _identical(value, old.get(name)):
+            if type(value) not in _SMALL and name in old and _identical(value, old[name]):
                 new[name] = None
                 unchanged.append([part, name])
     return changes, unchanged
 
 
 def _identical(one: Any, other: Any) -> bool:
-    # Equality alone would miss a change from 1 to True, or in the order of a dict. Version 2 ignores sharing.
-    return one is other or (one == other and marshal.dumps(one, 2) == marshal.dumps(other, 2))
+    # `==` would miss a change from 1 to True or in the order of a dict, and a learner's `__eq__` can miss anything.
+    return one is other or exact_key(one) == exact_key(other)
+
+
+def _may_hold_set(value: Any) -> bool:
+    try:
+        data = marshal.dumps(value, 2)
+    except ValueError:
+        return True
+    return _SET_MARKER in data or _FROZENSET_MARKER in data
 
 
 def restore(outcome: Outcome, unchanged: Iterable[Sequence[str]], before: Step) -> Outcome:

@@ -27,6 +27,8 @@ from __future__ import annotations
 import marshal
 from typing import Any, Protocol
 
+from faultlab.sim.plain import checked, is_builtin, plain
+
 SEND, ASK = "send", "ask"
 PAID, UNPAID, ERROR, SILENCE = ("paid", "unpaid", "error", "timeout")
 FAILURES, WINDOW_S, OPEN_S, BATCH = 5, 30.0, 60.0, 5
@@ -35,24 +37,23 @@ Action = tuple[str, str]
 
 
 class Store:
-    """Plain data that outlives a restart."""
+    """A value that survives a restart. It can be anything that a node can keep on its disk."""
 
     def __init__(self) -> None:
-        self.kept = marshal.dumps(None)
+        self.kept = marshal.dumps(None)  # built-in data, which marshal copies fastest
+        self._objects: Any = None
 
     def load(self) -> Any:
         """What was saved last; None at first."""
-        return marshal.loads(self.kept)
+        return marshal.loads(self.kept) if self._objects is None else plain(self._objects)
 
     def save(self, data: Any) -> None:
-        """Keep it. ValueError for what is no plain data."""
+        """Keep it. Raises a TypeError that names the field if part of it can't be copied."""
         # A copy: what is changed afterwards and not saved is lost, as on a disk.
-        try:
-            self.kept = marshal.dumps(data)
-        except ValueError:
-            raise ValueError(
-                "store.save accepts only plain data: use numbers, strings, lists, tuples, and dicts"
-            ) from None
+        if is_builtin(data):
+            self.kept, self._objects = marshal.dumps(data), None
+        else:
+            self._objects = checked(data, "save()", "accept", "data")
 
 
 class Desk(Protocol):

@@ -365,7 +365,7 @@ def test_one_step_that_fails_does_not_touch_the_others():
     for n, said in (
         (1, "SystemExit in on_message"),
         (2, "too large"),
-        (3, "can't store this value in self.got"),
+        (3, "can't store self.got"),
         (4, "deep"),
     ):
         assert said in outcomes[n]["error"]

@@ -43,7 +43,7 @@ class TheirDesk:
     def __init__(self, t: Trial, store: desks.Store, known: set[str]) -> None:
         """`known`: the payments that it or a desk before it was given."""
         self.t, self.known = t, known
-        self.ref: Ref = t.new(Served("Store", {"load": store.load, "save": store.save}))
+        self.ref: Ref = t.new(Served("Store", {"load": store.load, "save": store.save}, t.objects[0]))
 
     def pay(self, now_s: float, payment: str) -> list[desks.Action]:
         self.known.add(payment)

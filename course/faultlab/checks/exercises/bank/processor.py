@@ -123,7 +123,7 @@ class Processor:
         self.desks += 1
         self.out, self.rules = {}, Rules()
         self.t.log.append(["breaker = PaymentBreaker(store)", ""])
-        return self.t.new(Served("Store", {"load": self.store.load, "save": self.save}))
+        return self.t.new(Served("Store", {"load": self.store.load, "save": self.save}, self.t.objects[0]))
 
     def save(self, data: Any) -> None:
         self.store.save(data)

@@ -24,6 +24,7 @@ from faultlab.checks.judging.calls import READ, WRITE, Op, operations, same
 from faultlab.checks.judging.evidence import Cause, event_at, seconds
 from faultlab.checks.judging.quantities import brief
 from faultlab.checks.judging.runs import explain, run, sound, wrong
+from faultlab.checks.judging.shapes import bare, exact_key
 from faultlab.i18n import N_, _, number
 from faultlab.legacy.moved import old_attributes
 from faultlab.sim.faults import Fault, crash, cut, delay, heal, loss, partition, random_faults, restart, skew
@@ -612,17 +613,17 @@ STATES_MAX, WALKS, WALK_STEPS_MAX = 5_000, 40, 60
 
 def _invariant(name: str, model: Callable[[Any], Any], in_real_time: bool) -> Property:
     """The clients' history satisfies this model. Many states share a history, so each one is judged only once."""
-    known: dict[str, bool] = {}
+    known: dict[bytes | str, bool] = {}
 
     def predicate(s: Snapshot) -> bool:
         told = list(s.told)
         while told and told[-1][0] == "call":  # a call that has only just started can't cause a violation
             told.pop()
-        key = repr(told if in_real_time else sorted(told, key=lambda entry: entry[1]))
+        key = exact_key(told if in_real_time else sorted(told, key=lambda entry: entry[1]))
         if key not in known:
             writes = {entry[1] for entry in told if entry[0] == "call" and entry[2][0] == WRITE}
             entries = (
-                (float(n), kind, request, _bare(value, request in writes) if kind == "reply" else value)
+                (float(n), kind, request, _bare(bare(value), request in writes) if kind == "reply" else value)
                 for n, (kind, request, value) in enumerate(told)
             )
             known[key] = model(recorded(entries)).status != VIOLATED

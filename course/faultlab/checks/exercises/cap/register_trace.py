@@ -12,6 +12,7 @@ from typing import NamedTuple
 from faultlab.checks.judging.calls import READ, WRITE, Op, same
 from faultlab.checks.judging.evidence import Cause, handler_of, received_by, seconds, sent_by, trigger
 from faultlab.checks.judging.quantities import brief
+from faultlab.checks.judging.shapes import bare, fields_of
 from faultlab.i18n import _
 from faultlab.sim.plain import Plain
 from faultlab.sim.trace import Trace
@@ -37,8 +38,15 @@ class Update(NamedTuple):
 NOTHING = Entry((0, ""), None)
 
 
+def _as_tuple(data: Plain) -> Plain:
+    return tuple(fields_of(data).values()) or data
+
+
 def _entry(data: Plain) -> Entry | None:
-    match data:
+    match _as_tuple(data):
+        case [stamp, value]:
+            data = _as_tuple(stamp), value
+    match bare(data):
         case [[int() | float() as number, str() as name], value]:
             return Entry((number, name), value)
     return None
@@ -55,13 +63,13 @@ class Replicas:
             name
             for changed in trace.changes.values()
             for name, data in changed.items()
-            if type(data) is dict and _entry(data.get(key)) and not name.startswith("disk.")
+            if isinstance(data, dict) and _entry(data.get(key)) and not name.startswith("disk.")
         }
         self.field = "store" if "store" in fields else min(fields) if len(fields) == 1 else ""
         self.updates: list[Update] = []
         held = dict.fromkeys(trace.nodes, NOTHING)
         for event, changed in sorted(trace.changes.items()):
-            if type(data := changed.get(self.field)) is dict:
+            if isinstance(data := changed.get(self.field), dict):
                 node, entry = trace.rows[event][2], _entry(data.get(key)) or NOTHING
                 if repr(entry) != repr(held[node]):
                     self.updates.append(Update(event, node, held[node], entry))
@@ -218,7 +226,7 @@ class Replicas:
                 continue
             before, after = self._held(op.node, op.asked - 1), self._held(op.node, op.asked)
             store = self.trace.state(op.asked - 1)[op.node].get(self.field)
-            entries = filter(None, map(_entry, store.values() if type(store) is dict else ()))
+            entries = filter(None, map(_entry, store.values() if isinstance(store, dict) else ()))
             highest = max((entry.stamp[0] for entry in entries), default=0)
             allowed = sorted({(before.stamp[0] + 1, op.node), (highest + 1, op.node)})
             if after.stamp not in allowed or not same(after.value, op.call[2]):
@@ -248,6 +256,7 @@ class Replicas:
                     break
 
     def _entries_in(self, message: Plain) -> Iterator[Entry]:
+        message = bare(_as_tuple(message))
         if type(message) is dict and (entry := _entry(message.get(self.key))):
             yield entry
         elif isinstance(message, dict | list | tuple):

@@ -23,10 +23,12 @@ keeps of its knowledge over a crash, and messages with other names, unless they 
 
 from __future__ import annotations
 
+from collections import deque
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
+from faultlab.checks.judging.shapes import bare
 from faultlab.i18n import N_, _, number
 from faultlab.models.paxos import NO_BALLOT, RETRY, Ballot, quorum
 from faultlab.sim.plain import Plain
@@ -67,6 +69,7 @@ def is_ballot(value: Plain) -> bool:
 
 def well_formed(message: Plain) -> bool:
     """Is it one of the four messages, as the contract writes them? A message of another name is none."""
+    message = bare(message)
     if type(message) is not tuple or LENGTHS.get(_name(message)) != len(message) or not is_ballot(message[1]):
         return False
     if message[0] == "prepare":
@@ -76,8 +79,8 @@ def well_formed(message: Plain) -> bool:
 
 def _name(message: Plain) -> str:
     """The name of a message, whatever it is; "" if it has none."""
-    named = message[0] if type(message) in (tuple, list) and message else message
-    return named if type(named) is str else ""
+    named = message[0] if isinstance(message, tuple | list | deque) and message else message
+    return bare(named) if isinstance(named, str) else ""
 
 
 def least_wait_s(ballots: int) -> float:
@@ -115,7 +118,7 @@ def handled(trace: Trace) -> Iterator[Handled]:
     now: Handled | None = None
     for at, (at_s, kind, node, other, message, detail) in enumerate(trace.rows):
         if kind == "send":
-            sent[message] = detail
+            sent[message] = bare(detail)
         elif kind == "duplicate":
             sent[message] = sent[detail]
         if kind in ("start", "deliver", "timer", "request"):
@@ -125,9 +128,9 @@ def handled(trace: Trace) -> Iterator[Handled]:
             timers = trace.timers.get(at, {})
             now.waits_s = {name: due_s - at_s for name, due_s in timers.items() if due_s is not None}
         elif now is not None and node == now.node and kind == "send":
-            now.sends.append((at, other, detail))
+            now.sends.append((at, other, sent[message]))
         elif now is not None and node == now.node and kind == "reply":
-            now.answers.append((at, *detail))
+            now.answers.append((at, *bare(detail)))
     if now is not None:
         yield now
 
@@ -557,7 +560,8 @@ def promises(values: Iterable[Plain]) -> list[Property]:
 
 
 def _answered(s: Snapshot) -> set[Plain]:
-    return {value for _request, value in s.replies}
+    # Only a string can be a valid answer, and anything else may be unhashable.
+    return {value if isinstance(value, str | None) else (repr(value),) for _request, value in s.replies}
 
 
 def _one_value(told: History) -> bool:

@@ -30,11 +30,21 @@ from faultlab.checks.exercises.consensus import raft_decisions, raft_diagnosis, 
 from faultlab.checks.exercises.consensus.causes import blame, sample_run
 from faultlab.checks.exercises.consensus.raft_decisions import CASES, ENTRIES
 from faultlab.checks.exercises.consensus.raft_situations import ELECTABLE, SITUATIONS, STORIES
-from faultlab.checks.exercises.consensus.raft_view import ELECTION, RAFT, REPLICATION, Reader, frozen, in_form, promises
+from faultlab.checks.exercises.consensus.raft_view import (
+    ELECTION,
+    RAFT,
+    REPLICATION,
+    Reader,
+    frozen,
+    in_form,
+    promises,
+    role_in,
+)
 from faultlab.checks.exercises.consensus.raft_view import HANDLED as HANDLED  # re-exported for compatibility
 from faultlab.checks.exercises.consensus.searching import memo, remote, search
 from faultlab.checks.judging import Failed, Schedule, Trial, register, runs
 from faultlab.checks.judging.nodes import Remote, RemoteNode
+from faultlab.checks.judging.shapes import bare
 from faultlab.checks.judging.subject import SubjectError, SubjectLost
 from faultlab.i18n import N_, _, ngettext, number
 from faultlab.legacy.moved import old_signature
@@ -109,7 +119,7 @@ def _not_led(t: Trial, stuck: stages.Stuck) -> None:
     runs.sound(t, stuck.trace)
     if stuck.wanted[:1] == ("deliver",) and stuck.wanted[3] == "append_entries":
         node = stuck.wanted[1]
-        if stuck.trace.state(len(stuck.trace) - 1)[node].get("role") != LEADER:
+        if role_in(stuck.trace.state(len(stuck.trace) - 1)[node].get("role")) != LEADER:
             said = _("Expected {node} to be the leader at this point, but it isn't.", node=node)
             runs.wrong(t, stuck.trace, said)
     runs.wrong(
@@ -1005,7 +1015,7 @@ Replies = Mapping[str, tuple[int, Plain]]
 
 def _replies(trace: Trace) -> Replies:
     """Of each request that was answered: the event at which, the last time, and the answer."""
-    return {row[5][0]: (event, row[5][1]) for event, row in enumerate(trace.rows) if row[1] == "reply"}
+    return {row[5][0]: (event, bare(row[5][1])) for event, row in enumerate(trace.rows) if row[1] == "reply"}
 
 
 def _answered(t: Trial, trace: Trace, got: Replies, request: str, call: Plain, result: Plain) -> None:
@@ -1099,7 +1109,7 @@ def refusals(t: Trial, situation: str, order: str) -> None:
     def named(s: Snapshot) -> bool | str:
         settled = situation == "calls" and all(node.get("term") == 1 for node in s.nodes.values())
         for kind, request, because in s.told:
-            if kind == "refuse" and not (because == "A" if settled else because is None or because in s.nodes):
+            if kind == "refuse" and not (because == "A" if settled else because in (None, *s.nodes)):
                 wanted = _("'A', the leader that every node follows") if settled else _("a node's name or None")
                 return _(
                     "The rejection of request {request} named {because} as the leader. Expected {wanted}.",
@@ -1292,7 +1302,7 @@ class _Overtaken(RemoteNode):
         self._come = come
 
     def on_request(self, ctx: Context, request: str, call: Plain) -> None:
-        if request != LAST or self._come or vars(self).get("role") != LEADER:
+        if request != LAST or self._come or role_in(vars(self).get("role")) != LEADER:
             super().on_request(ctx, request, call)
             return
         self._come.add(request)

@@ -25,6 +25,7 @@ from faultlab.checks.exercises.consensus.raft_view import (
     handler_of,
     normalized,
 )
+from faultlab.checks.judging.shapes import bare
 from faultlab.i18n import _
 from faultlab.models.raft import CANDIDATE, FOLLOWER, LEADER
 from faultlab.models.raft_properties import agreed
@@ -33,6 +34,7 @@ from faultlab.sim.trace import Trace
 
 # The exercise defines these fields, but its earlier copies don't, so they may be missing or hold anything.
 OPTIONAL_FIELDS = ("votes", "registers")
+TALLIES = (set, frozenset, list, tuple)
 
 
 def violations(trace: Trace, step: str) -> list[tuple[int, str]]:
@@ -42,7 +44,7 @@ def violations(trace: Trace, step: str) -> list[tuple[int, str]]:
     if end is not None:
         formed = formed.head(handler_of(formed, end))
     changes = {
-        at: {name: changed[name] for name in OPTIONAL_FIELDS if name in changed} | dict(formed.changes.get(at, {}))
+        at: {name: bare(changed[name]) for name in OPTIONAL_FIELDS if name in changed} | {**formed.changes.get(at, {})}
         for at, changed in trace.changes.items()
     }
     formed = replace(formed, changes=changes, _checkpoints={}, _causes=[])
@@ -130,7 +132,7 @@ def _tallies(trace: Trace) -> Breaches:
         if is_vote and step.given[1] == after["term"] and step.given[2]:
             voters.add(step.other)
         tally = after.get("votes")
-        if after["role"] != CANDIDATE or not isinstance(tally, set | list) or not all(type(v) is str for v in tally):
+        if after["role"] != CANDIDATE or not isinstance(tally, TALLIES) or not all(isinstance(v, str) for v in tally):
             continue
         if set(tally) <= voters:
             continue

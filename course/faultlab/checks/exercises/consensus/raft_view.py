@@ -1,7 +1,7 @@
 """What the judge reads of a learner's Raft nodes, and what Raft promises, in the learner's words (exercise 3.5).
 
-1. A field may hold anything. It is brought into one form (`Reader`): pairs as lists or as tuples are the same, and what
-   is not there or has another form is the first thing that is wrong, in one line.
+1. A field may hold anything. It is brought into one form (`Reader`): lists, tuples, and named tuples are the same, and
+   what is not there or has another form is the first thing that is wrong, in one line.
 2. The promises themselves are those of `models/raft_properties.py`. Their reasons say which node violated one, and in
    which term or at which index.
 3. A class of an early step has fewer fields. Those that its step does not have yet are filled in as if nothing had
@@ -16,6 +16,7 @@ from functools import partial
 from typing import Any
 
 from faultlab.checks.judging import runs
+from faultlab.checks.judging.shapes import bare, exact_key, member_of
 from faultlab.checks.judging.trial import Trial
 from faultlab.i18n import _
 from faultlab.models import raft_properties as promised
@@ -59,7 +60,7 @@ class Reader:
     def __init__(self, step: str) -> None:
         self.demanded = [field for one in STEPS[: STEPS.index(step) + 1] for field in FIELDS[one]]
         self._known: dict[int, tuple[NodeView, NodeView | str]] = {}
-        self._logs: dict[str, Formed] = {}
+        self._logs: dict[bytes | str, Formed] = {}
         self._last: tuple[Snapshot, Snapshot | str] | None = None
 
     def read(self, view: NodeView) -> NodeView | str:
@@ -110,8 +111,8 @@ class Reader:
         return NodeView(view.name, fields, disk, view.up)
 
     def _read_log(self, value: Plain) -> Formed:
-        # Most steps leave the log as it was. Unlike ==, the repr tells 1 from True.
-        key = repr(value)
+        # Most steps leave the log as it was. Unlike ==, the key tells 1 from True.
+        key = exact_key(value)
         if key not in self._logs:
             self._logs[key] = _log(value)
         return self._logs[key]
@@ -135,23 +136,33 @@ def _shown(value: Plain) -> str:
     return text if len(text) <= 80 else text[:79] + "…"
 
 
+def role_in(value: Plain) -> str | None:
+    """The role that a field holds: a string, or an enum member with the role as its value or its name."""
+    names = (value,) if isinstance(value, str) else ()
+    if member := member_of(value):
+        names = (member[1], member[0].lower())
+    return next((role for name in names for role in ROLES if role == name), None)
+
+
 def _role(value: Plain) -> Formed:
-    return (
-        "" if type(value) is str and value in ROLES else _("one of {roles}", roles=", ".join(map(repr, ROLES)))
-    ), value
+    role = role_in(value)
+    return ("" if role else _("one of {roles}", roles=", ".join(map(repr, ROLES)))), role
 
 
 def _count(value: Plain) -> Formed:
+    value = bare(value)
     return ("" if type(value) is int and value >= 0 else _("a non-negative integer")), value
 
 
 def _name(value: Plain) -> Formed:
+    value = bare(value)
     return ("" if value is None or type(value) is str else _("a node's name or None")), value
 
 
 def _log(value: Plain) -> Formed:
     """A list of pairs (term, command), where a command is None or a pair (request, call)."""
     wanted = _("a list of (term, (request, call)) entries")
+    value = bare(value)
     if type(value) not in (list, tuple):
         return wanted, ()
     entries = []
@@ -168,7 +179,7 @@ def _log(value: Plain) -> Formed:
 
 
 def frozen(value: Plain) -> Plain:
-    return tuple(map(frozen, value)) if type(value) in (list, tuple) else value
+    return tuple(map(frozen, value)) if isinstance(value, (list, tuple)) else value
 
 
 FORMS: dict[str, Callable[[Plain], Formed]] = {
@@ -226,9 +237,9 @@ def handler_of(trace: Trace, event: int) -> int:
 
 
 def _is_message(message: Plain) -> bool:
-    if type(message) not in (list, tuple) or not message or type(message[0]) is not str:
+    if not isinstance(message, (list, tuple)) or not message or not isinstance(message[0], str):
         return False
-    return MESSAGES.get(message[0]) == len(message) - 1 and type(message[1]) is int
+    return MESSAGES.get(message[0]) == len(message) - 1 and type(bare(message[1])) is int
 
 
 def _changed(view: NodeView, changed: Mapping[str, Plain]) -> NodeView:

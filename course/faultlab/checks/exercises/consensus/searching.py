@@ -11,6 +11,7 @@ from typing import Any
 
 from faultlab.checks.judging import Trial, runs
 from faultlab.checks.judging.nodes import Remote
+from faultlab.checks.judging.shapes import exact_key
 from faultlab.checks.judging.subject import Ref
 from faultlab.i18n import _
 from faultlab.sim.explore import explore
@@ -25,13 +26,13 @@ class CachedRemote:
 
     def __init__(self, t: Trial, ref: Ref) -> None:
         self._remote = Remote(t.subject, ref)
-        self._known: dict[str, Outcome] = memo(t, "steps", ref)
+        self._known: dict[bytes | str, Outcome] = memo(t, "steps", ref)
 
     def steps(self, steps: Sequence[Step]) -> list[Outcome]:
         return list(self.each(steps))
 
     def each(self, steps: Sequence[Step]) -> Iterator[Outcome]:
-        keys = [repr(step) for step in steps]
+        keys = [exact_key(step) for step in steps]
         known = [self._known.get(key) for key in keys]
         fetched = self._remote.each([step for step, outcome in zip(steps, known, strict=True) if outcome is None])
         for key, cached in zip(keys, known, strict=True):

@@ -101,7 +101,7 @@ class Register(Replicated):
 
     @operation("{context} = copy({replica}.read()[1])", context=lambda spec, rng: Code(f"ctx{len(spec.contexts) + 1}"))
     def read(self, result: Result, context: str, replica: str) -> None:
-        self.transmitted(["replaces"], result)
+        self.value_of("replaces", result)
         self.contexts.append(context)
         # A replica may know a write only from a context that overwrote it, and it must pass that on too.
         self.known[context] = self.known[replica] | self.canceled[replica]

@@ -17,6 +17,7 @@ from faultlab.checks.judging.calls import READ, WRITE, Op, operations
 from faultlab.checks.judging.evidence import Cause, event_at, seconds, sent_by, trigger
 from faultlab.checks.judging.quantities import brief
 from faultlab.checks.judging.runs import explain, run, wrong
+from faultlab.checks.judging.shapes import bare
 from faultlab.i18n import N_, _, number
 from faultlab.sim.faults import Fault, crash, cut, delay, heal, loss, partition, restart
 from faultlab.sim.faults import Schedule as Faults
@@ -112,12 +113,12 @@ def _is_prefix(log: Sequence[Plain], longer: Sequence[Plain]) -> bool:
 def _bad_update(trace: Trace, read: Op, written: Sequence[Plain]) -> Cause | None:
     """The first step that shortened this node's log or put a wrong value in it, if a field holds the log as a list."""
     fields = trace.state(read.index)[read.node]
-    names = [name for name, value in fields.items() if type(value) is list and _alike(value, read.value)]
+    names = [name for name, value in fields.items() if type(log := bare(value)) is list and _alike(log, read.value)]
     # Several lists may be empty, or equal by chance. The log is the one that held the written values.
     for name in sorted(names, key=lambda name: name.startswith("disk.")):
         before: list[Plain] = []
         for event in range(read.index):
-            now = trace.changes.get(event, {}).get(name) if trace.rows[event][2] == read.node else None
+            now = bare(trace.changes.get(event, {}).get(name)) if trace.rows[event][2] == read.node else None
             if type(now) is not list:
                 continue
             if (before or read.value) and (len(now) < len(before) or not _is_prefix(now, written)):

@@ -1,7 +1,12 @@
 """The specifications of exercise 3.6. The mutation tests cover which mistakes they catch."""
 
 import random
+import threading
+from collections import Counter, defaultdict, deque, namedtuple
+from dataclasses import dataclass, field
+from enum import Enum
 from functools import cache
+from types import SimpleNamespace
 
 import pytest
 
@@ -11,6 +16,7 @@ from faultlab.checks import judging
 from faultlab.checks.exercises.consistency import cart, carts, or_set, pn_counter, resolution, vector_clock
 from faultlab.checks.judging import replicas
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
+from faultlab.checks.judging.transfer import scalars, transmit
 from faultlab.workspace.material import ROOT
 from tests.replicated import verdict_on, with_schedule
 
@@ -101,9 +107,62 @@ def test_the_call_log_shows_the_state_that_was_passed():
     ]
 
 
-def test_a_state_must_be_plain_data():
-    leaks = type("Leaks", (carts.Cart,), {"state": lambda self: [self]})
-    assert "only plain data" in verdict_on(leaks, "cart.offline").message
+def test_a_state_that_cannot_be_copied_names_the_field():
+    locked = type("Locked", (carts.Cart,), {"state": lambda self: {"guard": threading.Lock()}})
+    assert "data['guard']: lock objects can't be copied" in verdict_on(locked, "cart.offline").message
+
+
+@dataclass
+class Hidden:
+    history: list = field(repr=False, compare=False)
+
+
+def with_attribute(base, history):
+    made = type("Smuggler", (base,), {})()
+    made.history = history
+    return made
+
+
+@pytest.mark.parametrize(
+    "hide",
+    [
+        Hidden,
+        deque,
+        lambda history: bytes(32 * len(history)),
+        lambda history: with_attribute(dict, history),
+        lambda history: with_attribute(bytes, history),
+        lambda history: defaultdict(lambda: history),
+        lambda history: SimpleNamespace(**{"x" * 32 * len(history): None}),
+    ],
+    ids=["dataclass", "deque", "bytes", "dict attribute", "bytes attribute", "closure", "field name"],
+)
+def test_data_inside_an_object_counts_toward_the_size(hide):
+    class Hoarder(carts.Cart):
+        adds = 0
+
+        def add(self, item, quantity=1):
+            super().add(item, quantity)
+            self.adds += 1
+
+        def state(self):
+            return super().state(), hide([0] * self.adds)
+
+        def merge(self, state):
+            super().merge(state[0])
+
+    assert "The size of the state is" in verdict_on(Hoarder, "cart.size").message
+
+
+def test_everyday_types_have_the_size_of_their_built_in_equivalents():
+    dot = namedtuple("Dot", "replica number")
+    typed = Hidden([defaultdict(lambda: 0, a=1), Counter(b=2), frozenset({dot("A", 1)}), deque(), Enum("E", "X").X])
+    assert replicas.size(scalars(typed)) == replicas.size([{"a": 1}, {"b": 2}, {("A", 1)}, [], 1]) == 8
+
+
+def test_a_copy_keeps_its_types_and_a_dict_view_still_arrives_as_a_list():
+    assert type(transmit([bytearray(b"x")])[0]) is bytearray
+    assert transmit(Counter(a=1)).most_common() == [("a", 1)]
+    assert transmit({"seen": {"A": 1}.items()}) == {"seen": [("A", 1)]}
 
 
 def test_size_counts_scalars_and_empty_containers():

@@ -1,0 +1,97 @@
+"""Copies of a learner's values for object tasks: a replica's state on the network, and a payment breaker's on disk.
+
+These tasks accept the same values as a node. This file is copied into the sandbox, and the judge never calls it.
+"""
+
+from __future__ import annotations
+
+import base64
+import json
+import marshal
+from collections import defaultdict
+from collections.abc import Callable, Iterator
+from itertools import chain
+from typing import Any, NoReturn
+
+from faultlab.checks.judging.shapes import marshaled
+from faultlab.checks.judging.wire import decode, encode
+from faultlab.sim.codec import Classes, pack, unpack
+from faultlab.sim.parts import ENUM, take_apart
+from faultlab.sim.plain import checked
+from faultlab.sim.text import readable
+
+NAME_CHARS_FREE = 32
+SHOWN_CHARS_MAX = 1_000
+
+
+def transmit(value: Any, caller: str = "copy") -> Any:
+    """A copy with the same types. Raises a TypeError that names the field if part of it can't be copied."""
+    if data := marshaled(value):
+        return marshal.loads(data)
+    try:
+        return checked(value, f"{caller}()", "accept", "data")
+    except TypeError as error:
+        rejection = error
+
+    def reject(_item: Any) -> NoReturn:
+        raise rejection
+
+    # Answers written for earlier releases may hold a view such as `dict.items()`, which arrives as a list.
+    return decode(encode(value, reject), reject)
+
+
+def shown(value: Any) -> str:
+    """A value for the call log."""
+    return (repr(value) if marshaled(value) else readable(value))[:SHOWN_CHARS_MAX]
+
+
+def scalars(value: Any) -> list[Any]:
+    """Everything that counts toward the size of a value. None stands for an empty container or object."""
+    found: list[Any] = []
+
+    def add(item: Any) -> None:
+        if item is None or type(item) in (bool, int, float, str):
+            found.append(item)
+        elif type(item) is bytes:
+            found.append(item.decode("latin-1"))
+        else:
+            before = len(found)
+            for part in _contents(item):
+                add(part)
+            if len(found) == before:
+                found.append(None)
+
+    add(value)
+    return found
+
+
+def _contents(value: Any) -> Iterator[Any]:
+    kind = type(value)
+    if kind in (list, tuple, set):
+        yield from value
+    elif kind in (dict, defaultdict):
+        yield from chain.from_iterable(value.items())
+        if factory := getattr(value, "default_factory", None):  # it's free, but whatever it captures isn't
+            yield from _contents(factory)
+    else:
+        form, _kind, args, attributes = take_apart(value)
+        yield from [attributes["value"]] if form == ENUM else (*args, *attributes.values())
+        # A dataclass costs no more than a tuple, unless its field names are long enough to hold data.
+        yield from (name[NAME_CHARS_FREE:] for name in attributes if len(name) > NAME_CHARS_FREE)
+
+
+def opaque(callback: Callable[..., Any], name: str, classes: Classes) -> Callable[..., Any]:
+    """Wrap a callback that only stores values and returns them later, so the judge sees each one as a string."""
+
+    def seal(value: Any) -> str:
+        if data := marshaled(value) or marshaled(value := transmit(value, name)):
+            return base64.b64encode(data).decode()
+        return json.dumps(pack(value))
+
+    def call(*args: Any, **kwargs: Any) -> Any:
+        text = callback(*map(seal, args), **{key: seal(value) for key, value in kwargs.items()})
+        if text is None:
+            return None
+        return unpack(json.loads(text), classes) if text[0] == "[" else marshal.loads(base64.b64decode(text))
+
+    return call
