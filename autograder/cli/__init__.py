@@ -1,4 +1,4 @@
-"""The `faultlab` command. Its subcommands are in `learner` and `instructor`.
+"""The `faultlab` command. Its subcommands are in `learner`, `serve`, and `instructor`.
 
 A command only handles arguments and prints, and leaves the work to the folders below this one. Every error is one line
 that says what happened and what to do. The exit status is 0 only if everything succeeded.
@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import click
 
-from autograder.cli import instructor, learner
+from autograder.cli import instructor, learner, serve
 from autograder.cli.help_pages import Translated
 from faultlab.console import show_everything
 from faultlab.i18n import LANGUAGES, N_, default_language, use_language
@@ -30,6 +30,7 @@ def _set_language(_context: click.Context, _option: click.Parameter, language: s
         instructor.build,
         learner.fetch,
         learner.check,
+        serve.serve,
         learner.report,
         learner.submit,
         instructor.grade,

@@ -24,6 +24,11 @@ EXAMPLES = {
         (N_("Start the exercise over"), "fetch 3.2-resilience --again"),
     ],
     "check": [(N_("Check your solution before you submit it"), "check work/3.2-resilience")],
+    "serve": [
+        (N_("Serve your Raft from exercise 3.5"), "serve"),
+        (N_("Serve the course's Raft on ports 7001 to 7005"), "serve --reference --nodes 5 --port 7001"),
+        (N_("Serve another class, and keep its data between runs"), "serve store.py --class Store --data store-data"),
+    ],
     "report": [(N_("Create a report on your capstone project"), 'report --name "Ada Lovelace"')],
     "submit": [
         (N_("Submit your copy in work/"), "submit 3.2-resilience"),

@@ -1,0 +1,90 @@
+"""`faultlab serve`, which runs the learner's key-value store as real processes."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import signal
+from collections.abc import Iterator
+from pathlib import Path
+
+import click
+
+from autograder.cli.common import command, echo
+from autograder.workflow.course import CourseError
+from faultlab.errors import FaultlabError
+from faultlab.i18n import N_, _
+
+NODE_NAMES = "ABCDEFGHI"
+DEFAULT_NODES = 3
+
+
+@command(
+    N_(
+        "Run your Raft as a real cluster that speaks the Redis protocol.\n\nFILE is a notebook or a Python file, and "
+        "defaults to your copy of exercise 3.5. Each node is a process with its own port on 127.0.0.1. Set a key with "
+        "redis-cli, kill the leader, and read the key from another node. Killed nodes restart after a few seconds. "
+        "Press Ctrl-C to stop."
+    )
+)
+@click.argument("file", required=False)
+@click.option("--class", "name", metavar="NAME", help=N_("Node class to run (default: Raft)."))
+@click.option("--reference", is_flag=True, help=N_("Run the course's Raft instead of yours."))
+@click.option("--nodes", type=click.IntRange(1, len(NODE_NAMES)), help=N_("Number of nodes (default: 3)."))
+@click.option(
+    "--port",
+    type=click.IntRange(1, 65535),
+    help=N_("Port of the first node. The others use the ports after it (default: any free ports)."),
+)
+@click.option(
+    "--data",
+    type=click.Path(path_type=Path),
+    metavar="DIR",
+    help=N_("Keep the data in this folder between runs (default: discard it)."),
+)
+@click.option("--maelstrom", is_flag=True, help=N_("Run one node on stdin and stdout for Maelstrom's lin-kv workload."))
+def serve(
+    file: str | None,
+    name: str | None,
+    reference: bool,
+    nodes: int | None,
+    port: int | None,
+    data: Path | None,
+    maelstrom: bool,
+) -> None:
+    if reference and (file or name):
+        raise click.UsageError(_("--reference can't be combined with FILE or --class."))
+    if maelstrom and (nodes or port):
+        raise click.UsageError(_("--maelstrom can't be combined with --nodes or --port."))
+    if os.name != "posix":
+        raise CourseError(_("This command needs Linux or macOS. On Windows, run it in WSL."))
+    import asyncio
+
+    from autograder.workflow.serving import loading
+    from faultlab.live.nodes.maelstrom import MaelstromNode, claim_standard_streams
+
+    # This comes first, because loading the class may already print.
+    streams = claim_standard_streams() if maelstrom else None
+    loaded = loading.load_reference() if reference else loading.load_class(loading.find_source(file), name)
+    try:
+        with _until_stopped():
+            if streams:
+                asyncio.run(MaelstromNode(loaded.node_class, streams[1], data).run(streams[0]))
+            else:
+                from autograder.workflow.serving.supervisor import supervise
+
+                supervise(loaded, NODE_NAMES[: nodes or DEFAULT_NODES], port, data, echo)
+    except FaultlabError as error:
+        raise CourseError(str(error)) from error
+
+
+@contextlib.contextmanager
+def _until_stopped() -> Iterator[None]:
+    """Make Ctrl-C and SIGTERM leave the block normally, even in a background job, which starts with SIGINT ignored."""
+    before = {number: signal.signal(number, signal.default_int_handler) for number in (signal.SIGINT, signal.SIGTERM)}
+    try:
+        with contextlib.suppress(KeyboardInterrupt):
+            yield
+    finally:
+        for number, handler in before.items():
+            signal.signal(number, handler)

@@ -1,0 +1,200 @@
+"""Find the learner's notebook and load a node class from it.
+
+The result is the class that "Run All Cells" would leave behind, but only the statements that it needs are run. They
+run in this process, without a sandbox, as they would in the learner's own kernel.
+"""
+
+from __future__ import annotations
+
+import ast
+import inspect
+import sys
+import traceback
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager, redirect_stdout
+from pathlib import Path
+from types import ModuleType
+from typing import NamedTuple
+
+from autograder.submissions import files as submission_files
+from autograder.workflow import learner
+from autograder.workflow.course import Course, CourseError
+from autograder.workflow.serving.slicing import Step, needed_steps
+from autograder.workflow.serving.source import Statement, read_statements
+from faultlab.i18n import N_, _
+from faultlab.sim.node import Node
+
+ASSIGNMENT = "3.5-consensus"
+DEFAULT_CLASS = "Raft"
+MODULE = "__notebook__"
+ERROR_CHARS_MAX = 300
+
+
+class Loaded(NamedTuple):
+    """A node class, and where it's defined."""
+
+    node_class: type[Node]
+    origin: str
+
+
+def find_source(argument: str | None) -> Path:
+    """The file at `argument`, which may be a notebook's folder. The default is the fetched copy of the exercise."""
+    if argument is not None and Path(argument).is_file():
+        return Path(argument)
+    course = Course()
+    if argument in (None, ASSIGNMENT) and not (argument and Path(argument).is_dir()):
+        folder = course.work / ASSIGNMENT
+        if not submission_files.notebooks(folder):
+            text = N_(
+                "No notebook found in {path}. Run `faultlab fetch {name}` and solve task 1, or try the course's Raft "
+                "with `faultlab serve --reference`."
+            )
+            raise CourseError(_(text, path=course.shown(folder), name=ASSIGNMENT))
+        argument = course.shown(folder)
+    return learner.find_notebook(course, argument)
+
+
+def load_reference() -> Loaded:
+    from faultlab.models.raft import Raft
+
+    return Loaded(Raft, Raft.__module__)
+
+
+def load_class(path: Path, name: str | None = None) -> Loaded:
+    """Load the class `name` (by default `Raft`, or else the file's only node class). Raises CourseError."""
+    statements = list(read_statements(path))
+    candidates = _node_classes(statements)
+    steps = needed_steps(statements, name or DEFAULT_CLASS)
+    if name is None and len(candidates) == 1 and not any(DEFAULT_CLASS in step.defines for step in steps):
+        name = candidates[0]
+        steps = needed_steps(statements, name)
+    name = name or DEFAULT_CLASS
+    # The folder stays on the path, because a handler may import one of the learner's modules later.
+    sys.path.append(str(path.resolve().parent))
+    with _temporary_module(path) as namespace, redirect_stdout(sys.stderr):
+        _run(steps, namespace, name)
+        if name not in namespace:
+            raise CourseError(_no_such_class(path, name, candidates, statements))
+        origin = next((step.statement.origin for step in reversed(steps) if name in step.defines), str(path))
+        node_class = namespace[name]
+        if not (isinstance(node_class, type) and issubclass(node_class, Node)):
+            text = N_("{where}: {name} isn't a subclass of Node. Choose another class with --class.")
+            raise CourseError(_(text, where=origin, name=name))
+        _require_finished(node_class, steps)
+        _require_servable(node_class, origin)
+    return Loaded(node_class, origin)
+
+
+@contextmanager
+def _temporary_module(path: Path) -> Iterator[dict[str, object]]:
+    """`dataclass` looks a class's module up by name. Once it's gone, cloudpickle sends the classes by value."""
+    module = sys.modules[MODULE] = ModuleType(MODULE)
+    module.__file__ = str(path.resolve())
+    try:
+        yield vars(module)
+    finally:
+        del sys.modules[MODULE]
+
+
+def _run(steps: Sequence[Step], namespace: dict[str, object], name: str) -> None:
+    """Run the steps. An error is forgiven if later steps redefine everything that the failed one was meant to set."""
+    failures: list[tuple[set[str], str]] = []
+    used = {name, "*"}.union(*(step.uses for step in steps))
+    for step in steps:
+        try:
+            if isinstance(step.code, SyntaxError):
+                raise step.code
+            exec(step.code, namespace)
+        except (Exception, SystemExit) as error:
+            failures.append(((step.defines | step.changes) & used, _describe(error, step.statement, steps)))
+        else:
+            for names, _message in failures:
+                names -= step.defines - step.uses
+    for names, message in failures:
+        if names:
+            raise CourseError(_("{error}. {name} needs this code, so fix it and try again.", error=message, name=name))
+
+
+def _describe(error: BaseException, statement: Statement, steps: Sequence[Step]) -> str:
+    """The error and the last line of the learner's code that it passed through."""
+    origins = {step.statement.origin for step in steps}
+    frames = [frame for frame in traceback.extract_tb(error.__traceback__) if frame.filename in origins]
+    origin, line = (frames[-1].filename, frames[-1].lineno) if frames else (statement.origin, statement.tree.lineno)
+    if isinstance(error, SyntaxError):
+        return f"{_at(error.filename or origin, error.lineno or line)}: {type(error).__name__}: {error.msg}".rstrip(".")
+    return f"{_at(origin, line)}: {_one_line(error)}"
+
+
+def _at(origin: str, line: int | None) -> str:
+    return _("{where}, line {line}", where=origin, line=line)
+
+
+def _one_line(error: BaseException) -> str:
+    return " ".join(f"{type(error).__name__}: {error}".split())[:ERROR_CHARS_MAX].rstrip(".:")
+
+
+def _node_classes(statements: Sequence[Statement]) -> list[str]:
+    """The classes that appear to handle client requests, except for those that another class extends."""
+    found: dict[str, None] = {}
+    extended = set()
+    for statement in statements:
+        if isinstance(tree := statement.tree, ast.ClassDef):
+            bases = {ast.unparse(base).rpartition(".")[2] for base in tree.bases}
+            methods = {node.name for node in tree.body if isinstance(node, ast.FunctionDef)}
+            if "on_request" in methods or bases & {DEFAULT_CLASS, *found}:
+                found[tree.name] = None
+                extended |= bases - {tree.name}
+    return [name for name in found if name not in extended]
+
+
+def _no_such_class(path: Path, name: str, candidates: Sequence[str], statements: Sequence[Statement]) -> str:
+    if candidates:
+        text = N_("{path} doesn't define {name}. Choose a class with --class: {names}.")
+        return _(text, path=path, name=name, names=", ".join(candidates))
+    for statement in statements:
+        if statement.error:
+            error = _describe(statement.error, statement, ())
+            return _("{error}. {name} may be defined there, so fix it and try again.", error=error, name=name)
+    text = N_("{path} doesn't define {name}. Pass a file that has a Node class, and choose the class with --class.")
+    return _(text, path=path, name=name)
+
+
+def _require_finished(node_class: type[Node], steps: Sequence[Step]) -> None:
+    """Reject a class that still has one of the exercise's stubs, which would crash every node."""
+    nodes = [(step.statement.origin, node) for step in steps for node in ast.walk(step.statement.tree)]
+    called = {node.attr for _origin, node in nodes if isinstance(node, ast.Attribute)}
+    methods = inspect.getmembers(node_class, inspect.isfunction)
+    in_use = {
+        (method.__code__.co_filename, method.__code__.co_firstlineno)
+        for name, method in methods
+        if name in called or name.startswith("on_")
+    }
+    for origin, node in nodes:
+        if isinstance(node, ast.FunctionDef) and (origin, node.lineno) in in_use and (stub := _stub_in(node)):
+            text = N_(
+                "{where}: {method} still raises NotImplementedError. Finish it and save the file, or try the course's "
+                "Raft with `faultlab serve --reference`."
+            )
+            raise CourseError(_(text, where=_at(origin, stub.lineno), method=node.name))
+
+
+def _stub_in(function: ast.FunctionDef) -> ast.stmt | None:
+    """The `raise NotImplementedError` that every call reaches, if there is one."""
+    for statement in function.body:
+        if isinstance(statement, ast.Raise) and "NotImplementedError" in ast.unparse(statement):
+            return statement
+        if any(isinstance(node, ast.Return) for node in ast.walk(statement)):
+            break
+    return None
+
+
+def _require_servable(node_class: type[Node], origin: str) -> None:
+    name = node_class.__name__
+    if node_class.on_request is Node.on_request:
+        text = N_("{where}: {name} has no on_request method, so it can't serve clients. Choose a class with --class.")
+        raise CourseError(_(text, where=origin, name=name))
+    try:
+        node_class()
+    except Exception as error:
+        text = N_("{where}: {name}() raised {error}. The class must work without constructor arguments.")
+        raise CourseError(_(text, where=origin, name=name, error=_one_line(error))) from error

@@ -1,0 +1,172 @@
+"""Pick the statements that a class depends on (a program slice), so that loading it skips the rest of the notebook.
+
+A statement is needed if it defines or changes a name that the class or another needed statement uses. The analysis is
+static, so it misses a dependency that goes through `globals()` or `eval`.
+"""
+
+from __future__ import annotations
+import __future__
+
+import ast
+import builtins
+import dis
+import warnings
+from collections import defaultdict
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass, field
+from types import CodeType
+
+from autograder.workflow.serving.source import Statement
+
+# These run checks, draw panels, or start servers. A node never depends on what they return.
+TOOLS = ("faultlab.checks.", "faultlab.live.", "faultlab.plots.", "faultlab.widgets.")
+DEFINITIONS = (ast.FunctionDef, ast.AsyncFunctionDef, ast.ClassDef)
+STAR = "*"
+
+
+@dataclass(eq=False)
+class Step:
+    """A compiled statement, and the global names that it defines, uses, and changes in place."""
+
+    statement: Statement
+    code: CodeType | SyntaxError
+    defines: set[str] = field(default_factory=set)
+    uses: set[str] = field(default_factory=set)
+    changes: set[str] = field(default_factory=set)
+
+
+def needed_steps(statements: Iterable[Statement], name: str) -> list[Step]:
+    """Return the steps that `name` depends on, in their original order."""
+    steps = list(_analyze(statements))
+    providers = defaultdict(list)
+    for step in steps:
+        for provided in step.defines | step.changes:
+            providers[provided].append(step)
+    defined = {found for step in steps for found in step.defines} | set(vars(builtins))
+    chosen: set[Step] = set()
+    pending = [name, "sys.path"]
+    while pending:
+        wanted = pending.pop()
+        if wanted not in defined and wanted != "sys.path":
+            pending += [STAR] if STAR in providers else []
+        for step in providers.pop(wanted, ()):
+            chosen.add(step)
+            pending += step.uses
+    return [step for step in steps if step in chosen]
+
+
+def _analyze(statements: Iterable[Statement]) -> Iterator[Step]:
+    imported: dict[str, str] = {}
+    functions: dict[str, ast.FunctionDef] = {}
+    flags = 0
+    for statement in statements:
+        tree = statement.tree
+        if statement.error:
+            yield Step(statement, statement.error, set(statement.names))
+            continue
+        if isinstance(tree, ast.If) and ast.unparse(tree.test) == "__name__ == '__main__'":
+            continue
+        step = _compile(statement, flags)
+        if isinstance(tree, ast.ImportFrom) and tree.module == "__future__" and isinstance(step.code, CodeType):
+            flags |= step.code.co_flags & __future__.annotations.compiler_flag
+        for name in step.defines:
+            imported.pop(name, None)
+        imported.update(_imports(tree))
+        if isinstance(tree, ast.FunctionDef):
+            functions[tree.name] = tree
+        nodes = list(_evaluated(tree))
+        if isinstance(tree, DEFINITIONS) or not any(_full_name(node, imported).startswith(TOOLS) for node in nodes):
+            step.changes = _changes(nodes, imported, functions)
+            yield step
+
+
+def _compile(statement: Statement, flags: int) -> Step:
+    tree = statement.tree
+    try:
+        with warnings.catch_warnings(action="ignore"):
+            code = compile(ast.Module([tree], []), statement.origin, "exec", flags, dont_inherit=True)
+    except SyntaxError as error:
+        # The parser accepts some code that the compiler rejects, such as `break` outside a loop.
+        return Step(statement, error, {tree.name} if isinstance(tree, DEFINITIONS) else set())
+    step = Step(statement, code)
+    step.defines = {op.argval for op in dis.get_instructions(code) if op.opname in ("STORE_NAME", "STORE_GLOBAL")}
+    if isinstance(tree, ast.ImportFrom) and tree.names[0].name == STAR:
+        step.defines.add(STAR)
+    step.uses = set(_globals_read(code))
+    return step
+
+
+def _globals_read(code: CodeType) -> Iterator[str]:
+    """The names that code reads from the module. Bytecode tells them apart from local variables."""
+    assigned = set()
+    for op in dis.get_instructions(code):
+        if op.opname == "STORE_NAME" and code.co_name != "<module>":
+            assigned.add(op.argval)
+        elif op.opname in ("LOAD_GLOBAL", "LOAD_FROM_DICT_OR_GLOBALS") or (
+            op.opname == "LOAD_NAME" and op.argval not in assigned
+        ):
+            yield op.argval
+    for constant in code.co_consts:
+        if isinstance(constant, CodeType):
+            yield from _globals_read(constant)
+
+
+def _imports(tree: ast.stmt) -> Iterator[tuple[str, str]]:
+    """Each name that an import statement defines, and the dotted name behind it."""
+    if isinstance(tree, ast.Import):
+        for alias in tree.names:
+            package = alias.name.partition(".")[0]
+            yield (alias.asname, alias.name) if alias.asname else (package, package)
+    elif isinstance(tree, ast.ImportFrom):
+        yield from ((alias.asname or alias.name, f"{tree.module}.{alias.name}") for alias in tree.names)
+
+
+def _evaluated(tree: ast.AST) -> Iterator[ast.AST]:
+    """The nodes that run with a statement. A function's body doesn't, and a decorator counts as a call."""
+    pending = [tree]
+    while pending:
+        node = pending.pop()
+        yield node
+        for decorator in getattr(node, "decorator_list", ()):
+            yield ast.Expr(decorator if isinstance(decorator, ast.Call) else ast.Call(decorator, [], []))
+        if not isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef | ast.Lambda):
+            pending += ast.iter_child_nodes(node)
+
+
+def _changes(nodes: Iterable[ast.AST], imported: dict[str, str], functions: dict[str, ast.FunctionDef]) -> set[str]:
+    """The names whose objects these nodes may change in place."""
+    found: set[str] = set()
+    for node in nodes:
+        match node:
+            case ast.Attribute(ctx=ast.Store() | ast.Del()) | ast.Subscript(ctx=ast.Store() | ast.Del()):
+                found.add(_root(node))
+            case ast.Global(names):
+                found.update(names)
+            case ast.Expr(ast.Call(ast.Name("setattr"), [target, *_])):
+                found.add(_root(target))
+            case ast.Expr(ast.Call(ast.Name(name), arguments)) if name in functions:
+                function = functions[name]
+                inside = _changes(ast.walk(function), imported, {})
+                parameters = [parameter.arg for parameter in function.args.posonlyargs + function.args.args]
+                passed = dict(zip(parameters, map(_root, arguments), strict=False))
+                found.update(passed.get(changed, changed) for changed in inside)
+            case ast.Expr(ast.Call(ast.Attribute(owner))):
+                if _full_name(owner, imported) == "sys.path":
+                    found.add("sys.path")
+                elif _root(owner) not in imported:  # `TABLE.update(...)` changes TABLE, but `time.sleep(5)` doesn't
+                    found.add(_root(owner))
+    return found
+
+
+def _root(node: ast.AST) -> str:
+    """The `a` in `a.b[c].d`, or "" if the expression doesn't start with a name."""
+    while isinstance(node, ast.Attribute | ast.Subscript):
+        node = node.value
+    return node.id if isinstance(node, ast.Name) else ""
+
+
+def _full_name(node: ast.AST, imported: dict[str, str]) -> str:
+    """The dotted name of an imported object, or "" for any other expression."""
+    if isinstance(node, ast.Attribute) and (owner := _full_name(node.value, imported)):
+        return f"{owner}.{node.attr}"
+    return imported.get(node.id, "") if isinstance(node, ast.Name) else ""

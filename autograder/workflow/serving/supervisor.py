@@ -1,0 +1,194 @@
+"""Run a cluster behind the Redis front end: report what happens to it, and restart the nodes that die."""
+
+from __future__ import annotations
+
+import contextlib
+import shlex
+import shutil
+import socket
+import sys
+import time
+from collections import defaultdict
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from pathlib import Path
+from typing import NoReturn
+
+from autograder.workflow.course import CourseError
+from autograder.workflow.serving.loading import Loaded
+from faultlab.atomic import atomic_write
+from faultlab.i18n import N_, _, number
+from faultlab.live.nodes.child import CRASHED, PAUSED, UP
+from faultlab.live.nodes.cluster import NodeCluster
+from faultlab.live.nodes.errors import ClusterError
+from faultlab.live.nodes.redis_front_end import RedisFrontEnd
+from faultlab.live.programs import VALKEY
+from faultlab.live.server import HOST
+
+# Long enough to see the other nodes carry on without the dead one.
+RESTART_DELAY_S = 3.0
+# A node that fails this many times within the window stays down. Being killed isn't a failure.
+FAILURES_MAX = 3
+FAILURE_WINDOW_S = 60.0
+# A process that ends this soon without an error message probably wasn't killed by hand.
+SHORT_LIFE_S = 0.5
+NO_LEADER_S = 5.0
+POLL_S = 0.1
+MEMBERS_FILE = "members"
+PORT_MAX = 65535
+
+Report = Callable[[str], None]
+
+
+def supervise(
+    loaded: Loaded, names: Sequence[str], first_port: int | None, data: Path | None, report: Report
+) -> NoReturn:
+    """Serve until interrupted. Raises CourseError or ClusterError if the cluster can't start or keeps crashing."""
+    if data is not None:
+        _require_same_members(data, names)
+    with _reserved_ports(names, first_port) as ports:
+        nodes = dict.fromkeys(names, loaded.node_class)
+        with NodeCluster(nodes, record=False, folder=data, front_end=RedisFrontEnd(ports)) as cluster:
+            if data is not None:
+                atomic_write(data / MEMBERS_FILE, " ".join(names) + "\n")
+            report(_("Serving {name} from {origin}.", name=loaded.node_class.__name__, origin=loaded.origin))
+            monitor = _Monitor(cluster, ports, report)
+            for name in names:
+                monitor.announce(name)
+            for line in _instructions(ports[names[0]], data):
+                report(line)
+            while True:
+                monitor.check_nodes()
+                monitor.check_leader()
+                time.sleep(POLL_S)
+
+
+def _require_same_members(data: Path, names: Sequence[str]) -> None:
+    """With more or fewer nodes, a quorum may not include any node that has a committed write."""
+    if (data / MEMBERS_FILE).is_file():
+        count = len((data / MEMBERS_FILE).read_bytes().split())
+        if count != len(names):
+            text = N_("{path} has the data of a {n}-node cluster. Use --nodes {n}, or choose another folder.")
+            raise CourseError(_(text, path=data, n=count))
+
+
+@contextlib.contextmanager
+def _reserved_ports(names: Sequence[str], first: int | None) -> Iterator[dict[str, int]]:
+    if first is not None and first + len(names) - 1 > PORT_MAX:
+        raise CourseError(_("Port numbers end at {limit}. Choose a lower --port.", limit=PORT_MAX))
+    with contextlib.ExitStack() as stack:
+        ports = {}
+        for index, name in enumerate(names):
+            port = 0 if first is None else first + index
+            holder = stack.enter_context(socket.socket())
+            holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+            try:
+                holder.bind((HOST, port))
+            except OSError as error:
+                text = N_("Can't use port {port}: {reason}. Choose another --port, or omit it to get free ports.")
+                raise CourseError(_(text, port=port, reason=error.strerror)) from error
+            ports[name] = holder.getsockname()[1]
+        # Holding a port keeps it from being handed out while its node is down. Only Linux lets the node bind it too.
+        if sys.platform != "linux":
+            stack.close()
+        yield ports
+
+
+def _instructions(port: int, data: Path | None) -> Iterator[str]:
+    installed = VALKEY.folder / "redis-cli"
+    found = next(filter(shutil.which, ["redis-cli", "valkey-cli", str(installed)]), None)
+    yield ""
+    if found is None:
+        install = f"{shlex.quote(sys.executable)} -m faultlab.live.programs"
+        yield _("redis-cli isn't installed. To get it, run `{command}`.", command=install)
+    yield _("In another terminal, send commands to any node:")
+    for command in ("SET greeting hello", "GET greeting"):
+        yield f"  {shlex.quote(found or str(installed))} -p {port} {command}"
+    if data is None:
+        yield _("Press Ctrl-C to stop. The data will be discarded, unless you run with --data DIR.")
+    else:
+        yield _("Press Ctrl-C to stop. The data is kept in {path}.", path=data)
+    yield ""
+
+
+class _Monitor:
+    def __init__(self, cluster: NodeCluster, ports: Mapping[str, int], report: Report) -> None:
+        self._cluster, self._ports, self._report = cluster, ports, report
+        self._status = dict.fromkeys(ports, UP)
+        self._started_s = dict.fromkeys(ports, time.monotonic())
+        self._restart_s: dict[str, float] = {}
+        self._failures_s: dict[str, list[float]] = defaultdict(list)
+        self._errors_seen = dict.fromkeys(ports, 0)
+        self._abandoned: set[str] = set()
+        self._leader: str | None = None
+        self._warn_s: float | None = time.monotonic() + NO_LEADER_S
+
+    def announce(self, name: str) -> None:
+        """Report a node once it accepts clients. If it dies first, `check_nodes` reports that."""
+        port = self._ports[name]
+        with contextlib.suppress(ClusterError):
+            while True:
+                pid = self._cluster.pid(name)
+                with contextlib.suppress(OSError), socket.create_connection((HOST, port), POLL_S):
+                    break
+                time.sleep(POLL_S / 10)
+            self._report(_("Node {name} is up: PID {pid}, port {port}.", name=name, pid=pid, port=port))
+
+    def check_nodes(self) -> None:
+        for name, status in self._cluster.status().items():
+            before, self._status[name] = self._status[name], status
+            if status == before:
+                if name in self._restart_s and time.monotonic() >= self._restart_s[name]:
+                    self._restart(name)
+            elif status == CRASHED:
+                # The cluster has already printed any error.
+                errors = sum(error.node == name for error in self._cluster.errors())
+                failed = errors > self._errors_seen[name] or time.monotonic() < self._started_s[name] + SHORT_LIFE_S
+                self._errors_seen[name] = errors
+                self._went_down(name, failed)
+            else:
+                text = N_("Node {name} is paused.") if status == PAUSED else N_("Node {name} has resumed.")
+                self._report(_(text, name=name))
+
+    def _restart(self, name: str) -> None:
+        del self._restart_s[name]
+        try:
+            self._cluster.restart(name)
+        except ClusterError as error:
+            self._report(str(error))
+            self._went_down(name, failed=True)
+        else:
+            self._status[name], self._started_s[name] = UP, time.monotonic()
+            self.announce(name)
+
+    def _went_down(self, name: str, failed: bool) -> None:
+        now_s = time.monotonic()
+        if name == self._leader:
+            self._leader = None
+        recent = [at_s for at_s in self._failures_s[name] if at_s > now_s - FAILURE_WINDOW_S]
+        self._failures_s[name] = [*recent, now_s] if failed else recent
+        if len(self._failures_s[name]) < FAILURES_MAX:
+            self._restart_s[name] = now_s + RESTART_DELAY_S
+            text = N_("Node {name} is down. It will restart in {seconds} s.")
+            self._report(_(text, name=name, seconds=number(RESTART_DELAY_S, 1)))
+            return
+        self._abandoned.add(name)
+        self._report(_("Node {name} keeps crashing, so it won't be restarted.", name=name))
+        if 2 * len(self._abandoned) >= len(self._ports):
+            raise CourseError(_("Too few nodes are left for a quorum. Fix the error above, and try again."))
+
+    def check_leader(self) -> None:
+        try:
+            leader = self._cluster.leader(POLL_S)
+            pid = self._cluster.pid(leader)
+        except ClusterError:
+            return  # the leader has just died, or this protocol doesn't have one
+        except TimeoutError:
+            if self._warn_s is not None and time.monotonic() >= self._warn_s:
+                up = sum(status == UP for status in self._status.values())
+                self._report(_("No leader has been elected. Nodes up: {up} of {total}.", up=up, total=len(self._ports)))
+                self._leader = self._warn_s = None
+            return
+        self._warn_s = time.monotonic() + NO_LEADER_S
+        if leader != self._leader:
+            self._leader = leader
+            self._report(_("Node {name} is the leader. To kill it: kill -9 {pid}", name=leader, pid=pid))

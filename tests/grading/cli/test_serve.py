@@ -1,0 +1,172 @@
+"""`faultlab serve` from the outside: real processes, the real redis-cli, and redis-py."""
+
+import contextlib
+import os
+import re
+import shlex
+import signal
+import socket
+import subprocess
+import sys
+import threading
+
+import psutil
+import pytest
+import redis
+
+from autograder.workflow.course import CourseError
+from autograder.workflow.serving import supervisor
+from autograder.workflow.serving.loading import load_class
+from faultlab.live.programs import redis_program
+from faultlab.live.server import HOST
+from tests.commands import faultlab
+from tests.servers import require
+from tests.serving import ASSIGNMENT, PATIENCE_S, eventually, released_notebook, save, solved_notebook
+
+pytestmark = pytest.mark.slow
+
+# One node that needs no election, for the tests that aren't about Raft.
+SOLO = """
+from faultlab.models import registers
+from faultlab.sim import Node
+
+class Solo(Node):
+    def on_request(self, ctx, request, call):
+        ctx.reply(request, registers.execute(ctx.disk, call))
+"""
+
+
+class Served:
+    """A running `faultlab serve`. Ports and PIDs come only from what it prints."""
+
+    def __init__(self, folder, *arguments):
+        (folder / "tmp").mkdir(exist_ok=True)
+        self.folder, self.lines = folder, []
+        self.process = subprocess.Popen(
+            [sys.executable, "-m", "autograder.cli", "serve", *arguments],
+            cwd=folder,
+            env={**os.environ, "FAULTLAB_ROOT": str(folder), "TMPDIR": str(folder / "tmp")},
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+        )
+        self._reader = threading.Thread(target=lambda: [self.lines.append(line) for line in self.process.stdout])
+        self._reader.start()
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *_error):
+        self.process.kill()
+        self.process.wait()
+        self._reader.join()
+        print(*self.lines, sep="")
+
+    def expect(self, pattern, start=0):
+        """The groups of the latest line that matches, counting from line `start`."""
+
+        def find():
+            assert self.process.poll() is None
+            return [match for line in self.lines[start:] if (match := re.search(pattern, line))]
+
+        return eventually(find)[-1].groups()
+
+    def port(self, name):
+        return int(self.expect(rf"Node {name} is up: PID \d+, port (\d+)")[0])
+
+    def stop(self, number):
+        """Send a signal, wait until nothing is left of the cluster, and return the exit status."""
+        children = psutil.Process(self.process.pid).children(recursive=True)
+        assert children
+        self.process.send_signal(number)
+        status = self.process.wait(PATIENCE_S)
+        eventually(lambda: not any(map(is_alive, children)) and not any((self.folder / "tmp").iterdir()))
+        return status
+
+
+def is_alive(process):
+    with contextlib.suppress(psutil.NoSuchProcess):
+        return process.status() != psutil.STATUS_ZOMBIE
+    return False
+
+
+def output_of(*command):
+    return subprocess.run(command, capture_output=True, text=True, timeout=PATIENCE_S).stdout
+
+
+def type_into(command, text):
+    """What a command prints to a terminal when it's given one line of input."""
+    import pty
+
+    ours, theirs = pty.openpty()
+    environment = {**os.environ, "TERM": "dumb", "REDISCLI_HISTFILE": os.devnull}
+    with subprocess.Popen(command, stdin=theirs, stdout=theirs, stderr=theirs, env=environment):
+        os.close(theirs)
+        os.write(ours, f"{text}\nquit\n".encode())
+        shown = b""
+        with contextlib.suppress(OSError):
+            while data := os.read(ours, 1000):
+                shown += data
+    os.close(ours)
+    return shown.decode()
+
+
+def test_a_learners_raft_survives_kill_9_of_its_leader(tmp_path):
+    require(redis_program)
+    save(released_notebook(), tmp_path / "exercises" / "en" / ASSIGNMENT / f"{ASSIGNMENT}.ipynb")
+    save(solved_notebook("ru"), tmp_path / "work" / ASSIGNMENT / f"{ASSIGNMENT}.ipynb")
+    with Served(tmp_path) as served:
+        paste = shlex.split(*served.expect("(.* SET greeting hello)"))
+        eventually(lambda: output_of(*paste) == "OK\n")
+        leader, pid = served.expect(r"Node (\w) is the leader.*kill -9 (\d+)")
+        port, survivor = served.port(leader), served.port("B" if leader == "A" else "A")
+        assert redis.Redis(HOST, port).info()["process_id"] == int(pid)
+
+        start = len(served.lines)
+        os.kill(int(pid), signal.SIGKILL)
+        eventually(lambda: output_of(paste[0], "-p", str(survivor), "GET", "greeting") == "hello\n")
+        eventually(lambda: '"hello"' in type_into([paste[0], "-3", "-p", str(survivor)], "GET greeting"))
+        served.expect(f"Node {leader} is down", start)
+        served.expect(r"Node \w is the leader", start)
+
+        assert served.expect(rf"Node {leader} is up: PID (\d+), port {port}\.", start) != (pid,)
+        assert eventually(lambda: redis.Redis(HOST, port).get("greeting"), redis.ResponseError) == b"hello"
+        assert served.stop(signal.SIGINT) == 0
+    assert "Traceback" not in "".join(served.lines)
+
+
+def test_data_outlives_the_command_and_processes_do_not(tmp_path):
+    (tmp_path / "solo.py").write_text(SOLO)
+    arguments = ["solo.py", "--nodes", "1", "--data", "data"]
+    with Served(tmp_path, *arguments) as served:
+        port = served.port("A")
+        assert eventually(lambda: redis.Redis(HOST, port).set("x", "kept"), redis.ResponseError)
+        assert served.stop(signal.SIGKILL) == -signal.SIGKILL
+    with Served(tmp_path, *arguments, "--port", str(port)) as served:
+        assert served.port("A") == port
+        assert eventually(lambda: redis.Redis(HOST, port).get("x"), redis.ResponseError) == b"kept"
+        assert served.stop(signal.SIGTERM) == 0
+    error = faultlab("serve", "--reference", "--data", str(tmp_path / "data"), ok=False)
+    assert error.endswith("data has the data of a 1-node cluster. Use --nodes 1, or choose another folder.\n")
+
+
+def test_a_node_that_keeps_crashing_shows_its_error_and_stays_down(tmp_path, monkeypatch, capsys):
+    monkeypatch.setattr(supervisor, "RESTART_DELAY_S", 0)
+    monkeypatch.setattr(supervisor, "FAILURES_MAX", 2)
+    monkeypatch.setattr(sys, "path", list(sys.path))
+    (tmp_path / "solo.py").write_text(SOLO + "    def on_start(self, ctx):\n        self.term += 1\n")
+    lines = []
+    with pytest.raises(CourseError, match="Too few nodes are left"):
+        supervisor.supervise(load_class(tmp_path / "solo.py"), "A", None, None, lines.append)
+    assert lines[-2:] == ["Node A is down. It will restart in 0 s.", "Node A keeps crashing, so it won't be restarted."]
+    assert capsys.readouterr().err.count("no attribute 'term' [solo.py:9: self.term += 1]") == 2
+
+
+def test_bad_options_get_one_line():
+    with socket.create_server((HOST, 0)) as taken:
+        port = taken.getsockname()[1]
+        error = faultlab("serve", "--reference", "--nodes", "1", "--port", str(port), ok=False)
+    assert re.fullmatch(rf"Error: Can't use port {port}: .*Choose another --port.*\n", error)
+    assert "Choose a lower --port" in faultlab("serve", "--reference", "--port", "65535", ok=False)
+    assert "can't be combined with FILE" in faultlab("serve", "--reference", "mine.py", ok=False)
+    assert "can't be combined with --nodes" in faultlab("serve", "--maelstrom", "--nodes", "3", ok=False)
