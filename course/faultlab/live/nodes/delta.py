@@ -19,6 +19,7 @@ The steps build a new list from the old one: `[start, count]` keeps old items, `
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
+from itertools import repeat
 from operator import is_
 from typing import Any
 
@@ -67,12 +68,17 @@ def _snapshot(value: Any, previous: Any, depth: int) -> Any:
         new_keys, new_items = None, [*kept, *_copy_all(list(value - previous), depth, _key)]
     else:
         old_keys, old_items = shapes.split(previous)
-        if keys is None or old_keys is None:
-            new_keys, matches = None, list(match_items(old_items, items))
+        same_keys = keys is None or old_keys is None or _identical(keys, old_keys)
+        if same_keys and _identical(items, old_items):
+            return previous
+        if same_keys and len(items) == len(old_items) < ANCHOR:
+            new_keys, new_items = old_keys, list(map(_snapshot, items, old_items, repeat(depth + 1)))
+        elif keys is None or old_keys is None:
+            new_keys, new_items = None, _copy(old_items, items, list(match_items(old_items, items)), depth, _snapshot)
         else:
             key_matches, matches = match_entries(old_keys, old_items, keys, items)
             new_keys = _copy(old_keys, keys, key_matches, depth, _key)
-        new_items = _copy(old_items, items, matches, depth, _snapshot)
+            new_items = _copy(old_items, items, matches, depth, _snapshot)
         if _identical(new_items, old_items) and _identical(new_keys or [], old_keys or []):
             return previous
     if shapes.is_frozen(kind) and _identical(new_items, items):

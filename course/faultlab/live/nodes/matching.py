@@ -36,8 +36,9 @@ def same(left: list[Any], right: list[Any]) -> bool:
         return False
     if all(map(is_, left, right)):
         return True
-    distinct = list(map(is_not, left, right))
-    left, right = list(compress(left, distinct)), list(compress(right, distinct))
+    if any(map(is_, left, right)):
+        distinct = list(map(is_not, left, right))
+        left, right = list(compress(left, distinct)), list(compress(right, distinct))
     kinds = list(map(type, left))
     if kinds != list(map(type, right)):
         return False
@@ -128,9 +129,13 @@ def match_entries(
 def _run(old: list[Any], i: int, new: list[Any], j: int, limit: int | None = None) -> int:
     """How many items in a row are the same, from `old[i]` and `new[j]` on."""
     limit = min(len(old) - i, len(new) - j) if limit is None else limit
-    # The usual case is a log of shared entries that has only grown, which needs no slices.
-    done = next(compress(range(limit), map(is_not, old, new)), limit) if i == j == 0 else 0
-    block, growth = 1, 8
+    done, block, growth = 0, 1, 8
+    if i == j == 0:
+        # Usually, a log has only grown. Its entries are then all identical or, if they're mutable, all the same.
+        if all(map(is_, old, new)):
+            return limit
+        if same([old[0], old[limit - 1]], [new[0], new[limit - 1]]):
+            block = limit
     while block := min(block, limit - done):
         if same(old[i + done : i + done + block], new[j + done : j + done + block]):
             done += block
