@@ -11,8 +11,9 @@ import linecache
 import os
 import pickle
 import time
-from collections.abc import Coroutine
+from collections.abc import Coroutine, Iterable
 from enum import Enum
+from functools import cache
 from pathlib import Path
 from typing import Any
 
@@ -25,6 +26,7 @@ from faultlab.sim import messages
 from faultlab.sim.codec import Classes
 from faultlab.sim.host import FAILURES, Outcome
 from faultlab.sim.limit import Watchdog
+from faultlab.sim.node import Factory
 from faultlab.sim.state import fields_of, visible
 
 # Twice the simulator's limit, because a real node's log and messages grow much larger.
@@ -32,14 +34,27 @@ HANDLER_CPU_S = 2.0
 PAUSE_S = 1.0
 
 
+class _ShippedClasses(Classes):
+    """Loads a spare class (see `shipping.py`) only when a value needs it, because it may import large libraries."""
+
+    def __init__(self, factories: Iterable[Factory], spare: dict[str, bytes]) -> None:
+        super().__init__(*factories)
+        self._spare = cache(lambda name: pickle.loads(spare[name]))
+        self._spare_names = spare.keys()
+
+    def find(self, name: str) -> Any:
+        found = super().find(name)
+        return self._spare(name) if found is None and name in self._spare_names else found
+
+
 class NodeProcess:
     """Loads the node's code and disk. The node starts when the parent says so, once all its peers are listening."""
 
     def __init__(self, settings: dict[str, Any]) -> None:
         self._settings, self._name, self._token = settings, settings["name"], settings["token"]
-        factories, self._front_end, sources = pickle.loads(settings["code"])
+        factories, self._front_end, sources, spare = pickle.loads(settings["code"])
         linecache.cache.update(sources)
-        classes = Classes(*factories.values())
+        classes = _ShippedClasses(factories.values(), spare)
         disk = Disk(Path(settings["folder"]), classes)
         self._recorder = Recorder(settings["trace"], disk) if settings["trace"] else None
         self._links: dict[str, Link] = {}

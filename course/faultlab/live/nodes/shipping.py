@@ -5,11 +5,12 @@ The result goes to a child's standard input and nowhere else. Nothing that arriv
 
 from __future__ import annotations
 
+import contextlib
 import io
 import linecache
 import marshal
 import sys
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from types import CodeType, FunctionType, ModuleType
 from typing import Any
 
@@ -17,6 +18,8 @@ import cloudpickle
 
 from faultlab.i18n import _
 from faultlab.live.nodes.errors import ClusterError
+from faultlab.sim.classes import name_of
+from faultlab.sim.node import Node
 
 
 class _Pickler(cloudpickle.Pickler):
@@ -56,11 +59,11 @@ def _dumps(value: Any) -> bytes:
 
 
 def ship(factories: Mapping[str, Any], front_end: Any) -> bytes:
-    """A pickle of (factories, front end, source lines). Raises ClusterError, naming the part that can't be pickled."""
+    """A pickle of (factories, front end, source lines, spare classes). Raises ClusterError if that's impossible."""
     # IPython keeps each cell's text in the line cache, without a modification time. Tracebacks need it.
     sources = {file: entry for file, entry in linecache.cache.copy().items() if len(entry) == 4 and entry[1] is None}
     try:
-        return _dumps((dict(factories), front_end, sources))
+        return _dumps((dict(factories), front_end, sources, _spare_classes(factories.values())))
     except Exception as error:
         parts = [*factories.values(), front_end]
         culprit = next((part for part in parts if not _can_pickle(part)), parts[0])
@@ -72,6 +75,20 @@ def ship(factories: Mapping[str, Any], front_end: Any) -> bytes:
                 reason=" ".join(str(error).split())[:200].rstrip("."),
             )
         ) from None
+
+
+def _spare_classes(factories: Iterable[Any]) -> dict[str, bytes]:
+    """The other classes in the notebook and the factories' modules, by name, each pickled on its own.
+
+    A client may send a command object whose class the node's code never mentions.
+    """
+    spare = {}
+    for module in {"__main__", *(getattr(factory, "func", factory).__module__ for factory in factories)}:
+        for value in list(getattr(sys.modules.get(module), "__dict__", {}).values()):
+            if isinstance(value, type) and value.__module__ == module and not issubclass(value, Node):
+                with contextlib.suppress(Exception):  # then it arrives as a stand-in
+                    spare[name_of(value)] = _dumps(value)
+    return spare
 
 
 def _can_pickle(value: Any) -> bool:
