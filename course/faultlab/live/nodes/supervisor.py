@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Any, TextIO
 from urllib.parse import quote
 
-from faultlab.i18n import _
+from faultlab.i18n import N_, _
 from faultlab.live.keeper import Reaper
 from faultlab.live.nodes.child import CRASHED, PAUSED, UP, Child
 from faultlab.live.nodes.errors import ClusterError
@@ -31,6 +31,7 @@ START_TIMEOUT_S = 60.0
 PING_TIMEOUT_S = 1.0
 PRINTED_LINES_MAX = 1000
 POLL_S = 0.005
+NO_NETWORK = N_("The cluster's proxy process isn't responding. Start a new cluster.")
 
 
 class Supervisor:
@@ -71,7 +72,7 @@ class Supervisor:
             for index, name in enumerate(self.names if self._record else ()):
                 self._traces[name] = self._temporary / f"trace-{index}"
                 self._traces[name].touch()
-            self._network = Child(lambda frame: None, lambda status: None, partial(self._print, "network"))
+            self._network = Child(lambda frame: None, self._network_changed, partial(self._print, "network"))
             self._cleanup.push_async_callback(self._network.kill)
             await self._network.spawn("faultlab.live.nodes.network", "proxies", {"ports": self._ports}, self._reaper)
             for name in self.names:
@@ -84,8 +85,11 @@ class Supervisor:
 
     async def stop(self) -> None:
         """Kill every process, keep the recordings, and remove the temporary folder."""
+        self._running, end_s = False, self.now_s()
+        for child in self.children.values():
+            child.signal(signal.SIGKILL)  # so that a restart that's stuck in `on_start` releases the lock
         async with self._lock:
-            self._running, end_s = False, self.now_s()
+            self._running = False
             try:
                 await asyncio.gather(*(child.kill() for child in self.children.values()))
                 self._final = end_s, self.recordings()[1]
@@ -109,7 +113,7 @@ class Supervisor:
             if self.status[name] != CRASHED and not self.children[name].connection.transport.is_closing():
                 raise ClusterError(_("Node {name} is still running. Kill it before you restart it.", name=name))
             await self.children[name].kill()
-            await self._ask_network("ports")
+            await self._ask_network("ports")  # without the proxies, their ports are no longer ours to connect to
             if not disk and self._data(name).exists():
                 shutil.rmtree(self._data(name))
             await self._spawn(name)
@@ -184,7 +188,7 @@ class Supervisor:
         try:
             return await asyncio.wait_for(self._network.ask(*question), START_TIMEOUT_S)
         except (ConnectionError, TimeoutError):
-            raise ClusterError(_("The cluster's proxy process isn't responding. Start a new cluster.")) from None
+            raise ClusterError(_(NO_NETWORK)) from None
 
     def _received(self, name: str, frame: Frame) -> None:
         if frame[0] != "error":
@@ -204,6 +208,10 @@ class Supervisor:
             self.faults.append((self.now_s(), kind, name, "", -1, None))
         if status == CRASHED:
             self.on_crash(name)
+
+    def _network_changed(self, status: str) -> None:
+        if status == CRASHED and self._running:
+            self._show(_(NO_NETWORK), sys.stderr)
 
     def _print(self, name: str, line: str) -> None:
         if name in self._loading:
