@@ -11,7 +11,7 @@ import linecache
 import os
 import pickle
 import time
-from collections.abc import Coroutine, Iterable
+from collections.abc import Callable, Coroutine, Iterable
 from enum import Enum
 from functools import cache
 from pathlib import Path
@@ -85,9 +85,15 @@ class NodeProcess:
         return self.runner.running if self._watched_s - before_s < PAUSE_S else None
 
     def _handle(self, kind: str, *values: Any) -> Any:
-        actions = {"request": self.runner.request, "start": self._start, "role": self._role, "state": self._state}
+        actions: dict[str, Callable[..., Any]] = {
+            "ping": lambda: None,
+            "start": self._start,
+            "request": self.runner.request,
+            "role": self._role,
+            "state": self._state,
+        }
         try:
-            return None if kind == "ping" else actions[kind](*values)
+            return actions[kind](*values)
         except FAILURES as error:  # such as a `role` property that raises
             self.runner.fail(kind, error)
 

@@ -34,6 +34,7 @@ class Session:
 
         code = ship(factories, front_end)
         self.classes = Classes(*factories.values())
+        self._folder_lock: int | None
         self._folder_lock, run = (None, 0) if folder is None else _claim(folder)
         self.supervisor = Supervisor(tuple(factories), code, folder, record)
         self.clients = Clients(self.supervisor, self.classes, run * REQUESTS_PER_RUN + 1)

@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import Any, TextIO
 from urllib.parse import quote
 
+from faultlab.console import escape_controls
 from faultlab.i18n import N_, _
 from faultlab.live.keeper import Reaper
 from faultlab.live.nodes.child import CRASHED, PAUSED, UP, Child
@@ -148,9 +149,8 @@ class Supervisor:
         """One line about the error that brought the node down, or ""."""
         if name not in self.failed:
             return ""
-        return _(
-            "Node {name} crashed: {error}", name=name, error=said(str(self.failed[name])).removeprefix(f"{name}: ")
-        )
+        error = escape_controls(said(str(self.failed[name])).removeprefix(f"{name}: "))
+        return _("Node {name} crashed: {error}", name=name, error=error)
 
     def last_failure(self) -> str:
         """The same for the latest error whose node is still down."""
@@ -225,5 +225,5 @@ class Supervisor:
     def _show(self, text: str, stream: TextIO) -> None:
         if not self.quiet:
             with contextlib.suppress(OSError, ValueError):  # a closed stream must not block the nodes
-                stream.write(f"{text}\n")
+                stream.write(f"{escape_controls(text)}\n")
                 stream.flush()
