@@ -13,8 +13,10 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from faultlab.sim.history.values import shown
 from faultlab.sim.history.verdict import OK, VIOLATED, Verdict
 from faultlab.sim.messages import msg, nmsg
+from faultlab.sim.plain import literal
 
 MODEL = "converged"
 DIVERGED = "Diverged"
@@ -23,14 +25,14 @@ DIVERGED = "Diverged"
 def converged(states: Mapping[str, Any]) -> Verdict:
     """Whether all replicas, by name, are in the same state; if not, the first two that differ are named.
 
-    States are plain data and are compared with ==, so hand in what a client could read, not bookkeeping that may
+    States are compared by value, so hand in what a client could read, not bookkeeping that may
     rightly differ. ValueError if there are none.
     """
     if not states:
         raise ValueError("converged needs the state of at least one replica")
     (first, state), *rest = states.items()
     for tried, (name, other) in enumerate(rest, 1):
-        if other != state:
+        if _differ(other, state):
             return Verdict(MODEL, VIOLATED, _difference(first, name, state, other), tried=tried, pattern=DIVERGED)
     because = nmsg(
         "compared {n} replica and found no differences", "compared {n} replicas and found no differences", len(states)
@@ -38,11 +40,21 @@ def converged(states: Mapping[str, Any]) -> Verdict:
     return Verdict(MODEL, OK, because, tried=len(rest))
 
 
+def _differ(left: Any, right: Any) -> bool:
+    """Like `!=`, but two objects without an `__eq__` are the same if their attributes are."""
+    if left == right:
+        return False
+    try:
+        return literal(left) != literal(right)
+    except (TypeError, ValueError):
+        return True
+
+
 def _difference(first: str, second: str, left: Any, right: Any, path: str = "") -> str:
     """Where the unequal states of two replicas first differ."""
     if isinstance(left, Mapping) and isinstance(right, Mapping):
         for key in {**left, **right}:
-            inner = f"{path}[{key!r}]"
+            inner = f"{path}[{shown(key)}]"
             if key not in left or key not in right:
                 has, lacks = (first, second) if key in left else (second, first)
                 return msg(
@@ -51,9 +63,9 @@ def _difference(first: str, second: str, left: Any, right: Any, path: str = "") 
                     second=lacks,
                     path=inner,
                 )
-            if left[key] != right[key]:
+            if _differ(left[key], right[key]):
                 return _difference(first, second, left[key], right[key], inner)
-    values = {"first": first, "second": second, "left": repr(left), "right": repr(right)}
+    values = {"first": first, "second": second, "left": shown(left), "right": shown(right)}
     if path:
         return msg("the replicas differ at {path}: {first} has {left}, but {second} has {right}", path=path, **values)
     return msg("the replicas differ: {first} has {left}, but {second} has {right}", **values)

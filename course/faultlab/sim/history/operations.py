@@ -27,53 +27,81 @@ from __future__ import annotations
 import math
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
-from itertools import pairwise
 from typing import Any
 
+from faultlab.sim.codec import pack, unpack
+from faultlab.sim.history.values import frozen, shown
+from faultlab.sim.parts import ENUM, OBJECT, TUPLE, take_apart
+
 SCHEMA = 1
+NAMED_CHARS_MAX = 200
 
 # Operations whose answer is worth reading even if it is None.
 _ASKING = ("read", "get", "dequeue")
 
 
-def _frozen(value: Any) -> Any:
-    """Plain data with tuples for lists, so that it can be hashed and compared; ValueError for anything else."""
-    if value is None or isinstance(value, bool | int | float | str):
-        return value
-    if isinstance(value, list | tuple):
-        return tuple(_frozen(item) for item in value)
-    raise ValueError(f"{value!r} is not plain data; use None, bool, int, float, str, or lists and tuples of them")
+def _is_call(call: Any) -> bool:
+    if type(call) is tuple:
+        return bool(call) and (isinstance(call[0], str) or _form(call[0]) == ENUM)
+    return _form(call) in (OBJECT, TUPLE, ENUM)
 
 
-def _thawed(value: Any) -> Any:
-    """Lists for tuples, as JSON has them."""
-    return [_thawed(item) for item in value] if isinstance(value, tuple) else value
+def _form(value: Any) -> str:
+    return "" if value is None or type(value) in (bool, int, float, str, bytes, tuple) else take_apart(value).form
+
+
+def _word(value: Any) -> str:
+    return str.__str__(value) if isinstance(value, str) else shown(value)
+
+
+def _to_data(value: Any) -> Any:
+    if type(value) is tuple:
+        return [_to_data(item) for item in value]
+    return {"packed": pack(value)} if type(value) is bytes or _form(value) else value
+
+
+def _from_data(data: Any) -> Any:
+    if isinstance(data, dict):
+        if list(data) != ["packed"]:
+            raise ValueError('a JSON object in a call or result must have the single key "packed"')
+        return unpack(data["packed"])
+    return [_from_data(item) for item in data] if isinstance(data, list) else data
 
 
 @dataclass(frozen=True)
 class Operation:
     """One operation of one client.
 
-    `call` is plain data, the name first: ("write", "x", 3), ("read", "x"), ("cas", "x", 1, 2), ("append", "x", 5),
-    ("enqueue", 7), ("dequeue",). `result` is plain data: None for a mere acknowledgement, and meaningless while
-    `returned_s` is None. Lists become tuples. ValueError, naming the operation, for a call without a name, for data
-    that is not plain, and for times that cannot be.
+    `call` is a tuple that starts with the operation's name: ("write", "x", 3), ("read", "x"), ("cas", "x", 1, 2),
+    ("enqueue", 7). With a custom specification, it can also be a named tuple, a dataclass, or an enum member. `result`
+    is None for a mere acknowledgment, and meaningless while `returned_s` is None. Both can hold anything that a node
+    can send, and are stored as snapshots in which lists become tuples (see `values.frozen`).
+
+    ValueError, naming the operation, for a call without a name, an unsupported value, or impossible times.
     """
 
     client: str
-    call: tuple[Any, ...]
+    call: Any
     result: Any
     called_s: float
     returned_s: float | None
     failed: bool = False
 
     def __post_init__(self) -> None:
-        if not isinstance(self.call, list | tuple) or not self.call or not isinstance(self.call[0], str):
+        try:
+            call, result = frozen(self.call), frozen(self.result)
+        except (TypeError, RecursionError) as error:
+            reason = "it's nested too deeply or contains itself" if isinstance(error, RecursionError) else error
             raise ValueError(
-                f"{self.client}: a call must be a tuple that starts with the operation's name, not {self.call!r}"
+                f"{self.client}: unsupported value in {shown(self.call):.80} or its result: {reason}"
+            ) from None
+        if isinstance(self.call, set | dict) or not _is_call(call):
+            raise ValueError(
+                f"{self.client}: a call must be a tuple that starts with the operation's name, a named tuple, or a "
+                f"dataclass, not {shown(self.call):.80}"
             )
-        object.__setattr__(self, "call", _frozen(self.call))
-        object.__setattr__(self, "result", _frozen(self.result))
+        object.__setattr__(self, "call", call)
+        object.__setattr__(self, "result", result)
         if not math.isfinite(self.called_s):
             raise ValueError(f"{self}: called_s must be a finite number, not {self.called_s!r}")
         if self.returned_s is None:
@@ -92,18 +120,20 @@ class Operation:
     @property
     def text(self) -> str:
         """What was asked and answered, in a few characters: `write x=3`, `read x → 2`, `enqueue 7 → ?`."""
-        name, *arguments = self.call
-        if name == "write" and len(arguments) == 2:
-            asked = f"write {arguments[0]}={arguments[1]!r}"
+        name, *arguments = self.call if type(self.call) is tuple else (None,)
+        if name is None:
+            name, asked = self.call.__class__.__name__.lower(), shown(self.call)
+        elif name == "write" and len(arguments) == 2:
+            asked = f"write {_word(arguments[0])}={shown(arguments[1])}"
         elif name == "cas" and len(arguments) == 3:
-            asked = f"cas {arguments[0]}: {arguments[1]!r} to {arguments[2]!r}"
+            asked = f"cas {_word(arguments[0])}: {shown(arguments[1])} to {shown(arguments[2])}"
         else:
-            asked = " ".join([name, *(str(argument) for argument in arguments)])
+            asked = " ".join(map(_word, self.call))
         if self.failed:
             return f"{asked} refused"
         if self.pending:
             return f"{asked} → ?"
-        return asked if self.result is None and name not in _ASKING else f"{asked} → {self.result!r}"
+        return asked if self.result is None and name not in _ASKING else f"{asked} → {shown(self.result)}"
 
     def __str__(self) -> str:
         return f"{self.client}: {self.text}"
@@ -115,10 +145,21 @@ History = Sequence[Operation]
 def checked(history: Iterable[Operation]) -> tuple[Operation, ...]:
     """The history as a tuple; ValueError, naming both operations, if two of one client overlap (rule 4)."""
     operations = tuple(history)
-    for indices in by_client(operations, with_failed=True).values():
-        for first, second in pairwise(indices):
-            _require_apart(operations, first, second)
+    in_call_order(operations)
     return operations
+
+
+def in_call_order(operations: Sequence[Operation]) -> list[int]:
+    """The indices, sorted by `moments`. Validates the history as `checked` does."""
+    times = [moments(operation) for operation in operations]
+    order = sorted(range(len(times)), key=times.__getitem__)
+    latest: dict[str, int] = {}
+    for index in order:
+        client = operations[index].client
+        if client in latest and times[latest[client]][1] > times[index][0]:
+            _require_apart(operations, latest[client], index)
+        latest[client] = index
+    return order
 
 
 def _require_apart(operations: Sequence[Operation], first: int, second: int) -> None:
@@ -152,18 +193,22 @@ def moments(operation: Operation) -> tuple[float, float]:
 
 def named(operations: Sequence[Operation], index: int) -> str:
     """An operation as a verdict names it, in any language: `#7 (B: read x → 2)`."""
-    return f"#{index} ({replace(operations[index], failed=False)})"
+    operation = operations[index]
+    text = str(replace(operation, failed=False) if operation.failed else operation)
+    if len(text) > NAMED_CHARS_MAX:
+        text = f"{text[: NAMED_CHARS_MAX // 2]}…{text[-NAMED_CHARS_MAX // 2 :]}"
+    return f"#{index} ({text})"
 
 
 def to_json(history: Iterable[Operation]) -> dict[str, Any]:
-    """The history as JSON: lists stand for tuples."""
+    """The history as JSON: lists stand for tuples, and {"packed": ...} for what JSON lacks (`sim/codec.py`)."""
     return {
         "schema": SCHEMA,
         "operations": [
             {
                 "client": operation.client,
-                "call": _thawed(operation.call),
-                "result": _thawed(operation.result),
+                "call": _to_data(operation.call),
+                "result": _to_data(operation.result),
                 "called_s": operation.called_s,
                 "returned_s": operation.returned_s,
                 "failed": operation.failed,
@@ -174,13 +219,14 @@ def to_json(history: Iterable[Operation]) -> dict[str, Any]:
 
 
 def from_json(data: Mapping[str, Any]) -> tuple[Operation, ...]:
-    """The history that `to_json` wrote; ValueError for another schema, a missing field or a history that cannot be."""
+    """The history that `to_json` wrote, with stand-ins for classes. ValueError if it's malformed."""
     if data.get("schema") != SCHEMA:
         raise ValueError(f"the history uses schema {data.get('schema')!r}, but this version reads schema {SCHEMA}")
     operations = []
     for index, fields in enumerate(data.get("operations", ())):
         try:
-            operations.append(Operation(**fields))
+            values = {name: _from_data(fields[name]) for name in ("call", "result") if name in fields}
+            operations.append(Operation(**{**fields, **values}))
         except TypeError as error:
             raise ValueError(f"operation {index} has missing or unknown fields: {error}") from None
         except ValueError as error:

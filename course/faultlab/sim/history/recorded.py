@@ -1,10 +1,9 @@
-"""From what passed between clients and nodes to a history.
+"""Builds a history from the requests and responses that passed between clients and nodes.
 
-1. A request may be asked more than once, of one node after another: it is one operation, from the first asking to the
-   first answer.
-2. An operation has failed only if every asking of it was refused. If one of them was never answered, that one may still
-   take effect.
-3. A client whose operation was never answered goes on under a new name: "ann", then "ann (2)".
+1. All the attempts under one request ID are one operation, from the first attempt to the first reply.
+2. An operation has failed only if every attempt was rejected. An attempt that timed out may still take effect, so the
+   operation stays pending even if a later attempt is rejected.
+3. A client that starts a request while its previous one may still take effect gets a new name: "ann", then "ann (2)".
 """
 
 from __future__ import annotations
@@ -14,7 +13,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from faultlab.sim.history.operations import Operation
-from faultlab.sim.plain import literal
+from faultlab.sim.history.values import frozen
 
 CALL, REPLY, REFUSE = "call", "reply", "refuse"
 
@@ -22,58 +21,60 @@ CALL, REPLY, REFUSE = "call", "reply", "refuse"
 Entry = tuple[float, str, str, Any]
 
 
-@dataclass
-class _Asked:
-    """One request: how often it was asked and refused, and the answer once there is one."""
+@dataclass(slots=True)
+class _Request:
+    """`ended` is the number of the entry that settled it, or None while an attempt has no response."""
 
-    client: str
+    started: int
     call: Any
     called_s: float
-    asked: int = 1
-    refused: int = 0
-    answered: bool = False
+    open_attempts: int = 1
+    replied: bool = False
     result: Any = None
+    ended: int | None = None
     returned_s: float | None = None
-
-    def operation(self) -> Operation:
-        call = flat(self.call)
-        if self.answered:
-            return Operation(self.client, call, flat(self.result), self.called_s, self.returned_s)
-        if self.refused == self.asked:
-            return Operation(self.client, call, None, self.called_s, self.returned_s, failed=True)
-        return Operation(self.client, call, None, self.called_s, None)
 
 
 def recorded(entries: Iterable[Entry]) -> tuple[Operation, ...]:
-    """The operations, in the order of their calls."""
-    found: dict[str, _Asked] = {}
-    latest: dict[str, str] = {}
+    """The operations, in the order of their calls. ValueError for a response to a request that wasn't made."""
+    operations = []
+    latest: dict[str, _Request] = {}
     lives: dict[str, int] = {}
-    for at_s, kind, request, value in entries:
-        one = found.get(request)
+    for request, one in _requests(entries).items():
+        client = request.rpartition(".")[0]
+        previous, latest[client] = latest.get(client), one
+        if previous and (previous.ended is None or previous.ended > one.started):
+            lives[client] = lives.get(client, 1) + 1  # rule 3
+        name = f"{client} ({lives[client]})" if client in lives else client
+        failed = one.ended is not None and not one.replied
+        operations.append(Operation(name, one.call, one.result, one.called_s, one.returned_s, failed))
+    return tuple(operations)
+
+
+def _requests(entries: Iterable[Entry]) -> dict[str, _Request]:
+    requests: dict[str, _Request] = {}
+    for number, (at_s, kind, request, value) in enumerate(entries):
+        if kind not in (CALL, REPLY, REFUSE):
+            raise ValueError(f"entry {number} has the kind {kind!r}; expected {CALL!r}, {REPLY!r}, or {REFUSE!r}")
+        one = requests.get(request)
         if one is None:
-            client = request.rpartition(".")[0]
-            if client in latest and found[latest[client]].operation().pending:
-                lives[client] = lives.get(client, 1) + 1  # rule 3
-            name = f"{client} ({lives[client]})" if client in lives else client
-            found[request] = _Asked(name, value, at_s)
-            latest[client] = request
-        elif one.answered:
+            if kind != CALL:
+                raise ValueError(f"entry {number} responds to request {request!r}, which no earlier entry made")
+            requests[request] = _Request(number, value, at_s)
+        elif one.replied:
             continue
+        elif kind == REPLY:
+            one.replied, one.result, one.ended, one.returned_s = True, value, number, at_s
         elif kind == CALL:
-            one.asked += 1
-        else:
-            one.refused += kind == REFUSE
-            one.answered, one.result, one.returned_s = kind == REPLY, value, at_s
-    return tuple(one.operation() for one in found.values())
+            one.open_attempts += 1
+            one.ended = one.returned_s = None
+        elif one.open_attempts:  # a duplicate rejection must not count toward a later attempt
+            one.open_attempts -= 1
+            if not one.open_attempts:
+                one.ended, one.returned_s = number, at_s
+    return requests
 
 
 def flat(value: Any) -> Any:
-    """Plain data that can be hashed: a set becomes the sorted tuple of its elements, a dict that of its pairs."""
-    if isinstance(value, dict):
-        return tuple(sorted(((flat(k), flat(v)) for k, v in value.items()), key=literal))
-    if isinstance(value, set):
-        return tuple(sorted(map(flat, value), key=literal))
-    if isinstance(value, list | tuple):
-        return tuple(map(flat, value))
-    return value
+    """A value as an `Operation` stores it (see `values.frozen`)."""
+    return frozen(value)

@@ -20,6 +20,7 @@ from itertools import pairwise
 from typing import Any
 
 from faultlab.sim.history.operations import History, Operation, by_client, checked, named
+from faultlab.sim.history.values import comparable
 from faultlab.sim.history.verdict import NOT_A_REGISTER, REPEATED_VALUE, UNKNOWN, VIOLATED, Verdict
 from faultlab.sim.messages import msg
 
@@ -78,7 +79,7 @@ def resolved(history: History, initial: Any, model: str) -> Registers | Verdict:
     unknown: there is an operation that is neither ("read", key) nor ("write", key, value), or a value is written twice
     to one register, or the initial value is written. violated: a read returned what nobody wrote (ThinAirRead).
     """
-    operations = checked(history)
+    operations, initial = checked(history), comparable(initial)
     taking_part = [i for i, operation in enumerate(operations) if not operation.failed]
     writers: dict[tuple[Hashable, Any], int] = {}
     for index in taking_part:

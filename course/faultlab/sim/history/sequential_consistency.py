@@ -40,24 +40,25 @@ from faultlab.sim.messages import msg
 MODEL = "sequential"
 
 
-def sequential(history: History, spec: Spec = REGISTER, steps_max: int = STEPS_MAX) -> Verdict:
+def sequential(history: History, spec: Spec = REGISTER, steps_max: int | None = None) -> Verdict:
     """Whether `history` is sequentially consistent with respect to `spec`.
 
     ok: `order` is a witness. violated: if `pattern` names a bad pattern, `operations` are those that show it; else
     `partial` is the longest order found, and `operations` are those that the clients would have to do next and cannot:
-    no single operation is to blame. unknown: `steps_max` steps of the specification were not enough.
+    no single operation is to blame. unknown: `steps_max` steps of the specification were not enough. By default,
+    the check for linearizability gets its own default budget, and the search after it gets a million steps.
 
     ValueError for a malformed history (see `operations.checked`) and for calls that the object does not have.
     """
     operations = checked(history)
-    by_the_clock = linearizable(operations, spec, steps_max // 2)
+    by_the_clock = linearizable(operations, spec, None if steps_max is None else steps_max // 2)
     if by_the_clock.status == OK:  # not `.ok`: an unknown here must not make a calling property inconclusive
         return replace(by_the_clock, model=MODEL)
     for weaker in (causal_memory, causal_convergence) if isinstance(spec, Register) else ():
         verdict = weaker(operations, spec.initial_value)
         if verdict.status == VIOLATED:
             return replace(verdict, model=MODEL, tried=by_the_clock.tried + verdict.tried)
-    search = _Search(operations, spec, steps_max - by_the_clock.tried)
+    search = _Search(operations, spec, STEPS_MAX if steps_max is None else steps_max - by_the_clock.tried)
     found = search.run()
     tried = by_the_clock.tried + search.steps
     if found:

@@ -24,6 +24,8 @@ from collections.abc import Hashable, Iterable
 from dataclasses import dataclass
 from typing import Any, Final, Protocol
 
+from faultlab.sim.history.values import comparable, shown
+
 
 class _Sentinel:
     """A value that equals itself only."""
@@ -64,7 +66,12 @@ def is_query(spec: Spec, call: Call, result: Any) -> bool:
 
 
 def _no_such(kind: str, call: Call) -> ValueError:
-    return ValueError(f"{kind} doesn't support the operation {call!r}")
+    hint = "" if type(call) is tuple else "; use a tuple that starts with the name, or pass your own spec"
+    return ValueError(f"{kind} doesn't support the operation {shown(call)}{hint}")
+
+
+def _name(call: Call) -> Any:
+    return call[0] if isinstance(call, tuple) and call else None
 
 
 @dataclass(frozen=True)
@@ -78,7 +85,7 @@ class Register:
     initial_value: Any = None
 
     def initial(self) -> Any:
-        return self.initial_value
+        return comparable(self.initial_value)
 
     def step(self, state: Any, call: Call, result: Any) -> Any:
         match call:
@@ -93,7 +100,7 @@ class Register:
         raise _no_such("a register", call)
 
     def key(self, call: Call) -> Hashable:
-        if len(call) < 2:
+        if not isinstance(call, tuple) or len(call) < 2:
             raise _no_such("a register", call)
         return call[1]
 
@@ -120,7 +127,7 @@ class Counter:
         return None
 
     def is_query(self, call: Call, result: Any) -> bool:
-        return call[0] == "get"
+        return _name(call) == "get"
 
 
 @dataclass(frozen=True)
@@ -163,7 +170,7 @@ class ListAppend:
         raise _no_such("a list", call)
 
     def key(self, call: Call) -> Hashable:
-        if len(call) < 2:
+        if not isinstance(call, tuple) or len(call) < 2:
             raise _no_such("a list", call)
         return call[1]
 

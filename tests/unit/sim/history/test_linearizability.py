@@ -375,8 +375,7 @@ def test_reads_are_never_a_choice_so_more_of_them_do_not_multiply_the_search():
 
 
 def test_a_violation_of_one_object_is_certain_though_the_budget_ends_at_another():
-    noise = [Operation(f"w{n}", ("write", "y", n), None, 0, None) for n in range(14)]
-    noise += [op("r", ("read", "y"), 13, 1, 2), op("r", ("read", "y"), 99, 3, 4)]
+    noise = hard_key("y")
     bad = [op("A", ("write", "x", 1), None, 0, 1), op("B", ("read", "x"), None, 2, 3)]
     assert linearizable(noise, steps_max=1000).status == "unknown"
     verdict = linearizable([*bad, *noise], steps_max=1000)
@@ -387,9 +386,10 @@ def test_a_violation_of_one_object_is_certain_though_the_budget_ends_at_another(
 
 
 def hard_key(key: str, writers: int = 14) -> list[Operation]:
-    """Unanswered writes and an impossible read: the search must try every subset of the writes."""
-    writes = [Operation(f"{key}{n}", ("write", key, n), None, 0, None) for n in range(writers)]
-    return [*writes, op(f"{key} reader", ("read", key), 99, 1, 2)]
+    """Concurrent writes, each with a reader, and an impossible read: the search must try every subset of the writes."""
+    writes = [op(f"{key} w{n}", ("write", key, n), None, 0, 1) for n in range(writers)]
+    reads = [op(f"{key} r{n}", ("read", key), n, 0, 1) for n in range(writers)]
+    return [*writes, *reads, op(f"{key} reader", ("read", key), 99, 2, 3)]
 
 
 def stale_read(key: str) -> list[Operation]:

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import pytest
+
 from faultlab.sim import Client, Network, Node, Uniform, always, crash, explore, simulate
-from faultlab.sim.history import Register, linearizable
+from faultlab.sim.history import Register, checked, linearizable
 from faultlab.sim.history.recorded import flat, recorded
 
 
@@ -40,6 +42,40 @@ def test_a_client_goes_on_under_a_new_name_after_an_operation_without_answer():
         (5.0, "call", "ann.4", ("inc",)),
     ]
     assert [one.client for one in recorded(entries)] == ["ann", "ann (2)", "ann (2)", "ann (3)"]
+
+
+def entries_of(text):
+    """`call.1 refuse.1` is ann's first request and its rejection. Entry n happens at n seconds."""
+    words = [word.split(".") for word in text.split()]
+    values = {"call": ("write", "x", 1), "refuse": "no", "reply": None}
+    return [(float(n), kind, f"ann.{request}", values[kind]) for n, (kind, request) in enumerate(words)]
+
+
+@pytest.mark.parametrize(
+    ("text", "status"),
+    [
+        ("call.1 call.1 refuse.1", "ok"),
+        ("call.1 refuse.1 call.1 call.1 refuse.1", "ok"),
+        ("call.1 refuse.1 refuse.1 call.1", "ok"),
+        ("call.1 refuse.1 reply.1", "ok"),
+        ("call.1 refuse.1 refuse.1", "violated"),
+        ("call.1 call.1 refuse.1 refuse.1", "violated"),
+    ],
+)
+def test_a_retried_write_may_be_read_unless_every_attempt_was_rejected(text, status):
+    read = [(10.0, "call", "bob.1", ("read", "x")), (11.0, "reply", "bob.1", 1)]
+    assert linearizable(recorded([*entries_of(text), *read])).status == status
+
+
+@pytest.mark.parametrize("late", ["call.1", "reply.1"])
+def test_a_rejected_request_that_comes_back_does_not_overlap_the_next_one(late):
+    history = checked(recorded(entries_of(f"call.1 refuse.1 call.2 {late} reply.2")))
+    assert [one.client for one in history] == ["ann", "ann (2)"]
+
+
+def test_a_response_without_a_request_is_an_error():
+    with pytest.raises(ValueError, match=r"entry 1 responds to request 'ann.2'"):
+        recorded(entries_of("call.1 reply.2"))
 
 
 def test_a_second_answer_changes_nothing():

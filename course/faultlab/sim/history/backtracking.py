@@ -1,0 +1,185 @@
+"""A depth-first search for a linearization, for any specification (Wing and Gong; Lowe).
+
+The search extends an order one operation at a time and backtracks when the next response can't be explained.
+
+1. It tries the operation that returns first, and moves others ahead of it only if that fails (Lowe's just-in-time
+   linearization). Pending operations come last.
+2. A query is never a choice. It changes nothing, so it goes in the first place where its result is allowed.
+3. What can follow depends only on the state and on which operations are placed, so each such pair is explored once.
+4. A pending operation is optional, so leaving it unused is never worse. The search skips a pair that it has already
+   reached with a subset of the pending operations, and it uses identical pending calls in one fixed order.
+5. A wrong early choice can trap a depth-first search in every permutation of the later ones. So while it's stalled, it
+   takes turns with a best-first search that stays close to the last state that a query confirmed. The two share what
+   they've visited, so proving a violation takes no more steps than with one.
+"""
+
+from __future__ import annotations
+
+from bisect import insort
+from collections.abc import Generator, Hashable
+from heapq import heappop, heappush
+from typing import Any
+
+from faultlab.sim.history.specs import ANY, NOT_ALLOWED, Spec
+from faultlab.sim.history.timeline import Search, Timeline, unwound
+from faultlab.sim.history.verdict import OK, VIOLATED
+
+# An operation's number, bit, call, and result, and the number of the operation that it waits for (or -1).
+_Candidate = tuple[int, int, Any, Any, int]
+# The queries, updates, and pending operations in flight at one position.
+_Window = tuple[list[_Candidate], list[_Candidate], list[_Candidate]]
+# A rank for rule 5 (lowest first), a serial number to break ties, a position, masks of the placed in-flight and pending
+# operations, the state, the order so far, and iterators over the candidates left to try (None before the first visit).
+_Frame = tuple[int, int, int, int, int, Any, Any, Any]
+
+TURN_STEPS = 512
+SHARED_FRAMES = 64
+# An update that no query has confirmed lowers an order's priority as much as going back this many responses.
+UNCONFIRMED_PENALTY = 8
+
+
+class Backtracking(Search):
+    """One step is one call of the specification's `step`."""
+
+    def __init__(self, timeline: Timeline, spec: Spec) -> None:
+        super().__init__(timeline)
+        self._spec = spec
+        self._is_query = getattr(spec, "is_query", None)
+        self._best: Any = None
+        self._windows: list[_Window] = []
+        self._latest_with_call: dict[Hashable, int] = {}
+        self._twin: dict[int, int] = {}
+
+    def order(self) -> tuple[int, ...]:
+        indices = self.timeline.indices
+        return tuple([indices[n] for n in unwound(self._best)])
+
+    def _run(self) -> Generator[None, None, None]:
+        # This is the hot loop, so it's one function that works on local variables.
+        step, bits, end, windows = self._spec.step, self.timeline.bits, self.timeline.completed, self._windows
+        seen: dict[tuple[int, int, Any], tuple[int, ...]] = {}
+        steps, steps_max, reached, most_placed = 0, self._steps_max, 0, 0
+        stack: list[_Frame] = [(0, 0, 0, 0, 0, self._spec.initial(), None, None)]
+        heap: list[_Frame] = []
+        best_first, turn_ends = False, TURN_STEPS
+        while stack or heap:
+            if steps > turn_ends:  # rule 5
+                best_first, turn_ends = not best_first, steps + TURN_STEPS
+                if best_first:
+                    _share(stack, heap)
+            from_heap = (best_first and len(heap) > 0) or not stack
+            rank, serial, position, placed, used, state, path, untried = heappop(heap) if from_heap else stack.pop()
+            if untried is None:
+                rejected, again = 0, True
+                while again:  # rule 2
+                    while position < end and placed & bits[position]:
+                        placed ^= bits[position]
+                        position += 1
+                    if position == end:
+                        self.status, self.steps, self.reached, self._best = OK, steps, end, path
+                        return
+                    while position >= len(windows):
+                        self._add_window()
+                    again = False
+                    for n, bit, call, result, first in windows[position][0]:
+                        if (placed | rejected) & bit or (first >= position and not placed & bits[first]):
+                            continue
+                        while steps >= steps_max:
+                            steps_max = yield from self._pause(steps)
+                        steps += 1
+                        if step(state, call, result) is NOT_ALLOWED:
+                            rejected |= bit
+                        else:
+                            placed, path, rank, again = placed | bit, (path, n), -position, True
+                if position >= reached and (position > reached or placed.bit_count() > most_placed):
+                    if position > reached:
+                        best_first, from_heap, turn_ends = False, False, steps + TURN_STEPS
+                    reached, most_placed = position, placed.bit_count()
+                    self.reached, self._best = position, path
+                key = position, placed, state
+                known = seen.get(key, ())
+                if known and _has_subset(known, used):
+                    continue
+                seen[key] = (*known, used)
+                untried = iter(windows[position][1]), iter(windows[position][2])
+            for n, bit, call, result, first in untried[0]:
+                if placed & bit or (first >= position and not placed & bits[first]):
+                    continue
+                while steps >= steps_max:
+                    steps_max = yield from self._pause(steps)
+                steps += 1
+                after = step(state, call, result)
+                if after is NOT_ALLOWED:
+                    continue
+                # An update that changes nothing may be a query that the specification doesn't declare.
+                new_rank = -position if after is state else rank + UNCONFIRMED_PENALTY
+                child = new_rank, steps, position, placed | bit, used, after, (path, n), None
+                if not from_heap:
+                    stack += (rank, serial, position, placed, used, state, path, untried), child
+                    break
+                heappush(heap, child)
+            else:
+                # All the alternatives are recorded before any is explored. Otherwise, the search would reach a state
+                # through long chains of pending operations before it found the short one that makes them redundant.
+                for n, bit, call, result, first in untried[1]:
+                    if used & bit or self._twin[n] & ~used or (first >= position and not placed & bits[first]):
+                        continue
+                    while steps >= steps_max:
+                        steps_max = yield from self._pause(steps)
+                    steps += 1
+                    after = step(state, call, result)
+                    if after is NOT_ALLOWED or after == state:
+                        continue
+                    key = ~position, placed, after  # kept apart from the pairs that have had their queries placed
+                    known = seen.get(key, ())
+                    if not _has_subset(known, used | bit):
+                        seen[key] = (*known, used | bit)
+                        child = rank + UNCONFIRMED_PENALTY, steps, position, placed, used | bit, after, (path, n), None
+                        if from_heap:
+                            heappush(heap, child)
+                        else:
+                            stack.append(child)
+        self.status, self.steps = VIOLATED, steps
+
+    def _pause(self, steps: int) -> Generator[None, None, int]:
+        self.steps = steps
+        yield
+        return self._steps_max
+
+    def _add_window(self) -> None:
+        timeline, position = self.timeline, len(self._windows)
+        queries, updates, pending = self._windows[-1] if position else ([], [], [])
+        # Windows share the lists that don't change. The operation that just returned is first in its list.
+        if position and queries and queries[0][0] < position:
+            queries = queries[1:]
+        elif position:
+            updates = updates[1:]
+        if timeline.arrivals[position]:
+            queries, updates = queries[:], updates[:]
+        for n in timeline.arrivals[position]:
+            operation, bit, first = timeline.operations[n], timeline.bits[n], timeline.waits_for.get(n, -1)
+            call, result = operation.call, operation.result
+            if n < timeline.completed:
+                is_query = self._is_query and self._is_query(call, result)
+                insort(queries if is_query else updates, (n, bit, call, result, first))
+                continue
+            pending = [*pending, (n, bit, call, ANY, first)]
+            exact = call, repr(call)  # a specification may tell 1 from True
+            self._twin[n] = self._latest_with_call.get(exact, 0)
+            if first < 0:
+                self._latest_with_call[exact] = bit
+        self._windows.append((queries, updates, pending))
+
+
+def _share(stack: list[_Frame], heap: list[_Frame]) -> None:
+    """Offer the latest choices on the stack to the best-first search. Both copies draw on the same iterators."""
+    for frame in stack[-SHARED_FRAMES:]:
+        if frame[-1] is not None:
+            heappush(heap, frame)
+
+
+def _has_subset(masks: tuple[int, ...], mask: int) -> bool:
+    for other in masks:  # noqa: SIM110 (twice as fast as any())
+        if other | mask == mask:
+            return True
+    return False

@@ -1,0 +1,152 @@
+"""One linearization of a whole history, from one for each object.
+
+Herlihy and Wing's locality theorem says that the objects' orders can always be interleaved. It assumes distinct
+timestamps, though. If two clients each start a call at the instant when their previous ones return, their own orders
+can form a cycle with the objects' orders, and the operations around that instant have to be searched together.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Hashable, Sequence
+from graphlib import CycleError, TopologicalSorter
+from itertools import groupby, pairwise
+from operator import itemgetter
+from typing import Any
+
+from faultlab.sim.history.backtracking import Backtracking
+from faultlab.sim.history.operations import Operation, by_client, moments
+from faultlab.sim.history.specs import ANY, NOT_ALLOWED, Call, Spec, Together
+from faultlab.sim.history.timeline import Timeline
+from faultlab.sim.history.verdict import OK
+
+# How many operations on each side of a cycle may be reordered, and the steps for each attempt.
+MARGINS = (8, 32, 128, 512)
+REPAIR_STEPS = 50_000
+
+
+def earliest_points(operations: Sequence[Operation], order: Sequence[int]) -> list[float]:
+    """For each operation of a linearization, the earliest time at which it can take effect, in seconds."""
+    points: list[float] = []
+    for index in order:
+        points.append(max(operations[index].called_s, points[-1] if points else operations[index].called_s))
+    return points
+
+
+def merged(
+    operations: Sequence[Operation], orders: Sequence[tuple[int, ...]], spec: Spec, steps_max: int
+) -> tuple[tuple[int, ...] | None, int]:
+    """The combined order, or None if only a search of the whole history can settle it, and the steps taken."""
+    if len(orders) == 1:
+        return orders[0], 0
+    order, cycles = _interleaved(operations, orders)
+    if not cycles:
+        return tuple(order), 0
+    if len(order) <= 4 * MARGINS[0]:
+        return None, 0
+    repair = _Repair(operations, order, spec, steps_max)
+    repaired = repair.remove(cycles)
+    return tuple(index for index in order if index not in repair.left_out) if repaired else None, repair.steps
+
+
+def _interleaved(operations: Sequence[Operation], orders: Sequence[Sequence[int]]) -> tuple[list[int], list[range]]:
+    """All the operations by their earliest points, and the stretches in which the clients' orders couldn't be kept."""
+    at_point: dict[float, list[list[int]]] = {}
+    for order in orders:
+        for point_s, run in groupby(zip(earliest_points(operations, order), order, strict=True), key=itemgetter(0)):
+            at_point.setdefault(point_s, []).append([index for _, index in run])
+    combined: list[int] = []
+    cycles = []
+    for _, runs in sorted(at_point.items()):
+        if len(runs) == 1:
+            combined += runs[0]
+            continue
+        indices = sorted(index for run in runs for index in run)
+        clients = by_client([operations[index] for index in indices]).values()
+        sorter: TopologicalSorter[int] = TopologicalSorter(dict.fromkeys(indices, ()))
+        for chain in [*runs, *([indices[n] for n in client] for client in clients)]:
+            for first, second in pairwise(chain):
+                sorter.add(second, first)
+        try:
+            combined += sorter.static_order()
+        except CycleError:
+            cycles.append(range(len(combined), len(combined) + len(indices)))
+            combined += [index for run in runs for index in run]
+    return combined, cycles
+
+
+class _Repair:
+    """Reorders a stretch of `order` in place. It must leave every object in the same state, so the rest stays valid."""
+
+    def __init__(self, operations: Sequence[Operation], order: list[int], spec: Spec, steps_max: int) -> None:
+        self.steps = 0
+        self.left_out: set[int] = set()
+        self._operations, self._order, self._spec, self._steps_max = operations, order, spec, steps_max
+        self._state_before: dict[int, Any] = {}
+        self._replay(order, {})
+
+    def remove(self, cycles: Sequence[range]) -> bool:
+        """Whether every cycle could be removed."""
+        # A stretch never ends inside a cycle, because that would scatter the cycle's operations.
+        cycle_ends = {place: cycle.stop for cycle in cycles for place in cycle}
+        done = 0
+        for cycle in cycles:
+            if cycle.stop <= done:
+                continue
+            for margin in MARGINS:
+                done = cycle_ends.get(cycle.stop + margin, cycle.stop + margin)
+                if self._reorder(max(0, cycle.start - margin), done):
+                    break
+            else:
+                return False
+        return True
+
+    def _reorder(self, start: int, end: int) -> bool:
+        indices = [index for index in self._order[start:end] if index not in self.left_out]
+        before = {self._spec.key(self._operations[i].call): self._state_before[i] for i in reversed(indices)}
+        after = self._replay(indices, before)
+        indices.sort()
+        stretch = [self._operations[index] for index in indices]
+        last_s = math.nextafter(max(t for one in stretch for t in moments(one) if t < math.inf), math.inf)
+        stretch.append(Operation("", ("end",), None, last_s, last_s))
+        spec = _Between(self._spec, before, after, stretch[-1].call)
+        search = Backtracking(Timeline(stretch, sorted(range(len(stretch)), key=lambda n: moments(stretch[n]))), spec)
+        self.steps += search.advance(min(REPAIR_STEPS, self._steps_max - self.steps))
+        search.close()
+        if search.status != OK:
+            return False
+        found = [indices[n] for n in search.order()[:-1]]
+        self._replay(found, before)
+        # Pending operations that are no longer needed keep their slots, so that the later cycles don't move.
+        unused = set(self._order[start:end]).difference(found)
+        self.left_out |= unused
+        self._order[start:end] = [*found, *unused]
+        return True
+
+    def _replay(self, indices: Sequence[int], states: dict[Hashable, Any]) -> dict[Hashable, Any]:
+        states = dict(states)
+        for index in indices:
+            operation = self._operations[index]
+            key = self._spec.key(operation.call)
+            self._state_before[index] = state = states[key] if key in states else self._spec.initial()
+            states[key] = self._spec.step(state, operation.call, ANY if operation.pending else operation.result)
+        return states
+
+
+class _Between(Together):
+    """Several objects that start in the states `before`, and allow the call `end` only in the states `after`."""
+
+    def __init__(self, spec: Spec, before: dict[Hashable, Any], after: dict[Hashable, Any], end: Call) -> None:
+        super().__init__(spec, before)
+        self._before, self._after, self._end = tuple(before.values()), tuple(after[key] for key in before), end
+
+    def initial(self) -> tuple[Any, ...]:
+        return self._before
+
+    def step(self, state: tuple[Any, ...], call: Call, result: Any) -> Any:
+        if call is self._end:
+            return state if state == self._after else NOT_ALLOWED
+        return super().step(state, call, result)
+
+    def is_query(self, call: Call, result: Any) -> bool:
+        return call is self._end or super().is_query(call, result)

@@ -1,0 +1,203 @@
+"""The register operations in flight at one response, and the moves they allow. `register_sweep` defines the terms."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from faultlab.sim.history.specs import ANY, Register
+from faultlab.sim.history.timeline import Timeline
+
+# A MISS is a cas that returned False. An operation with NO_EFFECT is never placed: it's either pending and harmless, or
+# a cas with a result that's neither True nor False.
+READ, MISS, WRITE, CAS, NO_EFFECT = range(5)
+UNOBSERVED = 0  # stands for every value that no operation reads or expects
+HIDDEN = -1
+
+# An update's number, the value and debt after it, the queries that it answers, and whether a write may follow it.
+Move = tuple[int | None, int, int, int, bool]
+
+
+class RegisterOperations:
+    """Each operation as (kind, value observed, value stored), with the values numbered."""
+
+    def __init__(self, timeline: Timeline, spec: Register) -> None:
+        self.timeline = timeline
+        numbers: dict[Any, int] = {}
+        parsed = []
+        for operation in timeline.operations:
+            call, result = operation.call, operation.result
+            spec.step(None, call, ANY)  # rejects a call that a register doesn't have
+            pending = operation.returned_s is None
+            if call[0] == "write":
+                kind, observed = WRITE, None
+            elif call[0] == "read":
+                kind, observed = NO_EFFECT if pending else READ, result
+            else:
+                kind, observed = CAS if pending or result is True else MISS if result is False else NO_EFFECT, call[2]
+            number = UNOBSERVED if kind in (WRITE, NO_EFFECT) else numbers.setdefault(observed, len(numbers) + 1)
+            parsed.append((kind, number, call[-1] if kind in (WRITE, CAS) else None))
+        numbers = {value: number for value, number in numbers.items() if value == value}  # nothing matches NaN
+        self.initial = numbers.get(spec.initial(), UNOBSERVED)
+        self.parsed = [(kind, observed, numbers.get(stored, UNOBSERVED)) for kind, observed, stored in parsed]
+
+    def is_write(self, n: int) -> bool:
+        return self.parsed[n][0] == WRITE
+
+    def is_update(self, n: int) -> bool:
+        return self.parsed[n][0] in (WRITE, CAS)
+
+    def values_observed(self, start: int, end: int) -> list[int]:
+        """The values that the operations in flight between two positions can tell apart."""
+        called = (n for numbers in self.timeline.arrivals[:end] for n in numbers if n >= start)
+        return sorted({UNOBSERVED, *(self.parsed[n][1] for n in called)})
+
+
+class InFlight:
+    """An index of the operations in flight, by the values that they observe and store."""
+
+    def __init__(self, operations: RegisterOperations, start: int) -> None:
+        """Operations called before `start` are in flight but not owed, because they may have been placed already."""
+        self._timeline, self._parsed = operations.timeline, operations.parsed
+        self.position = start - 1
+        self._all_writes = 0
+        self.has_pending = False
+        self._start = start
+        self._all_misses = 0
+        self._reads: dict[int, int] = {}
+        self._misses: dict[int, int] = {}
+        # Updates map their numbers to (owed bit, spent bit, value stored). A cas is filed under the value it expects.
+        self._writes: dict[int, tuple[int, int, int]] = {}
+        self._swaps: dict[int, dict[int, tuple[int, int, int]]] = {}
+        # Pending updates with the same effect are interchangeable, so they share a list of (number, spent bit).
+        self._pending_writes: dict[int, list[tuple[int, int]]] = {}
+        self._pending_swaps: dict[int, dict[int, list[tuple[int, int]]]] = {}
+        # Operations whose client's previous operation is still in flight, with the number of that operation.
+        self._waiting: dict[int, int] = {}
+        for numbers in self._timeline.arrivals[:start]:
+            for n in numbers:
+                if n >= start:
+                    self._add(n)
+
+    def move_to(self, position: int) -> int:
+        """Go to the next position, and return the debt that the newly called operations add."""
+        if position > self._start:
+            self._remove(position - 1)
+        self.position = position
+        arrived = 0
+        for n in self._timeline.arrivals[position]:
+            arrived |= self._add(n)
+        if self._waiting:
+            self._waiting = {n: first for n, first in self._waiting.items() if first >= position}
+        return arrived
+
+    def _add(self, n: int) -> int:
+        timeline = self._timeline
+        kind, observed, stored = self._parsed[n]
+        bit = timeline.bits[n]
+        if n in timeline.waits_for and self.position >= self._start:
+            self._waiting[n] = timeline.waits_for[n]
+        if n >= timeline.completed:
+            if kind == WRITE or (kind == CAS and observed != stored):
+                table = self._pending_writes if kind == WRITE else self._pending_swaps.setdefault(observed, {})
+                table.setdefault(stored, []).append((n, bit << 2 * timeline.width))
+                self.has_pending = True
+            return 0
+        if kind == READ:
+            self._reads[observed] = self._reads.get(observed, 0) | bit
+        elif kind == MISS:
+            self._misses[observed] = self._misses.get(observed, 0) | bit
+            self._all_misses |= bit
+        elif kind == WRITE:
+            self._writes[n] = bit, bit << timeline.width, stored
+            self._all_writes |= bit
+        elif kind == CAS:
+            self._swaps.setdefault(observed, {})[n] = bit, bit << timeline.width, stored
+        return bit
+
+    def _remove(self, n: int) -> None:
+        kind, observed, _ = self._parsed[n]
+        bit = self._timeline.bits[n]
+        self._all_writes &= ~bit
+        self._all_misses &= ~bit
+        if kind in (READ, MISS):
+            masks = self._reads if kind == READ else self._misses
+            masks[observed] ^= bit
+            if not masks[observed]:
+                del masks[observed]
+        elif kind == WRITE:
+            del self._writes[n]
+        elif kind == CAS:
+            del self._swaps[observed][n]
+            if not self._swaps[observed]:
+                del self._swaps[observed]
+
+    def answered(self, value: int, debt: int) -> int:
+        """The owed queries that can be placed while the register holds `value`."""
+        queries = debt & (self._reads.get(value, 0) | self._all_misses & ~self._misses.get(value, 0))
+        if queries and self._waiting:
+            while blocked := queries & self._mask(self._blocked(debt ^ queries)):
+                queries ^= blocked
+        return queries
+
+    def _blocked(self, debt: int) -> list[int]:
+        """The operations whose client's previous operation isn't placed yet."""
+        bits, width = self._timeline.bits, self._timeline.width
+        return [
+            n
+            for n, first in self._waiting.items()
+            if (not debt & bits[first] << width if first in self._writes else debt & bits[first])
+        ]
+
+    def _mask(self, numbers: list[int]) -> int:
+        return sum([self._timeline.bits[n] for n in numbers if n < self._timeline.completed])
+
+    def moves(self, value: int, debt: int, may_write: bool) -> list[Move]:
+        """The updates that are worth placing next. Unless `may_write`, the last update hasn't been observed yet."""
+        moves: list[Move] = []
+        blocked = []
+        if self._waiting:
+            if queries := self.answered(value, debt):  # they were waiting for a hidden write
+                return [(None, value, debt ^ queries, queries, True)]
+            blocked = self._blocked(debt)
+            for n in sorted({self._waiting[m] for m in blocked} & self._writes.keys()):
+                owed, spent, _ = self._writes[n]
+                if not debt & owed and n not in blocked and n != self.position:
+                    moves.append((n, value, debt | spent, HIDDEN, may_write))
+        if value in self._swaps:
+            for n, (owed, spent, stored) in self._swaps[value].items():
+                if not debt & spent and n not in blocked:
+                    after = debt & ~owed | spent
+                    queries = self.answered(stored, after)
+                    moves.append((n, stored, after ^ queries, queries, True))
+        if value in self._pending_swaps:
+            self._add_pending(moves, self._pending_swaps[value], debt, blocked)
+        if not may_write:
+            return moves
+        hidden = debt & ~(self._all_writes & ~self._mask(blocked) if blocked else self._all_writes)
+        for n, (_, spent, stored) in self._writes.items():
+            if debt & spent or n in blocked:
+                continue
+            # A write that its client's next operation waits for is worth placing even if nothing observes it.
+            awaited = bool(blocked) and n in self._waiting.values()
+            queries = self.answered(stored, hidden | spent)
+            progress = awaited or queries > 0
+            if progress or n == self.position or stored in self._swaps or stored in self._pending_swaps:
+                moves.append((n, stored, (hidden | spent) ^ queries, queries, progress))
+        if self._pending_writes:
+            self._add_pending(moves, self._pending_writes, hidden, blocked)
+        return moves
+
+    def _add_pending(
+        self, moves: list[Move], by_value: dict[int, list[tuple[int, int]]], debt: int, blocked: list[int]
+    ) -> None:
+        any_value = debt & self._all_misses
+        for stored, updates in by_value.items():
+            expected = stored in self._swaps or stored in self._pending_swaps
+            if not (any_value or expected or stored in self._reads):
+                continue
+            for n, spent in updates:
+                if not debt & spent and n not in blocked:
+                    queries = self.answered(stored, debt)
+                    if queries or expected:
+                        moves.append((n, stored, (debt | spent) ^ queries, queries, queries > 0))
+                    break

@@ -1,0 +1,191 @@
+"""A breadth-first search for a linearization of one register, in time proportional to the length of the history.
+
+To prove a violation, backtracking must revisit everything before it, once for each combination of pending writes. This
+search instead moves from one response to the next with the *frontier* of all configurations that are still possible
+(Lowe's just-in-time linearization). A configuration is the register's value and its *debt*, a mask with these bits:
+
+- *owed*: an operation in flight that still has to be placed,
+- *spent*: a write or cas that's already placed, so it can't explain another result.
+
+Four rules keep the frontier small.
+
+1. With the same value, less debt is never worse, so a configuration is dropped if another has a subset of its debt.
+2. Placing a write *hides* the other writes in flight: they could have come just before it, unobserved. They're no
+   longer owed, but they aren't spent. A pending write is simply one that's never owed.
+3. A write is placed only when it returns or when another operation can observe it.
+4. Values that no operation reads or expects are interchangeable.
+
+When values repeat, many combinations of pending operations can explain the same results. So the search starts as a beam
+search that keeps only the thriftiest. Any order it finds is valid. If it gets stuck after dropping something, it tries
+to prove the violation from the last few operations alone, and if that fails, it starts over with a wider beam.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Generator
+from itertools import count
+from typing import Any
+
+from faultlab.sim.history.operations import moments
+from faultlab.sim.history.register_flight import HIDDEN, InFlight, RegisterOperations
+from faultlab.sim.history.registers import bits
+from faultlab.sim.history.specs import Register
+from faultlab.sim.history.timeline import Search, Timeline, unwound
+from faultlab.sim.history.verdict import OK, VIOLATED
+
+# For each value, the debts and the orders that led to them. An order is a linked list of moves, and a move is a
+# position, an update's number (or None), and a mask of the queries that follow it (or HIDDEN).
+Frontier = dict[int, list[tuple[int, Any]]]
+
+
+class RegisterSweep(Search):
+    """One step is one configuration that's carried past a response or extended."""
+
+    def __init__(self, timeline: Timeline, spec: Register) -> None:
+        super().__init__(timeline)
+        self._operations = RegisterOperations(timeline, spec)
+        self._best: Any = None
+        self._dropped = False
+
+    def _run(self) -> Generator[None, None, None]:
+        for beam in (2**n for n in count()):
+            self._dropped, before = False, self.steps
+            stuck = yield from self._sweep({self._operations.initial: [(0, None)]}, 0, self.timeline.completed, beam)
+            if stuck is None:
+                self.status = OK
+                return
+            if not self._dropped or (yield from self._refute(self.steps - before)):
+                self.status = VIOLATED
+                return
+
+    def _refute(self, effort: int) -> Generator[None, None, bool]:
+        """Whether the response at `reached` is impossible whatever happened before the last few operations.
+
+        Starting with every value and no debt covers all the configurations that the beam dropped.
+        """
+        length, steps_max = 4, self.steps + effort
+        while length < self.reached and self.steps < steps_max:
+            start, end = self.reached - length, self.reached + 1
+            anything: Frontier = {value: [(0, None)] for value in self._operations.values_observed(start, end)}
+            if (yield from self._sweep(anything, start, end, None, steps_max)) is not None:
+                return True
+            length *= 2
+        return False
+
+    def _sweep(
+        self, frontier: Frontier, start: int, end: int, beam: int | None, steps_max: int | None = None
+    ) -> Generator[None, None, int | None]:
+        """The first position before `end` that no configuration gets past. None if there's none, or at `steps_max`."""
+        flight = InFlight(self._operations, start)
+        for position in range(start, end):
+            arrived = flight.move_to(position)
+            following = yield from self._respond(frontier, flight, arrived, beam)
+            if not following:
+                return position
+            if steps_max is not None and self.steps > steps_max:
+                break
+            frontier = following
+            if position >= self.reached and beam:
+                self.reached = position + 1
+                self._best = min([entries[0] for entries in frontier.values()], key=_debt)[1]
+        return None
+
+    def _respond(
+        self, frontier: Frontier, flight: InFlight, arrived: int, beam: int | None
+    ) -> Generator[None, None, Frontier]:
+        """The configurations in which the operation that returns at this position has been placed."""
+        position, width = flight.position, self.timeline.width
+        owed = self.timeline.bits[position]
+        spent = owed << width
+        keep, is_update = ~(owed | spent), self._operations.is_update(position)
+        done, to_do = [], []
+        for value, entries in frontier.items():
+            for debt, path in entries:
+                while self.steps >= self._steps_max:
+                    yield
+                self.steps += 1
+                debt |= arrived
+                if queries := flight.answered(value, debt):
+                    debt, path = debt ^ queries, (path, (position, None, queries))
+                if debt & owed:
+                    to_do.append((value, debt, path, True))
+                elif is_update and not debt & spent:
+                    done.append((value, debt, (path, (position, position, HIDDEN))))
+                    to_do.append((value, debt, path, True))
+                else:
+                    done.append((value, debt & keep, path))
+
+        pending_shift, finished = 2 * width, spent if is_update else 0
+        limit = len(self.timeline.bits)
+        if beam and flight.has_pending:
+            limit = min([(debt >> pending_shift).bit_count() + beam for _, debt, _ in done], default=limit)
+        visited: dict[int, list[int]] = {}
+        for value, debt, path, may_write in to_do:  # grows as it's read, so shorter extensions come first
+            for n, after, new_debt, queries, progress in flight.moves(value, debt, may_write):
+                while self.steps >= self._steps_max:
+                    yield
+                self.steps += 1
+                used = (new_debt >> pending_shift).bit_count()
+                if used > limit:
+                    self._dropped = True
+                    continue
+                extended = path, (position, n, queries)
+                if new_debt & (owed | finished) == finished:
+                    done.append((after, new_debt & keep, extended))
+                    if beam and used + beam < limit:
+                        limit = used + beam
+                    continue
+                known = visited.setdefault(after, [])
+                for other in known:
+                    if other | new_debt == new_debt and queries != HIDDEN:
+                        break
+                else:
+                    known.append(new_debt)
+                    to_do.append((after, new_debt, extended, progress))
+        return self._pruned(done, beam, limit)
+
+    def _pruned(self, configurations: list[tuple[int, int, Any]], beam: int | None, limit: int) -> Frontier:
+        """Apply rule 1, and keep at most `beam` configurations that differ only in their pending operations."""
+        pending_shift = 2 * self.timeline.width
+        in_flight = (1 << pending_shift) - 1
+        if len(configurations) > 1:  # subsets first
+            configurations.sort(key=lambda entry: ((entry[1] >> pending_shift).bit_count(), entry[1]))
+        frontier: Frontier = {}
+        for value, debt, path in configurations:
+            entries, alike = frontier.get(value, ()), 0
+            for other, _ in entries:
+                if other | debt == debt:
+                    break
+                alike += not other & ~debt & in_flight
+            else:
+                if beam and (alike > beam or (debt >> pending_shift).bit_count() > limit):
+                    self._dropped = True
+                else:
+                    frontier.setdefault(value, []).append((debt, path))
+        return frontier
+
+    def order(self) -> tuple[int, ...]:
+        timeline = self.timeline
+        holder: dict[int, int] = {}
+        arrived = 0
+        # Each run starts with a write. Hidden writes go at the end of the run before the latest one.
+        runs: list[list[int]] = [[]]
+        for position, n, queries in unwound(self._best):
+            for numbers in timeline.arrivals[arrived : position + 1]:
+                holder.update((timeline.bits[m], m) for m in numbers if m < timeline.completed)
+            arrived = position + 1
+            if queries == HIDDEN:
+                runs[-2].append(timeline.indices[n])
+                continue
+            if n is not None:
+                if self._operations.is_write(n):
+                    runs.append([])
+                runs[-1].append(timeline.indices[n])
+            answered = [holder[1 << bit] for bit in bits(queries)]
+            answered.sort(key=lambda m: (moments(timeline.operations[m]), timeline.indices[m]))
+            runs[-1] += [timeline.indices[m] for m in answered]
+        return tuple(index for run in runs for index in run)
+
+
+def _debt(entry: tuple[int, Any]) -> int:
+    return entry[0]

@@ -1,0 +1,119 @@
+"""The operations on one object, arranged for a search that moves from one response to the next."""
+
+from __future__ import annotations
+
+from collections.abc import Generator, Sequence
+from typing import Any
+
+from faultlab.sim.history.operations import Operation, moments
+from faultlab.sim.history.verdict import UNKNOWN
+
+
+class Timeline:
+    """Numbers the `completed` operations in the order of their responses, then the pending ones in call order.
+
+    A search is at position n when it has placed all the operations before number n. For each number, `indices` has the
+    operation's index in the history, and `arrivals` has the operations called since the previous response (a call comes
+    before a response at the same instant). `waits_for` maps an operation to its client's previous one, but only where
+    their timestamps touch, because the positions imply every other constraint.
+
+    Sets of operations are bit masks. A completed operation holds one of `width` bits while it's in flight and then
+    passes it on, so masks don't grow with the history. Pending operations have separate masks, with one bit each.
+    """
+
+    __slots__ = ("arrivals", "bits", "completed", "indices", "operations", "waits_for", "width")
+
+    def __init__(self, history: Sequence[Operation], indices: Sequence[int], ties_as_listed: bool = False) -> None:
+        """`indices` must be sorted by `moments`, with ties in list order."""
+        by_call = indices if ties_as_listed else _ties_by_content(history, indices)
+        returns = [(at_s, n) for n, i in enumerate(by_call) if (at_s := history[i].returned_s) is not None]
+        returns.sort()
+        self.completed = len(returns)
+        self.indices = [by_call[n] for _, n in returns]
+        if len(returns) < len(by_call):
+            self.indices += [i for i in by_call if history[i].returned_s is None]
+        self.operations = [history[i] for i in self.indices]
+        number = {index: n for n, index in enumerate(self.indices)}
+
+        self.waits_for: dict[int, int] = {}
+        latest: dict[str, int] = {}
+        for index in indices:
+            operation = history[index]
+            previous = latest.get(operation.client)
+            if previous is not None and history[previous].returned_s == operation.called_s:
+                self.waits_for[number[index]] = number[previous]
+            latest[operation.client] = index
+
+        self.arrivals: list[list[int]] = []
+        self.bits = bits = [0] * len(returns) + [1 << n for n in range(len(by_call) - len(returns))]
+        taken = called = widest = 0
+        for position, (returned_s, _) in enumerate(returns):
+            arrived = []
+            while called < len(by_call) and history[by_call[called]].called_s <= returned_s:
+                n = number[by_call[called]]
+                arrived.append(n)
+                called += 1
+                if n < len(returns):
+                    bits[n] = ~taken & (taken + 1)
+                    taken |= bits[n]
+            self.arrivals.append(arrived)
+            widest |= taken
+            taken ^= bits[position]
+        self.width = widest.bit_length()
+
+
+def _ties_by_content(history: Sequence[Operation], indices: Sequence[int]) -> Sequence[int]:
+    """The numbering decides how many steps a search takes, so it can't depend on list order or on a key (`call[1]`)."""
+    if len({history[i].called_s for i in indices}) == len(indices):
+        return indices
+
+    def content(index: int) -> tuple[float, float, str, str]:
+        operation = history[index]
+        call = operation.call
+        text = repr((call[:1], call[2:], operation.result) if isinstance(call, tuple) else (call, operation.result))
+        return *moments(operation), text, operation.client
+
+    return sorted(indices, key=content)
+
+
+class Search:
+    """A search for a linearization that can pause when it runs out of steps.
+
+    `reached` is the furthest position so far. If the status is "violated", no order gets past that response.
+    """
+
+    def __init__(self, timeline: Timeline) -> None:
+        self.timeline = timeline
+        self.status = UNKNOWN
+        self.steps = 0
+        self.reached = 0
+        self._steps_max = 0
+        self._running = self._run()
+
+    def advance(self, steps: int) -> int:
+        """Continue for at most `steps` steps, and return how many it took."""
+        before = self.steps
+        self._steps_max = before + steps
+        next(self._running, None)
+        return self.steps - before
+
+    def close(self) -> None:
+        """Free the visited states now. A paused search refers to itself, so it would wait for the garbage collector."""
+        self._running.close()
+
+    def order(self) -> tuple[int, ...]:
+        """The order that gets to `reached`, as indices into the history."""
+        raise NotImplementedError
+
+    def _run(self) -> Generator[None, None, None]:
+        """Search until `status` is set, yielding before any step that would exceed `_steps_max`."""
+        raise NotImplementedError
+
+
+def unwound(path: Any) -> list[Any]:
+    """The items of a linked list of (earlier items, item) pairs, first to last. Alternative orders share a prefix."""
+    items = []
+    while path:
+        path, item = path
+        items.append(item)
+    return items[::-1]

@@ -1,0 +1,114 @@
+"""Keys, values, and results in the form that the checkers need: immutable, hashable, and compared by value."""
+
+from __future__ import annotations
+
+from collections import deque
+from enum import Enum
+from typing import Any
+
+from faultlab.sim.parts import ENUM, NAME, OBJECT, STANDARD_TYPE, TUPLE, Described, layout, short_name, take_apart
+from faultlab.sim.plain import literal, plain
+from faultlab.sim.standins import put_together
+from faultlab.sim.text import readable
+
+_ATOMS = frozenset({type(None), bool, int, float, str, bytes})
+
+
+def frozen(value: Any) -> Any:
+    """A snapshot of anything that a node can send. TypeError for what it can't, such as a lock.
+
+    A list or deque becomes a tuple, a set becomes a sorted tuple, and a dict becomes a sorted tuple of pairs. Named
+    tuples, enums, frozensets, and hashable frozen dataclasses keep their types. Other objects become `Frozen`.
+    """
+    kind = type(value)
+    if kind in _ATOMS:
+        return value
+    if kind is tuple or kind is list:
+        return tuple([item if type(item) in _ATOMS else frozen(item) for item in value])
+    return value if kind is Frozen else _frozen_other(value)
+
+
+def comparable(initial: Any) -> Any:
+    """An initial value in the form that results have. A sentinel such as `object()` stays as it is."""
+    try:
+        return frozen(initial)
+    except TypeError:
+        return initial
+
+
+def _frozen_other(value: Any) -> Any:
+    if isinstance(value, Enum | int | float | str | bytes):
+        return value
+    if isinstance(value, dict):
+        return tuple(sorted(((frozen(key), frozen(item)) for key, item in value.items()), key=literal))
+    if isinstance(value, set):
+        return tuple(sorted(map(frozen, value), key=literal))
+    if isinstance(value, frozenset):
+        return frozenset(map(frozen, value))
+    if isinstance(value, bytearray):
+        return bytes(value)
+    parts = take_apart(value)
+    if parts.form == TUPLE:
+        return put_together(parts._replace(attributes={name: frozen(x) for name, x in parts.attributes.items()}))
+    if isinstance(value, list | tuple | deque):
+        return tuple(map(frozen, value))
+    if parts.form == NAME or (parts.form == STANDARD_TYPE and type(value).__hash__ not in (None, object.__hash__)):
+        return value
+    if parts.form == OBJECT and layout(type(value)).frozen and _is_frozen(tuple(parts.attributes.values())):
+        return value
+    return Frozen(value)
+
+
+def _is_frozen(value: Any) -> bool:
+    if isinstance(value, tuple | frozenset):
+        return all(map(_is_frozen, value))
+    return frozen(value) is value
+
+
+class Frozen(Described):
+    """A read-only copy of an object that's mutable, compared by identity, or a stand-in (`sim/standins.py`).
+
+    It equals any object with the same class name and attributes. For a specification, it acts like the original:
+    `isinstance`, class patterns, attributes (frozen as well), and methods all work.
+    """
+
+    __slots__ = ("_attributes", "_copy", "_hash", "_key", "_parts")
+
+    def __init__(self, value: Any) -> None:
+        self._copy = plain(value)
+        self._parts = form, kind, args, attributes = take_apart(self._copy)
+        self._attributes = {name: frozen(item) for name, item in attributes.items()}
+        self._key = form, short_name(kind), frozen(args), tuple(self._attributes.items())
+        # These are the hashes of a real enum member and a real frozen dataclass, which a stand-in has to match.
+        self._hash = hash(attributes["name"] if form == ENUM else tuple(self._attributes.values()))
+
+    @property  # type: ignore[misc]
+    def __class__(self) -> type:
+        return type(self._copy)
+
+    def __getattr__(self, name: str) -> Any:
+        if name.startswith("__"):
+            raise AttributeError(name)
+        return self._attributes[name] if name in self._attributes else getattr(self._copy, name)
+
+    def __eq__(self, other: object) -> bool:
+        if type(other) is Frozen:
+            return self._key == other._key
+        return type(other).__name__ == self._key[1] and self._key == Frozen(other)._key
+
+    def __hash__(self) -> int:
+        return self._hash
+
+    def __repr__(self) -> str:
+        return readable(self._copy)
+
+    def __reduce_ex__(self, protocol: Any) -> tuple[Any, ...]:
+        return frozen, (self._copy,)
+
+
+def shown(value: Any) -> str:
+    """A value for people, without memory addresses where that's possible."""
+    try:
+        return repr(value) if type(value) in _ATOMS else readable(value)
+    except (TypeError, ValueError, RecursionError):
+        return repr(value)
