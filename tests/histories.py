@@ -29,15 +29,19 @@ class KeyValue:
 
 
 def intervals(
-    rng: random.Random, operations: int, clients: int, pending: int, ticks: bool
+    rng: random.Random, operations: int, clients: int, pending: int, ticks: bool, slow: float = 0.0
 ) -> Iterator[tuple[float, str, float, float | None]]:
-    """For each operation, when it takes effect, its client, and when it's called and returns."""
+    """For each operation, when it takes effect, its client, and when it's called and returns.
+
+    A fraction `slow` of the operations takes 25 times as long.
+    """
     free_s, lives = [0.0] * clients, [0] * clients
     lost = set(rng.sample(range(operations), pending))
     for n in range(operations):
         client = min(range(clients), key=free_s.__getitem__)
         called_s = free_s[client] + (rng.randint(0, 1) if ticks else rng.uniform(0, 0.5))
-        free_s[client] = called_s + (rng.randint(0, 6) if ticks else 0.5 + rng.expovariate(0.4))
+        latency_s = rng.randint(0, 6) if ticks else 0.5 + rng.expovariate(0.4)
+        free_s[client] = called_s + latency_s * (25 if slow and rng.random() < slow else 1)
         name, effect_s = f"c{client}-{lives[client]}", rng.uniform(called_s, free_s[client])
         if n in lost:
             lives[client] += 1
@@ -96,9 +100,9 @@ def _latest_before(writes: list[Operation], later: Operation) -> Operation | Non
 
 
 def key_value_run(rng: random.Random, operations: int, clients: int, keys: int = 10) -> list[Operation]:
-    """A linearizable history for `KeyValue`, mostly gets and appends."""
+    """A linearizable history for `KeyValue`, with the mix of operations and latencies in Porcupine's data."""
     spec, stored, history = KeyValue(), dict.fromkeys(range(keys), ""), []
-    timed = sorted(intervals(rng, operations, clients, 0, False), key=lambda interval: interval[0])
+    timed = sorted(intervals(rng, operations, clients, 0, False, slow=0.2), key=lambda interval: interval[0])
     for n, (_, client, called_s, returned_s) in enumerate(timed):
         key = rng.randrange(keys)
         call = rng.choices([("get", key), ("append", key, f"x {n} y"), ("put", key, f"x {n} y")], (9, 10, 1))[0]

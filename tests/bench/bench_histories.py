@@ -5,7 +5,7 @@ model checker produces. The two versions take turns, and each one's best time co
 
 The histories are the test data of Porcupine (Anish Athalye, https://github.com/anishathalye/porcupine), whose etcd logs
 come from Jepsen runs. Set FAULTLAB_PORCUPINE_DATA to its `test_data` folder. Without it, the benchmark generates
-histories of the same shape.
+histories of the same shape. The goal for those is only no slowdown, because a few unlucky keys dominate their time.
 
 Run it with `make bench` or `python tests/bench/bench_histories.py`. Exits with 1 on a miss or a wrong verdict.
 """
@@ -88,11 +88,11 @@ def published(folder: Path) -> dict[str, Histories]:
 def generated() -> dict[str, Histories]:
     rng = random.Random(0)
     suites: dict[str, Histories] = {KEY_VALUE: {}, ETCD: {}}
-    for clients, operations in ((1, 50), (10, 400), (50, 1_800)):
+    # Porcupine's largest runs have 50 clients, but neither version can decide generated ones of that size.
+    for n, (clients, operations) in enumerate([(1, 50), (10, 400), (25, 900)] * 4):
         good, bad = key_value_run(rng, operations, clients), key_value_run(rng, operations, clients)
-        stale = next(n for n, one in enumerate(bad) if n > operations // 10 and one.result)
-        bad[stale] = replace(bad[stale], result=bad[stale].result[:-1])
-        suites[KEY_VALUE] |= {f"{clients} clients, ok": good, f"{clients} clients, bad": bad}
+        bad = [replace(one, result=one.result[:-1]) if one.result and rng.random() < 0.1 else one for one in bad]
+        suites[KEY_VALUE] |= {f"run {n}": good, f"run {n} with bad reads": bad}
     for n in range(100):
         history = register_run(rng, 85, keys=1, pending=12, values=5)
         suites[ETCD][f"run {n}"] = with_lost_write(history, at=0.4)[0] if n % 4 else history
@@ -122,7 +122,7 @@ def measured(root: Path, suite: str, path: Path) -> tuple[float, dict[str, str]]
     return cpu_s, statuses
 
 
-def compare(baseline: Path, suite: str, histories: Histories) -> bool:
+def compare(baseline: Path, suite: str, histories: Histories, goal: float) -> bool:
     """Print one line for `suite`, and return whether it met its goal with the same verdicts as the baseline."""
     path = baseline / "histories.json"
     path.write_text(json.dumps({name: to_json(history) for name, history in histories.items()}))
@@ -130,10 +130,13 @@ def compare(baseline: Path, suite: str, histories: Histories) -> bool:
     before_s, now_s = min(before[0] for before, _ in turns), min(now[0] for _, now in turns)
     (_, expected), (_, statuses) = turns[0]
     wrong = [name for name, status in statuses.items() if expected[name] not in (status, "unknown")]
-    ratio, goal = now_s / before_s, GOALS[suite]
+    ratio = now_s / before_s
     passed = ratio <= goal and not wrong
     times = f"{now_s:.2f} s of CPU vs. {before_s:.2f} s, ratio {ratio:.2f} (goal: {goal:.2f})"
     verdicts = f"; different verdicts for {', '.join(wrong)}" if wrong else ""
+    undecided = [list(found.values()).count("unknown") for found in (statuses, expected)]
+    if any(undecided):
+        verdicts += f"; unknown verdicts: {undecided[0]} vs. {undecided[1]}"
     print(f"  {'ok  ' if passed else 'FAIL'} {len(histories):,} {suite}: {times}{verdicts}", flush=True)
     return passed
 
@@ -143,16 +146,17 @@ def main(arguments: list[str]) -> int:
         measure(arguments[1], Path(arguments[2]))
         return 0
     if folder := os.environ.get(DATA):
-        suites = published(Path(folder))
+        suites, goals = published(Path(folder)), GOALS
     else:
         print(f"  {DATA} isn't set to Porcupine's test_data folder, so these histories are generated.")
-        suites = generated()
+        suites, goals = generated(), dict.fromkeys(GOALS, 1.0)
     archive = subprocess.run(["git", "archive", BASELINE, "course/faultlab"], cwd=ROOT, capture_output=True)
     if archive.returncode:
         sys.exit(f"Can't read commit {BASELINE}. Run this benchmark in a clone with the full history.")
     with tempfile.TemporaryDirectory() as baseline:
         subprocess.run(["tar", "x"], cwd=baseline, input=archive.stdout, check=True)
-        passed = [compare(Path(baseline), suite, histories) for suite, histories in {**suites, TINY: tiny()}.items()]
+        suites[TINY] = tiny()
+        passed = [compare(Path(baseline), suite, histories, goals[suite]) for suite, histories in suites.items()]
     return int(not all(passed))
 
 

@@ -98,7 +98,8 @@ class RegisterSweep(Search):
         owed = self.timeline.bits[position]
         spent = owed << width
         keep, is_update = ~(owed | spent), self._operations.is_update(position)
-        done, to_do = [], []
+        done: list[tuple[int, int, Any]] = []
+        to_do: list[tuple[int, int, Any, bool]] = []
         for value, entries in frontier.items():
             for debt, path in entries:
                 while self.steps >= self._steps_max:

@@ -52,17 +52,20 @@ def _frozen_other(value: Any) -> Any:
         return put_together(parts._replace(attributes={name: frozen(x) for name, x in parts.attributes.items()}))
     if isinstance(value, list | tuple | deque):
         return tuple(map(frozen, value))
-    if parts.form == NAME or (parts.form == STANDARD_TYPE and type(value).__hash__ not in (None, object.__hash__)):
-        return value
-    if parts.form == OBJECT and layout(type(value)).frozen and _is_frozen(tuple(parts.attributes.values())):
-        return value
-    return Frozen(value)
+    return value if _is_frozen(value) else Frozen(value)
 
 
 def _is_frozen(value: Any) -> bool:
+    """Whether a value is deeply immutable, and already hashes and compares by value."""
+    kind: Any = type(value)
+    if isinstance(value, Enum | int | float | str | bytes | None):
+        return True
     if isinstance(value, tuple | frozenset):
         return all(map(_is_frozen, value))
-    return frozen(value) is value
+    form, _kind, _args, attributes = take_apart(value)
+    if form == STANDARD_TYPE:
+        return kind.__hash__ not in (None, object.__hash__)
+    return form == NAME or (form == OBJECT and layout(kind).frozen and all(map(_is_frozen, attributes.values())))
 
 
 class Frozen(Described):

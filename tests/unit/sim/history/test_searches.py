@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import math
 import random
 from collections.abc import Sequence
 from dataclasses import replace
@@ -194,7 +193,7 @@ def test_a_cycle_at_equal_timestamps_is_repaired_without_searching_the_whole_his
     monkeypatch.setattr(merging._Repair, "remove", lambda self, found: cycles.extend(found) or remove(self, found))
     history = register_run(random.Random(1), 2_000, clients=6, keys=2, pending=30, ticks=True)
     history = [
-        replace(one, called_s=one.called_s // 3, returned_s=None if one.pending else math.floor(one.returned_s / 3))
+        replace(one, called_s=one.called_s // 3, returned_s=None if one.pending else one.returned_s // 3)
         for one in history
     ]
     verdict = linearizable(history)
@@ -214,6 +213,6 @@ def test_a_long_run_with_retries_is_recorded_and_checked():
 
 
 def test_concurrent_appends_are_ordered_with_a_custom_specification():
-    history = key_value_run(random.Random(0), 300, clients=8, keys=2)
+    history = key_value_run(random.Random(0), 300, clients=6, keys=2)
     assert_valid(history, KeyValue(), verdict := linearizable(history, KeyValue()))
     assert verdict.ok

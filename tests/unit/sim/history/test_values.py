@@ -175,3 +175,12 @@ def test_a_value_that_contains_itself_gets_one_line():
 
 def test_a_huge_result_is_shortened_in_the_explanation():
     assert len(linearizable(in_sequence((("read", "x"), "x" * 100_000))).because) < 400
+
+
+def test_deeply_nested_objects_are_compared():
+    def nested(items):
+        for _ in range(40):
+            items = Version(items)
+        return items
+
+    assert linearizable(in_sequence((("write", "x", nested([1])), None), (("read", "x"), nested([1])))).ok
