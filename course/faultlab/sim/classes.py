@@ -17,7 +17,7 @@ from weakref import WeakKeyDictionary, WeakValueDictionary
 from faultlab.sim.parts import CONTENTS, STANDARD, attributes_of, layout, short_name
 
 REACHABLE_MAX = 100_000
-_EVERYWHERE = {kind.__name__: kind for kind in (bool, *CONTENTS, *STANDARD)}
+_EVERYWHERE: dict[str, Any] = {kind.__name__: kind for kind in (bool, *CONTENTS, *STANDARD)}
 # Numbers for classes that share both their module and their qualified name, such as two results of one function.
 _suffixes: WeakKeyDictionary[Any, str] = WeakKeyDictionary()
 # What this process has named. A class that a handler defines as it runs can't be found in any other way.
@@ -146,7 +146,7 @@ def _references(item: Any) -> list[Any]:
 
 def _used_by(function: FunctionType) -> list[Any]:
     code, scope = function.__code__, function.__globals__
-    found = [function.__defaults__, function.__kwdefaults__, vars(function)]
+    found: list[Any] = [function.__defaults__, function.__kwdefaults__, vars(function)]
     found += [scope.get(name, getattr(builtins, name, None)) for name in code.co_names]
     for cell in function.__closure__ or ():
         with suppress(ValueError):  # not assigned yet

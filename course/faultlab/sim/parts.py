@@ -26,7 +26,7 @@ from contextlib import suppress
 from datetime import date, datetime, timedelta
 from decimal import Decimal
 from fractions import Fraction
-from functools import lru_cache, partial
+from functools import cached_property, lru_cache, partial
 from types import (
     BuiltinFunctionType,
     CellType,
@@ -37,12 +37,20 @@ from types import (
     ModuleType,
     SimpleNamespace,
 )
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, TypeVar
 from uuid import UUID
 
 STANDARD_TYPE, OBJECT, TUPLE, ENUM, NAME = "standard", "object", "tuple", "enum", "name"
 FUNCTION, METHOD, OWN = "function", "method", "own"
 FORMS = (STANDARD_TYPE, OBJECT, TUPLE, ENUM, NAME, FUNCTION, METHOD, OWN)
+
+
+_Function = TypeVar("_Function")
+
+
+def per_class(function: _Function) -> _Function:
+    """`lru_cache` for a function of classes, which mypy doesn't consider hashable."""
+    return lru_cache(maxsize=4096)(function)  # type: ignore[arg-type, return-value]
 
 
 class Parts(NamedTuple):
@@ -146,7 +154,7 @@ class Layout(NamedTuple):
     frozen: bool = False
 
 
-@lru_cache(maxsize=4096)
+@per_class
 def layout(kind: Any) -> Layout:
     """How instances of a class are taken apart. `form` is "" if they can't be."""
     if kind in STANDARD:
@@ -163,11 +171,12 @@ def layout(kind: Any) -> Layout:
     slots = slots_of(kind)
     options = vars(kind).get("__dataclass_params__")
     frozen = bool(options and options.frozen and options.eq and base is None)
+    frozen = frozen and not any(type(item) is cached_property for c in kind.__mro__ for item in vars(c).values())
     frozen = frozen or (base in IMMUTABLE_BASES and not kind.__dictoffset__ and not slots)
     return Layout(TUPLE if base is tuple and hasattr(kind, "_fields") else OBJECT, base, slots, frozen)
 
 
-@lru_cache(maxsize=4096)
+@per_class
 def slots_of(kind: Any) -> dict[str, Any]:
     """The descriptors of a class's slots, including inherited ones."""
     return {

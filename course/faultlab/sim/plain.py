@@ -61,11 +61,13 @@ class Visited(list[Any]):
 
     `own` permits references to the node and its context. It holds {"self": node, "ctx": context} for the original and
     for the copy; a copy that belongs to no node gets stand-ins.
-    `typed` becomes true if the copy holds anything but built-in data.
+    `typed` becomes true if the copy holds anything but built-in data. Unless `translatable` is set, a `Message` is
+    copied as its English text, which is all that a node should keep or send.
     """
 
     own: tuple[dict[str, Any], dict[str, Any]] | None = None
     typed = False
+    translatable = False
 
 
 def plain(value: Plain, depth: int = 0, met: list[type] | None = None) -> Plain:
@@ -73,10 +75,10 @@ def plain(value: Plain, depth: int = 0, met: list[type] | None = None) -> Plain:
 
     `met` is for code written for earlier releases: subclasses are then copied as their built-in base and listed there.
     """
-    if type(value) is Message and met is None:
-        return value
+    visited = Visited()
+    visited.translatable = True
     try:
-        copy = copied(value, depth)
+        copy = copied(value, depth, visited)
     except Unsupported as error:
         path, reason = explain(error)
         raise TypeError(f"value{path}: {reason}" if path else reason) from None
@@ -123,7 +125,7 @@ def copied(value: Plain, depth: int = 0, visited: Visited | None = None) -> Plai
             elements.add(item if type(item) in ATOMS else _key(item, depth + 1, visited))
         return elements
     if kind is Message:
-        return english(value)
+        return value if visited is not None and visited.translatable else english(value)
     return value if kind is bytes else _copied_object(value, depth + 1, visited)
 
 

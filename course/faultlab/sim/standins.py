@@ -8,7 +8,6 @@ stand-ins compare and hash by value. Treat all of them as read-only.
 from __future__ import annotations
 
 from collections import Counter, OrderedDict, defaultdict, deque
-from functools import lru_cache
 from types import SimpleNamespace
 from typing import Any
 
@@ -28,6 +27,7 @@ from faultlab.sim.parts import (
     Parts,
     build,
     filled,
+    per_class,
     short_name,
 )
 from faultlab.sim.text import fingerprint, readable
@@ -166,6 +166,6 @@ def _stand_in(parts: Parts) -> Any:
     return made
 
 
-@lru_cache(maxsize=1024)
+@per_class
 def _class(name: str, *bases: type) -> Any:
     return type(name, bases, {})

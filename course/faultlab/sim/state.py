@@ -10,6 +10,7 @@ fields for every step. Both must behave the same, so the fields also describe ho
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
+from contextlib import suppress
 from operator import is_
 from typing import Any
 
@@ -175,6 +176,16 @@ def _kind(parts: Parts) -> tuple[str, Any]:
     return parts.form, None if parts.form == METHOD else parts.kind
 
 
+def _extended(copy: Any, value: Any) -> list[Any] | None:
+    """A copy of `value` if it's a list that only grew since `copy` was made, like a log of frozen entries."""
+    if type(value) is type(copy) is list and len(value) > len(copy) and all(map(is_, value, copy)):
+        visited = Visited()
+        visited.own = ({}, {})
+        with suppress(Unsupported):  # a full copy handles it, or reports the right path
+            return copy + copied(value[len(copy) :], 0, visited)
+    return None
+
+
 class Changes:
     """Tracks what a trace shows of one node's `self` or disk. `gone` is the value reported for a deleted field."""
 
@@ -200,6 +211,9 @@ class Changes:
             old = shown.get(name, gone)
             if typed and name in typed:
                 if same(value, old):
+                    continue
+                if longer := _extended(old, value):
+                    shown[name] = changed[prefix + name] = longer
                     continue
                 typed.remove(name)
             elif type(value) is type(old) and value == old and old is not gone:

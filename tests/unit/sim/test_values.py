@@ -6,7 +6,7 @@ import sys
 import threading
 from collections import defaultdict, deque
 from dataclasses import dataclass, field
-from functools import partial
+from functools import cached_property, partial
 from typing import NamedTuple
 
 import pytest
@@ -55,6 +55,17 @@ def test_a_copy_works_like_the_original_and_runs_no_constructor():
     original = Entry(1, [Ticket()])
     plain(original).command[0].acks.append("B")
     assert original.command[0].acks == []
+
+
+def test_a_frozen_object_is_copied_if_it_can_still_change():
+    @dataclass(frozen=True)
+    class Lazy:
+        @cached_property
+        def size(self):
+            return 1
+
+    original = Lazy()
+    assert plain(original).size == 1 and vars(original) == {}
 
 
 class Ticking(Node):
@@ -172,6 +183,19 @@ def test_a_trace_records_an_object_only_when_it_changes():
     trace = simulate({"A": Idle}, 3)
     assert [sorted(changed) for changed in trace.changes.values()][1:] == [["busy", "results"]] * 2
     assert [trace.at(at_s)["A"]["busy"].held.acks for at_s in (0, 1, 2)] == [[], [1], [1, 1]]
+
+
+def test_a_growing_log_is_recorded_and_validated_at_every_step():
+    class Appends(Ticking):
+        def setup(self, ctx):
+            self.log = [Entry(0)]
+
+        def tick(self, ctx):
+            self.log.append(Entry(1, threading.Lock() if self.results else None))
+
+    trace = simulate({"A": Appends}, 3)
+    assert [trace.at(at_s)["A"]["log"] for at_s in (0, 1)] == [[Entry(0)], [Entry(0), Entry(1)]]
+    assert "self.log[2].command: lock" in trace.errors[0].error
 
 
 class Ping(NamedTuple):
