@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Iterator
 from typing import Any
 
 from faultlab.live.nodes.delta import snapshot
+from faultlab.sim.parts import STANDARD_TYPE, Described, Parts
 
 
-class Draft(dict[str, Any]):
+class Draft(dict[str, Any], Described):
     """A private copy of the stored dict that copies each value only when it's first read.
 
     Most handlers only assign, as in `ctx.disk["log"] = self.log`, and shouldn't pay for a copy of the old log.
@@ -19,6 +21,11 @@ class Draft(dict[str, Any]):
     def __init__(self, stored: dict[str, Any]) -> None:
         super().__init__(stored)
         self._stored = stored
+
+    @property
+    def _parts(self) -> Parts:  # type: ignore[override]
+        # A node may send or keep `ctx.disk` itself. Its copy is a defaultdict without a factory, which acts as a dict.
+        return Parts(STANDARD_TYPE, defaultdict, (None, dict(dict.items(self))), {})
 
     def __getitem__(self, name: str) -> Any:
         value = super().__getitem__(name)

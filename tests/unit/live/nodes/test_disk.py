@@ -10,15 +10,26 @@ import signal
 import stat
 import subprocess
 import sys
+import threading
+from collections import deque
 from contextlib import closing
+from dataclasses import dataclass
 
 import pytest
 
 from faultlab.live.nodes import disk as disk_module
+from faultlab.live.nodes.delta import snapshot
 from faultlab.live.nodes.disk import FILE_NAME, Disk, DiskError
+from faultlab.sim.codec import Classes, pack, unpack
+from faultlab.sim.plain import plain
 from tests.sampling import examples
 
 STATES = [{}, *({"term": n, "log": [(term, "é\n\x1e") for term in range(n)]} for n in (1, 2, 3))]
+
+
+@dataclass
+class Entry:
+    term: int
 
 
 def stored(folder):
@@ -86,6 +97,33 @@ def test_a_draft_edited_in_place_is_saved(tmp_path, ends):
         assert draft["log"] is draft["log"]
         assert disk.save(draft) == ["log"]
     assert stored(tmp_path) == {"term": 3, "log": [*STATES[-1]["log"], (9, "y")]}
+
+
+def test_a_whole_draft_can_be_sent_or_kept():
+    disk = Disk(None)
+    disk.save({"log": [1]})
+    for copy in (unpack(pack(disk.draft())), plain(disk.draft()), snapshot(disk.draft())):
+        copy["log"].append(2)
+        copy["term"] = 1
+        assert unpack(pack(copy)) == {"log": [1, 2], "term": 1}
+    assert disk.contents == {"log": [1]}
+
+
+def test_a_bad_value_is_named_as_in_the_simulator():
+    with pytest.raises(TypeError, match=r"^A can't store ctx\.disk\['log'\]\[1\]: lock objects can't be copied$"):
+        Disk(None).save({"log": [1, threading.Lock()]}, "A")
+
+
+def test_a_restarted_node_gets_its_own_classes_back(tmp_path):
+    log = deque(maxlen=3)
+    with closing(Disk(tmp_path)) as disk:
+        for term in range(5):
+            log.append(Entry(term))
+            log[0].term += 10
+            disk.save({"log": log})
+    with closing(Disk(tmp_path, Classes(Entry))) as disk:
+        assert disk.draft()["log"] == log
+        assert disk.draft()["log"].maxlen == 3
 
 
 @pytest.mark.parametrize("draft", [{1: 2}, {"log": [(1, sys.stdout)]}, {"x": float("nan")}])
