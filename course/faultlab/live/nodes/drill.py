@@ -28,6 +28,7 @@ from faultlab.live.nodes.errors import ClusterError, RejectedError
 from faultlab.live.nodes.report import DrillReport, Failover, completed
 from faultlab.live.progress import ProgressLine
 from faultlab.sim.node import Factory
+from faultlab.sim.trace import Trace
 
 if TYPE_CHECKING:
     from faultlab.live.nodes.cluster import NodeClient, NodeCluster
@@ -61,8 +62,11 @@ def kill_leaders(node_class: Factory, kills: int = 3, clients: int = 3, *, timeo
     from faultlab.live.nodes.cluster import NodeCluster
 
     cluster = NodeCluster(dict.fromkeys(NODES, node_class), quiet=True)
-    # The cluster stops first, which ends the calls that the pool's threads are waiting for.
-    with ThreadPoolExecutor(clients + 1) as pool, ProgressLine(_("Starting the cluster")) as progress, cluster:
+    with ThreadPoolExecutor(clients + 1) as pool, ProgressLine(_("Starting the cluster")) as progress:
+        try:
+            cluster.start()
+        except ClusterError as error:
+            return DrillReport((), (), lambda: Trace(cluster.names, (), {}), problem=str(error))
         drill, problem = _Drill(cluster, pool, CLIENTS[:clients], timeout_s), ""
         try:
             drill.run(kills, progress)
@@ -70,6 +74,7 @@ def kill_leaders(node_class: Factory, kills: int = 3, clients: int = 3, *, timeo
             problem = str(error)
         finally:
             drill.done.set()
+            cluster.stop()  # ends the calls that the pool's threads are waiting for
     return DrillReport(cluster.history(), drill.failovers, cluster.trace, cluster.errors(), problem)
 
 

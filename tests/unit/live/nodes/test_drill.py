@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import runpy
+import threading
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 
@@ -93,6 +94,16 @@ def test_an_unfinished_class_gets_one_line(capsys):
     assert "NotImplementedError" in repr(report)
     assert "\n" not in repr(report)
     assert capsys.readouterr() == ("", "")
+
+
+def test_a_class_that_cannot_be_sent_to_a_process_gets_one_line():
+    class Locked(Raft):
+        lock = threading.Lock()
+
+    report = kill_leaders(Locked)
+    assert not report
+    assert "lock" in report.problem
+    assert repr(report) == f"✗ {report.problem}"
 
 
 @pytest.mark.slow
