@@ -49,7 +49,7 @@ def snapshot(value: Any, previous: Any = None, copy: Callable[[Any], Any] = plai
 
 
 def _snapshot(value: Any, previous: Any, depth: int) -> Any:
-    kind = type(value)
+    kind: type = type(value)
     if value is previous or kind in shapes.ATOMS:
         return value
     shape = shapes.shape(kind)
@@ -121,7 +121,7 @@ def diff(old: Any, new: Any) -> Change | None:
     """The change from one snapshot to another, or None if they hold exactly the same data."""
     if old is new:
         return None
-    kind = type(new)
+    kind: type = type(new)
     if not shapes.same_class(old, new):
         return ["=", pack(new)]
     shape = shapes.shape(kind)
@@ -190,7 +190,7 @@ class _Open:
     def __init__(self, value: Any) -> None:
         self.template = value
         self.keys, items = shapes.split(value)
-        self.items: Any = set(items) if shapes.shape(type(value)) == shapes.SET else items.copy()
+        self.items: Any = set(items) if type(value) in (set, frozenset) else items.copy()
 
 
 def _apply(value: Any, change: Change, classes: Classes | None) -> Any:

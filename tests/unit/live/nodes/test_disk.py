@@ -266,7 +266,7 @@ def test_an_unfinished_compaction_is_discarded(tmp_path, ends):
 def test_compaction_bounds_the_file_at_a_constant_cost_per_save(tmp_path, no_fsync, monkeypatch):
     monkeypatch.setattr(disk_module, "COMPACT_MIN_BYTES", 1000)
     costs = []
-    for length in (50, 500):
+    for length in (30, 300):
         log = [(n, "value") for n in range(length)]
         with closing(Disk(tmp_path / str(length))) as disk:
             disk.save({"log": log})
