@@ -48,7 +48,8 @@ class Clients:
             # A crash elsewhere may not matter, but after a full timeout it's the likely cause.
             suspect = len(supervisor.errors) > known_errors and supervisor.now_s() - began_s >= timeout_s
             all_down = all(supervisor.status[name] == CRASHED for name in nodes)
-            if self._stopped or (supervisor.failed and (suspect or all_down)) or (all_down and not retry):
+            hopeless = all_down and (not retry or any(name in supervisor.failed for name in nodes))
+            if self._stopped or hopeless or (suspect and supervisor.failed):
                 call.stop()
                 return False
             event = ClientEvent(self._now_us(), "request", node, request, text)

@@ -15,6 +15,7 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import json
+import os
 import time
 from collections.abc import Callable, Iterable
 from random import Random
@@ -271,7 +272,9 @@ class Runner:
         self.stop()
         # The traceback starts at the handler, as it does in the simulator.
         frames = error.__traceback__
-        self.error = failure(handler, error.with_traceback(frames and frames.tb_next))
+        while frames is not None and os.path.dirname(frames.tb_frame.f_code.co_filename) == os.path.dirname(__file__):
+            frames = frames.tb_next
+        self.error = failure(handler, error.with_traceback(frames))
         if self._observer is not None:
             with contextlib.suppress(OSError):  # a full disk may be the very error
                 self._observer.record(self.handled_s, event, [], self.error)
