@@ -17,7 +17,7 @@ Four rules keep the frontier small.
 
 When values repeat, many combinations of pending operations can explain the same results. So the search starts as a beam
 search that keeps only the thriftiest. Any order it finds is valid. If it gets stuck after dropping something, it tries
-to prove the violation from the last few operations alone, and if that fails, it starts over with a wider beam.
+to prove the violation in a more permissive search, and if that fails, it starts over with a wider beam.
 """
 
 from __future__ import annotations
@@ -36,6 +36,8 @@ from faultlab.sim.history.verdict import OK, VIOLATED
 # For each value, the debts and the orders that led to them. An order is a linked list of moves, and a move is a
 # position, an update's number (or None), and a mask of the queries that follow it (or HIDDEN).
 Frontier = dict[int, list[tuple[int, Any]]]
+
+COMPARISONS_PER_STEP = 32
 
 
 class RegisterSweep(Search):
@@ -59,9 +61,10 @@ class RegisterSweep(Search):
                 return
 
     def _refute(self, effort: int) -> Generator[None, None, bool]:
-        """Whether the response at `reached` is impossible whatever happened before the last few operations.
+        """Whether the response at `reached` is impossible even in a search that allows more than the beam dropped.
 
-        Starting with every value and no debt covers all the configurations that the beam dropped.
+        The first attempts cover only the last few operations, starting with every value and no debt. The last one
+        covers them all, but counts a pending operation as spent only if all the alternatives spent it.
         """
         length, steps_max = 4, self.steps + effort
         while length < self.reached and self.steps < steps_max:
@@ -70,10 +73,17 @@ class RegisterSweep(Search):
             if (yield from self._sweep(anything, start, end, None, steps_max)) is not None:
                 return True
             length *= 2
-        return False
+        initial: Frontier = {self._operations.initial: [(0, None)]}
+        return (yield from self._sweep(initial, 0, self.reached + 1, None, forgiving=True)) is not None
 
     def _sweep(
-        self, frontier: Frontier, start: int, end: int, beam: int | None, steps_max: int | None = None
+        self,
+        frontier: Frontier,
+        start: int,
+        end: int,
+        beam: int | None,
+        steps_max: int | None = None,
+        forgiving: bool = False,
     ) -> Generator[None, None, int | None]:
         """The first position before `end` that no configuration gets past. None if there's none, or at `steps_max`."""
         flight = InFlight(self._operations, start)
@@ -84,11 +94,29 @@ class RegisterSweep(Search):
                 return position
             if steps_max is not None and self.steps > steps_max:
                 break
-            frontier = following
+            frontier = self._forgiven(following) if forgiving else following
             if position >= self.reached and beam:
                 self.reached = position + 1
                 self._best = min([entries[0] for entries in frontier.values()], key=_debt)[1]
         return None
+
+    def _forgiven(self, frontier: Frontier) -> Frontier:
+        """Merge the configurations that differ only in their pending operations, keeping the debt that they share."""
+        in_flight = (1 << 2 * self.timeline.width) - 1
+        merged: Frontier = {}
+        for value, entries in frontier.items():
+            shared: dict[int, int] = {}
+            for debt, _ in entries:
+                shared[debt & in_flight] = shared.get(debt & in_flight, debt) & debt
+            merged[value] = [(debt, None) for debt in shared.values()]
+        return merged
+
+    def _charge(self, steps: int) -> Generator[None, None, None]:
+        """Count other work as steps, so that the budget also limits the time."""
+        while self.steps + steps > self._steps_max:
+            steps, self.steps = steps - (self._steps_max - self.steps), self._steps_max
+            yield
+        self.steps += steps
 
     def _respond(
         self, frontier: Frontier, flight: InFlight, arrived: int, beam: int | None
@@ -137,13 +165,18 @@ class RegisterSweep(Search):
                         limit = used + beam
                     continue
                 known = visited.setdefault(after, [])
+                if len(known) >= COMPARISONS_PER_STEP:
+                    yield from self._charge(len(known) // COMPARISONS_PER_STEP)
                 for other in known:
                     if other | new_debt == new_debt and queries != HIDDEN:
                         break
                 else:
                     known.append(new_debt)
                     to_do.append((after, new_debt, extended, progress))
-        return self._pruned(done, beam, limit)
+        frontier = self._pruned(done, beam, limit)
+        if len(done) >= COMPARISONS_PER_STEP:
+            yield from self._charge(sum([len(frontier.get(value, ())) for value, _, _ in done]) // COMPARISONS_PER_STEP)
+        return frontier
 
     def _pruned(self, configurations: list[tuple[int, int, Any]], beam: int | None, limit: int) -> Frontier:
         """Apply rule 1, and keep at most `beam` configurations that differ only in their pending operations."""

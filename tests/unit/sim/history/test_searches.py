@@ -139,6 +139,14 @@ def test_a_pending_write_explains_only_one_read(spec):
     assert linearizable(history, spec).operations == (len(history) - 1,)
 
 
+def test_a_violation_is_proved_without_trying_every_way_to_spend_the_pending_operations():
+    # Each read of a value from 10 up has two explanations, and the only pending write of 1 is spent at the start.
+    values = range(10, 40)
+    swaps = [Operation(f"cas{value}", ("cas", "x", 0, value), None, 0, None) for value in values]
+    history = [*swaps, *writes_then_reads([1, *values], [1, *values, 1])]
+    assert linearizable(history, steps_max=100_000).operations == (len(history) - 1,)
+
+
 def test_a_long_chain_of_pending_cas_can_explain_a_read():
     chain = [Operation(f"lost{n}", ("cas", "x", n, n + 1), None, 0, None) for n in range(30)]
     history = [*chain, *writes_then_reads([], [0, 0, 0, 30])]
