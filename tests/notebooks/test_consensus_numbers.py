@@ -9,8 +9,10 @@ from statistics import median
 
 import pytest
 
-from faultlab.live import EtcdCluster
+from faultlab.authoring import build
+from faultlab.live import EtcdCluster, kill_leaders
 from faultlab.live.etcd_run import Recording
+from faultlab.live.nodes import recording
 from faultlab.live.postgres.lab import PostgresLab
 from faultlab.live.programs import ETCD
 from faultlab.models import paxos as px
@@ -84,6 +86,33 @@ def test_in_the_recorded_run_nobody_writes_while_two_of_three_are_down():
     assert (len(one.killed), len(most.killed), len(run.members)) == (1, 2, 3)
     assert round(one.to_s - one.from_s, 1) == 1.2
     assert run.lost_and_applied() == (4, 21)
+
+
+def test_the_recorded_drill_loses_nothing_and_its_first_leader_dies_with_uncommitted_entries():
+    report = recording.load()
+    assert report.acknowledged and not report.lost and report.verdict
+    assert len(report.failovers) == 3 and all(0.1 < failover.duration_s < 0.7 for failover in report.failovers)
+    first, trace = report.failovers[0], report.failover_trace(1)
+    states = [trace.state(index)[first.node] for index in range(len(trace))]
+    last = [state for state in states if state.get("role") == "leader"][-1]
+    assert first.isolated and len(last["log"]) > last["commit_index"]
+
+
+@pytest.mark.thorough
+def test_the_drill_usually_misses_a_vote_that_is_not_persisted(cells):
+    assert sum(bool(kill_leaders(cells["VoteInMemory"])) for _ in range(3)) >= 2
+
+
+@pytest.mark.thorough
+def test_the_exercises_hasty_subclass_loses_an_acknowledged_write():
+    source = build.read_source(build.ROOT / build.ASSIGNMENTS / "3.5-consensus.md")
+    notebook, names = build.in_language(source, "en"), {"__name__": "__main__", "kill_leaders": lambda node: None}
+    for cell in notebook.cells:
+        if cell.id in ("raft-1", "raft-2", "raft-3"):
+            exec(cell.source, names)
+    (hasty,) = re.findall(r"```python\n(.*?)\n```", notebook.cells[-1].source, re.DOTALL)
+    exec(hasty, names)
+    assert kill_leaders(names["Hasty"]).lost
 
 
 def test_the_middle_timeout_range_recovers_fastest_and_the_narrow_one_has_the_longest_tail():

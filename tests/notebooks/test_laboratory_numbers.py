@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import deque
 from collections.abc import Iterator
 from contextlib import redirect_stdout
 from io import StringIO
@@ -12,7 +13,7 @@ import pytest
 
 from faultlab import i18n
 from faultlab.authoring import build
-from faultlab.sim import Network, crash, delay, drop, explore, judge, pause, restart, simulate
+from faultlab.sim import Client, Network, crash, delay, drop, explore, judge, pause, restart, simulate
 from faultlab.sim.history import linearizable
 from faultlab.sim.trace import Trace
 from faultlab.widgets.laboratory import predict_pongs, predict_suspects
@@ -116,7 +117,7 @@ def test_none_of_a_hundred_runs_shows_what_is_wrong_with_the_lock(cells: dict[st
 def test_one_timer_is_too_few_to_break_the_lock_and_two_do_it_in_9_steps(cells: dict[str, Any]) -> None:
     one = explore(cells["nodes"], cells["properties"], timers=1, audit=False)
     assert one.exhausted and one.ok
-    two = cells["result"]
+    two = explore(cells["nodes"], cells["properties"], timers=2, audit=False)
     assert len(two.paths["mutual exclusion"]) == 9
     assert {step[0] for step in two.paths["mutual exclusion"]} == {"deliver", "timer"}
     releases = [e for e in two.trace("mutual exclusion") if e.kind == "send" and e.detail == "release"]
@@ -191,3 +192,43 @@ def test_a_read_after_an_answered_write_may_not_miss_it(cells: dict[str, Any]) -
     assert [linearizable(history).status for history in (prompt, late)] == ["ok", "violated"]
     write, read = late
     assert write.returned_s < read.called_s and "bob" in linearizable(late).because
+
+
+def test_a_dataclass_and_a_deque_keep_their_types(cells: dict[str, Any]) -> None:
+    recent = simulate({"A": cells["Sensor"], "B": cells["Dashboard"]}, 1).at(1)["B"]["recent"]
+    assert recent == deque([cells["Reading"](21)]) and recent.maxlen == 10
+
+
+def test_the_model_checker_finds_the_stale_read_and_synchronous_replication_fixes_it(cells: dict[str, Any]) -> None:
+    naive = cells["check_replicas"](cells["Replica"], [cells["ann"], cells["bob"]])
+    write, read = naive.trace("linearizable").history()
+    assert write.returned_s < read.called_s and read.result is None
+    assert cells["result"].exhausted and cells["result"].ok
+
+
+def test_a_reader_on_each_replica_breaks_synchronous_replication_unless_b_serves_both(cells: dict[str, Any]) -> None:
+    class ReadsFromB(cells["SyncReplica"]):  # type: ignore[misc]
+        def on_request(self, ctx: Any, request: str, call: Any) -> None:
+            if call[0] == "read" and ctx.name == "A":
+                ctx.send("B", ("read", request))
+            else:
+                super().on_request(ctx, request, call)
+
+        def on_message(self, ctx: Any, sender: str, message: Any) -> None:
+            match message:
+                case ("read", request):
+                    ctx.send(sender, ("value", request, self.value))
+                case ("value", request, value):
+                    ctx.reply(request, value)
+                case _:
+                    super().on_message(ctx, sender, message)
+
+    clients = [cells["ann"], cells["bob"], Client("cat", [("read", "x")], "A")]
+    assert "linearizable" in cells["check_replicas"](cells["SyncReplica"], clients).paths
+    fixed = cells["check_replicas"](ReadsFromB, clients)
+    assert fixed.exhausted and fixed.ok
+
+
+def test_on_real_processes_bob_reads_the_write_after_a_is_killed(cells: dict[str, Any]) -> None:
+    history = cells["processes"].history()
+    assert [operation.result for operation in history] == [None, 1] and linearizable(history)
