@@ -39,7 +39,12 @@ class _Pickler(cloudpickle.Pickler):
             if not _importable(name):
                 cloudpickle.register_pickle_by_value(sys.modules[name])
                 self.registered.append(sys.modules[name])
-        return super().reducer_override(obj)
+        reduced = super().reducer_override(obj)
+        if isinstance(obj, type) and isinstance(reduced, tuple) and len(reduced) > 2:
+            # cloudpickle drops a nested class's qualified name, which is what identifies it in a message.
+            attributes, _slots = reduced[2]
+            attributes["__qualname__"] = obj.__qualname__
+        return reduced
 
 
 def _importable(name: str) -> bool:

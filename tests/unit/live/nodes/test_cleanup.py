@@ -26,27 +26,27 @@ from dataclasses import dataclass
 from faultlab.live import NodeCluster
 from faultlab.sim import Node
 
-class Mood(enum.Enum):
-    GOOD = 1
-
 @dataclass
 class Greeting:
     text: str
-    mood: Mood
+    mood: object
 
 class Greeter(Node):
+    class Mood(enum.Enum):
+        GOOD = 1
+
     def __init__(self, text):
         self.text = text
 
     def on_request(self, ctx, request, call):
         if call == ("spin",):
             sum(itertools.count())  # in C, where the watchdog can't stop it
-        ctx.reply(request, Greeting(self.text * (1 // len(call[1])), Mood.GOOD))
+        ctx.reply(request, Greeting(self.text * (1 // len(call[1])), self.Mood.GOOD))
 """
 START = """
 cluster = NodeCluster(dict.fromkeys("ABC", functools.partial(Greeter, "hi"))).start()
 greet = lambda node, name: cluster.client("ann", node, timeout_s=60, deadline_s=60).call(("greet", name))
-assert greet("A", "x") == Greeting("hi", Mood.GOOD)
+assert greet("A", "x") == Greeting("hi", Greeter.Mood.GOOD)
 """
 
 

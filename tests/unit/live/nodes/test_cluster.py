@@ -490,9 +490,8 @@ class Carrier(Node):
 
 
 def test_every_value_that_the_simulator_supports_survives_tcp_a_restart_and_the_trace():
+    expected = {name: fingerprint(make()) for name, make in SUPPORTED.items()}
     with NodeCluster(dict.fromkeys("AB", Carrier)) as cluster:
-        # After the start, which numbers the classes that share a name.
-        expected = {name: fingerprint(make()) for name, make in SUPPORTED.items()}
         assert {name: fingerprint(tell(cluster, "B", "store", name)) for name in expected} == expected
         cluster.kill("A")
         cluster.restart("A")
