@@ -65,8 +65,8 @@ def serve(
 
     # This comes first, because loading the class may already print.
     streams = claim_standard_streams() if maelstrom else None
-    loaded = loading.load_reference() if reference else loading.load_class(loading.find_source(file), name)
     try:
+        loaded = loading.load_reference() if reference else loading.load_class(loading.find_source(file), name)
         with _until_stopped():
             if streams:
                 asyncio.run(MaelstromNode(loaded.node_class, streams[1], data).run(streams[0]))
@@ -76,6 +76,9 @@ def serve(
                 supervise(loaded, NODE_NAMES[: nodes or DEFAULT_NODES], port, data, echo)
     except FaultlabError as error:
         raise CourseError(str(error)) from error
+    except OSError as error:
+        # Other commands leave this to `describe_error`, which needs a course folder.
+        raise CourseError(f"{error.filename}: {error.strerror}" if error.filename else str(error)) from error
 
 
 @contextlib.contextmanager

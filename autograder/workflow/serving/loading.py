@@ -23,6 +23,7 @@ from autograder.workflow.serving.slicing import Step, needed_steps
 from autograder.workflow.serving.source import Statement, read_statements
 from faultlab.i18n import N_, _
 from faultlab.sim.node import Node
+from faultlab.workspace import layout
 
 ASSIGNMENT = "3.5-consensus"
 DEFAULT_CLASS = "Raft"
@@ -41,17 +42,19 @@ def find_source(argument: str | None) -> Path:
     """The file at `argument`, which may be a notebook's folder. The default is the fetched copy of the exercise."""
     if argument is not None and Path(argument).is_file():
         return Path(argument)
-    course = Course()
-    if argument in (None, ASSIGNMENT) and not (argument and Path(argument).is_dir()):
-        folder = course.work / ASSIGNMENT
-        if not submission_files.notebooks(folder):
-            text = N_(
-                "No notebook found in {path}. Run `faultlab fetch {name}` and solve task 1, or try the course's Raft "
-                "with `faultlab serve --reference`."
-            )
-            raise CourseError(_(text, path=course.shown(folder), name=ASSIGNMENT))
-        argument = course.shown(folder)
-    return learner.find_notebook(course, argument)
+    if argument is not None and Path(argument).is_dir():
+        return submission_files.notebook_named(Path(argument), ASSIGNMENT) or learner.find_notebook(Course(), argument)
+    if argument not in (None, ASSIGNMENT):
+        raise CourseError(_("No file found at {path}. Check the path and try again.", path=argument))
+    course = Course(layout.find() or Path.cwd())
+    folder = course.work / ASSIGNMENT
+    if not submission_files.notebooks(folder):
+        text = N_(
+            "No notebook found in {path}. Run `faultlab fetch {name}` and solve task 1, or try the course's Raft "
+            "with `faultlab serve --reference`."
+        )
+        raise CourseError(_(text, path=course.shown(folder), name=ASSIGNMENT))
+    return learner.find_notebook(course, course.shown(folder))
 
 
 def load_reference() -> Loaded:

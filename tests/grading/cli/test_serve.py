@@ -9,6 +9,7 @@ import socket
 import subprocess
 import sys
 import threading
+from functools import partial
 
 import psutil
 import pytest
@@ -17,6 +18,7 @@ import redis
 from autograder.workflow.course import CourseError
 from autograder.workflow.serving import supervisor
 from autograder.workflow.serving.loading import load_class
+from faultlab.authoring.build import ROOT
 from faultlab.live.programs import redis_program
 from faultlab.live.server import HOST
 from tests.commands import faultlab
@@ -25,6 +27,7 @@ from tests.serving import ASSIGNMENT, PATIENCE_S, eventually, released_notebook,
 
 pytestmark = pytest.mark.slow
 
+ANSWERS = ROOT / "autograder" / "calibration" / "answers" / ASSIGNMENT / "raft"
 # One node that needs no election, for the tests that aren't about Raft.
 SOLO = """
 from faultlab.models import registers
@@ -119,10 +122,10 @@ def test_a_learners_raft_survives_kill_9_of_its_leader(tmp_path):
         paste = shlex.split(*served.expect("(.* SET greeting hello)"))
         eventually(lambda: output_of(*paste) == "OK\n")
         leader, pid = served.expect(r"Node (\w) is the leader.*kill -9 (\d+)")
+        start = max(index for index, line in enumerate(served.lines) if line.endswith(f"kill -9 {pid}\n")) + 1
         port, survivor = served.port(leader), served.port("B" if leader == "A" else "A")
         assert redis.Redis(HOST, port).info()["process_id"] == int(pid)
 
-        start = len(served.lines)
         os.kill(int(pid), signal.SIGKILL)
         eventually(lambda: output_of(paste[0], "-p", str(survivor), "GET", "greeting") == "hello\n")
         eventually(lambda: '"hello"' in type_into([paste[0], "-3", "-p", str(survivor)], "GET greeting"))
@@ -133,6 +136,20 @@ def test_a_learners_raft_survives_kill_9_of_its_leader(tmp_path):
         assert eventually(lambda: redis.Redis(HOST, port).get("greeting"), redis.ResponseError) == b"hello"
         assert served.stop(signal.SIGINT) == 0
     assert "Traceback" not in "".join(served.lines)
+
+
+@pytest.mark.thorough
+@pytest.mark.parametrize("answer", sorted(ANSWERS.glob("*.py")), ids=lambda path: path.stem)
+def test_every_alternative_solution_keeps_its_data_when_all_nodes_are_killed(answer, tmp_path):
+    with Served(tmp_path, answer, "--data", "data") as served:
+        for name in "ABC":
+            client = redis.Redis(HOST, served.port(name))
+            eventually(partial(client.set, name, b"\xff"), redis.ResponseError)
+        served.stop(signal.SIGKILL)
+    with Served(tmp_path, answer, "--data", "data") as served:
+        client = redis.Redis(HOST, served.port("B"))
+        assert [eventually(partial(client.get, name), redis.ResponseError) for name in "ABC"] == [b"\xff"] * 3
+        assert served.stop(signal.SIGTERM) == 0
 
 
 def test_data_outlives_the_command_and_processes_do_not(tmp_path):

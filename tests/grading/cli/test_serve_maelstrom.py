@@ -165,6 +165,9 @@ class Instant(Node):
             ctx.refuse(request)
         elif call[1] == '"crash"':
             1 / 0
+        elif call[1] == '"loop"':
+            while True:
+                pass
         elif call[1] != '"ignore"':
             ctx.reply(request, registers.execute(ctx.disk, call))
 """
@@ -230,3 +233,9 @@ def test_a_crash_ends_the_process_and_data_survives_it(tmp_path):
     assert done.stderr.splitlines()[-1].startswith("Error: n1 crashed: ZeroDivisionError in on_request")
     assert 'instant.py", line 10' in done.stderr
     assert run(tmp_path, [INIT, {"type": "read", "key": 1}], "--data", "data")[1][1]["value"] == 2
+
+
+@pytest.mark.thorough
+def test_an_infinite_loop_is_reported_as_a_crash(tmp_path):
+    done, _responses = run(tmp_path, [INIT, {"type": "read", "key": "loop"}])
+    assert done.returncode == 1 and "n1 crashed: on_request ran too long" in done.stderr

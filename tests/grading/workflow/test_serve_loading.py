@@ -204,5 +204,5 @@ def test_the_default_is_the_fetched_exercise_whatever_else_is_fetched(tmp_path, 
         find_source(None)
     mine = save({}, tmp_path / "work" / ASSIGNMENT / "renamed.ipynb")
     assert {find_source(argument).resolve() for argument in (None, ASSIGNMENT, f"work/{ASSIGNMENT}")} == {mine}
-    with pytest.raises(CourseError, match=r"No notebook found at nope\.ipynb"):
+    with pytest.raises(CourseError, match=r"No file found at nope\.ipynb"):
         find_source("nope.ipynb")

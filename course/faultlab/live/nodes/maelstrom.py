@@ -9,6 +9,7 @@ from __future__ import annotations
 import asyncio
 import itertools
 import json
+import math
 import os
 import sys
 import threading
@@ -20,9 +21,11 @@ from faultlab.console import escape_controls
 from faultlab.errors import FaultlabError
 from faultlab.i18n import _
 from faultlab.live.nodes.disk import Disk
+from faultlab.live.nodes.process import HANDLER_CPU_S
 from faultlab.live.nodes.runner import VALUE_BYTES_MAX, Frame, Runner
 from faultlab.live.nodes.store import Store, UnavailableError
 from faultlab.sim.codec import Classes
+from faultlab.sim.limit import Watchdog
 from faultlab.sim.node import Factory
 from faultlab.wording import said
 
@@ -85,15 +88,9 @@ class MaelstromNode:
                 return  # the loop has closed
 
         threading.Thread(target=read, daemon=True).start()
-        requests: set[asyncio.Task[None]] = set()
         try:
-            while (line := await self._lines.get()) is not None:
-                room.release()
-                if request := self._receive(line):
-                    requests.add(task := asyncio.create_task(self._respond(*request)))
-                    task.add_done_callback(requests.discard)
-                await asyncio.sleep(0)  # let timers fire, however much input is waiting
-            await asyncio.gather(*requests)
+            with Watchdog(lambda: self._runner.running if self._runner else None, HANDLER_CPU_S, wait_s=math.inf):
+                await self._serve(room)
         finally:
             if self._runner is not None:
                 self._runner.stop()
@@ -101,6 +98,16 @@ class MaelstromNode:
         if self._runner is not None and (error := self._runner.error):
             _log(error["traceback"].rstrip())
             raise NodeCrashedError(_("{name} crashed: {error}", name=self._runner.name, error=said(error["error"])))
+
+    async def _serve(self, room: threading.Semaphore) -> None:
+        requests: set[asyncio.Task[None]] = set()
+        while (line := await self._lines.get()) is not None:
+            room.release()
+            if request := self._receive(line):
+                requests.add(task := asyncio.create_task(self._respond(*request)))
+                task.add_done_callback(requests.discard)
+            await asyncio.sleep(0)  # let timers fire, however much input is waiting
+        await asyncio.gather(*requests)
 
     def _receive(self, line: bytes) -> tuple[str, str, Body] | None:
         """Handle a line. If it's a client's request, return its source, destination, and body instead."""
@@ -153,7 +160,7 @@ class MaelstromNode:
         except _RequestError as error:
             reply = error.body
         except UnavailableError as error:
-            text = "no response from a leader with a quorum"
+            text = "the cluster has no quorum or is overloaded"
             reply = _RequestError(TIMEOUT if error.may_apply else UNAVAILABLE, text).body
         self._reply(client, destination, body, reply)
 

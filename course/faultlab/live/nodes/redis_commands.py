@@ -24,8 +24,8 @@ REDIS_VERSION = "6.0.0"
 INTEGER = re.compile(rb"0|-?[1-9][0-9]{0,18}")
 INT64 = range(-(2**63), 2**63)
 
-NOT_APPLIED = N_("No response from a leader with a quorum. The command had no effect, so it's safe to retry.")
-MAY_APPLY = N_("No response from a leader with a quorum. The write may have been applied, or may be applied later.")
+NOT_APPLIED = N_("The cluster has no quorum or is overloaded. The command had no effect, so it's safe to retry.")
+MAY_APPLY = N_("The cluster has no quorum or is overloaded. The write may have been applied, or may be applied later.")
 UNKNOWN_COMMAND = N_("unknown command '{name}'. This server supports {names}.")
 UNKNOWN_OPTION = N_("{command} doesn't support '{option}' on this server.")
 ONE_KEY = N_("{command} takes only one key on this server, which can't access several keys atomically.")

@@ -191,6 +191,7 @@ class Rejecting(Node):
 def test_without_a_quorum_the_error_says_whether_the_write_may_apply():
     with Servers(Node, "A", 0.05) as silent, silent.client() as client:
         with pytest.raises(ResponseError, match=r"^TIMEOUT .* may be applied later"):
+            # On a slow machine, the deadline can pass before the write is even submitted.
             eventually(lambda: client.set("x", 1), TryAgainError)
         # INCR never got past its read.
         with pytest.raises(TryAgainError, match="had no effect"):
