@@ -226,6 +226,7 @@ def test_each_request_gets_the_documented_response(tmp_path):
     assert done.returncode == 0 and done.stderr.count("Ignored the message") == len(done.stderr.splitlines()) == 4
 
 
+@pytest.mark.thorough
 def test_a_crash_ends_the_process_and_data_survives_it(tmp_path):
     bodies = [INIT, {"type": "write", "key": 1, "value": 2}, {"type": "write", "key": "crash", "value": 1}]
     done, responses = run(tmp_path, bodies, "--data", "data")

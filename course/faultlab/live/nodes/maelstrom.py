@@ -119,10 +119,10 @@ class MaelstromNode:
                         self._runner.receive(peer, frame)
                 case {"body": {"in_reply_to": int()} | {"type": "error"}}:
                     raise ValueError("this node sent no request")
-                case {"src": str(client), "dest": str(name), "body": {"type": "init", **body}}:
-                    self._initialize(client, name, body)
                 case {"src": str(client), "dest": str(name), "body": dict(body)}:
-                    return client, name, body
+                    if body.get("type") != "init":
+                        return client, name, body
+                    self._initialize(client, name, body)
                 case _:
                     raise ValueError("expected an object with src, dest, and body")
         except (ValueError, RecursionError) as error:
