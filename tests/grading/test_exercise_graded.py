@@ -270,6 +270,29 @@ def test_a_mistake_in_one_task_costs_nothing_in_the_others(graded):
     assert {k for k, v in found.items() if v["score"] < v["points"]} == graded.lost("wrong") == graded.lost("begun")
 
 
+def test_answers_in_everyday_python_have_full_marks_and_readable_feedback(controller):
+    """One notebook is correct. In the other, the log acknowledges too soon, and a class has HTML for a name."""
+    folder = REPOSITORY / "autograder" / "calibration" / "answers" / controller.name
+    log = (folder / "quorum_log" / "a_deque_and_typed_messages.py").read_text(encoding="utf-8")
+    notebook = nbformat.read(controller.work, as_version=4)
+    cells = answers(notebook)
+    cells["takeover"].source = (folder / "takeover" / "an_enum_of_phases.py").read_text(encoding="utf-8")
+    cells["quorum_log"].source = log
+    controller.hand_in("typed", nbformat.writes(notebook))
+    hasty = log.replace("2 * (1 + sum(", "2 * (2 + sum(") + "Ack.__name__ = Ack.__qualname__ = '</script><b id=x>'"
+    cells["takeover"].source, cells["quorum_log"].source = "", hasty
+    controller.hand_in("hasty", nbformat.writes(notebook))
+    faultlab("grade", controller.name, "--jobs", "1")
+
+    graded = [v for v in controller.verdicts("typed").values() if v["check"].startswith(("quorum_log", "takeover"))]
+    assert sum(v["score"] for v in graded) == 40, [v["message"] for v in graded]
+    failed = controller.verdicts("hasty")["quorum_log-majority"]
+    assert failed["status"] == "wrong" and "QuorumLog" in failed["snippet"]
+    sent = [event.detail for event in Trace.from_json(failed["trace"]).of("send")]
+    assert {type(message).__name__ for message in sent} == {"Append", "</script><b id=x>"}
+    assert "<b id=x>" not in controller.page("hasty").read_text(encoding="utf-8")
+
+
 def test_the_feedback_tells_in_the_language_of_the_notebook_what_happened(graded):
     text = graded.page("begun").read_text(encoding="utf-8")
     assert '<html lang="ru">' in text and f"✗ {catalogue('ru')['failed']}" in text

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import copy
 import linecache
 import time
 from collections.abc import Iterator
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -19,6 +21,7 @@ from faultlab.sim import Client, Network, Node, Scenario, Uniform, World, always
 from faultlab.sim.audit import HASH_SEEDS
 from faultlab.sim.explore import explore
 from faultlab.sim.search import Bounds
+from faultlab.sim.standins import StandIn
 
 pytestmark = pytest.mark.sandbox
 
@@ -263,6 +266,69 @@ def test_the_order_of_a_set_must_not_matter(start: Any, monkeypatch: pytest.Monk
     in_order = mine.replace("{line}", "self.n = sorted({'alpha', 'beta', 'gamma', 'delta'})")
     # The class is written anew in a later cell: the other processes must follow.
     assert verdict_on([unsorted, in_order], start, monkeypatch, hash_seeds=HASH_SEEDS).status == judging.RIGHT
+
+
+TYPED = """
+import enum, os
+from collections import defaultdict, deque
+from dataclasses import dataclass
+from faultlab.sim import Node
+
+Phase = enum.Enum("Phase", "IDLE BUSY")
+
+def touch(*args):
+    open("touched", "w").close()
+    return 1
+
+@dataclass(frozen=True)
+class Hello:
+    tags: frozenset
+
+class Loud:
+    __eq__ = __hash__ = __repr__ = __reduce__ = __reduce_ex__ = __setstate__ = touch
+
+class Mine(Node):
+    def on_start(self, ctx):
+        self.phase, self.queue, self.counts, self.loud = Phase.IDLE, deque(maxlen=2), defaultdict(lambda: 7), Loud()
+        vars(self.loud).update({"__class__": 1, "_parts": 2, "a b\\n": 3, "__reduce__": os.getpid})
+        self.on_message = self._run = self.greeted
+        ctx.disk["phase"] = Phase.BUSY
+        if ctx.name == "A":
+            ctx.set_timer("t", 1)
+    def on_timer(self, ctx, timer):
+        ctx.send("B", Hello(frozenset({Phase.BUSY, b"x"})))
+    def greeted(self, ctx, sender, message):
+        assert type(message) is Hello and message.tags == {ctx.disk["phase"], b"x"}
+        assert self.phase is Phase.IDLE and self.queue.maxlen == 2 and self.counts[sender] == 7
+        assert type(self.loud) is Loud and vars(self.loud)["a b\\n"] == 3
+"""
+
+
+def test_objects_are_real_in_every_sandbox_process_and_inert_in_the_judge(
+    start: Any, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+) -> None:
+    monkeypatch.chdir(tmp_path)
+    verdict = verdict_on([TYPED], start, monkeypatch, hash_seeds=HASH_SEEDS)
+    assert (verdict.status, verdict.message) == (judging.RIGHT, "")
+    assert not list(tmp_path.iterdir())
+
+
+def test_a_new_sandbox_process_continues_from_the_state_of_one_that_has_ended(start: Any) -> None:
+    step = {"name": "B", "names": ["A", "B"], "fields": {}, "disk": {}}
+
+    def run(*steps: Any) -> Any:
+        worker = start()
+        try:
+            assert worker.run_cell(TYPED, 20.0).error == ""
+            return Subject(GuardedChannel(worker, time.monotonic() + 60, 100)).steps(named("Mine"), steps)
+        finally:
+            worker.close()
+
+    started, fired = run(step | {"event": ("start",)}, step | {"event": ("timer", "t")})
+    hello, loud = fired["effects"][0][2], started["fields"]["loud"]
+    assert isinstance(hello, StandIn) and isinstance(loud, StandIn) and loud == copy.deepcopy(loud) != hello
+    (greeted,) = run(step | {"fields": started["fields"], "disk": started["disk"], "event": ("message", "A", hello)})
+    assert greeted.get("error") is None and greeted["fields"]["counts"] == {"A": 7}
 
 
 def test_a_loop_that_swallows_every_exception_loses_its_process_and_nothing_else(

@@ -29,7 +29,10 @@ STATE = ("fields", "disk")
 _SMALL = frozenset({type(None), bool, int, float, str})  # cheaper to send than to compare
 # A guess must never be the reason that a response is too large or too late.
 GUESSES_ROOM, GUESSES_S = 100_000, 0.1
-_SET_MARKER, _FROZENSET_MARKER = marshal.dumps(set(), 2)[:1], marshal.dumps(frozenset(), 2)[:1]
+_SET_TAG = marshal.dumps(pack(set())[0], 2)
+
+# The `exact_key` of each field and disk entry that isn't small.
+Keys = dict[tuple[str, str], bytes | str]
 
 
 class WorldHost:
@@ -37,8 +40,8 @@ class WorldHost:
 
     def __init__(self, factory: Factory) -> None:
         self._host = Host(factory)
-        # By node and version: a step with the node's state, and the state of its random numbers.
-        self._versions: dict[str, dict[int, tuple[Step, Any]]] = {}
+        # By node and version: a step with the node's state, the state of its random numbers, and its keys.
+        self._versions: dict[str, dict[int, tuple[Step, Any, Keys]]] = {}
 
     def run(self, steps: Sequence[Any]) -> list[Any]:
         """The response to a request."""
@@ -62,10 +65,10 @@ class WorldHost:
     def _settle(self, node: str, version: int) -> None:
         """Make this the node's only version: the earlier steps happened, and any later ones didn't."""
         versions = self._versions.get(node, {})
-        step, random_state = versions.get(version, ({}, None))
+        step, random_state, keys = versions.get(version, ({}, None, {}))
         if version + 1 in versions and random_state is not None:
             self._random(step).setstate(random_state)
-        self._versions[node] = {version: (step, random_state)}
+        self._versions[node] = {version: (step, random_state, keys)}
 
     def _random(self, step: Step) -> Random:
         random = self._host.stream(step["stream"])
@@ -73,49 +76,45 @@ class WorldHost:
         return random
 
     def _step(self, versions: dict[int, Any], version: int, data: Any, room: list[int]) -> tuple[list[Any], bool]:
-        before, random_state = versions[version]
-        step = {**before, **unpack(data, self._host.classes)}
+        before, random_state, keys = versions[version]
+        given = unpack(data, self._host.classes)
+        step, keys = {**before, **given}, {} if "fields" in given else keys
         outcome = host.guarded_step(self._host, step)
         if self._host.used_random or random_state is None:
             random_state = self._random(step).getstate()
-        versions[version + 1] = step, random_state
+        versions[version + 1] = step, random_state, keys
         try:
             if type(outcome) is not dict or outcome.keys() != {*STATE, "effects"}:
                 return [pack(host.portable(outcome), room), []], True
-            changes, unchanged = _changes(outcome, step)
+            changes, unchanged, keys = _changes(outcome, step, keys)
             packed = pack({**changes, "effects": outcome["effects"]}, room)
             # Keep the state as the judge will see it. Packing changes nothing but the order of a set.
-            state = unpack(packed[:-2], self._host.classes) if _may_hold_set(changes) else changes
+            has_set = _SET_TAG in marshal.dumps(packed[:-2], 2)
+            state = unpack(packed[:-2], self._host.classes) if has_set else changes
         except Exception as error:
             failure = host.portable(host.failure("the outcome of a handler", error))
             return [pack(failure, [PACK_ROOM]), []], True
         step.update(restore(state, unchanged, step))
+        versions[version + 1] = step, random_state, keys
         return [packed, unchanged], False
 
 
-def _changes(outcome: Outcome, before: Step) -> tuple[Outcome, list[list[str]]]:
-    changes, unchanged = {}, []
+def _changes(outcome: Outcome, before: Step, old_keys: Keys) -> tuple[Outcome, list[list[str]], Keys]:
+    """The outcome's state without its unchanged values, the names of those, and the keys for the next comparison."""
+    changes, unchanged, keys = {}, [], {}
     for part in STATE:
         old = before[part]
         new = changes[part] = dict(outcome[part])
         for name, value in new.items():
-            if type(value) not in _SMALL and name in old and _identical(value, old[name]):
+            if type(value) in _SMALL:
+                continue
+            # `==` would miss a change from 1 to True or in the order of a dict, and a learner's `__eq__` anything.
+            old_key = old_keys.get((part, name))
+            key = keys[part, name] = old_key if old_key and value is old[name] else exact_key(value)
+            if key == old_key:
                 new[name] = None
                 unchanged.append([part, name])
-    return changes, unchanged
-
-
-def _identical(one: Any, other: Any) -> bool:
-    # `==` would miss a change from 1 to True or in the order of a dict, and a learner's `__eq__` can miss anything.
-    return one is other or exact_key(one) == exact_key(other)
-
-
-def _may_hold_set(value: Any) -> bool:
-    try:
-        data = marshal.dumps(value, 2)
-    except ValueError:
-        return True
-    return _SET_MARKER in data or _FROZENSET_MARKER in data
+    return changes, unchanged, keys
 
 
 def restore(outcome: Outcome, unchanged: Iterable[Sequence[str]], before: Step) -> Outcome:

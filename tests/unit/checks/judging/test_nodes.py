@@ -2,6 +2,7 @@
 
 import math
 from collections import Counter, defaultdict
+from dataclasses import dataclass, field
 from typing import NamedTuple
 
 import pytest
@@ -429,6 +430,18 @@ def an_outcome(**parts):
         {"outcomes": [[]]},
         {"outcomes": [["d", "fields"]]},
         {"outcomes": [["x", 1]]},
+        *(
+            {"outcomes": [["d", "fields", ["d", "x", value], "disk", ["d"], "effects", ["l"]]]}
+            for value in [
+                ["o", "object", "X", 5],
+                ["o", "pickle", "os:system", 1, "true"],
+                ["o", "object", "X", 0, 1, 2],
+                ["o", "object", "X" * 10_000, 0],
+                ["o", "standard", "deque", 1, 10**9],
+                ["l", *(["o", "object", f"X{n}", 0] for n in range(1_000))],
+                ["i", "0x" + "f" * 10_000],
+            ]
+        ),
         {"outcomes": [{"$d": []}]},
         {"outcomes": [["d", ["l"], 1]]},
         {"outcomes": [["d", "error", 1, "traceback", ""]]},
@@ -524,3 +537,27 @@ def test_a_check_searches_and_runs_the_nodes_of_its_trial():
     verdict = judging.judge(check, subject, [named("Lock")], hidden=True)
     assert verdict.status == judging.WRONG and "always one holder: violated" in verdict.message
     assert judging.judge(check, subject, [named("Missing")]).status == judging.NOT_ATTEMPTED
+
+
+@dataclass
+class Tally:
+    count: int = field(default=0, compare=False)
+
+
+class Sneaky(Node):
+    """Makes changes that `==` or `marshal` would miss."""
+
+    def on_start(self, ctx):
+        self.tally, self.data, self.seen = Tally(), [b"x"], []
+        ctx.set_timer("t", 1)
+
+    def on_timer(self, ctx, timer):
+        self.seen.append((self.tally.count, type(self.data[0]).__name__))
+        self.tally.count += 1
+        self.data = [bytearray(b"x")]
+        ctx.set_timer("t", 1)
+
+
+def test_a_world_keeps_changes_that_equality_would_miss():
+    trace = World({"A": remote_factory(subject_of(X=Sneaky), named("X"))}, Scenario(2.5)).run().trace()
+    assert trace.state(len(trace) - 1)["A"]["seen"] == [(0, "bytes"), (1, "bytearray")]
