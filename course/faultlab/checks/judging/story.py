@@ -14,10 +14,12 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
+from faultlab.checks.judging.shapes import member_of
 from faultlab.i18n import _, number
-from faultlab.sim.plain import Plain, literal
-from faultlab.sim.trace import Event as TraceEvent
+from faultlab.sim.plain import Plain
+from faultlab.sim.text import readable
 from faultlab.sim.trace import Trace
+from faultlab.sim.trace import Event as TraceEvent
 
 SHOWN_PX = 440
 ROW_PX = 26
@@ -218,8 +220,9 @@ def trace_text(trace: Trace, at: int | None = None) -> str:
 
 
 def _became(changed: Mapping[str, Plain]) -> str:
-    """What the event changed in its node, as far as it fits into a line: numbers, texts, yes and no."""
-    short = [f"{name}={literal(value)}" for name, value in changed.items() if type(value) in (int, bool, str)]
+    """What the event changed in its node, as far as it fits into a line: numbers, strings, bools, and enums."""
+    scalars = {name: value for name, value in changed.items() if type(value) in (int, bool, str) or member_of(value)}
+    short = [f"{name}={readable(value)}" for name, value in scalars.items()]
     shown = ", ".join(part for part in short if "disk." not in part and len(part) <= 40)
     return f"   [{shown}]" if shown else ""
 
@@ -228,7 +231,7 @@ def _told(event: TraceEvent, sent: Mapping[int, Plain]) -> str:
     node, other, detail = event.node, event.other, event.detail
 
     def value(data: Plain) -> str:
-        text = literal(data)
+        text = readable(data)
         return text if len(text) <= VALUE_CHARS_MAX else text[: VALUE_CHARS_MAX - 1] + "…"
 
     match event.kind:

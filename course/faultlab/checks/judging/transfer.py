@@ -10,6 +10,7 @@ import json
 import marshal
 from collections import defaultdict
 from collections.abc import Callable, Iterator
+from contextlib import suppress
 from itertools import chain
 from typing import Any, NoReturn
 
@@ -17,7 +18,7 @@ from faultlab.checks.judging.shapes import marshaled
 from faultlab.checks.judging.wire import decode, encode
 from faultlab.sim.codec import Classes, pack, unpack
 from faultlab.sim.parts import ENUM, take_apart
-from faultlab.sim.plain import checked
+from faultlab.sim.plain import checked, plain, rebuilt
 from faultlab.sim.text import readable
 
 NAME_CHARS_FREE = 32
@@ -32,12 +33,19 @@ def transmit(value: Any, caller: str = "copy") -> Any:
         return checked(value, f"{caller}()", "accept", "data")
     except TypeError as error:
         rejection = error
+    # A factory such as `lambda: Line(self.name)` refers back to the sender. It can't travel, but the items can.
+    with suppress(TypeError, RecursionError):
+        return plain(_without_factories(value))
 
     def reject(_item: Any) -> NoReturn:
         raise rejection
 
     # Answers written for earlier releases may hold a view such as `dict.items()`, which arrives as a list.
     return decode(encode(value, reject), reject)
+
+
+def _without_factories(value: Any) -> Any:
+    return rebuilt(dict(value) if type(value) is defaultdict else value, _without_factories)
 
 
 def shown(value: Any) -> str:

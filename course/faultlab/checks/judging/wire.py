@@ -5,7 +5,7 @@ from __future__ import annotations
 import builtins
 import math
 import traceback
-from collections import Counter, OrderedDict, defaultdict
+from collections import Counter, OrderedDict, defaultdict, deque
 from collections.abc import Callable
 from typing import Any
 
@@ -66,7 +66,7 @@ def encode(value: Any, keep: Callable[[Any], int], made: bool = False) -> Any:
         if issubclass(kind, (set, frozenset)):
             items = set.__iter__(item) if issubclass(kind, set) else frozenset.__iter__(item)
             return {"$s": [walk(x, depth + 1, True) for x in items]}
-        return [walk(x, depth + 1) for x in item] if kind in VIEWS else refer(item)
+        return [walk(x, depth + 1) for x in item] if kind in VIEWS or kind is deque else refer(item)
 
     if made and type(value) not in DATA and issubclass(type(value), CONTAINERS):
         return refer(value)

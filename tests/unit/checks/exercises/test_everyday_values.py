@@ -62,7 +62,7 @@ def test_a_mistake_gets_the_same_verdict_with_named_tuples_and_enums(check):
         ("takeover.watches", "send"),
         ("paxos.told", "send"),
         ("raft.elected", "send"),
-        ("raft.reads", "reply"),
+        ("raft.faults", "reply"),
         ("quorum_log.copies", "reply"),
         ("cap_register.cp_calls", "reply"),
         ("cap_register.ap_spreads", "reply"),

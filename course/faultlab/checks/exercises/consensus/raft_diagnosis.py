@@ -29,7 +29,7 @@ from faultlab.checks.judging.shapes import bare
 from faultlab.i18n import _
 from faultlab.models.raft import CANDIDATE, FOLLOWER, LEADER
 from faultlab.models.raft_properties import agreed
-from faultlab.sim.plain import literal
+from faultlab.sim.text import readable
 from faultlab.sim.trace import Trace
 
 # The exercise defines these fields, but its earlier copies don't, so they may be missing or hold anything.
@@ -136,7 +136,7 @@ def _tallies(trace: Trace) -> Breaches:
             continue
         if set(tally) <= voters:
             continue
-        shown = {"node": step.node, "term": after["term"], "expected": literal(voters), "actual": literal(tally)}
+        shown = {"node": step.node, "term": after["term"], "expected": readable(voters), "actual": readable(tally)}
         if before["term"] != after["term"]:
             yield (
                 step.at,

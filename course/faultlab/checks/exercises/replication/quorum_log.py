@@ -24,6 +24,7 @@ from faultlab.sim.faults import Schedule as Faults
 from faultlab.sim.latency import Constant, Uniform
 from faultlab.sim.plain import Plain
 from faultlab.sim.scenario import Client, Link, Network, Scenario
+from faultlab.sim.text import readable
 from faultlab.sim.trace import Trace
 
 NAMES = "ABCDE"
@@ -347,7 +348,7 @@ def _away_for_long(t: Trial, count: int) -> None:
     asks = [write(0.5, "a"), read(15.1 + CATCH_UP_S, away)]
     trace, ops = played(t, count, asks, 16.2, partition([near, [away]], 0.4, 15.0))
     from_s, span_s = 2.0, 5
-    sent = Counter((e.node, e.other, repr(e.detail)) for e in trace.of("send") if 0 <= e.at_s - from_s < span_s)
+    sent = Counter((e.node, e.other, readable(e.detail)) for e in trace.of("send") if 0 <= e.at_s - from_s < span_s)
     for (node, other, message), times in sent.items():
         if times > REPEATS_A_SECOND_MAX * span_s + 1:
             text = _(

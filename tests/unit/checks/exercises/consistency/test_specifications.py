@@ -159,6 +159,13 @@ def test_everyday_types_have_the_size_of_their_built_in_equivalents():
     assert replicas.size(scalars(typed)) == replicas.size([{"a": 1}, {"b": 2}, {("A", 1)}, [], 1]) == 8
 
 
+def test_a_factory_that_refers_to_the_sender_stays_behind():
+    replica = SimpleNamespace(name="A")
+    replica.lines = defaultdict(lambda: Hidden([replica.name]))
+    replica.lines["milk"].history.append(2)
+    assert transmit(replica.lines)["milk"].history == ["A", 2]
+
+
 def test_a_copy_keeps_its_types_and_a_dict_view_still_arrives_as_a_list():
     assert type(transmit([bytearray(b"x")])[0]) is bytearray
     assert transmit(Counter(a=1)).most_common() == [("a", 1)]
