@@ -332,3 +332,9 @@ def test_a_message_that_arrives_twice_is_two_lines_from_one_sending(page):
     )
     assert got == [[7, 1, 2, False], [7, 1, 4, True], [8, 3, -1, False]]
     assert page.evaluate("(wire) => [...decodeTrace(wire, null).origin]", wire) == [-1, -1, 1, -1, 1]
+
+
+def test_a_role_may_be_an_enum_member(page):
+    texts = ["Role.LEADER", "'candidate'", "Role.FOLLOWER", "'old.leader'", "1.5"]
+    assert page.evaluate("(texts) => texts.map(roleOf)", texts) == ["leader", "candidate", *["follower"] * 3]
+    assert page.evaluate("(texts) => texts.map(bare)", texts[2:]) == ["FOLLOWER", "old.leader", "1.5"]

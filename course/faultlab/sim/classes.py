@@ -32,8 +32,9 @@ def name_of(kind: Any) -> str:
 
 
 def _full_name(kind: Any) -> str:
-    if _EVERYWHERE.get(kind.__name__) is kind:
-        return str(kind.__name__)
+    name: str = kind.__name__
+    if _EVERYWHERE.get(name) is kind:
+        return name
     if type(kind) is FunctionType and "<" in kind.__qualname__:
         return f"{kind.__globals__.get('__name__')}:{kind.__code__.co_qualname}#{_digest(kind.__code__):08x}"
     return f"{kind.__module__}:{kind.__qualname__}{_suffixes.get(kind, '')}"

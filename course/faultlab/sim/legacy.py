@@ -61,8 +61,8 @@ def kinds(value: Plain, known: Known) -> Plain:
 
 def with_kinds(value: Plain, lost: Plain, known: Known) -> Any:
     """The object of which `kinds` told `lost`, and `plain`, with a list `met`, made `value`. It may use up `value`."""
-    inside: dict[Any, Plain]
-    name, inside, *order = (lost, {}) if type(lost) is str else lost
+    described: Any = (lost, {}) if type(lost) is str else lost
+    name, inside, *order = described
     if type(value) is tuple:
         value = tuple([with_kinds(x, inside[i], known) if i in inside else x for i, x in enumerate(value)])
     else:
