@@ -107,6 +107,15 @@ def test_the_limits_on_written_answers_match_the_code():
     assert f"wrote {instructions.ESSAY_WORDS} words or more" in TEXTS["docs/instructors.md"]
 
 
+@pytest.mark.thorough
+def test_the_examples_of_a_real_cluster_run():
+    names = {"__name__": "__main__"}
+    for language, code in CODE_BLOCK.findall(TEXTS["docs/real-cluster.md"]):
+        if language == "python":
+            exec(code, names)
+    assert names["report"]
+
+
 def test_the_private_check_that_is_shown_judges(monkeypatch):
     monkeypatch.setattr(registry, "CHECKS", dict(registry.CHECKS))
     (source,) = (code for _language, code in CODE_BLOCK.findall(TEXTS["docs/instructors.md"]) if "@register" in code)
