@@ -1,13 +1,14 @@
 """A stored drill on the reference Raft, for places that can't start processes, such as a browser.
 
-To record a new one, run `python -m faultlab.live.nodes.drill`.
+To stay small, it has only the parts of the trace around the failovers. To record a new one, run
+`python -m faultlab.live.nodes.drill`.
 """
 
 from __future__ import annotations
 
-import gzip
 import json
-from dataclasses import replace
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
@@ -17,48 +18,62 @@ from faultlab.sim.history import from_json, to_json
 from faultlab.sim.messages import msg
 from faultlab.sim.trace import GONE, Trace
 
-PATH = Path(__file__).with_name("drill.json.gz")
+PATH = Path(__file__).with_name("drill.json")
+
+# The latest value of each (node, field). A trace's own JSON repeats the whole log at each change, so we store deltas.
+Latest = dict[tuple[str, str], Any]
+
+
+@dataclass(frozen=True, repr=False, eq=False)
+class _Recording(DrillReport):
+    """Its `trace` is the first of the `windows`."""
+
+    windows: Sequence[Trace] = ()
+
+    def _window(self, kill: int) -> Trace:
+        return self.windows[kill - 1]
 
 
 def save(report: DrillReport, path: Path = PATH) -> None:
-    """Store a report. A trace's own JSON repeats the whole log at each change, so we store the changes as deltas."""
-    trace = report.trace
-    latest: dict[tuple[str, str], Any] = {}
-    changes: dict[int, dict[str, Any]] = {}
-    for index, fields in sorted(trace.changes.items()):
-        for name, value in fields.items():
-            field = trace[index].node, name
-            if value is GONE:
-                changes.setdefault(index, {})[name] = GONE
-            else:
-                changes.setdefault(index, {})[name] = delta.diff(latest.get(field), value)
-                latest[field] = value
-    data = {
-        "trace": replace(trace, changes={}, _checkpoints={}).to_json(),
-        "changes": changes,
-        "history": to_json(report.history),
-        "failovers": report.failovers,
-    }
-    path.write_bytes(gzip.compress(json.dumps(data, separators=(",", ":")).encode(), mtime=0))
+    """Store a report, with one line for each part."""
+    latest: Latest = {}
+    windows = [_pack(report.failover_trace(kill), latest) for kill in range(1, len(report.failovers) + 1)]
+    parts = [report.failovers, to_json(report.history), *windows]
+    lines = ",\n".join(json.dumps(part, separators=(",", ":")) for part in parts)
+    path.write_text(f"[{lines}]\n", encoding="utf-8")
 
 
 def load(path: Path = PATH) -> DrillReport:
     """The stored report, marked as a recording."""
-    data = json.loads(gzip.decompress(path.read_bytes()))
-    failovers = [Failover(*row) for row in data["failovers"]]
-    return DrillReport(from_json(data["history"]), failovers, lambda: _trace(data), recorded=True)
+    rows, history, *packed = json.loads(path.read_text(encoding="utf-8"))
+    failovers = [Failover(*row) for row in rows]
+    latest: Latest = {}
+    windows = [_unpack(data, latest, failover.node) for data, failover in zip(packed, failovers, strict=True)]
+    return _Recording(from_json(history), failovers, lambda: windows[0], recorded=True, windows=windows)
 
 
-def _trace(data: dict[str, Any]) -> Trace:
-    trace = Trace.from_json(data["trace"])
-    latest: dict[tuple[str, str], Any] = {}
+def _pack(trace: Trace, latest: Latest) -> dict[str, Any]:
+    changes: dict[int, dict[str, Any]] = {index: {} for index in sorted(trace.changes)}
+    for index, packed in changes.items():
+        for name, value in trace.changes[index].items():
+            field = trace[index].node, name
+            if value is GONE:
+                packed[name] = GONE
+            else:
+                packed[name], latest[field] = delta.diff(latest.get(field), value), value
+    return replace(trace, changes={}, title="").to_json() | {"deltas": changes}
+
+
+def _unpack(data: dict[str, Any], latest: Latest, leader: str) -> Trace:
+    trace = Trace.from_json(data)
     changes: dict[int, dict[str, Any]] = {}
-    for index, fields in data["changes"].items():
-        changed = changes[int(index)] = {}
-        for name, change in fields.items():
+    for index, packed in data["deltas"].items():
+        fields = changes[int(index)] = {}
+        for name, change in packed.items():
             field = trace[int(index)].node, name
             if change == GONE:
-                changed[name] = GONE
+                fields[name] = GONE
             else:
-                changed[name] = latest[field] = delta.patch(latest.get(field), change)
-    return replace(trace, changes=changes, title=msg("Recording of the reference Raft"))
+                fields[name] = latest[field] = delta.patch(latest.get(field), change)
+    title = msg("Recording of the reference Raft: leader {node} is killed", node=leader)
+    return replace(trace, changes=changes, title=title)

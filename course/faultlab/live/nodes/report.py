@@ -64,7 +64,7 @@ class DrillReport:
 
     @cached_property
     def trace(self) -> Trace:
-        """Everything that happened, in the same form as a simulated run."""
+        """Everything that happened, in the same form as a simulated run. A recording has only its first failover."""
         return self._build_trace()
 
     @cached_property
@@ -97,14 +97,14 @@ class DrillReport:
             raise ValueError(
                 _("There's no kill number {kill}. Kills in this run: {n}.", kill=repr(kill), n=len(self.failovers))
             )
+        return self._window(kill)
+
+    def _window(self, kill: int) -> Trace:
         node, at_s, duration_s, _isolated = self.failovers[kill - 1]
         if self.trace.end_s < at_s + (duration_s or 0.0):
             raise ValueError(_("The trace hit its size limit before kill {kill}. Choose an earlier one.", kill=kill))
         end_s = min(at_s + (STUCK_SHOWN_S if duration_s is None else duration_s + AFTER_S), self.trace.end_s)
-        if self.recorded:
-            title = msg("Recording of the reference Raft: leader {node} is killed", node=node)
-        else:
-            title = msg("Kill {kill}: leader {node} fails", kill=kill, node=node)
+        title = msg("Kill {kill}: leader {node} fails", kill=kill, node=node)
         return window(self.trace, at_s - BEFORE_S, end_s, title)
 
     def __bool__(self) -> bool:

@@ -13,9 +13,9 @@ from faultlab import i18n
 from faultlab.authoring.build import ROOT
 from faultlab.live import kill_leaders
 from faultlab.live.nodes import drill, recording
-from faultlab.live.nodes.report import DrillReport, Failover, LostWrite
+from faultlab.live.nodes.report import BEFORE_S, DrillReport, Failover, LostWrite
 from faultlab.models.raft import LEADER, Raft
-from faultlab.sim import Trace
+from faultlab.sim import Client, Trace, crash, simulate
 from faultlab.sim.handler_errors import HandlerError
 from faultlab.sim.history import Operation
 from faultlab.widgets import trace_panel
@@ -200,12 +200,29 @@ def test_the_browser_gets_a_labeled_recording_in_its_language(monkeypatch, capsy
 
 
 def test_a_recording_is_small_and_can_be_saved_again(tmp_path):
-    report = recording.load()
-    recording.save(report, tmp_path / "copy")
-    copy = recording.load(tmp_path / "copy")
-    assert (copy.trace, copy.history, copy.failovers) == (report.trace, report.history, report.failovers)
-    assert report.trace.history() == report.history
-    assert recording.PATH.stat().st_size < 60_000
+    recording.save(recording.load(), tmp_path / "copy")
+    assert (tmp_path / "copy").read_text() == recording.PATH.read_text()
+    assert recording.PATH.stat().st_size < 100_000
+
+
+@pytest.fixture(scope="module")
+def simulated():
+    """A report on a simulated failover, which is the same in every run."""
+    nodes = dict.fromkeys("ABC", Raft)
+    clients = [Client("ann", [("write", f"k{n}", n) for n in range(30)], "A B C", retry=True)]
+    before = simulate(nodes, 1, clients=clients, seed=1).at(1)
+    leader = next(node for node in nodes if before[node]["role"] == LEADER)
+    trace = simulate(nodes, 3, clients=clients, faults=[crash(leader, 1)], seed=1)
+    return DrillReport(trace.history(), [Failover(leader, 1.0, 1.5, False)], lambda: trace)
+
+
+def test_a_window_has_the_same_states_as_the_whole_trace_and_survives_recording(simulated, tmp_path):
+    window = simulated.failover_trace()
+    assert len(window) < len(simulated.trace)
+    for at_s in (0.0, 0.05, 0.3, 1.0, window.end_s):
+        assert window.at(at_s) == simulated.trace.at(1.0 - BEFORE_S + at_s)
+    recording.save(simulated, tmp_path / "copy")
+    assert replace(recording.load(tmp_path / "copy").failover_trace(), title=window.title) == window
 
 
 @pytest.mark.parametrize("kill", [1, 2, 3])
@@ -219,6 +236,5 @@ def test_a_failover_window_is_a_short_and_complete_trace(kill):
     before, after = window.at(0), window.at(window.end_s)
     assert before[failover.node]["role"] == LEADER
     assert LEADER in [after[node].get("role") for node in window.nodes if node != failover.node]
-    assert after == report.trace.at(failover.at_s + failover.duration_s + 0.01)
     assert Trace.from_json(window.to_json()) == window
     assert trace_panel(window).view["trace"]["nodes"] == ["A", "B", "C"]
