@@ -48,14 +48,16 @@ def ran(python: Path, folder: Path, notebooks: list[list[str]], jspi: bool = Tru
     return [json.loads(line) for line in done.stdout.splitlines()]
 
 
-def is_run(source: str) -> bool:
+def is_run(cell: Any) -> bool:
+    if cell.cell_type != "code" or "installed-only" in cell.metadata.get("tags", ()):
+        return False
     # Figures need matplotlib, which isn't among the site's own files.
-    return SEARCH not in source and not is_figure(source)
+    return SEARCH not in cell.source and not is_figure(cell.source)
 
 
 def test_every_chapter_runs_through(python: Path, tmp_path: Path) -> None:
     chapters = [
-        [cell.source for cell in required(name, language) if cell.cell_type == "code" and is_run(cell.source)]
+        [cell.source for cell in required(name, language) if is_run(cell)]
         for name, language in zip(CHAPTERS, ["en", "ru"] * len(CHAPTERS), strict=False)
     ]
     cells = ran(python, tmp_path, chapters)
