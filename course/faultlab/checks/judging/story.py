@@ -18,8 +18,8 @@ from faultlab.checks.judging.shapes import member_of
 from faultlab.i18n import _, number
 from faultlab.sim.plain import Plain
 from faultlab.sim.text import readable
-from faultlab.sim.trace import Trace
 from faultlab.sim.trace import Event as TraceEvent
+from faultlab.sim.trace import Trace
 
 SHOWN_PX = 440
 ROW_PX = 26

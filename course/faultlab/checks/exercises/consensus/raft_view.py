@@ -138,7 +138,7 @@ def _shown(value: Plain) -> str:
 
 def role_in(value: Plain) -> str | None:
     """The role that a field holds: a string, or an enum member with the role as its value or its name."""
-    names = (value,) if isinstance(value, str) else ()
+    names: tuple[Plain, ...] = (value,) if isinstance(value, str) else ()
     if member := member_of(value):
         names = (member[1], member[0].lower())
     return next((role for name in names for role in ROLES if role == name), None)
