@@ -58,6 +58,7 @@ def needed_steps(statements: Iterable[Statement], name: str) -> list[Step]:
 def _analyze(statements: Iterable[Statement]) -> Iterator[Step]:
     imported: dict[str, str] = {}
     functions: dict[str, ast.FunctionDef] = {}
+    aliases: dict[str, set[str]] = {}
     flags = 0
     for statement in statements:
         tree = statement.tree
@@ -71,12 +72,16 @@ def _analyze(statements: Iterable[Statement]) -> Iterator[Step]:
             flags |= step.code.co_flags & __future__.annotations.compiler_flag
         for name in step.defines:
             imported.pop(name, None)
+            aliases.pop(name, None)
         imported.update(_imports(tree))
         if isinstance(tree, ast.FunctionDef):
             functions[tree.name] = tree
         nodes = list(_evaluated(tree))
+        for alias, original in () if isinstance(tree, DEFINITIONS) else _aliases(nodes):
+            aliases[alias] = {original, *aliases.get(original, ()), *aliases.get(alias, ())}
         if isinstance(tree, DEFINITIONS) or not any(_full_name(node, imported).startswith(TOOLS) for node in nodes):
-            step.changes = _changes(nodes, imported, functions)
+            changed = _changes(nodes, imported, functions)
+            step.changes = changed.union(*(aliases.get(name, ()) for name in changed))
             yield step
 
 
@@ -131,6 +136,19 @@ def _evaluated(tree: ast.AST) -> Iterator[ast.AST]:
             yield ast.Expr(decorator if isinstance(decorator, ast.Call) else ast.Call(decorator, [], []))
         if not isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef | ast.Lambda):
             pending += ast.iter_child_nodes(node)
+
+
+def _aliases(nodes: Iterable[ast.AST]) -> Iterator[tuple[str, str]]:
+    """Each name that's bound to another name's object or a part of it, as in `R = Raft`, and that other name."""
+    for node in nodes:
+        match node:
+            case ast.Assign([ast.Name(alias)], value) | ast.AnnAssign(ast.Name(alias), _, ast.expr() as value):
+                values = [value]
+            case ast.For(ast.Name(alias), ast.Tuple(values) | ast.List(values)):
+                pass
+            case _:
+                continue
+        yield from ((alias, root) for root in map(_root, values) if root)
 
 
 def _changes(nodes: Iterable[ast.AST], imported: dict[str, str], functions: dict[str, ast.FunctionDef]) -> set[str]:

@@ -96,6 +96,9 @@ def test_a_stub_that_cannot_run_is_accepted():
         "T = []\ndef register(f):\n    T.append(f)\n@register\ndef seven():\n    return 7\nX = T[0]()",
         "X = 0\ndef configure():\n    global X\n    X = 7\nconfigure()",
         "X = 0\nRaft.result = lambda self: 7",
+        "X = 0\nR = Raft\nS = R\nS.result = lambda self: 7",
+        "X = 0\nfor cls in (Raft,):\n    cls.result = lambda self: 7",
+        "T = {'a': []}\nrow = T['a']\nrow.append(7)\nX = T['a'][0]",
         "X = 0\nsetattr(Raft, 'result', lambda self: 7)",
         "X = 0\ndef patch(cls):\n    cls.result = lambda self: 7\npatch(Raft)",
         "from math import *\nX = isqrt(49)",
@@ -115,6 +118,7 @@ def test_whatever_the_class_needs_is_run(cell):
     [
         "explode(Raft)",
         "result = explode(Raft)",
+        "R = Raft\nR = explode()\nR.result = None",
         "def demo(cls):\n    explode(cls)\ndemo(Raft)",
         "if __name__ == '__main__':\n    X = explode()",
         "from faultlab.live import NodeCluster\nwith NodeCluster(explode()) as cluster:\n    X = cluster.leader()",
