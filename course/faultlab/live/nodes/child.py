@@ -45,6 +45,7 @@ class Child:
         self._threads: list[threading.Thread] = []
         self.connection = Connection(self._receive)
         self.last_line = ""
+        self.exit_code: int | None = None  # negative for a signal, as in `subprocess`
 
     async def spawn(self, module: str, title: str, settings: dict[str, Any], reaper: Reaper) -> None:
         """Start the process. `title` identifies it in `ps`."""
@@ -84,7 +85,7 @@ class Child:
             del self._questions[number]
 
     def signal(self, number: int) -> None:
-        if self._process is not None and self._process.returncode is None:
+        if self._process is not None and self.exit_code is None:
             with contextlib.suppress(ProcessLookupError):
                 os.kill(self.pid, number)
 
@@ -109,7 +110,7 @@ class Child:
                 if os.WIFEXITED(status) or os.WIFSIGNALED(status):
                     break
                 self._loop.call_soon_threadsafe(self._on_status, PAUSED if os.WIFSTOPPED(status) else UP)
-        self._process.returncode = status
+        self._process.returncode = self.exit_code = os.waitstatus_to_exitcode(status)
         with contextlib.suppress(ProcessLookupError, PermissionError):
             os.killpg(self.pid, signal.SIGKILL)  # anything that a handler started
         self._loop.call_soon_threadsafe(reaped.set_result, None)

@@ -19,7 +19,7 @@ from typing import Any, Self
 from faultlab.i18n import _
 from faultlab.live.browser import IN_BROWSER
 from faultlab.live.nodes import queries
-from faultlab.live.nodes.errors import ClusterError
+from faultlab.live.nodes.errors import ClusterError, RejectedError
 from faultlab.live.nodes.runner import Runner, decode, encode
 from faultlab.live.nodes.session import Session, not_running
 from faultlab.sim import faults
@@ -38,9 +38,9 @@ NAME_CHARS_MAX = 20
 class NodeCluster:
     """One process for each of `nodes`, which maps names to classes or other factories, as for `simulate`.
 
-    Disks are temporary unless you name a `folder`, where a later cluster will find them. With `record=False`, nodes run
-    faster, but there's no `trace()`. What handlers print and their tracebacks are shown unless the cluster is `quiet`.
-    `front_end` is an async function that runs in each node's process.
+    Disks are temporary unless you name a `folder`, where a later cluster will find them. Starting that cluster stops
+    this one. With `record=False`, nodes run faster, but there's no `trace()`. What handlers print and their tracebacks
+    are shown unless the cluster is `quiet`. `front_end` is an async function that runs in each node's process.
 
     The processes end when you call `stop()`, drop the cluster, or end Python in any way.
     """
@@ -223,6 +223,12 @@ class NodeClient:
         """
         session = self._cluster._started()
         text = encode(checked(call, self.name, "send", "call"))
+        try:
+            decode(text, session.classes)  # otherwise, it would crash a node and make the history unreadable
+        except ValueError:
+            raise RejectedError(
+                _("The call uses a class that has changed since start(). Create a new cluster to run the new code.")
+            ) from None
         return session.run(session.clients.call(self.name, text, *self._policy), interruptible=True)
 
 

@@ -4,11 +4,15 @@ from __future__ import annotations
 
 from typing import Any
 
+from faultlab.console import escape_controls
 from faultlab.errors import FaultlabError
 
 
 class ClusterError(FaultlabError):
     """The cluster can't do what was asked, or a handler crashed its node. The message is one line."""
+
+    def __init__(self, message: str) -> None:
+        super().__init__(escape_controls(message))  # it may quote a node's output
 
 
 class RejectedError(ClusterError):

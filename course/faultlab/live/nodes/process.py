@@ -32,6 +32,8 @@ from faultlab.sim.state import fields_of, visible
 # Twice the simulator's limit, because a real node's log and messages grow much larger.
 HANDLER_CPU_S = 2.0
 PAUSE_S = 1.0
+# Around this size, moving one message starts to take as long as a typical election timeout.
+LARGE_BYTES = 4 * 2**20
 
 
 class _ShippedClasses(Classes):
@@ -60,6 +62,7 @@ class NodeProcess:
         self._links: dict[str, Link] = {}
         self._tasks: list[asyncio.Task[None]] = []
         self._watched_s = time.monotonic()
+        self._warned = False
         self._listener = reserve(settings["port"])
         self._listener.listen()
         self.runner = Runner(
@@ -67,7 +70,7 @@ class NodeProcess:
             self._name,
             factories,
             disk=disk,
-            send=lambda peer, frame: self._links[peer].send(frame),
+            send=self._send,
             classes=classes,
             on_crash=self._crashed,
             respond=self._respond,
@@ -139,6 +142,11 @@ class NodeProcess:
             return {"value": encode(visible(fields_of(self.runner.node, self.runner.ctx)) | disk)}
         except (TypeError, ValueError) as error:
             return {"error": str(error)}
+
+    def _send(self, peer: str, frame: Frame) -> None:
+        if not self._warned and frame[0] == "message" and len(frame[2]) > LARGE_BYTES:
+            self._warned = self._parent.send(["large", peer, len(frame[2])])
+        self._links[peer].send(frame)
 
     def _respond(self, frame: Frame) -> None:
         self._parent.send([*frame, self.runner.handled_s])

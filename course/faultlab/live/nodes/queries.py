@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import time
 
+from faultlab.console import escape_controls
 from faultlab.i18n import _, number
 from faultlab.live.nodes.child import PAUSED, UP
 from faultlab.live.nodes.errors import ClusterError
@@ -48,5 +49,5 @@ async def leader(supervisor: Supervisor, timeout_s: float) -> str:
             roles = supervisor.status | {name: role[0] for name, role in answers.items() if isinstance(role, list)}
             nodes = ", ".join(f"{name}: {role}" for name, role in roles.items())
             line = _("No leader after {seconds} s ({nodes}).", seconds=number(timeout_s, 2), nodes=nodes)
-            raise TimeoutError(f"{line} {failure}".rstrip())
+            raise TimeoutError(escape_controls(f"{line} {failure}".rstrip()))
         await asyncio.sleep(POLL_S)

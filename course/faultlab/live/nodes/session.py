@@ -24,6 +24,7 @@ from faultlab.sim.trace import Trace
 Result = TypeVar("Result")
 # A state machine on a kept disk remembers request IDs, and would take a new run's "ann.1" for a duplicate.
 REQUESTS_PER_RUN = 10**9
+_by_folder: weakref.WeakValueDictionary[str, Session] = weakref.WeakValueDictionary()
 
 
 class Session:
@@ -35,6 +36,11 @@ class Session:
         code = ship(factories, front_end)
         self.classes = Classes(*factories.values())
         self._folder_lock: int | None
+        # Rerunning a cell can overwrite the only variable that could have stopped the earlier cluster.
+        if folder is not None and (earlier := _by_folder.get(os.path.realpath(folder))):
+            if earlier.open:
+                earlier.supervisor.warn(_("Stopped the earlier cluster that was using {path}.", path=folder))
+            earlier.close()
         self._folder_lock, run = (None, 0) if folder is None else _claim(folder)
         self.supervisor = Supervisor(tuple(factories), code, folder, record)
         self.clients = Clients(self.supervisor, self.classes, run * REQUESTS_PER_RUN + 1)
@@ -45,6 +51,8 @@ class Session:
         self._thread = threading.Thread(target=self._serve, name="faultlab-NodeCluster", daemon=True)
         self._thread.start()
         self._finalizer: weakref.finalize[..., Any] | None = None
+        if folder is not None:
+            _by_folder[os.path.realpath(folder)] = self
 
     def close_with(self, owner: object) -> None:
         """Close when `owner` is garbage collected, as when rerunning a cell replaces a cluster."""

@@ -17,7 +17,7 @@ from typing import Any, TextIO
 from urllib.parse import quote
 
 from faultlab.console import escape_controls
-from faultlab.i18n import N_, _
+from faultlab.i18n import N_, _, number
 from faultlab.live.keeper import Reaper
 from faultlab.live.nodes.child import CRASHED, PAUSED, UP, Child
 from faultlab.live.nodes.errors import ClusterError
@@ -33,6 +33,10 @@ PING_TIMEOUT_S = 1.0
 PRINTED_LINES_MAX = 1000
 POLL_S = 0.005
 NO_NETWORK = N_("The cluster's proxy process isn't responding. Start a new cluster.")
+LARGE_MESSAGE = N_(
+    "Node {name} sent {size} MiB to {peer} in one message. Messages this large delay heartbeats and can cause endless "
+    "elections, so send a long log in batches."
+)
 
 
 class Supervisor:
@@ -149,12 +153,15 @@ class Supervisor:
         """One line about the error that brought the node down, or ""."""
         if name not in self.failed:
             return ""
-        error = escape_controls(said(str(self.failed[name])).removeprefix(f"{name}: "))
+        error = said(str(self.failed[name])).removeprefix(f"{name}: ")
         return _("Node {name} crashed: {error}", name=name, error=error)
 
     def last_failure(self) -> str:
         """The same for the latest error whose node is still down."""
         return next(map(self.failure, reversed(self.failed)), "")
+
+    def warn(self, text: str) -> None:
+        self._show(text, sys.stderr)
 
     def _data(self, name: str) -> Path:
         return (self._folder or self._temporary) / f"node-{quote(name, safe='')}"
@@ -191,13 +198,16 @@ class Supervisor:
             raise ClusterError(_(NO_NETWORK)) from None
 
     def _received(self, name: str, frame: Frame) -> None:
-        if frame[0] != "error":
-            self.on_response(name, frame)
-            return
-        self.failed[name] = error = HandlerError(-1, name, messages.from_json(frame[1]), frame[2])
-        self.errors.append(error)
-        self._changed(name, CRASHED)
-        self._show(f"{self.failure(name)}\n{error.traceback}".rstrip(), sys.stderr)
+        match frame:
+            case ["error", line, traceback]:
+                self.failed[name] = error = HandlerError(-1, name, messages.from_json(line), traceback)
+                self.errors.append(error)
+                self._changed(name, CRASHED)
+                self.warn(f"{self.failure(name)}\n{error.traceback}".rstrip())
+            case ["large", peer, size]:
+                self.warn(_(LARGE_MESSAGE, name=name, peer=peer, size=number(size / 2**20, 1)))
+            case _:
+                self.on_response(name, frame)
 
     def _changed(self, name: str, status: str) -> None:
         if self.status[name] in (status, CRASHED):
@@ -207,11 +217,15 @@ class Supervisor:
             kind = {UP: "resume", PAUSED: "pause", CRASHED: "crash"}[status]
             self.faults.append((self.now_s(), kind, name, "", -1, None))
         if status == CRASHED:
+            code = self.children[name].exit_code
+            if name not in self.failed and code is not None and -code not in (signal.SIGKILL, signal.SIGTERM):
+                reason = signal.strsignal(-code) if code < 0 else _("exit code {code}", code=code)
+                self.warn(_("Node {name} exited unexpectedly ({reason}).", name=name, reason=reason))
             self.on_crash(name)
 
     def _network_changed(self, status: str) -> None:
         if status == CRASHED and self._running:
-            self._show(_(NO_NETWORK), sys.stderr)
+            self.warn(_(NO_NETWORK))
 
     def _print(self, name: str, line: str) -> None:
         if name in self._loading:

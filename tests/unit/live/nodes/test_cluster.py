@@ -381,8 +381,6 @@ def test_a_kept_folder_has_the_data_and_new_request_ids_for_the_next_cluster(tmp
     nodes = {"../A": functools.partial(Raft, (0.02, 0.03), 0.01)}
     with NodeCluster(nodes, folder=tmp_path / "data", record=False) as cluster:
         cluster.client("ann", **PATIENT).call(("write", "x", 1))
-        with pytest.raises(ClusterError, match="Another cluster is using"):
-            NodeCluster(nodes, folder=tmp_path / "data").start()
     with cluster:
         assert cluster.client("ann", **PATIENT).call(("read", "x")) == 1
     with pytest.raises(ClusterError, match="isn't running"):
@@ -391,6 +389,70 @@ def test_a_kept_folder_has_the_data_and_new_request_ids_for_the_next_cluster(tmp
     file.write_text("not a disk")
     with pytest.raises(ClusterError, match=r"^Node \.\./A couldn't start: .*disk\.log"):
         cluster.start()
+
+
+def test_a_folder_is_taken_over_from_this_process_but_not_from_another(tmp_path, capsys):
+    fcntl = pytest.importorskip("fcntl")
+    earlier = NodeCluster({"A": Node}, folder=tmp_path).start()
+    with NodeCluster({"A": Node}, folder=tmp_path / "node-A" / "..") as later:
+        assert (earlier.status(), later.status()) == ({"A": "stopped"}, {"A": "up"})
+    assert "Stopped the earlier cluster" in capsys.readouterr().err
+    lock = os.open(tmp_path, os.O_RDONLY)
+    try:
+        fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        with pytest.raises(ClusterError, match="Another cluster is using"):
+            later.start()
+    finally:
+        os.close(lock)
+
+
+def test_trouble_outside_a_handlers_exceptions_gets_one_line(capsys):
+    def define(members):
+        return enum.Enum("Command", members)
+
+    command = define("FLOOD EXIT")
+
+    class Trouble(Node):
+        role = "\x1b[2J"
+
+        def on_request(self, ctx, request, call):
+            if call is command.EXIT:
+                os._exit(3)
+            ctx.send("B", "x" * 5 * 2**20)
+            ctx.reply(request)
+
+    with NodeCluster({"A": Trouble, "B": Node}, record=False) as cluster:
+        ann = cluster.client("ann", to="A", retry=False, **PATIENT)
+        with pytest.raises(RejectedError, match="has changed since start"):
+            ann.call(define("ADDED").ADDED)
+        assert cluster.history() == ()
+
+        def roles():
+            with pytest.raises(TimeoutError) as raised:
+                cluster.leader(0.01)
+            return str(raised.value)
+
+        wait_for(lambda: r"A: \x1b[2j" in roles())
+        ann.call(command.FLOOD)
+        ann.call(command.FLOOD)
+        with pytest.raises(TimeoutError):
+            ann.call(command.EXIT)
+        cluster.kill("B")
+    large, exited = capsys.readouterr().err.splitlines()
+    assert large.startswith("Node A sent 5 MiB to B in one message")
+    assert exited == "Node A exited unexpectedly (exit code 3)."
+
+
+def test_a_failed_start_cannot_send_commands_to_the_terminal():
+    class Unloadable:
+        def __call__(self):
+            return Node()
+
+        def __reduce__(self):
+            return exec, ("raise ImportError('\\x1b[2J')",)
+
+    with pytest.raises(ClusterError, match=r"couldn't start: ImportError: \\x1b\[2J$"):
+        NodeCluster({"A": Unloadable()}).start()
 
 
 async def submit_and_fail(runner):
