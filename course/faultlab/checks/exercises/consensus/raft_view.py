@@ -209,8 +209,12 @@ def normalized(reader: Reader, trace: Trace) -> tuple[Trace, tuple[int, str] | N
     views = {name: NodeView(name, {}, {}, False) for name in trace.nodes}
     changes: dict[int, dict[str, Plain]] = {}
     malformed = None
+    # A node whose `on_start` raised has no fields, and the exception is what the learner needs to see.
+    failed = {error.event - 1 for error in trace.errors}
     for event, row in enumerate(trace.rows):
         name, changed = row[2], trace.changes.get(event, {})
+        if row[1] == "start" and event in failed:
+            continue
         if row[1] == "send" and not _is_message(row[5]):
             text = _("{node} sent {sent}, which isn't a valid Raft message.", node=name, sent=_shown(row[5]))
             malformed = event, text

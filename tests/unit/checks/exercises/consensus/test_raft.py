@@ -2,6 +2,7 @@
 one clear line and never a grader error; and the schedules are what they should be."""
 
 import random
+import threading
 
 import pytest
 
@@ -80,6 +81,13 @@ def test_a_field_of_another_form_is_named_in_one_line(field, value, said):
     for name in ("raft.candidate", "raft.elected"):
         verdict = judged(name, broken(field, value))
         assert verdict.status == judging.WRONG and said in verdict.message, (name, verdict.message)
+
+
+def test_an_error_in_on_start_is_not_reported_as_a_missing_field():
+    for name in ("raft.candidate", "raft.elected", "raft.election_safety"):
+        verdict = judged(name, broken("lock", threading.Lock()))
+        assert verdict.status == judging.WRONG and "self.lock" in verdict.message, (name, verdict.message)
+        assert "has no `role` field" not in verdict.message
 
 
 @pytest.mark.parametrize(
