@@ -54,7 +54,7 @@ def supervise(
             monitor = _Monitor(cluster, ports, report)
             for name in names:
                 monitor.announce(name)
-            for line in _instructions(ports[names[0]], data):
+            for line in _instructions(ports[_follower(cluster)], data):
                 report(line)
             while True:
                 monitor.check_nodes()
@@ -91,6 +91,14 @@ def _reserved_ports(names: Sequence[str], first: int | None) -> Iterator[dict[st
         if sys.platform != "linux":
             stack.close()
         yield ports
+
+
+def _follower(cluster: NodeCluster) -> str:
+    """A node that will still answer after the user kills the first leader, if there is one."""
+    leader = None
+    with contextlib.suppress(ClusterError, TimeoutError):
+        leader = cluster.leader(NO_LEADER_S)
+    return next((name for name in cluster.names if name != leader), cluster.names[0])
 
 
 def _instructions(port: int, data: Path | None) -> Iterator[str]:

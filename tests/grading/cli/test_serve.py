@@ -138,6 +138,13 @@ def test_a_learners_raft_survives_kill_9_of_its_leader(tmp_path):
     assert "Traceback" not in "".join(served.lines)
 
 
+def test_the_suggested_commands_use_a_followers_port(tmp_path):
+    role = '    def on_start(self, ctx):\n        self.role = "leader" if ctx.name == "A" else "follower"\n'
+    (tmp_path / "solo.py").write_text(SOLO + role)
+    with Served(tmp_path, "solo.py", "--nodes", "2") as served:
+        assert served.expect(r"-p (\d+) GET greeting") == (str(served.port("B")),)
+
+
 @pytest.mark.thorough
 @pytest.mark.parametrize("answer", sorted(ANSWERS.glob("*.py")), ids=lambda path: path.stem)
 def test_every_alternative_solution_keeps_its_data_when_all_nodes_are_killed(answer, tmp_path):

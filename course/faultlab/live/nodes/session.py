@@ -30,6 +30,9 @@ _by_folder: weakref.WeakValueDictionary[str, Session] = weakref.WeakValueDiction
 class Session:
     """A supervisor and its clients."""
 
+    open: bool
+    supervisor: Supervisor
+
     def __init__(self, factories: Mapping[str, Factory], folder: Path | None, record: bool, front_end: Any) -> None:
         from faultlab.live.nodes.shipping import ship  # the browser has no cloudpickle
 
