@@ -26,7 +26,7 @@ EXAMPLES = {
     "check": [(N_("Check your solution before you submit it"), "check work/3.2-resilience")],
     "serve": [
         (N_("Serve your Raft from exercise 3.5"), "serve"),
-        (N_("Serve the course's Raft on ports 7001 to 7005"), "serve --reference --nodes 5 --port 7001"),
+        (N_("Serve the reference Raft on ports 7001 to 7005"), "serve --reference --nodes 5 --port 7001"),
         (N_("Serve another class, and keep its data between runs"), "serve store.py --class Store --data store-data"),
     ],
     "report": [(N_("Create a report on your capstone project"), 'report --name "Ada Lovelace"')],

@@ -29,7 +29,7 @@ DEFAULT_NODES = 3
 )
 @click.argument("file", required=False)
 @click.option("--class", "name", metavar="NAME", help=N_("Node class to run (default: Raft)."))
-@click.option("--reference", is_flag=True, help=N_("Run the course's Raft instead of yours."))
+@click.option("--reference", is_flag=True, help=N_("Run the reference Raft instead of yours."))
 @click.option("--nodes", type=click.IntRange(1, len(NODE_NAMES)), help=N_("Number of nodes (default: 3)."))
 @click.option(
     "--port",

@@ -50,7 +50,7 @@ def find_source(argument: str | None) -> Path:
     folder = course.work / ASSIGNMENT
     if not submission_files.notebooks(folder):
         text = N_(
-            "No notebook found in {path}. Run `faultlab fetch {name}` and solve task 1, or try the course's Raft "
+            "No notebook found in {path}. Run `faultlab fetch {name}` and solve task 1, or try the reference Raft "
             "with `faultlab serve --reference`."
         )
         raise CourseError(_(text, path=course.shown(folder), name=ASSIGNMENT))
@@ -175,7 +175,7 @@ def _require_finished(node_class: type[Node], steps: Sequence[Step]) -> None:
     for origin, node in nodes:
         if isinstance(node, ast.FunctionDef) and (origin, node.lineno) in in_use and (stub := _stub_in(node)):
             text = N_(
-                "{where}: {method} still raises NotImplementedError. Finish it and save the file, or try the course's "
+                "{where}: {method} still raises NotImplementedError. Finish it and save the file, or try the reference "
                 "Raft with `faultlab serve --reference`."
             )
             raise CourseError(_(text, where=_at(origin, stub.lineno), method=node.name))

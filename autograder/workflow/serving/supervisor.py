@@ -67,14 +67,14 @@ def _require_same_members(data: Path, names: Sequence[str]) -> None:
     if (data / MEMBERS_FILE).is_file():
         count = len((data / MEMBERS_FILE).read_bytes().split())
         if count != len(names):
-            text = N_("{path} has the data of a {n}-node cluster. Use --nodes {n}, or choose another folder.")
+            text = N_("{path} contains data from a {n}-node cluster. Use --nodes {n}, or choose another folder.")
             raise CourseError(_(text, path=data, n=count))
 
 
 @contextlib.contextmanager
 def _reserved_ports(names: Sequence[str], first: int | None) -> Iterator[dict[str, int]]:
     if first is not None and first + len(names) - 1 > PORT_MAX:
-        raise CourseError(_("Port numbers end at {limit}. Choose a lower --port.", limit=PORT_MAX))
+        raise CourseError(_("The highest port is {limit}. Choose a lower --port.", limit=PORT_MAX))
     with contextlib.ExitStack() as stack:
         ports = {}
         for index, name in enumerate(names):

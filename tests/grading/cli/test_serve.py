@@ -171,7 +171,7 @@ def test_data_outlives_the_command_and_processes_do_not(tmp_path):
         assert eventually(lambda: redis.Redis(HOST, port).get("x"), redis.ResponseError) == b"kept"
         assert served.stop(signal.SIGTERM) == 0
     error = faultlab("serve", "--reference", "--data", str(tmp_path / "data"), ok=False)
-    assert error.endswith("data has the data of a 1-node cluster. Use --nodes 1, or choose another folder.\n")
+    assert error.endswith("data contains data from a 1-node cluster. Use --nodes 1, or choose another folder.\n")
 
 
 def test_a_node_that_keeps_crashing_shows_its_error_and_stays_down(tmp_path, monkeypatch, capsys):

@@ -108,7 +108,9 @@ class NodeCluster:
         for up to `deadline_s`; the protocol must then deduplicate requests. Without it, a call makes one attempt.
         """
         if not isinstance(name, str) or not name or name in self.names:
-            raise ValueError(_("A client needs a name that no node has, not {name}.", name=repr(name)))
+            raise ValueError(
+                _("Invalid client name {name}. Use a nonempty string that isn't a node's name.", name=repr(name))
+            )
         nodes = self.names if to is None else tuple(to.split() if isinstance(to, str) else to)
         self._check(*nodes or [""])
         _check_seconds(timeout_s=timeout_s, deadline_s=deadline_s)

@@ -150,7 +150,7 @@ class _Log:
         if int(header[1]) != VERSION:
             raise DiskError(
                 _(
-                    "{path} has format version {found}, but this Faultlab reads only version {known}. Update it.",
+                    "{path} has format version {found}, but only version {known} is supported. Update Faultlab.",
                     path=self.path,
                     found=int(header[1]),
                     known=VERSION,

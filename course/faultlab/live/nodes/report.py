@@ -142,7 +142,7 @@ class DrillReport:
                 "The cluster lost {n} acknowledged write.", "The cluster lost {n} acknowledged writes.", lost
             )
         if self.verdict.status == VIOLATED:
-            return VIOLATED, _("The cluster kept its writes, but returned inconsistent results.")
+            return VIOLATED, _("No writes were lost, but the cluster returned inconsistent results.")
         if self.verdict.status == UNKNOWN or len(self._read_back) < len(self.acknowledged):
             return UNKNOWN, _("The drill was inconclusive. Run it again with fewer kills or clients.")
         kills = len(self.failovers)

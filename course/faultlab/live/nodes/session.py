@@ -140,7 +140,7 @@ def _claim(folder: Path) -> tuple[int, int]:
         if isinstance(error, BlockingIOError):
             line = _("Another cluster is using {path}. Stop it, or choose another folder.", path=folder)
         else:
-            reason = error.strerror if isinstance(error, OSError) else _("its file named runs is corrupt")
+            reason = error.strerror if isinstance(error, OSError) else _("its `runs` file is corrupt")
             line = _("Can't use {path} as a data folder: {reason}.", path=folder, reason=reason)
         raise ClusterError(line) from None
     return lock, runs

@@ -338,7 +338,7 @@ def test_printed_output_is_shown_up_to_a_limit(cluster, capsys):
         (lambda c: c.partition("A | Z"), ValueError, "Unknown node 'Z'"),
         (lambda c: c.partition("A B"), ValueError, "at least two groups"),
         (lambda c: c.client("ann", to="Z"), ValueError, "Unknown node 'Z'"),
-        (lambda c: c.client("A"), ValueError, "a name that no node has"),
+        (lambda c: c.client("A"), ValueError, "Invalid client name 'A'"),
         (lambda c: c.client("ann", timeout_s=0), ValueError, "timeout_s must be a positive"),
         (lambda c: c.client("ann").call(("write", threading.Lock())), TypeError, "lock"),
         (lambda c: c.restart("A"), ClusterError, "Node A is still running"),

@@ -160,7 +160,7 @@ def report_of(*history, **fields):
         (report_of(replace(WRITE, failed=True), read(None)), "✗ The cluster didn't acknowledge any writes."),
         (report_of(WRITE), "? The drill was inconclusive."),
         (report_of(WRITE, read(None)), "✗ The cluster lost 1 acknowledged write."),
-        (report_of(WRITE, read(1), Operation("bob", ("read", "x"), 7, 0, 1)), "✗ The cluster kept its writes, but"),
+        (report_of(WRITE, read(1), Operation("bob", ("read", "x"), 7, 0, 1)), "✗ No writes were lost, but"),
         (report_of(WRITE, read(1), problem="Stuck."), "✗ Stuck."),
         (report_of(WRITE, read(1), errors=[HandlerError(-1, "B", "KeyError", "")]), "✗ Node B crashed: KeyError"),
         (report_of(WRITE, read(1), recorded=True), "· This is a recording of the reference Raft."),
