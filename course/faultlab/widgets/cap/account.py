@@ -25,6 +25,7 @@ from faultlab.sim.plain import Plain, literal
 from faultlab.sim.scenario import Client
 from faultlab.sim.trace import GONE, Trace
 from faultlab.widgets import consistency
+from faultlab.widgets.kit.player.values import contents
 
 KEY, READ, WRITE = "x", "read", "write"
 NAMES = "ABCDE"
@@ -84,7 +85,7 @@ def held_of(fields: Mapping[str, Plain]) -> Held:
     for name in sorted(fields, key=lambda name: name.startswith("disk.")):
         kept = fields[name]
         if isinstance(kept, Mapping) and KEY in kept:
-            value, tag = _apart(kept[KEY])
+            value, tag = _apart(contents(kept[KEY]))
             return (NOTHING if value is None else literal(value)[:24], "" if tag is None else _tag_text(tag))
     return NOT_THERE
 

@@ -29,9 +29,10 @@ from faultlab.models.paxos import LEFT_OUT, PHASES, Ballot, BallotView
 from faultlab.sim.faults import Schedule, crash, drop, partition, restart
 from faultlab.sim.latency import Constant, Uniform
 from faultlab.sim.node import Factory, Node, label
-from faultlab.sim.plain import Plain, literal
+from faultlab.sim.plain import Plain
 from faultlab.sim.properties import Property
 from faultlab.sim.scenario import Network, Scenario
+from faultlab.sim.text import readable
 from faultlab.sim.trace import Finding, Trace
 from faultlab.widgets.kit.panel import (
     Json,
@@ -47,6 +48,7 @@ from faultlab.widgets.kit.panel import (
     toggle,
 )
 from faultlab.widgets.kit.player import PlayerPanel, Setup, fault_list
+from faultlab.widgets.kit.player.values import contents
 from faultlab.wording import said
 
 LATENCY_MS = 10
@@ -539,13 +541,13 @@ def count_answer(trace: Trace, opened: Sequence[BallotView]) -> dict[str, str]:
 
 def shown(value: Plain) -> str:
     """A value as it stands in the picture."""
-    text = value if isinstance(value, str) else literal(value)
+    text = value if isinstance(value, str) else readable(value)
     return text if len(text) <= 12 else f"{text[:11]}…"
 
 
 def name_of(ballot: Ballot) -> str:
     """The ballot (2, "p1") is called 2.p1."""
-    return f"{ballot[0]}.{ballot[1]}"
+    return "{}.{}".format(*contents(ballot))
 
 
 def flow(trace: Trace, opened: Sequence[BallotView], members: Sequence[str]) -> dict[str, Json]:

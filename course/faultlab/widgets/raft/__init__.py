@@ -32,13 +32,14 @@ from faultlab.models import raft, raft_properties, raft_stages
 from faultlab.models.raft import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE, Raft
 from faultlab.sim.latency import Uniform
 from faultlab.sim.node import Context, Factory
-from faultlab.sim.plain import Plain, literal
+from faultlab.sim.plain import Plain, is_builtin, literal
 from faultlab.sim.properties import Property
 from faultlab.sim.scenario import Client, Network, Scenario
 from faultlab.sim.trace import GONE, Finding, Trace
 from faultlab.widgets.kit import panel as shell
 from faultlab.widgets.kit.panel import Json, choice, hidden_list, outcome, part, preset, question, text_number, toggle
 from faultlab.widgets.kit.player import PlayerPanel, Setup
+from faultlab.widgets.kit.player.values import contents, word_among
 from faultlab.wording import SENTENCES, said
 
 ASKS_MAX = 12
@@ -529,7 +530,7 @@ NEEDS = {
 
 
 def role_word(role: Plain) -> str:
-    return _(ROLE_WORDS[role]) if role in ROLE_WORDS else str(role)
+    return _(ROLE_WORDS[role]) if isinstance(role, str) and role in ROLE_WORDS else str(role)
 
 
 # ---------------------------------------------------------------- what the picture needs of a trace
@@ -611,6 +612,20 @@ def terms(trace: Trace) -> list[list[list[int]]]:
         if type(term) is int and trace.rows[event][2] in places:
             found[places[trace.rows[event][2]]].append([event, term])
     return found
+
+
+def in_contract_form(trace: Trace) -> Trace:
+    """The trace with built-in data in the fields that the panel reads, such as "leader" for `Role.LEADER`."""
+
+    def read(field: str, value: Plain) -> Plain:
+        if value is GONE or field.removeprefix("disk.") not in (*RaftPanel.first_fields, "match_index"):
+            return value
+        return word_among(value, tuple(ROLE_WORDS)) if field == "role" else contents(value)
+
+    if is_builtin(dict(trace.changes)):
+        return trace
+    changes = {event: {f: read(f, value) for f, value in changed.items()} for event, changed in trace.changes.items()}
+    return replace(trace, changes=changes)
 
 
 def with_defaults(trace: Trace) -> tuple[Trace, set[str]]:
@@ -771,7 +786,7 @@ class RaftPanel(PlayerPanel):
 
     def _judge(self, trace: Trace, kept: int, properties: Sequence[Property], last: Trace | None) -> Trace:
         """The promises of Figure 3; a class that does not keep the fields cannot be asked."""
-        self._notice = _failure(trace)
+        self._notice, trace = _failure(trace), in_contract_form(trace)
         whole, missing = with_defaults(trace)
         try:
             found = {f.name: f for f in raft_properties.over_time(whole)}

@@ -37,6 +37,7 @@ from faultlab.widgets.kit.panel import (
     text_number,
     toggle,
 )
+from faultlab.widgets.kit.player.values import as_json
 
 END_S, BEHIND_S, AWAY_S = 16.0, 2.0, 3.0
 SPACING_S = 0.5
@@ -175,7 +176,7 @@ def decided(trace: Trace) -> list[Json]:
         known.append((kind, server, epoch))
         if new or kind == "lead":
             answered = any(event.at_s < at_s <= due_s and who == event.other for at_s, who in heard)
-            found.append({"at_s": round(event.at_s, 3), "kind": kind if new else "ask", "epoch": epoch,
+            found.append({"at_s": round(event.at_s, 3), "kind": kind if new else "ask", "epoch": as_json(epoch),
                           "server": server, "answered": answered})  # fmt: skip
     return found
 

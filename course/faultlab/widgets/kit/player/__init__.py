@@ -47,6 +47,7 @@ from faultlab.sim.timeline import Timeline
 from faultlab.sim.trace import GONE, KINDS, Trace
 from faultlab.widgets.kit import modules
 from faultlab.widgets.kit.panel import Json, Panel, assemble_spec, hidden_list, style
+from faultlab.widgets.kit.player.values import as_json
 from faultlab.wording import said
 
 SCRIPT = Path(__file__).parent / "player.js"
@@ -440,7 +441,7 @@ class PlayerPanel(Panel):
         trace, kept = self._run(setup, setup.scenario.with_faults(*faults))
         self.trace = self._judge(trace, kept, setup.properties, last)
         view = {"summary": summary(self.trace), "answers": dict(self.answers(self.trace, params))}
-        view |= self.extra(self.trace, params)
+        view |= as_json(dict(self.extra(self.trace, params)))
         return view | {"trace": self._wire.message(self.trace, kept, self._have)}
 
     def _judge(self, trace: Trace, kept: int, properties: Sequence[Property], last: Trace | None) -> Trace:

@@ -1,0 +1,51 @@
+"""A learner's values as the built-in data that a panel's picture expects."""
+
+from __future__ import annotations
+
+from collections import deque
+from typing import Any
+
+from faultlab.sim.parts import CONTENTS, ENUM, OBJECT, take_apart
+from faultlab.sim.plain import SCALARS, Plain, is_builtin
+from faultlab.sim.text import readable
+
+
+def contents(value: Plain) -> Plain:
+    """A value without its classes: a deque becomes a list, a dataclass a tuple, and a `StrEnum` member a string.
+
+    Anything that has no built-in equivalent becomes its readable text.
+    """
+    if type(value) in SCALARS or is_builtin(value):
+        return value
+    if isinstance(value, dict):
+        return {contents(key) if isinstance(key, str) else key: contents(item) for key, item in value.items()}
+    if isinstance(value, tuple):
+        return tuple(map(contents, value))
+    if isinstance(value, list | deque):
+        return list(map(contents, value))
+    for base in (str, int, float, set, frozenset):
+        if isinstance(value, base):
+            return CONTENTS[base](value)
+    form, _kind, _args, attributes = take_apart(value)
+    return tuple(map(contents, attributes.values())) if form == OBJECT and attributes else readable(value)
+
+
+def word_among(value: Plain, words: tuple[str, ...]) -> Plain:
+    """The word that an enum member has as its value or its name. Otherwise, the value's `contents`."""
+    if type(value) not in SCALARS and not is_builtin(value) and (parts := take_apart(value)).form == ENUM:
+        for word in (parts.attributes["value"], (parts.attributes["name"] or "").lower().replace("_", "-")):
+            if word in words:
+                return word
+    return contents(value)
+
+
+def as_json(data: Any) -> Any:
+    """Data for the browser, with readable text in place of any value of a node that JSON can't hold."""
+    if data is None or isinstance(data, str | int | float):
+        return data
+    if isinstance(data, dict):
+        return {key if isinstance(key, str | int) else readable(key): as_json(item) for key, item in data.items()}
+    if isinstance(data, list | tuple):
+        items = [item if type(item) in (int, str) else as_json(item) for item in data]
+        return items if isinstance(data, list) else tuple(items)
+    return readable(data)
