@@ -5,9 +5,11 @@ from __future__ import annotations
 import io
 import itertools
 import json
+import logging
 import operator
 import pickle
 import random
+import re
 import threading
 from collections import Counter, OrderedDict, UserDict, defaultdict, deque, namedtuple
 from dataclasses import dataclass, field
@@ -16,7 +18,7 @@ from decimal import Decimal
 from enum import Enum, Flag, IntEnum, IntFlag, StrEnum, auto
 from fractions import Fraction
 from functools import partial
-from types import SimpleNamespace
+from types import MappingProxyType, SimpleNamespace
 from typing import Generic, NamedTuple, TypeVar
 from uuid import UUID
 
@@ -134,6 +136,25 @@ class Box(Helper, Generic[TypeVar("T")]):
     pass
 
 
+class Nobody:
+    """Its instances have no state, so they're sentinels if they have a name."""
+
+    EVER = object()
+
+
+NOBODY, ANYBODY, MISSING = Nobody(), Nobody(), object()
+
+
+class Maker(Helper):
+    def __call__(self):
+        return list(self.held)
+
+
+class Route(list):
+    def __hash__(self):
+        return hash(tuple(self))
+
+
 def local_class():
     @dataclass(frozen=True)
     class Twin:
@@ -165,6 +186,12 @@ SUPPORTED = {
     "bytes": lambda: [b"\x00\xff", bytearray(b"\x00\xff")],
     "defaultdict": lambda: [defaultdict(set, a={1}), defaultdict(Ticket), defaultdict(None), Tally()],
     "lambda factories": lambda: [defaultdict(lambda: 0), defaultdict(lambda: defaultdict(int)), scaled(3)],
+    "other factories": lambda: [defaultdict(f) for f in (partial(deque, maxlen=3), Maker([1]), Helper([1]).get)],
+    "sentinels": lambda: [NOBODY, ANYBODY, Entry(1, MISSING), {Nobody.EVER: Nobody(), NOBODY: {MISSING}}],
+    "sentinels, swapped": lambda: [ANYBODY, NOBODY, Entry(1, Nobody.EVER), {Nobody.EVER: NOBODY, NOBODY: {MISSING}}],
+    "loggers": lambda: [logging.getLogger(), logging.LoggerAdapter(logging.getLogger("node.A"), {"term": 1})],
+    "patterns and proxies": lambda: [re.compile("a+", re.I), re.compile(b"b"), MappingProxyType({"a": [Entry(1)]})],
+    "hashable list": lambda: {Route("AB"): 1, Route("BA"): 2},
     "counter": lambda: Counter({Role.LEADER: 2}),
     "ordered dict": lambda: OrderedDict(b=[1], a=Entry(2)),
     "namespace": lambda: SimpleNamespace(term=1, **{"from": [2], "two words": 3}),
@@ -184,7 +211,8 @@ UNSUPPORTED = {
     "event": (lambda: deque([1, threading.Event()]), "[1]", "Event objects can't be copied"),
     "file": (lambda: OrderedDict(log=io.StringIO()), "['log']", "StringIO objects can't be copied"),
     "generator": (lambda: Update(1, (n for n in "ab")), ".value", "generator objects can't be copied"),
-    "random": (lambda: Entry(1, random.Random(1)), ".command", "Random objects can't be copied"),
+    "random": (lambda: Entry(1, random.Random(1)), ".command", "Random objects can't be copied; use ctx.random"),
+    "anonymous object": (lambda: [object()], "[0]", "an anonymous object() can't be copied; use None, an enum member"),
     "dict view": (lambda: [{}.keys()], "[0]", "dict_keys objects can't be copied"),
     "cycle": (cycle, ".held[0]", "it contains itself"),
     "nan": (lambda: {Role.LEADER: Slotted(float("nan"))}, "[Role.LEADER].items", "NaN can't be stored or sent"),
@@ -209,6 +237,43 @@ def carrier(make):
             ctx.reply(request, ctx.disk["stored"])
 
     return Carrier
+
+
+class Timer(StrEnum):
+    RESEND = auto()
+    UNUSED = auto()
+
+
+Server = Enum("Server", {"SECOND": "B"}, type=str)
+
+
+class Stylish(Node):
+    """Uses subclasses of str for every name that its context takes, and compares with `is`. It must be called B."""
+
+    def on_start(self, ctx):
+        self.primary, self.checks = NOBODY, []
+        self.table = {}
+        self.view = MappingProxyType(self.table)
+
+    def on_request(self, ctx, request, call):
+        self.request = Name(request)
+        ctx.disk[Kind.PING] = self.table["owner"] = MISSING
+        ctx.set_timer(Timer.UNUSED, 0.01)
+        ctx.cancel_timer(Timer.UNUSED)
+        ctx.set_timer(Timer.RESEND, 0.01)
+
+    def on_timer(self, ctx, timer):
+        if self.checks:
+            self.checks.append(type(timer) is str)
+            ctx.send(Server.SECOND, Nobody.EVER)
+        else:
+            self.checks.append(timer is Timer.RESEND)
+            ctx.set_timer("resend", 0.01)
+
+    def on_message(self, ctx, sender, message):
+        self.checks += [self.primary is NOBODY, message is Nobody.EVER]
+        self.checks += [ctx.disk[Kind.PING] is MISSING, self.view.get("owner") is MISSING]
+        ctx.reply(self.request, self.checks)
 
 
 def through_the_judge(factory, events):
@@ -285,6 +350,23 @@ def check_supported(name):
         assert copies, engine
         for copy in copies:
             assert fingerprint(copy) == fingerprint(make()), f"{engine}: {literal(copy)}"
+
+
+def check_names_and_identity():
+    nodes, clients, passed = {"B": Stylish}, [Client("ann", ["go"], "B")], [True] * 6
+    world = World(nodes, Scenario(1, clients=clients))
+    while not world.trace().of("request"):
+        world.run(world.now_s + 0.002)
+    searched = explore(nodes, [sometimes("done", lambda s: bool(s.replies))], clients=clients, audit=False)
+    for trace in (world.copy().run().trace(), world.run().trace(), searched.trace("done")):
+        assert [event.detail[1] for event in trace.of("reply")] == [passed], trace.to_text()
+        assert set(trace.state(len(trace) - 1)["B"]) == {"primary", "checks", "table", "view", "request", "disk.ping"}
+        assert Trace.from_json(trace.to_json(), Classes(Stylish)).state(len(trace) - 1)["B"]["primary"] is NOBODY
+    events = [("start",), ("request", "ann.1", "go"), *[("timer", "resend")] * 2, ("message", "B", Nobody.EVER)]
+    assert through_the_judge(Stylish, events)["effects"] == [("reply", "ann.1", passed)]
+    for count in (2, 4):
+        outcome = through_the_judge(Stylish, events[:count])
+        assert {type(name) for name in (*outcome["disk"], *(effect[1] for effect in outcome["effects"]))} == {str}
 
 
 def check_unsupported(name):

@@ -69,7 +69,8 @@ def test_every_chapter_runs_through(python: Path, tmp_path: Path) -> None:
 def test_nodes_can_use_the_same_values_as_in_jupyter(python: Path, tmp_path: Path) -> None:
     table = (HERE.parent / "values.py").read_text(encoding="utf-8")
     checks = ["for name in SUPPORTED: check_supported(name)", "for name in UNSUPPORTED: check_unsupported(name)"]
-    assert [cell["error"] or None for cell in ran(python, tmp_path, [[table, *checks]])] == [None] * 3
+    checks.append("check_names_and_identity()")
+    assert [cell["error"] or None for cell in ran(python, tmp_path, [[table, *checks]])] == [None] * 4
 
 
 def test_an_exercise_is_checked_with_calls_that_overlap(python: Path, tmp_path: Path) -> None:

@@ -10,11 +10,11 @@ from collections import deque
 from collections.abc import Iterator
 from contextlib import suppress
 from functools import cached_property, lru_cache, partial
-from types import BuiltinFunctionType, CellType, CodeType, FunctionType, MethodType, ModuleType
+from types import BuiltinFunctionType, CellType, CodeType, FunctionType, MappingProxyType, MethodType, ModuleType
 from typing import Any
 from weakref import WeakKeyDictionary, WeakValueDictionary
 
-from faultlab.sim.parts import CONTENTS, STANDARD, attributes_of, layout, short_name
+from faultlab.sim.parts import CONTENTS, SENTINELS, STANDARD, STANDARD_TYPE, attributes_of, layout, short_name
 
 REACHABLE_MAX = 100_000
 _EVERYWHERE: dict[str, Any] = {kind.__name__: kind for kind in (bool, *CONTENTS, *STANDARD)}
@@ -25,7 +25,9 @@ _named: WeakValueDictionary[str, Any] = WeakValueDictionary()
 
 
 def name_of(kind: Any) -> str:
-    """The full name of a class or function, such as "raft:Raft.Entry". A standard type has no module."""
+    """The full name of a class, function, or sentinel, such as "raft:Raft.Entry". A standard type has no module."""
+    if sentinel := SENTINELS.name(kind):
+        return sentinel
     name = _full_name(kind)
     _named[name] = kind
     return name
@@ -65,17 +67,19 @@ class Classes:
 
     def __init__(self, *factories: Any) -> None:
         self._by_name: dict[str, Any] = {}
-        for kind in _reachable(factories):
+        kinds = list(_reachable(factories))
+        for kind in kinds:
             number = 1
             while not _same(self._by_name.setdefault(_full_name(kind), kind), kind):
                 number += 1
                 _suffixes[kind] = f"#{number}"
+        self._by_name = SENTINELS.near(kinds) | self._by_name
 
     def find(self, name: str) -> Any:
-        """The class or function with this name, or None."""
+        """The class, function, or sentinel with this name, or None."""
         found = _EVERYWHERE.get(name) or self._by_name.get(name)
         if found is None:
-            found = _named.get(name)
+            found = _named.get(name, SENTINELS.by_name.get(name))
         if found is not None:
             return found
         # A notebook's code may run under another module name, and `literal` writes only the short name.
@@ -84,7 +88,7 @@ class Classes:
             matches = [full for full in matches if full.partition(":")[2] == name.partition(":")[2]]
         elif not name.isidentifier():  # "<lambda>" could be any of them
             return None
-        return self._by_name[matches[0]] if len(matches) == 1 else None
+        return self._by_name[matches[0]] if len({id(self._by_name[full]) for full in matches}) == 1 else None
 
     @cached_property
     def _by_short_name(self) -> dict[str, list[str]]:
@@ -135,6 +139,8 @@ def _references(item: Any) -> list[Any]:
         return [type(item), *dict.keys(item), *dict.values(item), getattr(item, "default_factory", None)]
     if isinstance(item, list | tuple | set | frozenset | deque):
         return [type(item), *item]
+    if type(item) is MappingProxyType:
+        return [*item, *item.values()]
     if isinstance(item, partial):
         return [item.func, item.args, item.keywords]
     if isinstance(item, MethodType | staticmethod | classmethod):
@@ -142,6 +148,8 @@ def _references(item: Any) -> list[Any]:
     if isinstance(item, property):
         return [item.fget, item.fset]
     form, _base, slots, _frozen = layout(type(item))
+    if form == STANDARD_TYPE and type(item).__module__ == "logging":  # a logger refers to all the others
+        return []
     return [type(item), *attributes_of(item, slots).values()] if form else []
 
 

@@ -240,6 +240,8 @@ def _real_kind(form: str, name: str, classes: Classes | None) -> Any:
     if kind is None or form == NAME:
         return kind
     if not (hasattr(kind, "__code__") if form == FUNCTION else isinstance(kind, type) and layout(kind).form == form):
+        if ":" not in name:  # a trace has only short names, and a node's own class may be called Logger or Counter
+            return None
         raise ValueError(f"the data doesn't match the definition of {name}")
     return kind
 

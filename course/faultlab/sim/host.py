@@ -28,7 +28,7 @@ from faultlab.sim.classes import Classes
 from faultlab.sim.legacy import KEPT_AS as KEPT_AS
 from faultlab.sim.limit import HandlerTimeout
 from faultlab.sim.messages import Message, english, msg
-from faultlab.sim.node import Context, Factory, Node, demand_end
+from faultlab.sim.node import Context, Factory, Node, demand_end, fired
 from faultlab.sim.plain import Plain, copied
 from faultlab.sim.state import fields_of, restore
 
@@ -115,6 +115,8 @@ class Host:
             if event[0] != "start":
                 node = object.__new__(self.kind)
                 restore(node, ctx, step["fields"])
+                if event[0] == "timer":
+                    event = "timer", fired(ctx, event[1])
             demand_end(getattr(node, handler)(ctx, *copied(event[1:], -1)))
             self.running = None
             disk = ctx.commit() if ctx.draft is not None else ctx._disk

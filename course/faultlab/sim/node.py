@@ -45,7 +45,7 @@ Effect = tuple[Any, ...]
 class Context(Own):
     """What a handler may do. It belongs to one node, and it is good only until the handler returns."""
 
-    __slots__ = ("_disk", "_known", "_stream", "draft", "effects", "name", "peers")
+    __slots__ = ("_disk", "_known", "_stream", "_typed_timers", "draft", "effects", "name", "peers")
     _own_name = "ctx"
 
     def __init__(self, name: str, names: Iterable[str]) -> None:
@@ -56,6 +56,8 @@ class Context(Own):
         self._disk: dict[str, Plain] = {}
         self.draft: dict[str, Plain] | None = None
         self._stream: random.Random | None = None
+        # Effects and traces name a timer by a plain string. These were set as something else, such as an enum member.
+        self._typed_timers: dict[str, str] = {}
 
     def send(self, to: str, message: Plain) -> None:
         """Send a copy of `message` to the node `to`. It may arrive late, twice, or never.
@@ -66,6 +68,8 @@ class Context(Own):
         if to not in self._known:
             known = ", ".join(sorted(self._known))
             raise ValueError(f"{self.name} can't send to {to!r}: no such node (choose from {known})")
+        if type(to) is not str:
+            to = _text(to, "a node name")
         try:
             self.effects.append((SEND, to, message if type(message) in ATOMS else copied(message)))
         except Unsupported as error:
@@ -81,11 +85,18 @@ class Context(Own):
         already set is replaced. ValueError if the delay is negative or not finite."""
         if not 0.0 <= delay_s < float("inf"):
             raise ValueError(f"timer {timer!r}: delay_s must be a finite number of seconds, 0 or more; got {delay_s!r}")
-        self.effects.append((TIMER, _text(timer, "a timer name"), float(delay_s)))
+        if type(timer) is not str:
+            name = _text(timer, "a timer name")
+            self._typed_timers[name], timer = checked(timer, self.name, "store", "timer"), name
+        elif self._typed_timers:
+            self._typed_timers.pop(timer, None)
+        self.effects.append((TIMER, timer, float(delay_s)))
 
     def cancel_timer(self, timer: str) -> None:
         """Forget the timer of that name; no harm if there is none."""
-        self.effects.append((CANCEL, _text(timer, "a timer name")))
+        name = _text(timer, "a timer name")
+        self._typed_timers.pop(name, None)
+        self.effects.append((CANCEL, name))
 
     def reply(self, request: str, result: Plain = None) -> None:
         """Answer the client's `request`, now or in any later handler of any node; a second answer is ignored."""
@@ -126,7 +137,9 @@ class Context(Own):
     def commit(self) -> dict[str, Plain]:
         """Make the disk what the handler left in `draft`, and return it; TypeError if a key is not a str."""
         for key in self.draft or ():
-            _text(key, "a key of ctx.disk")
+            if type(key) is not str:
+                self.draft = with_text_keys(self.draft or {})
+                break
         # Copied: `ctx.disk["log"] = self.log` must not leave the disk and the memory with one list.
         self._disk, self.draft = checked(self.draft, self.name, "store", "ctx.disk"), None
         return self._disk
@@ -197,7 +210,19 @@ def _class_name(value: Plain) -> str:
     return short_name(kind) if form in (OBJECT, TUPLE, NAME) else ""
 
 
+def fired(ctx: Context, timer: str) -> str:
+    """The argument for `on_timer` when this timer fires: its name as the node gave it to `set_timer`."""
+    return ctx._typed_timers.pop(timer, timer)
+
+
+def with_text_keys(disk: dict[str, Plain]) -> dict[str, Plain]:
+    """The same entries with plain strings as keys. TypeError if a key isn't a string."""
+    return {_text(key, "a key of ctx.disk"): value for key, value in dict.items(disk)}
+
+
 def _text(value: Any, what: str) -> str:
-    if type(value) is not str:
+    if type(value) is str:
+        return value
+    if not isinstance(value, str):
         raise TypeError(f"{what} must be a str, not {type(value).__name__}")
-    return value
+    return str.__str__(value)  # `str()` gives "Timer.RESEND" for a member of `class Timer(str, Enum)`

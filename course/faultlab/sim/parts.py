@@ -8,7 +8,7 @@ themselves. They hand every other value to `take_apart`, so this module alone de
     object      a dataclass or another Python class   the container it extends      `__dict__` and `__slots__`
     tuple       a named tuple                         its `__dict__`, if any        its fields
     enum        an enum member                        the int or str it extends     name and value
-    name        a class or a top-level function       -                             -
+    name        a class, function, or sentinel        -                             -
     function    a lambda or a nested function         its default arguments         the variables it captures
     method      a bound method                        the object and the name       -
     own         the node itself, or its `ctx`         -                             -
@@ -19,7 +19,10 @@ from __future__ import annotations
 import ast
 import dis
 import enum
+import gc
 import itertools
+import logging
+import re
 from collections import Counter, OrderedDict, defaultdict, deque
 from collections.abc import Callable
 from contextlib import suppress
@@ -32,6 +35,7 @@ from types import (
     CellType,
     CodeType,
     FunctionType,
+    MappingProxyType,
     MemberDescriptorType,
     MethodType,
     ModuleType,
@@ -39,6 +43,8 @@ from types import (
 )
 from typing import Any, NamedTuple, TypeVar
 from uuid import UUID
+
+from faultlab.sim.sentinels import Sentinels
 
 STANDARD_TYPE, OBJECT, TUPLE, ENUM, NAME = "standard", "object", "tuple", "enum", "name"
 FUNCTION, METHOD, OWN = "function", "method", "own"
@@ -83,6 +89,10 @@ class Own:
     __slots__ = ()
     _own_name: str
 
+    def __init_subclass__(cls, **options: Any) -> None:
+        super().__init_subclass__(**options)
+        SENTINELS.searched.clear()
+
 
 class SteadyDefaults(defaultdict[Any, Any]):
     """A defaultdict that doesn't grow when it's read, so that a property can't change the state that it looks at."""
@@ -121,6 +131,12 @@ STANDARD: dict[type, tuple[Callable[[Any], tuple[Any, ...]], Callable[..., Any]]
     date: (lambda v: (v.year, v.month, v.day), date),
     datetime: (lambda v: (v.isoformat(),), datetime.fromisoformat),
     partial: (lambda v: (v.func, v.args, v.keywords), lambda call, args, named: partial(call, *args, **named)),
+    re.Pattern: (lambda v: (v.pattern, v.flags), re.compile),
+    # Only the garbage collector reveals the mapping behind a proxy, which another field may share.
+    MappingProxyType: (lambda v: tuple(gc.get_referents(v)), MappingProxyType),
+    logging.Logger: (lambda v: (v.name,), logging.getLogger),
+    logging.RootLogger: (lambda v: (), logging.getLogger),
+    logging.LoggerAdapter: (lambda v: (v.logger, v.extra), logging.LoggerAdapter),
 }
 
 # The types that a class may extend, most specific first, and how to read the contents as exactly that type.
@@ -142,6 +158,10 @@ CONTENTS: dict[type, Callable[[Any], Any]] = {
 IMMUTABLE_BASES = (tuple, frozenset, bytes, int, float, str)
 # Their classes are written in Python, but stand for threads, files, and other things outside the node.
 _RESOURCES = {"asyncio", "concurrent", "logging", "multiprocessing", "queue", "subprocess", "tempfile", "threading"}
+_ADVICE = {
+    "object": "an anonymous object() can't be copied; use None, an enum member, or a module-level constant",
+    "Random": "Random objects can't be copied; use ctx.random",
+}
 _HEAP_TYPE, _IMMUTABLE_TYPE = 1 << 9, 1 << 8
 
 
@@ -214,6 +234,22 @@ def set_attributes(value: Any, slots: dict[str, Any], attributes: dict[str, Any]
         object.__getattribute__(value, "__dict__").update(rest)
 
 
+@per_class
+def compares_by_identity(kind: Any) -> bool:
+    """Whether an instance of this class can be a sentinel, provided that it has no attributes."""
+    if kind is object:
+        return True
+    return kind.__eq__ is object.__eq__ and not issubclass(kind, Described) and layout(kind)[:2] == (OBJECT, None)
+
+
+def _is_stateless(value: Any) -> bool:
+    kind = type(value)
+    return compares_by_identity(kind) and not attributes_of(value, slots_of(kind))
+
+
+SENTINELS = Sentinels(_is_stateless, Own)
+
+
 def take_apart(value: Any) -> Parts:
     """The parts of a value, which still belong to it. Raises `Unsupported` for a lock, a file, a generator, etc."""
     kind = type(value)
@@ -223,7 +259,10 @@ def take_apart(value: Any) -> Parts:
         kind = defaultdict
     form, base, slots, _frozen = layout(kind)
     if form == OBJECT:
-        return Parts(form, kind, (CONTENTS[base](value),) if base else (), attributes_of(value, slots))
+        attributes = attributes_of(value, slots)
+        if not attributes and SENTINELS.name(value):
+            return Parts(NAME, value, (), {})
+        return Parts(form, kind, (CONTENTS[base](value),) if base else (), attributes)
     if form == TUPLE:
         extra = attributes_of(value, slots)
         return Parts(form, kind, (extra,) if extra else (), dict(zip(kind._fields, tuple.__iter__(value), strict=True)))
@@ -253,7 +292,7 @@ def _code(value: Any) -> Parts:
     kind = type(value)
     if kind is FunctionType and "<" in value.__qualname__:
         return _function(value)
-    if kind is FunctionType or issubclass(kind, type):
+    if kind is FunctionType or issubclass(kind, type) or SENTINELS.name(value):
         return Parts(NAME, value, (), {})
     if kind is MethodType or kind is BuiltinFunctionType:
         owner = value.__self__
@@ -264,7 +303,7 @@ def _code(value: Any) -> Parts:
         for name in itertools.chain([getattr(value, "__name__", "")], aliases):
             if getattr(owner, name, None) == value:
                 return Parts(METHOD, MethodType, (owner, name), {})
-    raise Unsupported(f"{kind.__name__} objects can't be copied")
+    raise Unsupported(_ADVICE.get(kind.__name__, f"{kind.__name__} objects can't be copied"))
 
 
 def _function(function: Any) -> Parts:
@@ -337,6 +376,7 @@ def filled(kind: Any, base: Any, contents: Any) -> Any:
 
 def short_name(kind: Any) -> str:
     """The name of `Parts.kind` for people: "Entry" for a class whose full name is "raft:Raft.Entry#2"."""
-    if type(kind) is not str:
+    name = kind if type(kind) is str else SENTINELS.name(kind)
+    if name is None:
         return str(kind.__name__)
-    return kind.partition("#")[0].rpartition(":")[2].rpartition(".")[2]
+    return name.partition("#")[0].rpartition(":")[2].rpartition(".")[2]

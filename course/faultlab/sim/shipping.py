@@ -15,7 +15,7 @@ from typing import Any
 
 from faultlab.sim.codec import pack
 from faultlab.sim.messages import msg
-from faultlab.sim.parts import METHOD, STANDARD_TYPE
+from faultlab.sim.parts import METHOD, SENTINELS, STANDARD_TYPE, short_name
 from faultlab.sim.plain import literal, objects_in, plain
 
 NAME_CHARS_MAX = 100
@@ -62,6 +62,8 @@ def _constant(name: str, value: Any, parts: dict[str, str]) -> str:
         objects = list(objects_in(plain(value)))
     except TypeError as error:
         raise NoSource(msg("{name} can't be copied to another process", name=name)) from error
+    if any(SENTINELS.name(found.kind) for found in objects):
+        raise NoSource(msg("{name} can't be copied to another process", name=name))
     if not objects:
         return literal(value)
     kinds = dict.fromkeys(found.kind for found in objects if found.form not in (STANDARD_TYPE, METHOD))
@@ -88,6 +90,8 @@ def _collect(name: str, item: Any, names: Mapping[str, Any], parts: dict[str, st
                 _collect(used, names[used], names, parts)
         parts.pop(name)
         parts[name] = source
+    elif SENTINELS.name(item) and short_name(item) == name:
+        parts[name] = f"{name} = object.__new__({_expression(type(item), parts)})"
     else:
         parts[name] = f"{name} = {_constant(name, item, parts)}"
 

@@ -93,10 +93,16 @@ class _ByValue(StandIn):
         return hash(self._key())
 
 
-class _Code(_ByValue):
+class _Callable:
     def __call__(self, *args: Any, **named: Any) -> Any:
         # A KeyError makes a defaultdict with this factory behave like a dict.
         raise KeyError(f"the code of {self!r} isn't available here")
+
+
+class _Container(StandIn):
+    # A subclass of list, dict, or set may define `__hash__` and serve as a key.
+    def __hash__(self) -> int:
+        return hash(fingerprint(self._parts.args[0]))
 
 
 class _NamedTuple(StandIn, tuple[Any, ...]):
@@ -118,6 +124,9 @@ def put_together(parts: Parts) -> Any:
         # A method of the node is a stand-in in every copy, and real again once the copy is given to a node.
         real = isinstance(args[0], Own) or (type(kind) is not str and not isinstance(args[0], StandIn))
         return build(parts) if real else _stand_in(parts._replace(kind="method"))
+    if kind is defaultdict and args and isinstance(args[0], StandIn) and not callable(args[0]):
+        # The factory is a partial or an object with `__call__`.
+        parts = parts._replace(args=(_stand_in(args[0]._parts, is_factory=True), *args[1:]))
     return _stand_in(parts) if type(kind) is str else build(parts)
 
 
@@ -129,7 +138,7 @@ def from_untrusted(parts: Parts) -> Any:
         kind, signatures = _CONTAINERS[name]
         valid = ((object, *types[1:]) if kind is defaultdict else types) in signatures
         if valid and (not attributes or kind is SimpleNamespace):
-            return build(parts._replace(kind=kind))
+            return put_together(parts._replace(kind=kind))
     elif form == NAME and name in _FACTORIES and not args and not attributes:
         return _FACTORIES[name]
     elif len(name) <= NAME_CHARS_MAX and name.isprintable() and _well_formed(parts, types):
@@ -152,16 +161,18 @@ def _well_formed(parts: Parts, types: tuple[type, ...]) -> bool:
     return form in (STANDARD_TYPE, FUNCTION) or (form in (NAME, OWN) and not types and not attributes)
 
 
-def _stand_in(parts: Parts) -> Any:
+def _stand_in(parts: Parts, is_factory: bool = False) -> Any:
     form, name, args, attributes = parts
+    mixins = (_Callable,) if is_factory or form in (NAME, FUNCTION, METHOD) else ()
     made: Any
     if form == TUPLE:
-        made = _class(short_name(name), _NamedTuple)(attributes.values())
+        made = _class(short_name(name), *mixins, _NamedTuple)(attributes.values())
     elif form in (OBJECT, ENUM) and args:
         base = defaultdict if isinstance(args[0], defaultdict) else type(args[0])
-        made = filled(_class(short_name(name), StandIn, base), base, args[0])
+        parent = StandIn if base in IMMUTABLE_BASES else _Container
+        made = filled(_class(short_name(name), *mixins, parent, base), base, args[0])
     else:
-        made = _class(short_name(name), _Code if form in (NAME, FUNCTION, METHOD) else _ByValue)()
+        made = _class(short_name(name), *mixins, _ByValue)()
     made._parts = parts
     return made
 

@@ -5,6 +5,7 @@ fields for every step. Both must behave the same, so the fields also describe ho
 
 - A reference to the node or its `ctx`, including a bound method, is a stand-in until the fields go into a node again.
 - If one mutable object is reachable in several ways, the extra field `SHARED` lists the paths to it.
+- If pending timers are named by enum members or other subclasses of str, the extra field `TIMERS` holds those names.
 """
 
 from __future__ import annotations
@@ -32,8 +33,8 @@ from faultlab.sim.parts import (
 from faultlab.sim.plain import ATOMS, SCALARS, Plain, Visited, copied, rejection
 from faultlab.sim.standins import put_together
 
-# No attribute can have this name.
-SHARED = "(shared)"
+# No attribute can have these names.
+SHARED, TIMERS = "(shared)", "(timers)"
 
 Path = tuple[Any, ...]
 
@@ -56,6 +57,8 @@ def fields_of(node: Any, ctx: Any) -> dict[str, Plain]:
         raise rejection(error, ctx.name, "store", f"self.{name}") from None
     if len(visited) > len(set(map(id, visited))) and (shared := _shared_paths(state)):
         fields[SHARED] = shared
+    if ctx._typed_timers:
+        fields[TIMERS] = dict(ctx._typed_timers)
     return fields
 
 
@@ -66,6 +69,8 @@ def restore(node: Any, ctx: Any, fields: Mapping[str, Plain]) -> None:
     state = {}
     for name, value in fields.items():
         state[name] = value if type(value) in ATOMS else copied(value, 0, visited)
+    if TIMERS in state:
+        ctx._typed_timers = state.pop(TIMERS)
     if SHARED in state:
         state = _reconnected(state, state.pop(SHARED))
     set_attributes(node, slots_of(type(node)), state)
@@ -73,7 +78,9 @@ def restore(node: Any, ctx: Any, fields: Mapping[str, Plain]) -> None:
 
 def visible(fields: dict[str, Plain]) -> dict[str, Plain]:
     """The fields that a trace or a property shows."""
-    return {name: value for name, value in fields.items() if name != SHARED} if SHARED in fields else fields
+    if SHARED in fields or TIMERS in fields:
+        return {name: value for name, value in fields.items() if name not in (SHARED, TIMERS)}
+    return fields
 
 
 def _is_mutable(value: Any) -> bool:

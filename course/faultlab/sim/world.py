@@ -36,7 +36,7 @@ from faultlab.sim.host import FAILURES, Abort, Elsewhere, Step, failure, made_by
 from faultlab.sim.latency import Constant
 from faultlab.sim.limit import Watchdog
 from faultlab.sim.messages import nmsg
-from faultlab.sim.node import CANCEL, NOTE, REFUSE, SEND, TIMER, Context, Factory, Node, demand_end
+from faultlab.sim.node import CANCEL, NOTE, REFUSE, SEND, TIMER, Context, Factory, Node, demand_end, fired
 from faultlab.sim.parts import slots_of
 from faultlab.sim.plain import ATOMS, Plain, copied
 from faultlab.sim.properties import Property, judge
@@ -449,7 +449,7 @@ class World:
             return
         del slot.timers[timer]
         self._log("timer", slot.name, detail=timer)
-        self._handle(slot, slot.node.on_timer, timer)
+        self._handle(slot, slot.node.on_timer, fired(slot.ctx, timer))
 
     def _fail(self, slot: _Slot, error: BaseException, handler: str) -> None:
         """Rule 3: the node has crashed; what its handler wanted is dropped."""

@@ -3,7 +3,9 @@
 import json
 import sys
 from collections import Counter, OrderedDict, defaultdict, deque
-from types import SimpleNamespace
+from contextlib import suppress
+from functools import partial
+from types import MappingProxyType, SimpleNamespace
 
 import pytest
 from hypothesis import given, settings
@@ -23,13 +25,17 @@ CLASSES = Classes(values.SUPPORTED)
 seeded = settings(max_examples=examples(60), deadline=None, derandomize=True)
 
 atoms = st.none() | st.booleans() | st.integers() | st.floats(allow_nan=False) | st.text(max_size=3)
-atoms |= st.binary(max_size=3) | st.sampled_from([Role.LEADER, Level.HIGH, Kind.PING, Access(3)])
+atoms |= st.binary(max_size=3) | st.sampled_from([Role.LEADER, Level.HIGH, Kind.PING, Access(3), values.NOBODY])
 keys = atoms | atoms.map(Entry) | atoms.map(Update) | st.frozensets(atoms, max_size=2)
 
 
 def containers(inside):
     lists, dicts = st.lists(inside, max_size=3), st.dictionaries(keys, inside, max_size=3)
+    factories = inside.map(values.Maker) | inside.map(lambda item: Helper(item).get)
+    factories |= inside.map(lambda item: partial(Log, item))
     return st.one_of(
+        st.builds(defaultdict, factories, dicts),
+        dicts.map(MappingProxyType),
         st.builds(lambda kind, items: kind(items), st.sampled_from([list, tuple, deque]), lists),
         st.builds(lambda kind, items: kind(items), st.sampled_from([dict, set, OrderedDict, Counter]), dicts),
         st.builds(lambda kind, item: kind(item), st.sampled_from([Entry, Update, Helper, Slotted, Log]), inside),
@@ -51,6 +57,17 @@ def test_a_value_survives_every_round_trip(value):
     for stand_in in (unpack(data), from_literal(literal(value))):
         assert (literal(stand_in), readable(stand_in)) == (literal(value), readable(value))
     assert len(literal(value).splitlines()) == 1
+
+
+@pytest.mark.parametrize("name", values.SUPPORTED)
+def test_whatever_is_packed_unpacks_without_classes_even_as_a_key_or_a_factory(name):
+    value = values.SUPPORTED[name]()
+    for item in [value, *value] if type(value) is list else [value]:
+        places = [item, defaultdict(item)] if callable(item) else [item]
+        with suppress(TypeError):  # not every value can be a key
+            places.append(plain({item: 1}))
+        data = pack(places, [10**6])
+        assert pack(plain(unpack(data))) == data
 
 
 junk = st.none() | st.integers(-1, 3) | st.sampled_from([*"ltsdfibox", *FORMS, "deque", "Counter", "name", "__class__"])

@@ -32,6 +32,22 @@ def test_every_engine_rejects_a_value_with_the_same_line(name):
     values.check_unsupported(name)
 
 
+def test_names_can_be_enums_and_sentinels_keep_their_identity():
+    values.check_names_and_identity()
+
+
+def test_a_sentinel_is_found_in_code_that_belongs_to_no_module_and_after_a_rerun():
+    scope = {"__name__": "notebook", "Node": Node, "Nobody": values.Nobody}
+    for _run in range(2):
+        exec("A, B = object(), Nobody()\nclass Keeps(Node):\n    def on_start(self, ctx): self.x = [A, B]", scope)
+        assert simulate({"A": scope["Keeps"]}, 1).at(1)["A"]["x"] == [scope["A"], scope["B"]]
+
+
+def test_an_empty_object_without_a_name_is_still_copied():
+    original = values.Nobody()
+    assert plain(original) is not original
+
+
 def test_a_socket_in_a_call_is_rejected_with_its_path():
     with socket.socket() as unconnected, pytest.raises(TypeError) as caught:
         Client("ann", ["x", Helper(unconnected)], "A")
@@ -313,13 +329,18 @@ Point = namedtuple("Point", "x y")
     "@dataclass(frozen=True)\nclass Vote:\n    limit: ClassVar[int] = 3\n    term: int = 2\n",
     """
 FIRST = Vote()
+class Nobody:
+    pass
+NOBODY = Nobody()
+MISSING = object()
 class Voter(Node):
     def on_start(self, ctx):
         self.role, self.votes, self.ids, self.heap = Role.FOLLOWER, defaultdict(lambda: 0), count(), []
+        self.leader, self.last = NOBODY, MISSING
         ctx.broadcast(FIRST)
 
     def on_message(self, ctx, sender, message):
-        if message == Vote():
+        if message == Vote() and self.leader is NOBODY and self.last is MISSING:
             self.role = Role.LEADER
             self.votes[message] += 1
             heappush(self.heap, Point(next(self.ids), message.limit))

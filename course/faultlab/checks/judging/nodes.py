@@ -31,7 +31,7 @@ from faultlab.sim.host import HANDLERS, LINE_CHARS_MAX, Abort, Elsewhere, Handle
 from faultlab.sim.messages import Message
 from faultlab.sim.node import Context, Factory
 from faultlab.sim.plain import Plain
-from faultlab.sim.state import SHARED
+from faultlab.sim.state import SHARED, TIMERS
 from faultlab.sim.world import WorldContext
 
 GUESSES_MAX = 24
@@ -148,8 +148,8 @@ class RemoteNode(Elsewhere):
             node._ahead.append((one, result))
 
 
-# A field such as `self.on_message = self.follow` must not replace a method here. Only the host needs `SHARED`.
-_HIDDEN = frozenset({SHARED, *(name for name, member in vars(RemoteNode).items() if callable(member))})
+# A field such as `self.on_message = self.follow` must not replace a method here. The other two are for the host.
+_HIDDEN = frozenset({SHARED, TIMERS, *(name for name, member in vars(RemoteNode).items() if callable(member))})
 
 
 def remote_factory(subject: Subject, ref: Ref) -> Factory:

@@ -26,6 +26,7 @@ from faultlab.live.nodes import delta
 from faultlab.live.nodes.draft import Draft
 from faultlab.live.nodes.matching import same
 from faultlab.sim.codec import Classes
+from faultlab.sim.node import with_text_keys
 from faultlab.sim.plain import checked
 
 FILE_NAME = "disk.log"
@@ -74,8 +75,8 @@ class Disk:
 
         Raises TypeError for a value that can't be stored and DiskError if the write fails. Both keep the old contents.
         """
-        if wrong := set(map(type, draft)) - {str}:
-            raise TypeError(f"a key of ctx.disk must be a str, not {wrong.pop().__name__}")
+        if set(map(type, draft)) - {str}:
+            draft = with_text_keys(draft)
 
         def copy(values: dict[str, Any]) -> dict[str, Any]:
             return {name: checked(value, owner, "store", f"ctx.disk[{name!r}]") for name, value in values.items()}

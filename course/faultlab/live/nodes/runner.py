@@ -26,7 +26,7 @@ from faultlab.live.nodes.disk import Disk
 from faultlab.sim.codec import Classes, pack, unpack
 from faultlab.sim.host import HANDLERS, Outcome, failure, made_by
 from faultlab.sim.messages import msg
-from faultlab.sim.node import CANCEL, REFUSE, REPLY, SEND, TIMER, Context, Effect, Factory, Node, demand_end
+from faultlab.sim.node import CANCEL, REFUSE, REPLY, SEND, TIMER, Context, Effect, Factory, Node, demand_end, fired
 
 Frame = list[Any]
 VALUE_BYTES_MAX = 64 * 2**20
@@ -266,7 +266,7 @@ class Runner:
 
     def _fire(self, timer: str) -> None:
         del self._timers[timer]
-        self._handle(["timer", timer], timer)
+        self._handle(["timer", timer], fired(self.ctx, timer))
 
     def _crash(self, event: Frame, handler: str, error: BaseException) -> None:
         self.stop()

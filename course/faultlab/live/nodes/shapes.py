@@ -37,8 +37,15 @@ def is_frozen(kind: type) -> bool:
 
 
 def same_class(left: Any, right: Any) -> bool:
-    """Stand-ins for different classes can have the same type, so they're compared by their full names."""
-    return type(left) is type(right) and (not isinstance(left, StandIn) or left._parts[:2] == right._parts[:2])
+    """Stand-ins for different classes can have the same type, so they're compared by their full names.
+
+    A sentinel counts as a class of its own.
+    """
+    if type(left) is not type(right):
+        return False
+    if isinstance(left, StandIn):
+        return left._parts[:2] == right._parts[:2]
+    return not parts.compares_by_identity(type(left)) or parts.SENTINELS.name(left) == parts.SENTINELS.name(right)
 
 
 def split(value: Any) -> tuple[list[Any] | None, list[Any]]:
@@ -78,6 +85,8 @@ def columns(kind: Any, values: list[Any]) -> Iterator[list[Any]]:
     if form == parts.STANDARD_TYPE or base not in (None, tuple) or issubclass(kind, StandIn):
         yield from _columns_of_parts(values)
         return
+    if parts.compares_by_identity(kind):
+        yield list(map(parts.SENTINELS.name, values))
     try:
         fields = [list(map(slot.__get__, values)) for slot in slots.values()]
     except AttributeError:  # a slot without a value

@@ -28,7 +28,7 @@ from faultlab.models.raft import Raft
 from faultlab.sim import Client, Node, Trace, judge, simulate
 from faultlab.sim.history import linearizable
 from tests.protocols import ChangRoberts
-from tests.values import SUPPORTED, fingerprint
+from tests.values import SUPPORTED, Stylish, fingerprint
 
 pytestmark = pytest.mark.slow
 LONG_S = 60.0
@@ -563,6 +563,11 @@ def test_every_value_that_the_simulator_supports_survives_tcp_a_restart_and_the_
         *expected.values()
     ]
     assert {key[5:]: fingerprint(value) for key, value in trace.state(len(trace) - 1)["A"].items()} == expected
+
+
+def test_names_can_be_enums_and_sentinels_keep_their_identity():
+    with NodeCluster({"B": Stylish}) as cluster:
+        assert list(tell(cluster, "B", "go")) == [True] * 6
 
 
 def test_messages_from_on_start_are_not_lost():

@@ -1,0 +1,81 @@
+"""Sentinels: objects such as `NOBODY = object()`, which have no state and are compared with `is`.
+
+A copy would be a different object, so a sentinel is kept and sent by name, like a class. It gets that name from the
+global variable or class attribute that holds it.
+"""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from itertools import repeat
+from operator import is_
+from types import FunctionType, ModuleType
+from typing import Any
+
+# IPython keeps its last results in these.
+_TEMPORARY = ("_", "__", "___")
+
+
+class Sentinels:
+    """The names of the sentinels in this process. `qualifies` tells whether an object could be one."""
+
+    def __init__(self, qualifies: Callable[[Any], bool], base: type) -> None:
+        self._qualifies, self._base = qualifies, base
+        # The object is kept too, or Python could reuse its ID.
+        self._by_id: dict[int, tuple[Any, str]] = {}
+        self.by_name: dict[str, Any] = {}
+        # The classes whose instances were looked for since the last subclass of `base` was defined.
+        self.searched: set[type] = set()
+
+    def name(self, value: Any) -> str | None:
+        """The full name of a sentinel, such as "raft:Raft.NOBODY", or None for any other value."""
+        if not self._qualifies(value):
+            return None
+        if id(value) not in self._by_id:
+            kind = type(value)
+            home = getattr(sys.modules.get(kind.__module__), "__dict__", {})
+            # Most instances of an empty class are ordinary messages, which mustn't cost a search each.
+            if kind is object or kind not in self.searched or any(map(is_, list(home.values()), repeat(value))):
+                self.searched.add(kind)
+                self.near([*_subclasses(self._base), kind])
+        return self._by_id.get(id(value), (None, None))[1]
+
+    def near(self, code: Iterable[Any]) -> dict[str, Any]:
+        """Register and return the sentinels in these classes and functions, their modules, and what those import."""
+        found: dict[str, Any] = {}
+        for prefix, namespace in _namespaces(code):
+            for key, value in list(namespace.items()):
+                if self._qualifies(value) and type(key) is str and key not in _TEMPORARY:
+                    found.setdefault(prefix + key, value)
+                    self._by_id.setdefault(id(value), (value, prefix + key))
+        self.by_name.update(found)
+        return found
+
+
+def _subclasses(base: type) -> list[type]:
+    return [kind for child in type.__subclasses__(base) for kind in (child, *_subclasses(child))]
+
+
+def _namespaces(code: Iterable[Any]) -> Iterator[tuple[str, Mapping[str, Any]]]:
+    """The globals and class attributes around some code, each with the prefix of its full names."""
+    classes = {id(item): item for item in code if issubclass(type(item), type) or type(item) is FunctionType}
+    members = [member for item in classes.values() for member in (item, *vars(item).values())]
+    # A notebook's globals may belong to no module, so functions are asked first.
+    scopes = {id(item.__globals__): item.__globals__ for item in members if type(item) is FunctionType}
+    modules = [sys.modules.get(item.__module__) for item in classes.values()]
+    scopes |= {id(vars(module)): vars(module) for module in modules if module is not None}
+    own = [scope for scope in scopes.values() if not _is_library(scope.get("__name__"))]
+    members += [value for scope in own for value in list(scope.values())]
+    imported = [vars(item) for item in members if type(item) is ModuleType and not _is_library(item.__name__)]
+    for scope in {id(scope): scope for scope in own + imported}.values():
+        yield f"{scope.get('__name__')}:", scope
+    for kind in {id(item): item for item in members if issubclass(type(item), type)}.values():
+        if not _is_library(kind.__module__):
+            yield f"{kind.__module__}:{kind.__qualname__}.", vars(kind)
+
+
+def _is_library(module: Any) -> bool:
+    # Code that's run without a `__name__` appears to be in `builtins`.
+    standard = module != "builtins" and str(module).partition(".")[0] in sys.stdlib_module_names
+    return standard or str(module).startswith("faultlab.sim.")
