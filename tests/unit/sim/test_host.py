@@ -125,7 +125,7 @@ class Wrong(Node):
         ("exit", "SystemExit in on_message"),
         (
             "keep",
-            "TypeError in on_message: A can't store self.file: object objects can't be copied",
+            "TypeError in on_message: A can't store self.file: an anonymous object()",
         ),
         ("deep", "RecursionError in on_message"),
     ],

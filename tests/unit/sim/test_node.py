@@ -129,7 +129,7 @@ def test_the_keys_of_a_disk_are_texts(ctx):
 
 def test_an_unsupported_value_on_the_disk_is_rejected(ctx):
     ctx.disk["x"] = object()
-    with pytest.raises(TypeError, match=r"A can't store ctx.disk\['x'\]: object objects"):
+    with pytest.raises(TypeError, match=r"A can't store ctx.disk\['x'\]: an anonymous object"):
         ctx.commit()
 
 

@@ -97,7 +97,7 @@ def test_the_infinities_are_plain_data():
     assert from_literal(literal([math.inf, -math.inf])) == [math.inf, -math.inf]
 
 
-@pytest.mark.parametrize("value", [object(), ..., iter([]), math, {}.keys(), ValueError(), Random()])
+@pytest.mark.parametrize("value", [..., iter([]), math, {}.keys(), ValueError(), Random()])
 def test_an_object_is_refused_by_the_name_of_its_class(value):
     for function in (plain, literal):
         with pytest.raises(TypeError, match=f"{type(value).__name__} objects can't be copied"):

@@ -61,7 +61,7 @@ def test_lists_become_tuples_so_that_an_operation_can_be_hashed_and_compared():
     [
         ({"call": ()}, "A: a call must be a tuple that starts with the operation's name"),
         ({"call": (1, "x")}, "A: a call must be a tuple that starts with the operation's name"),
-        ({"call": ("write", "x", object())}, "A: unsupported value in .* object objects can't be copied"),
+        ({"call": ("write", "x", object())}, "A: unsupported value in .* object.. can't be copied"),
         ({"result": [iter(())]}, "A: unsupported value in .* or its result"),
         ({"call": "read"}, "A: a call must be a tuple that starts with the operation's name"),
         ({"called_s": 2, "returned_s": 1}, "A: read x → 5: returned_s must be finite and at least 2, not 1"),
