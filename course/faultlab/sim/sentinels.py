@@ -54,7 +54,8 @@ class Sentinels:
 
 
 def _subclasses(base: type) -> list[type]:
-    return [kind for child in type.__subclasses__(base) for kind in (child, *_subclasses(child))]
+    children: list[type] = base.__subclasses__()
+    return [kind for child in children for kind in (child, *_subclasses(child))]
 
 
 def _namespaces(code: Iterable[Any]) -> Iterator[tuple[str, Mapping[str, Any]]]:
