@@ -641,7 +641,7 @@ def test_a_handler_that_raises_violates_a_property_of_every_exploration(handler)
 @pytest.mark.parametrize(
     ("field", "words"),
     [
-        (object(), "self.x: object"),
+        (object(), "self.x: an anonymous object"),
         (float("nan"), "NaN"),
         ({1: [object()]}, "object"),
         (iter([]), "list_iterator"),
