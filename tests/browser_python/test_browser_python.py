@@ -73,6 +73,13 @@ def test_nodes_can_use_the_same_values_as_in_jupyter(python: Path, tmp_path: Pat
     assert [cell["error"] or None for cell in ran(python, tmp_path, [[table, *checks]])] == [None] * 4
 
 
+def test_the_drill_shows_its_recording_after_a_check_has_replaced_the_locks(python: Path, tmp_path: Path) -> None:
+    drill = "from faultlab.live import kill_leaders\nprint(kill_leaders(dict))"
+    cells = ran(python, tmp_path, [["from faultlab.sim import lanes\nlanes.use_locks()", drill]])
+    assert [cell["error"] for cell in cells] == ["", ""]
+    assert "Your code didn't run" in cells[1]["said"]
+
+
 def test_an_exercise_is_checked_with_calls_that_overlap(python: Path, tmp_path: Path) -> None:
     """A lock that is held during a request, an endless loop, and a server that a browser cannot start."""
     answers = build.in_language(build.read_source(build.ROOT / build.ASSIGNMENTS / "3.2-resilience.md"), "en").cells

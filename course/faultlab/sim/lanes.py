@@ -178,6 +178,9 @@ class _StackLock:
     def __exit__(self, *exc: object) -> None:
         self.release()
 
+    def _at_fork_reinit(self) -> None:
+        """A browser never forks, but `concurrent.futures` looks this up when it's imported."""
+
     # What `threading.Condition` asks of a lock.
 
     def _is_owned(self) -> bool:
