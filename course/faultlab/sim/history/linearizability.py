@@ -36,6 +36,7 @@ MODEL = "linearizable"
 # Enough to finish every object of a short history, so its verdict names the earliest failure of all.
 FIRST_ROUND_STEPS = 4_096
 STEPS_PER_OPERATION = 200
+TURN_STEPS = 1_024
 # Backtracking has less overhead, and a history this short can't make it blow up.
 SHORT_HISTORY = 10
 
@@ -84,6 +85,8 @@ class _Object:
         # A subclass of Register may change the rules that the sweep relies on.
         self._sweep = RegisterSweep(timeline, spec) if type(spec) is Register and len(indices) > SHORT_HISTORY else None
         self.search: Search = self._sweep or self._backtracking
+        # A turn carries over between rounds, so the steps that an object needs don't depend on the other objects.
+        self._turn, self._turn_left = self.search, 0
 
     def advance(self, steps: int) -> int:
         """Continue for at most `steps` steps, and return how many it took."""
@@ -94,9 +97,13 @@ class _Object:
         while taken < steps and self.search.status == UNKNOWN:
             # With dozens of concurrent clients, the frontier explodes, but backtracking may still find an order. It
             # gets as many steps as the sweep has taken beyond its allowance.
-            overrun = sweep.steps - STEPS_PER_OPERATION * sweep.reached
-            search = backtracking if overrun > backtracking.steps else sweep
-            taken += search.advance(min(steps - taken, FIRST_ROUND_STEPS // 4))
+            if self._turn_left <= 0:
+                overrun = sweep.steps - STEPS_PER_OPERATION * sweep.reached
+                self._turn, self._turn_left = backtracking if overrun > backtracking.steps else sweep, TURN_STEPS
+            search = self._turn
+            advanced = search.advance(min(steps - taken, self._turn_left))
+            taken += advanced
+            self._turn_left -= advanced
             if search.status != UNKNOWN or search.reached > self.search.reached:
                 self.search = search
         return taken
