@@ -13,6 +13,7 @@ KINDS = list(KIND_NAMES)
 NODES = """
 from faultlab.i18n import use_language
 from faultlab.sim import Client, Network, Node, always, crash, partition, pause, restart, simulate, judge, sometimes
+from faultlab.sim.latency import Constant
 from faultlab.widgets import trace_panel, world_panel
 from faultlab.widgets.panel import outcome, preset, question
 from faultlab.widgets.player import page, save_page
@@ -483,3 +484,9 @@ def test_two_views_of_a_panel_and_a_page_that_is_loaded_again_show_the_same_run(
     act_and_wait(again, lambda: again.locator('[data-remove="0"]').click())
     assert state_of(again)["faults"] == []
     assert not notebook.complaints
+
+
+@pytest.mark.parametrize(("latency_s", "mode"), [(0.001, "rows"), (0.01, "scale")])
+def test_a_run_with_loopback_latencies_opens_one_event_per_row(player, latency_s, mode):
+    _notebook, panel = player(f"trace_panel(simulate(nodes, 1, network=Network(Constant({latency_s}))))")
+    assert panel.locator('[data-action="mode"]').input_value() == mode

@@ -20,7 +20,7 @@ import { mountPanel } from "../shell.js";
 import { faultActions, makeSchedule } from "./faults.js";
 import { makeMessages } from "./messages.js";
 import { fillSigns } from "./signs.js";
-import { Axis, usualScale, ZOOM_STEP } from "./space.js";
+import { Axis, isSparse, usualScale, ZOOM_STEP } from "./space.js";
 import { makeFields, makeFindings } from "./states.js";
 import { below, causalPast, eventText, GROUPS, indexAt, K, messagesBetween, nextOf, receiveTrace, roleField, stateAt } from "./trace.js";
 
@@ -84,7 +84,7 @@ class TracePlayer {
     this.trace = trace;
     trace.roleField = roleField(trace, this.spec.roles);
     if (first || this.home) {
-      this.mode = trace.untimed ? "rows" : this.mode;
+      this.mode = trace.untimed || (first && isSparse(trace)) ? "rows" : this.mode;
       this.scale = usualScale(trace);
     }
     this.axis = new Axis(trace, this.mode, this.scale);

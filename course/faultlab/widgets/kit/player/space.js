@@ -15,10 +15,11 @@
 import { clamp, hatch, line, mark, marks, round, setAttributes, SHAPES, ticks, widthOf } from "../drawing.js";
 import { below, groupsOf, indexAt, K, messagesBetween, OF_CLIENTS, roleAt, rolesOf, statusAt } from "./trace.js";
 
-export const SPACE = { gutter: 60, header: 44, right: 10, row: 26, lead: 0.62, pad: 18, label: 15, clientShare: 0.6 };
+export const SPACE = { gutter: 66, header: 44, right: 10, row: 26, lead: 0.62, pad: 18, label: 15, clientShare: 0.6 };
 export const ZOOM_STEP = 1.6;
 // Shorter than this a line says nothing about its direction.
 const SLOPE_PX = 40;
+const FAST_LATENCY_S = 0.004;
 
 function columnsOf(trace, width) {
   const shares = trace.names.map((_, i) => (i < trace.nodes.length ? 1 : SPACE.clientShare));
@@ -32,6 +33,12 @@ export function usualScale(trace) {
   const span = trace.end || 1;
   const wanted = trace.latency > 0 ? SLOPE_PX / trace.latency : 400 / span;
   return clamp(wanted, 360 / span, 400_000 / span);
+}
+
+// On loopback, a message takes about a millisecond, so a real run that's drawn to scale is mostly blank.
+export function isSparse(trace) {
+  const fast = trace.latency > 0 && trace.latency < FAST_LATENCY_S;
+  return fast && usualScale(trace) * trace.end > trace.n * SPACE.row / 2;
 }
 
 export class Axis {
