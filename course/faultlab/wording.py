@@ -69,6 +69,8 @@ TITLES = {
     # Defined in the chapters
     "mutual exclusion": N_("mutual exclusion"),
     "the lock is granted": N_("the lock is granted"),
+    "linearizable": N_("the history is linearizable"),
+    "a read returns 1": N_("a read returns 1"),
     "one copy": N_("the history is linearizable"),
     "Bob reads 1": N_("Bob reads 1"),
 }
