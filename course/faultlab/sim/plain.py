@@ -6,7 +6,7 @@ Nodes can use everyday Python values, nested in any way:
 - deque, frozenset, defaultdict, Counter, OrderedDict, and the other standard types listed in `sim/parts.py`
 - dataclasses, enums, named tuples, and instances of other Python classes
 - classes, functions, and bound methods
-- sentinels such as a global `NOBODY = object()`, which keep their identity (`sim/sentinels.py`)
+- sentinels such as a global `MISSING = object()`, which keep their identity (`sim/sentinels.py`)
 
 A copy keeps its types, but shares nothing mutable with the original, so two nodes never hold the same list. It's made
 without calling `__init__` or `__post_init__`. What can't be copied raises a TypeError that says where it is: a lock, a

@@ -1,4 +1,4 @@
-"""Sentinels: objects such as `NOBODY = object()`, which have no state and are compared with `is`.
+"""Sentinels: objects such as `MISSING = object()`, which have no state and are compared with `is`.
 
 A copy would be a different object, so a sentinel is kept and sent by name, like a class. It gets that name from the
 global variable or class attribute that holds it.
@@ -29,7 +29,7 @@ class Sentinels:
         self.searched: set[type] = set()
 
     def name(self, value: Any) -> str | None:
-        """The full name of a sentinel, such as "raft:Raft.NOBODY", or None for any other value."""
+        """The full name of a sentinel, such as "raft:Raft.MISSING", or None for any other value."""
         if not self._qualifies(value):
             return None
         if id(value) not in self._by_id:
