@@ -316,6 +316,7 @@ def main() -> None:
             if message is None:
                 _exit(0)
             if message["op"] == "run_cell":
+                servant.forget_classes()
                 link.send(cells.run(message["id"], message["source"], message.get("timeout_s", DEFAULT_TIMEOUT_S)))
             elif message["op"] == "put":
                 put(message["name"], message["data"])

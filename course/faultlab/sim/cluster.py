@@ -179,6 +179,7 @@ class Cluster:
         self._locals, self._inputs, self._answers = (_Numbers(dict_order) for _table in range(3))
         # What properties see of each local state, message, and list of answers.
         self._views: list[NodeView] = []
+        self._sorted: dict[int, tuple[Plain, Plain]] = {}
         self._flights: dict[int, tuple[str, str, Plain]] = {}
         self._tellings: dict[int, tuple[tuple[Plain, ...], ...]] = {}
         _check_names(nodes, self.clients, groups := [tuple(group) for group in symmetry])
@@ -230,12 +231,14 @@ class Cluster:
         """The step that a host has to make for this local state and input."""
         node, event = self._inputs.items[what]
         state = self.local(local)
-        fields = {} if event[0] == "start" else state.fields
-        disk = {} if event == ("start", "empty") else state.disk
-        event = event[:1] if event[0] == "start" else event
+        fields, disk = state.fields, state.disk
         if not self.dict_order:
             # States that differ only in how a dict was filled are one state, so a handler is not to see how it was.
-            fields, disk, event = in_order(fields), in_order(disk), in_order(event)
+            if local not in self._sorted:
+                self._sorted[local] = in_order(fields), in_order(disk)
+            (fields, disk), event = self._sorted[local], in_order(event)
+        if event[0] == "start":
+            fields, disk, event = {}, {} if event[1] == "empty" else disk, event[:1]
         return {"name": self.names[node], "names": list(self.names), "fields": fields, "disk": disk, "event": event}
 
     def move(self, local: int, what: int) -> _Moved:

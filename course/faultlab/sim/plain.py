@@ -291,7 +291,8 @@ def in_order(value: Plain) -> Plain:
     """The same value with every dict filled in the order in which `literal` writes it."""
     kind = type(value)
     if kind is dict:
-        return {k: in_order(value[k]) for k in sorted(value, key=literal)}
+        keys = sorted(value, key=literal) if len(value) > 1 else value
+        return {k: item if type(item := value[k]) in ATOMS else in_order(item) for k in keys}
     if kind is list or kind is tuple:
         return kind([x if type(x) in ATOMS else in_order(x) for x in value])
     return value if kind in ATOMS or kind is set else rebuilt(value, in_order)

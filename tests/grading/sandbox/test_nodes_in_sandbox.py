@@ -344,3 +344,21 @@ def test_a_flood_of_state_ends_the_trial(worker: confined.ConfinedWorker) -> Non
     steppers = dict.fromkeys("ABC", Remote(Subject(channel), named("Lock")))
     with pytest.raises(SubjectLost):
         explore(dict.fromkeys("ABC", Node), crashes=3, steppers=steppers)
+
+
+def test_a_class_that_a_later_cell_redefines_replaces_the_old_one(worker, subject: Subject) -> None:
+    keeper = """
+class Keeper(Node):
+    def on_start(self, ctx):
+        ctx.send("A", Box())
+
+    def on_message(self, ctx, sender, message):
+        self.version = message.version()
+"""
+    assert worker.run_cell(keeper, 20.0).error == ""
+    for version in (1, 2):
+        box = f"class Box:\n    def version(self):\n        return {version}"
+        assert worker.run_cell(box, 20.0).error == ""
+        subject.forget()
+        trace = World({"A": remote_factory(subject, named("Keeper"))}, Scenario(1.0)).run().trace()
+        assert trace.at(1.0)["A"]["version"] == version

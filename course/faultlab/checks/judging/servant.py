@@ -148,6 +148,8 @@ class Servant:
         self._lookup = lookup
         self._objects: dict[int, Any] = {}
         self._hosts: dict[str, Any] = {}
+        # Finding a node's classes costs more than a short run, so they're kept from one test case to the next.
+        self._classes: dict[str, Classes] = {}
         self._numbers = itertools.count(1)
         self._asks = itertools.count(1)
         self._waiting: dict[int, Any] = {}
@@ -292,7 +294,7 @@ class Servant:
 
         key = str(target)
         if key not in self._hosts:
-            self._hosts[key] = hosts.Host(self._reference(target))
+            self._hosts[key] = self._new_host(target)
         host = self._hosts[key]
         packed: list[Any] = []
         left, until_s = ANSWER_ROOM, time.monotonic() + ANSWER_SECONDS
@@ -316,8 +318,20 @@ class Servant:
         if key not in self._hosts:
             from faultlab.checks.judging.world_steps import WorldHost
 
-            self._hosts[key] = WorldHost(self._reference(target))
+            self._hosts[key] = WorldHost(self._new_host(target))
         return self._hosts[key].run(steps)
+
+    def _new_host(self, target: Message) -> Any:
+        from faultlab.sim.host import Host
+
+        host = Host(self._reference(target))
+        if name := target.get("$name"):
+            host.classes = self._classes[name] = self._classes.get(name) or host.classes
+        return host
+
+    def forget_classes(self) -> None:
+        """Call this when the learner's code may have changed."""
+        self._classes = {}
 
     def _keep(self, item: Any) -> int:
         number = next(self._numbers)

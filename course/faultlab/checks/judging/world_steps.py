@@ -23,7 +23,6 @@ from faultlab.sim import host
 from faultlab.sim.codec import PACK_ROOM, pack, unpack
 from faultlab.sim.host import Host, Outcome, Step
 from faultlab.sim.limit import Watchdog
-from faultlab.sim.node import Factory
 
 STATE = ("fields", "disk")
 _SMALL = frozenset({type(None), bool, int, float, str})  # cheaper to send than to compare
@@ -36,10 +35,10 @@ Keys = dict[tuple[str, str], bytes | str]
 
 
 class WorldHost:
-    """Runs the steps of the nodes that `factory` makes, and keeps their state in between."""
+    """Runs the steps of a host's nodes, and keeps their state in between."""
 
-    def __init__(self, factory: Factory) -> None:
-        self._host = Host(factory)
+    def __init__(self, node_host: Host) -> None:
+        self._host = node_host
         # By node and version: a step with the node's state, the state of its random numbers, and its keys.
         self._versions: dict[str, dict[int, tuple[Step, Any, Keys]]] = {}
 
