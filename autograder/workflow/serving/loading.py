@@ -1,6 +1,6 @@
 """Find the learner's notebook and load a node class from it.
 
-The result is the class that "Run All Cells" would leave behind, but only the statements that it needs are run. They
+The result is the class that "Run All Cells" would leave behind, but only the statements it needs are run. They
 run in this process, without a sandbox, as they would in the learner's own kernel.
 """
 

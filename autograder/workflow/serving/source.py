@@ -36,7 +36,7 @@ class Statement:
 
 
 def read_statements(path: Path, parents: tuple[Path, ...] = ()) -> Iterator[Statement]:
-    """Yield a file's statements in order, with each `%run` replaced by the statements of the file that it runs."""
+    """Yield a file's statements in order, with each `%run` replaced by the target file's statements."""
     parents = (*parents, path.resolve())
     for origin, source in _cells(path):
         # Tracebacks quote lines from this cache, and the nodes' processes get a copy of it.

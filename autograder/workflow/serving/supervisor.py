@@ -87,7 +87,7 @@ def _reserved_ports(names: Sequence[str], first: int | None) -> Iterator[dict[st
                 text = N_("Can't use port {port}: {reason}. Choose another --port, or omit it to get free ports.")
                 raise CourseError(_(text, port=port, reason=error.strerror)) from error
             ports[name] = holder.getsockname()[1]
-        # Holding a port keeps it from being handed out while its node is down. Only Linux lets the node bind it too.
+        # Holding a port keeps it from being reassigned while its node is down. Only Linux lets the node bind it too.
         if sys.platform != "linux":
             stack.close()
         yield ports

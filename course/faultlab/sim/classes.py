@@ -1,4 +1,4 @@
-"""Names for classes and functions that are the same in every process, and the way back from a name to the class."""
+"""Names for classes and functions that are the same in every process, and lookup of a class by its name."""
 
 from __future__ import annotations
 

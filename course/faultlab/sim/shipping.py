@@ -31,8 +31,8 @@ def shipped(factory: Any) -> str:
     """Python source that defines `shipped_factory` in an empty module, with what it needs; NoSource if that is not
     possible.
 
-    A class of an importable module is imported. One of a notebook is sent as its text, together with the functions,
-    classes, modules and constants of the notebook that it names.
+    A class from an importable module is imported. A class from a notebook is sent as source code, along with the
+    functions, classes, modules, and constants it refers to.
     """
     parts: dict[str, str] = {}
     expression = _expression(factory, parts)

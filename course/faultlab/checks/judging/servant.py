@@ -18,7 +18,7 @@ both, so what a learner sees is what the grader sees:
    callbacks from there.
 5. A call can be bounded in the lines of Python that it goes through: that counts work without a clock, so it says the
    same on a busy machine. Code that means to can defeat it; all that it wins is to be slow.
-6. Steps of a node (`faultlab.sim.host`) come many at once, packed by `sim.codec`. Each fails alone; what would be too
+6. Steps of a node (`faultlab.sim.host`) arrive in batches, packed by `sim.codec`. Each fails alone; what would be too
    large for one answer, or takes too long, is left to the next. Values are rebuilt with the learner's classes here,
    and as inert stand-ins in the judge. A world's nodes keep their state here, so only changes cross (`world_steps.py`).
 7. A callback with a script (`scripts.py`) is answered here, and the next message reports the call.

@@ -67,7 +67,7 @@ class Call:
         self._wake.set()
 
     async def run(self, ask: Callable[[str], bool], timeout_s: float, deadline_s: float, retry: bool) -> Response:
-        """Make attempts of up to `timeout_s` each, for `deadline_s` in all. Without `retry`, make only one.
+        """Make attempts of up to `timeout_s` each, for `deadline_s` in total. Without `retry`, make only one.
 
         `ask(node)` sends the request and returns True, or returns False if it can't be sent.
         """

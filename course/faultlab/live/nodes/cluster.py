@@ -143,7 +143,7 @@ class NodeCluster:
         session.run(session.supervisor.cut(across(fault.groups)))
 
     def cut(self, source: str, target: str) -> None:
-        """Cut the link from `source` to `target`, but not the way back."""
+        """Block messages from `source` to `target`. The reverse direction keeps working."""
         session = self._started(*sorted(faults.cut(source, target, 0).names(), key=str))
         session.run(session.supervisor.cut([(source, target)], keep=True))
 

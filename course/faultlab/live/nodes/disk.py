@@ -4,7 +4,7 @@ The file starts with a line that names its format. Each record after it is one l
 in hex, and the JSON `[sequence number, change]`. The first record holds the whole state.
 
 A save appends one record and syncs it, so a crash can tear only the last one, which recovery drops. A bad record with
-a good one after it is corruption, and recovery stops. Damage to the last record looks like a torn write.
+a good one after it is corruption, and recovery stops. A corrupt last record looks like a torn write.
 """
 
 from __future__ import annotations

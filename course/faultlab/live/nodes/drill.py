@@ -1,6 +1,6 @@
 """A failover drill: kill the leader of a real cluster again and again under load, and check what the clients saw.
 
-Each client repeats three calls. It writes a key of its own, which is read back at the end to find lost writes. Then it
+Each client repeats three calls. It writes a unique key, which is read back at the end to find lost writes. Then it
 reads a shared key and replaces that value with a compare-and-set, which gives the linearizability checker contention.
 
 On loopback, replication takes about a millisecond, so a plain kill almost never catches a write that only the leader
@@ -149,7 +149,7 @@ class _Drill:
             raise ClusterError(str(errors[0]))
 
     def _isolate(self, leader: str) -> Future[Any]:
-        """Cut the leader off from its peers, and send it a write that it can't replicate."""
+        """Partition the leader from its peers, and send it a write it can't replicate."""
         self._cluster.partition([[leader], [name for name in NODES if name != leader]])
         probe = self._cluster.client(PROBE, leader, timeout_s=self._timeout_s, retry=False)
         stranded = self._pool.submit(_attempt, probe, self._probe_write())

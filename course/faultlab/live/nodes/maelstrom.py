@@ -65,7 +65,7 @@ def claim_standard_streams() -> tuple[BinaryIO, BinaryIO]:
 
 
 class MaelstromNode:
-    """A node whose disk is in memory, or in a folder of its own inside `folder`."""
+    """A node whose disk is in memory, or in its own subfolder of `folder`."""
 
     def __init__(self, factory: Factory, output: BinaryIO, folder: Path | None = None) -> None:
         self._factory, self._output, self._folder = factory, output, folder
@@ -73,7 +73,7 @@ class MaelstromNode:
         self._ids = itertools.count(1)
 
     async def run(self, source: BinaryIO) -> None:
-        """Serve until `source` ends and the requests in flight are answered. Raises NodeCrashedError or OSError."""
+        """Serve until `source` ends and the in-flight requests finish. Raises NodeCrashedError or OSError."""
         self._lines: asyncio.Queue[bytes | None] = asyncio.Queue()
         room = threading.Semaphore(64)
         loop = asyncio.get_running_loop()

@@ -131,7 +131,7 @@ def _run(old: list[Any], i: int, new: list[Any], j: int, limit: int | None = Non
     limit = min(len(old) - i, len(new) - j) if limit is None else limit
     done, block, growth = 0, 1, 8
     if i == j == 0:
-        # Usually, a log has only grown. Its entries are then all identical or, if they're mutable, all the same.
+        # Usually, a log has only grown. Its entries are then the same objects or, if they're mutable, equal copies.
         if all(map(is_, old, new)):
             return limit
         if same([old[0], old[limit - 1]], [new[0], new[limit - 1]]):

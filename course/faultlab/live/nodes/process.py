@@ -155,7 +155,7 @@ class NodeProcess:
 
     def _crashed(self, error: Outcome) -> None:
         self._parent.send(["error", messages.to_json(error["error"]), error["traceback"]])
-        # Exit at once, but not before the parent has the responses of earlier handlers and this error.
+        # Exit as soon as the parent has the responses of earlier handlers and this error.
         self._listener.close()
         if self._parent.transport.get_write_buffer_size() == 0:
             os._exit(1)

@@ -225,7 +225,7 @@ class Runner:
                 self.disk.save(ctx.draft, self.name)
             if self._observer is not None:
                 self._observer.record(self.handled_s, event, effects, None)
-        except BaseException as error:  # the loop would log even a CancelledError and go on with a half-run handler
+        except BaseException as error:  # the loop would log even a CancelledError and continue after a half-run handler
             self.running = None
             self._crash(event, handler, error)
             if isinstance(error, KeyboardInterrupt):

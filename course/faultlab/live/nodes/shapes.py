@@ -39,7 +39,7 @@ def is_frozen(kind: type) -> bool:
 def same_class(left: Any, right: Any) -> bool:
     """Stand-ins for different classes can have the same type, so they're compared by their full names.
 
-    A sentinel counts as a class of its own.
+    Each sentinel counts as a separate class.
     """
     if type(left) is not type(right):
         return False

@@ -140,6 +140,6 @@ class Link:
             )
             transport.write(self._hello + self._queue)
         except OSError:
-            pass  # the peer is down or the link is cut, so the queued frames are lost
+            pass  # the peer is down or unreachable, so the queued frames are lost
         finally:
             self._connecting, self._queue = None, bytearray()

@@ -6,7 +6,7 @@ The search extends an order one operation at a time and backtracks when the next
    linearization). Pending operations come last.
 2. A query is never a choice. It changes nothing, so it goes in the first place where its result is allowed.
 3. What can follow depends only on the state and on which operations are placed, so each such pair is explored once.
-4. A pending operation is optional, so leaving it unused is never worse. The search skips a pair that it has already
+4. A pending operation is optional, so leaving it unused is never worse. The search skips a pair it has already
    reached with a subset of the pending operations, and it uses identical pending calls in one fixed order.
 5. A wrong early choice can trap a depth-first search in every permutation of the later ones. So while it's stalled, it
    takes turns with a best-first search that stays close to the last state that a query confirmed. The two share what
@@ -24,7 +24,7 @@ from faultlab.sim.history.specs import ANY, NOT_ALLOWED, Spec
 from faultlab.sim.history.timeline import Search, Timeline, unwound
 from faultlab.sim.history.verdict import OK, VIOLATED
 
-# An operation's number, bit, call, and result, and the number of the operation that it waits for (or -1).
+# An operation's number, bit, call, and result, and the number of the operation it waits for (or -1).
 _Candidate = tuple[int, int, Any, Any, int]
 # The queries, updates, and pending operations in flight at one position.
 _Window = tuple[list[_Candidate], list[_Candidate], list[_Candidate]]

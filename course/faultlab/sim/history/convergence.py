@@ -25,7 +25,7 @@ DIVERGED = "Diverged"
 def converged(states: Mapping[str, Any]) -> Verdict:
     """Whether all replicas, by name, are in the same state; if not, the first two that differ are named.
 
-    States are compared by value, so hand in what a client could read, not bookkeeping that may
+    States are compared by value, so pass what a client could read, not bookkeeping that may
     rightly differ. ValueError if there are none.
     """
     if not states:

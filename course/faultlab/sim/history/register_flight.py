@@ -13,7 +13,7 @@ READ, MISS, WRITE, CAS, NO_EFFECT = range(5)
 UNOBSERVED = 0  # stands for every value that no operation reads or expects
 HIDDEN = -1
 
-# An update's number, the value and debt after it, the queries that it answers, and whether a write may follow it.
+# An update's number, the value and debt after it, the queries it satisfies, and whether a write may follow it.
 Move = tuple[int | None, int, int, int, bool]
 
 
@@ -53,7 +53,7 @@ class RegisterOperations:
 
 
 class InFlight:
-    """An index of the operations in flight, by the values that they observe and store."""
+    """An index of the operations in flight, by the values they observe and store."""
 
     def __init__(self, operations: RegisterOperations, start: int) -> None:
         """Operations called before `start` are in flight but not owed, because they may have been placed already."""

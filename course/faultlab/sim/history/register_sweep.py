@@ -101,7 +101,7 @@ class RegisterSweep(Search):
         return None
 
     def _forgiven(self, frontier: Frontier) -> Frontier:
-        """Merge the configurations that differ only in their pending operations, keeping the debt that they share."""
+        """Merge the configurations that differ only in their pending operations, keeping their common debt."""
         in_flight = (1 << 2 * self.timeline.width) - 1
         merged: Frontier = {}
         for value, entries in frontier.items():
