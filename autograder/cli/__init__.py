@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import click
 
-from autograder.cli import instructor, learner, serve
+from autograder.cli import authoring, hub, instructor, learner, release, roster, serve
 from autograder.cli.help_pages import Translated
 from faultlab.console import show_everything
 from faultlab.i18n import LANGUAGES, N_, default_language, use_language
@@ -40,6 +40,10 @@ def _set_language(_context: click.Context, _option: click.Parameter, language: s
         learner.progress,
         instructor.export,
         instructor.import_,
+        *release.COMMANDS,
+        *authoring.COMMANDS,
+        *roster.COMMANDS,
+        *hub.COMMANDS,
     ],
     help=N_(
         "Faultlab is a hands-on course on reliable distributed systems. Use this "

@@ -1,4 +1,4 @@
-"""The instructor's steps: release, register, collect, grade, give feedback, export, and move the gradebook.
+"""The instructor's steps: collect, grade, give feedback, export, and move the gradebook.
 
 Each step calls nbgrader with the course's configuration. nbgrader takes seconds to import, so it's imported on demand.
 To grade a whole class, see `autograder.batch`.
@@ -10,7 +10,6 @@ import contextlib
 import os
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
-from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -19,8 +18,11 @@ from autograder.submissions import files as submission_files
 from autograder.submissions import student_ids
 from autograder.workflow import grading_state
 from autograder.workflow.course import Course, CourseError, run_step
-from faultlab.i18n import LANGUAGES, N_, _, default_language
-from faultlab.workspace import layout, material
+from autograder.workflow.releasing import prepare_all as prepare_all
+from autograder.workflow.releasing import release as release
+from autograder.workflow.sources import prepare as prepare
+from autograder.workflow.sources import register as register
+from faultlab.i18n import N_, _
 
 
 @contextlib.contextmanager
@@ -41,94 +43,6 @@ def lock(course: Course, wait: Callable[[], None]) -> Iterator[None]:
         except OSError:  # some network file systems have no locks
             pass
         yield
-
-
-# Releasing
-
-
-def release(course: Course, assignment: str, language: str | None = None) -> None:
-    """Put an assignment in the exchange, where JupyterLab's assignment list finds it.
-
-    Does nothing if the exchange already has the current version in `language` (by default, in any language)."""
-    course.released(assignment, language)
-    versions = [course.root / "exercises" / one / assignment for one in ([language] if language else LANGUAGES)]
-    outbound = Path(course.config.Exchange.root) / course.config.CourseDirectory.course_id / "outbound" / assignment
-    if (outbound.parent.parent / "inbound").is_dir() and any(_same_files(outbound, v) for v in versions):
-        return
-    run_step(course, course.api.exchange.ReleaseAssignment, assignment, "*", force=True)
-
-
-def _same_files(one: Path, other: Path) -> bool:
-    def contents(folder: Path) -> dict[str, bytes]:
-        return {str(p.relative_to(folder)): p.read_bytes() for p in sorted(folder.rglob("*")) if p.is_file()}
-
-    return one.is_dir() and other.is_dir() and contents(one) == contents(other)
-
-
-def register(course: Course, assignment: str) -> None:
-    """Bring the gradebook's record of an assignment's cells and points up to date."""
-    from autograder.nbgrader_ext import registration
-
-    released = course.released(assignment)
-    with course.api.gradebook as gradebook:
-        if registration.is_registered(gradebook, assignment, released):
-            return
-        gradebook.update_or_create_assignment(assignment)
-    source = _build_source(course, assignment)
-    for notebook in submission_files.notebooks(source or released):
-        try:
-            registration.save_cells(course.api, assignment, notebook, has_solutions=source is not None)
-        except RuntimeError as error:
-            raise CourseError(
-                _(
-                    "Can't update {name} because cells were added or removed after grading began. Restore the "
-                    "assignment's original cells. Details: {why}",
-                    name=assignment,
-                    why=error,
-                )
-            ) from error
-
-
-def prepare(course: Course, assignment: str) -> None:
-    """Update what Formgrader needs for an assignment: the instructor's version and the gradebook's record."""
-    _build_source(course, assignment)
-    register(course, assignment)
-
-
-def prepare_all(course: Course, on_error: Callable[[Exception], None]) -> None:
-    """Release every assignment, then prepare each one. A failure goes to `on_error` and doesn't stop the rest."""
-    for step in (partial(release, language=default_language()), prepare):
-        for assignment in course.assignments():
-            try:
-                step(course, assignment)
-            except Exception as error:
-                on_error(error)
-
-
-def _build_source(course: Course, assignment: str) -> Path | None:
-    """Rebuild the instructor's version if it's stale, and return its folder. None if there's only the release."""
-    folder = course.root / course.api.coursedir.source_directory / assignment
-    markdown = _markdown_source(course, assignment)
-    built = [p.stat().st_mtime for p in folder.glob("*.ipynb")]
-    is_ours = markdown.is_relative_to(course.root)
-    # An installed file's modification time says nothing about its version.
-    if markdown.exists() and (not built or not is_ours or min(built) < markdown.stat().st_mtime):
-        from faultlab.authoring.build import BuildError, build_all, build_instructors_version
-
-        try:
-            if is_ours:
-                build_all(course.root)
-            else:
-                build_instructors_version(markdown, course.root)
-        except BuildError as error:
-            raise CourseError(str(error)) from error
-    return folder if folder.is_dir() else None
-
-
-def _markdown_source(course: Course, assignment: str) -> Path:
-    own = course.root / "solutions" / f"{assignment}.md"
-    is_laid_out = (course.root / layout.RECORD).is_file()
-    return material.assignment_source(assignment) if is_laid_out and not own.exists() else own
 
 
 # Collecting
