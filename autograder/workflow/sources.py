@@ -3,11 +3,23 @@
 from __future__ import annotations
 
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 from autograder.submissions import files as submission_files
 from autograder.workflow.course import Course, CourseError
 from faultlab.i18n import _
 from faultlab.workspace import layout, material
+
+if TYPE_CHECKING:
+    from nbformat import NotebookNode
+
+
+def instructor_notebook(course: Course, assignment: str, language: str) -> NotebookNode | None:
+    """Return the instructor's version of an assignment without writing it. None if no solutions are installed."""
+    from faultlab.authoring.build import read_source, with_summary
+
+    markdown = _markdown_source(course, assignment)
+    return with_summary(read_source(markdown, markdown.parents[1]), language) if markdown.exists() else None
 
 
 def register(course: Course, assignment: str) -> None:
