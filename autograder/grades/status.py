@@ -13,9 +13,10 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from autograder.grades import enrollment
 from autograder.submissions import files as submission_files
 from autograder.submissions import versions
-from autograder.submissions.student_ids import Spellings
+from autograder.submissions.student_ids import Spellings, key
 from faultlab.console import escape_controls
 from faultlab.i18n import N_
 
@@ -142,7 +143,9 @@ def as_text(value: Any) -> Any:
 
 def rows(gradebook: Any, course: Any, only: tuple[str, str] | None = None) -> Iterator[dict[str, Any]]:
     """One row for each student and assignment that the gradebook, the submitted folder or the exchange knows. Where
-    there is no grade the score is None; `parts` has the graded cells, as far as they are graded."""
+    there is no grade the score is None; `parts` has the graded cells, as far as they are graded. Dropped students
+    have no rows."""
+    dropped = enrollment.dropped(Path(course.root, "grading"))
     known = {s.id: s for s in gradebook.students}
     for assignment in gradebook.assignments:
         if only and assignment.name != only[0]:
@@ -154,6 +157,8 @@ def rows(gradebook: Any, course: Any, only: tuple[str, str] | None = None) -> It
         spellings = Spellings([*known, *sorted(there)])
         sent = _in_exchange(course, assignment.name, spellings, only[1] if only else None)
         for student in [only[1]] if only else sorted({*known, *there, *sent}):
+            if key(student) in dropped:
+                continue
             row = {"assignment": assignment.name, "student_id": student, "max_score": assignment.max_score}
             row |= {"duedate": assignment.duedate, "timestamp": "", "late_submission_penalty": 0.0}
             row |= {k: getattr(known.get(student), k, "") for k in ("first_name", "last_name", "email")}
@@ -201,7 +206,9 @@ def _late(graded: Any, due: datetime.datetime | None) -> datetime.timedelta | No
 def handed_in_by(course: Any, assignment: str) -> set[str]:
     """Whose work for the assignment is here, also if the gradebook has never heard of it."""
     there = _collected(course, assignment)
-    return there | _in_exchange(course, assignment, Spellings(sorted(there))).keys()
+    everyone = there | _in_exchange(course, assignment, Spellings(sorted(there))).keys()
+    dropped = enrollment.dropped(Path(course.root, "grading"))
+    return {student for student in everyone if key(student) not in dropped}
 
 
 def _collected(course: Any, assignment: str, only: str | None = None) -> set[str]:

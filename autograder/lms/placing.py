@@ -10,19 +10,18 @@
 
 from __future__ import annotations
 
-import contextlib
-import datetime
 import enum
 import json
 import shutil
 import tempfile
-from itertools import count
 from pathlib import Path
 
 from autograder.lms.canvas_names import earlier_names
 from autograder.lms.notebooks import Work
 from autograder.submissions import files as submission_files
 from autograder.submissions import timestamps
+from autograder.submissions.swapping import shelf_of, swap
+from autograder.submissions.swapping import state_of as state_of
 
 
 class Outcome(enum.Enum):
@@ -56,7 +55,7 @@ def place(work: Work, target: Path, scratch: Path, before: list[str], force: boo
         else:
             outcome = Outcome.REPLACED
         if outcome in (Outcome.NEW, Outcome.REPLACED):
-            _swap(new, target)
+            swap(new, target)
         else:
             shutil.rmtree(new)
     if version not in before:
@@ -69,22 +68,8 @@ def version_of(work: Work) -> str:
     return f"{_digest(work.files)} {work.time}".strip()
 
 
-def state_of(target: Path) -> str:
-    """Changes whenever the submission in `target` is replaced or corrected. Empty if there's none that can be read."""
-    with contextlib.suppress(OSError):
-        if target.is_dir():
-            return (
-                f"{submission_files.fingerprint(target)} {timestamps.written_in(target / submission_files.TIMESTAMP)}"
-            )
-    return ""
-
-
-def _shelf(target: Path) -> Path:
-    return target.parents[2] / "replaced" / target.parent.name
-
-
 def _replaced(target: Path) -> list[Path]:
-    return list(_shelf(target).glob(f"{target.name}-*"))
+    return list(shelf_of(target).glob(f"{target.name}-*"))
 
 
 def _was_imported_as(work: Work, kept: Path, before: list[str]) -> bool:
@@ -120,22 +105,3 @@ def _made(work: Work, scratch: Path) -> Path:
     if work.time:
         (folder / submission_files.TIMESTAMP).write_text(work.time, encoding="utf-8")
     return folder
-
-
-def _swap(new: Path, target: Path) -> None:
-    target.parent.mkdir(parents=True, exist_ok=True)
-    if not target.exists():
-        new.rename(target)
-        return
-    shelf = _shelf(target)
-    shelf.mkdir(parents=True, exist_ok=True)
-    name = f"{target.name}-{datetime.datetime.now():%Y-%m-%d-%H%M%S}"
-    kept = next(path for n in count() if not (path := shelf / (f"{name}-{n}" if n else name)).exists())
-    incoming = new.rename(target.with_name(f".{target.name}{submission_files.INCOMING}"))
-    try:
-        target.rename(kept)
-        incoming.rename(target)
-    finally:
-        if not target.exists():
-            kept.rename(target)
-        shutil.rmtree(incoming, ignore_errors=True)

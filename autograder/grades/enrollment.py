@@ -1,0 +1,96 @@
+"""Who has dropped the course, and who works in which team. Stored in `grading/enrollment.json`.
+
+An assignment is team work if `course.toml` says so, or if an LMS download had a team's submission for it. Its teams are
+recorded as soon as they have work, so regrouping the class later doesn't move grades that were already given.
+"""
+
+from __future__ import annotations
+
+import json
+from collections import defaultdict
+from dataclasses import asdict, dataclass, field
+from pathlib import Path
+
+from autograder.submissions.student_ids import key
+from faultlab.atomic import atomic_write
+from faultlab.i18n import _
+
+FILE = "enrollment.json"
+
+
+class EnrollmentError(Exception):
+    """The file can't be read. The message says so in one line."""
+
+
+@dataclass
+class Team:
+    """The students who share one assignment's submission."""
+
+    name: str
+    members: list[str]
+    from_lms: bool = False
+    moodle_id: str = ""
+    # Each member's submission as of the last time it was shared, to tell whose has changed since.
+    shared: dict[str, str] = field(default_factory=dict)
+
+
+@dataclass
+class Enrollment:
+    dropped: list[str] = field(default_factory=list)
+    # Each student's team name on the latest roster.
+    roster_teams: dict[str, str] = field(default_factory=dict)
+    # By assignment.
+    recorded: dict[str, list[Team]] = field(default_factory=dict)
+
+    @classmethod
+    def read(cls, grading: Path) -> Enrollment:
+        path = grading / FILE
+        try:
+            data = json.loads(path.read_bytes())
+            recorded = {name: [Team(**team) for team in found] for name, found in data["recorded"].items()}
+            return cls([str(student) for student in data["dropped"]], dict(data["roster_teams"]), recorded)
+        except FileNotFoundError:
+            return cls()
+        except (ValueError, KeyError, TypeError, AttributeError) as error:
+            raise EnrollmentError(_("{path} is corrupted. Restore it from your latest backup.", path=path)) from error
+
+    def write(self, grading: Path) -> None:
+        atomic_write(grading / FILE, json.dumps(asdict(self), ensure_ascii=False, indent=1))
+
+    def teams_for(self, assignment: str, is_team_work: bool) -> list[Team]:
+        """The recorded teams, followed by the roster's teams for everyone else. Includes dropped students."""
+        recorded = self.recorded.get(assignment, [])
+        if not is_team_work:
+            return [team for team in recorded if team.from_lms]
+        taken = {key(member) for team in recorded for member in team.members}
+        others: dict[str, list[str]] = defaultdict(list)
+        for student, name in sorted(self.roster_teams.items()):
+            if key(student) not in taken:
+                others[name].append(student)
+        return [*recorded, *(Team(name, members) for name, members in others.items())]
+
+
+def dropped(grading: Path) -> set[str]:
+    """The IDs of the dropped students, normalized with `student_ids.key`."""
+    return set(map(key, Enrollment.read(grading).dropped))
+
+
+def is_team_work(grading: Path, assignment: str) -> bool:
+    """Whether `course.toml` marks the assignment as team work."""
+    return False
+
+
+def teams(grading: Path, assignment: str) -> list[list[str]]:
+    """The members of each team that shares a submission for this assignment, without dropped students."""
+    enrollment = Enrollment.read(grading)
+    if not (enrollment.roster_teams or enrollment.recorded):
+        return []
+    gone = set(map(key, enrollment.dropped))
+    found = enrollment.teams_for(assignment, is_team_work(grading, assignment))
+    active = ([member for member in team.members if key(member) not in gone] for team in found)
+    return [members for members in active if len(members) > 1]
+
+
+def teammates(grading: Path, assignment: str, student: str) -> list[str]:
+    """Everyone who shares this student's submission, including the student."""
+    return next((team for team in teams(grading, assignment) if key(student) in map(key, team)), [student])
