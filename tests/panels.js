@@ -173,7 +173,7 @@ export function drawn(panel) {
 
 // ------------------------------------------------------------------------------------------------ where the keyboard comes
 
-const REGIONS = [".fl-scenarios", ".fl-ask", ".fl-rail", ".fl-bar", ".fl-views", ".fl-time"];
+const REGIONS = [".fl-top", ".fl-ask", ".fl-rail", ".fl-bar", ".fl-views", ".fl-time"];
 const stop = (node) => ({
   region: REGIONS.findIndex((region) => node.closest(region)),
   name: node.ariaLabel || node.labels?.[0]?.textContent || node.textContent || node.className,

@@ -50,3 +50,26 @@ def test_a_menu_wraps_a_long_option_instead_of_clipping_it(notebook_page):
         assert face.get_attribute("data-label") == face.locator("option:checked").text_content()
         heights.append(face.evaluate("(face) => parseFloat(getComputedStyle(face, '::after').height)"))
     assert heights[0] < heights[1] <= face.locator("select").bounding_box()["height"]
+
+
+def test_full_screen_scales_the_panel_to_fit_and_it_keeps_working(notebook_page):
+    panel = opened(notebook_page, "regions_panel")
+    page, toggle = panel.page, panel.locator('[data-action="full-screen"]')
+    window, before = page.viewport_size, panel.bounding_box()
+    page.set_viewport_size({"width": 1920, "height": 1080})
+    try:
+        toggle.click()
+        page.wait_for_function("document.querySelector('.fl-projected > .fl-panel')?.style.scale > 1.4")
+        act_and_wait(panel, panel.locator('[data-control="sheds"] input').click)
+        box = panel.bounding_box()
+        assert min(box["x"], box["y"]) == pytest.approx(0, abs=2)
+        assert (box["width"] + 2 * box["x"], box["height"] + 2 * box["y"]) == pytest.approx((1920, 1080), abs=2)
+        assert toggle.get_attribute("aria-label") == "Exit full screen"
+        toggle.click()
+        page.wait_for_function("!document.querySelector('.fl-projected')")
+    finally:
+        page.evaluate("document.fullscreenElement && document.exitFullscreen()")
+        page.set_viewport_size(window)
+    page.wait_for_function(
+        "([p, width]) => p.getBoundingClientRect().width === width", arg=[panel.element_handle(), before["width"]]
+    )

@@ -87,6 +87,8 @@ def shell_labels() -> dict[str, str]:
         "words": _("Text summary"),
         "signs": _("Legend and shortcuts"),
         "close": _("Close"),
+        "full_screen": _("Full screen"),
+        "exit_full_screen": _("Exit full screen"),
         "undo": _("Undo"),
         "clear": _("Clear"),
         "steps": _("{n} of {all} steps"),

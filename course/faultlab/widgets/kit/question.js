@@ -11,7 +11,8 @@ export function makeHead(panel) {
   const scenarios = makeScenarios(panel);
   const question = makeQuestion(panel);
   const node = html("header", { class: "fl-head" },
-    html("div", { class: "fl-top" }, html("h4", { class: "fl-title" }, panel.spec.title), scenarios.node), question.node);
+    html("div", { class: "fl-top" }, html("h4", { class: "fl-title" }, panel.spec.title), scenarios.node, panel.fullScreen.node),
+    question.node);
   return { node, update() { scenarios.update(); question.update(); } };
 }
 

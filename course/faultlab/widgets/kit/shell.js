@@ -33,6 +33,7 @@
 
 import { clamp, fill, html, OWN_KEYS, same } from "./drawing.js";
 import { makeActions, makeControls, button } from "./controls.js";
+import { makeFullScreen } from "./fullscreen.js";
 import { makeLink } from "./link.js";
 import { makeFoot, makeSheet } from "./share.js";
 import { makeHead } from "./question.js";
@@ -135,6 +136,7 @@ class FaultlabPanel {
     this.root.faultlab = this;  // for tests, and for the curious at the browser's console
     this.timeline = picture.timeline?.(this) ?? (spec.time ? secondsOf(this) : null);
     this.timeBar = makeTimeBar(this, this.timeline);
+    this.fullScreen = makeFullScreen(this, el);
     this.head = makeHead(this);
     this.controls = makeControls(this);
     this.actions = makeActions(this);
@@ -347,6 +349,7 @@ class FaultlabPanel {
     clearTimeout(this.resting);
     this.player?.close();
     this.picture.close?.(this);
+    this.fullScreen.close();
     this.resized.disconnect();
     this.link.close();
     this.model.off("change:params", this.onParams);
