@@ -21,14 +21,13 @@ CHAPTERS = sorted((ROOT / "course" / "en").glob("*.ipynb"))
 # These libraries import optional dependencies at run time, which no scan of our own imports can find.
 OPTIONAL_FEATURES = """
 import io, urllib.request
-from dask.distributed import Client
 from matplotlib.figure import Figure
-from faultlab.live import S3Server
+from faultlab.live import S3Server, dask_client
 
 with S3Server() as server:
     server.operation("key", b"value")
     assert server.objects() == {"key": b"value"}
-with Client(n_workers=0, host="127.0.0.1", dashboard_address="127.0.0.1:0") as cluster:
+with dask_client(workers=0) as cluster:
     direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
     assert b"Bokeh.embed" in direct.open(cluster.dashboard_link, timeout=60).read()
 Figure().savefig(io.BytesIO(), format="png")
@@ -80,7 +79,7 @@ def test_no_notebook_imports_a_test_tool(unavailable: set[str]) -> None:
         if cell.cell_type == "code"
         for module in imported(to_python(cell.source))
     }
-    assert {"faultlab", "dask"} <= {module for module, _path in found}
+    assert {"faultlab", "urllib3"} <= {module for module, _path in found}
     assert not {(module, path) for module, path in found if module in unavailable}
 
 

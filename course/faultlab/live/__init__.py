@@ -54,6 +54,7 @@ _MODULES = {
     "StaleReads": "postgres.stale_reads",
     "WorkerRun": "workers",
     "bank_ledger": "postgres.recorded",
+    "dask_client": "local_dask",
     "etcd_lock": "etcd_fencing",
     "failover_recording": "etcd_run",
     "failover_run": "etcd_run",
