@@ -134,10 +134,11 @@ def _task(assignment: str, name: str, cells: list[Any]) -> Task:
 
 def candidates(task: Task, root: Path = ROOT) -> list[Candidate]:
     """The mutants, then the reference solution, then the alternative solutions."""
-    return [*mutants(task, root), Candidate("reference", task.reference), *_alternatives(task, root)]
+    return [*mutants(task, root), Candidate("reference", task.reference), *alternatives(task, root)]
 
 
-def _alternatives(task: Task, root: Path) -> list[Candidate]:
+def alternatives(task: Task, root: Path = ROOT) -> list[Candidate]:
+    """The correct solutions other than the reference."""
     folders = (_answers(root), root / answer_files.ALTERNATIVES)
     paths = [path for folder in folders for path in sorted((folder / task.title).glob("*.py"))]
     return [Candidate(path.stem, path.read_text(encoding="utf-8")) for path in paths]
@@ -146,7 +147,7 @@ def _alternatives(task: Task, root: Path) -> list[Candidate]:
 def mutants(task: Task, root: Path = ROOT, on_error: OnError = _raise) -> Iterator[Candidate]:
     """A task's mutants, in file order. If `on_error` returns, the mutant or file that caused the error is skipped."""
     bases = {"reference": task.reference, "starter": SOLUTION_BLOCK.sub("", task.reference)}
-    bases |= {solution.name: solution.code for solution in _alternatives(task, root)}
+    bases |= {solution.name: solution.code for solution in alternatives(task, root)}
     names = set()
     for where, entry in _entries(task, root, on_error):
         try:

@@ -333,8 +333,9 @@ def test_the_page_of_the_class_names_the_mistake_and_who_has_the_published_solut
     ((like, theirs),) = overview.checks["breaker-threshold"].groups.items()
     assert "begun" in dict(theirs) and any("one failure late" in mistake for mistake in like)
     assert not overview.checks["breaker-window"].groups
-    close = dict(overview.similar("code")[1])
-    assert close["solved"] == 1 and "begun" not in close
+    assert dict(overview.similar("code")[1])["solved"] == 1
+    copied = {found.cell: {match.student for match in found.matches} for found in overview.findings("code")}
+    assert "begun" in copied["breaker"] and "begun" not in copied["retry"] and "solved" in copied["retry"]
 
 
 def test_a_schedule_that_breaks_a_protocol_is_kept_with_the_grade(disaster):

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import statistics
-from collections.abc import Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
@@ -12,13 +11,13 @@ from urllib.parse import quote
 
 import jinja2
 
-from autograder.grades import status
-from autograder.reports.overview import similarity
+from autograder.calibration import loading
+from autograder.grades import enrollment, status
+from autograder.reports.overview import copies, similarity
 from autograder.reports.overview.mistakes import Mistakes
 from autograder.reports.progress import score_of
 from autograder.submissions import files as submission_files
-from autograder.submissions.notebook_cells import without_snippets
-from autograder.workflow import grading_state, instructor
+from autograder.workflow import grading_state, sources
 from autograder.workflow.course import Course, CourseError
 from faultlab.atomic import atomic_write
 from faultlab.checks.judging import NOT_ATTEMPTED, PARTLY, STATUS_NAMES, WRONG
@@ -54,6 +53,7 @@ class Overview:
             for title, cells in tasks_in(submission_files.read_notebook(self._released)["cells"]).items()
         }
         self.checks = {check.id: check for checks in self.tasks.values() for check in checks}
+        self._solution = sources.instructor_notebook(course, assignment, language())
         self.mistakes = Mistakes(assignment)
         self.learners: list[dict[str, Any]] = []
         self.others: dict[str, list[str]] = {}
@@ -98,32 +98,39 @@ class Overview:
     def link(self, student: str) -> str:
         return quote(f"../feedback/{student}/{self.assignment}/{self._released.stem}.html", errors="surrogateescape")
 
+    def findings(self, kind: str) -> list[copies.Findings]:
+        """The similar answers in cells of one type, "code" or "markdown", task by task."""
+        course, name = self._course, self._released.stem
+        released = [submission_files.read_notebook(self._released), *course.released_versions(self.assignment, name)]
+        students = {row["student_id"] for row in self.learners}
+        # A team's members share one submission, so only one of them is compared.
+        for team in enrollment.teams(course.grading, self.assignment):
+            students.difference_update(sorted(students.intersection(team))[1:])
+        work = ((student, self._answers(student, kind)) for student in sorted(students))
+        return copies.find([one["cells"] for one in released], self._published(kind), work, kind)
+
     def similar(self, kind: str) -> tuple[list[similarity.Pair], list[tuple[str, float]]]:
-        """In cells of that kind: pairs that are alike, and who is like the solution, which is public."""
-        name, root = f"{self.assignment}/{self._released.name}", self._course.root
-        given = _runs(list(root.glob(f"exercises/*/{name}")), kind)
-        solution = _runs(list(root.glob(f"build/source/*/{name}"))[:1], kind) - given
-        students = [row["student_id"] for row in self.learners]
-        own = {s: [self._graded(s) / self._released.name, *sorted(self._graded(s).rglob("*.py"))] for s in students}
-        runs = {student: _runs(paths, kind) - given for student, paths in own.items()}
-        # The solution's prose is in both languages, and a copy of it has one.
-        shares = {s: similarity.share(r, solution if kind == "code" else solution & r) for s, r in runs.items()}
-        close = {student: share for student, share in shares.items() if share >= similarity.ALIKE_MIN}
-        pairs = [pair for pair in similarity.pairs(runs) if not (pair.one in close and pair.other in close)]
-        return pairs, sorted(close.items(), key=lambda one: (-one[1], one[0]))
+        """`findings` across all tasks: the similar pairs, and the students who match a published solution."""
+        found = self.findings(kind)
+        pairs = {pair[1:]: pair for pair in sorted(pair for one in found for pair in one.pairs)}
+        close = {match.student: match.share for match in sorted(match for one in found for match in one.matches)}
+        return sorted(pairs.values(), reverse=True), sorted(close.items(), key=lambda one: (-one[1], one[0]))
 
+    def _answers(self, student: str, kind: str) -> dict[str, list[str]]:
+        folder = self._graded(student)
+        answers = copies.answers_in(submission_files.read_notebook(folder / self._released.name)["cells"], kind)
+        for path in sorted(folder.rglob("*.py")) if kind == "code" else ():
+            if path.is_file() and not (self._released.parent / path.relative_to(folder)).exists():
+                answers.setdefault(copies.ELSEWHERE, []).append(path.read_text(encoding="utf-8", errors="replace"))
+        return answers
 
-def _runs(paths: list[Path], kind: str) -> set[int]:
-    return similarity.runs_of((text for path in paths for text in _answers(path, kind)), kind)
-
-
-def _answers(path: Path, kind: str) -> Iterator[str]:
-    if path.suffix == ".ipynb":
-        for cell in submission_files.read_notebook(path)["cells"]:
-            if cell["cell_type"] == kind and (kind == "code" or cell["metadata"].get("nbgrader", {}).get("solution")):
-                yield without_snippets("".join(cell["source"]))
-    elif kind == "code" and path.is_file():
-        yield path.read_text(encoding="utf-8", errors="replace")
+    def _published(self, kind: str) -> dict[str, list[str]]:
+        """The reference answers and the alternative solutions, by the name to show."""
+        cells = self._solution["cells"] if self._solution else []
+        published = {_("reference solution"): [t for texts in copies.answers_in(cells, kind).values() for t in texts]}
+        for task in loading.tasks_of(self.assignment, on_error=lambda _error: None) if kind == "code" else ():
+            published |= {f"{task.name}/{one.name}.py": [one.code] for one in loading.alternatives(task)}
+        return published
 
 
 def write_overview(course: Course, assignment: str) -> Path:
@@ -133,7 +140,6 @@ def write_overview(course: Course, assignment: str) -> Path:
         raise CourseError(
             _("No submissions for {name} have been graded yet. Run `faultlab grade {name}` first.", name=assignment)
         )
-    instructor.prepare(course, assignment)  # builds the solution
     templates = jinja2.Environment(loader=jinja2.FileSystemLoader(TEMPLATES), autoescape=True)
     words = {status: _(name) for status, name in STATUS_NAMES.items()}
     page = templates.get_template("index.html.j2").render(

@@ -55,6 +55,12 @@ def share(one: set[int], other: set[int]) -> float:
     return both / (len(one) + len(other) - both) if both >= RUNS_MIN else 0.0
 
 
+def overlap(answer: set[int], source: set[int]) -> float:
+    """How much of the shorter text is in the other, so that neither padding nor copying only a part hides a copy."""
+    both = len(answer & source)
+    return both / min(len(answer), len(source)) if both >= RUNS_MIN else 0.0
+
+
 def pairs(runs: Mapping[str, set[int]]) -> list[Pair]:
     """Those that are alike, the closest first. Of several with the very same runs each is paired with the first."""
     firsts: dict[frozenset[int], str] = {}

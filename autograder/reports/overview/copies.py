@@ -1,0 +1,105 @@
+"""Finds similar work task by task, among the students and between a student and the published solutions.
+
+Comparing whole notebooks would miss one copied task among several original ones.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any, NamedTuple
+
+from autograder.reports.overview import similarity
+from autograder.submissions.notebook_cells import without_snippets
+from faultlab.checks.judging.tasks import HEADING, POINTS
+from faultlab.i18n import _
+
+Cell = Mapping[str, Any]
+# The key for code outside the answer cells. It can't clash with a grade_id, which is never empty.
+ELSEWHERE = ""
+
+
+class Match(NamedTuple):
+    """A student's answer overlaps with the published solution `source` by `share`."""
+
+    share: float
+    student: str
+    source: str
+
+
+@dataclass(frozen=True)
+class Findings:
+    """The suspiciously similar work in one answer cell, or in what `title` names if `cell` is empty."""
+
+    title: str
+    cell: str
+    pairs: list[similarity.Pair]
+    matches: list[Match]
+
+
+def answers_in(cells: Iterable[Cell], kind: str) -> dict[str, list[str]]:
+    """The text of the answer cells of one type, by grade_id. Any other code goes under ELSEWHERE."""
+    found = defaultdict(list)
+    for cell in cells:
+        about = cell["metadata"].get("nbgrader", {})
+        if cell["cell_type"] == kind and (about.get("solution") or kind == "code"):
+            key = about["grade_id"] if about.get("solution") else ELSEWHERE
+            found[key].append(without_snippets("".join(cell["source"])))
+    return found
+
+
+def find(
+    released: Sequence[Sequence[Cell]],
+    published: Mapping[str, Iterable[str]],
+    work: Iterable[tuple[str, Mapping[str, list[str]]]],
+    kind: str,
+) -> list[Findings]:
+    """Compare each student's `answers_in` with the other students' and with each published solution's texts.
+
+    `released` has the assignment's cells in each language, starting with the one to use for titles.
+    """
+    starter = (text for cells in released for texts in answers_in(cells, kind).values() for text in texts)
+    given = similarity.runs_of(starter, kind)
+    sources = [(name, similarity.runs_of([text], kind) - given) for name, texts in published.items() for text in texts]
+    titles = dict(_titles(released[0], kind))
+    runs: dict[str, dict[str, set[int]]] = {key: {} for key in titles}
+    whole: dict[str, set[int]] = defaultdict(set)
+    for student, answers in work:
+        for key in answers.keys() & titles.keys():
+            runs[key][student] = similarity.runs_of(answers[key], kind) - given
+            whole[student] |= runs[key][student]
+    found = [_compare(titles[key], key, runs[key], sources) for key in titles]
+    # Moving a copied answer to another cell or a module hides it from the comparisons above.
+    listed = {pair[1:] for one in found for pair in one.pairs}
+    matched = {match.student for one in found for match in one.matches}
+    moved = [pair for pair in similarity.pairs(whole) if pair[1:] not in listed and not matched.issuperset(pair[1:])]
+    found.append(Findings(_("Whole submission"), "", moved, []))
+    return [one for one in found if one.pairs or one.matches]
+
+
+def _titles(cells: Iterable[Cell], kind: str) -> Iterator[tuple[str, str]]:
+    section = ""
+    for cell in cells:
+        about = cell["metadata"].get("nbgrader", {})
+        if about.get("solution"):
+            if cell["cell_type"] == kind:
+                yield about["grade_id"], section
+        elif cell["cell_type"] == "markdown":
+            for heading in HEADING.findall("".join(cell["source"])):
+                section = POINTS.sub("", heading).strip()
+    yield ELSEWHERE, _("Other cells and modules")
+
+
+def _compare(title: str, cell: str, runs: Mapping[str, set[int]], sources: list[tuple[str, set[int]]]) -> Findings:
+    best: dict[str, Match] = {}
+    for student, theirs in runs.items():
+        matches = (Match(similarity.overlap(theirs, source), student, name) for name, source in sources)
+        if (match := max(matches, key=lambda one: one.share, default=None)) and match.share >= similarity.ALIKE_MIN:
+            best[student] = match
+
+    def has_one_source(pair: similarity.Pair) -> bool:
+        return pair.one in best and pair.other in best and best[pair.one].source == best[pair.other].source
+
+    pairs = [pair for pair in similarity.pairs(runs) if not has_one_source(pair)]
+    return Findings(title, cell, pairs, sorted(best.values(), key=lambda one: (-one.share, one.student)))
