@@ -91,6 +91,7 @@ def test_the_core_runs_wherever_python_runs(folder: str, allowed: set[str]) -> N
 LAYERS = [
     ["autograder.legacy", "autograder.nbgrader_config", "faultlab.settings"],
     ["autograder.cli"],
+    ["autograder.hub", "autograder.manual_grading"],
     ["autograder.batch", "autograder.lms"],
     ["autograder.reports"],
     ["autograder.workflow"],
