@@ -9,16 +9,19 @@
 
 Each share is rounded to a tenth of a point, halves upwards, before it is added up: the sums are those of the numbers
 that people see.
+
+These are the defaults. `course.toml` can change them, which gives the course a different `Scheme`.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
+from fractions import Fraction
 from math import floor
-from typing import Any
+from typing import Any, NamedTuple
 
-from autograder.grades.status import NOT_COLLECTED, NOT_GRADED, NOT_SUBMITTED, OUTDATED, UNGRADABLE
+from autograder.grades.status import NOT_COLLECTED, NOT_GRADED, NOT_SUBMITTED, OUTDATED, UNGRADABLE, Part
 from faultlab.i18n import N_
 
 PASSED_AT = 80
@@ -26,6 +29,12 @@ POINTS = 100
 CORE = 0.8
 CAPSTONE = "capstone-banking"
 LEDGER = "capstone-ledger"
+
+
+def _tidy(points: float) -> float:
+    """Round to a tenth. Whole numbers become ints, which print without a decimal point."""
+    rounded = round(points, 1)
+    return int(rounded) if rounded == int(rounded) else rounded
 
 
 @dataclass(frozen=True)
@@ -38,13 +47,13 @@ class Area:
     key: str
     title: str
     task: str
-    task_points: int
-    exercises: Mapping[str, int] = field(default_factory=dict)
-    extra_credit: Mapping[str, int] = field(default_factory=dict)
+    task_points: float
+    exercises: Mapping[str, float] = field(default_factory=dict)
+    extra_credit: Mapping[str, float] = field(default_factory=dict)
 
     @property
-    def points(self) -> int:
-        return self.task_points + sum(self.exercises.values())
+    def points(self) -> float:
+        return _tidy(self.task_points + sum(self.exercises.values()))
 
 
 AREAS = (
@@ -61,11 +70,77 @@ BONUS = AREAS[-1]
 EXERCISES = (*sorted(name for area in AREAS for name in area.exercises), CAPSTONE, *BONUS.extra_credit)
 
 
-def worth(exercise: str) -> int:
-    """The most that an exercise can add to the course grade, not counting the capstone's optional work."""
-    if exercise == CAPSTONE:
-        return sum(area.task_points for area in AREAS if area is not BONUS)
-    return sum(area.exercises.get(exercise, 0) + area.extra_credit.get(exercise, 0) for area in AREAS)
+_OTHER = Area("other", N_("Other assignments"), "", 0)
+
+
+@dataclass(frozen=True)
+class Scheme:
+    """How assignments add up to the course grade. `cores` maps each one to the share of its score that counts in full.
+
+    `bonus` is the cap on the bonus area, whose `task_points` are for the capstone's optional work."""
+
+    areas: tuple[Area, ...]
+    cores: Mapping[str, float]
+    pass_mark: float
+    bonus: float
+
+    def points(self, area: Area) -> float:
+        return self.bonus if area.key == BONUS.key else area.points
+
+    def worth(self, exercise: str) -> float:
+        """The most that an exercise can add to the course grade, not counting the capstone's optional work."""
+        if exercise == CAPSTONE:
+            return _tidy(sum(area.task_points for area in self.areas if area.key != BONUS.key))
+        return sum(area.exercises.get(exercise, 0) + area.extra_credit.get(exercise, 0) for area in self.areas)
+
+    def is_extra(self, exercise: str) -> bool:
+        return any(exercise in area.extra_credit for area in self.areas)
+
+
+DEFAULT = Scheme(
+    AREAS, {name: 1.0 if name in (CAPSTONE, LEDGER) else CORE for name in EXERCISES}, PASSED_AT, BONUS.points
+)
+
+
+def worth(exercise: str) -> float:
+    """`Scheme.worth` for the default weights."""
+    return DEFAULT.worth(exercise)
+
+
+class Weight(NamedTuple):
+    """An assignment's weight. It's in course points for extra credit, and relative otherwise."""
+
+    points: float
+    core: float
+    is_extra: bool
+
+
+def scheme_of(weights: Mapping[str, Weight], pass_mark: float, max_bonus: float) -> Scheme:
+    """Build the scheme for a course with these assignments. Areas without points are left out."""
+    names = [name for name in EXERCISES if name in weights] + [name for name in weights if name not in EXERCISES]
+    points = _apportion({name: weights[name].points for name in names if not weights[name].is_extra}, POINTS)
+    capstone = points.pop(CAPSTONE, 0)
+    tasks = _apportion({area.key: area.task_points for area in AREAS if area is not BONUS}, capstone)
+    areas = []
+    for area in AREAS[:-1]:
+        exercises = {name: points.pop(name) for name in area.exercises if name in points}
+        areas.append(replace(area, task_points=tasks[area.key], exercises=exercises))
+    areas = [area for area in (*areas, replace(_OTHER, exercises=points)) if area.points]
+    extra = {name: _tidy(min(weights[name].points, max_bonus)) for name in names if weights[name].is_extra}
+    optional = BONUS.task_points if CAPSTONE in weights else 0
+    if bonus := _tidy(min(max_bonus, optional + sum(extra.values()))):
+        areas.append(replace(BONUS, task_points=optional, extra_credit=extra))
+    return Scheme(tuple(areas), {name: weights[name].core for name in names}, pass_mark, bonus)
+
+
+def _apportion(weights: Mapping[str, float], total: float) -> dict[str, float]:
+    """Split `total` into tenths by the largest remainder method, so that the parts add up to exactly `total`."""
+    whole, available = sum(map(Fraction, weights.values())), round(total * 10)
+    exact = {name: Fraction(weight) * available / whole for name, weight in weights.items()}
+    tenths = {name: floor(share) for name, share in exact.items()}
+    for name in sorted(exact, key=lambda name: tenths[name] - exact[name])[: available - sum(tenths.values())]:
+        tenths[name] += 1
+    return {name: _tidy(n / 10) for name, n in tenths.items()}
 
 
 @dataclass(frozen=True)
@@ -93,6 +168,7 @@ class Block:
 
     areas: dict[str, Points]
     exercises: dict[str, Points]
+    scheme: Scheme = DEFAULT
 
     @property
     def total(self) -> Points:
@@ -100,45 +176,47 @@ class Block:
 
     @property
     def passed(self) -> bool:
-        return self.total.earned >= PASSED_AT
+        return self.total.earned >= self.scheme.pass_mark
 
     @property
     def missing(self) -> float:
         """Points to go until the block is passed."""
-        return max(0.0, round(PASSED_AT - self.total.earned, 1))
+        return max(0.0, round(self.scheme.pass_mark - self.total.earned, 6))
 
 
-def block_of(rows: Iterable[Mapping[str, Any]]) -> Block:
+def block_of(rows: Iterable[Mapping[str, Any]], scheme: Scheme = DEFAULT) -> Block:
     """The grade from one learner's rows (`status.rows`)."""
-    known = {row["assignment"]: row for row in rows}
-    areas, exercises = {}, dict.fromkeys(EXERCISES, Points())
-    for area in AREAS:
-        found = {name: _earned(known.get(name), points, core=CORE) for name, points in area.exercises.items()}
-        found[CAPSTONE] = _earned(known.get(CAPSTONE), area.task_points, task=area.task)
+    known, cores = {row["assignment"]: row for row in rows}, scheme.cores
+    areas, exercises = {}, dict.fromkeys(cores, Points())
+    for area in scheme.areas:
+        found = {name: _earned(known.get(name), points, core=cores[name]) for name, points in area.exercises.items()}
+        if area.task_points:
+            core = 1.0 if area.key == BONUS.key else cores[CAPSTONE]
+            found[CAPSTONE] = _earned(known.get(CAPSTONE), area.task_points, area.task, core)
         for name, most in area.extra_credit.items():
             # Extra credit is optional, so it's never outstanding.
-            found[name] = replace(_earned(known.get(name), most), open=0.0)
-        areas[area.key] = _capped(sum(found.values(), Points()), area.points)
+            found[name] = replace(_earned(known.get(name), most, core=cores[name]), open=0.0)
+        areas[area.key] = _capped(sum(found.values(), Points()), scheme.points(area))
         for name, points in found.items():
             exercises[name] += points
-    return Block(areas, exercises)
+    return Block(areas, exercises, scheme)
 
 
-def _capped(points: Points, cap: int) -> Points:
+def _capped(points: Points, cap: float) -> Points:
     """Fill the cap with earned points first, then with those awaiting grading."""
     earned = min(points.earned, cap)
     waiting = min(points.waiting, round(cap - earned, 1))
     return Points(float(earned), float(waiting), float(min(points.open, round(cap - earned - waiting, 1))))
 
 
-def _earned(row: Mapping[str, Any] | None, points: int, task: str = "", core: float = 1.0) -> Points:
+def _earned(row: Mapping[str, Any] | None, points: float, task: str = "", core: float = 1.0) -> Points:
     """What the cells whose ids begin with `task` bring of `points`; all of them from the share `core` on."""
     status = row["status"] if row else NOT_SUBMITTED
     if row is None or status == NOT_SUBMITTED:
         return Points(open=points)
     if status in (NOT_GRADED, NOT_COLLECTED, UNGRADABLE):
         return Points(waiting=points)
-    parts = [part for part in row["parts"] if part.name.startswith(task)]
+    parts = _parts_of(row["parts"], task)
     there_are = sum(part.points for part in parts)
     if not there_are:
         return Points()
@@ -150,6 +228,17 @@ def _earned(row: Mapping[str, Any] | None, points: int, task: str = "", core: fl
     earned = _tenths(_share(score * kept / there_are, core) * points)
     best = 1.0 if status == OUTDATED else _share((score * kept + more) / there_are, core)
     return Points(earned, _tenths(best * points) - earned)
+
+
+def _parts_of(parts: Iterable[Part], task: str) -> list[Part]:
+    """Select an area's cells. A capstone cell with no area, such as an instructor's own, is spread over all five."""
+    prefixes = tuple(area.task for area in AREAS)
+    share = sum(area.task_points for area in AREAS if area.task == task and area is not BONUS) / worth(CAPSTONE)
+    return [
+        part if part.name.startswith(task) else part._replace(score=part.score * share, points=part.points * share)
+        for part in parts
+        if part.name.startswith(task) or (share and not part.name.startswith(prefixes))
+    ]
 
 
 def _share(share: float, core: float) -> float:

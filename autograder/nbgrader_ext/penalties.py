@@ -1,12 +1,45 @@
-"""Recalculates late penalties outside `nbgrader autograde`, which is the only place where nbgrader does it."""
+"""Late penalties: the policy in `course.toml`, and recalculation outside `nbgrader autograde`."""
 
 from __future__ import annotations
 
+from pathlib import Path
 from typing import Any
 
 from nbformat.v4 import new_notebook
 from nbgrader.api import Gradebook, SubmittedNotebook
+from nbgrader.plugins import LateSubmissionPlugin
 from nbgrader.preprocessors import AssignLatePenalties
+
+from autograder.grades import syllabus
+from autograder.grades.syllabus_dates import Applied
+
+
+def _root(config: Any) -> Path:
+    return Path(config.CourseDirectory.get("root", "."))
+
+
+class LatePolicy(LateSubmissionPlugin):
+    """Applies the `[late]` table of `course.toml`. Without that table, nbgrader's `penalty_method` applies."""
+
+    def late_submission_penalty(self, student_id: str, score: float, total_seconds_late: float) -> float | None:
+        if late := syllabus.load(_root(self.config) / syllabus.FILE).late:
+            return late.penalty(score, total_seconds_late)
+        return super().late_submission_penalty(student_id, score, total_seconds_late)
+
+
+class AssignPenalties(AssignLatePenalties):
+    """nbgrader's step, with the due date and policy from `course.toml` even if no `faultlab` command has run."""
+
+    def preprocess(self, nb: Any, resources: Any) -> Any:
+        root, about = _root(self.config), resources["nbgrader"]
+        self._syllabus = syllabus.load(root / syllabus.FILE)
+        with Gradebook(about["db_url"]) as gradebook:
+            Applied(root / "grading", self._syllabus, about["assignment"]).copy_due(gradebook)
+        return super().preprocess(nb, resources)
+
+    def init_plugin(self) -> None:
+        # The file takes precedence, because a plugin may come from a system-wide configuration for all courses.
+        self.plugin_inst = (LatePolicy if self._syllabus.late else self.plugin_class)(parent=self)
 
 
 def update_penalty(api: Any, gradebook: Gradebook, assignment: str, student: str, notebook: SubmittedNotebook) -> bool:
@@ -18,7 +51,7 @@ def update_penalty(api: Any, gradebook: Gradebook, assignment: str, student: str
         "notebook": notebook.name,
         "db_url": api.coursedir.db_url,
     }
-    AssignLatePenalties(parent=api).preprocess(new_notebook(), {"nbgrader": resources})
+    AssignPenalties(parent=api).preprocess(new_notebook(), {"nbgrader": resources})
     # The preprocessor writes through a database session of its own.
     gradebook.db.expire(notebook)
-    return notebook.late_submission_penalty != before
+    return (notebook.late_submission_penalty or 0) != (before or 0)

@@ -6,6 +6,7 @@ points, and a timestamp may be corrected.
 
 from __future__ import annotations
 
+import contextlib
 import datetime
 import re
 from collections.abc import Iterable, Iterator, Sequence
@@ -14,6 +15,8 @@ from typing import Any
 
 from nbgrader.api import MissingEntry
 
+from autograder.grades.syllabus import FILE, load
+from autograder.grades.syllabus_dates import Applied
 from autograder.grades.text import Row, aligned, score_of, span
 from autograder.nbgrader_ext.penalties import update_penalty
 from autograder.submissions import files as submission_files
@@ -30,8 +33,37 @@ PART = re.compile(r"\s*(\d{1,4})\s*([wdhm])\s*")
 DATE_AND_TIME = re.compile(r"(\d{4}-\d\d-\d\d|\d\d?\.\d\d?\.\d{4})[ T]\d\d?:\d\d")
 
 
+def apply_syllabus(course: Course, assignment: str) -> None:
+    """Copy a registered assignment's due date from `course.toml`, and update its penalties if the rules have changed.
+
+    A conflicting date in the gradebook is left alone here. Grading, feedback, and exports report it."""
+    applied = _applied(course, assignment)
+    with course.api.gradebook as gradebook:
+        applied.copy_due(gradebook)
+        entry = gradebook.find_assignment(assignment)
+        if not applied.has_current_penalties and load(course.root / FILE).due(assignment) in (None, entry.duedate):
+            for submission in entry.submissions:
+                _update_penalties(course, gradebook, submission)
+            applied.mark_penalties_current()
+
+
+def _applied(course: Course, assignment: str) -> Applied:
+    return Applied(course.grading, load(course.root / FILE), assignment)
+
+
+def _due(course: Course, assignment: str) -> datetime.datetime | None:
+    """Return the gradebook's due date. Raises SyllabusError if it conflicts with `course.toml`."""
+    with course.api.gradebook as gradebook:
+        due: datetime.datetime | None = gradebook.find_assignment(assignment).duedate
+    _applied(course, assignment).check(due)
+    return due
+
+
 def bring_up_to_date(course: Course, assignment: str, students: Iterable[str]) -> None:
     """Let time and penalty of graded work be what they would be if it were graded now; pages that change are marked."""
+    with contextlib.suppress(MissingEntry):
+        apply_syllabus(course, assignment)
+        _due(course, assignment)
     with course.api.gradebook as gradebook:
         for student in students:
             try:
@@ -40,11 +72,15 @@ def bring_up_to_date(course: Course, assignment: str, students: Iterable[str]) -
                 continue
             _take_over_time(course, assignment, entry)
             gradebook.db.commit()
-            for notebook in entry.notebooks:
-                if not (notebook.late_submission_penalty or entry.total_seconds_late):
-                    continue
-                if update_penalty(course.api, gradebook, assignment, student, notebook):
-                    grading_state.outdate_feedback(course, assignment, student)
+            _update_penalties(course, gradebook, entry)
+
+
+def _update_penalties(course: Course, gradebook: Any, entry: Any) -> None:
+    assignment, student = entry.assignment.name, entry.student_id
+    for notebook in entry.notebooks:
+        is_affected = notebook.late_submission_penalty or entry.total_seconds_late
+        if is_affected and update_penalty(course.api, gradebook, assignment, student, notebook):
+            grading_state.outdate_feedback(course, assignment, student)
 
 
 def _take_over_time(course: Course, assignment: str, entry: Any) -> None:
@@ -90,8 +126,12 @@ def set_due(course: Course, assignment: str, text: str) -> None:
                 text=text,
             )
         ) from error
+    if (wanted := load(course.root / FILE).due(assignment)) not in (None, due):
+        text = N_("{name} is due {when} in {file}. Change the date there, or remove it to use --due.")
+        raise CourseError(_(text, name=assignment, when=load(course.root / FILE).local(wanted), file=FILE))
     with course.api.gradebook as gradebook:
         gradebook.update_or_create_assignment(assignment, duedate=due)
+    apply_syllabus(course, assignment)
 
 
 def extend(course: Course, assignment: str, students: Iterable[str], extension: datetime.timedelta) -> None:
@@ -112,9 +152,7 @@ def extend(course: Course, assignment: str, students: Iterable[str], extension: 
 
 def lines(course: Course, assignment: str) -> Iterator[str]:
     """The due date, and who is late or has more time."""
-    with course.api.gradebook as gradebook:
-        due = gradebook.find_assignment(assignment).duedate
-    if due is None:
+    if (due := _due(course, assignment)) is None:
         yield _("{name} has no due date. Set one with --due.", name=assignment)
         return
     yield _("{name} is due {when} UTC.", name=assignment, when=f"{due:%F %H:%M}")

@@ -1,0 +1,189 @@
+"""The course as `course.toml` defines it: assignments, dates, the late policy, weights, and the pass mark.
+
+The file is optional, and so is each key. It's validated as a whole, so a mistake can't affect a grade.
+"""
+
+from __future__ import annotations
+
+import datetime
+import math
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from autograder.grades import final_grade
+from autograder.grades.final_grade import CAPSTONE, Scheme, Weight
+from autograder.grades.syllabus_file import SyllabusError as SyllabusError
+from autograder.grades.syllabus_file import Table, read, suggestion
+from faultlab.i18n import N_, _
+
+FILE = "course.toml"
+EXAMPLE = """\
+# Your syllabus. Every setting is optional: remove the # in front of the ones you need.
+
+# The assignments that you teach, including your own. Their weights are scaled to add up to 100.
+# use = [
+#     "3.1-cap", "3.2-resilience", "3.3-backup", "3.4-disaster-recovery", "3.5-consensus",
+#     "3.6-consistency", "3.7-controller-responder", "capstone-banking", "capstone-ledger",
+# ]
+
+# timezone = "America/New_York"  # for the dates below
+# pass_mark = 80                 # out of 100 course points
+# full_credit = 80               # a chapter exercise earns its whole weight with this percentage
+# max_bonus = 10                 # the limit on extra credit
+
+# [late]
+# policy = "per_day"             # or "none" or "zero"
+# percent_per_day = 10
+# max_percent = 50
+# grace_minutes = 15
+
+# [assignments."3.2-resilience"]
+# release = "2030-02-04 09:00"
+# due = "2030-02-17 23:59"
+# weight = 8
+
+# [assignments."capstone-ledger"]
+# extra_credit = true            # false makes it a regular assignment
+# teams = false                  # true allows team submissions
+"""
+_DAY_S = 86_400
+
+
+@dataclass(frozen=True)
+class Late:
+    """A late policy. "none" and "zero" are 0 and 100 percent per day."""
+
+    percent_per_day: float
+    max_percent: float = 100
+    grace_minutes: float = 0
+
+    def penalty(self, score: float, seconds_late: float) -> float:
+        """Return the points to deduct from `score`. A day counts as soon as it starts."""
+        if seconds_late <= self.grace_minutes * 60:
+            return 0.0
+        percent = min(self.max_percent, self.percent_per_day * math.ceil(seconds_late / _DAY_S))
+        return max(0.0, score if percent == 100 else round(score * percent / 100, 6))
+
+
+@dataclass(frozen=True)
+class Syllabus:
+    """A validated `course.toml`. `late` is None if the file leaves the late policy to nbgrader's configuration."""
+
+    scheme: Scheme = final_grade.DEFAULT
+    late: Late | None = None
+    timezone: datetime.tzinfo = datetime.UTC
+    _used: frozenset[str] | None = None
+    _releases: Mapping[str, datetime.datetime] = field(default_factory=dict)
+    _dues: Mapping[str, datetime.datetime] = field(default_factory=dict)
+    _teams: frozenset[str] = frozenset()
+
+    def uses(self, name: str) -> bool:
+        return self._used is None or name in self._used
+
+    def has_teams(self, name: str) -> bool:
+        return name in self._teams
+
+    def release_time(self, name: str) -> datetime.datetime | None:
+        """Return an assignment's release time as naive UTC, which is how nbgrader stores times."""
+        return self._releases.get(name)
+
+    def due(self, name: str) -> datetime.datetime | None:
+        """Return an assignment's due date as naive UTC."""
+        return self._dues.get(name)
+
+    def local(self, time: datetime.datetime) -> str:
+        """Format a naive UTC time in the course's time zone."""
+        return f"{time.replace(tzinfo=datetime.UTC).astimezone(self.timezone):%Y-%m-%d %H:%M %Z}"
+
+
+def load(path: Path) -> Syllabus:
+    """Read a `course.toml`, or return the default syllabus if there is none. Raises SyllabusError."""
+    top = read(path)
+    if top is None:
+        return Syllabus()
+    top.allow("use", "timezone", "pass_mark", "full_credit", "max_bonus", "late", "assignments")
+    used, zone = top.names("use"), top.timezone("timezone")
+    tables = _assignments(top, used, _available(path.parent))
+    releases, dues = {}, {}
+    for name, table in tables.items():
+        table.allow("release", "due", "weight", "full_credit", "extra_credit", "teams")
+        if release := table.time("release", zone, datetime.time.min):
+            releases[name] = release
+        if due := table.time("due", zone, datetime.time(23, 59, 59)):
+            dues[name] = due
+        if release and due and due <= release:
+            raise table.error("due", _("The due date must be after the release date."))
+    late = _late(top.table("late")) if "late" in top.values else None
+    teams = frozenset(name for name, table in tables.items() if table.flag("teams", False))
+    chosen = None if used is None else frozenset(used)
+    return Syllabus(_scheme(top, tables, used), late, zone or datetime.UTC, chosen, releases, dues, teams)
+
+
+def _available(folder: Path) -> set[str] | None:
+    """Return the assignments in a course folder. None for the exchange, which lacks the unreleased ones."""
+    if not (folder / "exercises").is_dir():
+        return None
+    folders = [path.parent for step in ("exercises", "build/source") for path in folder.glob(f"{step}/*/*/*.ipynb")]
+    sources = {path.stem for path in folder.glob("solutions/*.md")}
+    return {*final_grade.EXERCISES, *sources, *(path.name for path in folders)}
+
+
+def _assignments(top: Table, used: list[str] | None, available: set[str] | None) -> dict[str, Table]:
+    """Return a table, possibly empty, for each assignment in the course."""
+    listed = top.table("assignments")
+    for name, value in listed.values.items():
+        # TOML reads [assignments.3.2-resilience] as a table "2-resilience" inside a table "3".
+        if name.isdigit() and isinstance(value, dict) and (rest := next(iter(value), ""))[:1].isdigit():
+            text = N_('A name with a dot needs quotes: [assignments."{name}"].')
+            raise listed.table(name).error(rest, _(text, name=f"{name}.{rest}"))
+    for name in [*(used or ()), *listed.values]:
+        if available is not None and name not in available:
+            text = _("Unknown assignment {name!r}.", name=name) + " " + suggestion(name, available)
+            raise top.error("use", text, item=name) if name in (used or ()) else listed.error(name, text)
+        if used is not None and name not in used:
+            raise listed.error(name, _("This assignment isn't listed in `use`. Add it there, or remove this table."))
+    return {name: listed.table(name) for name in [*(final_grade.EXERCISES if used is None else used), *listed.values]}
+
+
+def _scheme(top: Table, tables: Mapping[str, Table], used: list[str] | None) -> Scheme:
+    max_bonus = top.number("max_bonus", final_grade.BONUS.points, most=100)
+    full_credit = top.number("full_credit", 100 * final_grade.CORE, least=1, most=100)
+    weights = {}
+    for name, table in tables.items():
+        is_built_in, has_weight = name in final_grade.EXERCISES, "weight" in table.values
+        is_chapter = any(name in area.exercises for area in final_grade.AREAS)
+        is_extra = table.flag("extra_credit", name == final_grade.LEDGER)
+        weight = table.number("weight", final_grade.worth(name))
+        if not (is_built_in or has_weight):
+            text = _('Add a weight under [assignments."{name}"]. Use 0 if it shouldn\'t count.', name=name)
+            raise table.error("weight", text) if table.values or used is None else top.error("use", text, item=name)
+        if is_extra and name == CAPSTONE:
+            raise table.error("extra_credit", _("{name} can't be extra credit.", name=name))
+        if is_extra and has_weight and weight > max_bonus:
+            raise table.error("weight", _("Extra credit can't exceed max_bonus, which is {most}.", most=max_bonus))
+        if used is None and is_built_in and has_weight and name != final_grade.LEDGER and not is_extra:
+            text = N_("Weights are relative, so list every assignment that counts in `use` at the top of the file.")
+            raise table.error("weight", _(text))
+        core = table.number("full_credit", full_credit if is_chapter else 100, least=1, most=100) / 100
+        weights[name] = Weight(weight, core, is_extra)
+    if not any(weight.points for weight in weights.values() if not weight.is_extra):
+        text = N_("The weights add up to 0. At least one assignment needs a weight above 0 and extra_credit = false.")
+        weighted = [table for table in tables.values() if "weight" in table.values]
+        raise weighted[0].error("weight", _(text)) if weighted else top.error("use", _(text))
+    pass_mark = top.number("pass_mark", final_grade.PASSED_AT, least=1, most=final_grade.POINTS)
+    return final_grade.scheme_of(weights, pass_mark, max_bonus)
+
+
+def _late(table: Table) -> Late:
+    table.allow("policy", "percent_per_day", "max_percent", "grace_minutes")
+    policy = table.choice("policy", "per_day", "none", "zero")
+    grace = table.number("grace_minutes", 0)
+    if policy != "per_day":
+        for key in ("percent_per_day", "max_percent"):
+            if key in table.values:
+                raise table.error(key, _('This setting requires policy = "per_day".'))
+        return Late(100 if policy == "zero" else 0, grace_minutes=grace)
+    if "percent_per_day" not in table.values:
+        raise table.error("percent_per_day", _('Set percent_per_day, or set policy to "none" or "zero".'))
+    return Late(table.number("percent_per_day", 0, most=100), table.number("max_percent", 100, most=100), grace)

@@ -1,0 +1,103 @@
+"""Reconciles the due dates in `course.toml` with those in the gradebook.
+
+Formgrader and `faultlab deadline` write due dates too. To tell which side changed, we record the last date that was
+copied from the file. If both sides have a date of their own, neither is overwritten, and the instructor must choose.
+"""
+
+from __future__ import annotations
+
+import datetime
+import json
+from collections.abc import Iterable, Mapping
+from pathlib import Path
+from typing import Any
+
+from autograder.grades.syllabus import FILE, Syllabus, SyllabusError
+from faultlab.atomic import atomic_write
+from faultlab.i18n import N_, _
+
+_Time = datetime.datetime | None
+
+
+class Applied:
+    """What has been applied from `course.toml` to one assignment in the gradebook."""
+
+    def __init__(self, grading: Path, syllabus: Syllabus, assignment: str) -> None:
+        self._syllabus, self._name = syllabus, assignment
+        self._path = grading / "syllabus" / f"{assignment}.json"
+        try:
+            self._record = dict(json.loads(self._path.read_text(encoding="utf-8")))
+        except (OSError, ValueError, TypeError):
+            self._record = {}
+
+    def due(self, stored: _Time) -> _Time:
+        """Return the date that the gradebook should have instead of `stored`. In a conflict, that's `stored`."""
+        is_ours = stored is not None and str(stored) == self._record.get("due")
+        is_new = stored is None and "due" not in self._record
+        return self._syllabus.due(self._name) if self._syllabus.uses(self._name) and (is_ours or is_new) else stored
+
+    def check(self, stored: _Time) -> None:
+        """Raise SyllabusError if the file's date conflicts with one that was set or removed elsewhere."""
+        wanted = self._syllabus.due(self._name)
+        if wanted and self.due(stored) != wanted:
+            text = N_(
+                "{name} is due {wanted} in {file}, but its due date in the gradebook is {stored}. Change the file to "
+                'match, or keep its date by running `faultlab deadline {name} --due "{utc}"`.'
+            )
+            local = self._syllabus.local
+            times = {"wanted": local(wanted), "stored": local(stored) if stored else _("not set")}
+            raise SyllabusError(_(text, name=self._name, file=FILE, utc=f"{wanted} +0000", **times))
+
+    def copy_due(self, gradebook: Any) -> None:
+        """Update the due date in an nbgrader `Gradebook`, unless there's a conflict."""
+        entry, wanted = gradebook.find_assignment(self._name), self._syllabus.due(self._name)
+        if (due := self.due(entry.duedate)) != entry.duedate:
+            entry.duedate = due
+            gradebook.db.commit()
+        if self._syllabus.uses(self._name) and wanted in (None, due):
+            self._save("due", wanted and str(wanted))
+
+    @property
+    def has_current_penalties(self) -> bool:
+        """Whether penalties have been recalculated since the file's due date or late policy last changed."""
+        return self._record.get("penalties") == self._rules()
+
+    def mark_penalties_current(self) -> None:
+        self._save("penalties", self._rules())
+
+    def _rules(self) -> str | None:
+        due, late = self._syllabus.due(self._name), self._syllabus.late
+        return f"{due} {late}" if due or late else None
+
+    def _save(self, key: str, value: str | None) -> None:
+        if self._record.get(key) != value:
+            self._record = {k: v for k, v in {**self._record, key: value}.items() if v is not None}
+            self._path.parent.mkdir(parents=True, exist_ok=True)
+            atomic_write(self._path, json.dumps(self._record) + "\n")
+
+
+def current_rows(
+    rows: Iterable[Mapping[str, Any]], syllabus: Syllabus, grading: Path
+) -> tuple[list[dict[str, Any]], list[str]]:
+    """Apply the file to `status.rows` in memory: drop unused assignments, and update due dates and penalties.
+
+    Only nbgrader can run a late plugin, so this also returns the assignments whose penalties may still be outdated.
+    Raises SyllabusError if due dates conflict."""
+    found = [dict(row) for row in rows if syllabus.uses(row["assignment"])]
+    applied = {name: Applied(grading, syllabus, name) for name in {row["assignment"] for row in found}}
+    outdated = set()
+    for row in found:
+        record = applied[row["assignment"]]
+        record.check(row["duedate"])
+        was_late, due = row["late"], record.due(row["duedate"])
+        late = row["timestamp"] - due - (row["extension"] or datetime.timedelta()) if due and row["timestamp"] else None
+        seconds = late.total_seconds() if late else 0
+        row |= {"duedate": due, "late": late if seconds > 0 else None}
+        if row["raw_score"] is None:
+            continue
+        if syllabus.late:
+            penalty = syllabus.late.penalty(row["raw_score"], seconds)
+            row |= {"late_submission_penalty": penalty, "score": max(0.0, row["raw_score"] - penalty)}
+        elif not record.has_current_penalties and (was_late or row["late"] or row["late_submission_penalty"]):
+            outdated.add(row["assignment"])
+    return found, sorted(outdated)
