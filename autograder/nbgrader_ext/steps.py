@@ -31,7 +31,7 @@ def open_api(load_config: Callable[[], Any], log: Path) -> Any:
     from nbgrader.apps import NbGraderAPI
     from sqlalchemy.exc import SAWarning
 
-    from autograder.nbgrader_ext import patches
+    from autograder.nbgrader_ext import patches, settings
     from autograder.nbgrader_ext.database import share_engines
 
     patches.apply()
@@ -39,7 +39,9 @@ def open_api(load_config: Callable[[], Any], log: Path) -> Any:
     # nbgrader's own queries cause these warnings, so our users can't act on them.
     warnings.filterwarnings("ignore", category=SAWarning)
     patches.replace(nbgrader.api, "get_alembic_version", _newest_schema)
-    return NbGraderAPI(config=load_config())
+    config = load_config()
+    settings.prepare(config)
+    return NbGraderAPI(config=config)
 
 
 def run(

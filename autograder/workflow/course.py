@@ -12,12 +12,13 @@ from functools import cached_property
 from pathlib import Path
 from typing import Any
 
+from autograder.grades import syllabus
 from autograder.nbgrader_ext import steps
 from autograder.submissions import files as submission_files
+from autograder.submissions.accounts import Accounts
 from faultlab.i18n import LANGUAGES, N_, _, default_language
 from faultlab.workspace import layout
 
-DEFAULT_CONFIG = Path(steps.__file__).resolve().with_name("config.py")
 NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._@-]*")
 
 
@@ -68,17 +69,17 @@ class Course:
 
     @cached_property
     def config(self) -> Any:
-        """The nbgrader configuration: our defaults, then the course's `nbgrader_config.py`, then `options`."""
-        from traitlets.config import Config
-        from traitlets.config.loader import PyFileConfigLoader
+        """The nbgrader configuration: our defaults, then the site's files, the course's own file, and `options`."""
+        from autograder.nbgrader_ext import settings
 
         os.environ["FAULTLAB_ROOT"] = str(self.root)
-        config = Config()
-        for path in (DEFAULT_CONFIG, self.root / "nbgrader_config.py"):
-            if path.exists():
-                config.merge(PyFileConfigLoader(path.name, path=str(path.parent)).load_config())
+        try:
+            config = settings.load(self.root)
+        except settings.ConfigError as error:
+            raise CourseError(str(error)) from error
         for section, values in self.options.items():
             config[section].update({k: v for k, v in values.items() if v not in (None, "")})
+        config.Faultlab.shared = not settings.is_private(config)
         return config
 
     @cached_property
@@ -86,22 +87,75 @@ class Course:
         """The `NbGraderAPI` for this course."""
         return steps.open_api(lambda: self.config, self.log)
 
+    @property
+    def exchange(self) -> Path:
+        """This course's folder in the exchange."""
+        return Path(self.config.Exchange.root, self.config.CourseDirectory.course_id.strip())
+
+    @property
+    def cache(self) -> Path:
+        """The folder with a copy of everything that this user has submitted."""
+        return Path(self.config.Exchange.cache, self.exchange.name)
+
+    @property
+    def role(self) -> str:
+        """One of "solo" (on a private exchange), "staff", and "student"."""
+        from autograder.nbgrader_ext import settings
+
+        try:
+            return settings.role(self.config)
+        except settings.ConfigError as error:
+            raise CourseError(str(error)) from error
+
+    @property
+    def user(self) -> str:
+        """The student ID that this account submits under on a shared exchange."""
+        return Accounts(self.config).own_id()
+
+    @property
+    def syllabus(self) -> syllabus.Syllabus:
+        """The course's `course.toml`. Students read the copy in the exchange."""
+        try:
+            return syllabus.load((self.exchange if self.role == "student" else self.root) / "course.toml")
+        except syllabus.SyllabusError as error:
+            raise CourseError(str(error)) from error
+
+    def require_staff(self) -> None:
+        """Raise CourseError if the user is a student."""
+        if self.role == "student":
+            raise CourseError(_("Only course staff can do this. To see your own results, run `faultlab progress`."))
+
     def assignments(self) -> list[str]:
-        """Return the assignments' names, sorted."""
-        folders = [p for language in LANGUAGES for p in (self.root / "exercises" / language).glob("*") if p.is_dir()]
-        return sorted({p.name for p in folders})
+        """Return the sorted names of the assignments in use. Students see only the released ones."""
+        is_student = self.role == "student"
+        places = [self.exchange / "outbound"] if is_student else [self.root / "exercises" / one for one in LANGUAGES]
+        names = {p.name for place in places for p in place.glob("*") if p.is_dir() and not p.name.startswith(".")}
+        return sorted(filter(self.syllabus.uses, names))
 
     def released(self, assignment: str, language: str | None = None) -> Path:
         """Return the folder with the learner's version of an assignment. Raises CourseError if there is none."""
-        folder = self.root / "exercises" / (language or default_language()) / assignment
-        if not NAME.fullmatch(assignment) or not folder.is_dir():
-            if not (known := ", ".join(self.assignments())):
+        folder = self._folder(assignment, language or default_language())
+        if NAME.fullmatch(assignment) and folder.is_dir():
+            return folder
+        known = ", ".join(self.assignments())
+        if self.role != "student":
+            text = N_("Unknown assignment {name}. Available assignments: {known}.")
+            if not known:
                 text = N_("Unknown assignment {name}. No assignments have been built yet; run `faultlab build` first.")
-                raise CourseError(_(text, name=assignment))
-            raise CourseError(
-                _("Unknown assignment {name}. Available assignments: {known}.", name=assignment, known=known)
-            )
-        return folder
+        elif not os.path.isdir(self.exchange):
+            text = N_("Can't find the course's exchange folder, {path}. Contact your instructor.")
+        elif known:
+            text = N_("{name} hasn't been released. Released assignments: {known}.")
+        else:
+            text = N_("No assignments have been released yet.")
+        raise CourseError(_(text, name=assignment, known=known, path=self.exchange))
+
+    def _folder(self, assignment: str, language: str) -> Path:
+        if self.role != "student":
+            return self.root / "exercises" / language / assignment
+        outbound = self.exchange / "outbound" / assignment
+        translated = self.exchange / "translations" / language / assignment
+        return translated if outbound.is_dir() and translated.is_dir() else outbound
 
     def expected(self, assignment: str) -> list[str]:
         """Return the names of an assignment's notebooks, without the extension."""
@@ -109,7 +163,7 @@ class Course:
 
     def originals(self, assignment: str) -> list[Path]:
         """Return an assignment's released notebooks, in the first language that has any."""
-        folders = [self.root / "exercises" / language / assignment for language in LANGUAGES]
+        folders = [self._folder(assignment, language) for language in LANGUAGES]
         return next((found for folder in folders if (found := submission_files.notebooks(folder))), [])
 
     def released_notebook(self, assignment: str) -> dict[str, Any]:
@@ -119,7 +173,7 @@ class Course:
 
     def released_versions(self, assignment: str, notebook: str) -> list[dict[str, Any]]:
         """Read one of an assignment's released notebooks in every language."""
-        paths = [self.root / "exercises" / language / assignment / f"{notebook}.ipynb" for language in LANGUAGES]
+        paths = dict.fromkeys(self._folder(assignment, language) / f"{notebook}.ipynb" for language in LANGUAGES)
         return [submission_files.read_notebook(path) for path in paths if path.is_file()]
 
     def shown(self, path: Path) -> str:

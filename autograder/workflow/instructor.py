@@ -68,7 +68,7 @@ def collect(course: Course, assignment: str) -> Collected:
     submission_files.finish_swaps(submitted)
     renamed = student_ids.rename_folders(submitted, assignment, known_students(course.api.coursedir))
     version_notes = {}
-    if (course.grading / "exchange" / course.api.coursedir.course_id / "inbound").is_dir():
+    if (course.exchange / "inbound").is_dir():
         step = run_step(course, course.api.exchange.Collect, assignment, "*", update=True)
         version_notes = dict(getattr(step, "told", {}))
     students = [s for s in submission_files.students(submitted, assignment) if s not in renamed.blocked]

@@ -1,0 +1,207 @@
+"""A Faultlab course's nbgrader configuration, loaded without importing nbgrader, which takes seconds.
+
+From lowest to highest priority: our defaults, the site's files (system-wide, environment, user, and
+JUPYTER_CONFIG_PATH, in Jupyter's order), and the course folder's file. A site's files also serve other courses, so they
+can't move this course's folders or change how it's graded.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import copy
+import os
+import stat
+import sys
+import traceback
+from collections.abc import Iterable, Iterator
+from contextvars import ContextVar
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+from jupyter_core.paths import jupyter_config_path
+from traitlets.config import Config
+from traitlets.config.loader import JSONFileConfigLoader, PyFileConfigLoader
+
+from autograder.grades.gradebook import address_in
+from faultlab.i18n import _, default_language
+
+_EXT = "autograder.nbgrader_ext"
+_LOADERS = {".py": PyFileConfigLoader, ".json": JSONFileConfigLoader}
+
+
+class ConfigError(Exception):
+    """A configuration file can't be loaded. The message names the file in one line."""
+
+
+@dataclass
+class Reading:
+    """The file that's being read. If it includes our `config.py`, it gets `beneath`."""
+
+    beneath: Config
+    includes_ours: bool = False
+
+
+reading: ContextVar[Reading | None] = ContextVar("reading", default=None)
+
+
+def _fixed(root: Path) -> Config:
+    """The defaults that only the course's own file or the command line can change."""
+    c, language = Config(), default_language()
+    c.CourseDirectory.root = str(root)
+    c.CourseDirectory.directory_structure = "{nbgrader_step}/{student_id}/{assignment_id}"
+    c.CourseDirectory.source_directory = f"build/source/{language}"
+    c.CourseDirectory.release_directory = f"exercises/{language}"
+    for step in ("submitted", "autograded", "feedback", "solution"):
+        c.CourseDirectory[f"{step}_directory"] = f"grading/{step}"
+    c.Exchange.assignment_dir = str(root / "work")
+    c.Exchange.path_includes_course = False
+
+    c.Autograde.exporter_class = f"{_EXT}.pipeline.SubmissionExporter"
+    # The sanitizer has already done the work of nbgrader's other steps: outputs, IDs, locked cells, and points.
+    c.Autograde.sanitize_preprocessors = ["nbgrader.preprocessors.OverwriteKernelspec"]
+    c.Autograde.autograde_preprocessors = [
+        f"{_EXT}.pipeline.JudgeExecute",
+        f"{_EXT}.recording.SaveVerdicts",
+        "nbgrader.preprocessors.AssignLatePenalties",
+    ]
+    c.JudgeExecute.unsafe_no_sandbox = False
+    c.GenerateFeedback.exporter_class = f"{_EXT}.feedback.FeedbackExporter"
+    c.GenerateFeedback.preprocessors = [
+        f"{_EXT}.feedback.GetScores",
+        "nbconvert.preprocessors.CSSHTMLHeaderPreprocessor",
+    ]
+    return c
+
+
+def defaults(root: Path) -> Config:
+    """The configuration of a course that no file changes."""
+    c, grading = _fixed(root), root / "grading"
+    c.CourseDirectory.course_id = "reliability"
+    c.CourseDirectory.db_url = address_in(grading)
+    c.CourseDirectory.max_file_size = 40_000  # kB
+    # macOS adds `._*` files to archives, and `.copies.json` belongs to `submissions/files.py`.
+    c.CourseDirectory.ignore = [
+        ".ipynb_checkpoints",
+        "*.pyc",
+        "__pycache__",
+        "feedback",
+        "verdicts.json",
+        ".being-graded",
+        ".copies.json",
+        "._*",
+    ]
+    c.Exchange.root = str(grading / "exchange")
+    c.Exchange.cache = str(grading / "cache")
+    c.ExchangeFactory.submit = f"{_EXT}.exchange.Submit"
+    c.ExchangeFactory.collect = f"{_EXT}.exchange.Collect"
+    c.ExchangeFactory.fetch_feedback = f"{_EXT}.exchange.FetchFeedback"
+    c.ExchangeFactory.release_feedback = f"{_EXT}.exchange.ReleaseFeedback"
+    c.ExportApp.plugin_class = f"{_EXT}.export.StatusExport"
+    # `nbgrader zip_collect` unpacks learners' files, which belong in grading/ unless nbgrader's own folder exists.
+    c.ZipCollectApp.downloaded_directory = "downloaded" if (root / "downloaded").is_dir() else "grading/downloaded"
+    return c
+
+
+def load(root: Path, site: list[Config] | None = None, more: Iterable[Path] = ()) -> Config:
+    """Return the configuration of the course in `root`. The files in `more` override the course's own."""
+    root = Path(os.path.abspath(root))
+    config = defaults(root)
+    ignored = config.CourseDirectory.ignore
+    for part in site_files() if site is None else site:
+        config.merge(_without_other_courses(part, root))
+    config.merge(_fixed(root))
+    config.CourseDirectory.ignore = list(dict.fromkeys([*ignored, *config.CourseDirectory.ignore]))
+    for path in dict.fromkeys([*files_in(root), *more]):
+        config.merge(read(path, Reading(config)))
+    config.CourseDirectory.root = str(root)
+    for name in ("root", "cache"):
+        config.Exchange[name] = str(root / config.Exchange[name])
+    config.Faultlab.active = True  # tells our patches that this configuration is ours
+    config.Faultlab.shared = not is_private(config)
+    return config
+
+
+def is_private(config: Config) -> bool:
+    """Whether the exchange is inside the course folder. A symlink that leads out of it is a shared exchange."""
+    root = Path(config.CourseDirectory.root)
+    exchange = Path(config.Exchange.root).resolve()
+    return any(exchange.is_relative_to(folder.resolve()) for folder in (root, root / "grading"))
+
+
+def role(config: Config) -> str:
+    """Return "solo" on a private exchange, and "staff" or "student" on a shared one."""
+    if chosen := config.Faultlab.get("role"):
+        if chosen not in ("staff", "student"):
+            raise ConfigError(_('c.Faultlab.role must be "staff" or "student", not {value!r}.', value=chosen))
+        return str(chosen) if config.Faultlab.shared else "solo"
+    if not config.Faultlab.shared:
+        return "solo"
+    try:
+        folder = os.stat(Path(config.Exchange.root, config.CourseDirectory.course_id.strip()))
+    except OSError:
+        # Before the first release, only the staff have any assignments.
+        root = Path(config.CourseDirectory.root)
+        has_assignments = any((root / name).is_dir() for name in ("exercises", "solutions"))
+        return "staff" if has_assignments and os.access(config.Exchange.root, os.W_OK) else "student"
+    is_member = config.CourseDirectory.get("groupshared") and folder.st_gid in (os.getgid(), *os.getgroups())
+    return "staff" if os.getuid() in (0, folder.st_uid) or (is_member and folder.st_mode & stat.S_IWGRP) else "student"
+
+
+def prepare(config: Config) -> None:
+    """Create the folders that nbgrader expects to exist, and put `alembic` on the PATH, where it looks for it."""
+    if (programs := str(Path(sys.executable).parent)) not in os.environ.get("PATH", "").split(os.pathsep):
+        os.environ["PATH"] = os.pathsep.join((programs, os.environ.get("PATH", os.defpath)))
+    root = Path(config.CourseDirectory.root)
+    for folder in (Path(config.Exchange.root) if is_private(config) else root / "grading", root / "work"):
+        with contextlib.suppress(OSError):
+            folder.mkdir(parents=True, exist_ok=True)
+
+
+def site_files() -> list[Config]:
+    """Read the files that nbgrader finds from any folder, lowest priority first."""
+    folders = [Path(folder) for folder in reversed(jupyter_config_path())]
+    paths = [path for name in ("jupyter_config", "nbgrader_config") for f in folders for path in files_in(f, name)]
+    return [read(path, Reading(Config())) for path in paths]
+
+
+def files_in(folder: Path, name: str = "nbgrader_config") -> Iterator[Path]:
+    return (path for suffix in _LOADERS if os.path.isfile(path := folder / f"{name}{suffix}"))
+
+
+def read(path: Path, context: Reading) -> Config:
+    """Read one file. nbgrader skips a broken file, but that would send a student's work to a private exchange."""
+    token = reading.set(context)
+    try:
+        config: Config = _LOADERS[path.suffix](path.name, path=str(path.parent)).load_config()
+    except Exception as error:
+        lines = [frame.lineno for frame in traceback.extract_tb(error.__traceback__) if frame.filename == str(path)]
+        where = f"{path}:{lines[-1]}" if lines else path
+        why = " ".join(f"{type(error).__name__}: {error}".split())
+        raise ConfigError(_("Can't load the configuration file {path}: {why}", path=where, why=why)) from error
+    finally:
+        reading.reset(token)
+    # nbgrader still accepts these older spellings.
+    for section in ("NbGrader", "Exchange"):
+        if value := text(config, section, "course_id"):
+            config.CourseDirectory.course_id = value
+    return config
+
+
+def text(config: Config, section: str, name: str) -> str:
+    """Return a string setting, or "" if it isn't set. Attribute access would add a placeholder to `config`."""
+    value: Any = config.get(section, {}).get(name)
+    return str(value) if isinstance(value, str) else ""
+
+
+def _without_other_courses(part: Config, root: Path) -> Config:
+    """Return a site file's settings, minus those that describe another course."""
+    part = copy.deepcopy(part)
+    if (named := text(part, "CourseDirectory", "root")) and Path(named).resolve() != root.resolve():
+        del part["CourseDirectory"]
+        for section in ("NbGrader", "Exchange"):
+            part[section].pop("course_id", None)
+    gradebook = text(part, "CourseDirectory", "db_url").partition("sqlite:///")[2]
+    if gradebook and not named and not Path(gradebook).resolve().is_relative_to(root.resolve()):
+        del part.CourseDirectory["db_url"]
+    return part
