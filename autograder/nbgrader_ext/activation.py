@@ -121,7 +121,9 @@ def _loading_app() -> Any:
     """The nbgrader application that's loading its files. traitlets doesn't pass it, and Lab runs several."""
     module, frame = sys.modules.get("nbgrader.apps.baseapp"), inspect.currentframe()
     while module and frame:
-        if frame.f_code.co_name == "load_config_file" and isinstance(app := frame.f_locals.get("self"), module.NbGrader):
+        if frame.f_code.co_name == "load_config_file" and isinstance(
+            app := frame.f_locals.get("self"), module.NbGrader
+        ):
             return app
         frame = frame.f_back
     return None

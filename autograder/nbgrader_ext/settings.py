@@ -63,7 +63,7 @@ def _fixed(root: Path) -> Config:
     c.Autograde.autograde_preprocessors = [
         f"{_EXT}.pipeline.JudgeExecute",
         f"{_EXT}.recording.SaveVerdicts",
-        "nbgrader.preprocessors.AssignLatePenalties",
+        f"{_EXT}.penalties.AssignPenalties",
     ]
     c.JudgeExecute.unsafe_no_sandbox = False
     c.GenerateFeedback.exporter_class = f"{_EXT}.feedback.FeedbackExporter"

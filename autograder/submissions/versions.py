@@ -8,14 +8,21 @@ from __future__ import annotations
 import contextlib
 import datetime
 import os
+import stat
 from collections import defaultdict
 from collections.abc import Sequence
 from pathlib import Path
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from autograder.submissions import files as submission_files
 from autograder.submissions import timestamps
+from autograder.submissions.accounts import Accounts, account_name
 from autograder.submissions.student_ids import Spellings, key
+from faultlab.i18n import N_, _
+
+# How long copying a submission may take, including any clock skew between a file server and its clients.
+_GRACE = datetime.timedelta(minutes=2)
+_MAX_DEPTH = 50
 
 
 class Version(NamedTuple):
@@ -43,6 +50,63 @@ def in_exchange(folder: Path, assignment: str, only: str | None = None) -> list[
                 time = datetime.datetime.min
             found.append(Version(time, folder / name, student))
     return sorted(found)
+
+
+def received(config: Any, assignment: str, only: str | None = None, notes: list[str] | None = None) -> list[Version]:
+    """The submissions that count, oldest first. `config` is the course's nbgrader configuration.
+
+    On a shared exchange, a submission must belong to the student's account, and it's dated by its last change.
+    `notes` gets a line about each one that was rejected or redated."""
+    accounts = Accounts(config)
+    found = in_exchange(accounts.inbound, assignment, only)
+    if not accounts.is_enforced:
+        return found
+    checked = [_verify(version, accounts) for version in found]
+    if notes is not None:
+        notes += dict.fromkeys(note for _version, note in checked if note)
+    return sorted(version for version, _note in checked if version)
+
+
+def _verify(version: Version, accounts: Accounts) -> tuple[Version | None, str]:
+    student, path = version.student, version.path
+    try:
+        owner = path.lstat().st_uid
+        if accounts.is_staff(owner):
+            return version, ""
+        if not accounts.owns(owner, student):
+            text = N_(
+                "Ignored a submission for {student!r} that belongs to the account {account}: {path}. If that is the "
+                "student's own account, set c.Faultlab.accounts in the nbgrader configuration."
+            )
+            return None, _(text, student=student, account=account_name(owner), path=path)
+        changed = _last_change(path, owner)
+    except OSError as error:
+        text = N_("Ignored a submission for {student!r} that can't be read safely: {path}. Ask them to submit again.")
+        return None, _(text, student=student, path=error.filename or path)
+    if abs(changed - version.time) <= _GRACE:
+        return version, ""
+    text = N_("{student}: the files in {path} last changed at {time} UTC, so that's the submission's time.")
+    return version._replace(time=changed), _(text, student=student, path=path, time=f"{changed:%F %H:%M}")
+
+
+def _last_change(folder: Path, owner: int) -> datetime.datetime:
+    """The latest ctime in a submission, which its owner can't set. Raises OSError if we can't vouch for its files."""
+    latest_s, pending = 0.0, [(folder, 0)]
+    while pending:
+        path, depth = pending.pop()
+        info = path.lstat()
+        is_folder = stat.S_ISDIR(info.st_mode)
+        if stat.S_ISLNK(info.st_mode) and depth:
+            # Links are never collected, but a linked secret could redirect another student's feedback.
+            is_sound = path.name not in (submission_files.SECRET, submission_files.TIMESTAMP)
+        else:
+            is_sound = (is_folder or depth > 0) and os.access(path, os.R_OK)
+        if not is_sound or depth > _MAX_DEPTH or info.st_uid != owner:
+            raise PermissionError(0, "", str(path))
+        latest_s = max(latest_s, info.st_ctime)
+        if is_folder:
+            pending += [(child, depth + 1) for child in path.iterdir()]
+    return datetime.datetime.fromtimestamp(latest_s, datetime.UTC).replace(tzinfo=None)
 
 
 def by_student(versions: Sequence[Version], spellings: Spellings) -> dict[str, list[Version]]:

@@ -130,7 +130,11 @@ class Course:
         is_student = self.role == "student"
         places = [self.exchange / "outbound"] if is_student else [self.root / "exercises" / one for one in LANGUAGES]
         names = {p.name for place in places for p in place.glob("*") if p.is_dir() and not p.name.startswith(".")}
-        return sorted(filter(self.syllabus.uses, names))
+        try:
+            return sorted(filter(self.syllabus.uses, names))
+        except CourseError:
+            # A typo in course.toml must not stop anyone from submitting. Commands that need the file report it.
+            return sorted(names)
 
     def released(self, assignment: str, language: str | None = None) -> Path:
         """Return the folder with the learner's version of an assignment. Raises CourseError if there is none."""
