@@ -12,8 +12,8 @@ import click
 from autograder import errors
 from autograder.cli.common import assignment_argument, command, describe_error, echo, student_filter
 from autograder.cli.help_pages import TranslatedCommand
-from autograder.workflow import instructor, learner
-from autograder.workflow.course import Course
+from autograder.workflow import enrolled, learner, releasing
+from autograder.workflow.course import Course, CourseError
 from faultlab import i18n
 from faultlab.console import escape_controls
 from faultlab.i18n import LANGUAGES, N_, _, ngettext
@@ -25,12 +25,12 @@ student_option = click.option("--student", help=N_("Student ID to submit as (def
 def _set_up_course() -> Course:
     """Return the course in the current folder, setting it up first if necessary, and print any notices."""
     try:
-        root, remarks = layout.ready()
-    except (layout.LayoutError, OSError) as error:
+        course, remarks = learner.set_up()
+    except (layout.LayoutError, CourseError, OSError) as error:
         raise click.ClickException(escape_controls(str(error))) from error
     for remark in remarks:
         echo(remark, err=True)
-    return Course(root)
+    return course
 
 
 @click.command(
@@ -51,7 +51,7 @@ def lab(arguments: tuple[str, ...]) -> None:
     course = _set_up_course()
     # This takes longer than starting JupyterLab, and the first pages don't need it.
     preparation = Thread(
-        target=instructor.prepare_all, args=(course, lambda error: echo(describe_error(error), err=True)), daemon=True
+        target=releasing.prepare_all, args=(course, lambda error: echo(describe_error(error), err=True)), daemon=True
     )
     preparation.start()
     status = open_lab(i18n.language(), arguments, course.root)
@@ -145,7 +145,6 @@ def report(notebook: str | None, name: str) -> None:
 @student_option
 @click.option("--anyway", is_flag=True, help=N_("Submit even if the notebook can't be autograded."))
 def submit(assignment: str, student: str | None, anyway: bool) -> None:
-    from autograder.workflow.deadlines import submission_warning
     from autograder.workflow.downloaded import is_file_name, take_in
 
     course = Course()
@@ -156,17 +155,26 @@ def submit(assignment: str, student: str | None, anyway: bool) -> None:
     for finding in learner.submit(course, assignment, student, anyway):
         echo(_("Warning: {what}", what=finding), err=True)
     try:
-        if warning := submission_warning(course, assignment, student):
+        if warning := _late_warning(course, assignment, student):
             echo(_("Warning: {what}", what=warning), err=True)
     except Exception as error:
         # The work is already submitted, and a learner may have no access to the gradebook.
         errors.keep(error, course.log)
-    echo(
-        _(
-            "Submitted {name}. If you're studying on your own, run `faultlab grade {name}` to get your score.",
-            name=assignment,
-        )
-    )
+    if course.role == "solo":
+        text = N_("Submitted {name}. If you're studying on your own, run `faultlab grade {name}` to get your score.")
+    elif course.role == "staff":
+        text = N_("Submitted {name}. Run `faultlab grade {name}` to grade it.")
+    else:
+        text = N_("Submitted {name}. Once your instructor has graded it, `faultlab progress` will show your feedback.")
+    echo(_(text, name=assignment))
+
+
+def _late_warning(course: Course, assignment: str, student: str | None) -> str | None:
+    if course.role == "student":
+        return enrolled.late_warning(course, assignment)
+    from autograder.workflow.deadlines import submission_warning
+
+    return submission_warning(course, assignment, student)
 
 
 @command(N_("Show current scores and submission status."))

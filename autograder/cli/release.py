@@ -4,4 +4,36 @@ from __future__ import annotations
 
 import click
 
-COMMANDS: list[click.Command] = []
+from autograder.cli.common import command, echo
+from autograder.grades.text import aligned
+from autograder.workflow import releasing
+from autograder.workflow.course import Course
+from faultlab.i18n import N_, _
+
+
+@command(
+    N_(
+        "Release assignments to students.\n\nPass an assignment name to release it now, or to update it after an "
+        "edit. Without a name, this publishes course.toml, releases the assignments whose release dates have come, "
+        "and shows the status of each one."
+    )
+)
+@click.argument("assignment", required=False)
+def release(assignment: str | None) -> None:
+    course = Course()
+    if assignment is None:
+        for name in releasing.release_due(course):
+            echo(_("Released {name}.", name=name))
+        if states := list(releasing.states(course)):
+            echo(aligned(states, "<<"))
+        return
+    is_update = (course.exchange / "outbound" / assignment).is_dir()
+    for warning in releasing.release_now(course, assignment):
+        echo(_("Warning: {what}", what=warning), err=True)
+    echo(_("Released {name}.", name=assignment))
+    if is_update:
+        text = N_("Students who already fetched it keep their copies until they run `faultlab fetch {name} --again`.")
+        echo(_(text, name=assignment))
+
+
+COMMANDS: list[click.Command] = [release]

@@ -93,6 +93,9 @@ def defaults(root: Path) -> Config:
     ]
     c.Exchange.root = str(grading / "exchange")
     c.Exchange.cache = str(grading / "cache")
+    c.ExchangeFactory.release_assignment = f"{_EXT}.assignments.Release"
+    c.ExchangeFactory.fetch_assignment = f"{_EXT}.assignments.Fetch"
+    c.ExchangeFactory.list = f"{_EXT}.assignments.List"
     c.ExchangeFactory.submit = f"{_EXT}.exchange.Submit"
     c.ExchangeFactory.collect = f"{_EXT}.exchange.Collect"
     c.ExchangeFactory.fetch_feedback = f"{_EXT}.exchange.FetchFeedback"

@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from autograder import errors
+from autograder.grades import enrollment
 from autograder.submissions import files as submission_files
 from autograder.submissions import student_ids
 from autograder.workflow.course import NAME, Course, CourseError
@@ -45,9 +46,14 @@ def id_or_username(student: str | None) -> str:
 
 
 def rows(course: Course, only: tuple[str, str] | None = None) -> list[dict[str, Any]]:
-    """Return everyone's scores and statuses (see `status.rows`). Raises CourseError if the gradebook is unreadable."""
-    from autograder.grades import gradebook, status
+    """Return everyone's scores and statuses (see `status.rows`). Raises CourseError if the gradebook is unreadable.
 
+    An enrolled student gets only their own rows."""
+    from autograder.grades import gradebook, status
+    from autograder.workflow import enrolled
+
+    if course.role == "student":
+        return [row for row in enrolled.rows(course) if not only or row["assignment"] == only[0]]
     url = str(course.config.CourseDirectory.db_url)
     if url.startswith("postgresql"):
         return list(status.rows(gradebook.read_postgres(url, only), status.Folders(course.config), only))
@@ -70,8 +76,10 @@ def rows(course: Course, only: tuple[str, str] | None = None) -> list[dict[str, 
 
 
 def graded_students(course: Course, assignment: str) -> list[str]:
-    """Return the students who have an autograded submission."""
-    return sorted(p.parent.name for p in (course.grading / "autograded").glob(f"*/{assignment}"))
+    """Return the students who have an autograded submission and haven't dropped the course."""
+    dropped = enrollment.dropped(course.grading)
+    students = (p.parent.name for p in (course.grading / "autograded").glob(f"*/{assignment}"))
+    return sorted(student for student in students if student_ids.key(student) not in dropped)
 
 
 def needs_grading(course: Course, assignment: str, student: str) -> bool:

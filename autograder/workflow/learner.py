@@ -1,17 +1,44 @@
-"""The learner's steps: fetch an assignment, find its notebook, submit it, and fetch the feedback."""
+"""The learner's steps: set up the course, fetch an assignment, find its notebook, submit it, and fetch the feedback."""
 
 from __future__ import annotations
 
 import datetime
+import os
 import shutil
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
+from autograder.nbgrader_ext import publishing
 from autograder.submissions import files as submission_files
-from autograder.workflow import grading_state, instructor
+from autograder.workflow import enrolled, grading_state, releasing, teams
 from autograder.workflow.course import Course, CourseError, run_step, trusted_in
 from faultlab.atomic import atomic_folder
 from faultlab.i18n import N_, _
+from faultlab.workspace import layout
+
+
+def set_up() -> tuple[Course, list[str]]:
+    """Create or update the caller's course folder, and return it with any notices. Raises LayoutError.
+
+    An enrolled student gets only the chapters, because their assignments come from the exchange."""
+    course = Course(layout.find_or_choose())
+    is_student = course.role == "student"
+    _root, notices = layout.ready(course.root, with_exercises=not is_student)
+    return course, [*notices, *(_put_away_earlier_term(course) if is_student else ())]
+
+
+def _put_away_earlier_term(course: Course) -> Iterator[str]:
+    """Let a student who repeats the course fetch this term's assignments."""
+    start = publishing.term_start(course.exchange)
+    if start == datetime.datetime.min:
+        return
+    start_s = start.replace(tzinfo=datetime.UTC).timestamp()
+    for folder in (course.work / name for name in enrolled.assignments(course)):
+        # Fetching preserves modification times, so only the change time shows that a copy is new.
+        if folder.is_dir() and all(p.lstat().st_ctime < start_s for p in (folder, *submission_files.entries(folder))):
+            kept = course.shown(move_to_kept(course, folder))
+            yield _("Moved your work on {name} from an earlier term to {path}.", name=folder.name, path=kept)
 
 
 def fetch(
@@ -20,6 +47,7 @@ def fetch(
     """Copy an assignment to `work/`. An existing copy is left alone, or moved to `work/kept/` if `again` is set.
 
     Returns the assignment's folder and, if a copy was moved, its new location."""
+    releasing.require_used(course, assignment)
     source = course.released(assignment, language)
     target = course.work / assignment
     kept = None
@@ -82,6 +110,7 @@ def submit(course: Course, assignment: str, student: str | None = None, anyway: 
     """Submit `work/<assignment>` and return any warnings.
 
     Raises CourseError if the work can't be autograded, unless `anyway` is set."""
+    releasing.require_used(course, assignment)
     released = course.released(assignment)
     folder = course.work / assignment
     if not folder.is_dir():
@@ -93,7 +122,7 @@ def submit(course: Course, assignment: str, student: str | None = None, anyway: 
                 name=assignment,
             )
         )
-    student = grading_state.id_or_username(student)
+    student = grading_state.id_or_username(student) if student or course.role == "solo" else course.user
     originals = submission_files.notebooks(released)
     findings = submission_files.beside(folder, {o.name for o in originals}, links=True).findings()
     for original in originals:
@@ -103,10 +132,25 @@ def submit(course: Course, assignment: str, student: str | None = None, anyway: 
         if problem and not anyway:
             where = course.shown(path)
             raise CourseError(_("Couldn't submit {path}. {why}", path=where, why=problem))
-    # nbgrader accepts submissions only after a release, and a self-study learner has no instructor to make one.
-    instructor.release(course, assignment)
+    if course.role == "solo":
+        # nbgrader accepts submissions only after a release, and a self-study learner has no instructor to make one.
+        releasing.release(course, assignment)
+    else:
+        _check_exchange(course, assignment)
     run_step(course, course.api.exchange.Submit, assignment, student)
     return findings
+
+
+def _check_exchange(course: Course, assignment: str) -> None:
+    inbound = course.exchange / "inbound"
+    if not (course.exchange / "outbound" / assignment).is_dir():
+        raise CourseError(_("{name} isn't released. Run `faultlab release {name}` first.", name=assignment))
+    if not os.access(inbound, os.W_OK | os.X_OK):
+        text = N_(
+            "Couldn't submit {name} because {inbound} is missing or isn't writable. Your work is still in {path}. "
+            "Tell your instructor."
+        )
+        raise CourseError(_(text, name=assignment, inbound=inbound, path=course.shown(course.work / assignment)))
 
 
 def _inspect(path: Path, original: Path, released: list[dict[str, Any]]) -> tuple[list[str], str | None]:
@@ -138,8 +182,8 @@ def _inspect(path: Path, original: Path, released: list[dict[str, Any]]) -> tupl
 
 def fetch_feedback(course: Course, assignment: str) -> None:
     """Copy the feedback for everything submitted from this folder to `work/`."""
-    course_id = course.api.coursedir.course_id
-    sent = next((course.grading / "cache" / course_id).glob(f"*+{assignment}+*"), None)
-    if sent and Path(course.config.Exchange.root, course_id, "feedback").is_dir():
+    sent = next(course.cache.glob(f"*+{assignment}+*"), None)
+    if sent and (course.exchange / "feedback").is_dir():
         # nbgrader needs a student ID, but fetches every page no matter which one it gets.
         run_step(course, course.api.exchange.FetchFeedback, assignment, sent.name.partition("+")[0])
+    teams.fetch_feedback(course, assignment)

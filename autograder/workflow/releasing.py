@@ -1,14 +1,16 @@
-"""Releasing assignments to the exchange."""
+"""Releasing assignments to the exchange, by name or on the dates in `course.toml`."""
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from functools import partial
+import datetime
+from collections.abc import Callable, Iterator
 from pathlib import Path
 
-from autograder.workflow.course import Course, run_step
-from autograder.workflow.sources import prepare
-from faultlab.i18n import LANGUAGES, default_language
+from autograder.grades.syllabus import SyllabusError
+from autograder.nbgrader_ext import publishing
+from autograder.workflow import sources
+from autograder.workflow.course import Course, CourseError, run_step
+from faultlab.i18n import LANGUAGES, N_, _, default_language
 
 
 def release(course: Course, assignment: str, language: str | None = None) -> None:
@@ -16,25 +18,123 @@ def release(course: Course, assignment: str, language: str | None = None) -> Non
 
     Does nothing if the exchange already has the current version in `language` (by default, in any language)."""
     course.released(assignment, language)
-    versions = [course.root / "exercises" / one / assignment for one in ([language] if language else LANGUAGES)]
-    outbound = Path(course.config.Exchange.root) / course.config.CourseDirectory.course_id / "outbound" / assignment
-    if (outbound.parent.parent / "inbound").is_dir() and any(_same_files(outbound, v) for v in versions):
-        return
-    run_step(course, course.api.exchange.ReleaseAssignment, assignment, "*", force=True)
+    if not ((course.exchange / "inbound").is_dir() and _is_current(course, assignment, language)):
+        run_step(course, course.api.exchange.ReleaseAssignment, assignment, "*", force=True)
 
 
-def _same_files(one: Path, other: Path) -> bool:
-    def contents(folder: Path) -> dict[str, bytes]:
-        return {str(p.relative_to(folder)): p.read_bytes() for p in sorted(folder.rglob("*")) if p.is_file()}
+def release_now(course: Course, assignment: str) -> list[str]:
+    """Rebuild an assignment and release it, whatever its date, replacing any earlier release. Returns warnings."""
+    course.require_staff()
+    require_used(course, assignment)
+    sources.register(course, assignment)
+    step = run_step(course, course.api.exchange.ReleaseAssignment, assignment, "*", force=True)
+    return list(getattr(step, "warnings", ()))
 
-    return one.is_dir() and other.is_dir() and contents(one) == contents(other)
+
+def require_used(course: Course, assignment: str) -> None:
+    """Raise CourseError if `course.toml` leaves the assignment out."""
+    if not course.syllabus.uses(assignment):
+        known = ", ".join(course.assignments()) or "–"
+        text = N_("{name} isn't part of this course. Available assignments: {known}.")
+        raise CourseError(_(text, name=assignment, known=known))
+
+
+def release_due(course: Course) -> list[str]:
+    """Publish `course.toml`, release the assignments whose dates have come, and return their names.
+
+    Each date triggers one release, so running this every minute neither undoes an unrelease nor publishes later edits.
+    If a release fails, the others still happen, and then a CourseError is raised."""
+    _publish_syllabus(course)
+    released, problems = [], []
+    for name in _names(course):
+        time = course.syllabus.release_time(name)
+        if time is None or not publishing.last_released(course.exchange, name) < time <= publishing.now():
+            continue
+        if _outbound(course, name).is_dir():
+            publishing.mark_released(course.exchange, name)
+            continue
+        try:
+            release_now(course, name)
+            released.append(name)
+        except CourseError as error:
+            problems.append(_("Couldn't release {name}: {why}", name=name, why=error))
+    if problems:
+        raise CourseError(" ".join(problems))
+    return released
+
+
+def states(course: Course) -> Iterator[tuple[str, str]]:
+    """Yield each assignment with a description of its release status."""
+    for name in _names(course):
+        time = course.syllabus.release_time(name)
+        if _outbound(course, name).is_dir():
+            changed = N_("released, but changed since; update it with `faultlab release {name}`")
+            yield name, _("released") if _is_current(course, name) else _(changed, name=name)
+        elif time and time > publishing.now():
+            yield name, _("scheduled for {when}", when=course.syllabus.local(time))
+        elif publishing.last_released(course.exchange, name) > datetime.datetime.min:
+            yield name, _("withdrawn; restore it with `faultlab release {name}`", name=name)
+        else:
+            yield name, _("not released; no release date")
 
 
 def prepare_all(course: Course, on_error: Callable[[Exception], None]) -> None:
-    """Release every assignment, then prepare each one. A failure goes to `on_error` and doesn't stop the rest."""
-    for step in (partial(release, language=default_language()), prepare):
-        for assignment in course.assignments():
-            try:
-                step(course, assignment)
-            except Exception as error:
-                on_error(error)
+    """Get the course ready for JupyterLab. A failure goes to `on_error` and doesn't stop the rest.
+
+    Only a private exchange gets releases, and only staff get the solved notebooks."""
+
+    def attempt(step: Callable[..., object], *arguments: str) -> bool:
+        try:
+            step(course, *arguments)
+        except Exception as error:
+            on_error(error)
+            return False
+        return True
+
+    if course.role == "student" or not attempt(_publish_syllabus):
+        return
+    if course.role == "staff":
+        for name in _names(course):
+            attempt(sources.prepare, name)
+        return
+    # Registering is slow, so fill the assignment list first. It may rebuild an assignment, so release again afterward.
+    failed = {name for name in course.assignments() if not attempt(_release_unless_scheduled, name)}
+    for name in _names(course):
+        if attempt(sources.register, name) and name not in failed:
+            attempt(_release_unless_scheduled, name)
+
+
+def _release_unless_scheduled(course: Course, assignment: str) -> None:
+    time = course.syllabus.release_time(assignment)
+    if time is None or time <= publishing.now():
+        release(course, assignment, default_language())
+
+
+def _publish_syllabus(course: Course) -> None:
+    course.require_staff()
+    try:
+        publishing.publish_syllabus(course.root, course.exchange)
+    except SyllabusError as error:
+        raise CourseError(str(error)) from error
+
+
+def _names(course: Course) -> list[str]:
+    return course.assignments()
+
+
+def _outbound(course: Course, assignment: str) -> Path:
+    return course.exchange / "outbound" / assignment
+
+
+def _is_current(course: Course, assignment: str, language: str | None = None) -> bool:
+    versions = [course.root / "exercises" / one / assignment for one in ([language] if language else LANGUAGES)]
+    return any(_same_files(_outbound(course, assignment), version) for version in versions)
+
+
+def _same_files(one: Path, other: Path) -> bool:
+    def contents(folder: Path) -> dict[Path, bytes]:
+        # Opening a notebook or importing a check adds files that nbgrader doesn't release.
+        files = [p for p in folder.rglob("*") if p.parent.name not in ("__pycache__", ".ipynb_checkpoints")]
+        return {p.relative_to(folder): p.read_bytes() for p in files if p.is_file()}
+
+    return one.is_dir() and other.is_dir() and contents(one) == contents(other)

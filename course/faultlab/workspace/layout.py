@@ -42,15 +42,22 @@ def find() -> Path | None:
     return next((folder for folder in (here, *here.parents, here / NAME) if has_course(folder)), None)
 
 
-def ready() -> tuple[Path, list[str]]:
+def find_or_choose() -> Path:
+    """Return the course's folder, or the one that `ready` would set it up in."""
+    return find() or _new_place(Path.cwd())
+
+
+def ready(root: Path | None = None, with_exercises: bool = True) -> tuple[Path, list[str]]:
     """The folder of the course, with the course's present version in it, and a sentence on each thing that the reader
-    should know. LayoutError if there is no course and none can be laid out."""
-    root = find() or _new_place(Path.cwd())
+    should know. LayoutError if there is no course and none can be laid out.
+
+    An enrolled student gets assignments from the exchange, so their folder is set up without the exercises."""
+    root = root or find_or_choose()
     is_new = not has_course(root)
     if is_new and any((root / name).exists() for name in ("course", "exercises")):
         return root, []  # an instructor's own course
     try:
-        done = own_chapters(root).update() if material.is_clone(root) else _laid_out(root).update()
+        done = (own_chapters(root) if material.is_clone(root) else _laid_out(root, with_exercises)).update()
     except OSError as error:
         text = _(
             "Can't write the course files to {path}: {why}. Check the folder's permissions and the free disk space.",
@@ -69,8 +76,8 @@ def own_chapters(clone: Path) -> Copies:
     return Copies(clone / "work", record, material.chapters(clone), shows_originals=True)
 
 
-def _laid_out(root: Path) -> Copies:
-    return Copies(root, root / RECORD, {**material.chapters(), **material.exercises()})
+def _laid_out(root: Path, with_exercises: bool) -> Copies:
+    return Copies(root, root / RECORD, material.chapters() | (material.exercises() if with_exercises else {}))
 
 
 def _new_place(here: Path) -> Path:

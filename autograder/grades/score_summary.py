@@ -1,0 +1,64 @@
+"""The machine-readable grade in a feedback page. Students can't read the gradebook, so they get their scores here."""
+
+from __future__ import annotations
+
+import datetime
+import html
+import json
+import re
+from pathlib import Path
+from typing import Any
+
+from autograder.grades import status
+
+VERSION = 1
+# The template puts this tag before anything that a submission controls.
+TAG = re.compile(r'<meta name="faultlab-scores" content="([^"]*)">')
+
+
+def dumps(submission: Any) -> str:
+    """Summarize a graded submission (nbgrader's `SubmittedAssignment`) as JSON."""
+    notebooks = submission.assignment.notebooks
+    points = {c.name: c.max_score for n in notebooks for c in [*n.grade_cells, *n.task_cells]}
+    parts = [
+        status.Part(g.name, g.score, points.get(g.name, 0.0), bool(g.needs_manual_grade and g.manual_score is None))
+        for n in submission.notebooks
+        for g in n.grades
+    ]
+    summary = {
+        "version": VERSION,
+        "status": status.status_of(submission, complete=True),
+        "timestamp": submission.timestamp and submission.timestamp.isoformat(),
+        "parts": sorted(parts),
+        "penalty": sum(n.late_submission_penalty or 0.0 for n in submission.notebooks),
+        "late_s": submission.total_seconds_late,
+        "extension_s": submission.extension.total_seconds() if submission.extension else 0,
+    }
+    return json.dumps(summary)
+
+
+def read(page: Path) -> dict[str, Any]:
+    """Return the fields of a `status.rows` row that a feedback page supplies, or none if it has no valid summary."""
+    try:
+        found = TAG.search(page.read_text(encoding="utf-8").partition("</head>")[0])
+        summary = json.loads(html.unescape(found[1])) if found else {}
+        if summary["version"] != VERSION or summary["status"] not in status.STATUSES:
+            return {}
+        parts = [
+            status.Part(str(name), float(x), float(most), bool(waits)) for name, x, most, waits in summary["parts"]
+        ]
+        penalty = float(summary["penalty"])
+        row = {
+            "status": summary["status"],
+            "timestamp": summary["timestamp"] and datetime.datetime.fromisoformat(summary["timestamp"]),
+            "max_score": sum(part.points for part in parts),
+            "late_submission_penalty": penalty,
+            "late": datetime.timedelta(seconds=summary["late_s"]) or None,
+            "extension": datetime.timedelta(seconds=summary["extension_s"]) or None,
+        }
+    except (OSError, ValueError, KeyError, TypeError, OverflowError):
+        return {}
+    if summary["status"] != status.UNGRADABLE:
+        score = sum(part.score for part in parts)
+        row |= {"parts": parts, "raw_score": score, "score": max(0.0, score - penalty)}
+    return row

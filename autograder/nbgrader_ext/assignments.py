@@ -1,0 +1,107 @@
+"""nbgrader's steps for releasing, fetching, and listing assignments, extended to `course.toml` and both languages.
+
+Formgrader and the Assignment List use them too, so the buttons do the same as our commands.
+"""
+
+from __future__ import annotations
+
+import os
+import tempfile
+from pathlib import Path
+from typing import Any
+
+from nbgrader.exchange.default import ExchangeFetchAssignment, ExchangeList, ExchangeReleaseAssignment
+
+from autograder.grades import syllabus
+from autograder.nbgrader_ext import publishing
+from autograder.submissions import files as submission_files
+from autograder.submissions import timestamps
+from faultlab.i18n import LANGUAGES, N_, _, default_language
+
+
+class Release(ExchangeReleaseAssignment):
+    """Also publishes `course.toml` and the other language. Students never see a partly copied assignment."""
+
+    warnings: tuple[str, ...] = ()
+
+    def copy_files(self) -> None:
+        root, exchange, name = Path(self.coursedir.root), Path(self.course_path), self.coursedir.assignment_id
+        try:
+            if not syllabus.load(root / syllabus.FILE).uses(name):
+                self.fail(_("Can't release {name} because course.toml doesn't use it.", name=name))
+            publishing.publish_syllabus(root, exchange)
+        except syllabus.SyllabusError as error:
+            self.fail(str(error))
+        if os.path.isdir(self.dest_path) and not self.force:
+            self.fail(_("{name} is already released. To replace it, run `faultlab release {name}`.", name=name))
+        source = Path(self.src_path)
+        self._publish(source, Path(self.dest_path))
+        publishing.mark_released(exchange, name)
+        publishing.remove_translations(exchange, name)
+        for language in LANGUAGES:
+            other = root / "exercises" / language / name
+            if not other.is_dir() or other.samefile(source):
+                continue
+            if _graded_cells(other) == _graded_cells(source):
+                self._publish(other, publishing.translation(exchange, name, language))
+            else:
+                text = N_("Didn't release {path} because its graded cells differ from those in {source}.")
+                self.warnings += (_(text, path=other, source=source),)
+                self.log.warning("%s", self.warnings[-1])
+
+    def _publish(self, source: Path, target: Path) -> None:
+        shared = self.coursedir.groupshared
+        with tempfile.TemporaryDirectory(prefix=".", dir=self.course_path) as staging:
+            new = Path(staging, "new")
+            self.do_copy(str(source), str(new))
+            self.set_perms(new, fileperms=0o664 if shared else 0o644, dirperms=0o2775 if shared else 0o755)
+            publishing.make_folder(target.parent)
+            if target.exists():
+                target.rename(Path(staging, "old"))
+            new.rename(target)
+
+
+def _graded_cells(folder: Path) -> set[tuple[str, str, float]]:
+    """Both languages share one gradebook, so a translation is gradable only if these are equal."""
+    return {
+        (path.name, about.get("grade_id"), about.get("points", 0))
+        for path in submission_files.notebooks(folder)
+        for cell in submission_files.read_notebook(path)["cells"]
+        if any((about := cell["metadata"].get("nbgrader", {})).get(kind) for kind in ("grade", "solution", "task"))
+    }
+
+
+class Fetch(ExchangeFetchAssignment):
+    """Fetches the assignment in the learner's language, if it was released in that language."""
+
+    def init_src(self) -> None:
+        super().init_src()
+        translated = publishing.translation(Path(self.course_path), self.coursedir.assignment_id, default_language())
+        if translated.is_dir():
+            self.src_path = str(translated)
+
+
+class List(ExchangeList):
+    """Leaves out assignments that `course.toml` no longer uses, and submissions from earlier terms."""
+
+    def init_dest(self) -> None:
+        super().init_dest()
+        if not (self.remove or self.inbound):
+            self.assignments = [path for path in self.assignments if self._is_current(Path(path))]
+
+    def _is_current(self, path: Path) -> bool:
+        info = self.parse_assignment(str(path))
+        exchange, name = Path(self.root, info["course_id"]), info["assignment_id"]
+        if self.cached:
+            try:
+                return timestamps.time_in(info["timestamp"]) >= publishing.term_start(exchange)
+            except (ValueError, OverflowError):
+                return True
+        return syllabus.load(exchange / syllabus.FILE).uses(name)
+
+    def remove_files(self) -> Any:
+        removed = super().remove_files()
+        if not (self.inbound or self.cached):
+            for info in removed:
+                publishing.remove_translations(Path(self.root, info["course_id"]), info["assignment_id"])
+        return removed

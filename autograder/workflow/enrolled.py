@@ -1,0 +1,144 @@
+"""What an enrolled student knows about their own submissions, grades, and deadlines.
+
+A student can't read the gradebook or list the exchange's submissions. Everything here comes from their own cache, which
+both `faultlab submit` and nbgrader's Submit button fill, and from the feedback pages that its secrets identify.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import datetime
+import hashlib
+import os
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+from autograder.grades import score_summary, status
+from autograder.grades.text import score_of, span
+from autograder.nbgrader_ext import publishing
+from autograder.submissions import files as submission_files
+from autograder.submissions import versions
+from autograder.workflow import teams
+from autograder.workflow.course import Course
+from faultlab.atomic import atomic_write
+from faultlab.i18n import N_, _
+
+
+def assignments(course: Course) -> list[str]:
+    """Return the released assignments and the submitted ones, whose grades still count if they're withdrawn."""
+    submitted = {path.name.split("+")[1] for path in course.cache.glob("[!.]*+*+*")}
+    return sorted({*course.assignments(), *submitted})
+
+
+def submissions(course: Course, assignment: str) -> list[versions.Version]:
+    """Return this term's submissions, oldest first."""
+    start = publishing.term_start(course.exchange)
+    return [version for version in versions.in_exchange(course.cache, assignment) if version.time >= start]
+
+
+def rows(course: Course) -> list[dict[str, Any]]:
+    """Return the student's rows, like `status.rows`. Each also has `feedback`, the paths of its feedback pages."""
+    released = course.assignments()
+    found = [_row(course, name, name in released) for name in assignments(course) if course.syllabus.uses(name)]
+    return [row for row in found if row["assignment"] in released or row["status"] != status.NOT_SUBMITTED]
+
+
+def _row(course: Course, assignment: str, is_released: bool) -> dict[str, Any]:
+    parts = list(_ungraded_parts(course, assignment)) if is_released else []
+    sent = submissions(course, assignment)
+    row: dict[str, Any] = {"assignment": assignment, "student_id": course.user, "parts": parts, "feedback": []}
+    row |= {"first_name": "", "last_name": "", "email": "", "duedate": course.syllabus.due(assignment)}
+    row |= {"max_score": sum(part.points for part in parts), "raw_score": None, "score": None}
+    row |= {"extension": None, "late": None, "late_submission_penalty": 0.0}
+    row |= {"status": status.NOT_GRADED if sent else status.NOT_SUBMITTED, "timestamp": sent[-1].time if sent else ""}
+    own = _own_grade(course, assignment, sent)
+    team = _team_grade(course, assignment, sent) if is_released and course.syllabus.has_teams(assignment) else {}
+    return row | max(own, team, key=lambda grade: grade.get("timestamp") or datetime.datetime.min)
+
+
+def _own_grade(course: Course, assignment: str, sent: list[versions.Version]) -> dict[str, Any]:
+    for version in reversed(sent):
+        if pages := _fetch_pages(course, assignment, version):
+            is_outdated = not versions.same_work(version.path, sent[-1:])
+            return {"timestamp": version.time} | _grade(pages, is_outdated)
+    return {}
+
+
+def _team_grade(course: Course, assignment: str, sent: list[versions.Version]) -> dict[str, Any]:
+    if not (pages := teams.fetch_feedback(course, assignment)):
+        return {}
+    graded = datetime.datetime.fromtimestamp(pages[0].stat().st_mtime, datetime.UTC).replace(tzinfo=None)
+    return _grade(pages, is_outdated=any(version.time > graded for version in sent))
+
+
+def _grade(pages: list[Path], is_outdated: bool) -> dict[str, Any]:
+    grade = score_summary.read(pages[0]) | {"feedback": pages}
+    return grade | {"status": status.OUTDATED} if is_outdated and "score" in grade else grade
+
+
+def _ungraded_parts(course: Course, assignment: str) -> Iterator[status.Part]:
+    for path in course.originals(assignment):
+        for cell in submission_files.read_notebook(path)["cells"]:
+            about = cell["metadata"].get("nbgrader", {})
+            if about.get("grade") or about.get("task"):
+                yield status.Part(about["grade_id"], 0.0, float(about["points"]), True)
+
+
+def _fetch_pages(course: Course, assignment: str, version: versions.Version) -> list[Path]:
+    """Return the feedback on a submission, after copying it to where nbgrader's Fetch Feedback button would."""
+    try:
+        secret = (version.path / submission_files.SECRET).read_bytes()
+    except OSError:
+        return []
+    folder = course.work / assignment
+    # A renamed notebook is graded under its released name.
+    expected = submission_files.notebooks(course.exchange / "outbound" / assignment)
+    pages = []
+    for name in sorted({assignment, *(path.stem for path in [*expected, *submission_files.notebooks(version.path)])}):
+        # This is `nbgrader.utils.notebook_hash`, which takes seconds to import.
+        digest = hashlib.md5(secret + os.fsencode(name), usedforsecurity=False).hexdigest()
+        page = course.exchange / "feedback" / f"{digest}.html"
+        copy = folder / "feedback" / version.path.name.rpartition("+")[2] / f"{name}.html"
+        if not os.access(page, os.R_OK):
+            continue
+        # Creating the assignment's folder would make it look fetched. If the disk is full, the original will do.
+        with contextlib.suppress(OSError):
+            if folder.is_dir():
+                if not copy.is_file() or copy.read_bytes() != page.read_bytes():
+                    copy.parent.mkdir(parents=True, exist_ok=True)
+                    atomic_write(copy, page.read_bytes())
+                page = copy
+        pages.append(page)
+    return pages
+
+
+def feedback_lines(course: Course, assignment: str) -> list[str]:
+    """Fetch an assignment's feedback, and return the score and the pages' paths, or why there's no feedback."""
+    row = next((row for row in rows(course) if row["assignment"] == assignment), None)
+    if row is None:
+        course.released(assignment)
+    if row is None or row["status"] == status.NOT_SUBMITTED:
+        return [_("You haven't submitted {name} yet.", name=assignment)]
+    if not row["feedback"]:
+        return [_("Your instructor hasn't released feedback for {name} yet.", name=assignment)]
+    return [f"{assignment}: {score_of(row)}", *map(course.shown, row["feedback"])]
+
+
+def late_warning(course: Course, assignment: str) -> str | None:
+    """Return what to tell a student who has just submitted, if the due date in `course.toml` has passed."""
+    deadline, sent = course.syllabus.due(assignment), submissions(course, assignment)
+    if not (deadline and sent) or sent[-1].time <= deadline:
+        return None
+    first, due = versions.same_work(sent[-1].path, sent)[0], course.syllabus.local(deadline)
+    if first.time <= deadline:
+        text = N_("The deadline was {due}, but this work hasn't changed since {when}, so it's still on time.")
+        return _(text, due=due, when=course.syllabus.local(first.time))
+    text = N_(
+        "The deadline was {due}, so this submission is {time} late and may lose points. If you have an extension, it "
+        "isn't shown here, but it applies when your work is graded."
+    )
+    warning = _(text, due=due, time=span(first.time - deadline))
+    if sent[0].time <= deadline:
+        warning += " " + _("This replaces your on-time submission. To undo that, submit the earlier version again.")
+    return warning
