@@ -15,7 +15,8 @@ from autograder.grades import final_grade
 from autograder.grades.final_grade import CAPSTONE, Scheme, Weight
 from autograder.grades.syllabus_file import SyllabusError as SyllabusError
 from autograder.grades.syllabus_file import Table, read, suggestion
-from faultlab.i18n import N_, _
+from autograder.grades.text import span
+from faultlab.i18n import N_, _, number
 
 FILE = "course.toml"
 EXAMPLE = """\
@@ -64,6 +65,19 @@ class Late:
             return 0.0
         percent = min(self.max_percent, self.percent_per_day * math.ceil(seconds_late / _DAY_S))
         return max(0.0, score if percent == 100 else round(score * percent / 100, 6))
+
+    def __str__(self) -> str:
+        if not (self.percent_per_day and self.max_percent):
+            return _("There's no penalty for late work.")
+        text = _(
+            "Late work loses {percent}% of its score for each day or part of a day, up to {most}%.",
+            percent=number(self.percent_per_day, 2),
+            most=number(self.max_percent, 2),
+        )
+        if min(self.percent_per_day, self.max_percent) == 100:
+            text = _("Late work gets a score of zero.")
+        grace = span(datetime.timedelta(minutes=self.grace_minutes))
+        return f"{text} {_('Grace period: {time}.', time=grace)}" if grace else text
 
 
 @dataclass(frozen=True)

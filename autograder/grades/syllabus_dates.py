@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import datetime
 import json
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -67,7 +67,7 @@ class Applied:
 
     def _rules(self) -> str | None:
         due, late = self._syllabus.due(self._name), self._syllabus.late
-        return f"{due} {late}" if due or late else None
+        return f"{due} {late!r}" if due or late else None
 
     def _save(self, key: str, value: str | None) -> None:
         if self._record.get(key) != value:
@@ -101,3 +101,15 @@ def current_rows(
         elif not record.has_current_penalties and (was_late or row["late"] or row["late_submission_penalty"]):
             outdated.add(row["assignment"])
     return found, sorted(outdated)
+
+
+def outdated_note(assignments: Sequence[str]) -> str:
+    """Return what to tell the instructor about the assignments that `current_rows` couldn't update."""
+    text = N_("{file} has changed, so late penalties may be outdated for {names}. Run `faultlab feedback {name}`.")
+    return _(text, file=FILE, names=", ".join(assignments), name=assignments[0])
+
+
+def has_late_plugin(config: Any) -> bool:
+    """Return whether nbgrader's configuration has a late policy of its own."""
+    method = config.get("LateSubmissionPlugin", {}).get("penalty_method", "none")
+    return method != "none" or "plugin_class" in config.get("AssignLatePenalties", {})

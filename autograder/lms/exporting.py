@@ -20,7 +20,8 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
-from autograder.grades import final_grade, status
+from autograder.grades import enrollment, final_grade, status, syllabus_dates
+from autograder.grades.final_grade import Scheme
 from autograder.lms import case_variants
 from autograder.lms.people import Person
 from autograder.lms.records import COLUMNS, Records
@@ -72,7 +73,8 @@ def export_grades(
         raise CourseError(
             _("--block covers all assignments, so it can't be used with --assignment. Remove one of the two options.")
         )
-    rows = [row for row in grading_state.rows(course) if assignment in (None, row["assignment"])]
+    remarks: list[str] = []
+    rows, scheme = _current_rows(course, assignment, remarks), course.syllabus.scheme
     if not rows:
         if assignment:
             course.released(assignment)
@@ -80,14 +82,14 @@ def export_grades(
     if target is None:
         path = path or Path("grades.csv")
         _write_plain(course, rows, path, assignment, whole)
-        return path, []
+        return path, remarks
     if whole:
         rows += _never_graded(course, rows)
     # A Russian Excel splits at semicolons, and reads 12.5 as the 12th of May.
     separator, point = (";", ",") if target == "csv" and language() == "ru" else (",", ".")
-    remarks: list[str] = []
     if target == "csv":
-        table = [[_cell(value, point) for value in row] for row in (_of_block if whole else _of_assignments)(rows)]
+        values = _of_block(rows, scheme) if whole else _of_assignments(rows)
+        table = [[_cell(value, point) for value in row] for row in values]
     else:
         table = _for_lms(course, rows, target, whole, remarks)
     if path is None:
@@ -98,14 +100,49 @@ def export_grades(
     return path, remarks
 
 
+def _current_rows(course: Course, assignment: str | None, remarks: list[str]) -> Rows:
+    """Return the rows to export, after updating any due dates and late penalties that are stale in the gradebook."""
+
+    def read() -> Rows:
+        rows = grading_state.rows(course)
+        return [row for row in rows if assignment in (None, row["assignment"]) and syllabus.uses(row["assignment"])]
+
+    syllabus = course.syllabus
+    before = read()
+    current, stale = syllabus_dates.current_rows(before, syllabus, course.grading)
+    has_policy = syllabus.late or syllabus_dates.has_late_plugin(course.config)
+    stale += [
+        old["assignment"]
+        for old, new in zip(before, current, strict=True)
+        if old["duedate"] != new["duedate"] or (has_policy and (new["late"] or old["late_submission_penalty"]))
+    ]
+    if not stale:
+        return before
+    from autograder.workflow import deadlines
+
+    for name in sorted(set(stale)):
+        deadlines.recalculate(course, name)
+    after = read()
+    scores = {(row["assignment"], row["student_id"]): row["score"] for row in before}
+    changed = {row["assignment"] for row in after if row["score"] != scores.get((row["assignment"], row["student_id"]))}
+    text = N_("Updated the late penalties for {name}. Run `faultlab feedback {name}` to update the feedback pages.")
+    remarks += [_(text, name=name) for name in sorted(changed)]
+    return after
+
+
 def _write_plain(course: Course, rows: Rows, path: Path, assignment: str | None, whole: bool) -> None:
     config = course.config
     if whole:
         with output_path(path) as temporary:
-            progress.write_blocks(rows, temporary)
+            progress.write_blocks(rows, temporary, course.syllabus.scheme)
     elif config.ExportApp.plugin_class != OUR_PLUGIN or any(config.get(section) for section in PLUGIN_SETTINGS):
         if assignment:
             config.ExportPlugin.assignment = [assignment]
+        # A plugin reads the gradebook itself, which still has unused assignments and dropped students.
+        if not all(course.syllabus.uses(row["assignment"]) for row in grading_state.rows(course)):
+            config.ExportPlugin.setdefault("assignment", sorted({row["assignment"] for row in rows}))
+        if enrollment.dropped(course.grading):
+            config.ExportPlugin.setdefault("student", sorted({row["student_id"] for row in rows}))
         _write_with_plugin(course, path)
     else:
         _write(path, [list(PLAIN), *([status.as_text(row[key]) for key in PLAIN] for row in rows)], "utf-8", ",")
@@ -137,17 +174,15 @@ def _never_graded(course: Course, rows: Rows) -> Rows:
     people = {row["student_id"]: row for row in rows}
     return [
         {**people[student], "assignment": name, "status": status.NOT_GRADED, "score": None}
-        for name in set(final_grade.EXERCISES) - {row["assignment"] for row in rows}
+        for name in course.syllabus.scheme.cores.keys() - {row["assignment"] for row in rows}
         for student in submission_files.students(course.grading / "submitted", name)
         if student in people
     ]
 
 
-def _in_block(rows: Rows) -> set[str]:
+def _in_block(rows: Rows, scheme: Scheme) -> set[str]:
     """Who has any grade that counts for the block."""
-    return {
-        row["student_id"] for row in rows if row["score"] is not None and row["assignment"] in final_grade.EXERCISES
-    }
+    return {row["student_id"] for row in rows if row["score"] is not None and row["assignment"] in scheme.cores}
 
 
 def _number(value: float) -> str:
@@ -173,11 +208,11 @@ def _of_assignments(rows: Rows) -> Table:
     return table
 
 
-def _of_block(rows: Rows) -> Table:
-    people, graded = {row["student_id"]: row for row in rows}, _in_block(rows)
-    table: Table = [[*NAMES, *(area.key for area in final_grade.AREAS), "total", "not_graded", "passed"]]
-    for student, grade in progress.blocks(rows).items():
-        areas = [(grade.areas[area.key], area.points) for area in final_grade.AREAS]
+def _of_block(rows: Rows, scheme: Scheme) -> Table:
+    people, graded = {row["student_id"]: row for row in rows}, _in_block(rows, scheme)
+    table: Table = [[*NAMES, *(area.key for area in scheme.areas), "total", "not_graded", "passed"]]
+    for student, grade in progress.blocks(rows, scheme).items():
+        areas = [(grade.areas[area.key], scheme.points(area)) for area in scheme.areas]
         points = [got.earned if got.earned or got.possible < most else None for got, most in areas]
         total = grade.total.earned if student in graded else None
         names = [people[student][name] for name in NAMES]
@@ -195,7 +230,7 @@ def _for_lms(course: Course, rows: Rows, target: str, whole: bool, remarks: list
         for student, row in {row["student_id"]: row for row in rows}.items()
     }
     rows = case_variants.merge(rows, by_id, course.grading / "submitted", remarks)
-    grades = _finished_blocks(rows) if whole else _finished(rows)
+    grades = _finished_blocks(rows, course.syllabus.scheme) if whole else _finished(rows)
     if not grades.scores:
         text = N_(
             "There's nothing to export because no submission is fully graded yet. Run `faultlab progress` to "
@@ -232,9 +267,9 @@ def _finished(rows: Rows) -> Grades:
     return grades
 
 
-def _finished_blocks(rows: Rows) -> Grades:
-    grades, graded = Grades({BLOCK: final_grade.POINTS}), _in_block(rows)
-    for student, grade in progress.blocks(rows).items():
+def _finished_blocks(rows: Rows, scheme: Scheme) -> Grades:
+    grades, graded = Grades({BLOCK: final_grade.POINTS}), _in_block(rows, scheme)
+    for student, grade in progress.blocks(rows, scheme).items():
         if grade.total.waiting:
             grades.waiting.add(student)
         elif student in graded:

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any
 
 from nbformat.v4 import new_notebook
 from nbgrader.api import Gradebook, SubmittedNotebook
+from nbgrader.converters.base import BaseConverter, NbGraderException
 from nbgrader.plugins import LateSubmissionPlugin
 from nbgrader.preprocessors import AssignLatePenalties
 
@@ -16,6 +18,22 @@ from autograder.grades.syllabus_dates import Applied
 
 def _root(config: Any) -> Path:
     return Path(config.CourseDirectory.get("root", "."))
+
+
+def require_valid_syllabus(exporter: Any) -> None:
+    """Stop `nbgrader autograde` before it deletes any grade if `course.toml` is broken or its due date conflicts."""
+    converter, root = exporter.parent, _root(exporter.config)
+    if not isinstance(converter, BaseConverter) or not (root / syllabus.FILE).exists():
+        return
+    try:
+        loaded, course = syllabus.load(root / syllabus.FILE), converter.coursedir
+        with Gradebook(course.db_url, course.course_id) as gradebook:
+            for entry in gradebook.assignments:
+                if fnmatchcase(entry.name, course.assignment_id):
+                    Applied(root / "grading", loaded, entry.name).check(entry.duedate)
+    except syllabus.SyllabusError as error:
+        converter.log.error(str(error))
+        raise NbGraderException(str(error)) from None
 
 
 class LatePolicy(LateSubmissionPlugin):

@@ -7,21 +7,26 @@ needs nbgrader, and no code of a learner runs: exercises that are not handed in 
 from __future__ import annotations
 
 import csv
+import datetime
 import getpass
 import html
+import os
 import re
 from collections.abc import Iterable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
+from urllib.parse import quote
 
 from autograder import errors
-from autograder.grades import final_grade
+from autograder.grades import final_grade, syllabus_dates
 from autograder.grades import status as grade_status
-from autograder.grades.final_grade import Points
+from autograder.grades.final_grade import DEFAULT, Points, Scheme
+from autograder.grades.syllabus import Syllabus, SyllabusError
 from autograder.grades.text import Cells, Row, aligned, points_of, remarks_of, score_of
 from autograder.grades.text import span as span  # an earlier release defined it here
 from autograder.reports.last_run import LastRun, last_run
+from autograder.reports.syllabus_summary import syllabus_summary
 from autograder.submissions import files as submission_files
 from autograder.submissions.student_ids import Spellings
 from autograder.workflow import grading_state
@@ -40,12 +45,25 @@ CODE = re.compile("`([^`]+)`")
 
 def summary(course: Course, student: str | None = None) -> str:
     """What `faultlab progress` says: about one learner if there is one or one is named, else about everybody."""
-    rows = grading_state.rows(course)
+    rows, notes = _rows(course)
+    return "\n".join([_summary(course, rows, student), *notes])
+
+
+def _rows(course: Course) -> tuple[list[dict[str, Any]], list[str]]:
+    """Return the rows as `course.toml` defines them, and any warning about their late penalties."""
+    syllabus, rows = course.syllabus, grading_state.rows(course)
+    if course.role == "student":  # their scores come from released feedback, which includes the penalty
+        return [row for row in rows if syllabus.uses(row["assignment"])], []
+    rows, outdated = syllabus_dates.current_rows(rows, syllabus, course.grading)
+    return rows, [syllabus_dates.outdated_note(outdated)] if outdated else []
+
+
+def _summary(course: Course, rows: Sequence[Row], student: str | None) -> str:
     students = {row["student_id"] for row in rows}
     spellings = Spellings(sorted(students))
     student = student and spellings.of(student)
     if student is None and len(students) > 1:
-        return of_class(rows)
+        return of_class(rows, course.syllabus.scheme)
     if student not in (None, *students):
         text = N_(
             "No grades found for student {student}. Run `faultlab progress` without --student to see everyone's grades."
@@ -66,7 +84,7 @@ def where_am_i(language: str | None = None) -> Progress | Sorry:
         return Sorry(_(text, name=FIRST))
     try:
         course = Course()
-        rows = grading_state.rows(course)
+        rows, notes = _rows(course)
         students = {row["student_id"] for row in rows}
         user = Spellings(sorted(students)).of(_user())
         if len(students) > 1 and user not in students:
@@ -77,8 +95,9 @@ def where_am_i(language: str | None = None) -> Progress | Sorry:
                     len(students),
                 )
             )
-        return of_one(course, [row for row in rows if len(students) == 1 or row["student_id"] == user])
-    except CourseError as error:
+        theirs = [row for row in rows if len(students) == 1 or row["student_id"] == user]
+        return replace(of_one(course, theirs), notes=notes)
+    except (CourseError, SyllabusError) as error:
         return Sorry(str(error))
     except Exception as error:  # whatever a course's own configuration does
         return Sorry(errors.of(error, Path("grading/gradebook.db")))
@@ -94,20 +113,20 @@ def _user() -> str:
 # A class
 
 
-def of_class(rows: Sequence[Row]) -> str:
+def of_class(rows: Sequence[Row], scheme: Scheme = DEFAULT) -> str:
     """A line for each learner and assignment, then one for each learner's block."""
     table = [(row["student_id"], row["assignment"], points_of(row), remarks_of(row)) for row in rows]
-    if any(row["assignment"] in final_grade.EXERCISES for row in rows):
-        table += [(student, _("course total"), *_total(grade)) for student, grade in blocks(rows).items()]
+    if any(row["assignment"] in scheme.cores for row in rows):
+        table += [(student, _("course total"), *_total(grade)) for student, grade in blocks(rows, scheme).items()]
     return aligned(table, "<<><")
 
 
-def blocks(rows: Iterable[Row]) -> dict[str, final_grade.Block]:
+def blocks(rows: Iterable[Row], scheme: Scheme = DEFAULT) -> dict[str, final_grade.Block]:
     """The grade of the block by learner."""
     by_student: dict[str, list[Row]] = {}
     for row in rows:
         by_student.setdefault(row["student_id"], []).append(row)
-    return {student: final_grade.block_of(theirs) for student, theirs in sorted(by_student.items())}
+    return {student: final_grade.block_of(theirs, scheme) for student, theirs in sorted(by_student.items())}
 
 
 def _total(grade: final_grade.Block) -> tuple[str, str]:
@@ -119,15 +138,15 @@ def _total(grade: final_grade.Block) -> tuple[str, str]:
     return score, "; ".join(remarks)
 
 
-def write_blocks(rows: Sequence[Row], path: Path) -> None:
+def write_blocks(rows: Sequence[Row], path: Path, scheme: Scheme = DEFAULT) -> None:
     """The grade of each learner's block as CSV. `not_graded` is what may still come from what was handed in."""
     people = {row["student_id"]: row for row in rows}
     names = ("student_id", "last_name", "first_name", "email")
     with output_path(path) as temporary, temporary.open("w", encoding="utf-8", newline="") as file:
         writer = csv.writer(file)
-        writer.writerow([*names, *(area.key for area in final_grade.AREAS), "total", "not_graded", "passed"])
-        for student, grade in blocks(rows).items():
-            points = [grade.areas[area.key].earned for area in final_grade.AREAS]
+        writer.writerow([*names, *(area.key for area in scheme.areas), "total", "not_graded", "passed"])
+        for student, grade in blocks(rows, scheme).items():
+            points = [grade.areas[area.key].earned for area in scheme.areas]
             result = [grade.total.earned, grade.total.waiting, "yes" if grade.passed else "no"]
             writer.writerow([*(grade_status.as_text(people[student][name]) for name in names), *points, *result])
 
@@ -146,6 +165,7 @@ class Exercise:
     row: Row | None = None
     begun: bool = False
     run: LastRun | None = None
+    due: datetime.datetime | None = None
 
     @property
     def state(self) -> str:
@@ -178,6 +198,12 @@ class Progress:
     others: Sequence[Row]
     grade: final_grade.Block
     is_theirs: bool
+    syllabus: Syllabus = field(default_factory=Syllabus)
+    # On a shared exchange, the learner can't grade and sees only released assignments.
+    is_student: bool = False
+    # Paths relative to the course folder, by assignment.
+    feedback: Sequence[tuple[str, str]] = ()
+    notes: Sequence[str] = ()
 
     @property
     def is_graded(self) -> bool:
@@ -192,85 +218,127 @@ class Progress:
                 "Course passed with {n} point ({least} required).",
                 "Course passed with {n} points ({least} required).",
                 points,
-                least=final_grade.PASSED_AT,
+                least=number(self.grade.scheme.pass_mark, 2),
             )
         return ngettext(
             "{n} point so far, {missing} short of the {least} needed to pass.",
             "{n} points so far, {missing} short of the {least} needed to pass.",
             points,
-            least=final_grade.PASSED_AT,
-            missing=number(self.grade.missing, 1),
+            least=number(self.grade.scheme.pass_mark, 2),
+            missing=number(self.grade.missing, 2),
         )
 
     def steps(self) -> list[str]:
         """What a person has to grade, and what to do next; commands and paths stand in backticks."""
         steps = []
-        if names := [one.name for one in self.exercises if one.row and one.row["status"] in FOR_A_PERSON]:
+        if self.is_student:
+            if names := self._with_status(FOR_A_PERSON + FOR_THE_GRADER):
+                steps.append(_("Waiting for your instructor to grade {names}.", names=", ".join(names)))
+        elif names := self._with_status(FOR_A_PERSON):
             text = N_(
                 "Manual grading is needed for {names}. In JupyterLab, open Nbgrader → Formgrader → Manual Grading."
             )
             steps.append(_(text, names=", ".join(names)))
         if self.is_theirs and (step := self.next_step()):
             steps.append(step)
-        return steps
+        return [*steps, *self.notes]
+
+    def _with_status(self, statuses: Sequence[str]) -> list[str]:
+        return [one.name for one in self.exercises if one.row and one.row["status"] in statuses]
 
     def next_step(self) -> str:
         """What is handed in comes first, then what is begun, then what is new."""
-        if names := [one.name for one in self.exercises if one.row and one.row["status"] in FOR_THE_GRADER]:
+        if not self.is_student and (names := self._with_status(FOR_THE_GRADER)):
             return _("Next, run `faultlab grade {name}` to grade your submission.", name=names[0])
         left = [one for one in self.exercises if one.row is None and one.is_there]
+        left.sort(key=lambda one: self.syllabus.due(one.name) or datetime.datetime.max)
         if names := [one.name for one in left if one.run and one.run.right == one.run.tests]:
             return _("All checks in {name} passed. Next, submit it with `faultlab submit {name}`.", name=names[0])
         if names := [one.name for one in left if one.begun]:
             return _("Next, work on the exercise in `work/{name}`.", name=names[0])
         if self.grade.passed:
             return ""
-        handed_in = [one for one in self.exercises if one.row]
-        if left or not handed_in:
-            name = left[0].name if left and handed_in else FIRST
-            if name == final_grade.LEDGER:  # it has no chapter of its own
+        scheme, handed_in = self.grade.scheme, [one for one in self.exercises if one.row]
+        if left or not (handed_in or self.is_student):
+            names = [one.name for one in left or self.exercises]
+            is_start = not handed_in and FIRST in names and not self.syllabus.due(names[0])
+            name = FIRST if is_start else names[0]
+            if name == final_grade.LEDGER and scheme.is_extra(name):
                 return _("Next, earn bonus points by building the payment service: `faultlab fetch {name}`.", name=name)
+            if name == final_grade.LEDGER or name not in final_grade.EXERCISES:  # these have no chapter
+                return _("Next, get the assignment with `faultlab fetch {name}`.", name=name)
             return _("Next, read chapter {name} and get its exercise with `faultlab fetch {name}`.", name=name)
-        worst = max(handed_in, key=lambda one: final_grade.worth(one.name) - one.points.possible)
-        return _(
-            "To raise your score, improve `work/{name}` and submit it again. Only your latest submission counts.",
-            name=worst.name,
-        )
+        if not handed_in:
+            return _("No assignments have been released yet.")
+        lost = {one.name: round(scheme.worth(one.name) - one.points.possible, 1) for one in handed_in}
+        if self.is_student or self._is_custom:
+            # Resubmitting after the due date could lower the score.
+            now = datetime.datetime.now(datetime.UTC).replace(tzinfo=None)
+            names = [one.name for one in handed_in if one.is_there and lost[one.name] > 0 and (one.due or now) >= now]
+            lost = {name: lost[name] for name in names}
+        text = N_("To raise your score, improve `work/{name}` and submit it again. Only your latest submission counts.")
+        return _(text, name=max(lost, key=lost.__getitem__)) if lost else ""
+
+    @property
+    def _is_custom(self) -> bool:
+        return self.syllabus != Syllabus()
 
     def tables(self) -> tuple[list[Cells], list[Cells]]:
         """Areas and exercises, each with a head."""
-        areas = [(_(area.title), self.grade.areas[area.key], str(area.points)) for area in final_grade.AREAS]
-        areas.append((_("Course total"), self.grade.total, f"{final_grade.POINTS} + {final_grade.BONUS.points}"))
+        scheme = self.grade.scheme
+        areas = [(_(area.title), self.grade.areas[area.key], number(scheme.points(area), 1)) for area in scheme.areas]
+        bonus = f" + {number(scheme.bonus, 1)}" if scheme.bonus else ""
+        areas.append((_("Course total"), self.grade.total, f"{final_grade.POINTS}{bonus}"))
         head = (_("Area"), _("Points"), _("Out of"), _("Awaiting grading"), _("Not submitted"))
         by_area = [(name, _shown(p.earned), most, _shown(p.waiting), _shown(p.open)) for name, p, most in areas]
         by_exercise = [
-            (e.name, _shown(e.points.earned), str(final_grade.worth(e.name)), e.score, e.status) for e in self.exercises
+            (e.name, _shown(e.points.earned), number(scheme.worth(e.name), 1), e.score, e.status)
+            for e in self.exercises
         ]
         others = [(row["assignment"], "", "", points_of(row), remarks_of(row)) for row in self.others]
         exercise_head = (_("Exercise"), _("Points"), _("Out of"), _("Exercise score"), _("Status"))
         return [head, *by_area], [exercise_head, *by_exercise, *others]
 
+    def _syllabus(self) -> tuple[list[Cells], list[str]]:
+        """The course's own weights, dates, and rules. The index describes only the defaults."""
+        return syllabus_summary(self.syllabus, {one.name: one.due for one in self.exercises})
+
     def begun(self) -> list[str]:
         return [f"{one.name}: {one.state}" for one in self.exercises if one.state]
 
     def __str__(self) -> str:
-        if not self.is_graded:
+        feedback = [_("Feedback for {name}:", name=name) + f" {path}" for name, path in self.feedback]
+        if self.is_graded:
+            areas, exercises = self.tables()
+            # The tables' first three columns line up with each other.
+            widths = [max(len(row[i]) for row in (*areas, *exercises)) for i in range(3)]
+            lines = [aligned(exercises, "<>>><", widths), "", aligned(areas, "<>>>>", widths), "", self.result()]
+        else:
             begun = [(one.name, one.state) for one in self.exercises if one.state]
-            table = ["", aligned(begun, "<<"), ""] if begun else []
-            return "\n".join([_("Nothing has been graded yet."), *table, *self.steps()]).rstrip()
-        areas, exercises = self.tables()
-        # The tables' first three columns line up with each other.
-        widths = [max(len(row[i]) for row in (*areas, *exercises)) for i in range(3)]
-        tables = aligned(exercises, "<>>><", widths), "", aligned(areas, "<>>>>", widths)
-        return "\n".join([*tables, "", self.result(), *self.steps()])
+            lines = [_("Nothing has been graded yet."), *(["", aligned(begun, "<<"), ""] if begun else [])]
+        if self._is_custom:
+            table, rules = self._syllabus()
+            lines[:0] = [aligned(table, "<>><<"[: len(table[0])]), *rules, ""]
+        return "\n".join([*lines, *feedback, *self.steps()]).rstrip()
 
     def to_html(self) -> str:
         """The same for a notebook, with a bar for those who see it."""
-        if not self.is_graded:
-            return _framed(_bold(_("Nothing has been graded yet.")), *map(_line, [*self.begun(), *self.steps()]))
-        areas, exercises = self.tables()
-        head = _bold(self.result()), _bar(self.grade.total)
-        return _framed(*head, *map(_line, self.steps()), _table(areas, "<>>>>"), _table(exercises, "<>>><"))
+        # The index is in course/<language>/.
+        steps = [
+            f"<p>{html.escape(_('Feedback for {name}:', name=name))} "
+            f'<a href="../../{quote(path)}">{html.escape(path)}</a></p>'
+            for name, path in self.feedback
+        ]
+        steps += map(_line, self.steps())
+        if self.is_graded:
+            areas, exercises = self.tables()
+            parts = [_bold(self.result()), _bar(self.grade), *steps, _table(areas, "<>>>>"), _table(exercises, "<>>><")]
+        else:
+            parts = [_bold(_("Nothing has been graded yet.")), *map(_line, self.begun()), *steps]
+        if self._is_custom:
+            table, rules = self._syllabus()
+            parts += [_bold(_("Syllabus")), _table(table, "<>><<"[: len(table[0])]), *map(_line, rules)]
+        return _framed(*parts)
 
     def _repr_mimebundle_(self, **kwargs: Any) -> dict[str, str]:
         return {"text/plain": str(self), "text/html": self.to_html()}
@@ -278,23 +346,33 @@ class Progress:
 
 def of_one(course: Course, rows: Iterable[Row], is_theirs: bool = True) -> Progress:
     """A learner's progress from their rows, and if what lies in `work/` `is_theirs`, from that."""
+    syllabus, is_student = course.syllabus, course.role == "student"
+    counted = syllabus.scheme.cores
+    rows = [row for row in rows if syllabus.uses(row["assignment"])]
     known = {row["assignment"]: row for row in rows if row["status"] != grade_status.NOT_SUBMITTED}
-    if is_theirs:
+    if is_theirs and not is_student:
         # The gradebook hears of an assignment when it is graded for the first time.
         folders = grade_status.Folders(course.config)
-        for name in final_grade.EXERCISES:
+        for name in counted:
             if name not in known and grade_status.handed_in_by(folders, name):
                 known[name] = {"assignment": name, "status": grade_status.NOT_COLLECTED, "score": None, "parts": ()}
-    grade = final_grade.block_of(known.values())
+    grade = final_grade.block_of(known.values(), syllabus.scheme)
     there = course.assignments()
     exercises = []
     for name, points in grade.exercises.items():
         own = submission_files.notebook_named(course.work / name, name) if is_theirs and name not in known else None
         run = last_run(own) if own else None
-        exercises.append(Exercise(name, name in there, points, known.get(name), own is not None, run))
-    return Progress(
-        exercises, [row for name, row in known.items() if name not in final_grade.EXERCISES], grade, is_theirs
-    )
+        row = next((row for row in rows if row["assignment"] == name), {})
+        due = syllabus.due(name) or row.get("duedate")
+        due = due and due + (row.get("extension") or datetime.timedelta())
+        exercises.append(Exercise(name, name in there, points, known.get(name), own is not None, run, due))
+    others = [row for name, row in known.items() if name not in counted]
+    feedback = [
+        (row["assignment"], Path(os.path.relpath(page, course.root)).as_posix())
+        for row in rows
+        for page in row.get("feedback", ())
+    ]
+    return Progress(exercises, others, grade, is_theirs, syllabus, is_student, feedback)
 
 
 @dataclass(frozen=True)
@@ -342,16 +420,14 @@ def _table(rows: Sequence[Cells], sides: str) -> str:
     return f"<table><thead>{lines[0]}</thead><tbody>{''.join(lines[1:])}</tbody></table>"
 
 
-def _bar(total: Points) -> str:
+def _bar(grade: final_grade.Block) -> str:
     """The whole block as a bar, with a mark at the points that pass it. The tables say the same."""
-    there_are = final_grade.POINTS + final_grade.BONUS.points
-    earned, waiting, least = (
-        f"{100 * n / there_are:.2f}%" for n in (total.earned, total.waiting, final_grade.PASSED_AT)
-    )
+    total, pass_mark, there_are = grade.total, grade.scheme.pass_mark, final_grade.POINTS + grade.scheme.bonus
+    earned, waiting, least = (f"{100 * n / there_are:.2f}%" for n in (total.earned, total.waiting, pass_mark))
     hatched = f"repeating-linear-gradient(135deg,{GREEN} 0 2px,transparent 2px 6px)"
     mark = f"position:absolute;left:{least};top:-.3em;bottom:-.3em;border-left:3px solid;padding-left:.3em"
     return (
         '<div aria-hidden="true" style="position:relative;max-width:44em;height:1.4em;margin:1em 0;border:1px solid;'
         f'display:flex"><div style="width:{earned};background:{GREEN}"></div><div style="width:{waiting};'
-        f'background:{hatched}"></div><div style="{mark};line-height:2em">{final_grade.PASSED_AT}</div></div>'
+        f'background:{hatched}"></div><div style="{mark};line-height:2em">{number(pass_mark, 2)}</div></div>'
     )

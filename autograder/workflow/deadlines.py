@@ -15,8 +15,8 @@ from typing import Any
 
 from nbgrader.api import MissingEntry
 
-from autograder.grades.syllabus import FILE, load
-from autograder.grades.syllabus_dates import Applied
+from autograder.grades.syllabus import FILE
+from autograder.grades.syllabus_dates import Applied, has_late_plugin
 from autograder.grades.text import Row, aligned, score_of, span
 from autograder.nbgrader_ext.penalties import update_penalty
 from autograder.submissions import files as submission_files
@@ -41,14 +41,14 @@ def apply_syllabus(course: Course, assignment: str) -> None:
     with course.api.gradebook as gradebook:
         applied.copy_due(gradebook)
         entry = gradebook.find_assignment(assignment)
-        if not applied.has_current_penalties and load(course.root / FILE).due(assignment) in (None, entry.duedate):
+        if not applied.has_current_penalties and course.syllabus.due(assignment) in (None, entry.duedate):
             for submission in entry.submissions:
                 _update_penalties(course, gradebook, submission)
             applied.mark_penalties_current()
 
 
 def _applied(course: Course, assignment: str) -> Applied:
-    return Applied(course.grading, load(course.root / FILE), assignment)
+    return Applied(course.grading, course.syllabus, assignment)
 
 
 def _due(course: Course, assignment: str) -> datetime.datetime | None:
@@ -72,6 +72,14 @@ def bring_up_to_date(course: Course, assignment: str, students: Iterable[str]) -
                 continue
             _take_over_time(course, assignment, entry)
             gradebook.db.commit()
+            _update_penalties(course, gradebook, entry)
+
+
+def recalculate(course: Course, assignment: str) -> None:
+    """Update every penalty for an assignment, including those that a manual score has made stale."""
+    apply_syllabus(course, assignment)
+    with course.api.gradebook as gradebook:
+        for entry in gradebook.find_assignment(assignment).submissions:
             _update_penalties(course, gradebook, entry)
 
 
@@ -126,9 +134,9 @@ def set_due(course: Course, assignment: str, text: str) -> None:
                 text=text,
             )
         ) from error
-    if (wanted := load(course.root / FILE).due(assignment)) not in (None, due):
+    if (wanted := course.syllabus.due(assignment)) not in (None, due):
         text = N_("{name} is due {when} in {file}. Change the date there, or remove it to use --due.")
-        raise CourseError(_(text, name=assignment, when=load(course.root / FILE).local(wanted), file=FILE))
+        raise CourseError(_(text, name=assignment, when=course.syllabus.local(wanted), file=FILE))
     with course.api.gradebook as gradebook:
         gradebook.update_or_create_assignment(assignment, duedate=due)
     apply_syllabus(course, assignment)
@@ -156,6 +164,10 @@ def lines(course: Course, assignment: str) -> Iterator[str]:
         yield _("{name} has no due date. Set one with --due.", name=assignment)
         return
     yield _("{name} is due {when} UTC.", name=assignment, when=f"{due:%F %H:%M}")
+    if course.syllabus.late:
+        yield str(course.syllabus.late)
+        if has_late_plugin(course.config):
+            yield _("The late policy in {file} overrides the one in nbgrader_config.py.", file=FILE)
     rows = [row for row in grading_state.rows(course) if row["assignment"] == assignment]
     table = [
         (
@@ -172,6 +184,8 @@ def lines(course: Course, assignment: str) -> Iterator[str]:
     else:
         yield _("No graded submissions are late, and no extensions have been granted.")
     yield from replaced_on_time(course, assignment, rows)
+    if any(grading_state.outdated_marker(course, assignment, row["student_id"]).exists() for row in rows):
+        yield _("Some feedback pages are outdated. Run `faultlab feedback {name}` to update them.", name=assignment)
     if timeless := sum(row["score"] is not None and not row["timestamp"] for row in rows):
         yield ngettext(
             "{n} graded submission has no timestamp, so it counts as on time.",
