@@ -139,7 +139,7 @@ def _write_plain(course: Course, rows: Rows, path: Path, assignment: str | None,
         if assignment:
             config.ExportPlugin.assignment = [assignment]
         # A plugin reads the gradebook itself, which still has unused assignments and dropped students.
-        if not all(course.syllabus.uses(row["assignment"]) for row in grading_state.rows(course)):
+        if not all(map(course.syllabus.uses, {row["assignment"] for row in grading_state.rows(course)})):
             config.ExportPlugin.setdefault("assignment", sorted({row["assignment"] for row in rows}))
         if enrollment.dropped(course.grading):
             config.ExportPlugin.setdefault("student", sorted({row["student_id"] for row in rows}))

@@ -269,7 +269,7 @@ class Progress:
                 return _("Next, get the assignment with `faultlab fetch {name}`.", name=name)
             return _("Next, read chapter {name} and get its exercise with `faultlab fetch {name}`.", name=name)
         if not handed_in:
-            return _("No assignments have been released yet.")
+            return "" if self.others else _("No assignments have been released yet.")
         lost = {one.name: round(scheme.worth(one.name) - one.points.possible, 1) for one in handed_in}
         if self.is_student or self._is_custom:
             # Resubmitting after the due date could lower the score.

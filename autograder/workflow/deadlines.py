@@ -10,7 +10,6 @@ import contextlib
 import datetime
 import re
 from collections.abc import Iterable, Iterator, Sequence
-from pathlib import Path
 from typing import Any
 
 from nbgrader.api import MissingEntry
@@ -199,8 +198,7 @@ def replaced_on_time(course: Course, assignment: str, rows: Sequence[Row]) -> It
     late = [row for row in rows if row["assignment"] == assignment and row["late"]]
     if not late:
         return
-    inbound = Path(course.config.Exchange.root, course.api.coursedir.course_id, "inbound")
-    sent = versions.by_student(versions.in_exchange(inbound, assignment), Spellings(r["student_id"] for r in rows))
+    sent = versions.by_student(versions.received(course.config, assignment), Spellings(r["student_id"] for r in rows))
     text = N_(
         "{student}: a late submission replaced the on-time one from {when} UTC, which is saved in {path}. To waive "
         "the late penalty, run `faultlab deadline` with --extend."
@@ -217,8 +215,7 @@ def submission_warning(course: Course, assignment: str, student: str | None) -> 
     """What to tell a learner who has just submitted, if the deadline has passed."""
     name = grading_state.student_id(course, student)
     row = next(iter(grading_state.rows(course, (assignment, name))), None)
-    cache = Path(course.config.Exchange.cache, course.api.coursedir.course_id)
-    sent = versions.in_exchange(cache, assignment, name)
+    sent = versions.in_exchange(course.cache, assignment, name)
     if not (row and row["duedate"] and sent) or sent[-1].time <= (deadline := _deadline(row)):
         return None
     first, due = versions.same_work(sent[-1].path, sent)[0], f"{deadline:%F %H:%M}"

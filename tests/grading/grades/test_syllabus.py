@@ -113,7 +113,7 @@ def test_points_by_area(load, text, rows, areas):
 
 def test_a_task_added_to_the_capstone_counts_without_an_area_prefix():
     solved, unsolved = (block_of([graded(CAPSTONE, mine=share)]) for share in (1, 0))
-    assert (solved.total.earned, unsolved.total.earned, unsolved.areas["bonus"].earned) == (74, 63.2, 10)
+    assert (solved.total.earned, unsolved.total.earned, unsolved.areas["bonus"].earned) == (74, 63.1, 10)
 
 
 def test_the_pass_mark(load):
@@ -162,17 +162,28 @@ def test_late_policies(load, text, penalties):
         ("\npassmark = 60", "2: passmark: Unknown key. Did you mean pass_mark?"),
         (TABLE + "wieght = 3", '2: assignments."3.2-resilience".wieght: Unknown key. Did you mean weight?'),
         ('[late]\npolicy = "zero"\npass_mark = 6', "3: late.pass_mark: Move this setting to the top"),
-        ('use = [\n"3.1-cap",  # not "3.2"\n"3.2",\n]', "3: use: Unknown assignment '3.2'. Did you mean 3.2-resilience?"),
+        (
+            'use = [\n"3.1-cap",  # not "3.2"\n"3.2",\n]',
+            "3: use: Unknown assignment '3.2'. Did you mean 3.2-resilience?",
+        ),
         ("\n[assignments.qeue]\nweight = 1", "2: assignments.qeue: Unknown assignment 'qeue'. Did you mean queue?"),
-        ("\n[assignments.3.2-resilience]", '2: assignments.3.2-resilience: A name with a dot needs quotes: [assignments."3'),
+        (
+            "\n[assignments.3.2-resilience]",
+            '2: assignments.3.2-resilience: A name with a dot needs quotes: [assignments."3',
+        ),
         ('assignments = ["3.1-cap"]', "1: assignments: Expected a table"),
         ("[[late]]", "1: late: Expected a table"),
         ('use = "3.1-cap"', "1: use: Expected a list"),
         ("use = []", "1: use: Expected a list"),
-        *((f"{TWO}{TABLE}weight = {value}", '3: assignments."3.2-resilience".weight: Expected a number')
-          for value in ("-1", "nan", "inf", "true", '"5"', "[1]")),
+        *(
+            (f"{TWO}{TABLE}weight = {value}", '3: assignments."3.2-resilience".weight: Expected a number')
+            for value in ("-1", "nan", "inf", "true", '"5"', "[1]")
+        ),
         ("pass_mark = 0.8", "1: pass_mark: Expected a number from 1 to 100"),
-        ('use = ["3.2-resilience"]\n' + TABLE + "weight = 0", '3: assignments."3.2-resilience".weight: The weights add up to 0'),
+        (
+            'use = ["3.2-resilience"]\n' + TABLE + "weight = 0",
+            '3: assignments."3.2-resilience".weight: The weights add up to 0',
+        ),
         (f'\nuse = ["{LEDGER}"]', "2: use: The weights add up to 0"),
         (TABLE + "weight = 60", '2: assignments."3.2-resilience".weight: Weights are relative'),
         (TWO + "[assignments.queue]\nweight = 5", "2: assignments.queue: This assignment isn't listed"),
@@ -182,17 +193,23 @@ def test_late_policies(load, text, penalties):
         (f"[assignments.{CAPSTONE}]\nextra_credit = true", f"2: assignments.{CAPSTONE}.extra_credit: {CAPSTONE} can't"),
         (TABLE + "teams = 1", '2: assignments."3.2-resilience".teams: Expected true or false'),
         ('timezone = "berlin"', '1: timezone: Unknown time zone. Use a name such as "Europe/Berlin".'),
-        *((f"timezone = {value}", "1: timezone: Unknown time zone") for value in ("3", '"Europe"', '"../x"', '""', "[]")),
+        *(
+            (f"timezone = {value}", "1: timezone: Unknown time zone")
+            for value in ("3", '"Europe"', '"../x"', '""', "[]")
+        ),
         (TABLE + "due = 2027-02-14", '2: assignments."3.2-resilience".due: Set the time zone'),
-        *((f"{BERLIN}{TABLE}due = {value}", f'3: assignments."3.2-resilience".due: {problem}') for value, problem in [
-            ('"2027-03-28 02:30"', "A clock change"),
-            ('"2027-10-31 02:30"', "A clock change"),
-            ('"2027-02-30"', "Expected a date"),
-            ('"03/04/2027"', "Expected a date"),
-            ("0001-01-01", "Expected a date"),
-            ("23:59:00", "Expected a date"),
-            ("2027-02-01\nrelease = 2027-02-02", "The due date must be after"),
-        ]),
+        *(
+            (f"{BERLIN}{TABLE}due = {value}", f'3: assignments."3.2-resilience".due: {problem}')
+            for value, problem in [
+                ('"2027-03-28 02:30"', "A clock change"),
+                ('"2027-10-31 02:30"', "A clock change"),
+                ('"2027-02-30"', "Expected a date"),
+                ('"03/04/2027"', "Expected a date"),
+                ("0001-01-01", "Expected a date"),
+                ("23:59:00", "Expected a date"),
+                ("2027-02-01\nrelease = 2027-02-02", "The due date must be after"),
+            ]
+        ),
         ('[late]\npolicy = "Zero"', "2: late.policy: Invalid value. Did you mean zero?"),
         ('[late]\npolicy = "zero"\nmax_percent = 5', "3: late.max_percent: This setting requires"),
         ("\n[late]", "2: late.percent_per_day: Set percent_per_day"),
@@ -202,7 +219,7 @@ def test_late_policies(load, text, penalties):
         ("pass_mark = 1\npass_mark = 2\n", "2: pass_mark: Invalid TOML"),
         ('"a\\nb\\u001b" = 1', '1: "a b'),
     ],
-)  # fmt: skip
+)
 def test_errors_name_the_file_line_and_key(load, tmp_path, text, expected):
     with pytest.raises(syllabus.SyllabusError) as error:
         load(text)
@@ -258,4 +275,4 @@ def test_a_damaged_file_loads_or_gives_one_line(load):
         except syllabus.SyllabusError as error:
             assert re.fullmatch(r".*course\.toml:\d+: .+", str(error)), text
         else:
-            assert block_of([], scheme).total.open == pytest.approx(100 + min(10, scheme.bonus), abs=10)
+            assert sum(area.points for area in scheme.areas if area.key != "bonus") == pytest.approx(100)

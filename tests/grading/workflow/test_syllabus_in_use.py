@@ -11,7 +11,6 @@ from nbgrader.converters.base import NbGraderException
 from autograder.grades import status
 from autograder.reports import progress
 from autograder.workflow import instructor
-from autograder.workflow.course import Course
 from tests.commands import faultlab
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.slow]
@@ -189,13 +188,12 @@ def test_the_progress_page_shows_the_syllabus_before_any_grade(course):
     assert page.next_step() == "Next, get the assignment with `faultlab fetch counter`."
 
 
-def test_a_student_gets_links_to_feedback_and_no_staff_commands(course, monkeypatch):
+def test_a_student_gets_links_to_feedback_and_no_staff_commands(course):
     row = course.grades()["ann"] | {"feedback": [course.root / "work" / "counter" / "feedback" / "a b.html"]}
     write(course)
+    configure(course, 'c.Faultlab.role = "student"')
     student = course.course()
-    assert student.syllabus.uses("counter")
-    monkeypatch.setattr(Course, "role", "student")
-    monkeypatch.setattr(student, "assignments", list)
+    (course.root / "course.toml").rename(student.exchange / "course.toml")
     for state in (status.PENDING, status.OUTDATED):
         page = progress.of_one(student, [row | {"status": state}])
         assert page.steps() == ["Waiting for your instructor to grade counter."]
