@@ -77,7 +77,7 @@ class Late:
         if min(self.percent_per_day, self.max_percent) == 100:
             text = _("Late work gets a score of zero.")
         grace = span(datetime.timedelta(minutes=self.grace_minutes))
-        return f"{text} {_('Grace period: {time}.', time=grace)}" if grace else text
+        return text + " " + _("Grace period: {time}.", time=grace) if grace else text
 
 
 @dataclass(frozen=True)

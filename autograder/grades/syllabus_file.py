@@ -70,7 +70,7 @@ def _syntax_error(path: Path, lines: list[str], message: str) -> SyllabusError:
     code = lines[number - 1].partition("#")[0]
     hint = next((_(hint) for pattern, hint in _SYNTAX_HINTS if re.search(pattern, code)), "")
     key = lines[start].partition("=")[0].strip()
-    return _error(path, number, key, f"{_('Invalid TOML ({reason}).', reason=reason)} {hint}".strip())
+    return _error(path, number, key, _("Invalid TOML ({reason}). {hint}", reason=reason, hint=hint).strip())
 
 
 def _parsed(lines: list[str]) -> dict[str, Any] | None:
