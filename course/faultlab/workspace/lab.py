@@ -8,8 +8,8 @@
 4. Installing the project puts three files of `faultlab/settings` into its environment (pyproject.toml, `shared-data`):
    the switch for that extension, Lab's settings (no news popup over the first page), and the loader of the nbgrader
    configuration. There is nothing to run after an installation, and `pip uninstall` takes them away.
-5. The server extension also registers the front-end extension in `widgets/labextensions`, which tells the reader to
-   rerun a panel's cell when a notebook is reopened without its kernel.
+5. The server extension also registers the front-end extensions in `widgets/labextensions`: a prompt to
+   rerun a panel's cell when a notebook is reopened without its kernel, and the view of `autograder.manual_grading`.
 """
 
 from __future__ import annotations
@@ -71,7 +71,7 @@ def send_at_once(handler: type) -> None:
 
 
 def add_labextensions(server: Any) -> None:
-    """Serve our front-end extension in JupyterLab and Notebook, straight from the package so it's never stale.
+    """Serve our front-end extensions in JupyterLab and Notebook, straight from the package so they're never stale.
 
     Both apps read this path when they load. Server extensions load in alphabetical order, so ours comes first.
     """

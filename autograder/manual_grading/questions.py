@@ -1,0 +1,158 @@
+"""Find the manually graded questions in the released notebooks, and a student's answer in the autograded one."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Iterable
+from dataclasses import dataclass
+from itertools import takewhile
+from typing import Any
+
+from autograder.manual_grading import rubric
+from autograder.submissions import files as submission_files
+from autograder.workflow.course import Course, CourseError
+from faultlab.i18n import _, language
+
+Cell = dict[str, Any]
+HEADING = re.compile(r"^#+ +(.+?)(?: +\(.*\))?$", re.MULTILINE)
+
+
+@dataclass(frozen=True)
+class Question:
+    """A manually graded cell. `versions` has the released notebook's cells in each language."""
+
+    assignment: str
+    notebook: str
+    name: str
+    versions: dict[str, list[Cell]]
+
+    def released(self, in_language: str | None = None) -> list[Cell]:
+        """The released cells in this language if there are any. Defaults to the grader's language."""
+        return self.versions.get(in_language or language()) or next(iter(self.versions.values()))
+
+    @property
+    def points(self) -> float:
+        cells = self.released()
+        return float(_about(cells[_position(cells, self.name)])["points"])
+
+    @property
+    def title(self) -> str:
+        text = "\n".join(_source(cell) for cell in self.prompt() if cell["cell_type"] == "markdown")
+        return [self.name, *HEADING.findall(text)][-1]
+
+    def prompt(self, in_language: str | None = None) -> list[Cell]:
+        """A task cell states its own question. For an answer cell, that's the Markdown cell above it."""
+        cells = self.released(in_language)
+        at = _position(cells, self.name)
+        if _about(cells[at]).get("task"):
+            return [cells[at]]
+        above = cells[max(at - 1, 0) : at]
+        return [cell for cell in above if cell["cell_type"] == "markdown" and not _is_graded(cell)]
+
+    def criteria(self, in_language: str | None = None) -> list[rubric.Criterion]:
+        """The rubric. It's translated only if the translation awards the same points in the same order."""
+        own, translated = (
+            rubric.parse("".join(map(_source, self.prompt(name))), self.points) for name in (None, in_language)
+        )
+        return translated if [c.points for c in translated] == [c.points for c in own] else own
+
+
+@dataclass(frozen=True)
+class Answer:
+    """What a grader reads. `nearby` is what the student added around the answer, and `code` is what it explains."""
+
+    cells: list[Cell]
+    nearby: list[Cell]
+    code: list[Cell]
+    notes: list[str]
+    language: str | None
+
+    @property
+    def digest(self) -> str:
+        written = [(_source(cell), cell.get("attachments")) for cell in [*self.cells, *self.nearby]]
+        return submission_files.digest(json.dumps(written, sort_keys=True).encode())
+
+
+def questions_in(course: Course, assignment: str) -> list[Question]:
+    found = []
+    for path in course.originals(assignment):
+        notebooks = course.released_versions(assignment, path.stem)
+        versions = {nb["metadata"].get("faultlab", {}).get("language", ""): nb["cells"] for nb in notebooks}
+        names = [_about(cell)["grade_id"] for cell in notebooks[0]["cells"] if _is_manual(cell)]
+        found += [Question(assignment, path.stem, name, versions) for name in names]
+    return found
+
+
+def find_question(course: Course, assignment: str, notebook: str, name: str) -> Question:
+    course.released(assignment)
+    for question in questions_in(course, assignment):
+        if (question.notebook, question.name) == (notebook, name):
+            return question
+    raise CourseError(_("{assignment} has no manually graded cell named {name}.", assignment=assignment, name=name))
+
+
+def read_answer(course: Course, question: Question, student: str) -> Answer | None:
+    """Return None while the submission is being autograded, or if autograding was interrupted."""
+    path = course.grading / "autograded" / student / question.assignment / f"{question.notebook}.ipynb"
+    try:
+        notebook = json.loads(path.read_bytes())
+        about, cells = notebook["metadata"]["faultlab"], notebook["cells"]
+    except (FileNotFoundError, ValueError, KeyError):
+        return None
+    if not about.get("judged"):
+        return None
+    report = about.get("doctor", {})
+    notes = [note for note in report.get("findings", []) if question.name in note]
+    notes += filter(None, [report.get("ungradable")])
+    if (at := _position(cells, question.name)) < 0:
+        return Answer([], [], [], notes, about.get("language"))
+    released = {_source(cell).strip() for version in question.versions.values() for cell in version}
+    added = [cell for cell in cells if not _about(cell) and _source(cell).strip() not in released]
+    added = [cell for cell in added if _source(cell).strip() and cell.get("id") != "faultlab-findings"]
+    around = [*_until_assignment_cell(reversed(cells[:at])), *_until_assignment_cell(cells[at + 1 :])]
+    nearby = [cell for cell in added if cell in around]
+    if question.name in report.get("doubtful", ()) and not nearby:
+        nearby = added
+    answer = [] if _about(cells[at]).get("task") else [cells[at]]
+    return Answer(answer, nearby, _explained_code(cells[:at], question.name), notes, about.get("language"))
+
+
+def model_answer(question: Question, instructor_cells: list[Cell]) -> list[Cell]:
+    at = _position(instructor_cells, question.name)
+    if at < 0 or not _about(cell := instructor_cells[at]).get("solution"):
+        return []
+    markers = re.compile(r"^.*(?:BEGIN|END) SOLUTION.*\n?", re.MULTILINE)
+    return [{**cell, "source": markers.sub("", _source(cell)), "outputs": []}]
+
+
+def _explained_code(above: list[Cell], name: str) -> list[Cell]:
+    """The code answers of the same task, or else the nearest one. A task's cell IDs match up to the first hyphen."""
+    answers = [cell for cell in above if cell["cell_type"] == "code" and _about(cell).get("solution")]
+    task = name.partition("-")[0]
+    return [cell for cell in answers if _about(cell)["grade_id"].partition("-")[0] == task] or answers[-1:]
+
+
+def _until_assignment_cell(cells: Iterable[Cell]) -> Iterable[Cell]:
+    return takewhile(lambda cell: not _is_graded(cell), cells)
+
+
+def _position(cells: list[Cell], name: str) -> int:
+    return next((i for i, cell in enumerate(cells) if _about(cell).get("grade_id") == name), -1)
+
+
+def _is_graded(cell: Cell) -> bool:
+    return any(_about(cell).get(kind) for kind in ("grade", "solution", "task"))
+
+
+def _is_manual(cell: Cell) -> bool:
+    about = _about(cell)
+    return bool(about.get("task") or (about.get("grade") and about.get("solution")))
+
+
+def _about(cell: Cell) -> dict[str, Any]:
+    return dict(cell["metadata"].get("nbgrader", {}))
+
+
+def _source(cell: Cell) -> str:
+    return "".join(cell["source"])

@@ -1,0 +1,32 @@
+// Small helpers for building the view. Strings always become text; only the server's rendered cells are set as HTML.
+
+export function element(tag, properties = {}, ...children) {
+  const node = Object.assign(document.createElement(tag), properties);
+  node.append(...children.filter(Boolean));
+  return node;
+}
+
+export const box = (className, ...children) => element("div", { className }, ...children);
+
+export const key = (name) => element("kbd", {}, name);
+
+export const button = (label, onclick, shortcut) => element("button", { type: "button", onclick }, label, shortcut && key(shortcut));
+
+export const format = (template, values) => template.replace(/\{(\w+)\}/g, (_match, name) => values[name]);
+
+// Shows `backticks` in a message as code.
+export const message = (text) => element("span", {}, ...text.split("`").map((part, i) => (i % 2 ? element("code", {}, part) : part)));
+
+export const notice = (kind, text, ...children) => box(`fg-notice fg-${kind}`, message(text), ...children);
+
+export function fill(node, ...children) {
+  node.replaceChildren(...children.flat().filter(Boolean));
+}
+
+// Replacing a select's options would close it if it's open, so they're replaced only when they change.
+export function setOptions(select, options, selected) {
+  const signature = JSON.stringify(options);
+  if (select.signature !== signature) select.replaceChildren(...options.map(([value, label]) => new Option(label, value)));
+  select.signature = signature;
+  select.value = selected;
+}

@@ -1,0 +1,130 @@
+// The grade being edited: rubric checkboxes, score, comment, and the reusable comments.
+import { box, button, element, fill, format, key } from "./dom.js";
+
+// One key per criterion, in order along the keyboard's top two rows.
+export const CRITERION_KEYS = [..."1234567890QWERTYUIOP"];
+export const COMMENT_KEYS = [..."DFGHJKL"];
+
+const sum = (values) => Math.round(100 * values.reduce((total, value) => total + value, 0)) / 100;
+
+// Accepts a decimal comma too. Returns null for an empty field and NaN for anything invalid.
+function parsePoints(text, maximum) {
+  if (!text.trim()) return null;
+  const value = /^\d*[.,]?\d*$/.test(text.trim()) ? Number(text.replace(",", ".")) : NaN;
+  return value <= maximum ? sum([value]) : NaN;
+}
+
+export class GradeForm {
+  // `onEdit(isTyping)` is called after every change, and `onComments({add, remove})` edits the reusable comments.
+  constructor({ labels, number, question, onEdit, onComments }) {
+    Object.assign(this, { labels, number, question, onEdit, onComments, reusable: [] });
+    const pointsField = (title, oninput) => element("input", { className: "fg-points", inputMode: "decimal", title, ariaLabel: title, oninput });
+    this.rows = question.rubric.map((criterion, i) => ({
+      check: element("input", { type: "checkbox", tabIndex: -1, onchange: () => this.toggle(i) }),
+      field: pointsField(labels.partial, ({ target }) => this.typed(target, criterion.points, (value) => this.earn(i, value ?? 0, target))),
+    }));
+    this.score = pointsField(labels.score, ({ target }) => this.typed(target, question.points, (score) => this.edit({ score }, target)));
+    this.score.classList.add("fg-score");
+    this.comment = element("textarea", {
+      rows: 2, placeholder: `${labels.comment} (C)`, ariaLabel: labels.comment, oninput: ({ target }) => this.edit({ comment: target.value }, target),
+    });
+    this.total = element("span", { className: "fg-muted" });
+    this.list = box("fg-reusable");
+    this.node = element("fieldset", { className: "fg-form" },
+      box("fg-rubric", ...question.rubric.flatMap((_criterion, i) => this.criterionNodes(i))),
+      box("fg-row", element("label", {}, element("b", {}, labels.score), " ", this.score, ` / ${number(question.points)} `, key("S")), this.total,
+        box("fg-spacer"), button(labels.full, () => this.all(true), "A"), button(labels.zero, () => this.all(false), "Z")),
+      box("fg-row fg-comment", this.comment, button(labels.keepComment, () => this.keepComment())),
+      this.list);
+  }
+
+  criterionNodes(i) {
+    const { rubric } = this.question;
+    const { topic, html, points, row } = rubric[i];
+    const startsRow = rubric[i - 1]?.row !== row;
+    const label = element("label", {}, CRITERION_KEYS[i] && key(CRITERION_KEYS[i]), this.rows[i].check, element("span", { innerHTML: html }));
+    return [
+      startsRow && topic && box("fg-topic", topic.replaceAll("**", "")),
+      box(`fg-criterion${startsRow && !topic ? " fg-first" : ""}`, label, this.rows[i].field, `/ ${this.number(points)}`),
+    ];
+  }
+
+  // Leaves the field that's being typed in alone, so that "2." isn't turned into "2".
+  show(grade, typing = null) {
+    this.grade = grade;
+    const set = (field, value) => {
+      if (field === typing) return;
+      field.value = typeof value === "number" ? this.number(value) : value ?? "";
+      field.setCustomValidity("");
+    };
+    this.rows.forEach(({ check, field }, i) => {
+      const earned = grade.earned?.[i];
+      check.checked = earned === this.question.rubric[i].points;
+      check.indeterminate = earned > 0 && !check.checked;
+      set(field, earned);
+    });
+    set(this.score, grade.score);
+    set(this.comment, grade.comment);
+    const isAdjusted = grade.earned && sum(grade.earned) !== grade.score;
+    this.total.textContent = isAdjusted ? format(this.labels.rubricTotal, { points: this.number(sum(grade.earned)) }) : "";
+  }
+
+  showReusable(comments) {
+    if (JSON.stringify(comments) === JSON.stringify(this.reusable)) return;
+    this.reusable = comments;
+    fill(this.list, comments.map((text, i) => box("fg-row",
+      element("button", { type: "button", className: "fg-reuse", title: text, onclick: () => this.reuse(i) }, COMMENT_KEYS[i] && key(COMMENT_KEYS[i]), text),
+      element("button", { type: "button", title: this.labels.removeComment, ariaLabel: this.labels.removeComment,
+        onclick: () => this.onComments({ remove: text }) }, "×"))));
+  }
+
+  get invalidField() { return this.node.querySelector("input:invalid"); }
+
+  edit(changes, typing = null) {
+    this.show({ ...this.grade, ...changes }, typing);
+    this.onEdit(Boolean(typing));
+  }
+
+  typed(field, maximum, apply) {
+    const value = parsePoints(field.value, maximum);
+    field.setCustomValidity(Number.isNaN(value) ? format(this.labels.badScore, { points: this.number(maximum) }) : "");
+    // An empty score means "not graded", so it clears the rubric too.
+    if (value === null && field === this.score) this.edit({ score: null, earned: null }, field);
+    else if (Number.isNaN(value)) this.onEdit(true);
+    else apply(value);
+  }
+
+  earn(index, points, typing = null) {
+    const earned = this.question.rubric.map((_criterion, i) => (i === index ? points : this.grade.earned?.[i] ?? 0));
+    this.edit({ earned, score: sum(earned) }, typing);
+  }
+
+  toggle(i) {
+    const points = this.question.rubric[i]?.points;
+    if (points) this.earn(i, this.grade.earned?.[i] === points ? 0 : points);
+  }
+
+  // Adds a point, or half a point to a one-point criterion, and wraps around to zero.
+  step(i) {
+    const points = this.question.rubric[i]?.points;
+    const earned = this.grade.earned?.[i] ?? 0;
+    if (points) this.earn(i, earned >= points ? 0 : Math.min(points, earned + (points > 1 ? 1 : points / 2)));
+  }
+
+  all(isFull) {
+    const { rubric, points } = this.question;
+    this.edit({ earned: rubric.length ? rubric.map((criterion) => (isFull ? criterion.points : 0)) : null, score: isFull ? points : 0 });
+  }
+
+  // Adds a reusable comment as a line of its own, or removes it if it's already there.
+  reuse(i) {
+    if (!this.reusable[i]) return;
+    const [lines, reused] = [`\n${this.grade.comment.trim()}\n`, `\n${this.reusable[i]}\n`];
+    this.edit({ comment: (lines.includes(reused) ? lines.replace(reused, "\n") : lines.trimEnd() + reused).trim() });
+  }
+
+  keepComment() {
+    const { value, selectionStart, selectionEnd } = this.comment;
+    this.onComments({ add: value.slice(selectionStart, selectionEnd) || value });
+  }
+}

@@ -1,0 +1,352 @@
+// The grading view: choosing a question and an answer, saving, and resolving conflicts.
+//
+// Every request and every shortcut goes through one queue. A fast typist's keys therefore apply to the answer that they
+// navigated to, and nothing replaces the form while it holds an unsaved grade.
+import { box, button, element, fill, format, key, message, notice, setOptions } from "./dom.js";
+import { COMMENT_KEYS, CRITERION_KEYS, GradeForm } from "./form.js";
+
+const TYPING_PAUSE_MS = 500;
+// Renews the lease on the open answer, picks up other graders' work, and retries a failed save.
+const POLL_MS = 20_000;
+const SIGNS = { graded: "✓", blank: "∅", changed: "⚠", ungraded: "○" };
+
+document.head.append(element("link", { rel: "stylesheet", href: new URL("view.css", import.meta.url) }));
+
+export class GradingView {
+  constructor(node, { labels, language, post, typeset, baseUrl }) {
+    Object.assign(this, { node, labels, post, typeset, baseUrl, queue: Promise.resolve(), questions: [], failures: 0 });
+    this.number = new Intl.NumberFormat(language, { useGrouping: false }).format;
+    this.id = Math.random().toString(36).slice(2);
+    this.build(language);
+    node.addEventListener("keydown", (event) => this.onKey(event));
+    this.warnIfUnsaved = (event) => { if (this.isUnsaved) event.preventDefault(); };
+    window.addEventListener("beforeunload", this.warnIfUnsaved);
+    this.timer = setInterval(() => { if (this.current && !this.conflict) this.enqueue(() => this.poll()); }, POLL_MS);
+    this.enqueue(() => this.load());
+  }
+
+  build(language) {
+    const { labels } = this;
+    const select = (ariaLabel, choose) => element("select", { ariaLabel, onchange: ({ target: { value } }) => this.go(() => choose(value)) });
+    const arrow = (sign, title, step) => element("button", { type: "button", title, ariaLabel: title, onclick: () => this.move(step) }, sign);
+    const section = (title, open) => element("details", { open }, element("summary", {}, title), box("jp-RenderedHTMLCommon"));
+    this.parts = {
+      question: select(labels.question, (index) => this.openQuestion(this.questions[index])),
+      student: select(labels.student, (student) => this.open(student)),
+      progress: element("progress"), count: element("span", { className: "fg-muted" }),
+      status: element("span", { className: "fg-status", role: "status" }),
+      release: button(labels.release, () => this.runCommand("feedback", "feedback", this.question.assignment)),
+      waiting: box(""), output: box(""), alert: element("div", { role: "alert" }), notes: box(""), hint: box(""), grade: box("fg-grade"),
+      link: element("a", { target: "_blank", rel: "noopener" }, labels.notebook),
+      answer: box("jp-RenderedHTMLCommon fg-answer"), nearby: section(labels.nearby, true), code: section(labels.code, false),
+      model: section(labels.model, true), prompt: section(labels.question, false),
+    };
+    const p = this.parts;
+    const help = [["1…9", labels.keyToggle], ["Shift 1…9", labels.keyPartial], ["← →", labels.keyMove], ["N", labels.nextUngraded.toLowerCase()],
+      ["D…L", labels.keyReuse], ["M", labels.model.toLowerCase()], ["Esc", labels.keyLeave]];
+    p.bar = box("fg-row fg-bar", p.question, p.progress, p.count, box("fg-spacer"), p.status, p.release);
+    p.reading = box("fg-scroll", p.notes, p.answer, p.nearby, p.code);
+    p.main = box("fg-main",
+      box("fg-left",
+        box("fg-row", arrow("←", labels.previous, -1), p.student, arrow("→", labels.next, 1),
+          button(labels.nextUngraded, () => this.advance(), "N"), box("fg-spacer"), p.link),
+        p.reading, box("fg-scroll fg-reference", p.prompt, p.model)),
+      p.grade);
+    p.help = box("fg-row fg-help", ...help.map(([keys, text]) => element("span", {}, key(keys), " ", text)));
+    Object.assign(this.node, { tabIndex: -1, lang: language });
+    this.node.classList.add("fg", "fg-empty");
+    this.node.append(p.bar, p.waiting, p.output, p.hint, p.alert, p.main, p.help);
+  }
+
+  focus() { this.node.focus(); }
+
+  // Returns false if the user would rather keep the tab than lose an unsaved grade.
+  async close() {
+    await this.enqueue(() => this.save());
+    if (this.isUnsaved && !window.confirm(this.labels.closeUnsaved)) return false;
+    clearInterval(this.timer);
+    window.removeEventListener("beforeunload", this.warnIfUnsaved);
+    if (this.question) this.request("leave").catch(() => {});
+    return true;
+  }
+
+  // Requests
+
+  async request(action, body = {}, question = this.question) {
+    const { assignment, notebook, name } = question ?? {};
+    const response = await this.post(action, { assignment, notebook, name, view: this.id, ...body }).catch(() => null);
+    const result = await response?.json().catch(() => null);
+    if (result && (response.ok || result.conflict)) return result;
+    throw new Error(result?.message && response.status !== 403 ? result.message : this.labels.offline);
+  }
+
+  // Tasks that were queued behind a failure are dropped, because they were meant for an answer that never opened.
+  enqueue(task) {
+    const { failures } = this;
+    const run = async () => {
+      if (failures !== this.failures) return;
+      try {
+        await task();
+      } catch (error) {
+        this.failures += 1;
+        if (!this.conflict) this.showError(error, task);
+      }
+      this.showStatus();
+    };
+    return (this.queue = this.queue.then(run));
+  }
+
+  // Navigates, but only after the current grade is saved.
+  go(navigate) {
+    this.focus();
+    // Typing into the form now would edit an answer that's about to be replaced.
+    this.parts.grade.inert = true;
+    const navigation = this.enqueue(async () => {
+      await this.save();
+      await navigate();
+      fill(this.parts.alert);
+    });
+    this.navigation = navigation;
+    navigation.then(() => {
+      this.parts.grade.inert = this.navigation !== navigation;
+      this.showLists();
+    });
+  }
+
+  // Navigation
+
+  async load() {
+    const { assignments } = await this.request("overview");
+    this.questions = assignments.flatMap((assignment) => assignment.questions);
+    fill(this.parts.waiting, assignments.filter(({ waiting }) => waiting).map(({ name, waiting }) => notice("info",
+      format(this.labels.waiting, { name, count: waiting }), button(this.labels.autograde, () => this.runCommand("autograde", "grade", name)))));
+    fill(this.parts.hint, !assignments.length && notice("info", this.labels.empty, button(this.labels.refresh, () => this.go(() => this.load()))));
+    const same = this.questions.find(({ assignment, name }) => assignment === this.question?.assignment && name === this.question.name);
+    const question = same ?? this.unfinished() ?? this.questions[0];
+    if (question) await this.openQuestion(question, same && this.current.student);
+    fill(this.parts.alert);
+  }
+
+  unfinished() { return this.questions.find((question) => question !== this.question && question.done < question.total); }
+
+  async openQuestion(question, student = null) {
+    const details = await this.request("question", {}, question);
+    const opened = await this.request("open", { student, advance: !student }, question);
+    this.question = question;
+    this.form = new GradeForm({
+      labels: this.labels, number: this.number, question: details,
+      onEdit: (isTyping) => this.edited(isTyping),
+      onComments: (change) => this.enqueue(async () => this.form.showReusable((await this.request("comments", change)).comments)),
+    });
+    fill(this.parts.grade, this.form.node);
+    this.parts.prompt.hidden = !details.prompt;
+    this.showCells(this.parts.prompt.lastChild, details.prompt);
+    this.showCells(this.parts.model.lastChild, details.model);
+    if (!details.model) this.parts.model.lastChild.textContent = this.labels.noModel;
+    this.node.classList.remove("fg-empty");
+    this.current = null;
+    this.show(opened);
+  }
+
+  async open(student, advance = false) {
+    this.show(await this.request("open", { student, advance }));
+  }
+
+  move(step) {
+    this.go(() => {
+      const { students, student } = this.current;
+      return this.open(students.at((students.findIndex(({ id }) => id === student) + step) % students.length).id);
+    });
+  }
+
+  advance() {
+    this.go(async () => {
+      const { student } = this.current;
+      await this.open(student, true);
+      if (this.current.student !== student) return;
+      const isFinished = this.question.done === this.question.total;
+      const next = this.unfinished();
+      if (!isFinished && !this.current.students.some((other) => other.grader && !isDone(other))) return;
+      fill(this.parts.hint, notice("info", isFinished ? this.labels.finished : this.labels.othersHaveRest,
+        next && button(this.labels.nextQuestion, () => this.go(() => this.openQuestion(next)))));
+    });
+  }
+
+  async poll() {
+    await this.save();
+    const opened = await this.request("open", { student: this.current.student });
+    if (this.isUnsaved) return;
+    this.show(opened);
+    fill(this.parts.alert);
+  }
+
+  // Not queued, so that grading can continue while the command runs.
+  async runCommand(action, command, assignment) {
+    if (this.isRunning) return;
+    await this.enqueue(() => this.save());
+    if (this.isUnsaved) return;
+    this.isRunning = true;
+    const { output } = this.parts;
+    fill(output, notice("info", format(this.labels.running, { command: `${command} ${assignment}` })));
+    const [kind, text] = await this.request(action, { assignment }).then((result) => ["info", result.output], (error) => ["error", error.message]);
+    this.isRunning = false;
+    const log = element("pre", {}, text);
+    fill(output, box(`fg-notice fg-${kind}`, log, button(this.labels.dismiss, () => { fill(output); this.focus(); })));
+    log.scrollTop = log.scrollHeight;
+    this.enqueue(async () => {
+      if (action === "feedback") return this.poll();
+      await this.save();
+      return this.load();
+    });
+  }
+
+  // Saving
+
+  get isUnsaved() { return Boolean(this.form) && (this.form.grade !== this.savedGrade || Boolean(this.form.invalidField)); }
+
+  edited(isTyping) {
+    clearTimeout(this.saveTimer);
+    this.saveTimer = setTimeout(() => this.enqueue(() => this.save()), isTyping ? TYPING_PAUSE_MS : 0);
+    if (this.conflict) this.showConflict();
+    this.showStatus();
+  }
+
+  async save() {
+    while (this.isUnsaved) {
+      if (this.conflict) throw new Error(this.labels.conflict);
+      if (this.form.invalidField) throw new Error(this.form.invalidField.validationMessage);
+      const { grade } = this.form;
+      const { student, students, version } = this.current;
+      const result = await this.request("save", { student, version, grade });
+      this.conflict = result.conflict;
+      if (this.conflict) {
+        this.showConflict();
+        continue;
+      }
+      this.savedGrade = grade;
+      students.find(({ id }) => id === student).state = result.state;
+      Object.assign(this.current, { version: result.version, unreleased: true });
+      fill(this.parts.alert);
+      this.showLists();
+    }
+  }
+
+  resolve(keepMine) {
+    const mine = this.form.grade;
+    const { conflict } = this;
+    this.conflict = null;
+    this.show({ ...this.current, ...conflict });
+    if (keepMine) this.form.show({ ...mine });
+    this.go(() => this.open(this.current.student));
+  }
+
+  // Drawing
+
+  show(opened) {
+    const { parts, current, form } = this;
+    const isSame = opened.student === current?.student;
+    this.current = opened;
+    if (!isSame) fill(parts.hint);
+    if (!isSame || opened.answer?.digest !== current.answer?.digest) this.showAnswer(opened.answer);
+    if (!isSame || opened.version !== current.version) form.show(this.savedGrade = opened.grade ?? { score: null, earned: null, comment: "" });
+    form.node.disabled = !opened.answer;
+    form.showReusable(opened.comments);
+    this.showLists();
+  }
+
+  showAnswer(answer) {
+    const { parts } = this;
+    this.showCells(parts.answer, answer?.cells);
+    for (const name of ["nearby", "code"]) {
+      parts[name].hidden = !answer?.[name];
+      this.showCells(parts[name].lastChild, answer?.[name]);
+    }
+    parts.link.hidden = !answer;
+    parts.link.href = `${this.baseUrl}formgrader/submissions/${answer?.submission}/?index=0`;
+    parts.reading.scrollTop = 0;
+  }
+
+  // Only formulas that the server has vetted are typeset.
+  showCells(node, html) {
+    node.innerHTML = html ?? "";
+    node.querySelectorAll(".fg-math").forEach(this.typeset);
+  }
+
+  showLists() {
+    if (!this.current) return;
+    const { parts, labels, question } = this;
+    const { students, student, answer, unavailable, unreleased } = this.current;
+    const { state, grader } = students.find(({ id }) => id === student);
+    Object.assign(question, { done: students.filter(isDone).length, total: students.length });
+    const describe = ({ assignment, title, name, done, total }) => `${assignment} · ${title} (${name}) · ${done}/${total}`;
+    setOptions(parts.question, this.questions.map((one, i) => [i, describe(one)]), this.questions.indexOf(question));
+    setOptions(parts.student, students.map((one) => [one.id, `${SIGNS[one.state]} ${one.name}${one.grader ? ` (${one.grader})` : ""}`]), student);
+    Object.assign(parts.progress, { value: question.done, max: question.total });
+    parts.count.textContent = format(labels.progress, question);
+    parts.release.classList.toggle("fg-primary", unreleased);
+    fill(parts.notes,
+      unavailable && notice("warning", unavailable),
+      answer && state === "changed" && notice("warning", labels.changed, button(labels.confirm, () => { this.form.edit({}); this.focus(); })),
+      state === "blank" && notice("info", labels.blank),
+      grader && notice("warning", format(labels.alsoOpen, { grader })),
+      (answer?.notes ?? []).map((note) => notice("warning", note)));
+  }
+
+  showStatus() {
+    const { status, alert } = this.parts;
+    const hasGrade = this.savedGrade && (this.savedGrade.score !== null || this.savedGrade.comment);
+    const state = this.isUnsaved ? (alert.firstChild ? "unsaved" : "saving") : hasGrade ? "saved" : "";
+    status.dataset.state = state;
+    status.textContent = this.labels[state] ?? "";
+  }
+
+  showError(error, task) {
+    const discard = () => { this.form.show(this.savedGrade); fill(this.parts.alert); this.showStatus(); this.focus(); };
+    fill(this.parts.alert, notice("error", error.message,
+      button(this.labels.retry, () => { this.focus(); this.go(task); }), this.isUnsaved && button(this.labels.discard, discard)));
+  }
+
+  showConflict() {
+    const { labels, conflict, form } = this;
+    const isNewAnswer = conflict.answer.digest !== this.current.answer.digest;
+    const side = (title, { score, earned, comment }, label, keepMine) => box("fg-side",
+      box("fg-row", element("b", {}, `${title}: ${score === null ? "–" : this.number(score)}`),
+        earned && element("span", { className: "fg-muted" }, `(${earned.map(this.number).join(" + ")})`),
+        box("fg-spacer"), button(label, () => this.resolve(keepMine))),
+      element("pre", {}, comment));
+    if (isNewAnswer) this.showAnswer(conflict.answer);
+    fill(this.parts.alert, box("fg-notice fg-error fg-conflict", message(isNewAnswer ? labels.conflictAnswer : labels.conflict),
+      side(labels.theirs, conflict.grade, labels.keepTheirs, false), side(labels.mine, form.grade, labels.keepMine, true)));
+  }
+
+  // Shortcuts use physical keys, so they work with a Russian layout too.
+  onKey(event) {
+    if (!this.current || event.ctrlKey || event.metaKey || event.altKey || event.isComposing) return;
+    const { target, shiftKey } = event;
+    const name = event.code.replace(/^(Key|Digit|Numpad)/, "");
+    const index = CRITERION_KEYS.indexOf(name);
+    const edit = (change) => () => this.enqueue(() => { if (this.current.answer) change(this.form); });
+    const select = (field) => { field.focus(); if (field.type === "text") field.select(); };
+    let action;
+    if (target.matches("textarea, select, input:not([type=checkbox])")) {
+      if (name === "Escape" || (name === "Enter" && target.matches("input"))) action = () => this.focus();
+    } else if (COMMENT_KEYS.includes(name)) {
+      action = edit((form) => form.reuse(COMMENT_KEYS.indexOf(name)));
+    } else if (index >= 0) {
+      action = edit((form) => (shiftKey ? form.step(index) : form.toggle(index)));
+    } else {
+      action = {
+        ArrowLeft: () => this.move(-1), ArrowRight: () => this.move(1), N: () => this.advance(),
+        A: edit((form) => form.all(true)), Z: edit((form) => form.all(false)),
+        C: () => select(this.form.comment), S: () => select(this.form.score),
+        M: () => { this.parts.model.open = !this.parts.model.open; },
+      }[name];
+    }
+    if (!action) return;
+    event.preventDefault();
+    event.stopPropagation();
+    if (!event.repeat) action();
+  }
+}
+
+const isDone = ({ state }) => state === "graded" || state === "blank";
