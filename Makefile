@@ -22,7 +22,7 @@ WITH ?=
 MUTANTS ?=
 
 .DEFAULT_GOAL := help
-.PHONY: help lab setup setup-lab setup-test test thorough quick panel gates mutants bench build site lint lock set-repository clean
+.PHONY: help lab setup setup-lab setup-test test thorough quick panel gates mutants bench build site student-wheel lint lock set-repository clean
 .DELETE_ON_ERROR:
 
 help: ## List the available commands.
@@ -92,6 +92,9 @@ SCRIPTS := course/faultlab/widgets tests web
 site: setup-lab ## Build the static site in build/site. For one chapter, set SITE="--pages --only 3.2-resilience".
 	@$(RUN) -m web $(SITE)
 
+student-wheel: setup-lab ## Build a wheel without solutions in build/student, for students to install.
+	@$(RUN) install.py --student-wheel build/student
+
 lint: setup-test ## Check style and types, and verify that the generated notebooks are up to date.
 	@$(RUN) -m ruff check --quiet --output-format concise .
 	@$(RUN) -m ruff format --check --quiet --output-format concise .
@@ -99,13 +102,15 @@ lint: setup-test ## Check style and types, and verify that the generated noteboo
 	@$(RUN) tests/typecheck.py
 	@$(RUN) -m faultlab.authoring.build --check
 
-# requirements.txt is what a learner needs. requirements-dev.txt lists only what a contributor needs on top of that.
+# requirements.txt is what a learner needs. requirements-dev.txt lists only what a contributor needs on top of that,
+# and requirements-hub.txt what a class server does.
 COMPILE := $(UV) pip compile pyproject.toml --universal --python-version 3.11 --generate-hashes --no-header --quiet
+ON_TOP = -c requirements.txt $$(sed -n 's/^\([a-z0-9-]*\)==.*/--no-emit-package=\1/p' requirements.txt)
 
 lock: setup-lab ## Update the lock files after changing a dependency.
 	@$(COMPILE) --extra lab --extra build -o requirements.txt
-	@$(COMPILE) --all-extras -c requirements.txt $$(sed -n 's/^\([a-z0-9-]*\)==.*/--no-emit-package=\1/p' requirements.txt) \
-	  -o requirements-dev.txt
+	@$(COMPILE) --all-extras $(ON_TOP) -o requirements-dev.txt
+	@$(COMPILE) --extra hub $(ON_TOP) -c requirements-dev.txt --no-annotate -o requirements-hub.txt
 	@for list in 'tools --universal --python-version 3.11' 'wheels --python-version 3.14'; do set -- $$list; name=$$1; shift; \
 	  $(UV) pip compile web/$$name.in -c requirements.txt --no-deps "$$@" --generate-hashes --no-header --no-annotate \
 	    --quiet -o web/$$name.txt || exit 1; \
@@ -116,6 +121,6 @@ set-repository: setup-lab ## Set the repository's public address to URL and rebu
 	@$(RUN) -m faultlab.authoring.badge "$(URL)"
 	@$(RUN) -m faultlab.authoring.build
 
-clean: ## Delete .venv, build output, and caches, but keep work/ and grading/.
-	@rm -rf $(VENV) build .mypy_cache .pytest_cache .ruff_cache .hypothesis
+clean: ## Delete .venv, build output, and caches, but keep work/, grading/, and build/source/.
+	@rm -rf $(VENV) $(filter-out build/source,$(wildcard build/*)) .mypy_cache .pytest_cache .ruff_cache .hypothesis
 	@find . -name __pycache__ -type d -prune -exec rm -rf {} +

@@ -3,6 +3,11 @@
     python install.py          a learner's packages: requirements.txt
     python install.py --dev    also the test tools: requirements-dev.txt. Later runs keep them up to date.
 
+Two more options leave `.venv` alone and install the course without its solutions:
+
+    python install.py --hub FOLDER              an environment for a class server, with requirements-hub.txt
+    python install.py --student-wheel FOLDER    a wheel for students' own computers (`make student-wheel`)
+
 1. Only locked packages are installed, and their hashes are verified. pip installs uv, which installs the rest in
    seconds instead of minutes.
 2. If uv is unavailable or fails, pip installs everything in a new environment.
@@ -18,8 +23,10 @@ import argparse
 import hashlib
 import os
 import re
+import shutil
 import subprocess
 import sys
+import tempfile
 import venv
 from ast import literal_eval
 from importlib.util import find_spec
@@ -29,6 +36,11 @@ ROOT = Path(__file__).resolve().parent
 VENV = ROOT / ".venv"
 PYTHON, UV, READY = VENV / "bin" / "python", VENV / "bin" / "uv", VENV / "ready"
 LIST, DEV_LIST = ROOT / "requirements.txt", ROOT / "requirements-dev.txt"
+HUB_LIST = ROOT / "requirements-hub.txt"
+# What students get. The hub's students fetch exercises from the exchange as they're released.
+HUB_FILES = ("pyproject.toml", "README.md", "LICENSE", "autograder", "course/faultlab", "course/en", "course/ru")
+STUDENT_FILES = (*HUB_FILES, "exercises")
+PRIVATE = ("autograder/calibration/answers", "autograder/right", "autograder/wrong")
 OWN = ("pyproject.toml", "course/faultlab/settings/*.*")
 
 ENTRY_OF_UV = re.compile(r"^uv==.*\n(?:[ \t].*\n)*", re.MULTILINE)
@@ -59,8 +71,27 @@ class Failed(Exception):
 
 def main() -> int:
     parser = argparse.ArgumentParser(description="Create or update .venv.")
-    parser.add_argument("--dev", action="store_true", help="also install the test tools")
-    dev = parser.parse_args().dev
+    choice = parser.add_mutually_exclusive_group()
+    choice.add_argument("--dev", action="store_true", help="also install the test tools")
+    choice.add_argument("--hub", type=Path, metavar="FOLDER", help="install a class server in FOLDER instead")
+    choice.add_argument("--student-wheel", type=Path, metavar="FOLDER", help="build a wheel without solutions instead")
+    options = parser.parse_args()
+    try:
+        if options.hub:
+            install_hub(options.hub.absolute())
+        elif options.student_wheel:
+            print(build_wheel(Path(sys.executable), STUDENT_FILES, options.student_wheel.absolute()))
+        else:
+            set_up(options.dev)
+    except (Failed, OSError) as problem:
+        print(problem, file=sys.stderr)
+        return 1
+    except KeyboardInterrupt:
+        return 130
+    return 0
+
+
+def set_up(dev: bool) -> None:
     own = hashlib.sha256(b"\0".join(path.read_bytes() for pattern in OWN for path in sorted(ROOT.glob(pattern))))
     learner = (str(ROOT), own.hexdigest(), LIST.read_text(encoding="utf-8"))
     found = stamp()
@@ -68,21 +99,56 @@ def main() -> int:
     tools = DEV_LIST.read_text(encoding="utf-8") if dev or "pytest" in names(found[2]) else ""
     wanted = (*learner[:2], learner[2] + tools)
     if found == wanted:
-        return 0
-    try:
-        if found == learner:
-            add_tools()
-        else:
-            update(found, wanted)
-    except (Failed, OSError) as problem:
-        print(problem, file=sys.stderr)
-        return 1
-    except KeyboardInterrupt:
-        return 130
+        return
+    if found == learner:
+        add_tools()
+    else:
+        update(found, wanted)
     half = READY.with_suffix(".new")
     half.write_text("\n".join(wanted), encoding="utf-8")
     half.replace(READY)
-    return 0
+
+
+def install_hub(folder: Path) -> None:
+    """Create or upgrade the environment that a hub's users share."""
+    if sys.version_info < (3, 11):  # noqa: UP036 (the Makefile's check doesn't apply here)
+        raise Failed(f"Faultlab needs Python 3.11 or newer, but {sys.executable} is older.")
+    if not find_spec("ensurepip"):
+        raise Failed("Can't create an environment without ensurepip. On Debian or Ubuntu, `apt install python3-venv`.")
+    if folder.exists() and any(folder.iterdir()) and not (folder / "pyvenv.cfg").exists():
+        raise Failed(f"{folder} already has other files in it. Choose a new folder.")
+    os.umask(0o022)
+    print(f"Installing the course and JupyterHub in {folder}. This takes a few minutes.", flush=True)
+    python = folder / "bin" / "python"
+    if not (folder / "bin" / "pip").exists():
+        venv.create(folder, symlinks=True, with_pip=True)
+    # Unlike uv, pip compiles the modules. Students can't write bytecode here, so every import would be slow otherwise.
+    install_by_pip(*LOCKED, str(LIST), "-r", str(HUB_LIST), python=python)
+    with tempfile.TemporaryDirectory() as temporary:
+        wheel = build_wheel(python, HUB_FILES, Path(temporary))
+        install_by_pip("--no-deps", "--force-reinstall", str(wheel), python=python)
+    print(f"Done. Next, run `{folder}/bin/faultlab setup-hub --staff NAME --students FILE` in {ROOT}.")
+
+
+def build_wheel(python: Path, files: tuple[str, ...], into: Path) -> Path:
+    """Build a wheel from a copy of `files` that has no answers in it. `python` must have hatchling."""
+
+    def left_out(folder: str, names: list[str]) -> list[str]:
+        private = [name for name in names if Path(folder, name).relative_to(ROOT).as_posix() in PRIVATE]
+        return [*private, "__pycache__", ".ipynb_checkpoints"]
+
+    with tempfile.TemporaryDirectory() as copy:
+        for name in files:
+            if (ROOT / name).is_dir():
+                shutil.copytree(ROOT / name, Path(copy, name), ignore=left_out)
+            else:
+                shutil.copy(ROOT / name, copy)
+        command = [python, "-m", "hatchling", "build", "--target", "wheel"]
+        done = subprocess.run(command, cwd=copy, capture_output=True, text=True)
+        if done.returncode:
+            raise Failed("Couldn't build the wheel: " + done.stderr.strip().rpartition("\n")[2])
+        into.mkdir(parents=True, exist_ok=True)
+        return Path(shutil.copy(next(Path(copy, "dist").glob("*.whl")), into))
 
 
 def update(found: tuple[str, str, str], wanted: tuple[str, str, str]) -> None:
@@ -144,8 +210,9 @@ def pip() -> list[str]:
     return [str(PYTHON), "-m", "pip"]
 
 
-def install_by_pip(*arguments: str) -> None:
-    command = [*pip(), "install", "-qq", "--disable-pip-version-check", "--no-input", *arguments]
+def install_by_pip(*arguments: str, python: Path | None = None) -> None:
+    program = [str(python), "-m", "pip"] if python else pip()
+    command = [*program, "install", "-qq", "--disable-pip-version-check", "--no-input", *arguments]
     if subprocess.run(command, cwd=ROOT).returncode:
         raise Failed("pip couldn't install the packages. Fix the error above, then run the command again.")
 

@@ -36,7 +36,7 @@ from typing import Any
 from autograder.legacy import answer_files
 from faultlab.authoring.build import ASSIGNMENTS, BuildError, read_source
 from faultlab.checks.judging.cell import NotATest, parse_test
-from faultlab.workspace.material import ROOT
+from faultlab.workspace.material import ROOT, STAFF_COPY
 
 EVERY = "*"
 KINDS = SAFETY, LAZY = "safety", "lazy"
@@ -85,7 +85,7 @@ def _raise(error: GateError) -> None:
 
 def _answers(root: Path) -> Path:
     # A wheel keeps the answers in this package, not next to solutions/.
-    return ANSWERS if root == ROOT else root / "autograder" / "calibration" / "answers"
+    return ANSWERS if root == ROOT != STAFF_COPY else root / "autograder" / "calibration" / "answers"
 
 
 def tasks(root: Path = ROOT) -> list[Task]:

@@ -55,6 +55,10 @@ EXAMPLES = {
         (N_("Export all grades"), "export grades.csv"),
         (N_("Export final course grades for Moodle"), "export --block --for moodle"),
     ],
+    "setup-hub": [
+        (N_("Set up a class server"), "setup-hub --staff prof --students students.txt"),
+        (N_("Add a teaching assistant later"), "setup-hub --staff ta1"),
+    ],
     "import": [
         (N_("Import a Moodle or Canvas download with the class roster"), "import submissions.zip --roster class.csv"),
         (N_("Import a notebook that a student emailed you"), "import 3.2-resilience.ipynb --student ann"),

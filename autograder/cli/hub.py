@@ -2,6 +2,36 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+
 import click
 
-COMMANDS: list[click.Command] = []
+from autograder.cli.common import command, echo
+from faultlab.i18n import N_
+
+
+@command(
+    N_(
+        "Set up this machine as a JupyterHub for a class.\n\nRun this command as root in your clone of the course. It "
+        "creates the accounts, the exchange, the staff folder, and the hub's configuration. Run it again to add "
+        "users or after an upgrade. It never overwrites your edits."
+    ),
+    name="setup-hub",
+)
+@click.option("--staff", multiple=True, metavar="NAME", help=N_("Username of a staff member. Repeat to add more."))
+@click.option(
+    "--students",
+    type=click.Path(path_type=Path),
+    metavar="FILE",
+    help=N_("Text file with one student's username per line."),
+)
+def setup_hub(staff: tuple[str, ...], students: Path | None) -> None:
+    from autograder.hub import accounts, server
+
+    staff_names = [accounts.username(name, "--staff") for name in staff]
+    student_names = accounts.read_usernames(students) if students else []
+    for line in server.set_up(Path.cwd(), staff_names, student_names):
+        echo(line)
+
+
+COMMANDS: list[click.Command] = [setup_hub]

@@ -174,7 +174,6 @@ def test_lab_opens_the_index_of_the_folder(reader):
         assert b"JupyterLab" in fetched("lab/tree/course/en/index.ipynb")
         index = json.loads(fetched("api/contents/course/en/index.ipynb"))
         assert index["content"]["metadata"]["faultlab"]["language"] == "en"
-        assert (reader.folder / "build" / "source" / "en" / NAME).is_dir(), "the formgrader finds it there"
     finally:
         with suppress(ProcessLookupError):
             os.killpg(process.pid, 15)

@@ -2,10 +2,13 @@
 
 In a clone they are the clone's own folders. The wheel carries the same ones inside this package, in `material/`
 (pyproject.toml, `wheel.sources`). Paths below `ROOT` are the same in both.
+
+A class server's install has only the chapters. The rest is in `STAFF_COPY`, which students can't read.
 """
 
 from __future__ import annotations
 
+import os
 from pathlib import Path
 
 from faultlab.i18n import LANGUAGES
@@ -20,7 +23,10 @@ def is_clone(folder: Path) -> bool:
 
 # The clone that this package runs from, if it does.
 CLONE = HERE.parents[1] if is_clone(HERE.parents[1]) else None
-ROOT = CLONE or HERE / "material"
+INSTALLED = HERE / "material"
+STAFF_COPY = Path("/var/lib/faultlab/material")
+_is_staff = not (INSTALLED / "solutions").is_dir() and os.path.isdir(STAFF_COPY / "solutions")
+ROOT = CLONE or (STAFF_COPY if _is_staff else INSTALLED)
 
 
 def chapters(root: Path = ROOT) -> dict[str, Path]:

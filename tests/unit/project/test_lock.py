@@ -17,7 +17,7 @@ from packaging.requirements import Requirement
 from packaging.utils import canonicalize_name
 
 import install
-from install import DEV_LIST, LIST, ROOT
+from install import DEV_LIST, HUB_LIST, LIST, ROOT
 from tests.sampling import sampled
 
 PROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))["project"]
@@ -59,8 +59,12 @@ def wheel_errors(platform: str, python: str, empty: Path, *arguments: str) -> st
 
 @pytest.mark.parametrize(
     ("lock", "requirements"),
-    [(LIST, [*PROJECT["dependencies"], *EXTRAS["lab"], *EXTRAS["build"]]), (DEV_LIST, EXTRAS["test"])],
-    ids=["learner", "contributor"],
+    [
+        (LIST, [*PROJECT["dependencies"], *EXTRAS["lab"], *EXTRAS["build"]]),
+        (DEV_LIST, EXTRAS["test"]),
+        (HUB_LIST, EXTRAS["hub"]),
+    ],
+    ids=["learner", "contributor", "hub"],
 )
 def test_every_requirement_is_locked_with_hashes(lock: Path, requirements: list[str]) -> None:
     assert {canonicalize_name(Requirement(line).name) for line in requirements} <= locked(LIST) | locked(lock)
@@ -72,6 +76,18 @@ def test_the_test_tools_are_separate_from_the_learners_packages() -> None:
     assert not locked(LIST) & locked(DEV_LIST)
     # install.py recognizes a contributor's environment by this package.
     assert "pytest" in locked(DEV_LIST)
+
+
+def test_a_hub_gets_the_versions_that_the_tests_use() -> None:
+    hub, tested = (
+        set(re.findall(r"^\S+==\S+", lock.read_text("utf-8"), re.MULTILINE)) for lock in (HUB_LIST, DEV_LIST)
+    )
+    assert hub <= tested
+
+
+@pytest.mark.slow
+def test_the_hub_lock_includes_every_indirect_dependency(tmp_path: Path) -> None:
+    assert not wheel_errors(LINUX, "3.12", tmp_path, *LEARNER, "-r", str(HUB_LIST))
 
 
 def test_oxlint_is_locked_with_hashes_and_without_a_registry() -> None:

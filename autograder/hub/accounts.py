@@ -1,0 +1,95 @@
+"""Unix accounts for the class. The exchange identifies a submission by its owner, so everyone needs their own."""
+
+from __future__ import annotations
+
+import os
+import re
+import secrets
+import subprocess
+from collections.abc import Iterable
+from pathlib import Path
+from typing import Any
+
+from autograder.hub import places
+from autograder.workflow.course import CourseError
+from faultlab.i18n import N_, _
+
+# What useradd, JupyterHub, and nbgrader all accept.
+USERNAME = re.compile(r"[a-z][a-z0-9._-]{0,31}")
+FIRST_REGULAR_UID = 1000
+
+
+def read_usernames(path: Path) -> list[str]:
+    """Read one username per line, ignoring blank lines and comments."""
+    lines = path.read_text(encoding="utf-8-sig", errors="replace").split("\n")
+    names = ((number, line.partition("#")[0].strip()) for number, line in enumerate(lines, 1))
+    return list(dict.fromkeys(username(name, f"{path}:{number}") for number, name in names if name))
+
+
+def username(text: str, where: str) -> str:
+    """Validate a username and convert it to lowercase, as JupyterHub does at login."""
+    name = text.lower()
+    if not (text.isascii() and USERNAME.fullmatch(name)):
+        message = N_(
+            "{where}: {name} isn't a valid username. Start with a letter, and use at most 32 Latin letters, digits, "
+            "dots, hyphens, and underscores."
+        )
+    elif name in (places.GRADER, "nobody") or (entry(name) and entry(name).pw_uid < FIRST_REGULAR_UID):
+        message = N_("{where}: {name} is a system account. Choose another username.")
+    else:
+        return name
+    raise CourseError(_(message, where=where, name=repr(text[:60])))
+
+
+def entry(name: str) -> Any:
+    """The user's entry in the password database, or None."""
+    import pwd
+
+    try:
+        return pwd.getpwnam(name)
+    except KeyError:
+        return None
+
+
+def members(group: str) -> list[str]:
+    import grp
+
+    try:
+        return sorted(grp.getgrnam(group).gr_mem)
+    except KeyError:
+        raise CourseError(_("The group {name} doesn't exist. Run `faultlab setup-hub` first.", name=group)) from None
+
+
+def create(name: str) -> None:
+    """Create an account that has no password and a home folder that only its owner can open."""
+    _run("useradd", "--create-home", "--shell", "/bin/bash", "--key", "HOME_MODE=0700", name)
+
+
+def enroll(names: Iterable[str], group: str) -> list[str]:
+    """Add users to a group, and return those who needed a new account. Existing accounts keep their passwords."""
+    _run("groupadd", "--force", group)
+    enrolled, created = set(members(group)), []
+    for name in names:
+        if not entry(name):
+            password = secrets.token_hex(7)
+            # Record the password before setting it, so that a failure can't lose it.
+            with open(places.PASSWORDS, "a", encoding="utf-8", opener=_private) as file:
+                create(name)
+                print(f"{name},{password}", file=file)
+            _run("chpasswd", input=f"{name}:{password}\n")
+            created.append(name)
+        if name not in enrolled:
+            _run("gpasswd", "--add", name, group)
+    return created
+
+
+def _private(path: str, flags: int) -> int:
+    return os.open(path, flags, 0o600)
+
+
+def _run(*command: str, input: str = "") -> None:
+    # `su` without a hyphen leaves sbin off the PATH.
+    environment = {**os.environ, "PATH": os.pathsep.join((os.environ.get("PATH", os.defpath), "/usr/sbin", "/sbin"))}
+    done = subprocess.run(command, input=input, capture_output=True, text=True, env=environment)
+    if done.returncode:
+        raise CourseError(_("`{command}` failed: {why}", command=" ".join(command), why=" ".join(done.stderr.split())))

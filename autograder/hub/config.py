@@ -1,0 +1,86 @@
+"""JupyterHub's settings for a class: a server for each student, one that the staff share, and scheduled releases."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import sys
+from pathlib import Path
+from typing import Any
+
+from autograder.hub import accounts, places
+from faultlab.i18n import LANGUAGES
+from faultlab.live import conda
+
+SERVICE = "grading"
+PROXY = "configurable-http-proxy"
+# Generous, because a whole class logs in at once.
+START_TIMEOUT_S = 300
+
+
+def configure(c: Any, *, language: str = "en", grading_port: int = 9999) -> None:
+    """Add the course to the JupyterHub configuration `c`. Settings that follow the call override these."""
+    if language not in LANGUAGES:
+        raise ValueError(f"language must be one of {', '.join(LANGUAGES)}, but it's {language!r}")
+    staff = accounts.members(places.STAFF_GROUP)
+
+    c.JupyterHub.bind_url = "http://127.0.0.1:8000"
+    c.JupyterHub.db_url = f"sqlite:///{places.HUB_STATE}/jupyterhub.sqlite"
+    c.JupyterHub.cookie_secret_file = str(places.HUB_STATE / "cookie_secret")
+    c.ConfigurableHTTPProxy.pid_file = str(places.HUB_STATE / "proxy.pid")
+    c.ConfigurableHTTPProxy.command = proxy_command()
+    c.LocalAuthenticator.allowed_groups = {places.STAFF_GROUP, places.STUDENT_GROUP}
+
+    c.Spawner.cmd = start_command("student")
+    c.Spawner.environment = _lab_environment("student", language)
+    c.Spawner.default_url = f"/lab/tree/course/{language}/index.ipynb"
+    c.Spawner.http_timeout = c.Spawner.start_timeout = START_TIMEOUT_S
+
+    as_grader = {"user": places.GRADER, "cwd": "/"}
+    c.JupyterHub.services = [
+        {
+            "name": SERVICE,
+            "url": f"http://127.0.0.1:{grading_port}",
+            "command": start_command("staff"),
+            "environment": {**_lab_environment("staff", language), "JUPYTERHUB_DEFAULT_URL": "/lab?formgrader=true"},
+            "oauth_no_confirm": True,
+            "timeout": START_TIMEOUT_S,
+            **as_grader,
+        },
+        {"name": "releases", "command": start_command("releases"), "environment": environment(language), **as_grader},
+    ]
+    c.JupyterHub.load_roles = [{"name": "staff", "users": staff, "scopes": [f"access:services!service={SERVICE}"]}]
+
+    def landing_page(handler: Any) -> str | None:
+        user = handler.current_user
+        return f"{handler.base_url}services/{SERVICE}/" if user and user.name in staff else None
+
+    c.JupyterHub.default_url = landing_page
+
+
+def start_command(role: str) -> list[str]:
+    # Without -P, a file in the user's home could shadow a module and keep their server from starting.
+    return [sys.executable, "-P", "-m", "autograder.hub.start", role]
+
+
+def proxy_command() -> list[str]:
+    """Return the command for JupyterHub's proxy. If none is installed, download conda-forge's build first."""
+    if installed := shutil.which(PROXY):
+        return [installed]
+    folder = conda.install(PROXY, [f"{PROXY} >=5.2,<6"])
+    return [str(folder / "node"), str(folder / PROXY)]
+
+
+def environment(language: str) -> dict[str, str]:
+    """The variables for every process that runs as a student or as the grader."""
+    return {
+        "PATH": os.pathsep.join((str(places.BIN), "/usr/local/bin", "/usr/bin", "/bin")),
+        "LANG": "C.UTF-8",
+        "FAULTLAB_LANGUAGE": language,
+        # Everyone shares root's copies of PostgreSQL, etcd, and Valkey.
+        "FAULTLAB_PROGRAMS": str(conda.cache_folder()),
+    }
+
+
+def _lab_environment(role: str, language: str) -> dict[str, str]:
+    return {**environment(language), "JUPYTER_CONFIG_PATH": str(Path(__file__).with_name(role))}

@@ -1,0 +1,21 @@
+"""The accounts and paths that `faultlab setup-hub` creates and the running hub relies on."""
+
+from __future__ import annotations
+
+import sys
+from pathlib import Path
+
+# Owns the staff folder and the gradebook. It has no password, so staff reach it only through the grading service.
+GRADER = "grader"
+STAFF_GROUP = "faultlab-staff"
+STUDENT_GROUP = "faultlab-students"
+
+# The course folder, in the grader's home and in each student's.
+COURSE_FOLDER = "reliability"
+BIN = Path(sys.executable).parent
+HUB_CONFIG = Path("/etc/faultlab/jupyterhub_config.py")
+PASSWORDS = HUB_CONFIG.with_name("passwords.csv")
+HUB_STATE = Path("/var/lib/faultlab/hub")
+UNIT = Path("/etc/systemd/system/faultlab-hub.service")
+NBGRADER_CONFIG = Path("/etc/jupyter/nbgrader_config.py")
+EXCHANGE = Path("/srv/nbgrader/exchange")

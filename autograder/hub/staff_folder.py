@@ -1,0 +1,70 @@
+"""The grader account's part of setting up a class server. `server.py` runs this module under that account."""
+
+from __future__ import annotations
+
+import os
+import sys
+from collections.abc import Iterator
+
+from autograder.grades import syllabus
+from autograder.hub import places
+from autograder.hub.start import enter_course_folder
+from autograder.sandbox import backends
+from autograder.workflow import learner, releasing
+from autograder.workflow.course import Course, CourseError
+from faultlab.atomic import atomic_write
+from faultlab.console import escape_controls, show_everything
+from faultlab.i18n import _
+
+# The modes that nbgrader uses. Students can add to `inbound`, but they can't list it or `feedback`.
+EXCHANGE_MODES = {".": 0o755, "outbound": 0o755, "inbound": 0o2733, "feedback": 0o711}
+
+
+def prepare() -> Iterator[str]:
+    """Set up the course's folders in the exchange, the course files, course.toml, and the gradebook."""
+    root = enter_course_folder()
+    _claim_exchange(Course(root))
+    course, remarks = learner.set_up()
+    yield from remarks
+    if not (root / "course.toml").exists():
+        atomic_write(root / "course.toml", syllabus.EXAMPLE)
+    problems: list[Exception] = []
+    releasing.prepare_all(course, problems.append)
+    if problems:
+        raise problems[0]
+    try:
+        backends.choose()
+    except backends.NoSandbox as error:
+        yield _("Warning: {what}", what=error)
+
+
+def _claim_exchange(course: Course) -> None:
+    if course.exchange.is_relative_to(course.root):
+        text = _(
+            'No shared exchange is configured. Add `c.Exchange.root = "{exchange}"` to {path}.',
+            exchange=places.EXCHANGE,
+            path=places.NBGRADER_CONFIG,
+        )
+        raise CourseError(text)
+    for name, mode in EXCHANGE_MODES.items():
+        folder = course.exchange / name
+        if not os.path.lexists(folder):
+            folder.mkdir()
+            folder.chmod(mode)
+        if folder.lstat().st_uid != os.getuid():
+            text = _(
+                "{folder} belongs to another user. Move it away, or set another `c.CourseDirectory.course_id` in "
+                "{path}.",
+                folder=folder,
+                path=places.NBGRADER_CONFIG,
+            )
+            raise CourseError(text)
+
+
+if __name__ == "__main__":
+    show_everything()
+    try:
+        for line in prepare():
+            print(escape_controls(line), flush=True)
+    except (CourseError, OSError) as problem:
+        sys.exit(escape_controls(str(problem)))

@@ -1,0 +1,75 @@
+"""What `faultlab setup-hub` refuses, and what the students' wheels contain. None of this needs root."""
+
+from __future__ import annotations
+
+import os
+import random
+import sys
+import zipfile
+from pathlib import Path
+
+import pytest
+from click.testing import CliRunner
+
+import install
+from autograder.cli import main
+from autograder.hub import accounts, server
+from autograder.workflow.course import CourseError
+
+
+def test_a_class_list_may_have_comments_duplicates_and_windows_line_endings(tmp_path: Path) -> None:
+    path = tmp_path / "students.txt"
+    path.write_bytes(b"\xef\xbb\xbfAnn.Lee\r\n\r\n# group 2\r\n s1234  # Bob\r\nann.lee")
+    assert accounts.read_usernames(path) == ["ann.lee", "s1234"]
+
+
+@pytest.mark.parametrize("name", ["1234", "-r", "a b", "a:b", "a+b", "../a", "аня", "a" * 33, "root", "grader"])
+def test_a_bad_username_is_reported_with_its_line(tmp_path: Path, name: str) -> None:
+    path = tmp_path / "students.txt"
+    path.write_text(f"s1\n\n{name}\n", encoding="utf-8")
+    result = CliRunner().invoke(main, ["setup-hub", "--students", str(path)])
+    assert result.exit_code == 1
+    assert result.output.startswith(f"Error: {path}:3: {name!r} ") and result.output.count("\n") == 1
+
+
+def test_any_class_list_gives_valid_usernames_or_a_one_line_error(tmp_path: Path) -> None:
+    rng, path, accepted = random.Random(0), tmp_path / "students.txt", 0
+    pieces = [b"a", b"Z", b"s1", b"\n", b"\r\n", b"#", b" ", b"-", b":", b"\0", b"\xff", "\u212a".encode()]
+    for _attempt in range(500):
+        path.write_bytes(b"".join(rng.choices(pieces, k=rng.randrange(6))))
+        try:
+            names = accounts.read_usernames(path)
+        except CourseError as error:
+            assert str(error).isprintable()
+        else:
+            assert all(map(accounts.USERNAME.fullmatch, names)) and len(set(names)) == len(names)
+            accepted += len(names)
+    assert accepted > 50
+
+
+@pytest.mark.parametrize(("uid", "message"), [(1000, "requires root"), (0, "without solutions")])
+def test_setup_needs_root_and_the_students_install(monkeypatch: pytest.MonkeyPatch, uid: int, message: str) -> None:
+    monkeypatch.setattr(os, "geteuid", lambda: uid)
+    monkeypatch.setattr(sys, "platform", "linux")
+    with pytest.raises(CourseError, match=message):
+        server._check(install.ROOT, ["prof"])
+
+
+def test_the_hub_is_not_installed_over_other_files(tmp_path: Path) -> None:
+    (tmp_path / "thesis.tex").touch()
+    with pytest.raises(install.Failed, match="other files"):
+        install.install_hub(tmp_path)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("files", [install.HUB_FILES, install.STUDENT_FILES], ids=["hub", "own-computer"])
+def test_a_students_wheel_has_no_answers(tmp_path: Path, files: tuple[str, ...]) -> None:
+    with zipfile.ZipFile(install.build_wheel(Path(sys.executable), files, tmp_path)) as wheel:
+        contents = {name: wheel.read(name) for name in wheel.namelist()}
+    assert "faultlab/material/course/ru/index.ipynb" in contents
+    assert any("material/exercises/" in name for name in contents) == (files == install.STUDENT_FILES)
+    assert not [name for name in contents if "/solutions/" in name or "/answers/" in name]
+    marked = [name for name, data in contents.items() if b"### BEGIN SOLUTION\n" in data.replace(b"\\n", b"\n")]
+    assert all(name.startswith(("autograder/", "faultlab/authoring/")) for name in marked), marked
+    answers = {path.read_bytes() for path in (install.ROOT / install.PRIVATE[0]).rglob("*.*") if path.is_file()}
+    assert answers and not answers & set(contents.values())
