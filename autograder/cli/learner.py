@@ -93,7 +93,7 @@ def fetch(assignment: str, language: str | None, again: bool) -> None:
 @click.argument("notebook", required=False)
 @click.option("--all", "show_all", is_flag=True, help=N_("Show every check's result, not just what to fix first."))
 def check(notebook: str | None, show_all: bool = False) -> None:
-    from autograder.workflow.check import cards, run_notebook, submit_argument, summary_of, warnings_for
+    from autograder.workflow.check import cards, original_of, run_notebook, submit_argument, summary_of, warnings_for
 
     course = Course()
     path = learner.find_notebook(course, notebook)
@@ -102,7 +102,7 @@ def check(notebook: str | None, show_all: bool = False) -> None:
     for card in cards(summary, show_all):
         echo(card)
     echo(f"{summary.to_text()}\n")
-    for finding in warnings_for(course, path):
+    for finding in [*enrolled.update_warnings(course, path, original_of(course, path)), *warnings_for(course, path)]:
         echo(finding, err=True)
     passed = sum(v.status == "right" for v in verdicts)
     echo(

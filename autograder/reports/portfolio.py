@@ -159,6 +159,8 @@ def _notebooks(course: Course, notebook: str | None) -> dict[str, Path]:
     names = [notebook] if notebook else [CAPSTONE, LEDGER]
     if found := {name: own for name in names if (own := notebook_named(course.work / name, name))}:
         return found
+    if course.role == "student":
+        course.released(names[0])
     text = N_("{path} doesn't exist. Run `faultlab fetch {name}` to get the assignment.")
     raise CourseError(_(text, path=course.shown(course.work / names[0] / f"{names[0]}.ipynb"), name=names[0]))
 

@@ -18,7 +18,7 @@ from autograder.grades import score_summary, status
 from autograder.grades.text import score_of, span
 from autograder.nbgrader_ext import publishing
 from autograder.submissions import files as submission_files
-from autograder.submissions import versions
+from autograder.submissions import sanitize, versions
 from autograder.workflow import teams
 from autograder.workflow.course import Course
 from faultlab.atomic import atomic_write
@@ -123,6 +123,29 @@ def feedback_lines(course: Course, assignment: str) -> list[str]:
     if not row["feedback"]:
         return [_("Your instructor hasn't released feedback for {name} yet.", name=assignment)]
     return [f"{assignment}: {score_of(row)}", *map(course.shown, row["feedback"])]
+
+
+def update_warnings(course: Course, path: Path, original: Path) -> list[str]:
+    """Warn a student whose notebook has different graded cells than the release, which may have been updated."""
+    if course.role != "student":
+        return []
+    name = original.parent.name
+    try:
+        own = _checksums(sanitize.read(path.read_bytes()))
+    except (OSError, sanitize.Ungradable, KeyError, TypeError, AttributeError):
+        return []  # the sanitizer reports these
+    if not own or any(own == _checksums(notebook) for notebook in course.released_versions(name, original.stem)):
+        return []
+    text = N_(
+        "Your copy of {name} has different tasks or tests than the released version. If your instructor has updated "
+        "it, run `faultlab fetch {name} --again`, then copy your answers from work/kept/."
+    )
+    return [_(text, name=name)]
+
+
+def _checksums(notebook: dict[str, Any]) -> set[str]:
+    """nbgrader computes these when it builds the assignment, so answering doesn't change them."""
+    return {cell["metadata"].get("nbgrader", {}).get("checksum") for cell in notebook["cells"]} - {None}
 
 
 def late_warning(course: Course, assignment: str) -> str | None:

@@ -73,6 +73,8 @@ def find_notebook(course: Course, path: str | None) -> Path:
     """Return the notebook at `path`, which can be a file or its folder. The default is the only one in `work/`."""
     if path is not None:
         found = Path(path)
+        if course.role == "student":
+            _require_released(course, found)
         if found.is_dir():
             inside = submission_files.notebooks(found)
             named = [p for p in inside if p.stem in course.assignments()]
@@ -106,6 +108,16 @@ def find_notebook(course: Course, path: str | None) -> Path:
     )
 
 
+def _require_released(course: Course, path: Path) -> None:
+    """If `path` names an assignment that a student can't use, say why rather than report a missing notebook."""
+    name = path.absolute().parent.name if path.suffix == ".ipynb" else path.name
+    is_bare_name = str(path) == name and not path.exists()
+    is_in_work = (course.work / name / f"{name}.ipynb").is_file() and path.resolve().is_relative_to(course.work / name)
+    if is_bare_name or (is_in_work and publishing.last_released(course.exchange, name) > datetime.datetime.min):
+        releasing.require_used(course, name)
+        course.released(name)
+
+
 def submit(course: Course, assignment: str, student: str | None = None, anyway: bool = False) -> list[str]:
     """Submit `work/<assignment>` and return any warnings.
 
@@ -128,7 +140,7 @@ def submit(course: Course, assignment: str, student: str | None = None, anyway: 
     for original in originals:
         path = submission_files.notebook_named(folder, original.stem) or folder / original.name
         found, problem = _inspect(path, original, course.released_versions(assignment, original.stem))
-        findings += found
+        findings += [*enrolled.update_warnings(course, path, original), *found]
         if problem and not anyway:
             where = course.shown(path)
             raise CourseError(_("Couldn't submit {path}. {why}", path=where, why=problem))

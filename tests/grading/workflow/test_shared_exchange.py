@@ -174,12 +174,23 @@ def test_a_student_gets_chapters_and_only_released_assignments(school):
         assert "staff" in refusal(school.run(school.home, *arguments))
     releasing.release_now(school.staff, "counter")
     assert school.run(school.home, "fetch", "counter").exit_code == 0
-    assert "hasn't been released" in refusal(school.run(school.home, "fetch", "3.1-cap"))
+    for arguments in (["fetch", "3.1-cap"], ["check", "3.1-cap"], ["report", "3.1-cap"], ["report"]):
+        assert "hasn't been released" in refusal(school.run(school.home, *arguments))
     (school.tiny.root / "course.toml").write_text('use = ["3.1-cap"]')
     releasing.release_due(school.staff)
     assert school.listed() == []
-    for command in ("fetch", "submit"):
-        assert "isn't part of this course" in refusal(school.run(school.home, command, "counter"))
+    for arguments in (["fetch", "counter"], ["submit", "counter"], ["check", str(school.home / "work/counter")]):
+        assert "isn't part of this course" in refusal(school.run(school.home, *arguments))
+
+
+def test_a_student_is_told_when_a_test_changed_after_they_fetched(school):
+    releasing.release_now(school.staff, "counter")
+    school.answer(school.tiny.RIGHT)
+    assert learner.submit(school.student, "counter") == []
+    school.edit(checksum="changed")
+    school.edit("ru", checksum="changed")
+    school.press(school.staff, "ReleaseAssignment", force=True)
+    assert "fetch counter --again" in learner.submit(school.student, "counter")[0]
 
 
 @pytest.mark.parametrize("missing", ["inbound", "."])
