@@ -34,6 +34,10 @@ EXAMPLES = {
         (N_("Submit your copy in work/"), "submit 3.2-resilience"),
         (N_("Submit a downloaded notebook"), "submit ~/Downloads/3.2-resilience.ipynb"),
     ],
+    "release": [
+        (N_("Release an assignment now, or update it after an edit"), "release 3.2-resilience"),
+        (N_("Release what's due, and list the rest"), "release"),
+    ],
     "grade": [
         (N_("Grade all new submissions"), "grade 3.2-resilience"),
         (
