@@ -62,27 +62,27 @@ def contribute() -> Config:
 
 def for_command(here: Path, given: Config) -> Config | None:
     """Return the configuration for a command run in `here` with the options `given`, or None in another course."""
-    site, context = settings.site_files(), settings.Reading(settings.defaults(here))
-    context.beneath.CourseDirectory.pop("root")
+    root = _enclosing_course(here)
+    site, context = settings.site_files(), settings.Reading(settings.defaults(root or here))
     local = [settings.read(path, context) for path in settings.files_in(here)]
-    root = _enclosing_course(here) or (here if context.includes_ours else None)
     # `faultlab lab` and the hub name their course, which outranks a default course in the user's file.
-    is_chosen = root is not None and (context.includes_ours or (_is_chosen(root) and here.is_relative_to(root)))
+    is_chosen = root is not None and _is_chosen(root) and (_is_inside(here, root) or _is_inside(root, here))
     sources = [*([] if is_chosen else site), *local, given]
     if named := [value for source in sources if (value := text(source, "CourseDirectory", "root"))]:
-        folder = (here / named[-1]).resolve()
+        folder = here / named[-1]
         root = folder if _is_course(folder) or (context.includes_ours and folder == here) else None
-    elif root is None and not any(text(s, "Exchange", "root") for s in site) and layout.has_course(here / layout.NAME):
-        root = None if local else here / layout.NAME
+    elif root is None and not local and _is_course(here / layout.NAME):
+        # That's where `faultlab lab` puts the course, but a site's exchange means that other courses are used here too.
+        root = None if any(text(part, "Exchange", "root") for part in site) else here / layout.NAME
     if root is None:
         return None
-    config = settings.load(root, site, settings.files_in(here) if here != root.resolve() else ())
+    config = settings.load(root, site, () if here.resolve() == root.resolve() else settings.files_in(here))
     ours = config.CourseDirectory.course_id
     if requested_course.get() not in (None, ours):
         return None
     # A student can pass `--course` to reach another course from any folder.
-    is_staff_folder = here.is_relative_to(root.resolve()) and (root / "exercises").is_dir()
-    if text(given, "CourseDirectory", "course_id") not in ("", ours) and not (is_staff_folder or named):
+    is_staff_folder = (named or _is_inside(here, root)) and settings.role(config) != "student"
+    if text(given, "CourseDirectory", "course_id") not in ("", ours) and not is_staff_folder:
         return None
     config.merge(copy.deepcopy(given))
     config.Faultlab.shared = not settings.is_private(config)
@@ -91,15 +91,19 @@ def for_command(here: Path, given: Config) -> Config | None:
 
 def _enclosing_course(here: Path) -> Path | None:
     """The Faultlab course that a command in `here` belongs to, unless another nbgrader course is nearer."""
-    chosen = os.environ.get("FAULTLAB_ROOT")
+    chosen = Path(name).absolute() if (name := os.environ.get("FAULTLAB_ROOT")) else None
     for folder in (here, *here.parents):
         if _is_course(folder):
-            return Path(chosen).resolve() if chosen else folder
-        if any(settings.files_in(folder)) and (folder == here or (folder / "source").is_dir()):
-            is_home = chosen and Path(chosen).resolve().is_relative_to(folder) and not (folder / "source").is_dir()
-            if not is_home:
-                return None
-    return Path(chosen).resolve() if chosen else None
+            return chosen or folder
+        # A configuration file in the home folder doesn't make it a course.
+        is_start = folder == here and not (chosen and _is_inside(chosen, folder))
+        if any(settings.files_in(folder)) and (is_start or os.path.isdir(folder / "source")):
+            return None
+    return chosen
+
+
+def _is_inside(path: Path, folder: Path) -> bool:
+    return path.resolve().is_relative_to(folder.resolve())
 
 
 def _is_course(folder: Path) -> bool:

@@ -5,18 +5,19 @@
 2. Collecting replaces a submission only by a newer one, and never without keeping what somebody laid there by hand.
    Unchanged work keeps its first timestamp (`versions.py`), and IDs ignore case (`student_ids.py`).
 3. Feedback goes back to those who handed in by the exchange; those who did not are named in the log.
+4. On a shared exchange, students submit only as themselves (`accounts.py`).
 """
 
 from __future__ import annotations
 
-import contextlib
 import datetime
 import fnmatch
 import glob
 import os
 import shutil
+import stat
 from collections import defaultdict
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 from types import MappingProxyType
 from typing import Any
@@ -26,8 +27,11 @@ from nbgrader.exchange import ExchangeError
 from nbgrader.exchange.default import ExchangeCollect, ExchangeFetchFeedback, ExchangeReleaseFeedback, ExchangeSubmit
 from nbgrader.utils import ignore_patterns, notebook_hash
 
+from autograder.grades import enrollment
+from autograder.nbgrader_ext import settings
 from autograder.submissions import files as submission_files
 from autograder.submissions import timestamps, versions
+from autograder.submissions.accounts import Accounts, account_name
 from autograder.submissions.student_ids import Spellings, key
 from faultlab.atomic import atomic_folder, atomic_write
 from faultlab.i18n import N_, _
@@ -56,7 +60,36 @@ class Submit(ExchangeSubmit):
 
     def set_timestamp(self) -> None:
         """In UTC, whatever zone is configured: names such as MSK or EDT mean nothing on another machine."""
-        self.timestamp = f"{datetime.datetime.now(datetime.UTC):%Y-%m-%d %H:%M:%S.%f} UTC"
+        self.timestamp = _format_time(datetime.datetime.now(datetime.UTC))
+
+    def init_dest(self) -> None:
+        accounts = Accounts(self.config)
+        if not accounts.is_shared:
+            super().init_dest()
+            return
+        # The random part of the name is all that hides a submission from other students.
+        self.add_random_string = True
+        student = self._submitter(accounts)
+        super().init_dest()
+        self.assignment_filename = "+".join([student, *self.assignment_filename.split("+")[-3:]])
+
+    def _submitter(self, accounts: Accounts) -> str:
+        """The ID to submit under. Fails if collection would reject it."""
+        uid, own, wanted = os.getuid(), accounts.own_id(), self.coursedir.student_id
+        is_verified = accounts.is_enforced and not accounts.is_staff(uid)
+        if wanted not in ("", "*") and key(wanted) not in (key(own), key(account_name(uid))):
+            is_known = accounts.is_enforced or "JUPYTERHUB_USER" in os.environ
+            if is_verified or (is_known and settings.role(self.config) == "student"):
+                text = N_("You can submit only as yourself ({own}), not as {other}. Submit again without --student.")
+                self.fail(_(text, own=own, other=wanted))
+            return str(wanted)
+        if is_verified and not accounts.owns(uid, own):
+            text = N_(
+                "Nothing was submitted because the ID {own} doesn't belong to your account, {account}. Ask your "
+                "instructor to set c.Faultlab.accounts."
+            )
+            self.fail(_(text, own=own, account=account_name(uid)))
+        return own
 
     def do_copy(self, src: str, dest: str, log: Any = None) -> None:
         folder = Path(src)
@@ -81,9 +114,12 @@ class Submit(ExchangeSubmit):
 class Collect(ExchangeCollect):
     """nbgrader's collect; one submission that cannot be copied does not keep the others from being collected.
 
-    `told` says by student what became of two versions of their work."""
+    `told` says by student what became of two versions of their work, and `notes` has any other warnings for staff."""
 
     told: Mapping[str, str] = MappingProxyType({})
+    notes: Sequence[str] = ()
+    # The verified time of each submission to copy, by its folder's name.
+    _times: Mapping[str, datetime.datetime] = MappingProxyType({})
 
     def do_copy(self, src: str, dest: str, log: Any = None) -> None:
         if self.get_size(src) > 1000 * self.coursedir.max_dir_size:
@@ -92,6 +128,7 @@ class Collect(ExchangeCollect):
             for name in (submission_files.TIMESTAMP, submission_files.SECRET):
                 if os.path.isfile(os.path.join(src, name)):
                     shutil.copyfile(os.path.join(src, name), os.path.join(dest, name))
+            self._correct_time(src, Path(dest))
             return
         ignored = ignore_patterns(self.coursedir.ignore, self.coursedir.include, self.coursedir.max_file_size, self.log)
 
@@ -105,6 +142,14 @@ class Collect(ExchangeCollect):
         # Whole or not at all: what is half there counts as collected.
         with atomic_folder(dest) as temporary:
             shutil.copytree(src, temporary, ignore=ignore)
+            self._correct_time(src, temporary)
+
+    def _correct_time(self, src: str, copy: Path) -> None:
+        """Late penalties come from timestamp.txt, which the student wrote."""
+        if time := self._times.get(os.path.basename(src)):
+            # The copy has the student's permissions, which could keep us from writing to it or replacing it.
+            self.set_perms(copy, *((0o664, 0o2775) if self.coursedir.groupshared else (0o644, 0o755)))
+            atomic_write(copy / submission_files.TIMESTAMP, _format_time(time))
 
     def init_src(self) -> None:
         """Choose the version to collect for each learner."""
@@ -112,18 +157,44 @@ class Collect(ExchangeCollect):
         course = self.coursedir
         submitted = Path(course.format_path(course.submitted_directory, "*", course.assignment_id)).parents[1]
         spellings = Spellings([*known_students(course), *submission_files.students(submitted, "*")])
-        sent = versions.by_student(versions.in_exchange(Path(self.inbound_path), course.assignment_id), spellings)
+        sent = versions.by_student(self._received(), spellings)
+        grading = Path(course.root, "grading")
+        dropped = enrollment.dropped(grading)
+        teams = {key(member): team for team in enrollment.teams(grading, course.assignment_id) for member in team}
         self.src_records = []
         for student, theirs in sent.items():
-            if not fnmatch.fnmatchcase(key(student), key(course.student_id or "*")):
+            if key(student) in dropped or not fnmatch.fnmatchcase(key(student), key(course.student_id or "*")):
                 continue
+            if team := teams.get(key(student)):
+                theirs = sorted(version for member in team for version in sent.get(spellings.of(member), ()))
             on_time = [version for version in theirs if self.duedate and version.time <= self.duedate]
             latest = (on_time if self.before_duedate and on_time else theirs)[-1]
             first = versions.same_work(latest.path, theirs)[0]
+            # A team's work is collected for the member who submitted it, and the others get a copy.
+            if key(first.student) != key(student):
+                continue
             if on_time and first not in on_time:
                 self.log.warning("%s: a late submission replaces the on-time one in %s", student, on_time[-1].path)
             record = {"username": student, "filename": first.path.name, "timestamp": first.time}
             self.src_records.append(record | {"latest": latest, "all": theirs})
+
+    def _received(self) -> list[versions.Version]:
+        accounts = Accounts(self.config)
+        notes: list[str] = []
+        received = versions.received(self.config, self.coursedir.assignment_id, notes=notes)
+        if accounts.is_enforced:
+            self._times = {version.path.name: version.time for version in received if version.time.year > 1}
+        # nbgrader's own check only warns, and doesn't know about c.Faultlab.accounts.
+        if accounts.is_shared or "check_owner" not in {**self.config.ExchangeCollect, **self.config.Collect}:
+            self.check_owner = False
+        for folder in (accounts.inbound, accounts.inbound.with_name("feedback")) if accounts.is_enforced else ():
+            if folder.is_dir() and folder.stat().st_mode & stat.S_IROTH:
+                text = N_("Students can list {path} and read each other's files. Run `chmod o-r` on that folder.")
+                notes.append(_(text, path=folder))
+        for note in notes:
+            self.log.warning("%s", note)
+        self.notes = notes
+        return received
 
     def copy_files(self) -> None:
         self.src_records = [r for r in self.src_records if self._makes_room(r)]
@@ -137,11 +208,8 @@ class Collect(ExchangeCollect):
         return Path(course.format_path(course.submitted_directory, record["username"], course.assignment_id))
 
     def _path_to_record(self, path: str) -> dict[str, Any]:
-        # nbgrader misreads the times of older versions of the course, which had the names of time zones in them.
-        record = super()._path_to_record(path)
-        with contextlib.suppress(ValueError, OverflowError):
-            record["timestamp"] = timestamps.time_in(os.path.basename(path).split("+")[2])
-        return record
+        # `init_src` replaces these records. nbgrader would stop at the first malformed name.
+        return {"username": "", "filename": os.path.basename(path), "timestamp": datetime.datetime.min}
 
     def _makes_room(self, record: dict[str, Any]) -> bool:
         """Whether the record may be collected. nbgrader removes what it replaces, so only what the exchange still has
@@ -183,6 +251,10 @@ class Collect(ExchangeCollect):
         self.told = {**self.told, student: text}
 
 
+def _format_time(utc: datetime.datetime) -> str:
+    return f"{utc:%Y-%m-%d %H:%M:%S.%f} UTC"
+
+
 def _seconds(utc: datetime.datetime) -> float:
     return utc.replace(tzinfo=datetime.UTC).timestamp()
 
@@ -211,8 +283,7 @@ class ReleaseFeedback(ExchangeReleaseFeedback):
         place = Path(course.format_path(course.feedback_directory, "*", course.assignment_id)).parents[1]
         is_one = course.student_id and (place / course.student_id / course.assignment_id).is_dir()
         sent = defaultdict(list)
-        inbound = Path(self.course_path, "inbound")
-        for version in versions.in_exchange(inbound, course.assignment_id, course.student_id if is_one else None):
+        for version in versions.received(self.config, course.assignment_id, course.student_id if is_one else None):
             sent[key(version.student)].append(version)
         for student in [course.student_id] if is_one else submission_files.students(place, course.assignment_id):
             if student != course.student_id and not fnmatch.fnmatchcase(student, course.student_id or "*"):
@@ -241,7 +312,8 @@ class ReleaseFeedback(ExchangeReleaseFeedback):
             if path.is_file() and (secret := path.read_text(encoding="utf-8", errors="replace")):
                 for page in pages.glob("*.html"):
                     name = notebook_hash(secret=secret, notebook_id=page.stem)
-                    atomic_write(Path(self.dest_path, f"{name}.html"), page.read_bytes())
+                    atomic_write(released := Path(self.dest_path, f"{name}.html"), page.read_bytes())
+                    released.chmod(0o644)  # whatever the umask
 
 
 class FetchFeedback(ExchangeFetchFeedback):

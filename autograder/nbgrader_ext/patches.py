@@ -16,10 +16,12 @@ from pathlib import Path
 from typing import Any
 
 import nbgrader.apps
+from nbconvert.preprocessors import ExecutePreprocessor
 from nbconvert.writers import FilesWriter
-from nbgrader.converters import base
+from nbgrader.converters import Autograde, base
 from nbgrader.server_extensions.formgrader.formgrader import FormgradeExtension
 from nbgrader.validator import Validator
+from traitlets import import_item
 
 from autograder.logs import escape_record
 from autograder.nbgrader_ext import formgrader
@@ -39,6 +41,7 @@ def apply() -> None:
     # Each of nbgrader's commands logs under its class name, and its Python API logs under "traitlets".
     for name in ("traitlets", *(app for app in dir(nbgrader.apps) if app.endswith("App"))):
         logging.getLogger(name).addFilter(escape_record)
+    replace(Autograde, "start", _only_in_sandbox(Autograde.start))
     replace(Validator, "validate", _reporting_duplicates(Validator.validate))
     replace(FormgradeExtension, "init_tornado_settings", formgrader.escaping(FormgradeExtension.init_tornado_settings))
 
@@ -76,6 +79,27 @@ class AtomicFilesWriter(FilesWriter):
         path.parent.mkdir(parents=True, exist_ok=True)
         atomic_write(path, output)
         return path
+
+
+def _only_in_sandbox(start: Callable[[Any], None]) -> Callable[[Any], None]:
+    """Refuse to grade a Faultlab course with nbgrader's own executor, whichever file or option asks for it."""
+
+    @wraps(start)
+    def check_and_start(self: Any) -> None:
+        steps = [*self.sanitize_preprocessors, *self.autograde_preprocessors]
+        for step in steps if self.config.Faultlab.get("active") else ():
+            found = import_item(step) if isinstance(step, str) else step
+            kind = found if isinstance(found, type) else type(found)
+            if issubclass(kind, ExecutePreprocessor):
+                text = N_(
+                    "Nothing was graded because {name} would run submissions outside the sandbox. Remove it from the "
+                    "Autograde preprocessors in your nbgrader configuration."
+                )
+                self.log.error(message := _(text, name=kind.__name__))
+                raise base.NbGraderException(message)
+        start(self)
+
+    return check_and_start
 
 
 def _reporting_duplicates(validate: Callable[[Any, str], Any]) -> Callable[[Any, str], Any]:

@@ -24,7 +24,7 @@ from traitlets.config import Config
 from traitlets.config.loader import JSONFileConfigLoader, PyFileConfigLoader
 
 from autograder.grades.gradebook import address_in
-from faultlab.i18n import _, default_language
+from faultlab.i18n import N_, _, default_language
 
 _EXT = "autograder.nbgrader_ext"
 _LOADERS = {".py": PyFileConfigLoader, ".json": JSONFileConfigLoader}
@@ -107,7 +107,7 @@ def defaults(root: Path) -> Config:
 
 
 def load(root: Path, site: list[Config] | None = None, more: Iterable[Path] = ()) -> Config:
-    """Return the configuration of the course in `root`. The files in `more` override the course's own."""
+    """Return the configuration of the course in `root`. The files in `more` rank just below the course's own."""
     root = Path(os.path.abspath(root))
     config = defaults(root)
     ignored = config.CourseDirectory.ignore
@@ -115,7 +115,7 @@ def load(root: Path, site: list[Config] | None = None, more: Iterable[Path] = ()
         config.merge(_without_other_courses(part, root))
     config.merge(_fixed(root))
     config.CourseDirectory.ignore = list(dict.fromkeys([*ignored, *config.CourseDirectory.ignore]))
-    for path in dict.fromkeys([*files_in(root), *more]):
+    for path in dict.fromkeys([*more, *files_in(root)]):
         config.merge(read(path, Reading(config)))
     config.CourseDirectory.root = str(root)
     for name in ("root", "cache"):
@@ -134,12 +134,10 @@ def is_private(config: Config) -> bool:
 
 def role(config: Config) -> str:
     """Return "solo" on a private exchange, and "staff" or "student" on a shared one."""
-    if chosen := config.Faultlab.get("role"):
-        if chosen not in ("staff", "student"):
-            raise ConfigError(_('c.Faultlab.role must be "staff" or "student", not {value!r}.', value=chosen))
-        return str(chosen) if config.Faultlab.shared else "solo"
-    if not config.Faultlab.shared:
+    if not config.Faultlab.get("shared"):
         return "solo"
+    if chosen := text(config, "Faultlab", "role"):
+        return chosen
     try:
         folder = os.stat(Path(config.Exchange.root, config.CourseDirectory.course_id.strip()))
     except OSError:
@@ -188,7 +186,22 @@ def read(path: Path, context: Reading) -> Config:
     for section in ("NbGrader", "Exchange"):
         if value := text(config, section, "course_id"):
             config.CourseDirectory.course_id = value
+    if problem := _problem_in(config):
+        raise ConfigError(_("Can't load the configuration file {path}: {why}", path=path, why=problem))
     return config
+
+
+def _problem_in(config: Config) -> str:
+    """Check the settings that no nbgrader class validates."""
+    ours = config.get("Faultlab", {})
+    if ours.get("role", "staff") not in ("staff", "student"):
+        return _('c.Faultlab.role must be "staff" or "student".')
+    accounts = ours.get("accounts", {})
+    is_pattern = isinstance(accounts, str) and accounts.count("{id}") == 1
+    if not (is_pattern or (isinstance(accounts, dict) and all(isinstance(student, str) for student in accounts))):
+        text = N_("c.Faultlab.accounts must be a pattern such as {example}, or a dict from student IDs to accounts.")
+        return _(text, example='"jupyter-{id}"')
+    return ""
 
 
 def text(config: Config, section: str, name: str) -> str:

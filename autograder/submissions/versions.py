@@ -96,11 +96,13 @@ def _last_change(folder: Path, owner: int) -> datetime.datetime:
         path, depth = pending.pop()
         info = path.lstat()
         is_folder = stat.S_ISDIR(info.st_mode)
-        if stat.S_ISLNK(info.st_mode) and depth:
-            # Links are never collected, but a linked secret could redirect another student's feedback.
-            is_sound = path.name not in (submission_files.SECRET, submission_files.TIMESTAMP)
+        if depth == 0:
+            is_sound = is_folder
+        elif depth == 1 and path.name in (submission_files.SECRET, submission_files.TIMESTAMP):
+            # Other links are never followed, but a linked secret could redirect another student's feedback.
+            is_sound = stat.S_ISREG(info.st_mode) and os.access(path, os.R_OK)
         else:
-            is_sound = (is_folder or depth > 0) and os.access(path, os.R_OK)
+            is_sound = not stat.S_ISREG(info.st_mode) or os.access(path, os.R_OK)
         if not is_sound or depth > _MAX_DEPTH or info.st_uid != owner:
             raise PermissionError(0, "", str(path))
         latest_s = max(latest_s, info.st_ctime)

@@ -102,10 +102,7 @@ class Course:
         """One of "solo" (on a private exchange), "staff", and "student"."""
         from autograder.nbgrader_ext import settings
 
-        try:
-            return settings.role(self.config)
-        except settings.ConfigError as error:
-            raise CourseError(str(error)) from error
+        return settings.role(self.config)
 
     @property
     def user(self) -> str:

@@ -14,9 +14,10 @@ from pathlib import Path
 from typing import Any
 
 from autograder import errors
+from autograder.grades import enrollment
 from autograder.submissions import files as submission_files
 from autograder.submissions import student_ids
-from autograder.workflow import grading_state
+from autograder.workflow import grading_state, teams
 from autograder.workflow.course import Course, CourseError, run_step
 from autograder.workflow.releasing import prepare_all as prepare_all
 from autograder.workflow.releasing import release as release
@@ -28,6 +29,7 @@ from faultlab.i18n import N_, _
 @contextlib.contextmanager
 def lock(course: Course, wait: Callable[[], None]) -> Iterator[None]:
     """Hold the grading lock, so two commands never write grades concurrently. Calls `wait` if it's taken."""
+    course.require_staff()
     try:
         import fcntl
     except ImportError:  # Windows
@@ -56,7 +58,7 @@ class Collected:
     students: list[str]
     # For each student with two versions of their work, a message that says which one is graded.
     version_notes: dict[str, str]
-    # What was done about misspelled folder names.
+    # What was done about misspelled folder names. Its notes also cover rejected submissions and teams.
     renamed: student_ids.Renamed
 
 
@@ -64,6 +66,7 @@ def collect(course: Course, assignment: str) -> Collected:
     """Copy new submissions from the exchange to `grading/submitted/`, and normalize folder and notebook names."""
     from autograder.nbgrader_ext.exchange import known_students
 
+    course.require_staff()
     submitted = course.grading / "submitted"
     submission_files.finish_swaps(submitted)
     renamed = student_ids.rename_folders(submitted, assignment, known_students(course.api.coursedir))
@@ -71,7 +74,11 @@ def collect(course: Course, assignment: str) -> Collected:
     if (course.exchange / "inbound").is_dir():
         step = run_step(course, course.api.exchange.Collect, assignment, "*", update=True)
         version_notes = dict(getattr(step, "told", {}))
-    students = [s for s in submission_files.students(submitted, assignment) if s not in renamed.blocked]
+        renamed.notes += getattr(step, "notes", ())
+    renamed.notes += teams.share(course, assignment)
+    dropped = enrollment.dropped(course.grading)
+    students = submission_files.students(submitted, assignment)
+    students = [s for s in students if s not in renamed.blocked and student_ids.key(s) not in dropped]
     for student in students:
         with contextlib.suppress(OSError):
             submission_files.settle_names(submitted / student / assignment, course.expected(assignment))
@@ -116,6 +123,7 @@ def autograde(course: Course, assignment: str, student: str, ahead: list[Any] | 
     If the submission has already been judged, pass its (job, result) pairs as `ahead`."""
     from nbgrader.converters import Autograde
 
+    course.require_staff()
     try:
         os.listdir(course.grading / "submitted" / student / assignment)
     except OSError as error:
@@ -127,15 +135,23 @@ def give_feedback(course: Course, assignment: str, student: str) -> list[Path]:
     """Generate and release a student's feedback pages, and return their paths."""
     from nbgrader.converters import GenerateFeedback
 
+    course.require_staff()
     grading_state.outdate_feedback(course, assignment, student)
+    marker = grading_state.outdated_marker(course, assignment, student)
+    marked_ns = marker.stat().st_mtime_ns
     run_step(course, GenerateFeedback, assignment, student, force=True)
     run_step(course, course.api.exchange.ReleaseFeedback, assignment, student)
-    grading_state.outdated_marker(course, assignment, student).unlink(missing_ok=True)
+    teams.deliver(course, assignment, student)
+    # A grader may have saved a score in the meantime, which these pages don't have.
+    with contextlib.suppress(FileNotFoundError):
+        if marker.stat().st_mtime_ns == marked_ns:
+            marker.unlink()
     return sorted((course.grading / "feedback" / student / assignment).glob("*.html"))
 
 
 def select_graded(course: Course, assignment: str, student: str | None) -> list[str]:
     """Return everyone with a graded submission, or only `student`. Raises CourseError if there's no match."""
+    course.require_staff()
     course.released(assignment)
     student = student and grading_state.student_id(course, student)
     students = [s for s in grading_state.graded_students(course, assignment) if student in (None, s)]
@@ -188,6 +204,7 @@ def export(course: Course, path: Path) -> None:
     """Write the grades to `path` with the course's nbgrader export plugin."""
     from traitlets.utils.importstring import import_item
 
+    course.require_staff()
     exporter = import_item(str(course.config.ExportApp.plugin_class))(parent=course.api, to=str(path))
     with course.api.gradebook as gradebook:
         exporter.export(gradebook)
@@ -200,6 +217,7 @@ def move_gradebook(course: Course, url: str) -> bool:
     from autograder.grades import gradebook
     from autograder.nbgrader_ext import database
 
+    course.require_staff()
     source = course.api.coursedir.db_url
     try:
         target = database.address(url)
