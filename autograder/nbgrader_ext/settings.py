@@ -144,7 +144,9 @@ def role(config: Config) -> str:
         # Before the first release, only the staff have any assignments.
         root = Path(config.CourseDirectory.root)
         has_assignments = any((root / name).is_dir() for name in ("exercises", "solutions"))
-        return "staff" if has_assignments and os.access(config.Exchange.root, os.W_OK) else "student"
+        exchange = Path(config.Exchange.root)
+        nearest = next(folder for folder in (exchange, *exchange.parents) if os.path.exists(folder))
+        return "staff" if has_assignments and os.access(nearest, os.W_OK) else "student"
     is_member = config.CourseDirectory.get("groupshared") and folder.st_gid in (os.getgid(), *os.getgroups())
     return "staff" if os.getuid() in (0, folder.st_uid) or (is_member and folder.st_mode & stat.S_IWGRP) else "student"
 

@@ -119,8 +119,12 @@ class Course:
 
     def require_staff(self) -> None:
         """Raise CourseError if the user is a student."""
-        if self.role == "student":
-            raise CourseError(_("Only course staff can do this. To see your own results, run `faultlab progress`."))
+        if self.role != "student":
+            return
+        text = N_("Only course staff can do this. To see your own results, run `faultlab progress`.")
+        if not os.path.isdir(self.exchange):
+            text = N_("Only course staff can do this, and their exchange folder, {path}, hasn't been set up.")
+        raise CourseError(_(text, path=self.exchange))
 
     def assignments(self) -> list[str]:
         """Return the sorted names of the assignments in use. Students see only the released ones."""
