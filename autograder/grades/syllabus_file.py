@@ -19,6 +19,8 @@ from faultlab.console import escape_controls
 from faultlab.i18n import N_, _
 
 _BYTES_MAX = 64_000
+# Locating an error takes time that's quadratic in the length of a multiline value.
+_LINES_MAX = 1000
 _TIME = re.compile(r"\d{4}-\d\d-\d\d([ T]\d\d:\d\d(:\d\d)? ?(Z|[+-]\d\d(:?\d\d)?)?)?")
 _YEARS = range(1971, 9000)
 # Advice for common syntax errors, by what the line looks like.
@@ -49,11 +51,12 @@ def read(path: Path) -> Table | None:
         if isinstance(error, FileNotFoundError | NotADirectoryError) and not path.is_symlink():
             return None
         raise SyllabusError(f"{path}: {error.strerror}") from None
-    if len(data) > _BYTES_MAX:
-        raise SyllabusError(_("{path} is larger than the limit of {n} KB.", path=path, n=_BYTES_MAX // 1000))
     is_utf16 = data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
     # Every valid key and value is ASCII, so a legacy encoding can only garble comments.
     lines = re.split(r"\r\n?|\n", data.decode("utf-16" if is_utf16 else "utf-8-sig", "replace"))
+    if len(data) > _BYTES_MAX or len(lines) > _LINES_MAX:
+        text = N_("{path} is larger than the limit of {size} KB or {lines} lines.")
+        raise SyllabusError(_(text, path=path, size=_BYTES_MAX // 1000, lines=_LINES_MAX))
     try:
         return Table(path, lines, (), tomllib.loads("\n".join(lines)))
     except (ValueError, RecursionError) as error:
