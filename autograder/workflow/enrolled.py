@@ -20,7 +20,7 @@ from autograder.nbgrader_ext import publishing
 from autograder.submissions import files as submission_files
 from autograder.submissions import sanitize, versions
 from autograder.workflow import teams
-from autograder.workflow.course import Course
+from autograder.workflow.course import Course, CourseError
 from faultlab.atomic import atomic_write
 from faultlab.i18n import N_, _
 
@@ -39,8 +39,12 @@ def submissions(course: Course, assignment: str) -> list[versions.Version]:
 
 def rows(course: Course) -> list[dict[str, Any]]:
     """Return the student's rows, like `status.rows`. Each also has `feedback`, the paths of its feedback pages."""
-    released = course.assignments()
-    found = [_row(course, name, name in released) for name in assignments(course) if course.syllabus.uses(name)]
+    released, names = course.assignments(), assignments(course)
+    if names and not course.exchange.is_dir():
+        # Otherwise, graded work would look ungraded.
+        text = N_("Can't find the course's exchange folder, {path}. Contact your instructor.")
+        raise CourseError(_(text, path=course.exchange))
+    found = [_row(course, name, name in released) for name in filter(course.syllabus.uses, names)]
     return [row for row in found if row["assignment"] in released or row["status"] != status.NOT_SUBMITTED]
 
 

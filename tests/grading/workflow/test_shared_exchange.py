@@ -238,6 +238,8 @@ def test_progress_follows_a_submission_from_the_button_to_the_next_term(school):
     assert school.run(school.home, "fetch", "counter").exit_code == 0
     assert len(list(school.home.glob("work/kept/counter-*/counter.ipynb"))) == 1
     assert learner.set_up()[1] == [], "this term's copy stays"
+    shutil.rmtree(school.exchange)
+    assert "Can't find" in refusal(school.run(school.home, "progress"))
 
 
 def test_unchanged_work_submitted_after_the_deadline_is_on_time(school):
