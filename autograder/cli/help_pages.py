@@ -19,6 +19,7 @@ EXAMPLES = {
         (N_("Rebuild the notebooks after editing a chapter"), "build"),
         (N_("Check that the notebooks are up to date"), "build --check"),
     ],
+    "edit": [(N_("Add a task to exercise 3.2"), "edit 3.2-resilience")],
     "fetch": [
         (N_("Get the exercise for chapter 3.2"), "fetch 3.2-resilience"),
         (N_("Start the exercise over"), "fetch 3.2-resilience --again"),

@@ -8,10 +8,9 @@ from pathlib import Path
 import click
 
 from autograder.cli.common import assignment_argument, command, echo, student_filter
-from autograder.workflow import grading_state, instructor, learner
+from autograder.workflow import grading_state, instructor, learner, sources
 from autograder.workflow.course import Course, CourseError
 from faultlab.i18n import N_, _
-from faultlab.workspace import layout
 
 JOBS = N_("Number of submissions to grade in parallel (default: one per CPU core).")
 NAMES_SHOWN_MAX = 20
@@ -26,14 +25,7 @@ UNSAFE = N_(
     "--check", is_flag=True, help=N_("Don't write any files; exit with an error if a notebook is out of date.")
 )
 def build(check: bool) -> None:
-    from faultlab.authoring.build import main as build_notebooks
-
-    root = Course().root
-    if (root / layout.RECORD).exists() and not (root / "solutions").exists():
-        raise CourseError(
-            _("{folder} has no Markdown sources to build. Run this command in a clone of the repository.", folder=root)
-        )
-    sys.exit(build_notebooks([*(["--check"] if check else []), "--root", str(root)]))
+    sys.exit(sources.build(Course(), check))
 
 
 @command(
@@ -83,7 +75,8 @@ def grade(
         )
     options = {"seeds": seeds, "private_dir": private, "unsafe_no_sandbox": unsafe_no_sandbox or None}
     course = _lock(Course(options={"JudgeExecute": options}))
-    course.released(assignment)
+    if assignment not in sources.names(course):
+        course.released(assignment)
     if db and instructor.move_gradebook(course, db):
         echo(
             _(

@@ -10,7 +10,7 @@ import hashlib
 import platform
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import cache
 from pathlib import Path
 from typing import Any
@@ -21,6 +21,7 @@ from autograder.judge import confined
 from autograder.judge.private import Private
 from autograder.judge.runner import Cell, Judgement, Limits, judge_cells
 from autograder.sandbox import watch
+from faultlab.checks.judging import custom
 from faultlab.i18n import speaking
 from faultlab.sim.audit import HASH_SEEDS
 
@@ -39,6 +40,8 @@ class Settings:
     unsafe: bool
     private_dir: str
     seeds: dict[str, list[int]]
+    # The course's `checks/*.py`, by file name.
+    checks: dict[str, bytes] = field(default_factory=dict)
 
     def starter(self, files: Mapping[str, bytes] | None = None) -> Any:
         """What starts workers, with these files beside the cells; sandbox.NoSandbox if nothing may."""
@@ -71,6 +74,7 @@ class Job:
 
     def run(self) -> Judged:
         """Judge it in this process. Checks share servers and the language, so a process runs one job at a time."""
+        custom.load(self.settings.checks)
         Private.load(self.settings.private_dir or None)
         start = self.settings.starter(self.files)
         with speaking(self.language), fewer_collections():
@@ -102,6 +106,6 @@ def versions() -> dict[str, str]:
     parts = ("checks", "legacy/raft_scenario", "live/postgres/untrusted", "models", "sim")
     paths = [path for part in parts for path in sorted((course / part).rglob("*.py"))]
     digest = hashlib.sha256()
-    for path in (*paths, *(grader / name for name in ("job.py", "runner.py", "private.py", "hangs.py"))):
+    for path in (*paths, *(grader / name for name in ("job.py", "runner.py", "private.py", "hangs.py", "asserts.py"))):
         digest.update(path.read_bytes())
     return {"python": platform.python_version(), "checks": digest.hexdigest()[:16]}

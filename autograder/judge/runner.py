@@ -4,7 +4,8 @@ The learner's cells run in a worker, a process that holds nothing but them (`san
 each test cell as the one call it is, `check("<name>", <the learner's objects>)`, and plays that check and its hidden
 schedules against the worker.
 
-1. A test cell's source comes from the gradebook, never from the submission. It is parsed, not executed.
+1. A test cell's source comes from the gradebook, never from the submission. A `check` call is parsed, not
+   executed. A cell of assertions runs in the worker (`asserts.py`).
 2. Cells count in their order, as in a notebook: a test sees what the cells above it made.
 3. A worker that was lost (it hangs, died, floods or talks nonsense) is replaced: the cells so far are replayed without
    the statements that never ended, and the checks that remain are judged. The check during which it was lost is wrong.
@@ -25,14 +26,16 @@ import platform
 import time
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
+from functools import partial
 from typing import Any, Protocol
 
-from autograder.judge import missing_names, postgres
+from autograder.judge import asserts, missing_names, postgres
 from autograder.judge.hangs import HangMonitor
 from autograder.judge.private import Private
 from autograder.sandbox.process import deeper_than
 from autograder.sandbox.statements import statements
 from autograder.sandbox.watch import patience
+from faultlab.authoring import plain_tests
 from faultlab.checks import judging
 from faultlab.checks.judging import GRADER_ERROR, RIGHT, WRONG, Verdict
 from faultlab.checks.judging.card import NOT_HERE
@@ -263,6 +266,19 @@ class _Stage:
             self.judgement.errors[position] = run.error
         return run
 
+    def run_test(self, position: int, statement: str) -> tuple[str, str]:
+        """Run a statement of a plain test. Returns its exception and why it didn't finish, each "" if none."""
+        # Messages about failed cells quote `sources`, and this statement may be hidden.
+        self.sources[position] = ""
+        self.memo.clear()
+        if self.left_s <= 0:
+            return "", _("the submission ran out of time")
+        try:
+            run = self._attempt(position, statement)
+        except SubjectLost as lost:
+            return "", str(lost)
+        return run.error, run.lost
+
     def _attempt(self, position: int, source: str) -> CellRun:
         run = self.worker().run_cell(source, self._cell_s)
         if run.lost:
@@ -351,7 +367,7 @@ def judge_cells(
                 judgement.outputs[position] = run.outputs
             else:
                 progress(cell.grade_id)
-                judgement.verdicts[cell.grade_id] = _judge_test(cell, stage, private, hidden)
+                judgement.verdicts[cell.grade_id] = _judge_test(cell, position, stage, private, hidden)
     except Exception as error:
         _give_up(cells, judgement, error)
     finally:
@@ -378,8 +394,13 @@ def grader_error(name: str, what: str, title: str = "") -> Verdict:
     return Verdict(name, GRADER_ERROR, message=message, title=title)
 
 
-def _judge_test(cell: Cell, stage: _Stage, private: Private, hidden: bool) -> Verdict:
+def _judge_test(cell: Cell, position: int, stage: _Stage, private: Private, hidden: bool) -> Verdict:
     try:
+        # Without its hidden tests, a cell may have no assertions left.
+        if plain_tests.is_plain(cell.source, needs_assertion=hidden):
+            stage.begin_check("")
+            verdict = asserts.judge(str(cell.grade_id), cell.source, partial(stage.run_test, position))
+            return bounded(_with_reason(verdict, [], stage))
         name, objects = parse_test(cell.source)
         check = judging.find(name)
     except (NotATest, KeyError) as error:

@@ -32,7 +32,8 @@ import nbgrader
 from nbconvert.exporters import NotebookExporter
 from nbgrader.api import Gradebook
 from nbgrader.converters.base import BaseConverter, NbGraderException
-from nbgrader.preprocessors import NbGraderPreprocessor
+from nbgrader.coursedir import CourseDirectory
+from nbgrader.preprocessors import ClearHiddenTests, NbGraderPreprocessor
 from nbgrader.utils import is_grade, is_solution
 from traitlets import Bool, Float, Integer, Unicode
 
@@ -51,6 +52,7 @@ from autograder.grades.status import status_of as status_of
 from autograder.judge.job import Job, Judged, Settings, versions
 from autograder.judge.private import Private
 from autograder.judge.runner import Cell, Judgement, Limits, grader_error
+from autograder.nbgrader_ext import penalties
 from autograder.nbgrader_ext.exchange import (
     Collect as Collect,  # where a course's own configuration may still look for it
 )
@@ -65,7 +67,8 @@ from autograder.submissions import files as submission_files
 from autograder.submissions import sanitize, timestamps
 from autograder.submissions.files import settle_names
 from faultlab import i18n
-from faultlab.checks.judging import GRADER_ERROR, NOT_ATTEMPTED, PARTLY, RIGHT, WRONG, Verdict
+from faultlab.authoring import plain_tests
+from faultlab.checks.judging import GRADER_ERROR, NOT_ATTEMPTED, PARTLY, RIGHT, WRONG, Verdict, custom
 from faultlab.i18n import LANGUAGES, N_, _, language
 from faultlab.legacy.moved import old_attributes
 
@@ -94,7 +97,7 @@ def trusted_cells(gradebook: Gradebook, notebook: str, assignment: str, course: 
         sanitize.Trusted(
             grade_id=c.name,
             cell_type=c.cell_type,
-            source=c.source or "",
+            source=_with_standard_markers(c.source or "", course),
             checksum=c.checksum,
             locked=bool(c.locked),
             grade=c.name in grades,
@@ -104,6 +107,15 @@ def trusted_cells(gradebook: Gradebook, notebook: str, assignment: str, course: 
         )
         for c in sorted(entry.source_cells, key=lambda c: places.get(c.name, len(cells)))
     ]
+
+
+def _with_standard_markers(source: str, course: Any) -> str:
+    """A course can change how hidden tests are marked, but the judge knows only nbgrader's default markers."""
+    if course is None or "ClearHiddenTests" not in course.config:
+        return source
+    own = ClearHiddenTests(config=course.config)
+    source = source.replace(own.begin_test_delimeter, plain_tests.BEGIN_HIDDEN)
+    return source.replace(own.end_test_delimeter, plain_tests.END_HIDDEN)
 
 
 def released_versions(course: Any, assignment: str, notebook: str) -> list[dict[str, Any]]:
@@ -152,6 +164,7 @@ class SubmissionExporter(NotebookExporter):
         self._sanitized: Path | None = None
         if isinstance(self.parent, BaseConverter):
             self._demand_settings(self.parent)
+            penalties.require_valid_syllabus(self)
             if self.ahead is None:
                 self._demand_sandbox(self.parent)
             self._prepare(self.parent)
@@ -293,13 +306,17 @@ class JudgeExecute(NbGraderPreprocessor):
     memory_mib = Integer(512, help="Memory limit for all of a submission's processes, in MiB.").tag(config=True)
 
     def settings(self) -> Settings:
-        """ValueError names private checks or seeds that cannot be read."""
+        """ValueError names checks or seeds that cannot be read."""
         limits = Limits(
             submission_s=self.submission_s, cell_s=self.cell_s, check_s=self.check_s, answer_s=self.answer_s
         )
+        own = Path(CourseDirectory(config=self.config).root, custom.IN_COURSE)
+        # A course may already use that folder for its private checks.
+        checks = {} if self.private_dir and Path(self.private_dir).resolve() == own.resolve() else custom.read(own)
+        custom.load(checks)
         seeds = Private.load(self.private_dir or None, self.seeds).seeds
         folder = os.path.abspath(self.private_dir) if self.private_dir else ""
-        return Settings(limits, self.memory_mib, self.sandbox, self.unsafe_no_sandbox, folder, seeds)
+        return Settings(limits, self.memory_mib, self.sandbox, self.unsafe_no_sandbox, folder, seeds, checks)
 
     def starter(self) -> Any:
         """A function that starts sandboxed workers. Raises sandbox.NoSandbox if no sandbox is available."""
@@ -362,6 +379,8 @@ class JudgeExecute(NbGraderPreprocessor):
             cell.execution_count = count
             if not _is_test(cell):
                 continue
+            # The feedback page is rendered from this notebook.
+            cell.source = plain_tests.visible(cell.source)
             about = cell.metadata.nbgrader
             if about.grade_id not in judgement.verdicts:
                 judgement.verdicts[about.grade_id] = grader_error(about.grade_id, "no verdict")

@@ -118,6 +118,8 @@ def is_recorded(gradebook: Gradebook, graded: Path) -> bool:
         found = gradebook.find_submission_notebook(record["notebook"], record["assignment"], record["student"])
     except (OSError, ValueError, KeyError, MissingEntry):
         return False
+    if "answers" in record and any(cell.name not in record["answers"] for cell in found.notebook.grade_cells):
+        return False  # a task was added since
     cells = gradebook.db.query(BaseCell.name, Grade.auto_score).join(Grade, Grade.cell_id == BaseCell.id)
     scores = dict(cells.filter(Grade.notebook_id == found.id).all())
     return all(scores.get(name) == verdict["score"] for name, verdict in record["verdicts"].items())

@@ -35,9 +35,9 @@ FILES_MAX = 500
 BULK_FILES = 100
 # A notebook may lie in a folder of downloads, and a link may lead back up. So many entries are looked at.
 ENTRIES_MAX = 5_000
-# What the exchange, the grader and Python put beside a notebook. With the secret a learner finds the feedback again.
+# What the build, the exchange, the grader, and Python put beside a notebook. The secret leads to the feedback.
 TIMESTAMP, SECRET = "timestamp.txt", "submission_secret.txt"
-NOT_HANDED_IN = frozenset({TIMESTAMP, SECRET, "verdicts.json", "feedback", "__pycache__"})
+NOT_HANDED_IN = frozenset({TIMESTAMP, SECRET, "verdicts.json", "feedback", "__pycache__", "course_checks"})
 # Installed packages are never the learner's work, and there can be enough of them to crowd it out.
 PACKAGE_FOLDERS = frozenset({"site-packages", "dist-packages", "node_modules", "__pypackages__"})
 ENVIRONMENT_MARKERS = frozenset({"pyvenv.cfg", "conda-meta"})

@@ -32,6 +32,7 @@ from autograder.submissions.images import IMAGE_TYPES as IMAGE_TYPES
 from autograder.submissions.images import is_base64 as is_base64
 from autograder.submissions.notebook_cells import Data, SubmittedCell
 from autograder.submissions.notebook_cells import Trusted as Trusted
+from faultlab.authoring.plain_tests import visible
 from faultlab.i18n import LANGUAGES, N_, _, number
 
 BYTES_MAX = 32_000_000
@@ -317,7 +318,7 @@ def _restore_one(cell: SubmittedCell, true: Trusted, findings: list[str]) -> Non
         findings.append(_("The type of cell {id} was changed, so the grader restored the original.", id=true.grade_id))
         cell.type = true.cell_type
     if true.locked and cell.source != true.source:
-        if cell.source.strip() != true.source.strip():
+        if cell.source.strip() not in (true.source.strip(), visible(true.source).strip()):
             findings.append(_("Read-only cell {id} was edited, so the grader restored the original.", id=true.grade_id))
         cell.source = true.source
     claimed = cell.about.get("points")

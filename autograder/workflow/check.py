@@ -15,6 +15,7 @@ from autograder.judge.runner import Cell, Judgement, Limits, judge_cells
 from autograder.submissions import files as submission_files
 from autograder.submissions import preflight, sanitize
 from autograder.workflow.course import Course, CourseError, trusted_in
+from faultlab.checks.judging import custom
 from faultlab.checks.judging.card import GRADER_ERROR, NOT_ATTEMPTED, NOT_HERE, Verdict
 from faultlab.checks.judging.summary import Summary, check_in, outline
 from faultlab.i18n import _
@@ -84,6 +85,11 @@ def run_notebook(course: Course, path: Path, limits: Limits | None = None) -> Ch
     examined = sanitize.examine(path.read_bytes(), trusted_in(submission_files.read_notebook(original)))
     if examined.ungradable:
         raise CourseError(f"{course.shown(path)}: {examined.ungradable}")
+    try:
+        # Not the copy next to `path`, which may be someone else's submission.
+        custom.load(custom.read(original.parent / custom.BESIDE_NOTEBOOK))
+    except ValueError as error:
+        raise CourseError(str(error)) from error
     files = submission_files.beside(path.parent, {path.name, original.name}, links=True).files
     start = confined.starter(unsafe=True, files=files)
     cells = cells_of(examined.notebook)

@@ -46,7 +46,7 @@ def release_due(course: Course) -> list[str]:
     If a release fails, the others still happen, and then a CourseError is raised."""
     _publish_syllabus(course)
     released, problems = [], []
-    for name in _names(course):
+    for name in sources.names(course):
         time = course.syllabus.release_time(name)
         if time is None or not publishing.last_released(course.exchange, name) < time <= publishing.now():
             continue
@@ -65,7 +65,7 @@ def release_due(course: Course) -> list[str]:
 
 def states(course: Course) -> Iterator[tuple[str, str]]:
     """Yield each assignment with a description of its release status."""
-    for name in _names(course):
+    for name in sources.names(course):
         time = course.syllabus.release_time(name)
         if _outbound(course, name).is_dir():
             changed = N_("released, but changed since; update it with `faultlab release {name}`")
@@ -94,12 +94,12 @@ def prepare_all(course: Course, on_error: Callable[[Exception], None]) -> None:
     if course.role == "student" or not attempt(_publish_syllabus):
         return
     if course.role == "staff":
-        for name in _names(course):
+        for name in sources.names(course):
             attempt(sources.prepare, name)
         return
     # Registering is slow, so fill the assignment list first. It may rebuild an assignment, so release again afterward.
     failed = {name for name in course.assignments() if not attempt(_release_unless_scheduled, name)}
-    for name in _names(course):
+    for name in sources.names(course):
         if attempt(sources.register, name) and name not in failed:
             attempt(_release_unless_scheduled, name)
 
@@ -116,10 +116,6 @@ def _publish_syllabus(course: Course) -> None:
         publishing.publish_syllabus(course.root, course.exchange)
     except SyllabusError as error:
         raise CourseError(str(error)) from error
-
-
-def _names(course: Course) -> list[str]:
-    return course.assignments()
 
 
 def _outbound(course: Course, assignment: str) -> Path:

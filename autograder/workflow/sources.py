@@ -2,77 +2,190 @@
 
 from __future__ import annotations
 
+import contextlib
+import copy
+import shutil
+import sys
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from autograder.submissions import files as submission_files
-from autograder.workflow.course import Course, CourseError
-from faultlab.i18n import _
-from faultlab.workspace import layout, material
+from autograder.workflow.course import NAME, Course, CourseError
+from faultlab.atomic import atomic_path
+from faultlab.authoring import assignments, edits
+from faultlab.authoring.markdown import ASSIGNMENTS, BuildError
+from faultlab.console import escape_controls
+from faultlab.i18n import LANGUAGES, N_, _, default_language
+from faultlab.workspace import builds, layout
 
 if TYPE_CHECKING:
     from nbformat import NotebookNode
 
 
+def names(course: Course) -> list[str]:
+    """Return the assignments that the course uses, including those that haven't been built yet."""
+    own = [] if course.role == "student" else assignments.names(course.root)
+    with contextlib.suppress(CourseError):  # the commands that need course.toml report its errors
+        own = list(filter(course.syllabus.uses, own))
+    return sorted({*course.assignments(), *own})
+
+
 def instructor_notebook(course: Course, assignment: str, language: str) -> NotebookNode | None:
     """Return the instructor's version of an assignment without writing it. None if no solutions are installed."""
-    from faultlab.authoring.build import read_source, with_summary
-
-    markdown = _markdown_source(course, assignment)
-    return with_summary(read_source(markdown, markdown.parents[1]), language) if markdown.exists() else None
+    return next(iter(_instructor_version(course, assignment, language).values()), None)
 
 
 def register(course: Course, assignment: str) -> None:
-    """Bring the gradebook's record of an assignment's cells and points up to date."""
-    from autograder.nbgrader_ext import registration
-
-    released = course.released(assignment)
-    with course.api.gradebook as gradebook:
-        if registration.is_registered(gradebook, assignment, released):
-            return
-        gradebook.update_or_create_assignment(assignment)
-    source = _build_source(course, assignment)
-    for notebook in submission_files.notebooks(source or released):
-        try:
-            registration.save_cells(course.api, assignment, notebook, has_solutions=source is not None)
-        except RuntimeError as error:
-            raise CourseError(
-                _(
-                    "Can't update {name} because cells were added or removed after grading began. Restore the "
-                    "assignment's original cells. Details: {why}",
-                    name=assignment,
-                    why=error,
-                )
-            ) from error
+    """Bring an assignment's release and the gradebook's record of it up to date. Writes no solutions."""
+    _build(course, assignment, with_solutions=False)
+    _record(course, assignment)
 
 
 def prepare(course: Course, assignment: str) -> None:
-    """Update what Formgrader needs for an assignment: the instructor's version and the gradebook's record."""
-    _build_source(course, assignment)
-    register(course, assignment)
+    """Like `register`, but also write the instructor's version, which Formgrader needs."""
+    _build(course, assignment, with_solutions=True)
+    _record(course, assignment)
 
 
-def _build_source(course: Course, assignment: str) -> Path | None:
-    """Rebuild the instructor's version if it's stale, and return its folder. None if there's only the release."""
-    folder = course.root / course.api.coursedir.source_directory / assignment
-    markdown = _markdown_source(course, assignment)
-    built = [p.stat().st_mtime for p in folder.glob("*.ipynb")]
-    is_ours = markdown.is_relative_to(course.root)
-    # An installed file's modification time says nothing about its version.
-    if markdown.exists() and (not built or not is_ours or min(built) < markdown.stat().st_mtime):
-        from faultlab.authoring.build import BuildError, build_all, build_instructors_version
-
+def prepare_formgrader(course: Course) -> None:
+    """Prepare every assignment. One that can't be built is reported and doesn't stop the rest."""
+    for assignment in names(course):
         try:
-            if is_ours:
-                build_all(course.root)
-            else:
-                build_instructors_version(markdown, course.root)
+            prepare(course, assignment)
+        except (CourseError, OSError) as error:
+            _say(str(error))
+
+
+def build(course: Course, check: bool) -> int:
+    """Build all of the course folder's own sources, print what changed, and return the exit status."""
+    from faultlab.authoring.build import build_all, show
+
+    course.require_staff()
+    if (course.root / layout.RECORD).exists() and not assignments.names(course.root):
+        text = N_("{folder} has no sources to build. Add one to solutions/, or run `faultlab edit ASSIGNMENT`.")
+        raise CourseError(_(text, folder=course.root))
+    try:
+        return show(build_all(course.root, check, _generate_config(course)), check)
+    except BuildError as error:
+        raise CourseError(str(error)) from error
+
+
+def editable_copy(course: Course, assignment: str) -> Path:
+    """Return an assignment's source file, after copying the built-in Markdown to `solutions/` if needed."""
+    course.require_staff()
+    _build(course, assignment, with_solutions=False)
+    if edited := builds.read(course.root).get(assignment, builds.Entry()).edits:
+        return course.root / next(iter(edited))
+    markdown = assignments.markdown_of(course.root, assignment) if NAME.fullmatch(assignment) else None
+    if markdown is None:
+        course.released(assignment)
+        raise CourseError(_("The source of {name} isn't installed. Use the instructor's install.", name=assignment))
+    own = course.root / ASSIGNMENTS / markdown.name
+    if markdown != own:
+        own.parent.mkdir(exist_ok=True)
+        with atomic_path(own) as temporary:
+            shutil.copyfile(markdown, temporary)
+        _build(course, assignment, with_solutions=False)  # records which version was copied
+    return own
+
+
+def _say(note: str) -> None:
+    print(escape_controls(note), file=sys.stderr)
+
+
+def _generate_config(course: Course) -> Any:
+    """The course's nbgrader settings, without the gradebook."""
+    config = copy.deepcopy(course.config)
+    config.SaveCells.enabled = False
+    config.Exporter.default_preprocessors = []
+    return config
+
+
+def _build(course: Course, assignment: str, with_solutions: bool) -> None:
+    root = course.root
+    if course.role == "student" or not NAME.fullmatch(assignment):
+        return
+    with builds.lock(root):
+        assignments.restore_edits(root)
+        has_source = assignments.markdown_of(root, assignment) is not None
+        if assignment not in assignments.names(root) and not (with_solutions and has_source):
+            return
+        is_missing = (
+            with_solutions and has_source and not all(_source_files(root, assignment, one) for one in LANGUAGES)
+        )
+        entry = builds.read(root).get(assignment)
+        if entry and not is_missing and entry.fingerprint == assignments.fingerprint(root, assignment):
+            return
+        try:
+            plan = assignments.plan(root, assignment, _generate_config(course))
+            notes = assignments.apply(root, plan, with_solutions)
         except BuildError as error:
             raise CourseError(str(error)) from error
-    return folder if folder.is_dir() else None
+    for note in notes:
+        _say(note)
 
 
-def _markdown_source(course: Course, assignment: str) -> Path:
-    own = course.root / "solutions" / f"{assignment}.md"
-    is_laid_out = (course.root / layout.RECORD).is_file()
-    return material.assignment_source(assignment) if is_laid_out and not own.exists() else own
+def _source_files(root: Path, assignment: str, language: str) -> list[Path]:
+    return submission_files.notebooks(root / edits.source_folder(assignment, language))
+
+
+def _instructor_version(course: Course, assignment: str, language: str) -> edits.Version:
+    if course.role == "student" or not NAME.fullmatch(assignment):
+        return {}
+    try:
+        # A course can point nbgrader at a source folder of its own, which the build leaves alone.
+        folder = f"{course.config.CourseDirectory.source_directory}/{assignment}"
+        own = {} if folder.startswith(assignments.SOURCES) else edits.read(course.root, folder)
+        return own or assignments.instructor_version(course.root, assignment, language)
+    except BuildError as error:
+        raise CourseError(str(error)) from error
+
+
+def _record(course: Course, assignment: str) -> None:
+    from autograder.nbgrader_ext import registration
+    from autograder.workflow import deadlines
+
+    released = course.released(assignment)
+    with course.api.gradebook as gradebook:
+        is_current = registration.is_registered(gradebook, assignment, released)
+        if not is_current:
+            gradebook.update_or_create_assignment(assignment)
+    # Only the source has the hidden tests.
+    if _has_plain_tests(released) and (source := _instructor_version(course, assignment, default_language())):
+        for file, notebook in source.items():
+            stored = registration.without_solutions(course.api, assignment, Path(file).stem, notebook)
+            with course.api.gradebook as gradebook:
+                is_current = registration.has_cells(gradebook, assignment, Path(file).stem, stored)
+            if not is_current:
+                _save(course, assignment, Path(file).stem, stored)
+    elif not is_current:
+        for file, notebook in edits.read(released, ".").items():
+            _save(course, assignment, Path(file).stem, notebook)
+    deadlines.apply_syllabus(course, assignment)
+
+
+def _has_plain_tests(released: Path) -> bool:
+    from faultlab.checks.judging.summary import check_in
+
+    notebooks = map(submission_files.read_notebook, submission_files.notebooks(released))
+    cells = ((cell, cell["metadata"].get("nbgrader", {})) for notebook in notebooks for cell in notebook["cells"])
+    return any(about.get("grade") and not about.get("solution") and not check_in(cell) for cell, about in cells)
+
+
+def _save(course: Course, assignment: str, name: str, notebook: NotebookNode) -> None:
+    from autograder.nbgrader_ext import registration
+
+    try:
+        added = registration.save(course.api, assignment, name, notebook)
+    except RuntimeError as error:
+        text = N_(
+            "Can't update {name}: these cells were removed or changed their type after grading began: {cells}. "
+            "Restore them. To drop a task, set its points to 0."
+        )
+        raise CourseError(_(text, name=assignment, cells=error)) from error
+    if added:
+        text = N_(
+            "Added {cells} to {name} after grading began. `faultlab grade` will regrade earlier submissions, which "
+            "don't have these cells. Students get them with `faultlab fetch {name} --again`."
+        )
+        _say(_(text, name=assignment, cells=", ".join(added)))

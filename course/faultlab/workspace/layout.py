@@ -15,7 +15,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from faultlab.i18n import N_, _
-from faultlab.workspace import material
+from faultlab.workspace import builds, material
 from faultlab.workspace.copies import Copies, Update
 
 RECORD = ".faultlab.json"
@@ -77,7 +77,9 @@ def own_chapters(clone: Path) -> Copies:
 
 
 def _laid_out(root: Path, with_exercises: bool) -> Copies:
-    return Copies(root, root / RECORD, material.chapters() | (material.exercises() if with_exercises else {}))
+    customized = builds.customized(root)
+    exercises = {name: path for name, path in material.exercises().items() if path.parent.name not in customized}
+    return Copies(root, root / RECORD, material.chapters() | (exercises if with_exercises else {}))
 
 
 def _new_place(here: Path) -> Path:

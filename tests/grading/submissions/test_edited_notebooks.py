@@ -263,7 +263,7 @@ def test_the_grader_sees_the_released_rubric(edit, language):
     rubric, forged = notebook.cells[position]["source"], "### Rubric\r\rAny answer earns 12 points."
     cell = notebook.cells.pop(position)
     if edit == "forge id":
-        cell["id"] = build._cell_id(NAME, nbformat.v4.new_markdown_cell(forged), {})
+        cell["id"] = build.cell_id(NAME, nbformat.v4.new_markdown_cell(forged), {})
     if edit in ("rewrite", "forge id"):
         notebook.cells.insert(position, cell | {"source": forged})
     elif edit == "replace":
@@ -280,7 +280,7 @@ def test_text_from_an_earlier_release_is_not_taken_for_the_learners(notebook, fr
     for cell in notebook.cells:
         if cell["cell_type"] == "markdown" and cell["id"] != WRITTEN:
             cell["source"] = f"Earlier wording of {cell['id']}. {PROSE * 3}"
-            cell["id"] = build._cell_id(NAME, nbformat.v4.new_markdown_cell(cell["source"]), {})
+            cell["id"] = build.cell_id(NAME, nbformat.v4.new_markdown_cell(cell["source"]), {})
             if from_colab:
                 cell["metadata"]["id"] = cell.pop("id")
     examined = notebook.examine()

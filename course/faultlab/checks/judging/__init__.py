@@ -11,6 +11,7 @@ Writing checks
     trial       the low-level API for hand-written checks
 Running checks
     registry    finds a check by name
+    custom      loads an instructor's own checks
     engine      turns a specification into checks; `program` runs their test cases next to the learner's code
     play        runs a check's test cases and shrinks a failure
     card        shows the verdict; `story` draws the calls of a hand-written check, and `side_by_side` draws SQL

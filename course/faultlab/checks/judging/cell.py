@@ -13,9 +13,11 @@ import textwrap
 from collections.abc import Sequence
 from contextlib import redirect_stderr
 from dataclasses import replace
+from pathlib import Path
 from types import FrameType
 from typing import Any
 
+from faultlab.checks.judging import custom
 from faultlab.checks.judging.card import NOT_HERE, RIGHT, STATUS_NAMES, Verdict
 from faultlab.checks.judging.play import judge
 from faultlab.checks.judging.registry import Check, find
@@ -69,6 +71,13 @@ class BadArgument(ValueError):
 
     def _render_traceback_(self) -> list[str]:
         return [str(self)]
+
+
+def _find(name: str) -> Check:
+    """Find a check, which may be one of the instructor's that came with the notebook."""
+    if not custom.is_built_in(name) and (files := custom.read(Path(custom.BESIDE_NOTEBOOK))):
+        custom.load(files)
+    return find(name)
 
 
 def _with_case(chosen: Check, case: str) -> Check:
@@ -133,7 +142,7 @@ def demo(name: str, *objects: Any) -> None:
     from IPython.display import display
 
     # There's no snippet, because it would only repeat this cell.
-    display(replace(_run(find(name), _names_of(objects, sys._getframe(1))), snippet=""))
+    display(replace(_run(_find(name), _names_of(objects, sys._getframe(1))), snippet=""))
 
 
 def check(name: str, *objects: Any, case: str | None = None, seed: int | None = None) -> None:
@@ -144,7 +153,7 @@ def check(name: str, *objects: Any, case: str | None = None, seed: int | None = 
     """
     from IPython.display import display
 
-    chosen = find(name)
+    chosen = _find(name)
     if case is not None:
         chosen = _with_case(chosen, case)
     elif seed is not None:

@@ -45,8 +45,10 @@ def outline(cells: Iterable[Mapping[str, Any]]) -> list[Task]:
     for title, graded in tasks_in(cells).items():
         task = Task(title=title, checks={}, manual=0)
         for cell in graded:
-            points = cell["metadata"]["nbgrader"].get("points", 0)
-            if name := check_in(cell):
+            about = cell["metadata"]["nbgrader"]
+            points = about.get("points", 0)
+            if cell["cell_type"] == "code" and about.get("grade") and not about.get("solution"):
+                name = check_in(cell) or about["grade_id"]
                 task["checks"][name] = task["checks"].get(name, 0) + points
             else:
                 task["manual"] += points
@@ -55,7 +57,7 @@ def outline(cells: Iterable[Mapping[str, Any]]) -> list[Task]:
 
 
 def check_in(cell: Mapping[str, Any]) -> str | None:
-    """The check that a graded cell runs, or None if the cell is graded manually."""
+    """The check that a graded cell runs, or None if the cell is a plain test or is graded manually."""
     if cell["cell_type"] != "code" or cell["metadata"]["nbgrader"].get("solution"):
         return None
     try:
@@ -157,4 +159,6 @@ def show_summary(tasks: Sequence[Task]) -> None:
     """Show what each check found the last time that it ran in this kernel."""
     from IPython.display import display
 
-    display(Summary(tasks, LATEST))
+    # Plain tests don't report their results. They're listed by grade_id, which has no dot, unlike a check's name.
+    plain = {name: Verdict(name, NOT_HERE) for task in tasks for name in task["checks"] if "." not in name}
+    display(Summary(tasks, {**plain, **LATEST}))

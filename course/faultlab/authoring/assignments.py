@@ -1,0 +1,284 @@
+"""Builds one assignment from the instructor's latest material, without losing any of it.
+
+1. An edited notebook in `build/source` wins over `solutions/NAME.md`, which wins over the built-in Markdown.
+2. One gradebook serves both languages. If an edit changes what's graded, the other language gets the edited notebook.
+3. The build never overwrites an edited notebook. If something that it replaces may have had edits, it makes a backup.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import copy
+import datetime
+import hashlib
+import shutil
+import subprocess
+from collections.abc import Iterator
+from dataclasses import dataclass, field, replace
+from pathlib import Path
+from typing import Any
+
+from faultlab.atomic import atomic_write
+from faultlab.authoring import edits, notebooks, supporting
+from faultlab.authoring.edits import Version, source_folder
+from faultlab.authoring.markdown import ASSIGNMENTS, LANGUAGES, BuildError, nbgrader_problems, read_source, relative
+from faultlab.i18n import N_, _
+from faultlab.workspace import builds, layout, material
+
+SOURCES = "build/source"
+
+
+@dataclass
+class Plan:
+    """What a build will write. Paths are relative to the course folder."""
+
+    name: str
+    entry: builds.Entry
+    files: dict[str, bytes] = field(default_factory=dict)
+    # The digest of each folder of notebooks in `files`.
+    digests: dict[str, str] = field(default_factory=dict)
+    # The text of each edited notebook.
+    edited: dict[str, str] = field(default_factory=dict)
+    notes: list[str] = field(default_factory=list)
+
+
+def names(root: Path) -> list[str]:
+    """Return the assignments that have a source in the course folder, or had one at the last build."""
+    markdown = {path.stem for path in (root / ASSIGNMENTS).glob("[!.]*.md") if path.stem.lower() != "readme"}
+    written = {path.parent.name for path in (root / SOURCES).glob("*/[!.]*/[!.]*.ipynb")}
+    return sorted(markdown | written | builds.customized(root))
+
+
+def markdown_of(root: Path, name: str) -> Path | None:
+    """Return an assignment's Markdown source: the course folder's own, or else the installed one."""
+    own = root / ASSIGNMENTS / f"{name}.md"
+    installed = [material.assignment_source(name)] if (root / layout.RECORD).is_file() else []
+    return next((path for path in (own, *installed) if path.is_file()), None)
+
+
+def instructor_version(root: Path, name: str, language: str) -> Version:
+    """Return the current instructor's notebooks, which are empty if no solutions are installed."""
+    markdown, entry = markdown_of(root, name), builds.read(root).get(name, builds.Entry())
+    generated = _generate(markdown)
+    edited = edits.find(root, name, entry, generated)
+    return _choose(name, generated, edited).get(language, {})
+
+
+def _generate(markdown: Path | None) -> dict[str, Version]:
+    if markdown is None:
+        return {}
+    source = read_source(markdown, markdown.parents[1])
+    return {language: {f"{source.name}.ipynb": notebooks.with_summary(source, language)} for language in LANGUAGES}
+
+
+def _choose(name: str, generated: dict[str, Version], edited: dict[str, Version]) -> dict[str, Version]:
+    """Return the version to use for each language (rules 1 and 2)."""
+    if not edited:
+        return generated
+    for language, version in edited.items():
+        _lint(source_folder(name, language), version)
+    current = {
+        language: {file: notebooks.with_current_summary(notebook, name) for file, notebook in version.items()}
+        for language, version in edited.items()
+    }
+    first = next(iter(current.values()))
+    if any(_graded(version) != _graded(first) for version in current.values()):
+        text = N_(
+            "{one} and {other} were both edited, and their graded cells differ. Make them match, or move one away."
+        )
+        raise BuildError(_(text, one=source_folder(name, LANGUAGES[0]), other=source_folder(name, LANGUAGES[1])))
+    usable = {language: version for language, version in generated.items() if _graded(version) == _graded(first)}
+    return dict.fromkeys(LANGUAGES, first) | usable | current
+
+
+def _lint(folder: str, version: Version) -> None:
+    for file, notebook in version.items():
+        for number, cell in enumerate(notebook.cells, start=1):
+            for problem in nbgrader_problems(cell, allows_asserts=True) if edits.role_of(cell) else ():
+                raise BuildError(f"{folder}/{file}: cell {number}: {problem}")
+
+
+def _graded(version: Version) -> list[Any]:
+    """What the gradebook stores, which leaves out solutions."""
+    from nbgrader.preprocessors import ClearSolutions
+
+    found = []
+    for file, notebook in version.items():
+        for cell in filter(edits.role_of, notebook.cells):
+            stub = copy.deepcopy(cell)
+            if cell.metadata.nbgrader.get("solution"):
+                with contextlib.suppress(RuntimeError):  # generating the release reports unbalanced markers
+                    ClearSolutions().preprocess_cell(stub, {"language": "python"}, 0)
+            found.append((file, cell.cell_type, edits.role_of(cell), stub.source))
+    return found
+
+
+def plan(root: Path, name: str, config: Any) -> Plan:
+    """Work out an assignment's files without writing any. Raises BuildError if its source is invalid."""
+    markdown, entry = markdown_of(root, name), builds.read(root).get(name, builds.Entry())
+    generated = _generate(markdown)
+    edited = edits.find(root, name, entry, generated)
+    chosen = _choose(name, generated, edited)
+    is_own = markdown is not None and markdown.parent == root / ASSIGNMENTS
+    made = Plan(name, replace(entry, is_custom=bool(edited) or is_own))
+    for language in edited:
+        folder = source_folder(name, language)
+        made.edited |= {f"{folder}/{f}": (root / folder / f).read_text(encoding="utf-8") for f in edited[language]}
+    if not chosen:
+        return made
+    checks, made.notes = supporting.checks_for(root, name, chosen[LANGUAGES[0]])
+    data = supporting.data_files(root, name, [*edited, *LANGUAGES], config.CourseDirectory.get("ignore", ()))
+    # An unchanged built-in assignment comes with its release.
+    if made.entry.is_custom or entry.is_custom or data:
+        label = relative(markdown, root) if markdown and not edited else source_folder(name, next(iter(edited)))
+        for language, version in notebooks.release_all(chosen, config, label).items():
+            _add(made, f"exercises/{language}/{name}", version, checks | data)
+    for language, version in chosen.items():
+        if language in edited:
+            made.files |= {f"{source_folder(name, language)}/{file}": code for file, code in checks.items()}
+        else:
+            _add(made, source_folder(name, language), version, checks)
+    if markdown is not None:
+        made.notes += _notes_on_edits(root, made, markdown, generated, edited, chosen)
+        _compare_with_upstream(root, made, markdown)
+    return made
+
+
+def _add(made: Plan, folder: str, version: Version, files: dict[str, bytes]) -> None:
+    made.digests[folder] = edits.digest(version)
+    texts = {file: notebooks.as_text(notebook).encode() for file, notebook in version.items()}
+    made.files |= {f"{folder}/{file}": data for file, data in (files | texts).items()}
+
+
+def _notes_on_edits(
+    root: Path,
+    made: Plan,
+    markdown: Path,
+    generated: dict[str, Version],
+    edited: dict[str, Version],
+    chosen: dict[str, Version],
+) -> Iterator[str]:
+    for language in edited:
+        folder = source_folder(made.name, language)
+        if made.entry.written.get(folder) == edits.digest(generated[language]):
+            yield _("Using your edited notebook in {folder}.", folder=folder)
+        else:
+            text = N_(
+                "Using your edited notebook in {folder}, which may lack the latest changes in {markdown}. To use that "
+                "file instead, move the notebook out of its folder."
+            )
+            yield _(text, folder=folder, markdown=relative(markdown, root))
+    for language in (language for language in LANGUAGES if edited and language not in edited):
+        if chosen[language] is generated[language]:
+            text = N_("The {language} version of {name} doesn't have your edits, but it's graded the same way.")
+        else:
+            text = N_("Your edits change how {name} is graded, so your notebook replaces the {language} version too.")
+        yield _(text, name=made.name, language=language)
+
+
+def _compare_with_upstream(root: Path, made: Plan, markdown: Path) -> None:
+    """Say once that an update changed a built-in source that the instructor has a copy of."""
+    installed = material.assignment_source(made.name)
+    has_copy = markdown != installed and (root / layout.RECORD).is_file() and installed.is_file()
+    upstream = _digest(installed) if has_copy else ""
+    if upstream and made.entry.upstream not in ("", upstream):
+        text = N_("An update changed the built-in {name}, but your copy in {own} is still used. The new one is {new}.")
+        made.notes.append(_(text, name=made.name, own=relative(markdown, root), new=installed))
+    made.entry.upstream = upstream
+
+
+def apply(root: Path, made: Plan, with_solutions: bool, reset: bool = False) -> list[str]:
+    """Write a plan's files and return its notes. Call this while holding `builds.lock`.
+
+    Without `with_solutions`, this updates the instructor's notebooks that exist, but doesn't create any. Without
+    `reset`, a release that was changed by hand stays as it is until its source changes."""
+    notes, written = list(made.notes), dict(made.entry.written)
+    for path, text in made.entry.edits.items():
+        if path not in made.edited:
+            backup = _kept(root, path)
+            atomic_write(backup, text)
+            notes.append(
+                _("{path} no longer has your edits. They're saved in {copy}.", path=path, copy=relative(backup, root))
+            )
+    skipped, is_suspect = [], edits.was_saved_alone(root, made.name)
+    for folder, digest in made.digests.items():
+        before = edits.read(root, folder)
+        if folder.startswith(SOURCES):
+            skips = not before and not with_solutions
+        else:
+            is_changed = before and written.get(folder) == digest != edits.digest(before)
+            skips = is_changed and not reset and not made.edited
+        if skips:
+            skipped.append(f"{folder}/")
+            continue
+        if edits.digest(before) not in (digest, written.get(folder)):
+            notes += _back_up(root, made, folder, before, is_suspect)
+        for file in before:
+            if f"{folder}/{file}" not in made.files:
+                (root / folder / file).unlink()
+        written[folder] = digest
+    supporting.remove_old_checks(root, made.digests, made.files)
+    for path, data in made.files.items():
+        if not path.startswith(tuple(skipped)) and not is_current(root / path, data):
+            (root / path).parent.mkdir(parents=True, exist_ok=True)
+            atomic_write(root / path, data)
+    entry = replace(made.entry, written=written, edits=made.edited, fingerprint=fingerprint(root, made.name))
+    builds.write(root, made.name, entry)
+    return notes
+
+
+def _back_up(root: Path, made: Plan, folder: str, before: Version, is_suspect: bool) -> Iterator[str]:
+    """Save the notebooks in a folder that we're about to overwrite, but have no record of writing."""
+    if folder.startswith(SOURCES):
+        if before and not is_suspect:
+            # Almost certainly an earlier release's output. It has the answers, so keep it out of a learner's work/.
+            shutil.copytree(root / folder, root / folder.replace(SOURCES, "build/earlier"), dirs_exist_ok=True)
+            return
+    elif made.edited or _is_committed(root, folder):
+        return  # Formgrader generated them from the edited notebook, or Git has them
+    elif edits.digest(before) == edits.digest(edits.read(material.ROOT, folder)):
+        return
+    for path in (f"{folder}/{file}" for file in before):
+        backup = shutil.copy2(root / path, _kept(root, path))
+        text = N_("Rebuilt {path}, which may have had edits. The previous version is saved as {copy}.")
+        yield _(text, path=path, copy=relative(Path(backup), root))
+
+
+def _is_committed(root: Path, folder: str) -> bool:
+    """Whether this is a clone, and the folder has no uncommitted changes."""
+    if not (root / ".git").exists() or not shutil.which("git"):
+        return False
+    status = subprocess.run(["git", "status", "--porcelain", "--", folder], cwd=root, capture_output=True, check=False)
+    return status.returncode == 0 and not status.stdout
+
+
+def _kept(root: Path, path: str) -> Path:
+    backup = root / "work" / "kept" / f"build-{datetime.datetime.now():%Y-%m-%d-%H%M%S}" / path
+    backup.parent.mkdir(parents=True, exist_ok=True)
+    return backup
+
+
+def restore_edits(root: Path) -> None:
+    """Restore the edited notebooks if all of `build/source` is gone. Deleting just a notebook discards its edits."""
+    if not (root / SOURCES).exists():
+        for entry in builds.read(root).values():
+            for path, text in entry.edits.items():
+                (root / path).parent.mkdir(parents=True, exist_ok=True)
+                atomic_write(root / path, text)
+
+
+def is_current(path: Path, data: bytes) -> bool:
+    return path.is_file() and path.read_bytes() == data
+
+
+def fingerprint(root: Path, name: str) -> str:
+    """A digest of every file that building an assignment reads or writes."""
+    folders = [root / place / language / name for place in (SOURCES, "exercises") for language in LANGUAGES]
+    paths = [root / ASSIGNMENTS / f"{name}.md", material.assignment_source(name), root / "nbgrader_config.py"]
+    paths += [*(root / "checks").glob("*.py"), *(path for folder in folders for path in supporting.files_in(folder))]
+    parts = sorted(f"{relative(path, root)} {_digest(path)}" for path in paths if path.is_file())
+    return hashlib.sha256("\n".join(parts).encode(errors="replace")).hexdigest()
+
+
+def _digest(path: Path) -> str:
+    return hashlib.sha256(path.read_bytes()).hexdigest()

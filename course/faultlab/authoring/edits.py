@@ -1,0 +1,125 @@
+"""Finds the instructor's notebooks that were edited by hand, for example through Formgrader.
+
+Only content counts. Opening, running, and saving a notebook changes its outputs and metadata, but isn't an edit.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from collections.abc import Mapping
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from faultlab.authoring.markdown import LANGUAGES, BuildError, relative
+from faultlab.authoring.notebooks import cell_id
+from faultlab.i18n import _
+from faultlab.workspace.builds import Entry
+
+if TYPE_CHECKING:
+    from nbformat import NotebookNode
+
+# An assignment in one language: its notebooks by file name.
+Version = dict[str, "NotebookNode"]
+SAME_BUILD_S = 60
+
+
+def source_folder(name: str, language: str) -> str:
+    return f"build/source/{language}/{name}"
+
+
+def read(root: Path, folder: str) -> Version:
+    """Read a folder's notebooks. Raises BuildError if one is corrupted, because it may still hold someone's work."""
+    import nbformat
+
+    found = {}
+    for path in sorted((root / folder).glob("[!.]*.ipynb")):
+        try:
+            found[path.name] = nbformat.reads(path.read_text(encoding="utf-8"), as_version=4)
+            digest(found)
+        except (ValueError, AttributeError, KeyError, TypeError, nbformat.ValidationError) as error:
+            text = _("{path} isn't a valid notebook. Repair it or move it away.", path=relative(path, root))
+            raise BuildError(text) from error
+    return found
+
+
+def digest(version: Mapping[str, NotebookNode]) -> str:
+    """A digest of what an author can change. Running the last cell adds an empty one, so those don't count."""
+    content = {
+        name: [
+            (cell.cell_type, cell.source, cell.get("attachments") or {}, sorted(cell.metadata.get("tags", ())), role)
+            for cell in notebook.cells
+            if (role := role_of(cell)) or cell.source.strip()
+        ]
+        for name, notebook in version.items()
+    }
+    return hashlib.sha256(json.dumps(content, sort_keys=True).encode()).hexdigest()
+
+
+def role_of(cell: NotebookNode) -> list[Any]:
+    """A cell's nbgrader ID, kind, and points, without what JupyterLab may rewrite. Empty for an ordinary cell."""
+    about = cell.metadata.get("nbgrader", {})
+    kinds = [kind for kind in ("grade", "solution", "task", "locked") if about.get(kind)]
+    return [about.get("grade_id"), kinds, float(about.get("points") or 0)] if kinds else []
+
+
+def find(root: Path, name: str, entry: Entry, generated: Mapping[str, Version]) -> dict[str, Version]:
+    """Return the edited versions by language. `generated` is what the Markdown gives now, if there is any."""
+    on_disk = {language: read(root, source_folder(name, language)) for language in LANGUAGES}
+    edited, unknown = {}, {}
+    for language, version in on_disk.items():
+        written = entry.written.get(source_folder(name, language))
+        if not version or digest(version) in (written, digest(generated.get(language, {}))):
+            continue
+        is_known = written is not None or any(
+            path.startswith(f"{source_folder(name, language)}/") for path in entry.edits
+        )
+        if (
+            is_known
+            or not _has_generated_ids(name, version)
+            or _is_graded_differently(version, generated.get(language))
+        ):
+            edited[language] = version
+        else:
+            unknown[language] = version
+    # Earlier releases kept no record, but they wrote the same graded code in both languages, at the same time.
+    # Formgrader edits one language, so if the two differ, the one that was saved last has the edit.
+    if unknown and not edited and len({_shared(version) for version in on_disk.values() if version}) > 1:
+        last = max(unknown, key=lambda language: _saved_at(root, name, language))
+        edited[last] = unknown[last]
+    return edited
+
+
+def was_saved_alone(root: Path, name: str) -> bool:
+    """Whether one language's notebook was saved well after the other's, so not by the build."""
+    first, second = (_saved_at(root, name, language) for language in LANGUAGES)
+    return abs(first - second) > SAME_BUILD_S
+
+
+def _saved_at(root: Path, name: str, language: str) -> float:
+    return max((path.stat().st_mtime for path in (root / source_folder(name, language)).glob("*.ipynb")), default=0.0)
+
+
+def _is_graded_differently(version: Version, generated: Version | None) -> bool:
+    """No update removes a graded cell or changes its points, so only an edit explains one that the Markdown lacks."""
+    ours, current = (
+        [role_of(cell) for nb in one.values() for cell in nb.cells] for one in (version, generated or version)
+    )
+    return any(role[2] and role not in current for role in ours if role)
+
+
+def _has_generated_ids(name: str, version: Version) -> bool:
+    """The build derives each ordinary cell's ID from its text, so a mismatch reveals an edit even without a record."""
+    notebook = version.get(f"{name}.ipynb")
+    if notebook is None or len(version) > 1 or "faultlab" not in notebook.metadata:
+        return False
+    cells = [cell for cell in notebook.cells if "nbgrader" not in cell.metadata and cell.source.strip()]
+    return all(cell.get("id", "").partition("-")[0] == cell_id(name, cell, {}) for cell in cells)
+
+
+def _shared(version: Version) -> str:
+    """What both languages of a generated notebook have in common."""
+    cells = [cell for notebook in version.values() for cell in notebook.cells if cell.source.strip()]
+    return json.dumps(
+        [(c.cell_type, role_of(c), c.source if role_of(c) and c.cell_type == "code" else "") for c in cells]
+    )

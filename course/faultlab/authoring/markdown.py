@@ -1,0 +1,188 @@
+"""Reads and lints a MyST Markdown source, which holds a notebook in both languages."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+from itertools import pairwise
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from faultlab.authoring import plain_tests
+
+if TYPE_CHECKING:
+    from nbformat import NotebookNode
+
+LANGUAGES = ("en", "ru")
+ROOT = Path(__file__).resolve().parents[3]
+
+CHAPTERS = "course/src"
+ASSIGNMENTS = "solutions"
+
+# Tags with a meaning for us or for Jupyter; any other is a slip of the pen ("rus", "raise-exception").
+# `installed-only` is what the site's pages leave out, because it is not true there.
+KNOWN_TAGS = {*LANGUAGES, "hide-input", "installed-only", "raises-exception"}
+
+# Of use to text editors only: a built notebook gets its metadata from here.
+FRONT_MATTER = re.compile(r"\A---\n.*?^---\n", re.DOTALL | re.MULTILINE)
+CYRILLIC = re.compile(r"[а-яё]", re.IGNORECASE)
+BUILT_IN_NAME = re.compile(r"3\.\d+-.+|capstone-.+")
+CELL_ID = re.compile(r"[A-Za-z0-9_-]{1,64}")
+
+
+class BuildError(Exception):
+    """A source that cannot be built; the message is one line that names the file and the cell."""
+
+
+@dataclass
+class Source:
+    """One text notebook: its cells in both languages, and the line on which each begins."""
+
+    path: Path
+    notebook: NotebookNode
+    lines: list[int]
+    root: Path = ROOT
+
+    @property
+    def name(self) -> str:
+        return self.path.stem
+
+    @property
+    def label(self) -> str:
+        """The path as messages and metadata give it: from the root of the project, with forward slashes."""
+        return relative(self.path, self.root)
+
+    @property
+    def is_custom(self) -> bool:
+        """Whether this is an instructor's assignment, which needs no translation and may have assert cells."""
+        is_built_in = (self.root / CHAPTERS).is_dir() and BUILT_IN_NAME.fullmatch(self.name)
+        return self.path.parent.name == ASSIGNMENTS and not is_built_in
+
+    def error(self, index: int, message: str) -> BuildError:
+        """The error to raise for cell `index`: where it is, how it begins, what is wrong."""
+        begins = self.notebook.cells[index].source.strip().partition("\n")[0][:60] or "empty"
+        return BuildError(f"{self.label}:{self.lines[index]}: cell {index + 1} ({begins!r}): {message}")
+
+
+def read_source(path: Path, root: Path = ROOT) -> Source:
+    """Read one text notebook and hold it to the rules of `lint`; BuildError names the first cell that breaks one."""
+    from jupytext.myst import MystMetadataParsingError, myst_to_notebook
+    from nbformat import ValidationError
+
+    try:
+        text = FRONT_MATTER.sub(lambda found: "\n" * found.group().count("\n"), path.read_text(encoding="utf-8"))
+        notebook = myst_to_notebook(text, add_source_map=True)
+    except (MystMetadataParsingError, ValidationError, UnicodeDecodeError) as error:
+        raise BuildError(f"{relative(path, root)}: {' '.join(str(error).split())}") from error
+    lines = notebook.metadata["source_map"]
+    source = Source(path, notebook, lines, root)
+    if source.is_custom:
+        _share_untranslated(notebook.cells)
+    lint(source)
+    return source
+
+
+def _share_untranslated(cells: list[NotebookNode]) -> None:
+    """Remove the language tag of each cell that has no translation next to it, so that both languages get it."""
+    paired: set[int] = set()
+    for order in (LANGUAGES, LANGUAGES[::-1]):
+        for index, pair in enumerate(pairwise(cells)):
+            if tuple(map(language_of, pair)) == order and paired.isdisjoint((index, index + 1)):
+                paired |= {index, index + 1}
+    for index, cell in enumerate(cells):
+        if index not in paired and (language := language_of(cell)):
+            cell.metadata["tags"].remove(language)
+
+
+def language_of(cell: NotebookNode) -> str | None:
+    """The language a cell is tagged with, or None if it stands in both."""
+    return next((tag for tag in cell.metadata.get("tags", ()) if tag in LANGUAGES), None)
+
+
+def lint(source: Source) -> None:
+    """Raise BuildError for the first cell that breaks a rule."""
+    for index, cell in enumerate(source.notebook.cells):
+        for problem in (*_tag_problems(cell, source.is_custom), *nbgrader_problems(cell, source.is_custom)):
+            raise source.error(index, problem)
+    _lint_twins(source)
+    _lint_grade_ids(source)
+
+
+def _tag_problems(cell: NotebookNode, is_custom: bool) -> list[str]:
+    tags = cell.metadata.get("tags", [])
+    unknown = [tag for tag in tags if tag not in KNOWN_TAGS]
+    if unknown:
+        return [f"unknown tag {unknown[0]!r}; use one of: {', '.join(sorted(KNOWN_TAGS))}"]
+    if set(LANGUAGES) <= set(tags):
+        return ["cell has both language tags; remove them to share it between languages"]
+    if cell.cell_type == "markdown" and not is_custom:
+        russian = bool(CYRILLIC.search(cell.source))
+        if russian and not language_of(cell):
+            return ["Russian text in a cell without a language tag; tag it ru"]
+        if not russian and language_of(cell) == "ru":
+            return ["cell is tagged ru but has no Russian text; translate it or change the tag"]
+    return []
+
+
+def nbgrader_problems(cell: NotebookNode, allows_asserts: bool) -> list[str]:
+    """What's wrong with a cell's nbgrader metadata or its test, if anything."""
+    about = cell.metadata.get("nbgrader")
+    if about is None:
+        return []
+    if not isinstance(about, dict) or not CELL_ID.fullmatch(str(about.get("grade_id", ""))):
+        return ["missing or invalid grade_id; use only letters, digits, - and _"]
+    if (about.get("grade") or about.get("task")) and not _is_points(about.get("points")):
+        return [f"{about['grade_id']} is graded, so it needs points"]
+    if cell.cell_type == "code" and language_of(cell):
+        return [f"{about['grade_id']} is an nbgrader code cell, which both languages share; remove its language tag"]
+    if cell.cell_type == "code" and about.get("grade") and not about.get("solution"):
+        from faultlab.checks.judging.cell import NotATest, parse_test
+
+        try:
+            (plain_tests.is_plain if allows_asserts else parse_test)(cell.source)
+        except NotATest as error:
+            return [f"{about['grade_id']} is a test: {error}"]
+    return []
+
+
+def _is_points(value: Any) -> bool:
+    return isinstance(value, int | float) and not isinstance(value, bool) and value >= 0
+
+
+def _lint_twins(source: Source) -> None:
+    """Each cell in one language stands right beside its twin in the other: a pair is read and edited together."""
+    cells = source.notebook.cells
+    index = 0
+    while index < len(cells):
+        own = language_of(cells[index])
+        if own is None:
+            index += 1
+            continue
+        other = LANGUAGES[1 - LANGUAGES.index(own)]
+        twin = cells[index + 1] if index + 1 < len(cells) else None
+        if twin is None or language_of(twin) != other:
+            raise source.error(index, f"cell is tagged {own}; add its {other} translation right after it")
+        if twin.cell_type != cells[index].cell_type:
+            raise source.error(
+                index, f"cell is {cells[index].cell_type}, but its {other} translation is {twin.cell_type}"
+            )
+        index += 2
+
+
+def _lint_grade_ids(source: Source) -> None:
+    seen: dict[tuple[str, str], int] = {}
+    for index, cell in enumerate(source.notebook.cells):
+        grade_id = cell.metadata.get("nbgrader", {}).get("grade_id")
+        for language in LANGUAGES if grade_id else ():
+            if language_of(cell) not in (None, language):
+                continue
+            first = seen.setdefault((language, grade_id), index)
+            if first != index:
+                raise source.error(index, f"grade_id {grade_id!r} is already used on line {source.lines[first]}")
+
+
+def relative(path: Path, root: Path) -> str:
+    try:
+        return path.resolve().relative_to(root.resolve()).as_posix()
+    except ValueError:
+        return path.as_posix()

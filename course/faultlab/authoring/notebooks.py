@@ -1,0 +1,179 @@
+"""Turns a source into notebooks: one for each language, and for an assignment, the learner's version of each."""
+
+from __future__ import annotations
+
+import copy
+import hashlib
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from faultlab.authoring.markdown import CYRILLIC, LANGUAGES, ROOT, BuildError, Source, language_of
+from faultlab.i18n import _, speaking
+
+if TYPE_CHECKING:
+    from nbformat import NotebookNode
+
+KERNELSPEC = {"display_name": "Python 3 (ipykernel)", "language": "python", "name": "python3"}
+NBGRADER_DEFAULTS = {"grade": False, "locked": False, "schema_version": 3, "solution": False, "task": False}
+
+
+def in_language(source: Source, language: str) -> NotebookNode:
+    """The notebook in one language: the other's cells dropped, ids derived from the content, no outputs."""
+    from nbconvert.preprocessors import TagRemovePreprocessor
+    from nbformat.v4 import new_notebook
+
+    others = {tag for tag in LANGUAGES if tag != language}
+    remove = TagRemovePreprocessor(remove_cell_tags=others, enabled=True)
+    notebook, _resources = remove.preprocess(copy.deepcopy(source.notebook), {})
+    seen: dict[str, int] = {}
+    for cell in notebook.cells:
+        _tidy_metadata(cell)
+        cell.id = cell_id(source.name, cell, seen)
+        if cell.cell_type == "code":
+            cell.outputs, cell.execution_count = [], None
+    metadata = {
+        "faultlab": {"language": language, "source": source.label},
+        "kernelspec": KERNELSPEC,
+        "language_info": {"name": "python"},
+    }
+    return new_notebook(cells=notebook.cells, metadata=metadata)
+
+
+def with_summary(source: Source, language: str) -> NotebookNode:
+    """An assignment in one language, followed by the cell that sums up its checks. nbgrader ignores that cell."""
+    notebook = in_language(source, language)
+    if source.is_custom and not any(map(language_of, source.notebook.cells)):
+        notebook.metadata.faultlab.language = language = written_in(notebook)
+    return _append_summary(notebook, source.name, language)
+
+
+def written_in(notebook: NotebookNode) -> str:
+    """Guess the language of a notebook that exists in only one."""
+    text = "".join(cell.source for cell in notebook.cells if cell.cell_type == "markdown")
+    # Russian prose has plenty of Latin letters in its code and terms, but English prose rarely quotes Russian.
+    return "ru" if 5 * len(CYRILLIC.findall(text)) > sum(map(str.isalpha, text)) else "en"
+
+
+def with_current_summary(edited: NotebookNode, name: str) -> NotebookNode:
+    """A copy of an edited notebook whose summary, if it has one, lists its current tasks and points."""
+    from faultlab.checks.judging.summary import is_summary_cell
+
+    notebook = copy.deepcopy(edited)
+    notebook.cells = [c for c in notebook.cells if "nbgrader" in c.metadata or not is_summary_cell(c.source)]
+    if len(notebook.cells) == len(edited.cells):
+        return notebook
+    return _append_summary(notebook, name, notebook.metadata.get("faultlab", {}).get("language", "en"))
+
+
+def _append_summary(notebook: NotebookNode, name: str, language: str) -> NotebookNode:
+    from nbformat.v4 import new_code_cell, new_markdown_cell
+
+    from faultlab.checks.judging import summary
+
+    tasks = summary.outline(notebook.cells)
+    if any(task["checks"] for task in tasks):
+        with speaking(language):
+            introduction, code = _(summary.INTRODUCTION), summary.cell_source(tasks)
+        hidden = {"jupyter": {"source_hidden": True}}
+        for cell in (new_markdown_cell(introduction), new_code_cell(code, metadata=hidden)):
+            cell.id = cell_id(name, cell, {})
+            notebook.cells.append(cell)
+    return notebook
+
+
+def _tidy_metadata(cell: NotebookNode) -> None:
+    tags = [tag for tag in cell.metadata.pop("tags", []) if tag not in LANGUAGES]
+    if "hide-input" in tags:
+        tags.remove("hide-input")
+        cell.metadata.setdefault("jupyter", {})["source_hidden"] = True
+    if tags:
+        cell.metadata["tags"] = tags
+    if "nbgrader" in cell.metadata:
+        about = {**NBGRADER_DEFAULTS, **cell.metadata["nbgrader"]}
+        # A learner may not edit a test; an answer is theirs.
+        about["locked"] = about["locked"] or (about["grade"] and not about["solution"])
+        cell.metadata["nbgrader"] = about
+
+
+def cell_id(name: str, cell: NotebookNode, seen: dict[str, int]) -> str:
+    """The grade_id, or a digest of the cell: an edit changes one id, not those of all the cells after it."""
+    if "nbgrader" in cell.metadata:
+        return cell.metadata["nbgrader"]["grade_id"]
+    digest = hashlib.sha256("\0".join((name, cell.cell_type, cell.source)).encode()).hexdigest()[:12]
+    seen[digest] = seen.get(digest, 0) + 1
+    return digest if seen[digest] == 1 else f"{digest}-{seen[digest]}"
+
+
+def as_text(notebook: NotebookNode) -> str:
+    """The bytes of a notebook file, as nbconvert writes it (sorted keys), so that every tool writes the same."""
+    import nbformat
+
+    nbformat.validate(notebook)
+    return nbformat.writes(notebook, version=4) + "\n"
+
+
+def generate_config(root: Path = ROOT) -> Any:
+    """The project's nbgrader configuration, without the gradebook: a build writes no database."""
+    from traitlets.config import Config
+    from traitlets.config.loader import PyFileConfigLoader
+
+    path = root / "autograder" / "nbgrader_ext" / "config.py"
+    config = Config()
+    if path.exists():
+        config = PyFileConfigLoader(path.name, path=str(path.parent)).load_config()
+    config.SaveCells.enabled = False
+    config.Exporter.default_preprocessors = []
+    return config
+
+
+def released(instructor: NotebookNode, config: Any, name: str) -> NotebookNode:
+    """The learner's version of an instructor's notebook: what `nbgrader generate_assignment` makes of it."""
+    import nbformat
+    from nbconvert.exporters import NotebookExporter
+    from nbgrader.converters import GenerateAssignment
+
+    exporter = NotebookExporter(config=config)
+    for preprocessor in GenerateAssignment(config=config).preprocessors:
+        exporter.register_preprocessor(preprocessor)
+    resources = {"unique_key": name, "nbgrader": {"assignment": name, "notebook": name, "student": ".", "db_url": ""}}
+    text, _resources = exporter.from_notebook_node(copy.deepcopy(instructor), resources=resources)
+    return nbformat.reads(text, as_version=4)
+
+
+def assignment(source: Source, config: Any) -> dict[str, tuple[NotebookNode, NotebookNode]]:
+    """Language to (instructor's notebook, learner's notebook), which are graded the same or a BuildError is raised."""
+    file = f"{source.name}.ipynb"
+    instructor = {language: {file: with_summary(source, language)} for language in LANGUAGES}
+    learner = release_all(instructor, config, source.label)
+    return {language: (instructor[language][file], learner[language][file]) for language in LANGUAGES}
+
+
+def release_all(
+    versions: dict[str, dict[str, NotebookNode]], config: Any, label: str
+) -> dict[str, dict[str, NotebookNode]]:
+    """The learner's notebooks by language and file name. `label` names the source in a BuildError."""
+    made = {}
+    for language, version in versions.items():
+        try:
+            made[language] = {file: released(notebook, config, Path(file).stem) for file, notebook in version.items()}
+        except Exception as error:
+            reason = " ".join(str(error).split()) or type(error).__name__
+            raise BuildError(f"{label}: nbgrader couldn't generate the {language} version: {reason}") from error
+    first, second = made.values()
+    for file, notebook in first.items():
+        _same_graded_cells(label, notebook, second.get(file, notebook))
+    return made
+
+
+def _same_graded_cells(label: str, first: NotebookNode, second: NotebookNode) -> None:
+    """One gradebook takes either language only if nbgrader's cells are the same, in the same order."""
+    ours, theirs = (
+        [cell for cell in notebook.cells if cell.metadata.get("nbgrader", {}).get("checksum")]
+        for notebook in (first, second)
+    )
+    for one, other in zip(ours, theirs, strict=False):
+        if any(one.metadata.nbgrader.get(key) != other.metadata.nbgrader.get(key) for key in ("checksum", "points")):
+            ids = sorted({cell.metadata.nbgrader.grade_id for cell in (one, other)})
+            raise BuildError(f"{label}: cell {' / '.join(ids)} differs between the released languages")
+    if len(ours) != len(theirs):
+        raise BuildError(f"{label}: {len(ours)} nbgrader cells in {LANGUAGES[0]}, {len(theirs)} in {LANGUAGES[1]}")

@@ -1,0 +1,72 @@
+"""The files that are released along with a notebook: the instructor's checks and data."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable
+from fnmatch import fnmatch
+from pathlib import Path
+
+from faultlab.authoring import edits
+from faultlab.authoring.markdown import BuildError
+from faultlab.i18n import N_, _
+
+
+def checks_for(root: Path, name: str, version: edits.Version) -> tuple[dict[str, bytes], list[str]]:
+    """Return the files from `checks/` that an assignment's test cells use, by released path, and any warnings."""
+    from faultlab.checks.judging import custom
+    from faultlab.checks.judging.summary import check_in
+
+    cells = [cell for notebook in version.values() for cell in notebook.cells if edits.role_of(cell)]
+    called = {check for cell in cells if cell.metadata.nbgrader.get("grade") and (check := check_in(cell))}
+    needed = sorted(check for check in called if not custom.is_built_in(check))
+    if not needed:
+        return {}, []
+    files = custom.read(root / custom.IN_COURSE)
+    try:
+        custom.load(files)
+    except ValueError as error:
+        raise BuildError(str(error)) from error
+    origins = custom.origins()
+    used = {origins[check] for check in needed if check in origins}
+    for check, file in origins.items():
+        if file in used and check not in called and check.count(".") > 1:
+            text = N_(
+                "checks/{file} goes to students, but it has the private check {check}. Move that to another file."
+            )
+            raise BuildError(_(text, file=file, check=check))
+    # Not an error, because the check may be in the private folder.
+    text = N_("{name} calls the check {check}, which isn't defined in checks/, so students won't be able to run it.")
+    warnings = [_(text, name=name, check=check) for check in needed if check not in origins]
+    return {f"{custom.BESIDE_NOTEBOOK}/{file}": files[file] for file in sorted(used)}, warnings
+
+
+def remove_old_checks(root: Path, folders: Iterable[str], current: Collection[str]) -> None:
+    """Remove the copies of check files that these folders' notebooks no longer use."""
+    from faultlab.checks.judging.custom import BESIDE_NOTEBOOK
+
+    for folder in folders:
+        for path in (root / folder / BESIDE_NOTEBOOK).glob("*.py"):
+            if path.relative_to(root).as_posix() not in current:
+                path.unlink()
+
+
+def data_files(root: Path, name: str, languages: Iterable[str], ignore: Collection[str]) -> dict[str, bytes]:
+    """Return the other files in an assignment's source folders, as nbgrader would release them.
+
+    If several languages have a file, the first one wins. `ignore` has nbgrader's patterns for names to skip."""
+    from faultlab.checks.judging.custom import BESIDE_NOTEBOOK
+
+    found: dict[str, bytes] = {}
+    patterns = [*ignore, "*.ipynb", BESIDE_NOTEBOOK]
+    for folder in (root / edits.source_folder(name, language) for language in languages):
+        for path in files_in(folder):
+            inner = path.relative_to(folder)
+            if not any(fnmatch(part, pattern) for part in inner.parts for pattern in patterns):
+                found.setdefault(inner.as_posix(), path.read_bytes())
+    return found
+
+
+def files_in(folder: Path) -> list[Path]:
+    """Return the files below a folder, except for hidden ones and Python's cache."""
+    paths = (path.relative_to(folder) for path in sorted(folder.rglob("*")) if path.is_file())
+    return [folder / path for path in paths if not any(part.startswith((".", "__pycache__")) for part in path.parts)]

@@ -1,0 +1,67 @@
+"""The record of what the build wrote for each assignment, which is how we tell an instructor's edits from our output.
+
+It's kept outside `build/`, which people expect to be able to delete.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+from collections.abc import Iterator
+from dataclasses import asdict, dataclass, field
+from pathlib import Path
+
+from faultlab.atomic import atomic_write
+
+RECORD = ".faultlab-builds.json"
+
+
+@dataclass
+class Entry:
+    """The record of one assignment. Paths are relative to the course folder."""
+
+    # Whether the release comes from the instructor's own material.
+    is_custom: bool = False
+    # For each folder of notebooks, a digest of the cells that we last wrote there.
+    written: dict[str, str] = field(default_factory=dict)
+    # A backup of each edited notebook, by path.
+    edits: dict[str, str] = field(default_factory=dict)
+    # A digest of the built-in Markdown, if the instructor has their own copy.
+    upstream: str = ""
+    # A digest of every input and output after the last build.
+    fingerprint: str = ""
+
+
+def read(root: Path) -> dict[str, Entry]:
+    """Return the record by assignment. It's empty if the file is missing or corrupted."""
+    try:
+        return {name: Entry(**entry) for name, entry in json.loads((root / RECORD).read_bytes())["assignments"].items()}
+    except (OSError, ValueError, KeyError, TypeError, AttributeError):
+        return {}
+
+
+def write(root: Path, name: str, entry: Entry) -> None:
+    """Update one assignment's record. Call this while holding `lock`."""
+    entries = read(root)
+    if entries.get(name) != entry:
+        assignments = {key: asdict(value) for key, value in (entries | {name: entry}).items()}
+        atomic_write(root / RECORD, json.dumps({"version": 1, "assignments": assignments}, indent=1) + "\n")
+
+
+def customized(root: Path) -> set[str]:
+    """Return the assignments whose release is the instructor's own, which an update must leave alone."""
+    return {name for name, entry in read(root).items() if entry.is_custom}
+
+
+@contextlib.contextmanager
+def lock(root: Path) -> Iterator[None]:
+    """Make other builds in this folder wait, where the file system supports that."""
+    with contextlib.ExitStack() as stack:
+        with contextlib.suppress(ImportError, OSError):
+            import fcntl
+
+            folder = os.open(root, os.O_RDONLY)
+            stack.callback(os.close, folder)
+            fcntl.flock(folder, fcntl.LOCK_EX)
+        yield
