@@ -92,6 +92,10 @@ class Syllabus:
     _dues: Mapping[str, datetime.datetime] = field(default_factory=dict)
     _teams: frozenset[str] = frozenset()
 
+    @property
+    def is_default(self) -> bool:
+        return self == Syllabus()
+
     def uses(self, name: str) -> bool:
         return self._used is None or name in self._used
 

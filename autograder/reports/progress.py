@@ -25,8 +25,8 @@ from autograder.grades.final_grade import DEFAULT, Points, Scheme
 from autograder.grades.syllabus import Syllabus, SyllabusError
 from autograder.grades.text import Cells, Row, aligned, points_of, remarks_of, score_of
 from autograder.grades.text import span as span  # an earlier release defined it here
+from autograder.reports import syllabus_summary
 from autograder.reports.last_run import LastRun, last_run
-from autograder.reports.syllabus_summary import syllabus_summary
 from autograder.submissions import files as submission_files
 from autograder.submissions.student_ids import Spellings
 from autograder.workflow import grading_state
@@ -63,7 +63,9 @@ def _summary(course: Course, rows: Sequence[Row], student: str | None) -> str:
     spellings = Spellings(sorted(students))
     student = student and spellings.of(student)
     if student is None and len(students) > 1:
-        return of_class(rows, course.syllabus.scheme)
+        syllabus = course.syllabus
+        dues = {row["assignment"]: row["duedate"] for row in rows}
+        return "\n".join([*syllabus_summary.lines(syllabus, dues), of_class(rows, syllabus.scheme)])
     if student not in (None, *students):
         text = N_(
             "No grades found for student {student}. Run `faultlab progress` without --student to see everyone's grades."
@@ -271,7 +273,7 @@ class Progress:
         if not handed_in:
             return "" if self.others else _("No assignments have been released yet.")
         lost = {one.name: round(scheme.worth(one.name) - one.points.possible, 1) for one in handed_in}
-        if self.is_student or self._is_custom:
+        if self.is_student or not self.syllabus.is_default:
             # Resubmitting after the due date could lower the score.
             now = datetime.datetime.now(datetime.UTC).replace(tzinfo=None)
             names = [one.name for one in handed_in if one.is_there and lost[one.name] > 0 and (one.due or now) >= now]
@@ -280,8 +282,8 @@ class Progress:
         return _(text, name=max(lost, key=lost.__getitem__)) if lost else ""
 
     @property
-    def _is_custom(self) -> bool:
-        return self.syllabus != Syllabus()
+    def _dues(self) -> dict[str, datetime.datetime | None]:
+        return {one.name: one.due for one in self.exercises}
 
     def tables(self) -> tuple[list[Cells], list[Cells]]:
         """Areas and exercises, each with a head."""
@@ -299,10 +301,6 @@ class Progress:
         exercise_head = (_("Exercise"), _("Points"), _("Out of"), _("Exercise score"), _("Status"))
         return [head, *by_area], [exercise_head, *by_exercise, *others]
 
-    def _syllabus(self) -> tuple[list[Cells], list[str]]:
-        """The course's own weights, dates, and rules. The index describes only the defaults."""
-        return syllabus_summary(self.syllabus, {one.name: one.due for one in self.exercises})
-
     def begun(self) -> list[str]:
         return [f"{one.name}: {one.state}" for one in self.exercises if one.state]
 
@@ -316,10 +314,9 @@ class Progress:
         else:
             begun = [(one.name, one.state) for one in self.exercises if one.state]
             lines = [_("Nothing has been graded yet."), *(["", aligned(begun, "<<"), ""] if begun else [])]
-        if self._is_custom:
-            table, rules = self._syllabus()
-            lines[:0] = [aligned(table, "<>><<"[: len(table[0])]), *rules, ""]
-        return "\n".join([*lines, *feedback, *self.steps()]).rstrip()
+        return "\n".join(
+            [*syllabus_summary.lines(self.syllabus, self._dues), *lines, *feedback, *self.steps()]
+        ).rstrip()
 
     def to_html(self) -> str:
         """The same for a notebook, with a bar for those who see it."""
@@ -335,9 +332,9 @@ class Progress:
             parts = [_bold(self.result()), _bar(self.grade), *steps, _table(areas, "<>>>>"), _table(exercises, "<>>><")]
         else:
             parts = [_bold(_("Nothing has been graded yet.")), *map(_line, self.begun()), *steps]
-        if self._is_custom:
-            table, rules = self._syllabus()
-            parts += [_bold(_("Syllabus")), _table(table, "<>><<"[: len(table[0])]), *map(_line, rules)]
+        if not self.syllabus.is_default:
+            table, rules = syllabus_summary.table(self.syllabus, self._dues), syllabus_summary.rules(self.syllabus)
+            parts += [_bold(_("Syllabus")), _table(*table), *map(_line, rules)]
         return _framed(*parts)
 
     def _repr_mimebundle_(self, **kwargs: Any) -> dict[str, str]:

@@ -1,4 +1,4 @@
-"""A course's own weights, dates, and grading rules, as the progress page shows them."""
+"""A course's own weights, dates, and grading rules for the progress page. The index describes only the defaults."""
 
 from __future__ import annotations
 
@@ -6,22 +6,38 @@ import datetime
 from collections.abc import Mapping
 
 from autograder.grades.syllabus import Syllabus
-from autograder.grades.text import Cells
+from autograder.grades.text import Cells, aligned
 from faultlab.i18n import _, number
 
+# By assignment. These take precedence over the file's dates, because they may include an extension.
+Dues = Mapping[str, datetime.datetime | None]
 
-def syllabus_summary(syllabus: Syllabus, dues: Mapping[str, datetime.datetime | None]) -> tuple[list[Cells], list[str]]:
-    """Return a table of the assignments and the rules that go with it. `dues` includes the learner's extensions."""
+
+def lines(syllabus: Syllabus, dues: Dues) -> list[str]:
+    """Return the summary as plain text, or nothing if the course uses the defaults."""
+    return [] if syllabus.is_default else [aligned(*table(syllabus, dues)), *rules(syllabus), ""]
+
+
+def table(syllabus: Syllabus, dues: Dues) -> tuple[list[Cells], str]:
+    """Return a table of the assignments and the alignment of its columns."""
     scheme = syllabus.scheme
     columns = [
         [_("Assignment"), *scheme.cores],
         [_("Weight"), *("+" * scheme.is_extra(name) + number(scheme.worth(name), 1) for name in scheme.cores)],
         [_("Full credit at"), *(f"{number(100 * core, 1)}%" for core in scheme.cores.values())],
     ]
-    for title, time_of in ((_("Release date"), syllabus.release_time), (_("Due date"), dues.get)):
-        if any(times := [time_of(name) for name in scheme.cores]):
+    for title, times in (
+        (_("Release date"), [syllabus.release_time(name) for name in scheme.cores]),
+        (_("Due date"), [dues.get(name) or syllabus.due(name) for name in scheme.cores]),
+    ):
+        if any(times):
             columns.append([title, *(syllabus.local(time) if time else "–" for time in times)])
-    rules = [_("Pass mark: {points} of 100.", points=number(scheme.pass_mark, 2))]
+    return list(zip(*columns, strict=True)), "<>><<"[: len(columns)]
+
+
+def rules(syllabus: Syllabus) -> list[str]:
+    scheme = syllabus.scheme
+    grading = _("Pass mark: {points} of 100.", points=number(scheme.pass_mark, 2))
     if scheme.bonus:
-        rules.append(_("Extra credit: up to {points}.", points=number(scheme.bonus, 1)))
-    return list(zip(*columns, strict=True)), [" ".join(rules), *([str(syllabus.late)] if syllabus.late else [])]
+        grading += " " + _("Extra credit: up to {points}.", points=number(scheme.bonus, 1))
+    return [grading, str(syllabus.late)] if syllabus.late else [grading]

@@ -170,8 +170,9 @@ def test_an_unused_assignment_is_hidden_and_keeps_its_grades(course):
     assert [row["assignment"] for row in exported()] == ["second"]
     configure(course, 'c.ExportApp.plugin_class = "nbgrader.plugins.CsvExportPlugin"')
     assert [row["assignment"] for row in exported()] == ["second"]
-    write(course)
-    assert "5 of 10" in faultlab("progress")
+    write(course, "2026-02-01")
+    course.hand_in("bob", course.filled())
+    assert "2026-02-01 23:59 MSK" in (shown := faultlab("progress")) and "50 of 100" in shown and "bob" in shown
 
 
 def test_the_progress_page_shows_the_syllabus_before_any_grade(course):
