@@ -58,6 +58,11 @@ class Applied:
             self._save("due", wanted and str(wanted))
 
     @property
+    def is_affected(self) -> bool:
+        """Whether the file has a due date or a late policy for the assignment, or used to."""
+        return bool(self._record or self._rules())
+
+    @property
     def has_current_penalties(self) -> bool:
         """Whether penalties have been recalculated since the file's due date or late policy last changed."""
         return self._record.get("penalties") == self._rules()
@@ -88,6 +93,8 @@ def current_rows(
     outdated = set()
     for row in found:
         record = applied[row["assignment"]]
+        if not record.is_affected:
+            continue
         record.check(row["duedate"])
         was_late, due = row["late"], record.due(row["duedate"])
         late = row["timestamp"] - due - (row["extension"] or datetime.timedelta()) if due and row["timestamp"] else None

@@ -114,7 +114,7 @@ def _current_rows(course: Course, assignment: str | None, remarks: list[str]) ->
     stale += [
         old["assignment"]
         for old, new in zip(before, current, strict=True)
-        if old["duedate"] != new["duedate"] or (has_policy and (new["late"] or old["late_submission_penalty"]))
+        if old != new or (has_policy and (new["late"] or old["late_submission_penalty"]))
     ]
     if not stale:
         return before

@@ -189,11 +189,12 @@ def test_the_progress_page_shows_the_syllabus_before_any_grade(course):
     assert page.next_step() == "Next, get the assignment with `faultlab fetch counter`."
 
 
-def test_a_student_gets_links_to_feedback_and_no_staff_commands(course):
+def test_a_student_gets_links_to_feedback_and_no_staff_commands(course, tmp_path_factory):
     row = course.grades()["ann"] | {"feedback": [course.root / "work" / "counter" / "feedback" / "a b.html"]}
     write(course)
-    configure(course, 'c.Faultlab.role = "student"')
+    configure(course, f'c.Faultlab.role = "student"\nc.Exchange.root = "{tmp_path_factory.mktemp("exchange")}"')
     student = course.course()
+    student.exchange.mkdir()
     (course.root / "course.toml").rename(student.exchange / "course.toml")
     for state in (status.PENDING, status.OUTDATED):
         page = progress.of_one(student, [row | {"status": state}])
