@@ -56,7 +56,7 @@ def translated() -> dict[str, str]:
         "keepTheirs": _("Keep the saved grade"),
         "keepMine": _("Save mine instead"),
         "keyToggle": _("toggle"),
-        "keyPartial": _("partial credit"),
+        "keyPartial": _("add partial credit"),
         "keyMove": _("previous, next"),
         "keyReuse": _("reuse a comment"),
         "keyLeave": _("leave a field"),

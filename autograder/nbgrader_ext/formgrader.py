@@ -12,6 +12,7 @@ import jinja2
 from nbconvert.exporters import HTMLExporter
 from nbgrader.server_extensions.formgrader import handlers
 
+from autograder.nbgrader_ext import stale_edits
 from autograder.nbgrader_ext.markdown_html import markdown_to_html
 from autograder.submissions import sanitize
 from faultlab.i18n import speaking
@@ -41,7 +42,8 @@ class SubmissionPage(HTMLExporter):
 
     def from_notebook_node(self, nb: Any, resources: Any = None, **options: Any) -> Any:
         with speaking(sanitize.language_of(nb)):
-            return super().from_notebook_node(nb, resources, **options)
+            page, resources = super().from_notebook_node(nb, resources, **options)
+        return page.replace("</head>", f"{stale_edits.script()}</head>", 1), resources
 
 
 def escaping(init_settings: Callable[[Any, Any], None]) -> Callable[[Any, Any], None]:

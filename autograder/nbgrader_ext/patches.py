@@ -18,7 +18,9 @@ from typing import Any
 import nbgrader.apps
 from nbconvert.preprocessors import ExecutePreprocessor
 from nbconvert.writers import FilesWriter
+from nbgrader.api import Comment, Grade
 from nbgrader.converters import Autograde, base
+from nbgrader.server_extensions.formgrader.apihandlers import CommentHandler, GradeHandler
 from nbgrader.server_extensions.formgrader.formgrader import FormgradeExtension
 from nbgrader.validator import Validator
 from traitlets import import_item
@@ -26,6 +28,7 @@ from traitlets import import_item
 from autograder.logs import escape_record
 from autograder.nbgrader_ext import formgrader
 from autograder.nbgrader_ext.literal_paths import take_names_literally
+from autograder.nbgrader_ext.stale_edits import rejecting_stale
 from autograder.submissions import files as submission_files
 from autograder.submissions import sanitize
 from faultlab.atomic import atomic_write
@@ -42,6 +45,8 @@ def apply() -> None:
     for name in ("traitlets", *(app for app in dir(nbgrader.apps) if app.endswith("App"))):
         logging.getLogger(name).addFilter(escape_record)
     replace(Autograde, "start", _only_in_sandbox(Autograde.start))
+    replace(GradeHandler, "put", rejecting_stale(GradeHandler.put, Grade, "manual_score", "extra_credit"))
+    replace(CommentHandler, "put", rejecting_stale(CommentHandler.put, Comment, "manual_comment"))
     replace(Validator, "validate", _reporting_duplicates(Validator.validate))
     replace(FormgradeExtension, "init_tornado_settings", formgrader.escaping(FormgradeExtension.init_tornado_settings))
 

@@ -5,7 +5,9 @@
 {
   const COMMAND = "faultlab:grade-written-answers";
   const FOLDER = document.currentScript.src;
-  const config = JSON.parse(document.getElementById("jupyter-config-data").textContent).faultlabGrading;
+  const page = JSON.parse(document.getElementById("jupyter-config-data").textContent);
+  // Jupyter Notebook loads the same extensions, but it has no tabs to open the view in.
+  const config = !page.notebookPage && page.faultlabGrading;
   let sharedPackages;
 
   const load = async (name) => (await Object.values(sharedPackages[name])[0].get())();

@@ -1,0 +1,122 @@
+"""Grading written answers in a real JupyterLab, from the Launcher to the released feedback."""
+
+from __future__ import annotations
+
+import json
+import shutil
+from pathlib import Path
+
+import pytest
+from playwright.sync_api import Expect
+
+from autograder.manual_grading import handlers
+from autograder.workflow import instructor
+from autograder.workflow.course import Course
+
+ROOT = Path(__file__).resolve().parents[2]
+NAME = "3.2-resilience"
+QUESTION = {"assignment": NAME, "notebook": NAME, "name": "bulkhead-reasons"}
+ANSWER = "{student} used $L = \\lambda W$. <img src='missing.png' onerror='window.ran = true'> <b onclick=x>bold</b>"
+
+pytestmark = pytest.mark.sandbox
+expect = Expect()
+expect.set_options(timeout=120_000)
+
+
+@pytest.fixture
+def course(lab, monkeypatch):
+    """The shared Lab's folder as a course with two autograded submissions."""
+    monkeypatch.setenv("FAULTLAB_ROOT", str(lab.root))
+    for language in ("en", "ru"):
+        shutil.copytree(ROOT / "exercises" / language / NAME, lab.root / "exercises" / language / NAME)
+    made = Course(lab.root)
+    instructor.register(made, NAME)
+    lab.copy(ROOT / "solutions" / f"{NAME}.md", f"solutions/{NAME}.md")
+    for student in ("ann", "bob"):
+        path = lab.root / lab.copy(made.originals(NAME)[0], f"grading/submitted/{student}/{NAME}/{NAME}.ipynb")
+        notebook = json.loads(path.read_bytes())
+        (cell,) = (
+            c for c in notebook["cells"] if c["metadata"].get("nbgrader", {}).get("grade_id") == QUESTION["name"]
+        )
+        cell["source"] = ANSWER.format(student=student)
+        path.write_text(json.dumps(notebook))
+        instructor.autograde(made, NAME, student)
+    yield made
+    for folder in ("exercises", "solutions"):
+        shutil.rmtree(lab.root / folder)
+
+
+def test_grading_by_keyboard_beside_another_grader_and_formgrader(course, lab, desk, browser, screenshots):
+    def stored(student):
+        return handlers.respond(course.root, "open", {**QUESTION, "student": student, "view": "test"}, "Kim")[1]
+
+    def press(*keys):
+        for key in keys:
+            desk.keyboard.press(key)
+
+    api = f"{lab.url}/faultlab/grading/overview"
+    anonymous = browser.new_context()
+    assert anonymous.request.post(api, data={}).status == 403
+    anonymous.close()
+    assert desk.request.post(api, data={}).status == 403  # logged in, but without the XSRF token
+
+    desk.set_viewport_size({"width": 1366, "height": 680})
+    desk.locator(".jp-LauncherCard", has_text="Grade Written Answers").click()
+    view = desk.locator(".fg")
+    answer, status, alert = view.locator(".fg-answer"), view.locator(".fg-status"), view.get_by_role("alert")
+    expect(answer).to_contain_text("ann used")
+    expect(answer.locator("mjx-container")).to_have_count(1)
+    expect(answer.locator("img, b")).to_have_count(0)
+    expect(view.locator(".fg-reference")).to_contain_text("I partitioned all four.")
+
+    # Keys that are typed ahead apply to the answer that they were meant for.
+    press("1", "Shift+Digit2", "c")
+    desk.keyboard.type("Add 20% headroom.")
+    view.get_by_text("Save for reuse").click()
+    press("n", "3", "d")
+    expect(view.locator("textarea")).to_have_value("Add 20% headroom.")
+    expect(view.locator(".fg-score")).to_have_value("2")
+    expect(status).to_have_text("Saved")
+    expect(view).to_contain_text("2 of 2 graded")
+    assert stored("ann")["grade"] == {"score": 4, "earned": [3, 1, 0, 0], "comment": "Add 20% headroom."}
+    assert stored("bob")["grade"] == {"score": 2, "earned": [0, 0, 2, 0], "comment": "Add 20% headroom."}
+
+    # A failed save blocks navigation. Meanwhile, someone grades the same answer in Formgrader.
+    link = view.get_by_text("Open in Formgrader").get_attribute("href")
+    desk.route("**/faultlab/grading/*", lambda route: route.abort())
+    press("4", "ArrowRight")
+    expect(status).to_have_text("Not saved")
+    formgrader = desk.context.new_page()
+    formgrader.goto(link)
+    score = formgrader.locator(f"input.score#{QUESTION['name']}")
+
+    def enter(points):
+        score.fill(points)
+        with formgrader.expect_response(lambda response: response.request.method == "PUT"):
+            score.press("Tab")
+
+    expect(score).to_have_value("2")
+    enter("9")
+    desk.unroute("**/faultlab/grading/*")
+    desk.bring_to_front()
+    view.press("ArrowRight")
+    expect(alert).to_contain_text("Saved grade: 9")
+    expect(alert).to_contain_text("Your grade: 4")
+    expect(answer).to_contain_text("bob used")
+    desk.screenshot(path=screenshots / "manual-grading-conflict.png")
+    view.get_by_text("Save mine instead").click()
+    expect(status).to_have_text("Saved")
+
+    # Now Formgrader's page is the stale one. Playwright dismisses its question, which keeps the saved score.
+    formgrader.bring_to_front()
+    enter("1")
+    expect(score).to_have_value("4")
+    formgrader.close()
+    assert stored("bob")["grade"]["score"] == 4
+
+    view.get_by_text("Release feedback").click()
+    expect(view).to_contain_text(f"bob/{NAME}/{NAME}.html")
+    page = (course.grading / "feedback" / "bob" / NAME / f"{NAME}.html").read_text(encoding="utf-8")
+    assert "✓ 2/2 What the isolation costs" in page
+    desk.evaluate("() => jupyterapp.shell.currentWidget.close()")
+    expect(view).to_have_count(0)

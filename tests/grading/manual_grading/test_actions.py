@@ -1,0 +1,239 @@
+"""The grading view's API, on a real gradebook with three autograded submissions."""
+
+import json
+import logging
+import shutil
+import threading
+from concurrent.futures import ThreadPoolExecutor
+from types import SimpleNamespace
+
+import pytest
+from nbformat.v4 import new_code_cell, new_markdown_cell
+
+from autograder.grades import enrollment
+from autograder.manual_grading import handlers, scores, shared
+from autograder.workflow import grading_state, instructor
+
+pytestmark = pytest.mark.sandbox
+
+QUESTION = {"assignment": "counter", "notebook": "counter", "name": "why"}
+RUBRICS = {
+    "en": "### Limits (5 points)\n\n| What | Points |\n|-|-|\n| The reason | 3 |\n| The cost | 2 |",
+    "ru": "### Пределы (5 баллов)\n\n| Что | Баллы |\n|-|-|\n| Причина | 3 |\n| Цена | 2 |",
+}
+
+
+def with_rubric(notebook):
+    notebook.cells.insert(5, new_markdown_cell(RUBRICS[notebook.metadata.faultlab.language], id="rubric"))
+    return notebook
+
+
+def submit(tiny, student, notebook):
+    tiny.write(tiny.root / "grading" / "submitted" / student / "counter" / "counter.ipynb", with_rubric(notebook))
+    instructor.autograde(tiny.course(), "counter", student)
+
+
+@pytest.fixture(scope="module")
+def autograded(tiny):
+    for language in RUBRICS:
+        path = tiny.root / "exercises" / language / "counter" / "counter.ipynb"
+        tiny.write(path, with_rubric(tiny.assignment(language)))
+    instructor.register(tiny.course(), "counter")
+    for student, language in (("ann", "en"), ("bob", "ru"), ("cat", "en")):
+        submit(tiny, student, tiny.filled(language=language))
+    return shutil.copytree(tiny.root / "grading", tiny.root / "snapshot")
+
+
+@pytest.fixture(autouse=True)
+def fresh(tiny, autograded):
+    shutil.rmtree(tiny.root / "grading")
+    shutil.copytree(autograded, tiny.root / "grading")
+
+
+@pytest.fixture
+def ask(tiny):
+    def request(action, expected=200, view="one", **body):
+        code, result = handlers.respond(tiny.root, action, {**QUESTION, "view": view, **body}, f"grader {view}")
+        assert expected in (code, None), result
+        return json.loads(json.dumps(result))
+
+    return request
+
+
+@pytest.fixture
+def save(ask):
+    def request(opened, score, expected=200, earned=None, comment=""):
+        grade = {"score": score, "earned": earned, "comment": comment}
+        return ask("save", expected, student=opened["student"], version=opened["version"], grade=grade)
+
+    return request
+
+
+@pytest.fixture(params=["sqlite", pytest.param("postgresql", marks=pytest.mark.slow)])
+def database(request, tiny):
+    if request.param == "sqlite":
+        yield
+        return
+    from faultlab.live.postgres.lab import FIRST, PostgresLab
+
+    with PostgresLab(payments=1) as lab:
+        server = lab.server(FIRST)
+        instructor.move_gradebook(
+            tiny.course(), f"postgresql://postgres@/postgres?host={server.room}&port={server.port}"
+        )
+        yield
+
+
+def states(opened):
+    return {student["name"]: student["state"] for student in opened["students"]}
+
+
+def test_a_grade_reaches_the_gradebook_and_the_feedback_in_the_students_language(tiny, ask, save):
+    course = tiny.course()
+    instructor.give_feedback(course, "counter", "bob")
+    opened = ask("open", student="bob")
+    assert "Because memory ends." in opened["answer"]["cells"] and "Counter" in opened["answer"]["code"]
+    save(opened, 4, earned=[3, 1], comment="Almost.")
+    assert ask("open", student="bob")["grade"] == {"score": 4, "earned": [3, 1], "comment": "Almost."}
+    assert (tiny.grades()["bob"]["score"], tiny.grades()["bob"]["status"]) == (9, "graded")
+    assert grading_state.needs_feedback(course, "counter", "bob")
+    instructor.give_feedback(course, "counter", "bob")
+    assert "Almost.\n\n✓ 3/3 Причина\n◐ 1/2 Цена" in tiny.page("bob")
+    assert ask("overview")["assignments"][0]["questions"] == [{**QUESTION, "title": "Limits", "done": 1, "total": 3}]
+    save(ask("open", student="bob"), None)
+    assert tiny.grades()["bob"]["status"] == "manual grading pending"
+
+
+def test_exactly_one_of_several_simultaneous_saves_wins(tiny, database, ask, save):
+    opened, barrier = ask("open", student="ann"), threading.Barrier(4)
+
+    def attempt(score):
+        barrier.wait()
+        return save(opened, score, expected=None, comment=str(score))
+
+    with ThreadPoolExecutor(4) as pool:
+        results = list(pool.map(attempt, range(4)))
+    (winner,) = (score for score, result in enumerate(results) if "version" in result)
+    assert [r["conflict"]["grade"]["score"] for r in results if "version" not in r] == [winner] * 3
+    # Repeating a save whose response was lost isn't a conflict.
+    assert save(opened, winner, comment=str(winner)) == results[winner]
+    with tiny.course().api.gradebook as gradebook:
+        grade = gradebook.find_grade("why", "counter", "counter", "ann")
+        assert grade.manual_score == winner
+        grade.manual_score = 4.5  # as Formgrader does
+        gradebook.db.commit()
+    assert save(opened | results[winner], 5, expected=409)["conflict"]["grade"]["score"] == 4.5
+
+
+def test_next_ungraded_gives_each_grader_a_different_answer(ask, save, monkeypatch):
+    with ThreadPoolExecutor(3) as pool:
+        opened = list(pool.map(lambda view: ask("open", view=view, advance=True), "abc"))
+    assert sorted(one["student"] for one in opened) == ["ann", "bob", "cat"]
+    save(opened[0], 5)
+    again = {"view": "a", "student": opened[0]["student"], "advance": True}
+    assert ask("open", **again)["student"] == opened[0]["student"]
+    ask("leave", view="b")
+    assert ask("open", **again)["student"] == opened[1]["student"]
+    monkeypatch.setattr(shared, "LEASE_S", -1)
+    ask("open", view="c", student=opened[2]["student"])
+    assert ask("open", view="d", advance=True)["student"] == opened[2]["student"]
+
+
+def test_regrading_keeps_a_score_and_flags_it_only_if_the_answer_changed(tiny, ask, save):
+    save(ask("open", student="ann"), 3, earned=[3, 0])
+    before = ask("open", student="ann")
+    submit(tiny, "ann", tiny.filled(tiny.WRONG))
+    assert ask("open", student="ann")["version"] == before["version"]
+    submit(tiny, "ann", tiny.filled(why="A new answer."))
+    assert "A new answer." in save(before, 5, expected=409)["conflict"]["answer"]["cells"]
+    after = ask("open", student="ann")
+    assert (states(after)["ann"], after["grade"]) == ("changed", before["grade"])
+    assert save(after, 3, earned=[3, 0])["state"] == "graded"
+
+
+def test_a_save_that_races_with_autograding_is_refused_or_flagged(tiny, ask, save, monkeypatch):
+    opened, write = ask("open", student="ann"), scores.write
+
+    def write_as_autograding_starts(connection, entry):
+        write(connection, entry)
+        (tiny.root / "grading/autograded/ann/counter/counter.ipynb").unlink()
+
+    monkeypatch.setattr(scores, "write", write_as_autograding_starts)
+    saved = save(opened, 5)
+    assert states(ask("open", student="bob"))["ann"] == "changed"
+    assert "being autograded" in save(opened | saved, 1, expected=400)["message"]
+    assert "being autograded" in ask("open", student="ann")["unavailable"]
+
+
+def test_misplaced_answers_and_added_code_are_shown(tiny, ask):
+    notebook = tiny.filled(why=tiny.WRITTEN)
+    notebook.cells += [new_markdown_cell("My answer is down here."), new_code_cell("print('bonus', 6 * 7)")]
+    submit(tiny, "ann", notebook)
+    submit(tiny, "bob", tiny.filled(why=tiny.WRITTEN))
+    opened = ask("open", student="ann")
+    assert states(opened) == {"ann": "ungraded", "bob": "blank", "cat": "ungraded"}
+    assert "My answer is down here." in opened["answer"]["nearby"] and "bonus 42" in opened["answer"]["nearby"]
+    assert "may contain your answer" in opened["answer"]["notes"][0]
+
+
+def test_a_team_is_graded_once_and_dropped_students_are_skipped(tiny, ask, save):
+    team = enrollment.Team("pair", ["ann", "bob"], from_lms=True)
+    enrollment.Enrollment(dropped=["CAT"], recorded={"counter": [team]}).write(tiny.root / "grading")
+    opened = ask("open", advance=True)
+    assert states(opened) == {"ann, bob": "ungraded"}
+    save(opened, 4)
+    enrollment.Enrollment().write(tiny.root / "grading")
+    assert [ask("open", student=s)["grade"]["score"] for s in ("ann", "bob", "cat")] == [4, 4, None]
+
+
+def test_reusable_comments_are_shared(ask):
+    for text in ("Show the math.", "Name the cost.", "Show the math.", " "):
+        ask("comments", add=text)
+    assert ask("open", view="two")["comments"] == ["Show the math.", "Name the cost."]
+    assert ask("comments", view="two", remove="Show the math.") == {"comments": ["Name the cost."]}
+
+
+@pytest.mark.parametrize(
+    "bad",
+    [
+        *({"score": score} for score in (-1, 5.5, "3", True, float("nan"))),
+        *({"earned": earned} for earned in ([3], [4, 0], "32", [None, 1])),
+        *({"comment": comment} for comment in (7, "x" * 20_001)),
+    ],
+)
+def test_an_invalid_grade_is_refused(ask, save, bad):
+    opened = ask("open", student="ann")
+    assert "\n" not in save(opened, **{"score": 1, **bad}, expected=400)["message"]
+    assert ask("open", student="ann")["version"] == opened["version"]
+
+
+def test_unknown_names_are_refused(ask):
+    for names in ({"assignment": "../counter"}, {"name": "limit"}, {"student": "../ann"}):
+        assert ask("open", 400, **names)["message"]
+    assert "Unknown assignment" in ask("feedback", 400, assignment="--help")["message"]
+
+
+def test_nothing_is_revealed_before_the_work_is_submitted_and_autograded(tiny, ask):
+    shutil.rmtree(tiny.root / "grading")
+    assert ask("overview") == {"assignments": []}
+    tiny.hand_in("ann", tiny.filled())
+    assert ask("overview") == {"assignments": [{"name": "counter", "waiting": 1, "questions": []}]}
+    assert ask("question", 400) == {"message": "Submit and grade counter first."}
+
+
+def test_the_extension_is_inert_for_students_and_outside_a_course(tiny_class, tmp_path, monkeypatch):
+    def routes(folder):
+        added = []
+        web_app = SimpleNamespace(settings={}, add_handlers=lambda _host, rules: added.extend(rules))
+        handlers.install(SimpleNamespace(root_dir=folder, base_url="/x/", web_app=web_app, log=logging.getLogger()))
+        assert bool(web_app.settings) == bool(added)
+        return added
+
+    monkeypatch.delenv("FAULTLAB_ROOT")
+    root = tiny_class(tmp_path / "student").root
+    (root / "nbgrader_config.py").unlink()
+    assert routes(root) and not routes(tmp_path)
+    settings = f"c.Exchange.root = {str(tmp_path / 'exchange')!r}\nc.Faultlab.role = 'student'"
+    (root / "nbgrader_config.py").write_text(settings)
+    assert not routes(root)
+    assert handlers.respond(root, "overview", {}, "ann")[0] == 400
