@@ -45,7 +45,7 @@ from faultlab.checks.judging import register
 
 @register("double.works", title="Doubles a number", examples=[[2]])
 def works(t, case):
-    t.equal(t.new(case[0]), 2 * case[0], "The result")
+    t.equal(t.call(t.objects[0], "", case[0]), 2 * case[0], "The result")
 """
 
 
