@@ -1,4 +1,4 @@
-"""The database behind nbgrader's gradebook: how it is opened quickly, and how it moves to another one."""
+"""The database behind nbgrader's gradebook: how it is opened quickly, moved to another one, and archived."""
 
 from __future__ import annotations
 
@@ -109,6 +109,23 @@ def move(source: str, target: str, grading: Path, course_id: str) -> None:
     if source == default_url:
         _retire_file(target, grading, course_id)
     (grading / MOVE_RECORD).unlink(missing_ok=True)
+
+
+def archive(url: str, path: Path, marker: str) -> None:
+    """Copy the gradebook to a SQLite file, then remove its students, grades, and due dates. Assignments stay.
+
+    Other writers wait in the meantime, so no grade falls between the two. `marker` is committed with the removal, which
+    keeps a repeated call from overwriting the copy with the emptied gradebook."""
+    tables = Base.metadata.tables
+    with _transaction(url) as live:
+        if live.execute(tables["course"].select().where(tables["course"].c.id == marker)).first():
+            return
+        with atomic_path(path) as temporary, _transaction(f"sqlite:///{temporary}") as copy:
+            _copy(live, copy)
+        for name in ("grade", "comment", "submitted_notebook", "submitted_assignment", "student"):
+            live.execute(tables[name].delete())
+        live.execute(tables["assignment"].update().values(duedate=None))
+        live.execute(tables["course"].insert().values(id=marker))
 
 
 def _retire_file(current: str, grading: Path, course_id: str) -> None:

@@ -1,0 +1,243 @@
+"""Starting a new term. The old one moves to `grading/terms/<name>/`, which is a course folder of its own.
+
+Each step is safe to repeat, and `grading/.new-term.json` lists the finished ones, so an interrupted run resumes. The
+gradebook is emptied in place, because a running Formgrader keeps using it.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import re
+import shutil
+import tomllib
+import uuid
+from collections.abc import Callable
+from itertools import count
+from pathlib import Path
+from typing import Any
+
+from autograder.grades import syllabus
+from autograder.grades.gradebook import ADDRESS
+from autograder.nbgrader_ext import publishing
+from autograder.submissions import versions
+from autograder.workflow import grading_state, instructor
+from autograder.workflow.course import NAME, Course, CourseError
+from faultlab.atomic import atomic_folder, atomic_write
+from faultlab.i18n import N_, _
+
+TERMS, JOURNAL = "terms", ".new-term.json"
+# The archive gets a copy of these, and the new term keeps them.
+MATERIAL = (
+    *("course.toml", "nbgrader_config.py", "exercises", "solutions", "checks", "build/source", ".faultlab-builds.json"),
+    "grading/comments",
+)
+# A student controls what's inside a submission, including how deeply its folders nest.
+DEPTH_MAX = 100
+ARCHIVE_CONFIG = """
+
+# This is an archived term, so it must never use the current term's gradebook or exchange.
+import os
+
+archive = os.path.dirname(os.path.abspath(__file__))
+load_subconfig("term_config.json", path=archive)
+c.CourseDirectory.course_id = {course_id!r}
+c.CourseDirectory.db_url = "sqlite:///" + os.path.join(archive, "grading", "gradebook.db")
+c.Exchange.root = os.path.join(archive, "grading", "exchange")
+c.Exchange.cache = os.path.join(archive, "grading", "cache")
+c.Exchange.assignment_dir = os.path.join(archive, "work")
+if os.path.isdir(os.path.join(archive, "private-checks")):
+    c.JudgeExecute.private_dir = os.path.join(archive, "private-checks")
+"""
+DATE_KEY = r"""["']?(?:release|due)["']?[ \t]*="""
+DATE_LINE = re.compile(rf"^[ \t]*(?:[^#=\[\n]+\.[ \t]*)?{DATE_KEY}", re.MULTILINE)
+# In an inline table, with one of the commas around it.
+INLINE_DATE = re.compile(rf",[ \t]*{DATE_KEY}[^,}}\n]*|(?<=\{{)(?:[ \t]*{DATE_KEY}[^,}}\n]*,?)+")
+
+
+def archives(course: Course) -> dict[str, Path]:
+    """Return the archived terms' folders by name."""
+    return {path.name: path for path in sorted((course.grading / TERMS).glob("[!.]*")) if path.is_dir()}
+
+
+def require_finished(course: Course) -> None:
+    """Raise CourseError if the course is halfway between two terms."""
+    if journal := _journal(course):
+        text = N_("Starting the new term was interrupted. Run `faultlab new-term {name}` to finish.")
+        raise CourseError(_(text, name=journal["name"]))
+
+
+def start(course: Course, name: str) -> list[str]:
+    """Archive the current term as `name` and return notes for the instructor. The caller holds the grading lock."""
+    journal = _journal(course)
+    if journal.get("name") != name:
+        _check(course, name)
+        _collect_shared(course)
+        journal = {"name": name, "id": uuid.uuid4().hex, "done": {}}
+        atomic_write(course.grading / JOURNAL, json.dumps(journal))
+    archive = course.grading / TERMS / name
+    # The dates go before the exchange, or a scheduled release could refill it. The gradebook goes after the
+    # submissions, so that Formgrader can't grade them back into it, and the last step catches its late writes.
+    steps: dict[str, Callable[[], str | None]] = {
+        "material": lambda: _copy_material(course, archive),
+        "dates": lambda: _remove_dates(course),
+        "exchange": lambda: _move_exchange(course, archive),
+        "files": lambda: _move_files(course, archive),
+        "gradebook": lambda: _move_gradebook(course, archive, journal["id"]),
+        "remaining files": lambda: _move_files(course, archive),
+    }
+    for step, run in steps.items():
+        if step not in journal["done"]:
+            journal["done"][step] = run()
+            atomic_write(course.grading / JOURNAL, json.dumps(journal))
+    (course.grading / JOURNAL).unlink()
+    return [note for note in journal["done"].values() if note]
+
+
+def _journal(course: Course) -> dict[str, Any]:
+    path = course.grading / JOURNAL
+    try:
+        return dict(json.loads(path.read_bytes()))
+    except FileNotFoundError:
+        return {}
+    except (ValueError, TypeError) as error:
+        raise CourseError(_("{path} is corrupted. Restore it from your latest backup.", path=path)) from error
+
+
+def _check(course: Course, name: str) -> None:
+    """Find what would stop the run before anything has changed."""
+    require_finished(course)
+    if not NAME.fullmatch(name) or len(name) > 100:
+        text = N_("Invalid term name {name!r}. Use ASCII letters, digits, and hyphens, as in 2026-fall.")
+        raise CourseError(_(text, name=name[:100]))
+    for path in (course.grading / TERMS / name, course.exchange / f".{TERMS}" / name):
+        if os.path.lexists(path):
+            raise CourseError(_("{path} already exists. Choose another name for this term.", path=course.shown(path)))
+    grading_state.rows(course)
+    if (path := course.root / syllabus.FILE).exists():
+        course.syllabus  # noqa: B018 (reports a mistake in the file)
+        without_dates(path.read_text(encoding="utf-8-sig"))
+
+
+def _collect_shared(course: Course) -> None:
+    """A copy of the exchange can't prove who submitted what and when, so the archive never collects from it."""
+    for assignment in course.assignments() if course.role == "staff" else ():
+        if versions.in_exchange(course.exchange / "inbound", assignment):
+            instructor.register(course, assignment)
+            instructor.collect(course, assignment)
+
+
+def _copy_material(course: Course, archive: Path) -> None:
+    if archive.exists():
+        return
+    private = course.config.JudgeExecute.get("private_dir")
+    sources = {name: course.root / name for name in MATERIAL} | ({"private-checks": Path(private)} if private else {})
+    # Under its own name, this file would override the archive's paths.
+    sources["term_config.json"] = course.root / "nbgrader_config.json"
+    with atomic_folder(archive) as folder:
+        (folder / "grading" / "exchange").mkdir(parents=True)
+        for name, source in sources.items():
+            if source.is_file():
+                shutil.copy2(source, folder / name)
+            elif source.is_dir() and not archive.resolve().is_relative_to(source.resolve()):
+                shutil.copytree(source, folder / name, ignore_dangling_symlinks=True)
+        with (folder / "nbgrader_config.py").open("a", encoding="utf-8") as file:
+            file.write(ARCHIVE_CONFIG.format(course_id=course.exchange.name))
+
+
+def _remove_dates(course: Course) -> str | None:
+    path = course.root / syllabus.FILE
+    if not path.exists():
+        return None
+    before = path.read_text(encoding="utf-8-sig")
+    if (after := without_dates(before)) == before:
+        return None
+    atomic_write(path.resolve(), after)
+    return _("Commented out the release and due dates in course.toml. Enter this term's dates there.")
+
+
+def without_dates(text: str) -> str:
+    """Return a `course.toml` that has no release or due dates, but the same comments and other settings."""
+
+    def settings(table: dict[str, Any]) -> dict[str, Any]:
+        assignments = {name: found for name, found in table.pop("assignments", {}).items() if found}
+        return table | {"assignments": assignments}
+
+    expected = tomllib.loads(text)
+    for table in expected.get("assignments", {}).values():
+        for key in ("release", "due"):
+            table.pop(key, None)
+    result = INLINE_DATE.sub("", DATE_LINE.sub(r"# \g<0>", text))
+    with contextlib.suppress(tomllib.TOMLDecodeError):
+        if settings(tomllib.loads(result)) == settings(expected):
+            return result
+    raise CourseError(_("Can't remove the old dates from course.toml. Put each date on its own line and try again."))
+
+
+def _move_exchange(course: Course, archive: Path) -> str | None:
+    """On a shared exchange, students own their submissions, so staff can hide and copy them but not delete them."""
+    exchange, is_private = course.exchange, course.role == "solo"
+    target = archive / "grading" / (f"exchange/{exchange.name}" if is_private else "shared-exchange")
+    if not exchange.is_dir():
+        return None
+    hidden = exchange / f".{TERMS}" / archive.name
+    if not target.exists():
+        if not hidden.parent.exists():
+            hidden.parent.mkdir(0o700)
+            hidden.parent.chmod(0o2770 if course.config.CourseDirectory.get("groupshared") else 0o700)
+        hidden.mkdir(exist_ok=True)
+        for path in exchange.iterdir():
+            if path != hidden.parent:
+                _move(path, hidden / path.name)
+    is_complete = True
+    if not target.exists() and is_private:
+        with contextlib.suppress(OSError):  # it's on another file system
+            hidden.rename(target)
+            hidden.parent.rmdir()
+    if not target.exists():
+        with atomic_folder(target) as folder:
+            try:
+                shutil.copytree(hidden, folder, symlinks=True, ignore=_too_deep)
+            except shutil.Error:
+                is_complete = False
+    old = hidden if hidden.exists() else target
+    for name in ("inbound", "outbound", "feedback"):
+        if (old / name).is_dir():
+            (exchange / name).mkdir(exist_ok=True)
+            with contextlib.suppress(OSError, AttributeError):  # Windows has no chown
+                os.chown(exchange / name, -1, (old / name).stat().st_gid)
+            shutil.copystat(old / name, exchange / name)
+    publishing.mark_term_start(exchange)
+    if not is_complete:
+        return _("Some files in the exchange couldn't be copied to the archive. They're still in {path}.", path=hidden)
+    if hidden.exists():
+        return _(
+            "The archive has a copy of the exchange. The originals are in {path}, closed to students.", path=hidden
+        )
+    return None
+
+
+def _too_deep(folder: str, names: list[str]) -> list[str]:
+    return names if folder.count(os.sep) > DEPTH_MAX else []
+
+
+def _move_files(course: Course, archive: Path) -> None:
+    kept = {TERMS, JOURNAL, ADDRESS, ".lock", "exchange", *(name.removeprefix("grading/") for name in MATERIAL)}
+    for path in course.grading.iterdir():
+        in_use = any(Path(os.path.abspath(p)).is_relative_to(path) for p in (course.exchange, course.database))
+        if path.name not in kept and not in_use and not path.name.startswith(f"{course.database.name}-"):
+            # With the gradebook elsewhere, a leftover file of this name mustn't take the place of its copy.
+            _move(path, archive / "grading" / (f"unused-{path.name}" if path == course.gradebook else path.name))
+
+
+def _move(source: Path, target: Path) -> None:
+    """Never overwrites: another process may have recreated `source` since an earlier attempt moved it."""
+    names = (target.with_name(f"{target.name}-{n}") if n > 1 else target for n in count(1))
+    source.rename(next(name for name in names if not os.path.lexists(name)))
+
+
+def _move_gradebook(course: Course, archive: Path, run_id: str) -> None:
+    from autograder.nbgrader_ext import database
+
+    database.archive(course.config.CourseDirectory.db_url, archive / "grading" / "gradebook.db", f"archived-{run_id}")
