@@ -10,6 +10,7 @@ import click
 
 from autograder import errors
 from autograder.cli.help_pages import TranslatedCommand
+from autograder.grades.enrollment import EnrollmentError
 from autograder.grades.syllabus import SyllabusError
 from autograder.workflow.course import Course, CourseError
 from faultlab.console import escape_controls
@@ -50,7 +51,7 @@ def handle_errors(function: Callable[..., Any]) -> Callable[..., Any]:
 
 def describe_error(error: Exception) -> str:
     """Return a one-line message for an error. If the error is unexpected, also log its traceback."""
-    if isinstance(error, CourseError | SyllabusError):
+    if isinstance(error, CourseError | EnrollmentError | SyllabusError):
         return str(error)
     try:
         course = Course()

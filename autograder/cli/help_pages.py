@@ -59,6 +59,13 @@ EXAMPLES = {
     "export": [
         (N_("Export all grades"), "export grades.csv"),
         (N_("Export final course grades for Moodle"), "export --block --for moodle"),
+        (N_("Export feedback files for Moodle"), "export --feedback --assignment 3.2-resilience"),
+    ],
+    "drop": [(N_("Drop a student"), "drop ann"), (N_("Bring the student back"), "drop --undo ann")],
+    "new-term": [(N_("Archive the fall term and start the next one"), "new-term 2026-fall")],
+    "archive": [
+        (N_("Export the fall term's grades"), "archive 2026-fall export fall.csv"),
+        (N_("Regrade a submission from that term"), "archive 2026-fall grade 3.2-resilience --student ann --again"),
     ],
     "setup-hub": [
         (N_("Set up a class server"), "setup-hub --staff prof --students students.txt"),

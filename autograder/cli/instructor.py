@@ -8,12 +8,18 @@ from pathlib import Path
 import click
 
 from autograder.cli.common import assignment_argument, command, echo, student_filter
-from autograder.workflow import grading_state, instructor, learner, sources
+from autograder.grades import enrollment, status
+from autograder.submissions.student_ids import key
+from autograder.workflow import enrolled, grading_state, instructor, learner, sources, teams, terms
 from autograder.workflow.course import Course, CourseError
 from faultlab.i18n import N_, _
 
 JOBS = N_("Number of submissions to grade in parallel (default: one per CPU core).")
 NAMES_SHOWN_MAX = 20
+WRITTEN_ANSWERS = N_(
+    "To score the written answers against the rubric and the model answer, open Nbgrader > Grade Written Answers in "
+    "JupyterLab."
+)
 UNSAFE = N_(
     "Allow grading without a sandbox if none is available. Submitted code can then read and modify your "
     "files, including the gradebook."
@@ -75,6 +81,7 @@ def grade(
         )
     options = {"seeds": seeds, "private_dir": private, "unsafe_no_sandbox": unsafe_no_sandbox or None}
     course = _lock(Course(options={"JudgeExecute": options}))
+    _require_enrolled(course, student)
     if assignment not in sources.names(course):
         course.released(assignment)
     if db and instructor.move_gradebook(course, db):
@@ -114,6 +121,10 @@ def grade(
         run.grade(students, again, whole_class=student is None)
     except KeyboardInterrupt:
         raise CourseError(_("Interrupted. The grades so far are saved; run the same command to resume.")) from None
+    if course.role == "solo" and run.done:
+        rows = (row for row in grading_state.rows(course) if row["assignment"] == assignment)
+        if any(row["status"] == status.PENDING for row in rows):
+            echo(_(WRITTEN_ANSWERS))
     _summarize(course, assignment, sorted(run.done), sorted([*run.failed, *map(repr, blocked)]))
 
 
@@ -126,7 +137,12 @@ def grade(
 @assignment_argument
 @student_filter
 def feedback(assignment: str, student: str | None) -> None:
-    course = _lock(Course())
+    course = Course()
+    if course.role == "student":
+        for line in enrolled.feedback_lines(course, assignment):
+            echo(line)
+        return
+    _require_enrolled(_lock(course), student)
     students = instructor.select_graded(course, assignment, student)
     failed = []
     for one, result in instructor.regenerate_feedback(course, assignment, students):
@@ -166,7 +182,14 @@ def deadline(assignment: str, due: str | None, extend: str | None, students: tup
     if due is not None:
         deadlines.set_due(course, assignment, due)
     if extension is not None:
-        deadlines.extend(course, assignment, [grading_state.student_id(course, one) for one in students], extension)
+        named = [grading_state.student_id(course, one) for one in students]
+        for one in named:
+            _require_enrolled(course, one)
+        # A team has one submission, so it has one deadline.
+        others = {mate for one in named for mate in enrollment.teammates(course.grading, assignment, one)} - {*named}
+        deadlines.extend(course, assignment, [*named, *others], extension)
+        if others:
+            echo(_("This also applies to their teammates: {names}.", names=", ".join(sorted(others))))
     if due is not None or students:
         for pages in instructor.apply_deadline(course, assignment):
             echo(" ".join(map(course.shown, pages)))
@@ -186,6 +209,7 @@ def overview(assignment: str) -> None:
     from autograder.reports.overview.page import write_overview
 
     course = Course()
+    course.require_staff()
     echo(course.shown(write_overview(course, assignment)))
 
 
@@ -204,11 +228,25 @@ def overview(assignment: str) -> None:
     help=N_("Format the file for Moodle, Canvas, or a spreadsheet (csv)."),
 )
 @click.option("--assignment", help=N_("Include only this assignment."))
-def export(path: Path | None, block: bool, target: str | None, assignment: str | None) -> None:
+@click.option(
+    "--feedback",
+    "pages",
+    is_flag=True,
+    help=N_("Export the feedback pages as a zip file for Moodle. Requires --assignment."),
+)
+def export(path: Path | None, block: bool, target: str | None, assignment: str | None, pages: bool = False) -> None:
     from autograder.lms.exporting import export_grades
+    from autograder.lms.feedback_zip import export_feedback
 
     course = Course()
-    written, remarks = export_grades(course, path, target, assignment, block)
+    course.require_staff()
+    terms.require_finished(course)
+    if not pages:
+        written, remarks = export_grades(course, path, target, assignment, block)
+    elif assignment and not block and target in (None, "moodle"):
+        written, remarks = export_feedback(_lock(course), assignment, path)
+    else:
+        raise CourseError(_("--feedback exports one assignment for Moodle, as in `--feedback --assignment NAME`."))
     echo(str(path or course.shown(written)))
     for remark in remarks:
         echo(remark, err=True)
@@ -222,7 +260,9 @@ def export(path: Path | None, block: bool, target: str | None, assignment: str |
 def import_(source: Path | None, roster: Path | None, assignment: str | None, student: str | None) -> None:
     from autograder.lms.importing import import_work
 
-    done = import_work(Course(), source, roster, assignment, student, _announce_wait)
+    course = Course()
+    course.require_staff()
+    done = import_work(course, source, roster, assignment, student, _announce_wait)
     for line in done.told:
         echo(line)
     for line in done.left:
@@ -236,8 +276,16 @@ def _announce_wait() -> None:
 
 def _lock(course: Course) -> Course:
     """Take the grading lock, hold it until the command ends, and return the course."""
+    course.require_staff()
     click.get_current_context().with_resource(instructor.lock(course, _announce_wait))
+    terms.require_finished(course)
     return course
+
+
+def _require_enrolled(course: Course, student: str | None) -> None:
+    if student and key(student) in enrollment.dropped(course.grading):
+        text = N_("{student} has been dropped. To bring them back, run `faultlab drop --undo {student}`.")
+        raise CourseError(_(text, student=student))
 
 
 def _summarize(course: Course, assignment: str, students: list[str], failed: list[str]) -> None:
@@ -248,7 +296,11 @@ def _summarize(course: Course, assignment: str, students: list[str], failed: lis
         )
         echo(_(text, names=", ".join(misplaced)), err=True)
     undeliverable = [
-        s for s in students if s not in failed and not grading_state.came_by_exchange(course, assignment, s)
+        s
+        for s in students
+        if s not in failed
+        and not grading_state.came_by_exchange(course, assignment, s)
+        and not teams.can_deliver(course, assignment, s)
     ]
     if undeliverable:
         names = ", ".join(undeliverable[:NAMES_SHOWN_MAX])

@@ -1,7 +1,122 @@
-"""Managing the class: terms, dropped students, and teams."""
+"""Managing the class: terms and dropped students."""
 
 from __future__ import annotations
 
+import os
+
 import click
 
-COMMANDS: list[click.Command] = []
+from autograder.cli.common import command, echo
+from autograder.cli.instructor import _announce_wait, _lock
+from autograder.grades.enrollment import Enrollment
+from autograder.submissions import files as submission_files
+from autograder.submissions.student_ids import key
+from autograder.workflow import instructor
+from autograder.workflow.course import Course, CourseError
+from faultlab.i18n import N_, _
+
+
+@command(
+    N_(
+        "Drop students from the course, or list the dropped ones.\n\nDropped students are left out of grading, "
+        "reports, and exports. Their work and grades aren't deleted."
+    )
+)
+@click.argument("students", nargs=-1, metavar="[ID]...")
+@click.option("--undo", is_flag=True, help=N_("Bring these students back, with their work and grades."))
+def drop(students: tuple[str, ...], undo: bool) -> None:
+    course = _lock(Course())
+    enrollment = Enrollment.read(course.grading)
+    dropped = {key(student): student for student in enrollment.dropped}
+    known = dropped | {key(student): student for student in _everyone(course)} if students else {}
+    if unknown := [student for student in students if key(student) not in known]:
+        raise CourseError(_("Unknown student {student}. Run `faultlab progress` to see the IDs.", student=unknown[0]))
+    chosen = {key(student): known[key(student)] for student in students}
+    if chosen:
+        enrollment.dropped = sorted(s for k, s in (dropped | chosen).items() if not (undo and k in chosen))
+        enrollment.write(course.grading)
+        text = (
+            N_("Enrolled again: {names}. Run `faultlab grade` to grade any new work.")
+            if undo
+            else N_("Dropped {names}. Nothing was deleted; to undo this, run `faultlab drop --undo ID`.")
+        )
+        echo(_(text, names=", ".join(chosen.values())))
+    elif dropped:
+        echo(_("Dropped students: {names}.", names=", ".join(dropped.values())))
+    else:
+        echo(_("No students have been dropped."))
+
+
+def _everyone(course: Course) -> list[str]:
+    from autograder.nbgrader_ext.exchange import known_students
+
+    sent = (path.name.partition("+")[0] for path in (course.exchange / "inbound").glob("[!.]*+*"))
+    return [*sent, *submission_files.students(course.grading / "submitted", "*"), *known_students(course.api.coursedir)]
+
+
+@command(
+    N_(
+        "Archive the current term and start a new one.\n\nNAME is for the term that's ending, such as 2026-fall. Its "
+        "students, submissions, and grades move to grading/terms/NAME/. Your assignments and settings carry over, "
+        "except for dates."
+    ),
+    name="new-term",
+)
+@click.argument("name")
+def new_term(name: str) -> None:
+    from autograder.workflow import terms
+
+    course = Course()
+    course.require_staff()
+    with instructor.lock(course, _announce_wait):
+        try:
+            notes = terms.start(course, name)
+        except KeyboardInterrupt:
+            terms.require_finished(course)
+            raise
+    text = N_("Archived the term in {path}. To use it, run a command such as `faultlab archive {name} export`.")
+    echo(_(text, path=course.shown(terms.archives(course)[name]), name=name))
+    for note in notes:
+        echo(note)
+    echo(_("The new term has no students or released assignments yet. Next, run `faultlab import --roster FILE`."))
+
+
+@command(
+    N_(
+        "Run a command on an archived term, or list the archived terms.\n\nFor example, `faultlab archive 2026-fall "
+        "export` exports that term's grades. The current term isn't affected."
+    )
+)
+@click.argument("name", required=False)
+@click.argument("arguments", nargs=-1, metavar="[COMMAND]...", type=click.UNPROCESSED)
+def archive(name: str | None, arguments: tuple[str, ...]) -> None:
+    from autograder.workflow import terms
+
+    course = Course()
+    course.require_staff()
+    terms.require_finished(course)
+    if not (found := terms.archives(course)):
+        raise CourseError(_("No terms have been archived yet. To archive this one, run `faultlab new-term NAME`."))
+    if name is None:
+        for one in found:
+            echo(one)
+        return
+    if name not in found:
+        raise CourseError(_("Unknown term {name}. Archived terms: {known}.", name=name, known=", ".join(found)))
+    context = click.get_current_context().find_root()
+    assert isinstance(context.command, click.Group)
+    title, chosen, rest = context.command.resolve_command(context, list(arguments or ["progress"]))
+    if chosen is None or chosen is new_term:
+        raise CourseError(_("Can't start a new term inside an archive."))
+    os.environ["FAULTLAB_ROOT"] = str(found[name])
+    try:
+        with chosen.make_context(title, rest, parent=context) as inner:
+            chosen.invoke(inner)
+    finally:
+        os.environ["FAULTLAB_ROOT"] = str(course.root)
+
+
+# Options after NAME belong to the command that follows it.
+archive.allow_interspersed_args = False
+
+COMMANDS: list[click.Command] = [drop, new_term, archive]

@@ -7,7 +7,9 @@ recorded as soon as they have work, so regrouping the class later doesn't move g
 from __future__ import annotations
 
 import json
+import tomllib
 from collections import defaultdict
+from collections.abc import Container
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
@@ -63,11 +65,14 @@ class Enrollment:
         if not is_team_work:
             return [team for team in recorded if team.from_lms]
         taken = {key(member) for team in recorded for member in team.members}
-        others: dict[str, list[str]] = defaultdict(list)
+        return [*recorded, *self.roster(without=taken)]
+
+    def roster(self, without: Container[str] = ()) -> list[Team]:
+        members = defaultdict(list)
         for student, name in sorted(self.roster_teams.items()):
-            if key(student) not in taken:
-                others[name].append(student)
-        return [*recorded, *(Team(name, members) for name, members in others.items())]
+            if key(student) not in without:
+                members[name].append(student)
+        return [Team(name, students) for name, students in members.items()]
 
 
 def dropped(grading: Path) -> set[str]:
@@ -77,7 +82,14 @@ def dropped(grading: Path) -> set[str]:
 
 def is_team_work(grading: Path, assignment: str) -> bool:
     """Whether `course.toml` marks the assignment as team work."""
-    return False
+    # `syllabus` validates the file, but it depends on this module, so this reads the one key directly.
+    path = grading.parent / "course.toml"
+    try:
+        return tomllib.loads(path.read_text(encoding="utf-8-sig"))["assignments"][assignment]["teams"] is True
+    except (FileNotFoundError, KeyError, TypeError):
+        return False
+    except ValueError as error:
+        raise EnrollmentError(f"{path.name}: {error}") from error
 
 
 def teams(grading: Path, assignment: str) -> list[list[str]]:

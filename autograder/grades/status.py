@@ -145,7 +145,8 @@ def rows(gradebook: Any, course: Any, only: tuple[str, str] | None = None) -> It
     """One row for each student and assignment that the gradebook, the submitted folder or the exchange knows. Where
     there is no grade the score is None; `parts` has the graded cells, as far as they are graded. Dropped students
     have no rows."""
-    dropped = enrollment.dropped(Path(course.root, "grading"))
+    grading = Path(course.root, "grading")
+    dropped = enrollment.dropped(grading)
     known = {s.id: s for s in gradebook.students}
     for assignment in gradebook.assignments:
         if only and assignment.name != only[0]:
@@ -155,7 +156,11 @@ def rows(gradebook: Any, course: Any, only: tuple[str, str] | None = None) -> It
         ungraded = [Part(name, 0.0, most, True) for name, most in points.items()]
         there = _collected(course, assignment.name, only[1] if only else None)
         spellings = Spellings([*known, *sorted(there)])
-        sent = _in_exchange(course, assignment.name, spellings, only[1] if only else None)
+        teams = enrollment.teams(grading, assignment.name)
+        sent = _in_exchange(course, assignment.name, spellings, only[1] if only and not teams else None)
+        for team in teams:
+            if theirs := sorted(version for member in team for version in sent.get(member, ())):
+                sent |= dict.fromkeys(team, theirs)
         for student in [only[1]] if only else sorted({*known, *there, *sent}):
             if key(student) in dropped:
                 continue
@@ -222,7 +227,7 @@ def _in_exchange(
     course: Any, assignment: str, spellings: Spellings, only: str | None = None
 ) -> dict[str, list[versions.Version]]:
     """Each learner's submissions in the exchange, collected or not."""
-    sent = versions.in_exchange(Path(str(course.config.Exchange.root), course.course_id, "inbound"), assignment, only)
+    sent = versions.received(course.config, assignment, only)
     return versions.by_student(sent, spellings)
 
 

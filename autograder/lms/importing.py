@@ -19,12 +19,13 @@ from pathlib import Path
 from autograder.lms import records
 from autograder.lms.archives import File, files_of
 from autograder.lms.layouts import Parcel, Sorter
+from autograder.lms.membership import Membership
 from autograder.lms.notebooks import Reader, Work
 from autograder.lms.people import VALUE_CHARS_MAX, People, Person
 from autograder.lms.placing import Outcome, place, state_of, version_of
 from autograder.lms.roster import read_roster
 from autograder.submissions.files import finish_swaps
-from autograder.workflow import instructor
+from autograder.workflow import instructor, terms
 from autograder.workflow.course import NAME, Course, CourseError
 from faultlab.i18n import N_, _, ngettext
 
@@ -41,6 +42,11 @@ OUTCOMES = {
         "the new time, import with --student."
     ),
 }
+NOT_LISTED = N_(
+    "These students are in the course but not on this roster: {names}. If they've left, run `faultlab drop ID`. If "
+    "this is a new class, run `faultlab new-term NAME` and import the roster again."
+)
+DROPPED = N_("Skipped dropped students: {names}. To bring one back, run `faultlab drop --undo ID` and import again.")
 # By student and assignment, what claims that folder.
 Plan = dict[tuple[str, str], list[tuple[Parcel, Work]]]
 
@@ -77,6 +83,7 @@ def import_work(
     rows = read_roster(roster) if roster else []
     report = Report()
     with instructor.lock(course, wait), _scratch(course) as scratch:
+        terms.require_finished(course)
         finish_swaps(course.grading / "submitted")
         files = _files(course, source, scratch, report) if source else []
         files = [file for file in files if not roster or os.path.abspath(file.path) != os.path.abspath(roster)]
@@ -88,14 +95,20 @@ def import_work(
             report.told.append(
                 ngettext("Found {n} student on the roster.", "Found {n} students on the roster.", len(rows))
             )
+        membership = Membership(course, people, report.told)
+        if roster:
+            membership.apply_roster(None if source else assignment)
+            report.name(NOT_LISTED, membership.missing(), NAMES_MAX)
         reader = Reader(course)
         parcels = Sorter(course.assignments(), people.knows, reader.answers).parcels(files)
         if student is not None and files:
             student = people.spelling(student)
             parcels = [_all_of(student, people, parcels, files)]
-        plan = _plan(parcels, reader, people, report, assignment, student, only_known=bool(roster))
+        plan = _plan(parcels, reader, membership, report, assignment, student, only_known=bool(roster))
         _record_plan(course, plan, kept, force=student is not None)
         records.enter(course, people, entered)
+        membership.save()
+        report.name(DROPPED, membership.skipped, NAMES_MAX)
         report.name(N_("Added students: {names}."), people.known.keys() - before, NAMES_MAX)
         report.name(
             N_("Matched by name only: {names}. Check that these are the right students."), people.by_name, NAMES_MAX
@@ -166,12 +179,13 @@ def _all_of(student: str, people: People, parcels: list[Parcel], files: list[Fil
 def _plan(
     parcels: list[Parcel],
     reader: Reader,
-    people: People,
+    membership: Membership,
     report: Report,
     assignment: str | None,
     student: str | None,
     only_known: bool,
 ) -> Plan:
+    people = membership.people
     downloads = defaultdict(list)
     for parcel in parcels:
         if parcel.from_lms and parcel.sender:
@@ -195,9 +209,9 @@ def _plan(
             if not works:
                 continue
             if student:
-                person = people.assign(student, parcel.sender or Person(), works)
+                authors = [people.assign(student, parcel.sender or Person(), works).id]
             elif parcel.sender:
-                person = people.identify(parcel.sender, works, only_known)
+                authors = membership.authors(parcel.sender, works, only_known)
             else:
                 raise CourseError(
                     _(
@@ -208,8 +222,9 @@ def _plan(
         except CourseError as error:
             report.leave(parcel, error)
             continue
-        for name, work in works.items():
-            plan[person.id, name].append((parcel, work))
+        for author in membership.enrolled(authors):
+            for name, work in works.items():
+                plan[author, name].append((parcel, work))
     return plan
 
 

@@ -48,6 +48,8 @@ class Person:
     listed: bool = False  # a roster has named them
     # Moodle's participant numbers, each with the assignments that came under it.
     participants: dict[str, list[str]] = field(default_factory=dict)
+    # Set only on a roster's row, and only if the roster has a team column. `grades.enrollment` stores it.
+    team: str | None = field(default=None, compare=False)
 
     @property
     def name(self) -> str:
@@ -82,6 +84,8 @@ class People:
         self.shared = set(shared)
         self.told: list[str] = []
         self.by_name: set[str] = set()
+        # The rows that `enrol` has taken, by student ID.
+        self.rows: dict[str, Person] = {}
         self._index: defaultdict[tuple[str, str], set[str]] = defaultdict(set)
         for person in known:
             self._note(person)
@@ -89,6 +93,10 @@ class People:
     def knows(self, label: str) -> bool:
         """Whether the name of a file or folder is somebody's id, key or whole name."""
         return bool(self._labelled(label) or self._named(Person(last_name=label)))
+
+    def is_listed(self, who: Person) -> bool:
+        """Whether a student on a roster has this whole name."""
+        return any(self.known[one].listed for one in self._named(who))
 
     def spelling(self, student: str) -> str:
         """The id as the course already spells it, or unchanged if it's new."""
@@ -108,7 +116,9 @@ class People:
         # The surest first, so that a likeness never takes the learner whom another row names exactly.
         for row in sorted(roster, key=lambda row: (not self._keyed(row), not self._named(row), not row.given)):
             try:
-                taken.add(self._learn(self._of_row(row, taken) or Person(self._new_id(row)), row).id)
+                student = self._learn(self._of_row(row, taken) or Person(self._new_id(row)), row).id
+                taken.add(student)
+                self.rows[student] = row
             except Unclear as error:
                 left.append(f"{row.name or row.keys[0][1]}: {error}")
         return left

@@ -43,6 +43,8 @@ class Records:
 
     def write(self, course: Course) -> None:
         people = [asdict(person) for _id, person in sorted(self.people.known.items())]
+        for person in people:
+            del person["team"]
         data: dict[str, object] = {"people": people, "shared": sorted(self.people.shared), "imported": self.imported}
         data["pending"] = {key: versions for key, versions in self.pending.items() if versions}
         with (

@@ -35,11 +35,16 @@ TITLES = {
     "given": "id studentid код",
     "identifier": "identifier идентификатор",
     "section": "section",
+    "canvas": "canvasuserid",
+    "team": "team teamname команда бригада",
+    "group": "group groupname группа",
 }
 FIELDS = {title: field for field, titles in TITLES.items() for title in titles.split()}
 PARTICIPANT = re.compile(r"(?:participant|участник) ?(\d+)", re.IGNORECASE)
 EMAIL = re.compile(r"[^\s@<>,;:]+@[^\s@<>,;:]+")
 NOTHING = {"-", "–", "—", "N/A", "n/a", "#N/A", "#Н/Д", "NULL", "null", "нет"}
+# What Moodle's worksheet says about a student who has no group, or several.
+NO_TEAM = re.compile(r"Default group|Группа по умолчанию|.*, so unable to make submissions\.")
 CANVAS_OWN = {"Points Possible", "Student, Test", "Test Student"}
 # A whole row: a rule, a comment, a sum.
 NOBODY = re.compile(r"\W*|#(?![\dNН]).*|(total|итого|всего)[\W\d]*", re.IGNORECASE)
@@ -76,7 +81,7 @@ def parse(data: bytes) -> list[Person]:
                 "Line {line} has more columns than the header. Put quotes around any value that contains {sign!r}."
             )
             raise CourseError(_(why, line=line, sign=separator))
-        person = _person({field: row[i] for field, i in columns.items() if i < len(row)}, line)
+        person = _person({field: row[i] if i < len(row) else "" for field, i in columns.items()}, line)
         keys = [*person.keys, *(("participant", number) for number in person.participants)]
         for key in keys:
             first, other = seen.setdefault(key, (line, person))
@@ -111,7 +116,7 @@ def _header(text: str) -> tuple[str, int, list[str]]:
     for separator in sorted(",;\t|", key=text.count, reverse=True):
         with suppress(CourseError):
             for line, row in islice(_rows(text, separator), HEADER_ROWS_MAX):
-                if _columns(row).keys() - {"section"}:
+                if _columns(row).keys() - {"section", "team", "group"}:
                     found.append((separator, line, row))
     if not found:
         raise CourseError(
@@ -131,6 +136,9 @@ def _columns(header: list[str]) -> dict[str, int]:
     if "id" in titles and ("sisloginid" in titles or {"student", "section"} <= set(titles)):
         del columns["given"]
         columns["canvas"] = titles.index("id")
+    # A group can be a whole section, so a team column takes precedence.
+    if (group := columns.pop("group", None)) is not None:
+        columns.setdefault("team", group)
     if "name" in titles and "last_name" in columns:
         columns.setdefault("first_name", titles.index("name"))
     return columns
@@ -142,6 +150,8 @@ def _person(cells: dict[str, str], line: int) -> Person:
     person = Person(listed=True)
     for field, value in values.items():
         setattr(person, field, value)
+    if "team" in cells and (not person.team or NO_TEAM.fullmatch(person.team)):
+        person.team = ""
     if name and not person.last_name:
         # Only a comma tells which word is the surname.
         person.last_name, _comma, person.first_name = (part.strip() for part in name.partition(","))
@@ -153,7 +163,7 @@ def _person(cells: dict[str, str], line: int) -> Person:
 
 
 def _value(field: str, cell: str, line: int) -> str:
-    if field == "section":
+    if field in ("section", "team"):
         return cell
     # The two ways to tell a spreadsheet that a value is text.
     value = re.sub(r"""^="(.*)"$|^'(?=[\d=+@-])""", r"\1", cell)

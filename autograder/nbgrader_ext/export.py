@@ -3,10 +3,14 @@
 from __future__ import annotations
 
 import csv
+from pathlib import Path
+from typing import Any
 
 from nbgrader.api import Gradebook
 from nbgrader.plugins import CsvExportPlugin
 
+from autograder.grades import syllabus, syllabus_dates
+from autograder.grades.enrollment import EnrollmentError
 from autograder.grades.status import as_text, rows
 from faultlab.atomic import output_path
 
@@ -33,12 +37,24 @@ class StatusExport(CsvExportPlugin):
         path = self.to or "grades.csv"
         self.log.info("Exporting grades to %s", path)
         students, assignments = ({str(x) for x in chosen} for chosen in (self.student, self.assignment))
+        found = self._rows(gradebook, assignments)
         with output_path(path) as temporary, open(temporary, "w", encoding="utf-8", newline="") as file:
             writer = csv.DictWriter(file, self.KEYS)
             writer.writeheader()
-            for row in rows(gradebook, self.parent.coursedir):
-                if (students and row["student_id"] not in students) or (
-                    assignments and row["assignment"] not in assignments
-                ):
+            for row in found:
+                if students and row["student_id"] not in students:
                     continue
                 writer.writerow({k: "" if row[k] is None else as_text(row[k]) for k in self.KEYS})
+
+    def _rows(self, gradebook: Gradebook, assignments: set[str]) -> list[dict[str, Any]]:
+        """The rows as `course.toml` has them. Exits with one line rather than export an outdated penalty."""
+        course = self.parent.coursedir
+        root = Path(course.root)
+        try:
+            chosen = (row for row in rows(gradebook, course) if not assignments or row["assignment"] in assignments)
+            found, outdated = syllabus_dates.current_rows(chosen, syllabus.load(root / syllabus.FILE), root / "grading")
+        except (EnrollmentError, syllabus.SyllabusError) as error:
+            raise SystemExit(str(error)) from error
+        if outdated:
+            raise SystemExit(syllabus_dates.outdated_note(outdated))
+        return found

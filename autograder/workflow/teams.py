@@ -25,7 +25,7 @@ from faultlab.i18n import N_, _
 def share(course: Course, assignment: str) -> list[str]:
     """Copy each team's latest work to its members. Returns notes for the instructor."""
     known, submitted = Enrollment.read(course.grading), course.grading / "submitted"
-    is_team_work = enrollment.is_team_work(course.grading, assignment)
+    is_team_work = course.syllabus.has_teams(assignment)
     teams = known.teams_for(assignment, is_team_work)
     if not teams and not is_team_work:
         return []
@@ -108,7 +108,6 @@ def deliver(course: Course, assignment: str, student: str) -> None:
         return
     (course.exchange / "feedback").mkdir(0o711, exist_ok=True)
     for page in (course.grading / "feedback" / student / assignment).glob("*.html"):
-        # An earlier secret may still have an older page, so the learner takes the newest.
         if path := _page_path(course, submission, assignment, page.stem):
             atomic_write(path, page.read_bytes())
             path.chmod(0o644)
@@ -128,7 +127,10 @@ def fetch_feedback(course: Course, assignment: str) -> list[Path]:
         if pages := [path for path in paths if path and os.path.isfile(path)]:
             target = course.work / assignment / "feedback" / "team" / f"{notebook}.html"
             target.parent.mkdir(parents=True, exist_ok=True)
-            atomic_write(target, max(pages, key=os.path.getmtime).read_bytes())
+            newest = max(pages, key=os.path.getmtime)
+            atomic_write(target, newest.read_bytes())
+            # The progress page compares this time with the learner's own submissions.
+            os.utime(target, ns=(newest.stat().st_atime_ns, newest.stat().st_mtime_ns))
             fetched.append(target)
     return fetched
 
@@ -138,8 +140,7 @@ def _mailbox(course: Course, assignment: str, student: str) -> Path | None:
         return None
     if (course.grading / "submitted" / student / assignment / submission_files.SECRET).is_file():
         return None  # nbgrader delivers it
-    inbound = course.exchange / "inbound"
-    sent = [version for name in course.assignments() for version in versions.in_exchange(inbound, name, student)]
+    sent = [version for name in course.assignments() for version in versions.received(course.config, name, student)]
     return max(sent).path if sent else None
 
 

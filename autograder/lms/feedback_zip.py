@@ -1,0 +1,111 @@
+"""`faultlab export --feedback`: the zip for Moodle's "Upload multiple feedback files in a zip".
+
+Moodle (mod/assign/feedback/file/importziplib.php) splits a folder's name at underscores, ignores the first part, and
+reads a number and a plugin from the rest. It silently skips anything else. The number is the student's participant
+number for that assignment or, for a group submission, the group's ID.
+"""
+
+from __future__ import annotations
+
+import re
+import zipfile
+from collections import defaultdict
+from pathlib import Path
+from typing import Any
+
+from autograder.grades import status
+from autograder.grades.enrollment import Enrollment
+from autograder.lms import names
+from autograder.lms.records import Records
+from autograder.workflow import grading_state, instructor
+from autograder.workflow.course import Course, CourseError
+from faultlab.atomic import output_path
+from faultlab.i18n import N_, _
+
+UNFINISHED = N_(
+    "Skipped students whose grades aren't final yet: {names}. Run `faultlab progress` to see what still needs grading."
+)
+NO_NUMBER = N_(
+    "Skipped students with no Moodle participant number for {name}: {names}. Import this assignment's grading "
+    "worksheet with `faultlab import --roster FILE --assignment {name}`, then export again."
+)
+NO_GROUP = N_(
+    "Skipped students who weren't in a group in Moodle's download: {names}. Send them their feedback pages from "
+    "grading/feedback/."
+)
+UNFINISHED_TEAM = N_("Skipped students because a teammate's feedback isn't ready: {names}.")
+DIFFERENT = N_("{names} are in one group but have different feedback, so every member will see all of those pages.")
+NO_WORK = N_("Skipped students who didn't submit {name}: {names}.")
+
+
+def export_feedback(course: Course, assignment: str, path: Path | None) -> tuple[Path, list[str]]:
+    """Write the zip, and return its path and notes on who's missing from it. The caller holds the grading lock."""
+    course.released(assignment)
+    rows = {row["student_id"]: row for row in grading_state.rows(course) if row["assignment"] == assignment}
+    folders, no_folder = _folders(course, assignment, rows)
+    included = {student for students in folders.values() for student in students}
+    skipped = defaultdict(list)
+    for student, row in rows.items():
+        if row["status"] == status.NOT_SUBMITTED:
+            skipped[NO_WORK].append(student)
+        elif row["status"] != status.GRADED:
+            skipped[UNFINISHED].append(student)
+        elif student not in included:
+            skipped[no_folder].append(student)
+    # Scores and comments can change in the gradebook without leaving a trace, so every page is generated again.
+    ready = sorted(student for student in included if rows[student]["status"] == status.GRADED)
+    pages, notes = {}, []
+    for student, result in instructor.regenerate_feedback(course, assignment, ready) if ready else ():
+        if isinstance(result, CourseError):
+            notes.append(f"{student}: {result}")
+        else:
+            pages[student] = result
+    entries = {}
+    for folder, students in folders.items():
+        done = [student for student in students if student in pages]
+        if done == students:
+            files = _files({student: pages[student] for student in done})
+            entries |= {f"{folder}/{name}": page for name, page in files.items()}
+            if done and len(files) > len(pages[done[0]]):
+                notes.append(_(DIFFERENT, names=", ".join(done)))
+        else:
+            skipped[UNFINISHED_TEAM] += done
+    notes += [_(text, name=assignment, names=", ".join(sorted(ids))) for text, ids in skipped.items() if ids]
+    if not entries:
+        raise CourseError(" ".join([_("There's no feedback to export for {name}.", name=assignment), *notes]))
+    if path is None:
+        path = course.grading / "export" / f"moodle-{assignment}-feedback.zip"
+        path.parent.mkdir(parents=True, exist_ok=True)
+    with output_path(path) as temporary, zipfile.ZipFile(temporary, "w", zipfile.ZIP_DEFLATED) as archive:
+        for name, page in entries.items():
+            archive.write(page, name)
+    notes.append(_('On the assignment\'s page in Moodle, choose "Upload multiple feedback files in a zip".'))
+    return path, notes
+
+
+def _folders(course: Course, assignment: str, rows: dict[str, Any]) -> tuple[dict[str, list[str]], str]:
+    """The students by folder, and the message about those who have none."""
+    # In a group assignment, Moodle would take a participant number for some other group's ID.
+    if teams := [team for team in Enrollment.read(course.grading).recorded.get(assignment, []) if team.moodle_id]:
+        return {_folder(t.name, t.moodle_id): [m for m in t.members if m in rows] for t in teams}, NO_GROUP
+    return {
+        _folder(person.name or person.id, number): [person.id]
+        for person in Records.read(course).people.known.values()
+        for number, assignments in person.participants.items()
+        if assignment in assignments and person.id in rows
+    }, NO_NUMBER
+
+
+def _folder(name: str, number: str) -> str:
+    """Moodle before 4.1 needs the final underscore, and later versions accept it."""
+    return f"{names.as_id(name)}_{number}_assignsubmission_file_"
+
+
+def _files(pages: dict[str, list[Path]]) -> dict[str, Path]:
+    """A folder's pages by file name. Moodle gives all of them to every member of a group."""
+    is_same = len({tuple(page.read_bytes() for page in theirs) for theirs in pages.values()}) == 1
+    return {
+        re.sub(r"[^\w.-]", "-", f"feedback-{page.name}" if is_same else f"feedback-{student}-{page.name}"): page
+        for student, theirs in pages.items()
+        for page in theirs
+    }

@@ -1,0 +1,128 @@
+"""Teams and dropped students during an import.
+
+Moodle names a group's submission after the group and its ID (mod/assign/classes/downloader.php). Canvas uses the
+group's name and one member's user ID (lib/content_zipper.rb). Either way, only a roster says who's on the team.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Collection
+
+from autograder.grades import enrollment
+from autograder.grades.enrollment import Enrollment, Team
+from autograder.lms import names
+from autograder.lms.people import People, Person, Unclear
+from autograder.submissions.student_ids import key
+from autograder.workflow.course import Course
+from faultlab.i18n import N_, _, ngettext
+
+
+class Membership:
+    """Appends messages to `notes`. `skipped` collects the dropped students that the import came across."""
+
+    def __init__(self, course: Course, people: People, notes: list[str]) -> None:
+        self.course, self.people, self.notes = course, people, notes
+        self.enrollment = Enrollment.read(course.grading)
+        self.dropped = enrollment.dropped(course.grading)
+        self.skipped = {student for student in people.rows if key(student) in self.dropped}
+        self._new_teams = {student: row.team for student, row in people.rows.items() if row.team is not None}
+        merged = self.enrollment.roster_teams | self._new_teams
+        self.enrollment.roster_teams = {student: team for student, team in merged.items() if team}
+        self._by_name: dict[str, list[Team]] = defaultdict(list)
+        for team in self.enrollment.roster():
+            self._by_name[_letters(team.name)].append(team)
+
+    def apply_roster(self, assignment: str | None) -> None:
+        """Report the roster's teams. With `assignment`, its teams and participant numbers apply to that assignment."""
+        recorded = self.enrollment.recorded
+        if count := len(set(self._new_teams.values()) - {""}):
+            self.notes.append(
+                ngettext(
+                    "Found {n} team. Teams apply only to group downloads and to assignments with `teams = true` in "
+                    "course.toml.",
+                    "Found {n} teams. Teams apply only to group downloads and to assignments with `teams = true` in "
+                    "course.toml.",
+                    count,
+                )
+            )
+        if assignment:
+            for student, row in self.people.rows.items():
+                self.people.assign(student, Person(participants=row.participants), [assignment])
+            recorded[assignment] = [team for team in recorded.get(assignment, []) if not self._regroups(team)]
+        elif kept := {name for name in recorded for t in recorded[name] if not t.from_lms and self._regroups(t)}:
+            text = N_(
+                "Kept the earlier teams for {names}, where work has already been collected. To regroup an assignment, "
+                "import this roster again with --assignment."
+            )
+            self.notes.append(_(text, names=", ".join(sorted(kept))))
+
+    def _regroups(self, team: Team) -> bool:
+        """Whether this import's roster changes a recorded team."""
+        leaves = any(self._new_teams.get(member, team.name) != team.name for member in team.members)
+        named = (found for found in self._by_name.get(_letters(team.name), ()) if found.name == team.name)
+        return leaves or any(m in self._new_teams and m not in team.members for found in named for m in found.members)
+
+    def missing(self) -> list[str]:
+        """The enrolled students that the roster doesn't list."""
+        accounted_for = self.dropped | set(map(key, self.people.rows))
+        return [student for student in self.people.known if key(student) not in accounted_for]
+
+    def enrolled(self, students: list[str]) -> list[str]:
+        self.skipped.update(student for student in students if key(student) in self.dropped)
+        return [student for student in students if key(student) not in self.dropped]
+
+    def authors(self, sender: Person, assignments: Collection[str], only_known: bool) -> list[str]:
+        """The students whose work this is. Raises Unclear if that can't be determined."""
+        if (sender.participants or sender.canvas) and (team := self._team_of(sender, assignments)):
+            members, moodle_id = team.members, next(iter(sender.participants), "")
+            for assignment in assignments:
+                self._record(assignment, Team(team.name, members, from_lms=True, moodle_id=moodle_id))
+            self.notes.append(_("{team}: imported for {names}.", team=team.name, names=", ".join(members)))
+            return members
+        person = self.people.identify(sender, assignments, only_known)
+        if sender.canvas and sender.name and not _could_be(sender.name, person):
+            text = N_(
+                'Credited the submission named "{name}" only to {student}, whose Canvas ID it has. If that\'s a team, '
+                "import it again with a roster that has a Team column."
+            )
+            self.notes.append(_(text, name=sender.name, student=f"{person.id} ({person.name})"))
+        return [person.id]
+
+    def _team_of(self, sender: Person, assignments: Collection[str]) -> Team | None:
+        name = _letters(sender.name)
+        recorded = [team for one in assignments for team in self.enrollment.recorded.get(one, [])]
+        recorded = [team for team in recorded if team.from_lms and _letters(team.name) == name][:1]
+        # Without a new roster, an old download still belongs to the teams that it was first imported for.
+        found = (recorded if not self._new_teams else []) or self._by_name.get(name, [])
+        if sender.canvas:
+            known = self.people.known
+            found = [t for t in found if any(m in known and known[m].canvas == sender.canvas for m in t.members)]
+        if not found or not name or self.people.is_listed(sender):
+            return None
+        if len(found) > 1 and len(found := [team for team in found if team.name == sender.name]) != 1:
+            raise Unclear(_("More than one team has a name like this. Rename the teams in the LMS and the roster."))
+        return found[0]
+
+    def _record(self, assignment: str, team: Team) -> None:
+        recorded = self.enrollment.recorded.setdefault(assignment, [])
+        for other in recorded:
+            if other.members == team.members:
+                team.shared = other.shared
+            other.members = [member for member in other.members if member not in team.members]
+        recorded[:] = [*(other for other in recorded if other.members), team]
+
+    def save(self) -> None:
+        if self.enrollment != Enrollment.read(self.course.grading):
+            self.enrollment.write(self.course.grading)
+
+
+def _letters(name: str) -> str:
+    """A name without what an LMS removes from it to make a file name."""
+    return "".join(filter(str.isalnum, name.casefold()))
+
+
+def _could_be(file_name: str, person: Person) -> bool:
+    """Whether Canvas could have made this part of a file name from the student's own name."""
+    joined = "".join(names.words(file_name))
+    return names.agree(file_name, person.name) or all(word in joined for word in names.words(person.name)[-1:])
