@@ -19,14 +19,14 @@ import nbgrader.apps
 from nbconvert.preprocessors import ExecutePreprocessor
 from nbconvert.writers import FilesWriter
 from nbgrader.api import Comment, Grade
-from nbgrader.converters import Autograde, base
+from nbgrader.converters import Autograde, GenerateAssignment, base
 from nbgrader.server_extensions.formgrader.apihandlers import CommentHandler, GradeHandler
 from nbgrader.server_extensions.formgrader.formgrader import FormgradeExtension
 from nbgrader.validator import Validator
 from traitlets import import_item
 
 from autograder.logs import escape_record
-from autograder.nbgrader_ext import formgrader
+from autograder.nbgrader_ext import formgrader, source_hooks
 from autograder.nbgrader_ext.literal_paths import take_names_literally
 from autograder.nbgrader_ext.stale_edits import rejecting_stale
 from autograder.submissions import files as submission_files
@@ -45,6 +45,9 @@ def apply() -> None:
     for name in ("traitlets", *(app for app in dir(nbgrader.apps) if app.endswith("App"))):
         logging.getLogger(name).addFilter(escape_record)
     replace(Autograde, "start", _only_in_sandbox(Autograde.start))
+    replace(GenerateAssignment, "start", source_hooks.around_generating(GenerateAssignment.start))
+    api = nbgrader.apps.NbGraderAPI
+    replace(api, "get_assignments", source_hooks.before_listing(api.get_assignments))
     replace(GradeHandler, "put", rejecting_stale(GradeHandler.put, Grade, "manual_score", "extra_credit"))
     replace(CommentHandler, "put", rejecting_stale(CommentHandler.put, Comment, "manual_comment"))
     replace(Validator, "validate", _reporting_duplicates(Validator.validate))

@@ -9,11 +9,12 @@ from types import SimpleNamespace
 
 import pytest
 from jupyter_core import paths
+from nbgrader.apps import NbGraderAPI
 from nbgrader.apps.baseapp import NbGrader
 from nbgrader.server_extensions.assignment_list.handlers import AssignmentList
 
 from autograder.nbgrader_ext import activation, assignment_list, patches
-from autograder.workflow import instructor
+from autograder.workflow import instructor, sources
 from autograder.workflow.course import Course, CourseError
 
 LOADER = f"load_subconfig('config.py', path={str(Path(activation.__file__).parent)!r})"
@@ -132,6 +133,17 @@ def test_a_broken_file_is_named_in_one_line(site, line):
         Course(site.course).assignments()
     with pytest.raises(SystemExit):
         nbgrader()
+
+
+def test_formgrader_gets_the_instructors_version_when_it_asks(site, monkeypatch):
+    prepared = []
+    monkeypatch.setattr(sources, "prepare", lambda course, name: prepared.append((course.root, name)))
+    app = nbgrader()
+    api = NbGraderAPI(app.coursedir, parent=app)
+    api.get_assignments()
+    assert prepared == [(site.course, "counter")]
+    api.generate_assignment("counter")
+    assert len(prepared) > 1
 
 
 def test_roles(site, monkeypatch):
