@@ -9,6 +9,8 @@ import click
 import pytest
 
 from autograder.cli import main
+from autograder.grades import final_grade, syllabus
+from autograder.hub import places
 from autograder.nbgrader_ext.pipeline import JudgeExecute
 from autograder.sandbox import Limits
 from faultlab.authoring import parity
@@ -99,12 +101,41 @@ def test_the_limits_of_the_sandbox_are_those_that_are_told():
     }
 
 
+def test_the_specification_that_is_explained_is_the_worked_example():
+    (shown,) = (code for _language, code in CODE_BLOCK.findall(TEXTS["docs/writing-checks.md"]) if "Spec" in code)
+    assert shown in (ROOT / "docs/example/checks/rate-limiter.py").read_text("utf-8")
+
+
 def test_the_limits_on_written_answers_match_the_code():
     from autograder.submissions import images, instructions, sanitize
 
     assert f"up to {images.IMAGE_MB_MAX} MB each and {images.IMAGES_PER_CELL_MAX} per cell" in TEXTS["docs/learners.md"]
     assert f"must fit in {sanitize.BYTES_MAX // 1_000_000} MB" in TEXTS["docs/learners.md"]
     assert f"wrote {instructions.ESSAY_WORDS} words or more" in TEXTS["docs/instructors.md"]
+
+
+def test_the_example_syllabus_loads(tmp_path):
+    (example,) = (code for language, code in CODE_BLOCK.findall(TEXTS["docs/your-course.md"]) if language == "toml")
+    (tmp_path / "course.toml").write_text(example, encoding="utf-8")
+    loaded = syllabus.load(tmp_path / "course.toml")
+    assert [loaded.scheme.worth(name) for name in ("3.2-resilience", "3.5-consensus", "3.1-cap")] == [40, 60, 0]
+    assert loaded.local(loaded.due("3.5-consensus")) == "2030-03-03 23:59 EST"
+
+
+def test_the_syllabus_reference_has_every_key_and_the_right_defaults():
+    documented = dict(re.findall(r"^\| `([\w.-]+)` (?:\|.*)?\| ?([^|]*?) ?\|$", TEXTS["docs/your-course.md"], re.M))
+    assert set(re.findall(r"^# (\w+) = ", syllabus.EXAMPLE, re.M)) <= set(documented)
+    default = final_grade.DEFAULT
+    numbers = {name: default.worth(name) for name in final_grade.EXERCISES}
+    numbers |= {"pass_mark": default.pass_mark, "max_bonus": default.bonus}
+    assert {name: float(documented[name].split()[0]) for name in numbers} == numbers
+
+
+def test_the_hub_guide_uses_the_names_that_setup_creates():
+    paths = (places.HUB_CONFIG, places.PASSWORDS, places.NBGRADER_CONFIG, places.EXCHANGE)
+    names = (places.UNIT.stem, places.STAFF_GROUP, places.STUDENT_GROUP, f"/{places.GRADER}/{places.COURSE_FOLDER}")
+    for name in (*(path.as_posix() for path in paths), *names):
+        assert name in TEXTS["docs/jupyterhub.md"]
 
 
 @pytest.mark.thorough
