@@ -150,8 +150,8 @@ def _record(course: Course, assignment: str) -> None:
         is_current = registration.is_registered(gradebook, assignment, released)
         if not is_current:
             gradebook.update_or_create_assignment(assignment)
-    # Only the source has the hidden tests.
-    if _has_plain_tests(released) and (source := _instructor_version(course, assignment, default_language())):
+    # Only the source has the hidden tests and mark schemes.
+    if _may_hide_text(released) and (source := _instructor_version(course, assignment, default_language())):
         for file, notebook in source.items():
             stored = registration.without_solutions(course.api, assignment, Path(file).stem, notebook)
             with course.api.gradebook as gradebook:
@@ -164,12 +164,15 @@ def _record(course: Course, assignment: str) -> None:
     deadlines.apply_syllabus(course, assignment)
 
 
-def _has_plain_tests(released: Path) -> bool:
+def _may_hide_text(released: Path) -> bool:
     from faultlab.checks.judging.summary import check_in
 
     notebooks = map(submission_files.read_notebook, submission_files.notebooks(released))
     cells = ((cell, cell["metadata"].get("nbgrader", {})) for notebook in notebooks for cell in notebook["cells"])
-    return any(about.get("grade") and not about.get("solution") and not check_in(cell) for cell, about in cells)
+    return any(
+        about.get("task") or (about.get("grade") and not about.get("solution") and not check_in(cell))
+        for cell, about in cells
+    )
 
 
 def _save(course: Course, assignment: str, name: str, notebook: NotebookNode) -> None:

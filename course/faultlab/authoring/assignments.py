@@ -127,9 +127,9 @@ def plan(root: Path, name: str, config: Any) -> Plan:
     if not chosen:
         return made
     checks, made.notes = supporting.checks_for(root, name, chosen[LANGUAGES[0]])
-    data = supporting.data_files(root, name, [*edited, *LANGUAGES], config.CourseDirectory.get("ignore", ()))
     # An unchanged built-in assignment comes with its release.
-    if made.entry.is_custom or entry.is_custom or data:
+    if made.entry.is_custom or entry.is_custom:
+        data = supporting.data_files(root, name, [*edited, *LANGUAGES], config.CourseDirectory.get("ignore", ()))
         label = relative(markdown, root) if markdown and not edited else source_folder(name, next(iter(edited)))
         for language, version in notebooks.release_all(chosen, config, label).items():
             _add(made, f"exercises/{language}/{name}", version, checks | data)

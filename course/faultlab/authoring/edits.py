@@ -59,7 +59,10 @@ def digest(version: Mapping[str, NotebookNode]) -> str:
 def role_of(cell: NotebookNode) -> list[Any]:
     """A cell's nbgrader ID, kind, and points, without what JupyterLab may rewrite. Empty for an ordinary cell."""
     about = cell.metadata.get("nbgrader", {})
-    kinds = [kind for kind in ("grade", "solution", "task", "locked") if about.get(kind)]
+    # The assignment toolbar derives `locked` from the other three, if any is set.
+    kinds = [kind for kind in ("grade", "solution", "task") if about.get(kind)] or ["locked"] * bool(
+        about.get("locked")
+    )
     return [about.get("grade_id"), kinds, float(about.get("points") or 0)] if kinds else []
 
 

@@ -27,6 +27,8 @@ KNOWN_TAGS = {*LANGUAGES, "hide-input", "installed-only", "raises-exception"}
 FRONT_MATTER = re.compile(r"\A---\n.*?^---\n", re.DOTALL | re.MULTILINE)
 CYRILLIC = re.compile(r"[а-яё]", re.IGNORECASE)
 BUILT_IN_NAME = re.compile(r"3\.\d+-.+|capstone-.+")
+# Text that's appended to a source joins its last cell. If that's a written answer, students would never see it.
+TASK_HEADING = re.compile(r"^## (Task |Задача |.*\(\d+ (point|балл))", re.MULTILINE)
 CELL_ID = re.compile(r"[A-Za-z0-9_-]{1,64}")
 
 
@@ -133,6 +135,8 @@ def nbgrader_problems(cell: NotebookNode, allows_asserts: bool) -> list[str]:
         return ["missing or invalid grade_id; use only letters, digits, - and _"]
     if (about.get("grade") or about.get("task")) and not _is_points(about.get("points")):
         return [f"{about['grade_id']} is graded, so it needs points"]
+    if cell.cell_type == "markdown" and about.get("solution") and TASK_HEADING.search(cell.source):
+        return [f"a task's heading is inside the answer {about['grade_id']}; start a new cell above it with a +++ line"]
     if cell.cell_type == "code" and language_of(cell):
         return [f"{about['grade_id']} is an nbgrader code cell, which both languages share; remove its language tag"]
     if cell.cell_type == "code" and about.get("grade") and not about.get("solution"):

@@ -54,8 +54,9 @@ def root(tmp_path, monkeypatch, empty_gradebook):
     monkeypatch.setenv("FAULTLAB_ROOT", str(tmp_path))
     monkeypatch.setenv("FAULTLAB_LANGUAGE", "en")
     monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr(material, "chapters", dict)  # copying them is slow, and no test needs them
     layout.ready()
-    (tmp_path / "grading").mkdir()
+    (tmp_path / "grading").mkdir(exist_ok=True)
     shutil.copy(empty_gradebook, tmp_path / "grading" / "gradebook.db")
     yield tmp_path
     custom.load({})
@@ -204,6 +205,7 @@ def test_russian_alone_is_enough(example):
     ("file", "old", "new", "message"),
     [
         ("checks/rate-limiter.py", "waits = [", "waits = oops + [", "checks/rate-limiter.py:23: NameError"),
+        ("solutions/rate-limiter.md", "same moment.", "same moment.\n\n## Task 4", "start a new cell above it"),
         ("checks/rate-limiter.py", '"burst"', '"burst.secret"', "has the private check bucket.burst.secret"),
         ("solutions/rate-limiter.md", 'cap", TokenBucket)', 'cap", TokenBucket)\nassert 1', "it must be one call"),
     ],
