@@ -214,9 +214,12 @@ def replaced_on_time(course: Course, assignment: str, rows: Sequence[Row]) -> It
 def submission_warning(course: Course, assignment: str, student: str | None) -> str | None:
     """What to tell a learner who has just submitted, if the deadline has passed."""
     name = grading_state.student_id(course, student)
-    row = next(iter(grading_state.rows(course, (assignment, name))), None)
+    row = next(iter(grading_state.rows(course, (assignment, name))), {"duedate": None, "extension": None})
+    # The work is already submitted, so a broken course.toml isn't the learner's problem.
+    with contextlib.suppress(CourseError):
+        row["duedate"] = course.syllabus.due(assignment) or row["duedate"]
     sent = versions.in_exchange(course.cache, assignment, name)
-    if not (row and row["duedate"] and sent) or sent[-1].time <= (deadline := _deadline(row)):
+    if not (row["duedate"] and sent) or sent[-1].time <= (deadline := _deadline(row)):
         return None
     first, due = versions.same_work(sent[-1].path, sent)[0], f"{deadline:%F %H:%M}"
     if first.time <= deadline:
