@@ -55,7 +55,10 @@ class Applied:
             entry.duedate = due
             gradebook.db.commit()
         if self._syllabus.uses(self._name) and wanted in (None, due):
-            self._save("due", wanted and str(wanted))
+            self._save("due", str(wanted) if wanted else None)
+        if not self.has_current_penalties:
+            # nbgrader may now apply the new rules to some students, so even going back to the old ones is a change.
+            self._save("penalties", "mixed")
 
     @property
     def is_affected(self) -> bool:

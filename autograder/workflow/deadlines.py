@@ -214,7 +214,8 @@ def replaced_on_time(course: Course, assignment: str, rows: Sequence[Row]) -> It
 def submission_warning(course: Course, assignment: str, student: str | None) -> str | None:
     """What to tell a learner who has just submitted, if the deadline has passed."""
     name = grading_state.student_id(course, student)
-    row = next(iter(grading_state.rows(course, (assignment, name))), {"duedate": None, "extension": None})
+    rows = grading_state.rows(course, (assignment, name))
+    row: dict[str, Any] = rows[0] if rows else {"duedate": None, "extension": None}
     # The work is already submitted, so a broken course.toml isn't the learner's problem.
     with contextlib.suppress(CourseError):
         row["duedate"] = course.syllabus.due(assignment) or row["duedate"]

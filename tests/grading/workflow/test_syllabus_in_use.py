@@ -108,7 +108,8 @@ def test_exports_recalculate_stale_penalties(course):
     assert (block["other"], block["total"], block["passed"]) == ("60", "60", "no")
     (course.root / "course.toml").unlink()
     assert "late penalties may be outdated for counter" in faultlab("progress")
-    assert [exported()[0][key] for key in ("score", "duedate")] == ["10.0", ""]
+    (row,) = exported()
+    assert (row["score"], row["duedate"]) == ("10.0", "")
 
 
 def test_a_date_in_the_file_and_one_from_elsewhere_never_overwrite_each_other(course):
@@ -145,6 +146,15 @@ def test_nbgrader_applies_the_file_by_itself(course):
     write(course, "2026-01-03 14:00", PER_DAY)
     autograde(course)
     assert (stored(course, "score"), stored(course, "duedate")) == (4, datetime.datetime(2026, 1, 3, 11))
+
+
+def test_removing_a_policy_that_only_nbgrader_applied_removes_its_penalties(course):
+    set_in_formgrader(course, "2026-01-04 00:00")
+    write(course, late='policy = "zero"')
+    autograde(course)
+    assert stored(course, "score") == 0
+    write(course)
+    assert exported()[0]["score"] == "5.0"
 
 
 def test_a_broken_file_stops_grading_but_not_submitting(course):
