@@ -10,7 +10,9 @@ from autograder.grades.syllabus import SyllabusError
 from autograder.nbgrader_ext import publishing
 from autograder.workflow import sources
 from autograder.workflow.course import Course, CourseError, run_step
+from faultlab.authoring import assignments
 from faultlab.i18n import LANGUAGES, N_, _, default_language
+from faultlab.workspace import builds
 
 
 def release(course: Course, assignment: str, language: str | None = None) -> None:
@@ -69,7 +71,7 @@ def states(course: Course) -> Iterator[tuple[str, str]]:
         time = course.syllabus.release_time(name)
         if _outbound(course, name).is_dir():
             changed = N_("released, but changed since; update it with `faultlab release {name}`")
-            yield name, _("released") if _is_current(course, name) else _(changed, name=name)
+            yield name, _(changed, name=name) if _has_changed(course, name) else _("released")
         elif time and time > publishing.now():
             yield name, _("scheduled for {when}", when=course.syllabus.local(time))
         elif publishing.last_released(course.exchange, name) > datetime.datetime.min:
@@ -120,6 +122,18 @@ def _publish_syllabus(course: Course) -> None:
 
 def _outbound(course: Course, assignment: str) -> Path:
     return course.exchange / "outbound" / assignment
+
+
+def _has_changed(course: Course, assignment: str) -> bool:
+    """Whether there are edits, built or not, that students don't have. It doesn't build anything."""
+    entry = builds.read(course.root).get(assignment)
+    if entry and entry.fingerprint != assignments.fingerprint(course.root, assignment):
+        return True
+    for language in LANGUAGES:
+        published = publishing.translation(course.exchange, assignment, language)
+        if published.is_dir() and not _same_files(published, course.root / "exercises" / language / assignment):
+            return True
+    return not _is_current(course, assignment)
 
 
 def _is_current(course: Course, assignment: str, language: str | None = None) -> bool:

@@ -13,6 +13,7 @@ from hypothesis import strategies as st
 
 from autograder.cli import main
 from autograder.grades import score_summary, status
+from autograder.grades.enrollment import Enrollment
 from autograder.nbgrader_ext import publishing
 from autograder.workflow import enrolled, grading_state, learner, releasing
 from autograder.workflow.course import Course, run_step
@@ -103,6 +104,16 @@ def test_a_date_releases_once_and_only_a_name_publishes_an_edit(school):
     assert "changed since" in dict(releasing.states(school.staff))["counter"]
     assert "--again" in school.run(school.tiny.root, "release", "counter").output
     assert "Edited." in (school.outbound / "counter.ipynb").read_text()
+
+
+def test_an_instructors_own_source_is_built_when_it_is_due(school):
+    shutil.copytree(material.ROOT / "docs" / "example", school.tiny.root, dirs_exist_ok=True)
+    (school.tiny.root / "course.toml").write_text(f'[assignments.rate-limiter]\nweight = 1\nrelease = "{PAST}"')
+    assert releasing.release_due(school.staff) == ["rate-limiter"] == school.student.assignments()
+    assert dict(releasing.states(school.staff))["rate-limiter"] == "released"
+    with (school.tiny.root / "solutions" / "rate-limiter.md").open("a") as file:
+        file.write("\nA draft.\n")
+    assert "changed since" in dict(releasing.states(school.staff))["rate-limiter"]
 
 
 def test_an_unrelease_lasts_until_a_later_date(school):
@@ -240,6 +251,21 @@ def test_progress_follows_a_submission_from_the_button_to_the_next_term(school):
     assert learner.set_up()[1] == [], "this term's copy stays"
     shutil.rmtree(school.exchange)
     assert "Can't find" in refusal(school.run(school.home, "progress"))
+
+
+def test_a_team_member_sees_the_teams_grade(school):
+    school.plan(release=PAST, teams=True)
+    releasing.release_due(school.staff)
+    Enrollment(roster_teams={"ann": "red", "bob": "red"}).write(school.staff.grading)
+    school.monkeypatch.setenv("JUPYTERHUB_USER", "ann")
+    school.answer(school.tiny.WRONG)
+    learner.submit(school.student, "counter")
+    school.tiny.write(school.tiny.root / "grading/submitted/bob/counter/counter.ipynb", school.tiny.filled())
+    (school.tiny.root / "grading/submitted/bob/counter/timestamp.txt").write_text(f"{publishing.now()} UTC")
+    school.run(school.tiny.root, "grade", "counter", "--jobs", "1")
+    assert (school.row()["status"], school.row()["score"]) == (status.PENDING, 5)
+    learner.submit(school.student, "counter")
+    assert school.row()["status"] == status.OUTDATED
 
 
 def test_unchanged_work_submitted_after_the_deadline_is_on_time(school):
