@@ -47,7 +47,11 @@ def contribute() -> Config:
         # Without our settings, nbgrader doesn't find the submissions, so it can't run them either.
         if _enclosing_course(here) is None:
             return Config()
-        app.fail("%s", error)
+        if sys.modules["nbgrader.apps.baseapp"].NbGrader.initialized():
+            app.fail("%s", error)
+        # In Lab, exiting would stop the whole server, so only the request fails.
+        app.raise_config_file_errors = True
+        raise
     if config is None:
         return Config()
     from autograder.nbgrader_ext import patches

@@ -14,6 +14,7 @@ from nbgrader.apps.baseapp import NbGrader
 from nbgrader.server_extensions.assignment_list.handlers import AssignmentList
 
 from autograder.nbgrader_ext import activation, assignment_list, patches
+from autograder.nbgrader_ext.settings import ConfigError
 from autograder.workflow import instructor, sources
 from autograder.workflow.course import Course, CourseError
 
@@ -127,10 +128,13 @@ def test_a_course_file_can_include_ours_and_edit_its_values(site, monkeypatch):
 
 
 @pytest.mark.parametrize("line", ["1 / 0", "c.Faultlab.role = 'teacher'", "c.Faultlab.accounts = 'jupyter-'"])
-def test_a_broken_file_is_named_in_one_line(site, line):
+def test_a_broken_file_is_named_in_one_line(site, monkeypatch, line):
     write(site.system, line)
     with pytest.raises(CourseError, match=rf"^Can't load .*{site.system}/nbgrader_config.py(:1)?: [^\n]+$"):
         Course(site.course).assignments()
+    with pytest.raises(ConfigError):  # in Lab, where exiting would stop the server
+        nbgrader()
+    monkeypatch.setattr(NbGrader, "initialized", lambda *_: True)
     with pytest.raises(SystemExit):
         nbgrader()
 
