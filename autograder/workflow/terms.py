@@ -26,11 +26,18 @@ from autograder.workflow import grading_state, instructor
 from autograder.workflow.course import NAME, Course, CourseError
 from faultlab.atomic import atomic_folder, atomic_write
 from faultlab.i18n import N_, _
+from faultlab.workspace import builds
 
 TERMS, JOURNAL = "terms", ".new-term.json"
 # The archive gets a copy of these, and the new term keeps them.
 MATERIAL = (
-    *("course.toml", "nbgrader_config.py", "exercises", "solutions", "checks", "build/source", ".faultlab-builds.json"),
+    "course.toml",
+    "nbgrader_config.py",
+    "exercises",
+    "solutions",
+    "checks",
+    "build/source",
+    builds.RECORD,
     "grading/comments",
 )
 # A student controls what's inside a submission, including how deeply its folders nest.
@@ -129,16 +136,23 @@ def _collect_shared(course: Course) -> None:
 
 
 def _copy_material(course: Course, archive: Path) -> None:
+    from faultlab.authoring.assignments import markdown_of
+
     if archive.exists():
         return
     private = course.config.JudgeExecute.get("private_dir")
     sources = {name: course.root / name for name in MATERIAL} | ({"private-checks": Path(private)} if private else {})
     # Under its own name, this file would override the archive's paths.
     sources["term_config.json"] = course.root / "nbgrader_config.json"
+    # Formgrader needs the built-in assignments' sources too, and an upgrade mustn't change an archived term.
+    for name in course.assignments():
+        if markdown := markdown_of(course.root, name):
+            sources[f"solutions/{markdown.name}"] = markdown
     with atomic_folder(archive) as folder:
         (folder / "grading" / "exchange").mkdir(parents=True)
         for name, source in sources.items():
             if source.is_file():
+                (folder / name).parent.mkdir(exist_ok=True)
                 shutil.copy2(source, folder / name)
             elif source.is_dir() and not archive.resolve().is_relative_to(source.resolve()):
                 shutil.copytree(source, folder / name, ignore_dangling_symlinks=True)

@@ -13,6 +13,7 @@ from autograder.grades import enrollment
 from autograder.nbgrader_ext import publishing
 from autograder.workflow import instructor, terms
 from autograder.workflow.course import Course
+from faultlab.workspace import layout, material
 
 SYLLABUS = """timezone = "UTC"
 [assignments.counter]
@@ -146,3 +147,10 @@ def test_dates_are_removed_however_they_are_written(seed):
             ]
         )
         assert tomllib.loads(terms.without_dates(text)) == {"assignments": {"3.2-due": {"weight": 5}}}, text
+
+
+def test_the_archive_keeps_the_source_of_a_built_in_assignment(school):
+    Path(layout.RECORD).write_text("{}")
+    Path("exercises/en/3.3-backup").mkdir()
+    school("new-term", "fall")
+    assert (ARCHIVE / "solutions/3.3-backup.md").read_bytes() == material.assignment_source("3.3-backup").read_bytes()
