@@ -41,19 +41,14 @@ def contribute() -> Config:
     # Formgrader sets `config_dir` when it's opened on a folder from the file browser.
     is_browsing = not app.load_cwd_config and app.config_dir != jupyter_config_dir()
     here = Path(app.config_dir) if is_browsing else Path.cwd()
-    try:
-        config = for_command(here, given)
-    except settings.ConfigError as error:
-        # Without our settings, nbgrader doesn't find the submissions, so it can't run them either.
-        if _enclosing_course(here) is None:
-            return Config()
-        if sys.modules["nbgrader.apps.baseapp"].NbGrader.initialized():
-            app.fail("%s", error)
-        # In Lab, exiting would stop the whole server, so only the request fails.
-        app.raise_config_file_errors = True
-        raise
+    problems: list[str] = []
+    config = for_command(here, given, problems)
     if config is None:
         return Config()
+    # A command stops at a broken file. Lab goes on without it, because exiting would stop the whole server.
+    report = app.fail if sys.modules["nbgrader.apps.baseapp"].NbGrader.initialized() else app.log.error
+    for problem in dict.fromkeys(problems):
+        report("%s", problem)
     from autograder.nbgrader_ext import patches
 
     patches.apply()
@@ -64,11 +59,13 @@ def contribute() -> Config:
     return copy.deepcopy(app.cli_config)
 
 
-def for_command(here: Path, given: Config) -> Config | None:
-    """Return the configuration for a command run in `here` with the options `given`, or None in another course."""
+def for_command(here: Path, given: Config, problems: list[str] | None = None) -> Config | None:
+    """Return the configuration for a command run in `here` with the options `given`, or None in another course.
+
+    A broken file raises ConfigError, unless there's a list of `problems` to describe it in."""
     root = _enclosing_course(here)
-    site, context = settings.site_files(), settings.Reading(settings.defaults(root or here))
-    local = [settings.read(path, context) for path in settings.files_in(here)]
+    site, context = settings.site_files(problems), settings.Reading(settings.defaults(root or here))
+    local = [settings.read(path, context, problems) for path in settings.files_in(here)]
     # `faultlab lab` and the hub name their course, which outranks a default course in the user's file.
     is_chosen = root is not None and _is_chosen(root) and (_is_inside(here, root) or _is_inside(root, here))
     sources = [*([] if is_chosen else site), *local, given]
@@ -80,7 +77,7 @@ def for_command(here: Path, given: Config) -> Config | None:
         root = None if any(text(part, "Exchange", "root") for part in site) else here / layout.NAME
     if root is None:
         return None
-    config = settings.load(root, site, () if here.resolve() == root.resolve() else settings.files_in(here))
+    config = settings.load(root, site, () if here.resolve() == root.resolve() else settings.files_in(here), problems)
     ours = config.CourseDirectory.course_id
     if requested_course.get() not in (None, ours):
         return None

@@ -14,7 +14,7 @@ from typing import Any
 
 from traitlets.config import Config
 
-from autograder.nbgrader_ext import activation, settings
+from autograder.nbgrader_ext import activation
 
 
 @contextlib.contextmanager
@@ -68,7 +68,5 @@ def _jupyter_server_extension_points() -> list[dict[str, str]]:
 
 
 def _load_jupyter_server_extension(server: Any) -> None:
-    # The Assignment List reports a broken file itself.
-    with contextlib.suppress(settings.ConfigError):
-        if activation.for_command(Path(server.root_dir), Config()) is not None:
-            _patch()
+    if activation.for_command(Path(server.root_dir), Config(), problems=[]) is not None:
+        _patch()

@@ -94,8 +94,8 @@ def _only_in_sandbox(start: Callable[[Any], None]) -> Callable[[Any], None]:
 
     @wraps(start)
     def check_and_start(self: Any) -> None:
-        steps = [*self.sanitize_preprocessors, *self.autograde_preprocessors]
-        for step in steps if self.config.Faultlab.get("active") else ():
+        steps = [*getattr(self, "sanitize_preprocessors", ()), *getattr(self, "autograde_preprocessors", ())]
+        for step in steps if self.config.get("Faultlab", {}).get("active") else ():
             found = import_item(step) if isinstance(step, str) else step
             kind = found if isinstance(found, type) else type(found)
             if issubclass(kind, ExecutePreprocessor):

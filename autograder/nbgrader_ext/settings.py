@@ -106,17 +106,19 @@ def defaults(root: Path) -> Config:
     return c
 
 
-def load(root: Path, site: list[Config] | None = None, more: Iterable[Path] = ()) -> Config:
+def load(
+    root: Path, site: list[Config] | None = None, more: Iterable[Path] = (), problems: list[str] | None = None
+) -> Config:
     """Return the configuration of the course in `root`. The files in `more` rank just below the course's own."""
     root = Path(os.path.abspath(root))
     config = defaults(root)
     ignored = config.CourseDirectory.ignore
-    for part in site_files() if site is None else site:
+    for part in site_files(problems) if site is None else site:
         config.merge(_without_other_courses(part, root))
     config.merge(_fixed(root))
     config.CourseDirectory.ignore = list(dict.fromkeys([*ignored, *config.CourseDirectory.ignore]))
     for path in dict.fromkeys([*more, *files_in(root)]):
-        config.merge(read(path, Reading(config)))
+        config.merge(read(path, Reading(config), problems))
     config.CourseDirectory.root = str(root)
     for name in ("root", "cache"):
         config.Exchange[name] = str(root / config.Exchange[name])
@@ -161,19 +163,29 @@ def prepare(config: Config) -> None:
             folder.mkdir(parents=True, exist_ok=True)
 
 
-def site_files() -> list[Config]:
+def site_files(problems: list[str] | None = None) -> list[Config]:
     """Read the files that nbgrader finds from any folder, lowest priority first."""
     folders = [Path(folder) for folder in reversed(jupyter_config_path())]
     paths = [path for name in ("jupyter_config", "nbgrader_config") for f in folders for path in files_in(f, name)]
-    return [read(path, Reading(Config())) for path in paths]
+    return [read(path, Reading(Config()), problems) for path in paths]
 
 
 def files_in(folder: Path, name: str = "nbgrader_config") -> Iterator[Path]:
     return (path for suffix in _LOADERS if os.path.isfile(path := folder / f"{name}{suffix}"))
 
 
-def read(path: Path, context: Reading) -> Config:
-    """Read one file. nbgrader skips a broken file, but that would send a student's work to a private exchange."""
+def read(path: Path, context: Reading, problems: list[str] | None = None) -> Config:
+    """Read one file. If it's broken, add a line to `problems`, or raise ConfigError if there's no such list."""
+    try:
+        return _read(path, context)
+    except ConfigError as error:
+        if problems is None:
+            raise
+        problems.append(str(error))
+        return Config()
+
+
+def _read(path: Path, context: Reading) -> Config:
     token = reading.set(context)
     try:
         config: Config = _LOADERS[path.suffix](path.name, path=str(path.parent)).load_config()

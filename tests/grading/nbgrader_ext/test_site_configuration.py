@@ -14,7 +14,6 @@ from nbgrader.apps.baseapp import NbGrader
 from nbgrader.server_extensions.assignment_list.handlers import AssignmentList
 
 from autograder.nbgrader_ext import activation, assignment_list, patches
-from autograder.nbgrader_ext.settings import ConfigError
 from autograder.workflow import instructor, sources
 from autograder.workflow.course import Course, CourseError
 
@@ -132,8 +131,7 @@ def test_a_broken_file_is_named_in_one_line(site, monkeypatch, line):
     write(site.system, line)
     with pytest.raises(CourseError, match=rf"^Can't load .*{site.system}/nbgrader_config.py(:1)?: [^\n]+$"):
         Course(site.course).assignments()
-    with pytest.raises(ConfigError):  # in Lab, where exiting would stop the server
-        nbgrader()
+    assert JUDGE in nbgrader().config.Autograde.autograde_preprocessors  # in Lab, where exiting would stop the server
     monkeypatch.setattr(NbGrader, "initialized", lambda *_: True)
     with pytest.raises(SystemExit):
         nbgrader()
