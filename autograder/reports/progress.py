@@ -39,6 +39,16 @@ from faultlab.sim import ticks
 FIRST = "3.2-resilience"
 FOR_THE_GRADER = (grade_status.NOT_GRADED, grade_status.NOT_COLLECTED, grade_status.OUTDATED)
 FOR_A_PERSON = (grade_status.UNGRADABLE, grade_status.WAITING, grade_status.PENDING)
+_MANUAL = (
+    (
+        (grade_status.UNGRADABLE, grade_status.WAITING),
+        N_("Manual grading is needed for {names}. In JupyterLab, open Nbgrader → Formgrader → Manual Grading."),
+    ),
+    (
+        (grade_status.PENDING,),
+        N_("Manual grading is needed for {names}. In JupyterLab, open Nbgrader → Grade Written Answers."),
+    ),
+)
 GREEN = "#009E73"
 CODE = re.compile("`([^`]+)`")
 
@@ -62,16 +72,18 @@ def _summary(course: Course, rows: Sequence[Row], student: str | None) -> str:
     students = {row["student_id"] for row in rows}
     spellings = Spellings(sorted(students))
     student = student and spellings.of(student)
-    if student is None and len(students) > 1:
+    is_staff = course.role == "staff"
+    if student is None and (is_staff or len(students) > 1):
         syllabus = course.syllabus
         dues = {row["assignment"]: row["duedate"] for row in rows}
-        return "\n".join([*syllabus_summary.lines(syllabus, dues), of_class(rows, syllabus.scheme)])
+        table = of_class(rows, syllabus.scheme) if rows else _("Nothing has been graded yet.")
+        return "\n".join([*syllabus_summary.lines(syllabus, dues), table])
     if student not in (None, *students):
         text = N_(
             "No grades found for student {student}. Run `faultlab progress` without --student to see everyone's grades."
         )
         return _(text, student=student)
-    is_theirs = len(students) < 2 or student == spellings.of(_user())
+    is_theirs = (len(students) < 2 and not is_staff) or student == spellings.of(_user())
     return str(of_one(course, [row for row in rows if student in (None, row["student_id"])], is_theirs))
 
 
@@ -89,7 +101,8 @@ def where_am_i(language: str | None = None) -> Progress | Sorry:
         rows, notes = _rows(course)
         students = {row["student_id"] for row in rows}
         user = Spellings(sorted(students)).of(_user())
-        if len(students) > 1 and user not in students:
+        is_staff = course.role == "staff"
+        if len(students) > (0 if is_staff else 1) and user not in students:
             return Sorry(
                 ngettext(
                     "This gradebook has {n} student. Run `faultlab progress` in a terminal to see the grades.",
@@ -98,7 +111,7 @@ def where_am_i(language: str | None = None) -> Progress | Sorry:
                 )
             )
         theirs = [row for row in rows if len(students) == 1 or row["student_id"] == user]
-        return replace(of_one(course, theirs), notes=notes)
+        return replace(of_one(course, theirs, not is_staff), notes=notes)
     except (CourseError, SyllabusError) as error:
         return Sorry(str(error))
     except Exception as error:  # whatever a course's own configuration does
@@ -236,11 +249,8 @@ class Progress:
         if self.is_student:
             if names := self._with_status(FOR_A_PERSON + FOR_THE_GRADER):
                 steps.append(_("Waiting for your instructor to grade {names}.", names=", ".join(names)))
-        elif names := self._with_status(FOR_A_PERSON):
-            text = N_(
-                "Manual grading is needed for {names}. In JupyterLab, open Nbgrader → Formgrader → Manual Grading."
-            )
-            steps.append(_(text, names=", ".join(names)))
+        else:
+            steps += [_(text, names=", ".join(names)) for kinds, text in _MANUAL if (names := self._with_status(kinds))]
         if self.is_theirs and (step := self.next_step()):
             steps.append(step)
         return [*steps, *self.notes]

@@ -217,3 +217,13 @@ def test_a_student_gets_links_to_feedback_and_no_staff_commands(course, tmp_path
         assert page.steps() == ["Waiting for your instructor to grade counter."]
     assert 'href="../../work/counter/feedback/a%20b.html"' in page.to_html()
     assert progress.of_one(student, []).steps() == ["No assignments have been released yet."]
+
+
+def test_staff_see_the_class_even_if_it_has_one_student_or_none(course, tmp_path_factory):
+    write(course)
+    configure(course, f'c.Faultlab.role = "staff"\nc.Exchange.root = "{tmp_path_factory.mktemp("exchange")}"')
+    assert faultlab("progress").splitlines()[-1].split()[:4] == ["ann", "course", "total", "50"]
+    assert "has 1 student" in str(progress.where_am_i("en"))
+    course.course().gradebook.unlink()
+    for shown in (faultlab("progress"), str(progress.where_am_i("en"))):
+        assert shown.strip().endswith("Pass mark: 80 of 100.\n\nNothing has been graded yet.")
