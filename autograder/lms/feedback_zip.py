@@ -60,7 +60,7 @@ def export_feedback(course: Course, assignment: str, path: Path | None) -> tuple
             notes.append(f"{student}: {result}")
         else:
             pages[student] = result
-    entries = {}
+    entries: dict[str, Path] = {}
     for folder, students in folders.items():
         done = [student for student in students if student in pages]
         if done == students:
