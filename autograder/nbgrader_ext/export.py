@@ -11,7 +11,7 @@ from nbgrader.plugins import CsvExportPlugin
 
 from autograder.grades import syllabus, syllabus_dates
 from autograder.grades.enrollment import EnrollmentError
-from autograder.grades.status import as_text, rows
+from autograder.grades.status import Folders, as_text, rows
 from faultlab.atomic import output_path
 
 
@@ -48,7 +48,8 @@ class StatusExport(CsvExportPlugin):
 
     def _rows(self, gradebook: Gradebook, assignments: set[str]) -> list[dict[str, Any]]:
         """The rows as `course.toml` has them. Exits with one line rather than export an outdated penalty."""
-        course = self.parent.coursedir
+        # Under nbgrader's command line, `coursedir.config` doesn't have our settings.
+        course = Folders(self.config)
         root = Path(course.root)
         try:
             chosen = (row for row in rows(gradebook, course) if not assignments or row["assignment"] in assignments)

@@ -144,3 +144,10 @@ def test_the_nbgrader_export_follows_drops_and_course_toml(teamed):
     Path("course.toml").write_text("pass_mark = 'high'")
     with pytest.raises(SystemExit, match="pass_mark"):
         instructor.export(course, Path("all.csv"))
+
+
+@pytest.mark.parametrize("command", ["export", "import x", "overview counter", "drop ann", "new-term x", "archive"])
+def test_a_student_is_told_that_a_command_is_for_staff(school, tmp_path, command):
+    with open("nbgrader_config.py", "a") as file:
+        file.write(f"c.Exchange.root = {str(tmp_path)!r}\nc.Faultlab.role = 'student'\n")
+    assert "Only course staff" in school(*command.split(), status=1)
