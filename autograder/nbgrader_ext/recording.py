@@ -2,8 +2,8 @@
 
 1. A cell that we failed to judge has no score, and waits for a person.
 2. A person's score is never replaced. They are asked to look again only if the answer has changed. The answer of a
-   written cell is its text, its images, and any text the learner added around it. The answer of a test is all code
-   above it, and the files beside the notebook.
+   written cell is its text, its images, and any text the learner added around it. If it's the last graded cell,
+   the code below it counts too. The answer of a test is all code above it, and the files beside the notebook.
 3. The scores of a notebook are saved together or not at all.
 """
 
@@ -21,6 +21,7 @@ from nbgrader.utils import compute_checksum, determine_grade, is_grade, is_solut
 from autograder.grades.status import RECORD
 from autograder.submissions.files import digest
 from faultlab.atomic import atomic_write
+from faultlab.checks.judging.summary import is_summary_cell
 from faultlab.legacy.moved import old_attributes
 
 __getattr__ = old_attributes(__name__, "autograder.legacy.wrappers")
@@ -43,24 +44,28 @@ def answers_in(nb: Any, files: dict[str, str], nearby: dict[str, str] | None = N
     """For each graded cell a digest of the answer (rule 2)."""
     code = hashlib.sha256(json.dumps(files, sort_keys=True).encode())
     found = {}
-    for cell in nb.cells:
+    last = max((index for index, cell in enumerate(nb.cells) if is_grade(cell)), default=0)
+    below = [c.source for c in nb.cells[last + 1 :] if c.cell_type == "code" and not is_summary_cell(c.source)]
+    for index, cell in enumerate(nb.cells):
         if cell.cell_type == "code" and cell.source.strip():
             code.update(json.dumps(cell.source).encode())
         if is_grade(cell):
             name = cell.metadata.nbgrader.grade_id
             own = json.dumps([cell.source, cell.get("attachments", {})], sort_keys=True).encode()
             own += (nearby or {}).get(name, "").encode()
+            if index == last:
+                own += "".join(json.dumps(source) for source in below if source.strip()).encode()
             found[name] = (digest(own) if is_solution(cell) else code.hexdigest())[:16]
     return found
 
 
 def unchanged(record: dict[str, Any], before: dict[str, Any]) -> set[str]:
     """The cells whose answers are the same in two records. Of an older record only the whole submission is known."""
-    if "answers" in before:
-        return {name for name, answer in record["answers"].items() if before["answers"].get(name) == answer}
     then, now = before.get("submission", {}), record["submission"]
-    same = then.get("sha256", "") == now.get("sha256") and then.get("files", now["files"]) == now["files"]
-    return set(record["answers"] if same else ())
+    # Digests also change when the instructor edits a test, so compare the submissions first.
+    if then.get("sha256", "") == now.get("sha256") and then.get("files", now["files"]) == now["files"]:
+        return set(record["answers"])
+    return {name for name, answer in record["answers"].items() if before.get("answers", {}).get(name) == answer}
 
 
 class SaveVerdicts(SaveAutoGrades):

@@ -12,17 +12,20 @@ import pytest
 from click.testing import CliRunner
 
 from autograder.cli import main
+from autograder.nbgrader_ext.recording import answers_in
 from autograder.workflow import sources
 from autograder.workflow.course import Course, CourseError
 from faultlab.authoring import build
 from faultlab.checks import judging
-from faultlab.checks.judging import custom
+from faultlab.checks.judging import custom, summary
 from faultlab.workspace import builds, layout, material
 
 EXAMPLE = build.ROOT / "docs" / "example"
 NAME, BUILT_IN = "rate-limiter", "3.3-backup"
 HIDDEN = "917"
 TASK = """
++++
+
 ## Task 4. Double it (5 points)
 
 ```{code-cell} ipython3
@@ -167,7 +170,7 @@ def test_a_task_added_to_a_built_in_assignment(example):
     (example / "course.toml").unlink()
     own = Path(faultlab("edit", BUILT_IN).splitlines()[0])
     with own.open("a", encoding="utf-8") as file:
-        file.write("\n+++\n" + TASK)
+        file.write(TASK)
     (example / "checks" / "double.py").write_text(TASK_CHECKS)
     faultlab("release", BUILT_IN)
     assert "edited" not in faultlab("fetch", BUILT_IN, "--language", "ru")
@@ -217,6 +220,15 @@ def test_a_mistake_gets_one_line_and_nothing_is_written(example, file, old, new,
     assert not (example / "exercises" / "en" / NAME).exists()
 
 
+def test_code_below_the_last_written_answer_is_part_of_it(tiny_class):
+    def digest(*below):
+        notebook = tiny_class.filled()
+        notebook.cells += map(nbformat.v4.new_code_cell, below)
+        return answers_in(notebook, {})["why"]
+
+    assert digest() == digest("", summary.cell_source([])) != digest("x = 1") != digest("x = 2")
+
+
 def test_a_check_cant_take_the_name_of_a_built_in_one():
     with pytest.raises(ValueError, match=r"built-in check|registered twice"):
         custom.load({"mine.py": TASK_CHECKS.replace("double.works", "breaker.window").encode()})
@@ -230,7 +242,7 @@ def test_a_check_cant_take_the_name_of_a_built_in_one():
 def installed(root, tmp_path_factory, monkeypatch):
     markdown = tmp_path_factory.mktemp("package") / "solutions" / "toy.md"
     markdown.parent.mkdir()
-    prose = '+++ {"tags": ["en"]}\n\nFirst version.\n\n+++ {"tags": ["ru"]}\n\nПервая версия.\n\n+++\n'
+    prose = '+++ {"tags": ["en"]}\n\nFirst version.\n\n+++ {"tags": ["ru"]}\n\nПервая версия.\n'
     markdown.write_text(prose + TASK.replace('check("double.works", double)', "assert double(1) == 2"), "utf-8")
     build.build_all(markdown.parents[1])
     monkeypatch.setattr(material, "ROOT", markdown.parents[1])
