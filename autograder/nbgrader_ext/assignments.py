@@ -31,7 +31,10 @@ class Release(ExchangeReleaseAssignment):
                 self.fail(_("Can't release {name} because course.toml doesn't use it.", name=name))
             publishing.publish_syllabus(root, exchange)
         except syllabus.SyllabusError as error:
-            self.fail(str(error))
+            # On a private exchange, submitting requires a release, and a typo mustn't stop that.
+            if self.config.Faultlab.get("shared"):
+                self.fail(str(error))
+            self.log.warning("%s", error)
         if os.path.isdir(self.dest_path) and not self.force:
             self.fail(_("{name} is already released. To replace it, run `faultlab release {name}`.", name=name))
         source = Path(self.src_path)
@@ -83,6 +86,8 @@ class Fetch(ExchangeFetchAssignment):
 
 class List(ExchangeList):
     """Leaves out assignments that `course.toml` no longer uses, and submissions from earlier terms."""
+
+    assignments: list[str]
 
     def init_dest(self) -> None:
         super().init_dest()

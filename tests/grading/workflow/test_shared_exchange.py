@@ -172,6 +172,11 @@ def test_a_private_exchange_gets_everything_that_is_not_scheduled(tmp_path, tiny
         (tmp_path / "course.toml").write_text(text)
         releasing.prepare_all(tiny.course(), pytest.fail)
         assert (tiny.course().exchange / "outbound" / "counter").is_dir() == (not text)
+    shutil.rmtree(tiny.course().exchange)
+    (tmp_path / "course.toml").write_text("passmark = 60")
+    tiny.write(tmp_path / "work" / "counter" / "counter.ipynb", tiny.filled())
+    assert learner.submit(tiny.course(), "counter") == []
+    assert not (tiny.course().exchange / "course.toml").exists()
 
 
 def test_a_student_gets_chapters_and_only_released_assignments(school):
