@@ -119,8 +119,9 @@ class Overview:
     def _answers(self, student: str, kind: str) -> dict[str, list[str]]:
         folder = self._graded(student)
         answers = copies.answers_in(submission_files.read_notebook(folder / self._released.name)["cells"], kind)
-        for path in sorted(folder.rglob("*.py")) if kind == "code" else ():
-            if path.is_file() and not (self._released.parent / path.relative_to(folder)).exists():
+        for path in submission_files.entries(folder) if kind == "code" else ():
+            is_provided = (self._released.parent / path.relative_to(folder)).exists()
+            if path.suffix == ".py" and path.is_file() and not is_provided:
                 answers.setdefault(copies.ELSEWHERE, []).append(path.read_text(encoding="utf-8", errors="replace"))
         return answers
 

@@ -8,7 +8,7 @@ from typing import Any
 from faultlab.i18n import _
 
 # Dask serves logs and metrics over HTTP even when the dashboard is off.
-NO_HTTP_ROUTES = {"distributed.scheduler.http.routes": [], "distributed.worker.http.routes": []}
+NO_HTTP_ROUTES: dict[str, list[str]] = {"distributed.scheduler.http.routes": [], "distributed.worker.http.routes": []}
 
 
 def dask_client(workers: int = 2) -> Any:
