@@ -56,6 +56,9 @@ def contribute() -> Config:
     # nbgrader applies its command line after every file, so the result doesn't depend on where ours is in the order.
     app.cli_config = _without_placeholders(config)
     app._faultlab_cli_config = given, app.cli_config
+    if app.coursedir is not None:
+        # nbgrader updates this object's traits, but leaves it with the empty configuration it was created with.
+        app.coursedir.config = copy.deepcopy(app.cli_config)
     return copy.deepcopy(app.cli_config)
 
 

@@ -123,7 +123,10 @@ class Course:
             return
         text = N_("Only course staff can do this. To see your own results, run `faultlab progress`.")
         if not os.path.isdir(self.exchange):
-            text = N_("Only course staff can do this, and their exchange folder, {path}, hasn't been set up.")
+            text = N_(
+                "Only course staff can do this, and {path} hasn't been set up. If you teach this course, add "
+                "c.Faultlab.role = 'staff' to ~/.jupyter/nbgrader_config.py."
+            )
         raise CourseError(_(text, path=self.exchange))
 
     def assignments(self) -> list[str]:

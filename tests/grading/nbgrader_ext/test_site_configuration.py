@@ -67,6 +67,7 @@ def test_each_level_overrides_our_defaults_and_the_levels_below_it(site):
         assert (course.exchange, course.cache) == tuple(site.exchange / level / n / level for n in ("root", "cache"))
         app = nbgrader()
         assert Path(app.config.Exchange.root, app.coursedir.course_id) == course.exchange
+        assert app.coursedir.config.Exchange.root == app.config.Exchange.root
     assert not (site.course / "grading/exchange").exists()
     assert nbgrader("--CourseDirectory.course_id=given").coursedir.course_id == "given"
 
