@@ -108,9 +108,8 @@ def read_answer(course: Course, question: Question, student: str) -> Answer | No
     if (at := _position(cells, question.name)) < 0:
         return Answer([], [], [], notes, about.get("language"))
     released = {_source(cell).strip() for version in question.versions.values() for cell in version}
-    added = [cell for cell in cells if not _about(cell) and _source(cell).strip() not in released]
-    added = [cell for cell in added if _source(cell).strip() and cell.get("id") != "faultlab-findings"]
-    around = [*_until_assignment_cell(reversed(cells[:at])), *_until_assignment_cell(cells[at + 1 :])]
+    added = [cell for cell in cells if _may_be_students(cell) and _source(cell).strip() not in released]
+    around = [*_until_graded(reversed(cells[:at])), *_until_graded(cells[at + 1 :])]
     nearby = [cell for cell in added if cell in around]
     if question.name in report.get("doubtful", ()) and not nearby:
         nearby = added
@@ -133,7 +132,13 @@ def _explained_code(above: list[Cell], name: str) -> list[Cell]:
     return [cell for cell in answers if _about(cell)["grade_id"].partition("-")[0] == task] or answers[-1:]
 
 
-def _until_assignment_cell(cells: Iterable[Cell]) -> Iterable[Cell]:
+def _may_be_students(cell: Cell) -> bool:
+    """The sanitizer turns all of a student's own text into labeled quotations."""
+    is_own = _source(cell).strip() if cell["cell_type"] == "code" else _source(cell).startswith("> **")
+    return bool(is_own) and not _about(cell)
+
+
+def _until_graded(cells: Iterable[Cell]) -> Iterable[Cell]:
     return takewhile(lambda cell: not _is_graded(cell), cells)
 
 

@@ -15,6 +15,8 @@ UNSAFE_TEX = re.compile(
     r"\\(?:href|style|class|cssId|data|bbox|unicode|mmlToken|require|setOptions|[gex]?def|let|label|definecolor"
     r"|(?:re)?new\w+|provide\w+|Declare\w+|New\w+)(?![A-Za-z])"
 )
+# What lies between the dollar signs of "$5 a month, or $9" and "$5-$9" isn't a formula.
+BETWEEN_PRICES = re.compile(r"\d[^\\]*[\s(/–—-]")
 HIGHLIGHT_CHARS_MAX = 30_000
 OUTPUT_CHARS_MAX = 5_000
 
@@ -49,7 +51,7 @@ class _InertRenderer(Renderer):
         return f'<a href="{html.escape(url)}" target="_blank" rel="noopener noreferrer">{text}</a>'
 
     def inline_math(self, body: str) -> str:
-        return _formula(f"${body}$")
+        return html.escape(f"${body}$") if BETWEEN_PRICES.fullmatch(body) else _formula(f"${body}$")
 
     def block_math(self, body: str) -> str:
         return _formula(f"$${body}$$")

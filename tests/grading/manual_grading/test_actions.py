@@ -176,6 +176,32 @@ def test_misplaced_answers_and_added_code_are_shown(tiny, ask):
     assert "may contain your answer" in opened["answer"]["notes"][0]
 
 
+def test_task_cells_and_code_answers_work_without_a_rubric(tiny_class, tmp_path, empty_gradebook, monkeypatch):
+    monkeypatch.setenv("FAULTLAB_ROOT", str(tmp_path))
+    own = tiny_class(tmp_path, empty_gradebook)
+    notebook = own.assignment()
+    about = notebook.cells[5].metadata.nbgrader
+    task = {**about, "grade_id": "plot", "grade": False, "solution": False, "task": True, "locked": True}
+    notebook.cells += [
+        new_code_cell("# Your code", id="style", metadata={"nbgrader": {**about, "grade_id": "style"}}),
+        new_markdown_cell("Plot the count.", id="plot", metadata={"nbgrader": task}),
+    ]
+    for language in RUBRICS:
+        own.write(tmp_path / "exercises" / language / "counter" / "counter.ipynb", notebook)
+    notebook.cells[6].source = "print('tidy', 1 + 1)"
+    notebook.cells.append(new_code_cell("print('plotted', 2 + 2)"))
+    own.write(tmp_path / "grading/submitted/ann/counter/counter.ipynb", notebook)
+    instructor.register(own.course(), "counter")
+    instructor.autograde(own.course(), "counter", "ann")
+    for name, part, shown in (("style", "cells", "tidy 2"), ("plot", "nearby", "plotted 4")):
+        body = {**QUESTION, "name": name, "student": "ann"}
+        assert handlers.respond(tmp_path, "question", body, "")[1]["rubric"] == []
+        opened = handlers.respond(tmp_path, "open", body, "")[1]
+        assert shown in opened["answer"][part]
+        handlers.respond(tmp_path, "save", {**body, "version": opened["version"], "grade": {"score": 1.5}}, "")
+    assert own.grades()["ann"]["score"] == 3
+
+
 def test_a_team_is_graded_once_and_dropped_students_are_skipped(tiny, ask, save):
     team = enrollment.Team("pair", ["ann", "bob"], from_lms=True)
     enrollment.Enrollment(dropped=["CAT"], recorded={"counter": [team]}).write(tiny.root / "grading")

@@ -35,6 +35,11 @@ def test_tables_images_and_formulas_are_shown():
     assert (shown.select_one(".fg-math").text, shown.code.text) == ("$a<b$", "List<int>")
 
 
+@pytest.mark.parametrize("text", ["It costs $5 a month, or $9 with WAL.", "$5-$9"])
+def test_prices_are_not_formulas(text):
+    assert str(page(text)).strip() == f"<p>{text}</p>"
+
+
 @pytest.mark.parametrize("tex", [r"\href{x}{y}", r"\style{cursor:url(x)}{y}", r"\require{html}", r"\def\sum{0}"])
 def test_tex_with_side_effects_is_shown_as_code(tex):
     shown = page(f"${tex}$")

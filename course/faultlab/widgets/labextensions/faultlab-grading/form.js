@@ -97,6 +97,7 @@ export class GradeForm {
   earn(index, points, typing = null) {
     const earned = this.question.rubric.map((_criterion, i) => (i === index ? points : this.grade.earned?.[i] ?? 0));
     this.edit({ earned, score: sum(earned) }, typing);
+    this.rows[index].field.parentNode.scrollIntoView({ block: "nearest" });
   }
 
   toggle(i) {

@@ -19,6 +19,8 @@ export class GradingView {
     this.id = Math.random().toString(36).slice(2);
     this.build(language);
     node.addEventListener("keydown", (event) => this.onKey(event));
+    // Many buttons disappear once they're clicked, which would take the focus, and the shortcuts, out of the view.
+    node.addEventListener("click", ({ target, detail }) => { if (detail && target.closest("button")) this.focus(); }, true);
     this.warnIfUnsaved = (event) => { if (this.isUnsaved) event.preventDefault(); };
     window.addEventListener("beforeunload", this.warnIfUnsaved);
     this.timer = setInterval(() => { if (this.current && !this.conflict) this.enqueue(() => this.poll()); }, POLL_MS);
@@ -122,16 +124,19 @@ export class GradingView {
       format(this.labels.waiting, { name, count: waiting }), button(this.labels.autograde, () => this.runCommand("autograde", "grade", name)))));
     fill(this.parts.hint, !assignments.length && notice("info", this.labels.empty, button(this.labels.refresh, () => this.go(() => this.load()))));
     const same = this.questions.find(({ assignment, name }) => assignment === this.question?.assignment && name === this.question.name);
-    const question = same ?? this.unfinished() ?? this.questions[0];
-    if (question) await this.openQuestion(question, same && this.current.student);
-    fill(this.parts.alert);
+    if (same) {
+      this.question = same;
+      await this.poll();
+    } else if (this.questions.length) {
+      await this.openQuestion(this.unfinished() ?? this.questions[0]);
+    }
   }
 
   unfinished() { return this.questions.find((question) => question !== this.question && question.done < question.total); }
 
-  async openQuestion(question, student = null) {
+  async openQuestion(question) {
     const details = await this.request("question", {}, question);
-    const opened = await this.request("open", { student, advance: !student }, question);
+    const opened = await this.request("open", { advance: true }, question);
     this.question = question;
     this.form = new GradeForm({
       labels: this.labels, number: this.number, question: details,
@@ -186,6 +191,7 @@ export class GradingView {
     await this.enqueue(() => this.save());
     if (this.isUnsaved) return;
     this.isRunning = true;
+    this.focus();
     const { output } = this.parts;
     fill(output, notice("info", format(this.labels.running, { command: `${command} ${assignment}` })));
     const [kind, text] = await this.request(action, { assignment }).then((result) => ["info", result.output], (error) => ["error", error.message]);
@@ -194,9 +200,8 @@ export class GradingView {
     fill(output, box(`fg-notice fg-${kind}`, log, button(this.labels.dismiss, () => { fill(output); this.focus(); })));
     log.scrollTop = log.scrollHeight;
     this.enqueue(async () => {
-      if (action === "feedback") return this.poll();
       await this.save();
-      return this.load();
+      await this.load();
     });
   }
 
@@ -247,6 +252,7 @@ export class GradingView {
     const isSame = opened.student === current?.student;
     this.current = opened;
     if (!isSame) fill(parts.hint);
+    if (!isSame) form.node.firstChild.scrollTop = 0;
     if (!isSame || opened.answer?.digest !== current.answer?.digest) this.showAnswer(opened.answer);
     if (!isSame || opened.version !== current.version) form.show(this.savedGrade = opened.grade ?? { score: null, earned: null, comment: "" });
     form.node.disabled = !opened.answer;
