@@ -31,6 +31,7 @@ def translated() -> dict[str, str]:
         "notebook": _("Open in Formgrader"),
         "blank": _("This answer is blank, so it scores 0 unless you enter a score."),
         "changed": _("The student changed this answer after it was graded."),
+        "replaced": _("A newer submission has just replaced the answer you were reading."),
         "confirm": _("Keep this grade"),
         "alsoOpen": _("{grader} has this answer open too."),
         "score": _("Score"),

@@ -251,8 +251,13 @@ export class GradingView {
     const { parts, current, form } = this;
     const isSame = opened.student === current?.student;
     this.current = opened;
-    if (!isSame) fill(parts.hint);
-    if (!isSame) form.node.firstChild.scrollTop = 0;
+    if (!isSame) {
+      fill(parts.hint);
+      form.node.firstChild.scrollTop = 0;
+      this.lastDigest = null;
+    }
+    if (this.lastDigest && opened.answer && opened.answer.digest !== this.lastDigest) fill(parts.hint, notice("warning", this.labels.replaced));
+    this.lastDigest = opened.answer?.digest ?? this.lastDigest;
     if (!isSame || opened.answer?.digest !== current.answer?.digest) this.showAnswer(opened.answer);
     if (!isSame || opened.version !== current.version) form.show(this.savedGrade = opened.grade ?? { score: null, earned: null, comment: "" });
     form.node.disabled = !opened.answer;
