@@ -206,7 +206,7 @@ def apply(root: Path, made: Plan, with_solutions: bool, reset: bool = False) -> 
         if folder.startswith(SOURCES):
             skips = not before and not with_solutions
         else:
-            is_changed = before and written.get(folder) == digest != edits.digest(before)
+            is_changed = bool(before) and written.get(folder) == digest != edits.digest(before)
             skips = is_changed and not reset and not made.edited
         if skips:
             skipped.append(f"{folder}/")
