@@ -40,6 +40,8 @@ After=network.target
 ExecStart={command}
 WorkingDirectory={state}
 Restart=on-failure
+# Let the hub stop its proxy and its users' servers in order.
+KillMode=mixed
 # One student's kernel running out of memory shouldn't stop the hub.
 OOMPolicy=continue
 

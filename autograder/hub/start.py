@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 import subprocess
 import sys
@@ -18,6 +19,8 @@ SERVER_OPTIONS = [
     "--ServerApp.terminado_settings=shell_command=/bin/bash",
     # The environment belongs to root, so installing an extension could only fail.
     "--LabApp.extension_manager=readonly",
+    # A kernel publishes its code and outputs on a loopback port, which every user of this machine can reach.
+    "--MappingKernelManager.transport_encryption=auto",
 ]
 
 
@@ -58,6 +61,7 @@ def release_on_schedule() -> None:
 
 if __name__ == "__main__":
     if sys.argv[1] == "releases":
-        release_on_schedule()
+        with contextlib.suppress(KeyboardInterrupt):  # how the hub stops a service
+            release_on_schedule()
     else:
         serve(sys.argv[2:])
