@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import random
+import subprocess
 import sys
 import zipfile
 from pathlib import Path
@@ -13,7 +14,9 @@ from click.testing import CliRunner
 
 import install
 from autograder.cli import main
-from autograder.hub import accounts, server
+from autograder.hub import accounts, server, staff_folder
+from autograder.sandbox import backends
+from autograder.workflow import releasing
 from autograder.workflow.course import CourseError
 
 
@@ -55,6 +58,39 @@ def test_setup_needs_root_and_the_students_install(monkeypatch: pytest.MonkeyPat
         server._check(install.ROOT, ["prof"])
 
 
+@pytest.fixture
+def site_file(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    """The site's nbgrader configuration, for a grader whose home is `tmp_path`."""
+    monkeypatch.chdir(tmp_path)
+    for name in ("HOME", "JUPYTER_CONFIG_PATH", "FAULTLAB_ROOT"):
+        monkeypatch.setenv(name, str(tmp_path))
+    monkeypatch.setattr(releasing, "prepare_all", lambda course, on_error: None)
+    (tmp_path / "exchange").mkdir()
+    path = tmp_path / "nbgrader_config.py"
+    path.write_text(f"c.Exchange.root = {str(tmp_path / 'exchange')!r}")
+    return path
+
+
+def test_setup_warns_if_the_grader_has_no_sandbox(site_file: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(backends, "probe", lambda name: backends.Probe(False, "turned off"))
+    assert list(staff_folder.prepare())[-1].startswith("Warning: No sandbox is available")
+
+
+def test_setup_stops_if_the_sites_configuration_has_no_exchange(site_file: Path) -> None:
+    site_file.write_text("c.CourseDirectory.course_id = 'other'")
+    with pytest.raises(CourseError, match="No shared exchange"):
+        list(staff_folder.prepare())
+
+
+def test_setup_stops_if_the_course_id_is_taken(site_file: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    taken = site_file.with_name("exchange") / "reliability"
+    taken.mkdir()
+    monkeypatch.setattr(os, "getuid", lambda: taken.stat().st_uid + 1)
+    with pytest.raises(CourseError, match="belongs to another user"):
+        list(staff_folder.prepare())
+    assert not list(taken.iterdir())
+
+
 def test_the_hub_is_not_installed_over_other_files(tmp_path: Path) -> None:
     (tmp_path / "thesis.tex").touch()
     with pytest.raises(install.Failed, match="other files"):
@@ -73,3 +109,22 @@ def test_a_students_wheel_has_no_answers(tmp_path: Path, files: tuple[str, ...])
     assert all(name.startswith(("autograder/", "faultlab/authoring/")) for name in marked), marked
     answers = {path.read_bytes() for path in (install.ROOT / install.PRIVATE[0]).rglob("*.*") if path.is_file()}
     assert answers and not answers & set(contents.values())
+
+
+@pytest.mark.slow
+def test_a_student_can_work_from_the_wheel_on_their_own_computer(tmp_path: Path) -> None:
+    site, folder = tmp_path / "site", tmp_path / "course"
+    with zipfile.ZipFile(install.build_wheel(Path(sys.executable), install.STUDENT_FILES, tmp_path)) as wheel:
+        wheel.extractall(site)
+    folder.mkdir()
+    environment = {**os.environ, "PYTHONPATH": str(site), "HOME": str(tmp_path)}
+    environment.pop("FAULTLAB_ROOT", None)
+
+    def faultlab(*arguments: str) -> str:
+        command = [sys.executable, "-m", "autograder.cli", *arguments]
+        done = subprocess.run(command, cwd=folder, env=environment, capture_output=True, text=True)
+        return done.stdout + done.stderr
+
+    assert f"Set up the course in {folder}." in faultlab("fetch", "3.3-backup")
+    assert "checks passed" in faultlab("check")
+    assert "Submitted 3.3-backup" in faultlab("submit", "3.3-backup")

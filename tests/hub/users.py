@@ -1,0 +1,82 @@
+"""A person who uses the hub over HTTP, the way their browser would."""
+
+from __future__ import annotations
+
+import json
+import re
+import time
+from collections.abc import Callable
+from functools import cached_property
+from typing import Any
+
+import requests
+import websocket
+
+URL = "http://127.0.0.1:8000"
+GRADING = "/services/grading/"
+TIMEOUT_S = 600
+
+
+def eventually(condition: Callable[[], Any], what: str) -> Any:
+    deadline = time.monotonic() + TIMEOUT_S
+    while not (result := condition()):
+        assert time.monotonic() < deadline, f"timed out waiting for {what}"
+        time.sleep(0.2)
+    return result
+
+
+class User:
+    """`server` is the path of the Jupyter server that this user works in."""
+
+    def __init__(self, name: str, server: str = "") -> None:
+        self.name, self.server = name, server or f"/user/{name}/"
+        self.session = requests.Session()
+        self.session.trust_env = False
+
+    def visit(self, path: str) -> requests.Response:
+        return self.session.get(URL + path, timeout=TIMEOUT_S, headers={"Sec-Fetch-Mode": "navigate"})
+
+    def log_in(self, password: str, then: str = "") -> requests.Response:
+        """Return the page that the login leads to."""
+        self.visit("/hub/login")
+        form = {"username": self.name, "password": password, "_xsrf": self.session.cookies.get("_xsrf", path="/hub/")}
+        return self.session.post(f"{URL}/hub/login", params={"next": then}, data=form, timeout=TIMEOUT_S)
+
+    @cached_property
+    def lab(self) -> dict[str, Any]:
+        """Wait for JupyterLab, and return its page's configuration."""
+        pattern = re.compile(r'id="jupyter-config-data"[^>]*>(.*?)</script>', re.DOTALL)
+
+        def loaded() -> re.Match[str] | None:
+            page = self.visit(f"{self.server}lab")
+            assert "Spawn failed" not in page.text
+            return pattern.search(page.text)
+
+        return json.loads(eventually(loaded, f"{self.name}'s server")[1])
+
+    def request(self, method: str, path: str, /, **body: Any) -> requests.Response:
+        headers = {"Authorization": f"token {self.lab['token']}"}
+        url = URL + self.server + path
+        return self.session.request(method, url, json=body or None, headers=headers, timeout=TIMEOUT_S)
+
+    def api(self, method: str, path: str, /, **body: Any) -> Any:
+        response = self.request(method, path, **body)
+        assert response.ok, f"{response.status_code}: {response.text[:500]}"
+        return response.json()
+
+    def shell(self, command: str, status: int = 0) -> str:
+        """Type a command into a new Lab terminal, assert its exit status, and return its output."""
+        name = self.api("POST", "api/terminals")["name"]
+        address = f"{URL.replace('http', 'ws')}{self.server}terminals/websocket/{name}"
+        header = {"Authorization": f"token {self.lab['token']}"}
+        terminal = websocket.create_connection(address, TIMEOUT_S, header=header)
+        try:
+            terminal.send(json.dumps(["stdin", f"echo; echo begin:$$; {command}; echo end:$?:\r"]))
+            screen = ""
+            while not (done := re.search(r"begin:\d+\r\n(.*)end:(\d+):", screen, re.DOTALL)):
+                kind, text, *_rest = json.loads(terminal.recv())
+                screen += text if kind == "stdout" else ""
+        finally:
+            terminal.close()
+        assert int(done[2]) == status, f"{command}\n{done[1]}"
+        return done[1].replace("\r\n", "\n")
