@@ -64,7 +64,16 @@ def received(config: Any, assignment: str, only: str | None = None, notes: list[
     checked = [_verify(version, accounts) for version in found]
     if notes is not None:
         notes += dict.fromkeys(note for _version, note in checked if note)
-    return sorted(version for version, _note in checked if version)
+    # Restoring the exchange redates everything in no particular order, and a draft mustn't overtake the final version.
+    verified, last_redated = [], dict[str, datetime.datetime]()
+    for version, is_redated in checked:
+        if version and is_redated:
+            earliest = last_redated.get(key(version.student), datetime.datetime.min) + datetime.timedelta.resolution
+            version = version._replace(time=max(version.time, earliest))
+            last_redated[key(version.student)] = version.time
+        if version:
+            verified.append(version)
+    return sorted(verified)
 
 
 def _verify(version: Version, accounts: Accounts) -> tuple[Version | None, str]:

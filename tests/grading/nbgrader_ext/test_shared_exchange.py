@@ -159,11 +159,15 @@ def test_a_submission_is_dated_by_the_file_system(hub, time):
 
 
 def test_restoring_the_exchange_does_not_redate_collected_work(hub, monkeypatch):
-    hub.submit("ann")
+    hub.submit("ann", why="Draft.")
+    hub.submit("ann", why="Final.")
     hub.collect()
     time = hub.collected("ann", "timestamp.txt")
-    monkeypatch.setattr(versions, "_last_change", lambda *_: datetime.datetime(2999, 1, 1))
+    # The draft happens to be restored last.
+    restored = {path: datetime.datetime(2999, 1, 9 - n) for n, path in enumerate(sorted(hub.inbound.iterdir()))}
+    monkeypatch.setattr(versions, "_last_change", lambda path, _owner: restored[path])
     hub.collect()
+    assert "Final." in hub.collected("ann")
     assert hub.collected("ann", "timestamp.txt") == time
 
 
