@@ -7,12 +7,12 @@ recorded as soon as they have work, so regrouping the class later doesn't move g
 from __future__ import annotations
 
 import json
-import tomllib
 from collections import defaultdict
 from collections.abc import Container
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
+from autograder.grades import syllabus_file
 from autograder.submissions.student_ids import key
 from faultlab.atomic import atomic_write
 from faultlab.i18n import _
@@ -83,13 +83,8 @@ def dropped(grading: Path) -> set[str]:
 def is_team_work(grading: Path, assignment: str) -> bool:
     """Whether `course.toml` marks the assignment as team work."""
     # `syllabus` validates the file, but it depends on this module, so this reads the one key directly.
-    path = grading.parent / "course.toml"
-    try:
-        return tomllib.loads(path.read_text(encoding="utf-8-sig"))["assignments"][assignment]["teams"] is True
-    except (FileNotFoundError, KeyError, TypeError):
-        return False
-    except ValueError as error:
-        raise EnrollmentError(f"{path.name}: {error}") from error
+    top = syllabus_file.read(grading.parent / "course.toml")
+    return top is not None and top.table("assignments").table(assignment).flag("teams", False)
 
 
 def teams(grading: Path, assignment: str) -> list[list[str]]:

@@ -42,6 +42,13 @@ def _error(path: Path, line: int, key: str, problem: str) -> SyllabusError:
     return SyllabusError(escape_controls(f"{path}:{line}: {key[:100]}: {problem[:500]}".replace("\n", " ")))
 
 
+def encoding_of(data: bytes) -> str:
+    """Every valid key and value is ASCII, so reading a legacy encoding as UTF-8 can only garble comments."""
+    if data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
+        return "utf-16"
+    return "utf-8-sig" if data.startswith(codecs.BOM_UTF8) else "utf-8"
+
+
 def read(path: Path) -> Table | None:
     """Parse the file and return its top-level table, or None if the file doesn't exist."""
     try:
@@ -51,9 +58,7 @@ def read(path: Path) -> Table | None:
         if isinstance(error, FileNotFoundError | NotADirectoryError) and not path.is_symlink():
             return None
         raise SyllabusError(f"{path}: {error.strerror}") from None
-    is_utf16 = data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
-    # Every valid key and value is ASCII, so a legacy encoding can only garble comments.
-    lines = re.split(r"\r\n?|\n", data.decode("utf-16" if is_utf16 else "utf-8-sig", "replace"))
+    lines = re.split(r"\r\n?|\n", data.decode(encoding_of(data), "replace"))
     if len(data) > _BYTES_MAX or len(lines) > _LINES_MAX:
         text = N_("{path} is larger than the limit of {size} KB or {lines} lines.")
         raise SyllabusError(_(text, path=path, size=_BYTES_MAX // 1000, lines=_LINES_MAX))

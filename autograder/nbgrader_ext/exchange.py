@@ -157,7 +157,8 @@ class Collect(ExchangeCollect):
         course = self.coursedir
         submitted = Path(course.format_path(course.submitted_directory, "*", course.assignment_id)).parents[1]
         spellings = Spellings([*known_students(course), *submission_files.students(submitted, "*")])
-        sent = versions.by_student(self._received(), spellings)
+        received = self._received()
+        sent = versions.by_student(received, spellings)
         grading = Path(course.root, "grading")
         dropped = enrollment.dropped(grading)
         teams = {key(member): team for team in enrollment.teams(grading, course.assignment_id) for member in team}
@@ -176,7 +177,8 @@ class Collect(ExchangeCollect):
             if on_time and first not in on_time:
                 self.log.warning("%s: a late submission replaces the on-time one in %s", student, on_time[-1].path)
             record = {"username": student, "filename": first.path.name, "timestamp": first.time}
-            self.src_records.append(record | {"latest": latest, "all": theirs})
+            # The student's folder may have a copy of anyone's work, from a team they've since left.
+            self.src_records.append(record | {"latest": latest, "all": received})
 
     def _received(self) -> list[versions.Version]:
         accounts = Accounts(self.config)

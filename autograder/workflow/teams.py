@@ -10,6 +10,7 @@ import contextlib
 import datetime
 import os
 import shutil
+from collections import defaultdict
 from pathlib import Path
 
 from autograder.grades import enrollment
@@ -41,22 +42,51 @@ def share(course: Course, assignment: str) -> list[str]:
         )
         notes.append(_(text, names=", ".join(alone), name=assignment))
     recorded = known.recorded.setdefault(assignment, [])
+    sent = versions.received(course.config, assignment)
+    senders = defaultdict(set)
+    for version in sent:
+        senders[f"{version.time} UTC"].add(key(version.student))
+    last_sent = {key(version.student): version.time for version in sent}
     for team in teams:
+        notes += _dropped_note(team, last_sent, gone)
         folders = {member: submitted / member / assignment for member in team.members}
         if not any(folder.is_dir() for folder in folders.values()):
             continue
         if len(folders) > 1:
-            notes += _share_within(course, team, folders, gone)
+            notes += _share_within(course, team, folders, gone, senders)
         if team not in recorded:
             recorded.append(team)
     known.write(course.grading)
     return notes
 
 
-def _share_within(course: Course, team: Team, folders: dict[str, Path], gone: set[str]) -> list[str]:
+def _dropped_note(team: Team, last_sent: dict[str, datetime.datetime], gone: set[str]) -> list[str]:
+    """Warn if dropping a member kept the team's latest work from being collected."""
+    times = {member: last_sent[key(member)] for member in team.members if key(member) in last_sent}
+    last = max(times, key=times.__getitem__, default="")
+    if key(last) not in gone or gone.issuperset(map(key, team.members)):
+        return []
+    if any(state.endswith(f" {times[last]} UTC") for state in team.shared.values()):
+        return []
+    text = N_(
+        "{team}: the latest submission is from {student}, who was dropped, so it wasn't collected. To count it, run "
+        "`faultlab drop --undo {student}`, grade, and drop them again."
+    )
+    return [_(text, team=team.name, student=last)]
+
+
+def _share_within(
+    course: Course, team: Team, folders: dict[str, Path], gone: set[str], senders: dict[str, set[str]]
+) -> list[str]:
+    """`senders` has the IDs that submitted through the exchange at each timestamp."""
+
+    def is_from_another_team(member: str) -> bool:
+        found = senders.get(timestamps.written_in(folders[member] / submission_files.TIMESTAMP))
+        return found is not None and found.isdisjoint(map(key, team.members))
+
     states = {member: swapping.state_of(folder) for member, folder in folders.items()}
     members = [member for member in folders if key(member) not in gone]
-    with_work = [member for member in members if states[member]]
+    with_work = [member for member in members if states[member] and not is_from_another_team(member)]
     if not with_work:
         return []
     # A correction, or a return to earlier work, counts even though its timestamp isn't the latest.

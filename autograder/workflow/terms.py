@@ -18,7 +18,7 @@ from itertools import count
 from pathlib import Path
 from typing import Any
 
-from autograder.grades import syllabus
+from autograder.grades import syllabus, syllabus_file
 from autograder.grades.gradebook import ADDRESS
 from autograder.nbgrader_ext import publishing
 from autograder.submissions import versions
@@ -124,7 +124,7 @@ def _check(course: Course, name: str) -> None:
     grading_state.rows(course)
     if (path := course.root / syllabus.FILE).exists():
         course.syllabus  # noqa: B018 (reports a mistake in the file)
-        without_dates(path.read_text(encoding="utf-8-sig"))
+        _undated(path.read_bytes())
 
 
 def _collect_shared(course: Course) -> None:
@@ -164,11 +164,17 @@ def _remove_dates(course: Course) -> str | None:
     path = course.root / syllabus.FILE
     if not path.exists():
         return None
-    before = path.read_text(encoding="utf-8-sig")
-    if (after := without_dates(before)) == before:
+    if (after := _undated(path.read_bytes())) is None:
         return None
     atomic_write(path.resolve(), after)
     return _("Commented out the release and due dates in course.toml. Enter this term's dates there.")
+
+
+def _undated(data: bytes) -> bytes | None:
+    """Apply `without_dates` to a file's contents and keep its encoding. Returns None if it has no dates."""
+    encoding = syllabus_file.encoding_of(data)
+    before = re.sub(r"\r\n?", "\n", data.decode(encoding, "surrogateescape"))
+    return None if (after := without_dates(before)) == before else after.encode(encoding, "surrogateescape")
 
 
 def without_dates(text: str) -> str:
@@ -238,8 +244,9 @@ def _too_deep(folder: str, names: list[str]) -> list[str]:
 
 def _move_files(course: Course, archive: Path) -> None:
     kept = {TERMS, JOURNAL, ADDRESS, ".lock", "exchange", *(name.removeprefix("grading/") for name in MATERIAL)}
+    used = (course.exchange, course.database, course.config.JudgeExecute.get("private_dir") or course.root)
     for path in course.grading.iterdir():
-        in_use = any(Path(os.path.abspath(p)).is_relative_to(path) for p in (course.exchange, course.database))
+        in_use = any(Path(p).resolve().is_relative_to(path.resolve()) for p in used)
         if path.name not in kept and not in_use and not path.name.startswith(f"{course.database.name}-"):
             # With the gradebook elsewhere, a leftover file of this name mustn't take the place of its copy.
             _move(path, archive / "grading" / (f"unused-{path.name}" if path == course.gradebook else path.name))

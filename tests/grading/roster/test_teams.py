@@ -125,7 +125,7 @@ def test_a_dropped_member_neither_gives_nor_gets_work(teamed):
     teamed.hand_in("bob", teamed.work("bob's"), when="2026-01-01 10:00:00")
     teamed.hand_in("ann", teamed.work("ann's"), when="2026-01-02 10:00:00")
     teamed("drop", "ann")
-    collect(teamed)
+    assert "Red: the latest submission is from ann, who was dropped" in collect(teamed)
     assert teamed.labels() == {"bob": "bob's"}
 
 
@@ -151,3 +151,31 @@ def test_a_student_is_told_that_a_command_is_for_staff(school, tmp_path, command
     with open("nbgrader_config.py", "a") as file:
         file.write(f"c.Exchange.root = {str(tmp_path)!r}\nc.Faultlab.role = 'student'\n")
     assert "Only course staff" in school(*command.split(), status=1)
+
+
+@pytest.mark.parametrize(
+    ("sent", "expected"),
+    [
+        # Bob only has a copy of his old team's work.
+        (["cy", "ann"], {"ann": "ann's", "bob": "cy's", "cy": "cy's"}),
+        (["ann"], {"ann": "ann's", "bob": "ann's"}),
+        # Bob was on the wrong team by mistake, so his work had replaced Ann's.
+        (["cy", "ann", "bob"], {"ann": "ann's", "bob": "bob's", "cy": "bob's"}),
+    ],
+)
+def test_after_regrouping_a_team_is_graded_on_what_its_own_members_submitted(teamed, sent, expected):
+    for number, student in enumerate(sent, start=1):
+        teamed.hand_in(student, teamed.work(f"{student}'s"), when=f"2026-01-0{number} 10:00:00")
+    collect(teamed)
+    teamed.roster(CLASS.replace("Ray,A,Red", "Ray,A,Blue"), "--assignment", "counter")
+    for _again in range(2):
+        collect(teamed)
+        assert teamed.labels() == expected
+
+
+@pytest.mark.parametrize("encoding", ["utf-16", "cp1251"])
+def test_teams_and_new_terms_read_course_toml_in_any_encoding_that_loads(teamed, encoding):
+    Path("course.toml").write_text(f'# Весна\n{TEAM_WORK}due = "2030-01-01 12:00 +00:00"\n', encoding=encoding)
+    assert enrollment.teams(Path("grading").absolute(), "counter") == [["ann", "bob"]]
+    teamed("new-term", "spring")
+    assert Path("course.toml").read_text(encoding=encoding).startswith(f"# Весна\n{TEAM_WORK}# due")

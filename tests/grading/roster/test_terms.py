@@ -155,3 +155,11 @@ def test_the_archive_keeps_the_source_of_a_built_in_assignment(school):
     Path("exercises/en/3.3-backup").mkdir()
     school("new-term", "fall")
     assert (ARCHIVE / "solutions/3.3-backup.md").read_bytes() == material.assignment_source("3.3-backup").read_bytes()
+
+
+def test_private_checks_inside_the_grading_folder_stay_for_the_new_term(school):
+    Path("private").rename("grading/private")
+    with open("nbgrader_config.py", "a") as file:
+        file.write("c.JudgeExecute.private_dir = 'grading/private'\n")
+    school("new-term", "fall")
+    assert files("grading/private") == files(ARCHIVE / "private-checks") != {}
