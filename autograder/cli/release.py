@@ -21,6 +21,12 @@ from faultlab.i18n import N_, _
 @click.argument("assignment", required=False)
 def release(assignment: str | None) -> None:
     course = Course()
+    if course.role == "solo" and (shared := course.config.Faultlab.get("unclaimed")):
+        text = N_(
+            "This folder still uses its private exchange. To release to {path} instead, add c.Faultlab.role = 'staff' "
+            "to nbgrader_config.py."
+        )
+        echo(_(text, path=shared), err=True)
     if assignment is None:
         for name in releasing.release_due(course):
             echo(_("Released {name}.", name=name))

@@ -115,6 +115,7 @@ def load(
     ignored = config.CourseDirectory.ignore
     for part in site_files(problems) if site is None else site:
         config.merge(_without_other_courses(part, root))
+    site_exchange = root / config.Exchange.root
     config.merge(_fixed(root))
     config.CourseDirectory.ignore = list(dict.fromkeys([*ignored, *config.CourseDirectory.ignore]))
     for path in dict.fromkeys([*more, *files_in(root)]):
@@ -122,9 +123,21 @@ def load(
     config.CourseDirectory.root = str(root)
     for name in ("root", "cache"):
         config.Exchange[name] = str(root / config.Exchange[name])
+    if Path(config.Exchange.root) == site_exchange != root / "grading" / "exchange":
+        _check_site_exchange(config, root / "grading")
     config.Faultlab.active = True  # tells our patches that this configuration is ours
     config.Faultlab.shared = not is_private(config)
     return config
+
+
+def _check_site_exchange(config: Config, grading: Path) -> None:
+    """A site's exchange that lacks our course may be meant for others. Grading that began without it stays private."""
+    folder = Path(config.Exchange.root, config.CourseDirectory.course_id.strip())
+    if is_private(config) or text(config, "Faultlab", "role") or os.path.isdir(folder):
+        return
+    config.Faultlab.unclaimed = str(folder)
+    if os.path.isdir(grading / "submitted") and os.path.isdir(grading / "exchange"):
+        config.Exchange.update(root=str(grading / "exchange"), cache=str(grading / "cache"))
 
 
 def is_private(config: Config) -> bool:

@@ -111,6 +111,7 @@ def where_am_i(language: str | None = None) -> Progress | Sorry:
                 )
             )
         theirs = [row for row in rows if len(students) == 1 or row["student_id"] == user]
+        notes += filter(None, [course.self_study_hint()])
         return replace(of_one(course, theirs, not is_staff), notes=notes)
     except (CourseError, SyllabusError) as error:
         return Sorry(str(error))

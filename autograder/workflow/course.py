@@ -17,7 +17,7 @@ from autograder.nbgrader_ext import steps
 from autograder.submissions import files as submission_files
 from autograder.submissions.accounts import Accounts
 from faultlab.i18n import LANGUAGES, N_, _, default_language
-from faultlab.workspace import layout
+from faultlab.workspace import layout, material
 
 NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._@-]*")
 
@@ -128,6 +128,16 @@ class Course:
                 "c.Faultlab.role = 'staff' to ~/.jupyter/nbgrader_config.py."
             )
         raise CourseError(_(text, path=self.exchange))
+
+    def self_study_hint(self) -> str:
+        """How to study alone where the site's exchange has no Faultlab course. Empty anywhere else."""
+        if self.role == "solo" or not self.config.Faultlab.get("unclaimed") or not material.exercises():
+            return ""
+        text = N_(
+            "This computer has a shared nbgrader exchange, but nobody has released this course there. To study on your "
+            "own, add the line c.Exchange.root = 'grading/exchange' to {path} and run `faultlab lab`."
+        )
+        return _(text, path=self.root / "nbgrader_config.py")
 
     def assignments(self) -> list[str]:
         """Return the sorted names of the assignments in use. Students see only the released ones."""

@@ -25,7 +25,8 @@ def set_up() -> tuple[Course, list[str]]:
     course = Course(layout.find_or_choose())
     is_student = course.role == "student"
     _root, notices = layout.ready(course.root, with_exercises=not is_student)
-    return course, [*notices, *(_put_away_earlier_term(course) if is_student else ())]
+    notices += _put_away_earlier_term(course) if is_student else ()
+    return course, [*notices, *filter(None, [course.self_study_hint()])]
 
 
 def _put_away_earlier_term(course: Course) -> Iterator[str]:
@@ -156,7 +157,8 @@ def submit(course: Course, assignment: str, student: str | None = None, anyway: 
 def _check_exchange(course: Course, assignment: str) -> None:
     inbound = course.exchange / "inbound"
     if not (course.exchange / "outbound" / assignment).is_dir():
-        raise CourseError(_("{name} isn't released. Run `faultlab release {name}` first.", name=assignment))
+        text = N_("{name} isn't released. Run `faultlab release {name}` first.")
+        raise CourseError(course.self_study_hint() or _(text, name=assignment))
     if not os.access(inbound, os.W_OK | os.X_OK):
         text = N_(
             "Couldn't submit {name} because {inbound} is missing or isn't writable. Your work is still in {path}. "

@@ -1,6 +1,7 @@
 """How a Faultlab course takes settings from nbgrader's files, and how it stays out of other courses."""
 
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -14,7 +15,7 @@ from nbgrader.apps.baseapp import NbGrader
 from nbgrader.server_extensions.assignment_list.handlers import AssignmentList
 
 from autograder.nbgrader_ext import activation, assignment_list, patches
-from autograder.workflow import instructor, sources
+from autograder.workflow import instructor, learner, sources
 from autograder.workflow.course import Course, CourseError
 
 LOADER = f"load_subconfig('config.py', path={str(Path(activation.__file__).parent)!r})"
@@ -165,6 +166,25 @@ def test_roles(site, monkeypatch):
         empty.released("later")
     with pytest.raises(CourseError, match="Only course staff"):
         instructor.collect(empty, "counter")
+
+
+def test_a_site_exchange_for_other_courses_leaves_a_way_to_study_alone(site):
+    write(site.system, f"c.Exchange.root = '{site.exchange}'")
+    os.environ["FAULTLAB_ROOT"] = str(site.exchange.with_name("new"))
+    course, notices = learner.set_up()
+    line = re.search(r"add the line (.*) to ", notices[-1])[1]
+    write(course.root, line)
+    course, notices = learner.set_up()
+    assert (course.role, notices, "3.1-cap" in course.assignments()) == ("solo", [], True)
+
+
+def test_a_folder_that_has_graded_privately_joins_the_site_exchange_only_on_request(site):
+    for name in ("submitted", "exchange"):
+        (site.course / "grading" / name).mkdir(parents=True)
+    write(site.system, f"c.Exchange.root = '{site.exchange}'")
+    assert [config.Exchange.root for config in both(site)] == [str(site.course / "grading/exchange")] * 2
+    write(site.course, "c.Faultlab.role = 'staff'")
+    assert Course(site.course).exchange.parent == site.exchange
 
 
 def test_the_assignment_list_shows_both_courses_and_keeps_them_apart(site, monkeypatch):
