@@ -7,6 +7,7 @@ from pathlib import Path
 import click
 
 from autograder.cli.common import command, echo
+from autograder.workflow.course import CourseError
 from faultlab.i18n import N_
 
 
@@ -29,9 +30,13 @@ def setup_hub(staff: tuple[str, ...], students: Path | None) -> None:
     from autograder.hub import accounts, server
 
     staff_names = [accounts.username(name, "--staff") for name in staff]
-    student_names = accounts.read_usernames(students) if students else []
-    for line in server.set_up(Path.cwd(), staff_names, student_names):
-        echo(line)
+    try:
+        student_names = accounts.read_usernames(students) if students else []
+        for line in server.set_up(Path.cwd(), staff_names, student_names):
+            echo(line)
+    except OSError as error:
+        # Root has no course folder, and the default handler would report that instead.
+        raise CourseError(f"{error.filename}: {error.strerror}" if error.filename else str(error)) from error
 
 
 COMMANDS: list[click.Command] = [setup_hub]

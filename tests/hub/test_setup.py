@@ -18,6 +18,7 @@ from autograder.hub import accounts, server, staff_folder
 from autograder.sandbox import backends
 from autograder.workflow import releasing
 from autograder.workflow.course import CourseError
+from faultlab.workspace import layout
 
 
 def test_a_class_list_may_have_comments_duplicates_and_windows_line_endings(tmp_path: Path) -> None:
@@ -33,6 +34,12 @@ def test_a_bad_username_is_reported_with_its_line(tmp_path: Path, name: str) -> 
     result = CliRunner().invoke(main, ["setup-hub", "--students", str(path)])
     assert result.exit_code == 1
     assert result.output.startswith(f"Error: {path}:3: {name!r} ") and result.output.count("\n") == 1
+
+
+def test_a_missing_class_list_is_named_outside_a_course(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(layout, "find", lambda: None)
+    result = CliRunner().invoke(main, ["setup-hub", "--students", str(tmp_path / "class.txt")])
+    assert result.output == f"Error: {tmp_path / 'class.txt'}: No such file or directory\n"
 
 
 def test_any_class_list_gives_valid_usernames_or_a_one_line_error(tmp_path: Path) -> None:

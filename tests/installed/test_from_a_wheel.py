@@ -174,6 +174,7 @@ def test_lab_opens_the_index_of_the_folder(reader):
         assert b"JupyterLab" in fetched("lab/tree/course/en/index.ipynb")
         index = json.loads(fetched("api/contents/course/en/index.ipynb"))
         assert index["content"]["metadata"]["faultlab"]["language"] == "en"
+        assert not list(reader.folder.glob("build/source/*/*/*.ipynb")), "solved notebooks are only for staff"
     finally:
         with suppress(ProcessLookupError):
             os.killpg(process.pid, 15)
