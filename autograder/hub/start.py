@@ -42,7 +42,7 @@ def serve(options: list[str]) -> None:
         remarks = [str(error)]
     for remark in remarks:
         print(escape_controls(remark), file=sys.stderr, flush=True)
-    server = places.BIN / "jupyterhub-singleuser"
+    server = str(places.BIN / "jupyterhub-singleuser")
     os.execv(server, [server, *SERVER_OPTIONS, *options])
 
 
