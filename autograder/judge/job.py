@@ -42,6 +42,8 @@ class Settings:
     seeds: dict[str, list[int]]
     # The course's `checks/*.py`, by file name.
     checks: dict[str, bytes] = field(default_factory=dict)
+    # Folders that submitted code must not see, although they're inside one that it can.
+    hidden: tuple[Path, ...] = ()
 
     def starter(self, files: Mapping[str, bytes] | None = None) -> Any:
         """What starts workers, with these files beside the cells; sandbox.NoSandbox if nothing may."""
@@ -50,7 +52,9 @@ class Settings:
             wall_s=self.limits.submission_s * watch.patience() + 30,
             memory_bytes=self.memory_mib << 20,
         )
-        return confined.starter(limits, name=self.sandbox, unsafe=self.unsafe, option=UNSAFE_OPTION, files=files)
+        return confined.starter(
+            limits, name=self.sandbox, unsafe=self.unsafe, hidden=self.hidden, option=UNSAFE_OPTION, files=files
+        )
 
 
 @dataclass(frozen=True)

@@ -316,7 +316,10 @@ class JudgeExecute(NbGraderPreprocessor):
         custom.load(checks)
         seeds = Private.load(self.private_dir or None, self.seeds).seeds
         folder = os.path.abspath(self.private_dir) if self.private_dir else ""
-        return Settings(limits, self.memory_mib, self.sandbox, self.unsafe_no_sandbox, folder, seeds, checks)
+        # The sandbox shows /usr, which is where nbgrader's documented default for the exchange is.
+        exchange = Path(self.config.Exchange.get("root", "")).resolve()
+        hidden = (exchange,) if exchange.is_relative_to("/usr") and self.config.Faultlab.get("shared") else ()
+        return Settings(limits, self.memory_mib, self.sandbox, self.unsafe_no_sandbox, folder, seeds, checks, hidden)
 
     def starter(self) -> Any:
         """A function that starts sandboxed workers. Raises sandbox.NoSandbox if no sandbox is available."""
@@ -408,7 +411,7 @@ class JudgeExecute(NbGraderPreprocessor):
     ) -> dict[str, Any]:
         about, judgement = resources["nbgrader"], judged.judgement
         state = nb.metadata.get("faultlab", {}).get("doctor", {})
-        points = {c.metadata.nbgrader.grade_id: float(c.metadata.nbgrader.points) for c in nb.cells if _is_test(c)}
+        points = {c.metadata.nbgrader.grade_id: float(c.metadata.nbgrader.points) for c in nb.cells if is_grade(c)}
         return {
             "record": RECORD_VERSION,
             "judged_at": datetime.datetime.now(datetime.UTC).isoformat(timespec="milliseconds"),
@@ -418,6 +421,7 @@ class JudgeExecute(NbGraderPreprocessor):
             "language": language(),
             "submission": state,
             "answers": answers_in(nb, state.get("files", {}), state.get("nearby", {})),
+            "points": points,
             "versions": {**judged.versions, "nbgrader": nbgrader.__version__},
             "sandbox": judged.sandbox,
             "limits": {n: getattr(self, n) for n in ("submission_s", "check_s", "cell_s", "answer_s", "memory_mib")},

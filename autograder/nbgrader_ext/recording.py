@@ -106,6 +106,8 @@ class SaveVerdicts(SaveAutoGrades):
             if is_grade(cell):
                 verdict, grade = record["verdicts"].get(name), grades[name]
                 score = verdict["score"] if verdict else determine_grade(cell, self.log)[0]
+                if score is None and not cell.metadata.nbgrader.points:
+                    score = 0.0  # a dropped question has nothing to grade
                 grade.auto_score = None if unknown else score
                 if grade.manual_score is None:
                     grade.needs_manual_grade = grade.auto_score is None
@@ -125,6 +127,9 @@ def is_recorded(gradebook: Gradebook, graded: Path) -> bool:
         return False
     if "answers" in record and any(cell.name not in record["answers"] for cell in found.notebook.grade_cells):
         return False  # a task was added since
+    points = record.get("points") or {name: verdict.get("points") for name, verdict in record["verdicts"].items()}
+    if any(points.get(cell.name) not in (None, cell.max_score) for cell in found.notebook.grade_cells):
+        return False
     cells = gradebook.db.query(BaseCell.name, Grade.auto_score).join(Grade, Grade.cell_id == BaseCell.id)
     scores = dict(cells.filter(Grade.notebook_id == found.id).all())
     return all(scores.get(name) == verdict["score"] for name, verdict in record["verdicts"].items())

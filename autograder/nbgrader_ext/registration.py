@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import copy
+import csv
 from pathlib import Path
 from typing import Any
 
@@ -14,6 +15,7 @@ from nbgrader.preprocessors import SaveCells
 from traitlets.config import Config
 from traitlets.utils.importstring import import_item
 
+from autograder.grades.status import as_text
 from autograder.submissions.files import read_notebook
 from faultlab.authoring.plain_tests import visible
 
@@ -63,6 +65,35 @@ def without_solutions(api: Any, assignment: str, name: str, notebook: Any) -> An
     return nbformat.reads(text, as_version=4)
 
 
+def apply_points(gradebook: Gradebook, assignment: str, name: str, notebook: Any, backup: Path) -> list[str]:
+    """Change the points of cells that already have grades, and return those cells' IDs.
+
+    Manual scores are scaled, after the old ones are appended to the CSV file `backup`. Tests wait for a regrade."""
+    try:
+        entry = gradebook.find_notebook(name, assignment)
+    except MissingEntry:
+        return []
+    new = {key: cell["metadata"]["nbgrader"].get("points") for key, cell in _recorded_cells(notebook).items()}
+    cells = [*entry.grade_cells, *entry.task_cells] if entry.submissions else []
+    changed = [cell for cell in cells if new.get(cell.name) not in (None, cell.max_score)]
+    old_scores = []
+    for cell in changed:
+        before, after = cell.max_score, float(new[cell.name])
+        for grade in gradebook.db.query(Grade).filter_by(cell_id=cell.id).all():
+            if grade.manual_score is not None:
+                old_scores.append([assignment, cell.name, as_text(grade.student.id), grade.manual_score, before])
+                grade.manual_score = round(grade.manual_score * after / before, 2) if before and after else None
+            if grade.manual_score is None and cell.cell_type == "code":
+                grade.needs_manual_grade = True
+        cell.max_score = after
+    if old_scores:
+        header = [] if backup.exists() else [["assignment", "cell", "student_id", "score", "max_score"]]
+        with backup.open("a", encoding="utf-8", newline="") as file:
+            csv.writer(file).writerows([*header, *old_scores])
+    gradebook.db.commit()
+    return [cell.name for cell in changed]
+
+
 def save(api: Any, assignment: str, name: str, notebook: Any) -> list[str]:
     """Record a notebook's cells, and return the IDs of those added after grading began.
 
@@ -70,17 +101,6 @@ def save(api: Any, assignment: str, name: str, notebook: Any) -> list[str]:
     saver = _SaveAddedCells(config=api.config)
     saver.preprocess(notebook, _resources(api, assignment, name))
     return saver.added
-
-
-def save_cells(api: Any, assignment: str, notebook: Path, has_solutions: bool) -> None:
-    """Like `save`, for a notebook file."""
-    read = nbformat.read(notebook, as_version=4)
-    save(
-        api,
-        assignment,
-        notebook.stem,
-        without_solutions(api, assignment, notebook.stem, read) if has_solutions else read,
-    )
 
 
 def _resources(api: Any, assignment: str, name: str) -> dict[str, Any]:

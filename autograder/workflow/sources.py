@@ -178,6 +178,15 @@ def _may_hide_text(released: Path) -> bool:
 def _save(course: Course, assignment: str, name: str, notebook: NotebookNode) -> None:
     from autograder.nbgrader_ext import registration
 
+    backup = course.grading / "rescaled-scores.csv"
+    with course.api.gradebook as gradebook:
+        changed = registration.apply_points(gradebook, assignment, name, notebook, backup)
+    if changed:
+        text = N_(
+            "The points for {cells} in {name} changed after grading began. `faultlab grade` will regrade earlier "
+            "submissions. Any manual scores were scaled to match, and the old ones are in {path}."
+        )
+        _say(_(text, name=assignment, cells=", ".join(changed), path=course.shown(backup)))
     try:
         added = registration.save(course.api, assignment, name, notebook)
     except RuntimeError as error:

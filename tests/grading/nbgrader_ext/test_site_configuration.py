@@ -15,6 +15,7 @@ from nbgrader.apps.baseapp import NbGrader
 from nbgrader.server_extensions.assignment_list.handlers import AssignmentList
 
 from autograder.nbgrader_ext import activation, assignment_list, patches
+from autograder.nbgrader_ext.pipeline import JudgeExecute
 from autograder.workflow import instructor, learner, sources
 from autograder.workflow.course import Course, CourseError
 
@@ -185,6 +186,17 @@ def test_a_folder_that_has_graded_privately_joins_the_site_exchange_only_on_requ
     assert [config.Exchange.root for config in both(site)] == [str(site.course / "grading/exchange")] * 2
     write(site.course, "c.Faultlab.role = 'staff'")
     assert Course(site.course).exchange.parent == site.exchange
+
+
+@pytest.mark.sandbox
+def test_submitted_code_cannot_read_an_exchange_under_usr(site):
+    folder = next(path for path in sorted(Path("/usr/share").iterdir()) if path.is_dir() and os.listdir(path))
+    write(site.system, f"c.Exchange.root = '{folder}'")
+    worker = JudgeExecute(config=Course(site.course).config).starter()()
+    try:
+        assert not worker.run_cell(f"import glob; assert not glob.glob('{folder}/*')", 60).error
+    finally:
+        worker.close()
 
 
 def test_the_assignment_list_shows_both_courses_and_keeps_them_apart(site, monkeypatch):

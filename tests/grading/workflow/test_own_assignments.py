@@ -4,6 +4,7 @@ import csv
 import functools
 import json
 import os
+import re
 import shutil
 from pathlib import Path
 
@@ -164,6 +165,36 @@ def test_the_worked_example_from_build_to_final_grade(example, monkeypatch):
         assert (submission.score, submission.max_score) == (19, 25)
     replace(example / "solutions" / f"{NAME}.md", TASK, "")
     assert "after grading began: double, double-works" in faultlab("grade", NAME, status=1)
+
+
+def test_changing_points_after_grading_changes_the_scores(example):
+    def ann():
+        faultlab("export")
+        return (example / "grades.csv").read_text().splitlines()[1].split(",")[-3:]
+
+    def set_points(cell, points):
+        source = example / "solutions" / f"{NAME}.md"
+        source.write_text(re.sub(rf'("{cell}".*"points": )\d+', rf"\g<1>{points}", source.read_text()))
+
+    faultlab("release", NAME)
+    faultlab("fetch", NAME)
+    answer(example, mistakes=[("self.clock, self.rate", "1 / 0; self.clock, self.rate")])
+    faultlab("submit", NAME, "--student", "ann")
+    faultlab("grade", NAME)
+    with Course(example).api.gradebook as gradebook:
+        grade = gradebook.find_grade("limits-reasons", NAME, NAME, "ann")
+        grade.manual_score, grade.needs_manual_grade = 3, False
+        gradebook.db.commit()
+    set_points("wait-seconds", 2)
+    set_points("limits-reasons", 8)
+    assert "changed after grading began" in faultlab("release", NAME)
+    assert ann()[-1] != "graded"
+    faultlab("grade", NAME)
+    assert ann() == ["8.0", "22.0", "graded"]
+    set_points("limits-reasons", 0)
+    faultlab("grade", NAME)
+    assert ann() == ["2.0", "14.0", "graded"]
+    assert "limits-reasons,ann,3.0,4.0" in (example / "grading/rescaled-scores.csv").read_text()
 
 
 def test_a_task_added_to_a_built_in_assignment(example):
