@@ -1,4 +1,4 @@
-"""The `faultlab` command. Its subcommands are in `learner`, `serve`, and `instructor`.
+"""The `faultlab` command. Its subcommands are in the other modules of this package.
 
 A command only handles arguments and prints, and leaves the work to the folders below this one. Every error is one line
 that says what happened and what to do. The exit status is 0 only if everything succeeded.
@@ -40,10 +40,12 @@ def _set_language(_context: click.Context, _option: click.Parameter, language: s
         learner.progress,
         instructor.export,
         instructor.import_,
-        *release.COMMANDS,
-        *authoring.COMMANDS,
-        *roster.COMMANDS,
-        *hub.COMMANDS,
+        release.release,
+        authoring.edit,
+        roster.drop,
+        roster.new_term,
+        roster.archive,
+        hub.setup_hub,
     ],
     help=N_(
         "Faultlab is a hands-on course on reliable distributed systems. Use this "

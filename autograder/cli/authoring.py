@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import click
-
 from autograder.cli.common import assignment_argument, command, echo
 from autograder.workflow import sources
 from autograder.workflow.course import Course
@@ -21,6 +19,3 @@ def edit(assignment: str) -> None:
     course = Course()
     echo(course.shown(sources.editable_copy(course, assignment)))
     echo(_("Edit this file, then run `faultlab build`."), err=True)
-
-
-COMMANDS: list[click.Command] = [edit]

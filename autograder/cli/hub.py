@@ -37,6 +37,3 @@ def setup_hub(staff: tuple[str, ...], students: Path | None) -> None:
     except OSError as error:
         # Root has no course folder, and the default handler would report that instead.
         raise CourseError(f"{error.filename}: {error.strerror}" if error.filename else str(error)) from error
-
-
-COMMANDS: list[click.Command] = [setup_hub]

@@ -40,6 +40,3 @@ def release(assignment: str | None) -> None:
     if is_update:
         text = N_("Students who already fetched it keep their copies until they run `faultlab fetch {name} --again`.")
         echo(_(text, name=assignment))
-
-
-COMMANDS: list[click.Command] = [release]

@@ -118,5 +118,3 @@ def archive(name: str | None, arguments: tuple[str, ...]) -> None:
 
 # Options after NAME belong to the command that follows it.
 archive.allow_interspersed_args = False
-
-COMMANDS: list[click.Command] = [drop, new_term, archive]
