@@ -37,7 +37,7 @@ EXAMPLES = {
     ],
     "release": [
         (N_("Release an assignment now, or update it after an edit"), "release 3.2-resilience"),
-        (N_("Release what's due, and list the rest"), "release"),
+        (N_("Release on schedule, and show each assignment's status"), "release"),
     ],
     "grade": [
         (N_("Grade all new submissions"), "grade 3.2-resilience"),

@@ -42,7 +42,7 @@ class Applied:
         if wanted and self.due(stored) != wanted:
             text = N_(
                 "{name} is due {wanted} in {file}, but its due date in the gradebook is {stored}. Change the file to "
-                'match, or keep its date by running `faultlab deadline {name} --due "{utc}"`.'
+                'match, or update the gradebook with `faultlab deadline {name} --due "{utc}"`.'
             )
             local = self._syllabus.local
             times = {"wanted": local(wanted), "stored": local(stored) if stored else _("not set")}

@@ -37,7 +37,7 @@ def table(syllabus: Syllabus, dues: Dues) -> tuple[list[Cells], str]:
 
 def rules(syllabus: Syllabus) -> list[str]:
     scheme = syllabus.scheme
-    grading = _("Pass mark: {points} of 100.", points=number(scheme.pass_mark, 2))
+    grading = _("Passing score: {points} of 100.", points=number(scheme.pass_mark, 2))
     if scheme.bonus:
         grading += " " + _("Extra credit: up to {points}.", points=number(scheme.bonus, 1))
     return [grading, str(syllabus.late)] if syllabus.late else [grading]

@@ -83,9 +83,7 @@ def _choose(name: str, generated: dict[str, Version], edited: dict[str, Version]
     }
     first = next(iter(current.values()))
     if any(_graded(version) != _graded(first) for version in current.values()):
-        text = N_(
-            "{one} and {other} were both edited, and their graded cells differ. Make them match, or move one away."
-        )
+        text = N_("{one} and {other} were both edited, and their graded cells differ. Make them match, or remove one.")
         raise BuildError(_(text, one=source_folder(name, LANGUAGES[0]), other=source_folder(name, LANGUAGES[1])))
     usable = {language: version for language, version in generated.items() if _graded(version) == _graded(first)}
     return dict.fromkeys(LANGUAGES, first) | usable | current

@@ -38,7 +38,7 @@ def read(root: Path, folder: str) -> Version:
             found[path.name] = nbformat.reads(path.read_text(encoding="utf-8"), as_version=4)
             digest(found)
         except (ValueError, AttributeError, KeyError, TypeError, nbformat.ValidationError) as error:
-            text = _("{path} isn't a valid notebook. Repair it or move it away.", path=relative(path, root))
+            text = _("{path} isn't a valid notebook. Repair it or remove it.", path=relative(path, root))
             raise BuildError(text) from error
     return found
 

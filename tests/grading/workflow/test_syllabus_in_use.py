@@ -198,7 +198,7 @@ def test_the_progress_page_shows_the_syllabus_before_any_grade(course):
         "Assignment     Weight  Full credit at  Due date",
         "3.5-consensus      75             80%  –",
         "counter            25            100%  2026-01-03 14:00 MSK",
-        "Pass mark: 80 of 100.",
+        "Passing score: 80 of 100.",
         "Late work loses 10% of its score for each day or part of a day, up to 100%. Grace period: 15 min.",
     ]
     assert "2026-01-03 14:00 MSK</td>" in page.to_html()
@@ -226,4 +226,4 @@ def test_staff_see_the_class_even_if_it_has_one_student_or_none(course, tmp_path
     assert "has 1 student" in str(progress.where_am_i("en"))
     course.course().gradebook.unlink()
     for shown in (faultlab("progress"), str(progress.where_am_i("en"))):
-        assert shown.strip().endswith("Pass mark: 80 of 100.\n\nNothing has been graded yet.")
+        assert shown.strip().endswith("Passing score: 80 of 100.\n\nNothing has been graded yet.")
