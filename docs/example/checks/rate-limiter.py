@@ -12,8 +12,8 @@ class Bucket(Spec):
     objects = ["TokenBucket"]
     rules = {
         "burst": "A new bucket is full, and take(n) removes n tokens only if it has that many",
-        "refill": "The bucket gains `rate` tokens per second",
-        "cap": "The bucket never holds more than `capacity` tokens",
+        "refill": "The bucket refills at the given rate",
+        "cap": "The bucket never exceeds its capacity",
     }
     examples = {
         "burst": [EMPTY + "bucket.take(1)"],
