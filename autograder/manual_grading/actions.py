@@ -135,13 +135,11 @@ def leave(course: Course, question: Question, view: str) -> Json:
 
 def _teams(course: Course, assignment: str) -> dict[str, list[str]]:
     """Group the enrolled students who have autograded work by their team's first member. Most teams have one."""
-    dropped = enrollment.dropped(course.grading)
     graded = grading_state.graded_students(course, assignment)
     team_of = {student_ids.key(s): team[0] for team in enrollment.teams(course.grading, assignment) for s in team}
     teams = defaultdict(list)
     for student in graded:
-        if (key := student_ids.key(student)) not in dropped:
-            teams[team_of.get(key, student)].append(student)
+        teams[team_of.get(student_ids.key(student), student)].append(student)
     return {members[0]: members for members in teams.values()}
 
 

@@ -48,8 +48,9 @@ def test_exiting_earns_nothing_under_ipython_either():
     assert [verdict.status for verdict in found] == ["wrong", "wrong"]
 
 
-def test_a_malformed_check_that_reaches_the_grader_waits_for_a_person():
-    (verdict,) = verdicts("from faultlab.checks import check", test='check("a.b", 1)\nassert True')
+@pytest.mark.parametrize("test", ['check("a.b", 1)\nassert True', "# Its hidden tests are missing.", ""])
+def test_a_cell_that_reaches_the_grader_without_a_valid_test_waits_for_a_person(test):
+    (verdict,) = verdicts("from faultlab.checks import check", test=test)
     assert verdict.status == "grader error"
 
 
