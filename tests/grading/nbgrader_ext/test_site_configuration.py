@@ -233,7 +233,7 @@ def test_another_course_gets_no_settings_patches_or_folders(site, monkeypatch, i
     assert not [path for path in site.course.parent.rglob("*") if path.name in ("grading", "work")]
 
 
-@pytest.mark.skipif(not os.environ.get("FAULTLAB_THOROUGH"), reason="starts nbgrader nine times")
+@pytest.mark.slow
 def test_a_quickstart_course_completes_a_round(site):
     write(site.user, f"c.Exchange.root = '{site.exchange}'")
     environment = os.environ | {"PATH": os.pathsep.join([str(Path(sys.executable).parent), os.defpath])}
