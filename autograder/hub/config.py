@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import shutil
 import sys
 from pathlib import Path
@@ -53,7 +54,11 @@ def configure(c: Any, *, language: str = "en", grading_port: int = 9999) -> None
 
     def landing_page(handler: Any) -> str | None:
         user = handler.current_user
-        return f"{handler.base_url}services/{SERVICE}/" if user and user.name in staff else None
+        if not user or user.name not in staff:
+            return None
+        # The staff share a server, but each has a workspace, so that they don't get each other's tabs.
+        workspace = re.sub(r"[^A-Za-z0-9_-]", "_", user.name)
+        return f"{handler.base_url}services/{SERVICE}/lab/workspaces/{workspace}?formgrader=true"
 
     c.JupyterHub.default_url = landing_page
 

@@ -5,13 +5,15 @@ from __future__ import annotations
 import sys
 from pathlib import Path
 
+from faultlab.workspace import layout
+
 # Owns the staff folder and the gradebook. It has no password, so staff reach it only through the grading service.
 GRADER = "grader"
 STAFF_GROUP = "faultlab-staff"
 STUDENT_GROUP = "faultlab-students"
 
-# The course folder, in the grader's home and in each student's.
-COURSE_FOLDER = "reliability"
+# The course folder, in the grader's home and in each student's. Commands run from the home folder find it by name.
+COURSE_FOLDER = layout.NAME
 BIN = Path(sys.executable).parent
 HUB_CONFIG = Path("/etc/faultlab/jupyterhub_config.py")
 PASSWORDS = HUB_CONFIG.with_name("passwords.csv")

@@ -61,7 +61,7 @@ def set_up(source: Path, staff: list[str], students: list[str]) -> Iterator[str]
         yield from _copy_staff_material(source)
     yield from _enroll(staff, students)
     yield _("Preparing the staff folder.")
-    _prepare_staff_folder()
+    _prepare_staff_folder(students)
     yield _("Installing the proxy, PostgreSQL, etcd, and Valkey for all users.")
     config.proxy_command()
     if subprocess.run([sys.executable, "-P", "-m", "faultlab.live.programs"], stdout=subprocess.DEVNULL).returncode:
@@ -146,10 +146,10 @@ def _enroll(staff: list[str], students: list[str]) -> Iterator[str]:
         )
 
 
-def _prepare_staff_folder() -> None:
+def _prepare_staff_folder(students: list[str]) -> None:
     grader = accounts.entry(places.GRADER)
     done = subprocess.run(
-        [sys.executable, "-P", "-m", "autograder.hub.staff_folder"],
+        [sys.executable, "-P", "-m", "autograder.hub.staff_folder", *students],
         user=grader.pw_uid,
         group=grader.pw_gid,
         extra_groups=[],

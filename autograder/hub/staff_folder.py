@@ -10,6 +10,7 @@ from autograder.grades import syllabus
 from autograder.hub import places
 from autograder.hub.start import enter_course_folder
 from autograder.sandbox import backends
+from autograder.submissions.student_ids import key
 from autograder.workflow import learner, releasing
 from autograder.workflow.course import Course, CourseError
 from faultlab.atomic import atomic_write
@@ -20,7 +21,7 @@ from faultlab.i18n import _
 EXCHANGE_MODES = {".": 0o755, "outbound": 0o755, "inbound": 0o2733, "feedback": 0o711}
 
 
-def prepare() -> Iterator[str]:
+def prepare(students: list[str]) -> Iterator[str]:
     """Set up the course's folders in the exchange, the course files, course.toml, and the gradebook."""
     root = enter_course_folder()
     _claim_exchange(Course(root))
@@ -32,10 +33,20 @@ def prepare() -> Iterator[str]:
     releasing.prepare_all(course, problems.append)
     if problems:
         raise problems[0]
+    _enroll(course, students)
     try:
         backends.choose()
     except backends.NoSandbox as error:
         yield _("Warning: {what}", what=error)
+
+
+def _enroll(course: Course, students: list[str]) -> None:
+    """Add students to the gradebook, so that those who never submit still get a row in reports and exports."""
+    with course.api.gradebook as gradebook:
+        known = {key(student.id) for student in gradebook.students}
+        for student in students:
+            if key(student) not in known:
+                gradebook.add_student(student)
 
 
 def _claim_exchange(course: Course) -> None:
@@ -64,7 +75,7 @@ def _claim_exchange(course: Course) -> None:
 if __name__ == "__main__":
     show_everything()
     try:
-        for line in prepare():
+        for line in prepare(sys.argv[1:]):
             print(escape_controls(line), flush=True)
     except (CourseError, OSError) as problem:
         sys.exit(escape_controls(str(problem)))

@@ -25,7 +25,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.sandbox]
 
 NAME, LATER = "3.6-consistency", "3.5-consensus"
 NOTEBOOK = f"work/{NAME}/{NAME}.ipynb"
-STAFF_FOLDER = Path("/home/grader/reliability")
+STAFF_FOLDER = Path("/home/grader/faultlab")
 EXCHANGE = places.EXCHANGE / "reliability"
 SET_UP = ("faultlab", "setup-hub", "--staff", "prof", "--students", "/root/students.txt")
 SYLLABUS = f"""
@@ -105,7 +105,7 @@ def test_setup_prepares_the_staff_folder(server: Machine) -> None:
 
 
 def test_staff_land_in_the_shared_lab_and_formgrader_may_be_framed(prof: User) -> None:
-    assert prof.landed.url.startswith(f"{URL}{GRADING}lab")
+    assert prof.landed.url.startswith(f"{URL}{GRADING}lab/workspaces/prof")
     page = prof.visit(f"{GRADING}formgrader")
     assert page.ok and page.headers["Content-Security-Policy"] == "frame-ancestors 'self'"
     assert {one["name"] for one in prof.api("GET", "formgrader/api/assignments")} >= {NAME, LATER}
@@ -181,11 +181,13 @@ def test_staff_grade_a_written_answer_and_release_feedback(prof: User) -> None:
     assert WRITTEN in json.dumps(opened["answer"])
     grade = {"score": 2, "comment": COMMENT}
     prof.api("POST", "faultlab/grading/save", **question, student="ann", version=opened["version"], grade=grade)
-    prof.api("POST", "faultlab/grading/feedback", assignment=NAME)
+    released = prof.api("POST", "faultlab/grading/feedback", assignment=NAME)
+    assert released["output"] == f"Released the feedback for {NAME}."
 
 
 def test_each_student_gets_their_own_score_and_feedback(ann: User, bob: User) -> None:
     assert "17 of 100" in ann.shell("faultlab progress")
+    assert "17 of 100" in ann.shell("cd && env -u FAULTLAB_ROOT faultlab progress")
     assert "17 of 100" not in bob.shell("faultlab progress")
     for user in (ann, bob):
         user.api("POST", "assignments/fetch_feedback", course_id="reliability", assignment_id=NAME)
@@ -203,4 +205,6 @@ def test_running_setup_again_adds_a_student_and_keeps_every_edit(server: Machine
     assert [path.read_text() for path in kept] == before
     name, password = server.path(places.PASSWORDS).read_text().removeprefix(passwords).strip().split(",")
     assert name == "cid"
+    rows = people["prof"].shell("faultlab export --block all.csv > /dev/null && cat all.csv").splitlines()
+    assert [row.partition(",")[0] for row in rows[-3:]] == ["ann", "bob", "cid"]
     assert User("cid").log_in(password, "/hub/home").url == f"{URL}/hub/home"
