@@ -116,7 +116,12 @@ def _run_command(course: Course, command: str, assignment: str) -> dict[str, Any
         encoding="utf-8",
         errors="replace",
     )
-    output = "\n".join(done.stdout.splitlines()[-OUTPUT_LINES_MAX:])
+    lines = done.stdout.splitlines()
+    if command == "feedback" and not done.returncode:
+        # The command lists every page, which would bury its warnings.
+        lines = [line for line in lines if not line.endswith(".html")]
+        lines.append(_("Released the feedback for {name}.", name=assignment))
+    output = "\n".join(lines[-OUTPUT_LINES_MAX:])
     if done.returncode:
         raise CourseError(output)
     return {"output": output}

@@ -334,7 +334,7 @@ class Progress:
         # The index is in course/<language>/.
         steps = [
             f"<p>{html.escape(_('Feedback for {name}:', name=name))} "
-            f'<a href="../../{quote(path)}">{html.escape(path)}</a></p>'
+            f'<a href="../../{quote(path)}">{html.escape(path.rpartition("/")[2])}</a></p>'
             for name, path in self.feedback
         ]
         steps += map(_line, self.steps())

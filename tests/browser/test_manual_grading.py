@@ -115,7 +115,7 @@ def test_grading_by_keyboard_beside_another_grader_and_formgrader(course, lab, d
     assert stored("bob")["grade"]["score"] == 4
 
     view.get_by_text("Release feedback").click()
-    expect(view).to_contain_text(f"bob/{NAME}/{NAME}.html")
+    expect(view).to_contain_text(f"Released the feedback for {NAME}.")
     page = (course.grading / "feedback" / "bob" / NAME / f"{NAME}.html").read_text(encoding="utf-8")
     assert "✓ 2/2 What the isolation costs" in page
     desk.evaluate("() => jupyterapp.shell.currentWidget.close()")
