@@ -80,13 +80,13 @@ def site_file(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 def test_setup_warns_if_the_grader_has_no_sandbox(site_file: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(backends, "probe", lambda name: backends.Probe(False, "turned off"))
-    assert list(staff_folder.prepare())[-1].startswith("Warning: No sandbox is available")
+    assert list(staff_folder.prepare([]))[-1].startswith("Warning: No sandbox is available")
 
 
 def test_setup_stops_if_the_sites_configuration_has_no_exchange(site_file: Path) -> None:
     site_file.write_text("c.CourseDirectory.course_id = 'other'")
     with pytest.raises(CourseError, match="No shared exchange"):
-        list(staff_folder.prepare())
+        list(staff_folder.prepare([]))
 
 
 def test_setup_stops_if_the_course_id_is_taken(site_file: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -94,7 +94,7 @@ def test_setup_stops_if_the_course_id_is_taken(site_file: Path, monkeypatch: pyt
     taken.mkdir()
     monkeypatch.setattr(os, "getuid", lambda: taken.stat().st_uid + 1)
     with pytest.raises(CourseError, match="belongs to another user"):
-        list(staff_folder.prepare())
+        list(staff_folder.prepare([]))
     assert not list(taken.iterdir())
 
 
