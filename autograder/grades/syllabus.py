@@ -22,7 +22,7 @@ FILE = "course.toml"
 EXAMPLE = """\
 # Your syllabus. Every setting is optional: remove the # in front of the ones you need.
 
-# The assignments that you teach, including your own. Their weights are scaled to add up to 100.
+# The assignments you teach, including your own. Their weights are scaled to add up to 100.
 # use = [
 #     "3.1-cap", "3.2-resilience", "3.3-backup", "3.4-disaster-recovery", "3.5-consensus",
 #     "3.6-consistency", "3.7-controller-responder", "capstone-banking", "capstone-ledger",

@@ -15,7 +15,7 @@ from faultlab.live import conda
 
 SERVICE = "grading"
 PROXY = "configurable-http-proxy"
-# Generous, because a whole class logs in at once.
+# Generous, because a whole class logs in at the same time.
 START_TIMEOUT_S = 300
 
 

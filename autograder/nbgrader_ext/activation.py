@@ -45,7 +45,7 @@ def contribute() -> Config:
     config = for_command(here, given, problems)
     if config is None:
         return Config()
-    # A command stops at a broken file. Lab goes on without it, because exiting would stop the whole server.
+    # A command stops at a broken file. Lab continues without it, because exiting would stop the whole server.
     report = app.fail if sys.modules["nbgrader.apps.baseapp"].NbGrader.initialized() else app.log.error
     for problem in dict.fromkeys(problems):
         report("%s", problem)

@@ -16,7 +16,7 @@ RELEASED = [read_notebook(ROOT / "exercises" / "en" / NAME / f"{NAME}.ipynb")["c
 
 @pytest.fixture(scope="module")
 def solutions():
-    """The alternative solutions of each task. Their designs differ, so they stand in for honest work."""
+    """The alternative solutions of each task. Their designs differ, so they serve as honest work."""
     return {task.name: [one.code for one in loading.alternatives(task)] for task in loading.tasks_of(NAME)}
 
 
