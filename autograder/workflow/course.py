@@ -134,7 +134,7 @@ class Course:
         if self.role == "solo" or not self.config.Faultlab.get("unclaimed") or not material.exercises():
             return ""
         text = N_(
-            "This computer has a shared nbgrader exchange, but nobody has released this course there. To study on your "
+            "This computer has a shared nbgrader exchange, but this course isn't released there. To study on your "
             "own, add the line c.Exchange.root = 'grading/exchange' to {path} and run `faultlab lab`."
         )
         return _(text, path=self.root / "nbgrader_config.py")

@@ -97,7 +97,7 @@ def _share_untranslated(cells: list[NotebookNode]) -> None:
 
 
 def language_of(cell: NotebookNode) -> str | None:
-    """The language a cell is tagged with, or None if it stands in both."""
+    """The language a cell is tagged with, or None if it appears in both."""
     return next((tag for tag in cell.metadata.get("tags", ()) if tag in LANGUAGES), None)
 
 
