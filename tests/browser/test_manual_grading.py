@@ -42,8 +42,13 @@ def course(lab, monkeypatch):
         path.write_text(json.dumps(notebook))
         instructor.autograde(made, NAME, student)
     yield made
-    for folder in ("exercises", "solutions"):
-        shutil.rmtree(lab.root / folder)
+    # Later tests in this Lab expect a course with no submissions.
+    with made.api.gradebook as gradebook:
+        gradebook.remove_assignment(NAME)
+        for student in ("ann", "bob"):
+            gradebook.remove_student(student)
+    for folder in ("exercises", "solutions", "build", "grading/submitted", "grading/autograded", "grading/feedback"):
+        shutil.rmtree(lab.root / folder, ignore_errors=True)
 
 
 def test_grading_by_keyboard_beside_another_grader_and_formgrader(course, lab, desk, browser, screenshots):
