@@ -121,10 +121,8 @@ def grade(
         run.grade(students, again, whole_class=student is None)
     except KeyboardInterrupt:
         raise CourseError(_("Interrupted. The grades so far are saved; run the same command to resume.")) from None
-    if course.role == "solo" and run.done:
-        rows = (row for row in grading_state.rows(course) if row["assignment"] == assignment)
-        if any(row["status"] == status.PENDING for row in rows):
-            echo(_(WRITTEN_ANSWERS))
+    if run.done:
+        _mention_written_answers(course, assignment)
     _summarize(course, assignment, sorted(run.done), sorted([*run.failed, *map(repr, blocked)]))
 
 
@@ -268,6 +266,13 @@ def import_(source: Path | None, roster: Path | None, assignment: str | None, st
     for line in done.left:
         echo(line, err=True)
     sys.exit(1 if done.left else 0)
+
+
+def _mention_written_answers(course: Course, assignment: str) -> None:
+    """Someone studying alone has no instructor to tell them that the written answers still need a score."""
+    rows = grading_state.rows(course) if course.role == "solo" else []
+    if any(row["assignment"] == assignment and row["status"] == status.PENDING for row in rows):
+        echo(_(WRITTEN_ANSWERS))
 
 
 def _announce_wait() -> None:
