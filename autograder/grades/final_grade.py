@@ -75,7 +75,7 @@ _OTHER = Area("other", N_("Other assignments"), "", 0)
 
 @dataclass(frozen=True)
 class Scheme:
-    """How assignments add up to the course grade. `cores` maps each one to the share of its score that counts in full.
+    """How assignments add up to the grade. `cores` maps each one to the fraction of its score that counts in full.
 
     `bonus` is the cap on the bonus area, whose `task_points` are for the capstone's optional work."""
 

@@ -109,7 +109,7 @@ def _resources(api: Any, assignment: str, name: str) -> dict[str, Any]:
 
 
 class _SaveAddedCells(SaveCells):
-    """nbgrader refuses new cells once a notebook has submissions. We add them, with an empty grade for everyone."""
+    """nbgrader rejects new cells once a notebook has submissions. We add them, with an empty grade for everyone."""
 
     def _create_notebook(self, nb: Any) -> None:
         self.added: list[str] = []
