@@ -5,12 +5,15 @@ from __future__ import annotations
 import fcntl
 import functools
 import http.server
+import os
 import subprocess
 import sys
 import threading
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
+
+import pytest
 
 from tests.sampling import THOROUGH
 
@@ -32,6 +35,14 @@ def built(folder: Path, *options: str) -> Path:
             assert done.returncode == 0, done.stderr[-3000:]
             (folder / "ready").touch()
     return folder / PLACE
+
+
+def shared_site(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """The site that all tests use. To skip the build, set FAULTLAB_SITE to a built site in a folder named `PLACE`."""
+    if prebuilt := os.environ.get("FAULTLAB_SITE"):
+        return Path(prebuilt).resolve()
+    shared = tmp_path_factory.getbasetemp()
+    return built((shared.parent if "PYTEST_XDIST_WORKER" in os.environ else shared) / "site")
 
 
 class Files(http.server.SimpleHTTPRequestHandler):

@@ -35,7 +35,7 @@ from pathlib import Path
 import nbformat
 import pytest
 
-from tests.site import PLACE, built, served
+from tests.site import PLACE, served, shared_site
 
 ROOT = Path(__file__).resolve().parents[2]
 TOKEN = "browser-test"
@@ -207,10 +207,7 @@ def browser() -> Iterator[object]:
 @pytest.fixture(scope="session")
 def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
     """The address of the course's site, with all its pages and notebooks."""
-    shared = tmp_path_factory.getbasetemp()
-    if "PYTEST_XDIST_WORKER" in os.environ:
-        shared = shared.parent
-    with served(built(shared / "site").parent) as address:
+    with served(shared_site(tmp_path_factory).parent) as address:
         yield f"{address}/{PLACE}"
 
 

@@ -6,7 +6,6 @@ Node.js runs it here, as a browser does: with the packages of the built site, an
 from __future__ import annotations
 
 import json
-import os
 import subprocess
 from pathlib import Path
 from typing import Any
@@ -15,7 +14,7 @@ import pytest
 
 from faultlab.authoring import build
 from tests.notebooks.cells import required
-from tests.site import built
+from tests.site import shared_site
 from web import tools
 from web.chapters import is_figure
 
@@ -30,8 +29,7 @@ pytestmark = pytest.mark.slow
 @pytest.fixture(scope="session")
 def python(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """The folder of the site with its Python."""
-    shared = tmp_path_factory.getbasetemp()
-    return built((shared.parent if "PYTEST_XDIST_WORKER" in os.environ else shared) / "site") / "python"
+    return shared_site(tmp_path_factory) / "python"
 
 
 def ran(python: Path, folder: Path, notebooks: list[list[str]], jspi: bool = True) -> list[dict[str, Any]]:
