@@ -22,7 +22,6 @@ from pathlib import Path
 from typing import NamedTuple
 from urllib.parse import unquote
 
-from jinja2 import Environment, FileSystemLoader
 from markupsafe import Markup
 from nbconvert.filters.markdown_mistune import markdown2html_mistune
 from pygments import highlight
@@ -30,16 +29,16 @@ from pygments.formatters import HtmlFormatter
 from pygments.lexers import PythonLexer
 
 from faultlab.authoring.badge import with_site_links
-from faultlab.authoring.build import CHAPTERS, LANGUAGES, ROOT
+from faultlab.authoring.build import CHAPTERS, ROOT
 from faultlab.i18n import _, speaking
 from faultlab.widgets.kit import modules, theme
 from faultlab.widgets.kit.page import HERE as KIT
 from faultlab.widgets.kit.page import THEME, Recording
 from faultlab.widgets.kit.panel import WIDGETS
 from web.chapters import Cell, Chapter, Output, read, run_all
+from web.layout import OWN, render, standalone_pages, templates
 from web.words import words
 
-OWN = Path(__file__).parent / "page"
 NOTEBOOK = "../notebooks/index.html?path="
 LINK = re.compile(r'href="([^":]+)\.ipynb(#[^"]*)?"')
 HEADING = re.compile(r"(#+) ")
@@ -55,8 +54,6 @@ LISTING = '<div class="highlight">'
 ROW = re.compile(r'(<tr>\s*<td><a href="([^"]+)\.html">(?:(?!</tr>).)*?<td>)([^<]*)(?=</td>\s*</tr>)', re.DOTALL)
 # What Pygments' own HTML brings along: the page has its colours.
 COLOURS = re.compile(r"<style>pre \{ line-height.*?</style>", re.DOTALL)
-
-_templates = Environment(loader=FileSystemLoader(OWN), autoescape=True, trim_blocks=True, lstrip_blocks=True)
 
 
 class Place(NamedTuple):
@@ -87,7 +84,7 @@ def write(wanted: Iterable[tuple[str, str]], target: Path) -> list[Path]:
 
 
 def write_assets(target: Path) -> None:
-    """Scripts and styles, which all pages share, and the page that finds the reader's language."""
+    """Scripts and styles, which all pages share, the page that picks a language, and the standalone pages."""
     assets = target / "assets"
     for path in sorted(WIDGETS.rglob("*.js")):
         copy(path, assets / "widgets" / path.relative_to(WIDGETS))
@@ -99,6 +96,9 @@ def write_assets(target: Path) -> None:
     (assets / "panels.css").write_text(text, encoding="utf-8", newline="\n")
     (assets / "theme.js").write_text(THEME, encoding="utf-8", newline="\n")
     copy(OWN / "index.html", target / "index.html")
+    for address, html in standalone_pages().items():
+        (target / address).parent.mkdir(exist_ok=True)
+        (target / address).write_text(html, encoding="utf-8", newline="\n")
 
 
 def copy(source: Path, target: Path) -> None:
@@ -108,23 +108,22 @@ def copy(source: Path, target: Path) -> None:
 
 def page(chapter: Chapter) -> str:
     """The page of a chapter, as HTML."""
-    other = next(language for language in LANGUAGES if language != chapter.language)
     with speaking(chapter.language):
         body = "\n".join(parts(chapter))
         if chapter.name == "index":
             body = with_exercises(body, chapter.language)
-        return _templates.get_template("page.html.j2").render(
-            chapter=chapter,
-            body=Markup(body),
+        return render(
+            "page.html.j2",
+            chapter.name,
+            chapter.language,
+            body,
             sections=[
                 Place(Markup(f"#{found[1]}"), Markup(MARKS.sub("", found[2]))) for found in SECTION.finditer(body)
             ],
-            other=other,
             before=neighbour(chapter, -1),
             after=neighbour(chapter, 1),
             exercise=exercise(chapter.name, chapter.language),
             notebook=f"{NOTEBOOK}course/{chapter.language}/{chapter.name}.ipynb",
-            say=_,
             words=words(),
         )
 
@@ -167,7 +166,7 @@ def parts(chapter: Chapter) -> Iterator[str]:
     for number, cell in enumerate(chapter.cells):
         if cell.installed_only:
             if not listed:
-                yield _templates.get_template("exercises.html.j2").render(say=_)
+                yield templates.get_template("exercises.html.j2").render()
             listed = True
             continue
         heading = HEADING.match(cell.source) if cell.kind == "markdown" else None
