@@ -32,13 +32,28 @@ function* inPicture(svg, texts, around) {
   for (const { text, box, node } of texts) {
     const out = box.left < edge.left - slack || box.right > edge.right + slack || box.top < edge.top - slack || box.bottom > edge.bottom + slack;
     if (out || box.left < around.left + 2 || box.right > around.right - 2) yield `outside: ${text}`;
-    if (parseFloat(getComputedStyle(node).fontSize) < 12) yield `small: ${text}`;
+    const narrow = node.closest(".fl-narrow");
+    if (parseFloat(getComputedStyle(node).fontSize) * node.getScreenCTM().a < (narrow ? 11 : 12) - 0.01 && !node.getScreenCTM().b) yield `small: ${text}`;
+    if (narrow && text.endsWith("…") && !node.closest("[data-abridged]")) yield `truncated: ${text}`;
   }
   for (const [i, one] of texts.entries()) {
     for (const other of texts.slice(i + 1)) {
       const beside = one.box.right - slack < other.box.left || other.box.right - slack < one.box.left;
       const above = one.box.bottom - slack < other.box.top || other.box.bottom - slack < one.box.top;
       if (!beside && !above) yield `overlap: ${one.text} / ${other.text}`;
+    }
+  }
+}
+
+// Anything that a phone would hide: marks and HTML that stick out of the panel, and boxes that clip or scroll sideways.
+function* offScreen(panel, around) {
+  const name = (node) => `<${node.localName} class="${node.getAttribute("class") ?? ""}"> ${node.textContent.slice(0, 40)}`;
+  for (const node of panel.querySelectorAll(":not(g, text, tspan, title, option, defs *, [clip-path], [clip-path] *, .fl-unseen, .fl-target)")) {
+    const box = node.getBoundingClientRect();
+    if (box.left < around.left - 1 || box.right > around.right + 1) {
+      if (seen(node)) yield `outside: ${name(node)}`;
+    } else if (node instanceof HTMLElement && node.scrollWidth > node.clientWidth + 1 && node.clientWidth > 1) {
+      if (getComputedStyle(node).overflowX !== "visible" && !node.matches("select, textarea, [data-abridged]")) yield `scrolls or clips: ${name(node)}`;
     }
   }
 }
@@ -65,6 +80,7 @@ function* allFlaws(panel) {
     // A line that ends in “…” says that there is more.
     if (width && control.scrollWidth > width + 1 && getComputedStyle(control).textOverflow !== "ellipsis") yield `cut: ${control.textContent}`;
   }
+  if (panel.matches(".fl-narrow")) yield* offScreen(panel, around);
   const takeaway = panel.querySelector(".fl-watch");
   if (takeaway.scrollHeight > takeaway.clientHeight + 2) yield `cut: ${takeaway.textContent}`;
   if (panel.scrollWidth > panel.clientWidth + 1) yield "wider than the panel";
@@ -116,13 +132,23 @@ function marksIn(panel) {
   return [...panel.querySelectorAll(".fl-view:not([hidden]) svg *")].filter(own).length;
 }
 
+// The panel as HTML for a contact sheet. Each copy gets its own ids, because a pattern in a hidden copy can't be used.
+let copies = 0;
+function snapshot(panel) {
+  const copy = panel.cloneNode(true);
+  for (const input of copy.querySelectorAll("input")) Object.assign(input, { defaultValue: input.value, defaultChecked: input.checked });
+  const menus = panel.querySelectorAll("select");
+  copy.querySelectorAll("select").forEach((menu, i) => menu.options[menus[i].selectedIndex]?.setAttribute("selected", ""));
+  return copy.outerHTML.replaceAll(panel.faultlab.id(""), `copy-${++copies}-`);
+}
+
 // One scenario in all widths: how high the panel is and what is wrong in it, before the bet, and after it in every view, early and
 // late in the run. `readable` is what could be read before the bet, `kept` whether some of the picture came with the answer,
 // `unknown` the scenarios whose names are still to be guessed.
-export async function inspect(panel, { widths, right }) {
+export async function inspect(panel, { widths, right, snapshots = false }) {
   const shell = panel.faultlab;
   const looks = [];
-  const look = (width, when) => looks.push({ width, when, height: Math.round(panel.getBoundingClientRect().height), flaws: flaws(panel) });
+  const look = (width, when) => looks.push({ width, when, height: Math.round(panel.getBoundingClientRect().height), flaws: flaws(panel), html: snapshots && snapshot(panel) });
   const asks = Boolean(shell.asked) && !shell.startRevealed;
   const unknown = shell.spec.presets.filter((preset) => !shell.knows(preset)).map((preset) => preset.label);
   let readable = null;

@@ -29,12 +29,14 @@ from urllib.parse import parse_qs, urlsplit
 ROOT = Path(__file__).resolve().parents[1]
 sys.path[:0] = [str(ROOT), str(ROOT / "course")]
 
-from tests.panels import HEIGHTS_MAX, PANELS, call_of, flaws  # noqa: E402
+from tests.panels import HEIGHTS_MAX, PANELS, act_and_wait, call_of, flaws, in_page  # noqa: E402
 
 SOURCES = ROOT / "course" / "faultlab"
 PAGE = Path(__file__).with_suffix(".html")
 # What pictures are taken of: both languages, both themes, both widths.
 LOOKS = [("en", False, 848), ("ru", True, 848), ("ru", False, 640)]
+SHEET_STYLE = """body { display: flex; flex-wrap: wrap; gap: 12px; font-size: 12px; } figure { margin: 0; }
+figure:not(:first-child) :is(.fl-head, .fl-rail) { display: none; } figure .fl-body { min-height: 0 !important; }"""
 MODULE_BEGINS = re.compile(r"// (\S+\.js)$")
 
 
@@ -212,6 +214,53 @@ def take(panel: Any, path: Path, width: int) -> bool:
     return not wrong
 
 
+def contact_sheets(name: str, arguments: str, folder: Path, scenario: str, language: str, width: int) -> bool:
+    """Draw every part, scenario, and view side by side, and print their flaws. Return True if there are none."""
+    from playwright.sync_api import sync_playwright
+
+    folder.mkdir(parents=True, exist_ok=True)
+    workshop = Workshop(name, arguments)
+    cards, found = {}, {}
+    with served(workshop, still=True) as address, sync_playwright() as playwright:
+        browser = playwright.chromium.launch(executable_path=chromium(), args=["--no-sandbox", "--disable-gpu"])
+        page = browser.new_page(viewport={"width": 1900, "height": 600})
+        parts = [""]
+        for part in parts:
+            workshop.arguments = ", ".join(filter(None, (arguments, part and f"part={part!r}")))
+            page.goto(f"{address}/?language={language}&dark={int(language == 'ru')}&width={width}")
+            page.wait_for_function("() => document.querySelector('.fl-panel') || trouble.textContent")
+            panel = page.locator(".fl-panel")
+            if trouble := page.locator("#trouble").inner_text():
+                print(trouble, workshop.lint())
+                return False
+            spec = panel.evaluate("(p) => p.faultlab.spec")
+            parts += [] if part or "part=" in arguments else spec["parts"]
+            for preset in [one["name"] for one in spec["presets"]] or [""]:
+                if scenario not in ("", "all", preset):
+                    continue
+                button = panel.locator(f'[data-preset="{preset}"]')
+                if preset and button.get_attribute("aria-pressed") == "false":
+                    act_and_wait(panel, button.click)
+                for look in in_page(panel, "inspect", {"widths": [width], "right": True, "snapshots": True})["looks"]:
+                    where = f"{part} {preset} {look['when']}".strip()
+                    for flaw in look["flaws"] + page.locator("#trouble").inner_text().splitlines():
+                        found.setdefault(flaw, []).append(where)
+                    if not re.match(r"numbers|words|.* at 0.4", look["when"]) or look["flaws"]:
+                        cards[where] = look["html"]
+        for flaw, places in found.items():
+            print(f"{flaw}  [{places[0]}{f' and {len(places) - 1} more' * (len(places) > 1)}]")
+        figures = [f"<figure style='width:{width}px'>{where}{html}</figure>" for where, html in cards.items()]
+        page.add_style_tag(content=SHEET_STYLE)
+        count = 2 * (1900 // (width + 12))
+        for start in range(0, len(figures), count):
+            page.evaluate("(html) => { document.body.innerHTML = html; }", "".join(figures[start : start + count]))
+            path = folder / f"{workshop.name}-{language}-{width}-{start // count + 1}.png"
+            page.screenshot(path=path, full_page=True)
+            print(path)
+        browser.close()
+    return not found
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(prog="make panel", description=__doc__.split("\n")[0])
     parser.add_argument("name", help="quorum, or quorum_panel")
@@ -219,7 +268,8 @@ def main() -> int:
     parser.add_argument("--pictures", type=Path, help="a folder for pictures")
     parser.add_argument("--scenario", default="", help="the name of a scenario, or all")
     parser.add_argument("--language", choices=("en", "ru"))
-    parser.add_argument("--width", type=int, choices=list(HEIGHTS_MAX))
+    parser.add_argument("--width", type=int)
+    parser.add_argument("--sheets", type=Path, help="a folder for contact sheets")
     parser.add_argument("--port", type=int, default=0)
     given = parser.parse_args()
     workshop = Workshop(given.name, given.arguments)
@@ -227,6 +277,9 @@ def main() -> int:
         known = ", ".join(name.removesuffix("_panel") for name in PANELS)
         print(f"There is no panel “{given.name}”. NAME is one of: {known}.", file=sys.stderr)
         return 2
+    if given.sheets:
+        look = (given.language or "ru", given.width or 360)
+        return 0 if contact_sheets(given.name, given.arguments, given.sheets, given.scenario, *look) else 1
     if given.pictures:
         looks = [look for look in LOOKS if given.language in (None, look[0]) and given.width in (None, look[2])]
         looks = looks or [(given.language or "en", False, given.width or 848)]

@@ -2,6 +2,9 @@
 
 export const SVG_NAMESPACE = "http://www.w3.org/2000/svg";
 
+// Below this width, a picture uses its phone layout.
+export const isNarrow = (width) => width < 600;
+
 // JupyterLab takes arrow keys and letters from whatever has the focus, unless that very element says no.
 export const OWN_KEYS = { "data-lm-suppress-shortcuts": "true" };
 const TAKES_FOCUS = new Set(["button", "input", "select", "summary", "textarea"]);
@@ -271,7 +274,9 @@ export function arrowHead(ctx, name) {
 export function cover(ctx, { x, y, width, height, key = "cover", parent = ctx.svg }) {
   const group = mark(parent, "g", key, { class: "fl-cover", display: ctx.revealed ? "none" : null });
   mark(group, "rect", "lid", { x, y, width, height, rx: 8 });
-  mark(group, "text", "words", { x: x + width / 2, y: y + height / 2 + 5, "text-anchor": "middle" }, ctx.spec.labels.covered);
+  const lines = inLines(ctx.spec.labels.covered, (width - 12) * 12 / 14);  // the lid's text is 14 px
+  marks(group, "words", lines, (_line, i) => i, (g, text, i) =>
+    mark(g, "text", "line", { x: x + width / 2, y: y + height / 2 + 5 + 18 * (i - (lines.length - 1) / 2), "text-anchor": "middle" }, text));
   return group;
 }
 
@@ -280,7 +285,7 @@ export function hideWordsFrom(group, x) {
   for (const text of group.querySelectorAll("text")) text.classList.toggle("fl-answer", Number(text.getAttribute("x")) >= x);
 }
 
-// Where a pointer is, in the px of a drawing: a panel in a narrow window is shown smaller.
+// Where a pointer is, in the px of a drawing: in full screen, the panel is scaled.
 export function placeIn(svg, event) {
   const box = svg.getBoundingClientRect();
   const scale = svg.clientWidth / box.width || 1;

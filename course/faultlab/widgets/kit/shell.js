@@ -13,7 +13,7 @@
 //
 // Besides, a picture may have
 //   actions(view, ctx)         buttons in the rail (controls.js)
-//   left, right                where the time axis begins and ends: px from the edges of the drawing
+//   left, right                where the time axis begins and ends: px from the edges of the drawing, or functions of (width, ctx)
 //   timeline(panel)            another kind of time (time.js)
 //   signs(host, ctx)           fills the sheet behind “?”: signs and keys
 //   receive(view)              the view as it came -> as `draw` wants it; null if it builds on something that this browser does
@@ -24,14 +24,15 @@
 //   revealed(ctx)              the bet is made
 //   build(panel), close(panel) the panel is there; it goes away
 //
-// ctx: svg, width, height, params, view, spec, words, revealed, time, reduced, x (the scale of the time axis), and
+// ctx: svg, width, height, params, view, spec, words, revealed, time, reduced, x (the scale of the time axis),
+//   narrow            true below 600 px of room, as on a phone (330 px). The panel then has the class `fl-narrow`.
 //   set(name, value)  change a control     seek(t)  move the time cursor     id(name)  an id unique to this panel
 //   add(step)         one more step in the list that the learner builds      redraw()  after a change that Python need not know
 //   ask()             ask the question again, because what it is about was chosen anew
 //   number(x, digits) a number in the learner's language     say(text, values) a text with its {placeholders} filled in
 //   If `text` came from Python's `plural_forms`, `say` picks the form for the number `values.n` and formats that number.
 
-import { clamp, fill, html, OWN_KEYS, same } from "./drawing.js";
+import { clamp, fill, html, isNarrow, OWN_KEYS, same } from "./drawing.js";
 import { makeActions, makeControls, button } from "./controls.js";
 import { makeFullScreen } from "./fullscreen.js";
 import { makeLink } from "./link.js";
@@ -41,8 +42,6 @@ import { makePlayer, makeTimeBar, secondsOf } from "./time.js";
 import { makeNote, makeViews } from "./views.js";
 
 const LOCAL_REST_MS = 300;
-const LEAST_PX = 638;
-const SMALLEST = 0.75;
 
 function withoutSeq(params) {
   const { seq, have, ...rest } = params;
@@ -70,6 +69,7 @@ class FaultlabPanel {
     this.asked = this.preset?.question ?? this.spec.question;
     this.start = { ...this.params };
     this.startRevealed = this.revealed;
+    this.width = 606;  // until there's a layout to measure
     this.ctx = this.makeContext();
     this.build(el);
     this.link = makeLink(model, {
@@ -106,6 +106,7 @@ class FaultlabPanel {
       get view() { return panel.view; },
       get revealed() { return panel.revealed; },
       get time() { return panel.time; },
+      get narrow() { return isNarrow(panel.width); },
       get reduced() { return motion.matches; },
       get x() { return panel.timeBar.scaleFor(this.width); },
       set: (name, value) => panel.set(name, value),
@@ -164,26 +165,19 @@ class FaultlabPanel {
   }
 
   watchWidth() {
-    this.width = this.room() || 606;
+    this.width = this.room() || this.width;
     this.resized = new ResizeObserver(() => {
-      if (!this.fit()) return;
+      if (!this.fit() || this.ctx.narrow) return;
       // What has been high stays high: nothing jumps when the rail has less to offer.
       this.body.style.minHeight = `${this.body.offsetHeight}px`;
     });
     this.resized.observe(this.body);
   }
 
-  // Pictures are drawn for this width at least. Where a window has less, they are shown smaller, and the controls are not.
-  shrink() {
-    const room = this.body.clientWidth;
-    this.main.style.zoom = room && room < LEAST_PX && !this.spec.recorded ? Math.max(SMALLEST, room / LEAST_PX) : "";
-  }
-
   room() { return Math.round(this.views.node.clientWidth); }
 
   // Draw anew if there is more or less room; false if there is none.
   fit() {
-    this.shrink();
     const width = this.room();
     if (width && width !== this.width) {
       this.width = width;
@@ -338,6 +332,7 @@ class FaultlabPanel {
   }
 
   draw() {
+    this.root.classList.toggle("fl-narrow", this.ctx.narrow);
     if (this.view.error || this.incomplete) return;
     this.prepare();
     this.timeBar.draw(this.width);

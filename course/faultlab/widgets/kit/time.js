@@ -50,7 +50,7 @@ export function secondsOf(panel) {
 
 export function makeTimeBar(panel, timeline) {
   const { labels, picture } = panel;
-  const [left, right] = [picture.left ?? LEFT_PX, picture.right ?? RIGHT_PX];
+  const margins = () => [picture.left ?? LEFT_PX, picture.right ?? RIGHT_PX].map((px) => (typeof px === "function" ? px(panel.width, panel.ctx) : px));
   const play = iconButton("play", labels.play, () => panel.player.toggle(), "play");
   const back = iconButton("back", labels.back, () => panel.player.step(-1), "back");
   const forward = iconButton("forward", labels.forward, () => panel.player.step(1), "forward");
@@ -71,8 +71,7 @@ export function makeTimeBar(panel, timeline) {
     panel.player.step(direction);
   });
   const transport = html("div", { class: "fl-transport" }, back, play, forward, html("div", {}, clock, select));
-  const node = html("div", { class: "fl-time", role: "group", "aria-label": labels.time, style: `--fl-left: ${left}px; --fl-right: ${right}px` },
-    transport, html("div", { class: "fl-scale" }, range, axis));
+  const node = html("div", { class: "fl-time", role: "group", "aria-label": labels.time }, transport, html("div", { class: "fl-scale" }, range, axis));
   node.hidden = !timeline;
   node.classList.toggle("fl-time-open", timeline?.last !== undefined);
   let speeds = "";
@@ -81,6 +80,7 @@ export function makeTimeBar(panel, timeline) {
   select.addEventListener("change", () => { at = Number(select.value); });
 
   function scaleFor(width) {
+    const [left, right] = margins();
     const wanted = [timeline.start, timeline.end, left, Math.max(left + 1, width - right)];
     if (!x || `${x.domain},${x.range}` !== `${wanted}`) x = scale(...wanted);
     return x;
@@ -88,7 +88,7 @@ export function makeTimeBar(panel, timeline) {
   function drawAxis(width) {
     const map = scaleFor(width);
     const [start, end] = map.range;
-    const shown = ticks(timeline.start, timeline.end, Math.max(2, Math.floor((end - start) / 90)));
+    const shown = ticks(timeline.start, timeline.end, Math.max(2, Math.floor((end - start) / (panel.ctx.narrow ? 60 : 90))));
     const unit = (t, i) => (i === shown.length - 1 && timeline.unit !== "" ? `${timeline.tickText(t)}\u00a0${timeline.unit ?? labels.seconds}` : timeline.tickText(t));
     setAttributes(axis, { width: end - start + KNOB_PX });
     const happened = new Map();
@@ -112,6 +112,8 @@ export function makeTimeBar(panel, timeline) {
     at = Math.min(at ?? timeline.usual?.() ?? 1, wanted.length - 1);
     select.value = String(at);
     setAttributes(range, { min: timeline.start, max: Math.max(timeline.end, timeline.start + 1e-6) });
+    const [left, right] = margins();
+    setAttributes(node, { style: `--fl-left: ${left}px; --fl-right: ${right}px` });
     drawAxis(width);
     update();
   }
@@ -140,7 +142,7 @@ export function makeTimeBar(panel, timeline) {
     const svg = event.currentTarget;
     const go = (e) => {
       const [place] = placeIn(svg, e);
-      if (e === event && place < left - KNOB_PX / 2) return false;
+      if (e === event && place < x.range[0] - KNOB_PX / 2) return false;
       panel.player.pause();
       timeline.seek(clamp(x.invert(place), timeline.start, timeline.end));
       return true;

@@ -13,8 +13,7 @@ export function makeViews(panel) {
   const node = html("div", { class: "fl-views" }, ...all.map((one) => one.node));
   const tabs = html("div", { class: "fl-tabs", role: "tablist", "aria-label": labels.views });
   let now = own[0];
-  let highest = 0;
-  let highestAt = 0;
+  let measuredAt = 0;
 
   for (const one of all) {
     one.tab = button(spec.views?.[one.name] ?? labels[one.name] ?? one.name, () => show(one), { class: "fl-tab", role: "tab", "data-view": one.name, id: panel.id(`tab-${one.name}`) });
@@ -49,18 +48,22 @@ export function makeViews(panel) {
     }
     for (const one of others) one.update();
   }
-  // All views have the height of the highest, so that nothing below them moves.
+  function heightOf({ svg, view }, width) {
+    panel.ctx.svg = svg;
+    measureIn(svg);
+    return typeof view.height === "function" ? view.height(width, panel.view, panel.ctx) : view.height;
+  }
+  // Views never shrink, so nothing below them jumps. They all get the height of the tallest, except in a narrow panel, where the
+  // controls come next and have to stay close to the picture.
   function layout(width) {
-    const heights = own.map((one) => {
-      panel.ctx.svg = one.svg;
-      measureIn(one.svg);
-      const { height } = one.view;
-      return typeof height === "function" ? height(width, panel.view, panel.ctx) : height;
+    const { narrow } = panel.ctx;
+    const heights = own.map((one) => heightOf(one, width));
+    own.forEach((one, i) => {
+      one.tallest = Math.max(measuredAt === width ? one.tallest : 0, heights[i] + (one.view.around ?? 0));
+      one.node.style.minHeight = narrow ? `${one.tallest}px` : "";
     });
-    const whole = heights.map((height, i) => height + (own[i].view.around ?? 0));
-    highest = highestAt === width ? Math.max(highest, ...whole) : Math.max(...whole);
-    highestAt = width;
-    node.style.height = `${highest}px`;
+    measuredAt = width;
+    node.style.height = narrow ? "" : `${Math.max(...own.map((one) => one.tallest))}px`;
     return heights;
   }
   function draw(width) {
@@ -69,7 +72,7 @@ export function makeViews(panel) {
     const { ctx } = panel;
     const height = heights[own.indexOf(now)];
     ctx.svg = now.svg;
-    Object.assign(ctx, { width: now.view.width?.(width) ?? width, height });
+    Object.assign(ctx, { width: now.view.width?.(width, ctx) ?? width, height });
     setAttributes(now.svg, { width: ctx.width, height, viewBox: `0 0 ${ctx.width} ${height}` });
     now.view.draw?.(panel.view, ctx);
     tick();
