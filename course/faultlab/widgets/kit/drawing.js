@@ -114,6 +114,18 @@ export function paragraph(parent, key, text, { x, y, width, className = null }) 
   return y + lines.length * 17;
 }
 
+// A text of any length, such as a message from the learner's code, in at most `count` lines of 16 px. The tooltip has all of it.
+export function clipped(parent, key, text, { x, y, width, count, className = null }) {
+  const weight = className?.includes("fl-strong") ? 600 : 400;
+  const all = inLines(text, width, weight);
+  const lines = [...all.slice(0, count - 1), all.slice(count - 1).join(" ")];
+  const group = marks(parent, key, lines, (_line, i) => i, (g, one, i) => {
+    mark(g, "text", "line", { x, y: y + i * 16, class: className }, fitting(one, width, weight));
+    mark(g, "title", "all", {}, text);
+  });
+  setAttributes(group, { "data-abridged": true });
+}
+
 // What is clicked is a button, to the keyboard and to a screen reader too. `keys` says what further keys do.
 export function makePressable(node, look, label, act, { pressed = null, keys = null, tabindex = 0, disabled = false } = {}) {
   setAttributes(node, {
@@ -274,7 +286,9 @@ export function arrowHead(ctx, name) {
 export function cover(ctx, { x, y, width, height, key = "cover", parent = ctx.svg }) {
   const group = mark(parent, "g", key, { class: "fl-cover", display: ctx.revealed ? "none" : null });
   mark(group, "rect", "lid", { x, y, width, height, rx: 8 });
-  const lines = inLines(ctx.spec.labels.covered, (width - 12) * 12 / 14);  // the lid's text is 14 px
+  const room = (width - 8) * 12 / 14;  // the lid's text is 14 px
+  const wrapped = inLines(ctx.spec.labels.covered, room);
+  const lines = wrapped.every((text) => widthOf(text) <= room) ? wrapped : [];
   marks(group, "words", lines, (_line, i) => i, (g, text, i) =>
     mark(g, "text", "line", { x: x + width / 2, y: y + height / 2 + 5 + 18 * (i - (lines.length - 1) / 2), "text-anchor": "middle" }, text));
   return group;

@@ -2,12 +2,13 @@
 // the topic is about. Left of a lane stands what the node is at the cursor, right of it what it holds then.
 //
 //   makeRows({
-//     above(g, player, width)                 what stands above the rows, at the cursor: `head` px high
+//     above(g, player, width)                 what stands above the rows, at the cursor: `head` px high, or `head(ctx)`
 //     across(g, player, places)               drawn once for a trace, under the lanes: what joins several of them
 //     side(player, who)                       { title, lines }: beside the node's sign
 //     told(player, who)                       the row as a sentence, for whoever does not see it
 //     lane(g, player, who, place)             drawn once for a trace: { x, top, middle, bottom }
-//     now(g, player, who, place)              drawn at each step: also { left, width }, the room right of the lane
+//     now(g, player, who, place)              drawn at each step: also { left, width, level }, the room right of the lane and its center line
+//     shelf(ctx)                              optional: in a narrow panel, that room is a strip of this height under each lane
 //     messages(player)                        those that are drawn between the rows
 //     over(svg, player, places)               what lies over all rows, such as handles
 //     order(trace)                            optional: the places of the nodes from top to bottom
@@ -15,32 +16,41 @@
 //     namesCuts                               optional: false where the topic itself writes who is cut off from whom
 //   })
 
-import { fitting, hatch, hideWordsFrom, line, mark, marks, round, setAttributes, SHAPES, widthOf } from "../drawing.js";
+import { clipped, cover, fitting, hatch, hideWordsFrom, line, mark, marks, round, setAttributes, SHAPES, widthOf } from "../drawing.js";
 import { nodeSign } from "./space.js";
 import { groupsOf, roleAt, statusAt } from "./trace.js";
 
-const ROWS = { height: 422, above: 66, row: 72, gap: 14 };
+const ROWS = { height: 422, above: 66, row: 72, gap: 14, narrowRow: 64 };
 const STRIP_PX = 22;
 
 export function makeRows({
   head = ROWS.above, above = () => {}, across = () => {}, side, told, lane = () => {}, now = () => {}, messages = () => [], over = () => {},
-  order = (trace) => trace.nodes.map((_, i) => i), namesCuts = true, row: highest = ROWS.row,
+  order = (trace) => trace.nodes.map((_, i) => i), namesCuts = true, row: highest = ROWS.row, shelf = () => 0,
 }) {
   let drawn = "";
+  function layoutOf(ctx) {
+    const count = ctx.player.trace?.nodes.length ?? 1;
+    const top = typeof head === "function" ? head(ctx) : head;
+    const strip = ctx.narrow ? shelf(ctx) : 0;
+    const high = ctx.narrow ? ROWS.narrowRow + strip : Math.min(highest, (ROWS.height - top) / count);
+    const height = ctx.narrow ? top + high * count : ROWS.height;
+    return { high, strip, height, first: height - high * count };
+  }
   const places = (ctx) => {
-    const { nodes } = ctx.player.trace;
-    const high = Math.min(highest, (ROWS.height - head) / nodes.length);
-    const first = ROWS.height - high * nodes.length;
+    const { high, strip, first } = layoutOf(ctx);
+    const { x } = ctx;
+    const left = strip ? x.range[0] : x.range[1] + ROWS.gap;
     const found = [];
     order(ctx.player.trace).forEach((who, row) => {
       const top = first + row * high;
-      found[who] = { x: ctx.x, top, middle: top + high / 2, bottom: top + high, high, left: ctx.x.range[1] + ROWS.gap, width: ctx.width - ctx.x.range[1] - ROWS.gap };
+      const middle = top + (high - strip) / 2;
+      found[who] = { x, top, middle, bottom: top + high, high, left, width: ctx.width - left, level: strip ? top + high - strip / 2 : middle };
     });
     return found;
   };
   return {
-    height: ROWS.height,
-    cursor: (_view, ctx) => [Math.min(...places(ctx).map((place) => place.top)), ROWS.height],
+    height: (_width, _view, ctx) => layoutOf(ctx).height,
+    cursor: (_view, ctx) => [Math.min(...places(ctx).map((place) => place.top)), ctx.height],
     draw(_view, ctx) {
       const { player, svg } = ctx;
       const at = places(ctx);
@@ -163,15 +173,15 @@ function drawLid(svg, player, at, ctx) {
   const end = x.range[1] + 4;  // the edge of what goes on to the end would show who leads then
   const top = Math.min(...at.map((place) => place.top));
   hideWordsFrom(mark(svg, "g", "run"), from);
-  const lid = mark(svg, "g", "lid", { class: "fl-cover", display: ctx.revealed ? "none" : null });
-  mark(lid, "rect", "lid", { x: round(from), y: round(top), width: round(Math.max(0, end - from)), height: round(ROWS.height - top), rx: 8 });
-  mark(lid, "text", "words", { x: round((from + end) / 2), y: round((top + ROWS.height) / 2), "text-anchor": "middle" }, end - from > widthOf(ctx.spec.labels.covered) * 1.2 + 12 ? ctx.spec.labels.covered : "");
+  cover(ctx, { key: "lid", x: round(from), y: round(top), width: round(Math.max(0, end - from)), height: round(ctx.height - top) });
 }
 
-// The last event and the next one, as far as they may be known.
+// The last event and the next one, as far as they may be known. Each takes a line of 16 px, or two in a narrow panel.
 export function showEvents(g, player, { y, width }) {
   const { ctx, index } = player;
-  const next = index + 1 <= player.lastIndex() ? `${player.clock(index + 1)}  ${player.sentence(index + 1, "told")}` : "";
-  mark(g, "text", "last", { x: 0, y, class: "fl-strong" }, fitting(`${player.clock(Math.max(0, index))}  ${player.sentence(index, "told")}`, width, 600));
-  mark(g, "text", "next", { x: 0, y: y + 16, class: "fl-soft" }, next ? fitting(`${ctx.spec.player.words.next} ${next}`, width) : "");
+  const told = (i) => `${player.clock(Math.max(0, i))}  ${player.sentence(i, "told")}`;
+  const next = index < player.lastIndex() ? `${ctx.spec.player.words.next} ${told(index + 1)}` : "";
+  const count = ctx.narrow ? 2 : 1;
+  clipped(g, "last", told(index), { x: 0, y, width, count, className: "fl-strong" });
+  clipped(g, "next", next, { x: 0, y: y + 16 * count, width, count, className: "fl-soft" });
 }
