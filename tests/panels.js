@@ -48,12 +48,12 @@ function* inPicture(svg, texts, around) {
 // Anything that a phone would hide: marks and HTML that stick out of the panel, and boxes that clip or scroll sideways.
 function* offScreen(panel, around) {
   const name = (node) => `<${node.localName} class="${node.getAttribute("class") ?? ""}"> ${node.textContent.slice(0, 40)}`;
-  for (const node of panel.querySelectorAll(":not(g, text, tspan, title, option, defs *, [clip-path], [clip-path] *, .fl-unseen, .fl-target)")) {
+  for (const node of panel.querySelectorAll(":not(g, text, tspan, title, option, defs *, svg svg, svg svg *, [clip-path], [clip-path] *, .fl-unseen, .fl-target)")) {
     const box = node.getBoundingClientRect();
     if (box.left < around.left - 1 || box.right > around.right + 1) {
       if (seen(node)) yield `outside: ${name(node)}`;
     } else if (node instanceof HTMLElement && node.scrollWidth > node.clientWidth + 1 && node.clientWidth > 1) {
-      if (getComputedStyle(node).overflowX !== "visible" && !node.matches("select, textarea, [data-abridged]")) yield `scrolls or clips: ${name(node)}`;
+      if (getComputedStyle(node).overflowX !== "visible" && !node.matches("select, textarea, [data-abridged], [data-abridged] *")) yield `scrolls or clips: ${name(node)}`;
     }
   }
 }
@@ -81,6 +81,11 @@ function* allFlaws(panel) {
     if (width && control.scrollWidth > width + 1 && getComputedStyle(control).textOverflow !== "ellipsis") yield `cut: ${control.textContent}`;
   }
   if (panel.matches(".fl-narrow")) yield* offScreen(panel, around);
+  const speed = panel.querySelector('[data-action="speed"]');
+  const { right, top } = speed.getBoundingClientRect();
+  for (const { text, box } of placedIn(panel.querySelector(".fl-time-axis"), [])) {
+    if (box.left < right && box.bottom > top + 3) yield `overlap: ${speed.selectedOptions[0].text} / ${text}`;
+  }
   const takeaway = panel.querySelector(".fl-watch");
   if (takeaway.scrollHeight > takeaway.clientHeight + 2) yield `cut: ${takeaway.textContent}`;
   if (panel.scrollWidth > panel.clientWidth + 1) yield "wider than the panel";

@@ -245,7 +245,7 @@ def contact_sheets(name: str, arguments: str, folder: Path, scenario: str, langu
                     where = f"{part} {preset} {look['when']}".strip()
                     for flaw in look["flaws"] + page.locator("#trouble").inner_text().splitlines():
                         found.setdefault(flaw, []).append(where)
-                    if not re.match(r"numbers|words|.* at 0.4", look["when"]) or look["flaws"]:
+                    if not re.match(r"words|.* at 0.4", look["when"]) and (look["when"] != "numbers" or len(cards) < 6):
                         cards[where] = look["html"]
         for flaw, places in found.items():
             print(f"{flaw}  [{places[0]}{f' and {len(places) - 1} more' * (len(places) > 1)}]")

@@ -288,7 +288,7 @@ export function cover(ctx, { x, y, width, height, key = "cover", parent = ctx.sv
   mark(group, "rect", "lid", { x, y, width, height, rx: 8 });
   const room = (width - 8) * 12 / 14;  // the lid's text is 14 px
   const wrapped = inLines(ctx.spec.labels.covered, room);
-  const lines = wrapped.every((text) => widthOf(text) <= room) ? wrapped : [];
+  const lines = wrapped.length * 18 <= height && wrapped.every((text) => widthOf(text) <= room) ? wrapped : [];
   marks(group, "words", lines, (_line, i) => i, (g, text, i) =>
     mark(g, "text", "line", { x: x + width / 2, y: y + height / 2 + 5 + 18 * (i - (lines.length - 1) / 2), "text-anchor": "middle" }, text));
   return group;
@@ -304,6 +304,22 @@ export function placeIn(svg, event) {
   const box = svg.getBoundingClientRect();
   const scale = svg.clientWidth / box.width || 1;
   return [(event.clientX - box.left) * scale, (event.clientY - box.top) * scale];
+}
+
+// Follows a press on a drawing until it ends: `drag(x, y)` once the pointer has moved, or else `tap()` on release. A finger
+// that moves up or down scrolls the page, and calls neither.
+export function followPress(svg, press, { drag, tap = () => {} }) {
+  const over = new AbortController();
+  let moved = false;
+  const on = (type, listener) => svg.addEventListener(type, listener, { signal: over.signal });
+  on("pointermove", (event) => {
+    const [dx, dy] = [Math.abs(event.clientX - press.clientX), Math.abs(event.clientY - press.clientY)];
+    moved ||= press.pointerType === "touch" ? dx > Math.max(8, dy) : Math.max(dx, dy) >= 4;
+    if (moved) drag(...placeIn(svg, event));
+  });
+  on("pointerup", () => moved || tap());
+  for (const end of ["pointerup", "pointercancel"]) on(end, () => over.abort());
+  svg.setPointerCapture(press.pointerId);
 }
 
 // A mark that is dragged with the pointer and moved with the arrow keys; to a screen reader it is a slider.
@@ -334,6 +350,8 @@ export function draggable(node, { label, value, min, max, step, text, at, set })
     node.setPointerCapture(event.pointerId);
     node.flHeld = true;
   });
+  // A finger on a handle drags it instead of scrolling the page. Safari ignores `touch-action` inside an SVG.
+  node.addEventListener("touchstart", (event) => event.preventDefault(), { passive: false });
   node.addEventListener("pointermove", (event) => { if (node.flHeld) move(event); });
   for (const end of ["pointerup", "pointercancel"]) node.addEventListener(end, () => { node.flHeld = false; });
   node.addEventListener("keydown", (event) => {

@@ -6,7 +6,7 @@
 //   height                     px, or a function of (width, view, ctx); all views get the height of the highest
 //   draw(view, ctx)            brings the drawing up to date with a new view (or width, or reveal)
 //   tick(view, ctx)            optional: only the time cursor moved
-//   make(host, ctx)            optional: once, to put HTML beside the drawing; `around`: how many px of height that takes
+//   make(host, ctx)            optional: once, to put HTML beside the drawing; `around`: how many px of height that takes in a wide panel
 //   width(room)                optional: the width of the drawing, where it does not take the whole room
 //   empty(view, ctx)           optional: whether there is nothing to show; then the view has no tab
 //   cursor                     optional: false where time does not run to the right; or (view, ctx) => [top, bottom] of its line
@@ -26,6 +26,7 @@
 //
 // ctx: svg, width, height, params, view, spec, words, revealed, time, reduced, x (the scale of the time axis),
 //   narrow            true below 600 px of room, as on a phone (330 px). The panel then has the class `fl-narrow`.
+//   grow(bottom)      in a narrow panel, make the drawing at least this tall: for text that wraps. Call it from `draw`.
 //   set(name, value)  change a control     seek(t)  move the time cursor     id(name)  an id unique to this panel
 //   add(step)         one more step in the list that the learner builds      redraw()  after a change that Python need not know
 //   ask()             ask the question again, because what it is about was chosen anew
@@ -113,6 +114,7 @@ class FaultlabPanel {
       add: (step) => panel.set("steps", [...panel.params.steps, step]),
       ask: () => { panel.askAgain(); panel.redraw(); },
       redraw: () => panel.redraw(),
+      grow: (bottom) => panel.views.grow(bottom),
       seek: (time) => { panel.player?.pause(); panel.timeline.seek(time); },
       id: (name) => panel.id(name),
       say(text, values) {
@@ -182,9 +184,24 @@ class FaultlabPanel {
     if (width && width !== this.width) {
       this.width = width;
       this.body.style.minHeight = "";
+      this.holdHeights(false);
       this.draw();
     }
     return width > 0;
+  }
+
+  // In a narrow panel the controls follow the picture, for the keyboard and screen readers too.
+  arrange() {
+    const { narrow } = this.ctx;
+    if (this.root.classList.contains("fl-narrow") === narrow) return;
+    this.root.classList.toggle("fl-narrow", narrow);
+    if (narrow) this.body.append(this.rail);
+    else this.body.prepend(this.rail);
+  }
+
+  // In a narrow panel the text above the picture has no fixed height. If it shrank, a slider would move from under the finger.
+  holdHeights(hold) {
+    for (const { node } of [this.head, this.note]) node.style.minHeight = hold && this.ctx.narrow ? `${node.offsetHeight}px` : "";
   }
 
   // ---- what the learner does
@@ -192,6 +209,7 @@ class FaultlabPanel {
   set(name, value) {
     if (same(this.params[name], value)) return;
     if (this.spec.recorded) return this.status(this.labels.recorded);
+    this.holdHeights(true);
     this.params = { ...this.params, [name]: value };
     if (this.preset && !this.isAt(this.preset)) this.preset = null;
     this.showValues();
@@ -240,6 +258,7 @@ class FaultlabPanel {
   }
 
   askAgain() {
+    this.holdHeights(false);
     this.asked = this.preset?.question ?? this.spec.question;
     this.prediction = null;
     this.revealed = this.startRevealed;
@@ -253,6 +272,7 @@ class FaultlabPanel {
     if (this.preset) this.answered.add(this.preset.name);
     this.redraw();
     this.picture.revealed?.(this.ctx);
+    this.root.dispatchEvent(new CustomEvent("faultlab-reveal", { bubbles: true }));
   }
 
   // Whether the name of a scenario gives nothing away any more.
@@ -332,7 +352,7 @@ class FaultlabPanel {
   }
 
   draw() {
-    this.root.classList.toggle("fl-narrow", this.ctx.narrow);
+    this.arrange();
     if (this.view.error || this.incomplete) return;
     this.prepare();
     this.timeBar.draw(this.width);

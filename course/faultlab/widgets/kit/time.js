@@ -1,6 +1,6 @@
 // The time bar is the axis of the picture: its knob stands under the cursor. Left of it stand the buttons, the clock and the speed.
 
-import { clamp, html, mark, marks, placeIn, round, scale, setAttributes, setText, SVG_NAMESPACE, ticks, widthOf } from "./drawing.js";
+import { clamp, followPress, html, mark, marks, placeIn, round, scale, setAttributes, setText, SVG_NAMESPACE, ticks, widthOf } from "./drawing.js";
 import { button } from "./controls.js";
 
 const ICONS = {
@@ -77,7 +77,11 @@ export function makeTimeBar(panel, timeline) {
   let speeds = "";
   let at = null;
   let x = null;
-  select.addEventListener("change", () => { at = Number(select.value); });
+  let tickLabels = [];
+  select.addEventListener("change", () => {
+    at = Number(select.value);
+    update();
+  });
 
   function scaleFor(width) {
     const [left, right] = margins();
@@ -95,12 +99,15 @@ export function makeTimeBar(panel, timeline) {
     for (const [moment, kind] of timeline.marks?.() ?? []) happened.set(kind, (happened.get(kind) ?? new Set()).add(Math.round(map(moment) - start + KNOB_PX / 2)));
     marks(axis, "happened", [...happened], ([kind]) => kind, (g, [kind, places]) =>
       mark(g, "path", "marks", { d: [...places].map((place) => `M${place} -5v4`).join(""), class: `fl-time-${kind}` }));
+    tickLabels = [];
     marks(axis, "ticks", shown, (t) => t, (g, t, i) => {
       const place = round(map(t) - start + KNOB_PX / 2);
       const text = unit(t, i);
       const half = widthOf(text) / 2;
       mark(g, "line", "tick", { x1: place, x2: place, y1: 0, y2: 3, class: "fl-tick" });
-      mark(g, "text", "label", { x: clamp(place, half, end - start + KNOB_PX - half), y: 15, "text-anchor": "middle", class: "fl-soft" }, text);
+      const middle = clamp(place, half, end - start + KNOB_PX - half);
+      const label = mark(g, "text", "label", { x: middle, y: 15, "text-anchor": "middle", class: "fl-soft" }, text);
+      tickLabels.push([label, start - KNOB_PX / 2 + middle - half]);
     });
   }
   // A new view, width or reveal.
@@ -123,6 +130,9 @@ export function makeTimeBar(panel, timeline) {
     range.value = time;
     const text = timeline.clock();
     setText(clock, text);
+    // The clock and the speed share a line with the ticks, which give way to them.
+    const taken = panel.ctx.narrow ? -Infinity : widthOf(text.replace(/\d/g, "0"), 600) + widthOf(select.selectedOptions[0]?.text ?? "") + 12;
+    for (const [label, from] of tickLabels) setAttributes(label, { display: from < taken ? "none" : null });
     range.setAttribute("aria-valuetext", timeline.spoken?.() ?? text);
     range.style.setProperty("--fl-share", `${round(((time - start) / (end - start || 1)) * 100)}%`);
     const playing = Boolean(panel.player?.playing);
@@ -140,18 +150,14 @@ export function makeTimeBar(panel, timeline) {
   function press(event, view) {
     if (!timeline || view.cursor === false || !panel.revealed || event.button !== 0 || event.target.closest("[role=button], [role=slider]")) return;
     const svg = event.currentTarget;
-    const go = (e) => {
-      const [place] = placeIn(svg, e);
-      if (e === event && place < x.range[0] - KNOB_PX / 2) return false;
+    const [start] = placeIn(svg, event);
+    if (start < x.range[0] - KNOB_PX / 2) return;
+    const go = (place) => {
       panel.player.pause();
       timeline.seek(clamp(x.invert(place), timeline.start, timeline.end));
-      return true;
     };
-    if (!go(event)) return;
-    const stop = () => { svg.removeEventListener("pointermove", go); };
-    svg.setPointerCapture(event.pointerId);
-    svg.addEventListener("pointermove", go);
-    for (const end of ["pointerup", "pointercancel"]) svg.addEventListener(end, stop, { once: true });
+    if (event.pointerType !== "touch") go(start);
+    followPress(svg, event, { drag: go, tap: () => go(start) });
   }
   return { node, draw, update, cursor, press, scaleFor: timeline ? scaleFor : () => null, speed: () => timeline.speeds()[at][1] };
 }

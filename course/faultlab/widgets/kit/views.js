@@ -59,7 +59,7 @@ export function makeViews(panel) {
     const { narrow } = panel.ctx;
     const heights = own.map((one) => heightOf(one, width));
     own.forEach((one, i) => {
-      one.tallest = Math.max(measuredAt === width ? one.tallest : 0, heights[i] + (one.view.around ?? 0));
+      one.tallest = Math.max(measuredAt === width ? one.tallest : 0, heights[i] + (narrow ? 0 : one.view.around ?? 0));
       one.node.style.minHeight = narrow ? `${one.tallest}px` : "";
     });
     measuredAt = width;
@@ -70,12 +70,22 @@ export function makeViews(panel) {
     const heights = layout(width);
     if (!now.view) return;
     const { ctx } = panel;
-    const height = heights[own.indexOf(now)];
     ctx.svg = now.svg;
-    Object.assign(ctx, { width: now.view.width?.(width, ctx) ?? width, height });
-    setAttributes(now.svg, { width: ctx.width, height, viewBox: `0 0 ${ctx.width} ${height}` });
+    ctx.width = now.view.width?.(width, ctx) ?? width;
+    resize(heights[own.indexOf(now)]);
     now.view.draw?.(panel.view, ctx);
     tick();
+  }
+  function grow(bottom) {
+    const { ctx } = panel;
+    if (!ctx.narrow || bottom <= ctx.height) return;
+    resize(Math.ceil(bottom));
+    now.tallest = Math.max(now.tallest, ctx.height);
+    now.node.style.minHeight = `${now.tallest}px`;
+  }
+  function resize(height) {
+    panel.ctx.height = height;
+    setAttributes(now.svg, { width: panel.ctx.width, height, viewBox: `0 0 ${panel.ctx.width} ${height}` });
   }
   function tick() {
     if (!now.view) return;
@@ -83,7 +93,7 @@ export function makeViews(panel) {
     panel.timeBar.cursor(now);
   }
   return {
-    node, tabs, update, draw, tick, first: own[0],
+    node, tabs, update, draw, grow, tick, first: own[0],
     get now() { return now; },
     open: (name) => show(all.find((one) => one.name === name)),
   };

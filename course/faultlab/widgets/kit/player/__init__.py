@@ -676,12 +676,13 @@ PAGE = """<!doctype html>
 <title>{title}</title>
 <style>
 body {{ margin: 0; padding: 8px 16px; background: var(--jp-layout-color1, #fff); font-family: system-ui, sans-serif; }}
-.fl-panel {{ margin-left: auto; margin-right: auto; }}
 [data-jp-theme-light="false"] {{
   --jp-layout-color1: #212121; --jp-layout-color2: #333; --jp-content-font-color1: #f0f0f0;
   --jp-content-font-color2: #bdbdbd; --jp-border-color1: #616161; --jp-border-color2: #424242;
 }}
 {style}
+.fl-panel {{ margin-inline: auto; }}
+@media (width < 520px) {{ body {{ padding: 0; }} .fl-panel {{ margin: 0; border: 0; }} }}
 </style>
 </head>
 <body>

@@ -1,25 +1,26 @@
 // The messages of a run: the space-time diagram, beside it the nodes at the cursor and the events around it.
 
-import { clamp, html, line, mark, marks, OWN_KEYS, placeIn, round, setAttributes, setText, SHAPES, SVG_NAMESPACE } from "../drawing.js";
+import { clamp, followPress, html, line, mark, marks, OWN_KEYS, placeIn, round, setAttributes, setText, SHAPES, SVG_NAMESPACE } from "../drawing.js";
 import { button } from "../controls.js";
 import { makeVerdicts } from "./states.js";
 import { nodeSign, shortened, SPACE, SpaceDiagram, textWidth, messageWords, ZOOM_STEP } from "./space.js";
 import { bare, cutsAt, inFlight, nextOf, roleAt, statusAt } from "./trace.js";
 
-const HEIGHT = { tools: 32, diagram: 366, verdicts: 24, graph: 164 };
+const HEIGHT = { tools: 32, diagram: 366, verdicts: 24, graph: 164, narrowDiagram: 320 };
 const SIDE_PX = 196;
 const GAP_PX = 14;
+const NARROW_GRAPH_PX = 330;
 const LOG_LINES = 8;
-const LOG_BEFORE = 4;
+const NARROW_LOG_LINES = 3;
 
 export function makeMessages() {
   let parts = [];
   let space = null;
   return {
-    height: HEIGHT.diagram,
+    height: (_width, _view, ctx) => (ctx.narrow ? HEIGHT.narrowDiagram : HEIGHT.diagram),
     around: HEIGHT.tools + HEIGHT.verdicts,
     cursor: false,
-    width: (width) => width - SIDE_PX - GAP_PX,
+    width: (width, ctx) => (ctx.narrow ? width : width - SIDE_PX - GAP_PX),
     make(host, ctx) {
       const { player } = ctx;
       space = player.space = new SpaceDiagram(player, ctx.svg);
@@ -31,7 +32,7 @@ export function makeMessages() {
       listen(player, space);
     },
     draw(_view, ctx) {
-      space.layout(ctx.width, HEIGHT.diagram);
+      space.layout(ctx.width, ctx.height);
       for (const part of parts) part.draw?.();
     },
     tick() {
@@ -45,7 +46,7 @@ export function makeMessages() {
 
 function listen(player, space) {
   const { svg } = space;
-  setAttributes(svg, { ...OWN_KEYS, tabindex: 0, role: "slider", "aria-label": player.words.space, class: "fl-picture fl-pl-space" });
+  setAttributes(svg, { ...OWN_KEYS, tabindex: 0, role: "slider", "aria-label": player.words.space, class: "fl-picture fl-pl-space", "data-abridged": true });
   const place = (event) => {
     const [x, y] = placeIn(svg, event);
     return [x, y - SPACE.header];
@@ -56,21 +57,9 @@ function listen(player, space) {
     if (y < 0) return chooseColumn(player, space, x);
     svg.focus({ preventScroll: true });
     const from = player.pos;
-    let moved = false;
-    const move = (e) => {
-      const by = place(e)[1] - y;
-      if (!moved && Math.abs(by) < 4) return;
-      moved = true;
-      svg.setPointerCapture(e.pointerId);
-      player.seekPos(from - player.axis.pos(by));
-    };
-    const stop = () => svg.removeEventListener("pointermove", move);
-    svg.addEventListener("pointermove", move);
-    svg.addEventListener("pointercancel", stop, { once: true });
-    svg.addEventListener("pointerup", () => {
-      stop();
-      if (!moved) chooseAt(player, space, x, y);
-    }, { once: true });
+    // A finger scrolls the page, so it has only the time bar to move through the run.
+    const drag = (_x, to) => event.pointerType !== "touch" && player.seekPos(from - player.axis.pos(to - SPACE.header - y));
+    followPress(svg, event, { drag, tap: () => chooseAt(player, space, x, y) });
   });
   svg.addEventListener("pointermove", (event) => tell(player, space, event, place(event)));
   svg.addEventListener("wheel", (event) => {
@@ -146,21 +135,24 @@ function makeTools(player) {
 
 function makeGraph(player) {
   const svg = document.createElementNS(SVG_NAMESPACE, "svg");
-  setAttributes(svg, { class: "fl-picture fl-pl-graph", role: "img", "aria-label": player.words.topology, width: SIDE_PX, height: HEIGHT.graph });
+  setAttributes(svg, { class: "fl-picture fl-pl-graph", role: "img", "aria-label": player.words.topology, "data-abridged": true });
   let places = [];
   let size = {};
   function draw() {
     const { nodes } = player.trace;
     const n = nodes.length;
+    const { narrow, width: room } = player.ctx;
+    const [width, height] = narrow ? [Math.min(room, NARROW_GRAPH_PX), n === 2 ? 96 : HEIGHT.graph] : [SIDE_PX, HEIGHT.graph];
+    setAttributes(svg, { width, height });
     const shape = { r: n > 6 ? 11 : 15, inside: nodes.every((name) => name.length <= 3), roles: n <= 4 };
     shape.lines = (shape.inside ? 0 : 1) + (shape.roles ? 1 : 0);
     const margin = shape.r + 8 + 15 * shape.lines;
-    const [rx, ry] = [SIDE_PX / 2 - (shape.lines ? 44 : 26), HEIGHT.graph / 2 - margin];
+    const [rx, ry] = [width / 2 - (shape.lines ? 44 : 26), height / 2 - margin];
     const turn = n === 2 ? Math.PI : -Math.PI / 2;
     // Two neighbours may stand side by side: what is told of them has to fit between them.
     shape.told = n < 3 ? 90 : Math.min(90, 2 * rx * Math.sin(Math.PI / n) - 4);
-    places = nodes.map((_, i) => [SIDE_PX / 2 + rx * Math.cos(turn + (2 * Math.PI * i) / n), HEIGHT.graph / 2 + ry * Math.sin(turn + (2 * Math.PI * i) / n)]);
-    size = { width: SIDE_PX, height: HEIGHT.graph, ...shape };
+    places = nodes.map((_, i) => [width / 2 + rx * Math.cos(turn + (2 * Math.PI * i) / n), height / 2 + ry * Math.sin(turn + (2 * Math.PI * i) / n)]);
+    size = { width, height, ...shape };
   }
   function show() {
     const { trace, index } = player;
@@ -242,7 +234,7 @@ function roleWords(player, who, room) {
 // ------------------------------------------------------------------------------------------------ the events around the cursor
 
 function makeLog(player) {
-  const list = html("ol", { class: "fl-pl-log", "aria-label": player.words.log });
+  const list = html("ol", { class: "fl-pl-log", "aria-label": player.words.log, "data-abridged": true });
   const lines = Array.from({ length: LOG_LINES }, () => {
     const time = html("span", { class: "fl-pl-log-time" });
     const text = html("span", { class: "fl-pl-log-text" });
@@ -280,10 +272,11 @@ const shortClock = (player, i) => (player.trace.untimed ? String(i + 1) : player
 function linesAround(player) {
   const { trace, index } = player;
   const group = player.group ?? "all";
+  const count = player.ctx.narrow ? NARROW_LOG_LINES : LOG_LINES;
   const earlier = [];
   const later = [];
-  for (let i = index; earlier.length < LOG_BEFORE && (i = i > 0 ? nextOf(trace, group, i, -1) : null) !== null;) earlier.unshift(i);
-  const wanted = LOG_LINES - 1 - earlier.length;
+  for (let i = index; earlier.length < Math.floor(count / 2) && (i = i > 0 ? nextOf(trace, group, i, -1) : null) !== null;) earlier.unshift(i);
+  const wanted = count - 1 - earlier.length;
   for (let i = index; later.length < wanted && (i = nextOf(trace, group, i, 1)) !== null && i <= player.lastIndex();) later.push(i);
   return [...earlier, index, ...later];
 }

@@ -12,7 +12,7 @@
 //   bars             [{ who, from, to, style }]: stretches of a node's line, from event to event (-1: to the end)
 //   rules            [{ event, style, words }]: lines across the picture, with words (a list, too) beside the last node
 
-import { clamp, hatch, line, mark, marks, round, setAttributes, SHAPES, ticks, widthOf } from "../drawing.js";
+import { clamp, cover, hatch, line, mark, marks, round, setAttributes, SHAPES, ticks, widthOf } from "../drawing.js";
 import { below, groupsOf, indexAt, K, messagesBetween, OF_CLIENTS, roleAt, rolesOf, statusAt } from "./trace.js";
 
 export const SPACE = { gutter: 66, header: 44, right: 10, row: 26, lead: 0.62, pad: 18, label: 15, clientShare: 0.6 };
@@ -133,12 +133,13 @@ export const messageWords = (trace, m, room) => trace.look?.label?.(m, room) ?? 
 // block, each by itself, and give way to those of the block before: so they are the same whatever the window shows.
 const WORD_BLOCK = 64;
 const NOTE_PX = 90;
+const NARROW_WORDS_PX = 140;  // on a phone, the columns are too close for a label to fit between them
 
 const meet = (a, b) => Math.abs(a.y - b.y) < SPACE.label && Math.abs(a.x - b.x) < (a.wide + b.wide) / 2 + 4;
 
 class Words {
-  constructor(trace, axis, columns, delayed) {
-    Object.assign(this, { trace, axis, columns, delayed, own: new Map(), free: new Map() });
+  constructor(trace, axis, columns, delayed, { width = Infinity, narrow = false } = {}) {
+    Object.assign(this, { trace, axis, columns, delayed, width, narrow, own: new Map(), free: new Map() });
     this.gaps = columns.slice(1).map((x, i) => ({ middle: (x + columns[i]) / 2, room: x - columns[i] - 18 }));
     this.bands = columns.slice(1, trace.nodes.length).flatMap((x, i) => cutSpans(trace, axis, i).map(([from, to]) => ({ x: (x + columns[i]) / 2, from, to })));
   }
@@ -197,10 +198,13 @@ class Words {
     crossed.some((gap) => this.put(taken, gap.middle, yAlong(points, gap.middle) - lift(gap.middle), roomAt(gap), (room) => messageWords(trace, m, room), { event: i, end: m.end }));
   }
 
-  put(taken, x, y, room, words, more) {
+  put(taken, middle, y, gap, words, more) {
+    const room = this.narrow ? Math.max(gap, NARROW_WORDS_PX) : gap;
     const shown = shortened(words(room), room);
     if (shown === null) return false;
-    const wanted = { x, y, wide: textWidth(shown), text: shown, ...more };
+    const wide = textWidth(shown);
+    const x = this.narrow ? clamp(middle, SPACE.gutter + wide / 2 - 6, this.width - wide / 2) : middle;
+    const wanted = { x, y, wide, text: shown, ...more };
     const cut = this.bands.some((band) => y > band.from - 8 && y < band.to + 8 && Math.abs(x - band.x) < wanted.wide / 2 + 10);
     if (cut || taken.some((w) => meet(w, wanted))) return false;
     taken.push(wanted);
@@ -255,7 +259,7 @@ export class SpaceDiagram {
     this.columns = columnsOf(trace, width);
     const byHand = new Set(trace.faults.filter((f) => f.kind === "delay").map((f) => `${f.node}\n${f.other}\n${f.number}`));
     this.delayed = (m) => byHand.size > 0 && !m.copy && byHand.has(`${trace.names[m.from]}\n${trace.names[m.to]}\n${m.place}`);
-    this.placed = new Words(trace, axis, this.columns, this.delayed);
+    this.placed = new Words(trace, axis, this.columns, this.delayed, this.player.ctx);
     this.roles = rolesOf(trace, this.player.spec.roles);
     this.drawn = null;
     setAttributes(mark(this.svg, "svg", "plot", { class: "fl-pl-plot" }), { x: 0, y: SPACE.header, width, height: this.plotHeight });
@@ -300,10 +304,8 @@ export class SpaceDiagram {
   showLid(plot, top) {
     const { ctx, axis, limit } = this.player;
     const y = ctx.revealed ? 0 : Math.max(0, axis.y(limit) - top + (limit > 0 ? 3 : -SPACE.pad));
-    const lid = mark(plot, "g", "lid", { class: "fl-cover", display: ctx.revealed || y > this.plotHeight ? "none" : null });
-    const height = Math.max(0, this.plotHeight - y - 1);
-    mark(lid, "rect", "lid", { x: SPACE.gutter - 6, y: round(y), width: this.width - SPACE.gutter + 5, height: round(height), rx: 8 });
-    mark(lid, "text", "words", { x: (this.width + SPACE.gutter) / 2, y: round(y + height / 2), "text-anchor": "middle" }, height > 30 ? ctx.spec.labels.covered : "");
+    const lid = { x: SPACE.gutter - 6, y: round(y), width: this.width - SPACE.gutter + 5, height: round(Math.max(0, this.plotHeight - y - 1)) };
+    cover(ctx, { ...lid, key: "lid", parent: plot });
   }
 
   showHeader() {

@@ -31,7 +31,7 @@ export const makeFindings = () => page(makeFindingsList, { cursor: false, empty:
 
 function makeStates(player) {
   const { words } = player;
-  const table = html("table", { class: "fl-pl-table" });
+  const table = html("table", { class: "fl-pl-table", "data-abridged": true });
   const full = html("p", { class: "fl-pl-full", "aria-live": "polite" }, "\u00a0");
   const nodes = [html("div", { class: "fl-pl-table-frame" }, table), full];
   let cells = new Map();
