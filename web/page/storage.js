@@ -1,0 +1,44 @@
+// Where a learner's work is stored: localStorage for chapter pages, and JupyterLite's IndexedDB database for notebooks.
+
+// JupyterLite names its database after the site's base path, and keeps one record per file, keyed by path.
+const DATABASE = `JupyterLite Storage - ${new URL("..", import.meta.url).pathname}`;
+const FILES = "files";
+
+let persistence = null;
+
+// Ask the browser not to evict this site's data, and resolve to whether it agreed. Firefox prompts the user, so call this only
+// after the learner has done something, and ask at most once per page unless `again` is set.
+export function requestPersistence(again = false) {
+  if (again || !persistence) persistence = Promise.resolve(navigator.storage?.persist?.() ?? false).catch(() => false);
+  return persistence;
+}
+
+function open(version) {
+  return new Promise((resolve, reject) => {
+    const request = indexedDB.open(DATABASE, version);
+    request.onupgradeneeded = () => request.result.createObjectStore(FILES);
+    request.onsuccess = () => resolve(request.result);
+    request.onerror = () => reject(request.error);
+  });
+}
+
+// Call `change(files)` with a Map of every saved file by path, and save the records that it returns. It's all one transaction, so
+// a notebook that autosaves in another tab can't slip in between the read and the write. Resolves to the files as they were read.
+export async function withFiles(change = null) {
+  let database = await open();
+  if (!database.objectStoreNames.contains(FILES)) {
+    database.close();
+    database = await open(database.version + 1);
+  }
+  return new Promise((resolve, reject) => {
+    const transaction = database.transaction(FILES, change ? "readwrite" : "readonly");
+    const store = transaction.objectStore(FILES);
+    let files;
+    store.getAll().onsuccess = ({ target }) => {
+      files = new Map(target.result.filter(Boolean).map((file) => [file.path, file]));
+      for (const file of change?.(files) ?? []) store.put(file, file.path);
+    };
+    transaction.oncomplete = () => resolve(files);
+    transaction.onabort = () => reject(transaction.error);
+  }).finally(() => database.close());
+}
