@@ -75,7 +75,7 @@ function* allFlaws(panel) {
       for (const { text } of placedIn(group, lids).filter(leaves)) yield `out of its box: ${text}`;
     }
   }
-  for (const control of panel.querySelectorAll("button, select, .fl-segments, .fl-option, .fl-control, .fl-segment span, .fl-tabs")) {
+  for (const control of panel.querySelectorAll("button, select, .fl-segments, .fl-option, .fl-control, .fl-segment span, .fl-tabs, .fl-numbers-table tr > *")) {
     const width = control.checkVisibility() && control.clientWidth;
     // A line that ends in “…” says that there is more.
     if (width && control.scrollWidth > width + 1 && getComputedStyle(control).textOverflow !== "ellipsis") yield `cut: ${control.textContent}`;

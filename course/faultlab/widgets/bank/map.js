@@ -3,12 +3,16 @@
 import { fitting, hatch, makePressable, mark, marks, round, SHAPES, widthOf } from "../kit/drawing.js";
 
 const ROW = 27;
-export const MAP_HEIGHT = 7 * ROW;
-const LINE = { width: 155, height: 22 };
-const POOL = { x: 174, width: 82 };
-const RIGHT = 280;  // where servers and services begin
+const LINE_HEIGHT = 22;
+const POOL_WIDTH = 82;
 const GAP = 8;
 const PX_PER_S = 2;  // how fast requests run, in seconds of the bank
+
+// Servers and services are to the right of the workloads, or below them in a narrow panel. `left` is where they begin, and the
+// y coordinates are relative to the top of the map.
+export const mapLayout = ({ narrow, width }) => (narrow
+  ? { pool: width - POOL_WIDTH - 36, left: 1, services: 7 * ROW + 18, regions: 7 * ROW + 110, height: 11 * ROW + 106 }
+  : { pool: 174, left: 280, services: 4 * ROW, regions: 0, height: 7 * ROW });
 
 // What a list of changes, [second, value, second, value, ...], says at a moment.
 export function at(list, second) {
@@ -53,6 +57,8 @@ function inOrder(lines) {
 }
 
 function drawLine(g, ctx, now, name, line, y) {
+  const { pool } = mapLayout(ctx);
+  const width = pool - 19;
   const served = at(line.served, now.second);
   const rate = at(line.per_s, now.second);
   const down = served < ctx.words.good;
@@ -60,14 +66,14 @@ function drawLine(g, ctx, now, name, line, y) {
   const title = `${ctx.words.lines[name]}${times > 1 ? `\u2009×${times}` : ""}`;
   const share = ctx.say(ctx.words.percent, { n: ctx.number(100 * served) });
   // The cross on the way to the connections says it too, where there is no room.
-  const signed = down && widthOf(title) + widthOf(`✗ ${share}`, 600) < LINE.width - 14;
-  mark(g, "rect", "box", { x: 1, y: y + 2, width: LINE.width, height: LINE.height, rx: 4, class: `fl-bank-box${down ? " fl-bank-down" : ""}` });
+  const signed = down && widthOf(title) + widthOf(`✗ ${share}`, 600) < width - 14;
+  mark(g, "rect", "box", { x: 1, y: y + 2, width, height: LINE_HEIGHT, rx: 4, class: `fl-bank-box${down ? " fl-bank-down" : ""}` });
   // As much of it is hatched as gets no answer.
-  const missing = round(LINE.width * (1 - served));
-  mark(g, "rect", "hatch", { x: 1 + LINE.width - missing, y: y + 2, width: missing, height: LINE.height, rx: 4, fill: hatch(ctx, "down") });
+  const missing = round(width * (1 - served));
+  mark(g, "rect", "hatch", { x: 1 + width - missing, y: y + 2, width: missing, height: LINE_HEIGHT, rx: 4, fill: hatch(ctx, "down") });
   mark(g, "text", "name", { x: 7, y: y + 17, class: "fl-halo" }, title);
-  mark(g, "text", "served", { x: LINE.width - 4, y: y + 17, "text-anchor": "end", class: "fl-strong fl-halo" }, signed ? `✗ ${share}` : share);
-  const [from, to] = [LINE.width + 2, POOL.x - 2];
+  mark(g, "text", "served", { x: width - 4, y: y + 17, "text-anchor": "end", class: "fl-strong fl-halo" }, signed ? `✗ ${share}` : share);
+  const [from, to] = [width + 2, pool - 2];
   flow(g, "flow", [[from, y + 13], [served < 0.05 ? to - 10 : to, y + 13]], Math.min(7, 1.2 + Math.sqrt(rate) / 14), now);
   mark(g, "path", "refused", { d: SHAPES.cross(to - 5, y + 13, 4), class: "fl-shape-failed", display: down ? null : "none" });
 }
@@ -83,13 +89,14 @@ function drawPool(g, ctx, now, pool, y, height) {
   const used = at(pool.used, now.second);
   const waiting = at(pool.waiting, now.second);
   const full = used >= 0.98 * pool.size;
-  const middle = POOL.x + POOL.width / 2;
-  mark(g, "rect", "box", { x: POOL.x, y: y + 2, width: POOL.width, height: height - 5, rx: 4, class: `fl-bank-box${full ? " fl-bank-down" : ""}` });
+  const x = mapLayout(ctx).pool;
+  const middle = x + POOL_WIDTH / 2;
+  mark(g, "rect", "box", { x, y: y + 2, width: POOL_WIDTH, height: height - 5, rx: 4, class: `fl-bank-box${full ? " fl-bank-down" : ""}` });
   const share = Math.min(1, used / pool.size);
   const tall = height > 2 * ROW;
   const inner = height - 7;
-  const fill = tall ? { y: round(y + 3 + inner * (1 - share)), height: round(inner * share), width: POOL.width - 2 } : { y: y + 3, height: inner, width: round((POOL.width - 2) * share) };
-  mark(g, "rect", "used", { x: POOL.x + 1, ...fill, rx: 3, class: "fl-bank-used" });
+  const fill = tall ? { y: round(y + 3 + inner * (1 - share)), height: round(inner * share), width: POOL_WIDTH - 2 } : { y: y + 3, height: inner, width: round((POOL_WIDTH - 2) * share) };
+  mark(g, "rect", "used", { x: x + 1, ...fill, rx: 3, class: "fl-bank-used" });
   const lines = tall ? [words.connections, ctx.say(words.used, { n: used, all: pool.size }), waiting ? ctx.say(words.wait, { n: short(ctx, waiting) }) : ""] : [ctx.say(words.used, { n: used, all: pool.size })];
   lines.forEach((text, i) => mark(g, "text", `line${i}`, {
     x: middle, y: round(y + height / 2 + 3.5 + (i - (lines.length - 1) / 2) * 18), "text-anchor": "middle", class: `fl-halo${i === lines.length - 2 || !tall ? " fl-strong" : ""}`,
@@ -115,20 +122,21 @@ function drawServer(g, ctx, now, { place, x, y, width }) {
 
 function drawRegions(g, ctx, now, top) {
   const { words, width } = ctx;
+  const { left } = mapLayout(ctx);
   const west = width - 106;
   const east = west - 24;
   const height = 4 * ROW - 8;
   const failing = (kind) => now.faults.some((one) => one.kind === kind);
-  const frames = [["east", "us-east-1", RIGHT, east - RIGHT, failing("region")], ["west", "us-west-2", west, width - west - 1, false]];
+  const frames = [["east", "us-east-1", left, east - left, failing("region")], ["west", "us-west-2", west, width - west - 1, false]];
   for (const [key, name, x, wide, lost] of frames) {
     const frame = mark(g, "g", key);
     mark(frame, "rect", "frame", { x, y: top + 2, width: wide, height, rx: 6, class: `fl-bank-region${lost ? " fl-bank-down" : ""}` });
     mark(frame, "text", "name", { x: x + 8, y: top + 18, class: lost ? "fl-strong" : "fl-soft" }, lost ? `✗ ${words.kinds.region}` : name);
   }
   failsWhenPressed(mark(g, "g", "east"), "region", ctx, now);
-  const half = (east - RIGHT - 3 * GAP) / 2;
+  const half = (east - left - 3 * GAP) / 2;
   const y = top + 30;
-  const places = [["here", RIGHT + GAP, half], ["zone", RIGHT + 2 * GAP + half, half], ["region", west + GAP - 1, width - west - 2 * GAP + 1]];
+  const places = [["here", left + GAP, half], ["zone", left + 2 * GAP + half, half], ["region", west + GAP - 1, width - west - 2 * GAP + 1]];
   for (const [place, x, wide] of places) {
     const one = mark(g, "g", place);
     drawServer(one, ctx, now, { place, x, y, width: wide });
@@ -146,9 +154,14 @@ function drawRegions(g, ctx, now, top) {
 }
 
 // From the connections to the primary; to one farther off, below the others.
-function wayTo({ x, width }, from, top) {
+function wayTo({ x, width }, from, top, ctx) {
+  const { left, regions } = mapLayout(ctx);
   const y = top + 2 * ROW + 1;
-  if (x === RIGHT + GAP) return [[from, y], [x - 2, y]];
+  if (ctx.narrow) {
+    const [edge, above, entry] = [ctx.width - 4, top + regions - 8, x + width - 12];
+    return [[from, y], [edge, y], [edge, above], [entry, above], [entry, top + regions + 28]];
+  }
+  if (x === left + GAP) return [[from, y], [x - 2, y]];
   const [below, middle] = [top + 91, x + width / 2];
   return [[from, below], [middle, below], [middle, top + 82]];
 }
@@ -175,14 +188,16 @@ function drawService(g, ctx, now, { x, y, width, name, kinds, breaker, note }) {
   const [shape, look] = BREAKERS[breaker] ?? [];
   mark(g, "path", "breaker", { d: shape ? SHAPES[shape](x + 13, y + 25, 4) : "", class: look });
   // The shape tells the state too: where there is no room for both, what waits is told.
-  const room = width - (shape ? 26 : 12);
+  const room = width - (shape ? 24 : 12);
   const told = [note.join(", "), note.at(-1)].find((text) => widthOf(text) <= room) ?? fitting(note.at(-1), room);
   mark(g, "text", "state", { x: x + (shape ? 22 : 8), y: y + 29, class: "fl-soft fl-halo" }, told);
 }
 
 function drawServices(g, ctx, now, top) {
   const { words, view: { bank }, width } = ctx;
-  const wide = (width - RIGHT - GAP - 1) / 2;
+  const { left } = mapLayout(ctx);
+  const [gap, margin] = ctx.narrow ? [4, 9] : [GAP, 1];
+  const wide = (width - left - gap - margin) / 2;
   const second = (list) => at(list, now.second);
   const waits = (n, text = words.wait) => (n ? ctx.say(text, { n: short(ctx, n) }) : "");
   const state = ({ breaker, open }) => (breaker ? (second(open) ? "open" : "closed") : "none");
@@ -196,9 +211,12 @@ function drawServices(g, ctx, now, top) {
     { name: "bureau", kinds: ["slow bureau"], breaker: state(bureau), note: told(words[state(bureau)], waits(second(bureau.waiting))) },
     { name: "regulator", kinds: [], breaker: "", note: [second(bank.unreported) ? waits(second(bank.unreported), words.unreported) : words.current] },
   ];
-  all.forEach((one, i) => {
+  // The two that have a line to the connections are next to them.
+  const cells = ctx.narrow ? [1, 2, 0, 3] : [0, 1, 2, 3];
+  all.forEach((one, k) => {
+    const i = cells[k];
     const node = mark(g, "g", one.name);
-    drawService(node, ctx, now, { ...one, x: RIGHT + (i % 2) * (wide + GAP), y: top + Math.floor(i / 2) * 39, width: wide });
+    drawService(node, ctx, now, { ...one, x: left + (i % 2) * (wide + gap), y: top + Math.floor(i / 2) * 39, width: wide });
     if (one.kinds.length) failsWhenPressed(node, now.faults.find((f) => one.kinds.includes(f.kind))?.kind ?? one.kinds[0], ctx, now);
   });
 }
@@ -210,9 +228,14 @@ export function drawMap(ctx, top, now) {
   const g = mark(svg, "g", "map");
   const names = inOrder(bank.lines);
   const rowY = (name) => top + names.indexOf(name) * ROW;
-  const end = POOL.x + POOL.width + 2;
-  flow(g, "to-fraud", [[end, rowY("payments") + 13], [RIGHT - 2, top + 4 * ROW + 17]], 3, now);
-  flow(g, "to-bureau", [[end, rowY("credit") + 13], [RIGHT - 2, top + 4 * ROW + 56]], 1.5, now);
+  const layout = mapLayout(ctx);
+  const [end, services] = [layout.pool + POOL_WIDTH + 2, top + layout.services];
+  const [payments, credit] = [rowY("payments") + 13, rowY("credit") + 13];
+  const [toFraud, toBureau] = ctx.narrow
+    ? [[[end + 15, payments], [end + 15, services]], [[end + 6, credit], [end + 6, services - 11], [80, services - 11], [80, services]]]
+    : [[[layout.left - 2, services + 17]], [[layout.left - 2, services + 56]]];
+  flow(g, "to-fraud", [[end, payments], ...toFraud], 3, now);
+  flow(g, "to-bureau", [[end, credit], ...toBureau], 1.5, now);
   marks(g, "lines", names, (name) => name, (one, name) => {
     drawLine(one, ctx, now, name, bank.lines[name], rowY(name));
     if (name === "mobile") failsWhenPressed(one, "surge", ctx, now);
@@ -222,8 +245,8 @@ export function drawMap(ctx, top, now) {
     const own = names.filter((line) => bank.lines[line].pool === name);
     drawPool(one, ctx, now, pool, rowY(own[0]), own.length * ROW);
   });
-  const boxes = drawRegions(mark(g, "g", "regions"), ctx, now, top);
-  flow(g, "to-primary", wayTo(boxes[now.leader], end, top), 6, now, at(ctx.view.servers[now.leader], now.second) !== "leads");
-  drawServices(mark(g, "g", "services"), ctx, now, top + 4 * ROW);
+  const boxes = drawRegions(mark(g, "g", "regions"), ctx, now, top + layout.regions);
+  flow(g, "to-primary", wayTo(boxes[now.leader], end, top, ctx), 6, now, at(ctx.view.servers[now.leader], now.second) !== "leads");
+  drawServices(mark(g, "g", "services"), ctx, now, services);
 }
 

@@ -1,16 +1,23 @@
 // The control room: the requirements on top, the bank at the cursor, and under it fifteen minutes of failures and of what was answered.
 
-import { cover, draggable, fitting, grip, band, hatch, makePressable, mark, marks, round, SHAPES, widthOf } from "../kit/drawing.js";
+import { band, clipped, cover, draggable, fitting, grip, hatch, makePressable, mark, marks, paragraph, round, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
 import { secondsOf } from "../kit/time.js";
-import { addFault, at, drawMap, MAP_HEIGHT } from "./map.js";
+import { addFault, at, drawMap, mapLayout } from "./map.js";
 
 const HELD = { height: 50, money: 130 };
-const HEADLINE = 68;
-const MAP = 76;
-const FAULTS = { top: MAP + MAP_HEIGHT + 8, row: 19 };
-const LINES = { top: FAULTS.top + 3 * FAULTS.row + 4, row: 15 };
-const BOTTOM = LINES.top + 7 * LINES.row;
-const LEFT = 174;
+const LINE_ROW = 15;
+
+// The y coordinates of the parts. In a narrow panel, the requirements take two rows, and labels get lines of their own.
+function layoutOf(ctx) {
+  const { narrow, params } = ctx;
+  const headline = narrow ? 124 : 68;
+  const map = headline + (narrow ? 40 : 8);
+  const faults = map + mapLayout(ctx).height + 8;
+  const row = narrow ? 42 : 19;
+  const hint = faults + params.faults.length * row;
+  const lines = narrow ? hint + 40 : faults + 3 * row + 4;
+  return { headline, map, faults, row, hint, lines, bottom: lines + 7 * LINE_ROW };
+}
 
 // The axis has minutes, the bank seconds.
 const place = (ctx, second) => ctx.x(second / 60);
@@ -38,11 +45,14 @@ function lastLeader(servers, second) {
 
 function drawRequirements(ctx) {
   const { svg, view, width } = ctx;
-  const wide = (width - HELD.money) / (view.requirements.length - 1);
+  const columns = view.requirements.length / (ctx.narrow ? 2 : 1);
+  const last = ctx.narrow ? Math.max(HELD.money + 6, width / columns) : HELD.money;
+  const wide = (width - last) / (columns - 1);
   marks(svg, "requirements", view.requirements, (one) => one.name, (g, one, i) => {
-    const x = round(i * wide);
+    const x = round((i % columns) * wide);
+    setAttributes(g, { transform: `translate(0 ${Math.floor(i / columns) * (HELD.height + 5)})` });
     const broken = !one.kept;
-    const room = i < view.requirements.length - 1 ? wide - 5 : HELD.money - 1;
+    const room = i % columns < columns - 1 ? wide - 5 : last - 1;
     mark(g, "rect", "box", { x: x + 0.5, y: 0.5, width: round(room), height: HELD.height, rx: 5, class: "fl-bank-tile" });
     mark(g, "rect", "broken", { x: x + 0.5, y: 0.5, width: round(room), height: HELD.height, rx: 5, class: `fl-answer fl-bank-tile fl-bank-${broken ? "broken" : "kept"}` });
     mark(g, "text", "title", { x: x + 7, y: 14, class: "fl-soft" }, one.title);
@@ -66,9 +76,10 @@ function drawHeadline(ctx, now) {
   const answered = sum((line) => at(line.served, now.second)) / rate;
   const first = ctx.say(words.answered, { share: ctx.number(100 * answered), n: ctx.number(rate) });
   const g = mark(svg, "g", "headline");
-  mark(g, "text", "state", { x: 0, y: HEADLINE, class: `fl-strong ${answered < words.good ? "fl-wrong" : ""}` }, first);
-  const x = widthOf(first, 600) + 10;
-  mark(g, "text", "why", { x: round(x), y: HEADLINE }, fitting(troubles.join(" · "), ctx.width - x));
+  const y = layoutOf(ctx).headline;
+  mark(g, "text", "state", { x: 0, y, class: `fl-strong ${answered < words.good ? "fl-wrong" : ""}` }, first);
+  const x = round(widthOf(first, 600) + 10);
+  clipped(g, "why", troubles.join(" · "), ctx.narrow ? { x: 0, y: y + 16, width: ctx.width, count: 2 } : { x, y, width: ctx.width - x, count: 1 });
 }
 
 // ------------------------------------------------------------------------------------------------ failures, to be dragged
@@ -76,21 +87,23 @@ function drawHeadline(ctx, now) {
 function drawFaults(ctx) {
   const { svg, view, params, words } = ctx;
   const [start, end] = ctx.x.range;
+  const layout = layoutOf(ctx);
   const change = (i, values) => {
     ctx.set("faults", params.faults.map((one, k) => (k === i ? { ...one, ...values } : one)));
     ctx.redraw();
   };
   marks(svg, "faults", params.faults, (_one, i) => i, (g, one, i) => {
-    const y = FAULTS.top + i * FAULTS.row;
+    const top = layout.faults + i * layout.row;
+    const y = ctx.narrow ? top + 19 : top;
     const what = words.kinds[one.kind];
     const last = ctx.spec.time.end_s;
     const [from, to] = [place(ctx, one.at_s), place(ctx, Math.min(last, endOf(ctx, one, i)))];
     const remove = mark(g, "g", "remove");
     remove.flClass = "fl-press fl-edits";
-    mark(remove, "rect", "target", { x: 0, y, width: 16, height: 17, class: "fl-target" });
-    mark(remove, "path", "cross", { d: SHAPES.cross(7, y + 9, 3.5), class: "fl-bank-remove" });
+    mark(remove, "rect", "target", { x: 0, y: top, width: 16, height: layout.row - 2, class: "fl-target" });
+    mark(remove, "path", "cross", { d: SHAPES.cross(7, top + 9, 3.5), class: "fl-bank-remove" });
     makePressable(remove, "", ctx.say(words.remove, { what }), () => { ctx.set("faults", params.faults.filter((_o, k) => k !== i)); ctx.redraw(); });
-    mark(g, "text", "name", { x: 18, y: y + 13 }, fitting(what, LEFT - 22));
+    mark(g, "text", "name", { x: 18, y: top + 13 }, ctx.narrow ? what : fitting(what, start - 22));
     mark(g, "rect", "ground", { x: start, y: y + 1, width: end - start, height: 16, rx: 3, class: "fl-bank-track" });
     mark(g, "rect", "stretch", { x: round(from), y: y + 1, width: round(Math.max(2, to - from)), height: 16, fill: hatch(ctx, "fault"), class: "fl-bank-fault" });
     const phases = view.phases.filter(([of]) => of === i).map(([, name, a, b]) => [place(ctx, Math.min(a, last)), place(ctx, Math.min(b, last)), words.steps[name]]);
@@ -107,7 +120,8 @@ function drawFaults(ctx) {
     });
   });
   const free = params.faults.length < words.faults_max;
-  mark(svg, "text", "hint", { x: start, y: FAULTS.top + params.faults.length * FAULTS.row + 13, class: "fl-soft fl-answer fl-edits" }, free ? words.hint : "");
+  const x = ctx.narrow ? 0 : start;
+  paragraph(svg, "hint", free ? words.hint : "", { x, y: layout.hint + 13, width: ctx.width - x, className: "fl-soft fl-answer fl-edits" });
 }
 
 const clock = (second) => `${Math.floor(second / 60)}:${String(Math.floor(second % 60)).padStart(2, "0")}`;
@@ -117,9 +131,10 @@ const clock = (second) => `${Math.floor(second / 60)}:${String(Math.floor(second
 function drawAnswered(ctx) {
   const { svg, view, words } = ctx;
   const last = ctx.spec.time.end_s;
+  const { lines, bottom: end } = layoutOf(ctx);
   const g = mark(svg, "g", "answered", { class: "fl-answer" });
   marks(g, "lines", Object.entries(view.bank.lines), ([name]) => name, (one, [, { served }], i) => {
-    const [top, bottom] = [LINES.top + i * LINES.row + 1, LINES.top + (i + 1) * LINES.row - 1];
+    const [top, bottom] = [lines + i * LINE_ROW + 1, lines + (i + 1) * LINE_ROW - 1];
     let d = "";
     for (let k = 0; k < served.length; k += 2) d += `${k ? "H" : "M"}${round(place(ctx, served[k]))}${k ? "V" : " "}${round(bottom - (bottom - top) * served[k + 1])}`;
     const [from, to] = [round(place(ctx, 0)), round(place(ctx, last))];
@@ -127,14 +142,14 @@ function drawAnswered(ctx) {
     mark(one, "path", "served", { d: `${d}H${to}V${bottom}H${from}z`, class: "fl-bank-served" });
   });
   const first = Math.min(last, ...ctx.params.faults.map((fault) => fault.at_s));
-  cover(ctx, { x: place(ctx, first), y: LINES.top, width: ctx.x.range[1] - place(ctx, first), height: BOTTOM - LINES.top });
+  cover(ctx, { x: place(ctx, first), y: lines, width: ctx.x.range[1] - place(ctx, first), height: end - lines });
   marks(svg, "names", Object.keys(view.bank.lines), (name) => name, (one, name, i) =>
-    mark(one, "text", "name", { x: 18, y: LINES.top + i * LINES.row + 12, class: "fl-soft" }, words.lines[name]));
+    mark(one, "text", "name", { x: ctx.narrow ? 0 : 18, y: lines + i * LINE_ROW + 12, class: "fl-soft" }, words.lines[name]));
 }
 
 const bank = {
-  height: BOTTOM + 2,
-  cursor: () => [FAULTS.top - 2, BOTTOM],
+  height: (_width, _view, ctx) => layoutOf(ctx).bottom + 2,
+  cursor: (_view, ctx) => [ctx.narrow ? layoutOf(ctx).lines - 4 : layoutOf(ctx).faults - 2, ctx.height - 2],
 
   draw(view, ctx) {
     drawRequirements(ctx);
@@ -145,41 +160,57 @@ const bank = {
   tick(_view, ctx) {
     const now = momentOf(ctx);
     drawHeadline(ctx, now);
-    drawMap(ctx, MAP, now);
+    drawMap(ctx, layoutOf(ctx).map, now);
   },
 };
 
 // ------------------------------------------------------------------------------------------------ where the money went
 
+// Returns the y coordinate below the sums.
+function drawSums({ sums, followed }, ctx) {
+  const { svg, words, width, narrow } = ctx;
+  const [top, row] = [layoutOf(ctx).headline + 8, narrow ? 38 : 20];
+  marks(svg, "sums", sums, (one) => one.what, (g, one, i) => {
+    const y = top + i * row;
+    const wrong = one.n > 0;
+    mark(g, "text", "sign", { x: 4, y, class: `fl-strong ${wrong ? "fl-wrong" : "fl-good"}` }, wrong ? "✗" : "✓");
+    mark(g, "text", "what", { x: 24, y }, words.wrongs[one.what]);
+    mark(g, "text", "usd", { x: Math.min(330, width), y, "text-anchor": "end", class: "fl-strong" }, one.usd);
+    mark(g, "text", "n", { x: narrow ? 24 : 350, y: narrow ? y + 16 : y, class: "fl-soft" }, ctx.say(words.payments, { n: one.n }));
+  });
+  const note = ctx.say(words.followed, { n: ctx.number(followed) });
+  return paragraph(svg, "followed", note, { x: 4, y: top + sums.length * row + 2, width: width - 4, className: "fl-soft" });
+}
+
+function drawStory(story, ctx, y) {
+  const { svg, words, width, narrow } = ctx;
+  const top = paragraph(svg, "title", story?.title ?? words.right, { x: 4, y, width: width - 4, className: "fl-strong" }) + 5;
+  const events = story ? [...story.events, [null, story.end]] : [];
+  const step = narrow ? 22 : Math.min(22, (ctx.height - top + 6) / Math.max(1, events.length));
+  const x = narrow ? 50 : 70;
+  const stem = mark(svg, "line", "line", { x1: x, x2: x, y1: top - 4, class: "fl-bank-cable", display: events.length ? null : "none" });
+  let next = top;
+  marks(svg, "story", events, (_one, i) => i, (g, [second, text]) => {
+    const y = round(next);
+    const end = second === null;
+    mark(g, "text", "time", { x: x - 14, y, "text-anchor": "end", class: "fl-soft" }, end ? "" : clock(second));
+    mark(g, "circle", "dot", { cx: x, cy: y - 4, r: 4, class: "fl-bank-dot", display: end ? "none" : null });
+    mark(g, "path", "wrong", { d: SHAPES.cross(x, y - 4, 4.5), class: "fl-shape-failed", display: end ? null : "none" });
+    setAttributes(stem, { y2: y - 4 });
+    const room = width - x - 20;
+    const shown = narrow ? text : fitting(text, room, end ? 600 : 400);
+    next = paragraph(g, "text", shown, { x: x + 16, y, width: room, className: end ? "fl-strong" : null }) - 17 + step;
+  });
+  ctx.grow(next - 8);
+}
+
 const money = {
-  height: BOTTOM + 2,
+  height: (_width, _view, ctx) => (ctx.narrow ? 0 : layoutOf(ctx).bottom + 2),
   cursor: false,
 
   draw(view, ctx) {
-    const { svg, words, width } = ctx;
     drawRequirements(ctx);
-    marks(svg, "sums", view.money.sums, (one) => one.what, (g, one, i) => {
-      const y = 76 + i * 20;
-      const wrong = one.n > 0;
-      mark(g, "text", "sign", { x: 4, y, class: `fl-strong ${wrong ? "fl-wrong" : "fl-good"}` }, wrong ? "✗" : "✓");
-      mark(g, "text", "what", { x: 24, y }, words.wrongs[one.what]);
-      mark(g, "text", "usd", { x: 330, y, "text-anchor": "end", class: "fl-strong" }, one.usd);
-      mark(g, "text", "n", { x: 350, y, class: "fl-soft" }, ctx.say(words.payments, { n: one.n }));
-    });
-    mark(svg, "text", "followed", { x: 4, y: 158, class: "fl-soft" }, ctx.say(words.followed, { n: ctx.number(view.money.followed) }));
-    const { story } = view.money;
-    const top = 190;
-    mark(svg, "text", "title", { x: 4, y: top, class: "fl-strong" }, story?.title ?? words.right);
-    const events = story ? [...story.events, [null, story.end]] : [];
-    const step = Math.min(22, (BOTTOM - top - 14) / Math.max(1, events.length));
-    mark(svg, "line", "line", { x1: 70, x2: 70, y1: top + 18, y2: round(top + 18 + step * (events.length - 1)), class: "fl-bank-cable", display: events.length ? null : "none" });
-    marks(svg, "story", events, (_one, i) => i, (g, [second, text], i) => {
-      const y = round(top + 22 + i * step);
-      mark(g, "text", "time", { x: 56, y, "text-anchor": "end", class: "fl-soft" }, second === null ? "" : clock(second));
-      mark(g, "circle", "dot", { cx: 70, cy: y - 4, r: 4, class: "fl-bank-dot", display: second === null ? "none" : null });
-      mark(g, "path", "wrong", { d: SHAPES.cross(70, y - 4, 4.5), class: "fl-shape-failed", display: second === null ? null : "none" });
-      mark(g, "text", "text", { x: 86, y, class: second === null ? "fl-strong" : null }, fitting(text, width - 90, second === null ? 600 : 400));
-    });
+    drawStory(view.money.story, ctx, drawSums(view.money, ctx) + 15);
   },
 };
 
@@ -200,7 +231,7 @@ function timeline(panel) {
 }
 
 export const picture = {
-  left: LEFT,
+  left: (_width, ctx) => (ctx.narrow ? 88 : 174),
   timeline,
   views: { bank, money },
 

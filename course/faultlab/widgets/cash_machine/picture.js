@@ -1,12 +1,13 @@
 // Cash machines as rows of customers; below them the account that they draw from, and what other limits would have done.
 
-import { cover, draggableStretch, hatch, line, makePressable, mark, marks, round, scale, SHAPES, ticks, widthOf } from "../kit/drawing.js";
+import { cover, draggableStretch, hatch, inLines, line, makePressable, mark, marks, round, scale, SHAPES, ticks, widthOf } from "../kit/drawing.js";
 
 const ROWS = { top: 12, home: 32, far: 56, bottom: 152, most: 30 };
 const SIGNS_Y = 170;
-const ACCOUNT = { top: 196, bottom: 300 };
-const LIMITS = { top: 318, row: 24, height: 74 };
-const HEIGHT = LIMITS.top + LIMITS.height;
+// In a narrow panel, the legends are above the account instead of beside it, and each limit is a row instead of a column.
+const WIDE = { account: { top: 196, bottom: 300 }, limits: 318, row: 24 };
+const NARROW = { now: 254, account: { top: 316, bottom: 420 }, limits: 470, row: 32 };
+const layoutOf = (ctx) => (ctx.narrow ? NARROW : WIDE);
 const LOOKS = {
   paid: ["dot", 5, "fl-cash_machine-paid"], alone: ["diamond", 6.5, "fl-cash_machine-alone"],
   refused: ["cross", 4, "fl-cash_machine-refused"], denied: ["cross", 4, "fl-cash_machine-refused"],
@@ -32,7 +33,9 @@ function drawMachines(view, ctx) {
   mark(svg, "rect", "dead", { ...band, y: ROWS.home + 4, height: end - ROWS.home - 4, fill: hatch(ctx, "dead", { gap: 9 }), class: "fl-cash_machine-dead" });
   marks(svg, "machines", view.machines, (name) => name, (g, name, i) => {
     const y = rowY(view, i);
-    mark(g, "text", "name", { x: 0, y: y + 4, class: "fl-strong" }, i ? say(words.machine, { n: name }) : words.home);
+    const lines = i ? [say(words.machine, { n: name })] : inLines(words.home, x.range[0] - 8, 600);
+    marks(g, "name", lines, (_line, k) => k, (one, text, k) =>
+      mark(one, "text", "line", { x: 0, y: y + 4 + 14 * (k - (lines.length - 1) / 2), class: "fl-strong" }, text));
     mark(g, "line", "line", { x1: x.range[0], x2: x.range[1], y1: y, y2: y, class: "fl-cash_machine-row" });
   });
   marks(svg, "customers", view.customers, ([name, asked]) => `${name} ${asked}`, (g, [name, asked, told, kind]) => {
@@ -47,7 +50,8 @@ function drawMachines(view, ctx) {
   const wide = widthOf(text) + 30;
   const inside = x(to) - x(from) > wide;
   const after = x(to) + wide < x.range[1];
-  const at = inside ? [(x(from) + x(to)) / 2, "middle"] : after ? [x(to) + 14, "start"] : [x(from) - 14, "end"];
+  const before = x(from) - wide > 0;
+  const at = inside || !(after || before) ? [(x(from) + x(to)) / 2, "middle"] : after ? [x(to) + 14, "start"] : [x(from) - 14, "end"];
   mark(svg, "text", "dead-word", { x: round(at[0]), y: ROWS.home + 17, "text-anchor": at[1], class: "fl-halo" }, text);
   draggableStretch(ctx, "dead-ends", {
     from: "dead_from_s", length: "dead_s", y: ROWS.home + 13, height: 18, labels: [words.dead_from, words.dead_to],
@@ -56,11 +60,12 @@ function drawMachines(view, ctx) {
 }
 
 function drawSigns(ctx) {
-  let x = 0;
+  let [x, y] = [0, SIGNS_Y];
   marks(ctx.svg, "signs", Object.entries(ctx.words.became), ([kind]) => kind, (g, [kind, text]) => {
-    drawSign(g, kind, x + 8, SIGNS_Y);
-    mark(g, "text", "word", { x: x + 20, y: SIGNS_Y + 4, class: "fl-soft" }, text);
-    x += widthOf(text) + 38;
+    drawSign(g, kind, x + 8, y);
+    mark(g, "text", "word", { x: x + 20, y: y + 4, class: "fl-soft" }, text);
+    if (ctx.narrow) y += 18;
+    else x += widthOf(text) + 38;
   });
 }
 
@@ -74,15 +79,15 @@ function steps(values, x, y) {
 
 const at = (values, t) => values.findLast(([since]) => since <= t + 1e-9)[1];
 
-function heights(view) {
+function heights(view, { top, bottom }) {
   const all = [...view.balance, ...view.books].map(([, n]) => n);
-  return scale(Math.min(0, ...all), Math.max(1000, ...all), ACCOUNT.bottom, ACCOUNT.top);
+  return scale(Math.min(0, ...all), Math.max(1000, ...all), bottom, top);
 }
 
 function drawAccount(view, ctx) {
   const { svg, x } = ctx;
   const [start, end] = x.range;
-  const y = heights(view);
+  const y = heights(view, layoutOf(ctx).account);
   const group = mark(svg, "g", "account", { class: "fl-answer" });
   const [low, high] = y.domain;
   mark(group, "rect", "below", { x: start, y: round(y(0)), width: round(end - start), height: round(y(low) - y(0)), class: "fl-cash_machine-below" });
@@ -101,46 +106,67 @@ function drawNow(view, ctx) {
   const [left, known] = [at(view.balance, time), at(view.books, time)];
   const rows = [["left", words.left, left], ["known", words.known, known], ["gap", words.unreported, known - left]];
   marks(svg, "now", rows, ([look]) => look, (g, [look, text, n], i) => {
-    const y = ACCOUNT.top + 8 + i * 36;
+    const y = ctx.narrow ? NARROW.now + i * 18 : WIDE.account.top + 8 + i * 36;
     mark(g, "path", "look", { d: look === "gap" ? SHAPES.box(6, y - 4, 5) : `M0 ${y - 4}h13`, class: `fl-cash_machine-${look}` });
     mark(g, "text", "name", { x: 18, y, class: "fl-soft" }, text);
-    mark(g, "text", "n", { x: 18, y: y + 16, class: "fl-strong fl-answer" }, signed(ctx, n));
+    mark(g, "text", "n", { ...(ctx.narrow ? { x: 210, y, "text-anchor": "end" } : { x: 18, y: y + 16, "text-anchor": null }), class: "fl-strong fl-answer fl-halo" }, signed(ctx, n));
   });
 }
 
 // ---- the same customers with other limits
 
-function drawLimits(view, ctx) {
-  const { svg, x, words, params } = ctx;
-  const [start, end] = x.range;
+// The box of the i-th limit, and the position of its k-th number.
+function limitPlaces(view, ctx) {
+  const [start, end] = ctx.x.range;
+  const { limits: top, row } = layoutOf(ctx);
+  if (ctx.narrow) {
+    return {
+      box: (i) => ({ x: 1, y: top + i * row + 1, width: end - 1, height: row - 4 }),
+      cell: (i, k) => ({ x: round(((k + 0.5) * end) / 3), y: top + i * row + 19 }),
+    };
+  }
   const wide = (end - start) / view.limits.length;
-  const lines = [words.limits, words.became.denied, words.overdraft];
-  marks(svg, "names", lines, (_text, i) => i, (g, text, i) => mark(g, "text", "name", { x: 0, y: LIMITS.top + 17 + i * LIMITS.row, class: i ? "fl-soft" : "fl-strong" }, text));
+  return {
+    box: (i) => ({ x: round(start + i * wide + 2), y: top, width: round(wide - 4), height: 3 * row + 2 }),
+    cell: (i, k) => ({ x: round(start + (i + 0.5) * wide), y: top + 17 + k * row }),
+  };
+}
+
+function drawLimits(view, ctx) {
+  const { svg, words, params, narrow } = ctx;
+  const { box, cell } = limitPlaces(view, ctx);
+  marks(svg, "names", [words.limits, words.became.denied, words.overdraft], (_text, k) => k, (g, text, k) => {
+    const lines = narrow ? inLines(text, ctx.width / 3, k ? 400 : 600) : [text];
+    const { x, y } = cell(0, k);
+    marks(g, "lines", lines, (_line, i) => i, (one, part, i) => mark(one, "text", "name", {
+      x: narrow ? x : 0, y: narrow ? y - 10 - 14 * (lines.length - i) : y, "text-anchor": narrow ? "middle" : null,
+      class: `${k ? "fl-soft" : "fl-strong"}${narrow ? " fl-answer" : ""}`,
+    }, part));
+  });
   marks(svg, "limits", view.limits, ([name]) => name, (g, [name, denied, overdraft], i) => {
-    const middle = round(start + (i + 0.5) * wide);
     const limit = name === "none" ? "∞" : ctx.number(Number(name));
     const chosen = name === params.limit;
     g.flClass = "fl-answer fl-boxed";
-    mark(g, "rect", "box", { x: round(start + i * wide + 2), y: LIMITS.top, width: round(wide - 4), height: LIMITS.height, rx: 6, class: `fl-cash_machine-limit ${chosen ? "fl-cash_machine-chosen" : ""}` });
+    mark(g, "rect", "box", { ...box(i), rx: 6, class: `fl-cash_machine-limit ${chosen ? "fl-cash_machine-chosen" : ""}` });
     [limit, ctx.number(denied), ctx.number(overdraft)].forEach((text, row) => mark(g, "text", `n${row}`, {
-      x: middle, y: LIMITS.top + 17 + row * LIMITS.row, "text-anchor": "middle", class: row === 0 || text !== "0" ? "fl-strong" : "fl-soft",
+      ...cell(i, row), "text-anchor": "middle", class: row === 0 || text !== "0" ? "fl-strong" : "fl-soft",
     }, text));
     makePressable(g, "fl-press fl-told", ctx.say(words.choose, { limit, denied, overdraft }), () => ctx.set("limit", name), { pressed: chosen });
   });
 }
 
 export const picture = {
-  height: HEIGHT,
-  left: 190,
-  cursor: () => [ROWS.top - 4, ACCOUNT.bottom],
+  height: (_width, view, ctx) => (ctx.narrow ? NARROW.limits + view.limits.length * NARROW.row : WIDE.limits + 3 * WIDE.row + 2),
+  left: (_width, ctx) => (ctx.narrow ? 92 : 190),
+  cursor: (_view, ctx) => [ROWS.top - 4, layoutOf(ctx).account.bottom],
 
   draw(view, ctx) {
     drawMachines(view, ctx);
     drawSigns(ctx);
     drawAccount(view, ctx);
     drawLimits(view, ctx);
-    const [start, end] = ctx.x.range;
-    cover(ctx, { x: start, y: ACCOUNT.top - 8, width: end - start + 4, height: HEIGHT - ACCOUNT.top + 8 });
+    const [x, y] = [ctx.narrow ? 0 : ctx.x.range[0], layoutOf(ctx).account.top - 8];
+    cover(ctx, { x, y, width: ctx.x.range[1] - x + 4, height: ctx.height - y });
   },
 
   tick: drawNow,

@@ -299,6 +299,7 @@ class FaultlabPanel {
     if (this.restart) {
       this.time = this.restingTime();
       this.picture.restart?.(this.ctx);
+      if (this.ctx.narrow) this.views.remeasure();
     }
     this.restart = false;
     this.time = Math.min(this.time, this.timeEnd());

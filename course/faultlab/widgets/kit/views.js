@@ -94,6 +94,8 @@ export function makeViews(panel) {
   }
   return {
     node, tabs, update, draw, grow, tick, first: own[0],
+    // Lets the views shrink again.
+    remeasure() { measuredAt = 0; },
     get now() { return now; },
     open: (name) => show(all.find((one) => one.name === name)),
   };

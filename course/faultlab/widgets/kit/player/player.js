@@ -304,7 +304,7 @@ export function playerPicture({ first = {}, more = {}, receive = (view) => view,
   };
 }
 
-export const picture = () => playerPicture();
+export const picture = () => ({ ...playerPicture(), left: (_width, ctx) => (ctx.narrow ? 8 : 100) });
 
 // A trace on a page of its own: `data` is what a widget would hold. Nothing asks Python.
 export function mountPlayer(el, data) {
