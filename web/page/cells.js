@@ -3,6 +3,7 @@
 // What was changed is kept in this browser, for each chapter, with the text that it was made from: where a later edition of the
 // course has another one, that counts.
 
+import { requestPersistence } from "./storage.js";
 import { makeModel } from "./widgets/kit/recorded.js";
 import { mountPanel } from "./widgets/kit/shell.js";
 
@@ -22,19 +23,24 @@ function textOf(node) {
   return copy.textContent;
 }
 
-// What of this chapter is kept: { cell: { from, text, ran } }. A browser may refuse to keep anything.
+// A chapter's saved edits: { cell number: { from, text, ran } }.
 export class Kept {
-  constructor(chapter) {
-    this.name = `faultlab/${chapter}`;
-    try { this.cells = JSON.parse(localStorage.getItem(this.name)) ?? {}; } catch { this.cells = {}; }
+  constructor(chapter) { this.name = `faultlab/${chapter}`; }
+
+  // Read every time, because another tab or a restore may have saved other cells since this page loaded.
+  get cells() {
+    try { return { ...JSON.parse(localStorage.getItem(this.name)) }; } catch { return {}; }
   }
 
-  of(number, from) { return this.cells[number]?.from === from ? this.cells[number] : null; }
+  of(number, from) {
+    const edit = this.cells[number];
+    return edit?.from === from ? edit : null;
+  }
 
+  // Returns false if the browser's storage is blocked or full.
   set(number, entry) {
-    if (entry) this.cells[number] = entry;
-    else delete this.cells[number];
-    try { localStorage.setItem(this.name, JSON.stringify(this.cells)); } catch { /* then it lasts as long as the page */ }
+    try { localStorage.setItem(this.name, JSON.stringify({ ...this.cells, [number]: entry ?? undefined })); } catch { return false; }
+    return true;
   }
 }
 
@@ -49,6 +55,7 @@ export class Cell {
     this.editable();
     const before = kept.of(this.number, this.original.text);
     if (before) this.code.textContent = before.text;
+    this.edited = Boolean(before);
     this.ranBefore = Boolean(before?.ran);
     this.update();
   }
@@ -64,7 +71,11 @@ export class Cell {
     code.addEventListener("focus", () => { this.writing = false; });
     code.addEventListener("click", () => { this.writing = true; });
     code.addEventListener("keydown", (event) => this.onKey(event));
-    code.addEventListener("input", () => this.keep(false));
+    code.addEventListener("input", () => {
+      requestPersistence();
+      this.keep(false);
+    });
+    this.warning = element("p", { class: "error", role: "alert" }, words.unsaved);
     this.runs = element("button", { type: "button", class: "run" }, words.run);
     this.back = element("button", { type: "button", class: "back" }, words.back);
     this.runs.addEventListener("click", () => (this.running ? this.python.stop(this) : this.run()));
@@ -95,7 +106,12 @@ export class Cell {
   }
 
   keep(ran) {
-    this.kept.set(this.number, this.changed ? { from: this.original.text, text: this.text, ran } : null);
+    const edit = this.changed ? { from: this.original.text, text: this.text, ran } : null;
+    // Running an untouched cell mustn't erase an edit that another tab has saved.
+    const saved = !(edit || this.edited) || this.kept.set(this.number, edit);
+    this.edited = Boolean(edit);
+    if (saved || !edit) this.warning.remove();
+    else if (!this.warning.isConnected) this.shown.before(this.warning);
     this.update();
   }
 

@@ -22,9 +22,13 @@ function open(version) {
   });
 }
 
-// Call `change(files)` with a Map of every saved file by path, and save the records that it returns. It's all one transaction, so
-// a notebook that autosaves in another tab can't slip in between the read and the write. Resolves to the files as they were read.
-export async function withFiles(change = null) {
+// Resolve to a Map of every saved file by path. If `change` is given, call it with that Map and save the records that it returns,
+// all or nothing. Autosave takes the same lock, so a notebook in another tab can't overwrite a change that it hasn't seen.
+export function withFiles(change = null) {
+  return navigator.locks?.request("faultlab/files", () => transact(change)) ?? transact(change);
+}
+
+async function transact(change) {
   let database = await open();
   if (!database.objectStoreNames.contains(FILES)) {
     database.close();

@@ -1,0 +1,182 @@
+"""The "Your work" page: a backup moves everything to another browser, and a restore never loses anything."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+from playwright.sync_api import expect
+
+EXERCISE = "exercises/en/3.2-resilience/3.2-resilience.ipynb"
+COPY = "exercises/en/3.2-resilience/3.2-resilience (1).ipynb"
+EDITS = "faultlab/3.2-resilience"
+READ = "faultlab/progress/read/3.1-cap"
+SAVE = """async ([entries, files]) => {
+  Object.assign(localStorage, entries);
+  await (await import("../assets/storage.js")).withFiles(() => files);
+}"""
+STORED = """async () => {
+  const files = await (await import("../assets/storage.js")).withFiles();
+  return [{ ...localStorage }, Object.fromEntries([...files].map(([path, file]) => [path, file.content]))];
+}"""
+# Seeded random backups: each one round-trips, a merge keeps every version, and corruption only ever raises BackupError.
+PROPERTIES = """async () => {
+  const { BackupError, mergeFiles, parse, serialize } = await import("../assets/backup.js");
+  let seed = 1;
+  const below = (n) => (seed = (seed * 48271) % 2147483647) % n;
+  const pick = (list) => list[below(list.length)];
+  const paths = ["a.ipynb", "a (1).ipynb", "a (2).ipynb", "dir/a", "x.y/ж.py", ".hidden", "__proto__", "a\\nb.txt"];
+  const file = (path) => [path, { path, type: "file", format: "text", content: pick(["", "1", '"}', "\\u2028", "я"]) }];
+  const random = () => new Map(Array.from({ length: below(8) }, () => file(pick(paths))));
+  const failures = [];
+  for (let round = 0; round < 2000; round++) {
+    const [ours, theirs] = [random(), random()];
+    const text = serialize({ "faultlab/x": "1", other: "2" }, theirs);
+    const { files, entries } = parse(text);
+    const { records, copies } = mergeFiles(ours, files, "now");
+    const merged = new Map([...ours, ...records.map((record) => [record.path, record])]);
+    const has = (path, { content }) => merged.get(path).content === content;
+    if (Object.keys(entries).join() !== "faultlab/x") failures.push(`foreign key: ${text}`);
+    if (![...theirs].every(([path, one]) => has(path, one))) failures.push(`not restored: ${text}`);
+    if (![...ours].every(([path, one]) => [path, ...copies].some((at) => has(at, one)))) failures.push(`lost: ${text}`);
+    if (mergeFiles(merged, files, "later").records.length) failures.push(`not idempotent: ${text}`);
+    const cut = below(text.length);
+    const corrupted = text.slice(0, cut) + pick(["", "null", "[]", '"']) + text.slice(cut + below(9));
+    try {
+      mergeFiles(ours, parse(corrupted).files, "now");
+    } catch (error) {
+      if (!(error instanceof BackupError)) failures.push(`${error} at ${cut}: ${text}`);
+    }
+  }
+  return failures.slice(0, 3);
+}"""
+
+
+def notebook(source, path=EXERCISE, outputs=()):
+    content = {"cells": [{"cell_type": "code", "source": source, "outputs": list(outputs)}]}
+    return {
+        "path": path,
+        "type": "notebook",
+        "format": "json",
+        "content": content,
+        "last_modified": "2026-01-02T03:04Z",
+    }
+
+
+def edits(**texts):
+    return json.dumps({cell[1:]: {"from": "x", "text": text, "ran": True} for cell, text in texts.items()})
+
+
+def backup(**changes):
+    whole = {"format": "faultlab-work", "version": 1, "entries": {READ: "1"}, "files": [notebook("theirs")]}
+    return json.dumps(whole | changes)
+
+
+@pytest.fixture
+def new_browser(browser, site):
+    """new_browser(entries, files) -> the page, in a browser that has this work saved."""
+    contexts = []
+
+    def open_page(entries=None, files=(), script=""):
+        contexts.append(browser.new_context())
+        page = contexts[-1].new_page()
+        page.add_init_script(script)
+        page.goto(f"{site}/en/work.html")
+        expect(page.locator("#persistence")).not_to_be_empty(timeout=30_000)
+        if entries or files:
+            page.evaluate(SAVE, [entries or {}, list(files)])
+        return page
+
+    yield open_page
+    for context in contexts:
+        context.close()
+
+
+def restore(page, text):
+    page.evaluate("document.querySelector('#result').textContent = ''")
+    with page.expect_file_chooser() as chooser:
+        page.get_by_role("button", name="Restore from a backup").click()
+    chooser.value.set_files({"name": "b.json", "mimeType": "application/json", "buffer": text.encode()})
+    return page.locator("#result:not(:empty)").inner_text()
+
+
+def test_a_backup_moves_everything_to_another_browser(new_browser):
+    odd = notebook("ж", "<img src=x>.ipynb")
+    first = new_browser({READ: "1", "faultlab.language": "ru", "another-site": "private"}, [notebook("mine"), odd])
+    with first.expect_download() as download:
+        first.get_by_role("button", name="Download a backup").click()
+    text = download.value.path().read_text("utf-8")
+    assert "private" not in text
+
+    second = new_browser()
+    assert restore(second, "\ufeff" + text) == "Restored b.json."
+    assert second.evaluate(STORED) == [{READ: "1", "faultlab.language": "ru"}, first.evaluate(STORED)[1]]
+    assert second.locator("#files a").all_inner_texts() == [odd["path"], EXERCISE]
+    assert restore(second, text) == "There was nothing to add from b.json."
+
+
+def test_a_restore_keeps_the_work_that_was_already_here(new_browser):
+    page = new_browser({EDITS: edits(c1="ours")}, [notebook("ours"), notebook("same", "rerun.ipynb")])
+    files = [notebook("theirs"), notebook("same", "rerun.ipynb", outputs=["new"])]
+    message = restore(page, backup(entries={EDITS: edits(c1="theirs", c2="new")}, files=files))
+    assert "3.2-resilience (1).ipynb" in message
+    assert "left as is: 3.2-resilience." in message
+    entries, stored = page.evaluate(STORED)
+    assert {path: content["cells"][0]["source"] for path, content in stored.items()} == {
+        EXERCISE: "theirs",
+        COPY: "ours",
+        "rerun.ipynb": "same",
+    }
+    cells = json.loads(entries[EDITS])
+    assert [(edit["text"], edit["ran"]) for edit in cells.values()] == [("ours", True), ("new", False)]
+
+
+def test_a_bad_backup_gets_one_line_and_changes_nothing(new_browser):
+    page = new_browser(files=[notebook("ours")])
+    before = page.evaluate(STORED)
+    for text, problem in [
+        ("", "isn't a backup"),
+        (backup()[:-20], "isn't a backup"),
+        (json.dumps(notebook("x")["content"]), "isn't a backup"),
+        (backup(version=2), "newer version"),
+        (backup(entries={"another-site": "x"}), "corrupted at another-site"),
+        (backup(files=[notebook("fine"), {"path": "<b>.py"}]), "corrupted at <b>.py"),
+        (backup(files=[None]), "corrupted at files[0]"),
+    ]:
+        assert problem in restore(page, text)
+        assert page.evaluate(STORED) == before
+    assert page.evaluate(PROPERTIES) == []
+
+
+def test_blocked_storage_and_the_answer_to_a_persistence_request_are_reported(new_browser):
+    page = new_browser(
+        script="""indexedDB.open = () => { throw new DOMException("", "SecurityError") };
+        const answers = [false, true];
+        navigator.storage.persist = async () => answers.shift();"""
+    )
+    assert "blocked or full (SecurityError)" in page.locator("#result").inner_text()
+    for answer in ("declined the request", "has granted"):
+        page.get_by_role("button", name="Request persistent storage").click()
+        expect(page.locator("#persistence")).to_contain_text(answer)
+
+
+def test_two_tabs_of_a_chapter_keep_each_others_edits_and_a_failed_save_is_reported(browser, site):
+    # On a phone, Python doesn't start by itself.
+    with browser.new_context(viewport={"width": 360, "height": 740}, reduced_motion="reduce") as context:
+        context.add_init_script("navigator.storage.persist = async () => (window.requested = true)")
+        tabs = [context.new_page(), context.new_page()]
+        for tab in tabs:
+            tab.goto(f"{site}/en/3.2-resilience.html")
+        editors = [tab.locator("[role=textbox]:visible").nth(number) for number, tab in enumerate(tabs)]
+        assert not tabs[0].evaluate("window.requested")
+        for number, editor in enumerate(editors):
+            editor.fill(f"tab_{number}")
+            # Tabs share storage asynchronously.
+            tabs[1].wait_for_function(f"() => localStorage['{EDITS}']?.includes('tab_{number}')", polling=50)
+        assert tabs[0].evaluate("window.requested")
+        saved = json.loads(tabs[1].evaluate("(key) => localStorage[key]", EDITS))
+        assert [edit["text"] for edit in saved.values()] == ["tab_0", "tab_1"]
+
+        tabs[1].evaluate("() => { Storage.prototype.setItem = () => { throw new Error() } }")
+        editors[1].fill("more")
+        expect(tabs[1].get_by_role("alert")).to_contain_text("couldn't save your edit")

@@ -1,0 +1,104 @@
+// A backup of a learner's work, and the rules for merging one into a browser that has work of its own.
+//
+//   { format: "faultlab-work", version: 1, entries: { localStorage key: value }, files: [JupyterLite's record of each file] }
+
+const FORMAT = "faultlab-work";
+const VERSION = 1;
+const OUR_KEY = /^faultlab[./]/;
+// Code edited on a chapter's page, as cells.js stores it: { cell number: { from, text, ran } }.
+const PAGE_EDITS = /^faultlab\/([^/]+)$/;
+
+// `reason` names a message on the "Your work" page, and `place` is the part of the backup that's wrong.
+export class BackupError extends Error {
+  constructor(reason, place = "") {
+    super(reason);
+    Object.assign(this, { reason, place });
+  }
+}
+
+const isObject = (value) => typeof value === "object" && value !== null && !Array.isArray(value);
+
+function parseOrNull(text) {
+  try { return JSON.parse(text); } catch { return null; }
+}
+
+export function serialize(entries, files) {
+  const ours = Object.entries(entries).filter(([key]) => OUR_KEY.test(key));
+  return JSON.stringify({ format: FORMAT, version: VERSION, entries: Object.fromEntries(ours), files: [...files.values()] });
+}
+
+// Validate the whole backup first, so that a bad one changes nothing.
+export function parse(text) {
+  const backup = parseOrNull(text);
+  if (backup?.format !== FORMAT || !isObject(backup.entries) || !Array.isArray(backup.files)) throw new BackupError("notBackup");
+  if (backup.version !== VERSION) throw new BackupError(backup.version > VERSION ? "newer" : "notBackup");
+  for (const [key, value] of Object.entries(backup.entries)) {
+    if (!OUR_KEY.test(key) || typeof value !== "string") throw new BackupError("damaged", key);
+  }
+  backup.files.forEach((file, index) => {
+    if (!isFile(file)) throw new BackupError("damaged", typeof file?.path === "string" ? file.path : `files[${index}]`);
+  });
+  return backup;
+}
+
+// As lenient as JupyterLite, which can save a notebook as text or base64: one odd file mustn't make a real backup unusable.
+function isFile(file) {
+  if (typeof file?.path !== "string" || !file.path || typeof file.type !== "string") return false;
+  return file.type === "directory" || (["json", "text", "base64"].includes(file.format) && "content" in file);
+}
+
+// Outputs and metadata change whenever a notebook runs, so they don't make it a different version.
+function substance({ type, content }) {
+  if (type === "directory") return type;
+  return JSON.stringify(Array.isArray(content?.cells) ? content.cells.map((cell) => [cell?.source].flat().join("")) : content);
+}
+
+// The records to save, and the paths of the copies among them. `existing` is a Map of this browser's files by path.
+export function mergeFiles(existing, incoming, now) {
+  const taken = new Set([...existing.keys(), ...incoming.map(({ path }) => path)]);
+  const records = [];
+  const copies = [];
+  const record = (file, path) => ({ ...file, path, name: path.split("/").at(-1) });
+  for (const file of incoming) {
+    const current = existing.get(file.path);
+    if (current && substance(current) === substance(file)) continue;
+    // A new timestamp tells a tab that has this file open to reload it.
+    records.push(record(current ? { ...file, last_modified: now } : file, file.path));
+    if (!current || current.type === "directory") continue;
+    const copy = unusedName(file.path, taken);
+    taken.add(copy);
+    copies.push(copy);
+    records.push(record(current, copy));
+  }
+  return { records, copies };
+}
+
+function unusedName(path, taken) {
+  const [, stem, extension = ""] = /^(.*?)(\.[^./]+)?$/s.exec(path);
+  for (let number = 1; ; number += 1) {
+    const name = `${stem} (${number})${extension}`;
+    if (!taken.has(name)) return name;
+  }
+}
+
+// The entries to save, and the chapters where this browser's edit of a cell won over the backup's.
+export function mergeEntries(existing, incoming) {
+  const entries = {};
+  const skipped = [];
+  for (const [key, value] of Object.entries(incoming)) {
+    const chapter = PAGE_EDITS.exec(key)?.[1];
+    const theirs = chapter && parseOrNull(value);
+    if (!isObject(theirs)) {
+      if (!(key in existing)) entries[key] = value;
+      continue;
+    }
+    const stored = parseOrNull(existing[key]);
+    const ours = isObject(stored) ? stored : {};
+    const cells = Object.entries(theirs).filter(([, edit]) => isObject(edit));
+    // A page reruns edits marked `ran` when it loads. Code from a file should wait until the reader runs it.
+    const added = cells.filter(([number]) => !ours[number]).map(([number, edit]) => [number, { ...edit, ran: false }]);
+    if (added.length) entries[key] = JSON.stringify({ ...ours, ...Object.fromEntries(added) });
+    if (cells.some(([number, edit]) => ours[number] && ours[number].text !== edit.text)) skipped.push(chapter);
+  }
+  return { entries, skipped };
+}
