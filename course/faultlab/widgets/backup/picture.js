@@ -1,14 +1,17 @@
 // Three weeks of copies under each other, on one axis. A copy is a bar as high as it is large; an arc leads to the copy on which it
 // builds. When the disk dies, what is restored lights up, and under it stands how far the log leads on and what is lost.
 
-import { axisX, cover, draggable, hatch, makePressable, mark, marks, round, scale, SHAPES, widthOf } from "../kit/drawing.js";
+import { axisX, clamp, cover, draggable, hatch, makePressable, mark, marks, round, scale, SHAPES, widthOf } from "../kit/drawing.js";
 
 const DAY_H = 24;
 const WEEK_H = 7 * DAY_H;
 const RESULTS = 256;  // what the lid's words need, in both languages
-const ROWS = { top: 38, pitch: 135, base: 88, bar: 56, strip: 108, stripHeight: 16 };
+const ROWS = { top: 38, base: 88, bar: 56, strip: 108, stripHeight: 16 };
 const BAR = 22;
-const LOG_Y = ROWS.top + 3 * ROWS.pitch;
+
+// On a phone, a row's results go below it, and the log's name goes above the log.
+const rowTop = (i, { narrow }) => ROWS.top + i * (narrow ? 186 : 135);
+const logTop = (ctx) => rowTop(3, ctx) + (ctx.narrow && ctx.view.pieces.length ? 16 : 0);
 
 const momentOf = (h, { words, say }) => say(words.moment, { day: words.days[Math.floor(h / DAY_H) % 7], hour: h % DAY_H });
 
@@ -75,7 +78,7 @@ function drawStrip(g, row, { x, y, at, ctx }) {
 
 function drawRow(g, row, i, { x, tallest, at, ctx }) {
   const { words, say } = ctx;
-  const top = ROWS.top + i * ROWS.pitch;
+  const top = rowTop(i, ctx);
   const base = top + ROWS.base;
   mark(g, "text", "title", { x: 0, y: top + 8, class: "fl-strong fl-halo" }, say(words.room, { title: words.titles[row.kind], gb: ctx.number(row.room_gb) }));
   mark(g, "line", "base", { x1: 0, x2: x(WEEK_H), y1: base, y2: base, class: "fl-tick" });
@@ -83,23 +86,26 @@ function drawRow(g, row, i, { x, tallest, at, ctx }) {
   marks(g, "copies", row.copies, (copy) => copy.at, (one, copy, n) => drawCopy(one, copy, n, { row, x, tallest, base, ctx }));
   drawStrip(g, row, { x, y: top + ROWS.strip, at, ctx });
   const results = mark(g, "g", "results", { class: "fl-answer" });
-  const left = x(WEEK_H) + 20;
   const lost = row.lost_h ? `✗ ${say(words.lost, { n: ctx.number(row.lost_h) })}` : `✓ ${words.kept}`;
   const lines = [...row.found, ...(row.planned ? [lost] : [])];
   marks(results, "lines", lines, (_line, n) => n, (one, line, n) => {
     const last = row.planned && n === lines.length - 1;
-    mark(one, "text", "line", { x: left, y: top + 48 + n * 20, class: last ? `fl-big ${row.lost_h ? "fl-wrong" : "fl-good"}` : null }, line);
+    const place = ctx.narrow
+      ? { x: n && !last ? ctx.width : 0, y: top + (last ? 160 : 141), "text-anchor": n && !last ? "end" : "start" }
+      : { x: x(WEEK_H) + 20, y: top + 48 + n * 20, "text-anchor": "start" };
+    mark(one, "text", "line", { ...place, class: last ? `fl-halo fl-big ${row.lost_h ? "fl-wrong" : "fl-good"}` : "fl-halo" }, line);
   });
 }
 
 function drawLog(view, { x, ctx }) {
   const { words, say } = ctx;
   const group = mark(ctx.svg, "g", "log");
-  mark(group, "text", "name", { x: x(WEEK_H) + 20, y: LOG_Y + 12, class: "fl-strong" }, view.pieces.length ? words.log : "");
+  const y = logTop(ctx);
+  mark(group, "text", "name", { ...(ctx.narrow ? { x: 0, y: y - 7 } : { x: x(WEEK_H) + 20, y: y + 12 }), class: "fl-strong fl-halo" }, view.pieces.length ? words.log : "");
   marks(group, "pieces", view.pieces, (piece) => piece.at, (g, piece, i) => {
     const [left, width] = [round(x(piece.at)) + 1, round(x(12)) - 2];
-    mark(g, "rect", "piece", { x: left, y: LOG_Y, width, height: 16, rx: 3, class: `fl-backup-piece fl-backup-${piece.state}` });
-    mark(g, "path", "cross", { d: piece.state === "damaged" ? SHAPES.cross(left + width / 2, LOG_Y + 8, 5) : "", class: "fl-backup-cross" });
+    mark(g, "rect", "piece", { x: left, y, width, height: 16, rx: 3, class: `fl-backup-piece fl-backup-${piece.state}` });
+    mark(g, "path", "cross", { d: piece.state === "damaged" ? SHAPES.cross(left + width / 2, y + 8, 5) : "", class: "fl-backup-cross" });
     const name = say(words.piece, { day: words.days[Math.floor(piece.at / DAY_H)], hour: piece.at % DAY_H });
     mark(g, "title", "title", {}, `${name}: ${words[piece.state]}`);
     pressable(g, i, `${name}: ${words[piece.state]}`, () => flip(ctx, "log", piece.at), piece.state === "damaged");
@@ -113,11 +119,11 @@ function drawMoment(ctx, x) {
   const control = ctx.spec.controls.find((one) => one.name === "at");
   const here = round(x(at));
   const group = mark(ctx.svg, "g", "moment");
-  mark(mark(ctx.svg, "g", "under"), "line", "line", { x1: here, x2: here, y1: 24, y2: LOG_Y + 18, class: "fl-backup-moment" });
+  mark(mark(ctx.svg, "g", "under"), "line", "line", { x1: here, x2: here, y1: 24, y2: logTop(ctx) + 18, class: "fl-backup-moment" });
   const text = momentOf(at, ctx);
   const label = `${words.dies}: ${text}`;
   const half = widthOf(label, 600) / 2;
-  mark(group, "text", "label", { x: round(Math.max(half, here)), y: 11, "text-anchor": "middle", class: "fl-strong" }, label);
+  mark(group, "text", "label", { x: round(clamp(here, half, ctx.width - half)), y: 11, "text-anchor": "middle", class: "fl-strong" }, label);
   const handle = mark(group, "g", "handle", { transform: `translate(${here} 24)` });
   handle.flClass = "fl-handle";
   mark(handle, "rect", "target", { x: -14, y: -10, width: 28, height: 24, class: "fl-target" });
@@ -129,17 +135,21 @@ function drawMoment(ctx, x) {
 }
 
 export const picture = {
-  height: LOG_Y + 42,
+  height: (_width, _view, ctx) => logTop(ctx) + 42,
 
   draw(view, ctx) {
-    const x = scale(0, WEEK_H, 0, ctx.width - RESULTS);
+    const x = scale(0, WEEK_H, 0, ctx.width - (ctx.narrow ? 0 : RESULTS));
+    const bottom = logTop(ctx);
     const tallest = Math.max(...view.rows.flatMap((row) => row.copies.map((copy) => copy.gb)));
-    axisX(ctx.svg, "days", x, { y: LOG_Y + 20, values: ctx.words.days.map((_day, i) => i * DAY_H), format: () => "", grid: LOG_Y - ROWS.top });
+    axisX(ctx.svg, "days", x, { y: bottom + 20, values: ctx.words.days.map((_day, i) => i * DAY_H), format: () => "", grid: bottom - ROWS.top });
     mark(ctx.svg, "g", "under");  // the line of the moment: names and numbers stand above it
-    marks(ctx.svg, "names", ctx.words.days, (day) => day, (g, day, i) => mark(g, "text", "day", { x: x((i + 0.5) * DAY_H), y: LOG_Y + 36, "text-anchor": "middle", class: "fl-soft" }, day));
+    marks(ctx.svg, "names", ctx.words.days, (day) => day, (g, day, i) => mark(g, "text", "day", { x: x((i + 0.5) * DAY_H), y: bottom + 36, "text-anchor": "middle", class: "fl-soft" }, day));
     marks(ctx.svg, "rows", view.rows, (row) => row.kind, (g, row, i) => drawRow(g, row, i, { x, tallest, at: view.at_h, ctx }));
     drawLog(view, { x, ctx });
     drawMoment(ctx, x);
-    cover(ctx, { x: x(WEEK_H) + 8, y: ROWS.top, width: RESULTS - 10, height: LOG_Y - ROWS.top - 12 });
+    const covered = ctx.narrow
+      ? view.rows.map((_row, i) => ({ x: 0, y: rowTop(i, ctx) + ROWS.strip + 4, width: ctx.width, height: 54 }))
+      : [{ x: x(WEEK_H) + 8, y: ROWS.top, width: RESULTS - 10, height: bottom - ROWS.top - 12 }];
+    marks(ctx.svg, "covers", covered, (_box, i) => i, (parent, box) => cover(ctx, { ...box, parent }));
   },
 };

@@ -2,35 +2,36 @@
 
 import { axisX, cover, draggableStretch, fitting, hatch, legend, logScale, makePressable, mark, marks, round, shapes, widthOf } from "../kit/drawing.js";
 
-const RULES = { top: 24, step: 19 };
-const QUEUES = { step: 18, gap: 60 };  // the gap has the axis of the rules, and who is in trouble
+// `gap` holds the rules' axis and the fault. On a phone, names go above the marks, which move down by `drop`.
+const WIDE = { top: 24, step: 19, drop: 0, gap: 60, left: 170, right: 80 };
+const NARROW = { top: 38, step: 36, drop: 16, gap: 88, left: 50, right: 40 };
+const QUEUE_STEP = 18;
 const WORKERS_MOST = 9;
-const LEFT = 170;
-const RIGHT = 80;
 const LATENCY_S = [0.1, 40];
 const LEVELS = [1, 2, 4, 8, 16];  // open requests from which on a cell is darker
 const POINTS = ["dot", "box", "diamond"];
 
-const rulesEnd = (view) => RULES.top + view.rules.length * RULES.step;
-const queuesTop = (view) => rulesEnd(view) + QUEUES.gap;
+const sizes = ({ narrow }) => (narrow ? NARROW : WIDE);
+const rulesEnd = (ctx) => sizes(ctx).top + ctx.view.rules.length * sizes(ctx).step;
+const queuesTop = (ctx) => rulesEnd(ctx) + sizes(ctx).gap;
 const level = (open) => LEVELS.filter((from) => open >= from).length;
 
 function drawRules(view, ctx) {
   const { svg, words, width, params } = ctx;
-  const end = width - RIGHT;
-  const x = logScale(...LATENCY_S, LEFT, end);
-  axisX(svg, "latency", x, { y: rulesEnd(view), values: [0.1, 0.3, 1, 3, 10, 30], format: (n) => ctx.number(n, 1), grid: rulesEnd(view) - RULES.top });
+  const { top, step, drop, left, right } = sizes(ctx);
+  const x = ctx.narrow ? logScale(...LATENCY_S, 12, width - 8) : logScale(...LATENCY_S, left, width - right);
+  axisX(svg, "latency", x, { y: rulesEnd(ctx), values: [0.1, 0.3, 1, 3, 10, 30], format: (n) => ctx.number(n, 1), grid: rulesEnd(ctx) - top });
   drawKey(ctx);
   marks(svg, "rules", view.rules, ({ rule }) => rule, (g, { rule, name, seconds, errors }, i) => {
-    const y = RULES.top + (i + 0.5) * RULES.step;
+    const y = top + (i + 0.5) * step + drop / 2;
     const chosen = rule === params.rule;
-    mark(g, "rect", "ground", { x: 0, y: y - RULES.step / 2, width, height: RULES.step, rx: 4, class: chosen ? "fl-balancing-chosen" : "fl-target" });
-    mark(g, "text", "name", { x: 6, y: y + 4, class: chosen ? "fl-strong" : null }, fitting(name, LEFT - 14, 600));
+    mark(g, "rect", "ground", { x: 0, y: top + i * step, width, height: step, rx: 4, class: chosen ? "fl-balancing-chosen" : "fl-target" });
+    mark(g, "text", "name", { x: 6, y: y + 4 - drop, class: chosen ? "fl-strong" : null }, ctx.narrow ? name : fitting(name, left - 14, 600));
     const points = seconds.map((s) => [x(s), y]);
     const answer = mark(g, "g", "answer", { class: "fl-answer" });
     mark(answer, "path", "span", { d: points.length ? `M${round(points[0][0])} ${y}H${round(points[2][0])}` : "", class: "fl-balancing-span" });
     POINTS.forEach((shape, n) => mark(answer, "path", shape, { d: points[n] ? shapes(shape, [points[n]], 4.5) : "", class: `fl-balancing-${shape}` }));
-    mark(answer, "text", "errors", { x: width - 4, y: y + 4, "text-anchor": "end", class: errors ? "fl-strong" : "fl-soft" }, ctx.say(words.percent, { n: ctx.number(errors, 1) }));
+    mark(answer, "text", "errors", { x: width - 4, y: y + 4 - drop, "text-anchor": "end", class: errors ? "fl-strong" : "fl-soft" }, ctx.say(words.percent, { n: ctx.number(errors, 1) }));
     makePressable(g, "fl-press", ctx.say(words.rule, { rule: name }), () => { ctx.set("rule", rule); ctx.redraw(); }, { pressed: chosen });
   });
 }
@@ -39,23 +40,25 @@ function drawRules(view, ctx) {
 function drawKey(ctx) {
   const { svg, words, width } = ctx;
   const key = mark(svg, "g", "key");
-  mark(key, "text", "name", { x: LEFT, y: 14, class: "fl-soft" }, words.latency);
-  let x = LEFT + widthOf(words.latency) + 18;
+  const left = ctx.narrow ? 6 : WIDE.left;
+  mark(key, "text", "name", { x: left, y: 14, class: "fl-soft" }, words.latency);
+  let x = left + widthOf(words.latency) + 18;
   POINTS.forEach((shape, n) => {
     mark(key, "path", shape, { d: shapes(shape, [[x, 10]], 4.5), class: `fl-balancing-${shape}` });
     mark(key, "text", `${shape}-text`, { x: x + 9, y: 14, class: "fl-soft" }, words.percents[n]);
     x += widthOf(words.percents[n]) + 30;
   });
-  mark(key, "text", "errors", { x: width - 4, y: 14, "text-anchor": "end", class: "fl-soft" }, words.errors);
+  mark(key, "text", "errors", { x: width - 4, y: ctx.narrow ? 32 : 14, "text-anchor": "end", class: "fl-soft" }, words.errors);
 }
 
 function drawTrouble(view, ctx) {
   const { svg, words, width, params, x } = ctx;
-  const y = queuesTop(view) - 15;
+  const y = queuesTop(ctx) - 15;
   const [kind] = view.trouble;
   const calm = params.trouble === "none";
   const [from, to] = [x(params.from_s), x(Math.min(x.domain[1], params.from_s + params.lasts_s))];
-  mark(svg, "text", "trouble", { x: 6, y: y + 4, class: calm ? "fl-soft" : "fl-strong" }, words.troubles[kind]);
+  mark(svg, "text", "open", { x: 6, y: y - 17, class: "fl-soft" }, ctx.narrow ? ctx.say(words.open, { n: "" }).replace(":", "").trim() : "");
+  mark(svg, "text", "trouble", { x: 6, y: y + (ctx.narrow ? -34 : 4), class: calm ? "fl-soft" : "fl-strong" }, words.troubles[kind]);
   const band = mark(svg, "g", "trouble-band", { display: calm ? "none" : null });
   mark(band, "rect", "lane", { x: round(from), y: y - 8, width: round(to - from), height: 16, fill: hatch(ctx, "trouble"), class: "fl-balancing-trouble" });
   draggableStretch(ctx, "trouble-ends", {
@@ -63,26 +66,26 @@ function drawTrouble(view, ctx) {
   });
   mark(svg, "g", "trouble-ends", { display: calm ? "none" : null });
   const got = calm ? ["", words.got[0]] : words.got;
-  got.forEach((text, i) => mark(svg, "text", `got${i}`, { x: width - 4, y: y - 10 + 15 * i, "text-anchor": "end", class: "fl-soft" }, text));
+  got.forEach((text, i) => mark(svg, "text", `got${i}`, { x: width - 4, y: y - (ctx.narrow ? 32 : 10) + 15 * i, "text-anchor": "end", class: "fl-soft" }, text));
 }
 
 function drawQueues(view, ctx) {
   const { svg, width, x } = ctx;
-  const top = queuesTop(view);
+  const top = queuesTop(ctx);
   const [start, end] = x.range;
   const wide = (end - start) / view.workers[0].open.length;
   const answer = mark(svg, "g", "queues", { class: "fl-answer" });
   marks(answer, "rows", view.workers, ({ name }) => name, (g, { open, failed, got }, i) => {
-    const y = top + i * QUEUES.step;
+    const y = top + i * QUEUE_STEP;
     const cells = ["", ...LEVELS.map(() => "")];
     let from = 0;
     open.forEach((n, at) => {
       if (at + 1 < open.length && level(open[at + 1]) === level(n)) return;
-      cells[level(n)] += `M${round(start + from * wide)} ${y}H${round(start + (at + 1) * wide)}v${QUEUES.step - 2}H${round(start + from * wide)}z`;
+      cells[level(n)] += `M${round(start + from * wide)} ${y}H${round(start + (at + 1) * wide)}v${QUEUE_STEP - 2}H${round(start + from * wide)}z`;
       from = at + 1;
     });
     cells.forEach((d, n) => mark(g, "path", `level${n}`, { d, class: `fl-balancing-level${n}` }));
-    mark(g, "path", "failed", { d: shapes("cross", failed.map((at) => [start + (at + 0.5) * wide, y + QUEUES.step / 2 - 1]), 2), class: "fl-balancing-error" });
+    mark(g, "path", "failed", { d: shapes("cross", failed.map((at) => [start + (at + 0.5) * wide, y + QUEUE_STEP / 2 - 1]), 2), class: "fl-balancing-error" });
     mark(g, "text", "got", { x: width - 4, y: y + 13, "text-anchor": "end" }, ctx.number(got));
   });
 }
@@ -91,35 +94,39 @@ function drawQueues(view, ctx) {
 function drawLevels(ctx, y) {
   const { svg, words, width } = ctx;
   const ranges = ["0", "1", ...LEVELS.slice(1, -1).map((from, i) => `${from}–${LEVELS[i + 2] - 1}`), ctx.say(words.most, { n: LEVELS.at(-1) })];
-  legend(svg, "legend", ranges.map((text, n) => [`fl-balancing-level${n}`, text]), { y, width });
-  mark(svg, "path", "error-cross", { d: shapes("cross", [[width - 12 - widthOf(words.error), y + 9]], 3), class: "fl-balancing-error" });
-  mark(svg, "text", "error", { x: width - 4, y: y + 13, "text-anchor": "end", class: "fl-soft" }, words.error);
+  const below = legend(svg, "legend", ranges.map((text, n) => [`fl-balancing-level${n}`, text]), { y, width });
+  const [left, top] = ctx.narrow ? [18, below] : [width - 4 - widthOf(words.error), y];
+  mark(svg, "path", "error-cross", { d: shapes("cross", [[left - (ctx.narrow ? 11 : 8), top + 9]], 3), class: "fl-balancing-error" });
+  mark(svg, "text", "error", { x: round(left), y: top + 13, class: "fl-soft" }, words.error);
+  ctx.grow(top + 20);
 }
 
 export const picture = {
-  height: (_width, view) => queuesTop(view) + WORKERS_MOST * QUEUES.step + 22,
-  left: LEFT,
-  right: RIGHT,
-  cursor: (view) => [queuesTop(view), queuesTop(view) + view.workers.length * QUEUES.step],
+  height: (_width, _view, ctx) => queuesTop(ctx) + WORKERS_MOST * QUEUE_STEP + 22,
+  left: (_width, ctx) => sizes(ctx).left,
+  right: (_width, ctx) => sizes(ctx).right,
+  cursor: (view, ctx) => [queuesTop(ctx), queuesTop(ctx) + view.workers.length * QUEUE_STEP],
 
   draw(view, ctx) {
     const { width } = ctx;
-    const top = queuesTop(view);
+    const top = queuesTop(ctx);
     drawRules(view, ctx);
     drawTrouble(view, ctx);
     drawQueues(view, ctx);
-    drawLevels(ctx, top + WORKERS_MOST * QUEUES.step + 2);
-    cover(ctx, { x: LEFT, y: RULES.top, width: width - LEFT + 2, height: rulesEnd(view) - RULES.top - 1, key: "cover-rules" });
-    cover(ctx, { x: LEFT, y: top, width: width - LEFT + 2, height: view.workers.length * QUEUES.step, key: "cover-queues" });
+    drawLevels(ctx, top + WORKERS_MOST * QUEUE_STEP + 2);
+    const { left, top: rulesTop } = sizes(ctx);
+    const names = ctx.narrow ? Math.max(...view.rules.map(({ name }) => widthOf(name, 600))) + 14 : left;
+    cover(ctx, { x: names, y: rulesTop, width: width - names + 2, height: rulesEnd(ctx) - rulesTop - 1, key: "cover-rules" });
+    cover(ctx, { x: left, y: top, width: width - left + 2, height: view.workers.length * QUEUE_STEP, key: "cover-queues" });
   },
 
   tick(view, ctx) {
     const { svg, words } = ctx;
     const at = Math.min(view.workers[0].open.length - 1, Math.floor(ctx.time / view.step_s + 1e-9));
     marks(svg, "names", view.workers, ({ name }) => name, (g, { name, open }, i) => {
-      const y = queuesTop(view) + i * QUEUES.step + 13;
+      const y = queuesTop(ctx) + i * QUEUE_STEP + 13;
       mark(g, "text", "name", { x: 6, y, class: view.trouble[0] !== "none" && name === view.trouble[1] ? "fl-strong" : null }, name);
-      mark(g, "text", "open", { x: LEFT - 10, y, "text-anchor": "end", class: "fl-soft fl-answer" }, ctx.say(words.open, { n: open[at] }));
+      mark(g, "text", "open", { x: sizes(ctx).left - 10, y, "text-anchor": "end", class: "fl-soft fl-answer" }, ctx.narrow ? ctx.number(open[at]) : ctx.say(words.open, { n: open[at] }));
     });
   },
 };

@@ -2,24 +2,47 @@
 
 import { arrowHead, axisX, clamp, cover, draggable, fitting, grip, hatch, line, mark, marks, round, scale, widthOf } from "../kit/drawing.js";
 
-const LEFT = 264;
+const NAMES = 264;
 const RIGHT = 28;
 const STEPS = { name: 116, top: 24, height: 234, row: 40 };
-const RUNS = { top: 284, height: 88 };
-const CLIENTS = { top: 390, height: 58 };
-const BOTTOM = CLIENTS.top + CLIENTS.height;
+const RUNS_HEIGHT = 88;
+const CLIENTS_HEIGHT = 58;
 const BARS = 40;
 const STEP_MIN = 0.5;
 
 const inMinutes = (ctx, n) => ctx.say(ctx.words.minutes, { n: ctx.number(n, 1) });
 
-function drawStep(g, ctx, { x, yOf, bar, high }, row, n) {
+// On a phone, every label goes above its bar or chart, which makes the row `label` px taller.
+function layout(view, { narrow }) {
+  const label = narrow ? 16 : 0;
+  const high = narrow ? 40 : Math.min(STEPS.row, STEPS.height / view.rows.length);
+  const runsTop = STEPS.top + (narrow ? high * view.rows.length : STEPS.height) + 26 + label;
+  const clientsTop = runsTop + RUNS_HEIGHT + 18 + label;
+  return {
+    left: narrow ? 8 : NAMES, high, label, runsTop, clientsTop, bottom: clientsTop + CLIENTS_HEIGHT,
+    bar: Math.min(18, round(high - 6)), yOf: (n) => round(STEPS.top + (n + 0.5) * high + label / 2),
+  };
+}
+
+// Owners come from the learner's plan, so they can be of any length.
+function drawNames(g, ctx, { yOf }, row, n) {
+  const room = ctx.narrow ? ctx.width - widthOf(row.name) - 12 : STEPS.name - 6;
+  const y = yOf(n) + (ctx.narrow ? -14 : 4);
+  mark(g, "text", "owner", { x: ctx.narrow ? ctx.width : 0, y, "text-anchor": ctx.narrow ? "end" : "start", class: "fl-strong fl-halo", "data-abridged": true }, fitting(row.owner, room, 600));
+  mark(g, "text", "name", { x: ctx.narrow ? 0 : STEPS.name, y, class: "fl-halo" }, ctx.narrow ? row.name : fitting(row.name, NAMES - STEPS.name - 8));
+}
+
+function drawCaption(ctx, key, top, offset, [title, note]) {
+  const y = top + (ctx.narrow ? -7 : offset);
+  mark(ctx.svg, "text", key, { x: 0, y, class: "fl-strong fl-halo" }, title);
+  mark(ctx.svg, "text", `${key}-note`, { ...(ctx.narrow ? { x: widthOf(title, 600) + 8, y } : { x: 0, y: y + 16 }), class: "fl-soft fl-halo" }, note);
+}
+
+function drawStep(g, ctx, { x, yOf, bar, high, label }, row, n) {
   const y = yOf(n);
   const [from, to] = [x(row.begin), x(row.end)];
   const heavy = ctx.revealed && row.critical;
-  mark(g, "path", "rule", { d: row.owner ? `M0 ${round(y - high / 2)}H${ctx.width - RIGHT}` : "", class: "fl-failover-rule" });
-  mark(g, "text", "owner", { x: 0, y: y + 4, class: "fl-strong" }, fitting(row.owner, STEPS.name - 6, 600));
-  mark(g, "text", "name", { x: STEPS.name, y: y + 4 }, fitting(row.name, LEFT - STEPS.name - 8));
+  mark(g, "path", "rule", { d: row.owner ? `M0 ${round(y - (high + label) / 2)}H${ctx.width - (ctx.narrow ? 0 : RIGHT)}` : "", class: "fl-failover-rule" });
   const box = { x: round(from), y: round(y - bar / 2), width: round(Math.max(1, to - from)), height: bar };
   mark(g, "rect", "bar", { ...box, class: "fl-failover-bar" });
   mark(g, "rect", "path", { ...box, fill: hatch(ctx, "path", { gap: 5 }), class: "fl-answer fl-failover-path", display: heavy ? null : "none" });
@@ -52,32 +75,34 @@ function drawEnd(g, ctx, { x, yOf, bar }, row, n) {
 }
 
 // When all was done, in many runs: those that are too late are hatched.
-function drawRuns(parent, view, ctx, x, rto) {
+function drawRuns(parent, view, ctx, { x, left, runsTop }, rto) {
   const [from, to] = x.domain;
   const bins = Array.from({ length: BARS }, () => 0);
   const binOf = (t) => clamp(Math.floor(((t - from) / (to - from)) * BARS), 0, BARS - 1);
   for (const t of view.runs) bins[binOf(t)] += 1;
   const most = Math.max(...bins);
-  const base = RUNS.top + RUNS.height;
+  const base = runsTop + RUNS_HEIGHT;
   const width = (x.range[1] - x.range[0]) / BARS;
   const bars = (low, high) => bins.map((count, i) => {
-    const [start, end] = [clamp(LEFT + i * width, low, high), clamp(LEFT + (i + 1) * width - 0.8, low, high)];
-    return count && end > start ? `M${round(start)} ${base}V${round(base - (count / most) * (RUNS.height - 20))}H${round(end)}V${base}z` : "";
+    const [start, end] = [clamp(left + i * width, low, high), clamp(left + (i + 1) * width - 0.8, low, high)];
+    return count && end > start ? `M${round(start)} ${base}V${round(base - (count / most) * (RUNS_HEIGHT - 20))}H${round(end)}V${base}z` : "";
   }).join("");
-  mark(parent, "path", "in-time", { d: bars(LEFT, rto), class: "fl-failover-in-time" });
+  mark(parent, "path", "in-time", { d: bars(left, rto), class: "fl-failover-in-time" });
   mark(parent, "path", "late", { d: bars(rto, x.range[1]), fill: hatch(ctx, "late", { gap: 5, angle: -45 }), class: "fl-failover-late" });
-  mark(parent, "path", "base", { d: `M${LEFT} ${base}H${x.range[1]}`, class: "fl-failover-rule" });
+  mark(parent, "path", "base", { d: `M${left} ${base}H${x.range[1]}`, class: "fl-failover-rule" });
   // What the estimates add up to.
   const plan = round(x(view.whole_min));
-  mark(parent, "path", "plan", { d: `M${plan} ${RUNS.top + 14}V${base}`, class: "fl-failover-plan" });
-  mark(parent, "text", "plan-word", { x: plan - 6, y: RUNS.top + 26, "text-anchor": "end", class: "fl-soft fl-halo" }, ctx.say(ctx.words.plan, { n: ctx.number(view.whole_min, 1) }));
+  mark(parent, "path", "plan", { d: `M${plan} ${runsTop + 14}V${base}`, class: "fl-failover-plan" });
+  const estimate = ctx.say(ctx.words.plan, { n: ctx.number(view.whole_min, 1) });
+  const before = plan - 6 >= widthOf(estimate);
+  mark(parent, "text", "plan-word", { x: plan + (before ? -6 : 6), y: runsTop + 26, "text-anchor": before ? "end" : "start", class: "fl-soft fl-halo" }, estimate);
   const kept = view.runs.filter((t) => t <= ctx.params.rto_min).length / view.runs.length;
-  besideRto(parent, "kept", rto, RUNS.top + 10, ctx.say(ctx.words.kept, { share: ctx.number(100 * kept) }), ctx);
+  besideRto(parent, "kept", rto, runsTop + 10, ctx.say(ctx.words.kept, { share: ctx.number(100 * kept) }), ctx);
 }
 
 // The curve is made of straight parts, so what lies between two of its points can be read off.
-function drawClients(parent, view, ctx, x, rto) {
-  const y = scale(0, 1, BOTTOM, CLIENTS.top + 4);
+function drawClients(parent, view, ctx, { x, clientsTop, bottom }, rto) {
+  const y = scale(0, 1, bottom, clientsTop + 4);
   const points = [[0, 0], ...view.clients, [Infinity, 1]];
   const shareAt = (t) => {
     const i = points.findIndex(([moment]) => moment > t);
@@ -89,21 +114,21 @@ function drawClients(parent, view, ctx, x, rto) {
   mark(parent, "path", "curve", { d: line(seen.map(([t, share]) => [x(t), y(share)])), class: "fl-failover-clients" });
   const share = shareAt(ctx.params.rto_min);
   mark(parent, "circle", "dot", { cx: round(rto), cy: round(y(Math.min(share, 1))), r: 4.5, class: "fl-failover-dot" });
-  const at = clamp(y(share) - 6, CLIENTS.top + 10, BOTTOM - 6);
+  const at = clamp(y(share) - 6, clientsTop + 10, bottom - 6);
   besideRto(parent, "moved", rto, share > 0.5 ? at + 16 : at, ctx.say(ctx.words.moved_share, { share: ctx.number(100 * share) }), ctx);
 }
 
 function besideRto(parent, key, rto, y, text, ctx) {
-  const before = rto + 10 + widthOf(text, 600) > ctx.width - RIGHT;
+  const before = rto + 10 + widthOf(text, 600) > ctx.width - RIGHT && rto > ctx.width / 2;
   mark(parent, "text", key, { x: round(rto + (before ? -9 : 9)), y: round(y), "text-anchor": before ? "end" : "start", class: "fl-strong fl-halo" }, text);
 }
 
-function drawRto(ctx, x, rto) {
+function drawRto(ctx, { x, bottom }, rto) {
   const { words, params, svg, spec } = ctx;
   const { min, max, step } = spec.controls.find((control) => control.name === "rto_min");
   const text = ctx.say(words.rto, { n: ctx.number(params.rto_min) });
   const group = mark(svg, "g", "rto");
-  mark(group, "path", "line", { d: `M${round(rto)} 16V${BOTTOM}`, class: "fl-failover-rto" });
+  mark(group, "path", "line", { d: `M${round(rto)} 16V${bottom}`, class: "fl-failover-rto" });
   besideRto(group, "word", rto, 12, text, ctx);
   draggable(grip(group, "handle", rto, 9, 16), {
     label: words.rto_label, value: params.rto_min, min, max, step, text, at: (px) => x.invert(px), set: (v) => ctx.set("rto_min", v),
@@ -111,7 +136,7 @@ function drawRto(ctx, x, rto) {
 }
 
 export const picture = {
-  height: BOTTOM + 36,
+  height: (_width, view, ctx) => layout(view, ctx).bottom + 36,
 
   // While something is dragged the axis stays as it is: otherwise it would run away under the pointer.
   make(host, ctx) {
@@ -123,23 +148,24 @@ export const picture = {
     const { svg, words, params } = ctx;
     if (!ctx.held || !ctx.end) ctx.end = Math.max(view.end_min, 10 * Math.ceil(params.rto_min / 9));
     const right = ctx.width - RIGHT;
-    const at = scale(0, ctx.end, LEFT, right);
+    const places = layout(view, ctx);
+    const { left, runsTop, clientsTop, bottom } = places;
+    const at = scale(0, ctx.end, left, right);
     const x = Object.assign((t) => at(Math.min(t, ctx.end)), at);  // what is later lies at the edge
-    const high = Math.min(STEPS.row, STEPS.height / view.rows.length);
-    const frame = { x, yOf: (n) => round(STEPS.top + (n + 0.5) * high), high, bar: Math.min(18, round(high - 6)) };
+    const frame = { ...places, x };
     const rto = x(params.rto_min);
-    axisX(svg, "axis", at, { y: BOTTOM, format: (v) => (v === 0 ? "0" : inMinutes(ctx, v)), grid: BOTTOM - STEPS.top });
+    axisX(svg, "axis", at, { y: bottom, format: (v) => (v === 0 ? "0" : inMinutes(ctx, v)), grid: bottom - STEPS.top });
     marks(svg, "steps", view.rows, (row) => row.step, (g, row, n) => drawStep(g, ctx, frame, row, n));
     marks(svg, "arrows", view.rows, (row) => row.step, (g, row, n) => drawWaits(g, view, ctx, frame, row, n));
-    mark(svg, "text", "runs", { x: 0, y: RUNS.top + 30, class: "fl-strong" }, words.done);
-    mark(svg, "text", "runs2", { x: 0, y: RUNS.top + 46, class: "fl-soft" }, ctx.say(words.runs, { n: view.runs.length }));
-    mark(svg, "text", "clients", { x: 0, y: CLIENTS.top + 22, class: "fl-strong" }, words.clients);
-    mark(svg, "text", "clients2", { x: 0, y: CLIENTS.top + 38, class: "fl-soft" }, words.moved);
     const answer = mark(svg, "g", "answer", { class: "fl-answer" });
-    drawRuns(answer, view, ctx, x, rto);
-    drawClients(answer, view, ctx, x, rto);
-    drawRto(ctx, x, rto);
+    drawRuns(answer, view, ctx, frame, rto);
+    drawClients(answer, view, ctx, frame, rto);
+    drawRto(ctx, frame, rto);
+    marks(svg, "names", view.rows, (row) => row.step, (g, row, n) => drawNames(g, ctx, frame, row, n));
+    drawCaption(ctx, "runs", runsTop, 30, [words.done, ctx.say(words.runs, { n: view.runs.length })]);
+    drawCaption(ctx, "clients", clientsTop, 22, [words.clients, words.moved]);
     marks(svg, "ends", view.rows, (row) => row.step, (g, row, n) => drawEnd(g, ctx, frame, row, n));
-    cover(ctx, { x: LEFT, y: RUNS.top, width: right - LEFT, height: BOTTOM - RUNS.top });
+    const covered = ctx.narrow ? [[runsTop, RUNS_HEIGHT], [clientsTop, CLIENTS_HEIGHT]] : [[runsTop, bottom - runsTop]];
+    marks(svg, "covers", covered, (_span, i) => i, (parent, [y, height]) => cover(ctx, { x: left, y, width: right - left, height, parent }));
   },
 };

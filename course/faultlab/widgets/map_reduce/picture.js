@@ -1,6 +1,6 @@
 // The tasks of a MapReduce job: a row for each worker, with a line where reduce begins.
 
-import { cover, draggable, grip, hatch, legend, mark, marks, round, widthOf } from "../kit/drawing.js";
+import { clamp, cover, draggable, grip, hatch, legend, mark, marks, paragraph, round, widthOf } from "../kit/drawing.js";
 
 const ROWS = { top: 24, height: 290 };
 const BOTTOM = ROWS.top + ROWS.height;
@@ -16,7 +16,7 @@ function drawWorker(g, ctx, { bar, topOf }, name, i) {
   const { words, say, x, params } = ctx;
   const y = topOf(i);
   const [start, end] = x.range;
-  mark(g, "text", "name", { x: 0, y: y + bar / 2 + 4, class: "fl-strong" }, say(words.worker, { name }));
+  mark(g, "text", "name", { x: 0, y: y + bar / 2 + 4, class: "fl-strong" }, ctx.narrow ? name : say(words.worker, { name }));
   mark(g, "text", "speed", { x: start - 8, y: y + bar / 2 + 4, "text-anchor": "end", class: "fl-soft" }, i === SLOW && params.speed_percent < 100 ? say(words.speed, { n: params.speed_percent }) : "");
   mark(g, "rect", "ground", { x: start, y, width: round(end - start), height: bar, class: "fl-map_reduce-ground" });
 }
@@ -33,12 +33,15 @@ function drawBar(g, ctx, { bar, topOf }, [kind, task, worker, begin, end, how]) 
   mark(g, "text", "word", { x: round((from + to) / 2), y: y + bar / 2 + 4, "text-anchor": "middle", class: "fl-strong fl-halo" }, widthOf(name, 600) + 4 <= to - from ? name : "");
 }
 
-// The words of the earlier moment stand before its line, those of the later one after it.
+// The words of the earlier moment stand before its line, those of the later one after it. On a phone, one goes above the rows and one below.
 function drawMoment(parent, ctx, key, at, other) {
   const place = round(ctx.x(at));
   const text = ctx.say(ctx.words[key], { n: ctx.number(at, 1) });
-  mark(parent, "path", `${key}-line`, { d: `M${place} 2V${BOTTOM}`, class: `fl-map_reduce-${key}` });
-  mark(parent, "text", key, { x: place + (at < other ? -6 : 6), y: 13, "text-anchor": at < other ? "end" : "start", class: "fl-strong" }, text);
+  const half = widthOf(text, 600) / 2;
+  const [top, bottom, y] = !ctx.narrow ? [2, BOTTOM, 13] : key === "best" ? [ROWS.top, BOTTOM + 4, BOTTOM + 17] : [ROWS.top - 6, BOTTOM, 13];
+  const x = ctx.narrow ? clamp(place, half, ctx.width - half) : place + (at < other ? -6 - half : 6 + half);
+  mark(parent, "path", `${key}-line`, { d: `M${place} ${top}V${bottom}`, class: `fl-map_reduce-${key}` });
+  mark(parent, "text", key, { x: round(x), y, "text-anchor": "middle", class: "fl-strong" }, text);
 }
 
 function drawDeath(view, ctx, { bar, topOf }) {
@@ -57,7 +60,7 @@ function drawDeath(view, ctx, { bar, topOf }) {
 
 export const picture = {
   height: BOTTOM + 66,
-  left: 114,
+  left: (_width, { narrow }) => (narrow ? 50 : 114),
   cursor: () => [ROWS.top, BOTTOM],
 
   draw(view, ctx) {
@@ -74,7 +77,7 @@ export const picture = {
     drawDeath(view, ctx, places);
     const looks = [...Object.entries(words.kinds).map(([kind, text]) => [`fl-map_reduce-${kind}`, text]),
       ...Object.entries(words.ends).map(([end, text]) => [`fl-map_reduce-key fl-map_reduce-${end}`, text, end === "beaten" ? null : hatch(ctx, "lost")])];
-    legend(svg, "legend", looks, { y: BOTTOM + 24, width });
+    ctx.grow(legend(svg, "legend", looks, { y: BOTTOM + (ctx.narrow ? 66 : 24), width }));
   },
 
   tick(view, ctx) {
@@ -83,6 +86,7 @@ export const picture = {
     const busy = view.bars.filter(([, , , begin, end]) => begin <= time && time < end - 1e-9).length;
     const alive = view.workers.length - (ctx.params.dies_s <= time ? 1 : 0);
     const [maps, reduces] = view.tasks;
-    mark(svg, "text", "now", { x: 0, y: BOTTOM + 16, class: "fl-answer" }, say(words.now, { maps: done("map"), all_maps: maps, reduces: done("reduce"), all_reduces: reduces, free: alive - busy }));
+    const text = say(words.now, { maps: done("map"), all_maps: maps, reduces: done("reduce"), all_reduces: reduces, free: alive - busy });
+    paragraph(svg, "now", text, { x: 0, y: BOTTOM + (ctx.narrow ? 40 : 16), width: ctx.width, className: "fl-answer" });
   },
 };

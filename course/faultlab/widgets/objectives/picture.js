@@ -2,7 +2,7 @@
 // incident. Below, what it costs, enlarged: lost work to the left of the incident, the downtime with its parts to the right. A solid
 // bar is this incident, a dashed one the worst, the bracket above them what was promised.
 
-import { axisX, cover, draggable, hatch, line, mark, marks, round, scale, SHAPES, widthOf } from "../kit/drawing.js";
+import { axisX, clamp, cover, draggable, hatch, line, mark, marks, round, scale, SHAPES, widthOf } from "../kit/drawing.js";
 
 const NAMES = 72;
 const LINE = { handle: 24, copies: 48, lane: 17, log: 88, cost: 108, axis: 132 };
@@ -43,7 +43,9 @@ function drawIncident(ctx, x) {
   const text = say(words.hour, { n: ctx.number(at, 1) });
   const here = round(x(at));
   mark(group, "line", "line", { x1: here, x2: here, y1: LINE.handle, y2: LINE.axis, class: "fl-objectives-incident" });
-  mark(group, "text", "label", { x: here, y: 11, "text-anchor": "middle", class: "fl-strong" }, `${words.incident}: ${text}`);
+  const label = `${words.incident}: ${text}`;
+  const half = widthOf(label, 600) / 2;
+  mark(group, "text", "label", { x: round(clamp(here, half, ctx.width - half)), y: 11, "text-anchor": "middle", class: "fl-strong" }, label);
   const handle = mark(group, "g", "handle", { transform: `translate(${here} ${LINE.handle})` });
   handle.flClass = "fl-handle";
   mark(handle, "rect", "target", { x: -14, y: -10, width: 28, height: 24, class: "fl-target" });
@@ -60,8 +62,12 @@ function drawSide(g, one, { way, middle, room, ctx, title }) {
   const length = scale(0, Math.max(one.promise_h, one.worst_h, one.h) * 1.04, 0, room);
   const box = (hours) => ({ x: round(way < 0 ? middle - length(hours) : middle), width: round(length(hours)) });
   const words = { x: middle + way * 8, "text-anchor": way < 0 ? "end" : "start" };
-  mark(g, "text", "title", { ...words, y: COST.title, class: `fl-big fl-halo ${one.kept ? "" : "fl-wrong"}` }, ctx.say(title, { span: one.text }));
-  mark(g, "text", "promise", { ...words, y: COST.promise, class: `fl-strong fl-halo ${one.always ? "fl-good" : "fl-wrong"}` }, `${one.always ? "✓" : "✗"} ${one.promise}`);
+  // On a phone, each text takes two lines, and both grow upward.
+  const write = (key, lines, y, look) => marks(g, key, lines.toReversed(), (_line, i) => i, (row, text, i) => mark(row, "text", "line", { ...words, y: y - 17 * i, class: `fl-halo ${look}` }, text));
+  const promise = `${one.always ? "✓" : "✗"} ${one.promise}`;
+  const titles = ctx.narrow ? [ctx.say(title, { span: "" }).trim(), one.text] : [ctx.say(title, { span: one.text })];
+  write("title", titles, COST.title - (ctx.narrow ? 15 : 0), `fl-big ${one.kept ? "" : "fl-wrong"}`);
+  write("promise", ctx.narrow ? promise.split(/ (?=\()/) : [promise], COST.promise, `fl-strong ${one.always ? "fl-good" : "fl-wrong"}`);
   mark(g, "rect", "worst", { ...box(one.worst_h), y: COST.bar, height: COST.height, class: "fl-objectives-worst" });
   mark(g, "rect", "bar", { ...box(one.h), y: COST.bar, height: COST.height, class: way < 0 ? "fl-objectives-lost" : "fl-objectives-away" });
   mark(g, "rect", "hatch", { ...box(one.h), y: COST.bar, height: COST.height, fill: way < 0 ? hatch(ctx, "lost") : "none" });
@@ -80,19 +86,19 @@ function drawPhases(g, view, { middle, length, ctx }) {
     mark(one, "rect", "bar", { x: from, y, width, height: 15, class: `fl-band fl-objectives-phase fl-band-${LOOKS[name]}` });
     const told = `${ctx.words.phases[name]}: ${text}`;
     const after = from + width + 6 + widthOf(told) <= ctx.width;
-    const inside = !after && from - middle < widthOf(told) + 6;
+    const inside = !after && from - (ctx.narrow ? 0 : middle) < widthOf(told) + 6;
     mark(one, "text", "text", { x: after ? from + width + 6 : inside ? from + 6 : from - 6, y: y + 12, "text-anchor": after || inside ? "start" : "end", class: inside ? null : "fl-halo" }, told);
   });
 }
 
 function drawCost(view, ctx, x) {
   const { words } = ctx;
-  const middle = round(ctx.width * 0.45);
+  const middle = round(ctx.width * (ctx.narrow ? 0.5 : 0.45));
   const g = mark(ctx.svg, "g", "cost", { class: "fl-answer" });
   for (const key of ["zoom-lost", "zoom-away"]) mark(g, "path", key, { class: `fl-objectives-${key}` });  // below all that follows
   const lost = drawSide(mark(g, "g", "loss"), view.loss, { way: -1, middle, room: middle - 2, ctx, title: words.lost });
   const away = drawSide(mark(g, "g", "downtime"), view.downtime, { way: 1, middle, room: ctx.width - middle - 2, ctx, title: words.away });
-  mark(g, "path", "here", { d: `M${middle} ${COST.title - 14}V${COST.bar + COST.height + 6}`, class: "fl-objectives-incident" });
+  mark(g, "path", "here", { d: `M${middle} ${COST.title - (ctx.narrow ? 44 : 14)}V${COST.bar + COST.height + 6}`, class: "fl-objectives-incident" });
   drawPhases(mark(g, "g", "parts"), view, { middle, length: away, ctx });
   const back = Math.min(view.end_h, view.at_h + view.downtime.h);
   // Each side is enlarged as much as its promise needs.
@@ -101,20 +107,22 @@ function drawCost(view, ctx, x) {
   zoom("zoom-away", back, view.at_h, middle + away(view.downtime.h));
   mark(g, "rect", "lost", { x: round(x(view.state_h)), y: LINE.cost, width: Math.max(1.5, round(x(view.at_h) - x(view.state_h))), height: 12, class: "fl-objectives-lost" });
   mark(g, "rect", "away", { x: round(x(view.at_h)), y: LINE.cost, width: Math.max(1.5, round(x(back) - x(view.at_h))), height: 12, class: "fl-objectives-away" });
-  marks(g, "restored", view.restored, (_text, i) => i, (one, text, i) => mark(one, "text", "text", { x: middle - 8, y: COST.phases + 16 + i * 18, "text-anchor": "end" }, text));
+  const below = COST.phases + view.phases.filter(([, hours]) => hours).length * COST.row;
+  const [left, top, anchor] = ctx.narrow ? [0, below, "start"] : [middle - 8, COST.phases, "end"];
+  marks(g, "restored", view.restored, (_text, i) => i, (one, text, i) => mark(one, "text", "text", { x: left, y: top + 16 + i * 18, "text-anchor": anchor }, text));
 }
 
 export const picture = {
-  height: HEIGHT,
+  height: (_width, _view, { narrow }) => HEIGHT + (narrow ? 36 : 0),
 
   draw(view, ctx) {
-    const x = scale(0, view.end_h, NAMES, ctx.width - 12);
+    const x = scale(0, view.end_h, ctx.narrow ? widthOf(ctx.words.copies, 600) + 12 : NAMES, ctx.width - 12);
     mark(ctx.svg, "text", "copies-name", { x: 0, y: LINE.copies + LINE.lane / 2 + 4, class: "fl-strong" }, ctx.words.copies);
     axisX(ctx.svg, "hours", x, { y: LINE.axis, label: "", values: [0, 12, 24, 36, 48, 60, 72], format: (h) => ctx.say(ctx.words.hours, { n: h }), grid: LINE.axis - LINE.copies + 8 });
     drawCost(view, ctx, x);
     drawCopies(view, ctx, x);
     drawLog(view, ctx, x);
     drawIncident(ctx, x);
-    cover(ctx, { x: 1, y: COST.top - 12, width: ctx.width - 2, height: HEIGHT - COST.top + 10 });
+    cover(ctx, { x: 1, y: COST.top - 12, width: ctx.width - 2, height: ctx.height - COST.top + 10 });
   },
 };

@@ -1,17 +1,25 @@
 // The map of copies: three places with a card for each copy, and below it what the disaster costs, left and right of its moment.
 
-import { band, cover, fitting, hatch, logScale, makePressable, mark, marks, round, SHAPES, widthOf } from "../kit/drawing.js";
+import { band, cover, fitting, hatch, legend, logScale, makePressable, mark, marks, round, shapes, widthOf } from "../kit/drawing.js";
 
 const EDGE = 5;
 const BETWEEN = 14;  // the regions
-const CARD = { top: 46, height: 45, step: 50 };
+const CARD = { top: 24, height: 45, step: 50 };
 const COST = { head: 30, bar: 18, ticks: 16, band: 24 };
 const SHORTEST_H = 1 / 3600, LONGEST_H = 200 * 24;
 
-const rows = (view) => Math.max(view.places[0].length + 1, view.places[1].length, view.places[2].length);
-const mapBottom = (view) => CARD.top + rows(view) * CARD.step + 4;
-const costTop = (view) => mapBottom(view) + EDGE + COST.head;
-const bandTop = (view) => costTop(view) + COST.bar + COST.ticks + 14;
+// The places stand side by side, and so do the two costs. On a phone, both are stacked.
+function layout(width, view, { narrow }) {
+  const heights = view.places.map((cards, i) => CARD.top + (cards.length + (i === 0)) * CARD.step + 4);
+  const column = (width - BETWEEN - 3 * EDGE) / 3;
+  const tops = [22, 22 + heights[0] + EDGE, 22 + heights[0] + EDGE + heights[1] + BETWEEN];
+  const places = heights.map((height, i) => (narrow
+    ? { x: EDGE, y: tops[i], width: width - 2 * EDGE, height }
+    : { x: round(EDGE + i * (column + EDGE) + (i === 2 ? BETWEEN - EDGE : 0)), y: 22, width: round(column), height: Math.max(...heights) }));
+  const lossTop = places[2].y + places[2].height + EDGE + COST.head + (narrow ? 24 : 0);
+  const downtimeTop = lossTop + (narrow ? COST.bar + COST.ticks + COST.head + 2 : 0);
+  return { places, lossTop, downtimeTop, bandTop: downtimeTop + COST.bar + COST.ticks + (narrow ? 32 : 14) };
+}
 
 // ---- what a copy is, as a shape: a server with its lights, a drum, a box with a lid, a strip of records
 
@@ -49,25 +57,24 @@ function drawCard(g, card, { x, y, width, name }, ctx) {
 
 // ---- the places: two zones of this region, and another region
 
-function drawPlace(g, view, ctx, index, { x, width }) {
+function drawPlace(g, view, ctx, index, { x, y, width, height }) {
   const { words } = ctx;
   const lost = view.lost.includes(["here", "zone", "region"][index]);
-  const height = mapBottom(view) - 22;
-  mark(g, "rect", "ground", { x, y: 22, width, height, rx: 8, class: `fl-places-place ${lost ? "fl-places-lost" : ""}` });
-  mark(g, "rect", "hatch", { x, y: 22, width, height, rx: 8, fill: lost ? hatch(ctx, "lost", { gap: 9 }) : "none" });
-  mark(g, "text", "name", { x: x + EDGE + 4, y: 39, class: "fl-strong fl-halo" }, words.places[index]);
-  mark(g, "text", "lost", { x: x + width - EDGE - 4, y: 39, "text-anchor": "end", class: "fl-strong fl-wrong fl-halo" }, lost ? `✗ ${words.lost}` : "");
-  const room = { x: x + EDGE, width: width - 2 * EDGE, name: words.places[index] };
+  mark(g, "rect", "ground", { x, y, width, height, rx: 8, class: `fl-places-place ${lost ? "fl-places-lost" : ""}` });
+  mark(g, "rect", "hatch", { x, y, width, height, rx: 8, fill: lost ? hatch(ctx, "lost", { gap: 9 }) : "none" });
+  mark(g, "text", "name", { x: x + EDGE + 4, y: y + 17, class: "fl-strong fl-halo" }, words.places[index]);
+  mark(g, "text", "lost", { x: x + width - EDGE - 4, y: y + 17, "text-anchor": "end", class: "fl-strong fl-wrong fl-halo" }, lost ? `✗ ${words.lost}` : "");
+  const room = { x: x + EDGE, y: y + CARD.top, width: width - 2 * EDGE, name: words.places[index] };
   if (index === 0) drawData(mark(g, "g", "data"), view, room);
-  marks(g, "cards", view.places[index], (card) => card.i, (one, card, i) => drawCard(one, card, { ...room, y: CARD.top + (i + (index === 0)) * CARD.step }, ctx));
+  marks(g, "cards", view.places[index], (card) => card.i, (one, card, i) => drawCard(one, card, { ...room, y: room.y + (i + (index === 0)) * CARD.step }, ctx));
 }
 
 // The data in use, and what has happened to them.
-function drawData(g, view, { x, width }) {
+function drawData(g, view, { x, y, width }) {
   g.classList.add("fl-boxed");
-  mark(g, "rect", "box", { x, y: CARD.top, width, height: CARD.height, rx: 6, class: "fl-places-data" });
-  mark(g, "text", "name", { x: x + 10, y: CARD.top + 18, class: "fl-strong" }, fitting(`${view.data.name}, ${view.data.size}`, width - 16, 600));
-  mark(g, "text", "happened", { x: x + 10, y: CARD.top + 36, class: "fl-wrong" }, fitting(`⚡ ${view.happened}`, width - 16));
+  mark(g, "rect", "box", { x, y, width, height: CARD.height, rx: 6, class: "fl-places-data" });
+  mark(g, "text", "name", { x: x + 10, y: y + 18, class: "fl-strong" }, fitting(`${view.data.name}, ${view.data.size}`, width - 16, 600));
+  mark(g, "text", "happened", { x: x + 10, y: y + 36, class: "fl-wrong" }, fitting(`⚡ ${view.happened}`, width - 16));
 }
 
 // ---- what it costs: lost work to the left of the disaster, downtime to the right, each as far as it reaches
@@ -81,21 +88,22 @@ function drawSide(g, cost, ctx, { y, middle, way, text }) {
   mark(g, "rect", "allowed", { ...rect(allowed), y, height: COST.bar, rx: 3, class: "fl-places-allowed" });
   mark(g, "rect", "bar", { ...rect(end), y: y + 4, height: COST.bar - 8, rx: 2, class: `fl-answer fl-places-${cost.good ? "kept" : "missed"}` });
   mark(g, "path", "limit", { d: `M${round(allowed)} ${y - 5}v${COST.bar + 10}`, class: "fl-places-limit" });
-  mark(g, "text", "text", { x: way < 0 ? 0 : ctx.width, y: y - 11, "text-anchor": way < 0 ? "start" : "end", class: `fl-strong fl-answer ${cost.good ? "fl-good" : "fl-wrong"}` }, `${cost.good ? "✓" : "✗"} ${text}`);
+  const atLeft = way < 0 || ctx.narrow;
+  mark(g, "text", "text", { x: atLeft ? 0 : ctx.width, y: y - 11, "text-anchor": atLeft ? "start" : "end", class: `fl-strong fl-answer ${cost.good ? "fl-good" : "fl-wrong"}` }, `${cost.good ? "✓" : "✗"} ${text}`);
   marks(g, "ticks", ctx.words.ticks, ([hours]) => hours, (one, [hours, word]) => {
     mark(one, "path", "tick", { d: `M${round(reach(hours))} ${y + COST.bar}v4`, class: "fl-tick" });
     mark(one, "text", "word", { x: round(reach(hours)), y: y + COST.bar + 16, "text-anchor": "middle", class: "fl-soft" }, word);
   });
 }
 
-function drawCost(view, ctx) {
-  const { svg, width, words, say } = ctx;
-  const y = costTop(view);
-  const middle = round(width / 2);
+// Returns the y below the downtime's steps.
+function drawCost(view, ctx, { lossTop, downtimeTop, bandTop }) {
+  const { svg, width, words, say, narrow } = ctx;
+  const middle = narrow ? 10 : round(width / 2);
   const g = mark(svg, "g", "cost");
-  drawSide(mark(g, "g", "loss"), view.loss, ctx, { y, middle, way: -1, text: say(words.loss, { t: view.loss.text, most: view.loss.most }) });
-  drawSide(mark(g, "g", "downtime"), view.downtime, ctx, { y, middle, way: 1, text: say(words.downtime, { t: view.downtime.text, most: view.downtime.most }) });
-  mark(g, "path", "moment", { d: SHAPES.diamond(middle, y + COST.bar / 2, 9), class: "fl-places-moment" });
+  drawSide(mark(g, "g", "loss"), view.loss, ctx, { y: lossTop, middle, way: narrow ? 1 : -1, text: say(words.loss, { t: view.loss.text, most: view.loss.most }) });
+  drawSide(mark(g, "g", "downtime"), view.downtime, ctx, { y: downtimeTop, middle, way: 1, text: say(words.downtime, { t: view.downtime.text, most: view.downtime.most }) });
+  mark(g, "path", "moment", { d: shapes("diamond", [...new Set([lossTop, downtimeTop])].map((y) => [middle, y + COST.bar / 2]), 9), class: "fl-places-moment" });
   const answer = mark(g, "g", "steps", { class: "fl-answer" });
   const whole = view.steps.reduce((sum, [, hours]) => sum + hours, 0);
   let at = 0;
@@ -105,23 +113,28 @@ function drawCost(view, ctx) {
     return [from, at, `${name}, ${text}`];
   });
   const known = words.steps.map((word) => parts.find((_part, i) => view.steps[i][0] === word)?.[2]);
-  band(answer, "band", parts, { y: bandTop(view), height: COST.band, known });
+  band(answer, "band", parts, { y: bandTop, height: COST.band, known });
+  // Most steps are too short for their names on a phone, and there's no hovering to see a tooltip.
+  const named = narrow ? parts.map(([, , text]) => [`fl-band fl-band-${known.indexOf(text) % 7}`, text]) : [];
+  const bottom = legend(answer, "legend", named, { y: bandTop + COST.band + 6, width });
+  return narrow ? bottom : bandTop + COST.band;
 }
 
 export const picture = {
-  height: (_width, view) => bandTop(view) + COST.band + 22,
+  height: (width, view, ctx) => layout(width, view, ctx).bandTop + COST.band + 22,
 
   draw(view, ctx) {
-    const { svg, width, words, say } = ctx;
-    const column = (width - BETWEEN - 3 * EDGE) / 3;
-    const places = [0, 1, 2].map((i) => ({ x: round(EDGE + i * (column + EDGE) + (i === 2 ? BETWEEN : 0) - (i === 2 ? EDGE : 0)), width: round(column) }));
-    mark(svg, "rect", "region", { x: 0, y: 0, width: round(places[1].x + column + EDGE), height: mapBottom(view) + EDGE, rx: 12, class: "fl-places-region" });
+    const { svg, width, words, say, narrow } = ctx;
+    const frame = layout(width, view, ctx);
+    const zone = frame.places[1];
+    mark(svg, "rect", "region", { x: 0, y: 0, width: round(zone.x + zone.width + EDGE), height: zone.y + zone.height + EDGE, rx: 12, class: "fl-places-region" });
     mark(svg, "text", "name", { x: EDGE * 2 + 4, y: 16, class: "fl-soft" }, words.region);
-    places.forEach((room, i) => drawPlace(mark(svg, "g", `place${i}`), view, ctx, i, room));
-    drawCost(view, ctx);
-    const y = costTop(view) - COST.head + 8;
-    cover(ctx, { x: 0, y, width, height: bandTop(view) + COST.band - y });
-    mark(svg, "text", "parts", { x: 0, y: bandTop(view) + COST.band + 17, class: "fl-soft fl-answer" }, view.steps.length ? words.parts : "");
-    mark(svg, "text", "price", { x: width, y: bandTop(view) + COST.band + 17, "text-anchor": "end", class: "fl-strong" }, say(words.price, { usd: view.price }));
+    frame.places.forEach((room, i) => drawPlace(mark(svg, "g", `place${i}`), view, ctx, i, room));
+    const bottom = drawCost(view, ctx, frame);
+    const y = frame.lossTop - COST.head + 8;
+    cover(ctx, { x: 0, y, width, height: bottom - y });
+    mark(svg, "text", "parts", { x: 0, y: narrow ? frame.bandTop - 7 : bottom + 17, class: "fl-soft fl-answer" }, view.steps.length ? words.parts : "");
+    mark(svg, "text", "price", { x: width, y: narrow ? y - 12 : bottom + 17, "text-anchor": "end", class: "fl-strong" }, say(words.price, { usd: view.price }));
+    ctx.grow(bottom + 2);
   },
 };

@@ -2,12 +2,10 @@
 //
 // What the cursor has not reached yet lies under a veil, so that a run that is played unfolds.
 
-import { arrowHead, band, cover, hatch, hideWordsFrom, mark, marks, paragraph, round, shapes, widthOf } from "../kit/drawing.js";
+import { arrowHead, band, cover, hatch, hideWordsFrom, legend, mark, marks, paragraph, round, shapes, widthOf } from "../kit/drawing.js";
 import { secondsOf } from "../kit/time.js";
 
-const LEFT = 116;
-const FLAG = { row: 16, count: 2 };
-const TOP = FLAG.row * FLAG.count + 10;
+const FLAG_ROW = 16;
 const ROW = { role: 22, lane: 17, pad: 6 };
 const LINK = 44;
 const BAND = { gap: 16, height: 24 };
@@ -15,22 +13,25 @@ const [KEPT, LOST, FAILED, UNKNOWN] = [0, 1, 2, 3];
 const [STUCK, KILLED, NOTICED, FENCED, PROMOTED, FIRST] = [0, 1, 2, 3, 4, 5];  // in `view.events`
 
 const rowHeight = (view) => ROW.role + view.clients * ROW.lane + ROW.pad;
-const rowTop = (view, server) => TOP + server * (rowHeight(view) + LINK);
-const bandTop = (view) => rowTop(view, 1) + rowHeight(view) + BAND.gap;
-const bottomOf = (view) => bandTop(view) + BAND.height + 18;
+const flagRows = ({ narrow, view }) => (!narrow ? [0, 1] : view.part === "whole" ? [0, 1, 2] : [0, 1, 2, 3]);
+const topOf = (ctx) => FLAG_ROW * flagRows(ctx).length + 10;
+const rowTop = (ctx, server) => topOf(ctx) + server * (rowHeight(ctx.view) + LINK);
+const bandTop = (ctx) => rowTop(ctx, 1) + rowHeight(ctx.view) + BAND.gap;
+const bottomOf = (ctx) => bandTop(ctx) + BAND.height + 18;
 const clip = (view, t) => Math.min(view.time_end_s, Math.max(view.from_s, t));
 
 // ---- the moments, as flags: the word stands right of its pole or left of it, below or above, where it meets no other. In a
 // long recovery the last moments are so close that a word is left out: the band below has it.
 
-function flagsOf(view, { x, words }) {
+function flagsOf(view, ctx) {
+  const { x, words } = ctx;
   const shown = view.part === "whole" ? [STUCK, KILLED, FIRST] : [KILLED, NOTICED, FENCED, PROMOTED, FIRST];
   const placed = [];
   for (const i of shown.toReversed()) {
     const at = round(x(view.events[i]));
     const width = widthOf(words.moments[i], 600);
-    const places = [at + 4, at - 4 - width].flatMap((left) => [0, 1].map((row) => ({ i, at, left, right: left + width, row })));
-    const free = (one) => one.right <= x.range[1] + 13 && placed.every((other) => other.row !== one.row || other.left > one.right + 6 || other.right + 6 < one.left);
+    const places = [at + 4, at - 4 - width].flatMap((left) => flagRows(ctx).map((row) => ({ i, at, left, right: left + width, row })));
+    const free = (one) => one.left >= 0 && one.right <= x.range[1] + 13 && placed.every((other) => other.row !== one.row || other.left > one.right + 6 || other.right + 6 < one.left);
     placed.push(places.find(free) ?? { i, at, left: at, right: at, row: 0, full: true });
   }
   return placed;
@@ -38,13 +39,13 @@ function flagsOf(view, { x, words }) {
 
 function drawMoments(g, view, ctx) {
   const flags = flagsOf(view, ctx);
-  const bottom = view.part === "whole" ? bandTop(view) - 4 : bandTop(view) + BAND.height;
+  const bottom = view.part === "whole" ? bandTop(ctx) - 4 : bandTop(ctx) + BAND.height;
   const known = (i) => (i > KILLED ? "fl-answer" : "");
   marks(g, "poles", flags, (flag) => flag.i, (one, { i, at, row }) => {
-    mark(one, "path", "pole", { d: `M${at} ${TOP - 21 - row * FLAG.row}V${bottom}`, class: `fl-postgres-pole ${i === KILLED ? "fl-postgres-kill" : ""} ${known(i)}` });
+    mark(one, "path", "pole", { d: `M${at} ${topOf(ctx) - 21 - row * FLAG_ROW}V${bottom}`, class: `fl-postgres-pole ${i === KILLED ? "fl-postgres-kill" : ""} ${known(i)}` });
   });
   marks(g, "words", flags, (flag) => flag.i, (one, { i, left, row, full }) => {
-    mark(one, "text", "word", { x: left, y: TOP - 12 - row * FLAG.row, class: `fl-strong fl-halo ${known(i)}` }, full ? "" : ctx.words.moments[i]);
+    mark(one, "text", "word", { x: left, y: topOf(ctx) - 12 - row * FLAG_ROW, class: `fl-strong fl-halo ${known(i)}` }, full ? "" : ctx.words.moments[i]);
   });
 }
 
@@ -52,7 +53,7 @@ function drawMoments(g, view, ctx) {
 
 function drawServer(g, view, ctx, server) {
   const { x, words } = ctx;
-  const y = rowTop(view, server);
+  const y = rowTop(ctx, server);
   const [killed, promoted] = [view.events[KILLED], view.events[PROMOTED]];
   const stretches = server === 0
     ? [[view.from_s, killed, "primary"], [killed, view.time_end_s, "dead"]]
@@ -70,7 +71,7 @@ function drawServer(g, view, ctx, server) {
 
 function drawLink(g, view, ctx) {
   const { x, words, say } = ctx;
-  const y = rowTop(view, 0) + rowHeight(view);
+  const y = rowTop(ctx, 0) + rowHeight(view);
   const [stuck, killed] = [view.events[STUCK], view.events[KILLED]];
   const arrows = [];
   for (let at = x(view.from_s) + 12; at < x(clip(view, stuck)) - 5; at += 22) arrows.push(`M${round(at)} ${y + 6}v${LINK - 13}`);
@@ -79,7 +80,7 @@ function drawLink(g, view, ctx) {
   mark(g, "rect", "stuck", { x: round(left), y: y + 5, width: round(right - left), height: LINK - 10, fill: hatch(ctx, "stuck"), class: "fl-postgres-stuck" });
   const text = say(words.stuck, { s: ctx.number(killed - stuck, 2, true) });
   mark(g, "text", "word", { x: round((left + right) / 2), y: y + LINK / 2 + 4, "text-anchor": "middle", class: "fl-strong fl-halo" }, widthOf(text, 600) + 10 <= right - left ? text : "");
-  mark(g, "text", "name", { x: 0, y: y + LINK / 2 + 4, class: "fl-soft" }, words.link);
+  paragraph(g, "name", words.link, { x: 0, y: y + LINK / 2 + 4, width: x.range[0] - 6, className: "fl-soft" });
 }
 
 // ---- the payments: a mark where the answer came, and a line for whoever had to wait. What will be lost looks like any other before
@@ -88,7 +89,7 @@ function drawLink(g, view, ctx) {
 function drawPayments(g, view, ctx) {
   const { x } = ctx;
   const shown = view.payments.filter(([, end]) => x(end) > x.range[0] + 4 && x(end) < x.range[1] - 3);
-  const place = ([, end, client, server]) => [x(end), rowTop(view, server) + ROW.role + (client + 0.5) * ROW.lane];
+  const place = ([, end, client, server]) => [x(end), rowTop(ctx, server) + ROW.role + (client + 0.5) * ROW.lane];
   const of = (...kinds) => shown.filter((payment) => kinds.includes(payment[4])).map(place);
   const lines = shown.filter(([at, end]) => x(end) - x(at) > 12).map((payment) => {
     const [right, y] = place(payment);
@@ -109,7 +110,7 @@ function drawPayments(g, view, ctx) {
 
 function drawBand(g, view, ctx) {
   const { x, words, say } = ctx;
-  const y = bandTop(view);
+  const y = bandTop(ctx);
   const whole = view.part === "whole";
   const [killed, ...later] = view.events.slice(KILLED);
   const parts = later.map((to, i) => [x(i ? later[i - 1] : killed), x(to), view.phases[i]]);
@@ -117,8 +118,9 @@ function drawBand(g, view, ctx) {
   mark(g, "text", "recovery", { x: 0, y: y + 16, class: "fl-soft" }, whole ? "" : words.recovery);
   // How long each took stands below, where it does not run into the one before it.
   let free = 0;
-  const lengths = whole ? [] : parts.map(([from, to], i) => {
-    const text = say(words.ms, { n: ctx.number(1000 * (later[i] - (i ? later[i - 1] : killed))) });
+  const durations = later.map((to, i) => say(words.ms, { n: ctx.number(1000 * (to - (i ? later[i - 1] : killed))) }));
+  const lengths = whole || ctx.narrow ? [] : parts.map(([from, to], i) => {
+    const text = durations[i];
     const half = widthOf(text) / 2;
     const at = Math.max((from + to) / 2, free + half);
     free = at + half + 8;
@@ -128,28 +130,35 @@ function drawBand(g, view, ctx) {
   const [left, right] = [round(x(clip(view, view.silent_s))), round(x(view.events[FIRST]))];
   mark(g, "path", "silent", { d: whole ? `M${left} ${y}v8H${right}v-8` : "", class: "fl-postgres-bracket" });
   const text = say(words.silent, { s: ctx.number(view.events[FIRST] - view.silent_s, 2, true) });
-  mark(g, "text", "silence", { x: (left + right) / 2, y: y + 24, "text-anchor": "middle", class: "fl-strong" }, whole ? text : "");
+  const middle = Math.min((left + right) / 2, ctx.width - widthOf(text, 600) / 2);
+  mark(g, "text", "silence", { x: middle, y: y + 24, "text-anchor": "middle", class: "fl-strong" }, whole ? text : "");
+  // On a phone, the phases are too short for their labels, so a legend lists them.
+  const named = ctx.narrow && !whole ? view.phases.map((name, i) => [`fl-band fl-band-${i}`, `${name}: ${durations[i]}`]) : [];
+  return legend(g, "legend", named, { y: y + BAND.height + (named.length ? 18 : 0), width: ctx.width });
 }
 
-function drawKey(ctx, view, y) {
+// Returns the baseline of its last line.
+function drawKey(ctx, view, top) {
   const { outcomes, copied } = ctx.words;
   const entries = [
     [outcomes[KEPT], "dot", 4, "fl-shape-ok"], [copied, "dot", 2.2, "fl-postgres-copied"], [outcomes[LOST], "diamond", 5, "fl-postgres-lost"],
     [outcomes[FAILED], "cross", 4, "fl-shape-failed"], [outcomes[UNKNOWN], "cross", 4, "fl-shape-failed"],
   ].slice(0, view.payments.some((payment) => payment[4] === UNKNOWN) ? 5 : 4);
-  let left = 0;
+  let [left, y] = [0, top];
   marks(ctx.svg, "key", entries, (_entry, i) => i, (g, [text, shape, r, look], i) => {
+    if (ctx.narrow && left + 19 + widthOf(text) > ctx.width) [left, y] = [0, y + 18];
     mark(g, "path", "ring", { d: i === 4 ? shapes("dot", [[left + 7, y - 4]], 7) : "", class: "fl-postgres-ring" });
     mark(g, "path", "shape", { d: shapes(shape, [[left + 7, y - 4]], r), class: look });
     mark(g, "text", "word", { x: left + 19, y, class: "fl-soft" }, text);
     left += widthOf(text) + 36;
   });
+  return y;
 }
 
 export const picture = {
-  height: (_width, view) => bottomOf(view) + 52,
-  left: LEFT,
-  cursor: (view) => [TOP - 6, bandTop(view) + BAND.height],
+  height: (_width, _view, ctx) => bottomOf(ctx) + 52,
+  left: (_width, { narrow }) => (narrow ? 68 : 116),
+  cursor: (_view, ctx) => [topOf(ctx) - 6, bandTop(ctx) + BAND.height],
 
   // Counted from the kill, which stands at a round number of seconds.
   timeline(panel) {
@@ -167,13 +176,13 @@ export const picture = {
     drawLink(mark(g, "g", "link"), view, ctx);
     drawMoments(g, view, ctx);
     drawPayments(mark(g, "g", "payments"), view, ctx);
-    drawBand(mark(ctx.svg, "g", "band", { class: "fl-answer" }), view, ctx);
+    const below = drawBand(mark(ctx.svg, "g", "band", { class: "fl-answer" }), view, ctx);
     const from = x(view.events[KILLED]) + 2;
     hideWordsFrom(mark(g, "g", "servers"), from);
-    mark(ctx.svg, "rect", "veil", { y: TOP - 8 - FLAG.row * FLAG.count, height: bottomOf(view) - TOP + 8 + FLAG.row * FLAG.count, class: "fl-postgres-veil fl-answer" });
-    cover(ctx, { x: from, y: TOP - 6, width: x.range[1] - from + 8, height: bottomOf(view) - TOP + 2 });
-    drawKey(ctx, view, bottomOf(view) + 22);
-    paragraph(ctx.svg, "source", view.source, { x: 0, y: bottomOf(view) + 44, width: ctx.width, className: "fl-soft" });
+    mark(ctx.svg, "rect", "veil", { y: 2, height: bottomOf(ctx) - 2, class: "fl-postgres-veil fl-answer" });
+    cover(ctx, { x: from, y: topOf(ctx) - 6, width: x.range[1] - from + 8, height: bottomOf(ctx) - topOf(ctx) + 2 });
+    const key = drawKey(ctx, view, below + 22);
+    ctx.grow(paragraph(ctx.svg, "source", view.source, { x: 0, y: key + 22, width: ctx.width, className: "fl-soft" }) - 9);
   },
 
   // What each server has of the confirmed payments: the standby had those that were not lost.
@@ -183,7 +192,7 @@ export const picture = {
     const old = done.filter((payment) => payment[3] === 0).length;
     const has = [old, done.filter((payment) => payment[4] === KEPT).length];
     has.forEach((n, server) => {
-      mark(ctx.svg, "text", `has${server}`, { x: 0, y: rowTop(view, server) + 36, class: "fl-answer" }, say(words.has, { n }));
+      paragraph(ctx.svg, `has${server}`, say(words.has, { n }), { x: 0, y: rowTop(ctx, server) + 36, width: x.range[0] - 6, className: "fl-answer" });
     });
     const dead = ctx.revealed && time >= view.events[KILLED];
     const payments = mark(mark(ctx.svg, "g", "run"), "g", "payments");

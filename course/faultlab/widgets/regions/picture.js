@@ -8,7 +8,9 @@ const BEFORE = 12;  // px: a little of the time before the loss
 const MOST = 125;  // %
 const GRIP = 30;
 
-const laneTop = (i) => LANE.top + i * LANE.step;
+// On a phone, the running totals take two lines between a design's name and its chart.
+const totalsHeight = ({ narrow }) => (narrow ? 32 : 0);
+const laneTop = (i, ctx) => LANE.top + i * LANE.step + (i + 1) * totalsHeight(ctx);
 
 // The time bar counts in minutes.
 function timeline(panel) {
@@ -27,7 +29,7 @@ function drawDesign(g, design, ctx, name, top) {
   const y = scale(0, MOST, top + LANE.height, top);
   const step = ctx.view.step;
   const curve = (shares) => shares.map((share, i) => [x(i * step), y(share)]);
-  mark(g, "text", "name", { x: 0, y: top - 10, class: "fl-strong" }, name);
+  mark(g, "text", "name", { x: 0, y: top - 10 - totalsHeight(ctx), class: "fl-strong" }, name);
   axisY(g, "y", y, { x: start - BEFORE, values: [0, 50, 100], format: (n) => ctx.say(words.percent, { n }), grid: end - start + BEFORE });
   mark(g, "rect", "before", { x: start - BEFORE, y: y(100), width: BEFORE, height: y(0) - y(100), class: "fl-regions-answered" });
   const answer = mark(g, "g", "answer", { class: "fl-answer" });
@@ -64,19 +66,19 @@ function drawCapacity(parent, ctx, name, y) {
 }
 
 export const picture = {
-  height: laneTop(1) + LANE.height + 50,
-  left: 110,
+  height: (_width, _view, ctx) => laneTop(1, ctx) + LANE.height + 50,
+  left: (_width, { narrow }) => (narrow ? 56 : 110),
   timeline,
-  cursor: () => [LANE.top, laneTop(1) + LANE.height],
+  cursor: (_view, ctx) => [laneTop(0, ctx), laneTop(1, ctx) + LANE.height],
 
   draw(view, ctx) {
     const { svg, words, width, x } = ctx;
     const [start, end] = x.range;
-    marks(svg, "designs", view.designs, (_design, i) => i, (g, design, i) => drawDesign(g, design, ctx, words.names[i], laneTop(i)));
+    marks(svg, "designs", view.designs, (_design, i) => i, (g, design, i) => drawDesign(g, design, ctx, words.names[i], laneTop(i, ctx)));
     const looks = [["fl-regions-answered", words.answered], ["fl-regions-missed", words.missed, hatch(ctx, "missed")],
       ["fl-regions-key-reached", words.reached], ["fl-regions-key-capacity", words.capacity]];
-    legend(svg, "legend", looks, { y: laneTop(1) + LANE.height + 10, width });
-    view.designs.forEach((_design, i) => cover(ctx, { x: start + 1, y: laneTop(i), width: end - start - 2, height: LANE.height - 2, key: `cover${i}` }));
+    ctx.grow(legend(svg, "legend", looks, { y: laneTop(1, ctx) + LANE.height + 10, width }));
+    view.designs.forEach((_design, i) => cover(ctx, { x: start + 1, y: laneTop(i, ctx), width: end - start - 2, height: LANE.height - 2, key: `cover${i}` }));
   },
 
   tick(view, ctx) {
@@ -85,7 +87,9 @@ export const picture = {
     marks(svg, "now", view.designs, (_design, i) => i, (g, { served }, i) => {
       const missed = served.slice(0, at).reduce((sum, share) => sum + (1 - share / 100) * view.step, 0);
       const text = ctx.say(words.now, { share: ctx.number(served[at]), n: ctx.number(missed, 1, true) });
-      mark(g, "text", "text", { x: ctx.x.range[1], y: laneTop(i) - 10, "text-anchor": "end", class: "fl-answer" }, text);
+      const [x, y, anchor] = ctx.narrow ? [0, laneTop(i, ctx) - 25, "start"] : [ctx.x.range[1], laneTop(i, ctx) - 10, "end"];
+      marks(g, "lines", ctx.narrow ? text.replace(", ", ",\n").split("\n") : [text], (_line, n) => n, (row, part, n) =>
+        mark(row, "text", "line", { x, y: y + 16 * n, "text-anchor": anchor, class: "fl-halo fl-answer" }, part));
     });
   },
 };

@@ -1,11 +1,13 @@
 // Three logs as steps; below them how far replica C is behind, and the pages that a reader sees.
 
-import { cover, draggable, draggableStretch, grip, hatch, inLines, line, mark, marks, round, scale, SHAPES, widthOf } from "../kit/drawing.js";
+import { clamp, cover, draggable, draggableStretch, grip, hatch, inLines, line, mark, marks, paragraph, round, scale, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
 
 const LOGS = { top: 34, bottom: 226 };
 const LAG = { top: 246, bottom: 296 };
 const PAGES = { top: 312, height: 50, bottom: 400 };
 const RIGHT = 34;
+const CAPTION = 22;  // on a phone, a line above the pages says what's on them
+const KEY_TOP = PAGES.bottom + CAPTION + 18;  // and the key goes below them
 const SERVERS = ["A", "B", "C"];
 
 const lengthAt = (log, t) => log.findLast(([at]) => at <= t + 1e-9)?.[1] ?? 0;
@@ -64,7 +66,9 @@ function drawLoss(view, ctx, y) {
   // Left of the steps there is always room.
   const top = view.lost.at(-1) ?? 1;
   const text = view.lost.length ? `⚠ ${ctx.say(ctx.words.lost, { n: view.lost.length })}` : "";
-  mark(answer, "text", "lost", { x: ctx.x(view.writes[top - 1][0]) - 12, y: y(top) + 4, "text-anchor": "end", class: "fl-strong fl-wrong fl-halo" }, text);
+  const className = "fl-strong fl-wrong fl-halo";
+  mark(answer, "text", "lost", { x: ctx.x(view.writes[top - 1][0]) - 12, y: y(top) + 4, "text-anchor": "end", class: className }, ctx.narrow ? "" : text);
+  paragraph(answer, "lost-narrow", ctx.narrow ? text : "", { x: 0, y: LOGS.top + 16, width: ctx.width / 2, className });
 }
 
 function drawWay(view, ctx, y) {
@@ -95,31 +99,38 @@ function drawLag(view, ctx) {
 
 function drawPages(view, ctx, y) {
   const { svg, x, words } = ctx;
-  const wide = Math.min(74, x(1.5) - x(0) - 4);
+  // On a phone, the cards share the whole width, and their threads bend to reach them.
+  const pitch = ctx.narrow ? ctx.width / view.pages.length : x(1.5) - x(0);
+  const middleOf = (i) => round(ctx.narrow ? (i + 0.5) * pitch : x(view.pages[i].at_s));
+  const wide = Math.min(74, pitch - (ctx.narrow ? 2 : 4));
+  const top = PAGES.top + (ctx.narrow ? CAPTION : 0);
   const group = mark(svg, "g", "pages", { class: "fl-answer" });
-  marks(group, "all", view.pages, (page) => page.at_s, (g, page) => {
-    const at = round(x(page.at_s));
+  marks(group, "all", view.pages, (page) => page.at_s, (g, page, i) => {
+    const [read, at] = [round(x(page.at_s)), middleOf(i)];
     const left = at - wide / 2;
     const look = page.broken ? "fl-replication-bad" : "";
-    mark(g, "path", "thread", { d: `M${at} ${round(y(page.length))}V${PAGES.top}`, class: "fl-replication-thread" });
-    mark(g, "circle", "dot", { cx: at, cy: round(y(page.length)), r: 4, class: `fl-replication-dot ${look}` });
-    mark(g, "rect", "card", { x: left, y: PAGES.top, width: wide, height: PAGES.height, rx: 5, class: `fl-replication-card ${look}` });
-    mark(g, "text", "server", { x: at, y: PAGES.top + 14, "text-anchor": "middle", class: "fl-soft" }, page.server);
-    mark(g, "text", "name", { x: at, y: PAGES.top + 29, "text-anchor": "middle", class: "fl-strong" }, page.name);
-    mark(g, "text", "likes", { x: at, y: PAGES.top + 44, "text-anchor": "middle" }, `♥ ${page.likes}`);
+    mark(g, "path", "thread", { d: `M${read} ${round(y(page.length))}V${top - 14}L${at} ${top}`, class: "fl-replication-thread" });
+    mark(g, "circle", "dot", { cx: read, cy: round(y(page.length)), r: 4, class: `fl-replication-dot ${look}` });
+    mark(g, "rect", "card", { x: left, y: top, width: wide, height: PAGES.height, rx: 5, class: `fl-replication-card ${look}` });
+    mark(g, "text", "server", { x: at, y: top + 14, "text-anchor": "middle", class: "fl-soft" }, page.server);
+    mark(g, "text", "name", { x: at, y: top + 29, "text-anchor": "middle", class: "fl-strong" }, page.name);
+    mark(g, "text", "likes", { x: at, y: top + 44, "text-anchor": "middle" }, `♥ ${page.likes}`);
   });
   // Pages in a row that break the same promise share its words, which may reach under half of the next page.
   const rows = [];
-  for (const [i, { broken, at_s }] of view.pages.entries()) {
-    if (broken && broken === view.pages[i - 1]?.broken) rows.at(-1).to = at_s;
-    else if (broken) rows.push({ broken, from: at_s, to: at_s });
+  for (const [i, { broken }] of view.pages.entries()) {
+    if (broken && broken === view.pages[i - 1]?.broken) rows.at(-1).to = middleOf(i);
+    else if (broken) rows.push({ broken, from: middleOf(i), to: middleOf(i) });
   }
   marks(group, "told", rows, (row) => row.from, (g, { broken, from, to }) => {
-    const lines = inLines(`⚠ ${words.broken[broken]}`, x(to) - x(from) + 1.9 * wide);
+    const lines = inLines(`⚠ ${words.broken[broken]}`, to - from + 1.9 * wide);
+    const half = Math.max(...lines.map((text) => widthOf(text))) / 2;
     marks(g, "lines", lines, (_text, i) => i, (one, text, i) => mark(one, "text", "line", {
-      x: round(x((from + to) / 2)), y: PAGES.top + PAGES.height + 15 + 14 * i, "text-anchor": "middle", class: "fl-wrong",
+      x: round(clamp((from + to) / 2, half, ctx.width - half)), y: top + PAGES.height + 15 + 14 * i, "text-anchor": "middle", class: "fl-wrong",
     }, text));
   });
+  const caption = [words.answered, words.pages, words.shows].join(" · ");
+  mark(group, "text", "caption", { x: 0, y: PAGES.top + 2, class: "fl-soft fl-halo" }, ctx.narrow ? caption : "");
 }
 
 // Names stand at the rows and carry the value at the cursor; in the picture the gap itself is drawn.
@@ -128,7 +139,8 @@ function drawNow(view, ctx) {
   const y = levels(view);
   const lengths = SERVERS.map((name) => lengthAt(view.logs[name], time));
   marks(svg, "names", SERVERS, (name) => name, (g, name, i) => {
-    const top = LOGS.top + 8 + i * 50;
+    const top = ctx.narrow ? KEY_TOP : LOGS.top + 8 + i * 50;
+    setAttributes(g, { transform: `translate(${ctx.narrow ? round((i * ctx.width) / 3) : 0})` });
     mark(g, "line", "look", { x1: 0, x2: 14, y1: top - 4, y2: top - 4, class: `fl-replication-log fl-replication-${name}` });
     mark(g, "text", "name", { x: 20, y: top, class: "fl-strong" }, i ? name : `${name}, ${words.primary}`);
     const lacks = lengths[0] - lengths[i];
@@ -143,34 +155,38 @@ function drawNow(view, ctx) {
     ["fl-replication-lag", words.lag, ctx.number(lag, 1, true), LAG.top + 14],
     ["fl-replication-log fl-replication-age", words.age, ctx.number(seconds(view.age), 1, true), LAG.top + 32],
   ];
-  marks(svg, "told", told, ([look]) => look, (g, [look, text, n, top]) => {
+  marks(svg, "told", told, ([look]) => look, (g, [look, text, n, beside], i) => {
+    const top = ctx.narrow ? KEY_TOP + 52 + 18 * i : beside;
     mark(g, "path", "look", { d: look.includes("log") ? `M0 ${top - 4}h14` : SHAPES.box(7, top - 4, 5), class: look });
     const [name, value] = text.split("{n}");
     mark(g, "text", "name", { x: 20, y: top, class: "fl-soft" }, name);
     mark(g, "text", "now", { x: 20 + widthOf(name), y: top, class: "fl-strong fl-answer" }, `${n}${value}`);
   });
-  mark(svg, "text", "pages-name", { x: 0, y: PAGES.top + 29, class: "fl-strong" }, words.pages);
-  mark(svg, "text", "pages-who", { x: 0, y: PAGES.top + 14, class: "fl-soft" }, words.answered);
-  mark(svg, "text", "pages-what", { x: 0, y: PAGES.top + 44, class: "fl-soft" }, words.shows);
+  const rows = mark(svg, "g", "page-rows", { display: ctx.narrow ? "none" : null });
+  mark(rows, "text", "pages-name", { x: 0, y: PAGES.top + 29, class: "fl-strong" }, words.pages);
+  mark(rows, "text", "pages-who", { x: 0, y: PAGES.top + 14, class: "fl-soft" }, words.answered);
+  mark(rows, "text", "pages-what", { x: 0, y: PAGES.top + 44, class: "fl-soft" }, words.shows);
   const gap = lengths[0] > lengths[2] ? `M${round(x(time))} ${round(y(lengths[0]))}V${round(y(lengths[2]))}H${round(x(Math.max(0, time - lag)))}` : "";
   mark(svg, "path", "gap", { d: gap, class: "fl-replication-gap fl-answer" });
 }
 
-// Beside the grips of the stretch, on the side that has room.
+// Beside the grips of the stretch, on the side that has room; on a phone, above them.
 function drawStuckWord(ctx) {
   const { x, words, params } = ctx;
   const text = `${words.stuck[params.stuck]}: ${ctx.say(words.seconds, { n: ctx.number(params.stuck_s, 1) })}`;
   const from = x(params.stuck_from_s) - 24;
-  const before = from - widthOf(text) > x.range[0];
-  const at = before ? from : x(Math.min(params.stuck_from_s + params.stuck_s, x.domain[1])) + 24;
-  mark(ctx.svg, "text", "stuck-word", { x: round(at), y: LOGS.top - 10, "text-anchor": before ? "end" : "start", class: "fl-soft" }, text);
+  const to = x(Math.min(params.stuck_from_s + params.stuck_s, x.domain[1])) + 24;
+  const half = widthOf(text) / 2;
+  const beside = from - 2 * half > x.range[0] ? from - half : to + half;
+  const at = ctx.narrow ? clamp((from + to) / 2, half, ctx.width - half) : beside;
+  mark(ctx.svg, "text", "stuck-word", { x: round(at), y: ctx.narrow ? 11 : LOGS.top - 10, "text-anchor": "middle", class: "fl-soft" }, text);
 }
 
 const levels = (view) => scale(0, Math.max(11, view.writes.length), LOGS.bottom, LOGS.top);
 
 export const picture = {
-  height: PAGES.bottom,
-  left: 144,
+  height: (_width, _view, { narrow }) => (narrow ? KEY_TOP + 96 : PAGES.bottom),
+  left: (_width, { narrow }) => (narrow ? 8 : 144),
   right: RIGHT,
   cursor: () => [LOGS.top - 8, PAGES.top],
 
@@ -185,10 +201,10 @@ export const picture = {
     drawWay(view, ctx, y);
     drawStuckWord(ctx);
     draggableStretch(ctx, "stuck-ends", {
-      from: "stuck_from_s", length: "stuck_s", y: LOGS.top - 14, height: 20, labels: [words.stuck_from, words.stuck_to],
+      from: "stuck_from_s", length: "stuck_s", y: LOGS.top - (ctx.narrow ? 8 : 14), height: 20, labels: [words.stuck_from, words.stuck_to],
       text: (n) => ctx.say(words.seconds, { n: ctx.number(n, 1) }),
     });
-    cover(ctx, { x: start, y: LAG.top, width: end - start, height: PAGES.bottom - LAG.top - 4 });
+    cover(ctx, { x: start, y: LAG.top, width: end - start, height: PAGES.bottom - LAG.top - 4 + (ctx.narrow ? CAPTION : 0) });
   },
 
   tick(view, ctx) { drawNow(view, ctx); },

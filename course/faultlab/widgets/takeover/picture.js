@@ -1,13 +1,15 @@
 // Who believes to lead, in which epoch, and how long each log is; what the controller does; what becomes of each change.
 
-import { arrowHead, cover, draggableStretch, hatch, hideWordsFrom, mark, marks, round, scale, SHAPES, widthOf } from "../kit/drawing.js";
+import { arrowHead, clamp, cover, draggableStretch, hatch, hideWordsFrom, mark, marks, round, scale, SHAPES, widthOf } from "../kit/drawing.js";
 
 const ROW = { top: 30, step: 76, band: 22, log: 40 };
-const CONTROLLER = ROW.top + 3 * ROW.step + 10;
-const FATES = { top: CONTROLLER + 42, step: 18, names: ["acknowledged", "lost", "refused", "unanswered"] };
-const BOTTOM = FATES.top + FATES.names.length * FATES.step;
+const FATES = ["acknowledged", "lost", "refused", "unanswered"];
 
-const rowTop = (i) => ROW.top + i * ROW.step;
+// On a phone, every row has its label above it instead of beside it, starting with the outage's grips.
+const labelHeight = ({ narrow }) => (narrow ? 16 : 0);
+const rowTop = (i, ctx) => ROW.top + i * ROW.step + (i + 2) * labelHeight(ctx);
+const controllerY = (ctx) => rowTop(3, ctx) + (ctx.narrow ? 6 : 18);
+const fateY = (i, ctx) => controllerY(ctx) + 34 + i * 18 + (i + 1.5) * labelHeight(ctx);
 const at = (list, time) => list.findLast(([from]) => from <= time + 1e-9) ?? list[0];
 
 // [from, ...] -> [from, to, ...]
@@ -15,7 +17,7 @@ const stretches = (list, end) => list.map(([from, ...rest], i) => [from, list[i 
 
 function drawServer(g, row, i, ctx) {
   const { x, words } = ctx;
-  const top = rowTop(i);
+  const top = rowTop(i, ctx);
   const end = x.domain[1];
   const most = scale(0, 30, 0, ROW.log);
   marks(g, "log", stretches(row.log, end), ([from]) => from, (one, [from, to, length, epoch]) => mark(one, "rect", "part", {
@@ -39,7 +41,7 @@ function drawServer(g, row, i, ctx) {
 
 function drawController(g, view, ctx) {
   const { x, words } = ctx;
-  const y = CONTROLLER + 8;
+  const y = controllerY(ctx);
   const end = x.domain[1];
   const until = view.away_s ?? end;
   mark(g, "line", "line", { x1: x(0), x2: x(until), y1: y, y2: y, class: "fl-takeover-replica" });
@@ -54,67 +56,73 @@ function drawController(g, view, ctx) {
   marks(g, "leads", view.decisions.filter((one) => one.kind === "lead"), (one) => one.at_s, (one, { at_s, server, epoch }) => {
     const px = round(x(at_s));
     const row = view.rows.findIndex(({ name }) => name === server);
-    mark(one, "line", "arrow", { x1: px, x2: px, y1: y - 5, y2: rowTop(row) + ROW.band + 2, class: "fl-takeover-arrow", "marker-end": arrowHead(ctx, "lead") });
+    mark(one, "line", "arrow", { x1: px, x2: px, y1: y - 5, y2: rowTop(row, ctx) + ROW.band + 2, class: "fl-takeover-arrow", "marker-end": arrowHead(ctx, "lead") });
     const text = ctx.say(seals.some((seal) => seal.epoch === epoch) ? words.sealed : words.lead, { server });
-    const before = px + widthOf(text, 600) > x.range[1];
-    mark(one, "text", "word", { x: px, y: y + 21, "text-anchor": before ? "end" : "start", class: "fl-strong" }, text);
+    const wide = widthOf(text, 600);
+    const before = px + wide > x.range[1];
+    mark(one, "text", "word", { x: before ? Math.max(px, wide) : px, y: y + 21, "text-anchor": before ? "end" : "start", class: "fl-strong" }, text);
   });
 }
 
 // Each change stands in the row of what became of it, as the letter of the server that was asked.
 function drawFates(g, view, ctx) {
   const { x, words, svg } = ctx;
-  FATES.names.forEach((fate, i) => {
-    const y = FATES.top + i * FATES.step;
-    mark(svg, "text", `fate-${fate}`, { x: 0, y: y + 4, class: "fl-soft" }, words.fates[fate]);
-    mark(svg, "text", `count-${fate}`, { x: x.range[0] - 10, y: y + 4, "text-anchor": "end", class: "fl-strong fl-answer" }, view.counts[fate]);
+  FATES.forEach((fate, i) => {
+    const y = fateY(i, ctx);
+    mark(svg, "text", `fate-${fate}`, { x: 0, y: y + 4 - labelHeight(ctx), class: "fl-soft" }, words.fates[fate]);
+    const countEnd = ctx.narrow ? widthOf(words.fates[fate]) + 8 + widthOf(`${view.counts[fate]}`, 600) : x.range[0] - 10;
+    mark(svg, "text", `count-${fate}`, { x: countEnd, y: y + 4 - labelHeight(ctx), "text-anchor": "end", class: "fl-strong fl-answer" }, view.counts[fate]);
     mark(g, "line", `line-${fate}`, { x1: x(0), x2: x.range[1], y1: y, y2: y, class: "fl-grid" });
   });
   marks(g, "changes", view.writes, ([at_s]) => at_s, (one, [at_s, server, fate]) => mark(one, "text", "server", {
-    x: round(x(at_s)), y: FATES.top + FATES.names.indexOf(fate) * FATES.step + 4, "text-anchor": "middle", class: `fl-halo ${fate === "acknowledged" ? "fl-good" : "fl-strong"} ${fate === "lost" ? "fl-wrong" : ""}`,
+    x: round(x(at_s)), y: fateY(FATES.indexOf(fate), ctx) + 4, "text-anchor": "middle", class: `fl-halo ${fate === "acknowledged" ? "fl-good" : "fl-strong"} ${fate === "lost" ? "fl-wrong" : ""}`,
   }, server));
 }
 
 function drawNow(view, ctx) {
   const { svg, words, time } = ctx;
   marks(svg, "names", view.rows, (row) => row.name, (g, row, i) => {
-    const top = rowTop(i);
+    const top = rowTop(i, ctx);
     const [, status, leads, epoch] = at(row.parts, time);
     const state = status === "up" ? ctx.say(leads ? words.leads : words.epoch, { n: epoch }) : words[status];
-    mark(g, "text", "name", { x: 0, y: top + 15, class: "fl-strong fl-takeover-name" }, row.name);
-    mark(g, "text", "state", { x: 18, y: top + 15, class: "fl-soft fl-answer" }, state);
-    mark(g, "text", "log", { x: 18, y: top + 42, class: "fl-soft fl-answer" }, ctx.say(words.log, { n: at(row.log, time)[1] }));
+    const y = top + (ctx.narrow ? -7 : 15);
+    mark(g, "text", "name", { x: 0, y, class: "fl-strong fl-takeover-name" }, row.name);
+    mark(g, "text", "state", { x: 18, y, class: "fl-soft fl-halo fl-answer" }, state);
+    const log = ctx.narrow ? { x: ctx.x.range[1], y, "text-anchor": "end" } : { x: 18, y: top + 42, "text-anchor": "start" };
+    mark(g, "text", "log", { ...log, class: "fl-soft fl-halo fl-answer" }, ctx.say(words.log, { n: at(row.log, time)[1] }));
   });
-  mark(svg, "text", "controller", { x: 0, y: CONTROLLER + 12, class: "fl-strong" }, words.controller);
+  mark(svg, "text", "controller", { x: 0, y: controllerY(ctx) + 4 - labelHeight(ctx), class: "fl-strong fl-halo" }, words.controller);
 }
 
-// How long A is silent, beside the grips or between them.
+// How long A is silent, beside the grips or between them; on a phone, above them.
 function drawSilence(ctx) {
   const { svg, x, words, params } = ctx;
   const text = `${words.silent[params.what]}: ${ctx.say(words.seconds, { n: ctx.number(params.silent_s, 1) })}`;
   const [from, to] = [x(params.from_s), x(Math.min(params.from_s + params.silent_s, x.domain[1]))];
-  const inside = to - from > widthOf(text) + 30;
-  mark(svg, "text", "silence", { x: round(inside ? (from + to) / 2 : from - 18), y: 14, "text-anchor": inside ? "middle" : "end" }, text);
+  const half = widthOf(text) / 2;
+  const inside = ctx.narrow || to - from > 2 * half + 30;
+  mark(svg, "text", "silence", { x: round(inside ? clamp((from + to) / 2, half, ctx.width - half) : from - 18), y: ctx.narrow ? 11 : 14, "text-anchor": inside ? "middle" : "end" }, text);
   draggableStretch(ctx, "silence-ends", {
-    from: "from_s", length: "silent_s", y: 12, height: 20, labels: [words.from, words.to], text: (n) => ctx.say(words.seconds, { n: ctx.number(n, 1) }),
+    from: "from_s", length: "silent_s", y: 12 + labelHeight(ctx), height: 20, labels: [words.from, words.to], text: (n) => ctx.say(words.seconds, { n: ctx.number(n, 1) }),
   });
 }
 
 export const picture = {
-  height: BOTTOM,
-  left: 140,
-  cursor: () => [ROW.top - 4, BOTTOM - 6],
+  height: (_width, _view, ctx) => fateY(FATES.length - 1, ctx) + 18,
+  left: (_width, { narrow }) => (narrow ? 8 : 140),
+  cursor: (_view, ctx) => [rowTop(0, ctx) - 4, ctx.height - 6],
 
   draw(view, ctx) {
     const { svg, x, params } = ctx;
     const [from, to] = [x(params.from_s), x(Math.min(params.from_s + params.silent_s, x.domain[1]))];
-    mark(svg, "rect", "silent", { x: from, width: to - from, y: ROW.top - 5, height: ROW.step - 4, class: "fl-takeover-silent" });
+    mark(svg, "rect", "silent", { x: from, width: to - from, y: rowTop(0, ctx) - 5, height: ROW.step - 4, class: "fl-takeover-silent" });
     const run = mark(svg, "g", "run");
     marks(run, "rows", view.rows, (row) => row.name, (g, row, i) => drawServer(g, row, i, ctx));
     drawController(mark(run, "g", "controller"), view, ctx);
     hideWordsFrom(run, from);
     drawFates(mark(svg, "g", "fates", { class: "fl-answer" }), view, ctx);
-    cover(ctx, { x: from, y: ROW.top - 6, width: x.range[1] - from + 8, height: FATES.top - ROW.top - 8 });
+    const top = rowTop(0, ctx) - 6;
+    cover(ctx, { x: from, y: top, width: x.range[1] - from + 8, height: controllerY(ctx) + 20 - top });
     drawSilence(ctx);
   },
 

@@ -9,15 +9,16 @@ const ENVELOPE = { width: 30, height: 20, apart: 6 };
 
 const laneTop = (i) => LANE.top + i * LANE.step;
 const bottomOf = (view) => laneTop(view.workers.length);
-const mailTop = (view) => bottomOf(view) + 46;
 
 function drawWorker(g, view, ctx, name, i) {
   const { words, say, number } = ctx;
   const [from, length] = view.down;
   const times = { from: number(from, 1), to: number(from + length, 1) };
   const y = laneTop(i);
-  mark(g, "text", "name", { x: 0, y: y + 12, class: "fl-strong" }, say(words.worker, { name }));
-  mark(g, "text", "down", { x: 0, y: y + 28, class: "fl-soft" }, i !== MORTAL ? "" : length ? say(words.down, times) : words.up);
+  const [worker, outage] = [say(words.worker, { name }), length ? say(words.down, times) : words.up];
+  // On a phone, a row has just the worker's letter, and the outage is described below the rows.
+  mark(g, "text", "name", { x: 0, y: y + (ctx.narrow ? 18 : 12), class: "fl-strong" }, ctx.narrow ? name : worker);
+  mark(g, "text", "down", { x: 0, y: ctx.narrow ? bottomOf(view) + 6 : y + 28, class: "fl-soft" }, i !== MORTAL ? "" : ctx.narrow ? `${worker} · ${outage}` : outage);
   mark(g, "rect", "ground", { x: ctx.x.range[0], y, width: round(ctx.x.range[1] - ctx.x.range[0]), height: LANE.bar, class: "fl-task_queue-ground" });
 }
 
@@ -51,9 +52,11 @@ function drawDown(view, ctx) {
   mark(svg, "g", "handles", { class: length ? null : "fl-answer" });
 }
 
-function drawEnvelopes(g, x, y, count) {
+function drawEnvelopes(g, x, y, count, room) {
   const all = Array.from({ length: Math.max(1, Math.min(count, 3)) }, (_one, i) => i * ENVELOPE.apart);
-  const { width, height, apart } = ENVELOPE;
+  const { apart } = ENVELOPE;
+  const width = Math.min(ENVELOPE.width, round(room - 2 * apart - 1));
+  const height = round((ENVELOPE.height * width) / ENVELOPE.width);
   const left = x - (width + (all.length - 1) * apart) / 2;
   marks(g, "envelopes", all, (shift) => shift, (one, shift) => {
     const [a, b] = [round(left + shift), round(y + shift / 2)];
@@ -63,6 +66,7 @@ function drawEnvelopes(g, x, y, count) {
 
 export const picture = {
   height: LANE.top + 3 * LANE.step + 46 + 70,
+  left: (_width, { narrow }) => (narrow ? 22 : 100),
   cursor: (view) => [LANE.top - 6, bottomOf(view) - 10],
 
   draw(view, ctx) {
@@ -74,23 +78,26 @@ export const picture = {
     cover(ctx, { x: from, y: LANE.top - 6, width: x.range[1] - from, height: bottomOf(view) - LANE.top - 4 });
     drawDown(view, ctx);
     const looks = Object.entries(words.ends).map(([kind, text]) => [`fl-task_queue-bar fl-task_queue-${kind}`, `${SIGNS[kind]} ${text}`, kind === "died" ? hatch(ctx, "died") : null]);
-    legend(svg, "legend", [...looks, ["fl-task_queue-key-patience", words.patience]], { y: bottomOf(view) - 2, width });
-    mark(svg, "text", "mails", { x: 0, y: mailTop(view) + 16, class: "fl-strong" }, words.mails);
-    mark(svg, "text", "arrived", { x: 0, y: mailTop(view) + 32, class: "fl-soft" }, words.arrived);
+    const below = legend(svg, "legend", [...looks, ["fl-task_queue-key-patience", words.patience]], { y: bottomOf(view) + (ctx.narrow ? 16 : -2), width });
+    const top = ctx.narrow ? below + 32 : bottomOf(view) + 46;
+    const mail = mark(svg, "g", "mail", { transform: `translate(0 ${top})` });
+    mark(mail, "text", "mails", { x: 0, y: ctx.narrow ? -8 : 16, class: "fl-strong" }, words.mails);
+    mark(mail, "text", "arrived", { ...(ctx.narrow ? { x: widthOf(words.mails, 600) + 4, y: -8 } : { x: 0, y: 32 }), class: "fl-soft" }, words.arrived);
+    ctx.grow(top + 70);
   },
 
   // What each customer has got by now.
   tick(view, ctx) {
-    const [left, right] = ctx.x.range;
+    const [left, right] = ctx.narrow ? [0, ctx.width] : ctx.x.range;
     const step = (right - left) / view.mails.length;
     const over = ctx.revealed && ctx.time >= view.rest_s;
-    marks(ctx.svg, "customers", view.mails, (_mails, i) => i, (g, mails, i) => {
+    marks(mark(ctx.svg, "g", "mail"), "customers", view.mails, (_mails, i) => i, (g, mails, i) => {
       const count = ctx.revealed ? mails.filter((at) => at <= ctx.time + 1e-9).length : 0;
-      const [at, y] = [round(left + (i + 0.5) * step), mailTop(view)];
+      const at = round(left + (i + 0.5) * step);
       const wrong = over && count !== 1;
-      drawEnvelopes(g, at, y + 4, count);
-      mark(g, "text", "customer", { x: at, y: y + 50, "text-anchor": "middle", class: "fl-soft" }, ctx.say(ctx.words.customer, { n: i + 1 }));
-      mark(g, "text", "count", { x: at, y: y + 66, "text-anchor": "middle", class: `fl-answer fl-strong ${wrong ? "fl-wrong" : ""}` }, `${wrong ? "⚠ " : ""}${count}`);
+      drawEnvelopes(g, at, 4, count, step);
+      mark(g, "text", "customer", { x: at, y: 50, "text-anchor": "middle", class: "fl-soft" }, ctx.say(ctx.words.customer, { n: i + 1 }));
+      mark(g, "text", "count", { x: at, y: 66, "text-anchor": "middle", class: `fl-answer fl-strong ${wrong ? "fl-wrong" : ""}` }, `${wrong ? "⚠ " : ""}${count}`);
     });
   },
 };
