@@ -3,6 +3,7 @@
 # en, ru         the term as it's written in running text
 # abbreviation   optional
 # chapter        the notebook in course/src that teaches it; the English term must appear there
+# ambiguous      optional: the languages in which the term is also an everyday word, so the site doesn't attach its definition
 # means          a definition of one or two sentences
 # forbidden      optional: misspellings and retired synonyms, as case-insensitive regular expressions that match from the
 #                start of a word. tests/notebooks/test_glossary.py looks for them in notebooks, docs, and UI strings.
@@ -25,6 +26,7 @@
 - en: register
   ru: регистр
   chapter: 3.1-cap
+  ambiguous: [en, ru]
   means:
     en: "The simplest data store: a single value that clients can read or overwrite."
     ru: "Простейшее хранилище: одно значение, которое можно прочитать или перезаписать."
@@ -60,6 +62,7 @@
 - en: availability
   ru: доступность
   chapter: 3.1-cap
+  ambiguous: [en, ru]
   means:
     en: "In CAP, the guarantee that every request to a running node eventually succeeds. In operations, the percentage of requests that succeed in time."
     ru: "В CAP — гарантия, что любой запрос к работающему узлу рано или поздно выполнится. В эксплуатации — доля запросов, выполненных вовремя."
@@ -81,6 +84,7 @@
 - en: latency
   ru: задержка
   chapter: 3.1-cap
+  ambiguous: [en, ru]
   means:
     en: "The time a client spends waiting for a response."
     ru: "Время, которое клиент ждёт ответа."
@@ -123,6 +127,7 @@
 - en: isolation
   ru: изолированность
   chapter: 3.1-cap
+  ambiguous: [en]
   means:
     en: "The degree to which concurrent transactions are protected from each other's effects."
     ru: "Степень, в которой одновременные транзакции защищены друг от друга."
@@ -229,6 +234,7 @@
 - en: timeout
   ru: тайм-аут
   chapter: 3.2-resilience
+  ambiguous: [en, ru]
   means:
     en: "The longest a caller will wait for a call before treating it as failed."
     ru: "Предельное время ожидания, после которого вызов считается неудавшимся."
@@ -251,6 +257,7 @@
 - en: fail fast
   ru: быстрый отказ
   chapter: 3.2-resilience
+  ambiguous: [ru]
   means:
     en: "To return an error immediately instead of waiting on a call that will probably fail."
     ru: "Немедленный возврат ошибки вместо ожидания вызова, который, скорее всего, не удастся."
@@ -265,6 +272,7 @@
 - en: recovery time
   ru: время восстановления предохранителя
   chapter: 3.2-resilience
+  ambiguous: [en, ru]
   means:
     en: "How long an open circuit breaker rejects calls before it allows a probe. Also called a cooldown or reset timeout."
     ru: "Время, в течение которого разомкнутый предохранитель отклоняет вызовы, прежде чем пропустить пробный. Его также называют cooldown или reset timeout."
@@ -286,6 +294,7 @@
 - en: probe
   ru: пробный вызов
   chapter: 3.2-resilience
+  ambiguous: [en, ru]
   means:
     en: "A trial request whose outcome decides whether a half-open circuit breaker closes or reopens."
     ru: "Вызов, от исхода которого зависит, замкнётся полуоткрытый предохранитель или снова разомкнётся."
@@ -293,6 +302,7 @@
 - en: fallback
   ru: fallback
   chapter: 3.2-resilience
+  ambiguous: [en]
   means:
     en: "A degraded response, such as cached data, that's used when a call fails or is rejected."
     ru: "Упрощённый запасной ответ, например данные из кэша, на случай, когда вызов не удался или отклонён."
@@ -379,6 +389,7 @@
 - en: deadline
   ru: дедлайн
   chapter: 3.2-resilience
+  ambiguous: [en]
   means:
     en: "The time by which a whole request, including its retries, must finish."
     ru: "Момент, к которому должен завершиться весь запрос вместе с повторами."
@@ -443,6 +454,7 @@
 - en: full backup
   ru: полная копия
   chapter: 3.3-backup
+  ambiguous: [ru]
   means:
     en: "A backup that contains all the data and depends on no other backup. PostgreSQL calls it a base backup."
     ru: "Резервная копия, в которой есть все данные и которая не зависит от других. В PostgreSQL её называют базовой."
@@ -487,6 +499,7 @@
 - en: timeline
   ru: линия времени
   chapter: 3.3-backup
+  ambiguous: [en, ru]
   means:
     en: "A branch of a PostgreSQL database's history. A new one starts whenever archive recovery ends or a standby is promoted."
     ru: "Ветка истории базы PostgreSQL. Новая начинается после восстановления из архива или повышения резервного сервера."
@@ -515,6 +528,7 @@
 - en: data corruption
   ru: повреждение данных
   chapter: 3.3-backup
+  ambiguous: [en, ru]
   means:
     en: "An unintended change to stored data, caused by faulty hardware or software. It often goes unnoticed until the data is read."
     ru: "Непреднамеренное изменение хранимых данных из-за сбоя оборудования или ошибки в программе. Часто его не замечают, пока данные не прочтут."
@@ -529,6 +543,7 @@
 - en: retention
   ru: срок хранения
   chapter: 3.3-backup
+  ambiguous: [en, ru]
   means:
     en: "How long a backup is kept, which determines how far back you can recover."
     ru: "Время, в течение которого хранят копию. От него зависит, как далеко назад можно вернуться."
@@ -557,6 +572,7 @@
 - en: data loss
   ru: потеря данных
   chapter: 3.3-backup
+  ambiguous: [en, ru]
   means:
     en: "The writes that are missing after a recovery, measured as the span of time they cover."
     ru: "Записи, которых нет после восстановления. Потерю измеряют временем, за которое они были сделаны."
@@ -564,6 +580,7 @@
 - en: downtime
   ru: простой
   chapter: 3.3-backup
+  ambiguous: [en, ru]
   means:
     en: "The time from a failure until clients are served again."
     ru: "Время от отказа до момента, когда клиентов снова обслуживают."
@@ -643,6 +660,7 @@
 - en: snapshot
   ru: снимок
   chapter: 3.3-backup
+  ambiguous: [en, ru]
   means:
     en: "An image of a storage volume at a single instant. It serves as a backup only if it's stored independently of the original."
     ru: "Образ тома на один момент. Резервной копией он служит, только если хранится независимо от оригинала."
@@ -650,6 +668,7 @@
 - en: versioning
   ru: версионирование
   chapter: 3.3-backup
+  ambiguous: [en, ru]
   means:
     en: "An object store feature that keeps an object's old version when it's overwritten or deleted."
     ru: "Режим объектного хранилища, в котором после перезаписи или удаления объекта остаётся его прежняя версия."
@@ -657,6 +676,7 @@
 - en: primary
   ru: ведущий сервер
   chapter: 3.4-disaster-recovery
+  ambiguous: [en, ru]
   means:
     en: "The server that accepts writes and sends them to its standbys."
     ru: "Сервер, который принимает записи и передаёт их резервным."
@@ -671,6 +691,7 @@
 - en: promote
   ru: повысить
   chapter: 3.4-disaster-recovery
+  ambiguous: [en, ru]
   means:
     en: "To turn a standby into a primary, so that it starts accepting writes."
     ru: "Сделать резервный сервер ведущим, чтобы он начал принимать записи."
@@ -728,6 +749,7 @@
 - en: failback
   ru: возврат
   chapter: 3.4-disaster-recovery
+  ambiguous: [ru]
   means:
     en: "Returning service to the original server or region after a failover."
     ru: "Перенос работы обратно на исходный сервер или в исходный регион после переключения."
@@ -801,6 +823,7 @@
 - en: backup and restore
   ru: восстановление из копий
   chapter: 3.4-disaster-recovery
+  ambiguous: [en, ru]
   means:
     en: "A DR strategy that keeps only backups in the second region and rebuilds everything else after a disaster."
     ru: "Стратегия, при которой во втором регионе хранят только резервные копии, а остальное разворачивают после аварии."
@@ -843,6 +866,7 @@
 - en: slack
   ru: запас времени
   chapter: 3.4-disaster-recovery
+  ambiguous: [en, ru]
   means:
     en: "How long a step can overrun without delaying the whole procedure."
     ru: "Время, на которое шаг может затянуться, не задержав всю процедуру."
@@ -857,6 +881,7 @@
 - en: DR drill
   ru: учения
   chapter: 3.4-disaster-recovery
+  ambiguous: [ru]
   means:
     en: "A timed rehearsal of a recovery procedure."
     ru: "Репетиция восстановления с замером времени."
@@ -878,6 +903,7 @@
 - en: leader
   ru: лидер
   chapter: 3.5-consensus
+  ambiguous: [en, ru]
   means:
     en: "The elected node that receives all writes and decides their order."
     ru: "Избранный узел, который принимает все команды и определяет их порядок."
@@ -907,6 +933,7 @@
 - en: term
   ru: терм
   chapter: 3.5-consensus
+  ambiguous: [en, ru]
   means:
     en: "A numbered period in Raft that begins with an election and has at most one leader."
     ru: "Пронумерованный период в Raft. Он начинается с выборов, и лидеров в нём не больше одного."
@@ -914,6 +941,7 @@
 - en: follower
   ru: ведомый
   chapter: 3.5-consensus
+  ambiguous: [en, ru]
   means:
     en: "A Raft node that only responds to the leader and to candidates."
     ru: "Узел Raft, который только отвечает лидеру и кандидатам."
@@ -921,6 +949,7 @@
 - en: candidate
   ru: кандидат
   chapter: 3.5-consensus
+  ambiguous: [en, ru]
   means:
     en: "A Raft node that has started an election and is asking for votes."
     ru: "Узел Raft, который начал выборы и просит голоса."
@@ -984,6 +1013,7 @@
 - en: no-op entry
   ru: пустая запись
   chapter: 3.5-consensus
+  ambiguous: [ru]
   means:
     en: "An empty entry that a new leader appends so that it can commit entries from earlier terms."
     ru: "Запись без команды, которую новый лидер добавляет, чтобы зафиксировать записи прежних термов."
@@ -991,6 +1021,7 @@
 - en: client session
   ru: сессия клиента
   chapter: 3.5-consensus
+  ambiguous: [en, ru]
   means:
     en: "The latest request number and result that a state machine keeps for each client, so that it doesn't execute a retry twice."
     ru: "Последний номер запроса и его результат, которые машина состояний хранит для каждого клиента, чтобы не выполнить повтор дважды."
@@ -1012,6 +1043,7 @@
 - en: safety
   ru: безопасность
   chapter: 3.5-consensus
+  ambiguous: [en, ru]
   means:
     en: "A guarantee that something bad never happens, such as losing a committed entry."
     ru: "Гарантия, что плохое не случится никогда: например, не пропадёт зафиксированная запись."
@@ -1048,6 +1080,7 @@
 - en: learner
   ru: слушатель
   chapter: 3.5-consensus
+  ambiguous: [en, ru]
   means:
     en: "The Paxos role that finds out which value was chosen."
     ru: "Роль в Paxos: узел, который узнаёт, какое значение выбрано."
@@ -1055,6 +1088,7 @@
 - en: ballot
   ru: раунд
   chapter: 3.5-consensus
+  ambiguous: [ru]
   means:
     en: "One uniquely numbered attempt by a Paxos proposer to get a value chosen."
     ru: "Одна попытка добиться выбора значения в Paxos. У каждого раунда уникальный номер."
@@ -1070,6 +1104,7 @@
 - en: lease
   ru: аренда
   chapter: 3.5-consensus
+  ambiguous: [ru]
   means:
     en: "A grant, such as a lock, that expires unless its holder renews it."
     ru: "Право, например блокировка, которое истекает, если владелец его не продлевает."
@@ -1133,6 +1168,7 @@
 - en: writes follow reads
   ru: запись после чтения
   chapter: 3.6-consistency
+  ambiguous: [ru]
   means:
     en: "The guarantee that a write is applied only after the writes its author had already read."
     ru: "Гарантия того, что запись применяется только после тех записей, которые её автор уже прочитал."
@@ -1147,6 +1183,7 @@
 - en: convergence
   ru: сходимость
   chapter: 3.6-consistency
+  ambiguous: [en, ru]
   means:
     en: "The property that all replicas end up with the same data once writes stop."
     ru: "Свойство реплик приходить к одним и тем же данным, когда записи прекращаются."
@@ -1168,6 +1205,7 @@
 - en: concurrent
   ru: параллельные события
   chapter: 3.6-consistency
+  ambiguous: [en, ru]
   means:
     en: "Two events are concurrent if neither happens before the other, however far apart they are in time."
     ru: "Два события параллельны, если ни одно не происходит раньше другого в смысле happens-before, сколько бы времени их ни разделяло."
@@ -1225,6 +1263,7 @@
 - en: siblings
   ru: параллельные версии
   chapter: 3.6-consistency
+  ambiguous: [en]
   means:
     en: "Values from concurrent writes that the database keeps side by side until a client reconciles them."
     ru: "Результаты параллельных записей, которые база хранит рядом, пока клиент их не объединит."
@@ -1267,6 +1306,7 @@
 - en: dot
   ru: точка
   chapter: 3.6-consistency
+  ambiguous: [en, ru]
   means:
     en: "A unique ID for one update, made of a replica name and a sequence number."
     ru: "Уникальный идентификатор одного изменения: имя реплики и порядковый номер."
@@ -1345,6 +1385,7 @@
 - en: controller
   ru: контроллер
   chapter: 3.7-controller-responder
+  ambiguous: [en, ru]
   means:
     en: "The node that orders or assigns the work and notices when other nodes stop responding."
     ru: "Узел, который упорядочивает или раздаёт работу и замечает, кто перестал отвечать."
@@ -1352,6 +1393,7 @@
 - en: responder
   ru: исполнитель
   chapter: 3.7-controller-responder
+  ambiguous: [en, ru]
   means:
     en: "A node that does what the controller asks, such as a replica, a worker, or a backend."
     ru: "Узел, который делает то, что поручил контроллер: реплика, воркер или бэкенд."
@@ -1403,6 +1445,7 @@
 - en: epoch
   ru: эпоха
   chapter: 3.7-controller-responder
+  ambiguous: [en, ru]
   means:
     en: "A number that increases with each failover and belongs to at most one primary, so that servers can reject an old primary's messages."
     ru: "Номер, который растёт с каждым переключением и принадлежит только одному ведущему. По нему серверы отклоняют сообщения прежнего."
@@ -1410,6 +1453,7 @@
 - en: seal
   ru: запечатывание
   chapter: 3.7-controller-responder
+  ambiguous: [en, ru]
   means:
     en: "To make a server report the end of its log and reject all further messages from earlier epochs."
     ru: "Команда, после которой сервер сообщает, докуда дошёл его журнал, и больше не принимает сообщений из прежних эпох."
@@ -1432,6 +1476,7 @@
   ru: подтверждение
   abbreviation: ack
   chapter: 3.7-controller-responder
+  ambiguous: [en, ru]
   means:
     en: "A worker's message telling the queue that it can delete a task."
     ru: "Сообщение воркера о том, что очередь может удалить задачу."
@@ -1489,6 +1534,7 @@
 - en: power of two choices
   ru: лучший из двух
   chapter: 3.7-controller-responder
+  ambiguous: [ru]
   means:
     en: "A load-balancing algorithm that samples two workers at random and picks the less busy one."
     ru: "Алгоритм балансировки, который берёт двух случайных воркеров и выбирает менее занятого."
@@ -1496,6 +1542,7 @@
 - en: sinkholing
   ru: воронка
   chapter: 3.7-controller-responder
+  ambiguous: [ru]
   means:
     en: "A failure mode in which a worker that fails instantly looks idle and attracts extra traffic."
     ru: "Ситуация, когда воркер мгновенно отвечает ошибкой, поэтому выглядит свободным и притягивает трафик."
@@ -1510,6 +1557,7 @@
 - en: shuffle
   ru: перетасовка
   chapter: 3.7-controller-responder
+  ambiguous: [en, ru]
   means:
     en: "The MapReduce step that groups the map tasks' output by key."
     ru: "Шаг MapReduce, на котором результаты задач map группируются по ключам."
@@ -1594,6 +1642,7 @@
 - en: double-entry bookkeeping
   ru: двойная запись
   chapter: capstone-banking
+  ambiguous: [ru]
   means:
     en: "Recording every transfer as a debit to one account and an equal credit to another, so that the total across all accounts never changes."
     ru: "Учёт, при котором каждый перевод записывают как дебет одного счёта и равный ему кредит другого, поэтому сумма по всем счетам не меняется."
@@ -1601,6 +1650,7 @@
 - en: reconciliation
   ru: сверка
   chapter: capstone-banking
+  ambiguous: [en, ru]
   means:
     en: "Comparing your records with an independent source, item by item, and resolving every difference."
     ru: "Построчное сравнение своих записей с независимым источником и разбор каждого расхождения."
@@ -1650,6 +1700,7 @@
 - en: steady state
   ru: устойчивое состояние
   chapter: capstone-banking
+  ambiguous: [en, ru]
   means:
     en: "A system's normal behavior, defined by a metric that customers would notice. A chaos experiment tries to disrupt it."
     ru: "Нормальное поведение системы, описанное метрикой, которая заметна клиентам. Хаос-эксперимент пытается его нарушить."
@@ -1657,6 +1708,7 @@
 - en: node
   ru: узел
   chapter: laboratory
+  ambiguous: [en, ru]
   means:
     en: "One participant in a distributed protocol. In the simulator, it's an object that acts only when one of its handlers is called."
     ru: "Один участник распределённого протокола. В симуляторе это объект, который действует, только когда вызывают его обработчик."
@@ -1664,6 +1716,7 @@
 - en: handler
   ru: обработчик
   chapter: laboratory
+  ambiguous: [en, ru]
   means:
     en: "A method that the simulator calls when something happens to a node. Its messages and disk writes take effect atomically."
     ru: "Метод, который симулятор вызывает, когда с узлом что-то происходит. Его сообщения и записи на диск вступают в силу атомарно."
@@ -1678,6 +1731,7 @@
 - en: trace
   ru: трасса
   chapter: laboratory
+  ambiguous: [en, ru]
   means:
     en: "A complete, ordered record of the events in one run."
     ru: "Полная запись событий одного прогона по порядку."
@@ -1707,6 +1761,7 @@
 - en: sequence number
   ru: порядковый номер
   chapter: laboratory
+  ambiguous: [en, ru]
   means:
     en: "A counter attached to a message so that the receiver can recognize duplicates and outdated messages."
     ru: "Номер в сообщении, по которому получатель распознаёт дубликаты и устаревшие сообщения."
@@ -1721,6 +1776,7 @@
 - en: crash
   ru: падение
   chapter: laboratory
+  ambiguous: [en, ru]
   means:
     en: "A failure in which a node stops and loses everything in memory, but keeps what it wrote to disk."
     ru: "Отказ, при котором узел останавливается и теряет содержимое памяти, но сохраняет записанное на диск."
@@ -1728,6 +1784,7 @@
 - en: property
   ru: свойство
   chapter: laboratory
+  ambiguous: [en, ru]
   means:
     en: "A correctness requirement for a protocol, written as a predicate over the state of its nodes."
     ru: "Требование к корректности протокола, записанное как предикат от состояния его узлов."
@@ -1764,6 +1821,7 @@
 - en: operation
   ru: операция
   chapter: laboratory
+  ambiguous: [en, ru]
   means:
     en: "A client's request and its response, with their start and end times."
     ru: "Запрос клиента и ответ на него вместе с временем начала и конца."
@@ -1771,6 +1829,7 @@
 - en: history
   ru: история
   chapter: laboratory
+  ambiguous: [en, ru]
   means:
     en: "All the operations in a run. It records what the clients observed and nothing about the nodes' internal state."
     ru: "Все операции одного прогона. В ней есть только то, что видели клиенты, и ничего о внутреннем состоянии узлов."

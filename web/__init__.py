@@ -5,7 +5,7 @@
 
 1. `pages` makes a page of each chapter. Its cells are run now, and what they show stands in the page. A panel is
    recorded, so that it plays at once. `page/` has what runs in the page: a worker starts Python, and from then on the
-   panels answer to everything.
+   panels answer to everything. `front` makes the front page, `terms` adds definitions, and `search` builds the index.
 2. `lite` adds JupyterLite: the chapters and the exercises as notebooks, for writing code.
 3. `python` lays the Python that both of them start beside them.
 """

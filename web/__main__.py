@@ -7,7 +7,7 @@ import sys
 from pathlib import Path
 
 from faultlab.authoring.build import LANGUAGES, ROOT
-from web import lite, pages, python
+from web import lite, pages, python, search
 from web.chapters import ChapterError
 from web.tools import SiteError
 
@@ -21,6 +21,7 @@ def main(arguments: list[str] | None = None) -> int:
     wanted = [(name, language) for name in options.only or pages.names() for language in LANGUAGES]
     try:
         pages.write(wanted, options.into)
+        search.build(options.into)
         if not options.pages:
             python.build(options.into)
             lite.build(options.into)

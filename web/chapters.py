@@ -1,6 +1,6 @@
 """A chapter with everything that its cells show.
 
-    run("3.2-resilience", "en").cells[2].outputs       -> [Recorded(...)]
+    run(read("3.2-resilience", "en")).cells[2].outputs       -> [Recorded(...)]
 
 1. The cells run as in a notebook. What a browser would show is kept: the recording of a panel, HTML, SVG, or text.
 2. A panel can only be recorded where it lives, so there is no kernel, and each chapter has a process of its own
@@ -12,6 +12,7 @@
 from __future__ import annotations
 
 import ast
+import json
 import time
 from collections.abc import Iterable, Iterator, Mapping
 from concurrent.futures import ProcessPoolExecutor
@@ -21,7 +22,6 @@ from io import StringIO
 from multiprocessing import get_context
 from typing import Any
 
-import nbformat
 from IPython.core.displayhook import DisplayHook
 from IPython.core.displaypub import DisplayPublisher
 from IPython.core.interactiveshell import InteractiveShell
@@ -58,6 +58,8 @@ class Cell:
     work_s: float = 0.0
     # Whether no cell below uses a name that this one makes.
     apart: bool = False
+    # The ID of the English cell. It's derived from the source, so it survives edits to the rest of the chapter.
+    id: str = ""
 
     @property
     def slow(self) -> bool:
@@ -109,13 +111,19 @@ class Chapter:
 
 def read(name: str, language: str) -> Chapter:
     """A built chapter; nothing has run yet."""
-    notebook = nbformat.read(ROOT / "course" / language / f"{name}.ipynb", as_version=4)
-    return Chapter(name, language, [Cell(cell.cell_type, cell.source, cell.metadata) for cell in notebook.cells])
+    own, english = (
+        json.loads((ROOT / "course" / one / f"{name}.ipynb").read_text("utf-8"))["cells"] for one in (language, "en")
+    )
+    ids = {number: cell["id"] for number, cell in enumerate(english)}
+    cells = [
+        Cell(cell["cell_type"], "".join(cell["source"]), cell["metadata"], id=ids.get(number, ""))
+        for number, cell in enumerate(own)
+    ]
+    return Chapter(name, language, cells)
 
 
-def run(name: str, language: str) -> Chapter:
-    """A chapter whose cells have been run. ChapterError names the first one that failed."""
-    chapter = read(name, language)
+def run(chapter: Chapter) -> Chapter:
+    """The chapter after its cells have run. ChapterError names the first one that failed."""
     without_servers()
     shell = _Shell()
     for number, cell in enumerate(chapter.cells):
@@ -123,7 +131,7 @@ def run(name: str, language: str) -> Chapter:
             cell.outputs, error = shell.run(cell.source)
             cell.work_s = shell.work_s
             if error and "raises-exception" not in cell.metadata.get("tags", ()):
-                raise ChapterError(f"{language}/{name}, cell {number}: {type(error).__name__}: {error}")
+                raise ChapterError(f"{chapter.language}/{chapter.name}, cell {number}: {type(error).__name__}: {error}")
     used: set[str] = set()
     for cell in reversed(chapter.cells):
         if cell.kind == "code" and not cell.figure:
@@ -152,12 +160,12 @@ def names_of(source: str) -> tuple[set[str], set[str]]:
     return made | imported, used - imported
 
 
-def run_all(wanted: Iterable[tuple[str, str]], workers: int | None = None) -> Iterator[Chapter]:
-    """Chapters by name and language, each in a process of its own: what one defines, the next does not see."""
+def run_all(chapters: Iterable[Chapter], workers: int | None = None) -> Iterator[Chapter]:
+    """Run each chapter in its own process, so that none sees what another defines."""
     context = get_context("forkserver")
     context.set_forkserver_preload([__name__])  # imports are paid for once
     with ProcessPoolExecutor(workers, mp_context=context, max_tasks_per_child=1) as pool:
-        yield from pool.map(run, *zip(*wanted, strict=True))
+        yield from pool.map(run, chapters)
 
 
 def without_servers() -> None:

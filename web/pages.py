@@ -8,15 +8,15 @@
 4. Links between chapters lead to pages, links to exercises to notebooks.
 5. Where the text asks for a prediction, the output below it is hidden until the reader wants to see it. Panels have
    questions of their own.
-6. Cells that only make ready are folded. What is not true on a page (`installed-only`) is left out; the course map has
-   the exercises in its place.
+6. Setup cells are folded. Cells tagged `installed-only` are left out, and a link to the exercise takes their place.
+7. Markdown between `<!-- notebook -->` and `<!-- page TEXT -->` is replaced by TEXT, which a notebook doesn't show.
 """
 
 from __future__ import annotations
 
 import re
 import shutil
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from html import escape
 from pathlib import Path
 from typing import NamedTuple
@@ -29,29 +29,29 @@ from pygments.formatters import HtmlFormatter
 from pygments.lexers import PythonLexer
 
 from faultlab.authoring.badge import with_site_links
-from faultlab.authoring.build import CHAPTERS, ROOT
 from faultlab.i18n import _, speaking
 from faultlab.widgets.kit import modules, theme
 from faultlab.widgets.kit.page import HERE as KIT
 from faultlab.widgets.kit.page import THEME, Recording
 from faultlab.widgets.kit.panel import WIDGETS
+from web import front, outline, predictions
 from web.chapters import Cell, Chapter, Output, read, run_all
 from web.layout import OWN, render, standalone_pages, templates
+from web.outline import names
+from web.terms import Marker
 from web.words import words
 
-NOTEBOOK = "../notebooks/index.html?path="
 LINK = re.compile(r'href="([^":]+)\.ipynb(#[^"]*)?"')
 HEADING = re.compile(r"(#+) ")
 SECTION = re.compile(r'<h2 id="([^"]*)">(.*?)<a class="anchor-link"', re.DOTALL)
 ANCHOR = re.compile(r'( id="| href="#)([^"]*)"')
 NUMBER = re.compile(r"&#(\d{3,});")
 MARKS = re.compile(r"<[^>]+>")
-# Text that ends with a question, or whose last paragraph asks for a prediction.
-QUESTION = re.compile(r"\?[*_)]*:?$|\b(?:[Pp]redict|[Пп]редскажите|[Сс]делайте прогноз)\b(?:(?!\n\n).)*$", re.DOTALL)
+NOTEBOOK_TEXT = re.compile(r"<!-- notebook -->.*?<!-- page\b(.*?)-->", re.DOTALL)
+# What may scroll sideways has to be reachable by keyboard.
+SCROLLER = re.compile(r"<(table|pre)(?=>| class=\"lines)")
 # IPython's `Code`: it is what the question is about.
 LISTING = '<div class="highlight">'
-# A row of the course map, up to the hours for the exercise in its last column.
-ROW = re.compile(r'(<tr>\s*<td><a href="([^"]+)\.html">(?:(?!</tr>).)*?<td>)([^<]*)(?=</td>\s*</tr>)', re.DOTALL)
 # What Pygments' own HTML brings along: the page has its colours.
 COLOURS = re.compile(r"<style>pre \{ line-height.*?</style>", re.DOTALL)
 
@@ -63,22 +63,16 @@ class Place(NamedTuple):
     title: str
 
 
-def names() -> list[str]:
-    """All chapters, in the order in which they are read: the index first."""
-    found = sorted(path.stem for path in (ROOT / CHAPTERS).glob("*.md"))
-    first = ["index", "start-here", "laboratory"]
-    last = ["glossary", "reading-list"]
-    return first + [name for name in found if name not in first + last] + last
-
-
 def write(wanted: Iterable[tuple[str, str]], target: Path) -> list[Path]:
     """Write the pages of these chapters (name, language) and all that they load; returns their paths."""
     write_assets(target)
+    chapters = list(run_all(front.with_demo(read(*one)) if one[0] == "index" else read(*one) for one in wanted))
+    asked = {chapter.name: predictions.in_chapter(chapter) for chapter in chapters}
     pages = []
-    for chapter in run_all(wanted):
+    for chapter in chapters:
         path = target / chapter.language / f"{chapter.name}.html"
         path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_text(page(chapter), encoding="utf-8", newline="\n")
+        path.write_text(page(chapter, asked), encoding="utf-8", newline="\n")
         pages.append(path)
     return pages
 
@@ -106,25 +100,28 @@ def copy(source: Path, target: Path) -> None:
     shutil.copyfile(source, target)
 
 
-def page(chapter: Chapter) -> str:
-    """The page of a chapter, as HTML."""
-    with speaking(chapter.language):
-        body = "\n".join(parts(chapter))
-        if chapter.name == "index":
-            body = with_exercises(body, chapter.language)
+def page(chapter: Chapter, asked: Mapping[str, Sequence[str]] | None = None) -> str:
+    """The page of a chapter, as HTML. The front page counts progress against the predictions `asked` in each one."""
+    name, language = chapter.name, chapter.language
+    with speaking(language):
+        html = list(parts(chapter))
+        shared = {"after": neighbour(chapter, 1), "words": words()}
+        if name == "index":
+            demo = html.pop() if chapter.cells[-1].outputs else ""
+            return front.page(language, "\n".join(html), demo, asked or {}, **shared)
+        body = "\n".join(html)
         return render(
             "page.html.j2",
-            chapter.name,
-            chapter.language,
+            name,
+            language,
             body,
             sections=[
                 Place(Markup(f"#{found[1]}"), Markup(MARKS.sub("", found[2]))) for found in SECTION.finditer(body)
             ],
             before=neighbour(chapter, -1),
-            after=neighbour(chapter, 1),
-            exercise=exercise(chapter.name, chapter.language),
-            notebook=f"{NOTEBOOK}course/{chapter.language}/{chapter.name}.ipynb",
-            words=words(),
+            exercises=Markup(exercise_links(chapter)),
+            notebook=f"{outline.NOTEBOOK}course/{language}/{name}.ipynb",
+            **shared,
         )
 
 
@@ -137,37 +134,19 @@ def neighbour(chapter: Chapter, step: int) -> Place | None:
     return Place(f"{order[place]}.html", read(order[place], chapter.language).title)
 
 
-def exercise(name: str, language: str) -> str:
-    """The address of a chapter's exercise, or nothing."""
-    path = f"exercises/{language}/{name}/{name}.ipynb"
-    return NOTEBOOK + path if (ROOT / path).exists() else ""
-
-
-def with_exercises(table: str, language: str) -> str:
-    """The table of the course map: on the site, its last column links to each exercise, as does an exercise's name."""
-
-    def named(code: re.Match[str]) -> str:
-        address = exercise(code[1], language)
-        return f'<a href="{address}">{code[0]}</a>' if address else code[0]
-
-    def linked(row: re.Match[str]) -> str:
-        address = exercise(row[2], language)
-        hours = row[3].replace(" ", "\u00a0")
-        return f'{row[1]}<a href="{address}">{escape(_("Open the exercise"))}</a> ({hours})' if address else row[0]
-
-    return re.sub(r"<code>([\w.-]+)</code>", named, ROW.sub(linked, table))
+def exercise_links(chapter: Chapter) -> str:
+    addresses = {name: outline.exercise_address(name, chapter.language) for name in outline.exercises(chapter.name)}
+    return templates.get_template("exercises.html.j2").render(exercises=addresses) if addresses else ""
 
 
 def parts(chapter: Chapter) -> Iterator[str]:
     """The cells as HTML. What JupyterLab folds is folded here too, up to the next heading of the same level."""
+    terms = Marker(chapter)
     fold = 0
-    listed = chapter.name != "index"
-    asked = False
+    asked = answer_follows = False
     for number, cell in enumerate(chapter.cells):
         if cell.installed_only:
-            if not listed:
-                yield templates.get_template("exercises.html.j2").render()
-            listed = True
+            yield exercise_links(chapter)
             continue
         heading = HEADING.match(cell.source) if cell.kind == "markdown" else None
         level = len(heading[1]) if heading else 0
@@ -176,23 +155,34 @@ def parts(chapter: Chapter) -> Iterator[str]:
             fold = 0
         if cell.folded and not fold:
             title, _newline, rest = cell.source.partition("\n")
-            yield f'<details class="more"><summary>{text(title)}</summary>{text(rest)}'
+            yield f'<details class="more"><summary>{text(title)}</summary>{terms.mark(text(rest), number)}'
             fold = level
         elif cell.kind == "markdown":
-            yield f'<section class="text">{text(cell.source)}</section>'
+            # The paragraph after a prediction states the result, so search skips it (see search.py).
+            classes = "text answer" if answer_follows else "text"
+            yield f'<section class="{classes}">{terms.mark(text(cell.source), number)}</section>'
         else:
             yield code(number, cell, asked)
         if cell.kind == "markdown":
-            asked = bool(QUESTION.search(cell.source.rstrip()))
+            asked, answer_follows = predictions.asks(cell), False
+        else:
+            answer_follows |= asked or predictions.asks(cell)
     if fold:
         yield "</details>"
+    if definitions := terms.definitions():
+        yield definitions
 
 
 def text(source: str) -> str:
     """Markdown as JupyterLab shows it; links to chapters lead to their pages. Letters are letters, not numbers."""
-    html = LINK.sub(r'href="\1.html\2"', markdown2html_mistune(with_site_links(source)))
+    source = NOTEBOOK_TEXT.sub(r"\1", with_site_links(source))
+    html = focusable(LINK.sub(r'href="\1.html\2"', markdown2html_mistune(source)))
     html = ANCHOR.sub(lambda found: f'{found[1]}{escape(unquote(found[2]))}"', html)
     return NUMBER.sub(lambda found: chr(int(found[1])), html)
+
+
+def focusable(html: str) -> str:
+    return SCROLLER.sub(r'<\1 tabindex="0"', html)
 
 
 def code(number: int, cell: Cell, asked: bool = False) -> str:
@@ -207,7 +197,8 @@ def code(number: int, cell: Cell, asked: bool = False) -> str:
         shown = f'<details class="guess"><summary>{escape(prompt)}</summary>{shown}</details>'
     slow = "" if not cell.slow else ' data-slow="apart"' if cell.apart else " data-slow"
     when = " data-figure" if cell.figure else slow
-    return f'<section class="code" data-cell="{number}"{when}>{source}<div class="shown">{shown}</div></section>'
+    content = focusable(f'{source}<div class="shown">{shown}</div>')
+    return f'<section class="code" data-cell="{number}" data-id="{cell.id}"{when}>{content}</section>'
 
 
 def output(one: Output) -> str:

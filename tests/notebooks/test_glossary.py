@@ -37,7 +37,7 @@ def prose(language: str) -> Iterator[tuple[str, str]]:
 def test_every_term_has_both_languages_and_says_what_it_means() -> None:
     for entry in GLOSSARY:
         assert all(entry.get(language) and entry["means"].get(language) for language in build.LANGUAGES), entry
-        assert not set(entry) - {"en", "ru", "abbreviation", "chapter", "forbidden", "means"}, entry
+        assert not set(entry) - {"en", "ru", "abbreviation", "chapter", "ambiguous", "forbidden", "means"}, entry
 
 
 def test_no_term_stands_twice() -> None:

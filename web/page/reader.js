@@ -1,15 +1,20 @@
 // What a page runs. Its panels play at once, from what was recorded; Python is started behind them, and answers for the rest.
 //
 // On a small screen, and where the reader saves data, nobody asked for several megabytes: there a button starts Python.
+// The front page's demo starts it only when the visitor injects a fault.
 
+import { keepBookmark } from "./bookmark.js";
 import { Cell, Kept } from "./cells.js";
+import { playDemo } from "./demo.js";
+import { keepPredictions } from "./predictions.js";
 import { Python } from "./python.js";
 import { fitToPaper, mountRecording } from "./widgets/kit/recorded.js";
 import { mountPanel } from "./widgets/kit/shell.js";
 
 const words = JSON.parse(document.querySelector("#words").textContent);
-const small = matchMedia("(max-width: 679px)").matches || Boolean(navigator.connection?.saveData);
-const chapter = location.pathname.split("/").at(-1).replace(/\.html$/, "");
+const demo = document.querySelector("[data-demo]");
+const small = !demo && (matchMedia("(max-width: 679px)").matches || Boolean(navigator.connection?.saveData));
+const chapter = location.pathname.split("/").at(-1).replace(/\.html$/, "") || "index";
 
 const state = document.createElement("p");
 state.className = "python";
@@ -50,8 +55,8 @@ async function sized() {
 const DONE = ["params", "preset", "asked", "prediction", "revealed", "revealedFor", "answered", "time"];
 
 class PagePanel {
-  constructor(host, cell, name) {
-    Object.assign(this, { host, cell, name, offer: null });
+  constructor(host, cell, index) {
+    Object.assign(this, { host, cell, index, name: `${cell.number}.${index}`, offer: null });
     this.module = import(`./${host.dataset.picture}`);
   }
 
@@ -60,6 +65,7 @@ class PagePanel {
     const { model, close } = await mountRecording(this.host, picture, python.of(this.cell, this.name), small);
     Object.assign(this, { model, close });
     python.models.set(this.name, model);
+    keepPredictions(this.host, `${chapter}/${this.cell.section.dataset.id}.${this.index}`);
     if (!small) return;
     this.offer = button(words.start, () => python.start());
     this.offer.className = "start";
@@ -90,11 +96,13 @@ const panels = [];
 const python = new Python(cells, words, told);
 for (const cell of cells) {
   cell.python = python;
-  cell.section.querySelectorAll(".fl-recording").forEach((host, i) => panels.push(new PagePanel(host, cell, `${cell.number}.${i}`)));
+  cell.section.querySelectorAll(".fl-recording").forEach((host, i) => panels.push(new PagePanel(host, cell, i)));
 }
 for (const panel of panels) await panel.mount();
 fitToPaper();
+if (demo) playDemo(demo.querySelector(".fl-panel").faultlab);
+else if (!["index", "glossary", "reading-list"].includes(chapter)) keepBookmark(chapter);
 // What was changed and run before shows what it showed then.
 const again = () => { for (const cell of cells) if (cell.ranBefore) cell.run(); };
 if (small) sized().catch(() => {});
-else if (cells.length) (globalThis.requestIdleCallback ?? setTimeout)(() => { python.start(); again(); });
+else if (cells.length && !demo) (globalThis.requestIdleCallback ?? setTimeout)(() => { python.start(); again(); });

@@ -16,7 +16,7 @@ import pytest
 from faultlab.authoring import badge
 from faultlab.authoring.badge import launch_url, site_url
 from faultlab.authoring.build import LANGUAGES, ROOT
-from web import lite, pages
+from web import lite, outline, pages
 from web.chapters import Cell, Chapter, Shown, names_of, read
 
 LINK = re.compile(r'<(?:a|link|script)\b[^>]*? (?:href|src)="([^"]+)"')
@@ -41,8 +41,8 @@ def assets(tmp_path_factory):
 def nowhere(site, assets, path, link):
     """Whether a relative link of a page leads to nothing."""
     address, _mark, anchor = unescape(link).partition("#")
-    if address.startswith(pages.NOTEBOOK):
-        return not (ROOT / address.removeprefix(pages.NOTEBOOK)).exists()
+    if address.startswith(outline.NOTEBOOK):
+        return not (ROOT / address.removeprefix(outline.NOTEBOOK)).exists()
     target = path if not address else (assets / path).parent.joinpath(address).resolve().relative_to(assets).as_posix()
     if target not in site:
         return not (assets / target).exists()
@@ -76,7 +76,7 @@ def test_headings_are_in_order_and_each_has_a_name_of_its_own(site):
 def test_the_course_map_leads_to_every_exercise(site, language):
     for exercise in (ROOT / "exercises" / language).iterdir():
         assert (
-            f"{pages.NOTEBOOK}exercises/{language}/{exercise.name}/{exercise.name}.ipynb"
+            f"{outline.NOTEBOOK}exercises/{language}/{exercise.name}/{exercise.name}.ipynb"
             in site[f"{language}/index.html"]
         )
 

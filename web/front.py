@@ -1,0 +1,101 @@
+"""The front page: the course's index, with a live panel on top and its table of chapters turned into a course map."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
+
+from bs4 import BeautifulSoup, Tag
+
+from web import outline
+from web.chapters import Cell, Chapter
+from web.layout import render
+
+# A protocol that no chapter asks about, so it doesn't spoil a prediction.
+DEMO = """\
+import faultlab
+from faultlab.sim import Network, Node, crash, partition, restart
+from faultlab.sim.latency import Uniform
+from faultlab.widgets import world_panel
+
+faultlab.use_language("{language}")
+
+class Writer(Node):
+    def on_start(self, ctx):
+        self.x = 0
+        ctx.set_timer("write", 0.1)
+
+    def on_timer(self, ctx, timer):
+        self.x += 1
+        ctx.broadcast(f"x = {{self.x}}")
+        ctx.set_timer("write", 1)
+
+class Replica(Node):
+    def on_message(self, ctx, sender, message):
+        self.x = int(message.split()[-1])
+        ctx.send(sender, "ok")
+
+faults = [crash("C", 1.9), restart("C", 3.9), partition("A C | B", 4.9, 6.9)]
+world_panel(dict(B=Replica, A=Writer, C=Replica), 9, network=Network(Uniform(0.3, 0.4)), faults=faults)
+"""
+
+
+def with_demo(index: Chapter) -> Chapter:
+    """The index with the panel's code as its last cell."""
+    demo = Cell("code", DEMO.format(language=index.language), {"jupyter": {"source_hidden": True}})
+    return Chapter(index.name, index.language, [*index.cells, demo])
+
+
+def page(language: str, body: str, demo: str, predictions: Mapping[str, Sequence[str]], **values: object) -> str:
+    """The front page, given the index and the panel as HTML. `predictions` has the IDs in each chapter."""
+    soup = BeautifulSoup(body, "html.parser")
+    opening = soup.select("section")[0]
+    title = opening.select("h1")[0].extract()
+    introduction = [paragraph.extract() for paragraph in reversed(opening.select("h2")[0].find_previous_siblings("p"))]
+    heading, table = (opening.select(name)[0].extract() for name in ("h2", "table"))
+    for other in soup.select("table"):
+        label_cells(other)
+    return render(
+        "front.html.j2",
+        "index",
+        language,
+        str(title),
+        demo=demo,
+        start=outline.names()[1],
+        heading=str(heading),
+        chapters=list(rows(table, language, predictions)),
+        notes=str(opening.extract()),
+        introduction="".join(map(str, introduction)),
+        rest=str(soup),
+        **values,
+    )
+
+
+def rows(table: Tag, language: str, predictions: Mapping[str, Sequence[str]]) -> Iterator[dict[str, Any]]:
+    """Each chapter in the index's table, with the facts that its progress is counted from (see progress.js)."""
+    for row in table.select("tbody tr"):
+        title, question, reading_time, exercise_time = (cell.get_text() for cell in row.select("td"))
+        name = str(row.select("a")[0]["href"]).removesuffix(".html")
+        exercises = outline.exercises(name)
+        yield {
+            "name": name,
+            "title": title,
+            "question": question,
+            "time": reading_time,
+            "exercises": [
+                {"name": exercise, "address": outline.exercise_address(exercise, language), "time": time}
+                for exercise, time in zip(
+                    exercises, [*exercise_time.split(" + "), *[""] * len(exercises)], strict=False
+                )
+            ],
+            "predictions": [f"prediction/{name}/{one}" for one in predictions.get(name, ())],
+            "checks": [f"check/{exercise}/{check}" for exercise in exercises for check in outline.checks(exercise)],
+        }
+
+
+def label_cells(table: Tag) -> None:
+    """Give each cell its column's heading, which front.css shows when it stacks the table on a phone."""
+    headings = [heading.get_text() for heading in table.select("th")]
+    for row in table.select("tbody tr"):
+        for heading, cell in zip(headings, row.select("td"), strict=True):
+            cell["data-label"] = heading

@@ -1,0 +1,38 @@
+"""The structure of the course: the order of its chapters, their exercises, and the checks in each exercise."""
+
+from __future__ import annotations
+
+import json
+import re
+
+from faultlab.authoring.build import CHAPTERS, ROOT
+
+NOTEBOOK = "../notebooks/index.html?path="
+CHAPTER_LINK = re.compile(r"\]\(([\w.-]+)\.ipynb[#)]")
+CHECK = re.compile(r'check\("([^"]+)"')
+
+
+def names() -> list[str]:
+    """All chapters in reading order, which is the order in which the index first links to them."""
+    found = sorted(path.stem for path in (ROOT / CHAPTERS).glob("*.md"))
+    linked = CHAPTER_LINK.findall((ROOT / CHAPTERS / "index.md").read_text("utf-8"))
+    return [name for name in dict.fromkeys(["index", *linked, *found]) if name in found]
+
+
+def exercises(chapter: str) -> list[str]:
+    """The exercises whose names start like the chapter's, such as `3.1-` or `capstone-`."""
+    prefix = chapter.partition("-")[0]
+    return sorted(path.name for path in (ROOT / "exercises" / "en").glob(f"{prefix}-*"))
+
+
+def exercise_address(exercise: str, language: str) -> str:
+    return f"{NOTEBOOK}exercises/{language}/{exercise}/{exercise}.ipynb"
+
+
+def checks(exercise: str) -> list[str]:
+    """The IDs that an exercise's graded cells pass to `check()`."""
+    notebook = json.loads((ROOT / "exercises" / "en" / exercise / f"{exercise}.ipynb").read_text("utf-8"))
+    graded = [
+        "".join(cell["source"]) for cell in notebook["cells"] if cell["metadata"].get("nbgrader", {}).get("grade")
+    ]
+    return [found[1] for source in graded if (found := CHECK.match(source))]

@@ -1,0 +1,16 @@
+// Plays the front page's panel in a loop until the visitor touches it. With reduced motion, it shows the whole run instead.
+
+const REPLAY_AFTER_MS = 2500;
+
+export function playDemo(panel) {
+  const { player, timeline, root } = panel;
+  if (panel.ctx.reduced) return timeline.seek(timeline.end);
+  let finished = false;
+  const loop = setInterval(() => {
+    if (finished) player.play();
+    finished = !player.playing;
+  }, REPLAY_AFTER_MS);
+  for (const event of ["click", "input", "keydown"]) root.addEventListener(event, () => clearInterval(loop), { capture: true });
+  timeline.seek(timeline.start);
+  player.play();
+}

@@ -1,0 +1,30 @@
+// Makes a panel remember the reader's predictions. Reset still asks again, and the new answer replaces the old one.
+
+import { recall, remember } from "./progress.js";
+
+// `id` names the panel, and web/predictions.py builds the same IDs to count them.
+export function keepPredictions(host, id) {
+  // The panel in `host` is replaced when Python starts on a phone, so look it up each time.
+  const current = () => host.querySelector(".fl-panel").faultlab;
+  const fact = (preset) => `prediction/${id}/${preset?.name ?? ""}`;
+  // A prediction about settings that the reader changed doesn't apply to the scenario.
+  const isScenario = (panel) => panel.preset !== null || panel.scenarioKey() === JSON.stringify(panel.start);
+
+  function restore() {
+    const panel = current();
+    const prediction = recall(fact(panel.preset));
+    const option = panel.question()?.options.find(({ value }) => String(value) === prediction);
+    if (option && !panel.revealed) panel.reveal(option.value);
+  }
+
+  host.addEventListener("faultlab-reveal", () => {
+    const panel = current();
+    if (panel.prediction !== null && isScenario(panel)) remember(fact(panel.preset), panel.prediction);
+  });
+  host.addEventListener("click", ({ target }) => { if (target.closest("[data-preset]")) restore(); });
+
+  const panel = current();
+  for (const preset of panel.spec.presets) if (recall(fact(preset)) !== null) panel.answered.add(preset.name);
+  panel.head.update();
+  restore();
+}

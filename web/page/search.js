@@ -1,0 +1,75 @@
+// The search dialog. Pagefind and its index for the page's language (web/search.py) load on first use.
+
+const PAGES_MAX = 8;
+const SECTIONS_PER_PAGE = 3;
+
+const dialog = document.querySelector(".search");
+const [input, status, list] = ["input", "[role=status]", "ul"].map((selector) => dialog.querySelector(selector));
+const opener = document.querySelector(".open-search");
+let pagefind;
+
+function load() {
+  pagefind ??= import("../pagefind/pagefind.js").then(async (module) => {
+    await module.options({ baseUrl: new URL("..", import.meta.url).pathname, excerptLength: 22 });
+    return module;
+  });
+  return pagefind;
+}
+
+function open() {
+  if (!dialog.open) dialog.showModal();
+  input.select();
+  load().catch(() => { status.textContent = status.dataset.failed; });
+}
+
+// The sections of a page that match best, by Pagefind's weights, which favor headings.
+function bestSections(page) {
+  const score = (section) => section.weighted_locations.reduce((sum, word) => sum + word.balanced_score, 0);
+  return page.sub_results.toSorted((a, b) => score(b) - score(a)).slice(0, SECTIONS_PER_PAGE);
+}
+
+function result(page, section) {
+  const item = dialog.querySelector("template").content.cloneNode(true);
+  item.querySelector("a").href = section.url;
+  item.querySelector("b").textContent = section.title;
+  item.querySelector("small").textContent = section.title === page.meta.title ? "" : page.meta.title;
+  // Pagefind escapes the excerpt and adds only <mark>.
+  item.querySelector("span").innerHTML = section.excerpt;
+  return item;
+}
+
+async function search() {
+  const query = input.value.trim();
+  try {
+    const found = query ? await (await load()).debouncedSearch(query, {}, 150) : { results: [] };
+    if (found === null) return;
+    const pages = await Promise.all(found.results.slice(0, PAGES_MAX).map((page) => page.data()));
+    if (query !== input.value.trim()) return;
+    list.replaceChildren(...pages.flatMap((page) => bestSections(page).map((section) => result(page, section))));
+    const count = list.children.length;
+    status.textContent = !query ? "" : count ? `${status.dataset.found} ${count}` : status.dataset.none;
+  } catch {
+    list.replaceChildren();
+    status.textContent = status.dataset.failed;
+  }
+}
+
+opener.hidden = false;
+opener.addEventListener("click", open);
+addEventListener("keydown", (event) => {
+  // By position, so that it works on a Russian layout too.
+  if (event.code !== "KeyK" || !(event.ctrlKey || event.metaKey)) return;
+  event.preventDefault();
+  open();
+});
+input.addEventListener("input", search);
+dialog.addEventListener("click", ({ target }) => { if (target === dialog || target.closest("a, button")) dialog.close(); });
+dialog.addEventListener("keydown", (event) => {
+  const stops = [input, ...list.querySelectorAll("a")];
+  const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
+  if (step) stops[stops.indexOf(event.target) + step]?.focus();
+  else if (event.key === "Enter" && event.target === input) stops[1]?.click();
+  else if (event.key === "Escape") dialog.close();  // otherwise the first press only clears the field
+  else return;
+  event.preventDefault();
+});

@@ -1,0 +1,50 @@
+// Shows a glossary term's definition on hover, tap, or keyboard focus. web/terms.py marks the terms.
+
+const MARGIN_PX = 12;
+const HIDE_AFTER_MS = 200;  // long enough to move the pointer onto the definition
+
+let shown = null;
+let hiding;
+
+function hide() {
+  if (shown) shown.hidden = true;
+  shown = null;
+}
+
+function show(term, definition) {
+  clearTimeout(hiding);
+  hide();
+  shown = definition;
+  definition.hidden = false;
+  const word = term.getBoundingClientRect();
+  const { offsetWidth: width, offsetHeight: height } = definition;
+  const left = Math.max(MARGIN_PX, Math.min(word.left, document.documentElement.clientWidth - width - MARGIN_PX));
+  const top = word.bottom + height + MARGIN_PX < innerHeight ? word.bottom + 4 : word.top - height - 4;
+  Object.assign(definition.style, { left: `${left + scrollX}px`, top: `${top + scrollY}px` });
+}
+
+for (const term of document.querySelectorAll(".term")) {
+  const definition = document.getElementById(term.getAttribute("aria-describedby"));
+  // A real button couldn't wrap across lines.
+  term.setAttribute("role", "button");
+  term.tabIndex = 0;
+  // Wait a frame, because focus may scroll the term into view.
+  term.addEventListener("focus", () => requestAnimationFrame(() => { if (term.matches(":focus-visible")) show(term, definition); }));
+  term.addEventListener("blur", () => { if (shown === definition && !definition.matches(":hover")) hide(); });
+  term.addEventListener("click", () => show(term, definition));
+  term.addEventListener("keydown", (event) => {
+    if (event.key !== "Enter" && event.key !== " ") return;
+    event.preventDefault();
+    if (shown === definition) hide();
+    else show(term, definition);
+  });
+  term.addEventListener("pointerenter", ({ pointerType }) => { if (pointerType === "mouse") show(term, definition); });
+  definition.addEventListener("pointerenter", () => clearTimeout(hiding));
+  for (const node of [term, definition]) {
+    node.addEventListener("pointerleave", ({ pointerType }) => {
+      if (pointerType === "mouse") hiding = setTimeout(() => { if (shown === definition) hide(); }, HIDE_AFTER_MS);
+    });
+  }
+}
+addEventListener("pointerdown", ({ target }) => { if (!shown?.contains(target)) hide(); });
+addEventListener("keydown", ({ key }) => { if (key === "Escape") hide(); });

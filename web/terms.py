@@ -1,0 +1,134 @@
+"""Attach the glossary's definitions to terms in a chapter's prose. `page/terms.js` shows them.
+
+A term is marked once per page, and a paragraph gets at most two marks. In the chapter that teaches a term, only a use
+after its introduction is marked, because an earlier definition could give away a prediction. Terms that are also
+everyday words (`ambiguous` in glossary.yml) are never marked.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from dataclasses import dataclass
+from functools import cache
+from html import escape
+
+from bs4 import BeautifulSoup
+
+from faultlab.authoring import glossary
+from faultlab.authoring.build import GLOSSARY, ROOT
+from web.chapters import Chapter
+
+MARKS_PER_PARAGRAPH = 2
+# Bold text is where the prose defines a term itself, and italics are titles and labels.
+SKIPPED = ["a", "code", "pre", "strong", "em", "summary", "table", "h1", "h2", "h3", "h4", "h5", "h6"]
+# The endings of nouns and adjectives. The leading "и" is for nouns like "копия", whose stem comes out as "коп".
+RUSSIAN_ENDING = "(?:и?(?:[ыи](?:й|е|х|ми?)|[ое](?:й|е|го|му?|в|ю)|ая|яя|ую|юю|[ая](?:ми?|х)|ью|[аяуюыиоеьй]))"
+RUSSIAN_WORD = re.compile(f"([а-яё]{{3,}}?){RUSSIAN_ENDING}?", re.IGNORECASE)
+
+
+@dataclass(frozen=True, eq=False)
+class Term:
+    name: str
+    definition: str
+    chapter: str
+    ambiguous: bool
+    pattern: re.Pattern[str]
+    # Every form starts with one of these. Looking for them first is much faster than running every pattern.
+    prefixes: tuple[str, ...]
+
+    def occurs_in(self, lowercase: str, text: str) -> bool:
+        return any(prefix in lowercase for prefix in self.prefixes) and bool(self.pattern.search(text))
+
+
+def stem(word: str) -> str:
+    """A Russian word without its ending. Other words are unchanged."""
+    return found[1] if (found := RUSSIAN_WORD.fullmatch(word)) else word
+
+
+def forms(name: str, language: str) -> str:
+    """A regular expression for a term: with a plural in English, and with any case ending on each word in Russian."""
+
+    def inflected(word: str) -> str:
+        if RUSSIAN_WORD.fullmatch(word):
+            return f"{stem(word)}{RUSSIAN_ENDING}?"
+        return r"\s+" if word == " " else re.escape(word)
+
+    words = "".join(map(inflected, re.split(r"([ -])", name))) + ("(?:e?s)?" if language == "en" else "")
+    return f"(?-i:{words})" if name.isupper() else words
+
+
+@cache
+def terms(language: str) -> list[Term]:
+    """The glossary, longest term first, so that "election timeout" wins over "timeout"."""
+    found = []
+    for entry in glossary.load(ROOT / GLOSSARY):
+        names = [entry[language], *filter(None, [entry.get("abbreviation")])]
+        either = "|".join(forms(name, language) for name in names)
+        pattern = re.compile(rf"(?<![\w-])(?:{either})(?![\w-])", re.IGNORECASE)
+        ambiguous = language in entry.get("ambiguous", ())
+        prefixes = tuple(stem(re.split("[ -]", name)[0]).lower() for name in names)
+        found.append(Term(names[0], entry["means"][language], entry["chapter"], ambiguous, pattern, prefixes))
+    return sorted(found, key=lambda term: -len(term.name))
+
+
+class Marker:
+    """Marks the terms of one page, cell by cell."""
+
+    def __init__(self, chapter: Chapter) -> None:
+        self._terms = [] if chapter.name in ("index", "glossary", "reading-list") else terms(chapter.language)
+        self._marked: list[Term] = []
+        prose = [cell.source if cell.kind == "markdown" else "" for cell in chapter.cells]
+        self._introduced = {term: introduction(term, prose) for term in self._terms if term.chapter == chapter.name}
+
+    def mark(self, html: str, cell: int) -> str:
+        soup = BeautifulSoup(html, "html.parser")
+        lowercase = html.lower()
+        present = [term for term in self._terms if term.occurs_in(lowercase, html)]
+        defined_here = " | ".join(bold.get_text() for bold in soup.select("strong"))
+        wanted = {
+            term
+            for term in present
+            if not term.ambiguous and self._introduced.get(term, -1) < cell and not term.pattern.search(defined_here)
+        }
+        counts: Counter[int] = Counter()
+        for node in soup.find_all(string=True):
+            paragraph = node.find_parent(["p", "li"])
+            if paragraph is None or node.find_parent(SKIPPED):
+                continue
+            text, pieces, end = str(node), [], 0
+            for start, stop, term in matches(text, present):
+                if term in wanted and term not in self._marked and counts[id(paragraph)] < MARKS_PER_PARAGRAPH:
+                    counts[id(paragraph)] += 1
+                    attributes = {"class": "term", "aria-describedby": f"term-{len(self._marked)}"}
+                    pieces += [text[end:start], soup.new_tag("span", attrs=attributes, string=text[start:stop])]
+                    self._marked.append(term)
+                    end = stop
+            if pieces:
+                node.replace_with(*pieces, text[end:])
+        return str(soup)
+
+    def definitions(self) -> str:
+        """The tooltips of the terms that were marked."""
+        return "".join(
+            f'<div class="definition" id="term-{number}" role="tooltip" hidden>'
+            f"<b>{escape(term.name)}</b> {escape(term.definition)}</div>"
+            for number, term in enumerate(self._marked)
+        )
+
+
+def introduction(term: Term, prose: list[str]) -> int:
+    """The first cell that has the term in bold, or failing that, the first after the opening that mentions it."""
+    bold = (number for number, text in enumerate(prose) if any(map(term.pattern.search, text.split("**")[1::2])))
+    mentions = (number for number, text in enumerate(prose) if number and term.pattern.search(text))
+    return next(bold, next(mentions, len(prose)))
+
+
+def matches(text: str, candidates: list[Term]) -> list[tuple[int, int, Term]]:
+    """Where terms occur in `text`, in order. Where two overlap, the earlier candidate wins."""
+    found: list[tuple[int, int, Term]] = []
+    for term in candidates:
+        for match in term.pattern.finditer(text):
+            if all(match.end() <= start or stop <= match.start() for start, stop, _term in found):
+                found.append((*match.span(), term))
+    return sorted(found, key=lambda one: one[0])
