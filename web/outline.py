@@ -9,6 +9,8 @@ from faultlab.authoring.build import CHAPTERS, ROOT
 
 NOTEBOOK = "../notebooks/index.html?path="
 CHAPTER_LINK = re.compile(r"\]\(([\w.-]+)\.ipynb[#)]")
+# This exercise needs PostgreSQL, so none of its checks can pass on the site.
+INSTALLED_ONLY = "capstone-ledger"
 CHECK = re.compile(r'check\("([^"]+)"')
 
 
@@ -31,6 +33,8 @@ def exercise_address(exercise: str, language: str) -> str:
 
 def checks(exercise: str) -> list[str]:
     """The IDs that an exercise's graded cells pass to `check()`."""
+    if exercise == INSTALLED_ONLY:
+        return []
     notebook = json.loads((ROOT / "exercises" / "en" / exercise / f"{exercise}.ipynb").read_text("utf-8"))
     graded = [
         "".join(cell["source"]) for cell in notebook["cells"] if cell["metadata"].get("nbgrader", {}).get("grade")

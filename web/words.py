@@ -24,6 +24,7 @@ def words() -> dict[str, Any]:
         "run": _("Run code"),
         "stop": _("Stop"),
         "back": _("Revert changes"),
+        "unsaved": _("This browser couldn't save your edit. Copy your code before you leave the page."),
         "stopped": _("Stopped."),
         "failed": _("This requires Python, which couldn't start in this browser."),
         "gone": _("This panel was closed. Run its cell again to reopen it."),

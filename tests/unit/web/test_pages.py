@@ -81,6 +81,52 @@ def test_the_course_map_leads_to_every_exercise(site, language):
         )
 
 
+def test_the_course_map_and_next_follow_the_index(site):
+    for language in LANGUAGES:
+        order = ["index"]
+        while following := re.search(r'rel="next" href="(.*?)\.html"', site[f"{language}/{order[-1]}.html"]):
+            assert f'rel="prev" href="{order[-1]}.html"' in site[f"{language}/{following[1]}.html"]
+            order.append(following[1])
+        mapped = re.findall(r'data-chapter="(.*?)"', site[f"{language}/index.html"])
+        assert order == ["index", "start-here", *mapped, "glossary", "reading-list"]
+        assert order[2] == "3.1-cap" and order[order.index("laboratory") + 1] == "3.5-consensus"
+
+
+def test_each_exercise_is_linked_from_the_section_that_describes_it(site):
+    for exercise in (path.name for path in (ROOT / "exercises" / "en").iterdir()):
+        chapter = exercise.replace("ledger", "banking")
+        for language in LANGUAGES:
+            text = site[f"{language}/{chapter}.html"].partition("</main>")[0]
+            assert text.count(outline.exercise_address(exercise, language)) == 1
+
+
+def test_the_course_map_counts_every_check_of_an_exercise(site):
+    checks = re.findall(r'^check\("(.*?)"', (ROOT / "solutions" / "3.1-cap.md").read_text("utf-8"), re.MULTILINE)
+    assert checks and re.findall(r'"check/3.1-cap/(.*?)"', site["ru/index.html"]) == checks
+
+
+def test_every_page_has_a_description_and_the_front_page_says_what_the_course_is(site, assets):
+    pages_ = site | {"root": (assets / "index.html").read_text("utf-8")}
+    found = {path: re.search(r'"og:description" content="(.{40,})"', text)[1] for path, text in pages_.items()}
+    assert found["root"] == found["en/index.html"]
+    assert "Python" in found["root"] and "distributed" in found["root"]
+    assert "Python" in found["ru/index.html"] and found["ru/index.html"] in pages_["root"]
+
+
+@pytest.mark.parametrize(("language", "words"), [("en", "Run the two cells"), ("ru", "Выполните две ячейки")])
+def test_start_here_has_different_instructions_on_a_page_and_in_a_notebook(site, language, words):
+    page, notebook = site[f"{language}/start-here.html"], read("start-here", language).cells[0].source
+    notebook = re.sub("<!--.*?-->", "", notebook, flags=re.DOTALL)
+    assert words in notebook and "Python" not in notebook
+    assert words not in page and "<!--" not in page and "Python" in page.partition("<h1")[2].partition("</section")[0]
+
+
+def test_both_languages_give_a_cell_the_same_id():
+    for name in pages.names():
+        english, russian = ([(cell.kind, cell.id) for cell in read(name, language).cells] for language in LANGUAGES)
+        assert english == russian or name == "glossary"
+
+
 def test_what_is_not_true_on_the_site_stands_in_the_notebook_alone(site):
     left_out = [cell for cell in read("index", "en").cells if cell.installed_only]
     assert any("where_am_i" in cell.source for cell in left_out)

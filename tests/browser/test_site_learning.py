@@ -1,0 +1,119 @@
+"""A learner's way through the site: the front page, search, definitions, and progress that survives a reload."""
+
+from __future__ import annotations
+
+import pytest
+from playwright.sync_api import expect
+
+PATIENCE_MS = 60_000
+PANEL = "document.querySelector('.fl-panel')?.faultlab"
+# At this width, chapters don't start Python.
+PHONE = {"width": 360, "height": 640}
+
+
+@pytest.fixture
+def page(browser):
+    context = browser.new_context(viewport=PHONE, has_touch=True)
+    context.set_default_timeout(PATIENCE_MS)
+    expect.set_options(timeout=PATIENCE_MS)
+    errors = []
+    context.on("weberror", lambda error: errors.append(str(error.error)))
+    yield context.new_page()
+    context.close()
+    assert errors == []
+
+
+def test_the_front_page_plays_on_the_first_screen_and_loads_python_only_for_a_fault(page, site):
+    requests = []
+    page.on("request", lambda request: requests.append(request.url))
+    page.goto(f"{site}/ru/index.html")
+    page.wait_for_function(f"{PANEL}?.player.playing && {PANEL}.timeline.time > 0")
+    assert page.locator(".hero .fl-picture").first.bounding_box()["y"] < PHONE["height"] - 250
+    assert page.locator(".hero .button").get_attribute("href") == "start-here.html"
+    cut_off = "(all) => all.filter((one) => one.scrollWidth > one.clientWidth).length"
+    assert page.locator("html, table, .map li").evaluate_all(cut_off) == 0
+
+    page.emulate_media(reduced_motion="reduce")
+    page.reload()
+    page.wait_for_function(f"{PANEL}?.timeline.time > 0")
+    assert not page.evaluate(f"{PANEL}.player.playing")
+    assert [url for url in requests if "/python/" in url or "/pagefind/" in url or "worker" in url] == []
+    page.get_by_role("button", name="Уронить").tap()
+    page.wait_for_function(f"{PANEL}.view.seq > 0", timeout=3 * PATIENCE_MS)
+    assert not page.evaluate(f"{PANEL}.view.error")
+
+
+def test_progress_survives_a_reload_and_a_change_of_language(page, site):
+    page.goto(f"{site}/en/3.1-cap.html")
+    page.locator(".fl-option").first.click()
+    prediction = page.evaluate(f"{PANEL}.prediction")
+    page.locator("main h2").nth(2).evaluate("(heading) => heading.scrollIntoView()")
+    page.wait_for_function("localStorage['faultlab/progress/last'] === '3.1-cap#3'")
+    page.evaluate("""async () => {
+      const { recordCheck } = await import('../assets/progress.js');
+      for (const id of ['cp_calls', 'cp_reads', 'unknown']) recordCheck('3.1-cap', `cap_register.${id}`, true);
+      recordCheck('3.1-cap', 'cap_register.cp_reads', false);
+    }""")
+
+    page.goto(f"{site}/ru/index.html")
+    row = page.locator('[data-chapter="3.1-cap"]')
+    predictions, checks = row.locator("[data-facts] span").all_inner_texts()
+    assert predictions.startswith("1/") and checks.startswith("1/") and not row.locator(".read").is_visible()
+    counted = row.locator("[data-facts]").first.evaluate("(one) => JSON.parse(one.dataset.facts)")
+    page.get_by_role("link", name="Продолжить").click()
+    expect(page.locator("main h2").nth(2)).to_be_in_viewport()
+    assert prediction is not None and page.evaluate(f"{PANEL}.prediction") == prediction
+
+    # Answering every question reaches the total exactly.
+    stored = page.evaluate("""async () => {
+      for (const { faultlab: panel } of document.querySelectorAll('.fl-panel')) {
+        for (const preset of [null, ...panel.spec.presets]) {
+          if (preset) panel.choosePreset(preset);
+          await null;
+          if (!panel.revealed) panel.reveal(panel.question().options[0].value);
+        }
+      }
+      return Object.keys(localStorage).filter((key) => key.includes('/prediction/'));
+    }""")
+    assert sorted(stored) == sorted(f"faultlab/progress/{fact}" for fact in counted)
+    page.locator(".exercise").first.scroll_into_view_if_needed()
+    page.wait_for_function("localStorage['faultlab/progress/read/3.1-cap']")
+    page.goto(f"{site}/en/index.html")
+    assert row.locator(".read").is_visible()
+    assert page.locator(".hero .button").get_attribute("href").startswith("3.2-resilience.html")
+
+
+def test_search_finds_sections_in_the_pages_language_but_not_answers(page, site):
+    page.emulate_media(reduced_motion="reduce")
+    page.goto(f"{site}/en/index.html")
+    page.keyboard.press("Control+k")
+    results = page.locator(".search li")
+    page.get_by_role("searchbox").fill("bulkhead")
+    expect(results.first.locator("b")).to_contain_text("Bulkhead")
+    # The result of the first prediction in 3.1, the footer, and markup.
+    for query in ('"silently discarded one of the two"', '"Your work Accessibility"', '"<img src=x onerror=alert(1)>"'):
+        page.get_by_role("searchbox").fill("")
+        expect(page.locator(".search p")).to_be_empty()
+        page.get_by_role("searchbox").fill(query)
+        expect(page.locator(".search p")).to_contain_text("No results")
+
+    page.goto(f"{site}/ru/index.html")
+    page.get_by_role("button", name="Поиск").tap()
+    page.get_by_role("searchbox").fill("предохранителями")
+    results.first.wait_for()
+    page.keyboard.press("Enter")
+    page.wait_for_url(f"{site}/ru/3.2-resilience.html#*")
+    expect(page.locator(":target")).to_be_in_viewport()
+
+
+def test_a_definition_opens_by_tap_hover_and_keyboard_even_if_storage_is_blocked(page, site):
+    page.add_init_script("Object.defineProperty(window, 'localStorage', { get() { throw new Error('blocked') } })")
+    page.goto(f"{site}/ru/start-here.html")
+    page.locator(".fl-option").first.click()
+    term, definition = page.locator(".term").first, page.get_by_role("tooltip")
+    for open_it in (term.tap, term.hover, lambda: term.press("Enter")):
+        open_it()
+        expect(definition).to_contain_text("Обёртка вокруг вызовов")
+        expect(definition).to_be_in_viewport(ratio=1)
+        page.keyboard.press("Escape")
+        expect(definition).to_have_count(0)
