@@ -113,11 +113,22 @@ export function texts(panel) {
 
 // ------------------------------------------------------------------------------------------------ a scenario, from the bet on
 
-async function widen(panel, width) {
+// Without waiting for a frame: painting takes longer than all the checks.
+function widen(panel, width) {
   panel.parentElement.style.width = `${width}px`;
-  // The panel notices its width after the layout of a frame, and is drawn anew before the next.
-  await frame();
-  await frame();
+  panel.faultlab.fit();
+}
+
+async function choose(panel, { name }) {
+  const button = panel.querySelector(`[data-preset="${name}"]`);
+  if (button.ariaPressed === "true") return;
+  const { seq } = panel.dataset;
+  button.click();
+  const late = performance.now() + 120000;
+  while (panel.faultlab.link.busy || panel.dataset.seq === seq) {
+    if (panel.matches(".fl-stale") || performance.now() > late) throw new Error(`${name}: ${panel.querySelector(".fl-status").textContent}`);
+    await new Promise((resolve) => { setTimeout(resolve, 5); });
+  }
 }
 
 async function predict(panel, right) {
@@ -150,7 +161,7 @@ function snapshot(panel) {
 // One scenario in all widths: how high the panel is and what is wrong in it, before the bet, and after it in every view, early and
 // late in the run. `readable` is what could be read before the bet, `kept` whether some of the picture came with the answer,
 // `unknown` the scenarios whose names are still to be guessed.
-export async function inspect(panel, { widths, right, snapshots = false }) {
+async function inspect(panel, { widths, right, snapshots }) {
   const shell = panel.faultlab;
   const looks = [];
   const look = (width, when) => looks.push({ width, when, height: Math.round(panel.getBoundingClientRect().height), flaws: flaws(panel), html: snapshots && snapshot(panel) });
@@ -159,7 +170,7 @@ export async function inspect(panel, { widths, right, snapshots = false }) {
   let readable = null;
   let kept = null;
   for (const width of widths) {
-    await widen(panel, width);
+    widen(panel, width);
     if (asks) {
       if (shell.revealed) shell.askAgain();
       shell.redraw();
@@ -184,6 +195,19 @@ export async function inspect(panel, { widths, right, snapshots = false }) {
   const { verdict, answer } = finding.dataset;
   const { asked: question, params } = shell;
   return { looks, readable, kept, unknown, verdict, answer, params, question: asks ? question : null, because: shell.outcome().because ?? "" };
+}
+
+// Inspects every scenario, or the one named `only`, with right and wrong predictions in turn.
+export async function inspectAll(panel, { widths, only = "", snapshots = false }) {
+  const { presets } = panel.faultlab.spec;
+  const found = [];
+  for (const preset of presets.length ? presets : [null]) {
+    if (only && preset?.name !== only) continue;
+    widen(panel, widths[0]);
+    if (preset) await choose(panel, preset);
+    found.push({ name: preset?.name ?? "", ...await inspect(panel, { widths, snapshots, right: found.length % 2 === 0 }) });
+  }
+  return found;
 }
 
 // ------------------------------------------------------------------------------------------------ what a control changes
@@ -211,17 +235,34 @@ const stop = (node) => ({
 });
 
 // All that has to be reached. Of radio buttons it is the chosen one, or the first.
-export function stops(panel) {
-  panel.flReached = new Set();
+function stops(panel) {
   const able = [...panel.querySelectorAll("button, input, select, textarea, [tabindex]")].filter((node) => node.checkVisibility({ visibilityProperty: true }) && hasPlace(node) && !node.disabled && node.tabIndex >= 0);
   const group = (node) => able.filter((other) => other.type === "radio" && other.name === node.name);
   return able.filter((node) => node.type !== "radio" || node === (group(node).find((one) => one.checked) ?? group(node)[0])).map(stop);
 }
 
-// Where the focus is now; null once it has left the panel, or comes round again.
-export function focused(panel) {
-  const node = document.activeElement;
-  if (!panel.contains(node) || node === panel || panel.flReached.has(node)) return null;
-  panel.flReached.add(node);
-  return stop(node);
+// Starts a walk through the panel with the Tab key, and returns the stops that it has to reach. The page records the walk, because
+// asking for the focus after each key would take most of the test's time.
+export function startWalk(panel) {
+  const walk = panel.flWalk = { reached: new Set(), listening: new AbortController() };
+  const options = { capture: true, signal: walk.listening.signal };
+  panel.tabIndex = -1;
+  panel.focus();
+  let over = false;
+  addEventListener("focusin", ({ target }) => {
+    over ||= !panel.contains(target) || target === panel || walk.reached.has(target);
+    if (!over) walk.reached.add(target);
+  }, options);
+  // Beyond the panel, Tab could edit a cell.
+  addEventListener("keydown", (event) => {
+    if (!over) return;
+    event.preventDefault();
+    event.stopPropagation();
+  }, options);
+  return stops(panel);
+}
+
+export function endWalk({ flWalk: walk }) {
+  walk.listening.abort();
+  return [...walk.reached].map(stop);
 }

@@ -19,6 +19,8 @@ SCRIPT = Path(__file__).with_suffix(".js")
 PANELS = [name for name in widgets.__all__ if name.endswith("_panel")]
 # How high one may be, by its width: what a notebook gives it, and half a screen.
 HEIGHTS_MAX = {848: 720, 640: 900}
+# On a phone, a panel may be as tall as it needs.
+WIDTHS = [*HEIGHTS_MAX, 360]
 # What is asked for, and the lines before it, where the defaults are not enough or take long.
 RAFT = """from faultlab.models.raft import Raft
 from faultlab.sim import always, crash, partition, simulate, sometimes
@@ -144,3 +146,18 @@ def flaws(panel) -> list[str]:
     """What should not be seen in a panel: a text that sticks out of its picture or its box, two that overlap, one that
     is too small, a control that is cut off."""
     return in_page(panel, "flaws")
+
+
+def misfits(looks: list[dict]) -> Iterator[tuple[str, str]]:
+    """Where and what is wrong in a scenario: flaws, and a wide panel that's too tall or changes its height."""
+    for look in looks:
+        yield from ((f"{look['width']} px wide, {look['when']}", flaw) for flaw in look["flaws"])
+    for width in HEIGHTS_MAX.keys() & {look["width"] for look in looks}:
+        here = sorted((look for look in looks if look["width"] == width), key=lambda look: look["height"])
+        low, high = here[0], here[-1]
+        where = f"{width} px wide, {high['when']}"
+        if high["height"] > HEIGHTS_MAX[width]:
+            yield where, f"{high['height']} px high"
+        # At 640 px, the result may take one line more than the question did.
+        if high["height"] > low["height"] + (1 if width > 800 else 21):
+            yield where, f"{high['height']} px high, but {low['height']} px in “{low['when']}”"

@@ -2,12 +2,12 @@
 
     make panel NAME=quorum                               the page: its address is printed; links to languages and themes
     make panel NAME=quorum WITH="w=2, r=2"               arguments of the panel's function
-    make panel NAME=quorum PICTURES=build                pictures instead, before and after the bet, and a line for each
-    make panel NAME=quorum PICTURES=build SCENARIO=all   of every scenario, or of one by its name
+    make panel NAME=quorum PICTURES=build                contact sheets of every part, scenario, and view; their flaws
+    make panel NAME=quorum PICTURES=build SCENARIO=name  the same for one scenario
 
 The page talks to the panel as a notebook does, with the same three traits. It is no JupyterLab: its themes have the
-colours of JupyterLab's, and `make test` looks at the panel in the real one. A mistake in the panel is told in the page,
-with its file and line. The line of a picture says how high the panel is, and what does not fit.
+colours of JupyterLab's, and `make test` uses the panel in the real one. A mistake in the panel is told in the page,
+with its file and line.
 """
 
 from __future__ import annotations
@@ -29,14 +29,15 @@ from urllib.parse import parse_qs, urlsplit
 ROOT = Path(__file__).resolve().parents[1]
 sys.path[:0] = [str(ROOT), str(ROOT / "course")]
 
-from tests.panels import HEIGHTS_MAX, PANELS, act_and_wait, call_of, flaws, in_page  # noqa: E402
+from tests.panels import LOOK_MS, PANELS, WIDTHS, call_of, in_page, misfits  # noqa: E402
 
 SOURCES = ROOT / "course" / "faultlab"
 PAGE = Path(__file__).with_suffix(".html")
-# What pictures are taken of: both languages, both themes, both widths.
-LOOKS = [("en", False, 848), ("ru", True, 848), ("ru", False, 640)]
+# Russian has the longer words, so it's drawn at every width.
+LOOKS = [("en", 848), *(("ru", width) for width in WIDTHS)]
+SHEET_PX = 1900
 SHEET_STYLE = """body { display: flex; flex-wrap: wrap; gap: 12px; font-size: 12px; } figure { margin: 0; }
-figure:not(:first-child) :is(.fl-head, .fl-rail) { display: none; } figure .fl-body { min-height: 0 !important; }"""
+figure:not(:first-child) .fl-narrow :is(.fl-head, .fl-rail) { display: none; }"""
 MODULE_BEGINS = re.compile(r"// (\S+\.js)$")
 
 
@@ -48,17 +49,18 @@ def newest() -> str:
 class Workshop:
     """Makes panels, each time from the newest sources, and remembers those that pages show."""
 
-    def __init__(self, name: str, arguments: str = "") -> None:
+    def __init__(self, name: str, arguments: str = "", reloads: bool = False) -> None:
         self.name = name if name.endswith("_panel") else f"{name}_panel"
         self.arguments = arguments
-        self.version = newest()
+        self.reloads = reloads
+        self.version = newest() if reloads else ""
         self.lock = threading.Lock()
         self.panels: dict[str, Any] = {}
 
     def make(self, language: str) -> str:
         """A new panel; the answer is the key under which its page finds it."""
         with self.lock:
-            if newest() != self.version:
+            if self.reloads and newest() != self.version:
                 self.version = newest()
                 for module in [m for m in sys.modules if m.partition(".")[0] == "faultlab"]:
                     del sys.modules[module]
@@ -79,11 +81,11 @@ class Workshop:
             "language": "en",
             "dark": 0,
             "width": 848,
-            "widths": list(HEIGHTS_MAX),
+            "widths": WIDTHS,
             "still": still,
         }
         told |= {name: int(value) if value.isdigit() else value for name, value in query.items()}
-        told["version"] = newest()
+        told["version"] = "" if still else newest()
         try:
             key = self.make(str(told["language"]))
             panel = self.panels[key]
@@ -167,123 +169,93 @@ def chromium() -> str | None:
     return found or None
 
 
-def photograph(workshop: Workshop, folder: Path, scenario: str, looks: list[tuple[str, bool, int]]) -> bool:
-    """Pictures before and after the bet, and a line for each: True if all of them fit."""
-    from playwright.sync_api import sync_playwright
-
-    folder.mkdir(parents=True, exist_ok=True)
-    good = True
-    with served(workshop, still=True) as address, sync_playwright() as playwright:
-        browser = playwright.chromium.launch(executable_path=chromium(), args=["--no-sandbox", "--disable-gpu"])
-        for language, dark, width in looks:
-            page = browser.new_page(viewport={"width": width + 40, "height": 1000})
-            page.goto(f"{address}/?language={language}&dark={int(dark)}&width={width}")
-            page.wait_for_function("() => document.querySelector('.fl-panel') || trouble.textContent", timeout=20_000)
-            panel = page.locator(".fl-panel")
-            if not panel.count():
-                print(f"No panel: {page.locator('#trouble').inner_text().strip()}\n{workshop.lint()}".strip())
-                return False
-            names = panel.evaluate("(p) => p.faultlab.spec.presets.map((preset) => preset.name)")
-            if scenario not in ("", "all", *names):
-                print(f"There is no scenario “{scenario}”. Known: {', '.join(names)}.")
-                return False
-            for name in names if scenario == "all" else [scenario]:
-                button = panel.locator(f'[data-preset="{name}"]')
-                if name and button.get_attribute("aria-pressed") == "false":
-                    button.click()
-                    page.wait_for_timeout(100)
-                    page.wait_for_function("() => !document.querySelector('.fl-panel').faultlab.link.busy")
-                look = f"{workshop.name}-{language}-{'dark' if dark else 'light'}-{width}-{name or 'first'}"
-                good &= take(panel, folder / f"{look}-asked.png", width)
-                if panel.locator('[data-action="show"]').is_visible():
-                    panel.locator('[data-action="show"]').click()
-                    good &= take(panel, folder / f"{look}-answered.png", width)
-            page.close()
-        browser.close()
-    return good
+class PanelError(Exception):
+    """A panel didn't open, or its script raised an error."""
 
 
-def take(panel: Any, path: Path, width: int) -> bool:
-    """A picture, and its line: True if the panel fits."""
-    panel.screenshot(path=path)
-    height = round(panel.bounding_box()["height"])
-    wrong = [*flaws(panel), *panel.page.locator("#trouble").inner_text().splitlines()]
-    if height > HEIGHTS_MAX[width]:
-        wrong.append(f"higher than {HEIGHTS_MAX[width]} px")
-    print(f"{path.stem}: {height} px {'; '.join(wrong)}".strip(), flush=True)
-    return not wrong
-
-
-def contact_sheets(name: str, arguments: str, folder: Path, scenario: str, language: str, width: int) -> bool:
-    """Draw every part, scenario, and view side by side, and print their flaws. Return True if there are none."""
-    from playwright.sync_api import sync_playwright
-
-    folder.mkdir(parents=True, exist_ok=True)
-    workshop = Workshop(name, arguments)
-    cards, found = {}, {}
-    with served(workshop, still=True) as address, sync_playwright() as playwright:
-        browser = playwright.chromium.launch(executable_path=chromium(), args=["--no-sandbox", "--disable-gpu"])
-        page = browser.new_page(viewport={"width": 1900, "height": 600})
-        parts = [""]
+def inspected(page: Any, workshop: Workshop, language: str, **options: Any) -> Iterator[tuple[str, dict, list[dict]]]:
+    """Yield the name, spec, and `inspectAll` result of the whole panel and each of its parts. Russian is dark."""
+    arguments, parts = workshop.arguments, [""]
+    with served(workshop, still=True) as address:
         for part in parts:
             workshop.arguments = ", ".join(filter(None, (arguments, part and f"part={part!r}")))
-            page.goto(f"{address}/?language={language}&dark={int(language == 'ru')}&width={width}")
-            page.wait_for_function("() => document.querySelector('.fl-panel') || trouble.textContent")
+            page.goto(f"{address}/?language={language}&dark={int(language == 'ru')}&width={options['widths'][0]}")
+            page.wait_for_function("() => document.querySelector('.fl-panel') || trouble.textContent", polling=LOOK_MS)
             panel = page.locator(".fl-panel")
-            if trouble := page.locator("#trouble").inner_text():
-                print(trouble, workshop.lint())
-                return False
+            scenarios = in_page(panel, "inspectAll", options) if panel.count() else []
+            if trouble := page.evaluate("async () => { await Promise.all(reports); return trouble.textContent; }"):
+                raise PanelError(trouble.strip())
             spec = panel.evaluate("(p) => p.faultlab.spec")
             parts += [] if part or "part=" in arguments else spec["parts"]
-            for preset in [one["name"] for one in spec["presets"]] or [""]:
-                if scenario not in ("", "all", preset):
-                    continue
-                button = panel.locator(f'[data-preset="{preset}"]')
-                if preset and button.get_attribute("aria-pressed") == "false":
-                    act_and_wait(panel, button.click)
-                for look in in_page(panel, "inspect", {"widths": [width], "right": True, "snapshots": True})["looks"]:
-                    where = f"{part} {preset} {look['when']}".strip()
-                    for flaw in look["flaws"] + page.locator("#trouble").inner_text().splitlines():
-                        found.setdefault(flaw, []).append(where)
-                    if not re.match(r"words|.* at 0.4", look["when"]) and (look["when"] != "numbers" or len(cards) < 6):
-                        cards[where] = look["html"]
-        for flaw, places in found.items():
-            print(f"{flaw}  [{places[0]}{f' and {len(places) - 1} more' * (len(places) > 1)}]")
-        figures = [f"<figure style='width:{width}px'>{where}{html}</figure>" for where, html in cards.items()]
-        page.add_style_tag(content=SHEET_STYLE)
-        count = 2 * (1900 // (width + 12))
-        for start in range(0, len(figures), count):
-            page.evaluate("(html) => { document.body.innerHTML = html; }", "".join(figures[start : start + count]))
-            path = folder / f"{workshop.name}-{language}-{width}-{start // count + 1}.png"
-            page.screenshot(path=path, full_page=True)
-            print(path)
-        browser.close()
+            yield part, spec, scenarios
+    workshop.arguments = arguments
+
+
+def photograph(page: Any, workshop: Workshop, folder: Path, scenario: str, language: str, width: int) -> bool:
+    """Save contact sheets, and print each flaw once. Return True if there are none."""
+    figures, found, names = [], {}, {}
+    for part, spec, scenarios in inspected(page, workshop, language, widths=[width], only=scenario, snapshots=True):
+        names |= dict.fromkeys(preset["name"] for preset in spec["presets"])
+        for one in scenarios:
+            label = f"{part} {one['name']}".strip()
+            for where, flaw in misfits(one["looks"]):
+                found.setdefault(flaw, []).append(f"{label}, {where}")
+            # The text views look alike in every scenario.
+            skipped = "words|.* at 0.4|numbers" if figures else "words|.* at 0.4"
+            shown = [look for look in one["looks"] if not re.match(skipped, look["when"])]
+            figures += [f"<figure style='width:{width}px'>{label} {k['when']}{k['html']}</figure>" for k in shown]
+    if not figures:
+        raise PanelError(f"There is no scenario “{scenario}”. Known: {', '.join(names)}.")
+    for flaw, places in found.items():
+        print(f"{flaw}  [{places[0]}{f' and {len(places) - 1} more' * (len(places) > 1)}]")
+    page.add_style_tag(content=SHEET_STYLE)
+    count = 2 * max(1, SHEET_PX // (width + 16))
+    for start in range(0, len(figures), count):
+        page.evaluate("(html) => { document.body.innerHTML = html; }", "".join(figures[start : start + count]))
+        path = folder / f"{workshop.name}-{language}-{width}-{start // count + 1}.png"
+        page.screenshot(path=path, full_page=True)
+        print(path, flush=True)
     return not found
+
+
+def photograph_all(workshop: Workshop, folder: Path, scenario: str, looks: list[tuple[str, int]]) -> bool:
+    from playwright.sync_api import sync_playwright
+
+    with sync_playwright() as playwright:
+        browser = playwright.chromium.launch(executable_path=chromium(), args=["--no-sandbox", "--disable-gpu"])
+        page = browser.new_page(viewport={"width": SHEET_PX, "height": 100})
+        page.set_default_timeout(120_000)
+        try:
+            results = [photograph(page, workshop, folder, scenario, *look) for look in looks]
+        except PanelError as error:
+            print(f"{error}\n{workshop.lint()}".strip())
+            return False
+        return all(results)
 
 
 def main() -> int:
     parser = argparse.ArgumentParser(prog="make panel", description=__doc__.split("\n")[0])
     parser.add_argument("name", help="quorum, or quorum_panel")
     parser.add_argument("--with", dest="arguments", default="", help="arguments of the panel's function")
-    parser.add_argument("--pictures", type=Path, help="a folder for pictures")
+    parser.add_argument("--pictures", type=Path, help="a folder for contact sheets")
     parser.add_argument("--scenario", default="", help="the name of a scenario, or all")
     parser.add_argument("--language", choices=("en", "ru"))
     parser.add_argument("--width", type=int)
     parser.add_argument("--sheets", type=Path, help="a folder for contact sheets")
     parser.add_argument("--port", type=int, default=0)
     given = parser.parse_args()
-    workshop = Workshop(given.name, given.arguments)
+    if given.sheets:
+        given.pictures, given.language, given.width = given.sheets, given.language or "ru", given.width or 360
+    workshop = Workshop(given.name, given.arguments, reloads=True)
     if workshop.name not in PANELS:
         known = ", ".join(name.removesuffix("_panel") for name in PANELS)
         print(f"There is no panel “{given.name}”. NAME is one of: {known}.", file=sys.stderr)
         return 2
-    if given.sheets:
-        look = (given.language or "ru", given.width or 360)
-        return 0 if contact_sheets(given.name, given.arguments, given.sheets, given.scenario, *look) else 1
     if given.pictures:
-        looks = [look for look in LOOKS if given.language in (None, look[0]) and given.width in (None, look[2])]
-        looks = looks or [(given.language or "en", False, given.width or 848)]
-        return 0 if photograph(workshop, given.pictures, given.scenario, looks) else 1
+        looks = [look for look in LOOKS if given.language in (None, look[0]) and given.width in (None, look[1])]
+        looks = looks or [(given.language or "ru", given.width)]
+        scenario = "" if given.scenario == "all" else given.scenario
+        return 0 if photograph_all(workshop, given.pictures, scenario, looks) else 1
     with served(workshop, still=False, port=given.port) as address, suppress(KeyboardInterrupt):
         print(f"{address}  (Ctrl+C ends it)", flush=True)
         threading.Event().wait()

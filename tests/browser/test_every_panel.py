@@ -14,19 +14,20 @@ import pytest
 
 from faultlab import widgets
 from tests.panels import (
-    HEIGHTS_MAX,
     PANELS,
+    WIDTHS,
     act_and_wait,
-    drag,
+    flaws,
     in_page,
+    misfits,
     opened,
     operate,
     picture_of,
-    seen,
     shared_scenario,
 )
 from tests.sampling import sampled
 from tests.touched import changed
+from tests.workshop import Workshop, inspected, served
 
 CHANGED = changed()
 
@@ -38,10 +39,12 @@ def is_looked_at(language: str, name: str) -> bool:
 
 
 @pytest.fixture(scope="module")
-def language(request: pytest.FixtureRequest, notebook_page) -> Iterator[str]:
-    """One language in each theme: to change the theme takes longer than to open a panel."""
-    with seen(notebook_page, dark=request.param == "ru"):
-        yield request.param
+def page(browser) -> Iterator[object]:
+    """A page without JupyterLab, where a panel opens and lays out several times faster. It's low, to paint little."""
+    page = browser.new_page(viewport={"width": 900, "height": 100})
+    page.set_default_timeout(120_000)
+    yield page
+    page.close()
 
 
 # ---------------------------------------------------------------- it fits, and keeps its secret
@@ -50,48 +53,17 @@ def language(request: pytest.FixtureRequest, notebook_page) -> Iterator[str]:
 LOOKS = [(language, name) for language in ("en", "ru") for name in PANELS]
 
 
-@pytest.mark.parametrize(("language", "name"), sampled(LOOKS, is_looked_at, "{}-{}".format), indirect=["language"])
-def test_every_scenario_fits_and_keeps_its_secret_until_the_bet(notebook_page, language, name):
-    panel = opened(notebook_page, name, language=language)
-    parts = panel.evaluate("(p) => p.faultlab.spec.parts")
-    problems = list(unfit(panel))
-    for part in parts:
-        panel = opened(notebook_page, name, f"part={part!r}", language=language)
-        problems += [f"{part}: {problem}" for problem in unfit(panel)]
+@pytest.mark.parametrize(("language", "name"), sampled(LOOKS, is_looked_at, "{}-{}".format))
+def test_every_scenario_fits_and_keeps_its_secret_until_the_bet(page, language, name):
+    problems = []
+    for part, spec, scenarios in inspected(page, Workshop(name), language, widths=WIDTHS):
+        asked = [scenario for scenario in scenarios if scenario["question"]]
+        for scenario in scenarios:
+            found = [": ".join(misfit) for misfit in misfits(scenario["looks"])]
+            found += leaks(spec, scenario, asked) if scenario in asked else ()
+            problems += [f"{part} {scenario['name']}, {problem}".strip() for problem in found]
+        assert all(scenario["verdict"] in ("right", "wrong") and scenario["because"] for scenario in asked)
     assert not problems, "\n" + "\n".join(problems)
-    assert not notebook_page.complaints
-
-
-def unfit(panel) -> Iterator[str]:
-    """What is wrong in the scenarios of a panel, each before and after the bet."""
-    spec = panel.evaluate("(p) => p.faultlab.spec")
-    scenarios = []
-    for index, preset in enumerate(spec["presets"] or [None]):
-        if preset:
-            button = panel.locator(f'[data-preset="{preset["name"]}"]')
-            if button.get_attribute("aria-pressed") == "false":
-                act_and_wait(panel, button.click)
-        scenarios.append(in_page(panel, "inspect", {"widths": list(HEIGHTS_MAX), "right": index % 2 == 0}))
-    asked = [scenario for scenario in scenarios if scenario["question"]]
-    for number, scenario in enumerate(scenarios, 1):
-        for problem in (*misfits(scenario["looks"]), *(leaks(spec, scenario, asked) if scenario in asked else ())):
-            yield f"scenario {number}, {problem}"
-    assert all(scenario["verdict"] in ("right", "wrong") and scenario["because"] for scenario in asked)
-
-
-def misfits(looks: list[dict]) -> Iterator[str]:
-    """What is wrong to see in a scenario: flaws; views that are too high, or not as high as before the bet."""
-    for width, height_max in HEIGHTS_MAX.items():
-        here = [look for look in looks if look["width"] == width]
-        for look in here:
-            yield from (f"{width} px wide, {look['when']}: {flaw}" for flaw in look["flaws"])
-        low, *_, high = sorted(here, key=lambda look: look["height"])
-        if high["height"] > height_max:
-            yield f"{width} px wide, {high['when']}: {high['height']} px high"
-        # In a narrow panel the finding may take a line more than the question has left for it.
-        if high["height"] > low["height"] + (1 if width > 800 else 21):
-            heights = [f"{look['when']}: {look['height']} px high" for look in (low, high)]
-            yield f"{width} px wide, {', but '.join(heights)}"
 
 
 def leaks(spec: dict, scenario: dict, scenarios: list[dict]) -> Iterator[str]:
@@ -127,12 +99,15 @@ def tokens(text: str) -> set[str]:
 
 
 @pytest.mark.parametrize("name", PANELS)
-def test_every_control_changes_what_is_drawn_and_a_scenario_goes_out_and_in(notebook_page, name):
+def test_in_a_notebook_the_keyboard_reaches_every_control_and_each_changes_what_is_drawn(notebook_page, name):
     panel = opened(notebook_page, name)
     spec, first = panel.evaluate("(p) => [p.faultlab.spec, p.faultlab.params]")
     asks = panel.locator('[data-action="show"]').is_visible()
     if asks:
+        walk_through(panel)
         panel.locator('[data-action="show"]').click()
+    walk_through(panel)
+    assert not flaws(panel), "with JupyterLab's styles"
     unmoved = {control["name"] for control in spec["controls"] if control.get("drawn") and control["kind"] == "slider"}
     # What has a mark in the picture is moved there, in whatever view it is.
     for tab in panel.locator("[data-view]:visible").all() if unmoved else ():
@@ -177,34 +152,50 @@ def test_every_control_changes_what_is_drawn_and_a_scenario_goes_out_and_in(note
     assert not notebook_page.complaints
 
 
-@pytest.mark.parametrize("name", PANELS)
-def test_the_keyboard_goes_through_a_panel_in_the_order_in_which_it_is_read(notebook_page, name):
-    panel = opened(notebook_page, name)
-    for moment in ("asked", "answered"):
-        if moment == "answered" and panel.locator('[data-action="show"]').is_visible():
-            panel.locator('[data-action="show"]').click()
-        wanted = in_page(panel, "stops")
-        panel.evaluate("(p) => { p.tabIndex = -1; p.focus(); }")
-        reached = []
-        while len(reached) <= len(wanted):
-            panel.page.keyboard.press("Tab")
-            stop = in_page(panel, "focused")
-            if stop is None:
-                break
-            reached.append(stop)
-        missed = {stop["name"] for stop in wanted} ^ {stop["name"] for stop in reached}
-        assert not missed, f"{moment}: {missed}"
-        regions = [stop["region"] for stop in reached]
-        assert regions == sorted(regions), (moment, [stop["name"] for stop in reached])
+def walk_through(panel) -> None:
+    """Check that the Tab key reaches everything, in reading order."""
+    wanted = in_page(panel, "startWalk")
+    for _ in range(len(wanted) + 1):
+        panel.page.keyboard.press("Tab")
+    reached = in_page(panel, "endWalk")
+    assert {stop["name"] for stop in reached} == {stop["name"] for stop in wanted}
+    regions = [stop["region"] for stop in reached]
+    assert regions == sorted(regions), [stop["name"] for stop in reached]
 
 
-def test_in_a_narrow_window_a_panel_is_shown_whole_and_its_marks_follow_the_pointer(notebook_page):
-    panel = opened(notebook_page, "backup_panel")
-    panel.evaluate("(p) => { p.parentElement.style.width = '500px'; }")
-    panel.page.wait_for_function(
-        "(p) => Math.round(p.getBoundingClientRect().width) === 500", arg=panel.element_handle()
-    )
-    mark = panel.locator(".fl-view:not([hidden]) .fl-drag").first
-    before = mark.bounding_box()
-    act_and_wait(panel, lambda: drag(panel, mark, -90))
-    assert abs(mark.bounding_box()["x"] - before["x"] + 90) < 2
+# ---------------------------------------------------------------- on a phone
+
+
+def swipe(page, x: float, y: float, right: float, down: float) -> None:
+    session = page.context.new_cdp_session(page)
+    for step in range(7):
+        point = {"x": x + right * step / 6, "y": y + down * step / 6}
+        session.send(
+            "Input.dispatchTouchEvent", {"type": "touchMove" if step else "touchStart", "touchPoints": [point]}
+        )
+    session.send("Input.dispatchTouchEvent", {"type": "touchEnd", "touchPoints": []})
+
+
+def test_on_a_phone_a_finger_drags_marks_and_time_and_still_scrolls_the_page(browser):
+    with (
+        served(Workshop("cash_machine", "reveal=True"), still=True) as address,
+        browser.new_context(viewport={"width": 376, "height": 740}, has_touch=True) as phone,
+    ):
+        page = phone.new_page()
+        page.goto(f"{address}/?width=360")
+        panel = page.locator(".fl-narrow")
+        mark = panel.locator(".fl-drag").last
+        before = mark.bounding_box()
+        y = before["y"] + before["height"] / 2
+        assert panel.evaluate("(p) => p.querySelector('.fl-main').nextElementSibling.className") == "fl-rail"
+        # Mostly upward, which would scroll the page anywhere else.
+        act_and_wait(panel, lambda: swipe(page, before["x"] + before["width"] / 2, y, -30, -60))
+        assert mark.bounding_box()["x"] == pytest.approx(before["x"] - 30, abs=5)
+        assert page.evaluate("scrollY") == 0
+
+        swipe(page, 300, y + 120, -100, 0)
+        page.wait_for_function("() => document.querySelector('.fl-panel').faultlab.time < 30")
+        time = panel.evaluate("(p) => p.faultlab.time")
+        swipe(page, 300, y + 120, -10, -150)
+        page.wait_for_function("() => scrollY > 0")
+        assert panel.evaluate("(p) => p.faultlab.time") == time

@@ -79,15 +79,20 @@ def test_a_panel_is_made_anew_when_a_source_changes_and_a_mistake_is_told_with_i
 
 
 def test_the_new_panel_fits_in_both_languages_and_themes(clone, tmp_path):
-    told, _ = make_panel(clone, "copies", "--pictures", str(tmp_path), "--scenario", "all").communicate()
-    assert len(told.splitlines()) == len(list(tmp_path.glob("*.png"))) == 12, told
-    assert all(line.endswith(" px") for line in told.splitlines()), told
+    told, _ = make_panel(clone, "copies", "--pictures", str(tmp_path)).communicate()
+    assert sorted(told.splitlines()) == sorted(map(str, tmp_path.glob("*.png")))
+    assert {path.stem[len("copies_panel-") :][:6] for path in tmp_path.glob("*.png")} == {
+        "en-848",
+        "ru-848",
+        "ru-640",
+        "ru-360",
+    }
 
 
 def test_the_arguments_can_name_the_steps_that_the_panel_offers(clone, tmp_path):
-    arguments = ("--with", "steps=[write('A')]", "--pictures", str(tmp_path), "--language", "en", "--width", "848")
+    arguments = ("--with", "steps=[write('A')]", "--pictures", str(tmp_path), "--language", "en", "--scenario", "none")
     told, _ = make_panel(clone, "quorum", *arguments).communicate()
-    assert told.startswith("quorum_panel-en-light-848-first-asked: "), told
+    assert told.startswith("There is no scenario “none”. Known: "), told
 
 
 def test_an_unknown_panel_is_one_line(clone):

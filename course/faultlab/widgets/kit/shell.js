@@ -168,26 +168,24 @@ class FaultlabPanel {
 
   watchWidth() {
     this.width = this.room() || this.width;
-    this.resized = new ResizeObserver(() => {
-      if (!this.fit() || this.ctx.narrow) return;
-      // What has been high stays high: nothing jumps when the rail has less to offer.
-      this.body.style.minHeight = `${this.body.offsetHeight}px`;
-    });
+    this.resized = new ResizeObserver(() => this.fit());
     this.resized.observe(this.body);
   }
 
   room() { return Math.round(this.views.node.clientWidth); }
 
-  // Draw anew if there is more or less room; false if there is none.
+  // Redraws the picture if its room has changed.
   fit() {
     const width = this.room();
-    if (width && width !== this.width) {
+    if (!width) return;
+    if (width !== this.width) {
       this.width = width;
       this.body.style.minHeight = "";
       this.holdHeights(false);
       this.draw();
     }
-    return width > 0;
+    // A wide panel never shrinks, so nothing jumps when the rail has less to offer.
+    if (!this.ctx.narrow) this.body.style.minHeight = `${this.body.offsetHeight}px`;
   }
 
   // In a narrow panel the controls follow the picture, for the keyboard and screen readers too.

@@ -130,6 +130,7 @@ function makeNumbers(panel) {
       ? [html("thead", {}, html("tr", {}, html("td"), ...columns.map((c) => html("th", { scope: "col" }, c))))] : [];
     const rows = numbers.map((row) => html("tr", {}, html("th", { scope: "row" }, row.label, row.note ? html("small", {}, row.note) : null),
       ...row.values.map(() => html("td"))));
+    table.style.setProperty("--fl-columns", columns.length);
     table.replaceChildren(...head, html("tbody", {}, ...rows));
     cells = [...table.querySelectorAll("tbody td")];
   }
