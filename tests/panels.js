@@ -48,10 +48,13 @@ function* inPicture(svg, texts, around) {
 // Anything that a phone would hide: marks and HTML that stick out of the panel, and boxes that clip or scroll sideways.
 function* offScreen(panel, around) {
   const name = (node) => `<${node.localName} class="${node.getAttribute("class") ?? ""}"> ${node.textContent.slice(0, 40)}`;
+  let outside = null;
   for (const node of panel.querySelectorAll(":not(g, text, tspan, title, option, defs *, svg svg, svg svg *, [clip-path], [clip-path] *, .fl-unseen, .fl-target)")) {
     const box = node.getBoundingClientRect();
     if (box.left < around.left - 1 || box.right > around.right + 1) {
-      if (seen(node)) yield `outside: ${name(node)}`;
+      if (!seen(node) || outside?.contains(node)) continue;
+      outside = node;
+      yield `outside: ${name(node)}`;
     } else if (node instanceof HTMLElement && node.scrollWidth > node.clientWidth + 1 && node.clientWidth > 1) {
       if (getComputedStyle(node).overflowX !== "visible" && !node.matches("select, textarea, [data-abridged], [data-abridged] *")) yield `scrolls or clips: ${name(node)}`;
     }
