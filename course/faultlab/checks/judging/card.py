@@ -25,6 +25,7 @@ STATUS_NAMES = {
 }
 # A card is read in one look: with its sentences it stays below 720 px.
 PLAYER_PX = 576
+NARROW_PLAYER_PX = 1040
 LOG_COLUMN_MAX = 60
 _REPRODUCE = N_("To reproduce this, run in a new cell:")
 
@@ -164,10 +165,13 @@ def _played(trace: Trace, at: int | None, where: str, title: str) -> str:
     text = html.escape(trace_text(trace, at))
     # Browsers never display an iframe's own text, but it's what remains when an untrusted notebook strips the tag.
     fallback = html.escape(_("Run the cells above, then run this cell to see the trace."))
+    # The player is taller in its narrow layout, which it uses in a frame below 670 px. An inline style can't hold a
+    # container query, so `clamp` makes the step.
+    height = f"clamp({PLAYER_PX}px,(670px - 100cqw)*999,{NARROW_PLAYER_PX}px)"
     return (
-        f"<details open><summary>{html.escape(where)}</summary>"
+        f'<details open style="container-type:inline-size"><summary>{html.escape(where)}</summary>'
         f'<iframe srcdoc="{html.escape(page(trace, start=at))}" sandbox="allow-scripts" loading="lazy" title="{title}" '
-        f'style="width:100%;height:{PLAYER_PX}px;border:1px solid #999;resize:vertical">{fallback}</iframe></details>'
+        f'style="width:100%;height:{height};border:1px solid #999;resize:vertical">{fallback}</iframe></details>'
         f"<details><summary>{html.escape(_('View as text'))}</summary><pre>{text}</pre></details>"
     )
 

@@ -185,11 +185,12 @@ function drawFlying(group, player, places) {
   const spots = flying.map((m) => flyingPlace(m, player, places));
   // Words that would stand on others are left out.
   const worded = [];
-  spots.forEach(([x, y], i) => { if (!worded.some((j) => Math.abs(spots[j][0] - x) < 74 && Math.abs(spots[j][1] - y) < 15)) worded.push(i); });
+  const room = player.ctx.narrow ? 104 : 60;
+  spots.forEach(([x, y], i) => { if (!worded.some((j) => Math.abs(spots[j][0] - x) < room + 14 && Math.abs(spots[j][1] - y) < 15)) worded.push(i); });
   marks(group, "messages", flying, (m) => `${m.number} ${m.end}`, (g, m, i) => {
     setAttributes(g, { transform: `translate(${round(spots[i][0])} ${round(spots[i][1])})`, class: m.lost ? "fl-pl-doomed" : null });
     mark(g, "circle", "dot", { r: 5, class: `fl-pl-dot${m.reply ? " fl-pl-dot-reply" : ""}` });
-    mark(g, "text", "name", { x: 8, y: 4, class: "fl-pl-halo", display: worded.includes(i) ? null : "none" }, shortened(messageWords(trace, m, 60), 60) ?? "");
+    mark(g, "text", "name", { x: 8, y: 4, class: "fl-pl-halo", display: worded.includes(i) ? null : "none" }, shortened(messageWords(trace, m, room), room) ?? "");
     g.onclick = () => player.select(m);
   });
 }
