@@ -1,11 +1,15 @@
 // Two ways of waiting, one above the other on the time bar: every write in the row of its client, and under it the server's load.
 // The second view has the waits, and what they cost when more clients contend.
 
-import { axisX, axisY, clamp, cover, inLines, line, logScale, mark, marks, round, scale, shapes } from "../kit/drawing.js";
+import { axisX, axisY, clamp, cover, inLines, line, logScale, mark, marks, paragraph, round, scale, shapes } from "../kit/drawing.js";
 
 const SIDE = { raster: 26, rows: 112, load: 146, bars: 46, height: 212 };
 const CURVES = { waits: [50, 172], cost: [246, 372], height: 408 };
+const STACKED = { calls: 62, finish: 264 };  // how far the cost charts move down on a phone
 const NAMES_PX = 112;  // room for a strategy's name at the end of its curve
+// On a phone, headings take a second line.
+const extraLine = (ctx) => (ctx.narrow ? 18 : 0);
+const topOf = (ctx, i) => i * SIDE.height + (i + 1) * extraLine(ctx);
 const DASHES = [null, "8 3", "7 3 2 3", "2 3", "5 2 1 2 1 2", "1 2", "12 4"];
 
 function drawSide(view, ctx, i) {
@@ -13,9 +17,9 @@ function drawSide(view, ctx, i) {
   const side = view.sides[i];
   const letter = "AB"[i];
   const [left, right] = x.range;
-  const g = mark(ctx.svg, "g", letter, { transform: `translate(0 ${i * SIDE.height})` });
-  mark(g, "text", "letter", { x: 0, y: 16, class: `fl-backoff-letter fl-backoff-${letter}` }, letter);
-  mark(g, "text", "name", { x: 20, y: 15, class: "fl-strong" }, side.name);
+  const g = mark(ctx.svg, "g", letter, { transform: `translate(0 ${topOf(ctx, i)})` });
+  mark(g, "text", "letter", { x: 0, y: 16 - extraLine(ctx), class: `fl-backoff-letter fl-backoff-${letter}` }, letter);
+  mark(g, "text", "name", { x: 20, y: 15 - extraLine(ctx), class: "fl-strong" }, side.name);
   const label = (key, y, text) => mark(g, "text", key, { x: left - (key === "won" || key === "lost" ? 20 : 8), y, "text-anchor": "end", class: "fl-soft" }, text);
   const bottom = SIDE.raster + SIDE.rows;
   label("first", SIDE.raster + 10, ctx.say(words.client, { n: view.clients }));
@@ -56,14 +60,14 @@ function showCount(view, ctx, i) {
 }
 
 const run = {
-  height: 2 * SIDE.height - 8,
-  cursor: () => [SIDE.raster - 4, SIDE.height + SIDE.load + SIDE.bars],
+  height: (_width, _view, ctx) => topOf(ctx, 1) + SIDE.height - 8,
+  cursor: (_view, ctx) => [topOf(ctx, 0) + SIDE.raster - 4, topOf(ctx, 1) + SIDE.load + SIDE.bars],
 
   draw(view, ctx) {
     view.sides.forEach((_side, i) => drawSide(view, ctx, i));
     const [left, right] = ctx.x.range;
     for (const i of [0, 1]) {
-      cover(ctx, { x: left, y: i * SIDE.height + SIDE.raster - 4, width: right - left, height: SIDE.load + SIDE.bars - SIDE.raster + 4, key: `cover${i}` });
+      cover(ctx, { x: left, y: topOf(ctx, i) + SIDE.raster - 4, width: right - left, height: SIDE.load + SIDE.bars - SIDE.raster + 4, key: `cover${i}` });
     }
   },
 
@@ -76,7 +80,7 @@ const run = {
 
 function drawWaits(view, ctx) {
   const [top, bottom] = CURVES.waits;
-  const g = mark(ctx.svg, "g", "waits");
+  const g = mark(ctx.svg, "g", "waits", { transform: `translate(0 ${extraLine(ctx)})` });
   const x = scale(0.5, 10.5, 44, ctx.width - 12);
   const known = view.waits.map((waits, i) => ({ ...waits, letter: "AB"[i], name: view.sides[i].name })).filter((side) => side.bounds);
   const y = scale(0, Math.max(0.001, ...known.flatMap((side) => [...side.bounds, ...side.runs].flat())), bottom, top);
@@ -90,17 +94,17 @@ function drawWaits(view, ctx) {
     mark(one, "path", "band", { d: `${line([...edge(1), ...edge(0).reverse()])}z`, class: `fl-backoff-band fl-backoff-${letter}` });
     mark(one, "path", "longest", { d: line(edge(1)), class: `fl-backoff-curve fl-backoff-${letter}`, "stroke-dasharray": letter === "A" ? null : "8 4" });
     mark(one, "path", "drawn", { d: shapes(sign, drawn, 2), class: `fl-backoff-drawn fl-backoff-${letter}` });
-    const place = letter === "A" ? 0 : ctx.width / 2;
-    mark(one, "path", "sign", { d: shapes(sign, [[place + 6, 11]], 3.5), class: `fl-backoff-drawn fl-backoff-${letter}` });
-    mark(one, "text", "name", { x: place + 18, y: 15, class: "fl-strong" }, `${letter}: ${name}`);
+    const [place, baseline] = letter === "A" ? [0, 15 - extraLine(ctx)] : [ctx.narrow ? 0 : ctx.width / 2, 15];
+    mark(one, "path", "sign", { d: shapes(sign, [[place + 6, baseline - 4]], 3.5), class: `fl-backoff-drawn fl-backoff-${letter}` });
+    mark(one, "text", "name", { x: place + 18, y: baseline, class: "fl-strong" }, `${letter}: ${name}`);
   });
 }
 
 // ---- what each costs, with the published base and cap: A and B in their hues, the others in grey, each with its name at its end
 
-function drawCost(view, ctx, { key, of, domain, left, right }) {
+function drawCost(view, ctx, { key, of, domain, left, right, down }) {
   const [top, bottom] = CURVES.cost;
-  const g = mark(ctx.svg, "g", key);
+  const g = mark(ctx.svg, "g", key, { transform: `translate(0 ${down})` });
   const { contenders, costs } = ctx.spec;
   const x = scale(0, contenders.at(-1), left, right);
   const y = logScale(...domain, bottom, top);
@@ -121,16 +125,18 @@ function drawCost(view, ctx, { key, of, domain, left, right }) {
 }
 
 const curves = {
-  height: CURVES.height,
+  height: (_width, _view, ctx) => CURVES.height + (ctx.narrow ? STACKED.finish : 0),
   cursor: false,
 
   draw(view, ctx) {
-    const half = ctx.width / 2;
+    const { width, narrow } = ctx;
+    const whole = { left: 44, right: width - NAMES_PX, down: 0 };
+    const [first, second] = narrow ? [{ down: STACKED.calls }, { down: STACKED.finish }] : [{ right: width / 2 - NAMES_PX }, { left: width / 2 + 34 }];
     drawWaits(view, ctx);
-    mark(ctx.svg, "text", "published", { x: 44, y: CURVES.waits[1] + 34, class: "fl-soft" }, ctx.words.published);
-    drawCost(view, ctx, { key: "calls", of: 1, domain: [10, 3000], left: 44, right: half - NAMES_PX });
-    drawCost(view, ctx, { key: "finish", of: 2, domain: [0.2, 100], left: half + 34, right: ctx.width - NAMES_PX });
+    paragraph(ctx.svg, "published", ctx.words.published, { x: narrow ? 0 : 44, y: CURVES.waits[1] + (narrow ? 76 : 34), width, className: "fl-soft" });
+    drawCost(view, ctx, { key: "calls", of: 1, domain: [10, 3000], ...whole, ...first });
+    drawCost(view, ctx, { key: "finish", of: 2, domain: [0.2, 100], ...whole, ...second });
   },
 };
 
-export const picture = { views: { run, curves } };
+export const picture = { views: { run, curves }, left: (_width, ctx) => (ctx.narrow ? 82 : 100) };

@@ -1,11 +1,16 @@
 // The circuit-breaker picture: state graph and windows at the cursor above, the run of both lanes on one time axis below.
 
-import { arrowHead, clamp, cover, draggableStretch, hatch, mark, marks, round, setAttributes, SHAPES, shapes } from "../kit/drawing.js";
+import { arrowHead, clamp, cover, draggableStretch, hatch, mark, marks, round, setAttributes, SHAPES, shapes, widthOf } from "../kit/drawing.js";
 
-const LAYOUT = { service: 176, lanes: [226, 314], row: 16, bottom: 398, height: 418 };
+const WIDE = { windows: 0, service: 176, lanes: [226, 314], bottom: 398, height: 418 };
+// On a phone, the windows go under the state graph, and a legend replaces the row labels.
+const NARROW = { windows: 166, service: 358, lanes: [416, 496], bottom: 572, height: 608 };
+const layoutOf = (ctx) => (ctx.narrow ? NARROW : WIDE);
+const ROW_PX = 16;
 const NODE_AT = { CLOSED: [34, 42], OPEN: [214, 42], HALF_OPEN: [214, 118] };
 const NODE_SHAPE = { CLOSED: ["dot", 18], OPEN: ["box", 17], HALF_OPEN: ["diamond", 21] };
 const MARK_OF = { s: ["ok", "dot", 0], f: ["failed", "cross", 1], c: ["client", "triangle", 1], r: ["rejected", "box", 2] };
+const ROW_LABELS = [["s", "succeeded"], ["f", "failed"], ["r", "rejected"]];
 
 // ---- where a lane stands at a moment
 
@@ -91,7 +96,7 @@ function drawGraph(view, ctx) {
     const { d, middle } = edgePath(from, to, pairs.has(`${to}>${from}`) ? 9 : 0);
     mark(g, "path", "line", { d, class: "fl-breaker-edge", "marker-end": plain });
     const [dx, dy, anchor] = EDGE_WORDS[`${from}>${to}`] ?? [0, -8, "middle"];
-    const lines = anchor === "middle" ? [ctx.words.events[event]] : twoLines(ctx.words.events[event]);
+    const lines = anchor === "middle" ? [ctx.words.events[event]] : twoLines(ctx.words.events[event], ctx.narrow && anchor === "start" ? 8 : 16);
     lines.forEach((text, i) => mark(g, "text", `word${i}`, {
       x: middle[0] + dx, y: middle[1] + dy + 4 + (i - (lines.length - 1) / 2) * 15, "text-anchor": anchor, class: "fl-breaker-edge-word",
     }, text));
@@ -100,9 +105,8 @@ function drawGraph(view, ctx) {
     const [x, y] = NODE_AT[state];
     const [shape, r] = NODE_SHAPE[state];
     mark(g, "path", "shape", { d: SHAPES[shape](x, y, r), class: `fl-breaker-node fl-breaker-${state}` });
-    mark(g, "text", "word", {
-      x: state === "HALF_OPEN" ? x + 30 : x, y: state === "HALF_OPEN" ? y + 5 : y - 25, "text-anchor": state === "HALF_OPEN" ? "start" : "middle", class: "fl-strong",
-    }, ctx.words.states[state]);
+    const [dx, dy, anchor] = state !== "HALF_OPEN" ? [0, -25, "middle"] : ctx.narrow ? [16, 35, "middle"] : [30, 5, "start"];
+    mark(g, "text", "word", { x: x + dx, y: y + dy, "text-anchor": anchor, class: "fl-strong" }, ctx.words.states[state]);
   });
 }
 
@@ -127,10 +131,10 @@ function moveTokens(view, ctx) {
 // ---- the windows: the latest results as cells, those that count now in a frame
 
 function showWindows(view, ctx) {
-  const left = Math.max(338, ctx.width * 0.5);
+  const left = ctx.narrow ? 1 : Math.max(338, ctx.width * 0.5);
   const group = mark(ctx.svg, "g", "windows");
   view.lanes.forEach((lane, i) => {
-    const g = mark(group, "g", lane.name, { transform: `translate(${round(left)} ${i * 84})` });
+    const g = mark(group, "g", lane.name, { transform: `translate(${round(left)} ${layoutOf(ctx).windows + i * 84})` });
     mark(g, "text", "name", { x: 0, y: 14, class: `fl-breaker-token fl-breaker-${lane.name}` }, lane.name);
     mark(g, "text", "rule", { x: 18, y: 13, class: "fl-soft" }, lane.rule.label);
     showStrip(g, view, ctx, lane, ctx.width - left - 4);
@@ -203,19 +207,32 @@ function standing(view, ctx, lane, all, failures) {
 
 function drawService(view, ctx) {
   const { x } = ctx;
-  const top = LAYOUT.service;
+  const { service: top, bottom } = layoutOf(ctx);
   const [start, length] = view.outage;
   const end = Math.min(start + length, x.domain[1]);
   const group = mark(ctx.svg, "g", "service");
   const band = { x: x(start), y: top, width: Math.max(0, x(end) - x(start)), display: length ? null : "none" };
-  mark(group, "rect", "band", { ...band, height: LAYOUT.bottom - top, class: "fl-breaker-band" });
+  mark(group, "rect", "band", { ...band, height: bottom - top, class: "fl-breaker-band" });
   mark(group, "rect", "outage", { ...band, height: 28, fill: hatch(ctx, "outage"), class: "fl-breaker-outage" });
   const after = x(end) < x.range[1] - 90;
   const word = `${ctx.words.outage}, ${ctx.say(ctx.words.seconds, { n: length })}`;
-  mark(group, "text", "word", { x: after ? x(end) + 12 : x(start) - 12, y: top - 5, "text-anchor": after ? "start" : "end", class: "fl-soft", display: length ? null : "none" }, word);
-  mark(group, "text", "name", { x: 0, y: top + 12, class: "fl-strong" }, ctx.words.service);
-  mark(group, "text", "name2", { x: 0, y: top + 27, class: "fl-soft" }, ctx.words.answers);
+  const [at, anchor] = ctx.narrow ? [x.range[1], "end"] : after ? [x(end) + 12, "start"] : [x(start) - 12, "end"];
+  const above = top - (ctx.narrow ? 8 : 5);
+  mark(group, "text", "word", { x: at, y: above, "text-anchor": anchor, class: "fl-soft", display: length ? null : "none" }, word);
+  mark(group, "text", "name", { x: 0, y: ctx.narrow ? above : top + 12, class: "fl-strong" }, ctx.words.service);
+  mark(group, "text", "name2", { ...(ctx.narrow ? { x: widthOf(ctx.words.service, 600) + 6, y: above } : { x: 0, y: top + 27 }), class: "fl-soft" }, ctx.words.answers);
   drawMarks(group, view, view.fates, x, markSize(view, x), () => top + 14);
+}
+
+function drawLegend(ctx) {
+  const y = NARROW.lanes[0] - 8;
+  let at = ctx.x.range[0];
+  marks(ctx.svg, "legend", ctx.narrow ? ROW_LABELS : [], ([letter]) => letter, (g, [letter, word]) => {
+    const [role, shape] = MARK_OF[letter];
+    mark(g, "path", "sign", { d: SHAPES[shape](at + 4, y - 4, 3.6), class: `fl-breaker-mark-${role}` });
+    mark(g, "text", "word", { x: round(at + 13), y, class: "fl-soft" }, ctx.words[word]);
+    at += widthOf(ctx.words[word]) + 28;
+  });
 }
 
 function markSize(view, x) {
@@ -233,13 +250,13 @@ function drawMarks(group, view, letters, x, size, yOf) {
 
 function drawLane(view, ctx, index) {
   const lane = view.lanes[index];
-  const top = LAYOUT.lanes[index];
+  const top = layoutOf(ctx).lanes[index];
   const { x, words } = ctx;
-  const rowAt = (row) => top + 32 + row * LAYOUT.row;
+  const rowAt = (row) => top + 32 + row * ROW_PX;
   const label = mark(ctx.svg, "g", `label${lane.name}`);
   mark(label, "text", "name", { x: 0, y: top + 16, class: `fl-breaker-token fl-breaker-${lane.name}` }, lane.name);
-  [words.succeeded, words.failed, words.rejected].forEach((text, row) =>
-    mark(label, "text", `row${row}`, { x: x.range[0] - 8, y: rowAt(row) + 4, "text-anchor": "end", class: "fl-soft" }, text));
+  ROW_LABELS.forEach(([, word], row) =>
+    mark(label, "text", `row${row}`, { x: x.range[0] - 8, y: rowAt(row) + 4, "text-anchor": "end", class: "fl-soft" }, ctx.narrow ? "" : words[word]));
   const group = mark(ctx.svg, "g", `lane${lane.name}`, { class: "fl-answer" });
   drawRibbon(group, ctx, lane, x, top);
   drawMarks(group, view, lane.outcomes, x, markSize(view, x), rowAt);
@@ -248,7 +265,9 @@ function drawLane(view, ctx, index) {
     x: x(lane.end_s), y: top, width: Math.max(0, x.range[1] - x(lane.end_s)), height: 76, fill: hatch(ctx, "outage", {}),
     class: "fl-breaker-stopped", display: stopped ? null : "none",
   });
-  mark(group, "text", "stopped-word", { x: x(lane.end_s) + 8, y: top + 44, class: "fl-strong fl-halo", display: stopped ? null : "none" }, `⚠ ${words.stopped}`);
+  const warning = `⚠ ${words.stopped}`;
+  const at = Math.min(x(lane.end_s) + 8, ctx.width - widthOf(warning, 600));
+  mark(group, "text", "stopped-word", { x: at, y: top + 44, class: "fl-strong fl-halo", display: stopped ? null : "none" }, warning);
 }
 
 const GLYPH_SHAPE = { CLOSED: "dot", OPEN: "box", HALF_OPEN: "diamond" };
@@ -272,45 +291,51 @@ function drawRibbon(group, ctx, lane, x, top) {
 // The stretch of time in which a lane counts.
 function showCounted(view, ctx) {
   const { x } = ctx;
+  const { lanes, bottom } = layoutOf(ctx);
   const group = mark(ctx.svg, "g", "counted", { class: "fl-answer" });
   view.lanes.forEach((lane, i) => {
     const width = lane.rule.window_s ?? 0;
     const from = Math.max(0, ctx.time - width);
     mark(group, "rect", lane.name, {
-      x: round(x(from)), width: round(x(ctx.time) - x(from)), y: LAYOUT.lanes[i] + 23, height: 52, rx: 4, class: "fl-breaker-window", display: width ? null : "none",
+      x: round(x(from)), width: round(x(ctx.time) - x(from)), y: lanes[i] + 23, height: 52, rx: 4, class: "fl-breaker-window", display: width ? null : "none",
     });
   });
-  mark(group, "text", "readout", { x: x.range[0], y: LAYOUT.bottom + 15 }, readout(view, ctx));
+  const parts = readout(view, ctx);
+  const lines = ctx.narrow ? [parts.slice(0, 2), parts.slice(2)] : [parts];
+  marks(group, "readout", lines, (_line, i) => i, (g, one, i) => mark(g, "text", "line", { x: x.range[0], y: bottom + 15 + i * 16 }, one.join(" · ")));
 }
 
 // What happened to the latest call at or before the cursor, while it is near.
 function readout(view, ctx) {
   let index = -1;
   while (index + 1 < view.calls.length && view.calls[index + 1] <= ctx.time + 1e-9) index++;
-  if (index < 0) return "";
+  if (index < 0) return [];
   const parts = [ctx.say(ctx.words.call, { t: ctx.number(view.calls[index], 1, true) }), ctx.words[`fate_${view.fates[index]}`]];
   for (const lane of view.lanes) {
     const letter = lane.outcomes[index];
     if (letter) parts.push(ctx.say(ctx.words[letter === "r" ? "through_r" : "through_s"], { lane: lane.name }));
   }
-  return parts.join(" · ");
+  return parts;
 }
 
 export const picture = {
-  height: LAYOUT.height,
-  cursor: () => [LAYOUT.service - 4, LAYOUT.bottom],
+  height: (_width, _view, ctx) => layoutOf(ctx).height,
+  left: (_width, ctx) => (ctx.narrow ? 20 : 100),
+  cursor: (_view, ctx) => [layoutOf(ctx).service - 4, layoutOf(ctx).bottom],
 
   draw(view, ctx) {
     const [start, end] = ctx.x.range;
+    const { service, lanes, bottom } = layoutOf(ctx);
     drawGraph(view, ctx);
     drawService(view, ctx);
+    drawLegend(ctx);
     drawLane(view, ctx, 0);
     drawLane(view, ctx, 1);
     draggableStretch(ctx, "handles", {
-      from: "outage_start_s", length: "outage_s", y: LAYOUT.service + 14, height: 34, labels: [ctx.words.outage_start, ctx.words.outage_end],
+      from: "outage_start_s", length: "outage_s", y: service + 14, height: 34, labels: [ctx.words.outage_start, ctx.words.outage_end],
       text: (n) => ctx.say(ctx.words.seconds, { n }),
     });
-    cover(ctx, { x: start, y: LAYOUT.lanes[0], width: end - start, height: LAYOUT.bottom - LAYOUT.lanes[0] });
+    cover(ctx, { x: start, y: lanes[0], width: end - start, height: bottom - lanes[0] });
   },
 
   tick(view, ctx) {

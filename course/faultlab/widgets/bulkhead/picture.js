@@ -1,10 +1,13 @@
 // The bulkhead picture: two designs thread by thread on one time axis, with who waits and who is lost; what stands idle; Erlang's formula.
 
 import {
-  axisX, axisY, cover, draggable, draggableStretch, fitting, hatch, line, mark, marks, round, scale, shapes, ticks, widthOf,
+  axisX, axisY, clamp, cover, draggable, draggableStretch, fitting, hatch, line, mark, marks, paragraph, round, scale, shapes, ticks, widthOf,
 } from "../kit/drawing.js";
 
 const RUN = { height: 414, band: 22, lanes: 32, surge: 18, head: 20, between: 4, strip: 17, gap: 8, apart: 14, name: 15 };
+// On a phone, each band has its label above it, and a design's heading takes two lines.
+const NARROW = { ...RUN, height: 500, lanes: 50, surge: 36, head: 38 };
+const LABEL_PX = 18;
 const KINDS = ["api", "reports", "admin", "hung"];
 const TEXTURE = { reports: { gap: 5, angle: 45 }, admin: { gap: 4, angle: 0 }, hung: { gap: 5, angle: -45 } };
 const LOSS_STEP_S = 0.5;
@@ -21,13 +24,14 @@ function textured(ctx, parent, key, kind, d) {
 
 // ---- where things stand
 
-function framesOf(view) {
-  const top = RUN.lanes + (view.surge.length ? RUN.surge : 0);
-  const each = (RUN.height - top - RUN.apart * (view.shown.length - 1)) / view.shown.length;
+function framesOf(view, ctx) {
+  const { lanes, surge, head } = ctx.narrow ? NARROW : RUN;
+  const top = lanes + (view.surge.length ? surge : 0);
+  const each = (ctx.height - top - RUN.apart * (view.shown.length - 1)) / view.shown.length;
   return view.shown.map((key, i) => {
     const lane = view.lanes.find((one) => one.key === key);
-    const rows = top + i * (each + RUN.apart) + RUN.head;
-    const waiting = rows + each - RUN.head - 2 * RUN.strip - RUN.gap;
+    const rows = top + i * (each + RUN.apart) + head;
+    const waiting = rows + each - head - 2 * RUN.strip - RUN.gap;
     return { lane, title: rows - 7, rows, waiting, lost: waiting + RUN.strip + RUN.gap, blocks: blocksOf(lane.pools, rows, waiting - rows - RUN.gap) };
   });
 }
@@ -120,12 +124,13 @@ function roundUp(layers) {
 function drawTrouble(view, ctx) {
   const { words, params, x } = ctx;
   const seconds = (n) => ctx.say(words.seconds, { n: ctx.number(n) });
-  drawBand(ctx, "surge", view.surge, RUN.band + 4, RUN.surge - 4, words.surge);
+  const label = ctx.narrow ? LABEL_PX : 0;
+  drawBand(ctx, "surge", view.surge, RUN.band + 4 + 2 * label, RUN.surge - 4, words.surge);
   const hang = [params.hang_start_s, params.hang_start_s + params.hang_s];
-  drawBand(ctx, "hung", hang, 0, RUN.band, `${words.hang}: ${seconds(params.hang_s)}`);
+  drawBand(ctx, "hung", hang, label, RUN.band, `${words.hang}: ${seconds(params.hang_s)}`);
   const ends = [...view.surge, ...(params.hang_s ? hang : [])].filter((t) => t <= x.domain[1]);
-  mark(ctx.svg, "path", "ends", { d: ends.map((t) => `M${round(x(t))} ${RUN.band}V${RUN.height}`).join(""), class: "fl-bulkhead-ends" });
-  draggableStretch(ctx, "handles", { from: "hang_start_s", length: "hang_s", y: RUN.band / 2, height: 26, labels: [words.hang_start, words.hang_end], text: seconds });
+  mark(ctx.svg, "path", "ends", { d: ends.map((t) => `M${round(x(t))} ${label + RUN.band}V${ctx.height}`).join(""), class: "fl-bulkhead-ends" });
+  draggableStretch(ctx, "handles", { from: "hang_start_s", length: "hang_s", y: label + RUN.band / 2, height: 26, labels: [words.hang_start, words.hang_end], text: seconds });
 }
 
 // A band with its name in it, or beside it where it is too short.
@@ -133,10 +138,11 @@ function drawBand(ctx, kind, [from = 0, to = 0], top, height, word) {
   const { x } = ctx;
   const [start, end] = [x(from), x(Math.min(to, x.domain[1]))];
   const room = widthOf(word, 600) + 24;
-  const [at, anchor] = end - start > room ? [(start + end) / 2, "middle"] : end + room + 8 < x.range[1] ? [end + 24, "start"] : [start - 24, "end"];
+  const middle = clamp((start + end) / 2, room / 2, ctx.width - room / 2);
+  const [at, anchor] = ctx.narrow || end - start > room ? [middle, "middle"] : end + room + 8 < x.range[1] ? [end + 24, "start"] : [start - 24, "end"];
   const g = mark(ctx.svg, "g", kind, { display: kind === "surge" && to <= from ? "none" : null });
   textured(ctx, g, "band", kind, rectangle(start, top, end - start, height));
-  mark(g, "text", "word", { x: round(at), y: top + height / 2 + 4, "text-anchor": anchor, class: "fl-strong fl-halo" }, word);
+  mark(g, "text", "word", { x: round(at), y: ctx.narrow ? top - 6 : top + height / 2 + 4, "text-anchor": anchor, class: "fl-strong fl-halo" }, word);
 }
 
 // ---- names carry what is so at the cursor; under that of a pool for several kinds of work stands what each of them has
@@ -172,22 +178,22 @@ function showDesign(view, ctx, g, { lane, blocks, title, waiting: waitingAt, los
   const [lost, all] = lane.api.map((n) => ctx.number(n));
   const verdict = `${lane.api[0] ? "⚠" : "✓"} ${ctx.say(words.api_lost, { lost, all })}`;
   const end = { y: title, "text-anchor": "end" };
-  mark(g, "text", "title", { x: 0, y: title, class: "fl-strong" }, lane.name);
+  mark(g, "text", "title", { x: 0, y: title - (ctx.narrow ? LABEL_PX : 0), class: `fl-strong${ctx.narrow ? " fl-halo" : ""}` }, lane.name);
   mark(g, "text", "verdict", { x: ctx.x.range[1], ...end, class: `fl-strong fl-halo fl-bulkhead-above fl-answer ${lane.api[0] ? "fl-wrong" : "fl-good"}` }, verdict);
   const until = lane.api[0] ? ctx.say(words.so_far, { lost: ctx.number(sum(lane.lost[0].slice(0, at))) }) : "";
   mark(g, "text", "so-far", { x: ctx.x.range[1] - widthOf(verdict, 600) - 16, ...end, class: "fl-soft fl-halo fl-bulkhead-above fl-answer" }, until);
 }
 
 const run = {
-  height: RUN.height,
-  cursor: (view) => [framesOf(view)[0].rows, RUN.height],
+  height: (_width, _view, ctx) => (ctx.narrow ? NARROW : RUN).height,
+  cursor: (_view, ctx) => [ctx.frames[0].rows, ctx.height],
 
   draw(view, ctx) {
     const most = {
       waiting: roundUp(view.lanes.map((lane) => lane.pools.map((pool) => pool.waiting))),
       lost: roundUp(view.lanes.map((lane) => lossRates(view, lane))),
     };
-    ctx.frames = framesOf(view);
+    ctx.frames = framesOf(view, ctx);
     marks(ctx.svg, "designs", ctx.frames, (_frame, i) => i, (g, frame) => drawDesign(ctx, g, frame, most));
     drawTrouble(view, ctx);
     mark(ctx.svg, "line", "time-cursor");  // made now, so that the words which follow lie over it
@@ -203,41 +209,47 @@ const run = {
 
 // ---- the price: idle threads
 
-const IDLE = { left: 112, right: 190, row: 36, bar: 16 };
+const IDLE = { wide: [112, 190], narrow: [84, 116], row: 36, bar: 16 };
+
+const idleRows = (view) => view.lanes.flatMap((lane) => [{ lane }, ...lane.pools.map((pool) => ({ pool }))]);
 
 const idle = {
-  height: RUN.height,
+  height: (_width, view, ctx) => (ctx.narrow ? Math.min(RUN.height, 64 + idleRows(view).length * IDLE.row) : RUN.height),
   cursor: false,
 
   draw(view, ctx) {
     const { words, width } = ctx;
-    const rows = view.lanes.flatMap((lane) => [{ lane }, ...lane.pools.map((pool) => ({ pool }))]);
+    const [left, right] = ctx.narrow ? IDLE.narrow : IDLE.wide;
+    const keyLeft = ctx.narrow ? 0 : left;
+    const rows = idleRows(view);
     const step = Math.min(IDLE.row, (RUN.height - 60) / rows.length);
-    const x = scale(0, Math.max(...rows.map(({ pool }) => (pool ? Math.max(pool.threads, Math.min(pool.enough, 100)) : 0))), IDLE.left, width - IDLE.right);
-    mark(ctx.svg, "text", "title", { x: IDLE.left, y: 12, class: "fl-soft" }, words.busy);
+    const x = scale(0, Math.max(...rows.map(({ pool }) => (pool ? Math.max(pool.threads, Math.min(pool.enough, 100)) : 0))), left, width - right);
+    mark(ctx.svg, "text", "title", { x: keyLeft, y: 12, class: "fl-soft" }, words.busy);
     mark(ctx.svg, "text", "seconds", { x: width, y: 12, "text-anchor": "end", class: "fl-soft" }, words.idle_seconds);
     marks(ctx.svg, "rows", rows, (_row, i) => i, (g, { lane, pool }, i) => {
       const y = round(24 + i * step);
       const seconds = lane ? sum(lane.pools.map((one) => one.idle_thread_s)) : pool.idle_thread_s;
-      mark(g, "text", "name", { x: lane ? 0 : IDLE.left - 8, y: y + 13, "text-anchor": lane ? "start" : "end", class: lane ? "fl-strong" : null }, lane ? lane.name : fitting(pool.name, IDLE.left - 12));
+      mark(g, "text", "name", { x: lane ? 0 : left - 8, y: y + 13, "text-anchor": lane ? "start" : "end", class: lane ? "fl-strong" : null }, lane ? lane.name : fitting(pool.name, left - 12));
       mark(g, "text", "idle", { x: width, y: y + 13, "text-anchor": "end", class: lane ? "fl-strong" : null }, ctx.number(seconds));
       marks(g, "bar", pool ? [pool] : [], kindOf, (bar, { threads, busy_mean: busy, enough }) => {
         const needed = round(x(Math.min(enough, x.domain[1])));
-        mark(bar, "rect", "all", { x: IDLE.left, y, width: round(x(threads) - IDLE.left), height: IDLE.bar, class: "fl-bulkhead-threads" });
-        textured(ctx, bar, "busy", kindOf(pool), rectangle(IDLE.left, y, x(busy) - IDLE.left, IDLE.bar));
+        mark(bar, "rect", "all", { x: left, y, width: round(x(threads) - left), height: IDLE.bar, class: "fl-bulkhead-threads" });
+        textured(ctx, bar, "busy", kindOf(pool), rectangle(left, y, x(busy) - left, IDLE.bar));
         mark(bar, "path", "enough", { d: `M${needed} ${y - 3}v22`, class: "fl-bulkhead-enough" });
         mark(bar, "text", "count", { x: round(Math.max(x(threads), needed)) + 8, y: y + 13, class: "fl-soft" }, ctx.say(words.idle, { busy: ctx.number(busy, 1), threads }));
       });
     });
     const under = 24 + rows.length * step + 14;
-    mark(ctx.svg, "path", "enough-mark", { d: `M${IDLE.left + 1} ${under - 14}v18`, class: "fl-bulkhead-enough" });
-    mark(ctx.svg, "text", "enough-word", { x: IDLE.left + 10, y: under, class: "fl-soft" }, words.enough);
+    mark(ctx.svg, "path", "enough-mark", { d: `M${keyLeft + 1} ${under - 14}v18`, class: "fl-bulkhead-enough" });
+    paragraph(ctx.svg, "enough-word", words.enough, { x: keyLeft + 10, y: under, width: width - keyLeft - 10, className: "fl-soft" });
   },
 };
 
 // ---- Erlang's formula, beside what pools without a queue rejected
 
-const ERLANG = { left: 36, right: 226, top: 34, bottom: 350 };
+const ERLANG = { left: 36, top: 34 };
+// On a phone, the table goes under the chart, so each curve is labeled with its pool size.
+const erlangOf = (ctx) => (ctx.narrow ? { right: 42, bottom: 254, table: 314 } : { right: 226, bottom: 350, table: 12 });
 
 const erlang = {
   height: RUN.height,
@@ -246,18 +258,19 @@ const erlang = {
   draw(view, ctx) {
     const { words, width, svg } = ctx;
     const { curves, loads, load } = view.erlang;
-    const x = scale(0, loads.at(-1), ERLANG.left, width - ERLANG.right);
+    const { right, bottom } = erlangOf(ctx);
+    const x = scale(0, loads.at(-1), ERLANG.left, width - right);
     const most = Math.ceil(Math.max(...curves.flatMap((c) => [...c.blocked, c.measured])) / 10) * 10;
-    const y = scale(0, most, ERLANG.bottom, ERLANG.top);
+    const y = scale(0, most, bottom, ERLANG.top);
     mark(svg, "text", "title", { x: 0, y: 12, class: "fl-strong" }, words.erlang_title);
-    axisX(svg, "x", x, { y: ERLANG.bottom, label: words.erlang_x, values: [0, 20, 40, 60, 80, 100, 120] });
+    axisX(svg, "x", x, { y: bottom, label: words.erlang_x, values: [0, 20, 40, 60, 80, 100, 120] });
     axisY(svg, "y", y, { x: ERLANG.left, values: ticks(0, most, 4), grid: x.range[1] - ERLANG.left });
     drawCurves(ctx, curves, loads, { x, y, at: round(x(load)) });
     const wanted = ctx.params.load_percent;
     const knob = mark(svg, "g", "load", { transform: `translate(${round(x(wanted))} 0)` });
     knob.flClass = "fl-handle";
-    mark(knob, "rect", "target", { x: -11, y: ERLANG.top, width: 22, height: ERLANG.bottom - ERLANG.top, class: "fl-target" });
-    mark(knob, "path", "line", { d: `M0 ${ERLANG.top}V${ERLANG.bottom}`, class: "fl-bulkhead-load" });
+    mark(knob, "rect", "target", { x: -11, y: ERLANG.top, width: 22, height: bottom - ERLANG.top, class: "fl-target" });
+    mark(knob, "path", "line", { d: `M0 ${ERLANG.top}V${bottom}`, class: "fl-bulkhead-load" });
     mark(knob, "path", "knob", { d: shapes("dot", [[0, ERLANG.top]], 7), class: "fl-grip" });
     const { min, max, step } = ctx.spec.controls.find((c) => c.name === "load_percent");
     const set = (value) => { ctx.set("load_percent", value); ctx.redraw(); };
@@ -268,8 +281,9 @@ const erlang = {
 function drawCurves(ctx, curves, loads, { x, y, at }) {
   const { words, svg, width } = ctx;
   const right = x.range[1];
+  const { table } = erlangOf(ctx);
   const columns = [[words.threads, width - 164], [words.formula, width - 100], [words.measured, width]];
-  marks(svg, "columns", columns, (_column, i) => i, (g, [word, place]) => mark(g, "text", "word", { x: place, y: 12, "text-anchor": "end", class: "fl-soft" }, word));
+  marks(svg, "columns", columns, (_column, i) => i, (g, [word, place]) => mark(g, "text", "word", { x: place, y: table, "text-anchor": "end", class: "fl-soft" }, word));
   let last = ERLANG.top - 5;
   marks(svg, "curves", curves, (_curve, i) => i, (g, { blocked, slots, formula, measured, give_or_take: sure }, i) => {
     const end = y(blocked.at(-1));
@@ -277,11 +291,12 @@ function drawCurves(ctx, curves, loads, { x, y, at }) {
     const texts = [ctx.number(slots), ctx.say(words.percent, { n: ctx.number(formula, 1, true) }), ctx.say(words.give_or_take, { n: ctx.number(measured, 1, true), d: ctx.number(sure, 1, true) })];
     mark(g, "path", "curve", { d: line(blocked.map((b, k) => [x(loads[k]), y(b)])), class: `fl-bulkhead-curve fl-bulkhead-curve-${i}` });
     mark(g, "path", "leader", { d: `M${right + 2} ${round(end)}L${right + 14} ${round(last - 4)}`, class: "fl-bulkhead-leader" });
-    texts.forEach((text, k) => mark(g, "text", `text${k}`, { x: columns[k][1], y: last, "text-anchor": "end", class: k === 2 ? "fl-strong" : null }, text));
+    mark(g, "text", "slots", { x: right + 17, y: last }, ctx.narrow ? texts[0] : "");
+    texts.forEach((text, k) => mark(g, "text", `text${k}`, { x: columns[k][1], y: ctx.narrow ? table + 18 * (i + 1) : last, "text-anchor": "end", class: k === 2 ? "fl-strong" : null }, text));
     mark(g, "path", "sure", { d: `M${at} ${round(y(Math.max(0, measured - sure)))}V${round(y(measured + sure))}`, class: "fl-bulkhead-sure" });
     mark(g, "path", "point", { d: shapes("diamond", [[at, y(measured)]], 5), class: "fl-bulkhead-point" });
   });
-  mark(svg, "path", "point-key", { d: shapes("diamond", [[width - widthOf(words.measured) - 12, 8]], 4.5), class: "fl-bulkhead-point" });
+  mark(svg, "path", "point-key", { d: shapes("diamond", [[width - widthOf(words.measured) - 12, table - 4]], 4.5), class: "fl-bulkhead-point" });
 }
 
 export const picture = { views: { run, idle, erlang } };

@@ -3,39 +3,54 @@
 import { axisY, clamp, cover, draggable, grip, hatch, line, mark, marks, round, scale, setAttributes, shapes, ticks, widthOf } from "../kit/drawing.js";
 
 const FRAMES = { row: [19, 26], inset: 6, foot: 4, left: 20, height: 112 };
-const TROUBLE = { top: 120, height: 22 };
-const LANE = { top: 154, height: 142, gap: 8, head: 20, queue: 20, space: 6, counted: 10, breakers: 22 };
-const BOTTOM = LANE.top + 2 * LANE.height + LANE.gap;
+const TROUBLE_PX = 22;
+const LANE = { height: 142, gap: 8, head: 20, queue: 20, space: 6, counted: 10, breakers: 22 };
+const LABEL_PX = 18;
 // More than this many times the capacity is cut off, with the number written on the bar.
 const LOAD_MAX_FACTOR = 5;
 
 const secondAt = (view, time) => clamp(Math.floor(time + 1e-9), 0, view.lanes[0].first.length - 1);
 
-// Where the rows of a lane are. Without any breaker the load has their room.
-function rowsOf(view, i) {
-  const breakers = view.lanes.some((lane) => lane.breaker) ? LANE.space + LANE.counted + LANE.breakers : 0;
-  const top = LANE.top + i * (LANE.height + LANE.gap);
-  const load = [top + LANE.head, top + LANE.height - breakers - LANE.queue - LANE.space];
-  const queue = [load[1] + LANE.space, load[1] + LANE.space + LANE.queue];
-  return { top, load, queue, counted: queue[1] + LANE.space, breakers: breakers ? queue[1] + LANE.space + LANE.counted : null };
+const framesOf = (lane, ctx) => (ctx.spec.plain ? [lane.plain] : lane.frames);
+
+// On a phone, the two stacks are drawn one above the other, and each row's label takes a line above the row.
+function layoutOf(view, ctx) {
+  const deepest = Math.max(...view.lanes.map((lane) => framesOf(lane, ctx).length));
+  const row = clamp(Math.floor((FRAMES.height - deepest * FRAMES.foot) / (deepest + 1)), ...FRAMES.row);
+  const stack = deepest * (row + FRAMES.foot) + row + 8;
+  const label = ctx.narrow ? LABEL_PX : 0;
+  const trouble = ctx.narrow ? 2 * stack + label + 4 : FRAMES.height + 8;
+  const breakers = view.lanes.some((lane) => lane.breaker) ? LANE.space + LANE.counted + LANE.breakers + 2 * label : 0;
+  const [first, height] = [trouble + TROUBLE_PX + 12, LANE.height + (breakers ? 6 : 3) * label];
+  const pitch = height + LANE.gap + label / 2;
+  return { row, stack, label, trouble, breakers, first, height, pitch, bottom: first + pitch + height };
+}
+
+// The vertical positions of a lane's rows. If neither lane has a breaker, the load chart gets that room.
+function rowsOf(view, ctx, i) {
+  const { label, breakers, first, height, pitch } = layoutOf(view, ctx);
+  const top = first + i * pitch;
+  const floor = top + height - breakers;
+  const queue = [floor - LANE.queue, floor];
+  const load = [top + LANE.head + 2 * label, queue[0] - LANE.space - label];
+  return { top, bottom: top + height, load, queue, counted: floor + LANE.space + label, breakers: breakers ? top + height - LANE.breakers : null };
 }
 
 // ---- the stacks as nested frames
 
 function drawFrames(view, ctx) {
-  const half = (ctx.width - 20) / 2;
-  const framesOf = (lane) => (ctx.spec.plain ? [lane.plain] : lane.frames);
-  const deepest = Math.max(...view.lanes.map((lane) => framesOf(lane).length));
-  const row = clamp(Math.floor((FRAMES.height - deepest * FRAMES.foot) / (deepest + 1)), ...FRAMES.row);
+  const { row, stack } = layoutOf(view, ctx);
+  const width = ctx.narrow ? ctx.width - 1 : (ctx.width - 20) / 2;
+  const [dx, dy] = ctx.narrow ? [0, stack] : [width + 20, 0];
   view.lanes.forEach((lane, i) => {
-    const g = mark(ctx.svg, "g", `frames-${lane.name}`, { transform: `translate(${round(i * (half + 20))} 1)` });
+    const g = mark(ctx.svg, "g", `frames-${lane.name}`, { transform: `translate(${round(i * dx)} ${1 + i * dy})` });
     mark(g, "text", "name", { x: 0, y: 16, class: `fl-stack-name fl-stack-${lane.name}` }, lane.name);
-    const depth = framesOf(lane).length;
-    const layers = [...framesOf(lane), ["service", `→ ${ctx.words.service}`, ctx.say(ctx.words.can, { n: ctx.number(view.capacity[0][1]) })]];
+    const depth = framesOf(lane, ctx).length;
+    const layers = [...framesOf(lane, ctx), ["service", `→ ${ctx.words.service}`, ctx.say(ctx.words.can, { n: ctx.number(view.capacity[0][1]) })]];
     marks(g, "layers", layers, (_layer, level) => level, (layer, [kind, title, detail], level) => {
       const x = FRAMES.left + level * FRAMES.inset;
       mark(layer, "rect", "frame", {
-        x, y: level * row, width: half - FRAMES.left - 2 * level * FRAMES.inset, height: (depth - level) * (row + FRAMES.foot) + row - 2, rx: 6, class: `fl-stack-frame fl-stack-frame-${kind}`,
+        x, y: level * row, width: width - FRAMES.left - 2 * level * FRAMES.inset, height: (depth - level) * (row + FRAMES.foot) + row - 2, rx: 6, class: `fl-stack-frame fl-stack-frame-${kind}`,
       });
       const text = mark(layer, "text", "text", { x: x + 8, y: level * row + row / 2 + 3 });
       mark(text, "tspan", "title", { class: "fl-stack-title" }, title);
@@ -49,21 +64,24 @@ function drawFrames(view, ctx) {
 function drawTrouble(view, ctx) {
   const { x, words } = ctx;
   const [kind, from, to] = view.trouble;
-  const { top, height } = TROUBLE;
+  const { trouble: top, bottom } = layoutOf(view, ctx);
+  const height = TROUBLE_PX;
   const g = mark(ctx.svg, "g", "trouble");
   const [left, right] = [round(x(from)), round(x(to))];
   const text = ctx.say(words[`trouble_${kind}`], { n: view.herd, share: ctx.number(view.errors) });
-  mark(g, "text", "label", { x: 0, y: top + 15, class: "fl-strong" }, words.service);
+  const y = top + (ctx.narrow ? -9 : 15);
+  mark(g, "text", "label", { x: 0, y, class: "fl-strong" }, words.service);
   mark(g, "rect", "ground", { x: x.range[0], y: top, width: x.range[1] - x.range[0], height, rx: 4, class: "fl-stack-calm" });
-  mark(g, "rect", "shade", { x: left, y: top + height, width: Math.max(1, right - left), height: BOTTOM - top - height, class: "fl-stack-shade" });
+  mark(g, "rect", "shade", { x: left, y: top + height, width: Math.max(1, right - left), height: bottom - top - height, class: "fl-stack-shade" });
   mark(g, "rect", "band", { x: left, y: top, width: Math.max(2, right - left), height, fill: hatch(ctx, "trouble"), class: "fl-stack-trouble" });
   const after = right + 12 + widthOf(text, 600) < x.range[1];
-  const place = kind === "errors" ? { x: left + 12, "text-anchor": "start" } : { x: after ? right + 12 : left - 12, "text-anchor": after ? "start" : "end" };
-  mark(g, "text", "word", { ...place, y: top + 15, class: "fl-strong fl-halo" }, text);
-  drawTroubleHandles(view, ctx);
+  const beside = kind === "errors" ? [left + 12, "start"] : after ? [right + 12, "start"] : [left - 12, "end"];
+  const [at, anchor] = ctx.narrow ? [clamp(left, widthOf(words.service, 600) + 12, ctx.width - widthOf(text, 600)), "start"] : beside;
+  mark(g, "text", "word", { x: at, "text-anchor": anchor, y, class: "fl-strong fl-halo" }, text);
+  drawTroubleHandles(view, ctx, top + height / 2);
 }
 
-function drawTroubleHandles(view, ctx) {
+function drawTroubleHandles(view, ctx, middle) {
   const { x } = ctx;
   const [kind] = view.trouble;
   const group = mark(ctx.svg, "g", "handles", { display: kind === "errors" ? "none" : null });
@@ -73,7 +91,6 @@ function drawTroubleHandles(view, ctx) {
   const set = (name, value) => { ctx.set(name, value); ctx.redraw(); };
   // Handles of a short trouble stand apart, so that each can be taken.
   const apart = kind === "herd" ? 0 : Math.max(0, (20 - (x(startAt + length) - x(startAt))) / 2);
-  const middle = TROUBLE.top + TROUBLE.height / 2;
   draggable(grip(group, "start", x(startAt) - apart, middle), {
     label: start.label, value: startAt, min: start.min, max: start.max, step: 1, text: ctx.say(ctx.words.seconds, { n: startAt }),
     at: (px) => x.invert(px), set: (v) => set("start_s", v),
@@ -161,30 +178,34 @@ const KEYS = [sample("first", "box"), sample("retries", "box"), sample("good", "
 function showNames(view, ctx, i) {
   const { words, revealed } = ctx;
   const lane = view.lanes[i];
-  const rows = rowsOf(view, i);
+  const rows = rowsOf(view, ctx, i);
   const second = secondAt(view, ctx.time);
   const g = mark(ctx.svg, "g", `names-${lane.name}`);
   const now = { first: lane.first[second], retries: lane.retries[second], good: lane.good[second], capacity: view.capacity.findLast(([from]) => from <= second)[1] };
-  const y = rows.top + 14;
+  let y = rows.top + 14;
   mark(g, "text", "name", { x: 0, y: y + 1, class: `fl-stack-name fl-stack-${lane.name}` }, lane.name);
   let at = 22;
   for (const { key, draw } of KEYS) {
+    if (ctx.narrow && key === "good") [at, y] = [22, y + LABEL_PX];
     draw(g, at, y, ctx);
     mark(g, "text", key, { x: at + 23, y, class: "fl-stack-now" }, `${words[key]}${revealed ? ` ${ctx.number(now[key])}` : ""}`);
     at += 23 + widthOf(`${words[key]} 000`) + 9;
   }
-  const right = ctx.x.range[0] - 8;
-  const name = (key, down, text) => mark(g, "text", key, { x: right, y: down, "text-anchor": "end", class: "fl-soft" }, text);
-  mark(g, "text", "unit", { x: 0, y: (rows.load[0] + rows.load[1]) / 2 + 4, class: "fl-soft" }, words.per_second);
-  name("queue", rows.queue[1] - 4, revealed ? `${words.queue} ${ctx.number(lane.queue[second])}` : words.queue);
+  const [left] = ctx.x.range;
+  const name = (key, top, down, text) => mark(g, "text", key, ctx.narrow
+    ? { x: left, y: top - 4, "text-anchor": "start", class: "fl-soft fl-answer" }
+    : { x: left - 8, y: top + down, "text-anchor": "end", class: "fl-soft" }, text);
+  mark(g, "text", "unit", { x: 0, y: ctx.narrow ? rows.load[0] - 5 : (rows.load[0] + rows.load[1]) / 2 + 4, class: "fl-soft" }, words.per_second);
+  name("queue", rows.queue[0], 16, revealed ? `${words.queue} ${ctx.number(lane.queue[second])}` : words.queue);
   const breakers = lane.breaker && rows.breakers !== null;
-  name("counted", rows.counted + 8, breakers ? words.failures : "");
-  name("open", rows.breakers + 15, breakers ? (revealed ? ctx.say(words.open_now, { n: lane.open[second] }) : words.breakers) : "");
+  name("counted", rows.counted, 8, breakers ? words.failures : "");
+  name("open", rows.breakers, 15, breakers ? (revealed ? ctx.say(words.open_now, { n: lane.open[second] }) : words.breakers) : "");
 }
 
 export const picture = {
-  height: BOTTOM + 2,
-  cursor: () => [TROUBLE.top + TROUBLE.height, BOTTOM],
+  height: (_width, view, ctx) => layoutOf(view, ctx).bottom + 2,
+  left: (_width, ctx) => (ctx.narrow ? 34 : 100),
+  cursor: (view, ctx) => [layoutOf(view, ctx).trouble + TROUBLE_PX, ctx.height - 2],
 
   draw(view, ctx) {
     const usual = view.capacity[0][1];
@@ -194,12 +215,12 @@ export const picture = {
     drawTrouble(view, ctx);
     const [left, right] = ctx.x.range;
     view.lanes.forEach((lane, i) => {
-      const rows = rowsOf(view, i);
+      const rows = rowsOf(view, ctx, i);
       const g = mark(ctx.svg, "g", `lane-${lane.name}`, { class: "fl-answer" });
       drawLoad(g, view, ctx, lane, loadMax, rows.load);
       drawQueue(mark(g, "g", "queue"), view, ctx, lane, rows.queue);
       drawBreakers(mark(g, "g", "breakers"), view, ctx, lane, rows);
-      cover(ctx, { x: left, y: rows.load[0], width: right - left, height: rows.top + LANE.height - rows.load[0], key: `cover-${lane.name}` });
+      cover(ctx, { x: left, y: rows.load[0], width: right - left, height: rows.bottom - rows.load[0], key: `cover-${lane.name}` });
     });
   },
 

@@ -2,13 +2,16 @@
 // The tree of calls is a view of its own, too, where many attempts have room.
 
 import {
-  axisX, axisY, clamp, cover, draggable, fitting, grip, hatch, line, logScale, mark, marks, round, scale, SHAPES, shapes, ticks, widthOf,
+  axisX, axisY, clamp, cover, draggable, fitting, grip, hatch, inLines, line, logScale, mark, marks, paragraph, round, scale, SHAPES, shapes, ticks, widthOf,
 } from "../kit/drawing.js";
 
 const LEFT = 120;
 const RIGHT = 14;
 const TREE = { row: 31, words: 17, bracket: 22, legend: 38, marked: 5 };
 const TAIL = { above: 70, histogram: 66, gap: 24, strip: 38, axis: 20 };
+// On a phone, each row of the tree has an extra line for its name, the legend and the histogram's title wrap, and the cost
+// of a hung call goes under the chart.
+const NARROW = { left: 46, name: 16, legend: 18, above: 44, costs: 20 };
 const BIN_S = 0.01;
 const ANSWERS_FROM_S = 0.01;
 const ANSWERS_TO_S = 20;
@@ -19,21 +22,31 @@ const SHARE_MIN = 0.0001;
 const sum = (numbers) => numbers.reduce((a, b) => a + b, 0);
 const seconds = (ctx, n, digits = 2) => ctx.say(ctx.words.seconds, { n: ctx.number(n, digits) });
 const percent = (ctx, share, digits = 2) => ctx.say(ctx.words.percent, { n: ctx.number(share * 100, digits) });
+const attemptsOf = (level) => (level.attempts > 1 ? ` × ${level.attempts}` : "");
 const controlOf = (ctx, name) => ctx.spec.controls.find((control) => control.name === name);
 
 // A text on the side of `at` where there is room for it.
-function beside(parent, key, at, y, text, { left = LEFT, right, className }) {
+function beside(parent, key, at, y, text, { x, className }) {
+  const [left, right] = x.range;
   const before = at + 10 + widthOf(text, 600) > right && at - 10 - widthOf(text, 600) > left;
   mark(parent, "text", key, { x: at + (before ? -9 : 9), y, "text-anchor": before ? "end" : "start", class: `fl-halo ${className}` }, text);
 }
 
 // ---- one call, from level to level
 
-function treeFrame(view, ctx, row = TREE.row) {
+const extra = (ctx, part) => (ctx.narrow ? NARROW[part] : 0);
+
+function treeFrame(view, ctx, row = TREE.row + extra(ctx, "name")) {
   // While a timeout is dragged the axis stays as it is: otherwise it would run away under the pointer.
   if (!ctx.held || !ctx.end) ctx.end = view.end_s;
   const [right, bottom] = [ctx.width - RIGHT, view.levels.length * row];
-  return { x: scale(0, ctx.end, LEFT, right), right, row, bar: row - TREE.words, bottom, axis: bottom + TREE.bracket, barOf: (depth) => depth * row + 15 };
+  // Until the prediction, the names stay on the left, where the cover doesn't hide them.
+  const stacked = ctx.narrow && ctx.revealed;
+  const [left, name] = [stacked ? 4 : LEFT, extra(ctx, "name")];
+  return {
+    x: scale(0, ctx.end, left, right), left, right, stacked, row, bottom,
+    bar: row - TREE.words - name, axis: bottom + TREE.bracket, barOf: (depth) => depth * row + name + 15,
+  };
 }
 
 // Attempts of one level may overlap, when an orphan goes on beside the next attempt: each takes the first free lane.
@@ -49,12 +62,12 @@ function lanesOf(spans) {
 }
 
 function drawTree(view, ctx, frame) {
-  const { x, right, row, bottom, axis } = frame;
+  const { x, right, stacked, row, bottom, axis } = frame;
   marks(ctx.svg, "levels", view.levels, (_level, depth) => depth, (g, level, depth) => {
     const top = depth * row;
     mark(g, "path", "rule", { d: `M0 ${top + 0.5}H${right}`, class: "fl-timeouts-rule" });
-    mark(g, "text", "name", { x: 0, y: top + 13, class: "fl-strong" }, fitting(level.name, LEFT - 6, 600));
-    mark(g, "text", "given", { x: 0, y: top + 27, class: "fl-soft" }, seconds(ctx, level.timeout_s) + (level.attempts > 1 ? ` × ${level.attempts}` : ""));
+    mark(g, "text", "name", { x: 0, y: top + 13, class: "fl-strong" }, stacked ? "" : fitting(level.name, LEFT - 6, 600));
+    mark(g, "text", "given", { x: 0, y: top + 27, class: "fl-soft" }, stacked ? "" : seconds(ctx, level.timeout_s) + attemptsOf(level));
   });
   const answer = mark(ctx.svg, "g", "calls", { class: "fl-answer" });
   const shown = ticks(0, ctx.end, 6);
@@ -104,17 +117,20 @@ function drawSpans(parent, view, ctx, { x, right, bar, barOf }) {
 }
 
 // The level's timeout: how long its first attempt may take. Dragged along the axis.
-function drawLimit(g, view, ctx, { x, right, row, bar, barOf }, level, depth) {
+function drawLimit(g, view, ctx, { x, left, right, stacked, row, bar, barOf }, level, depth) {
   const value = ctx.params[level.control];
   const at = round(Math.min(x(value), right));
-  const top = depth * row;
+  const top = barOf(depth) - 15;
   const first = view.spans.find((span) => span[0] === depth);
-  const rest = first ? Math.min(x(first[3]), at) : LEFT;
+  const rest = first ? Math.min(x(first[3]), at) : left;
   mark(g, "path", "left", { d: at - rest > 2 ? `M${round(rest)} ${barOf(depth) + bar / 2}H${at}` : "", class: "fl-timeouts-left" });
-  mark(g, "path", "stem", { d: `M${at} ${top + 3}V${top + row - 1}`, class: "fl-timeouts-stem" });
+  mark(g, "path", "stem", { d: `M${at} ${top + 3}V${(depth + 1) * row - 1}`, class: "fl-timeouts-stem" });
   const word = depth === 0 && ctx.params.propagate ? ctx.words.deadline : ctx.words.status[level.status];
   const text = `${seconds(ctx, value)} · ${word}`;
-  beside(g, "word", at, top + 12, text, { right, className: `fl-timeouts-${level.status}` });
+  const className = `fl-timeouts-${level.status}`;
+  beside(g, "word", at, top + 12, stacked ? seconds(ctx, value) + attemptsOf(level) : text, { x, className });
+  mark(g, "text", "name", { x: left + 6, y: top - 2, class: "fl-strong fl-halo" }, stacked ? level.name : "");
+  mark(g, "text", "status", { x: ctx.width, y: top - 2, "text-anchor": "end", class: `fl-halo ${className}` }, stacked ? word : "");
   const { min, max, step } = controlOf(ctx, level.control);
   draggable(grip(g, "handle", at, top + 9, 13), {
     label: ctx.say(ctx.words.drag, { name: level.name }), value, min, max, step, text, at: (px) => x.invert(px),
@@ -123,7 +139,7 @@ function drawLimit(g, view, ctx, { x, right, row, bar, barOf }, level, depth) {
 }
 
 // Brackets under the time in which somebody works for nobody, and how much it is in all.
-function drawWasted(parent, view, ctx, { x, right, bottom }) {
+function drawWasted(parent, view, ctx, { x, left, right, bottom }) {
   const alone = view.spans.filter((s) => s[0] === view.levels.length - 1 && s[5] !== null).map((s) => [s[5], s[3]]).sort((a, b) => a[0] - b[0]);
   const joined = [];
   for (const [from, to] of alone) {
@@ -133,16 +149,17 @@ function drawWasted(parent, view, ctx, { x, right, bottom }) {
   }
   const place = (moment) => round(Math.min(x(moment), right));
   const text = joined.length ? ctx.say(ctx.words.wasted, { n: ctx.number(view.wasted_s, 1) }) : ctx.words.nothing_wasted;
-  const start = joined.length ? place(joined[0][0]) : LEFT;
+  const start = joined.length ? place(joined[0][0]) : left;
   mark(parent, "path", "brackets", { d: joined.map(([from, to]) => `M${place(from)} ${bottom}v4H${place(to)}v-4`).join(""), class: "fl-timeouts-bracket" });
-  mark(parent, "text", "wasted", { x: clamp(start, LEFT + 3, right - widthOf(text, 600)), y: bottom + 17, class: `fl-strong fl-halo ${joined.length ? "fl-wrong" : "fl-good"}` }, text);
+  mark(parent, "text", "wasted", { x: clamp(start, left + 3, right - widthOf(text, 600)), y: bottom + 17, class: `fl-strong fl-halo ${joined.length ? "fl-wrong" : "fl-good"}` }, text);
 }
 
 function drawLegend(parent, ctx, y) {
   const { words } = ctx;
   const entries = [[words.answered, "dot", "answered"], [words.error, "diamond", "error"], [words.gave_up, "box", "gave-up"], [words.orphaned, null, "orphan"]];
-  let at = ctx.width - RIGHT - sum(entries.map(([text]) => widthOf(text) + 28)) + 10;
+  let at = ctx.narrow ? 5 : ctx.width - RIGHT - sum(entries.map(([text]) => widthOf(text) + 28)) + 10;
   marks(parent, "legend", entries, ([, , kind]) => kind, (g, [text, shape, kind]) => {
+    if (at + 13 + widthOf(text) > ctx.width) [at, y] = [5, y + NARROW.legend];
     const d = shape ? SHAPES[shape](at + 4, y - 4, 4) : `M${round(at - 5)} ${y - 9}h14v10h-14z`;
     mark(g, "path", "sign", { d, fill: shape ? null : hatch(ctx, "orphan"), class: `fl-timeouts-${kind}` });
     mark(g, "text", "word", { x: round(at + 13), y, class: "fl-soft" }, text);
@@ -176,53 +193,60 @@ function barsOf(view, { total, later }, logarithmic) {
   return Array.from({ length: LINEAR_TO_S / BIN_S / 10 }, (_, i) => [i / 10, (i + 1) / 10, later[10 * i] - later[10 * i + 10]]);
 }
 
+// On a phone, the title of an axis starts at the picture's edge and wraps upward.
+function titledAxis(ctx, parent, key, y, { label, ...options }) {
+  const axis = axisY(parent, key, y, { ...options, label: ctx.narrow ? "" : label });
+  const top = y.range[1] - 10 - 17 * (inLines(label, ctx.width).length - 1);
+  paragraph(axis, "title", ctx.narrow ? label : "", { x: 0, y: top, width: ctx.width, className: "fl-axis-name" });
+}
+
 function drawAnswers(view, ctx) {
   const { words, params, svg } = ctx;
-  const right = ctx.width - RIGHT;
-  const histogram = treeFrame(view, ctx).axis + TAIL.above + TAIL.histogram;
+  const [left, right] = [ctx.narrow ? NARROW.left : LEFT, ctx.width - RIGHT];
+  const histogram = treeFrame(view, ctx).axis + TAIL.above + extra(ctx, "above") + TAIL.histogram;
   const shares = histogram + TAIL.gap + TAIL.strip;
   const waits = shares + TAIL.gap + TAIL.strip;
   const logarithmic = params.axis === "log";
-  const x = logarithmic ? logScale(ANSWERS_FROM_S, ANSWERS_TO_S, LEFT, right) : scale(0, LINEAR_TO_S, LEFT, right);
+  const x = logarithmic ? logScale(ANSWERS_FROM_S, ANSWERS_TO_S, left, right) : scale(0, LINEAR_TO_S, left, right);
   const curves = curvesOf(view);
   const values = logarithmic ? [0.01, 0.03, 0.1, 0.3, 1, 3, 10] : [0, 2, 4, 6, 8, 10];
   axisX(svg, "answer-time", x, { y: waits, values, format: (v) => (v === 10 ? seconds(ctx, v) : ctx.number(v, 2)), grid: waits - histogram + TAIL.histogram });
-  drawHistogram(view, ctx, { x, histogram, right, bars: barsOf(view, curves, logarithmic), total: curves.total });
+  drawHistogram(view, ctx, { x, histogram, left, right, bars: barsOf(view, curves, logarithmic), total: curves.total });
   const answer = mark(svg, "g", "trade", { class: "fl-answer" });
   const height = logScale(SHARE_MIN, 1, shares, shares - TAIL.strip);
   const longest = Math.max(0.2, meanWait(curves, Math.round(x.domain[1] / BIN_S), params.dead));
   const wait = scale(0, longest, waits, waits - TAIL.strip);
-  axisY(answer, "share-axis", height, { x: LEFT, label: words.false_share, values: [1, 0.01], format: (v) => percent(ctx, v), grid: right - LEFT });
-  axisY(answer, "wait-axis", wait, { x: LEFT, label: ctx.say(words.wait, { dead: ctx.number(params.dead) }), values: ticks(0, longest, 2), format: (v) => ctx.number(v, 2), grid: right - LEFT });
-  const places = Array.from({ length: 241 }, (_, i) => Math.round(x.invert(LEFT + ((right - LEFT) * i) / 240) / BIN_S)).filter((k, i, all) => k >= 1 && k !== all[i - 1]);
-  const curve = (yOf) => line(places.map((k) => [clamp(x(k * BIN_S), LEFT, right), yOf(k)]));
+  titledAxis(ctx, answer, "share-axis", height, { x: left, label: words.false_share, values: [1, 0.01], format: (v) => percent(ctx, v), grid: right - left });
+  titledAxis(ctx, answer, "wait-axis", wait, { x: left, label: ctx.say(words.wait, { dead: ctx.number(params.dead) }), values: ticks(0, longest, 2), format: (v) => ctx.number(v, 2), grid: right - left });
+  const places = Array.from({ length: 241 }, (_, i) => Math.round(x.invert(left + ((right - left) * i) / 240) / BIN_S)).filter((k, i, all) => k >= 1 && k !== all[i - 1]);
+  const curve = (yOf) => line(places.map((k) => [clamp(x(k * BIN_S), left, right), yOf(k)]));
   mark(answer, "path", "share", { d: curve((k) => height(curves.later[k])), class: "fl-timeouts-share" });
   mark(answer, "path", "wait", { d: curve((k) => wait(meanWait(curves, k, params.dead))), class: "fl-timeouts-wait" });
-  drawTimeout(ctx, answer, { x, right, histogram, shares, waits, curves, height, wait });
-  cover(ctx, { x: LEFT, y: histogram + 6, width: right - LEFT, height: waits - histogram - 6, key: "cover-trade" });
+  drawTimeout(ctx, answer, { x, histogram, shares, waits, curves, height, wait });
+  cover(ctx, { x: left, y: histogram + 6, width: right - left, height: waits - histogram - 6, key: "cover-trade" });
 }
 
-function drawHistogram(view, ctx, { x, histogram, right, bars, total }) {
+function drawHistogram(view, ctx, { x, histogram, left, right, bars, total }) {
   const { words, svg } = ctx;
   const most = Math.max(...bars.map((bar) => bar[2]));
   const height = Object.assign((share) => histogram - Math.sqrt(share / most) * TAIL.histogram, { domain: [0, most], range: [histogram, histogram - TAIL.histogram] });
-  const at = clamp(x(ctx.params.timeout_s), LEFT, right);
+  const at = clamp(x(ctx.params.timeout_s), left, right);
   const between = (low, high) => bars.map(([from, to, share]) => {
     const [start, end] = [clamp(x(from), low, high), clamp(x(to) - 0.6, low, high)];
     return share && end > start ? `M${round(start)} ${histogram}V${round(height(share))}H${round(end)}V${histogram}z` : "";
   }).join("");
-  mark(svg, "path", "in-time", { d: between(LEFT, at), class: "fl-timeouts-in-time" });
+  mark(svg, "path", "in-time", { d: between(left, at), class: "fl-timeouts-in-time" });
   mark(svg, "path", "too-late", { d: between(at, right), fill: hatch(ctx, "false", { gap: 5 }), class: "fl-timeouts-too-late" });
   const values = [0.3, 0.1, 0.01, 0.001].filter((share) => share < most).filter((share, i, all) => i === 0 || height(share) - height(all[i - 1]) > 13);
-  axisY(svg, "bars", height, { x: LEFT, label: ctx.say(words.share, { n: total }), values, format: (v) => percent(ctx, v, 1) });
+  titledAxis(ctx, svg, "bars", height, { x: left, label: ctx.say(words.share, { n: total }), values, format: (v) => percent(ctx, v, 1) });
 }
 
 // The line that is dragged. All that it shows comes from the counts, so Python is not asked.
-function drawTimeout(ctx, answer, { x, right, histogram, shares, waits, curves, height, wait }) {
+function drawTimeout(ctx, answer, { x, histogram, shares, waits, curves, height, wait }) {
   const { words, params, svg } = ctx;
   const value = params.timeout_s;
   const k = clamp(Math.round(value / BIN_S), 1, curves.later.length - 1);
-  const at = round(clamp(x(value), LEFT, right));
+  const at = round(clamp(x(value), ...x.range));
   const [share, mean] = [curves.later[k], meanWait(curves, k, params.dead)];
   const lost = percent(ctx, share, share < 0.01 ? 2 : share < 0.1 ? 1 : 0);
   const top = histogram - TAIL.histogram;
@@ -231,10 +255,12 @@ function drawTimeout(ctx, answer, { x, right, histogram, shares, waits, curves, 
   // The line leaves out the names of the two lower parts.
   mark(answer, "path", "line", { d: `M${at} ${shares - TAIL.strip}V${shares}M${at} ${waits - TAIL.strip}V${waits}`, class: "fl-timeouts-stem" });
   mark(answer, "path", "dots", { d: shapes("dot", [[at, shareY], [at, waitY]], 4.5), class: "fl-timeouts-knob" });
-  beside(svg, "value", at, top + 12, ctx.say(words.timeout, { n: ctx.number(value, 2) }), { right, className: "fl-strong" });
-  beside(answer, "lost", at, clamp(shareY - 5, shares - TAIL.strip + 12, shares - 4), lost, { right, className: "fl-strong" });
-  const costs = `${seconds(ctx, mean)} · ${ctx.say(words.dead_costs, { n: ctx.number(value, 2) })}`;
-  beside(answer, "costs", at, clamp(waitY - 7, waits - TAIL.strip + 11, waits - 5), costs, { right, className: "fl-strong" });
+  beside(svg, "value", at, top + 12, ctx.say(words.timeout, { n: ctx.number(value, 2) }), { x, className: "fl-strong" });
+  beside(answer, "lost", at, clamp(shareY - 5, shares - TAIL.strip + 12, shares - 4), lost, { x, className: "fl-strong" });
+  const hung = ctx.say(words.dead_costs, { n: ctx.number(value, 2) });
+  const costs = seconds(ctx, mean) + (ctx.narrow ? "" : ` · ${hung}`);
+  mark(answer, "text", "hung", { x: x.range[1], y: ctx.height - 4, "text-anchor": "end", class: "fl-strong" }, ctx.narrow ? hung : "");
+  beside(answer, "costs", at, clamp(waitY - 7, waits - TAIL.strip + 11, waits - 5), costs, { x, className: "fl-strong" });
   const { min, max } = controlOf(ctx, "timeout_s");
   draggable(grip(svg, "timeout", at, top + 14, 28), {
     label: words.timeout_label, value, min, max, step: value < 0.5 ? 0.01 : value < 2 ? 0.05 : 0.2,
@@ -249,11 +275,12 @@ function make(host, ctx) {
   for (const end of ["pointerup", "pointercancel"]) host.addEventListener(end, () => { ctx.held = false; ctx.redraw(); });
 }
 
-const heightOf = (view) => view.levels.length * TREE.row + TREE.bracket + TAIL.above + TAIL.histogram + 2 * (TAIL.gap + TAIL.strip) + TAIL.axis;
+const heightOf = (_width, view, ctx) => view.levels.length * (TREE.row + extra(ctx, "name")) + TREE.bracket
+  + TAIL.above + extra(ctx, "above") + TAIL.histogram + 2 * (TAIL.gap + TAIL.strip) + TAIL.axis + extra(ctx, "costs");
 
 const run = {
   make,
-  height: (_width, view) => heightOf(view),
+  height: heightOf,
   draw(view, ctx) {
     drawTree(view, ctx, treeFrame(view, ctx));
     drawAnswers(view, ctx);
@@ -262,9 +289,9 @@ const run = {
 
 const tree = {
   make,
-  height: (_width, view) => heightOf(view),
+  height: heightOf,
   draw(view, ctx) {
-    drawTree(view, ctx, treeFrame(view, ctx, Math.min(120, (heightOf(view) - TREE.bracket - TREE.legend - 6) / view.levels.length)));
+    drawTree(view, ctx, treeFrame(view, ctx, Math.min(120, (ctx.height - TREE.bracket - TREE.legend - extra(ctx, "legend") - 6) / view.levels.length)));
   },
 };
 
