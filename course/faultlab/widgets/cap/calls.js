@@ -21,29 +21,34 @@ function barOf(op, player, x) {
 }
 
 // In as many rows as they need, none over another, words inside, behind or before their bar.
-function placed(bars, [left, right]) {
+// With `stack`, words that fit nowhere on that row take the next one.
+function placed(bars, [left, right], stack) {
   const ends = [];
   for (const bar of bars) {
     const room = widthOf(bar.words, bar.blamed ? 600 : 400);
     const inside = room + 10 <= bar.x2 - bar.x1;
     const behind = bar.x2 + 5 + room <= right;
     Object.assign(bar, { inside }, inside ? { at: bar.x1 + 6, anchor: "start" } : behind ? { at: bar.x2 + 5, anchor: "start" } : { at: Math.max(left + room, bar.x1 - 5), anchor: "end" });
+    const below = stack && bar.anchor === "end" && bar.at > bar.x1 - 5;
+    if (below) bar.at = Math.max(left + room, Math.min(right, (bar.x1 + bar.x2 + room) / 2));
     const from = bar.anchor === "end" ? bar.at - room : bar.x1;
-    const to = Math.max(bar.x2, bar.anchor === "start" ? bar.at + room : 0) + 8;
-    let row = ends.findIndex((end) => from >= end);
-    if (row < 0) row = ends.length;
-    ends[row] = to;
-    bar.row = row;
+    const to = Math.max(bar.x2, bar.anchor === "start" ? bar.at + room : below ? bar.at : 0) + 8;
+    const rows = below ? [0, 1] : [0];
+    let row = 0;
+    while (rows.some((i) => from < ends[row + i])) row += 1;
+    for (const i of rows) ends[row + i] = to;
+    Object.assign(bar, { row, below });
   }
   return Math.max(1, ends.length);
 }
 
 export function drawCalls(g, player, who, { x, top, high }) {
-  const { words, number } = player.ctx;
+  const { words, number, narrow } = player.ctx;
   const name = player.trace.nodes[who];
   const limit = hiddenFrom(player);
   const bars = player.view.cap.ops.filter((op) => op.node === name && op.from_s <= limit).map((op) => barOf(op, player, x));
-  const rows = placed(bars, x.range);
+  // A phone's lane is so short that the cover would hide most labels to the right of their bars.
+  const rows = placed(bars, [x.range[0], narrow ? Math.min(x(limit), x.range[1]) : x.range[1]], narrow);
   const step = Math.min(BAR.high + BAR.gap, (high - 8) / rows);
   const tall = Math.max(3, step - Math.min(BAR.gap, step / 4));
   const first = top + high / 2 - (rows * step - (step - tall)) / 2;
@@ -56,7 +61,8 @@ export function drawCalls(g, player, who, { x, top, high }) {
     mark(one, "path", "body", { d: open ? `M${x2} ${y}H${x1}V${y + h}H${x2}` : `M${x1} ${y}H${x2}V${y + h}H${x1}z`, class: "fl-cap-body" });
     mark(one, "path", "end", { d: done && op.status === "refused" ? SHAPES.cross(x2, y + h / 2, 5) : "", class: "fl-pl-cross" });
     const look = [bar.blamed ? "fl-strong" : "", bar.inside ? "" : "fl-halo"].filter(Boolean).join(" ");
-    mark(one, "text", "words", { x: round(bar.at), y: y + h / 2 + 4, "text-anchor": bar.anchor, class: look || null }, tall < 12 ? "" : bar.words);
+    // The label of a pending call ends in an ellipsis, but isn't truncated.
+    mark(one, "text", "words", { x: round(bar.at), y: round(y + h / 2 + 4 + (bar.below ? step - 3 : 0)), "text-anchor": bar.anchor, class: look || null, "data-abridged": open }, tall < 12 ? "" : bar.words);
     const label = fill(words.op, { node: op.node, text: bar.words, word: done ? op.word : words.sign_open, a: number(op.from_s, 2, true), b: done ? number(op.to_s, 2, true) : "…" });
     mark(one, "title", "title", {}, label);
     makePressable(one, "fl-press", label, () => player.seek(op.event));

@@ -1,7 +1,7 @@
 // CAP in the trace player: a row for each node with what it holds and what its client heard, the cut between the rows, and above
 // them what holds up to the cursor. With `spec.plain` the nodes stand on two coasts, and nothing is said of majorities and tags.
 
-import { fill, fitting, html, inLines, makePressable, mark, marks } from "../kit/drawing.js";
+import { clipped, fill, html, inLines, makePressable, mark, marks } from "../kit/drawing.js";
 import { nowOf } from "../kit/player/faults.js";
 import { playerPicture } from "../kit/player/player.js";
 import { makeRows } from "../kit/player/rows.js";
@@ -63,14 +63,23 @@ function lostNow(player, now) {
 
 const LOOKS = { "✓": "fl-good", "⚠": "fl-wrong", "○": "fl-soft" };
 
+// On a phone, the verdicts wrap. There's room for the longest they can get during the run, so the rows don't move as it plays.
+function headOf({ narrow, revealed, spec, view, words, number }, width) {
+  if (!narrow) return 66;
+  if (!revealed) return 2;
+  const { at_s, reason } = view.cap.verdict;
+  const longest = `${fill(words.violated, { t: number(at_s ?? 0, 2, true) })}. ${reason}`;
+  return 8 + 16 * (spec.plain ? 4 : 4 + Math.max(2, inLines(longest, width - 18, 600).length));
+}
+
 function showVerdicts(g, player, width) {
-  marks(g, "verdicts", player.ctx.revealed ? verdicts(player) : [], ([name]) => name, (one, [name, sign, text], i) => {
-    const y = 13 + i * 16;
+  let y = 13;
+  marks(g, "verdicts", player.ctx.revealed ? verdicts(player) : [], ([name]) => name, (one, [name, sign, text]) => {
     const main = name === "linearizable" || name === "lost";
-    const [first, ...rest] = main ? inLines(text, width - 18, 600) : [text];
+    const count = player.ctx.narrow ? inLines(text, width - 18, main ? 600 : 400).length : main ? 2 : 1;
     mark(one, "text", "sign", { x: 0, y, class: `fl-strong ${LOOKS[sign]}` }, sign);
-    [first, rest.join(" ")].forEach((words, n) => mark(one, "text", n, { x: 18, y: y + n * 16, class: main ? "fl-strong" : null }, fitting(words, width - 18, main ? 600 : 400)));
-    mark(one, "title", "all", {}, text);
+    clipped(one, "text", text, { x: 18, y, width: width - 18, count, className: main ? "fl-strong" : null });
+    y += 16 * count;
     const { status, at_s } = player.view.cap.verdict;
     if (name === "linearizable") makePressable(one, "fl-press fl-told", text, () => player.seekPos(posAt(player, at_s)), { disabled: status !== "violated" });
   });
@@ -100,6 +109,8 @@ function standing(player, who) {
 }
 
 const makeRun = () => makeRows({
+  head: (ctx) => headOf(ctx, ctx.player.panel.width),
+  narrowRow: 88,  // the labels of calls stack up in a short lane
   above: showVerdicts,
   across: nameCuts,
   namesCuts: false,
@@ -167,7 +178,7 @@ export function picture() {
       host.append(html("ul", { class: "fl-pl-legend" }, ...shown.map((name) => sign(ctx, ctx.words[`sign_${name}`], (svg) => drawSample(svg, name)))));
       if (!ctx.spec.plain) player.signs(host, ctx);
     },
-    left: 124,
+    left: (_width, ctx) => (ctx.narrow && ctx.spec.plain ? 104 : 124),
     build(panel) {
       // How far the run may be played before the prediction depends on what is asked.
       Object.defineProperty(panel.spec.player, "hide_after_s", { get: () => panel.spec.words.hide_after_s[panel.asked?.name] ?? 0 });

@@ -1,7 +1,7 @@
 // A history as bars that are dragged, and below it the map of the models with the verdict of each. With `spec.plain` the clients are
 // people, and below stand the four promises to one of them.
 
-import { arrowHead, cover, draggable, fitting, grip, html, inLines, line, makePressable, mark, marks, round, scale, setAttributes } from "../kit/drawing.js";
+import { arrowHead, cover, draggable, fitting, grip, html, inLines, isNarrow, line, makePressable, mark, marks, paragraph, round, scale, setAttributes } from "../kit/drawing.js";
 
 const HISTORY = { top: 16, lane: 42, bar: 24, left: 28, bottom: 186 };
 const REASON_Y = 204;
@@ -11,6 +11,9 @@ const STANDS = {
   linearizable: [0.45, 0], sequential: [0.45, 1], "causal convergence": [0.25, 2], "causal memory": [0.65, 2], PRAM: [0.8, 3],
   causal: [0.1, 4], "writes follow reads": [0.3, 4], "monotonic reads": [0.5, 4], "monotonic writes": [0.7, 4], "read your writes": [0.9, 4],
 };
+// On a phone, the session guarantees are a list, and the map moves down as far as the longest verdict needs.
+const NARROW = { top: 204, row: 54, box: 36, pitch: 33, height: 578, covered: 280 };
+const NARROW_SHARES = { linearizable: 0.5, sequential: 0.5, "causal convergence": 0.25, "causal memory": 0.75, causal: 0.42, PRAM: 0.88 };
 const PROMISES = { top: 192, row: 46, share: 0.47 };
 const SIGN = { ok: "✓", violated: "✗", unknown: "?" };
 
@@ -121,16 +124,30 @@ function listen(g, index, ctx) {
 // The weakest model that is violated says most about a history.
 const lookedAt = (view, ctx) => ctx.model ?? Object.keys(view.models).findLast((name) => view.models[name].status === "violated") ?? Object.keys(view.models)[0];
 
+const reasonOf = (name, { models }, { words }) => `${words.names[name]}: ${words.status[models[name].status]}. ${models[name].reason}`;
+
+// Room for any model's verdict, so that the map stays put when one is selected.
+const reasonHeight = (width, view, ctx) => 17 * Math.max(...Object.keys(view.models).map((name) => inLines(reasonOf(name, view, ctx), width - 4).length));
+
 function drawReason(view, ctx) {
-  const name = lookedAt(view, ctx);
-  const { status, reason } = view.models[name];
-  const [first, ...others] = inLines(`${ctx.words.names[name]}: ${ctx.words.status[status]}. ${reason}`, ctx.width - 4);
+  const text = ctx.revealed ? reasonOf(lookedAt(view, ctx), view, ctx) : "";
   const group = mark(ctx.svg, "g", "reason", { "aria-live": "polite", class: "fl-answer" });
-  mark(group, "text", "first", { x: 2, y: REASON_Y }, ctx.revealed ? first : "");
-  mark(group, "text", "second", { x: 2, y: REASON_Y + 17 }, ctx.revealed ? fitting(others.join(" "), ctx.width - 4) : "");
+  const [first, ...others] = inLines(text, ctx.width - 4);
+  paragraph(group, "lines", ctx.narrow ? text : `${first} ${fitting(others.join(" "), ctx.width - 4)}`, { x: 2, y: REASON_Y, width: ctx.width - 4 });
+}
+
+const sessionsTop = (width) => (isNarrow(width) ? NARROW.top + 4 * NARROW.row : MAP.top + 4 * MAP.row);
+
+function narrowBoxOf(name, width) {
+  const listed = Object.keys(STANDS).filter((one) => !(one in NARROW_SHARES)).indexOf(name);
+  if (listed >= 0) return { x: width * 0.4, y: sessionsTop(width) + MAP.frame + listed * NARROW.pitch, width: width * 0.8 - 12, height: MAP.box, listed: true };
+  const row = Math.min(STANDS[name][1], 3);
+  const share = row < 2 ? 0.96 : name === "PRAM" ? 0.22 : 0.46;
+  return { x: NARROW_SHARES[name] * width, y: NARROW.top + row * NARROW.row, width: share * width, height: NARROW.box };
 }
 
 function boxOf(name, width) {
+  if (isNarrow(width)) return narrowBoxOf(name, width);
   const [share, row] = STANDS[name];
   const last = row === 4;
   return {
@@ -149,13 +166,17 @@ function outline(status, width, height) {
 function drawMap(view, ctx) {
   const { words, width } = ctx;
   const group = mark(ctx.svg, "g", "map", { role: "group", "aria-label": words.map, class: "fl-answer" });
+  // Until the prediction, a phone's picture is too short for the map.
+  setAttributes(group, { transform: ctx.narrow ? `translate(0 ${reasonHeight(width, view, ctx)})` : null, display: ctx.narrow && !ctx.revealed ? "none" : null });
   const [first, last] = ["writes follow reads", "read your writes"].map((name) => boxOf(name, width));
-  const [left, top] = [round(first.x - first.width / 2 - 2.5), MAP.top + 4 * MAP.row];
-  mark(group, "rect", "sessions", { x: left, y: top, width: round(last.x + last.width / 2 + 2.5 - left), height: MAP.frame + MAP.guarantee + 5, rx: 10, class: "fl-history-sessions" });
+  const [left, top] = [round(first.x - first.width / 2 - 2.5), sessionsTop(width)];
+  mark(group, "rect", "sessions", { x: left, y: top, width: round(last.x + last.width / 2 + 2.5 - left), height: last.y + last.height + 5 - top, rx: 10, class: "fl-history-sessions" });
   mark(group, "text", "sessions-name", { x: left + 10, y: top + 14, class: "fl-soft" }, words.sessions);
   const arrows = Object.entries(view.implies).flatMap(([strong, weaker]) => arrowsFrom(strong, weaker, view, width));
-  marks(group, "arrows", arrows, ({ key }) => key, (g, { a, b }) =>
-    mark(g, "path", "line", { d: line([[a.x, a.y + a.height], [b.x, b.y - 1]]), class: "fl-history-implies", "marker-end": arrowHead(ctx, "plain") }));
+  marks(group, "arrows", arrows, ({ key }) => key, (g, { a, b }) => {
+    const route = b.listed ? [[a.x, b.y + b.height / 2], [b.x + b.width / 2 + 1, b.y + b.height / 2]] : [[b.x, b.y - 1]];
+    mark(g, "path", "line", { d: line([[a.x, a.y + a.height], ...route]), class: "fl-history-implies", "marker-end": arrowHead(ctx, "plain") });
+  });
   marks(group, "models", Object.keys(STANDS), (name) => name, (g, name) => {
     const box = boxOf(name, width);
     const { status } = view.models[name];
@@ -173,24 +194,36 @@ function drawMap(view, ctx) {
 
 // ---- the promises: what each of them says, and whether it was kept
 
+// A verdict is next to its guarantee, or under it on a phone, where the row grows to fit.
+function promiseRows(width, view, { words, narrow, revealed }) {
+  const left = narrow ? 12 : Math.round(width * PROMISES.share);
+  let bottom = PROMISES.top;
+  return Object.entries(words.promises).map(([name, text]) => {
+    const { status, reason } = view.models[name];
+    const told = status === "ok" ? words.kept : status === "violated" ? reason : words.status[status];
+    const lines = revealed ? inLines(`${SIGN[status]}\u00a0${told}`, width - left - 12, 600).slice(0, narrow ? Infinity : 2) : [];
+    const y = bottom;
+    bottom += PROMISES.row + (narrow ? lines.length * 17 + 3 : 0);
+    return { name, text, status, told, lines, left, y, bottom, first: y + (narrow ? 51 : lines.length > 1 ? 17 : 25) };
+  });
+}
+
 function drawPromises(view, ctx) {
   const { words, width, revealed } = ctx;
   const half = Math.round(width * PROMISES.share);
-  marks(ctx.svg, "promises", Object.entries(words.promises), ([name]) => name, (g, [name, text], i) => {
-    const y = PROMISES.top + i * PROMISES.row;
-    const { status, reason } = view.models[name];
+  const room = (ctx.narrow ? width : half) - 16;
+  marks(ctx.svg, "promises", promiseRows(width, view, ctx), ({ name }) => name, (g, { name, text, status, told, lines, left, y, bottom, first }) => {
     const now = revealed && name === lookedAt(view, ctx) && (status !== "ok" || name === ctx.model);
     g.flClass = "fl-history-promise";
-    mark(g, "rect", "box", { x: 1, y, width: width - 2, height: PROMISES.row - 6, rx: 6, class: `fl-history-told${now ? " fl-history-now" : ""}` });
-    mark(g, "text", "name", { x: 12, y: y + 17, class: "fl-strong" }, fitting(words.names[name], half - 16, 600));
-    mark(g, "text", "text", { x: 12, y: y + 33, class: "fl-soft" }, fitting(text, half - 16));
-    const told = status === "ok" ? words.kept : status === "violated" ? reason : words.status[status];
-    const lines = inLines(`${SIGN[status]}\u00a0${told}`, width - half - 12, 600);
-    marks(g, "told", revealed ? lines.slice(0, 2) : [], (_line, n) => n, (one, line_, n) =>
-      mark(one, "text", "line", { x: half, y: y + (lines.length > 1 ? 17 : 25) + n * 16, class: `fl-answer ${status === "ok" ? "fl-good" : "fl-strong"}` }, line_));
+    mark(g, "rect", "box", { x: 1, y, width: width - 2, height: bottom - y - 6, rx: 6, class: `fl-history-told${now ? " fl-history-now" : ""}` });
+    mark(g, "text", "name", { x: 12, y: y + 17, class: "fl-strong" }, fitting(words.names[name], room, 600));
+    mark(g, "text", "text", { x: 12, y: y + 33, class: "fl-soft" }, fitting(text, room));
+    marks(g, "told", lines, (_line, n) => n, (one, line_, n) =>
+      mark(one, "text", "line", { x: left, y: first + n * 16, class: `fl-answer ${status === "ok" ? "fl-good" : "fl-strong"}` }, line_));
     makePressable(g, "fl-press fl-told", `${words.names[name]}: ${revealed ? told : text}`, () => look(ctx, { model: name }), { pressed: now, disabled: !revealed });
   });
-  cover(ctx, { x: half - 8, y: PROMISES.top + 4, width: width - half, height: 4 * PROMISES.row - 14 });
+  const parent = mark(ctx.svg, "g", "lid", { display: ctx.narrow ? "none" : null });
+  cover(ctx, { parent, x: half - 8, y: PROMISES.top + 4, width: width - half, height: 4 * PROMISES.row - 14 });
 }
 
 // The arrows from a model to what it implies by itself, not only through another one. One that implies all session guarantees
@@ -201,11 +234,17 @@ function arrowsFrom(strong, weaker, view, width) {
   const through = new Set(weaker.flatMap((name) => view.implies[name] ?? []));
   const single = weaker.filter((name) => (all ? !view.guarantees.includes(name) : !through.has(name)));
   const arrows = single.map((weak) => ({ key: `${strong}>${weak}`, a: from, b: boxOf(weak, width) }));
-  return all ? [...arrows, { key: `${strong}>all`, a: from, b: { x: (from.x + width * 0.4) / 2, y: MAP.top + 4 * MAP.row } }] : arrows;
+  // On a phone, these two arrows go straight down, on either side of "causal".
+  const x = isNarrow(width) ? width * (from.x < width / 2 ? 0.1 : 0.72) : null;
+  return all ? [...arrows, { key: `${strong}>all`, a: { ...from, x: x ?? from.x }, b: { x: x ?? (from.x + width * 0.4) / 2, y: sessionsTop(width) } }] : arrows;
 }
 
 export const picture = {
-  height: (_width, _view, ctx) => (ctx.spec.plain ? PROMISES.top + 4 * PROMISES.row : MAP.height),
+  height(width, view, ctx) {
+    if (ctx.spec.plain) return promiseRows(width, view, ctx).at(-1).bottom;
+    if (!ctx.narrow) return MAP.height;
+    return ctx.revealed ? NARROW.height + reasonHeight(width, view, ctx) : NARROW.covered;
+  },
   actions,
 
   draw(view, ctx) {
@@ -213,7 +252,7 @@ export const picture = {
     if (ctx.spec.plain) return drawPromises(view, ctx);
     drawReason(view, ctx);
     drawMap(view, ctx);
-    cover(ctx, { x: 1, y: HISTORY.bottom, width: ctx.width - 2, height: MAP.height - HISTORY.bottom - 2 });
+    cover(ctx, { x: 1, y: HISTORY.bottom, width: ctx.width - 2, height: ctx.height - HISTORY.bottom - 2 });
   },
 
   signs: (host, ctx) => host.append(...ctx.words.signs.map((text) => html("p", {}, text))),

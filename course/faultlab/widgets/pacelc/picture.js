@@ -4,10 +4,18 @@
 import { arrowHead, axisX, axisY, cover, line, logScale, makePressable, mark, marks, paragraph, round, scale, setAttributes, SHAPES, shapes } from "../kit/drawing.js";
 
 const MAP = { width: 206, top: 46, height: 108, node: 16 };
-const KEYS = { y: 196, width: 244 };
-const TRADE = { left: 296, right: 20, top: 28, bottom: 200, least: 0.8, most: 1000 };
-const STRIP = { top: 276, height: 160, rowMax: 32, left: 108, right: 106, least: 0.5, most: 3000 };
-const BOXES = { left: 136, top: 30, row: 120 };
+const TRADE = { right: 20, top: 28, bottom: 200, least: 0.8, most: 1000 };
+const STRIP = { top: 276, height: 160, rowMax: 32, least: 0.5, most: 3000 };
+// `down` moves a part below the others: on a phone, the map, the chart, its legend, and the latencies are stacked.
+const WIDE = {
+  trade: { left: 296, down: 0 }, keys: { y: 196, width: 244 }, strips: { left: 108, right: 106, median: 56, down: 0 },
+  boxes: { left: 136, top: 30, row: 120, label: 0, source: 50 },
+};
+const NARROW = {
+  trade: { left: 34, down: 180 }, keys: { y: 256 }, strips: { left: 102, right: 74, median: 44, down: 266 },
+  boxes: { left: 0, top: 66, row: 144, label: 28, source: 76 },
+};
+const layoutOf = (ctx) => (ctx.narrow ? NARROW : WIDE);
 // Where a region stands, as shares of the map's sides, and where a distance is written, as a share of its line.
 const PLACES = { us: [0.08, 0.42], eu: [0.5, 0], asia: [0.98, 0.36], oce: [0.68, 1] };
 const LABEL_AT = { "eu-oce": 0.64, "us-asia": 0.36 };
@@ -26,7 +34,7 @@ function triedOf(view, ctx) {
 // ---- the distances
 
 function drawMap(view, ctx) {
-  const group = mark(ctx.svg, "g", "map");
+  const group = mark(ctx.svg, "g", "map", { transform: ctx.narrow ? `translate(${round((ctx.width - MAP.width) / 2 - MAP.node)} 0)` : null });
   mark(group, "text", "title", { x: 0, y: 14, class: "fl-strong" }, ctx.words.map);
   const at = (name) => [MAP.node + 1 + PLACES[name][0] * MAP.width, MAP.top + PLACES[name][1] * MAP.height];
   marks(group, "links", view.links, ([a, b]) => `${a}-${b}`, (g, [a, b, ms]) => {
@@ -61,10 +69,11 @@ function frontierOf(points) {
 
 function drawTrade(view, ctx) {
   const { words, width } = ctx;
-  const [left, right] = [TRADE.left, width - TRADE.right];
+  const { left, down } = layoutOf(ctx).trade;
+  const right = width - TRADE.right;
   const x = logScale(TRADE.least, TRADE.most, left, right);
   const y = scale(0, 1, TRADE.bottom, TRADE.top);
-  const group = mark(ctx.svg, "g", "trade");
+  const group = mark(ctx.svg, "g", "trade", { transform: `translate(0 ${down})` });
   axisX(group, "x", x, { y: TRADE.bottom, label: words.mean, values: [1, 10, 100, 1000], grid: TRADE.bottom - TRADE.top, format: (v) => ctx.number(v) });
   axisY(group, "y", y, { x: left, label: words.stale, values: [0, 0.25, 0.5, 0.75, 1], format: (v) => ctx.number(v * 100) });
   const answer = mark(group, "g", "answer", { class: "fl-answer" });
@@ -85,6 +94,7 @@ function drawTrade(view, ctx) {
   const text = ctx.say(words.forget, { n: tried.length });
   mark(forget, "text", "text", { x: right, y: TRADE.top - 10, "text-anchor": "end", class: "fl-pacelc-forget" }, text);
   makePressable(forget, "fl-press", text, () => { ctx.tried = null; ctx.redraw(); });
+  cover(ctx, { parent: group, x: left + 2, y: TRADE.top, width: right - left, height: TRADE.bottom - TRADE.top - 2 });
 }
 
 // The design itself, and an arrow to where the cut puts it.
@@ -111,10 +121,10 @@ function drawKeys(parent, view, ctx, joined) {
     keys.push(["cut", SHAPES.box(8, 0, 5.5), `${ctx.say(words.cut, { region: view.cut })}: ${parts.join(", ")}`]);
   }
   if (joined) keys.push(["frontier", "M0 -5h8v10h10", words.frontier]);
-  let y = KEYS.y;
+  let { y } = layoutOf(ctx).keys;
   marks(parent, "keys", keys, ([key]) => key, (g, [key, sign, text]) => {
     mark(g, "path", "sign", { d: sign, transform: `translate(0 ${y - 4})`, class: `fl-pacelc-${key}` });
-    y = paragraph(g, "text", text, { x: 26, y, width: KEYS.width - 26 }) + 2;
+    y = paragraph(g, "text", text, { x: 26, y, width: (layoutOf(ctx).keys.width ?? ctx.width) - 26 }) + 2;
   });
 }
 
@@ -122,11 +132,12 @@ function drawKeys(parent, view, ctx, joined) {
 
 function drawStrips(view, ctx) {
   const { words, width } = ctx;
+  const { left, right, median, down } = layoutOf(ctx).strips;
   const bottom = STRIP.top + STRIP.height;
   const pitch = Math.min(STRIP.rowMax, STRIP.height / view.rows.length);
-  const x = logScale(STRIP.least, STRIP.most, STRIP.left, width - STRIP.right);
-  const columns = [width - 56, width - 2];
-  const group = mark(ctx.svg, "g", "strips");
+  const x = logScale(STRIP.least, STRIP.most, left, width - right);
+  const columns = [width - median, width - 2];
+  const group = mark(ctx.svg, "g", "strips", { transform: `translate(0 ${down})` });
   mark(group, "text", "title", { x: 0, y: STRIP.top - 9, class: "fl-strong" }, words.times);
   axisX(group, "axis", x, { y: bottom, values: [1, 10, 100, 1000], grid: STRIP.height, format: (v) => ctx.number(v) });
   [`| ${words.median}`, `△ ${words.tail}`].forEach((text, i) => mark(group, "text", `head${i}`, { x: columns[i], y: STRIP.top - 9, "text-anchor": "end", class: "fl-soft" }, text));
@@ -135,9 +146,10 @@ function drawStrips(view, ctx) {
     const first = row.kind === "read";
     mark(g, "path", "rule", { d: first ? `M0 ${-pitch / 2}H${width}` : "", class: "fl-pacelc-rule" });
     mark(g, "text", "region", { x: 0, y: 4.5, class: "fl-strong" }, first ? `${row.region === view.cut ? "✗ " : ""}${row.region}` : "");
-    mark(g, "text", "kind", { x: STRIP.left - 10, y: 4.5, "text-anchor": "end", class: "fl-soft" }, words[row.kind]);
+    mark(g, "text", "kind", { x: left - 10, y: 4.5, "text-anchor": "end", class: "fl-soft" }, words[row.kind]);
     drawTimes(mark(g, "g", "answer", { class: "fl-answer" }), row, ctx, { x, columns });
   });
+  cover(ctx, { parent: group, x: left, y: STRIP.top, width: width - left, height: STRIP.height - 2 });
 }
 
 function drawTimes(g, row, ctx, { x, columns }) {
@@ -156,34 +168,40 @@ function drawTimes(g, row, ctx, { x, columns }) {
 
 function drawBoxes(view, ctx) {
   const { words, width } = ctx;
-  const cell = (width - BOXES.left) / 2;
-  const [left, top] = [(i) => round(BOXES.left + i * cell), (i) => BOXES.top + i * BOXES.row];
-  [words.latency, words.consistency].forEach((text, i) => mark(ctx.svg, "text", `column${i}`, { x: left(i) + 4, y: 18, class: "fl-soft" }, text));
-  [words.available, words.consistent].forEach((text, i) => paragraph(ctx.svg, `row${i}`, text, { x: 0, y: top(i) + 22, width: BOXES.left - 12, className: "fl-soft" }));
+  const { boxes } = layoutOf(ctx);
+  const cell = (width - boxes.left) / 2;
+  const [left, top] = [(i) => round(boxes.left + i * cell), (i) => boxes.top + i * (boxes.row + boxes.label)];
+  [words.latency, words.consistency].forEach((text, i) => paragraph(ctx.svg, `column${i}`, text, { x: left(i) + 4, y: 18, width: cell - (ctx.narrow ? 14 : 4), className: "fl-soft" }));
+  const labelAt = (i) => (ctx.narrow ? { x: 4, y: top(i) - 5, width } : { x: 0, y: top(i) + 22, width: boxes.left - 12 });
+  [words.available, words.consistent].forEach((text, i) => paragraph(ctx.svg, `row${i}`, text, { ...labelAt(i), className: "fl-soft" }));
   const cells = ["A", "C"].flatMap((p, i) => ["L", "C"].map((e, j) => ({ box: `P${p}/E${e}`, x: left(j), y: top(i) })));
   marks(ctx.svg, "cells", cells, ({ box }) => box, (g, { box, x, y }) => {
     const own = box === view.box;
     setAttributes(g, { class: "fl-boxed", transform: `translate(${x} ${y})` });
-    mark(g, "rect", "cell", { x: 2, y: 2, width: round(cell - 4), height: BOXES.row - 4, rx: 6, class: own ? "fl-pacelc-box fl-pacelc-here" : "fl-pacelc-box" });
+    mark(g, "rect", "cell", { x: 2, y: 2, width: round(cell - 4), height: boxes.row - 4, rx: 6, class: own ? "fl-pacelc-box fl-pacelc-here" : "fl-pacelc-box" });
     mark(g, "text", "letters", { x: 14, y: 26, class: "fl-big" }, box);
     const y2 = paragraph(g, "systems", view.systems[box].join(", "), { x: 14, y: 48, width: cell - 28 });
-    mark(g, "text", "own", { x: 14, y: y2 + 6, class: "fl-strong" }, own ? `◆ ${words.yours}: ${view.point.name}` : "");
+    paragraph(g, "own", own ? `◆ ${words.yours}: ${view.point.name}` : "", { x: 14, y: y2 + 6, width: cell - 18, className: "fl-strong" });
   });
-  paragraph(ctx.svg, "source", words.source, { x: 0, y: top(2) + 24, width, className: "fl-soft" });
+  paragraph(ctx.svg, "source", words.source, { x: 0, y: top(1) + boxes.row + 24, width, className: "fl-soft" });
 }
 
 export const picture = {
   views: {
     run: {
-      height: STRIP.top + STRIP.height + 20,
+      height: (_width, _view, ctx) => layoutOf(ctx).strips.down + STRIP.top + STRIP.height + 20,
       draw(view, ctx) {
         drawMap(view, ctx);
         drawTrade(view, ctx);
         drawStrips(view, ctx);
-        cover(ctx, { x: TRADE.left + 2, y: TRADE.top, width: ctx.width - TRADE.left - TRADE.right, height: TRADE.bottom - TRADE.top - 2 });
-        cover(ctx, { x: STRIP.left, y: STRIP.top, width: ctx.width - STRIP.left, height: STRIP.height - 2, key: "cover-times" });
       },
     },
-    boxes: { height: BOXES.top + 2 * BOXES.row + 50, draw: drawBoxes },
+    boxes: {
+      height(_width, _view, ctx) {
+        const { top, row, label, source } = layoutOf(ctx).boxes;
+        return top + 2 * row + label + source;
+      },
+      draw: drawBoxes,
+    },
   },
 };

@@ -1,11 +1,15 @@
 // The picture of N, W and R: the ring with the write set and the read set as arcs around it, and beside it how old reads are.
 
-import { axisX, axisY, cover, fitting, line, makePressable, mark, marks, paragraph, round, scale, SHAPES } from "../kit/drawing.js";
+import { axisX, axisY, cover, fitting, inLines, line, makePressable, mark, marks, paragraph, round, scale, SHAPES } from "../kit/drawing.js";
 
 const RING = { node: 18, write: 31, read: 42, radius: 80, x: 142, y: 136 };
 const LEGEND_Y = 286;
 const CHART = { left: 330, right: 14, top: 30, bottom: 206, keys: 262 };
 const CALLS = { y: 366, shown: 4, row: 17 };
+// On a phone, the ring, the chart, and the calls are stacked. `chart` and `calls` are how far those two move down.
+const NARROW = { ring: 284, left: 44, chart: 356, calls: 324 };
+const leftOf = (ctx) => (ctx.narrow ? NARROW.left : CHART.left);
+const moved = (ctx, x, y) => ({ transform: ctx.narrow ? `translate(${round(x)} ${y})` : null });
 
 // ---- what can be done next, at the node that is chosen in the ring (the browser alone knows which)
 
@@ -41,7 +45,7 @@ function arcs(names, r, nodes) {
 
 function drawRing(view, ctx) {
   const { words } = ctx;
-  const group = mark(ctx.svg, "g", "ring");
+  const group = mark(ctx.svg, "g", "ring", moved(ctx, (ctx.width - NARROW.ring) / 2, 0));
   const { nodes } = view;
   mark(group, "circle", "round", { cx: RING.x, cy: RING.y, r: RING.radius, class: "fl-quorum-ring" });
   const answer = mark(group, "g", "sets", { class: "fl-answer" });
@@ -99,8 +103,8 @@ function drawHeld(g, node, angle, { ctx }) {
 
 function drawChart(view, ctx) {
   const { chart } = view;
-  const [left, right] = [CHART.left, ctx.width - CHART.right];
-  const group = mark(ctx.svg, "g", "chart");
+  const [left, right] = [leftOf(ctx), ctx.width - CHART.right];
+  const group = mark(ctx.svg, "g", "chart", moved(ctx, 0, NARROW.chart));
   const x = scale(0, chart.end_ms, left, right);
   const y = scale(0, 1, CHART.bottom, CHART.top);
   axisX(group, "x", x, { y: CHART.bottom, label: ctx.words.after });
@@ -119,21 +123,25 @@ function drawChart(view, ctx) {
     mark(g, "path", "sign", { d: key === "measured" ? SHAPES.dot(left + 10, down - 4, 5) : `M${left - 4} ${down - 4}h28`, class: look });
     mark(g, "text", "text", { x: left + 32, y: down }, `${ctx.words[key]}: ${ctx.number(share * 100)}%`);
   });
+  cover(ctx, { parent: group, x: left + 2, y: CHART.top, width: right - left, height: CHART.bottom - CHART.top - 2 });
 }
 
 // ---- the latest calls, and what the checker says of all
 
 function drawCalls(view, ctx) {
   const { words, width } = ctx;
-  const group = mark(ctx.svg, "g", "calls", { class: "fl-answer" });
+  const group = mark(ctx.svg, "g", "calls", { class: "fl-answer", ...moved(ctx, 0, NARROW.calls) });
   const [sentence, look] = {
     ok: [words.is_linearizable, "fl-good"], violated: [words.not_linearizable, "fl-wrong"], unknown: [words.not_told, "fl-soft"],
   }[view.linearizable];
   const shown = view.calls.slice(-CALLS.shown);
   const title = shown.length < view.calls.length ? `${words.calls}: ${shown.length} / ${view.calls.length}` : words.calls;
   mark(group, "text", "title", { x: 0, y: CALLS.y, class: "fl-strong" }, title);
-  marks(group, "lines", shown, (_call, i) => i, (g, { text }, i) => mark(g, "text", "line", { x: 8, y: CALLS.y + 19 + i * CALLS.row }, fitting(text, width - 16)));
-  paragraph(group, "verdict", sentence, { x: CHART.left, y: CALLS.y, width: width - CHART.left, className: `fl-strong ${look}` });
+  const lines = shown.flatMap(({ text }) => (ctx.narrow ? inLines : fitting)(text, width - 16));
+  marks(group, "lines", lines, (_line, i) => i, (g, text, i) => mark(g, "text", "line", { x: 8, y: CALLS.y + 19 + i * CALLS.row }, text));
+  const [x, y] = ctx.narrow ? [0, CALLS.y + 23 + lines.length * CALLS.row] : [CHART.left, CALLS.y];
+  const bottom = paragraph(group, "verdict", sentence, { x, y, width: width - x, className: `fl-strong ${look}` });
+  ctx.grow(NARROW.calls + bottom - 10);
 }
 
 export const picture = {
@@ -144,7 +152,6 @@ export const picture = {
     drawRing(view, ctx);
     drawChart(view, ctx);
     drawCalls(view, ctx);
-    cover(ctx, { x: CHART.left + 2, y: CHART.top, width: ctx.width - CHART.left - CHART.right, height: CHART.bottom - CHART.top - 2 });
   },
 
   restart(ctx) {

@@ -165,7 +165,7 @@ class TwoGeneralsPanel(Panel):
     @staticmethod
     def _how() -> str:
         return _(
-            "Click a message to drop it. Use the buttons on the left to set when a general attacks, based on the "
+            "Click a message to drop it. Use the attack rule buttons to set when a general attacks, based on the "
             "last message he got."
         )
 

@@ -4,13 +4,19 @@ import { arrowHead, clamp, cover, hatch, html, makePressable, mark, marks, parag
 
 const VALLEY = { top: 24, bottom: 326, pitch: 56 };
 const ENDS = { top: 22, height: 322, row: 25, pitch: 58, columns: [0.1, 0.33, 0.56, 0.75, 0.86] };
-const BELOW = { gap: 26, share: 0.58, height: 78 };
+const BELOW = { gap: 26, share: 0.58, height: 78, shares: 84 };
 const NAMES = ["A", "B"];
 const PARTS = ["both attack", "one attacks alone", "nobody attacks"];
 
 const lose = (number, view, ctx) => ctx.set("lost", number && number !== view.lost ? [{ number }] : []);
 
 const pitchOf = (view) => Math.min(ENDS.pitch, ENDS.height / view.rows.length);
+const messagePitchOf = (view) => Math.min(VALLEY.pitch, (VALLEY.bottom - VALLEY.top - 24) / view.last);
+
+// On a phone, everything is in one column: the messages, the table of outcomes, the requirements, and the probabilities.
+const endsTop = (view, ctx) => (ctx.narrow ? VALLEY.top + view.last * messagePitchOf(view) + 46 : 0);
+const belowTop = (view, ctx) => endsTop(view, ctx) + ENDS.top + view.rows.length * pitchOf(view) + BELOW.gap;
+const belowHeight = (ctx) => BELOW.height + (ctx.narrow ? BELOW.shares : 0);
 
 // ---- the rules: after which last message each of them attacks
 
@@ -37,8 +43,8 @@ function actions(view, ctx) {
 const leftOf = (width) => round(clamp(width * 0.4, 230, 340));
 
 function drawValley(view, ctx) {
-  const hills = [22, leftOf(ctx.width) - 22];
-  const pitch = Math.min(VALLEY.pitch, (VALLEY.bottom - VALLEY.top - 24) / view.last);
+  const hills = [22, (ctx.narrow ? ctx.width : leftOf(ctx.width)) - 22];
+  const pitch = messagePitchOf(view);
   const bottom = VALLEY.top + view.last * pitch + 12;
   const group = mark(ctx.svg, "g", "valley");
   NAMES.forEach((name, i) => {
@@ -75,11 +81,11 @@ function drawMessage(g, n, { view, ctx, hills, pitch }) {
 
 function drawEnds(view, ctx) {
   const { words } = ctx;
-  const left = leftOf(ctx.width) + 30;
+  const left = ctx.narrow ? 2 : leftOf(ctx.width) + 30;
   const width = ctx.width - left - 2;
   const columns = ENDS.columns.map((share) => round(left + share * width));
   const pitch = pitchOf(view);
-  const group = mark(ctx.svg, "g", "ends");
+  const group = mark(ctx.svg, "g", "ends", { transform: `translate(0 ${round(endsTop(view, ctx))})` });
   const heads = [words.lost, ...NAMES.map((name) => ctx.say(words.heard, { name })), ...NAMES];
   heads.forEach((text, i) => mark(group, "text", `head${i}`, { x: columns[i], y: 14, "text-anchor": "middle", class: i > 2 ? "fl-strong" : "fl-soft" }, text));
   marks(group, "rows", view.rows, (row) => row.lost, (g, row, i) => {
@@ -108,16 +114,16 @@ function drawEnds(view, ctx) {
 
 function drawBelow(view, ctx) {
   const group = mark(ctx.svg, "g", "below", { class: "fl-answer" });
-  const left = round(ctx.width * BELOW.share);
-  const top = ENDS.top + view.rows.length * pitchOf(view) + BELOW.gap;
+  const left = ctx.narrow ? ctx.width : round(ctx.width * BELOW.share);
+  const top = belowTop(view, ctx);
   let y = top;
   for (const name of ["a", "b", "c"]) {
     const met = view.demands[name];
     mark(group, "text", `${name}-met`, { x: 8, y, class: `fl-strong ${met ? "fl-good" : "fl-wrong"}` }, met ? "✓" : "✗");
     y = paragraph(group, name, `(${name}) ${ctx.words[`demand_${name}`]}`, { x: 28, y, width: left - 44, className: met ? null : "fl-strong" }) + 8;
   }
-  drawShares(group, view, ctx, { x: left, y: top, width: ctx.width - left - 8 });
-  cover(ctx, { x: 0, y: top - 18, width: ctx.width - 2, height: BELOW.height + 14 });
+  drawShares(group, view, ctx, ctx.narrow ? { x: 1, y: y + 4, width: ctx.width - 3 } : { x: left, y: top, width: ctx.width - left - 8 });
+  cover(ctx, { x: 0, y: top - 18, width: ctx.width - 2, height: belowHeight(ctx) + 14 });
 }
 
 // As lengths; the numbers have a view of their own.
@@ -137,7 +143,7 @@ function drawShares(parent, view, ctx, { x, y, width }) {
 }
 
 export const picture = {
-  height: ENDS.top + ENDS.height + BELOW.gap + BELOW.height,
+  height: (_width, view, ctx) => (ctx.narrow ? belowTop(view, ctx) : ENDS.top + ENDS.height + BELOW.gap) + belowHeight(ctx),
   actions,
 
   draw(view, ctx) {

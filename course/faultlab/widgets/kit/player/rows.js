@@ -13,6 +13,7 @@
 //     over(svg, player, places)               what lies over all rows, such as handles
 //     order(trace)                            optional: the places of the nodes from top to bottom
 //     row                                     optional: how high a row may be
+//     narrowRow                               optional: the height of a row in a narrow panel
 //     namesCuts                               optional: false where the topic itself writes who is cut off from whom
 //   })
 
@@ -20,19 +21,19 @@ import { clipped, cover, fitting, hatch, hideWordsFrom, line, mark, marks, round
 import { nodeSign } from "./space.js";
 import { groupsOf, roleAt, statusAt } from "./trace.js";
 
-const ROWS = { height: 422, above: 66, row: 72, gap: 14, narrowRow: 64 };
+const ROWS = { height: 422, above: 66, row: 72, gap: 14 };
 const STRIP_PX = 22;
 
 export function makeRows({
   head = ROWS.above, above = () => {}, across = () => {}, side, told, lane = () => {}, now = () => {}, messages = () => [], over = () => {},
-  order = (trace) => trace.nodes.map((_, i) => i), namesCuts = true, row: highest = ROWS.row, shelf = () => 0,
+  order = (trace) => trace.nodes.map((_, i) => i), namesCuts = true, row: highest = ROWS.row, narrowRow = 64, shelf = () => 0,
 }) {
   let drawn = "";
   function layoutOf(ctx) {
     const count = ctx.player.trace?.nodes.length ?? 1;
     const top = typeof head === "function" ? head(ctx) : head;
     const strip = ctx.narrow ? shelf(ctx) : 0;
-    const high = ctx.narrow ? ROWS.narrowRow + strip : Math.min(highest, (ROWS.height - top) / count);
+    const high = ctx.narrow ? narrowRow + strip : Math.min(highest, (ROWS.height - top) / count);
     const height = ctx.narrow ? top + high * count : ROWS.height;
     return { high, strip, height, first: height - high * count };
   }
