@@ -26,6 +26,34 @@ def test_the_feedback_tells_the_prediction_from_the_result(notebook_page, choice
     assert pills(panel) == [["fl-pill-plain", f"With these settings: {none}"]]
 
 
+@pytest.mark.parametrize("commit", ["Enter", "Space"])
+def test_arrow_keys_move_through_the_options_and_only_enter_or_space_predicts(notebook_page, commit):
+    panel = opened(notebook_page, "regions_panel")
+    question = panel.get_by_role("group", name=panel.locator("legend.fl-question-text").inner_text())
+    *options, _skip = question.get_by_role("button").all()
+    options[0].focus()
+    moves = {"ArrowLeft": -1, "ArrowRight": 0, "End": -1, "ArrowUp": -2, "Home": 0, "ArrowDown": 1}
+    for key, expected in moves.items():
+        panel.page.keyboard.press(key)
+        assert options[expected].evaluate("(option) => option === document.activeElement"), key
+    assert pills(panel) == []
+    chosen = options[1].inner_text()
+    panel.page.keyboard.press(commit)
+    assert pills(panel)[0][1].endswith(f"You predicted: {chosen}")
+    assert panel.locator(".fl-finding:focus").count() == 1
+
+
+def test_arrow_keys_open_a_menu_of_commands_instead_of_running_the_first(notebook_page):
+    panel = opened(notebook_page, "bank_panel", "faults=[], reveal=True")
+    menu, faults = panel.locator('[data-action="add"]'), "(p) => p.faultlab.params.faults.map((one) => one.kind)"
+    menu.press("ArrowDown")
+    assert panel.evaluate(faults) == []
+    for _step in range(2):
+        panel.page.keyboard.press("ArrowDown")
+    act_and_wait(panel, lambda: panel.page.keyboard.press("Enter"))
+    assert panel.evaluate(faults) == [menu.locator("option").nth(2).get_attribute("value")]
+
+
 @pytest.mark.parametrize(
     ("language", "expected"),
     [

@@ -1,6 +1,7 @@
 // What is set in the rail: sliders, choices, menus and switches in their groups, and the buttons that a picture asks for.
 
 import { clamp, html, round, setText, widthOf } from "./drawing.js";
+import { nameWith } from "./names.js";
 
 const SEGMENTS_PX = 164;  // the rail's width; a row of buttons that needs more becomes a menu
 const SEGMENT_MARGIN_PX = 17;
@@ -188,6 +189,13 @@ function makePick(panel, { key, label }) {
   let form = "";
   let now = null;
   select.addEventListener("change", () => now.choose(select.value));
+  // A menu with no current value is a list of commands. While it's closed, a key that moves the selection would run one.
+  select.addEventListener("keydown", (event) => {
+    const moves = /^(Arrow.+|Page.+|Home|End|\S)$/.test(event.key) && !(event.altKey || event.ctrlKey || event.metaKey);
+    if (now.value !== "" || !moves || !select.showPicker) return;
+    event.preventDefault();
+    select.showPicker();
+  });
   return {
     node,
     update(row) {
@@ -219,7 +227,7 @@ function makeButtons() {
         held.now = one;
         setText(held.node, one.text);
         held.node.disabled = Boolean(one.disabled);
-        for (const [name, value] of [["aria-label", one.label ?? null], ["aria-pressed", one.pressed === undefined ? null : String(one.pressed)]]) {
+        for (const [name, value] of [["aria-label", one.label ? nameWith(one.label, String(one.text)) : null], ["aria-pressed", one.pressed === undefined ? null : String(one.pressed)]]) {
           if (value === null) held.node.removeAttribute(name);
           else if (held.node.getAttribute(name) !== value) held.node.setAttribute(name, value);
         }

@@ -41,26 +41,26 @@ function makeQuestion(panel) {
   const { labels, spec } = panel;
   const text = html("legend", { class: "fl-question-text" });
   const options = html("div", { class: "fl-options" });
-  const show = button(labels.show, () => panel.reveal(null), { class: "fl-link", "data-action": "show" });
+  options.addEventListener("keydown", moveFocus);
+  const show = button(labels.show, () => commit(null), { class: "fl-link", "data-action": "show" });
   const finding = html("p", { class: "fl-finding", role: "status", "aria-live": "polite", tabindex: -1 });
   const field = html("fieldset", { class: "fl-question" }, text, options, finding);
   const asked = [...new Set([spec.question, ...spec.presets.map((p) => p.question)])].filter(Boolean);
   const node = html("div", { class: "fl-ask" }, field, ...asked.flatMap((question) => copies(question, labels)));
   node.hidden = !asked.length;
-  const group = panel.id("prediction");
   let current = null;
+
+  // The pressed button disappears, so the result takes the focus.
+  function commit(prediction) {
+    panel.reveal(prediction);
+    finding.focus({ preventScroll: true });
+  }
 
   function rebuild(question) {
     current = question;
     text.textContent = question.text;
-    const choices = question.options.map((option) => {
-      const input = html("input", { type: "radio", name: group, value: option.value });
-      input.addEventListener("change", () => {
-        panel.reveal(option.value);
-        finding.focus({ preventScroll: true });
-      });
-      return html("label", { class: "fl-option", "data-option": option.value }, input, html("span", {}, sentence(option.label)));
-    });
+    const choices = question.options.map(({ value, label }) =>
+      button(html("span", {}, sentence(label)), () => commit(value), { class: "fl-option", "data-option": value }));
     options.replaceChildren(...choices, show);
   }
 
@@ -71,10 +71,19 @@ function makeQuestion(panel) {
     if (question !== current) rebuild(question);
     options.hidden = panel.revealed;
     finding.hidden = !panel.revealed;
-    for (const input of options.querySelectorAll("input")) input.checked = false;
     showFinding(finding, panel);
   }
   return { node, update };
+}
+
+// A prediction is final, so its options are buttons. Radio buttons would select an option as soon as an arrow key reached it.
+function moveFocus(event) {
+  const all = [...event.currentTarget.querySelectorAll(".fl-option")];
+  const at = all.indexOf(event.target);
+  const next = { ArrowRight: at + 1, ArrowDown: at + 1, ArrowLeft: at - 1, ArrowUp: at - 1, Home: 0, End: -1 }[event.key];
+  if (at < 0 || next === undefined || event.altKey || event.ctrlKey || event.metaKey) return;
+  event.preventDefault();
+  all.at(next % all.length).focus();
 }
 
 function copies(question, labels) {
