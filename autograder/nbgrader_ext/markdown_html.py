@@ -12,6 +12,7 @@ from nbconvert.filters.markdown_mistune import IPythonRenderer, MarkdownWithMath
 
 from autograder.submissions.images import IMAGE_MB_MAX
 from faultlab.i18n import N_, _
+from faultlab.markup import scrollable
 
 # Each use embeds the image again, so without a limit a small notebook could produce a page of gigabytes.
 USES_MAX = 3
@@ -41,6 +42,9 @@ class Renderer(IPythonRenderer):
         # Checked after parsing, because character references can spell "javascript:".
         scheme = SCHEME.match(html.unescape(url))
         return text if scheme and scheme[0].lower() not in SAFE_SCHEMES else str(super().link(text, url, title))
+
+    def table(self, text: str) -> str:
+        return scrollable(f"<table>{text}</table>")
 
 
 def _note(text: str) -> str:

@@ -67,10 +67,7 @@ def _fixed(root: Path) -> Config:
     ]
     c.JudgeExecute.unsafe_no_sandbox = False
     c.GenerateFeedback.exporter_class = f"{_EXT}.feedback.FeedbackExporter"
-    c.GenerateFeedback.preprocessors = [
-        f"{_EXT}.feedback.GetScores",
-        "nbconvert.preprocessors.CSSHTMLHeaderPreprocessor",
-    ]
+    c.GenerateFeedback.preprocessors = [f"{_EXT}.feedback.GetScores"]
     return c
 
 

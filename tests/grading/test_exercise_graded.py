@@ -27,6 +27,7 @@ from faultlab.authoring import build
 from faultlab.checks.judging.story import Story
 from faultlab.i18n import catalogue
 from faultlab.sim.trace import Trace
+from tests import axe
 from tests.sampling import THOROUGH, sampled
 from tests.touched import changed
 
@@ -361,6 +362,17 @@ def offline_page(path):
         browser.close()
 
 
+def audit_feedback(shown):
+    """The accessibility violations of an open page, in both themes and at both widths."""
+    found = []
+    for theme, width in axe.LOOKS if THOROUGH else axe.LOOKS[:2]:
+        shown.emulate_media(color_scheme=theme)
+        shown.set_viewport_size({"width": width, "height": 800})
+        shown.reload()
+        found += [f"{theme}, {width} px: {line}" for line in axe.audit(shown)]
+    return found
+
+
 @pytest.mark.browser
 def test_the_schedule_in_the_feedback_plays_without_a_network(disaster):
     with offline_page(disaster.page("begun")) as shown:
@@ -369,6 +381,7 @@ def test_the_schedule_in_the_feedback_plays_without_a_network(disaster):
         before = player.locator(".fl-clock").inner_text()
         player.locator('[data-action="next"]').first.click()
         assert player.locator(".fl-clock").inner_text() != before
+        assert audit_feedback(shown) == []
 
 
 @pytest.mark.browser
@@ -377,6 +390,7 @@ def test_the_feedback_fits_a_phone_and_shows_the_call_log_without_a_network(resi
         shown.set_viewport_size({"width": 360, "height": 800})
         assert shown.evaluate("document.documentElement.scrollWidth") == 360
         assert "# ✗" in shown.locator(".fl-card pre").first.inner_text()
+        assert audit_feedback(shown) == []
 
 
 @pytest.mark.browser

@@ -20,7 +20,7 @@ def displayed(monkeypatch):
 
 
 def texts(page):
-    image = ElementTree.fromstring(page[page.index("<svg") :].replace("xlink:", ""))
+    image = ElementTree.fromstring(page[page.index("<svg") : page.rindex("</div>")].replace("xlink:", ""))
     return [text.text for text in image.iter("text")]
 
 

@@ -66,7 +66,7 @@ export class Cell {
   editable() {
     const { code, words } = this;
     try { code.contentEditable = "plaintext-only"; } catch { code.contentEditable = "true"; }
-    for (const [name, value] of Object.entries({ spellcheck: "false", autocapitalize: "off", role: "textbox", "aria-multiline": "true", "aria-label": words.code, title: words.keys })) code.setAttribute(name, value);
+    for (const [name, value] of Object.entries({ tabindex: "0", spellcheck: "false", autocapitalize: "off", role: "textbox", "aria-multiline": "true", "aria-label": words.code, title: words.keys })) code.setAttribute(name, value);
     // Who only walks through the page with Tab goes on; who has begun to write gets an indent.
     code.addEventListener("focus", () => { this.writing = false; });
     code.addEventListener("click", () => { this.writing = true; });
@@ -148,7 +148,7 @@ export class Cell {
   }
 
   output({ kind, text }) {
-    if (kind === "text") return element("pre", {}, text.trimEnd());
+    if (kind === "text") return element("pre", { tabindex: "0" }, text.trimEnd());
     const node = element("div", { class: kind === "panel" ? "fl-recording" : "result" });
     if (kind !== "panel") node.innerHTML = text;
     return node;

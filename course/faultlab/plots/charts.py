@@ -16,6 +16,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from faultlab.i18n import _
+from faultlab.markup import scrollable
 from faultlab.plots import svg
 from faultlab.widgets.kit.theme import css_variables
 
@@ -36,6 +37,8 @@ CSS = """
   margin-top: 12px; max-width: 100%; height: auto; stroke-linejoin: round;
   font-family: var(--jp-ui-font-family, system-ui, sans-serif);
 }
+/* Any narrower, and the labels would be under 11 px. */
+@media screen { .fl-chart { min-width: 660px; } }
 """
 
 
@@ -49,8 +52,7 @@ class _Rendered:
         return self.title
 
     def _repr_html_(self) -> str:
-        return (
-            f"<style>{css_variables('.fl-chart')}{CSS}</style>"
+        return f"<style>{css_variables('.fl-chart')}{CSS}</style>" + scrollable(
             f'<svg class="fl-chart" role="img" aria-label="{html.escape(self.title)}" width="{WIDTH_PX}" '
             f'height="{self.height_px:g}" viewBox="0 0 {WIDTH_PX} {self.height_px:g}">{self.body}</svg>'
         )

@@ -105,7 +105,7 @@ LAYERS = [
     ["faultlab.widgets"],
     ["faultlab.live"],
     ["faultlab.models", "faultlab.wording"],
-    ["faultlab.sim", "faultlab.errors", "faultlab.i18n", "faultlab.atomic", "faultlab.console"],
+    ["faultlab.sim", "faultlab.errors", "faultlab.i18n", "faultlab.atomic", "faultlab.console", "faultlab.markup"],
     ["faultlab.legacy.moved", "faultlab.legacy.modules", "autograder.legacy.modules"],
 ]
 DEPTH = {folder: depth for depth, layer in enumerate(LAYERS) for folder in layer}

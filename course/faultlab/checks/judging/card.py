@@ -11,6 +11,7 @@ from typing import Any
 from faultlab.checks.judging.side_by_side import SideBySide, side_by_side_html, side_by_side_text
 from faultlab.checks.judging.story import Story, trace_text
 from faultlab.i18n import N_, _, percent
+from faultlab.markup import scrollable
 from faultlab.sim.trace import Trace
 
 RIGHT, WRONG, PARTLY, NOT_ATTEMPTED, GRADER_ERROR = "right", "wrong", "partly right", "not attempted", "grader error"
@@ -27,6 +28,11 @@ STATUS_NAMES = {
 PLAYER_PX = 576
 NARROW_PLAYER_PX = 1040
 LOG_COLUMN_MAX = 60
+# A frame's `prefers-color-scheme` follows its element's `color-scheme`, which JupyterLab's themes don't set.
+_FRAME_THEME = (
+    '<style>[data-jp-theme-light="true"] .fl-card iframe{color-scheme:light}'
+    '[data-jp-theme-light="false"] .fl-card iframe{color-scheme:dark}</style>'
+)
 _REPRODUCE = N_("To reproduce this, run in a new cell:")
 
 Schedule = list[Any]
@@ -146,10 +152,11 @@ def _log_text(log: list[list[str]]) -> str:
 
 
 def _code(text: str, style: str = "", from_end: bool = False) -> str:
-    frame = "max-height:22em;overflow:auto" + (";display:flex;flex-direction:column-reverse" if from_end else "")
-    return (
-        f'<div style="{frame}"><pre style="margin:.3em 0 .3em 1em;white-space:pre-wrap;overflow-wrap:anywhere;'
-        f'word-break:normal;flex:none;{style}">{html.escape(text)}</pre></div>'
+    frame = "max-height:22em" + (";display:flex;flex-direction:column-reverse" if from_end else "")
+    return scrollable(
+        '<pre style="margin:.3em 0 .3em 1em;white-space:pre-wrap;overflow-wrap:anywhere;'
+        f'word-break:normal;flex:none;{style}">{html.escape(text)}</pre>',
+        frame,
     )
 
 
@@ -172,7 +179,7 @@ def _played(trace: Trace, at: int | None, where: str, title: str) -> str:
         f'<details open style="container-type:inline-size"><summary>{html.escape(where)}</summary>'
         f'<iframe srcdoc="{html.escape(page(trace, start=at))}" sandbox="allow-scripts" loading="lazy" title="{title}" '
         f'style="width:100%;height:{height};border:1px solid #999;resize:vertical">{fallback}</iframe></details>'
-        f"<details><summary>{html.escape(_('View as text'))}</summary><pre>{text}</pre></details>"
+        f"<details><summary>{html.escape(_('View as text'))}</summary><pre>{text}</pre></details>{_FRAME_THEME}"
     )
 
 

@@ -9,6 +9,7 @@ from typing import Any, TypeVar
 
 from faultlab.checks.judging.schema import ValidationError
 from faultlab.i18n import N_, _
+from faultlab.markup import scrollable
 
 Found = TypeVar("Found")
 
@@ -56,7 +57,7 @@ class Sheet:
         """The table for a notebook; all of it is text, and two prices are no formula."""
         head = "".join(f'<th style="text-align:left">{html.escape(column)}</th>' for column in ("", *self.columns))
         body = "".join(map(_html, self.rows))
-        table = f"<table><thead><tr>{head}</tr></thead><tbody>{body}</tbody></table>" if self.rows else ""
+        table = scrollable(f"<table><thead><tr>{head}</tr></thead><tbody>{body}</tbody></table>") if self.rows else ""
         last = f"<p>{html.escape(self.last)}</p>" if self.last else ""
         return f'<div class="mathjax_ignore"><p><b>{html.escape(self.title)}</b></p>{table}{last}</div>'
 

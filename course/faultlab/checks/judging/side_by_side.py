@@ -9,6 +9,7 @@ from collections.abc import Iterator, Sequence
 from typing import TypedDict
 
 from faultlab.i18n import ngettext
+from faultlab.markup import scrollable
 
 ROWS_MAX, CELL_CHARS_MAX = 80, 400
 TEXT_WIDTH = 100
@@ -128,7 +129,7 @@ def side_by_side_html(view: SideBySide) -> str:
 def _table(rows: Sequence[str], style: str) -> str:
     body = "".join(f'<tr style="background:none">{row}</tr>' for row in rows)
     table = f'<table class="fl-side-by-side" style="{TABLE};{style}"><tbody>{body}</tbody></table>'
-    return body and f'<div style="overflow-x:auto">{table}</div>'
+    return body and scrollable(table)
 
 
 def _cell(row: Row, span: int) -> str:

@@ -16,6 +16,7 @@ from typing import Any, NamedTuple
 
 from faultlab.checks.judging.shapes import member_of
 from faultlab.i18n import _, number
+from faultlab.markup import scrollable
 from faultlab.sim.plain import Plain
 from faultlab.sim.text import readable
 from faultlab.sim.trace import Event as TraceEvent
@@ -100,9 +101,10 @@ class Story:
         head = f"<p>{told}</p>" if left_out else ""
         summary, text = _("View as text"), html.escape(self.to_text())
         # A long story is scrolled, from its end: that is where it fails.
-        frame = f"max-height:{SHOWN_PX}px;overflow:auto;display:flex;flex-direction:column-reverse"
+        frame = f"max-height:{SHOWN_PX}px;display:flex;flex-direction:column-reverse"
+        diagram = scrollable(f"<div>{self._svg(shown)}</div>", frame)
         return (
-            f'<div class="fl-story">{head}{_slider(len(shown))}<div style="{frame}"><div>{self._svg(shown)}</div></div>'
+            f'<div class="fl-story">{head}{_slider(len(shown))}{diagram}'
             f"<details><summary>{summary}</summary><pre>{text}</pre></details></div>"
         )
 
@@ -155,8 +157,8 @@ def _draw(row: list[Event], y: int, lanes: dict[int, int]) -> str:
     event, failed = row[0], row[-1].failed
     full = "<title>" + html.escape(" → ".join(e.text for e in row)) + "</title>"
     if event.kind in ("time", "note", "wrong"):
-        weight = ' font-weight="700" fill="#D55E00"' if event.kind == "wrong" else ' font-style="italic"'
-        sign = "⚠ " if event.kind == "wrong" else ""
+        weight = ' font-weight="700"' if event.kind == "wrong" else ' font-style="italic"'
+        sign = '<tspan fill="#D55E00">⚠</tspan> ' if event.kind == "wrong" else ""
         return f'<text x="80" y="{y + 4}"{weight}>{sign}{_short(event.text, 88)}{full}</text>'
     ends = {"call": ("check", "code"), "done": ("code", "check"), "ask": ("code", "world"), "reply": ("world", "code")}
     start, end = (LANES_PX[c] for c in ends[event.kind])

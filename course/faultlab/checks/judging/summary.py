@@ -16,6 +16,7 @@ from faultlab.checks.judging.card import GRADER_ERROR, NOT_ATTEMPTED, NOT_HERE, 
 from faultlab.checks.judging.cell import LATEST, NotATest, parse_test
 from faultlab.checks.judging.tasks import tasks_in
 from faultlab.i18n import LANGUAGES, N_, _, number, speaking
+from faultlab.markup import scrollable
 
 INTRODUCTION = N_(
     "## Summary\n\nRun the next cell to see your results so far. It shows the latest result of each check, so rerun "
@@ -107,10 +108,12 @@ class Summary:
             f"<li>{html.escape(task)}<br><code>{html.escape(name)}</code> {html.escape(rule)}</li>"
             for task, name, rule in self._fix_first()
         )
-        return (
-            '<div class="fl-summary mathjax_ignore"><div style="overflow-x:auto">'
+        table = scrollable(
             f'<table style="margin-left:0;font-size:inherit;table-layout:auto"><thead>{_row(head, "th")}</thead>'
-            f"<tbody>{''.join(_row(row, 'td') for row in body)}{_row(total, 'th')}</tbody></table></div>"
+            f"<tbody>{''.join(_row(row, 'td') for row in body)}{_row(total, 'th')}</tbody></table>"
+        )
+        return (
+            f'<div class="fl-summary mathjax_ignore">{table}'
             + (advice and f"<p><b>{html.escape(_('What to fix first:'))}</b></p><ul>{advice}</ul>")
             + f"<p>{html.escape(self._caveat())}</p></div>"
         )

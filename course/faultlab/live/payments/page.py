@@ -15,6 +15,7 @@ from faultlab.i18n import _
 from faultlab.live.payments.chart import timeline
 from faultlab.live.payments.runs import Run
 from faultlab.live.payments.summary import FAILED, LOSS, PASSED, Summary, Table, Value
+from faultlab.markup import scrollable
 
 COLORS = {PASSED: "#009E73", FAILED: "#D55E00", LOSS: "#B87F00"}
 CELL = "padding:.25em .6em;border:0;border-bottom:1px solid #8884;background:none;max-width:none;white-space:normal"
@@ -66,10 +67,11 @@ def _table(table: Table, columns: Sequence[tuple[str, str]]) -> str:
         + "</tr>"
         for label, cells in table.rows
     )
-    return (
-        '<div style="overflow-x:auto;break-inside:avoid"><table style="border-collapse:collapse;table-layout:auto;'
+    return scrollable(
+        '<table style="border-collapse:collapse;table-layout:auto;'
         "width:100%;min-width:560px;margin:.6em 0;font-size:.95em;color:inherit;font-variant-numeric:tabular-nums"
-        f'"><thead>{ROW}{head}</tr></thead><tbody>{body}</tbody></table></div>'
+        f'"><thead>{ROW}{head}</tr></thead><tbody>{body}</tbody></table>',
+        "break-inside:avoid",
     )
 
 

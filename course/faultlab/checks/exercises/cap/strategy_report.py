@@ -16,6 +16,7 @@ from faultlab.checks.exercises.cap.strategies import strategy_in
 from faultlab.checks.exercises.cap.strategy_requirements import demanded, graded, measured
 from faultlab.checks.judging.schema import ValidationError
 from faultlab.i18n import _, number
+from faultlab.markup import scrollable
 from faultlab.models.cap_strategy import (
     ANSWERED,
     EXAMPLE,
@@ -152,7 +153,6 @@ def _picture(result: Result) -> str:
     height = rows[-1][3] + ROW_PX + AXIS_PX
     label = html.escape(_("Request outcomes by region over time"))
     parts = [
-        '<div style="overflow-x:auto">'
         f'<svg viewBox="0 0 {WIDTH_PX} {height}" width="100%" style="{SIZE}" role="img" '
         f'aria-label="{label}" font-size="12" font-family="sans-serif" fill="currentColor">',
         *_bands(result, rows),
@@ -163,7 +163,7 @@ def _picture(result: Result) -> str:
         parts += _bars(result, operations, y)
     parts += _axis(result, height - AXIS_PX + 16)
     legend = _("Solid bar: quorum reached. Hollow bar: served without a quorum. Cross: failed. Gray: region isolated.")
-    return "".join(parts) + f'</svg></div><p style="margin:.2em 0;font-size:12px">{html.escape(legend)}</p>'
+    return scrollable("".join(parts) + "</svg>") + f'<p style="margin:.2em 0;font-size:12px">{html.escape(legend)}</p>'
 
 
 def _rows(result: Result) -> Iterator[tuple[str, str, list[Operation], int]]:

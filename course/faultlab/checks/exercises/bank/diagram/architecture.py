@@ -30,6 +30,7 @@ from faultlab.checks.exercises.bank.diagram.wiring import Place, Run, Street, Wi
 from faultlab.checks.judging.schema import ValidationError
 from faultlab.checks.judging.sheet import Report, Sheet
 from faultlab.i18n import _
+from faultlab.markup import scrollable
 
 WIDTH, LEAST = 848, 680
 COLUMN_MIN = 90.0  # where everybody calls everybody the picture becomes wider, and its letters smaller
@@ -337,7 +338,7 @@ class Picture(Report):
         shown = super()._repr_mimebundle_(**kwargs)
         # In a narrow window it is scrolled: its letters would be too small.
         picture = f'<div style="min-width:{LEAST}px">{self.svg}</div>'
-        frame = f'<div class="mathjax_ignore" style="overflow-x:auto">{picture}</div>'
+        frame = f'<div class="mathjax_ignore">{scrollable(picture)}</div>'
         return shown | {"text/html": frame + shown["text/html"]}
 
 
