@@ -6,7 +6,7 @@ import { arrowHead, cover, fitting, inLines, makePressable, mark, marks, round, 
 const LINES = { phone: 118, server: 226, tablet: 334 };
 const SCREEN = { width: 250, share: 0.4, height: 194, pad: 12, head: 34, row: 26 };
 const TOPS = { phone: 0, server: 204, tablet: 258 };
-const LABELS = { row: 16, most: 6 };
+const LABELS = { row: 16, most: 6, titles: 66 };
 
 // ---- what can be done next; which item on which device, the browser alone knows
 
@@ -38,42 +38,53 @@ function actions(view, ctx) {
 
 // ---- what was done, and what was sent
 
+// Labels that would overlap go on several levels. On a phone, the timeline is as tall as they need, and the screens go below it.
+function timelineOf({ steps }, right, narrow) {
+  const widest = Math.max(40, ...steps.map(({ label }) => widthOf(label, 600)));
+  const first = Math.max(widest / 2 + 2, narrow ? LABELS.titles : 0);
+  const apart = Math.min(120, (right - first - widest / 2 - 6) / Math.max(1, steps.length - 1));
+  const x = (i) => round(first + i * apart);
+  const levels = Math.min(narrow ? Infinity : LABELS.most, Math.ceil((widest + 6) / apart));
+  const room = levels * LABELS.row + 12;
+  const lines = narrow ? { phone: room, server: room + 48, tablet: room + 96 } : LINES;
+  return { x, levels, lines, bottom: narrow ? lines.tablet + room + 8 : 0 };
+}
+
 function drawLines(view, ctx, right) {
   const group = mark(ctx.svg, "g", "lines");
   const { steps } = view;
-  const widest = Math.max(40, ...steps.map(({ label }) => widthOf(label, 600)));
-  const apart = Math.min(120, (right - widest - 8) / Math.max(1, steps.length - 1));
-  const x = (i) => round(widest / 2 + 2 + i * apart);
-  const levels = Math.min(LABELS.most, Math.ceil((widest + 6) / apart));
-  mark(group, "path", "server", { d: `M0 ${LINES.server}H${right}`, class: "fl-cart-line" });
+  const { x, levels, lines } = timelineOf(view, right, ctx.narrow);
+  mark(group, "path", "server", { d: `M0 ${lines.server}H${right}`, class: "fl-cart-line" });
   for (const name of ["phone", "tablet"]) {
-    const { on, off } = stretches(steps, name, x, right);
+    const { on, off } = stretches(steps, name, x, lines[name], right);
     mark(group, "path", `${name}-on`, { d: on, class: "fl-cart-line" });
     mark(group, "path", `${name}-off`, { d: off, class: "fl-cart-line fl-cart-alone" });
   }
-  // Labels that would run into one another stand in several rows.
-  const places = steps.map(({ at }, i) => ({ y: LINES[at], way: at === "phone" ? -1 : 1, out: (i % levels) * LABELS.row }));
+  const places = steps.map(({ at }, i) => ({ y: lines[at], way: at === "phone" ? -1 : 1, out: (i % levels) * LABELS.row }));
   mark(group, "path", "leaders", { d: places.map(({ y, way, out }, i) => (out ? `M${x(i)} ${y}v${way * (out + 12)}` : "")).join(""), class: "fl-tick" });
   marks(group, "steps", steps, (_step, i) => i, (g, step, i) => {
     const { y, way, out } = places[i];
     const shape = { offline: "cross", online: "diamond" }[step.do];
     // The sender gets the server's state in return: one arrow with two heads.
     marks(g, "sent", step.messages.filter(([, to]) => to !== step.at), ([from, to]) => `${from} ${to}`, (one, [from, to]) => {
-      const down = Math.sign(LINES[to] - LINES[from]);
+      const down = Math.sign(lines[to] - lines[from]);
       const head = arrowHead(ctx, "plain");
-      mark(one, "line", "arrow", { x1: x(i), x2: x(i), y1: LINES[from] + down * 7, y2: LINES[to] - down * 2, class: "fl-cart-arrow", "marker-end": head, "marker-start": from === step.at ? head : null });
+      mark(one, "line", "arrow", { x1: x(i), x2: x(i), y1: lines[from] + down * 7, y2: lines[to] - down * 2, class: "fl-cart-arrow", "marker-end": head, "marker-start": from === step.at ? head : null });
     });
     mark(g, "path", "mark", { d: SHAPES[shape ?? "dot"](x(i), y, 4.5), class: shape ? "fl-cart-switch" : "fl-cart-dot" });
     mark(g, "text", "label", { x: x(i), y: y + way * (out + 16) + 4, "text-anchor": "middle", class: `fl-halo ${shape ? "fl-soft" : "fl-strong"}` }, step.label);
   });
+  const titles = ctx.narrow ? [...view.devices, { name: "server", title: view.server_title }] : [];
+  marks(group, "titles", titles, ({ name }) => name, (g, { name, title }) =>
+    mark(g, "text", "title", { x: 0, y: lines[name] + (name === "phone" ? 18 : -9), class: "fl-soft" }, title));
 }
 
 // A device's line is dashed as long as it is offline.
-function stretches(steps, name, x, right) {
+function stretches(steps, name, x, y, right) {
   const found = { on: "", off: "" };
   let now = "on";
   let from = 0;
-  const until = (to) => { found[now] += `M${from} ${LINES[name]}H${to}`; from = to; };
+  const until = (to) => { found[now] += `M${from} ${y}H${to}`; from = to; };
   steps.forEach((step, i) => {
     if (step.at !== name || !(step.do === "offline" || step.do === "online")) return;
     until(x(i));
@@ -85,11 +96,11 @@ function stretches(steps, name, x, right) {
 
 // ---- what is there now
 
-function drawScreen(g, device, { view, ctx, left, width }) {
+function drawScreen(g, device, { view, ctx, left, top, width }) {
   const { words } = ctx;
   const { pad } = SCREEN;
   const inner = width - 2 * pad;
-  setAttributes(g, { transform: `translate(${left} ${TOPS[device.name]})` });
+  setAttributes(g, { transform: `translate(${left} ${top + TOPS[device.name]})` });
   mark(g, "rect", "case", { x: 1, y: 1, width: width - 2, height: SCREEN.height - 2, rx: 14, class: `fl-cart-case ${device.online ? "" : "fl-cart-alone"}` });
   mark(g, "text", "name", { x: pad, y: 23, class: "fl-big" }, device.title);
   const clock = device.name === "tablet" && ctx.params.skew ? ctx.say(words.clock, { n: `${ctx.params.skew > 0 ? "+" : "−"}${Math.abs(ctx.params.skew)}` }) : "";
@@ -109,7 +120,7 @@ function drawScreen(g, device, { view, ctx, left, width }) {
   });
   const say = (key, text, y, look) => {
     const [first = "", ...rest] = inLines(text, inner, 600);
-    marks(answer, key, [first, fitting(rest.join(" "), inner, 600)], (_line, i) => i, (t, line, i) => mark(t, "text", "line", { x: pad, y: y + i * 16, class: look }, line));
+    marks(answer, key, [first, fitting(rest.join(" "), inner, 600)], (_line, i) => i, (t, line, i) => mark(t, "text", "line", { x: pad, y: y + i * 16, class: look, "data-abridged": true }, line));
   };
   const below = SCREEN.head + device.rows.length * SCREEN.row + 14;
   drawQuestion(answer, device, { view, ctx, y: below });
@@ -138,20 +149,21 @@ function drawQuestion(parent, device, { view, ctx, y }) {
 }
 
 export const picture = {
-  height: TOPS.tablet + SCREEN.height,
+  height: (width, view, ctx) => timelineOf(view, width, ctx.narrow).bottom + TOPS.tablet + SCREEN.height,
   actions,
 
   draw(view, ctx) {
-    const width = Math.round(Math.max(SCREEN.width, ctx.width * SCREEN.share));
+    const width = ctx.narrow ? ctx.width : Math.round(Math.max(SCREEN.width, ctx.width * SCREEN.share));
+    const top = ctx.height - TOPS.tablet - SCREEN.height;
     const left = ctx.width - width;
-    drawLines(view, ctx, left);
-    marks(ctx.svg, "screens", view.devices, ({ name }) => name, (g, device) => drawScreen(g, device, { view, ctx, left, width }));
-    const server = mark(ctx.svg, "g", "server", { transform: `translate(${left} ${TOPS.server})` });
+    drawLines(view, ctx, ctx.narrow ? width : left);
+    marks(ctx.svg, "screens", view.devices, ({ name }) => name, (g, device) => drawScreen(g, device, { view, ctx, left, top, width }));
+    const server = mark(ctx.svg, "g", "server", { transform: `translate(${left} ${top + TOPS.server})` });
     mark(server, "rect", "case", { x: 1, y: 0, width: width - 2, height: 44, rx: 6, class: "fl-cart-case" });
     mark(server, "text", "name", { x: SCREEN.pad, y: 18, class: "fl-strong" }, view.server_title);
     mark(server, "text", "holds", { x: SCREEN.pad, y: 35, class: "fl-answer" }, view.server);
     for (const { name } of view.devices) {
-      cover(ctx, { key: `cover-${name}`, x: left + 6, y: TOPS[name] + SCREEN.head, width: width - 12, height: SCREEN.height - SCREEN.head - 6 });
+      cover(ctx, { key: `cover-${name}`, x: left + 6, y: top + TOPS[name] + SCREEN.head, width: width - 12, height: SCREEN.height - SCREEN.head - 6 });
     }
   },
 

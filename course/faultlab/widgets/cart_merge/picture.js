@@ -34,21 +34,24 @@ function actions(view, ctx) {
 const rootTitle = (view, ctx) => (view.picture.cut ? ctx.words.before : ctx.words.at_first);
 const titleOf = (one, view, ctx) => (one === view.picture.root ? rootTitle(view, ctx) : { heal: ctx.words.merge, again: ctx.words.once_more }[one.do] ?? one.title);
 
+const rootWidth = (root, ctx) => Math.max(44, Math.ceil(widthOf(contents(root, ctx, 0), 600)) + 20);
+
 // Where each version stands: before the cut, on the way of its side, and after the merge.
 function placesOf({ root, apart, after, cut }, ctx) {
-  const from = WAYS.from + (cut ? WAYS.bend : 0);
+  const [start, bend] = ctx.narrow ? [Math.max(56, rootWidth(root, ctx) + 1), 24] : [WAYS.from - 8, WAYS.bend];
+  const from = start + 8 + (cut ? bend : 0);
   const rows = cut ? Math.max(1, apart.length) : 0;
   const behind = Math.max(0, after.length - 1);
-  const room = ctx.width - from - WAYS.bend - (behind ? 28 : widthOf(ctx.words.merge, 600));
+  const room = ctx.width - from - bend - (behind ? 28 : widthOf(ctx.words.merge, 600));
   const step = Math.min(WAYS.step, room / Math.max(1, rows + behind));
   const end = from + rows * step;
-  const join = cut ? end + WAYS.bend : from + 20;
+  const join = cut ? end + bend : from + 20;
   const versions = [
-    { one: root, x: WAYS.from / 2, y: WAYS.stem },
+    { one: root, x: start, y: WAYS.stem },
     ...apart.map((one, i) => ({ one, x: from + (i + 0.5) * step, y: WAYS[one.at] })),
     ...after.map((one, i) => ({ one, x: join + i * step, y: WAYS.stem })),
   ];
-  return { from, end, join, step, versions };
+  return { start, from, end, join, step, versions };
 }
 
 // The items of a version: one cart, or the different ones with the numbers of the merges, if there is room for them.
@@ -58,10 +61,9 @@ function contents(one, ctx, room) {
   return widthOf(text) <= room ? text : ctx.say(ctx.words.several, { n: one.carts.length });
 }
 
-function drawWays(view, ctx, { from, end, join, versions }) {
+function drawWays(view, ctx, { start, from, end, join, versions }) {
   const { root, apart, after, cut, healed } = view.picture;
   const group = mark(ctx.svg, "g", "ways");
-  const start = WAYS.from - 8;
   const side = (y) => {
     const middle = (from + start) / 2;
     const back = (join + end) / 2;
@@ -77,9 +79,10 @@ function drawWays(view, ctx, { from, end, join, versions }) {
   marks(group, "sides", cut ? view.regions : [], ({ name }) => name, (g, { name, title, clock }) => {
     const own = apart.filter(({ at }) => at === name);
     const y = name === "us" ? 14 : WAYS.eu + 45;
-    const room = ctx.width - from - widthOf(title, 600) - 16;
-    mark(g, "text", "name", { x: from, y, class: "fl-strong" }, title);
-    mark(g, "text", "cart", { x: round(from + widthOf(title, 600) + 10), y }, [contents(own.at(-1) ?? root, ctx, room), ...(clock ? [clock] : [])].join(" · "));
+    const x = ctx.narrow ? 0 : from;
+    const room = ctx.width - x - widthOf(title, 600) - 16;
+    mark(g, "text", "name", { x, y, class: "fl-strong" }, title);
+    mark(g, "text", "cart", { x: round(x + widthOf(title, 600) + 10), y }, [contents(own.at(-1) ?? root, ctx, room), ...(clock ? [clock] : [])].join(" · "));
     mark(g, "text", "still", { x: round((from + end) / 2), y: WAYS[name] - 10, "text-anchor": "middle", class: "fl-soft" }, own.length ? "" : ctx.words.no_change);
   });
 }
@@ -90,10 +93,11 @@ function drawVersion(g, { one, x, y }, i, { view, ctx, places, now }) {
   const what = titleOf(one, view, ctx);
   if (one === view.picture.root) {
     const text = contents(one, ctx, 0);
-    const wide = Math.max(44, Math.ceil(widthOf(text, 600)) + 20);
-    mark(press, "rect", "node", { x: WAYS.from - 8 - wide, y: y - 13, width: wide, height: 26, rx: 13, class: "fl-cm-node" });
-    mark(press, "text", "cart", { x: WAYS.from - 8 - wide / 2, y: y + 4.5, "text-anchor": "middle", class: "fl-strong" }, text);
-    mark(g, "text", "title", { x: WAYS.from - 8, y: y - 20, "text-anchor": "end", class: "fl-soft" }, what);
+    const wide = rootWidth(one, ctx);
+    mark(press, "rect", "node", { x: x - wide, y: y - 13, width: wide, height: 26, rx: 13, class: "fl-cm-node" });
+    mark(press, "text", "cart", { x: x - wide / 2, y: y + 4.5, "text-anchor": "middle", class: "fl-strong" }, text);
+    marks(g, "title", inLines(what, x).reverse(), (_line, k) => k, (t, line, k) =>
+      mark(t, "text", "line", { x: Math.max(x, widthOf(line)), y: y - 20 - 14 * k, "text-anchor": "end", class: "fl-soft" }, line));
   } else {
     const sign = { add: `M${round(x - 3)} ${y}h6M${round(x)} ${y - 3}v6`, remove: `M${round(x - 3)} ${y}h6` }[one.do] ?? "";
     const [shape, size] = { add: ["dot", 7], remove: ["box", 6.5], heal: ["diamond", 10] }[one.do] ?? ["diamond", 7];
@@ -103,7 +107,11 @@ function drawVersion(g, { one, x, y }, i, { view, ctx, places, now }) {
     // Left of the merge the two ways come in, so its word stands to the right, where the next one begins.
     const room = places.step - (one.do === "heal" && view.picture.after.length > 1 ? 24 : 0);
     const word = (key, text, place) => mark(g, "text", key, { "text-anchor": "middle", ...place }, widthOf(text, 600) < room ? text : "");
-    word("label", one.label || what, { x: round(one.do === "heal" ? x - 6 : x), y: y - 18, "text-anchor": one.do === "heal" ? "start" : "middle", class: "fl-strong" });
+    // On a phone, the words for a merge and a final resend don't fit between their neighbors, so they get lines of their own.
+    const apart = ctx.narrow && !one.label && (one.do === "heal" || i === places.versions.length - 1);
+    const left = Math.min(x - 6, ctx.width - widthOf(what, 600));
+    mark(g, "text", "apart", { x: round(left), y: y + (one.do === "heal" ? -33 : 42), class: "fl-strong" }, apart ? what : "");
+    word("label", apart ? "" : one.label || what, { x: round(one.do === "heal" ? x - 6 : x), y: y - 18, "text-anchor": one.do === "heal" ? "start" : "middle", class: "fl-strong" });
     word("time", one.times.join(", "), { x: round(x), y: y + 27, class: "fl-soft" });
   }
   press.flClass = `fl-cm-version ${now === one ? "fl-cm-chosen" : ""}`;
@@ -120,21 +128,44 @@ function drawVersion(g, { one, x, y }, i, { view, ctx, places, now }) {
 
 // ---- the three carts
 
-function drawCard(g, one, i, wide) {
-  const x = i * (wide + CARDS.gap);
+function linesOf(card, width) {
+  return card.lines.flatMap(({ kind, text }) => {
+    const look = { lost: "fl-strong fl-wrong", back: "fl-strong fl-wrong", good: "fl-strong fl-good", why: "fl-soft" }[kind] ?? "fl-strong";
+    return inLines(`${SIGNS[kind] ?? ""} ${text}`.trim(), width - 2 * CARDS.pad, kind === "why" ? 400 : 600).map((line) => ({ line, look }));
+  });
+}
+
+const versionsOf = ({ root, apart, after }) => [root, ...apart, ...after];
+// Without a merge, some version is always selected.
+const selected = (view, ctx) => versionsOf(view.picture).find(({ n }) => n === ctx.chosen) ?? (view.results ? null : versionsOf(view.picture).at(-1));
+
+// The caption and the cards. They're side by side, or on a phone, stacked and as tall as their text.
+function cardsOf(width, view, ctx) {
+  const now = selected(view, ctx);
+  const said = now ? ctx.say(ctx.words.version, { n: now.n, what: titleOf(now, view, ctx) }) + (view.results ? "" : `. ${ctx.words.choose}`) : view.meant;
+  const lines = inLines(said, width, 600).length;
+  let below = CARDS.meant + 17 * lines + 6;
+  const cards = (now?.cards ?? view.results).map((one, i) => {
+    const wide = (width - 2 * CARDS.gap) / 3;
+    if (!ctx.narrow) return { one, x: i * (wide + CARDS.gap), y: CARDS.top, wide, height: CARDS.height, head: 46, most: CARDS.lines };
+    const card = { one, x: 0, y: below, wide: width, height: 82 + linesOf(one, width).length * CARDS.line, head: 30, most: Infinity };
+    below += card.height + 8;
+    return card;
+  });
+  return { said, y: CARDS.meant + (lines > 1 ? 8 : 18), cards, bottom: cards.at(-1).y + cards.at(-1).height };
+}
+
+function drawCard(g, { one, x, y, wide, height, head, most }, i) {
   const inner = wide - 2 * CARDS.pad;
   const bad = one.lines.some(({ kind }) => kind === "lost" || kind === "back");
-  mark(g, "rect", "case", { x: round(x + 1), y: CARDS.top, width: round(wide - 2), height: CARDS.height, rx: 10, class: `fl-cm-card ${bad ? "fl-cm-wrong" : ""}` });
-  paragraph(g, "title", `${NUMBERS[i]} ${one.title}`, { x: round(x + CARDS.pad), y: CARDS.top + 20, width: inner, className: "fl-strong" });
-  const top = CARDS.top + 46;
+  mark(g, "rect", "case", { x: round(x + 1), y, width: round(wide - 2), height, rx: 10, class: `fl-cm-card ${bad ? "fl-cm-wrong" : ""}` });
+  paragraph(g, "title", `${NUMBERS[i]} ${one.title}`, { x: round(x + CARDS.pad), y: y + 20, width: inner, className: "fl-strong" });
+  const top = y + head;
   const apart = (inner - CARDS.slot) / (one.slots.length - 1);
   marks(g, "slots", one.slots, ({ item }) => item, (slot, { item, state }, k) => drawSlot(slot, item, state, round(x + CARDS.pad + k * apart), top));
-  const lines = one.lines.flatMap(({ kind, text }) => {
-    const weight = kind === "why" ? 400 : 600;
-    return inLines(`${SIGNS[kind] ?? ""} ${text}`.trim(), inner, weight).map((line) => ({ line, look: { lost: "fl-strong fl-wrong", back: "fl-strong fl-wrong", good: "fl-strong fl-good", why: "fl-soft" }[kind] ?? "fl-strong" }));
-  });
+  const lines = linesOf(one, wide);
   // More than there is room for stands among the words.
-  if (lines.length > CARDS.lines) lines.splice(CARDS.lines - 1, Infinity, { line: "…", look: "fl-soft" });
+  if (lines.length > most) lines.splice(most - 1, Infinity, { line: "…", look: "fl-soft" });
   marks(g, "lines", lines, (_line, k) => k, (t, { line, look }, k) => mark(t, "text", "line", { x: round(x + CARDS.pad), y: top + 58 + k * CARDS.line, class: look }, line));
 }
 
@@ -149,23 +180,19 @@ function drawSlot(g, item, state, x, y) {
 }
 
 export const picture = {
-  height: CARDS.top + CARDS.height + 2,
+  height: (width, view, ctx) => cardsOf(width, view, ctx).bottom + 2,
   actions,
 
   draw(view, ctx) {
     const places = placesOf(view.picture, ctx);
-    const versions = places.versions.map(({ one }) => one);
-    // Without a merge there is always a version to look at.
-    const now = versions.find(({ n }) => n === ctx.chosen) ?? (view.results ? null : versions.at(-1));
+    const now = selected(view, ctx);
     drawWays(view, ctx, places);
     marks(ctx.svg, "versions", places.versions, ({ one }) => one.n, (g, place, i) => drawVersion(g, place, i, { view, ctx, places, now }));
     const answer = mark(ctx.svg, "g", "carts", { class: "fl-answer" });
-    const said = now ? ctx.say(ctx.words.version, { n: now.n, what: titleOf(now, view, ctx) }) + (view.results ? "" : `. ${ctx.words.choose}`) : view.meant;
-    const lines = inLines(said, ctx.width, 600).length;
-    paragraph(answer, "said", said, { x: 0, y: CARDS.meant + (lines > 1 ? 8 : 18), width: ctx.width, className: "fl-strong" });
-    const wide = (ctx.width - 2 * CARDS.gap) / 3;
-    marks(answer, "cards", now?.cards ?? view.results, ({ merge }) => merge, (g, one, i) => drawCard(g, one, i, wide));
-    cover(ctx, { x: 1, y: CARDS.meant, width: ctx.width - 2, height: CARDS.top + CARDS.height - CARDS.meant });
+    const { said, y, cards, bottom } = cardsOf(ctx.width, view, ctx);
+    paragraph(answer, "said", said, { x: 0, y, width: ctx.width, className: "fl-strong" });
+    marks(answer, "cards", cards, ({ one }) => one.merge, drawCard);
+    cover(ctx, { x: 1, y: CARDS.meant, width: ctx.width - 2, height: bottom - CARDS.meant });
   },
 
   restart(ctx) {

@@ -8,6 +8,9 @@ const ROWS = { first: 42, pitch: 75, height: 24, detail: 3 };
 const STRIPS = { first: 272, pitch: 60, height: 44 };
 const HEIGHT = STRIPS.first + 2 * STRIPS.pitch;
 const LATTICE = { top: 42, bottom: HEIGHT - 54, pitch: 64, text: 24, ghost: 24, badge: 17 };
+// On a phone, text wraps to more lines, the states at the cursor are listed below the rows, and each strip's labels go above it.
+const NARROW = { left: 24, rule: 42, states: 286, state: 50, strips: 446, labels: 36, lattice: 40 };
+const stripTop = (i, ctx) => (ctx.narrow ? NARROW.strips + NARROW.labels + i * (STRIPS.pitch + NARROW.labels) : STRIPS.first + i * STRIPS.pitch);
 
 // After how many steps the cursor stands.
 const stepAt = (view, ctx) => Math.min(Math.floor(ctx.time + 1e-6), view.steps.length);
@@ -66,11 +69,11 @@ function actions(view, ctx) {
 
 // ---- the rows: what each replica shows, from step to step
 
-const rowY = (i) => ROWS.first + i * ROWS.pitch;
+const rowY = (i, ctx) => ROWS.first + (ctx.narrow ? NARROW.rule : 0) + i * ROWS.pitch;
 
 function drawRow(g, name, i, { view, ctx }) {
   const { x } = ctx;
-  const y = rowY(i);
+  const y = rowY(i, ctx);
   mark(g, "text", "name", { x: 0, y: y + 17, class: "fl-big" }, name);
   mark(g, "rect", "lane", { x: x.range[0], y, width: x.range[1] - x.range[0], height: ROWS.height, class: "fl-band" });
   const values = view.frames.map((frame) => view.lattice.nodes[frame.at[i]].value);
@@ -82,11 +85,13 @@ function drawRow(g, name, i, { view, ctx }) {
 // At the cursor: what the replica shows, and what its state carries.
 function showRow(g, name, i, { view, ctx }) {
   const node = view.lattice.nodes[view.frames[stepAt(view, ctx)].at[i]];
-  const y = rowY(i);
-  const all = inLines(node.detail, LEFT - 16);
-  const lines = all.length > ROWS.detail ? [...all.slice(0, ROWS.detail - 1), `${all[ROWS.detail - 1]} …`] : all;
-  mark(g, "text", "value", { x: 22, y: y + 17, class: "fl-big fl-crdt-value" }, fitting(node.value, LEFT - 50, 700));
-  marks(g, "detail", lines, (_line, k) => k, (one, text, k) => mark(one, "text", "line", { x: 0, y: y + 35 + k * 15, class: "fl-soft" }, fitting(text, LEFT - 12)));
+  const [y, width, most] = ctx.narrow ? [NARROW.states + i * NARROW.state - 6, ctx.width, ROWS.detail - 1] : [rowY(i, ctx), LEFT - 12, ROWS.detail];
+  const all = inLines(node.detail, width - 4);
+  const lines = all.length > most ? [...all.slice(0, most - 1), `${all[most - 1]} …`] : all;
+  g.toggleAttribute("data-abridged", true);
+  mark(g, "text", "name", { x: 0, y: y + 17, class: "fl-big" }, ctx.narrow ? name : "");
+  mark(g, "text", "value", { x: 22, y: y + 17, class: "fl-big fl-crdt-value" }, fitting(node.value, width - 38, 700));
+  marks(g, "detail", lines, (_line, k) => k, (one, text, k) => mark(one, "text", "line", { x: 0, y: y + 35 + k * 15, class: "fl-soft" }, fitting(text, width)));
   mark(g, "title", "title", {}, `${name}: ${node.value} (${node.detail})`);
 }
 
@@ -95,19 +100,20 @@ function showRow(g, name, i, { view, ctx }) {
 function drawSteps(view, ctx) {
   const { x } = ctx;
   const group = mark(ctx.svg, "g", "happened");
-  const free = {};  // up to where the labels of a row stand: of steps that crowd, some have none
+  const free = {};  // where the labels end, by row and level (a phone has two); a step that finds no room gets no label
   marks(group, "steps", view.steps, (_step, i) => i, (g, step, i) => {
     const at = round(x(i + 1));
     const all = step.do === "sync";
     const row = view.names.indexOf(all ? view.names[0] : step.at);
     const text = all ? "⇄" : step.label;
     const half = widthOf(text, 600) / 2;
-    const fits = row >= 0 && at - half > (free[row] ?? 0);
-    if (fits) free[row] = at + half + 2;
+    const level = (ctx.narrow ? [0, 1] : [0]).find((k) => at - half > (free[[row, k]] ?? 0));
+    const fits = row >= 0 && level !== undefined;
+    if (fits) free[[row, level]] = at + half + 2;
     const idle = step.note || (step.idle && ctx.revealed);  // that an update changes nothing may be the answer
-    mark(g, "text", "label", { x: at, y: rowY(row) - 8, "text-anchor": "middle", class: idle ? "fl-soft" : "fl-strong fl-halo" }, fits ? text : "");
-    mark(g, "path", "sign", { d: row < 0 || all ? "" : idle ? SHAPES.cross(at, rowY(row), 4.5) : SHAPES.dot(at, rowY(row), 4.5), class: idle ? "fl-shape-failed" : "fl-crdt-dot" });
-    mark(g, "path", "sync", { d: all ? `M${at} ${rowY(0)}V${rowY(view.names.length - 1) + ROWS.height}` : "", class: "fl-crdt-sync" });
+    mark(g, "text", "label", { x: at, y: rowY(row, ctx) - 8 - 13 * (level ?? 0), "text-anchor": "middle", class: idle ? "fl-soft" : "fl-strong fl-halo" }, fits ? text : "");
+    mark(g, "path", "sign", { d: row < 0 || all ? "" : idle ? SHAPES.cross(at, rowY(row, ctx), 4.5) : SHAPES.dot(at, rowY(row, ctx), 4.5), class: idle ? "fl-shape-failed" : "fl-crdt-dot" });
+    mark(g, "path", "sync", { d: all ? `M${at} ${rowY(0, ctx)}V${rowY(view.names.length - 1, ctx) + ROWS.height}` : "", class: "fl-crdt-sync" });
   });
 }
 
@@ -118,7 +124,7 @@ function drawMessages(view, ctx) {
   marks(mark(ctx.svg, "g", "messages"), "all", view.messages, (m) => m.number, (g, m) => {
     const [from, to] = [m.source, m.to].map((name) => view.names.indexOf(name));
     const down = to > from;
-    const edge = (i, near) => rowY(i) + (near === down ? ROWS.height : 0);
+    const edge = (i, near) => rowY(i, ctx) + (near === down ? ROWS.height : 0);
     const original = ways.get(m.copy_of);
     const start = [x(m.sent), original ? original(x(m.sent)) : edge(from, true) + (down ? 14 : -14)];
     const [target, lost] = [edge(to, false), m.fate === "drop"];
@@ -145,28 +151,32 @@ function stripsOf(view, { words }) {
   ];
 }
 
+// Where line `k` of strip `i` has its legend entry.
+const legendAt = (i, k, ctx) => (ctx.narrow ? [k * ctx.width / 2, stripTop(i, ctx) - 12] : [0, stripTop(i, ctx) + 24 + k * 17]);
+
 function drawStrip(g, { head, max, lines }, i, ctx) {
   const { x } = ctx;
-  const bottom = STRIPS.first + i * STRIPS.pitch + STRIPS.height;
+  const bottom = stripTop(i, ctx) + STRIPS.height;
   const y = scale(0, max, bottom, bottom - STRIPS.height + 4);
-  mark(g, "text", "head", { x: 0, y: bottom - STRIPS.height + 10, class: "fl-strong" }, head);
+  mark(g, "text", "head", { x: 0, y: stripTop(i, ctx) + 10 - (ctx.narrow ? NARROW.labels : 0), class: "fl-strong" }, head);
   mark(g, "line", "ground", { x1: x.range[0], x2: x.range[1], y1: bottom, y2: bottom, class: "fl-tick" });
   marks(g, "lines", lines, ({ word }) => word, (one, { values, style }, k) => {
     const points = values.flatMap((value, n) => [[x(n), y(value) - 2 * k], [x(values[n + 1] === undefined ? x.domain[1] : n + 1), y(value) - 2 * k]]);
     mark(one, "path", "line", { d: line(points), class: `fl-crdt-line fl-crdt-${style}` });
-    mark(one, "path", "sample", { d: `M0 ${bottom - 20 + k * 17}h20`, class: `fl-crdt-line fl-crdt-${style}` });
+    mark(one, "path", "sample", { d: `M${legendAt(i, k, ctx).join(" ")}h20`, class: `fl-crdt-line fl-crdt-${style}` });
   });
 }
 
 function showStrip(g, { lines }, i, { view, ctx }) {
-  const top = STRIPS.first + i * STRIPS.pitch + STRIPS.height - 16;
-  marks(g, "now", lines, ({ word }) => word, (one, { word, values }, k) =>
-    mark(one, "text", "value", { x: 26, y: top + k * 17 }, `${word}: ${values[stepAt(view, ctx)]}`));
+  marks(g, "now", lines, ({ word }) => word, (one, { word, values }, k) => {
+    const [x, y] = legendAt(i, k, ctx);
+    mark(one, "text", "value", { x: x + 26, y: y + 4 }, `${word}: ${values[stepAt(view, ctx)]}`);
+  });
 }
 
 const run = {
-  height: HEIGHT,
-  cursor: () => [ROWS.first - 4, HEIGHT - 12],
+  height: (_width, _view, ctx) => stripTop(1, ctx) + STRIPS.pitch,
+  cursor: (_view, ctx) => [rowY(0, ctx) - 4, ctx.height - 12],
 
   draw(view, ctx) {
     paragraph(ctx.svg, "rule", view.rule, { x: 0, y: 14, width: ctx.width });
@@ -174,7 +184,8 @@ const run = {
     drawMessages(view, ctx);
     drawSteps(view, ctx);
     marks(ctx.svg, "strips", stripsOf(view, ctx), (_strip, i) => i, (g, strip, i) => drawStrip(mark(g, "g", "strip", { class: "fl-answer" }), strip, i, ctx));
-    cover(ctx, { x: 0, y: STRIPS.first - 4, width: ctx.width, height: HEIGHT - STRIPS.first });
+    const top = ctx.narrow ? NARROW.states : STRIPS.first;
+    cover(ctx, { x: 0, y: top - 4, width: ctx.width, height: ctx.height - top });
   },
 
   tick(view, ctx) {
@@ -197,7 +208,7 @@ function drawLattice(view, ctx) {
   const at = (i) => [round(10 + nodes[i].x * (ctx.width - 20)), round(LATTICE.bottom - 10 - nodes[i].level * pitch)];
   const later = (...listed) => (listed.some((i) => nodes[i].step > now) ? " fl-crdt-later" : "");
   const group = mark(ctx.svg, "g", "lattice");
-  mark(group, "text", "head", { x: 0, y: 14 }, ctx.words.lattice);
+  paragraph(group, "head", ctx.words.lattice, { x: 0, y: 14, width: ctx.width });
   marks(group, "covers", covers, (pair) => `${pair}`, (g, [i, j]) => mark(g, "path", "line", { d: line([at(i), at(j)]), class: `fl-crdt-cover${later(i, j)}` }));
   marks(group, "moves", movesOf(view, now), (_pair, k) => k, (g, [i, j]) => mark(g, "path", "line", { d: line([at(i), at(j)]), class: "fl-crdt-move" }));
   drawGhosts(group, merge, ctx, { start: merge ? at(merge.after) : [0, 0], top: LATTICE.bottom - 10 - (levels - 1) * pitch });
@@ -253,14 +264,14 @@ function drawVerdict(parent, merge, ctx) {
   const text = !merge ? words.no_merge : merge.again.length ? words.no_join : merge.above ? words.is_join : words.not_above;
   const look = merge ? `fl-strong ${bad ? "fl-wrong" : "fl-good"}` : "fl-soft";
   const more = merge?.again.length ? say(words.ghost, { values: merge.again.join(", ") }) : "";
-  mark(parent, "text", "verdict", { x: 0, y: HEIGHT - 24, class: look }, text);
-  mark(parent, "text", "ghost", { x: 0, y: HEIGHT - 6, class: "fl-soft" }, more);
+  const below = paragraph(parent, "verdict", text, { x: 0, y: HEIGHT - 24, width: ctx.width, className: look });
+  paragraph(parent, "ghost", more, { x: 0, y: below + 1, width: ctx.width, className: "fl-soft" });
 }
 
 export const picture = {
-  left: LEFT,
+  left: (_width, ctx) => (ctx.narrow ? NARROW.left : LEFT),
   timeline,
   actions,
-  views: { run, lattice: { height: HEIGHT, cursor: false, tick: drawLattice } },
+  views: { run, lattice: { height: (_width, _view, ctx) => HEIGHT + (ctx.narrow ? NARROW.lattice : 0), cursor: false, tick: drawLattice } },
   restart(ctx) { ctx.replica = ctx.letter = null; },
 };

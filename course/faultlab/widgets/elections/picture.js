@@ -6,11 +6,13 @@ import { axisX, axisY, clamp, cover, draggable, line, logScale, mark, marks, rou
 const PLOT = { left: 46, right: 26, top: 26, bottom: 284 };
 const ROWS = { top: 350, row: 22, count: 4 };
 const X_MS = [20, 10000];
+const TICKS_MS = { wide: [20, 50, 100, 200, 500, 1000, 2000, 5000, 10000], narrow: [20, 50, 100, 300, 1000, 3000, 10000] };
 const DASHES = ["2 3", "7 3", "9 3 2 3", "5 2", "12 4", "3 2 3 6"];
 const CURSOR_STEP = 1.05;
 
 const xOf = (ctx) => logScale(...X_MS, PLOT.left, ctx.width - PLOT.right);
 const curvesOf = (view, ctx) => view.graphs[ctx.params.shown];
+const rowY = (row) => ROWS.top + row * ROWS.row;
 const look = (curve, i) => ({ class: `fl-el-curve fl-el-${curve.own ? "own" : i}`, "stroke-dasharray": curve.own ? null : DASHES[i % DASHES.length] });
 
 // The share of a curve's runs that had a leader within so many milliseconds.
@@ -51,7 +53,7 @@ function drawCurves(view, ctx) {
   const x = xOf(ctx);
   const y = scale(0, 1, PLOT.bottom, PLOT.top);
   const g = mark(ctx.svg, "g", "plot");
-  axisX(g, "x", x, { y: PLOT.bottom, label: words.x, values: [20, 50, 100, 200, 500, 1000, 2000, 5000, 10000], format: (v) => ctx.number(v), grid: PLOT.bottom - PLOT.top });
+  axisX(g, "x", x, { y: PLOT.bottom, label: words.x, values: TICKS_MS[ctx.narrow ? "narrow" : "wide"], format: (v) => ctx.number(v), grid: PLOT.bottom - PLOT.top });
   axisY(g, "y", y, { x: PLOT.left, label: words.y, values: [0, 0.25, 0.5, 0.75, 1], format: (v) => ctx.number(100 * v), grid: x.range[1] - PLOT.left });
   const answer = mark(g, "g", "answer", { class: "fl-answer" });
   marks(answer, "curves", curves, (curve) => curve.name, (one, curve, i) => mark(one, "path", "line", { d: stairs(curve, x, y), ...look(curve, i) }));
@@ -67,21 +69,21 @@ function drawCurves(view, ctx) {
     drawBadge(one, ...badgeAt(curve, i, curves.length, { x, y, taken }), i, curve);
   });
   const paper = mark(ctx.svg, "g", "paper", { class: "fl-answer", display: told.length ? null : "none" });
-  const right = x.range[1];
-  mark(paper, "text", "word", { x: right, y: 12, "text-anchor": "end", class: "fl-soft" }, words.paper);
-  mark(paper, "path", "sign", { d: SHAPES.diamond(right - widthOf(words.paper) - 12, 8, 6), class: "fl-el-badge fl-el-paper" });
+  const [left, middle] = ctx.narrow ? [21, rowY(curves.length)] : [x.range[1] - widthOf(words.paper), 8];
+  mark(paper, "text", "word", { x: left, y: middle + 4, class: "fl-soft" }, words.paper);
+  mark(paper, "path", "sign", { d: SHAPES.diamond(left - 12, middle, 6), class: "fl-el-badge fl-el-paper" });
 }
 
-// A row for each curve, in two columns: its number, its dashes, its range and the share at the stroke.
+// The legend, in two columns if they fit: each curve's number, dashes, timeout range, and percentage at the cursor.
 function drawRows(view, ctx) {
-  const half = ctx.width / 2;
+  const [column, count] = ctx.narrow ? [ctx.width, Infinity] : [ctx.width / 2, ROWS.count];
   marks(mark(ctx.svg, "g", "rows"), "rows", curvesOf(view, ctx), (curve) => curve.name, (row, curve, i) => {
-    const left = i < ROWS.count ? 0 : half;
-    const y = ROWS.top + (i % ROWS.count) * ROWS.row;
+    const left = i < count ? 0 : column;
+    const y = rowY(i % count);
     drawBadge(row, left + 9, y, i, curve);
     mark(row, "path", "sample", { d: line([[left + 24, y], [left + 62, y]]), ...look(curve, i) });
     mark(row, "text", "name", { x: left + 72, y: y + 4, class: curve.own ? "fl-strong" : null }, curve.own ? ctx.say(ctx.words.own, { range: curve.name }) : curve.name);
-    mark(row, "text", "share", { x: left + half - 26, y: y + 4, "text-anchor": "end", class: "fl-answer fl-strong fl-el-share" });
+    mark(row, "text", "share", { x: left + column - 26, y: y + 4, "text-anchor": "end", class: "fl-answer fl-strong fl-el-share" });
   });
 }
 
@@ -108,8 +110,7 @@ function showStroke(view, ctx) {
 
 function drawProgress(view, ctx) {
   const [done, total] = view.runs;
-  const y = ROWS.top + (ROWS.count - 1) * ROWS.row;
-  const left = ctx.width / 2;
+  const [left, y] = ctx.narrow ? [0, rowY(curvesOf(view, ctx).length + 1)] : [ctx.width / 2, rowY(ROWS.count - 1)];
   const g = mark(ctx.svg, "g", "progress");
   mark(g, "rect", "room", { x: left, y: y - 3, width: 120, height: 6, rx: 3, class: "fl-el-room" });
   mark(g, "rect", "done", { x: left, y: y - 3, width: round((120 * done) / (total || 1)), height: 6, rx: 3, class: "fl-el-done" });
@@ -117,7 +118,7 @@ function drawProgress(view, ctx) {
 }
 
 export const picture = {
-  height: ROWS.top + ROWS.count * ROWS.row - 8,
+  height: (_width, view, ctx) => rowY(ctx.narrow ? curvesOf(view, ctx).length + 2 : ROWS.count) - 8,
 
   build(panel) {
     panel.ctx.askForMore = () => queueMicrotask(() => { if (!panel.link.busy) panel.link.ask(panel.params); });

@@ -1,15 +1,16 @@
 // The picture of a run of etcd: a lane for each member above, the client's attempts below, on one time bar, and what last happened.
 
-import { cover, hatch, hideWordsFrom, mark, marks, paragraph, round, shapes, widthOf } from "../kit/drawing.js";
+import { cover, hatch, hideWordsFrom, inLines, mark, marks, paragraph, round, shapes, widthOf } from "../kit/drawing.js";
 import { secondsOf } from "../kit/time.js";
 
 const LEFT = 172;
 const LANE = { top: 20, height: 46, bar: 24 };
-const ROW = { gap: 30, height: 28 };
+const ROW = { gap: 30, height: 28, narrow: 42 };
 const KEY = { row: 22, count: 3 };
 
 const rowsTop = (view) => LANE.top + view.members.length * LANE.height + ROW.gap - 18;
-const bottomOf = (view) => rowsTop(view) + 3 * ROW.height;
+const rowHeight = (ctx) => (ctx.narrow ? ROW.narrow : ROW.height);
+const bottomOf = (view, ctx) => rowsTop(view) + 3 * rowHeight(ctx);
 const within = (view, t) => t >= view.from_s - 1e-9 && t <= view.to_s + 1e-9;
 
 // ---- the members
@@ -55,10 +56,10 @@ function drawLane(parent, view, ctx, member, index) {
 // ---- the client: what was answered is a dot where the answer came; what was not, a line from the request to where it was given up,
 // and a cross, in a ring if it was carried out all the same
 
-function drawAttempts(parent, view, { x, words }, index, [key, attempts]) {
-  const y = rowsTop(view) + (index + 0.5) * ROW.height;
+function drawAttempts(parent, view, ctx, index, [key, attempts]) {
+  const { x, words } = ctx;
+  const y = rowsTop(view) + (index + 1) * rowHeight(ctx) - ROW.height / 2;
   const g = mark(parent, "g", key);
-  mark(g, "text", "name", { x: 0, y: y + 4, class: "fl-strong" }, words[key]);
   mark(g, "path", "line", { d: `M${x.range[0]} ${y}H${x.range[1]}`, class: "fl-tick" });
   const shown = attempts.filter(([at, end]) => within(view, at) && within(view, end));
   const points = (those) => those.map(([, end]) => [x(end), y]);
@@ -67,6 +68,8 @@ function drawAttempts(parent, view, { x, words }, index, [key, attempts]) {
   mark(g, "path", "ring", { d: shapes("dot", points(lost.filter((a) => a[3])), 8), class: "fl-etcd-ring" });
   mark(g, "path", "lost", { d: shapes("cross", points(lost), 4), class: "fl-shape-failed" });
   mark(g, "path", "ok", { d: shapes("dot", points(shown.filter((a) => a[2])), 4), class: "fl-shape-ok" });
+  // Over the lid, which would cut off a name that's above its row.
+  mark(ctx.svg, "text", key, { x: 0, y: ctx.narrow ? y - 12 : y + 4, class: "fl-strong" }, words[key]);
 }
 
 function drawGaps(parent, view, ctx) {
@@ -74,13 +77,18 @@ function drawGaps(parent, view, ctx) {
   const shown = view.outages.filter(([from, to]) => within(view, from) && within(view, to));
   marks(parent, "gaps", shown, (o) => o[0], (g, [from, to]) => {
     const [left, right] = [round(ctx.x(from)), round(ctx.x(to))];
-    mark(g, "rect", "shade", { x: left, y: LANE.top - 12, width: right - left, height: bottomOf(view) - LANE.top + 12, class: "fl-etcd-shade" });
+    mark(g, "rect", "shade", { x: left, y: LANE.top - 12, width: right - left, height: bottomOf(view, ctx) - LANE.top + 12, class: "fl-etcd-shade" });
     mark(g, "path", "bracket", { d: `M${left} ${top + 3}v-8H${right}v8`, class: "fl-etcd-bracket" });
-    mark(g, "text", "length", { x: round((left + right) / 2), y: top - 10, "text-anchor": "middle", class: "fl-strong fl-halo" }, ctx.say(ctx.words.gap, { n: ctx.number(to - from, 2, true) }));
+    const n = ctx.number(to - from, 2, true);
+    const text = ctx.say(ctx.words.gap, { n });
+    const crowded = ctx.narrow && shown.length > 1 && widthOf(text, 600) > right - left;
+    mark(g, "text", "length", { x: round((left + right) / 2), y: top - 10, "text-anchor": "middle", class: "fl-strong fl-halo" }, crowded ? `${n} ${ctx.spec.labels.seconds}` : text);
   });
 }
 
-// ---- the key, in two columns, and which run this is. That a write without an answer may be carried out is asked before it is told.
+// ---- the legend and the source of the run. One entry gives away the prediction, so it stays hidden until then.
+
+const keyRows = (ctx) => (ctx.narrow ? 8 : KEY.count);
 
 function drawKey(ctx, y) {
   const { words } = ctx;
@@ -88,8 +96,10 @@ function drawKey(ctx, y) {
     [words.ok, "dot", "fl-shape-ok", 4], [words.lost, "cross", "fl-shape-failed", 4], [words.applied, "ring", "fl-shape-failed", 4],
     [words.kill, "cross", "fl-etcd-kill", 6], [words.restart, "triangle", "fl-etcd-restart", 5], [words.candidacy, "diamond", "fl-etcd-candidacy", 5],
   ];
+  // On a phone, most bars only have room for the term.
+  if (ctx.narrow) entries.unshift(...["leader", "follower"].map((role) => [ctx.say(words.roles[role], { n: "N" }), "box", `fl-etcd-bar fl-etcd-${role}`, 6]));
   marks(ctx.svg, "key", entries, (_entry, i) => i, (g, [text, shape, look, r], i) => {
-    const at = [i < KEY.count ? 8 : ctx.width / 2, y + (i % KEY.count) * KEY.row];
+    const at = [i < keyRows(ctx) ? 8 : ctx.width / 2, y + (i % keyRows(ctx)) * KEY.row];
     g.classList.toggle("fl-answer", text === words.applied);
     mark(g, "path", "ring", { d: shape === "ring" ? shapes("dot", [at], 8) : "", class: "fl-etcd-ring" });
     mark(g, "path", "shape", { d: shapes(shape === "ring" ? "cross" : shape, [at], r), class: look });
@@ -97,12 +107,13 @@ function drawKey(ctx, y) {
   });
 }
 
-const keyTop = (view) => bottomOf(view) + 46;
+const keyTop = (view, ctx) => bottomOf(view, ctx) + (ctx.narrow ? 63 : 46);
+const sourceTop = (view, ctx) => keyTop(view, ctx) + keyRows(ctx) * KEY.row + 6;
 
 export const picture = {
-  height: (_width, view) => keyTop(view) + KEY.count * KEY.row + 30,
-  left: LEFT,
-  cursor: (view) => [LANE.top - 12, bottomOf(view)],
+  height: (width, view, ctx) => sourceTop(view, ctx) + (ctx.narrow ? 17 * inLines(view.source, width).length - 10 : 24),
+  left: (_width, ctx) => (ctx.narrow ? 50 : LEFT),
+  cursor: (view, ctx) => [LANE.top - 12, bottomOf(view, ctx)],
 
   // A part of the run begins later than at 0.
   timeline: (panel) => Object.defineProperty(secondsOf(panel), "start", { get: () => panel.view.from_s }),
@@ -110,19 +121,20 @@ export const picture = {
   draw(view, ctx) {
     const { x } = ctx;
     const g = mark(ctx.svg, "g", "run");
+    const from = Math.max(x.range[0], x(view.covered_s) - 8);
+    cover(ctx, { x: from, y: 0, width: x.range[1] - from + 8, height: bottomOf(view, ctx) + 2 });
     drawGaps(g, view, ctx);
     view.members.forEach((member, i) => drawLane(g, view, ctx, member, i));
     [["writes", view.writes], ["linearizable", view.reads[0]], ["serializable", view.reads[1]]].forEach((row, i) => drawAttempts(g, view, ctx, i, row));
-    const from = Math.max(x.range[0], x(view.covered_s) - 8);
     hideWordsFrom(g, from);
-    cover(ctx, { x: from, y: 0, width: x.range[1] - from + 8, height: bottomOf(view) + 2 });
-    drawKey(ctx, keyTop(view));
-    paragraph(ctx.svg, "source", view.source, { x: 0, y: keyTop(view) + KEY.count * KEY.row + 6, width: ctx.width, className: "fl-soft" });
+    drawKey(ctx, keyTop(view, ctx));
+    paragraph(ctx.svg, "source", view.source, { x: 0, y: sourceTop(view, ctx), width: ctx.width, className: "fl-soft" });
   },
 
   // The last signal, start or change of role up to the cursor, as a sentence.
   tick(view, ctx) {
     const last = view.events.findLastIndex((t) => t <= ctx.time + 1e-9);
-    mark(ctx.svg, "text", "now", { x: LEFT, y: bottomOf(view) + 18, class: "fl-answer" }, view.log[last] ?? "");
+    const x = ctx.narrow ? 0 : LEFT;
+    paragraph(ctx.svg, "now", view.log[last], { x, y: bottomOf(view, ctx) + 18, width: ctx.width - x, className: "fl-answer" });
   },
 };

@@ -2,7 +2,7 @@
 // recursion of OM(m), or the signed orders that reach him). A view of its own tells of all other lies.
 
 import {
-  arrowHead, clamp, cover, hatch, html, line, makePressable, mark, marks, paragraph, round, same, setAttributes, SHAPES, widthOf,
+  arrowHead, clamp, cover, hatch, html, inLines, line, makePressable, mark, marks, paragraph, round, same, setAttributes, SHAPES, widthOf,
 } from "../kit/drawing.js";
 
 const CAMP = { y: 166, radius: 98, node: 19, bottom: 312 };
@@ -92,11 +92,14 @@ function changeable(g, message, look, { view, ctx }) {
 
 // ---- the camp
 
-const leftOf = (width) => round(clamp(width * 0.42, 230, 340));
+const campWidth = (ctx) => (ctx.narrow ? ctx.width : round(clamp(ctx.width * 0.42, 230, 340)));
+const campY = (ctx) => CAMP.y + (ctx.narrow ? 24 : 0);
+// The messages that a lieutenant receives go next to the camp, or below it on a phone.
+const heardAt = (ctx) => (ctx.narrow ? { left: 1, top: CAMP.bottom + 50 } : { left: campWidth(ctx) + 28, top: TREE.top });
 
 function placeOf(name, view, ctx) {
   const angle = (-90 + (360 / view.names.length) * view.names.indexOf(name)) * (Math.PI / 180);
-  return [leftOf(ctx.width) / 2 + CAMP.radius * Math.cos(angle), CAMP.y + CAMP.radius * Math.sin(angle)];
+  return [campWidth(ctx) / 2 + CAMP.radius * Math.cos(angle), campY(ctx) + CAMP.radius * Math.sin(angle)];
 }
 
 function octagon(r) {
@@ -127,14 +130,14 @@ function drawUnder(g, name, view, ctx, look) {
   const traitor = view.traitors.includes(name);
   const order = name === "C" ? view.order : view.decisions[name];
   const text = traitor ? ctx.words.traitor : name === "C" || look.step === look.last ? `${GLYPH[order]} ${ctx.words.orders[order]}` : "";
-  const left = leftOf(ctx.width);
+  const left = campWidth(ctx);
   const across = x - left / 2;
   const side = Math.abs(across) < 12 ? 0 : Math.sign(across);
   const wide = widthOf(text, 600) + 2;
   const aside = side < 0 ? Math.max(x + 14, wide) : side > 0 ? Math.min(x - 14, left + 14 - wide) : x;
   setAttributes(g, { class: name === "C" || traitor ? null : "fl-answer" });
   mark(g, "text", "word", {
-    x: round(aside), y: round(y - CAMP.y < 6 ? y - 29 : y + 39), "text-anchor": ["end", "middle", "start"][side + 1],
+    x: round(aside), y: round(y - campY(ctx) < 6 ? y - 29 : y + 39), "text-anchor": ["end", "middle", "start"][side + 1],
     class: `fl-strong fl-halo ${traitor ? "fl-wrong" : `fl-generals-${order}`}`,
   }, text);
 }
@@ -199,18 +202,18 @@ function treeOf(view, lieutenant) {
     return node;
   };
   place(root);
-  return { nodes: nodes.reverse(), leaf };
+  return { nodes: nodes.reverse(), leaf, height: y };
 }
 
 function drawTree(group, view, ctx, look) {
   const { nodes, leaf } = treeOf(view, look.lieutenant);
-  const left = leftOf(ctx.width) + 28;
-  const column = (ctx.width - left) / (view.m + 1);
+  const { left, top } = heardAt(ctx);
+  const column = (ctx.width - left + (ctx.narrow ? 15 : 0)) / (view.m + 1);
   const width = round(Math.min(column - 16, 190));
   const heard = new Map(view.said.filter((m) => m.to === look.lieutenant).map((m) => [m.path.join(), m]));
-  const at = (node) => [left + (node.path.length - 1) * column, TREE.top + node.y];
+  const at = (node) => [left + (node.path.length - 1) * column, top + node.y];
   const rounds = Array.from({ length: view.m + 1 }, (_unused, i) => i + 1);
-  marks(group, "heads", rounds, (n) => n, (g, n) => mark(g, "text", "head", { x: left + (n - 1) * column, y: TREE.top - 8, class: "fl-soft" }, ctx.say(ctx.words.round, { n })));
+  marks(group, "heads", rounds, (n) => n, (g, n) => mark(g, "text", "head", { x: left + (n - 1) * column, y: top - 8, class: "fl-soft" }, ctx.say(ctx.words.round, { n })));
   const edges = nodes.flatMap((node) => node.children.map((child) => [at(node), at(child), child]));
   marks(group, "edges", edges, ([, , child]) => child.path.join(), (g, [[x1, y1], [x2, y2], child]) => {
     const d = line([[x1 + width, y1], [x2 - 8, y1], [x2 - 8, y2], [x2, y2]]);
@@ -259,19 +262,22 @@ function drawVotes(g, node, { ctx, width, shown }) {
 }
 
 // Signed messages: the chains that reach him, and which order is new in each.
+const signedTo = (view, lieutenant) => view.said.filter((m) => m.to === lieutenant && (m.says.length || m.lie || m.possible.length));
+
 function drawSigned(group, view, ctx, look) {
-  const rows = view.said.filter((m) => m.to === look.lieutenant && (m.says.length || m.lie || m.possible.length));
+  const rows = signedTo(view, look.lieutenant);
   const seen = new Set();
   const fresh = new Map(rows.map((m) => [m, m.says.filter((order) => !seen.has(order) && seen.add(order)).length]));
-  const left = leftOf(ctx.width) + 28;
+  const { left, top } = heardAt(ctx);
   const wide = Math.min(ctx.width - left, 420);
+  const glyphX = ctx.narrow ? 100 : 116;
   marks(group, "rows", rows, keyOf, (g, m) => {
-    setAttributes(g, { transform: `translate(${left} ${TREE.top - 20 + rows.indexOf(m) * ROW})`, display: m.path.length <= look.step ? null : "none" });
+    setAttributes(g, { transform: `translate(${left} ${top - 20 + rows.indexOf(m) * ROW})`, display: m.path.length <= look.step ? null : "none" });
     mark(g, "rect", "box", { x: 0, y: 0, width: wide, height: 22, rx: 5 });
     mark(g, "text", "round", { x: 8, y: 15.5, class: "fl-soft" }, String(m.path.length));
     mark(g, "text", "path", { x: 26, y: 15.5, class: "fl-strong" }, m.path.join(" · "));
-    mark(g, "text", "glyph", { x: 116, y: 15.5, class: lookOf(m.says) }, glyphs(m.says));
-    mark(g, "text", "word", { x: 146, y: 15.5 }, inWords(m.says, ctx));
+    mark(g, "text", "glyph", { x: glyphX, y: 15.5, class: lookOf(m.says) }, glyphs(m.says));
+    mark(g, "text", "word", { x: glyphX + 30, y: 15.5 }, inWords(m.says, ctx));
     mark(g, "text", "new", { x: wide - 8, y: 15.5, "text-anchor": "end", class: "fl-soft" }, fresh.get(m) ? ctx.words.new : "");
     changeable(g, m, "fl-generals-heard", { view, ctx });
   });
@@ -279,32 +285,46 @@ function drawSigned(group, view, ctx, look) {
   const order = view.decisions[look.lieutenant];
   const text = `${ctx.say(ctx.words.seen, { orders: known.length ? inWords(known, ctx) : ctx.words.none_seen })} → ${GLYPH[order]} ${ctx.words.orders[order]}`;
   const end = mark(group, "g", "known", { class: "fl-answer", display: look.step === look.last ? null : "none" });
-  paragraph(end, "text", text, { x: left, y: TREE.top + rows.length * ROW, width: ctx.width - left, className: "fl-strong" });
+  paragraph(end, "text", text, { x: left, y: top + rows.length * ROW, width: ctx.width - left, className: "fl-strong" });
 }
 
 // ---- what is wanted, and whether these lies leave it whole
 
+// On a phone, it goes below the longest list of messages, so it stays put when the learner picks another lieutenant.
+function verdictTop(view, ctx) {
+  const heightOf = (name) => (view.kind === "oral" ? treeOf(view, name).height + 10 : signedTo(view, name).length * ROW + 28);
+  return ctx.narrow ? heardAt(ctx).top + Math.max(...view.names.slice(1).map(heightOf)) : CAMP.bottom;
+}
+
 function drawVerdict(view, ctx) {
   const group = mark(ctx.svg, "g", "verdict", { class: "fl-answer" });
-  const width = leftOf(ctx.width);
-  let y = CAMP.bottom + 22;
+  const width = campWidth(ctx);
+  const top = verdictTop(view, ctx);
+  let y = top + 22;
   for (const name of ["ic1", "ic2"]) {
     const held = view[name];
     mark(group, "text", name, { x: 8, y, class: `fl-strong ${held ? "fl-good" : "fl-wrong"}` }, `${held ? "✓" : "✗"} ${ctx.say(ctx.words[held ? "holds" : "broken"], { what: name.toUpperCase() })}`);
     y = paragraph(group, `${name}-text`, ctx.words[name], { x: 24, y: y + 17, width: width - 28, className: "fl-soft" }) + 8;
   }
-  cover(ctx, { x: 0, y: CAMP.bottom, width, height: TREE.top + TREE.height - CAMP.bottom });
+  cover(ctx, { x: 0, y: top, width, height: ctx.height - top });
 }
 
 // ---- all other lies: a table of n and m
 
+function tableLayout(width, view, { narrow, words }) {
+  if (!narrow) return { ...TABLE, about: 76 };
+  const about = 32 + 17 * inLines(view.all.text, width, 600).length;
+  return { about, top: about + 20 + 17 * inLines(words.table, width).length, left: 44, cell: Math.min(TABLE.cell, (width - 44) / view.table.counts.length) };
+}
+
 function drawTable(view, ctx) {
   const { counts, ms, cells } = view.table;
   const { words, width } = ctx;
+  const { about, top, left, cell } = tableLayout(width, view, ctx);
   paragraph(ctx.svg, "text", view.all.text, { x: 0, y: 24, width, className: "fl-strong" });
-  paragraph(ctx.svg, "about", words.table, { x: 0, y: 76, width, className: "fl-soft" });
-  const x = (i) => TABLE.left + i * TABLE.cell;
-  const y = (row) => TABLE.top + row * TABLE.row;
+  paragraph(ctx.svg, "about", words.table, { x: 0, y: about, width, className: "fl-soft" });
+  const x = (i) => left + i * cell;
+  const y = (row) => top + row * TABLE.row;
   marks(ctx.svg, "counts", counts, (n) => n, (g, n, i) => mark(g, "text", "n", { x: x(i + 0.5), y: y(0) - 8, "text-anchor": "middle", class: "fl-soft" }, i ? String(n) : `n = ${n}`));
   marks(ctx.svg, "ms", ms, (m) => m, (g, m, row) => mark(g, "text", "m", { x: 0, y: y(row) + 23, class: "fl-soft" }, `m = ${m}`));
   const all = ms.flatMap((m, row) => counts.map((n, i) => ({ n, m, i, row, good: cells[row][i] }))).filter(({ good }) => good !== null);
@@ -312,29 +332,32 @@ function drawTable(view, ctx) {
     const here = n === view.n && m === view.m;
     setAttributes(g, { transform: `translate(${x(i)} ${y(row)})` });
     g.flClass = `fl-generals-cell${here ? " fl-generals-here" : ""}`;
-    mark(g, "rect", "box", { x: 2, y: 2, width: TABLE.cell - 4, height: TABLE.row - 4, rx: 5 });
-    mark(g, "text", "icon", { x: TABLE.cell / 2, y: 25, "text-anchor": "middle", class: `fl-big ${good ? "fl-good" : "fl-wrong"}` }, good ? "✓" : "✗");
+    mark(g, "rect", "box", { x: 2, y: 2, width: cell - 4, height: TABLE.row - 4, rx: 5 });
+    mark(g, "text", "icon", { x: cell / 2, y: 25, "text-anchor": "middle", class: `fl-big ${good ? "fl-good" : "fl-wrong"}` }, good ? "✓" : "✗");
     makePressable(g, "fl-press", ctx.say(words.cell, { n, m, word: words[`cell_${good}`] }), () => { ctx.set("n", n); ctx.set("m", String(m)); }, { pressed: here });
   });
-  mark(ctx.svg, "text", "rule", { x: 0, y: y(ms.length) + 28, class: "fl-strong" }, words[`rule_${view.kind}`]);
+  paragraph(ctx.svg, "rule", words[`rule_${view.kind}`], { x: 0, y: y(ms.length) + 28, width, className: "fl-strong" });
 }
 
 export const picture = {
   actions,
   views: {
     run: {
-      height: TREE.top + TREE.height,
+      height: (_width, view, ctx) => verdictTop(view, ctx) + TREE.top + TREE.height - CAMP.bottom,
       draw(view, ctx) {
         const look = looking(view, ctx);
         const told = look.step === look.last ? `decide_${view.kind}` : view.kind === "signed" && look.step > 1 ? "signed_2" : `step_${look.step}`;
-        mark(ctx.svg, "text", "told", { x: 0, y: 14 }, ctx.words[told]);
+        paragraph(ctx.svg, "told", ctx.words[told], { x: 0, y: 14, width: ctx.width });
         drawCamp(view, ctx, look);
         // One group for each kind of messages, so that the other leaves nothing behind.
         marks(ctx.svg, "heard", [view.kind], (kind) => kind, (g) => (view.kind === "oral" ? drawTree : drawSigned)(g, view, ctx, look));
         drawVerdict(view, ctx);
       },
     },
-    lies: { height: TREE.top + TREE.height, draw: drawTable },
+    lies: {
+      height: (width, view, ctx) => (ctx.narrow ? tableLayout(width, view, ctx).top + view.table.ms.length * TABLE.row + 68 : TREE.top + TREE.height),
+      draw: drawTable,
+    },
   },
 
   signs(host, { words }) {

@@ -43,5 +43,5 @@ export const picture = () => ({
     },
   }),
   left: 112,
-  right: 142,
+  right: (_width, ctx) => (ctx.narrow ? 12 : 142),
 });

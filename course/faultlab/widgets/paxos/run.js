@@ -1,27 +1,33 @@
 // The first view: who proposes what, in which ballot; what the acceptors promise and accept; which quorums that makes, and where
 // they meet. Right of the lanes stands what is promised and accepted at the cursor.
 
-import { arrowHead, fill, fitting, line, mark, marks, round, setAttributes, SHAPES, shapes, widthOf } from "../kit/drawing.js";
+import { arrowHead, clipped, fill, fitting, line, mark, marks, round, setAttributes, SHAPES, shapes, widthOf } from "../kit/drawing.js";
 import { makeRows } from "../kit/player/rows.js";
 import { statusAt } from "../kit/player/trace.js";
 import { ballotName, ballotsAt, bareValue, happened, HUES, hueOf, phaseWords, stateWords } from "./ballots.js";
 
 const HEAD_PX = 82;
+const NARROW = { head: 196, shelf: { head: 24, row: 36 } };
 const BOX_PX = 9;
 const TELLS_PX = 18;  // nearer than that the two marks stand side by side
 const BALLOTS_LEGIBLE = 30;
 const CHIP = { wide: 58, gap: 8, high: 32 };
 
 export const makeRun = () => makeRows({
-  head: HEAD_PX,
+  head: (ctx) => (ctx.narrow ? NARROW.head : HEAD_PX),
+  shelf: () => NARROW.shelf,
   above(g, player, width) {
     const found = ballotsAt(player.view.flow, player.index);
     const { text, wrong } = stateWords(player, found);
-    mark(g, "text", "state", { x: 0, y: 12, class: `fl-strong ${wrong ? "fl-wrong" : ""}` }, fitting(text, width, 600));
     const one = found.find(({ place }) => place === ballotOf(player));
     const told = one ? phaseWords(one, player.ctx.words, player.view.flow.majority) : [player.ctx.words.no_ballot, ""];
-    told.forEach((words, i) => mark(g, "text", `phase ${i}`, { x: 0, y: 29 + 16 * i, class: "fl-px-told" }, fitting(one && !i ? `${one.name}: ${words}` : words, width)));
-    mark(g, "text", "event", { x: 0, y: 61, class: "fl-soft" }, fitting(`${player.clock(Math.max(0, player.index))}  ${player.sentence(player.index, "told")}`, width));
+    // Each text gets one line, or on a phone, `count` lines.
+    const write = (key, words, [y, narrowY, count], className) =>
+      clipped(g, key, words, { x: 0, width, className, ...(player.ctx.narrow ? { y: narrowY, count } : { y, count: 1 }) });
+    write("state", text, [12, 12, 3], `fl-strong ${wrong ? "fl-wrong" : ""}`);
+    write("phase 1", one ? `${one.name}: ${told[0]}` : told[0], [29, 61, 2], "fl-px-told");
+    write("phase 2", told[1], [45, 93, 2], "fl-px-told");
+    write("event", `${player.clock(Math.max(0, player.index))}  ${player.sentence(player.index, "told")}`, [61, 125, 2], "fl-soft");
     drawSigns(g, player, width);
   },
   side(player, who) {
@@ -71,16 +77,17 @@ const SIGNS = {
   quorum: (x, y) => `M${x - 7} ${y - 6}h14v12h-14z`, won: (x, y) => `M${x - 7} ${y - 6}h14v12h-14z`,
 };
 
-function drawSigns(g, { ctx }, width) {
-  let x = 7;
+function drawSigns(g, { ctx, trace }, width) {
+  let [x, y] = [7, ctx.narrow ? NARROW.head - 32 : 74];
   for (const [name, shape] of Object.entries(SIGNS)) {
-    mark(g, "path", `sign ${name}`, { d: shape(x, 74), class: `fl-px-${name}` });
-    mark(g, "text", name, { x: x + 12, y: 78, class: "fl-soft" }, ctx.words[name]);
+    if (x + 12 + widthOf(ctx.words[name]) > width) [x, y] = [7, y + 18];
+    mark(g, "path", `sign ${name}`, { d: shape(x, y), class: `fl-px-${name}` });
+    mark(g, "text", name, { x: x + 12, y: y + 4, class: "fl-soft" }, ctx.words[name]);
     x += widthOf(ctx.words[name]) + 34;
   }
-  const left = width - 2 * CHIP.wide - CHIP.gap;
+  const [left, top] = ctx.narrow ? [32, ctx.height - trace.nodes.length * NARROW.shelf.row - 2] : [width - 2 * CHIP.wide - CHIP.gap, 78];
   ["promised", "accepted"].forEach((name, i) =>
-    mark(g, "text", `now ${name}`, { x: left + i * (CHIP.wide + CHIP.gap) + CHIP.wide / 2, y: 78, "text-anchor": "middle", class: "fl-soft" }, ctx.words[name]));
+    mark(g, "text", `now ${name}`, { x: left + i * (CHIP.wide + CHIP.gap) + CHIP.wide / 2, y: top, "text-anchor": "middle", class: "fl-soft" }, ctx.words[name]));
 }
 
 // ------------------------------------------------------------------------------------------------ the run
@@ -145,7 +152,7 @@ function drawVotes(g, player, who, { x, middle }) {
     }
   });
   marks(g, "values", ballots.filter((one) => at(one, "accepted") !== null), (one) => one.name, (v, one) =>
-    mark(v, "text", "value", { x: round(at(one, "accepted")), y: middle + 4, "text-anchor": "middle" }, fitting(one.ballot.value, 2 * BOX_PX)));
+    mark(v, "text", "value", { x: round(at(one, "accepted")), y: middle + 4, "text-anchor": "middle", "data-abridged": true }, fitting(one.ballot.value, 2 * BOX_PX)));
   const told = ballots.filter((one) => one.common.includes(name)).map((one) => [one, at(one.lower, "accepted"), at(one, "promise")]);
   marks(g, "told", told.filter(([, from, to]) => to - from > TELLS_PX), ([one]) => one.name, (t, [{ ballot }, from, to]) => {
     const [below, value] = ballot.reports[name] ?? ["", ""];
@@ -165,7 +172,7 @@ function memoryOf(player, who) {
   return { promised: ballotName(of("promised")) || "–", ballot: ballot || "–", value: ballot && bareValue(of("accepted_value")) };
 }
 
-function drawMemory(g, player, who, { left, middle }) {
+function drawMemory(g, player, who, { left, level: middle }) {
   const { promised, ballot, value } = memoryOf(player, who);
   [["promised", promised, ""], ["accepted", ballot, value]].forEach(([name, of, what], i) =>
     drawChip(mark(g, "g", name), player, { x: left + i * (CHIP.wide + CHIP.gap), middle, name, ballot: of, value: what }));
@@ -181,7 +188,7 @@ function drawChip(g, { view }, { x, middle, name, ballot, value }) {
 }
 
 // What a proposer has found out.
-function drawLearned(g, player, who, { left, width, middle }) {
+function drawLearned(g, player, who, { left, width, level: middle }) {
   const value = bareValue(player.value(who, "chosen"));
   mark(g, "text", "learned", { x: left, y: middle + 4, class: "fl-strong fl-good" }, value ? fitting(`✓ ${fill(player.ctx.words.knows, { value })}`, width, 600) : "");
 }

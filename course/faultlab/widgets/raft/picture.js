@@ -99,10 +99,5 @@ export function picture() {
     },
   });
   delete player.views.findings;  // the promises say more
-  const whole = { ...player, signs, left: 110, right: 190 };
-  whole.timeline = (panel) => {
-    if (panel.spec.logs === false) whole.right = 16;
-    return player.timeline(panel);
-  };
-  return whole;
+  return { ...player, signs, left: 110, right: (_width, ctx) => (ctx.narrow ? 8 : ctx.spec.logs === false ? 16 : 190) };
 }

@@ -1,6 +1,6 @@
 // The roles of a node and what leads from one to the other, as the model's table has them, with the last turn of the chosen node.
 
-import { arrowHead, fill, html, mark, marks, round, setAttributes } from "../kit/drawing.js";
+import { arrowHead, fill, html, isNarrow, mark, marks, round, setAttributes } from "../kit/drawing.js";
 import { nodeSign } from "../kit/player/space.js";
 import { roleOf } from "../kit/player/trace.js";
 import { chosenNode, nodeNow } from "./nodes.js";
@@ -10,7 +10,7 @@ const ROLES = { height: 300, last: 40, radius: 20 };
 // Where a role stands, where its word does, and for each pair of roles how far its line is bent and where its words stand:
 // places for all roles and pairs that the model's tables have. What is drawn, the table says.
 const ROLE_AT = {
-  follower: () => [56, 164], "pre-candidate": (w) => [w * 0.45, 82], candidate: (w) => [w - 54, 82], leader: (w) => [w - 54, 232],
+  follower: () => [56, 164], "pre-candidate": (w) => [w * (isNarrow(w) ? 0.36 : 0.45), 82], candidate: (w) => [w - 54, 82], leader: (w) => [w - 54, 232],
 };
 const ROLE_WORD_AT = { follower: [-52, 46, "start"], "pre-candidate": [0, -62, "middle"], candidate: [52, -62, "end"], leader: [52, 48, "end"] };
 const PAIRS = {
@@ -46,10 +46,13 @@ function roleEdges(transitions) {
   return [...edges.values()].filter(({ from, to }) => ROLE_AT[from] && ROLE_AT[to]);
 }
 
+// On a phone, an edge shows the numbers of its events, and a legend below the diagram spells them out.
+const eventsOf = (transitions) => [...new Set(transitions.map(([, event]) => event))];
+
 export function makeRoles() {
   let last = null;
   return {
-    height: ROLES.height,
+    height: (_width, view, ctx) => ROLES.height + (ctx.narrow ? 17 * eventsOf(view.raft.transitions).length : 0),
     around: ROLES.last,
     cursor: false,
     make(host, ctx) {
@@ -72,6 +75,10 @@ export function makeRoles() {
 
 function drawEdges(svg, ctx, transitions, width) {
   const edges = roleEdges(transitions);
+  const numbered = ctx.narrow ? eventsOf(transitions) : [];
+  const nameOf = (event) => ctx.words.events[event] ?? event;
+  marks(svg, "legend", numbered, (event) => event, (g, event, i) =>
+    mark(g, "text", "text", { x: 0, y: ROLES.height + 6 + i * 17, class: "fl-raft-edge-word" }, `${i + 1}: ${nameOf(event)}`));
   const wayBack = edges.some((e) => e.from === "pre-candidate");
   const heads = [arrowHead(ctx, "role"), arrowHead(ctx, "role-taken")];
   marks(svg, "edges", edges, (e) => e.key, (g, { key, from, to, events }) => {
@@ -80,9 +87,12 @@ function drawEdges(svg, ctx, transitions, width) {
     g.flHeads = heads;
     mark(g, "path", "line", { d, class: "fl-raft-edge", "marker-end": heads[0] });
     const [dx, dy, anchor] = from === to && from === "candidate" ? [-42, -2, "end"] : from === to ? [6, 5, "start"] : place.words;
-    marks(g, "words", events, (e) => e, (word, event, i) => mark(word, "text", "text", {
-      x: round(middle[0] + dx), y: round(middle[1] + dy + i * 15), "text-anchor": anchor, class: "fl-raft-edge-word fl-pl-halo",
-    }, ctx.words.events[event] ?? event));
+    marks(g, "words", events, (e) => e, (word, event, i) => {
+      const [x, y] = ctx.narrow ? [(i - (events.length - 1) / 2) * 14, 4] : [dx, dy + i * 15];
+      mark(word, "text", "text", {
+        x: round(middle[0] + x), y: round(middle[1] + y), "text-anchor": ctx.narrow ? "middle" : anchor, class: "fl-raft-edge-word fl-pl-halo",
+      }, ctx.narrow ? String(numbered.indexOf(event) + 1) : nameOf(event));
+    });
   });
 }
 

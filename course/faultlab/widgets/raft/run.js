@@ -1,6 +1,6 @@
 // The first view: who leads when, what is written and whom it reaches; beside it the logs at the cursor.
 
-import { clamp, fill, fitting, mark, marks, round, setAttributes, shapes, widthOf } from "../kit/drawing.js";
+import { clamp, clipped, fill, fitting, mark, marks, round, setAttributes, shapes, widthOf } from "../kit/drawing.js";
 import { nowOf } from "../kit/player/faults.js";
 import { makeRows, showEvents } from "../kit/player/rows.js";
 import { rolesOf, timersAt } from "../kit/player/trace.js";
@@ -9,14 +9,18 @@ import { brokenNow } from "./promises.js";
 
 const ROW_PX = 120;
 const CELL = { wide: 31, high: 30 };
+const NARROW = { head: 116, shelf: { head: 62, row: 40 } };
 const WRITTEN = { high: 20, margin: 8 };
 
 export const makeRun = () => makeRows({
+  head: (ctx) => (ctx.narrow ? NARROW.head : 66),
+  shelf: (ctx) => (ctx.spec.logs === false ? null : NARROW.shelf),
   above(g, player, width) {
-    const { words } = player.ctx;
+    const { words, narrow } = player.ctx;
     const broken = brokenNow(player);
-    mark(g, "text", "promises", { x: 0, y: 12, class: `fl-strong ${broken ? "fl-wrong" : "fl-good"}` }, fitting(`${broken ? "⚠" : "✓"} ${broken?.text ?? words.all_kept}`, width, 600));
-    showEvents(g, player, { y: 29, width });
+    const text = `${broken ? "⚠" : "✓"} ${broken?.text ?? words.all_kept}`;
+    clipped(g, "promises", text, { x: 0, y: 12, width, count: narrow ? 3 : 1, className: `fl-strong ${broken ? "fl-wrong" : "fl-good"}` });
+    showEvents(g, player, { y: narrow ? 61 : 29, width });
     if (player.panel.spec.logs !== false) drawSigns(g, player, width);
   },
   side(player, who) {
@@ -64,20 +68,25 @@ function matters(trace, m) {
 
 // Solid is committed; the triangle is how far the leader knows a log to agree.
 function drawSigns(g, player, width) {
-  const { words } = player.ctx;
+  const { words, narrow, height } = player.ctx;
   const items = [["fl-raft-sure", words.committed], ["fl-raft-open", words.uncommitted], [null, words.matched]];
-  let x = width;
-  for (const [style, text] of items.reverse()) {
-    x -= widthOf(text);
-    mark(g, "text", text, { x, y: 62, class: "fl-soft" }, text);
-    x -= 19;
-    if (style) mark(g, "rect", style, { x, y: 52, width: 14, height: 11, rx: 2, class: `fl-raft-box ${style}` });
-    else mark(g, "path", "match", { d: matchMark(x + 7, 62), class: "fl-raft-match" });
-    x -= 12;
+  const room = (text) => widthOf(text) + 31;
+  // The legend sits right above the logs.
+  let x = narrow ? 1 : width + 12 - items.reduce((sum, [, text]) => sum + room(text), 0);
+  let y = narrow ? height - player.trace.nodes.length * NARROW.shelf.row - 38 : 62;
+  for (const [style, text] of items) {
+    if (narrow && x + room(text) - 12 > width) [x, y] = [1, y + 17];
+    mark(g, "text", text, { x: x + 19, y, class: "fl-soft" }, text);
+    if (style) mark(g, "rect", style, { x, y: y - 10, width: 14, height: 11, rx: 2, class: `fl-raft-box ${style}` });
+    else mark(g, "path", "match", { d: matchMark(x + 7, y), class: "fl-raft-match" });
+    x += room(text);
   }
 }
 
 const matchMark = (x, y) => `M${round(x - 5)} ${round(y)}l5 -6l5 6z`;
+
+// Where text has to end. On a phone, the lid would cut off too much of it.
+const visibleEnd = ({ ctx, limit, axis }, x) => (ctx.narrow && !ctx.revealed ? x(Math.min(limit, axis.end)) + 6 : x.range[1]);
 
 // A bar from the election to the next role, with the term; a candidate's is dashed.
 function drawLeads(g, player, who, { x, middle }) {
@@ -94,9 +103,10 @@ function drawLeads(g, player, who, { x, middle }) {
     const wide = Math.max(3, x(to) - x(from));
     const text = fill(ctx.words.term, { n: term });
     const whole = `${ctx.words.roles[role] ?? role}, ${text}`;
+    const room = Math.min(wide, visibleEnd(player, x) - x(from)) - 6;
     setAttributes(bar, { class: hueOf(term) });
     mark(bar, "rect", "bar", { x: round(x(from)), y: middle - 11, width: round(wide), height: 22, rx: 4, class: `fl-raft-${role}` });
-    mark(bar, "text", "term", { x: round(x(from) + 6), y: middle - 15, class: "fl-strong fl-halo" }, [whole, text].find((words) => widthOf(words, 600) < wide - 6) ?? "");
+    mark(bar, "text", "term", { x: round(x(from) + 6), y: middle - 15, class: "fl-strong fl-halo" }, [whole, text].find((words) => widthOf(words, 600) < room) ?? "");
   });
 }
 
@@ -114,7 +124,7 @@ function drawWrites(g, player, who, { x, middle }) {
     const last = boxes.at(-1);
     const free = last ? last.place + last.wide + 2 : 0;
     const together = last?.text && place < free && last.term === term ? sized(last.place, [...last.names, ...names]) : null;
-    if (together && together.place + together.wide <= x.range[1]) Object.assign(last, together, { told: `${last.told}\n${told}` });
+    if (together && together.place + together.wide <= visibleEnd(player, x)) Object.assign(last, together, { told: `${last.told}\n${told}` });
     else {
       const box = { event, term, told, ...sized(Math.max(place, free), names) };
       const fits = place >= free && place + box.wide <= x.range[1];
@@ -159,7 +169,7 @@ function drawTimer(g, player, { status, sign }, timers, { middle }) {
 }
 
 // The last entries, as many as there is room for, at the same places in all rows.
-function drawLog(g, player, who, nodes, { left, width, middle }) {
+function drawLog(g, player, who, nodes, { left, width, level: middle }) {
   const { words } = player.ctx;
   const { status, log, commit } = nodes[who];
   const room = Math.max(1, Math.floor(width / CELL.wide));
@@ -171,12 +181,12 @@ function drawLog(g, player, who, nodes, { left, width, middle }) {
     const sure = status !== "crashed" && i < commit;
     mark(cell, "rect", "box", { x, y: middle - CELL.high / 2, width: CELL.wide - 4, height: CELL.high, rx: 3, class: `fl-raft-box ${sure ? "fl-raft-sure" : "fl-raft-open"} ${hueOf(term)}` });
     mark(cell, "text", "term", { x: x + CELL.wide / 2 - 2, y: middle - 1, "text-anchor": "middle", class: "fl-strong" }, String(term));
-    mark(cell, "text", "who", { x: x + CELL.wide / 2 - 2, y: middle + 12, "text-anchor": "middle" }, fitting(name, CELL.wide - 5));
+    mark(cell, "text", "who", { x: x + CELL.wide / 2 - 2, y: middle + 12, "text-anchor": "middle", "data-abridged": true }, fitting(name, CELL.wide - 5));
     mark(cell, "title", "full", {}, `${fill(words.entry, { index: i + 1, term, command: command || words.empty })}: ${sure ? words.committed : words.uncommitted}`);
   });
   const leader = nodes.filter((node) => node.sign === "leader" && node.status === "up").sort((a, b) => Number(b.term) - Number(a.term))[0];
   const matched = leader && leader !== nodes[who] ? leader.matches.get(player.trace.nodes[who]) ?? 0 : 0;
   const place = matched - first - 0.5;
   mark(g, "path", "match", { d: matched && place > 0 && place < room ? matchMark(left + place * CELL.wide - 2, middle + 22) : "", class: "fl-raft-match" });
-  mark(g, "text", "earlier", { x: left, y: middle - 20, class: "fl-soft" }, who === 0 && first ? `${first + 1} …` : "");
+  mark(g, "text", "earlier", { x: left, y: middle - 20, class: "fl-soft", "data-abridged": true }, who === 0 && first ? `${first + 1} …` : "");
 }

@@ -1,8 +1,9 @@
 // Processes as lanes, events as marks on them, messages as arrows: the picture is edited here and judged in Python.
 
-import { arrowHead, clamp, line, makePressable, mark, marks, paragraph, placeIn, round, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
+import { arrowHead, clamp, inLines, line, makePressable, mark, marks, paragraph, placeIn, round, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
 
 const FRAME = { top: 40, left: 30, foot: 66, height: 464, pitch: 112, mark: 11 };
+const NARROW = { top: 62, left: 20, foot: 108, stagger: 16 };
 
 const nameOf = (place) => `${place.p}${place.at}`;
 const stands = (one, other) => Boolean(one && other) && one.p === other.p && one.at === other.at;
@@ -105,15 +106,16 @@ function hintNow(view, ctx) {
 // ---- lanes and messages
 
 function frameOf(view, ctx) {
-  const step = (ctx.width - FRAME.left - 8) / view.places;
-  const pitch = Math.min(FRAME.pitch, (FRAME.height - FRAME.top - FRAME.foot) / view.names.length);
-  return { step, x: (at) => round(FRAME.left + (at + 0.5) * step), y: (p) => round(FRAME.top + (view.names.indexOf(p) + 0.5) * pitch) };
+  const { top, left, foot } = ctx.narrow ? NARROW : FRAME;
+  const step = (ctx.width - left - 8) / view.places;
+  const pitch = Math.min(FRAME.pitch, (ctx.height - top - foot) / view.names.length);
+  return { left, step, x: (at) => round(left + (at + 0.5) * step), y: (p) => round(top + (view.names.indexOf(p) + 0.5) * pitch) };
 }
 
 function drawLanes(view, ctx, frame) {
   marks(ctx.svg, "lanes", view.names, (name) => name, (g, name) => {
     const y = frame.y(name);
-    mark(g, "line", "life", { x1: FRAME.left - 4, x2: ctx.width - 2, y1: y, y2: y, class: "fl-clocks-life", "marker-end": arrowHead(ctx, "life") });
+    mark(g, "line", "life", { x1: frame.left - 4, x2: ctx.width - 2, y1: y, y2: y, class: "fl-clocks-life", "marker-end": arrowHead(ctx, "life") });
     mark(g, "text", "name", { x: 2, y: y + 5, class: "fl-big" }, name);
   });
 }
@@ -216,13 +218,15 @@ function drawEvent(g, event, { view, ctx, frame }) {
   mark(g, "path", "ring", { d: which >= 0 ? SHAPES.dot(0, 0, r + (shown ? 6 : 4)) : "", class: "fl-clocks-ring" });
   mark(g, "path", "body", { d: shown ? STANDING[shown](r) : SHAPES.dot(0, 0, r - 1), class: `fl-clocks-body fl-clocks-is-${look}` });
   mark(g, "text", "number", { y: 4.5, "text-anchor": "middle", class: `fl-strong fl-clocks-number-${look}` }, which >= 0 ? String(which + 1) : "");
-  const room = frame.step - 4;
+  // On a phone, neighbors put their labels at alternating heights, which gives each label two places of room.
+  const room = ctx.narrow ? 2 * frame.step - 8 : frame.step - 4;
+  const out = ctx.narrow && isStaggered(event, view) ? NARROW.stagger : 0;
   const [above, below] = textsOf(event, view, ctx, room);
   const doubted = event.given && ctx.doubted.has(nameOf(event));
   const wrong = event.wrong && above && (view.mine || ctx.revealed);
   // What stands alone goes to the side on which there is no arrow.
   const down = !event.given && !below && arrowAt(event, -1, view) && !arrowAt(event, 1, view) ? 1 : -1;
-  const label = mark(g, "g", "above", { transform: `translate(${besideArrows(event, down, above, { view, frame })} ${down > 0 ? 56 : 0})` });
+  const label = mark(g, "g", "above", { transform: `translate(${besideArrows(event, down, above, { view, ctx, frame })} ${down > 0 ? 56 + out : -out})` });
   const width = round(widthOf(above, 600) + 6);
   mark(label, "rect", "frame", { x: -width / 2, y: -36, width, height: 17, rx: 3, class: "fl-clocks-doubt", display: doubted ? null : "none" });
   mark(label, "text", "label", { y: -23, "text-anchor": "middle", class: `fl-strong fl-halo${wrong ? " fl-clocks-wrong" : ""}` }, above);
@@ -231,7 +235,12 @@ function drawEvent(g, event, { view, ctx, frame }) {
   const right = rowText(event.row, doubted ? "✓ " : "✗ ");
   const verdict = !event.given || !ctx.revealed ? "" : event.wrong ? (widthOf(right, 600) <= room ? right : rowText(event.row, "", room)) : doubted ? "✗" : "";
   const under = verdict || below;
-  mark(g, "text", "below", { x: besideArrows(event, 1, under, { view, frame }), y: 33, "text-anchor": "middle", class: `fl-halo ${verdict ? "fl-strong" : "fl-soft"}` }, under);
+  mark(g, "text", "below", { x: besideArrows(event, 1, under, { view, ctx, frame }), y: 33 + out, "text-anchor": "middle", class: `fl-halo ${verdict ? "fl-strong" : "fl-soft"}` }, under);
+}
+
+function isStaggered({ p, at }, view) {
+  const previous = eventAt(view.events, { p, at: at - 1 });
+  return Boolean(previous) && !isStaggered(previous, view);
 }
 
 // Whether an arrow arrives at an event from above (`down` is -1) or below (1), or leaves there: 1, -1, or 0 for none.
@@ -242,10 +251,12 @@ function arrowAt(event, down, view) {
 }
 
 // Arrows arrive from the left and leave to the right: a label goes to the other side, as far as its neighbour allows.
-function besideArrows(event, down, text, { view, frame }) {
+function besideArrows(event, down, text, { view, ctx, frame }) {
   const side = arrowAt(event, down, view);
   const next = event.at + side;
   const width = widthOf(text, 600);
+  const x = frame.x(event.at);
+  if (ctx.narrow) return round(clamp(side * clamp(frame.step - width / 2 - 3, 0, 8), width / 2 - x, ctx.width - width / 2 - x));
   const free = next < view.places && !eventAt(view.events, { p: event.p, at: next });
   return side * round(free ? Math.max(0, width / 2 - 4) : clamp((frame.step - width) / 2 - 2, 0, 16));
 }
@@ -283,21 +294,25 @@ function drawHint(view, ctx) {
   paragraph(group, "lines", hintNow(view, ctx), { x: 0, y: 12, width: ctx.width, className: ctx.hint ? "fl-strong" : "fl-soft" });
 }
 
+const resultOf = ({ mine }) => (mine ? `${mine.good ? "✓" : "✗"} ${mine.text}` : "");
+
 function drawLegend(view, ctx) {
   const { words, width } = ctx;
   const group = mark(ctx.svg, "g", "legend", { role: "group", "aria-label": words.legend, class: "fl-answer" });
-  const top = FRAME.height - FRAME.foot + 14;
+  const top = ctx.narrow ? NARROW.top + view.names.length * FRAME.pitch + 18 : FRAME.height - FRAME.foot + 14;
+  const columns = ctx.narrow ? 1 : 2;
   Object.entries({ before: words.past, after: words.future, concurrent: words.concurrent, chain: words.chain }).forEach(([name, text], i) => {
-    const g = mark(group, "g", name, { transform: `translate(${11 + (i % 2) * round(width / 2)} ${top + (i >> 1) * 20})` });
+    const g = mark(group, "g", name, { transform: `translate(${11 + (i % columns) * round(width / 2)} ${top + Math.floor(i / columns) * 20})` });
     const chain = name === "chain";
     mark(g, "path", "shape", { d: chain ? "M-9 0h18" : STANDING[name](6), class: chain ? "fl-clocks-chain" : `fl-clocks-body fl-clocks-is-${name}` });
     mark(g, "text", "word", { x: 16, y: 4, class: "fl-soft" }, text);
   });
-  mark(group, "text", "mine", { x: 2, y: top + 44, class: "fl-strong" }, view.mine ? `${view.mine.good ? "✓" : "✗"} ${view.mine.text}` : "");
+  paragraph(group, "mine", resultOf(view), { x: 2, y: top + 80 / columns + 4, width: width - 2, className: "fl-strong" });
 }
 
 export const picture = {
-  height: FRAME.height,
+  height: (width, view, ctx) => (ctx.narrow
+    ? NARROW.top + view.names.length * FRAME.pitch + NARROW.foot + 17 * (inLines(resultOf(view), width - 2, 600).length - 1) : FRAME.height),
   actions,
 
   draw(view, ctx) {

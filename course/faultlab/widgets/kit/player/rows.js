@@ -8,7 +8,7 @@
 //     told(player, who)                       the row as a sentence, for whoever does not see it
 //     lane(g, player, who, place)             drawn once for a trace: { x, top, middle, bottom }
 //     now(g, player, who, place)              drawn at each step: also { left, width, level }, the room right of the lane and its center line
-//     shelf(ctx)                              optional: in a narrow panel, that room is a strip of this height under each lane
+//     shelf(ctx)                              optional: in a narrow panel, that room moves to a table below the rows: { head, row } in px
 //     messages(player)                        those that are drawn between the rows
 //     over(svg, player, places)               what lies over all rows, such as handles
 //     order(trace)                            optional: the places of the nodes from top to bottom
@@ -26,32 +26,33 @@ const STRIP_PX = 22;
 
 export function makeRows({
   head = ROWS.above, above = () => {}, across = () => {}, side, told, lane = () => {}, now = () => {}, messages = () => [], over = () => {},
-  order = (trace) => trace.nodes.map((_, i) => i), namesCuts = true, row: highest = ROWS.row, narrowRow = 64, shelf = () => 0,
+  order = (trace) => trace.nodes.map((_, i) => i), namesCuts = true, row: highest = ROWS.row, narrowRow = 64, shelf = () => null,
 }) {
   let drawn = "";
   function layoutOf(ctx) {
     const count = ctx.player.trace?.nodes.length ?? 1;
     const top = typeof head === "function" ? head(ctx) : head;
-    const strip = ctx.narrow ? shelf(ctx) : 0;
-    const high = ctx.narrow ? narrowRow + strip : Math.min(highest, (ROWS.height - top) / count);
-    const height = ctx.narrow ? top + high * count : ROWS.height;
-    return { high, strip, height, first: height - high * count };
+    const table = ctx.narrow ? shelf(ctx) : null;
+    const high = ctx.narrow ? narrowRow : Math.min(highest, (ROWS.height - top) / count);
+    const end = ctx.narrow ? top + high * count : ROWS.height;
+    return { high, table, end, first: end - high * count, height: end + (table ? table.head + table.row * count : 0) };
   }
   const places = (ctx) => {
-    const { high, strip, first } = layoutOf(ctx);
+    const { high, table, first, end } = layoutOf(ctx);
     const { x } = ctx;
-    const left = strip ? x.range[0] : x.range[1] + ROWS.gap;
+    const left = table ? 32 : x.range[1] + ROWS.gap;
     const found = [];
     order(ctx.player.trace).forEach((who, row) => {
       const top = first + row * high;
-      const middle = top + (high - strip) / 2;
-      found[who] = { x, top, middle, bottom: top + high, high, left, width: ctx.width - left, level: strip ? top + high - strip / 2 : middle };
+      const middle = top + high / 2;
+      const level = table ? end + table.head + (row + 0.5) * table.row : middle;
+      found[who] = { x, top, middle, bottom: top + high, high, left, width: ctx.width - left, level };
     });
     return found;
   };
   return {
     height: (_width, _view, ctx) => layoutOf(ctx).height,
-    cursor: (_view, ctx) => [Math.min(...places(ctx).map((place) => place.top)), ctx.height],
+    cursor: (_view, ctx) => [Math.min(...places(ctx).map((place) => place.top)), layoutOf(ctx).end],
     draw(_view, ctx) {
       const { player, svg } = ctx;
       const at = places(ctx);
@@ -93,11 +94,12 @@ export function makeRows({
   };
 }
 
-function showSide(g, player, who, { x, middle }, { title, lines }) {
+function showSide(g, player, who, { x, middle, level }, { title, lines }) {
   const { trace, ctx, index, state, roleField } = player;
   const room = x.range[0] - 36;
   nodeSign(g, ctx, { x: 13, y: middle, r: 11, status: statusAt(trace, who, index), role: roleAt(trace, state, who, roleField) });
   mark(g, "text", "name", { x: 13, y: round(middle + 4), "text-anchor": "middle", class: "fl-strong fl-halo" }, trace.nodes[who].slice(0, 2));
+  mark(g, "text", "shelf", { x: 13, y: round(level + 4), "text-anchor": "middle", class: "fl-strong" }, level === middle ? "" : trace.nodes[who].slice(0, 2));
   const texts = [title, ...lines];
   marks(g, "lines", texts, (_, i) => i, (line_, text, i) => mark(line_, "text", "text", {
     x: 32, y: round(middle + 4 + (i - (texts.length - 1) / 2) * 15), class: i ? "fl-soft" : "fl-strong",
@@ -174,7 +176,7 @@ function drawLid(svg, player, at, ctx) {
   const end = x.range[1] + 4;  // the edge of what goes on to the end would show who leads then
   const top = Math.min(...at.map((place) => place.top));
   hideWordsFrom(mark(svg, "g", "run"), from);
-  cover(ctx, { key: "lid", x: round(from), y: round(top), width: round(Math.max(0, end - from)), height: round(ctx.height - top) });
+  cover(ctx, { key: "lid", x: round(from), y: round(top), width: round(Math.max(0, end - from)), height: round(Math.max(...at.map((place) => place.bottom)) - top) });
 }
 
 // The last event and the next one, as far as they may be known. Each takes a line of 16 px, or two in a narrow panel.
