@@ -42,6 +42,6 @@ export const picture = () => ({
       return view;
     },
   }),
-  left: 112,
+  left: (_width, ctx) => (ctx.narrow ? 40 : 112),
   right: (_width, ctx) => (ctx.narrow ? 12 : 142),
 });

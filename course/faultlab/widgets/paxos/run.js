@@ -31,7 +31,8 @@ export const makeRun = () => makeRows({
     drawSigns(g, player, width);
   },
   side(player, who) {
-    const { words } = player.ctx;
+    const { words, narrow } = player.ctx;
+    if (narrow) return { title: "", lines: [] };  // the lanes need the room, so roles go in the table below
     return isAcceptor(player, who) ? { title: words.acceptor, lines: [] } : { title: words.proposer, lines: [phaseOf(player, who)] };
   },
   told(player, who) {
@@ -174,6 +175,7 @@ function memoryOf(player, who) {
 
 function drawMemory(g, player, who, { left, level: middle }) {
   const { promised, ballot, value } = memoryOf(player, who);
+  mark(g, "text", "role", { x: left + 2 * (CHIP.wide + CHIP.gap), y: middle + 4, class: "fl-soft" }, player.ctx.narrow ? player.ctx.words.acceptor : "");
   [["promised", promised, ""], ["accepted", ballot, value]].forEach(([name, of, what], i) =>
     drawChip(mark(g, "g", name), player, { x: left + i * (CHIP.wide + CHIP.gap), middle, name, ballot: of, value: what }));
 }
@@ -190,5 +192,7 @@ function drawChip(g, { view }, { x, middle, name, ballot, value }) {
 // What a proposer has found out.
 function drawLearned(g, player, who, { left, width, level: middle }) {
   const value = bareValue(player.value(who, "chosen"));
-  mark(g, "text", "learned", { x: left, y: middle + 4, class: "fl-strong fl-good" }, value ? fitting(`✓ ${fill(player.ctx.words.knows, { value })}`, width, 600) : "");
+  const role = [player.ctx.words.proposer, phaseOf(player, who)].filter(Boolean).join(", ");
+  mark(g, "text", "role", { x: left + 2 * (CHIP.wide + CHIP.gap), y: middle + 4, class: "fl-soft" }, player.ctx.narrow ? role : "");
+  mark(g, "text", "learned", { x: left, y: middle + 4, class: "fl-strong fl-good" }, value ? fitting(`✓ ${fill(player.ctx.words.knows, { value })}`, Math.min(width, 2 * CHIP.wide + 12), 600) : "");
 }

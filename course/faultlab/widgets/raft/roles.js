@@ -110,7 +110,9 @@ function showRoles(svg, ctx, player, who, width, turn) {
     const members = trace.nodes.filter((_, i) => nodes[i].status !== "crashed" && nodes[i].role === role).join(" ");
     const label = mark(g, "text", "word", { x: x + dx, y: y + dy, "text-anchor": anchor, class: "fl-pl-halo" });
     mark(label, "tspan", "role", { class: "fl-raft-role" }, words.roles[role] ?? role);
-    mark(label, "tspan", "members", {}, members ? `: ${members}` : "");
+    // On a phone, the followers' names would run into an edge.
+    const below = ctx.narrow && role === "follower";
+    mark(label, "tspan", "members", { x: below ? x + dx : null, dy: below ? 16 : null }, below || !members ? members : `: ${members}`);
   });
   for (const [key, g] of mark(svg, "g", "edges").flChildren ?? []) {
     const taken = turn !== null && turn[3] !== null && `${turn[2]}>${turn[4]}` === key;

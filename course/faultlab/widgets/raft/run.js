@@ -114,6 +114,7 @@ function drawLeads(g, player, who, { x, middle }) {
 // or is a thin mark behind it.
 function drawWrites(g, player, who, { x, middle }) {
   const { axis } = player;
+  const end = visibleEnd(player, x);
   const added = player.view.raft.logs.filter(([, node, , entries]) => node === who && entries.length);
   const boxes = [];
   for (const [event, , , entries] of added) {
@@ -124,14 +125,15 @@ function drawWrites(g, player, who, { x, middle }) {
     const last = boxes.at(-1);
     const free = last ? last.place + last.wide + 2 : 0;
     const together = last?.text && place < free && last.term === term ? sized(last.place, [...last.names, ...names]) : null;
-    if (together && together.place + together.wide <= visibleEnd(player, x)) Object.assign(last, together, { told: `${last.told}\n${told}` });
+    if (together && together.place + together.wide <= end) Object.assign(last, together, { told: `${last.told}\n${told}` });
     else {
       const box = { event, term, told, ...sized(Math.max(place, free), names) };
       const fits = place >= free && place + box.wide <= x.range[1];
       boxes.push(fits ? box : { ...box, text: "", wide: 5 });
     }
   }
-  marks(g, "written", boxes, ({ event }) => event, (one, { place, wide, text, term, told }) => {
+  // On a phone, thin marks can pile up past the end of the lane, where the lid wouldn't hide them.
+  marks(g, "written", boxes.filter(({ place }) => !player.ctx.narrow || place < end), ({ event }) => event, (one, { place, wide, text, term, told }) => {
     setAttributes(one, { class: hueOf(term) });
     mark(one, "rect", "box", { x: place, y: middle - WRITTEN.high / 2, width: wide, height: WRITTEN.high, rx: 3, class: "fl-raft-box" });
     mark(one, "text", "who", { x: place + wide / 2, y: middle + 4, "text-anchor": "middle" }, text);
@@ -184,6 +186,7 @@ function drawLog(g, player, who, nodes, { left, width, level: middle }) {
     mark(cell, "text", "who", { x: x + CELL.wide / 2 - 2, y: middle + 12, "text-anchor": "middle", "data-abridged": true }, fitting(name, CELL.wide - 5));
     mark(cell, "title", "full", {}, `${fill(words.entry, { index: i + 1, term, command: command || words.empty })}: ${sure ? words.committed : words.uncommitted}`);
   });
+  mark(g, "text", "empty", { x: left, y: middle + 4, class: "fl-soft" }, player.ctx.narrow && !log.length ? words.empty : "");
   const leader = nodes.filter((node) => node.sign === "leader" && node.status === "up").sort((a, b) => Number(b.term) - Number(a.term))[0];
   const matched = leader && leader !== nodes[who] ? leader.matches.get(player.trace.nodes[who]) ?? 0 : 0;
   const place = matched - first - 0.5;
