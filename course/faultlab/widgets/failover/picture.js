@@ -12,10 +12,10 @@ const STEP_MIN = 0.5;
 
 const inMinutes = (ctx, n) => ctx.say(ctx.words.minutes, { n: ctx.number(n, 1) });
 
-// On a phone, every label goes above its bar or chart, which makes the row `label` px taller.
+// On a phone, there's no column of names. Each row and chart has `label` px above it instead.
 function layout(view, { narrow }) {
   const label = narrow ? 16 : 0;
-  const high = narrow ? 40 : Math.min(STEPS.row, STEPS.height / view.rows.length);
+  const high = narrow ? 38 : Math.min(STEPS.row, STEPS.height / view.rows.length);
   const runsTop = STEPS.top + (narrow ? high * view.rows.length : STEPS.height) + 26 + label;
   const clientsTop = runsTop + RUNS_HEIGHT + 18 + label;
   return {
@@ -24,12 +24,17 @@ function layout(view, { narrow }) {
   };
 }
 
-// Owners come from the learner's plan, so they can be of any length.
-function drawNames(g, ctx, { yOf }, row, n) {
-  const room = ctx.narrow ? ctx.width - widthOf(row.name) - 12 : STEPS.name - 6;
-  const y = yOf(n) + (ctx.narrow ? -14 : 4);
-  mark(g, "text", "owner", { x: ctx.narrow ? ctx.width : 0, y, "text-anchor": ctx.narrow ? "end" : "start", class: "fl-strong fl-halo", "data-abridged": true }, fitting(row.owner, room, 600));
-  mark(g, "text", "name", { x: ctx.narrow ? 0 : STEPS.name, y, class: "fl-halo" }, ctx.narrow ? row.name : fitting(row.name, NAMES - STEPS.name - 8));
+// On a phone, a step's name goes after its bar, or else before it, or else above it. Owners come from the learner's plan, so they
+// can be of any length.
+function drawNames(g, ctx, { x, yOf }, row, n) {
+  const { narrow, width } = ctx;
+  const y = yOf(n) + 4;
+  const wide = widthOf(row.name);
+  const after = x(row.end) + 12 + wide <= width;
+  const name = !narrow ? { x: STEPS.name, y } : { x: after ? round(width - wide) : 0, y: after || wide + 6 <= x(row.begin) ? y : y - 17 };
+  const owner = narrow ? { x: width, y: y - 17, "text-anchor": "end" } : { x: 0, y, "text-anchor": "start" };
+  mark(g, "text", "owner", { ...owner, class: "fl-strong fl-halo", "data-abridged": true }, fitting(row.owner, narrow ? width - wide - 12 : STEPS.name - 6, 600));
+  mark(g, "text", "name", { ...name, class: "fl-halo" }, narrow ? row.name : fitting(row.name, NAMES - STEPS.name - 8));
 }
 
 function drawCaption(ctx, key, top, offset, [title, note]) {

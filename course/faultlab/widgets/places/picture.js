@@ -1,6 +1,6 @@
 // The map of copies: three places with a card for each copy, and below it what the disaster costs, left and right of its moment.
 
-import { band, cover, fitting, hatch, legend, logScale, makePressable, mark, marks, round, shapes, widthOf } from "../kit/drawing.js";
+import { band, cover, fitting, hatch, inLines, legend, logScale, makePressable, mark, marks, round, shapes, widthOf } from "../kit/drawing.js";
 
 const EDGE = 5;
 const BETWEEN = 14;  // the regions
@@ -16,8 +16,8 @@ function layout(width, view, { narrow }) {
   const places = heights.map((height, i) => (narrow
     ? { x: EDGE, y: tops[i], width: width - 2 * EDGE, height }
     : { x: round(EDGE + i * (column + EDGE) + (i === 2 ? BETWEEN - EDGE : 0)), y: 22, width: round(column), height: Math.max(...heights) }));
-  const lossTop = places[2].y + places[2].height + EDGE + COST.head + (narrow ? 24 : 0);
-  const downtimeTop = lossTop + (narrow ? COST.bar + COST.ticks + COST.head + 2 : 0);
+  const lossTop = places[2].y + places[2].height + EDGE + COST.head + (narrow ? 32 : 0);
+  const downtimeTop = lossTop + (narrow ? COST.bar + COST.ticks + COST.head + 6 : 0);
   return { places, lossTop, downtimeTop, bandTop: downtimeTop + COST.bar + COST.ticks + (narrow ? 32 : 14) };
 }
 
@@ -89,7 +89,10 @@ function drawSide(g, cost, ctx, { y, middle, way, text }) {
   mark(g, "rect", "bar", { ...rect(end), y: y + 4, height: COST.bar - 8, rx: 2, class: `fl-answer fl-places-${cost.good ? "kept" : "missed"}` });
   mark(g, "path", "limit", { d: `M${round(allowed)} ${y - 5}v${COST.bar + 10}`, class: "fl-places-limit" });
   const atLeft = way < 0 || ctx.narrow;
-  mark(g, "text", "text", { x: atLeft ? 0 : ctx.width, y: y - 11, "text-anchor": atLeft ? "start" : "end", class: `fl-strong fl-answer ${cost.good ? "fl-good" : "fl-wrong"}` }, `${cost.good ? "✓" : "✗"} ${text}`);
+  const lines = inLines(`${cost.good ? "✓" : "✗"} ${text}`, ctx.width, 600);
+  marks(g, "text", lines.toReversed(), (_line, i) => i, (one, line, i) => mark(one, "text", "line", {
+    x: atLeft ? 0 : ctx.width, y: y - 11 - 15 * i, "text-anchor": atLeft ? "start" : "end", class: `fl-strong fl-answer ${cost.good ? "fl-good" : "fl-wrong"}`,
+  }, line));
   marks(g, "ticks", ctx.words.ticks, ([hours]) => hours, (one, [hours, word]) => {
     mark(one, "path", "tick", { d: `M${round(reach(hours))} ${y + COST.bar}v4`, class: "fl-tick" });
     mark(one, "text", "word", { x: round(reach(hours)), y: y + COST.bar + 16, "text-anchor": "middle", class: "fl-soft" }, word);
@@ -134,7 +137,7 @@ export const picture = {
     const y = frame.lossTop - COST.head + 8;
     cover(ctx, { x: 0, y, width, height: bottom - y });
     mark(svg, "text", "parts", { x: 0, y: narrow ? frame.bandTop - 7 : bottom + 17, class: "fl-soft fl-answer" }, view.steps.length ? words.parts : "");
-    mark(svg, "text", "price", { x: width, y: narrow ? y - 12 : bottom + 17, "text-anchor": "end", class: "fl-strong" }, say(words.price, { usd: view.price }));
+    mark(svg, "text", "price", { x: width, y: narrow ? y - 20 : bottom + 17, "text-anchor": "end", class: "fl-strong" }, say(words.price, { usd: view.price }));
     ctx.grow(bottom + 2);
   },
 };

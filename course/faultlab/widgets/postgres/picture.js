@@ -2,7 +2,7 @@
 //
 // What the cursor has not reached yet lies under a veil, so that a run that is played unfolds.
 
-import { arrowHead, band, cover, hatch, hideWordsFrom, legend, mark, marks, paragraph, round, shapes, widthOf } from "../kit/drawing.js";
+import { arrowHead, band, cover, hatch, hideWordsFrom, inLines, legend, mark, marks, paragraph, round, shapes, widthOf } from "../kit/drawing.js";
 import { secondsOf } from "../kit/time.js";
 
 const FLAG_ROW = 16;
@@ -63,7 +63,8 @@ function drawServer(g, view, ctx, server) {
     mark(one, "rect", "ground", {
       x: round(left), y, width: round(right - left), height: rowHeight(view), class: `fl-postgres-${role}`, fill: role === "dead" ? hatch(ctx, "dead") : null,
     });
-    const fits = widthOf(words.roles[role], 600) + 12 <= right - left;
+    const visible = ctx.narrow && !ctx.revealed ? Math.min(right, x(killed)) : right;  // the rest is covered
+    const fits = widthOf(words.roles[role], 600) + 12 <= visible - left;
     mark(one, "text", "role", { x: round(left + 8), y: y + 16, class: `fl-halo ${role === "primary" ? "fl-strong" : "fl-soft"}` }, fits ? words.roles[role] : "");
   });
   mark(g, "text", `name${server}`, { x: 0, y: y + 16, class: "fl-big" }, view.servers[server]);
@@ -79,8 +80,12 @@ function drawLink(g, view, ctx) {
   const [left, right] = [x(clip(view, stuck)), x(clip(view, killed))];
   mark(g, "rect", "stuck", { x: round(left), y: y + 5, width: round(right - left), height: LINK - 10, fill: hatch(ctx, "stuck"), class: "fl-postgres-stuck" });
   const text = say(words.stuck, { s: ctx.number(killed - stuck, 2, true) });
-  mark(g, "text", "word", { x: round((left + right) / 2), y: y + LINK / 2 + 4, "text-anchor": "middle", class: "fl-strong fl-halo" }, widthOf(text, 600) + 10 <= right - left ? text : "");
-  paragraph(g, "name", words.link, { x: 0, y: y + LINK / 2 + 4, width: x.range[0] - 6, className: "fl-soft" });
+  const wrapped = inLines(text, right - left - 10, 600);
+  const lines = wrapped.length <= (ctx.narrow ? 2 : 1) && wrapped.every((one) => widthOf(one, 600) + 10 <= right - left) ? wrapped : [];
+  marks(g, "words", lines, (_line, i) => i, (one, part, i) => mark(one, "text", "word", {
+    x: round((left + right) / 2), y: y + LINK / 2 + 4 + 14 * (i - (lines.length - 1) / 2), "text-anchor": "middle", class: "fl-strong fl-halo",
+  }, part));
+  paragraph(g, "name", words.link, { x: 0, y: y + LINK / 2 + (ctx.narrow ? -5 : 4), width: x.range[0] - 6, className: "fl-soft" });
 }
 
 // ---- the payments: a mark where the answer came, and a line for whoever had to wait. What will be lost looks like any other before

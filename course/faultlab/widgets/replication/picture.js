@@ -7,7 +7,7 @@ const LAG = { top: 246, bottom: 296 };
 const PAGES = { top: 312, height: 50, bottom: 400 };
 const RIGHT = 34;
 const CAPTION = 22;  // on a phone, a line above the pages says what's on them
-const KEY_TOP = PAGES.bottom + CAPTION + 18;  // and the key goes below them
+const KEY_TOP = PAGES.bottom + CAPTION + 28;  // and the key goes below them
 const SERVERS = ["A", "B", "C"];
 
 const lengthAt = (log, t) => log.findLast(([at]) => at <= t + 1e-9)?.[1] ?? 0;
@@ -109,7 +109,7 @@ function drawPages(view, ctx, y) {
     const [read, at] = [round(x(page.at_s)), middleOf(i)];
     const left = at - wide / 2;
     const look = page.broken ? "fl-replication-bad" : "";
-    mark(g, "path", "thread", { d: `M${read} ${round(y(page.length))}V${top - 14}L${at} ${top}`, class: "fl-replication-thread" });
+    mark(g, "path", "thread", { d: `M${read} ${round(y(page.length))}V${top - 14}L${at} ${top}`, fill: "none", class: "fl-replication-thread" });
     mark(g, "circle", "dot", { cx: read, cy: round(y(page.length)), r: 4, class: `fl-replication-dot ${look}` });
     mark(g, "rect", "card", { x: left, y: top, width: wide, height: PAGES.height, rx: 5, class: `fl-replication-card ${look}` });
     mark(g, "text", "server", { x: at, y: top + 14, "text-anchor": "middle", class: "fl-soft" }, page.server);
@@ -140,7 +140,7 @@ function drawNow(view, ctx) {
   const lengths = SERVERS.map((name) => lengthAt(view.logs[name], time));
   marks(svg, "names", SERVERS, (name) => name, (g, name, i) => {
     const top = ctx.narrow ? KEY_TOP : LOGS.top + 8 + i * 50;
-    setAttributes(g, { transform: `translate(${ctx.narrow ? round((i * ctx.width) / 3) : 0})` });
+    setAttributes(g, { transform: `translate(${ctx.narrow ? round([0, 0.36, 0.68][i] * ctx.width) : 0})` });
     mark(g, "line", "look", { x1: 0, x2: 14, y1: top - 4, y2: top - 4, class: `fl-replication-log fl-replication-${name}` });
     mark(g, "text", "name", { x: 20, y: top, class: "fl-strong" }, i ? name : `${name}, ${words.primary}`);
     const lacks = lengths[0] - lengths[i];

@@ -9,7 +9,7 @@ const FATES = ["acknowledged", "lost", "refused", "unanswered"];
 const labelHeight = ({ narrow }) => (narrow ? 16 : 0);
 const rowTop = (i, ctx) => ROW.top + i * ROW.step + (i + 2) * labelHeight(ctx);
 const controllerY = (ctx) => rowTop(3, ctx) + (ctx.narrow ? 6 : 18);
-const fateY = (i, ctx) => controllerY(ctx) + 34 + i * 18 + (i + 1.5) * labelHeight(ctx);
+const fateY = (i, ctx) => controllerY(ctx) + (ctx.narrow ? 60 + i * 40 : 34 + i * 18);
 const at = (list, time) => list.findLast(([from]) => from <= time + 1e-9) ?? list[0];
 
 // [from, ...] -> [from, to, ...]
@@ -30,7 +30,8 @@ function drawServer(g, row, i, ctx) {
     const leading = up && leads;
     const state = leading ? ctx.say(words.leads, { n: epoch }) : ctx.say(words.epoch, { n: epoch });
     const wanted = status === "up" ? [state, ctx.say(words.epoch, { n: epoch })] : [words[status]];
-    const text = wanted.find((one) => widthOf(one, 600) + 12 < width) ?? "";
+    const visible = ctx.narrow && !ctx.revealed ? Math.min(width, x(ctx.params.from_s) - left) : width;  // the rest is covered
+    const text = wanted.find((one) => widthOf(one, 600) + 12 < visible) ?? "";
     mark(one, "line", "line", { x1: left + (text ? widthOf(text) + 12 : 0), x2: left + width, y1: top + ROW.band / 2, y2: top + ROW.band / 2, class: "fl-takeover-replica", display: leading || !up ? "none" : null });
     mark(one, "rect", "band", { x: left, y: top, width, height: ROW.band, class: `fl-takeover-leads fl-band-${(epoch - 1) % 7}`, display: leading ? null : "none" });
     mark(one, "rect", "inner", { x: left + 2.5, y: top + 2.5, width: Math.max(0, width - 5), height: ROW.band - 5, class: "fl-takeover-inner", display: leading ? null : "none" });
@@ -87,9 +88,10 @@ function drawNow(view, ctx) {
     const state = status === "up" ? ctx.say(leads ? words.leads : words.epoch, { n: epoch }) : words[status];
     const y = top + (ctx.narrow ? -7 : 15);
     mark(g, "text", "name", { x: 0, y, class: "fl-strong fl-takeover-name" }, row.name);
-    mark(g, "text", "state", { x: 18, y, class: "fl-soft fl-halo fl-answer" }, state);
-    const log = ctx.narrow ? { x: ctx.x.range[1], y, "text-anchor": "end" } : { x: 18, y: top + 42, "text-anchor": "start" };
-    mark(g, "text", "log", { ...log, class: "fl-soft fl-halo fl-answer" }, ctx.say(words.log, { n: at(row.log, time)[1] }));
+    const log = ctx.say(words.log, { n: at(row.log, time)[1] });
+    const look = { x: ctx.narrow ? ctx.x.range[1] : 18, "text-anchor": ctx.narrow ? "end" : "start", class: "fl-soft fl-halo fl-answer" };
+    mark(g, "text", "state", { ...look, y }, ctx.narrow ? `${state} · ${log}` : state);
+    mark(g, "text", "log", { ...look, y: top + 42 }, ctx.narrow ? "" : log);
   });
   mark(svg, "text", "controller", { x: 0, y: controllerY(ctx) + 4 - labelHeight(ctx), class: "fl-strong fl-halo" }, words.controller);
 }
