@@ -30,12 +30,10 @@ function drawBar(g, ctx, { bar, topOf }, [kind, task, worker, begin, end, how]) 
   const box = { x: round(from + 0.8), y, width: round(Math.max(1, to - from - 1.6)), height: bar, rx: kind === "map" ? 0 : 7 };
   mark(g, "rect", "bar", { ...box, class: `fl-map_reduce-${kind} fl-map_reduce-${seen}` });
   mark(g, "rect", "lost", { ...box, fill: seen === "died" || seen === "wasted" ? hatch(ctx, "lost") : "none" });
-  // On a phone, a short bar has the letter above the number, or just the number if it's also low.
-  const short = ctx.narrow && widthOf(`${task + 1}`, 600) + 2 <= to - from ? [name[0], `${task + 1}`].slice(bar < 28 ? 1 : 0) : [];
-  const lines = widthOf(name, 600) + 4 <= to - from ? [name] : short;
-  marks(g, "words", lines, (_text, i) => i, (one, text, i) => mark(one, "text", "word", {
-    x: round((from + to) / 2), y: y + bar / 2 + 4 + 13 * (i - (lines.length - 1) / 2), "text-anchor": "middle", class: "fl-strong fl-halo",
-  }, text));
+  // On a phone, most bars only have room for the task's number. Their shape and color tell its kind.
+  const fits = widthOf(name, 600) + 4 <= to - from;
+  const short = ctx.narrow && widthOf(`${task + 1}`) + 2 <= to - from ? `${task + 1}` : "";
+  mark(g, "text", "word", { x: round((from + to) / 2), y: y + bar / 2 + 4, "text-anchor": "middle", class: fits ? "fl-strong fl-halo" : null }, fits ? name : short);
 }
 
 // The words of the earlier moment stand before its line, those of the later one after it. On a phone, one goes above the rows and one below.

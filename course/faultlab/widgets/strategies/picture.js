@@ -11,7 +11,7 @@ const [SHORTEST, LONGEST] = [1 / 6, 25 * 60];  // minutes
 function drawTime(view, ctx) {
   const { svg, width, words, narrow } = ctx;
   // On a phone, names go above the bars. `inset` is a bar's distance from the top of its row.
-  const { left, top, row, inset } = narrow ? { left: 20, top: 40, row: 56, inset: 24 } : { left: NAMES, top: 26, row: 43, inset: 8.5 };
+  const { left, top, row, inset } = narrow ? { left: 24, top: 40, row: 56, inset: 24 } : { left: NAMES, top: 26, row: 43, inset: 8.5 };
   const zero = left + LOST;
   const bottom = top + view.ways.length * row;
   const after = logScale(SHORTEST, LONGEST, zero, width - TIME.right);
@@ -41,7 +41,7 @@ function drawWay(g, one, ctx, { y, before, after }) {
   const [zero, ready, back] = [after(0), after(one.phases.at(-1)[1]), after(one.back)];
   const lost = before(one.loss);
   mark(g, "rect", "lost", { x: round(lost), y, width: round(zero - lost), height: TIME.bar, class: "fl-strategies-work" });
-  const inside = widthOf(one.loss_text, 600) + 10 < zero - lost;
+  const inside = widthOf(one.loss_text, 600) + 10 < zero - lost || widthOf(one.loss_text, 600) + 6 > lost;
   mark(g, "text", "loss", { x: round(inside ? zero - 6 : lost - 6), y: y + 17, "text-anchor": "end", class: "fl-strong" }, one.loss_text);
   band(g, "phases", one.phases.map(([from, to, text]) => [after(from), after(to), text]), { y, height: TIME.bar, known: ctx.words.phases });
   mark(g, "rect", "part", { x: round(ready), y, width: round(Math.max(0, back - ready)), height: TIME.bar, fill: hatch(ctx, "part"), class: "fl-strategies-part" });
