@@ -1,7 +1,7 @@
 // Figure 16: curves, each the share of runs that had a leader within so many milliseconds. A stroke that is dragged through them
 // reads the shares, which stand below in the row of each curve. While Python has not run everything yet, the picture asks for more.
 
-import { axisX, axisY, clamp, cover, draggable, line, logScale, mark, marks, round, scale, SHAPES, widthOf } from "../kit/drawing.js";
+import { axisX, axisY, clamp, cover, draggable, inLines, line, logScale, mark, marks, paragraph, round, scale, SHAPES, widthOf } from "../kit/drawing.js";
 
 const PLOT = { left: 46, right: 26, top: 26, bottom: 284 };
 const ROWS = { top: 350, row: 22, count: 4 };
@@ -12,7 +12,7 @@ const CURSOR_STEP = 1.05;
 
 const xOf = (ctx) => logScale(...X_MS, PLOT.left, ctx.width - PLOT.right);
 const curvesOf = (view, ctx) => view.graphs[ctx.params.shown];
-const rowY = (row) => ROWS.top + row * ROWS.row;
+const rowY = (row, ctx) => ROWS.top + (ctx.narrow ? 28 : 0) + row * ROWS.row;
 const look = (curve, i) => ({ class: `fl-el-curve fl-el-${curve.own ? "own" : i}`, "stroke-dasharray": curve.own ? null : DASHES[i % DASHES.length] });
 
 // The share of a curve's runs that had a leader within so many milliseconds.
@@ -69,7 +69,7 @@ function drawCurves(view, ctx) {
     drawBadge(one, ...badgeAt(curve, i, curves.length, { x, y, taken }), i, curve);
   });
   const paper = mark(ctx.svg, "g", "paper", { class: "fl-answer", display: told.length ? null : "none" });
-  const [left, middle] = ctx.narrow ? [21, rowY(curves.length)] : [x.range[1] - widthOf(words.paper), 8];
+  const [left, middle] = ctx.narrow ? [21, rowY(curves.length, ctx)] : [x.range[1] - widthOf(words.paper), 8];
   mark(paper, "text", "word", { x: left, y: middle + 4, class: "fl-soft" }, words.paper);
   mark(paper, "path", "sign", { d: SHAPES.diamond(left - 12, middle, 6), class: "fl-el-badge fl-el-paper" });
 }
@@ -79,7 +79,7 @@ function drawRows(view, ctx) {
   const [column, count] = ctx.narrow ? [ctx.width, Infinity] : [ctx.width / 2, ROWS.count];
   marks(mark(ctx.svg, "g", "rows"), "rows", curvesOf(view, ctx), (curve) => curve.name, (row, curve, i) => {
     const left = i < count ? 0 : column;
-    const y = rowY(i % count);
+    const y = rowY(i % count, ctx);
     drawBadge(row, left + 9, y, i, curve);
     mark(row, "path", "sample", { d: line([[left + 24, y], [left + 62, y]]), ...look(curve, i) });
     mark(row, "text", "name", { x: left + 72, y: y + 4, class: curve.own ? "fl-strong" : null }, curve.own ? ctx.say(ctx.words.own, { range: curve.name }) : curve.name);
@@ -101,7 +101,9 @@ function showStroke(view, ctx) {
     label: words.stroke, value: Math.log(ms), min: Math.log(X_MS[0]), max: Math.log(X_MS[1]), step: Math.log(CURSOR_STEP), text: ctx.say(words.ms, { ms: ctx.number(ms) }),
     at: (px) => Math.log(x.invert(px)), set: (v) => { ctx.strokeMs = Math.round(Math.exp(v)); showStroke(view, ctx); },
   });
-  mark(g, "text", "within", { x: 0, y: ROWS.top - 20, class: "fl-strong" }, ctx.say(words.within, { ms: ctx.number(ms) }));
+  const within = ctx.say(words.within, { ms: ctx.number(ms) });
+  const y = rowY(0, ctx) - 3 - 17 * inLines(within, ctx.width, 600).length;
+  paragraph(g, "within", within, { x: 0, y, width: ctx.width, className: "fl-strong" });
   const rows = mark(mark(ctx.svg, "g", "rows"), "g", "rows");
   for (const curve of curvesOf(view, ctx)) {
     mark(mark(rows, "g", curve.name), "text", "share", {}, curve.runs ? `${Math.round(100 * shareWithin(curve, ms))}%` : "–");
@@ -110,7 +112,7 @@ function showStroke(view, ctx) {
 
 function drawProgress(view, ctx) {
   const [done, total] = view.runs;
-  const [left, y] = ctx.narrow ? [0, rowY(curvesOf(view, ctx).length + 1)] : [ctx.width / 2, rowY(ROWS.count - 1)];
+  const [left, y] = ctx.narrow ? [0, rowY(curvesOf(view, ctx).length + 1, ctx)] : [ctx.width / 2, rowY(ROWS.count - 1, ctx)];
   const g = mark(ctx.svg, "g", "progress");
   mark(g, "rect", "room", { x: left, y: y - 3, width: 120, height: 6, rx: 3, class: "fl-el-room" });
   mark(g, "rect", "done", { x: left, y: y - 3, width: round((120 * done) / (total || 1)), height: 6, rx: 3, class: "fl-el-done" });
@@ -118,7 +120,7 @@ function drawProgress(view, ctx) {
 }
 
 export const picture = {
-  height: (_width, view, ctx) => rowY(ctx.narrow ? curvesOf(view, ctx).length + 2 : ROWS.count) - 8,
+  height: (_width, view, ctx) => rowY(ctx.narrow ? curvesOf(view, ctx).length + 2 : ROWS.count, ctx) - 8,
 
   build(panel) {
     panel.ctx.askForMore = () => queueMicrotask(() => { if (!panel.link.busy) panel.link.ask(panel.params); });
