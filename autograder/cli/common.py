@@ -2,8 +2,12 @@
 
 from __future__ import annotations
 
+import shlex
+import shutil
+import sys
 from collections.abc import Callable
 from functools import wraps
+from pathlib import Path
 from typing import Any
 
 import click
@@ -22,7 +26,14 @@ student_filter = click.option("--student", help=N_("Include only the student wit
 
 def echo(message: object, err: bool = False) -> None:
     """Print a message with its control characters escaped, since it may quote a learner's exceptions or file names."""
-    click.echo(escape_controls(str(message)), err=err)
+    click.echo(escape_controls(_as_invoked(str(message))), err=err)
+
+
+def _as_invoked(message: str) -> str:
+    """If `faultlab` isn't on the PATH, as in a clone, spell the commands in a message the way the user ran this one."""
+    if "`faultlab " not in message or Path(sys.argv[0]).name != "faultlab" or shutil.which("faultlab"):
+        return message
+    return message.replace("`faultlab ", f"`{shlex.quote(sys.argv[0])} ")
 
 
 def command(text: str, name: str | None = None) -> Callable[[Callable[..., Any]], click.Command]:
@@ -44,7 +55,7 @@ def handle_errors(function: Callable[..., Any]) -> Callable[..., Any]:
         except (click.ClickException, click.exceptions.Exit, click.Abort):
             raise
         except Exception as error:
-            raise click.ClickException(escape_controls(describe_error(error))) from error
+            raise click.ClickException(escape_controls(_as_invoked(describe_error(error)))) from error
 
     return run
 

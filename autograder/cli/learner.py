@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import shlex
 import sys
 from pathlib import Path
 from threading import Thread
@@ -145,11 +146,15 @@ def report(notebook: str | None, name: str) -> None:
 @student_option
 @click.option("--anyway", is_flag=True, help=N_("Submit even if the notebook can't be autograded."))
 def submit(assignment: str, student: str | None, anyway: bool) -> None:
-    from autograder.workflow.downloaded import is_file_name, take_in
+    from autograder.workflow.downloaded import is_file_name, newer_download, take_in
 
     course = Course()
     if is_file_name(assignment):
-        assignment, kept = take_in(course, Path(assignment))
+        path = Path(assignment)
+        assignment, kept = take_in(course, path)
+        if newer := newer_download(path, assignment):
+            text = N_("Warning: {other} is newer than this file. To submit it instead, run `faultlab submit {path}`.")
+            echo(_(text, other=newer.name, path=shlex.quote(str(newer))), err=True)
         if kept:
             echo(_("Moved your previous copy to {path}.", path=course.shown(kept)))
     for finding in learner.submit(course, assignment, student, anyway):

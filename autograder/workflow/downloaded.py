@@ -22,6 +22,13 @@ def is_file_name(argument: str) -> bool:
     return argument.lower().endswith(".ipynb")
 
 
+def newer_download(path: Path, assignment: str) -> Path | None:
+    """A later download next to `path`. Browsers number each new download, so the plain name is the oldest one."""
+    downloads = [other for other in path.parent.glob("*.ipynb") if assignment in other.name and other.is_file()]
+    newest = max([path, *downloads], key=lambda one: one.stat().st_mtime)
+    return None if newest == path else newest
+
+
 def take_in(course: Course, path: Path) -> tuple[str, Path | None]:
     """Make the notebook the copy in `work/`. Returns its assignment, and where an older copy is kept.
 

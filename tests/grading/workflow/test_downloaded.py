@@ -1,6 +1,7 @@
 """A notebook downloaded from a browser is handed in from where it lies, and nothing in `work/` is lost."""
 
 import json
+import os
 
 import pytest
 from click.testing import CliRunner
@@ -39,6 +40,15 @@ def test_a_downloaded_notebook_becomes_the_copy_in_work_and_is_handed_in(tiny, d
 
     assert "kept" not in submit(download), "the same file again replaces nothing"
     assert "Submitted counter." in submit(own)
+
+
+def test_an_earlier_download_is_submitted_with_a_warning_about_the_latest(tiny, download):
+    earlier = download.with_name("exercises_en_counter_counter.ipynb")
+    earlier.write_bytes(download.read_bytes())
+    os.utime(earlier, (0, 0))
+    output = submit(earlier)
+    assert "Submitted counter." in output and f"`faultlab submit '{download}'`" in output
+    assert "newer" not in submit(download)
 
 
 @pytest.mark.parametrize(
