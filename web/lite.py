@@ -3,14 +3,14 @@
     build(Path("build/site"))       build/site/notebooks/index.html?path=course/en/3.2-resilience.ipynb, also in lab/
 
 1. Chapters and exercises lie at the paths that they have in the repository, so that links between them work.
-2. Chapters link to their exercises, and exercises say how to hand in what was written in a browser.
-3. What a reader writes is kept by the browser, under the same path, and outdoes the site's own copy from then on.
+2. Chapters link to their exercises, and exercises say how to submit from a browser (`exercises.py`).
+3. Once a reader edits a notebook, the browser stores it under the same path, and that copy hides the site's.
+4. `notebooks/extension` adds autosave, a way to stop a cell, and links to the site's pages.
 """
 
 from __future__ import annotations
 
 import json
-import re
 import shutil
 import sys
 from pathlib import Path
@@ -18,23 +18,26 @@ from string import Template
 from typing import Any
 
 from faultlab.authoring.badge import with_site_links
-from faultlab.authoring.build import ROOT
+from faultlab.authoring.build import LANGUAGES, ROOT
 from faultlab.i18n import _, speaking
 from faultlab.workspace.lab import LABEXTENSIONS
 from web import tools
 from web.chapters import is_figure
+from web.exercises import chapter_of, exercise
 from web.tools import BUILD
 
 HERE = Path(__file__).parent
-APPS = ("notebooks", "lab", "tree", "edit")
+APPS = ("notebooks", "lab", "tree", "edit", "consoles")
 KERNEL = "@jupyterlite/pyodide-kernel-extension"
 EXTENSIONS = ("@jupyter-widgets/jupyterlab-manager", "anywidget", "jupyterlab_pygments")
 # Of JupyterLite's own files: the site has other pages, with the settings in them.
 REPLACED = ("index.html", "config-utils.js", "jupyter-lite.*", "rspack.config*", "package.json")
 # What the kernel asks of Pyodide's packages; `runtime/kernel.mjs` has installed them by then.
 INSTALLED = ["micropip", "piplite", "ipykernel", "comm", "pyodide-kernel", "jedi", "ipython"]
-# In an exercise, the paragraph on how it is handed in where the course is installed.
-SUBMIT = re.compile(r"(\*\*(?:How to submit|Как сдать)\*\*\n\n).+?(?=\n\n|\Z)", re.DOTALL)
+# JupyterLite's plugins that `notebooks/extension` replaces. "Last Checkpoint" would read as the time of the last save.
+DISABLED = ["@jupyterlite/application-extension:download", "@jupyter-notebook/notebook-extension:checkpoints"]
+# JupyterLite's defaults, and then memory, so that notebooks still open if storage is blocked.
+DRIVERS = ["asyncStorage", "localStorageWrapper", "memoryStorageDriver"]
 
 
 def build(target: Path) -> None:
@@ -55,13 +58,13 @@ def build(target: Path) -> None:
     shutil.copytree(work / "site", target, dirs_exist_ok=True, ignore=shutil.ignore_patterns(*REPLACED))
     for app in APPS:
         (target / app / "index.html").write_text(page(work / "site", app), encoding="utf-8", newline="\n")
-    (target / "python" / "first.mjs").write_text(first_kernel(work / "site"), encoding="utf-8", newline="\n")
+    (target / "python" / "first.mjs").write_text(kernel_script(work / "site"), encoding="utf-8", newline="\n")
 
 
 def chapter(notebook: dict[str, Any], name: str, language: str) -> dict[str, Any]:
     """A chapter without what is true only where the course is installed."""
     cells: list[dict[str, Any]] = []
-    path = f"exercises/{language}/{name}/{name}.ipynb"
+    exercises = [path for path in sorted(ROOT.glob(f"exercises/{language}/*/*.ipynb")) if chapter_of(path.stem) == name]
     for cell in notebook["cells"]:
         tags = cell["metadata"].get("tags", [])
         if cell["cell_type"] == "code" and is_figure("".join(cell["source"])):
@@ -69,34 +72,20 @@ def chapter(notebook: dict[str, Any], name: str, language: str) -> dict[str, Any
             cells.append(cell | {"metadata": cell["metadata"] | {"tags": [*tags, "raises-exception"]}})
         elif "installed-only" not in tags:
             cells.append(cell | {"source": with_site_links("".join(cell["source"]))})
-        elif (ROOT / path).exists():
+        elif exercises:
             with speaking(language):
-                cells.append(cell | {"source": f"[{_('Open the exercise')}](../../{path})"})
+                label = _("Open the exercise")
+            links = [f"[{label} `{path.stem}`](../../{path.relative_to(ROOT).as_posix()})" for path in exercises]
+            cells.append(cell | {"source": "\n\n".join(links)})
     return notebook | {"cells": cells}
 
 
-def exercise(notebook: dict[str, Any], name: str, language: str) -> dict[str, Any]:
-    """An exercise that says how work gets out of a browser. Cells that are graded stay as they are."""
-    with speaking(language):
-        told = _(
-            "Your work is saved in this browser. To submit it, download the notebook (*File → Download*) and send it "
-            "to your instructor. If you're studying on your own, install the course, rename the downloaded file to "
-            "`{name}.ipynb`, and run `faultlab submit {name}.ipynb`.",
-            name=name,
-        )
-    cells = []
-    for cell in notebook["cells"]:
-        if cell["cell_type"] == "markdown" and "nbgrader" not in cell["metadata"]:
-            source = SUBMIT.sub(lambda found: found[1] + told, "".join(cell["source"]))
-            cell = cell | {"source": source}
-        cells.append(cell)
-    return notebook | {"cells": cells}
-
-
-def first_kernel(site: Path) -> str:
-    """The script of the first kernel's worker: the kernel's own, and Python is begun at once."""
+def kernel_script(site: Path) -> str:
+    """The script of a kernel's worker: JupyterLite's own, with a limit on output. It starts Python right away."""
     worker = next((site / "extensions" / KERNEL / "static").glob("comlink.worker.*.js"))
-    return f'import "../{worker.relative_to(site).as_posix()}";\nimport {{ begin }} from "./kernel.mjs";\n\nbegin();\n'
+    warnings = {language: text["truncated"] for language, text in translated_words().items()}
+    template = Template((HERE / "notebooks" / "worker.mjs.in").read_text("utf-8"))
+    return template.substitute(worker=worker.relative_to(site).as_posix(), warnings=json.dumps(warnings))
 
 
 def page(site: Path, app: str) -> str:
@@ -106,6 +95,7 @@ def page(site: Path, app: str) -> str:
     """
     found = read(site / "jupyter-lite.json", "") | read(site / app / "jupyter-lite.json", f"{app}/")
     template = Template((HERE / "notebooks" / "app.html").read_text("utf-8"))
+    found["disabledExtensions"] = [*found.get("disabledExtensions", []), *DISABLED]
     return template.substitute(app=app, settings=json.dumps(found).replace("<", "\\u003c"))
 
 
@@ -130,7 +120,7 @@ def configuration(work: Path) -> dict[str, object]:
     """What JupyterLite's builder is told."""
     installed = Path(sys.prefix) / "share/jupyter/labextensions"
     folders = [tools.TOOLS / "share/jupyter/labextensions" / KERNEL, *(installed / name for name in EXTENSIONS)]
-    folders.append(LABEXTENSIONS / "faultlab")
+    folders += [LABEXTENSIONS / "faultlab", HERE / "notebooks" / "extension"]
     return {
         "apps": APPS,
         "contents": ["files"],
@@ -144,6 +134,7 @@ def configuration(work: Path) -> dict[str, object]:
 
 def settings() -> dict[str, object]:
     """What JupyterLite is told in the browser."""
+    notebooks = sorted([*ROOT.glob("course/en/*.ipynb"), *ROOT.glob("exercises/en/*/*.ipynb")])
     kernel = {
         "pyodideUrl": "./python/kernel.mjs",
         "loadPyodideOptions": {"packages": INSTALLED},
@@ -152,9 +143,56 @@ def settings() -> dict[str, object]:
         "appName": "Faultlab",
         # For tests, and for whoever looks into it with the browser's tools.
         "exposeAppInBrowser": True,
-        # Light or dark is what the reader's system is.
-        "settingsOverrides": {"@jupyterlab/apputils-extension:themes": {"adaptive-theme": True}},
+        "settingsOverrides": {
+            "@jupyterlab/apputils-extension:themes": {"adaptive-theme": True},
+            # The top bar has the links to the course, so phones need it too.
+            "@jupyter-notebook/application-extension:top": {"visible": "yes"},
+        },
         "litePluginSettings": {f"{KERNEL}:kernel": kernel},
+        "enableMemoryStorage": True,
+        **{f"{kind}StorageDrivers": DRIVERS for kind in ("contents", "settings", "workspaces")},
+        "words": translated_words(),
+        "chapters": {path.stem: chapter_of(path.stem) for path in notebooks},
+    }
+
+
+def translated_words() -> dict[str, dict[str, str]]:
+    translations = {}
+    for language in LANGUAGES:
+        with speaking(language):
+            translations[language] = words()
+    return translations
+
+
+def words() -> dict[str, str]:
+    """The text that `notebooks/extension` shows."""
+    return {
+        "course": _("Course"),
+        "map": _("Course map"),
+        "chapter": _("Chapter"),
+        "work": _("Your work"),
+        "download": _("Download"),
+        "notSaved": _(
+            "Your changes to {name} aren't saved, because this browser's storage is full or blocked. Download the "
+            "file before you close this tab."
+        ),
+        "conflict": _(
+            "{name} was changed in another tab or restored from a backup, so your latest edits here aren't saved. "
+            "Choose which version to keep."
+        ),
+        "downloadThis": _("Download this version"),
+        "keepThis": _("Keep this version"),
+        "loadOther": _("Load the other version"),
+        "stillRunning": _("A cell is still running. If it's stuck in a loop, you can stop it."),
+        "stop": _("Stop"),
+        "stopTitle": _("Restart Python to stop this cell?"),
+        "stopBody": _(
+            "In the browser, the only way to stop a running cell is to restart Python. You'll keep your code, but "
+            "lose all variables, so run the cells again from the top afterward."
+        ),
+        "keepWaiting": _("Keep waiting"),
+        "restart": _("Restart Python"),
+        "truncated": _("This cell produced too much output, so the rest is hidden."),
     }
 
 

@@ -5,6 +5,7 @@
 3. If a written answer is blank but the learner wrote something near it, the answer is graded manually. The same goes
    for a long text anywhere else.
 4. Unedited text from another release is dropped, except for the question that a written answer responds to.
+   So is the text that the course site adds.
 
 Code is never added, removed, or moved here.
 """
@@ -33,6 +34,12 @@ PROSE = re.compile(
     r"(?s:\"\"\".*?\"\"\"|'''.*?''')|^ *#.*|^.*?(?<!\w)(?:[^\W\d_]{1,40}[,.:;]? ){5}[^\W\d_].*", re.MULTILINE
 )
 CODE_PROSE_WORDS = 6
+# The course site adds instructions in cells whose IDs start with this. Its earlier versions replaced one paragraph.
+SITE_CELL_PREFIX = "faultlab-site-"
+OLD_SITE_TEXT = re.compile(
+    r"^(?:Your work is saved in this browser|Ваше решение хранится в этом браузере)\. .*`faultlab submit \S+`\.$",
+    re.MULTILINE,
+)
 
 
 @dataclass
@@ -100,11 +107,12 @@ class Release:
 
     def new_lines(self, cell: SubmittedCell) -> str:
         """The lines that the learner added to the released text in this cell."""
-        if self._lines.issuperset(_lines(cell.source)):
+        source = OLD_SITE_TEXT.sub("", cell.source)
+        if (cell.id or "").startswith(SITE_CELL_PREFIX) or self._lines.issuperset(_lines(source)):
             return ""
         released = Counter(line for origin in self._origins(cell) for line in _lines(_source(self.cells[origin])))
         kept = []
-        for line in cell.source.splitlines():
+        for line in source.splitlines():
             released[_normalized(line)] -= 1
             if released[_normalized(line)] < 0:
                 kept.append(line)

@@ -2,10 +2,17 @@
 
 from __future__ import annotations
 
+import os
+import subprocess
+import sys
+from pathlib import Path
+
 import nbformat
 import pytest
+from playwright.sync_api import expect
 
 from faultlab.authoring.build import ROOT
+from tests.sampling import THOROUGH
 
 # As in JupyterLab (conftest.py), but there is no connection to wait for.
 READY = """() => {
@@ -30,8 +37,22 @@ RUN_LAST = """async () => {
   await jupyterapp.commands.execute("notebook:run-cell");
   return JSON.stringify(content.activeCell.model.outputs.toJSON());
 }"""
-SOURCE = "(number) => jupyterapp.shell.currentWidget.content.widgets[number].model.sharedModel.source"
-WRITE = "([number, text]) => jupyterapp.shell.currentWidget.content.widgets[number].model.sharedModel.setSource(text)"
+TASK = 'jupyterapp.shell.currentWidget.content.widgets.find((cell) => cell.model.id === "breaker").model.sharedModel'
+WRITE = f"(text) => {TASK}.setSource(text)"
+# The task's code in storage, or null if the notebook isn't stored.
+STORED = """async (path) => {
+  const files = await (await import("../assets/storage.js")).withFiles();
+  return files.get(path)?.content.cells.find((cell) => cell.id === "breaker").source ?? null;
+}"""
+# What another tab or a restore does.
+STORE = """async ([path, source]) => (await import("../assets/storage.js")).withFiles((files) => {
+  const file = { ...files.get(path), last_modified: new Date(Math.random() * 1e12).toISOString() };
+  file.content.cells.find((cell) => cell.id === "breaker").source = source;
+  return [file];
+}).then(() => null)"""
+FILL_STORAGE = """() => {
+  IDBObjectStore.prototype.put = () => { throw new DOMException("Full", "QuotaExceededError"); };
+}"""
 ANSWER = ROOT / "autograder/calibration/answers/3.2-resilience/breaker/event_log.py"
 EXERCISE = "exercises/en/3.2-resilience/3.2-resilience.ipynb"
 
@@ -43,6 +64,7 @@ def open_in_site(site, window):
 
     def open_(path: str):
         page = window.new_page()
+        page.set_default_timeout(120_000)
         pages.append(page)
         page.goto(f"{site}/notebooks/index.html?path={path}")
         page.wait_for_function(READY, timeout=120_000)
@@ -72,29 +94,109 @@ def test_a_chapter_runs_and_its_panel_answers_and_asks_for_a_rerun_after_a_reloa
     assert "интерактивная панель. Чтобы её увидеть, выполните" in notice
 
 
-def test_an_exercise_is_checked_and_the_work_stays_and_can_be_taken_away(open_in_site, tmp_path):
+def write_and_wait_for_autosave(page, source: str) -> None:
+    page.evaluate(WRITE, source)
+    wait_until_stored(page, source)
+
+
+def wait_until_stored(page, source: str) -> None:
+    for _attempt in range(600):
+        if page.evaluate(STORED, EXERCISE) == source:
+            return
+        page.wait_for_timeout(100)
+    pytest.fail(f"Storage has {page.evaluate(STORED, EXERCISE)!r}, not {source!r}.")
+
+
+def download(page, button, folder: Path) -> Path:
+    with page.expect_download() as started:
+        button.click()
+    started.value.save_as(folder / started.value.suggested_filename)
+    return folder / started.value.suggested_filename
+
+
+def fresh_clone(folder: Path) -> Path:
+    """A real clone in thorough runs. Otherwise, a stand-in that borrows this environment instead of installing one."""
+    if THOROUGH:
+        subprocess.run(["git", "clone", "--quiet", ROOT, folder], check=True)
+    else:
+        folder.mkdir()
+        (folder / "Makefile").write_text(f"setup-lab:\n\tln -s '{sys.prefix}' .venv\n")
+    return folder
+
+
+def run_in_terminal(commands: str, clone: Path) -> str:
+    folders = [folder for folder in os.get_exec_path() if not Path(folder, "faultlab").exists()]
+    environment = {name: value for name, value in os.environ.items() if name not in ("VIRTUAL_ENV", "FAULTLAB_ROOT")}
+    environment |= {"PATH": os.pathsep.join(folders), "FAULTLAB_LANGUAGE": "en"}
+    environment |= {} if THOROUGH else {"FAULTLAB_ROOT": str(clone)}
+    done = subprocess.run(["sh", "-ec", commands], cwd=clone, env=environment, capture_output=True, text=True)
+    assert done.returncode == 0, done.stdout + done.stderr
+    return done.stdout + done.stderr
+
+
+def test_an_exercise_survives_a_loop_and_a_reload_and_is_graded_by_following_its_instructions(open_in_site, tmp_path):
     page = open_in_site(EXERCISE)
-    task = next(
-        number
-        for number, cell in enumerate(nbformat.read(ROOT / EXERCISE, 4).cells)
-        if cell.metadata.get("nbgrader", {}).get("grade_id") == "breaker"
-    )
+    commands = page.locator(".jp-RenderedMarkdown pre", has_text="faultlab submit").text_content()
+    links = page.locator("#fl-navigation a, .jp-RenderedMarkdown a:text('Your work')")
+    pages = [address.partition("/faultlab/")[2] for address in links.evaluate_all("all => all.map((a) => a.href)")]
+    assert pages == ["en/index.html", "en/3.2-resilience.html", "en/work.html", "en/work.html"]
+
+    assert page.evaluate(RUN, "import threading") == []
+    page.wait_for_function("!jupyterapp.status.isDirty")
+    assert page.evaluate(STORED, EXERCISE) is None, "running a notebook must not freeze it at this version"
+
+    page.evaluate(WRITE, "while True: print('stuck')")
+    page.evaluate("() => { jupyterapp.commands.execute('notebook:run-cell') }")
+    page.wait_for_function(f"JSON.stringify({TASK}.getOutputs()).includes('too much output')")
     answer = ANSWER.read_text("utf-8")
-    page.evaluate(WRITE, [task, answer])
+    write_and_wait_for_autosave(page, answer)
+    page.get_by_role("button", name="Interrupt the kernel").click()
+    assert "lose all variables" in page.locator(".jp-Dialog").inner_text()
+    page.get_by_role("button", name="Restart Python").click()
+    page.wait_for_function(READY)
+
     assert page.evaluate(RUN, 'check("breaker.threshold"') == []
     assert page.locator(".fl-card").last.inner_text().startswith("✓")
+    assert page.evaluate("localStorage['faultlab/progress/check/3.2-resilience/breaker.threshold']")
     assert "2 of 20 (not run: 18)" in page.evaluate(RUN_LAST)
-    page.evaluate("jupyterapp.commands.execute('docmanager:save')")
 
     page.reload()
-    page.wait_for_function(READY, timeout=120_000)
-    assert page.evaluate(SOURCE, task) == answer
+    page.wait_for_function(READY)
+    assert page.evaluate(f"{TASK}.source") == answer
 
+    clone = fresh_clone(tmp_path / "clone")
     page.get_by_role("menuitem", name="File").click()
-    with page.expect_download() as download:
-        page.get_by_role("menuitem", name="Download").click()
-    download.value.save_as(tmp_path / "taken.ipynb")
-    taken = nbformat.read(tmp_path / "taken.ipynb", 4)
-    nbformat.validate(taken)
-    assert taken.cells[task].source == answer
-    assert taken.cells[task].metadata["nbgrader"]["grade_id"] == "breaker"
+    notebook = download(page, page.get_by_role("menuitem", name="Download"), clone)
+    assert notebook.name == "3.2-resilience.ipynb"
+    nbformat.validate(nbformat.read(notebook, 4))
+    check_that_no_version_is_lost_silently(page, tmp_path)
+    page.close()
+
+    output = run_in_terminal(commands, clone)
+    print(output)
+    assert "run `.venv/bin/faultlab grade 3.2-resilience`" in output
+    assert "instructions were edited" not in output and "may contain your answer" not in output
+
+
+def check_that_no_version_is_lost_silently(page, folder: Path) -> None:
+    """Continues on an open page, because opening another takes several seconds."""
+    notice = page.locator("#fl-notices")
+    page.evaluate(STORE, [EXERCISE, "restored"])
+    page.evaluate("dispatchEvent(new Event('focus'))")
+    page.wait_for_function(f"{TASK}.source === 'restored'")
+
+    for button, kept in (("Load the other version", "theirs"), ("Keep this version", "ours")):
+        write_and_wait_for_autosave(page, "shared")
+        page.evaluate(STORE, [EXERCISE, "theirs"])
+        page.evaluate(WRITE, "ours")
+        notice.get_by_text("changed in another tab").wait_for()
+        assert page.evaluate(STORED, EXERCISE) == "theirs"
+        notice.get_by_role("button", name=button).click()
+        expect(notice).to_be_empty(timeout=60_000)
+        assert page.evaluate(STORED, EXERCISE) == page.evaluate(f"{TASK}.source") == kept
+
+    page.evaluate(FILL_STORAGE)
+    page.evaluate(WRITE, "only on the screen")
+    notice.get_by_text("storage is full").wait_for()
+    assert "only on the screen" in download(page, notice.get_by_role("button"), folder).read_text("utf-8")
+    assert page.evaluate("jupyterapp.status.isDirty") and not page.locator(".jp-Dialog").count()

@@ -103,10 +103,15 @@ def with_links(text: str, address: str, kind: str | None = None) -> str:
     return BLOCK.sub(block, text)
 
 
-def with_site_links(text: str) -> str:
-    """The link blocks as the static site shows them. GitHub Actions knows the address, even in a fork."""
+def site_repository() -> str:
+    """The address that the static site links to. GitHub Actions knows it, even in a fork."""
     server, name = os.environ.get("GITHUB_SERVER_URL"), os.environ.get("GITHUB_REPOSITORY")
-    return with_links(text, f"{server}/{name}" if server and name else repository(), "site")
+    return f"{server}/{name}" if server and name else repository()
+
+
+def with_site_links(text: str) -> str:
+    """The link blocks as the static site shows them."""
+    return with_links(text, site_repository(), "site")
 
 
 def _with_address(pyproject: str, address: str) -> str:

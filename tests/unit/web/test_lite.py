@@ -2,13 +2,18 @@
 
 from __future__ import annotations
 
+import copy
 import json
 from pathlib import Path
 
+import nbformat
 import pytest
 
+from autograder.submissions import sanitize
+from autograder.workflow.course import trusted_in
 from faultlab.authoring.build import ROOT
-from web.lite import chapter, exercise
+from web.exercises import chapter_of, exercise
+from web.lite import chapter
 from web.pages import names
 
 
@@ -24,13 +29,36 @@ def test_a_chapter_leads_to_its_exercise_and_asks_for_no_terminal(language: str)
 
 
 @pytest.mark.parametrize("language", ["en", "ru"])
-def test_an_exercise_says_how_it_is_handed_in_and_its_graded_cells_are_untouched(language: str) -> None:
+def test_an_exercise_says_how_to_submit_it_and_its_graded_cells_are_untouched(language: str) -> None:
     paths = sorted(Path(ROOT, "exercises", language).glob("*/*.ipynb"))
     assert len(paths) == 9
     for path in paths:
         before = json.loads(path.read_text("utf-8"))
         after = exercise(before, path.stem, language)
         text = "".join("".join(cell["source"]) for cell in after["cells"])
-        assert "Assignment List" not in text and f"`faultlab submit {path.name}`" in text
+        if path.stem == "capstone-ledger":
+            assert "PostgreSQL" in after["cells"][0]["source"] and "`make lab`" in after["cells"][0]["source"]
+        else:
+            assert "Assignment List" not in text and f"\n.venv/bin/faultlab submit {path.name}\n" in text
+            assert ("`make lab`" in text) == ("`faultlab " in text)
+        assert chapter_of(path.stem) in names()
         graded = [cell for cell in before["cells"] if "nbgrader" in cell["metadata"]]
         assert graded and [cell for cell in after["cells"] if "nbgrader" in cell["metadata"]] == graded
+
+
+@pytest.mark.parametrize("language", ["en", "ru"])
+def test_the_grader_does_not_take_the_sites_instructions_for_the_learners_text(language: str) -> None:
+    old_paragraph = {
+        "en": "Your work is saved in this browser. To submit it, run `faultlab submit 3.1-cap.ipynb`.",
+        "ru": "Ваше решение хранится в этом браузере. Чтобы сдать его, выполните `faultlab submit 3.1-cap.ipynb`.",
+    }
+    for path in sorted(Path(ROOT, "exercises", language).glob("*/*.ipynb")):
+        released = nbformat.read(path, 4)
+        on_site = exercise(released, path.stem, language)
+        stored_earlier = copy.deepcopy(released)
+        stored_earlier.cells[0].source += f"\n\n{old_paragraph[language]}"
+        expected, *others = (
+            sanitize.examine(json.dumps(notebook).encode(), trusted_in(released), [released]).findings
+            for notebook in (released, on_site, stored_earlier)
+        )
+        assert others == [expected, expected]

@@ -1,0 +1,48 @@
+// Makes Interrupt offer a restart.
+//
+// Pyodide takes interrupts through a SharedArrayBuffer, which needs HTTP headers that a static host may not send. Without one,
+// JupyterLite's Interrupt only cancels the cells that are waiting, and the only way to stop the running cell is to end its worker.
+
+import { hideNotice, showNotice, words } from "./notice.js";
+
+const LONG_RUN_MS = 10_000;
+
+export function offerRestart(session, { Dialog }) {
+  const patched = new WeakSet();
+  let dialog = null;
+  let timer;
+
+  async function ask() {
+    const buttons = [Dialog.cancelButton({ label: words.keepWaiting }), Dialog.warnButton({ label: words.restart })];
+    dialog = new Dialog({ title: words.stopTitle, body: words.stopBody, buttons });
+    const { button } = await dialog.launch();
+    dialog = null;
+    if (button.accept) await session.restartKernel();
+  }
+
+  session.kernelChanged.connect((_session, { newValue: kernel }) => {
+    if (!kernel || patched.has(kernel)) return;
+    patched.add(kernel);
+    const cancelWaitingCells = kernel.interrupt.bind(kernel);
+    kernel.interrupt = async () => {
+      await cancelWaitingCells();
+      if (kernel.status === "busy" && !dialog) await ask();
+    };
+  });
+
+  function showHint() {
+    if (!session.pendingInput) showNotice(session, words.stillRunning, { [words.stop]: () => session.session.kernel.interrupt() });
+  }
+
+  function reset() {
+    clearTimeout(timer);
+    hideNotice(session);
+    dialog?.reject();
+  }
+
+  session.disposed.connect(reset);
+  session.statusChanged.connect((_session, status) => {
+    reset();
+    if (status === "busy") timer = setTimeout(showHint, LONG_RUN_MS);
+  });
+}

@@ -1,0 +1,27 @@
+// Links from a notebook to the site's pages. They're in the top bar, so that notebooks that are already stored get them too.
+
+import { element, settings, words } from "./notice.js";
+
+const PAGE_LINK = /^\.\.\/(en|ru)\/[\w.-]+\.html(#|$)/;
+
+export const exerciseOf = (path) => /^exercises\/(?:en|ru)\/([^/]+)\//.exec(path)?.[1];
+
+// JupyterLab would look for a page among the notebook's files. If it leaves the link alone, it's relative to the app's address.
+export function allowPageLinks({ urlResolver }) {
+  const isLocal = urlResolver.isLocal.bind(urlResolver);
+  urlResolver.isLocal = (url, ...options) => !PAGE_LINK.test(url) && isLocal(url, ...options);
+}
+
+export function addNavigation(shell, { Widget }) {
+  const node = element("nav", { id: "fl-navigation", ariaLabel: words.course });
+  function update() {
+    const path = shell.currentWidget?.context?.path ?? "";
+    const language = /^\w+\/(en|ru)\//.exec(path)?.[1] ?? document.documentElement.lang;
+    const chapter = settings.chapters[exerciseOf(path) ?? /^course\/\w+\/(.+)\.ipynb$/.exec(path)?.[1]];
+    const links = [["index", words.map], [chapter, words.chapter], ["work", words.work]].filter(([page]) => page);
+    node.replaceChildren(...links.map(([page, textContent]) => element("a", { href: `../${language}/${page}.html`, textContent })));
+  }
+  update();
+  shell.currentChanged?.connect(update);
+  shell.add(new Widget({ node }), "top", { rank: 20_000 });
+}

@@ -1,0 +1,42 @@
+// The site's JupyterLite plugin. `jupyter` has the exports of the packages that remoteEntry.js lists.
+
+import { recordCheck } from "../../../assets/progress.js";
+import { Autosave } from "./autosave.js";
+import { addDownloadCommands } from "./download.js";
+import { offerRestart } from "./interrupt.js";
+import { addNavigation, allowPageLinks, exerciseOf } from "./navigation.js";
+
+// A check that runs on its examples. With `case=` or `seed=`, it only reproduces one failure.
+const CHECK = /^check\("([^"]+)"[\w\s,]*\)\s*$/;
+
+export const plugin = (jupyter) => ({
+  id: "faultlab-site:plugin",
+  autoStart: true,
+  requires: [jupyter.IDocumentManager, jupyter.IDefaultDrive],
+  optional: [jupyter.IFileBrowserFactory],
+  activate(app, documents, drive, fileBrowsers) {
+    // All views of a document share its context.
+    const adapted = new WeakSet();
+    function createNew(_widget, context) {
+      if (adapted.has(context)) return;
+      adapted.add(context);
+      new Autosave(context, app.serviceManager.contents, drive).start();
+      allowPageLinks(context);
+      offerRestart(context.sessionContext, jupyter);
+      recordChecks(context);
+    }
+    for (const factory of ["Notebook", "Editor"]) app.docRegistry.addWidgetExtension(factory, { createNew });
+    addDownloadCommands(app, documents, fileBrowsers);
+    addNavigation(app.shell, jupyter);
+  },
+});
+
+function recordChecks(context) {
+  let check;
+  context.sessionContext.iopubMessage.connect((_sender, { header, content }) => {
+    if (header.msg_type === "execute_input") check = CHECK.exec(content.code)?.[1];
+    const exercise = exerciseOf(context.path);
+    const isCard = header.msg_type === "display_data" && content.data["text/html"]?.includes("fl-card");
+    if (exercise && check && isCard) recordCheck(exercise, check, content.data["text/plain"].startsWith("✓"));
+  });
+}

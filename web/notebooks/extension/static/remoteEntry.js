@@ -1,0 +1,20 @@
+// JupyterLab loads extensions as module federation containers. This one only hands JupyterLab's packages to plain ES modules,
+// so it needs no bundler.
+{
+  const PACKAGES = [
+    "@jupyterlab/apputils", "@jupyterlab/docmanager", "@jupyterlab/filebrowser", "@jupyterlab/services", "@lumino/widgets",
+  ];
+  const loading = import("./plugin.js");
+  let shared;
+  const load = async (name) => (await Object.values(shared[name])[0].get())();
+
+  globalThis._JUPYTERLAB ??= {};
+  globalThis._JUPYTERLAB["faultlab-site"] = {
+    init(packages) { shared = packages; },
+    async get() {
+      const jupyter = Object.assign({}, ...await Promise.all(PACKAGES.map(load)));
+      const { plugin } = await loading;
+      return () => ({ __esModule: true, default: plugin(jupyter) });
+    },
+  };
+}
