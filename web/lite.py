@@ -34,8 +34,8 @@ EXTENSIONS = ("@jupyter-widgets/jupyterlab-manager", "anywidget", "jupyterlab_py
 REPLACED = ("index.html", "config-utils.js", "jupyter-lite.*", "rspack.config*", "package.json")
 # What the kernel asks of Pyodide's packages; `runtime/kernel.mjs` has installed them by then.
 INSTALLED = ["micropip", "piplite", "ipykernel", "comm", "pyodide-kernel", "jedi", "ipython"]
-# JupyterLite's plugins that `notebooks/extension` replaces. "Last Checkpoint" would read as the time of the last save.
-DISABLED = ["@jupyterlite/application-extension:download", "@jupyter-notebook/notebook-extension:checkpoints"]
+# Its "Last Checkpoint" label would read as the time of the last save.
+DISABLED = ["@jupyter-notebook/notebook-extension:checkpoints"]
 # JupyterLite's defaults, and then memory, so that notebooks still open if storage is blocked.
 DRIVERS = ["asyncStorage", "localStorageWrapper", "memoryStorageDriver"]
 

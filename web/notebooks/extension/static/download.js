@@ -1,6 +1,8 @@
-// Replaces JupyterLite's download commands. Its own name a file after its whole path, and fail if the file can't be saved first.
+// Downloads the open document. JupyterLite's own command names the file after its whole path, and fails if it can't save first.
 
-import { words } from "./notice.js";
+import { element, words } from "./notice.js";
+
+const COMMAND = "docmanager:download";
 
 // The document as the contents API takes it.
 export function contentOf({ model }) {
@@ -8,31 +10,23 @@ export function contentOf({ model }) {
   return { type: "file", format: "text", content: model.toString() };
 }
 
-function download(url, path) {
-  Object.assign(document.createElement("a"), { href: url, download: path.split("/").at(-1) }).click();
-}
-
 // Downloads what's on the screen, whether or not it's saved.
 export function downloadDocument(context) {
   const { format, content } = contentOf(context);
   const text = format === "json" ? JSON.stringify(content, null, 1) : content;
   // With a more specific type, a browser may append that type's extension to the name.
-  download(URL.createObjectURL(new Blob([text], { type: "application/octet-stream" })), context.path);
+  const href = URL.createObjectURL(new Blob([text], { type: "application/octet-stream" }));
+  element("a", { href, download: context.path.split("/").at(-1) }).click();
 }
 
-export function addDownloadCommands({ commands, shell, serviceManager }, documents, fileBrowsers) {
-  const current = () => shell.currentWidget && documents.contextForWidget(shell.currentWidget);
-  const downloadStored = async ({ path }) => download(await serviceManager.contents.getDownloadUrl(path), path);
-  commands.addCommand("docmanager:download", {
-    label: words.download,
-    isEnabled: () => Boolean(current()),
-    execute: () => (current().contentsModel.format === "base64" ? downloadStored : downloadDocument)(current()),
-  });
-  commands.addCommand("filebrowser:download", {
-    label: words.download,
-    execute() {
-      const selected = [...fileBrowsers?.tracker.currentWidget?.selectedItems() ?? []];
-      return Promise.all(selected.filter((item) => item.type !== "directory").map(downloadStored));
-    },
-  });
+// A command can't be replaced without losing its menu entries, so intercept it instead.
+export function replaceDownload({ commands, shell }) {
+  const execute = commands.execute.bind(commands);
+  const label = commands.label.bind(commands);
+  commands.label = (id, args) => (id === COMMAND ? words.download : label(id, args));
+  commands.execute = (id, args) => {
+    const context = shell.currentWidget?.context;
+    const isOurs = id === COMMAND && context?.isReady && context.contentsModel.format !== "base64";
+    return isOurs ? Promise.resolve(downloadDocument(context)) : execute(id, args);
+  };
 }

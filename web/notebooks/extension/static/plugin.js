@@ -2,7 +2,7 @@
 
 import { recordCheck } from "../../../assets/progress.js";
 import { Autosave } from "./autosave.js";
-import { addDownloadCommands } from "./download.js";
+import { replaceDownload } from "./download.js";
 import { offerRestart } from "./interrupt.js";
 import { addNavigation, allowPageLinks, exerciseOf } from "./navigation.js";
 
@@ -12,9 +12,8 @@ const CHECK = /^check\("([^"]+)"[\w\s,]*\)\s*$/;
 export const plugin = (jupyter) => ({
   id: "faultlab-site:plugin",
   autoStart: true,
-  requires: [jupyter.IDocumentManager, jupyter.IDefaultDrive],
-  optional: [jupyter.IFileBrowserFactory],
-  activate(app, documents, drive, fileBrowsers) {
+  requires: [jupyter.IDefaultDrive],
+  activate(app, drive) {
     // All views of a document share its context.
     const adapted = new WeakSet();
     function createNew(_widget, context) {
@@ -26,7 +25,7 @@ export const plugin = (jupyter) => ({
       recordChecks(context);
     }
     for (const factory of ["Notebook", "Editor"]) app.docRegistry.addWidgetExtension(factory, { createNew });
-    addDownloadCommands(app, documents, fileBrowsers);
+    replaceDownload(app);
     addNavigation(app.shell, jupyter);
   },
 });
