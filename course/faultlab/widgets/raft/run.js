@@ -106,7 +106,7 @@ function drawLeads(g, player, who, { x, middle }) {
     const room = Math.min(wide, visibleEnd(player, x) - x(from)) - 6;
     setAttributes(bar, { class: hueOf(term) });
     mark(bar, "rect", "bar", { x: round(x(from)), y: middle - 11, width: round(wide), height: 22, rx: 4, class: `fl-raft-${role}` });
-    mark(bar, "text", "term", { x: round(x(from) + 6), y: middle - 15, class: "fl-strong fl-halo" }, [whole, text].find((words) => widthOf(words, 600) < room) ?? "");
+    mark(bar, "text", "term", { x: round(x(from) + 6), y: middle - 15, class: "fl-strong fl-halo" }, [whole, text, ctx.narrow ? String(term) : ""].find((words) => widthOf(words, 600) < room) ?? "");
   });
 }
 
