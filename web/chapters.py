@@ -64,8 +64,8 @@ class Cell:
     @property
     def slow(self) -> bool:
         """Whether it takes so long that a page runs it only when a reader needs it."""
-        # A browser has to download and compile networkx first.
-        return self.work_s > SLOW_S or "import networkx" in self.source
+        # A browser has to download these packages, and the standard library, first.
+        return self.work_s > SLOW_S or any(f"import {name}" in self.source for name in ("networkx", "urllib3"))
 
     @property
     def figure(self) -> bool:

@@ -34,11 +34,11 @@ from faultlab.widgets.kit import modules, theme
 from faultlab.widgets.kit.page import HERE as KIT
 from faultlab.widgets.kit.page import THEME, Recording
 from faultlab.widgets.kit.panel import WIDGETS
-from web import front, outline, predictions
+from web import front, outline, predictions, search
 from web.chapters import Cell, Chapter, Output, read, run_all
 from web.layout import OWN, render, standalone_pages, templates
 from web.outline import names
-from web.terms import Marker
+from web.terms import Marker, as_entries
 from web.words import words
 
 LINK = re.compile(r'href="([^":]+)\.ipynb(#[^"]*)?"')
@@ -158,9 +158,11 @@ def parts(chapter: Chapter) -> Iterator[str]:
             yield f'<details class="more"><summary>{text(title)}</summary>{terms.mark(text(rest), number)}'
             fold = level
         elif cell.kind == "markdown":
-            # The paragraph after a prediction states the result, so search skips it (see search.py).
-            classes = "text answer" if answer_follows else "text"
-            yield f'<section class="{classes}">{terms.mark(text(cell.source), number)}</section>'
+            attributes = search.answer_attributes(cell.source) if answer_follows else ""
+            html = (
+                as_entries(text(cell.source)) if chapter.name == "glossary" else terms.mark(text(cell.source), number)
+            )
+            yield f'<section class="text"{attributes}>{html}</section>'
         else:
             yield code(number, cell, asked)
         if cell.kind == "markdown":

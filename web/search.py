@@ -2,13 +2,23 @@
 
 from __future__ import annotations
 
+import re
 import shutil
+from html import escape
 from pathlib import Path
 
 from web import tools
 
-ANSWERS = ".code, .text details, .answer > :first-child:not(h2):not(h3)"
+ANSWERS = ".code, .text details, [data-answer] > :first-child:not(h2):not(h3)"
 CONTROLS = ".anchor-link, .definition, .exercise, .hero > :not(h1), .map"
+KEYWORD = re.compile(r"\*\*(.+?)\*\*|`(.+?)`")
+
+
+def answer_attributes(markdown: str) -> str:
+    """HTML attributes for the text after a prediction. Its first paragraph states the result, which an excerpt
+    mustn't show, so only that paragraph's bold terms and identifiers are indexed."""
+    keywords = ", ".join(bold or code for bold, code in KEYWORD.findall(markdown.partition("\n\n")[0]))
+    return f' data-answer="{escape(keywords)}"' + (' data-pagefind-index-attrs="data-answer"' if keywords else "")
 
 
 def build(site: Path) -> None:

@@ -11,7 +11,7 @@ import re
 from collections import Counter
 from dataclasses import dataclass
 from functools import cache
-from html import escape
+from html import escape, unescape
 
 from bs4 import BeautifulSoup
 
@@ -115,6 +115,16 @@ class Marker:
             f"<b>{escape(term.name)}</b> {escape(term.definition)}</div>"
             for number, term in enumerate(self._marked)
         )
+
+
+def as_entries(html: str) -> str:
+    """The glossary page's HTML with each term as a heading, so that a search result can link to it."""
+
+    def entry(found: re.Match[str]) -> str:
+        anchor = re.sub(r"\W+", "-", unescape(found[1]))
+        return f'<div class="entry"><h3 id="{anchor}">{found[1]}</h3>{found[2]}</div>'
+
+    return re.sub(r"<p><strong>(.*?)</strong>(.*?→.*?)</p>", entry, html)
 
 
 def introduction(term: Term, prose: list[str]) -> int:

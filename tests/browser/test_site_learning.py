@@ -2,8 +2,12 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 from playwright.sync_api import expect
+
+from tests.sampling import THOROUGH
 
 PATIENCE_MS = 60_000
 PANEL = "document.querySelector('.fl-panel')?.faultlab"
@@ -34,13 +38,18 @@ def test_the_front_page_plays_on_the_first_screen_and_loads_python_only_for_a_fa
     assert page.locator("html, table, .map li").evaluate_all(cut_off) == 0
 
     page.emulate_media(reduced_motion="reduce")
+    page.set_viewport_size({"width": 1280, "height": 720})
     page.reload()
     page.wait_for_function(f"{PANEL}?.timeline.time > 0")
+    picture, timeline = (page.locator(part).first.bounding_box() for part in (".fl-picture", ".fl-time"))
+    assert picture["y"] + picture["height"] <= min(timeline["y"], 720)
     assert not page.evaluate(f"{PANEL}.player.playing")
     assert [url for url in requests if "/python/" in url or "/pagefind/" in url or "worker" in url] == []
     page.get_by_role("button", name="Уронить").tap()
-    page.wait_for_function(f"{PANEL}.view.seq > 0", timeout=3 * PATIENCE_MS)
-    assert not page.evaluate(f"{PANEL}.view.error")
+    page.locator('.python:not([data-state="off"])').wait_for(state="attached")
+    if THOROUGH:
+        page.wait_for_function(f"{PANEL}.view.seq > 0", timeout=3 * PATIENCE_MS)
+        assert not page.evaluate(f"{PANEL}.view.error")
 
 
 def test_progress_survives_a_reload_and_a_change_of_language(page, site):
@@ -88,8 +97,9 @@ def test_search_finds_sections_in_the_pages_language_but_not_answers(page, site)
     page.goto(f"{site}/en/index.html")
     page.keyboard.press("Control+k")
     results = page.locator(".search li")
-    page.get_by_role("searchbox").fill("bulkhead")
-    expect(results.first.locator("b")).to_contain_text("Bulkhead")
+    page.get_by_role("searchbox").fill("thundering herd")
+    # The paragraph that defines this term answers a prediction, so only the term is indexed.
+    expect(results.filter(has_text=re.compile(r"\d\. Retries"))).to_have_count(1)
     # The result of the first prediction in 3.1, the footer, and markup.
     for query in ('"silently discarded one of the two"', '"Your work Accessibility"', '"<img src=x onerror=alert(1)>"'):
         page.get_by_role("searchbox").fill("")

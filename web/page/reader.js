@@ -41,7 +41,7 @@ function button(text, act) {
 // What Python costs the reader of a small screen, as this server sends it.
 async function sized() {
   const place = new URL("../python/", import.meta.url);
-  const core = ["pyodide.asm.mjs", "pyodide.asm.wasm", "python_stdlib.zip"];
+  const core = ["pyodide.asm.mjs", "pyodide.asm.wasm"];
   const archives = (await (await fetch(new URL("runtime.json", place))).json()).page;
   const sizes = await Promise.all([...core, ...archives].map(async (name) =>
     Number((await fetch(new URL(name, place), { method: "HEAD" })).headers.get("content-length"))));
@@ -98,11 +98,11 @@ for (const cell of cells) {
   cell.python = python;
   cell.section.querySelectorAll(".fl-recording").forEach((host, i) => panels.push(new PagePanel(host, cell, i)));
 }
+if (cells.length && !small && !demo) python.start();
 for (const panel of panels) await panel.mount();
 fitToPaper();
 if (demo) playDemo(demo.querySelector(".fl-panel").faultlab);
 else if (!["index", "glossary", "reading-list"].includes(chapter)) keepBookmark(chapter);
-// What was changed and run before shows what it showed then.
-const again = () => { for (const cell of cells) if (cell.ranBefore) cell.run(); };
 if (small) sized().catch(() => {});
-else if (cells.length && !demo) (globalThis.requestIdleCallback ?? setTimeout)(() => { python.start(); again(); });
+// Run edited cells again, so that they show what they showed before the reload.
+else for (const cell of cells) if (cell.ranBefore) cell.run();

@@ -28,15 +28,13 @@ for (const term of document.querySelectorAll(".term")) {
   // A real button couldn't wrap across lines.
   term.setAttribute("role", "button");
   term.tabIndex = 0;
-  // Wait a frame, because focus may scroll the term into view.
-  term.addEventListener("focus", () => requestAnimationFrame(() => { if (term.matches(":focus-visible")) show(term, definition); }));
+  term.addEventListener("focus", () => show(term, definition));
   term.addEventListener("blur", () => { if (shown === definition && !definition.matches(":hover")) hide(); });
   term.addEventListener("click", () => show(term, definition));
   term.addEventListener("keydown", (event) => {
     if (event.key !== "Enter" && event.key !== " ") return;
     event.preventDefault();
-    if (shown === definition) hide();
-    else show(term, definition);
+    show(term, definition);
   });
   term.addEventListener("pointerenter", ({ pointerType }) => { if (pointerType === "mouse") show(term, definition); });
   definition.addEventListener("pointerenter", () => clearTimeout(hiding));
