@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from base64 import b64encode
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -110,8 +111,8 @@ def show_view(panel, name: str) -> None:
 
 
 def press(panel, name: str):
-    """A part of the picture by what it is called for a screen reader."""
-    return panel.get_by_role("button", name=name, exact=True)
+    """A part of the picture by what it is called for a screen reader. Its visible text may follow the name."""
+    return panel.get_by_role("button", name=re.compile(f"^{re.escape(name)}( — .*)?$"))
 
 
 @contextmanager

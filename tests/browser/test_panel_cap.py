@@ -107,7 +107,9 @@ def test_a_write_and_a_read_by_hand_are_made_shown_and_taken_away(notebook_page)
     seek(panel, 2.45)
     panel.locator('[data-action="target"]').select_option(label="node D")
     write = panel.locator('[data-do="write"]')
-    assert write.inner_text() == "Write 3" and write.get_attribute("aria-label") == "Write x = 3 on node D at 2.45 s"
+    assert write.inner_text() == "Write 3" and write.get_attribute("aria-label").startswith(
+        "Write x = 3 on node D at 2.45 s"
+    )
     act_and_wait(panel, write.click)
     shown = panel.evaluate(SHOWN)
     assert shown["ops"][-1] == {"at_s": 2.45, "node": "D", "do": "write", "value": 3} and shown["pos"] == 2.45

@@ -1,5 +1,7 @@
 // Drawing: HTML and SVG that are kept and brought up to date, words that fit, scales, axes and shapes, marks that are pressed or dragged.
 
+import { nameWith, textIn } from "./names.js";
+
 export const SVG_NAMESPACE = "http://www.w3.org/2000/svg";
 
 // Below this width, a picture uses its phone layout.
@@ -127,9 +129,10 @@ export function clipped(parent, key, text, { x, y, width, count, className = nul
 }
 
 // What is clicked is a button, to the keyboard and to a screen reader too. `keys` says what further keys do.
+// Draw its text first, because that becomes part of its name.
 export function makePressable(node, look, label, act, { pressed = null, keys = null, tabindex = 0, disabled = false } = {}) {
   setAttributes(node, {
-    ...OWN_KEYS, role: "button", tabindex: disabled ? -1 : tabindex, "aria-label": label,
+    ...OWN_KEYS, role: "button", tabindex: disabled ? -1 : tabindex, "aria-label": nameWith(label, textIn(node)),
     "aria-pressed": pressed === null ? null : String(pressed), "aria-disabled": disabled ? "true" : null,
     class: `${node.flClass ?? ""} ${look}`.trim(),
   });

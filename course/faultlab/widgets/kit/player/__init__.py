@@ -677,6 +677,7 @@ PAGE = """<!doctype html>
 <style>
 body {{ margin: 0; padding: 8px 16px; background: var(--jp-layout-color1, #fff); font-family: system-ui, sans-serif; }}
 [data-jp-theme-light="false"] {{
+  color-scheme: dark;
   --jp-layout-color1: #212121; --jp-layout-color2: #333; --jp-content-font-color1: #f0f0f0;
   --jp-content-font-color2: #bdbdbd; --jp-border-color1: #616161; --jp-border-color2: #424242;
 }}
@@ -689,7 +690,8 @@ body {{ margin: 0; padding: 8px 16px; background: var(--jp-layout-color1, #fff);
 <main id="player"></main>
 <script type="application/json" id="data">{data}</script>
 <script>
-if (window.matchMedia("(prefers-color-scheme: dark)").matches) document.documentElement.dataset.jpThemeLight = "false";
+const dark = matchMedia("(prefers-color-scheme: dark)");
+(dark.onchange = () => {{ document.documentElement.dataset.jpThemeLight = String(!dark.matches); }})();
 {script}
 mountPlayer(document.getElementById("player"), JSON.parse(document.getElementById("data").textContent));
 </script>

@@ -86,8 +86,9 @@ export function makeRows({
         showSide(g, player, who, at[who], side(player, who));
         setAttributes(g, { class: `fl-rows-node fl-rows-${statusAt(player.trace, who, player.index)}` });
         g.onclick = () => player.selectNode(who);
-        if (!player.runner?.playing) setAttributes(g, { role: "img", "aria-label": told(player, who) });
         now(mark(g, "g", "topic"), player, who, at[who]);
+        // An image would hide the buttons inside it from screen readers.
+        if (!player.runner?.playing) setAttributes(g, { role: g.querySelector(".fl-press") ? "group" : "img", "aria-label": told(player, who) });
         mark(mark(mark(mark(svg, "g", "rows"), "g", "grounds"), "g", String(who)), "rect", "ground", { class: `fl-rows-ground${player.target === String(who) ? " fl-rows-chosen" : ""}` });
       });
     },

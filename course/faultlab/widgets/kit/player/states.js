@@ -1,6 +1,6 @@
 // What the nodes hold after the event at the cursor, and what became of the properties.
 
-import { fill, html, setAttributes, setText } from "../drawing.js";
+import { fill, html, OWN_KEYS, setAttributes, setText } from "../drawing.js";
 import { button } from "../controls.js";
 import { below, HANDLERS, stateAt, timersAt } from "./trace.js";
 
@@ -33,7 +33,7 @@ function makeStates(player) {
   const { words } = player;
   const table = html("table", { class: "fl-pl-table", "data-abridged": true });
   const full = html("p", { class: "fl-pl-full", "aria-live": "polite" }, "\u00a0");
-  const nodes = [html("div", { class: "fl-pl-table-frame" }, table), full];
+  const nodes = [html("div", { class: "fl-pl-table-frame", tabindex: 0, ...OWN_KEYS }, table), full];
   let cells = new Map();
   let order = [];
   let form = "";
@@ -155,6 +155,7 @@ export function makeVerdicts(player) {
     setAttributes(sign, { class: `fl-pl-sign fl-pl-${told[0]}` });
     setText(text, told[1]);
     node.title = told[1];
+    node.style.visibility = told[1] ? "" : "hidden";
     node.disabled = past !== null || !broken || broken.event < 0;
   }
   return { node, show };
