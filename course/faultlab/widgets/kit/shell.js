@@ -169,7 +169,10 @@ class FaultlabPanel {
   watchWidth() {
     this.width = this.room() || this.width;
     this.resized = new ResizeObserver(() => this.fit());
-    this.resized.observe(this.body);
+    // A redraw changes the height of `main`. Browsers report that as an endless loop, unless an element above it started the round.
+    const ruler = html("div");
+    this.root.prepend(ruler);
+    for (const node of [ruler, this.main]) this.resized.observe(node);
   }
 
   room() { return Math.round(this.views.node.clientWidth); }
