@@ -158,7 +158,7 @@ def parts(chapter: Chapter) -> Iterator[str]:
             yield f'<details class="more"><summary>{text(title)}</summary>{terms.mark(text(rest), number)}'
             fold = level
         elif cell.kind == "markdown":
-            attributes = search.answer_attributes(cell.source) if answer_follows else ""
+            attributes = search.answer_attributes(cell.source, number) if answer_follows else ""
             html = (
                 as_entries(text(cell.source)) if chapter.name == "glossary" else terms.mark(text(cell.source), number)
             )

@@ -14,11 +14,15 @@ CONTROLS = ".anchor-link, .definition, .exercise, .hero > :not(h1), .map"
 KEYWORD = re.compile(r"\*\*(.+?)\*\*|`(.+?)`")
 
 
-def answer_attributes(markdown: str) -> str:
-    """HTML attributes for the text after a prediction. Its first paragraph states the result, which an excerpt
-    mustn't show, so only that paragraph's bold terms and identifiers are indexed."""
+def answer_attributes(markdown: str, cell: int) -> str:
+    """HTML attributes for the text after a prediction.
+
+    Its first paragraph states the result, so only that paragraph's bold terms and identifiers are indexed. The rest
+    discusses the result, so `page/search.js` uses the ID to keep it out of excerpts.
+    """
     keywords = ", ".join(bold or code for bold, code in KEYWORD.findall(markdown.partition("\n\n")[0]))
-    return f' data-answer="{escape(keywords)}"' + (' data-pagefind-index-attrs="data-answer"' if keywords else "")
+    indexed = f' data-keywords="{escape(keywords)}" data-pagefind-index-attrs="data-keywords"' if keywords else ""
+    return f' id="answer-{cell}" data-answer{indexed}'
 
 
 def build(site: Path) -> None:

@@ -122,7 +122,9 @@ def as_entries(html: str) -> str:
 
     def entry(found: re.Match[str]) -> str:
         anchor = re.sub(r"\W+", "-", unescape(found[1]))
-        return f'<div class="entry"><h3 id="{anchor}">{found[1]}</h3>{found[2]}</div>'
+        # Pagefind adds its own period after a heading.
+        rest = re.sub(r"^\.", "<span data-pagefind-ignore>.</span>", found[2])
+        return f'<div class="entry"><h3 id="{anchor}">{found[1]}</h3>{rest}</div>'
 
     return re.sub(r"<p><strong>(.*?)</strong>(.*?→.*?)</p>", entry, html)
 

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import re
-
 import pytest
 from playwright.sync_api import expect
 
@@ -98,8 +96,10 @@ def test_search_finds_sections_in_the_pages_language_but_not_answers(page, site)
     page.keyboard.press("Control+k")
     results = page.locator(".search li")
     page.get_by_role("searchbox").fill("thundering herd")
-    # The paragraph that defines this term answers a prediction, so only the term is indexed.
-    expect(results.filter(has_text=re.compile(r"\d\. Retries"))).to_have_count(1)
+    # The term is defined right after a prediction, so the excerpt shows only how its section starts.
+    section = results.filter(has_text="3. Retries")
+    expect(section).to_have_count(1)
+    assert "herd" not in section.inner_text()
     # The result of the first prediction in 3.1, the footer, and markup.
     for query in ('"silently discarded one of the two"', '"Your work Accessibility"', '"<img src=x onerror=alert(1)>"'):
         page.get_by_role("searchbox").fill("")

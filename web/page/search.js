@@ -2,6 +2,7 @@
 
 const PAGES_MAX = 8;
 const SECTIONS_PER_PAGE = 3;
+const EXCERPT_WORDS = 22;
 
 const dialog = document.querySelector(".search");
 const [input, status, list] = ["input", "[role=status]", "ul"].map((selector) => dialog.querySelector(selector));
@@ -10,7 +11,7 @@ let pagefind;
 
 function load() {
   pagefind ??= import("../pagefind/pagefind.js").then(async (module) => {
-    await module.options({ baseUrl: new URL("..", import.meta.url).pathname, excerptLength: 22 });
+    await module.options({ baseUrl: new URL("..", import.meta.url).pathname, excerptLength: EXCERPT_WORDS });
     return module;
   });
   return pagefind;
@@ -28,13 +29,24 @@ function bestSections(page) {
   return page.sub_results.toSorted((a, b) => score(b) - score(a)).slice(0, SECTIONS_PER_PAGE);
 }
 
+// If the excerpt could reach the text after a prediction, show how the section starts instead.
+function excerpt(page, section) {
+  const start = section.anchor?.location ?? 0;
+  const answer = page.anchors.find(({ id, location }) => id.startsWith("answer-") && location > start)?.location ?? Infinity;
+  if (Math.max(...section.locations) + EXCERPT_WORDS < answer) {
+    // Pagefind escapes the excerpt and adds only <mark>.
+    return document.createRange().createContextualFragment(section.excerpt);
+  }
+  const from = start + section.title.split(/\s+/).length;
+  return `${page.content.split(/\s+/).slice(from, Math.min(from + EXCERPT_WORDS, answer)).join(" ")}…`;
+}
+
 function result(page, section) {
   const item = dialog.querySelector("template").content.cloneNode(true);
   item.querySelector("a").href = section.url;
   item.querySelector("b").textContent = section.title;
   item.querySelector("small").textContent = section.title === page.meta.title ? "" : page.meta.title;
-  // Pagefind escapes the excerpt and adds only <mark>.
-  item.querySelector("span").innerHTML = section.excerpt;
+  item.querySelector("span").append(excerpt(page, section));
   return item;
 }
 
