@@ -1,41 +1,39 @@
-"""The reader's Python: Pyodide, the packages that the course needs, and the course itself, as files beside the pages.
+"""Build the reader's Python: Pyodide, the course, and the packages that it needs, as files next to the pages.
 
-    build(Path("build/site"))       build/site/python/, which pages and notebooks start alike
+    build(Path("build/site"))       writes build/site/python/
 
-1. `pyodide.*` and `python_stdlib.zip` are Pyodide's own, from its npm package.
-2. Packages do not arrive as wheels, one request each, but in three archives: `course` (the project), `page` (what
-   `import faultlab` needs besides), `notebook` (IPython and widgets). `runtime/start.mjs` unpacks them; `runtime.json`
-   tells which.
-3. They are compiled here, by this very Pyodide in Node.js: compiling took a reader 4 s of every start. Of the course
-   the sources go along, because chapters show them; of the rest only the bytecode.
-4. `pyodide-lock.json` lists what else can be imported. networkx and urllib3 lie here; matplotlib and 300 more come
-   from Pyodide's public address (`pyodide` in pyproject.toml, the only one of the site), by a reader who asks for them.
-5. One mistake of this Pyodide is mended on the way (`MENDED`): exercises would lose their Python to it.
+| In `python/`                    | What it is                                                                        |
+|---------------------------------|-----------------------------------------------------------------------------------|
+| `pyodide*`, `python_stdlib.zip` | Pyodide's npm package, with one bug fixed (`MENDED`)                              |
+| `*.whl`                         | downloaded on import; matplotlib and others come from Pyodide's CDN instead       |
+| `VERSION/`                      | the scripts in `runtime/`, the archives (`archives.py`), and the memory snapshots |
+| `start.mjs`, `kernel.mjs`       | entry points, which re-export the scripts in `VERSION/`                           |
+| `runtime.json`                  | what a page downloads from `VERSION/`                                             |
+
+VERSION is a hash of the folder's inputs, so a browser's cache can't mix the files of two deployments. The snapshots and
+archives are gzipped. They aren't named `.gz`, because some servers would declare that as a content encoding.
 """
 
 from __future__ import annotations
 
-import gzip
 import hashlib
-import io
 import json
 import re
 import shutil
 import tarfile
 import tomllib
 import zipfile
-from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from faultlab.authoring.build import ROOT
-from web import tools
-from web.tools import BUILD, SiteError
+from web import archives, tools
+from web.archives import CACHE, NODE
+from web.tools import SiteError
 
 HERE = Path(__file__).parent
 RUNTIME = HERE / "runtime"
-NODE = HERE / "node"
 WHEELS = HERE / "wheels.txt"
-CACHE = BUILD / "python"
 CORE = ("pyodide.mjs", "pyodide.asm.mjs", "pyodide.asm.wasm", "python_stdlib.zip")
 # Of the npm package `pyodide`, in the version that the public address names.
 CORE_SHA256 = "d78ac549b28a2a58600cd06f44e017024151775f8c6b2d73fab1475400d38ea2"
@@ -53,20 +51,11 @@ MENDED = {
     ),
 }
 
-# What the pages need; all other packages are the notebooks'.
+# Pages need only these packages. The rest are for notebooks.
 OF_PAGES = {"babel", "traitlets"}
 # Wheels of their own: fetched when a cell imports them.
 ON_DEMAND = {"networkx", "urllib3"}
 KERNEL = ("ipykernel", "piplite", "pyodide_kernel")
-
-# The course speaks two languages, Babel knows 700; Pygments colours Python here, and 500 more.
-LOCALES = re.compile(r"babel/locale-data/(?!(root|en|en_US|ru|ru_RU)\.dat)")
-LEXERS = re.compile(r"pygments/lexers/(?!(__init__|_mapping|python|special|text|shell|html|javascript|css)\.py)")
-UNUSED = re.compile(
-    r"(^|/)(tests?|labextension|sphinxext)/|\.(pyi|typed|h|c|js\.map)$|\.data/|\.dist-info/(?!METADATA$)"
-)
-# Of the grader: what only instructors run stays away.
-GRADER = re.compile(r"autograder/(right|wrong|calibration|sandbox|batch|lms|reports/overview|\w+/templates)/")
 
 
 def build(target: Path) -> Path:
@@ -79,18 +68,55 @@ def build(target: Path) -> Path:
         shutil.copyfile(core / name, folder / name)
     engine = folder / "pyodide.asm.mjs"
     engine.write_text(mended(engine.read_text("utf-8")), "utf-8", newline="\n")
-    for path in RUNTIME.glob("*.mjs"):
-        shutil.copyfile(path, folder / path.name)
-    for file in archives(core, wheels):
-        shutil.copyfile(file, folder / file.name)
-    needed = {"page": ("course", "page"), "notebook": ("course", "page", "notebook")}
-    write_json(folder / "runtime.json", {way: [f"{name}.tar.gz" for name in names] for way, names in needed.items()})
     for wheel in wheels:
         if package_name(wheel) in ON_DEMAND:
             shutil.copyfile(wheel, folder / wheel.name)
     write_json(folder / "pyodide-lock.json", lock(json.loads((core / "pyodide-lock.json").read_text("utf-8")), wheels))
-    shutil.copyfile(snapshot(folder), folder / "notebook.snapshot.gz")
+
+    inputs = [*sorted(RUNTIME.glob("*.mjs")), *archives.compiled(contents(wheels), core)]
+    imports = archives.chapter_imports()
+    version = tools.digest(engine, NODE / "freeze.mjs", Path(__file__), imports.encode(), *inputs)[:12]
+    copy(inputs, folder / version)
+    copy(snapshots(folder / version, imports), folder / version)
+    for name in ("start.mjs", "kernel.mjs"):
+        (folder / name).write_text(f'export * from "./{version}/{name}";\n', "utf-8", newline="\n")
+    write_json(folder / "runtime.json", {"page": [f"{version}/page.snapshot", f"{version}/chapters.archive"]})
     return folder
+
+
+def copy(files: list[Path], folder: Path) -> None:
+    folder.mkdir(exist_ok=True)
+    for file in files:
+        shutil.copyfile(file, folder / file.name)
+
+
+def contents(wheels: list[Path]) -> dict[str, archives.Files]:
+    """The files of each archive."""
+    found = {"course": archives.course_files(), "grader": archives.grader_files(), "page": {}, "notebook": {}}
+    for wheel in wheels:
+        if package_name(wheel) not in ON_DEMAND:
+            found["page" if package_name(wheel) in OF_PAGES else "notebook"] |= archives.useful_files(wheel)
+    return found
+
+
+def snapshots(folder: Path, imports: str) -> list[Path]:
+    """Both snapshots of the Python in `folder`, and the archive that goes with the page's."""
+    cached = CACHE / f"snapshots-{folder.name}"
+    if not cached.exists():
+        with archives.caching(cached) as half, ThreadPoolExecutor() as pool:
+            notebook = pool.submit(freeze, folder, half / "notebook.snapshot")
+            modules = freeze(folder, half / "page.snapshot", imports)
+            files = archives.read(folder / "course.archive") | archives.read(folder / "page.archive")
+            archives.pack(archives.for_chapters(files, **modules), half / "chapters.archive")
+            notebook.result()
+    return sorted(cached.iterdir())
+
+
+def freeze(folder: Path, snapshot: Path, imports: str = "") -> dict[str, list[str]]:
+    """Save a snapshot. Returns the bytecode files that it has `saved`, and those `imported` after running `imports`."""
+    # Pyodide enables `run_sync` at startup, and only if the engine can switch stacks. Each call checks that again.
+    script = ("--experimental-wasm-jspi", str(NODE / "freeze.mjs"))
+    return dict(json.loads(tools.node(*script, str(folder.resolve()), snapshot.stem, str(snapshot), imports)))
 
 
 def public_address() -> str:
@@ -152,82 +178,6 @@ def packages() -> list[Path]:
 
 def package_name(wheel: Path) -> str:
     return wheel.name.split("-")[0].lower().replace("_", "-")
-
-
-def archives(core: Path, wheels: list[Path]) -> list[Path]:
-    """The three archives. Each is compiled anew when something in it has changed."""
-    files: dict[str, dict[str, bytes]] = {"course": dict(course_files()), "page": {}, "notebook": {}}
-    for wheel in wheels:
-        if package_name(wheel) not in ON_DEMAND:
-            files["page" if package_name(wheel) in OF_PAGES else "notebook"].update(useful_files(wheel))
-    return [archive(name, found, core) for name, found in files.items()]
-
-
-def archive(name: str, files: dict[str, bytes], core: Path) -> Path:
-    """`name`.tar.gz with these files, compiled."""
-    rules = (Path(__file__), NODE / "compile.mjs", CORE_SHA256.encode())
-    state = tools.digest(*rules, *(part for file, text in files.items() for part in (file.encode(), text)))
-    folder = CACHE / f"{name}-{state[:12]}"
-    if not folder.exists():
-        half = folder.with_suffix(".half")
-        shutil.rmtree(half, ignore_errors=True)
-        for file, text in files.items():
-            path = half / "files" / name / file
-            path.parent.mkdir(parents=True, exist_ok=True)
-            path.write_bytes(text)
-        tools.node(str(NODE / "compile.mjs"), str(core), str(half / "files"))
-        pack(half / "files" / name, half / f"{name}.tar.gz")
-        shutil.rmtree(half / "files")
-        for old in CACHE.glob(f"{name}-*"):
-            if old != half:
-                shutil.rmtree(old)
-        half.rename(folder)
-    return folder / f"{name}.tar.gz"
-
-
-def snapshot(folder: Path) -> Path:
-    """The memory of the notebooks' Python in `folder`, when all is imported (`node/freeze.mjs`)."""
-    state = tools.digest(NODE / "freeze.mjs", *sorted(folder.iterdir()))
-    file = CACHE / f"snapshot-{state[:12]}.gz"
-    if not file.exists():
-        half = file.with_suffix(".half")
-        # Python notes at its start whether it may switch stacks, as Chromium lets it.
-        tools.node("--experimental-wasm-jspi", str(NODE / "freeze.mjs"), str(folder.resolve()), str(half))
-        for old in CACHE.glob("snapshot-*"):
-            if old != half:
-                old.unlink()
-        half.rename(file)
-    return file
-
-
-def course_files() -> Iterator[tuple[str, bytes]]:
-    """The project as it is installed: the name of each file, and what is in it."""
-    for package, folder in (("faultlab", ROOT / "course" / "faultlab"), ("autograder", ROOT / "autograder")):
-        for path in sorted(folder.rglob("*")):
-            name = f"{package}/{path.relative_to(folder).as_posix()}"
-            if path.is_file() and "__pycache__" not in name and not GRADER.match(name):
-                yield name, path.read_bytes()
-
-
-def useful_files(wheel: Path) -> Iterator[tuple[str, bytes]]:
-    """The same of a wheel, as far as a browser can use it."""
-    with zipfile.ZipFile(wheel) as packed:
-        for name in packed.namelist():
-            if not name.endswith("/") and not any(rule.search(name) for rule in (UNUSED, LOCALES, LEXERS)):
-                yield name, packed.read(name)
-
-
-def pack(folder: Path, archive: Path) -> None:
-    """A tar of the folder, compressed. The same files give the same bytes."""
-    packed = io.BytesIO()
-    with tarfile.open(fileobj=packed, mode="w", format=tarfile.USTAR_FORMAT) as tar:
-        for path in sorted(folder.rglob("*")):
-            if path.is_file():
-                entry = tarfile.TarInfo(path.relative_to(folder).as_posix())
-                entry.size = path.stat().st_size
-                with path.open("rb") as file:
-                    tar.addfile(entry, file)
-    archive.write_bytes(gzip.compress(packed.getvalue(), 9, mtime=0))
 
 
 def lock(theirs: dict, wheels: list[Path]) -> dict:

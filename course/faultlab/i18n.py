@@ -11,6 +11,7 @@ each area of the package. Babel reads them as text, so there's no compile step.
 
 from __future__ import annotations
 
+import json
 import os
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -60,6 +61,11 @@ def speaking(name: str | None) -> Iterator[None]:
 @cache
 def _entries(name: str) -> dict[Any, Any]:
     """Every translated entry for a language. A plural entry has tuples for both its id and its text."""
+    # The site ships the entries as JSON, because a browser takes most of a second to parse the catalogs.
+    if (parsed := LOCALE_DIR / f"{name}.json").exists():
+        pairs = json.loads(parsed.read_bytes())
+        return dict(pair if isinstance(pair[0], str) else map(tuple, pair) for pair in pairs)
+
     from babel.messages.pofile import read_po
 
     entries: dict[Any, Any] = {}

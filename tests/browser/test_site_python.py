@@ -1,12 +1,31 @@
-"""The site's Python goes on living where Pyodide's own would not."""
+"""The site's Python starts from its snapshot, falls back if it can't, and survives a bug of Pyodide's."""
 
 from __future__ import annotations
 
-START = """async ([site, source]) => {
-  const { start } = await import(`${site}/python/start.mjs`);
-  const python = await start("page");
-  return await python.runPythonAsync(source);
-}"""
+import json
+
+import pytest
+
+from tests.sampling import sampled
+
+# Starts a page's Python in a worker, as the site does, and runs the source in it.
+START = """([site, source]) => new Promise((resolve, reject) => {
+  const script = `import("${site}/python/start.mjs")
+    .then(async ({ start }) => (await start("page")).runPythonAsync(${JSON.stringify(source)}))
+    .then((value) => postMessage({ value }), (error) => postMessage({ error: error.message }))`;
+  const worker = new Worker(URL.createObjectURL(new Blob([script], { type: "text/javascript" })), { type: "module" });
+  worker.onmessage = ({ data }) => (data.error ? reject(new Error(data.error)) : resolve(data.value));
+})"""
+STATE = """
+import json, random, sys
+
+import faultlab
+
+is_resumed = "faultlab.widgets.kit.panel" in sys.modules
+json.dumps({"resumed": is_resumed, "random": random.random(), "language": faultlab.language()})
+"""
+# Pyodide and CPython avoid WebAssembly's garbage collection on iOS, which they recognize by this header.
+IPHONE = "Mozilla/5.0 (iPhone; CPU iPhone OS 18_0 like Mac OS X) AppleWebKit/605.1.15 Version/18.0 Safari/604.1"
 # Lanes that wait deep in calls, each at another depth, while others make garbage that is collected at once.
 LANES = """
 import gc
@@ -40,10 +59,60 @@ str(sorted(ended.get(30) for _lane in range(6)))
 """
 
 
-def test_garbage_is_collected_while_lanes_wait(site, window):
-    page = window.new_page()
-    try:
+def evaluate(context, site: str, source: str) -> str:
+    with context.new_page() as page:
         page.goto(f"{site}/python/runtime.json")
-        assert page.evaluate(START, [site, LANES]) == "[0, 1, 2, 3, 4, 5]"
-    finally:
-        page.close()
+        return page.evaluate(START, [site, source])
+
+
+def test_garbage_is_collected_while_lanes_wait(site, window):
+    assert evaluate(window, site, LANES) == "[0, 1, 2, 3, 4, 5]"
+
+
+def test_visitors_share_a_snapshot_but_not_its_random_state_or_language(browser, site):
+    states = []
+    for options in ({"locale": "en-US"}, {"locale": "ru-RU", "user_agent": IPHONE}):
+        with browser.new_context(**options) as context:
+            states.append(json.loads(evaluate(context, site, STATE)))
+    assert [(state["resumed"], state["language"]) for state in states] == [(True, "en"), (True, "ru")]
+    assert states[0]["random"] != states[1]["random"]
+
+
+def test_the_standard_library_is_downloaded_on_import_and_again_after_a_failure(browser, site):
+    source = """
+try:
+    import colorsys
+except (ImportError, OSError) as error:
+    first = str(error)
+import colorsys
+f"{first}: {colorsys.rgb_to_hsv(0, 0, 1)[2]}"
+"""
+    with browser.new_context() as context:
+        context.route("**/python_stdlib.zip", lambda route: route.abort(), times=1)
+        assert evaluate(context, site, source) == "[Errno 40] Network unreachable: '/lib/python314.zip': 1"
+
+
+def flip_a_bit(route) -> None:
+    data = bytearray(route.fetch().body())
+    data[len(data) // 2] ^= 1
+    route.fulfill(body=bytes(data))
+
+
+def not_found(route) -> None:
+    route.fulfill(status=404)
+
+
+@pytest.mark.parametrize(
+    "fault", sampled([[flip_a_bit], [not_found]], lambda fault: fault is flip_a_bit, lambda fault: fault.__name__)
+)
+def test_python_starts_normally_if_its_snapshot_is_unusable(browser, site, fault):
+    with browser.new_context() as context:
+        context.route("**/page.snapshot", fault)
+        assert json.loads(evaluate(context, site, STATE))["resumed"] is False
+
+
+def test_cached_scripts_fail_clearly_once_their_deployment_is_gone(browser, site):
+    with browser.new_context() as context:
+        context.route(lambda url: url.endswith((".snapshot", ".archive")), not_found)
+        with pytest.raises(Exception, match=r"\w+\.archive: HTTP 404"):
+            evaluate(context, site, STATE)

@@ -1,22 +1,22 @@
-// Run Python's side of a test in the site's own Python: node run.mjs SITE/python REPOSITORY SCRIPT ARGUMENTS...
+// Run a Python script in the site's own Python: node run.mjs SITE/python PURPOSE START FOLDER SCRIPT ARGUMENTS...
+//
+// START is "resume" (from the snapshot) or "boot". FOLDER is mounted at /repository.
 
 import { readFileSync } from "node:fs";
+import { devNull } from "node:os";
 import process from "node:process";
-import { gunzipSync } from "node:zlib";
 
-const [, , folder, repository, script, ...given] = process.argv;
-const { loadPyodide } = await import(`${folder}/pyodide.mjs`);
-const { unpack } = await import(`${folder}/start.mjs`);
-const { prepare } = await import(`${folder}/kernel.mjs`);
+import "../../web/node/files.mjs";
 
-const python = await loadPyodide({ indexURL: `${folder}/`, lockFileURL: `${folder}/pyodide-lock.json` });
-const { notebook } = JSON.parse(readFileSync(`${folder}/runtime.json`));
-for (const name of notebook) unpack(python.FS, python._api.sitePackages, gunzipSync(readFileSync(`${folder}/${name}`)));
+const [, , folder, purpose, how, repository, script, ...given] = process.argv;
+const starts = await import(`${folder}/start.mjs`);
+const isLazy = purpose === "page" && how === "resume";
+// Node.js has no XMLHttpRequest, so a page that needs the standard library's zip fails here.
+const python = await starts[how](purpose, { indexURL: folder, ...(isLazy && { stdLibURL: devNull }) });
 python.FS.mkdirTree("/repository");
 python.mountNodeFS("/repository", repository);
 python.globals.set("given", python.toPy(given));
-python.runPython(`import importlib; importlib.invalidate_caches()\n${prepare}`);
-await python.loadPackage(["networkx", "urllib3"], { messageCallback: () => {} });
+if (purpose === "notebook") await python.loadPackage(["networkx", "urllib3"], { messageCallback: () => {} });
 try {
   await python.runPythonAsync(readFileSync(script, "utf8"));
 } catch (error) {

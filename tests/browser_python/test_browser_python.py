@@ -6,7 +6,9 @@ Node.js runs it here, as a browser does: with the packages of the built site, an
 from __future__ import annotations
 
 import json
+import re
 import subprocess
+from itertools import cycle
 from pathlib import Path
 from typing import Any
 
@@ -14,9 +16,11 @@ import pytest
 
 from faultlab.authoring import build
 from tests.notebooks.cells import required
+from tests.sampling import THOROUGH
 from tests.site import shared_site
 from web import tools
 from web.chapters import is_figure
+from web.python import ON_DEMAND
 
 HERE = Path(__file__).parent
 CHAPTERS = sorted(path.stem for path in (build.ROOT / build.CHAPTERS).glob("*.md"))
@@ -32,15 +36,23 @@ def python(tmp_path_factory: pytest.TempPathFactory) -> Path:
     return shared_site(tmp_path_factory) / "python"
 
 
-def ran(python: Path, folder: Path, notebooks: list[list[str]], jspi: bool = True) -> list[dict[str, Any]]:
-    """What came of each cell."""
+def ran(
+    python: Path,
+    folder: Path,
+    notebooks: list[list[str]],
+    jspi: bool = True,
+    purpose: str = "notebook",
+    start: str = "resume",
+) -> list[dict[str, Any]]:
+    """The result of each cell."""
     paths = []
     for number, sources in enumerate(notebooks):
         (folder / f"{number}.json").write_text(json.dumps(sources), encoding="utf-8")
         paths.append(f"/repository/{number}.json")
     node = tools.node_program()
     flag = "--experimental-wasm-jspi" if jspi else "--no-experimental-wasm-jspi"
-    command = [node, flag, "--no-warnings", HERE / "run.mjs", python, folder, HERE / "cells.py"]
+    script = HERE / ("page.py" if purpose == "page" else "cells.py")
+    command = [node, flag, "--no-warnings", HERE / "run.mjs", python, purpose, start, folder, script]
     done = subprocess.run([*map(str, command), *paths], capture_output=True, text=True, timeout=300)
     assert done.returncode == 0, (done.stdout + done.stderr)[-3000:]
     return [json.loads(line) for line in done.stdout.splitlines()]
@@ -62,6 +74,34 @@ def test_every_chapter_runs_through(python: Path, tmp_path: Path) -> None:
     assert len(cells) == sum(map(len, chapters))
     assert not [(cell["source"], cell["error"], cell["warned"]) for cell in cells if cell["error"] or cell["warned"]]
     assert any("from a recorded run" in cell["said"] or "показан сохранённый прогон" in cell["said"] for cell in cells)
+
+
+def page_cells(name: str, language: str) -> list[str]:
+    """A chapter's cells up to its first panel, or all of them in a thorough run, except those that download a wheel."""
+    sources = [cell.source for cell in required(name, language) if is_run(cell)]
+    sources = [source for source in sources if not any(f"import {package}" in source for package in ON_DEMAND)]
+    first = next((number for number, source in enumerate(sources) if "_panel(" in source), 0)
+    return sources if THOROUGH else sources[: first + 1]
+
+
+def test_the_snapshot_runs_chapters_without_downloading_the_standard_library(python: Path, tmp_path: Path) -> None:
+    chapters = [page_cells(name, language) for name, language in zip(CHAPTERS, cycle(["ru", "en"]), strict=False)]
+    cells = ran(python, tmp_path, chapters, purpose="page")
+    views = [cell["view"] for cell in cells if cell["view"]]
+    assert len(views) >= 10 and not [view["error"] for view in views if view.get("error")]
+    assert not [cell for cell in cells if cell["error"]]
+
+
+@pytest.mark.thorough
+def test_the_snapshot_gives_the_same_answers_as_a_normal_start(python: Path, tmp_path: Path) -> None:
+    """The normal start also simulates each panel's first view, which a page otherwise skips."""
+    chapters = [page_cells(name, "ru") for name in CHAPTERS]
+    resumed = ran(python, tmp_path, chapters, purpose="page")
+    loud = [[f"# loud\n{source}" for source in sources] for sources in chapters]
+    booted = ran(python, tmp_path, loud, purpose="page", start="boot")
+    # The player gives each message a random ID.
+    texts = [[re.sub(r'"id": "\w{12}"', "", json.dumps(cell["view"])) for cell in run] for run in (resumed, booted)]
+    assert [cell["source"] for cell, one, other in zip(resumed, *texts, strict=True) if one != other] == []
 
 
 def test_nodes_can_use_the_same_values_as_in_jupyter(python: Path, tmp_path: Path) -> None:

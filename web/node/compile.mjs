@@ -14,7 +14,7 @@ from py_compile import PycInvalidationMode
 
 installed = "/lib/python3.14/site-packages"
 for archive in Path("/packages").iterdir():
-    has_sources = archive.name == "course"
+    has_sources = archive.name in ("course", "grader")
     compileall.compile_dir(archive, quiet=2, legacy=not has_sources, stripdir=str(archive), prependdir=installed,
                            invalidation_mode=PycInvalidationMode.UNCHECKED_HASH)
     if not has_sources:

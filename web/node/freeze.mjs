@@ -1,39 +1,41 @@
-// Start the notebooks' Python once, import what every chapter needs, and save its memory: node freeze.mjs SITE/python FILE
+// Save a snapshot: node freeze.mjs SITE/python/VERSION PURPOSE FILE [IMPORTS]
+//
+// Prints the bytecode files of the modules in the snapshot, and of those that the Python code in IMPORTS loads on top of it.
 
-import { readFileSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
+import { dirname } from "node:path";
 import process from "node:process";
-import { gunzipSync, gzipSync } from "node:zlib";
+import { gzipSync } from "node:zlib";
 
-const [, , folder, file] = process.argv;
-const { loadPyodide } = await import(`${folder}/pyodide.mjs`);
-const { unpack } = await import(`${folder}/start.mjs`);
-const { prepare } = await import(`${folder}/kernel.mjs`);
-const { save } = await import(`${folder}/snapshot.mjs`);
+import "./files.mjs";
 
-const python = await loadPyodide({ indexURL: `${folder}/`, _makeSnapshot: true });
-const { notebook } = JSON.parse(readFileSync(`${folder}/runtime.json`));
-for (const name of notebook) unpack(python.FS, python._api.sitePackages, gunzipSync(readFileSync(`${folder}/${name}`)));
-python.runPython(`
-import importlib
-importlib.invalidate_caches()
-${prepare}
-import anywidget
-import ipywidgets
-import piplite.piplite
+const [, , folder, purpose, file, imports = ""] = process.argv;
+const { boot, run } = await import(`${folder}/start.mjs`);
+const { SETUPS } = await import(`${folder}/setups.mjs`);
+const { SAVING, save } = await import(`${folder}/snapshot.mjs`);
 
-import faultlab.checks
-from faultlab import i18n, widgets
-from faultlab.widgets import breaker_panel, stack_panel
-
-i18n.catalogue("ru")
-del breaker_panel, stack_panel, widgets, i18n, faultlab
+const python = await boot(purpose, { indexURL: dirname(folder), ...SAVING });
+run(python, SETUPS[purpose].preload);
+run(python, `
 import gc
-# Who has looked for packages keeps Python's own archive open. That file would be gone when the memory is given back, and Python
-# would complain about it in the middle of some cell.
-importlib.invalidate_caches()
-gc.collect()
+import importlib.util
 import zipfile
+
+# A search for package metadata leaves the standard library's zip open, and an open file doesn't survive a snapshot.
+importlib.invalidate_caches()
+# That also dropped the zip's index. Read it again, so that a page can tell what's in the zip without downloading it.
+importlib.util.find_spec("absent")
+gc.collect()
 assert not [one for one in gc.get_objects() if isinstance(one, zipfile.ZipFile) and one.fp], "an archive is still open"
 `);
-writeFileSync(file, gzipSync(save(python), { level: 9 }));
+writeFileSync(file, gzipSync(save(python)));
+
+const bytecode = () => JSON.parse(python.runPython(`
+import json, sys
+specs = [getattr(module, "__spec__", None) for module in [*sys.modules.values()]]
+json.dumps([spec.cached.partition("site-packages/")[2] for spec in specs if spec and spec.cached])
+`));
+const saved = bytecode();
+run(python, imports);
+console.log(JSON.stringify({ saved, imported: bytecode() }));
 process.exit(0);

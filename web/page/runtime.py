@@ -20,14 +20,15 @@ import inspect
 import json
 import linecache
 import sys
-from collections.abc import Iterable, Mapping
-from contextlib import redirect_stderr, redirect_stdout
+from collections.abc import Iterable, Iterator, Mapping
+from contextlib import contextmanager, nullcontext, redirect_stderr, redirect_stdout
 from io import StringIO
 from types import ModuleType
 from typing import Any
 
 import traitlets
 
+from faultlab import widgets
 from faultlab.i18n import _
 
 WIDTH = 79
@@ -63,14 +64,14 @@ class Page:
         printed = _Printed(self._shown)
         try:
             with redirect_stdout(printed), redirect_stderr(printed):
-                value = await self._value(source, f"<cell {cell}>")
+                value = await self._value(source, f"<cell {cell}>", loud)
                 if value is not None:
                     self.display(value)
         except BaseException as raised:  # SystemExit too: a cell that calls exit() does not end the page's Python
             error = told(raised)
         return self._reply(cell, loud, error)
 
-    async def _value(self, source: str, name: str) -> Any:
+    async def _value(self, source: str, name: str, loud: bool) -> Any:
         """Carry out a cell; returns the value of its last line, if that is an expression without a semicolon."""
         names = self._module.__dict__
         sys.modules["__main__"] = self._module
@@ -85,7 +86,9 @@ class Page:
         value = None
         for part, mode in parts:
             code = compile(part, name, mode, ast.PyCF_ALLOW_TOP_LEVEL_AWAIT, dont_inherit=True)
-            value = eval(code, names)
+            is_recorded = not loud and isinstance(part, ast.Expression) and opens_panel(part.body)
+            with skipping_views() if is_recorded else nullcontext():
+                value = eval(code, names)
             if code.co_flags & inspect.CO_COROUTINE:
                 value = await value
         return value
@@ -133,6 +136,29 @@ class Page:
             return "null"
         widget.params = json.loads(params)
         return json.dumps(widget.view)
+
+
+def opens_panel(expression: ast.expr) -> bool:
+    """Whether an expression is a call such as `raft_panel(...)`, with no other panel among its arguments."""
+    names = [node for node in ast.walk(expression) if isinstance(node, ast.Name) and node.id.endswith("_panel")]
+    return isinstance(expression, ast.Call) and names == [expression.func] and names[0].id in widgets.__all__
+
+
+@contextmanager
+def skipping_views() -> Iterator[None]:
+    """Create panels without simulating their first view.
+
+    The page already has that view in its recording, and simulating it would delay every answer below it. This is safe
+    only for a panel that no variable refers to, because code could read what the simulation leaves, such as `trace`.
+    """
+    from faultlab.widgets.kit.panel import Panel
+
+    compute = Panel._view_of
+    Panel._view_of = lambda self, spec, values: {"seq": 0}
+    try:
+        yield
+    finally:
+        Panel._view_of = compute
 
 
 class _Printed(StringIO):

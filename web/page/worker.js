@@ -5,15 +5,16 @@
 const ready = begin();
 
 async function begin() {
-  const source = fetch(new URL("runtime.py", import.meta.url));
-  const { start } = await import("../python/start.mjs");
-  const python = await start("page");
-  const names = python.toPy({ __name__: "runtime" });
-  const answer = await source;
-  if (!answer.ok) throw new Error(`runtime.py: ${answer.status}`);
-  python.runPython(await answer.text(), { globals: names, filename: "runtime.py" });
-  names.get("stand_in")();
-  return { python, page: names.get("page") };
+  const entry = new URL("../python/start.mjs", import.meta.url);
+  try {
+    const { start } = await import(entry);
+    const python = await start("page");
+    return { python, page: python.pyimport("page_runtime").page };
+  } catch (error) {
+    // The cached entry point may belong to a deployment that's gone. Refresh it, so that reloading the page helps.
+    await fetch(entry, { cache: "reload" }).then((response) => response.text()).catch(() => {});
+    throw error;
+  }
 }
 
 const fail = (error) => postMessage({ failed: String(error?.message ?? error).slice(0, 200) });

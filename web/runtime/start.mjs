@@ -1,53 +1,53 @@
-// Start Python, with the packages of one way to use a chapter: "page" or "notebook" (runtime.json says which they are).
+// Start Python for a "page" or a "notebook": from a memory snapshot if possible, and normally if not.
 //
 //     const python = await start("page");
 //     python.runPython("import faultlab");
-//
-// Everything is fetched at once, and unpacked before Python looks for it.
 
-import { loadPyodide } from "./pyodide.mjs";
+import { loadPyodide } from "../pyodide.mjs";
+import { download, downloadOnOpen, unpack } from "./files.mjs";
+import { SETUPS } from "./setups.mjs";
+import { restoring } from "./snapshot.mjs";
 
-const here = new URL("./", import.meta.url).href;
+const indexURL = new URL("../", import.meta.url).href;
+const downloadAll = (names) => Promise.all(names.map((name) => download(`${name}.archive`)));
 
 export async function start(purpose, options = {}) {
-  const archives = fetchArchives(purpose);
-  return loadPyodide({
-    ...options,
-    indexURL: here,
-    lockFileURL: `${here}pyodide-lock.json`,
-    fsInit: async (files, { sitePackages }) => {
-      for (const archive of await archives) unpack(files, sitePackages, await archive);
-    },
-  });
-}
-
-async function fetchArchives(purpose) {
-  const names = await (await fetch(`${here}runtime.json`)).json();
-  return names[purpose].map(fetchArchive);
-}
-
-export async function fetchArchive(name) {
-  const response = await fetch(here + name);
-  if (!response.ok) throw new Error(`${name}: ${response.status}`);
-  const bytes = new Uint8Array(await response.arrayBuffer());
-  // Some servers declare a .gz as compressed on the way, and the browser has unpacked it already.
-  if (bytes[0] !== 0x1f || bytes[1] !== 0x8b) return bytes;
-  const stream = new Blob([bytes]).stream().pipeThrough(new DecompressionStream("gzip"));
-  return new Uint8Array(await new Response(stream).arrayBuffer());
-}
-
-// A tar: blocks of 512 bytes, a header and then the file, again and again.
-export function unpack(files, folder, bytes) {
-  const text = (from, length) => new TextDecoder().decode(bytes.subarray(from, from + length)).replace(/\0.*/s, "");
-  const made = new Set();
-  for (let at = 0; bytes[at]; ) {
-    const prefix = text(at + 345, 155);
-    const path = `${folder}/${prefix && `${prefix}/`}${text(at, 100)}`;
-    const size = parseInt(text(at + 124, 12), 8);
-    const parent = path.slice(0, path.lastIndexOf("/"));
-    if (!made.has(parent)) files.mkdirTree(parent);
-    made.add(parent);
-    files.writeFile(path, bytes.slice(at + 512, at + 512 + size), { canOwn: true });
-    at += 512 + Math.ceil(size / 512) * 512;
+  try {
+    return await resume(purpose, options);
+  } catch (error) {
+    console.warn(`Starting Python without its snapshot: ${error.message}`);
+    return boot(purpose, options);
   }
+}
+
+export async function boot(purpose, options = {}) {
+  const { archives, prepare } = SETUPS[purpose];
+  const python = await load(archives, options);
+  run(python, prepare);
+  return python;
+}
+
+export async function resume(purpose, options = {}) {
+  // A page's snapshot has all that the chapters need from the standard library, so few readers ever download the rest.
+  const isLazy = purpose === "page";
+  const library = isLazy ? { stdLibURL: "data:," } : {};
+  const python = await load(SETUPS[purpose].resumed, { ...library, ...options, ...restoring(download(`${purpose}.snapshot`)) });
+  if (isLazy) downloadOnOpen(python.FS, `/lib/python${python._api.pyVersionTuple.slice(0, 2).join("")}.zip`, `${indexURL}python_stdlib.zip`);
+  // The snapshot has the build's random state and language. A normal start gets both from the browser.
+  const { LANG } = Object.fromEntries(python._module.getEnvStrings().map((entry) => entry.split("=")));
+  run(python, `import os, random; random.seed(); os.environ["LANG"] = ${JSON.stringify(LANG)}`);
+  return python;
+}
+
+async function load(names, options) {
+  const [python, archives] = await Promise.all([loadPyodide({ indexURL, ...options }), downloadAll(names)]);
+  for (const archive of archives) unpack(python.FS, python._api.sitePackages, archive);
+  return python;
+}
+
+// Runs Python code without leaving its names in `__main__`.
+export function run(python, source) {
+  const globals = python.toPy({});
+  python.runPython(source, { globals });
+  globals.destroy();
 }

@@ -31,7 +31,6 @@ from __future__ import annotations
 
 import base64
 import contextlib
-import http.client
 import json
 import os
 import platform
@@ -466,6 +465,8 @@ class EtcdCluster:
         return next(iter(self.running()), self.names[0])
 
     def _ask(self, name: str, what: str, question: Mapping[str, Any], timeout_s: float) -> dict[str, Any]:
+        import http.client  # Not at the top, because a page of the site would download the standard library for it.
+
         connection = http.client.HTTPConnection(HOST, self._member(name).client_port, timeout=timeout_s)
         try:
             connection.request("POST", f"/v3/{what}", json.dumps(question), {"Content-Type": "application/json"})

@@ -11,8 +11,9 @@ from pathlib import Path
 
 import pytest
 
+from faultlab import i18n
 from faultlab.authoring.build import ROOT
-from web import python, tools
+from web import archives, python, tools
 from web.tools import SiteError
 
 PINNED = re.compile(r"^([\w.-]+)==(\S+)", re.MULTILINE)
@@ -93,22 +94,26 @@ def test_only_what_a_browser_can_use_is_packed(tmp_path):
     useful = {"babel/core.py", "babel/locale-data/ru.dat", "babel-1.0.dist-info/METADATA"}
     useless = {"babel/locale-data/fr.dat", "babel/tests/test_core.py", "babel-1.0.dist-info/RECORD", "babel/py.typed"}
     packed = wheel(tmp_path, "babel", *useful, *useless)
-    assert {name for name, _text in python.useful_files(packed)} == useful
+    assert set(archives.useful_files(packed)) == useful
 
 
 def test_the_same_files_give_the_same_archive(tmp_path):
-    (tmp_path / "files").mkdir()
-    (tmp_path / "files" / "a.py").write_text("a = 1")
-    python.pack(tmp_path / "files", tmp_path / "1.tar.gz")
-    (tmp_path / "files" / "a.py").touch()
-    python.pack(tmp_path / "files", tmp_path / "2.tar.gz")
-    assert (tmp_path / "1.tar.gz").read_bytes() == (tmp_path / "2.tar.gz").read_bytes()
-    with tarfile.open(tmp_path / "1.tar.gz") as archive:
-        assert archive.getnames() == ["a.py"]
+    files = {"a.py": b"a = 1", "b/c.py": b"c = 2"}
+    archives.pack(files, tmp_path / "1")
+    archives.pack(dict(reversed(files.items())), tmp_path / "2")
+    assert (tmp_path / "1").read_bytes() == (tmp_path / "2").read_bytes()
+    assert archives.read(tmp_path / "1") == files
+
+
+def test_the_russian_messages_in_the_archive_equal_the_catalogs(tmp_path, monkeypatch):
+    expected = i18n._entries("ru")
+    (tmp_path / "ru.json").write_bytes(archives.course_files()["faultlab/locale/ru.json"])
+    monkeypatch.setattr(i18n, "LOCALE_DIR", tmp_path)
+    assert i18n._entries.__wrapped__("ru") == expected
 
 
 def test_the_course_goes_along_and_what_only_graders_run_does_not():
-    names = {name for name, _path in python.course_files()}
+    names = set(archives.course_files() | archives.grader_files())
     assert {"faultlab/__init__.py", "faultlab/widgets/breaker/picture.js", "autograder/reports/progress.py"} <= names
     assert not [name for name in names if name.startswith("autograder/calibration") or "__pycache__" in name]
 

@@ -1,0 +1,140 @@
+"""Pack Python code for the browser: a few archives of bytecode, rather than a request and a compile for each wheel.
+
+The course keeps its sources, because chapters and tracebacks show them. `runtime/files.mjs` unpacks the archives.
+"""
+
+from __future__ import annotations
+
+import ast
+import gzip
+import io
+import json
+import re
+import shutil
+import tarfile
+import tempfile
+import zipfile
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+
+from faultlab import i18n
+from faultlab.authoring.build import LANGUAGES, ROOT
+from web import chapters, tools
+
+HERE = Path(__file__).parent
+NODE = HERE / "node"
+CACHE = tools.BUILD / "python"
+
+# Babel has hundreds of locales and Pygments hundreds of lexers, but the course uses only a few. Babel's catalog parser
+# isn't needed either, because `course_files` parses the catalogs.
+LOCALES = re.compile(r"babel/(messages/|locale-data/(?!(root|en|en_US|ru|ru_RU)\.dat))")
+LEXERS = re.compile(r"pygments/lexers/(?!(__init__|_mapping|python|special|text|shell|html|javascript|css)\.py)")
+UNUSED = re.compile(
+    r"(^|/)(tests?|labextension|sphinxext)/|\.(pyi|typed|h|c|js\.map)$|\.data/|\.dist-info/(?!METADATA$)"
+)
+# The parts of the grader that only instructors run.
+GRADER = re.compile(r"autograder/(right|wrong|calibration|sandbox|batch|lms|reports/overview|\w+/templates)/")
+
+# The contents of files, by their paths in site-packages.
+Files = dict[str, bytes]
+
+
+def course_files() -> Files:
+    files = {name: data for name, data in package_files(ROOT / "course" / "faultlab").items() if name[-3:] != ".po"}
+    files["faultlab/locale/ru.json"] = json.dumps([*i18n._entries("ru").items()], ensure_ascii=False).encode()
+    files["page_runtime.py"] = (HERE / "page" / "runtime.py").read_bytes()
+    return files
+
+
+def grader_files() -> Files:
+    return {name: data for name, data in package_files(ROOT / "autograder").items() if not GRADER.match(name)}
+
+
+def package_files(folder: Path) -> Files:
+    paths = [path for path in sorted(folder.rglob("*")) if path.is_file() and "__pycache__" not in path.parts]
+    return {path.relative_to(folder.parent).as_posix(): path.read_bytes() for path in paths}
+
+
+def useful_files(wheel: Path) -> Files:
+    """The files of a wheel that a browser can use."""
+    with zipfile.ZipFile(wheel) as packed:
+        names = [name for name in packed.namelist() if not any(rule.search(name) for rule in (UNUSED, LOCALES, LEXERS))]
+        return {name: packed.read(name) for name in names if not name.endswith("/")}
+
+
+def compiled(contents: dict[str, Files], pyodide: Path) -> list[Path]:
+    """An archive for each entry of `contents`, compiled by the Pyodide that will run it. Unchanged ones are reused."""
+    folders = {}
+    for name, files in contents.items():
+        parts = (part for path, data in files.items() for part in (path.encode(), data))
+        state = tools.digest(Path(__file__), NODE / "compile.mjs", pyodide.name.encode(), *parts)
+        folders[name] = CACHE / f"{name}-{state[:12]}"
+    if stale := [name for name, folder in folders.items() if not folder.exists()]:
+        with tempfile.TemporaryDirectory() as work:
+            for name in stale:
+                for file, data in contents[name].items():
+                    path = Path(work, name, file)
+                    path.parent.mkdir(parents=True, exist_ok=True)
+                    path.write_bytes(data)
+            tools.node(str(NODE / "compile.mjs"), str(pyodide), work)
+            for name in stale:
+                top = Path(work, name)
+                files = {
+                    path.relative_to(top).as_posix(): path.read_bytes() for path in top.rglob("*") if path.is_file()
+                }
+                with caching(folders[name]) as half:
+                    pack(files, half / f"{name}.archive")
+    return [folder / f"{name}.archive" for name, folder in folders.items()]
+
+
+@contextmanager
+def caching(folder: Path) -> Iterator[Path]:
+    """An empty folder that becomes `folder` (NAME-HASH) if the block succeeds, replacing NAME's other versions."""
+    half = folder.with_suffix(".half")
+    shutil.rmtree(half, ignore_errors=True)
+    half.mkdir(parents=True)
+    yield half
+    for old in folder.parent.glob(f"{folder.name.partition('-')[0]}-*"):
+        if old != half:
+            shutil.rmtree(old)
+    half.rename(folder)
+
+
+def pack(files: Files, archive: Path) -> None:
+    """Write a gzipped tar. The same files always give the same bytes."""
+    packed = io.BytesIO()
+    with tarfile.open(fileobj=packed, mode="w", format=tarfile.USTAR_FORMAT) as tar:
+        # Files of the same type compress better next to each other.
+        for name, data in sorted(files.items(), key=lambda file: (Path(file[0]).suffix, file[0])):
+            entry = tarfile.TarInfo(name)
+            entry.size = len(data)
+            tar.addfile(entry, io.BytesIO(data))
+    archive.write_bytes(gzip.compress(packed.getvalue(), 6, mtime=0))
+
+
+def read(archive: Path) -> Files:
+    with tarfile.open(archive) as tar:
+        return {entry.name: file.read() for entry in tar if (file := tar.extractfile(entry))}
+
+
+def chapter_imports() -> str:
+    """Every statement with which a chapter imports from the course, as Python code. Figures are left out."""
+    found = set()
+    for path in (ROOT / "course" / LANGUAGES[0]).glob("*.ipynb"):
+        for cell in chapters.read(path.stem, LANGUAGES[0]).cells:
+            if cell.kind == "code" and not cell.figure and not cell.installed_only:
+                nodes = ast.parse(cell.source).body
+                found |= {ast.unparse(node) for node in nodes if isinstance(node, ast.Import | ast.ImportFrom)}
+    return "\n".join(sorted(line for line in found if line.split()[1].startswith("faultlab")))
+
+
+def for_chapters(files: Files, saved: list[str], imported: list[str]) -> Files:
+    """The files that a page needs on top of its snapshot, which already has the `saved` modules.
+
+    Of the course's bytecode, only what chapters have `imported` is kept. Python compiles any other module on import.
+    The panels' scripts and styles are left empty, because a page loads its own copies.
+    """
+    unused = {name for name in files if "__pycache__" in name} - set(imported)
+    dropped = unused | set(saved)
+    return {name: b"" if name.endswith((".js", ".css")) else files[name] for name in files.keys() - dropped}

@@ -1,0 +1,6 @@
+// Import this to run the site's `start.mjs` in Node.js, whose `fetch` can't read files.
+
+import { readFileSync } from "node:fs";
+
+const { fetch } = globalThis;
+globalThis.fetch = async (address) => (String(address).startsWith("file:") ? new Response(readFileSync(address)) : fetch(address));

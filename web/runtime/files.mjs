@@ -1,0 +1,51 @@
+// Fill Python's file system from the archives that web/archives.py packs.
+
+// Downloads and decompresses an archive or a snapshot. If the file is damaged, gzip's checksum makes this throw.
+export async function download(name) {
+  const response = await fetch(new URL(name, import.meta.url));
+  if (!response.ok) throw new Error(`${name}: HTTP ${response.status}`);
+  try {
+    return new Uint8Array(await new Response(response.body.pipeThrough(new DecompressionStream("gzip"))).arrayBuffer());
+  } catch (cause) {
+    throw new Error(`${name} is damaged or incomplete`, { cause });
+  }
+}
+
+// Extracts a tar: each file is a 512-byte header followed by its contents, padded to a multiple of 512 bytes.
+export function unpack(files, folder, bytes) {
+  const decoder = new TextDecoder();
+  const text = (from, length) => decoder.decode(bytes.subarray(from, from + length)).replace(/\0.*/s, "");
+  const made = new Set();
+  for (let at = 0; bytes[at]; ) {
+    const prefix = text(at + 345, 155);
+    const path = `${folder}/${prefix && `${prefix}/`}${text(at, 100)}`;
+    const size = parseInt(text(at + 124, 12), 8);
+    const parent = path.slice(0, path.lastIndexOf("/"));
+    if (!made.has(parent)) files.mkdirTree(parent);
+    made.add(parent);
+    files.writeFile(path, bytes.subarray(at + 512, at + 512 + size), { canOwn: true });
+    at += 512 + Math.ceil(size / 512) * 512;
+  }
+}
+
+// Fills the file at `path` when Python first opens it. An import can't await, so the request is synchronous.
+export function downloadOnOpen(files, path, address) {
+  const { node } = files.lookupPath(path);
+  const operations = node.stream_ops;
+  function open() {
+    const request = new XMLHttpRequest();
+    request.open("GET", address, false);
+    request.responseType = "arraybuffer";
+    try {
+      request.send();
+    } catch { /* The status is 0 then. */ }
+    // The next import tries again.
+    if (request.status !== 200) throw new files.ErrnoError(ENETUNREACH);
+    node.stream_ops = operations;
+    files.writeFile(path, new Uint8Array(request.response), { canOwn: true });
+  }
+  node.stream_ops = { ...operations, open };
+}
+
+// Emscripten's number for "Network unreachable".
+const ENETUNREACH = 40;

@@ -1,0 +1,69 @@
+// The two ways to run Python: behind a chapter's page, and as a notebook's kernel.
+//
+//     archives    what a normal start unpacks
+//     prepare     what it runs then
+//     preload     what else runs before the snapshot is saved; only imports and caches, so that both starts behave alike
+//     resumed     what a start from the snapshot unpacks
+
+const page = {
+  archives: ["course", "page"],
+  prepare: `
+import page_runtime
+
+page_runtime.stand_in()
+`,
+  // Whatever is imported here doubles in size, so modules that only some chapters use stay in the archive. The standard library's
+  // modules are the ones that chapters need: any other one makes the page download the whole library.
+  preload: `
+import _ast_unparse, concurrent.futures.thread, difflib, hashlib, hmac, html, http, platform, secrets, sqlite3, statistics
+
+import babel.dates
+import babel.numbers
+
+import faultlab.widgets.kit.panel
+`,
+  resumed: ["chapters"],
+};
+
+const notebook = {
+  archives: ["course", "page", "grader", "notebook"],
+  prepare: `
+import sys
+import types
+
+# For this one name, IPython would import its terminal and all of prompt_toolkit.
+terminal = types.ModuleType("IPython.terminal.embed")
+terminal.embed = None
+sys.modules[terminal.__name__] = terminal
+
+import pyodide_kernel.comm
+
+# The kernel sends None as undefined, but widgets expect null, as in JSON.
+def publish_msg(self, msg_type, data=None, metadata=None, buffers=None, **keys):
+    import json
+
+    from IPython import get_ipython
+    from js import JSON
+
+    content = JSON.parse(json.dumps({"data": data or {}, "comm_id": self.comm_id, **keys}))
+    buffers = buffers and [part.tobytes() if hasattr(part, "tobytes") else part for part in buffers]
+    get_ipython().send_comm(msg_type, content, metadata or {}, self.topic, buffers)
+
+
+pyodide_kernel.comm.Comm.publish_msg = publish_msg
+
+# jedi takes seconds to unpack. Without it, IPython completes names by inspecting the objects.
+pyodide_kernel.ipython_shell.Completer.use_jedi = False
+`,
+  preload: `
+import anywidget
+import ipywidgets
+import piplite.piplite
+
+import faultlab.checks
+from faultlab.widgets import breaker_panel, stack_panel
+`,
+  resumed: ["course", "page", "grader", "notebook"],
+};
+
+export const SETUPS = { page, notebook };
