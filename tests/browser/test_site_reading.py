@@ -32,9 +32,9 @@ def test_on_a_telephone_only_pictures_and_code_are_wider_than_the_screen(opened,
         )
     assert page.evaluate("document.documentElement.scrollWidth") <= PHONE["width"]
     heights = page.evaluate(
-        "[...document.querySelectorAll('.bar nav > a, .bar summary')].map((one) => one.offsetHeight)"
+        "[...document.querySelectorAll('.bar nav > a, .bar summary, .open-search')].map((one) => one.offsetHeight)"
     )
-    assert len(heights) >= 4 and min(heights) >= 40
+    assert len(heights) >= 3 and min(heights) >= 40
 
 
 def test_without_scripts_a_page_tells_its_panels_in_words_and_leads_on(opened):

@@ -38,7 +38,7 @@ function excerpt(page, section) {
     return document.createRange().createContextualFragment(section.excerpt);
   }
   const from = start + section.title.split(/\s+/).length;
-  return `${page.content.split(/\s+/).slice(from, Math.min(from + EXCERPT_WORDS, answer)).join(" ")}…`;
+  return `${page.content.split(/\s+/).slice(from, Math.min(from + EXCERPT_WORDS, answer)).join(" ").replace(/[.,:]$/, "")}…`;
 }
 
 function result(page, section) {
