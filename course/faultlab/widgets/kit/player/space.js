@@ -315,7 +315,7 @@ export class SpaceDiagram {
     const key = `${trace.id} ${this.width} ${index} ${this.player.target}`;
     if (this.headerKey === key) return;
     this.headerKey = key;
-    marks(header, "names", trace.names, (name, i) => i, (g, name, i) => {
+    marks(header, "names", trace.names, (_name, i) => `${i} ${i < trace.nodes.length}`, (g, name, i) => {
       const x = this.columns[i];
       const client = i >= trace.nodes.length;
       if (client) mark(g, "path", "sign", { d: SHAPES.box(x, 13, 7), class: "fl-pl-client" });
