@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import shlex
 import shutil
 import sys
@@ -20,6 +21,9 @@ from autograder.workflow.course import Course, CourseError
 from faultlab.console import escape_controls
 from faultlab.i18n import N_, _
 
+# Loading nbgrader's settings adds this environment's programs to the PATH.
+_USER_PATH = os.environ.get("PATH")
+
 assignment_argument = click.argument("assignment")
 student_filter = click.option("--student", help=N_("Include only the student with this ID."))
 
@@ -31,9 +35,9 @@ def echo(message: object, err: bool = False) -> None:
 
 def _as_invoked(message: str) -> str:
     """If `faultlab` isn't on the PATH, as in a clone, spell the commands in a message the way the user ran this one."""
-    if "`faultlab " not in message or Path(sys.argv[0]).name != "faultlab" or shutil.which("faultlab"):
-        return message
-    return message.replace("`faultlab ", f"`{shlex.quote(sys.argv[0])} ")
+    if Path(sys.argv[0]).name == "faultlab" and not shutil.which("faultlab", path=_USER_PATH):
+        return message.replace("`faultlab ", f"`{shlex.quote(sys.argv[0])} ")
+    return message
 
 
 def command(text: str, name: str | None = None) -> Callable[[Callable[..., Any]], click.Command]:

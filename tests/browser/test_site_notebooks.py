@@ -1,4 +1,4 @@
-"""The site's notebooks: a chapter runs, an exercise is solved, checked, kept and taken away, all in a browser."""
+"""The site's notebooks: a chapter runs, and an exercise is solved, saved, downloaded, and graded."""
 
 from __future__ import annotations
 
@@ -173,9 +173,9 @@ def test_an_exercise_survives_a_loop_and_a_reload_and_is_graded_by_following_its
     page.close()
 
     output = run_in_terminal(commands, clone)
-    print(output)
+    assert " 40 of 100 " in output
     assert "run `.venv/bin/faultlab grade 3.2-resilience`" in output
-    assert "instructions were edited" not in output and "may contain your answer" not in output
+    assert "Warning" not in output
 
 
 def check_that_no_version_is_lost_silently(page, folder: Path) -> None:
