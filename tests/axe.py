@@ -38,6 +38,10 @@ CLICK = """async ([selector, n]) => {
   return document.querySelector("[data-audit]") && "[data-audit]";
 }"""
 UNFOLD = "() => { for (const one of document.querySelectorAll('details')) one.open = true; }"
+# axe-core skips text over a gradient, such as the shadows that mark a scrolling box.
+NO_SHADOWS = """() => {
+  for (const box of document.querySelectorAll("[tabindex]")) box.style.backgroundImage = "none";
+}"""
 DRAWN = """() => [...document.querySelectorAll(".fl-recording, #player")].every((host) =>
   host.querySelector(".fl-panel")?.dataset.seq)"""
 
@@ -80,6 +84,7 @@ def audit(page: Page, scenarios: bool = False) -> list[str]:
     found: dict[str, str] = {}
     page.wait_for_function(DRAWN)
     page.evaluate(UNFOLD)
+    page.evaluate(NO_SHADOWS)
     frames = [page.main_frame]
     for element in page.locator("iframe").all():
         element.scroll_into_view_if_needed()  # frames load lazily

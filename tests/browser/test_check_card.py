@@ -40,6 +40,19 @@ def test_a_failed_check_plays_the_schedule_that_breaks_the_protocol(notebook_pag
     assert not [text for text in notebook.complaints if "sandbox" not in text.lower()]
 
 
+def test_the_player_in_a_card_follows_the_notebooks_theme(notebook_page):
+    notebook_page.put(CODE.format(language="en"), errors=True)
+    page, player = notebook_page.page, notebook_page.page.frame_locator(".fl-card iframe")
+    # Playwright's own color scheme would override the one that the frame inherits.
+    page.emulate_media(color_scheme="no-override")
+    try:
+        for light in ("false", "true"):
+            page.evaluate("(light) => { document.body.dataset.jpThemeLight = light; }", light)
+            player.locator(f'html[data-jp-theme-light="{light}"]').wait_for()
+    finally:
+        page.emulate_media(color_scheme="light")
+
+
 def test_an_untrusted_card_asks_for_a_rerun_where_the_player_was(notebook_page):
     notebook_page.put(CODE.format(language="en"), errors=True)
     page, line = notebook_page.page, "Run the cells above, then run this cell to see the trace."
