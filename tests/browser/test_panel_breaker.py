@@ -43,6 +43,7 @@ def test_time_plays_steps_and_scrubs_without_asking_python(notebook_page):
     notebook_page.page.wait_for_function("() => parseFloat(document.querySelector('.fl-clock').textContent) > 25")
     panel.locator('[data-action="play"]').click()
     stopped = clock.inner_text()
+    panel.locator('[data-action="time"]').fill("25")  # on a slow machine, playback stops much later
     assert panel.locator(".fl-breaker-frame").first.get_attribute("width") != counted
     panel.locator('[data-action="time"]').fill("0")
     assert clock.inner_text().startswith("0.0") and clock.inner_text() != stopped

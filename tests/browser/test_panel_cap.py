@@ -8,14 +8,14 @@ from tests.panels import act_and_wait, drag, opened, shared_scenario, show_view
 
 SHOWN = """(p) => {
   const {player} = p.faultlab.ctx, {params} = p.faultlab, rows = [...p.querySelectorAll('.fl-rows-node')];
-  const line = (row, i) => row.querySelectorAll('text')[i + 1]?.textContent;
+  const line = (row, i) => row.querySelectorAll(':scope > g > g > text')[i]?.textContent;
   return {
     index: player.index, pos: player.pos, faults: params.faults, ops: params.ops,
     values: rows.map((row) => line(row, 0)), sides: rows.map((row) => line(row, 2)),
     gaps: [...p.querySelectorAll('[data-gap]')].map((g) => g.getAttribute('aria-pressed') === 'true'),
     bars: [...p.querySelectorAll('.fl-cap-bar[role=button]')].map((g) => g.querySelector('text').textContent),
-    verdicts: [...p.querySelectorAll('text.fl-strong:first-child ~ title')]
-      .map((t) => t.parentNode.querySelector('text').textContent + t.textContent),
+    verdicts: [...p.querySelectorAll('text.fl-strong:first-child + [data-abridged]')]
+      .map((g) => g.previousElementSibling.textContent + g.querySelector('title').textContent),
     cuts: p.faultlab.view.cap.cuts.map((c) => [c.text, c.from_s, c.to_s]),
   };
 }"""

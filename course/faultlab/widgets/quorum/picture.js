@@ -141,7 +141,7 @@ function drawCalls(view, ctx) {
   marks(group, "lines", lines, (_line, i) => i, (g, text, i) => mark(g, "text", "line", { x: 8, y: CALLS.y + 19 + i * CALLS.row }, text));
   const [x, y] = ctx.narrow ? [0, CALLS.y + 23 + lines.length * CALLS.row] : [CHART.left, CALLS.y];
   const bottom = paragraph(group, "verdict", sentence, { x, y, width: width - x, className: `fl-strong ${look}` });
-  ctx.grow(NARROW.calls + bottom - 10);
+  ctx.grow(ctx.revealed ? NARROW.calls + bottom - 10 : NARROW.chart + CHART.bottom + 40);
 }
 
 export const picture = {
