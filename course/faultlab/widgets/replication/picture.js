@@ -1,6 +1,6 @@
 // Three logs as steps; below them how far replica C is behind, and the pages that a reader sees.
 
-import { clamp, cover, draggable, draggableStretch, grip, hatch, inLines, line, mark, marks, paragraph, round, scale, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
+import { clamp, cover, draggable, draggableStretch, grip, hatch, inLines, line, mark, marks, paragraph, round, scale, SHAPES, widthOf } from "../kit/drawing.js";
 
 const LOGS = { top: 34, bottom: 226 };
 const LAG = { top: 246, bottom: 296 };
@@ -139,13 +139,13 @@ function drawNow(view, ctx) {
   const y = levels(view);
   const lengths = SERVERS.map((name) => lengthAt(view.logs[name], time));
   marks(svg, "names", SERVERS, (name) => name, (g, name, i) => {
-    const top = ctx.narrow ? KEY_TOP : LOGS.top + 8 + i * 50;
-    setAttributes(g, { transform: `translate(${ctx.narrow ? round([0, 0.36, 0.68][i] * ctx.width) : 0})` });
+    const top = ctx.narrow ? KEY_TOP + 18 * i : LOGS.top + 8 + i * 50;
+    const [now, behind] = ctx.narrow ? [{ x: 110, y: top }, { x: 198, y: top }] : [{ x: 20, y: top + 16 }, { x: 20, y: top + 31 }];
     mark(g, "line", "look", { x1: 0, x2: 14, y1: top - 4, y2: top - 4, class: `fl-replication-log fl-replication-${name}` });
     mark(g, "text", "name", { x: 20, y: top, class: "fl-strong" }, i ? name : `${name}, ${words.primary}`);
     const lacks = lengths[0] - lengths[i];
-    mark(g, "text", "now", { x: 20, y: top + 16, class: "fl-soft fl-answer" }, ctx.say(words.has, { n: lengths[i] }));
-    mark(g, "text", "behind", { x: 20, y: top + 31, class: "fl-soft fl-answer" }, lacks > 0 ? ctx.say(words.lacks, { n: lacks }) : "");
+    mark(g, "text", "now", { ...now, class: "fl-soft fl-answer" }, ctx.say(words.has, { n: lengths[i] }));
+    mark(g, "text", "behind", { ...behind, class: "fl-soft fl-answer" }, lacks > 0 ? ctx.say(words.lacks, { n: lacks }) : "");
   });
   const seconds = (values) => values[Math.min(values.length - 1, Math.round(time / view.step_s))];
   const lag = seconds(view.lag.C);
@@ -156,7 +156,7 @@ function drawNow(view, ctx) {
     ["fl-replication-log fl-replication-age", words.age, ctx.number(seconds(view.age), 1, true), LAG.top + 32],
   ];
   marks(svg, "told", told, ([look]) => look, (g, [look, text, n, beside], i) => {
-    const top = ctx.narrow ? KEY_TOP + 52 + 18 * i : beside;
+    const top = ctx.narrow ? KEY_TOP + 54 + 18 * i : beside;
     mark(g, "path", "look", { d: look.includes("log") ? `M0 ${top - 4}h14` : SHAPES.box(7, top - 4, 5), class: look });
     const [name, value] = text.split("{n}");
     mark(g, "text", "name", { x: 20, y: top, class: "fl-soft" }, name);
@@ -185,7 +185,7 @@ function drawStuckWord(ctx) {
 const levels = (view) => scale(0, Math.max(11, view.writes.length), LOGS.bottom, LOGS.top);
 
 export const picture = {
-  height: (_width, _view, { narrow }) => (narrow ? KEY_TOP + 96 : PAGES.bottom),
+  height: (_width, _view, { narrow }) => (narrow ? KEY_TOP + 98 : PAGES.bottom),
   left: (_width, { narrow }) => (narrow ? 8 : 144),
   right: RIGHT,
   cursor: () => [LOGS.top - 8, PAGES.top],
