@@ -82,7 +82,7 @@ def write_assets(target: Path) -> None:
     assets = target / "assets"
     for path in sorted(WIDGETS.rglob("*.js")):
         copy(path, assets / "widgets" / path.relative_to(WIDGETS))
-    for path in [*OWN.glob("*.js"), *OWN.glob("*.css"), *OWN.glob("*.py"), *OWN.glob("*.svg")]:
+    for path in [*OWN.glob("*.js"), *OWN.glob("*.css"), *OWN.glob("*.svg")]:
         copy(path, assets / path.name)
     pictures = sorted(WIDGETS.glob("**/picture.js"))
     sheets = [KIT / "theme.css", *modules.styles(pictures), KIT / "page.css"]

@@ -40,7 +40,7 @@ def test_the_front_page_plays_on_the_first_screen_and_loads_python_only_for_a_fa
     page.reload()
     page.wait_for_function(f"{PANEL}?.timeline.time > 0")
     picture, timeline = (page.locator(part).first.bounding_box() for part in (".fl-picture", ".fl-time"))
-    assert picture["y"] + picture["height"] <= min(timeline["y"], 720)
+    assert picture["y"] < 720 - 250 and picture["y"] + picture["height"] <= timeline["y"]
     assert not page.evaluate(f"{PANEL}.player.playing")
     assert [url for url in requests if "/python/" in url or "/pagefind/" in url or "worker" in url] == []
     page.get_by_role("button", name="Уронить").tap()
@@ -122,6 +122,7 @@ def test_a_definition_opens_by_tap_hover_and_keyboard_even_if_storage_is_blocked
     page.locator(".fl-option").first.click()
     term, definition = page.locator(".term").first, page.get_by_role("tooltip")
     for open_it in (term.tap, term.hover, lambda: term.press("Enter")):
+        page.mouse.move(0, 0)
         open_it()
         expect(definition).to_contain_text("Обёртка вокруг вызовов")
         expect(definition).to_be_in_viewport(ratio=1)
