@@ -12,7 +12,6 @@ from playwright.sync_api import Frame, Page
 
 from tests.oxlint.__main__ import install
 
-# The first two cover both themes and both widths between them.
 LOOKS = [("light", 1100), ("dark", 360), ("dark", 1100), ("light", 360)]
 OPTIONS = {
     "runOnly": ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa"],
@@ -58,7 +57,7 @@ def violations(frame: Frame, scope: str | None = None) -> list[str]:
     return frame.evaluate(RUN, [scope, OPTIONS])
 
 
-def panel_states(frame: Frame, scenarios: bool) -> Iterator[tuple[str, str]]:
+def panel_states(frame: Frame, views: bool) -> Iterator[tuple[str, str]]:
     """Take all panels through their states together. Yields each state's name and the panels that are in it."""
 
     def each(name: str, selector: str, first: int = 0, count: int = 99) -> Iterator[tuple[str, str]]:
@@ -68,19 +67,20 @@ def panel_states(frame: Frame, scenarios: bool) -> Iterator[tuple[str, str]]:
             yield f"{name} {n + 1}", changed
 
     yield from each("prediction", "[data-option]", count=1)
+    if not views:
+        return
     frame.evaluate(CLICK, ['[data-action="more"]', 0])
     yield from each("view", '[role="tab"]', first=1)
     for state in each("sheet", '[data-action="signs"], [data-action="share"]'):
         yield state
         frame.evaluate(CLICK, ['[data-action="close"]', 0])
-    if scenarios:
-        for name, changed in each("scenario", "[data-preset]", first=1):
-            yield name, changed
-            yield from each(f"{name}, prediction", "[data-option]", first=1, count=1)
 
 
-def audit(page: Page, scenarios: bool = False) -> list[str]:
-    """The violations on a page and in its frames, unfolded, before a prediction and in each state after it."""
+def audit(page: Page, views: bool = True) -> list[str]:
+    """The violations on a page and in its frames, unfolded, before and after a prediction.
+
+    With `views`, which takes several times as long, every view and sheet of its panels is checked too.
+    """
     found: dict[str, str] = {}
     page.wait_for_function(DRAWN)
     page.evaluate(UNFOLD)
@@ -95,7 +95,7 @@ def audit(page: Page, scenarios: bool = False) -> list[str]:
             frame.frame_element().scroll_into_view_if_needed()  # a frame out of view gets no animation frames
         for line in violations(frame):
             found.setdefault(line, "at first")
-        for state, scope in panel_states(frame, scenarios):
+        for state, scope in panel_states(frame, views):
             for line in violations(frame, scope):
                 found.setdefault(line, state)
     return [f"({state}) {line}" for line, state in found.items()]

@@ -11,7 +11,7 @@ import pytest
 
 from faultlab.i18n import LANGUAGES
 from tests import axe
-from tests.sampling import sampled
+from tests.sampling import THOROUGH, sampled
 from tests.site import shared_site
 
 QUICK = [("en", "light", 1100), ("ru", "dark", 360)]
@@ -44,7 +44,11 @@ def visit(browser, site):
 def test_every_page_passes_before_and_after_a_prediction(visit, tmp_path_factory, language, theme, width):
     addresses = [f"{language}/{path.name}" for path in sorted(shared_site(tmp_path_factory).glob(f"{language}/*.html"))]
     assert f"{language}/accessibility.html" in addresses
-    assert [f"{address} {line}" for address in addresses for line in axe.audit(visit(address, theme, width))] == []
+    found = []
+    for address in addresses:
+        views = THOROUGH or address.endswith("start-here.html")
+        found += [f"{address} {line}" for line in axe.audit(visit(address, theme, width), views)]
+    assert found == []
 
 
 @pytest.mark.parametrize(("language", "theme", "width"), CASES)
@@ -62,4 +66,4 @@ def test_a_definition_and_search_results_pass(visit, language, theme, width):
 def test_the_audit_finds_a_violation_that_appears_only_after_a_prediction(visit):
     page = visit("en/start-here.html", "light", 1100)
     page.add_style_tag(content=".fl-pill { color: #ccc !important; }")
-    assert {line.partition(":")[0] for line in axe.audit(page)} == {"(prediction 1) color-contrast"}
+    assert {line.partition(":")[0] for line in axe.audit(page, views=False)} == {"(prediction 1) color-contrast"}

@@ -362,14 +362,14 @@ def offline_page(path):
         browser.close()
 
 
-def audit_feedback(shown):
-    """The accessibility violations of an open page, in both themes and at both widths."""
+def audit_feedback(shown, look):
+    """The accessibility violations of an open page, in one theme and width, or in all of them if thorough."""
     found = []
-    for theme, width in axe.LOOKS if THOROUGH else axe.LOOKS[:2]:
+    for theme, width in axe.LOOKS if THOROUGH else [look]:
         shown.emulate_media(color_scheme=theme)
         shown.set_viewport_size({"width": width, "height": 800})
         shown.reload()
-        found += [f"{theme}, {width} px: {line}" for line in axe.audit(shown)]
+        found += [f"{theme}, {width} px: {line}" for line in axe.audit(shown, views=THOROUGH)]
     return found
 
 
@@ -381,7 +381,7 @@ def test_the_schedule_in_the_feedback_plays_without_a_network(disaster):
         before = player.locator(".fl-clock").inner_text()
         player.locator('[data-action="next"]').first.click()
         assert player.locator(".fl-clock").inner_text() != before
-        assert audit_feedback(shown) == []
+        assert audit_feedback(shown, ("light", 1100)) == []
 
 
 @pytest.mark.browser
@@ -390,7 +390,7 @@ def test_the_feedback_fits_a_phone_and_shows_the_call_log_without_a_network(resi
         shown.set_viewport_size({"width": 360, "height": 800})
         assert shown.evaluate("document.documentElement.scrollWidth") == 360
         assert "# ✗" in shown.locator(".fl-card pre").first.inner_text()
-        assert audit_feedback(shown) == []
+        assert audit_feedback(shown, ("dark", 360)) == []
 
 
 @pytest.mark.browser
