@@ -97,7 +97,7 @@ function drawGraph(view, ctx) {
     mark(g, "path", "line", { d, class: "fl-breaker-edge", "marker-end": plain });
     const [dx, dy, anchor] = EDGE_WORDS[`${from}>${to}`] ?? [0, -8, "middle"];
     const lines = anchor === "middle" ? [ctx.words.events[event]] : twoLines(ctx.words.events[event], ctx.narrow && anchor === "start" ? 8 : 16);
-    lines.forEach((text, i) => mark(g, "text", `word${i}`, {
+    marks(g, "words", lines, (_text, i) => i, (one, text, i) => mark(one, "text", "word", {
       x: middle[0] + dx, y: middle[1] + dy + 4 + (i - (lines.length - 1) / 2) * 15, "text-anchor": anchor, class: "fl-breaker-edge-word",
     }, text));
   });
