@@ -241,11 +241,8 @@ def main() -> int:
     parser.add_argument("--scenario", default="", help="the name of a scenario, or all")
     parser.add_argument("--language", choices=("en", "ru"))
     parser.add_argument("--width", type=int)
-    parser.add_argument("--sheets", type=Path, help="a folder for contact sheets")
     parser.add_argument("--port", type=int, default=0)
     given = parser.parse_args()
-    if given.sheets:
-        given.pictures, given.language, given.width = given.sheets, given.language or "ru", given.width or 360
     workshop = Workshop(given.name, given.arguments, reloads=True)
     if workshop.name not in PANELS:
         known = ", ".join(name.removesuffix("_panel") for name in PANELS)
