@@ -113,7 +113,7 @@ function drawPages(view, ctx, y) {
     mark(g, "circle", "dot", { cx: read, cy: round(y(page.length)), r: 4, class: `fl-replication-dot ${look}` });
     mark(g, "rect", "card", { x: left, y: top, width: wide, height: PAGES.height, rx: 5, class: `fl-replication-card ${look}` });
     mark(g, "text", "server", { x: at, y: top + 14, "text-anchor": "middle", class: "fl-soft" }, page.server);
-    mark(g, "text", "name", { x: at, y: top + 29, "text-anchor": "middle", class: "fl-strong" }, page.name);
+    mark(g, "text", "name", { x: at, y: top + 29, "text-anchor": "middle", class: ctx.narrow ? null : "fl-strong" }, page.name);
     mark(g, "text", "likes", { x: at, y: top + 44, "text-anchor": "middle" }, `♥ ${page.likes}`);
   });
   // Pages in a row that break the same promise share its words, which may reach under half of the next page.
@@ -140,7 +140,7 @@ function drawNow(view, ctx) {
   const lengths = SERVERS.map((name) => lengthAt(view.logs[name], time));
   marks(svg, "names", SERVERS, (name) => name, (g, name, i) => {
     const top = ctx.narrow ? KEY_TOP + 18 * i : LOGS.top + 8 + i * 50;
-    const [now, behind] = ctx.narrow ? [{ x: 110, y: top }, { x: 198, y: top }] : [{ x: 20, y: top + 16 }, { x: 20, y: top + 31 }];
+    const [now, behind] = ctx.narrow ? [{ x: 110, y: top }, { x: 210, y: top }] : [{ x: 20, y: top + 16 }, { x: 20, y: top + 31 }];
     mark(g, "line", "look", { x1: 0, x2: 14, y1: top - 4, y2: top - 4, class: `fl-replication-log fl-replication-${name}` });
     mark(g, "text", "name", { x: 20, y: top, class: "fl-strong" }, i ? name : `${name}, ${words.primary}`);
     const lacks = lengths[0] - lengths[i];
