@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import shutil
 import subprocess
 import sys
 from pathlib import Path
@@ -119,7 +120,8 @@ def fresh_clone(folder: Path) -> Path:
     if THOROUGH:
         subprocess.run(["git", "clone", "--quiet", ROOT, folder], check=True)
     else:
-        folder.mkdir()
+        for name in ("exercises", "solutions"):
+            shutil.copytree(ROOT / name, folder / name)
         (folder / "Makefile").write_text(f"setup-lab:\n\tln -s '{sys.prefix}' .venv\n")
     return folder
 
