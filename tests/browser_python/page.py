@@ -13,5 +13,7 @@ for path in given:  # noqa: F821 - set by run.mjs
         sources = json.load(file)
     for number, source in enumerate(sources):
         reply = json.loads(await page.run(number, source, loud=source.startswith("# loud")))  # noqa: F704
-        view = json.loads(page.ask(f"{number}.0", '{"seed": 7, "seq": 1}'))
+        name = f"{number}.0"
+        params = page._panels[name].params if name in page._panels else {}
+        view = json.loads(page.ask(name, json.dumps(params | {"seed": 7, "seq": 1})))
         print(json.dumps({"source": source, "error": reply["error"], "view": view}))
