@@ -30,7 +30,7 @@ def build(site: Path) -> None:
     target = site / "pagefind"
     shutil.rmtree(target, ignore_errors=True)
     program = tools.ready() / "pagefind_bin" / "pagefind"
-    options = ["--glob", "{en,ru}/*.html", "--exclude-selectors", f"{ANSWERS}, {CONTROLS}", "--keep-index-url"]
+    options = ["--glob", "{en,ru}/*.html", "--exclude-selectors", f"{ANSWERS}, {CONTROLS}"]
     tools.run([str(program), "--site", str(site.resolve()), *options])
     for unused in [*target.glob("*-ui.*"), *target.glob("pagefind-highlight.js")]:
         unused.unlink()
