@@ -55,8 +55,8 @@ def _repository() -> str:
 
 def _how_to_submit(name: str, language: str) -> str:
     storage = _(
-        "Your edits are saved automatically, but only in this browser, which may delete them (Safari can after a week "
-        "without a visit), so download a backup from [Your work]({page}).",
+        "Your edits are saved automatically, but only in this browser. Browsers can delete a site's data (Safari can "
+        "after a week without a visit), so download a backup from [Your work]({page}).",
         page=f"../{language}/work.html",
     )
     steps = _(

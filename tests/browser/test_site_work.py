@@ -120,7 +120,7 @@ def test_a_restore_keeps_the_work_that_was_already_here(new_browser):
     files = [notebook("theirs"), notebook("same", "rerun.ipynb", outputs=["new"])]
     message = restore(page, backup(entries={EDITS: edits(c1="theirs", c2="new")}, files=files))
     assert "3.2-resilience (1).ipynb" in message
-    assert "left as is: 3.2-resilience." in message
+    assert "were kept: 3.2-resilience." in message
     entries, stored = page.evaluate(STORED)
     assert {path: content["cells"][0]["source"] for path, content in stored.items()} == {
         EXERCISE: "theirs",
@@ -135,13 +135,13 @@ def test_a_bad_backup_gets_one_line_and_changes_nothing(new_browser):
     page = new_browser(files=[notebook("ours")])
     before = page.evaluate(STORED)
     for text, problem in [
-        ("", "isn't a backup"),
-        (backup()[:-20], "isn't a backup"),
-        (json.dumps(notebook("x")["content"]), "isn't a backup"),
+        ("", "isn't a Faultlab backup"),
+        (backup()[:-20], "isn't a Faultlab backup"),
+        (json.dumps(notebook("x")["content"]), "isn't a Faultlab backup"),
         (backup(version=2), "newer version"),
-        (backup(entries={"another-site": "x"}), "corrupted at another-site"),
-        (backup(files=[notebook("fine"), {"path": "<b>.py"}]), "corrupted at <b>.py"),
-        (backup(files=[None]), "corrupted at files[0]"),
+        (backup(entries={"another-site": "x"}), "corrupted entry: another-site"),
+        (backup(files=[notebook("fine"), {"path": "<b>.py"}]), "corrupted entry: <b>.py"),
+        (backup(files=[None]), "corrupted entry: files[0]"),
     ]:
         assert problem in restore(page, text)
         assert page.evaluate(STORED) == before
