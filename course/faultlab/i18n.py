@@ -64,7 +64,7 @@ def _entries(name: str) -> dict[Any, Any]:
     # The site ships the entries as JSON, because a browser takes most of a second to parse the catalogs.
     if (parsed := LOCALE_DIR / f"{name}.json").exists():
         pairs = json.loads(parsed.read_bytes())
-        return dict(pair if isinstance(pair[0], str) else map(tuple, pair) for pair in pairs)
+        return dict((key, text) if isinstance(key, str) else (tuple(key), tuple(text)) for key, text in pairs)
 
     from babel.messages.pofile import read_po
 

@@ -154,11 +154,11 @@ def skipping_views() -> Iterator[None]:
     from faultlab.widgets.kit.panel import Panel
 
     compute = Panel._view_of
-    Panel._view_of = lambda self, spec, values: {"seq": 0}
+    Panel._view_of = lambda self, spec, values: {"seq": 0}  # type: ignore[method-assign]
     try:
         yield
     finally:
-        Panel._view_of = compute
+        Panel._view_of = compute  # type: ignore[method-assign]
 
 
 class _Printed(StringIO):
