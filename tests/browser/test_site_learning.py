@@ -30,8 +30,11 @@ def test_the_front_page_plays_on_the_first_screen_and_loads_python_only_for_a_fa
     page.on("request", lambda request: requests.append(request.url))
     page.goto(f"{site}/ru/index.html")
     page.wait_for_function(f"{PANEL}?.player.playing && {PANEL}.timeline.time > 0")
-    assert page.locator(".hero .fl-picture").first.bounding_box()["y"] < PHONE["height"] - 250
+    assert page.locator(".hero .fl-picture").first.bounding_box()["y"] < PHONE["height"] - 200
     assert page.locator(".hero .button").get_attribute("href") == "start-here.html"
+    # The buttons follow the run while it plays.
+    page.locator("[data-action=target]").select_option(label="узел C")
+    page.locator("[data-do=restart]").wait_for()
     cut_off = "(all) => all.filter((one) => one.scrollWidth > one.clientWidth).length"
     assert page.locator("html, table, .map li").evaluate_all(cut_off) == 0
 

@@ -16,7 +16,8 @@ export function faultActions(ctx) {
   const { player } = ctx;
   if (!player.spec.editable || !player.trace) return [];
   const m = player.message;
-  if (player.target === "message" && !m) player.target = "0";
+  // The chosen message or node may not exist in a new run.
+  if (player.target !== "network" && !(player.target === "message" ? m : player.trace.nodes[player.target])) player.target = "0";
   const { words } = player;
   const target = {
     key: "target", label: fill(words.fault_at, { t: ctx.number(nowOf(player), 3, true) }), options: targets(player, m),
@@ -30,6 +31,12 @@ export function faultActions(ctx) {
   };
   const rows = player.target === "network" ? toNetwork(player) : player.target === "message" ? toMessage(player, m) : toNode(player);
   return [target, ...rows];
+}
+
+// What the buttons for the chosen node or the network depend on.
+export function faultState({ spec, trace, target, index }) {
+  if (!spec.editable) return "";
+  return `${target} ${trace.nodes[target] ? statusAt(trace, Number(target), index) : cutsAt(trace, index).length}`;
 }
 
 function add(player, fault) {

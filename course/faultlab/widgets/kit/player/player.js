@@ -17,7 +17,7 @@
 
 import { clamp, fill, html } from "../drawing.js";
 import { mountPanel } from "../shell.js";
-import { faultActions, makeSchedule } from "./faults.js";
+import { faultActions, faultState, makeSchedule } from "./faults.js";
 import { makeMessages } from "./messages.js";
 import { fillSigns } from "./signs.js";
 import { Axis, isSparse, usualScale, ZOOM_STEP } from "./space.js";
@@ -190,7 +190,10 @@ class TracePlayer {
     if (!this.trace) return;
     this.panel.views.tick();
     this.panel.timeBar.update();
-    if (!this.runner?.playing) this.panel.actions.update();
+    // Rebuilding the buttons on every frame is too slow, so during playback, do it only when other faults become possible.
+    const state = faultState(this);
+    if (!this.runner?.playing || state !== this.faultState) this.panel.actions.update();
+    this.faultState = state;
   }
 
   sentence(index = this.index, short = false) { return index < 0 ? this.words.before_all : eventText(this.trace, index, this.words, short); }
