@@ -8,9 +8,10 @@
 
 from __future__ import annotations
 
+import filecmp
 from pathlib import Path
 
-from autograder.submissions import sanitize
+from autograder.submissions import files, sanitize
 from autograder.workflow import learner
 from autograder.workflow.course import Course, CourseError, trusted_in
 from faultlab.atomic import atomic_write
@@ -26,7 +27,7 @@ def newer_download(path: Path, assignment: str) -> Path | None:
     """A later download next to `path`. Browsers number each new download, so the plain name is the oldest one."""
     downloads = [other for other in path.parent.glob("*.ipynb") if assignment in other.name and other.is_file()]
     newest = max([path, *downloads], key=lambda one: one.stat().st_mtime)
-    return None if newest == path else newest
+    return None if filecmp.cmp(newest, path, shallow=False) else newest
 
 
 def take_in(course: Course, path: Path) -> tuple[str, Path | None]:
@@ -49,8 +50,11 @@ def take_in(course: Course, path: Path) -> tuple[str, Path | None]:
     if reason := sanitize.examine(data, cells[name]).ungradable:
         raise CourseError(_("Couldn't submit {path}. {why}", path=path, why=reason))
     target = course.work / name / f"{name}.ipynb"
-    if path.resolve().parent == target.parent.resolve() or (target.is_file() and target.read_bytes() == data):
+    if (current := files.notebook_named(target.parent, name)) and current.read_bytes() == data:
         return name, None
-    _folder, kept = learner.fetch(course, name, sanitize.language_of(sanitize.read(data)), again=True)
+    if path.resolve().parent == target.parent.resolve():
+        kept = learner.move_to_kept(course, target, ".ipynb") if target.exists() else None
+    else:
+        _folder, kept = learner.fetch(course, name, sanitize.language_of(sanitize.read(data)), again=True)
     atomic_write(target, data)
     return name, kept

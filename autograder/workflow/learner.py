@@ -63,8 +63,11 @@ def fetch(
 
 def move_to_kept(course: Course, path: Path, suffix: str = "") -> Path:
     """Move a file or folder to `work/kept/` and return its new path, which has a timestamp before `suffix`."""
-    name = f"{path.name.removesuffix(suffix)}-{datetime.datetime.now():%Y-%m-%d-%H%M%S}{suffix}"
-    kept = course.work / "kept" / name
+    stem = f"{path.name.removesuffix(suffix)}-{datetime.datetime.now():%Y-%m-%d-%H%M%S}"
+    kept, number = course.work / "kept" / f"{stem}{suffix}", 1
+    while kept.exists():
+        number += 1
+        kept = kept.with_name(f"{stem}-{number}{suffix}")
     kept.parent.mkdir(parents=True, exist_ok=True)
     path.rename(kept)
     return kept

@@ -42,9 +42,19 @@ def test_a_downloaded_notebook_becomes_the_copy_in_work_and_is_handed_in(tiny, d
     assert "Submitted counter." in submit(own)
 
 
+def test_a_download_next_to_the_copy_in_work_is_the_one_that_is_submitted(tiny, download):
+    submit(download)
+    own = tiny.root / "work" / "counter" / "counter.ipynb"
+    later = own.with_name("counter (2).ipynb")
+    later.write_bytes(download.read_bytes() + b"\n")
+    assert "newer" not in submit(later)
+    assert own.read_bytes() == later.read_bytes()
+    assert [path.read_bytes() for path in tiny.root.glob("work/kept/counter-*.ipynb")] == [download.read_bytes()]
+
+
 def test_an_earlier_download_is_submitted_with_a_warning_about_the_latest(tiny, download):
     earlier = download.with_name("exercises_en_counter_counter.ipynb")
-    earlier.write_bytes(download.read_bytes())
+    earlier.write_bytes(download.read_bytes() + b"\n")
     os.utime(earlier, (0, 0))
     output = submit(earlier)
     assert "Submitted counter." in output and f"`faultlab submit '{download}'`" in output
