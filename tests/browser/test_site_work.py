@@ -131,6 +131,29 @@ def test_a_restore_keeps_the_work_that_was_already_here(new_browser):
     assert [(edit["text"], edit["ran"]) for edit in cells.values()] == [("ours", True), ("new", False)]
 
 
+def test_code_from_a_backup_does_not_run_by_itself(new_browser):
+    page = new_browser()
+    file = notebook("x")
+    file["content"]["cells"][0]["metadata"] = {"trusted": True}
+    restore(page, backup(entries={EDITS: json.dumps([{"from": "x", "text": "y", "ran": True}])}, files=[file]))
+    entries, stored = page.evaluate(STORED)
+    assert [edit["ran"] for edit in json.loads(entries[EDITS]).values()] == [False]
+    assert stored[EXERCISE]["cells"][0]["metadata"] == {}
+
+
+def test_a_cell_that_differs_between_languages_keeps_an_edit_for_each(new_browser):
+    """The English edit is stored the way earlier versions of the site stored it."""
+    page = new_browser({EDITS: edits(c1="English")})
+    texts = page.evaluate("""async () => {
+      const kept = new (await import("../assets/cells.js")).Kept("3.2-resilience");
+      kept.set(1, "ж", { from: "ж", text: "Russian" });
+      const both = [kept.of(1, "x").text, kept.of(1, "ж").text];
+      kept.set(1, "x", null);
+      return [both, Object.values(kept.cells).map(({ text }) => text)];
+    }""")
+    assert texts == [["English", "Russian"], ["Russian"]]
+
+
 def test_a_bad_backup_gets_one_line_and_changes_nothing(new_browser):
     page = new_browser(files=[notebook("ours")])
     before = page.evaluate(STORED)
@@ -176,6 +199,8 @@ def test_two_tabs_of_a_chapter_keep_each_others_edits_and_a_failed_save_is_repor
         assert tabs[0].evaluate("window.requested")
         saved = json.loads(tabs[1].evaluate("(key) => localStorage[key]", EDITS))
         assert [edit["text"] for edit in saved.values()] == ["tab_0", "tab_1"]
+
+        expect(tabs[1].locator("[role=textbox]:visible").first).to_have_text("tab_0")
 
         tabs[1].evaluate("() => { Storage.prototype.setItem = () => { throw new Error() } }")
         editors[1].fill("more")

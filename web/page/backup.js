@@ -2,10 +2,11 @@
 //
 //   { format: "faultlab-work", version: 1, entries: { localStorage key: value }, files: [JupyterLite's record of each file] }
 
+import { parseEdits } from "./edits.js";
+
 const FORMAT = "faultlab-work";
 const VERSION = 1;
 const OUR_KEY = /^faultlab[./]/;
-// Code edited on a chapter's page, as cells.js stores it: { cell number: { from, text, ran } }.
 const PAGE_EDITS = /^faultlab\/([^/]+)$/;
 
 // `reason` names a message on the "Your work" page, and `place` is the part of the backup that's wrong.
@@ -53,6 +54,11 @@ function substance({ type, content }) {
   return JSON.stringify(Array.isArray(content?.cells) ? content.cells.map((cell) => [cell?.source].flat().join("")) : content);
 }
 
+// JupyterLab runs the scripts in a trusted cell's output as soon as the notebook opens, and a file can mark its own cells as trusted.
+function distrust(file) {
+  for (const cell of Array.isArray(file.content?.cells) ? file.content.cells : []) delete cell?.metadata?.trusted;
+}
+
 // The records to save, and the paths of the copies among them. `existing` is a Map of this browser's files by path.
 export function mergeFiles(existing, incoming, now) {
   const taken = new Set([...existing.keys(), ...incoming.map(({ path }) => path)]);
@@ -62,6 +68,7 @@ export function mergeFiles(existing, incoming, now) {
   for (const file of incoming) {
     const current = existing.get(file.path);
     if (current && substance(current) === substance(file)) continue;
+    distrust(file);
     // A new timestamp tells a tab that has this file open to reload it.
     records.push(record(current ? { ...file, last_modified: now } : file, file.path));
     if (!current || current.type === "directory") continue;
@@ -87,18 +94,16 @@ export function mergeEntries(existing, incoming) {
   const skipped = [];
   for (const [key, value] of Object.entries(incoming)) {
     const chapter = PAGE_EDITS.exec(key)?.[1];
-    const theirs = chapter && parseOrNull(value);
-    if (!isObject(theirs)) {
+    if (!chapter) {
       if (!(key in existing)) entries[key] = value;
       continue;
     }
-    const stored = parseOrNull(existing[key]);
-    const ours = isObject(stored) ? stored : {};
-    const cells = Object.entries(theirs).filter(([, edit]) => isObject(edit));
+    const ours = parseEdits(existing[key]);
+    const cells = Object.entries(parseEdits(value));
     // A page reruns edits marked `ran` when it loads. Code from a file should wait until the reader runs it.
-    const added = cells.filter(([number]) => !ours[number]).map(([number, edit]) => [number, { ...edit, ran: false }]);
+    const added = cells.filter(([cell]) => !ours[cell]).map(([cell, edit]) => [cell, { ...edit, ran: false }]);
     if (added.length) entries[key] = JSON.stringify({ ...ours, ...Object.fromEntries(added) });
-    if (cells.some(([number, edit]) => ours[number] && ours[number].text !== edit.text)) skipped.push(chapter);
+    if (cells.some(([cell, edit]) => ours[cell] && ours[cell].text !== edit.text)) skipped.push(chapter);
   }
   return { entries, skipped };
 }

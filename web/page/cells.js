@@ -3,6 +3,7 @@
 // What was changed is kept in this browser, for each chapter, with the text that it was made from: where a later edition of the
 // course has another one, that counts.
 
+import { editKey, parseEdits } from "./edits.js";
 import { requestPersistence } from "./storage.js";
 import { makeModel } from "./widgets/kit/recorded.js";
 import { mountPanel } from "./widgets/kit/shell.js";
@@ -23,23 +24,21 @@ function textOf(node) {
   return copy.textContent;
 }
 
-// A chapter's saved edits: { cell number: { from, text, ran } }.
+// A chapter's saved edits.
 export class Kept {
   constructor(chapter) { this.name = `faultlab/${chapter}`; }
 
   // Read every time, because another tab or a restore may have saved other cells since this page loaded.
   get cells() {
-    try { return { ...JSON.parse(localStorage.getItem(this.name)) }; } catch { return {}; }
+    try { return parseEdits(localStorage.getItem(this.name)); } catch { return {}; }
   }
 
-  of(number, from) {
-    const edit = this.cells[number];
-    return edit?.from === from ? edit : null;
-  }
+  of(number, from) { return this.cells[editKey(number, from)]; }
 
   // Returns false if the browser's storage is blocked or full.
-  set(number, entry) {
-    try { localStorage.setItem(this.name, JSON.stringify({ ...this.cells, [number]: entry ?? undefined })); } catch { return false; }
+  set(number, from, edit) {
+    const cells = { ...this.cells, [editKey(number, from)]: edit ?? undefined };
+    try { localStorage.setItem(this.name, JSON.stringify(cells)); } catch { return false; }
     return true;
   }
 }
@@ -53,11 +52,18 @@ export class Cell {
     this.source = this.original.text;  // what Python is given
     this.closers = [];
     this.editable();
-    const before = kept.of(this.number, this.original.text);
-    if (before) this.code.textContent = before.text;
-    this.edited = Boolean(before);
-    this.ranBefore = Boolean(before?.ran);
+    this.ranBefore = Boolean(this.load()?.ran);
+    // Otherwise, typing in a stale tab or running its cell would overwrite a newer edit. Back can show a page without reloading it.
+    for (const event of ["storage", "pageshow"]) addEventListener(event, () => { if (!this.warning.isConnected) this.load(); });
+  }
+
+  // Show the saved edit, if there is one, and return it.
+  load() {
+    const edit = this.kept.of(this.number, this.original.text);
+    if (edit && edit.text !== this.text) this.code.textContent = edit.text;
+    this.edited ||= Boolean(edit);
     this.update();
+    return edit;
   }
 
   get text() { return textOf(this.code).trimEnd(); }
@@ -108,7 +114,7 @@ export class Cell {
   keep(ran) {
     const edit = this.changed ? { from: this.original.text, text: this.text, ran } : null;
     // Running an untouched cell mustn't erase an edit that another tab has saved.
-    const saved = !(edit || this.edited) || this.kept.set(this.number, edit);
+    const saved = !(edit || this.edited) || this.kept.set(this.number, this.original.text, edit);
     this.edited = Boolean(edit);
     if (saved || !edit) this.warning.remove();
     else if (!this.warning.isConnected) this.shown.before(this.warning);
