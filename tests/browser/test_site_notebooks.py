@@ -94,6 +94,16 @@ def test_a_chapter_runs_and_its_panel_answers_and_asks_for_a_rerun_after_a_reloa
     notice = page.locator(".fl-rerun").text_content(timeout=120_000)
     assert "интерактивная панель. Чтобы её увидеть, выполните" in notice
 
+    # This path has no language, so the links use the page's.
+    page.wait_for_function(READY)
+    page.evaluate("""async () => {
+      const { currentWidget, currentChanged } = jupyterapp.shell;
+      await jupyterapp.serviceManager.contents.rename(currentWidget.context.path, "mine.ipynb");
+      currentChanged.emit({ oldValue: currentWidget, newValue: currentWidget });
+    }""")
+    links = page.locator("#fl-navigation a").evaluate_all("all => all.map((a) => a.getAttribute('href'))")
+    assert links == ["../ru/index.html", "../ru/work.html"]
+
 
 def write_and_wait_for_autosave(page, source: str) -> None:
     page.evaluate(WRITE, source)

@@ -1,6 +1,6 @@
 // Links from a notebook to the site's pages. They're in the top bar, so that notebooks that are already stored get them too.
 
-import { element, settings, words } from "./notice.js";
+import { element, pageLanguage, settings, words } from "./notice.js";
 
 const PAGE_LINK = /^\.\.\/(en|ru)\/[\w.-]+\.html(#|$)/;
 
@@ -16,7 +16,7 @@ export function addNavigation(shell, { Widget }) {
   const node = element("nav", { id: "fl-navigation", ariaLabel: words.course });
   function update() {
     const path = shell.currentWidget?.context?.path ?? "";
-    const language = /^\w+\/(en|ru)\//.exec(path)?.[1] ?? document.documentElement.lang;
+    const language = /^\w+\/(en|ru)\//.exec(path)?.[1] ?? pageLanguage;
     const chapter = settings.chapters[exerciseOf(path) ?? /^course\/\w+\/(.+)\.ipynb$/.exec(path)?.[1]];
     const links = [["index", words.map], [chapter, words.chapter], ["work", words.work]].filter(([page]) => page);
     node.replaceChildren(...links.map(([page, textContent]) => element("a", { href: `../${language}/${page}.html`, textContent })));
