@@ -1,11 +1,11 @@
-"""The course as a static site: files that any web server can hand out. Python runs in the reader's browser.
+"""Build the course as a static site that any web server can host. Python runs in the reader's browser.
 
-    python -m web                                        all of it, into build/site (`make site`)
-    python -m web --pages --only 3.2-resilience          one chapter, to look at
+    python -m web                                        the whole site, into build/site (`make site`)
+    python -m web --pages --only 3.2-resilience          one chapter's page, for a quick look
 
-1. `pages` makes a page of each chapter. Its cells are run now, and what they show stands in the page. A panel is
-   recorded, so that it plays at once. `page/` has what runs in the page: a worker starts Python, and from then on the
-   panels answer to everything. `front` makes the front page, `terms` adds definitions, and `search` builds the index.
-2. `lite` adds JupyterLite: the chapters and the exercises as notebooks, for writing code.
-3. `python` lays the Python that both of them start beside them.
+1. `pages` runs each chapter and writes a page with its outputs. Panels are recorded, so they play before Python has
+   started. `front` builds the front page, `terms` adds definitions, and `page/` has the templates, scripts, and styles.
+2. `search` indexes the pages.
+3. `python` builds the Python runtime that pages and notebooks share.
+4. `lite` adds JupyterLite, which opens chapters and exercises as notebooks.
 """

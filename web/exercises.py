@@ -8,18 +8,13 @@ from __future__ import annotations
 import re
 from typing import Any
 
-from autograder.submissions.instructions import SITE_CELL_PREFIX
+from autograder.submissions.instructions import site_cell_id
 from faultlab.authoring.badge import site_repository
 from faultlab.i18n import _, speaking
+from web.outline import NEEDS_POSTGRES
 
 SUBMIT = re.compile(r"(\*\*(?:How to submit|Как сдать)\*\*)\n\n.+?(?:\n\n|\Z)", re.DOTALL)
 COMMAND = re.compile(r"(?:`|^)faultlab \w", re.MULTILINE)
-NEEDS_POSTGRES = "capstone-ledger"
-
-
-def chapter_of(name: str) -> str:
-    """The chapter that an exercise belongs to. Both halves of the capstone share one."""
-    return "capstone-banking" if name == NEEDS_POSTGRES else name
 
 
 def exercise(notebook: dict[str, Any], name: str, language: str) -> dict[str, Any]:
@@ -43,9 +38,9 @@ def exercise(notebook: dict[str, Any], name: str, language: str) -> dict[str, An
 
 
 def _site_cell(name: str, source: str) -> dict[str, Any]:
-    # It's read-only, because the grader wouldn't show anything that the learner wrote in it.
+    # It's read-only, because after an edit the grader would show all of it as the learner's text.
     metadata = {"editable": False}
-    return {"cell_type": "markdown", "id": SITE_CELL_PREFIX + name, "metadata": metadata, "source": source}
+    return {"cell_type": "markdown", "id": site_cell_id(name, source), "metadata": metadata, "source": source}
 
 
 def _repository() -> str:

@@ -21,9 +21,9 @@ from faultlab.authoring.badge import with_site_links
 from faultlab.authoring.build import LANGUAGES, ROOT
 from faultlab.i18n import _, speaking
 from faultlab.workspace.lab import LABEXTENSIONS
-from web import tools
+from web import outline, tools
 from web.chapters import is_figure
-from web.exercises import chapter_of, exercise
+from web.exercises import exercise
 from web.tools import BUILD
 
 HERE = Path(__file__).parent
@@ -64,7 +64,7 @@ def build(target: Path) -> None:
 def chapter(notebook: dict[str, Any], name: str, language: str) -> dict[str, Any]:
     """A chapter without what is true only where the course is installed."""
     cells: list[dict[str, Any]] = []
-    exercises = [path for path in sorted(ROOT.glob(f"exercises/{language}/*/*.ipynb")) if chapter_of(path.stem) == name]
+    exercises = outline.exercises(name)
     for cell in notebook["cells"]:
         tags = cell["metadata"].get("tags", [])
         if cell["cell_type"] == "code" and is_figure("".join(cell["source"])):
@@ -75,7 +75,7 @@ def chapter(notebook: dict[str, Any], name: str, language: str) -> dict[str, Any
         elif exercises:
             with speaking(language):
                 label = _("Open the exercise")
-            links = [f"[{label} `{path.stem}`](../../{path.relative_to(ROOT).as_posix()})" for path in exercises]
+            links = [f"[{label} `{one}`](../../{outline.exercise_path(one, language)})" for one in exercises]
             cells.append(cell | {"source": "\n\n".join(links)})
     return notebook | {"cells": cells}
 
@@ -134,7 +134,6 @@ def configuration(work: Path) -> dict[str, object]:
 
 def settings() -> dict[str, object]:
     """What JupyterLite is told in the browser."""
-    notebooks = sorted([*ROOT.glob("course/en/*.ipynb"), *ROOT.glob("exercises/en/*/*.ipynb")])
     kernel = {
         "pyodideUrl": "./python/kernel.mjs",
         "loadPyodideOptions": {"packages": INSTALLED},
@@ -152,7 +151,7 @@ def settings() -> dict[str, object]:
         "enableMemoryStorage": True,
         **{f"{kind}StorageDrivers": DRIVERS for kind in ("contents", "settings", "workspaces")},
         "words": translated_words(),
-        "chapters": {path.stem: chapter_of(path.stem) for path in notebooks},
+        "chapters": {notebook: name for name in outline.names() for notebook in (name, *outline.exercises(name))},
     }
 
 

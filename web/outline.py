@@ -9,8 +9,8 @@ from faultlab.authoring.build import CHAPTERS, ROOT
 
 NOTEBOOK = "../notebooks/index.html?path="
 CHAPTER_LINK = re.compile(r"\]\(([\w.-]+)\.ipynb[#)]")
-# This exercise needs PostgreSQL, so none of its checks can pass on the site.
-INSTALLED_ONLY = "capstone-ledger"
+# This exercise can't run on the site.
+NEEDS_POSTGRES = "capstone-ledger"
 CHECK = re.compile(r'check\("([^"]+)"')
 
 
@@ -27,15 +27,19 @@ def exercises(chapter: str) -> list[str]:
     return sorted(path.name for path in (ROOT / "exercises" / "en").glob(f"{prefix}-*"))
 
 
+def exercise_path(exercise: str, language: str) -> str:
+    return f"exercises/{language}/{exercise}/{exercise}.ipynb"
+
+
 def exercise_address(exercise: str, language: str) -> str:
-    return f"{NOTEBOOK}exercises/{language}/{exercise}/{exercise}.ipynb"
+    return NOTEBOOK + exercise_path(exercise, language)
 
 
 def checks(exercise: str) -> list[str]:
     """The IDs that an exercise's graded cells pass to `check()`."""
-    if exercise == INSTALLED_ONLY:
+    if exercise == NEEDS_POSTGRES:
         return []
-    notebook = json.loads((ROOT / "exercises" / "en" / exercise / f"{exercise}.ipynb").read_text("utf-8"))
+    notebook = json.loads((ROOT / exercise_path(exercise, "en")).read_text("utf-8"))
     graded = [
         "".join(cell["source"]) for cell in notebook["cells"] if cell["metadata"].get("nbgrader", {}).get("grade")
     ]

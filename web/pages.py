@@ -5,7 +5,7 @@
 1. A page is whole without scripts: a panel is told in words then, and on paper it is a picture.
 2. The pictures are the package's own ES modules, as files. All pages share them, and the browser keeps them.
 3. The page carries its cells (`page/reader.js` runs them in the reader's Python), and the recording of each panel.
-4. Links between chapters lead to pages, links to exercises to notebooks.
+4. Links to chapters lead to their pages, and links to exercises lead to notebooks.
 5. Where the text asks for a prediction, the output below it is hidden until the reader wants to see it. Panels have
    questions of their own.
 6. Setup cells are folded. Cells tagged `installed-only` are left out, and a link to the exercise takes their place.
@@ -36,7 +36,7 @@ from faultlab.widgets.kit.page import THEME, Recording
 from faultlab.widgets.kit.panel import WIDGETS
 from web import front, outline, predictions, search
 from web.chapters import Cell, Chapter, Output, read, run_all
-from web.layout import OWN, render, standalone_pages, templates
+from web.layout import OWN, TAG, render, standalone_pages, templates
 from web.outline import names
 from web.terms import Marker, as_entries
 from web.words import words
@@ -46,7 +46,6 @@ HEADING = re.compile(r"(#+) ")
 SECTION = re.compile(r'<h2 id="([^"]*)">(.*?)<a class="anchor-link"', re.DOTALL)
 ANCHOR = re.compile(r'( id="| href="#)([^"]*)"')
 NUMBER = re.compile(r"&#(\d{3,});")
-MARKS = re.compile(r"<[^>]+>")
 NOTEBOOK_TEXT = re.compile(r"<!-- notebook -->.*?<!-- page\b(.*?)-->", re.DOTALL)
 # What may scroll sideways has to be reachable by keyboard.
 SCROLLER = re.compile(r"<(table|pre)(?=>| class=\"lines)")
@@ -115,9 +114,7 @@ def page(chapter: Chapter, asked: Mapping[str, Sequence[str]] | None = None) -> 
             name,
             language,
             body,
-            sections=[
-                Place(Markup(f"#{found[1]}"), Markup(MARKS.sub("", found[2]))) for found in SECTION.finditer(body)
-            ],
+            sections=[Place(Markup(f"#{found[1]}"), Markup(TAG.sub("", found[2]))) for found in SECTION.finditer(body)],
             before=neighbour(chapter, -1),
             exercises=Markup(exercise_links(chapter)),
             notebook=f"{outline.NOTEBOOK}course/{language}/{name}.ipynb",

@@ -5,7 +5,7 @@
 3. If a written answer is blank but the learner wrote something near it, the answer is graded manually. The same goes
    for a long text anywhere else.
 4. Unedited text from another release is dropped, except for the question that a written answer responds to.
-   So is the text that the course site adds.
+   So is the text that the course site adds, unless the learner edited it.
 
 Code is never added, removed, or moved here.
 """
@@ -108,7 +108,7 @@ class Release:
     def new_lines(self, cell: SubmittedCell) -> str:
         """The lines that the learner added to the released text in this cell."""
         source = OLD_SITE_TEXT.sub("", cell.source)
-        if (cell.id or "").startswith(SITE_CELL_PREFIX) or self._lines.issuperset(_lines(source)):
+        if _is_from_site(cell) or self._lines.issuperset(_lines(source)):
             return ""
         released = Counter(line for origin in self._origins(cell) for line in _lines(_source(self.cells[origin])))
         kept = []
@@ -238,6 +238,17 @@ def quoted(markdown: str) -> str:
     label = _("Student's text (not part of the assignment):")
     lines = [f"**{label}**", "", *markdown.splitlines()]
     return "\n".join(f"> {line}" for line in lines)
+
+
+def site_cell_id(name: str, source: str) -> str:
+    """The ID of a cell that the course site adds. It ends with a hash of the text, so an edit can be detected."""
+    digest = hashlib.sha256(_normalized(source).encode(errors="replace")).hexdigest()[:12]
+    return f"{SITE_CELL_PREFIX}{name}-{digest}"
+
+
+def _is_from_site(cell: SubmittedCell) -> bool:
+    name = (cell.id or "").removeprefix(SITE_CELL_PREFIX).rpartition("-")[0]
+    return cell.id == site_cell_id(name, cell.source)
 
 
 def _is_essay(text: str) -> bool:

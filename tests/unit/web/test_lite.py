@@ -12,8 +12,8 @@ import pytest
 from autograder.submissions import sanitize
 from autograder.workflow.course import trusted_in
 from faultlab.authoring.build import ROOT
-from web.exercises import chapter_of, exercise
-from web.lite import chapter
+from web.exercises import exercise
+from web.lite import chapter, settings
 from web.pages import names
 
 
@@ -41,7 +41,7 @@ def test_an_exercise_says_how_to_submit_it_and_its_graded_cells_are_untouched(la
         else:
             assert "Assignment List" not in text and f"\n.venv/bin/faultlab submit {path.name}\n" in text
             assert ("`make lab`" in text) == ("`faultlab " in text)
-        assert chapter_of(path.stem) in names()
+        assert settings()["chapters"][path.stem] in names()
         graded = [cell for cell in before["cells"] if "nbgrader" in cell["metadata"]]
         assert graded and [cell for cell in after["cells"] if "nbgrader" in cell["metadata"]] == graded
 
@@ -62,3 +62,12 @@ def test_the_grader_does_not_take_the_sites_instructions_for_the_learners_text(l
             for notebook in (released, on_site, stored_earlier)
         )
         assert others == [expected, expected]
+
+
+def test_the_grader_shows_what_a_learner_wrote_in_a_cell_of_the_site() -> None:
+    """Other editors, such as VS Code, ignore that the cell is read-only."""
+    released = nbformat.read(ROOT / "exercises/en/3.1-cap/3.1-cap.ipynb", 4)
+    notebook = exercise(released, "3.1-cap", "en")
+    next(cell for cell in notebook["cells"] if cell["id"].startswith("faultlab-site-"))["source"] += "\n\nMy answer."
+    examined = sanitize.examine(json.dumps(notebook).encode(), trusted_in(released), [released])
+    assert "My answer." in json.dumps(examined.notebook)
