@@ -32,10 +32,14 @@ from tests.workshop import Workshop, inspected, served
 CHANGED = changed()
 
 
+def is_changed(name: str) -> bool:
+    folder = getattr(widgets, name).__module__.replace(".", "/")
+    return any(path.startswith(f"course/{folder}") for path in CHANGED)
+
+
 def is_looked_at(language: str, name: str) -> bool:
     """Russian words are the longer ones: in English a panel is looked at when it was changed, and before a release."""
-    folder = getattr(widgets, name).__module__.replace(".", "/")
-    return language == "ru" or any(path.startswith(f"course/{folder}") for path in CHANGED)
+    return language == "ru" or is_changed(name)
 
 
 @pytest.fixture(scope="module")
@@ -98,7 +102,8 @@ def tokens(text: str) -> set[str]:
 # ---------------------------------------------------------------- everything answers
 
 
-@pytest.mark.parametrize("name", PANELS)
+# The panels share their controls, so `make test` operates a third of them, plus any that changed.
+@pytest.mark.parametrize("name", sampled(zip(PANELS), lambda name: name in list(PANELS)[::3] or is_changed(name)))
 def test_in_a_notebook_the_keyboard_reaches_every_control_and_each_changes_what_is_drawn(notebook_page, name):
     panel = opened(notebook_page, name)
     spec, first = panel.evaluate("(p) => [p.faultlab.spec, p.faultlab.params]")

@@ -39,15 +39,16 @@ def assert_survived(report, kills):
 
 
 @pytest.mark.slow
-def test_three_differently_shaped_rafts_survive_20_leader_kills():
+@pytest.mark.parametrize("kills", [5, pytest.param(20, marks=pytest.mark.thorough)])
+def test_three_differently_shaped_rafts_survive_leader_kills(kills):
     classes = [Raft, answer("one_class_and_a_table"), answer("peers_in_dicts")]
     with ThreadPoolExecutor() as pool:  # a drill mostly waits
-        reports = list(pool.map(lambda raft: kill_leaders(raft, 20, 3, timeout_s=TIMEOUT_S), classes))
+        reports = list(pool.map(lambda raft: kill_leaders(raft, kills, 3, timeout_s=TIMEOUT_S), classes))
     for report in reports:
-        assert_survived(report, 20)
+        assert_survived(report, kills)
     trace = reports[0].trace
-    assert len(trace.of("crash")) == 20 + 3
-    assert [event.node for event in trace.of("crash")[:20]] == [failover.node for failover in reports[0].failovers]
+    assert len(trace.of("crash")) == kills + 3
+    assert [event.node for event in trace.of("crash")[:kills]] == [failover.node for failover in reports[0].failovers]
 
 
 @pytest.mark.thorough
