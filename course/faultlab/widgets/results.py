@@ -13,6 +13,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from faultlab.i18n import N_, _, ngettext
+from faultlab.markup import scrollable
 from faultlab.sim.cluster import NO_FAILURE
 from faultlab.sim.explore import warnings_of
 from faultlab.sim.handler_errors import with_location
@@ -135,7 +136,7 @@ class ResultCard:
             f'<div class="fl-card" style="border-left:4px solid {colour};padding:.4em .9em;margin:.4em 0">',
             f"<div><b>{SIGNS[self.status]} {html.escape(self.verdict)}</b></div>",
             f'<p style="margin:.4em 0">{html.escape(self.searched)}</p>',
-            f'<table style="margin:0;border:0">{"".join(rows)}</table>',
+            scrollable(f'<table style="margin:0;border:0">{"".join(rows)}</table>'),
             *(f'<p style="margin:.4em 0">{SIGNS["suspicious"]} {html.escape(what)}</p>' for what in self.warnings()),
         ]
         if step := self.next_step():

@@ -144,7 +144,7 @@ def _table(entry: Entry) -> str:
         style = f'style="text-align:left;padding:.2em .8em .2em 0;white-space:normal{weight}"'
         words = (sign, demanded(entry.kind, finding), measured(finding))
         rows.append("<tr>" + "".join(f"<td {style}>{html.escape(word)}</td>" for word in words) + "</tr>")
-    return f'<table style="margin:.4em 0;font-size:13px"><tr>{heads}</tr>{"".join(rows)}</table>'
+    return scrollable(f'<table style="margin:.4em 0;font-size:13px"><tr>{heads}</tr>{"".join(rows)}</table>')
 
 
 def _picture(result: Result) -> str:
