@@ -199,6 +199,8 @@ class _StackLock:
 def use_locks() -> None:
     """From now on, locks and what is built on them (conditions, events, semaphores, queues) work between stacks."""
     if ticks.NEEDED:
+        # Identify as a real lock, so that a node that stores one fails in a browser just as it does in the grader.
+        _StackLock.__module__, _StackLock.__name__ = "threading", "lock"
         threading.Lock = threading._allocate_lock = _StackLock  # type: ignore[attr-defined,misc,assignment]
         threading.RLock = partial(_StackLock, again=True)  # type: ignore[misc,assignment]
 
