@@ -20,7 +20,7 @@ def test_generals_become_traitors_and_loyal_again_by_mouse_and_by_key(notebook_p
     assert panel.locator(".fl-generals-traitor").count() == 0
     node = press(panel, "C is loyal. Make him a traitor")
     act_and_wait(panel, lambda: node.press("Enter"))
-    assert panel.locator(".fl-generals-traitor").all_text_contents() == ["C"]
+    assert panel.locator(".fl-generals-traitor").text_content().strip() == "C"
     again = press(panel, "C is a traitor. Make him loyal")
     assert again.get_attribute("aria-pressed") == "true"
     act_and_wait(panel, lambda: again.press(" "))

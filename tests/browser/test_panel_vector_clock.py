@@ -25,7 +25,7 @@ def cell(panel, place: str):
 
 
 def labels(panel) -> list[str]:
-    return [text for text in panel.locator(".fl-clocks-cell").all_text_contents() if text]
+    return [text.strip() for text in panel.locator(".fl-clocks-cell").all_text_contents() if text.strip()]
 
 
 def told(panel) -> str:
