@@ -300,6 +300,7 @@ def test_a_chapter_runs_with_binders_own_client(image: Image, dockerfile: str) -
 
 @pytest.mark.slow
 @pytest.mark.browser
+@pytest.mark.thorough
 def test_the_assignment_list_fetches_exercises_in_the_language_of_the_badge(image: Image, reader: Notebook) -> None:
     page = reader.page
     page.wait_for_function("() => jupyterapp.commands.hasCommand('nbgrader:open-assignment-list')")

@@ -102,8 +102,8 @@ def tokens(text: str) -> set[str]:
 # ---------------------------------------------------------------- everything answers
 
 
-# The panels share their controls, so `make test` operates a third of them, plus any that changed.
-@pytest.mark.parametrize("name", sampled(zip(PANELS), lambda name: name in list(PANELS)[::3] or is_changed(name)))
+# The panels share their controls, so `make test` operates a sixth of them, plus any that changed.
+@pytest.mark.parametrize("name", sampled(zip(PANELS), lambda name: name in list(PANELS)[::6] or is_changed(name)))
 def test_in_a_notebook_the_keyboard_reaches_every_control_and_each_changes_what_is_drawn(notebook_page, name):
     panel = opened(notebook_page, name)
     spec, first = panel.evaluate("(p) => [p.faultlab.spec, p.faultlab.params]")

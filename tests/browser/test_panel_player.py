@@ -452,6 +452,7 @@ def test_with_reduced_motion_it_goes_from_event_to_event(player, notebook_page):
         notebook_page.page.emulate_media(reduced_motion="no-preference")
 
 
+@pytest.mark.thorough
 def test_two_views_of_a_panel_and_a_page_that_is_loaded_again_show_the_same_run(lab, open_notebook):
     cell = (
         NODES.format(language="en") + f"\nfrom IPython.display import display\npanel = {WORLD}\ndisplay(panel, panel)"

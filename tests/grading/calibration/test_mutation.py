@@ -24,8 +24,8 @@ REFERENCE = "class Counter:\n    def up(self):\n        return 1\n"
 TASK = mutation.Task("a", "counter", REFERENCE, {"counter.limit": ["Counter"]})
 # The first by name.
 ONE_RIGHT = {task.title: c for task, c in reversed(CASES) if not c.meant and c.name != "reference"}
-# Its check stops it by the time that it takes, ten seconds. Others fall there sooner.
-SLOW = "walks_for_each_change"
+# These fail only by using up their time limit. Other mutants fail the same checks sooner.
+SLOW = ("walks_for_each_change", "compares_every_pair")
 CHANGED = changed()
 
 
@@ -41,7 +41,7 @@ def is_changed(task):
 def in_sample(task, candidate):
     if task.name == "ledger":  # It's slow, so `test_ledger_answers.py` has a quicker version.
         return False
-    of_sample = candidate.name != SLOW if candidate.meant else candidate == ONE_RIGHT[task.title]
+    of_sample = candidate.name not in SLOW if candidate.meant else candidate == ONE_RIGHT[task.title]
     return of_sample or is_changed(task)
 
 

@@ -234,6 +234,7 @@ def test_another_course_gets_no_settings_patches_or_folders(site, monkeypatch, i
 
 
 @pytest.mark.slow
+@pytest.mark.thorough
 def test_a_quickstart_course_completes_a_round(site):
     write(site.user, f"c.Exchange.root = '{site.exchange}'")
     environment = os.environ | {"PATH": os.pathsep.join([str(Path(sys.executable).parent), os.defpath])}

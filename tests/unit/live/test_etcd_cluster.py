@@ -371,6 +371,7 @@ def test_a_paused_leader_wakes_up_as_a_follower(cluster):
 
 
 @pytest.mark.slow
+@pytest.mark.thorough
 def test_the_story_goes_the_same_way_every_time(etcd, tmp_path, capfd):
     with EtcdCluster() as cluster:
         run = failover_run(cluster)
