@@ -150,6 +150,10 @@ def test_the_lies_of_a_loyal_general_are_ignored_and_come_back_with_his_treason(
     assert ask(panel, traitors=[{"name": "L3"}])["said"] == before["said"]
 
 
+def test_the_kind_of_messages_can_be_set_by_the_name_of_its_control():
+    assert generals_panel(kind="signed").params == generals_panel(signed=True).params != generals_panel().params
+
+
 def test_a_signature_cannot_be_forged():
     view = ask(generals_panel(3, 1, ["L2"], {(("C", "L2"), "L1"): [RETREAT]}, signed=True))
     (message,) = [m for m in view["said"] if m["path"] == ["C", "L2"]]

@@ -524,4 +524,4 @@ def generals_panel(
         )
     told = lies if lies is not None else model.oral(n, min(m, n - 2), names, order, model.opposite).lies
     chosen = {"n": n, "m": str(m), "order": order, "kind": SIGNED if signed else ORAL}
-    return GeneralsPanel(**chosen, traitors=as_traitors(names), lies=as_list(told), **params)
+    return GeneralsPanel(**(chosen | params), traitors=as_traitors(names), lies=as_list(told))
