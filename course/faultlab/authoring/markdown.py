@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import re
+from copy import deepcopy
 from dataclasses import dataclass
+from functools import lru_cache
 from itertools import pairwise
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -68,12 +70,12 @@ class Source:
 
 def read_source(path: Path, root: Path = ROOT) -> Source:
     """Read one text notebook and hold it to the rules of `lint`; BuildError names the first cell that breaks one."""
-    from jupytext.myst import MystMetadataParsingError, myst_to_notebook
+    from jupytext.myst import MystMetadataParsingError
     from nbformat import ValidationError
 
     try:
         text = FRONT_MATTER.sub(lambda found: "\n" * found.group().count("\n"), path.read_text(encoding="utf-8"))
-        notebook = myst_to_notebook(text, add_source_map=True)
+        notebook = deepcopy(_parse(text))
     except (MystMetadataParsingError, ValidationError, UnicodeDecodeError) as error:
         raise BuildError(f"{relative(path, root)}: {' '.join(str(error).split())}") from error
     lines = notebook.metadata["source_map"]
@@ -82,6 +84,14 @@ def read_source(path: Path, root: Path = ROOT) -> Source:
         _share_untranslated(notebook.cells)
     lint(source)
     return source
+
+
+@lru_cache(maxsize=64)
+def _parse(text: str) -> NotebookNode:
+    """Cached, because parsing is slow and a build reads each source several times."""
+    from jupytext.myst import myst_to_notebook
+
+    return myst_to_notebook(text, add_source_map=True)
 
 
 def _share_untranslated(cells: list[NotebookNode]) -> None:

@@ -128,6 +128,15 @@ def test_hide_input_folds_the_code_in_jupyterlab(project: Path) -> None:
     assert folded["metadata"] == {"jupyter": {"source_hidden": True}}
 
 
+def test_editing_a_parsed_source_does_not_affect_the_next_read(tmp_path: Path) -> None:
+    path = tmp_path / "chapter.md"
+    path.write_text(CHAPTER, encoding="utf-8")
+    build.read_source(path, tmp_path).notebook.cells[0].source = "edited"
+    assert build.read_source(path, tmp_path).notebook.cells[0].source.startswith("# Breaker")
+    path.write_text(CHAPTER.replace("# Breaker", "# Bulkhead"), encoding="utf-8")
+    assert build.read_source(path, tmp_path).notebook.cells[0].source.startswith("# Bulkhead")
+
+
 def test_a_second_build_changes_nothing(project: Path) -> None:
     first = build.everything(project)
     assert build.everything(project) == first
