@@ -25,7 +25,7 @@ from tests.panels import (
     picture_of,
     shared_scenario,
 )
-from tests.sampling import sampled
+from tests.sampling import THOROUGH, sampled
 from tests.touched import changed
 from tests.workshop import Workshop, inspected, served
 
@@ -60,7 +60,8 @@ LOOKS = [(language, name) for language in ("en", "ru") for name in PANELS]
 @pytest.mark.parametrize(("language", "name"), sampled(LOOKS, is_looked_at, "{}-{}".format))
 def test_every_scenario_fits_and_keeps_its_secret_until_the_bet(page, language, name):
     problems = []
-    for part, spec, scenarios in inspected(page, Workshop(name), language, widths=WIDTHS):
+    widths = WIDTHS if THOROUGH or is_changed(name) else [max(WIDTHS), min(WIDTHS)]
+    for part, spec, scenarios in inspected(page, Workshop(name), language, widths=widths):
         asked = [scenario for scenario in scenarios if scenario["question"]]
         for scenario in scenarios:
             found = [": ".join(misfit) for misfit in misfits(scenario["looks"])]
@@ -102,8 +103,11 @@ def tokens(text: str) -> set[str]:
 # ---------------------------------------------------------------- everything answers
 
 
-# The panels share their controls, so `make test` operates a sixth of them, plus any that changed.
-@pytest.mark.parametrize("name", sampled(zip(PANELS), lambda name: name in list(PANELS)[::6] or is_changed(name)))
+# The panels share their controls, so `make test` operates only these, plus any that changed.
+OPERATED = ("breaker_panel", "trace_panel", "crdt_panel", "cart_merge_panel")
+
+
+@pytest.mark.parametrize("name", sampled(zip(PANELS), lambda name: name in OPERATED or is_changed(name)))
 def test_in_a_notebook_the_keyboard_reaches_every_control_and_each_changes_what_is_drawn(notebook_page, name):
     panel = opened(notebook_page, name)
     spec, first = panel.evaluate("(p) => [p.faultlab.spec, p.faultlab.params]")

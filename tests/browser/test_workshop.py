@@ -89,6 +89,7 @@ def test_the_new_panel_fits_in_both_languages_and_themes(clone, tmp_path):
     }
 
 
+@pytest.mark.thorough
 def test_the_arguments_can_name_the_steps_that_the_panel_offers(clone, tmp_path):
     arguments = ("--with", "steps=[write('A')]", "--pictures", str(tmp_path), "--language", "en", "--scenario", "none")
     told, _ = make_panel(clone, "quorum", *arguments).communicate()

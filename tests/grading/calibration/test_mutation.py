@@ -1,8 +1,8 @@
 """The gates: wrong implementations lose points in the check meant for them, right ones get full marks.
 
-A wrong one falls within hundredths of a second, so all of them are played here. A right one is played to its end: where
-neither a task nor its checks were changed, `make test` takes one of them, for one hidden schedule. (The reference
-solution is graded in `test_exercise_graded.py`.) `make thorough` takes them all, and so does `make gates`.
+For a task that hasn't changed, `make test` runs the mutants and one alternative solution, on one hidden test case. If
+the task's checks are slow, it runs only one mutant per check. (The reference solution is graded in
+`test_exercise_graded.py`.) `make thorough` and `make gates` run everything.
 """
 
 from itertools import groupby
@@ -26,6 +26,8 @@ TASK = mutation.Task("a", "counter", REFERENCE, {"counter.limit": ["Counter"]})
 ONE_RIGHT = {task.title: c for task, c in reversed(CASES) if not c.meant and c.name != "reference"}
 # These fail only by using up their time limit. Other mutants fail the same checks sooner.
 SLOW = ("walks_for_each_change", "compares_every_pair")
+SLOW_TASKS = ("breaker", "cap_register", "cart", "raft", "takeover")
+FIRST_MUTANT = {c.meant: c for _task, c in reversed(CASES) if c.meant and c.name not in SLOW}
 CHANGED = changed()
 
 
@@ -41,8 +43,13 @@ def is_changed(task):
 def in_sample(task, candidate):
     if task.name == "ledger":  # It's slow, so `test_ledger_answers.py` has a quicker version.
         return False
-    of_sample = candidate.name not in SLOW if candidate.meant else candidate == ONE_RIGHT[task.title]
-    return of_sample or is_changed(task)
+    if is_changed(task):
+        return True
+    if not candidate.meant:
+        return candidate == ONE_RIGHT[task.title]
+    if task.name in SLOW_TASKS and candidate.meant in task.objects:
+        return candidate == FIRST_MUTANT[candidate.meant]
+    return candidate.name not in SLOW
 
 
 @pytest.mark.parametrize(("task", "candidate"), sampled(CASES, in_sample, lambda task, c: f"{task.name}-{c.name}"))
