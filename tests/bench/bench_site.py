@@ -37,10 +37,14 @@ PEER_COMMIT = "3ff50db5"
 GOALS_S = {"cold": 5, "warm": 3}
 GOAL_SPEEDUP, GOAL_GROWTH = 2.5, 1.2
 PAGES = ["en/3.2-resilience.html", "ru/3.5-consensus.html", "notebooks/index.html?path=course/en/3.2-resilience.ipynb"]
-RUN_ALL = """async () => {
+# Later cells draw figures, which would download matplotlib from the internet.
+RUN_TO_FIRST_PANEL = r"""async () => {
   const kernel = () => jupyterapp.shell.currentWidget?.sessionContext?.session?.kernel;
   while (!kernel()) await new Promise((done) => setTimeout(done, 50));
-  jupyterapp.commands.execute("notebook:run-all-cells");
+  const { content } = jupyterapp.shell.currentWidget;
+  const sources = content.widgets.map((cell) => cell.model.sharedModel.source);
+  content.activeCellIndex = sources.findIndex((source) => /^\w+_panel\(/m.test(source)) + 1;
+  jupyterapp.commands.execute("notebook:run-all-above");
 }"""
 # A page answers from its recording when it can. Only a view that a worker sent counts as Python's answer.
 WATCH_WORKERS = """window.Worker = class extends Worker {
@@ -60,7 +64,10 @@ IDLE = "() => performance.now() - idleSince > 500"
 # Changes the first panel's seed, which no recording has. It runs in the page, so the driver's delays aren't timed.
 ASK = """async (isPage) => {
   const until = async (find) => {
-    while (!find()) await new Promise((done) => setTimeout(done, 10));
+    while (!find()) {
+      if (performance.now() > 180000) throw new Error(`Timed out waiting for ${find}`);
+      await new Promise((done) => setTimeout(done, 10));
+    }
     return performance.now() / 1000;
   };
   const panel = () => document.querySelector(".fl-panel[data-seq]");
@@ -91,7 +98,7 @@ def visit(context: BrowserContext, address: str, linger: bool) -> Visit:
     page.goto(address, wait_until="commit")
     if not is_page:
         page.locator(".jp-Notebook h1").first.wait_for()
-        page.evaluate(RUN_ALL)
+        page.evaluate(RUN_TO_FIRST_PANEL)
     panel_s, answer_s = page.evaluate(ASK, is_page)
     if linger and is_page:
         page.wait_for_function(IDLE)
