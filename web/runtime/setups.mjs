@@ -57,6 +57,8 @@ pyodide_kernel.ipython_shell.Completer.use_jedi = False
 `,
   preload: `
 import anywidget
+import babel.dates
+import babel.numbers
 import ipywidgets
 import piplite.piplite
 
