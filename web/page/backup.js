@@ -34,10 +34,10 @@ export function parse(text) {
   if (backup?.format !== FORMAT || !isObject(backup.entries) || !Array.isArray(backup.files)) throw new BackupError("notBackup");
   if (backup.version !== VERSION) throw new BackupError(backup.version > VERSION ? "newer" : "notBackup");
   for (const [key, value] of Object.entries(backup.entries)) {
-    if (!OUR_KEY.test(key) || typeof value !== "string") throw new BackupError("damaged", key);
+    if (!OUR_KEY.test(key) || typeof value !== "string") throw new BackupError("corrupt", key);
   }
   backup.files.forEach((file, index) => {
-    if (!isFile(file)) throw new BackupError("damaged", typeof file?.path === "string" ? file.path : `files[${index}]`);
+    if (!isFile(file)) throw new BackupError("corrupt", typeof file?.path === "string" ? file.path : `files[${index}]`);
   });
   return backup;
 }

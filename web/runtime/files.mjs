@@ -1,13 +1,13 @@
 // Fill Python's file system from the archives that web/archives.py packs.
 
-// Downloads and decompresses an archive or a snapshot. If the file is damaged, gzip's checksum makes this throw.
+// Downloads and decompresses an archive or a snapshot. If the file is corrupt, gzip's checksum makes this throw.
 export async function download(name) {
   const response = await fetch(new URL(name, import.meta.url));
   if (!response.ok) throw new Error(`${name}: HTTP ${response.status}`);
   try {
     return new Uint8Array(await new Response(response.body.pipeThrough(new DecompressionStream("gzip"))).arrayBuffer());
   } catch (cause) {
-    throw new Error(`${name} is damaged or incomplete`, { cause });
+    throw new Error(`${name} is corrupt or incomplete`, { cause });
   }
 }
 

@@ -36,7 +36,7 @@ function drawBar(g, ctx, { bar, topOf }, [kind, task, worker, begin, end, how]) 
   mark(g, "text", "word", { x: round((from + to) / 2), y: y + bar / 2 + 4, "text-anchor": "middle", class: fits ? "fl-strong fl-halo" : null }, fits ? name : short);
 }
 
-// The words of the earlier moment stand before its line, those of the later one after it. On a phone, one goes above the rows and one below.
+// The earlier label goes before its line, and the later one after its line. On a phone, one goes above the rows and one below.
 function drawMoment(parent, ctx, key, at, other) {
   const place = round(ctx.x(at));
   const text = ctx.say(ctx.words[key], { n: ctx.number(at, 1) });

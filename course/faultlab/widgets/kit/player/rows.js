@@ -2,7 +2,7 @@
 // the topic is about. Left of a lane stands what the node is at the cursor, right of it what it holds then.
 //
 //   makeRows({
-//     above(g, player, width)                 what stands above the rows, at the cursor: `head` px high, or `head(ctx)`
+//     above(g, player, width)                 what is drawn above the rows, at the cursor: `head` px high, or `head(ctx)`
 //     across(g, player, places)               drawn once for a trace, under the lanes: what joins several of them
 //     side(player, who)                       { title, lines }: beside the node's sign
 //     told(player, who)                       the row as a sentence, for whoever does not see it
