@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import base64
 import json
 
 import pytest
@@ -139,6 +140,20 @@ def test_code_from_a_backup_does_not_run_by_itself(new_browser):
     entries, stored = page.evaluate(STORED)
     assert [edit["ran"] for edit in json.loads(entries[EDITS]).values()] == [False]
     assert stored[EXERCISE]["cells"][0]["metadata"] == {}
+
+
+def test_an_encoded_notebook_is_not_trusted_either_and_restores_only_once(new_browser):
+    page = new_browser()
+    file = notebook("ж")
+    file["content"]["cells"][0]["metadata"] = {"trusted": True}
+    text = json.dumps(file["content"], ensure_ascii=False)
+    encoded = {"text": text, "base64": base64.b64encode(text.encode()).decode()}
+    files = [file | {"path": f"{kind}.ipynb", "format": kind, "content": content} for kind, content in encoded.items()]
+    for _time in range(2):
+        restore(page, backup(files=files))
+    _entries, stored = page.evaluate(STORED)
+    cell = file["content"]["cells"][0] | {"metadata": {}}
+    assert {path: content["cells"] for path, content in stored.items()} == {f"{kind}.ipynb": [cell] for kind in encoded}
 
 
 def test_a_cell_that_differs_between_languages_keeps_an_edit_for_each(new_browser):

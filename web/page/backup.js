@@ -48,6 +48,18 @@ function isFile(file) {
   return file.type === "directory" || (["json", "text", "base64"].includes(file.format) && "content" in file);
 }
 
+// A notebook that's stored as text or base64 still opens as a notebook, so it has to be merged as one.
+function decoded(file) {
+  if (typeof file.content !== "string" || !(file.type === "notebook" || /\.ipynb$/i.test(file.path))) return file;
+  try {
+    const bytes = file.format === "base64" && Uint8Array.from(atob(file.content), (char) => char.charCodeAt(0));
+    const content = JSON.parse(bytes ? new TextDecoder().decode(bytes) : file.content);
+    return Array.isArray(content?.cells) ? { ...file, format: "json", content } : file;
+  } catch {
+    return file;
+  }
+}
+
 // Outputs and metadata change whenever a notebook runs, so they don't make it a different version.
 function substance({ type, content }) {
   if (type === "directory") return type;
@@ -65,9 +77,9 @@ export function mergeFiles(existing, incoming, now) {
   const records = [];
   const copies = [];
   const record = (file, path) => ({ ...file, path, name: path.split("/").at(-1) });
-  for (const file of incoming) {
+  for (const file of incoming.map(decoded)) {
     const current = existing.get(file.path);
-    if (current && substance(current) === substance(file)) continue;
+    if (current && substance(decoded(current)) === substance(file)) continue;
     distrust(file);
     // A new timestamp tells a tab that has this file open to reload it.
     records.push(record(current ? { ...file, last_modified: now } : file, file.path));
