@@ -88,7 +88,7 @@ def read_source(path: Path, root: Path = ROOT) -> Source:
 
 @lru_cache(maxsize=64)
 def _parse(text: str) -> NotebookNode:
-    """Cached, because parsing is slow and a build reads each source several times."""
+    """Cached, because parsing is slow and the mutation tests read each source many times."""
     from jupytext.myst import myst_to_notebook
 
     return myst_to_notebook(text, add_source_map=True)

@@ -1,7 +1,7 @@
 """The gates: wrong implementations lose points in the check meant for them, right ones get full marks.
 
-For a task that hasn't changed, `make test` runs the mutants and one alternative solution, on one hidden test case. If
-the task's checks are slow, it runs only one mutant per check. (The reference solution is graded in
+For a task that hasn't changed, `make test` runs one alternative solution on one hidden test case. It also runs the
+task's mutants, but only one per check if the task is in `SLOW_TASKS`. (The reference solution is graded in
 `test_exercise_graded.py`.) `make thorough` and `make gates` run everything.
 """
 
