@@ -1,7 +1,15 @@
 """What the tests of `faultlab serve` share."""
 
+import contextlib
 import json
+import os
+import re
+import subprocess
+import sys
+import threading
 import time
+
+import psutil
 
 from faultlab.authoring.build import ROOT, in_language, read_source
 
@@ -44,3 +52,57 @@ def eventually(attempt, retry_on=()):
                 raise
         assert time.monotonic() <= deadline_s, "the condition never became true"
         time.sleep(0.02)
+
+
+class Served:
+    """A running `faultlab serve`. Ports and PIDs come only from what it prints."""
+
+    def __init__(self, folder, *arguments):
+        (folder / "tmp").mkdir(exist_ok=True)
+        self.folder, self.lines = folder, []
+        self.process = subprocess.Popen(
+            [sys.executable, "-m", "autograder.cli", "serve", *arguments],
+            cwd=folder,
+            env={**os.environ, "FAULTLAB_ROOT": str(folder), "TMPDIR": str(folder / "tmp")},
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+        )
+        self._reader = threading.Thread(target=lambda: [self.lines.append(line) for line in self.process.stdout])
+        self._reader.start()
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *_error):
+        self.process.kill()
+        self.process.wait()
+        self._reader.join()
+        print(*self.lines, sep="")
+
+    def expect(self, pattern, start=0):
+        """The groups of the latest line that matches, counting from line `start`."""
+
+        def find():
+            assert self.process.poll() is None
+            return [match for line in self.lines[start:] if (match := re.search(pattern, line))]
+
+        return eventually(find)[-1].groups()
+
+    def port(self, name):
+        return int(self.expect(rf"Node {name} is up: PID \d+, port (\d+)")[0])
+
+    def stop(self, number):
+        """Send a signal, wait until nothing is left of the cluster, and return the exit status."""
+        children = psutil.Process(self.process.pid).children(recursive=True)
+        assert children
+        self.process.send_signal(number)
+        status = self.process.wait(PATIENCE_S)
+        eventually(lambda: not any(map(is_alive, children)) and not any((self.folder / "tmp").iterdir()))
+        return status
+
+
+def is_alive(process):
+    with contextlib.suppress(psutil.NoSuchProcess):
+        return process.status() != psutil.STATUS_ZOMBIE
+    return False

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import os
 import shlex
 import shutil
 import socket
@@ -17,6 +18,7 @@ from autograder.workflow.course import CourseError
 from autograder.workflow.serving.loading import Loaded
 from faultlab.atomic import atomic_write
 from faultlab.i18n import N_, _, number
+from faultlab.live._ports import hold_port
 from faultlab.live.nodes.child import CRASHED, PAUSED, UP
 from faultlab.live.nodes.cluster import NodeCluster
 from faultlab.live.nodes.errors import ClusterError
@@ -76,21 +78,16 @@ def _reserved_ports(names: Sequence[str], first: int | None) -> Iterator[dict[st
     if first is not None and first + len(names) - 1 > PORT_MAX:
         raise CourseError(_("The highest port is {limit}. Choose a lower --port.", limit=PORT_MAX))
     with contextlib.ExitStack() as stack:
-        ports = {}
+        listeners = {}
         for index, name in enumerate(names):
             port = 0 if first is None else first + index
-            holder = stack.enter_context(socket.socket())
-            holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
             try:
-                holder.bind((HOST, port))
+                listeners[name] = stack.enter_context(socket.create_server((HOST, port)))
             except OSError as error:
                 text = N_("Can't use port {port}: {reason}. Choose another --port, or omit it to get free ports.")
-                raise CourseError(_(text, port=port, reason=error.strerror)) from error
-            ports[name] = holder.getsockname()[1]
-        # Holding a port keeps it from being reassigned while its node is down. Only Linux lets the node bind it too.
-        if sys.platform != "linux":
-            stack.close()
-        yield ports
+                raise CourseError(_(text, port=port, reason=os.strerror(error.errno or 0))) from error
+        # Holding a port keeps it from being reassigned while its node is down.
+        yield {name: stack.enter_context(hold_port(listener)) for name, listener in listeners.items()}
 
 
 def _follower(cluster: NodeCluster) -> str:

@@ -39,6 +39,7 @@ from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field
 from typing import Any
 
+from faultlab.live._ports import hold_port
 from faultlab.live.server import HOST, LoopService, Service, Step, is_number, reset
 
 CHUNK_BYTES = 65536
@@ -173,35 +174,28 @@ class FaultProxy(LoopService):
         if self._handlers:
             await asyncio.wait(self._handlers, timeout=SETTLE_S)
 
-    # Listening. A second socket keeps the port for us while the first is closed to refuse connections.
+    # Listening. To refuse connections, the proxy closes its listener but holds on to the port.
 
     async def _open(self) -> None:
         self._handlers: set[asyncio.Task[None]] = set()
         self._accepting: asyncio.Task[None] | None = None
-        self._guard = self._bound(0)
-        self.port = self._guard.getsockname()[1]
+        self._held = contextlib.ExitStack()
+        self.port = self._held.enter_context(hold_port(_listener(0)))
         self.plan.on_change = lambda: self._in_loop(self._listen())
         await self._listen()
 
     async def _close(self) -> None:
         self.plan.on_change = lambda: None
         await self._deafen()
-        self._guard.close()
-
-    def _bound(self, port: int) -> socket.socket:
-        sock = socket.socket()
-        sock.setblocking(False)
-        sock.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEPORT, 1)
-        sock.bind((HOST, port))
-        return sock
+        self._held.close()
 
     async def _listen(self) -> None:
         """Open or close the port, as the next step wants it."""
         if self.plan.peek() == ("refuse",):
             await self._deafen()
         elif not self._accepting or self._accepting.done():
-            listener = self._bound(self.port)
-            listener.listen(BACKLOG)
+            listener = _listener(self.port)
+            listener.setblocking(False)
             self._accepting = asyncio.create_task(self._accept(listener))
 
     async def _deafen(self) -> None:
@@ -213,7 +207,10 @@ class FaultProxy(LoopService):
         loop = asyncio.get_running_loop()
         with listener:
             while self.plan.peek() != ("refuse",):
-                client, _ = await loop.sock_accept(listener)
+                try:
+                    client, _ = await loop.sock_accept(listener)
+                except ConnectionAbortedError:  # macOS reports a client that left before it was accepted
+                    continue
                 record = Record(self.plan.take())
                 self.records.append(record)
                 if self.protocol == STREAM and len(self.records) > STREAM_RECORDS_MAX:
@@ -227,7 +224,8 @@ class FaultProxy(LoopService):
 
     async def _handle(self, client: socket.socket, record: Record) -> None:
         client.setblocking(False)
-        client.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        with contextlib.suppress(OSError):  # macOS rejects options once the peer has reset the connection
+            client.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         with client, _reset_if_canceled(client):
             match record.step:
                 case ("reset",):
@@ -312,13 +310,17 @@ class FaultProxy(LoopService):
             record._over.set()
 
 
+def _listener(port: int) -> socket.socket:
+    # A process that another thread is starting can briefly keep the previous listener open, hence SO_REUSEPORT.
+    return socket.create_server((HOST, port), backlog=BACKLOG, reuse_port=hasattr(socket, "SO_REUSEPORT"))
+
+
 @contextlib.contextmanager
 def _reset_if_canceled(client: socket.socket) -> Iterator[None]:
     try:
         yield
     except asyncio.CancelledError:
-        with contextlib.suppress(OSError):
-            reset(client)
+        reset(client)
         raise
 
 

@@ -22,7 +22,7 @@ import struct
 import threading
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterable
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from typing import Any, Self
 
 HOST = "127.0.0.1"
@@ -111,7 +111,8 @@ def caused_by(error: BaseException, kind: type[BaseException]) -> bool:
 
 def reset(sock: Any) -> None:
     """Make the close of `sock` a reset: the peer sees ECONNRESET instead of an orderly end."""
-    sock.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+    with suppress(OSError):  # macOS rejects options once the peer has reset the connection
+        sock.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
 
 
 class Service(ABC):

@@ -8,10 +8,8 @@ import signal
 import socket
 import subprocess
 import sys
-import threading
 from functools import partial
 
-import psutil
 import pytest
 import redis
 
@@ -23,7 +21,7 @@ from faultlab.live.programs import redis_program
 from faultlab.live.server import HOST
 from tests.commands import faultlab
 from tests.servers import require
-from tests.serving import ASSIGNMENT, PATIENCE_S, eventually, released_notebook, save, solved_notebook
+from tests.serving import ASSIGNMENT, PATIENCE_S, Served, eventually, released_notebook, save, solved_notebook
 
 pytestmark = pytest.mark.slow
 
@@ -37,60 +35,6 @@ class Solo(Node):
     def on_request(self, ctx, request, call):
         ctx.reply(request, registers.execute(ctx.disk, call))
 """
-
-
-class Served:
-    """A running `faultlab serve`. Ports and PIDs come only from what it prints."""
-
-    def __init__(self, folder, *arguments):
-        (folder / "tmp").mkdir(exist_ok=True)
-        self.folder, self.lines = folder, []
-        self.process = subprocess.Popen(
-            [sys.executable, "-m", "autograder.cli", "serve", *arguments],
-            cwd=folder,
-            env={**os.environ, "FAULTLAB_ROOT": str(folder), "TMPDIR": str(folder / "tmp")},
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-            text=True,
-        )
-        self._reader = threading.Thread(target=lambda: [self.lines.append(line) for line in self.process.stdout])
-        self._reader.start()
-
-    def __enter__(self):
-        return self
-
-    def __exit__(self, *_error):
-        self.process.kill()
-        self.process.wait()
-        self._reader.join()
-        print(*self.lines, sep="")
-
-    def expect(self, pattern, start=0):
-        """The groups of the latest line that matches, counting from line `start`."""
-
-        def find():
-            assert self.process.poll() is None
-            return [match for line in self.lines[start:] if (match := re.search(pattern, line))]
-
-        return eventually(find)[-1].groups()
-
-    def port(self, name):
-        return int(self.expect(rf"Node {name} is up: PID \d+, port (\d+)")[0])
-
-    def stop(self, number):
-        """Send a signal, wait until nothing is left of the cluster, and return the exit status."""
-        children = psutil.Process(self.process.pid).children(recursive=True)
-        assert children
-        self.process.send_signal(number)
-        status = self.process.wait(PATIENCE_S)
-        eventually(lambda: not any(map(is_alive, children)) and not any((self.folder / "tmp").iterdir()))
-        return status
-
-
-def is_alive(process):
-    with contextlib.suppress(psutil.NoSuchProcess):
-        return process.status() != psutil.STATUS_ZOMBIE
-    return False
 
 
 def output_of(*command):

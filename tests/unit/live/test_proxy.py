@@ -218,3 +218,9 @@ def test_a_stream_is_not_buffered_and_can_be_disconnected():
                 with pytest.raises(ConnectionResetError), socket.create_connection((proxy.host, proxy.port)) as late:
                     late.recv(1)
             assert (proxy.connections, len(proxy.records)) == (121, 100)
+
+
+def test_a_proxy_keeps_its_port_while_it_refuses_connections(proxy):
+    proxy.plan.set(["refuse"])
+    with socket.socket() as other, pytest.raises(OSError, match="in use"):
+        other.bind((proxy.host, proxy.port))

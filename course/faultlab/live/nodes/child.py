@@ -48,7 +48,7 @@ class Child:
         self.exit_code: int | None = None  # negative for a signal, as in `subprocess`
 
     async def spawn(self, module: str, title: str, settings: dict[str, Any], reaper: Reaper) -> None:
-        """Start the process. `title` identifies it in `ps`."""
+        """Start the process. `title` identifies it in `ps`. It inherits any descriptor in `settings["listener"]`."""
         ours, theirs = socket.socketpair()
         with theirs:
             await self._loop.create_connection(lambda: self.connection, sock=ours)
@@ -61,7 +61,7 @@ class Child:
             self._process = process = subprocess.Popen(
                 [sys.executable, "-P", "-u", "-m", module, title],
                 stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, env=environment,
-                pass_fds=[theirs.fileno()], start_new_session=True,
+                pass_fds=[theirs.fileno(), settings.get("listener", theirs.fileno())], start_new_session=True,
             )  # fmt: skip
             data = pickle.dumps({**settings, "control": theirs.fileno()})
         # The child does nothing before it has its settings, so it can't escape the reaper.

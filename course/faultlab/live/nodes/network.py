@@ -15,7 +15,6 @@ from types import SimpleNamespace
 from typing import Any, cast
 
 from faultlab.live.nodes import control
-from faultlab.live.nodes.transport import reserve
 from faultlab.live.proxy import STREAM, FaultProxy
 from faultlab.live.server import HOST, Service
 
@@ -26,7 +25,6 @@ class Network:
     """Proxies in front of the nodes' `ports`."""
 
     def __init__(self, ports: dict[str, int]) -> None:
-        self._reserved = [reserve(port) for port in ports.values()]
         self._cuts: set[tuple[str, ...]] = set()
         self._proxies: dict[tuple[str, ...], FaultProxy] = {}
         for source, target in itertools.permutations(ports, 2):

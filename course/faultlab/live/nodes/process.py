@@ -10,6 +10,7 @@ import asyncio
 import linecache
 import os
 import pickle
+import socket
 import time
 from collections.abc import Callable, Coroutine, Iterable
 from enum import Enum
@@ -21,7 +22,7 @@ from faultlab.live.nodes import control
 from faultlab.live.nodes.disk import Disk
 from faultlab.live.nodes.recorder import Recorder
 from faultlab.live.nodes.runner import Frame, Runner, encode
-from faultlab.live.nodes.transport import Inbound, Link, reserve
+from faultlab.live.nodes.transport import Inbound, Link
 from faultlab.sim import messages
 from faultlab.sim.codec import Classes
 from faultlab.sim.host import FAILURES, Outcome
@@ -50,7 +51,7 @@ class _ShippedClasses(Classes):
 
 
 class NodeProcess:
-    """Loads the node's code and disk. The node starts when the parent says so, once all its peers are listening."""
+    """Loads the node's code and disk. The node starts when the parent says so, once all its peers have loaded."""
 
     def __init__(self, settings: dict[str, Any]) -> None:
         self._settings, self._name, self._token = settings, settings["name"], settings["token"]
@@ -63,8 +64,8 @@ class NodeProcess:
         self._tasks: list[asyncio.Task[None]] = []
         self._watched_s = time.monotonic()
         self._warned = False
-        self._listener = reserve(settings["port"])
-        self._listener.listen()
+        self._listener = socket.socket(fileno=settings["listener"])
+        self._listener.set_inheritable(False)
         self.runner = Runner(
             factories[self._name],
             self._name,
@@ -91,6 +92,7 @@ class NodeProcess:
         actions: dict[str, Callable[..., Any]] = {
             "ping": lambda: None,
             "start": self._start,
+            "unlink": self._unlink,
             "request": self.runner.request,
             "role": self._role,
             "state": self._state,
@@ -108,6 +110,10 @@ class NodeProcess:
         self._background("listen", self._listen())
         if self._front_end is not None:
             self._background("front_end", self._serve())
+
+    def _unlink(self) -> None:
+        """The proxies have died. Another program could take one of their ports and receive the cluster's token."""
+        self._links.clear()
 
     def _background(self, where: str, work: Coroutine[Any, Any, None]) -> None:
         async def guarded() -> None:
@@ -146,7 +152,8 @@ class NodeProcess:
     def _send(self, peer: str, frame: Frame) -> None:
         if not self._warned and frame[0] == "message" and len(frame[2]) > LARGE_BYTES:
             self._warned = self._parent.send(["large", peer, len(frame[2])])
-        self._links[peer].send(frame)
+        if peer in self._links:
+            self._links[peer].send(frame)
 
     def _respond(self, frame: Frame) -> None:
         self._parent.send([*frame, self.runner.handled_s])

@@ -19,10 +19,10 @@ from urllib.parse import quote
 from faultlab.console import escape_controls
 from faultlab.i18n import N_, _, number
 from faultlab.live.keeper import Reaper
+from faultlab.live.nodes._listener import Listener
 from faultlab.live.nodes.child import CRASHED, PAUSED, UP, Child
 from faultlab.live.nodes.errors import ClusterError
 from faultlab.live.nodes.runner import Frame
-from faultlab.live.nodes.transport import reserve
 from faultlab.sim import messages
 from faultlab.sim.handler_errors import HandlerError
 from faultlab.sim.trace import Row
@@ -73,13 +73,14 @@ class Supervisor:
             self._cleanup.callback(shutil.rmtree, self._temporary, ignore_errors=True)
             self._reaper = Reaper(self._temporary)
             self._cleanup.callback(self._reaper.end)
-            self._ports = {name: self._cleanup.enter_context(reserve()).getsockname()[1] for name in self.names}
+            self._listeners = {name: self._cleanup.enter_context(contextlib.closing(Listener())) for name in self.names}
+            ports = {name: listener.port for name, listener in self._listeners.items()}
             for index, name in enumerate(self.names if self._record else ()):
                 self._traces[name] = self._temporary / f"trace-{index}"
                 self._traces[name].touch()
             self._network = Child(lambda frame: None, self._network_changed, partial(self._print, "network"))
             self._cleanup.push_async_callback(self._network.kill)
-            await self._network.spawn("faultlab.live.nodes.network", "proxies", {"ports": self._ports}, self._reaper)
+            await self._network.spawn("faultlab.live.nodes.network", "proxies", {"ports": ports}, self._reaper)
             for name in self.names:
                 await self._spawn(name)
             self._links = await self._ask_network("ports")
@@ -169,7 +170,7 @@ class Supervisor:
     async def _spawn(self, name: str) -> None:
         self.failed.pop(name, None)
         self._loading.add(name)
-        settings = {"name": name, "code": self._code, "token": self._token, "port": self._ports[name]}
+        settings = {"name": name, "code": self._code, "token": self._token, "listener": self._listeners[name].fileno()}
         settings |= {"folder": str(self._data(name)), "trace": str(self._traces.get(name, ""))}
         child = Child(partial(self._received, name), partial(self._changed, name), partial(self._print, name))
         self.children[name] = child
@@ -179,6 +180,7 @@ class Supervisor:
         ports = {target: port for source, target, port in self._links if source == name}
         self.status[name] = UP
         self._loading.discard(name)
+        self._listeners[name].stop_rejecting()
         await self._ask_starting(name, "start", self._epoch_s, ports, how)
 
     async def _ask_starting(self, name: str, *question: Any) -> None:
@@ -217,6 +219,7 @@ class Supervisor:
             kind = {UP: "resume", PAUSED: "pause", CRASHED: "crash"}[status]
             self.faults.append((self.now_s(), kind, name, "", -1, None))
         if status == CRASHED:
+            self._listeners[name].start_rejecting()
             code = self.children[name].exit_code
             if name not in self.failed and code is not None and -code not in (signal.SIGKILL, signal.SIGTERM):
                 reason = signal.strsignal(-code) if code < 0 else _("exit code {code}", code=code)
@@ -226,6 +229,9 @@ class Supervisor:
     def _network_changed(self, status: str) -> None:
         if status == CRASHED and self._running:
             self.warn(_(NO_NETWORK))
+            for name, child in self.children.items():
+                if self.status[name] != CRASHED:
+                    child.connection.send(["unlink"])
 
     def _print(self, name: str, line: str) -> None:
         if name in self._loading:

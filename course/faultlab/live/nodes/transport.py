@@ -30,7 +30,7 @@ def framed(frame: Frame) -> bytes:
 
 
 def reserve(port: int = 0) -> socket.socket:
-    """A socket that keeps other programs off a loopback port. It refuses connections until you call `listen`."""
+    """A socket that keeps other programs off a loopback port. Call `listen` before any client connects."""
     sock = socket.socket()
     try:
         sock.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEPORT, 1)
@@ -115,8 +115,7 @@ class Link:
     """The sending end of a connection to a peer. It connects when there's something to send."""
 
     def __init__(self, port: int, token: str, sender: str) -> None:
-        # If the proxy dies, this keeps another program from taking its port and receiving our frames.
-        self._reserved = reserve(port)
+        self._port = port
         self._hello = framed([token, sender])
         self._connection: Connection | None = None
         self._connecting: asyncio.Task[None] | None = None
@@ -136,7 +135,7 @@ class Link:
         try:
             # asyncio sets TCP_NODELAY.
             transport, self._connection = await loop.create_connection(
-                lambda: Connection(lambda _frame: None), *self._reserved.getsockname()
+                lambda: Connection(lambda _frame: None), HOST, self._port
             )
             transport.write(self._hello + self._queue)
         except OSError:

@@ -109,6 +109,5 @@ def test_a_link_to_a_stalled_peer_drops_frames_instead_of_growing(monkeypatch):
             assert 0 < stream.get_write_buffer_size() < 2**21
             assert stream.get_extra_info("socket").getsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY)
             stream.abort()
-            link._reserved.close()
 
     asyncio.run(main())
