@@ -11,20 +11,24 @@ import sys
 import time
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from functools import partial
 from pathlib import Path
 from typing import NoReturn
 
 from autograder.workflow.course import CourseError
+from autograder.workflow.serving._damage import DamagedDisks, MajorityCluster
 from autograder.workflow.serving.loading import Loaded
 from faultlab.atomic import atomic_write
 from faultlab.i18n import N_, _, number
 from faultlab.live._ports import hold_port
+from faultlab.live.nodes._adapters import ScaledTimers, WithStandIns, needs_stand_ins
 from faultlab.live.nodes.child import CRASHED, PAUSED, UP
 from faultlab.live.nodes.cluster import NodeCluster
-from faultlab.live.nodes.errors import ClusterError
+from faultlab.live.nodes.errors import ClusterError, _UnusableDiskError
 from faultlab.live.nodes.redis_front_end import RedisFrontEnd
 from faultlab.live.programs import VALKEY
 from faultlab.live.server import HOST
+from faultlab.sim.node import Factory, Node
 
 # Long enough to see the other nodes carry on without the dead one.
 RESTART_DELAY_S = 3.0
@@ -42,21 +46,28 @@ Report = Callable[[str], None]
 
 
 def supervise(
-    loaded: Loaded, names: Sequence[str], first_port: int | None, data: Path | None, report: Report
+    loaded: Loaded,
+    names: Sequence[str],
+    first_port: int | None,
+    data: Path | None,
+    report: Report,
+    election_timeout_s: float | None = None,
 ) -> NoReturn:
     """Serve until interrupted. Raises CourseError or ClusterError if the cluster can't start or keeps crashing."""
     if data is not None:
         _require_same_members(data, names)
     with _reserved_ports(names, first_port) as ports:
-        nodes = dict.fromkeys(names, loaded.node_class)
-        with NodeCluster(nodes, record=False, folder=data, front_end=RedisFrontEnd(ports)) as cluster:
+        nodes = dict.fromkeys(names, _factory(loaded.node_class, len(names), election_timeout_s, report))
+        disks = DamagedDisks(len(names), report, existed=data is not None and (data / MEMBERS_FILE).is_file())
+        with MajorityCluster(nodes, disks, record=False, folder=data, front_end=RedisFrontEnd(ports)) as cluster:
             if data is not None:
                 atomic_write(data / MEMBERS_FILE, " ".join(names) + "\n")
             report(_("Serving {name} from {origin}.", name=loaded.node_class.__name__, origin=loaded.origin))
-            monitor = _Monitor(cluster, ports, report)
-            for name in names:
+            monitor = _Monitor(cluster, ports, report, disks, max(NO_LEADER_S, 4 * (election_timeout_s or 0)))
+            healthy = [name for name in names if name not in disks.nodes]
+            for name in healthy:
                 monitor.announce(name)
-            for line in _instructions(ports[_follower(cluster)], data):
+            for line in _instructions(ports[_follower(cluster, healthy)], data):
                 report(line)
             while True:
                 monitor.check_nodes()
@@ -64,11 +75,22 @@ def supervise(
                 time.sleep(POLL_S)
 
 
+def _factory(node_class: type[Node], count: int, election_timeout_s: float | None, report: Report) -> Factory:
+    factory: Factory = node_class
+    if count == 1 and needs_stand_ins(node_class):
+        text = N_("{name} waits for responses from peers, so it gets two simulated followers that always agree.")
+        report(_(text, name=node_class.__name__))
+        factory = partial(WithStandIns, factory)
+    if election_timeout_s is not None:
+        factory = partial(ScaledTimers, factory, election_timeout_s)
+    return factory
+
+
 def _require_same_members(data: Path, names: Sequence[str]) -> None:
     """With more or fewer nodes, a quorum may not include any node that has a committed write."""
     if (data / MEMBERS_FILE).is_file():
         count = len((data / MEMBERS_FILE).read_bytes().split())
-        if count != len(names):
+        if count and count != len(names):
             text = N_("{path} contains data from a {n}-node cluster. Use --nodes {n}, or choose another folder.")
             raise CourseError(_(text, path=data, n=count))
 
@@ -90,12 +112,12 @@ def _reserved_ports(names: Sequence[str], first: int | None) -> Iterator[dict[st
         yield {name: stack.enter_context(hold_port(listener)) for name, listener in listeners.items()}
 
 
-def _follower(cluster: NodeCluster) -> str:
+def _follower(cluster: NodeCluster, names: Sequence[str]) -> str:
     """A node that will still answer after the user kills the first leader, if there is one."""
     leader = None
     with contextlib.suppress(ClusterError, TimeoutError):
         leader = cluster.leader(NO_LEADER_S)
-    return next((name for name in cluster.names if name != leader), cluster.names[0])
+    return next((name for name in names if name != leader), names[0])
 
 
 def _instructions(port: int, data: Path | None) -> Iterator[str]:
@@ -116,16 +138,19 @@ def _instructions(port: int, data: Path | None) -> Iterator[str]:
 
 
 class _Monitor:
-    def __init__(self, cluster: NodeCluster, ports: Mapping[str, int], report: Report) -> None:
+    def __init__(
+        self, cluster: NodeCluster, ports: Mapping[str, int], report: Report, disks: DamagedDisks, no_leader_s: float
+    ) -> None:
+        self._disks, self._no_leader_s = disks, no_leader_s
         self._cluster, self._ports, self._report = cluster, ports, report
-        self._status = dict.fromkeys(ports, UP)
+        self._status = {name: CRASHED if name in disks.nodes else UP for name in ports}
         self._started_s = dict.fromkeys(ports, time.monotonic())
         self._restart_s: dict[str, float] = {}
         self._failures_s: dict[str, list[float]] = defaultdict(list)
         self._errors_seen = dict.fromkeys(ports, 0)
         self._abandoned: set[str] = set()
         self._leader: str | None = None
-        self._warn_s: float | None = time.monotonic() + NO_LEADER_S
+        self._warn_s: float | None = time.monotonic() + no_leader_s
 
     def announce(self, name: str) -> None:
         """Report a node once it accepts clients. If it dies first, `check_nodes` reports that."""
@@ -158,6 +183,9 @@ class _Monitor:
         del self._restart_s[name]
         try:
             self._cluster.restart(name)
+        except _UnusableDiskError as error:
+            self._disks.add({name: error})
+            self._require_quorum()
         except ClusterError as error:
             self._report(str(error))
             self._went_down(name, failed=True)
@@ -178,7 +206,10 @@ class _Monitor:
             return
         self._abandoned.add(name)
         self._report(_("Node {name} keeps crashing, so it won't be restarted.", name=name))
-        if 2 * len(self._abandoned) >= len(self._ports):
+        self._require_quorum()
+
+    def _require_quorum(self) -> None:
+        if 2 * len(self._abandoned | self._disks.nodes) >= len(self._ports):
             raise CourseError(_("Too few nodes are left for a quorum. Fix the error above, and try again."))
 
     def check_leader(self) -> None:
@@ -193,7 +224,7 @@ class _Monitor:
                 self._report(_("No leader has been elected. Nodes up: {up} of {total}.", up=up, total=len(self._ports)))
                 self._leader = self._warn_s = None
             return
-        self._warn_s = time.monotonic() + NO_LEADER_S
+        self._warn_s = time.monotonic() + self._no_leader_s
         if leader != self._leader:
             self._leader = leader
             self._report(_("Node {name} is the leader. To kill it: kill -9 {pid}", name=leader, pid=pid))

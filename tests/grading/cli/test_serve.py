@@ -4,6 +4,7 @@ import contextlib
 import os
 import re
 import shlex
+import shutil
 import signal
 import socket
 import subprocess
@@ -138,3 +139,51 @@ def test_bad_options_get_one_line():
     assert "Choose a lower --port" in faultlab("serve", "--reference", "--port", "65535", ok=False)
     assert "can't be combined with FILE" in faultlab("serve", "--reference", "mine.py", ok=False)
     assert "can't be combined with --nodes" in faultlab("serve", "--maelstrom", "--nodes", "3", ok=False)
+
+
+@pytest.mark.parametrize("value", ["0", "-1", "500", "nan", "inf", "150ms", "0.15-0.3", ""])
+def test_a_bad_election_timeout_gets_one_line(value):
+    error = faultlab("serve", "--reference", "--election-timeout", value, ok=False)
+    assert error == f"Error: --election-timeout must be a number of seconds from 0.01 to 60, not {value!r}.\n"
+
+
+def test_an_answer_runs_alone_with_another_election_timeout_and_keeps_its_data(tmp_path):
+    arguments = [ANSWERS / "typed_with_enums_and_tuples.py", "--nodes", "1", "--data", "data", "--election-timeout"]
+    with Served(tmp_path, *arguments, "0.05") as served:
+        served.expect("gets two simulated followers")
+        served.expect("Node A is the leader")
+        assert redis.Redis(HOST, served.port("A")).incr("x") == 1
+        served.stop(signal.SIGKILL)
+    with Served(tmp_path, *arguments, "0.02") as served:
+        served.expect("Node A is the leader")
+        assert redis.Redis(HOST, served.port("A")).incr("x") == 2
+
+
+def test_damaged_nodes_stay_down_until_no_quorum_is_left(tmp_path):
+    def files(name):
+        return {path: path.read_bytes() for path in (tmp_path / "data").glob(f"node-{name}/*")}
+
+    arguments = ["--reference", "--data", "data"]
+    with Served(tmp_path, *arguments) as served:
+        eventually(lambda: redis.Redis(HOST, served.port("A")).set("paid", "yes"), redis.ResponseError)
+        served.stop(signal.SIGKILL)
+    os.truncate(tmp_path / "data" / "node-A" / "disk.log", 20)
+    damaged = files("A")
+    with Served(tmp_path, *arguments) as served:
+        served.expect(r"Node A couldn't start: .*disk\.log is truncated")
+        served.expect("can help elect a leader that lacks acknowledged writes")
+        client = redis.Redis(HOST, int(*served.expect(r"-p (\d+) GET greeting")))
+        assert eventually(lambda: client.get("paid"), redis.ResponseError) == b"yes"
+
+        shutil.rmtree(tmp_path / "data" / "node-B")
+        os.kill(int(*served.expect(r"Node B is up: PID (\d+)")), signal.SIGKILL)
+        assert served.process.wait(PATIENCE_S) == 1
+    assert served.lines[-1].startswith("Error: There's no quorum of intact disks (1 of 3)")
+    assert "Node A is up" not in "".join(served.lines)
+
+    for watermark in (tmp_path / "data").glob("synced-*"):  # as in a folder from an earlier release
+        watermark.unlink()
+    intact = files("C")
+    error = faultlab("serve", "--reference", "--data", str(tmp_path / "data"), ok=False)
+    assert "node-B/disk.log is missing" in error and "no quorum of intact disks (1 of 3)" in error
+    assert (files("A"), files("C")) == (damaged, intact) and not (tmp_path / "data" / "node-B").exists()

@@ -240,3 +240,17 @@ def test_a_crash_ends_the_process_and_data_survives_it(tmp_path):
 def test_an_infinite_loop_is_reported_as_a_crash(tmp_path):
     done, _responses = run(tmp_path, [INIT, {"type": "read", "key": "loop"}])
     assert done.returncode == 1 and "n1 crashed: on_request ran too long" in done.stderr
+
+
+def test_a_lone_answer_serves_requests_with_another_election_timeout(tmp_path):
+    notebook = save(solved_notebook(), tmp_path / "mine.ipynb")
+    command = [*COMMAND, notebook, "--election-timeout", "0.02"]
+    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as node:
+
+        def call(body):
+            print(json.dumps({"src": "c1", "dest": "n1", "body": {"msg_id": 1, **body}}), file=node.stdin, flush=True)
+            return json.loads(node.stdout.readline())["body"]
+
+        assert call(INIT)["type"] == "init_ok"
+        eventually(lambda: call({"type": "write", "key": 1, "value": 2})["type"] == "write_ok")
+        assert eventually(lambda: call({"type": "read", "key": 1}).get("value")) == 2

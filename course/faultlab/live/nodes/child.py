@@ -2,12 +2,15 @@
 
 It reads its pickled settings from standard input, and then exchanges frames with the parent over a socket pair. It has
 its own session, so interrupting a notebook's kernel doesn't reach it.
+
+Watching it takes no threads. Each would reserve tens of megabytes of address space, which may be limited.
 """
 
 from __future__ import annotations
 
 import asyncio
 import contextlib
+import io
 import itertools
 import os
 import pickle
@@ -15,7 +18,6 @@ import signal
 import socket
 import subprocess
 import sys
-import threading
 from collections.abc import Callable
 from typing import Any
 
@@ -26,12 +28,13 @@ from faultlab.live.nodes.transport import Connection
 
 UP, PAUSED, CRASHED = "up", "paused", "crashed"
 LINE_BYTES_MAX = 2000
+_POLL_S, _EXIT_POLL_S = 0.02, 0.001
 
 
 class Child:
     """`python -m module`. `on_status` reports every stop, continuation, and exit, whoever caused it.
 
-    `on_line` gets the output from another thread. Everything else happens on the event loop.
+    `on_line` gets its output. Everything happens on the event loop.
     """
 
     def __init__(
@@ -42,7 +45,6 @@ class Child:
         self._questions: dict[int, asyncio.Future[Any]] = {}
         self._numbers = itertools.count()
         self._process: subprocess.Popen[bytes] | None = None
-        self._threads: list[threading.Thread] = []
         self.connection = Connection(self._receive)
         self.last_line = ""
         self.exit_code: int | None = None  # negative for a signal, as in `subprocess`
@@ -50,28 +52,27 @@ class Child:
     async def spawn(self, module: str, title: str, settings: dict[str, Any], reaper: Reaper) -> None:
         """Start the process. `title` identifies it in `ps`. It inherits any descriptor in `settings["listener"]`."""
         ours, theirs = socket.socketpair()
-        with theirs:
-            await self._loop.create_connection(lambda: self.connection, sock=ours)
+        with theirs, contextlib.ExitStack() as on_failure:
+            transport, _protocol = await self._loop.create_connection(lambda: self.connection, sock=ours)
+            on_failure.callback(transport.abort)
+            data = pickle.dumps({**settings, "control": theirs.fileno()})
             environment = {
                 **os.environ,
                 "PYTHONPATH": os.pathsep.join(map(os.path.abspath, sys.path)),
                 "PYTHONIOENCODING": "utf-8:backslashreplace",
                 "FAULTLAB_LANGUAGE": language(),
+                "MALLOC_ARENA_MAX": "1",  # otherwise, glibc reserves 64 MiB for each thread
             }
             self._process = process = subprocess.Popen(
                 [sys.executable, "-P", "-u", "-m", module, title],
                 stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, env=environment,
                 pass_fds=[theirs.fileno(), settings.get("listener", theirs.fileno())], start_new_session=True,
             )  # fmt: skip
-            data = pickle.dumps({**settings, "control": theirs.fileno()})
+            on_failure.pop_all()
         # The child does nothing before it has its settings, so it can't escape the reaper.
         self.pid = process.pid
         reaper.watch(self.pid)
-        reaped = self._loop.create_future()
-        self._ended = asyncio.create_task(self._end(reaped, reaper))
-        for target, argument in ((self._wait, reaped), (self._pipe, data)):
-            self._threads.append(threading.Thread(target=target, args=(argument,), name="faultlab-child", daemon=True))
-            self._threads[-1].start()
+        self._ended = asyncio.create_task(self._watch(process, data, reaper))
 
     async def ask(self, *question: Any) -> Any:
         """The child's answer. Raises ConnectionError if it exits first, or if it's too far behind to be asked."""
@@ -101,38 +102,61 @@ class Child:
         elif (answer := self._questions.get(frame[1])) and not answer.done():
             answer.set_result(frame[2])
 
-    def _wait(self, reaped: asyncio.Future[None]) -> None:
-        assert self._process is not None
-        status = 0
-        with contextlib.suppress(ChildProcessError):  # the parent ignores SIGCHLD
-            while True:
-                _pid, status = os.waitpid(self.pid, os.WUNTRACED | os.WCONTINUED)
-                if os.WIFEXITED(status) or os.WIFSIGNALED(status):
-                    break
-                self._loop.call_soon_threadsafe(self._on_status, PAUSED if os.WIFSTOPPED(status) else UP)
-        self._process.returncode = self.exit_code = os.waitstatus_to_exitcode(status)
+    def _print(self, line: bytes) -> None:
+        self.last_line = line.decode(errors="replace").rstrip()
+        self._on_line(self.last_line)
+
+    async def _watch(self, process: subprocess.Popen[bytes], settings: bytes, reaper: Reaper) -> None:
+        stdout, output = await self._loop.connect_read_pipe(lambda: _Lines(self._print), process.stdout)
+        stdin, _protocol = await self._loop.connect_write_pipe(asyncio.Protocol, process.stdin)
+        stdin.write(settings)
+        stdin.close()
+        process.returncode = self.exit_code = await self._wait()
         with contextlib.suppress(ProcessLookupError, PermissionError):
             os.killpg(self.pid, signal.SIGKILL)  # anything that a handler started
-        self._loop.call_soon_threadsafe(reaped.set_result, None)
-
-    def _pipe(self, settings: bytes) -> None:
-        assert self._process is not None and self._process.stdin is not None and self._process.stdout is not None
-        with contextlib.suppress(BrokenPipeError), self._process.stdin as stdin:
-            stdin.write(settings)
-        with self._process.stdout as stdout:
-            while line := stdout.readline(LINE_BYTES_MAX):
-                self.last_line = line.decode(errors="replace").rstrip()
-                self._on_line(self.last_line)
-
-    async def _end(self, reaped: asyncio.Future[None], reaper: Reaper) -> None:
-        await reaped
         reaper.forget(self.pid)
-        # Its last frames and lines may still be unread. The timeouts cover a descendant that left the process group.
-        await asyncio.wait([self.connection.closed], timeout=1)
+        # Its last frames and lines may still be unread. The timeout covers a descendant that left the process group.
+        await asyncio.wait([self.connection.closed, output.closed], timeout=1)
         self.connection.transport.abort()
-        for thread in self._threads:
-            await asyncio.to_thread(thread.join, 1)
+        stdout.close()
         self._on_status(CRASHED)
         for answer in self._questions.values():
             if not answer.done():
                 answer.set_exception(ConnectionError())
+
+    async def _wait(self) -> int:
+        """Report stops and continuations until the process exits, and return its exit code."""
+        while True:
+            try:
+                changed, status = os.waitpid(self.pid, os.WNOHANG | os.WUNTRACED | os.WCONTINUED)
+            except ChildProcessError:  # the parent ignores SIGCHLD
+                return 0
+            if changed and (os.WIFEXITED(status) or os.WIFSIGNALED(status)):
+                return os.waitstatus_to_exitcode(status)
+            if changed:
+                self._on_status(PAUSED if os.WIFSTOPPED(status) else UP)
+            elif self.connection.closed.done():  # it's about to exit
+                await asyncio.sleep(_EXIT_POLL_S)
+            else:
+                await asyncio.wait([self.connection.closed], timeout=_POLL_S)
+
+
+class _Lines(asyncio.Protocol):
+    """Splits a pipe's output into lines of at most LINE_BYTES_MAX bytes."""
+
+    def __init__(self, on_line: Callable[[bytes], None]) -> None:
+        self.closed: asyncio.Future[None] = asyncio.get_running_loop().create_future()
+        self._on_line, self._unfinished = on_line, b""
+
+    def data_received(self, data: bytes) -> None:
+        buffer, self._unfinished = io.BytesIO(self._unfinished + data), b""
+        while line := buffer.readline(LINE_BYTES_MAX):
+            if line.endswith(b"\n") or len(line) == LINE_BYTES_MAX:
+                self._on_line(line)
+            else:
+                self._unfinished = line
+
+    def connection_lost(self, exc: Exception | None) -> None:
+        if self._unfinished:
+            self._on_line(self._unfinished)
+        self.closed.set_result(None)

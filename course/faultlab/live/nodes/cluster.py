@@ -22,6 +22,7 @@ from faultlab.live.nodes import queries
 from faultlab.live.nodes.errors import ClusterError, RejectedError
 from faultlab.live.nodes.runner import Runner, decode, encode
 from faultlab.live.nodes.session import Session, not_running
+from faultlab.live.nodes.supervisor import Supervisor
 from faultlab.sim import faults
 from faultlab.sim.handler_errors import HandlerError
 from faultlab.sim.history.operations import Operation
@@ -79,13 +80,16 @@ class NodeCluster:
             raise ClusterError(_("The cluster is already running. Call stop() before you start it again."))
         self._session = session = Session(self._factories, self._folder, self._record, self._front_end)
         session.close_with(self)
-        session.supervisor.quiet = self._quiet
+        self._configure(session.supervisor)
         try:
             session.run(session.supervisor.start(), interruptible=True)
         except BaseException:
             session.close()
             raise
         return self
+
+    def _configure(self, supervisor: Supervisor) -> None:
+        supervisor.quiet = self._quiet
 
     def stop(self) -> None:
         """Kill every process and remove the temporary files. The trace and the history stay available."""

@@ -4,7 +4,8 @@ The file starts with a line that names its format. Each record after it is one l
 in hex, and the JSON `[sequence number, change]`. The first record holds the whole state.
 
 A save appends one record and syncs it, so a crash can tear only the last one, which recovery drops. A bad record with
-a good one after it is corruption, and recovery stops. A corrupt last record looks like a torn write.
+a good one after it is corruption, and recovery stops. A corrupt last record or a truncated file looks like a torn
+write, so a cluster's nodes also keep a watermark (`_watermark.py`).
 """
 
 from __future__ import annotations
@@ -21,8 +22,9 @@ from pathlib import Path
 from typing import Any
 
 from faultlab.errors import FaultlabError
-from faultlab.i18n import _
+from faultlab.i18n import N_, _
 from faultlab.live.nodes import delta
+from faultlab.live.nodes._watermark import Watermark
 from faultlab.live.nodes.draft import Draft
 from faultlab.live.nodes.matching import same
 from faultlab.sim.codec import Classes
@@ -53,13 +55,16 @@ class Disk:
 
     def __init__(self, folder: Path | None, classes: Classes | None = None) -> None:
         self.contents: dict[str, Any] = {}
-        self._log = None if folder is None else _Log(Path(folder))
+        self._log = None if folder is None else self._new_log(Path(folder))
         if self._log is not None:
             try:
                 self.contents = self._log.recover(classes)
             except BaseException:
                 self.close()
                 raise
+
+    def _new_log(self, folder: Path) -> _Log:
+        return _Log(folder)
 
     @property
     def bytes_written(self) -> int:
@@ -97,6 +102,21 @@ class Disk:
             self._log.close()
 
 
+class _MemberDisk(Disk):
+    """The disk of a cluster's member, which doesn't open if it has lost anything that it synced.
+
+    `existed` says that the node has run before. Without it, only a watermark shows that.
+    """
+
+    def __init__(self, folder: Path | None, classes: Classes | None, existed: bool = False) -> None:
+        self._existed = existed
+        self.warnings: list[str] = []
+        super().__init__(folder, classes)
+
+    def _new_log(self, folder: Path) -> _Log:
+        return _WatermarkedLog(folder, self._existed, self.warnings)
+
+
 class _Log:
     """The file, and the lock on its folder."""
 
@@ -110,12 +130,12 @@ class _Log:
     def recover(self, classes: Classes | None) -> dict[str, Any]:
         try:
             self._lock()
-            self.temporary.unlink(missing_ok=True)
             if not self.path.exists():
                 self._rewrite({})
                 return {}
             data = self.path.read_bytes()
             contents = self._replay(data, classes)
+            self.temporary.unlink(missing_ok=True)
             self._file = os.open(self.path, os.O_WRONLY)
             os.ftruncate(self._file, self._size)
             # The last process may have died between a write or a rename and its fsync.
@@ -163,7 +183,7 @@ class _Log:
         except ValueError as error:
             raise DiskError(
                 _(
-                    "Can't load {path}: {reason}. Restore the classes it was written with, or delete its folder.",
+                    "Can't load {path}: {reason}. Restore the classes it was written with.",
                     path=self.path,
                     reason=error,
                 )
@@ -185,13 +205,7 @@ class _Log:
                 self._plan_compaction()
 
     def _corrupt(self, offset: int) -> DiskError:
-        return DiskError(
-            _(
-                "{path} is corrupt at byte {offset}. Restore it from a backup, or delete its folder to start over.",
-                path=self.path,
-                offset=offset,
-            )
-        )
+        return DiskError(_("{path} is corrupt at byte {offset}.", path=self.path, offset=offset))
 
     def append(self, change: delta.Change) -> None:
         record = _record(self._records, change)
@@ -206,6 +220,10 @@ class _Log:
             ) from error
         self._size += len(record)
         self._records += 1
+        self._written(record, self._size - len(record))
+
+    def _written(self, data: bytes, offset: int) -> None:
+        """Called once `data` is part of the file."""
 
     def compact_if_due(self, contents: dict[str, Any]) -> None:
         if self._size < self._compact_at:
@@ -233,7 +251,10 @@ class _Log:
         self._plan_compaction()
         if replaced >= 0:
             os.close(replaced)
-        self._sync_rename()
+        try:
+            self._sync_rename()
+        finally:
+            self._written(data, 0)
 
     def _sync_rename(self) -> None:
         # Until this succeeds, a power failure could bring back the old file and lose what's appended to the new one.
@@ -253,6 +274,64 @@ class _Log:
             if descriptor >= 0:
                 os.close(descriptor)
         self._file = self._directory = -1
+
+
+class _WatermarkedLog(_Log):
+    """A log that checks its watermark before recovery changes anything, and advances it after each sync."""
+
+    def __init__(self, folder: Path, existed: bool, warnings: list[str]) -> None:
+        super().__init__(folder)
+        self._warnings = warnings
+        self._existed, self._watermark = existed, Watermark(folder)
+        self._checksum = 0
+
+    def recover(self, classes: Classes | None) -> dict[str, Any]:
+        contents = super().recover(classes)
+        self._advance()
+        return contents
+
+    def _lock(self) -> None:
+        if not self.path.exists() and (self._existed or self._watermark.path.exists()):
+            raise DiskError(_("{path} is missing, although this node has run before.", path=self.path))
+        super()._lock()
+
+    def _replay(self, data: bytes, classes: Classes | None) -> dict[str, Any]:
+        size, checksum = self._watermark.read() or (0, 0)
+        if len(data) < size:
+            text = N_("{path} is truncated: it has {found} of the {size} bytes that were written.")
+            raise DiskError(_(text, path=self.path, found=len(data), size=size))
+        contents = super()._replay(data, classes)
+        if self._size < size:
+            raise self._corrupt(self._size)
+        if zlib.crc32(memoryview(data)[:size]) != checksum:
+            raise DiskError(_("{path} isn't the file that this node last wrote.", path=self.path))
+        if size == 0 and self._size < len(data):
+            text = N_(
+                "{path} ended in an incomplete record, which was dropped. That's normal after a crash, but if the file "
+                "was truncated, acknowledged writes may be lost."
+            )
+            self._warnings.append(_(text, path=self.path))
+        self._checksum = zlib.crc32(memoryview(data)[: self._size])
+        return contents
+
+    def _written(self, data: bytes, offset: int) -> None:
+        self._checksum = zlib.crc32(data, self._checksum if offset else 0)
+        self._advance()
+
+    def _rewrite(self, contents: dict[str, Any]) -> None:
+        if self._file >= 0:
+            self._watermark.reset()
+        super()._rewrite(contents)
+
+    def _advance(self) -> None:
+        # Until a rename is synced, a power failure could bring back the old log.
+        if not self._rename_pending:
+            with contextlib.suppress(OSError):  # the previous watermark is still true
+                self._watermark.write(self._size, self._checksum)
+
+    def close(self) -> None:
+        self._watermark.close()
+        super().close()
 
 
 def _record(number: int, change: delta.Change | None) -> bytes:

@@ -15,6 +15,12 @@ class ClusterError(FaultlabError):
         super().__init__(escape_controls(message))  # it may quote a node's output
 
 
+class _UnusableDiskError(ClusterError):
+    """A node can't start, because its disk doesn't open."""
+
+    EXIT_CODE = 65  # how the node's process reports it
+
+
 class RejectedError(ClusterError):
     """A request was definitely not applied. `reason` is the last one that a node gave to `ctx.refuse`."""
 

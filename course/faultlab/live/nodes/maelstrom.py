@@ -14,13 +14,15 @@ import os
 import sys
 import threading
 from collections.abc import Iterator
+from functools import partial
 from pathlib import Path
 from typing import Any, BinaryIO
 
 from faultlab.console import escape_controls
 from faultlab.errors import FaultlabError
 from faultlab.i18n import _
-from faultlab.live.nodes.disk import Disk
+from faultlab.live.nodes._adapters import WithStandIns, needs_stand_ins
+from faultlab.live.nodes.disk import _MemberDisk
 from faultlab.live.nodes.process import HANDLER_CPU_S
 from faultlab.live.nodes.runner import VALUE_BYTES_MAX, Frame, Runner
 from faultlab.live.nodes.store import Store, UnavailableError
@@ -70,6 +72,7 @@ class MaelstromNode:
     def __init__(self, factory: Factory, output: BinaryIO, folder: Path | None = None) -> None:
         self._factory, self._output, self._folder = factory, output, folder
         self._runner: Runner | None = None
+        self._timeout_s = TIMEOUT_S
         self._ids = itertools.count(1)
 
     async def run(self, source: BinaryIO) -> None:
@@ -146,9 +149,14 @@ class MaelstromNode:
             self._send(name, peer, {"type": "faultlab", "frame": frame})
 
         classes = Classes(self._factory)
-        disk = Disk(self._folder and self._folder / name, classes)
-        self._runner = Runner(self._factory, name, names, disk=disk, send=send, classes=classes, on_crash=self._stop)
-        self._store = Store(self._runner, TIMEOUT_S)
+        disk = _MemberDisk(self._folder and self._folder / name, classes)
+        for line in disk.warnings:
+            _log(line)
+        factory = self._factory
+        if len(names) == 1 and needs_stand_ins(factory):
+            factory = partial(WithStandIns, factory)
+        self._runner = Runner(factory, name, names, disk=disk, send=send, classes=classes, on_crash=self._stop)
+        self._store = Store(self._runner, self._timeout_s)
         self._runner.start()
 
     def _stop(self, _reason: object) -> None:

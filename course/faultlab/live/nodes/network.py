@@ -10,6 +10,7 @@ import asyncio
 import contextlib
 import itertools
 import resource
+import threading
 import time
 from types import SimpleNamespace
 from typing import Any, cast
@@ -19,6 +20,8 @@ from faultlab.live.proxy import STREAM, FaultProxy
 from faultlab.live.server import HOST, Service
 
 FILES_PER_LINK = 16
+# Each proxy has a thread, and the default stack of 8 MiB adds up under a limit on address space.
+_STACK_BYTES = 2**20
 
 
 class Network:
@@ -55,6 +58,7 @@ async def main() -> None:
     if 0 <= soft < (needed := FILES_PER_LINK * len(settings["ports"]) ** 2):
         with contextlib.suppress(ValueError, OSError):
             resource.setrlimit(resource.RLIMIT_NOFILE, (needed if hard < 0 else min(needed, hard), hard))
+    threading.stack_size(_STACK_BYTES)
     connection = await control.connect(settings, Network(settings["ports"]).handle)
     await connection.closed
 

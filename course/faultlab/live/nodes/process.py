@@ -19,7 +19,8 @@ from pathlib import Path
 from typing import Any
 
 from faultlab.live.nodes import control
-from faultlab.live.nodes.disk import Disk
+from faultlab.live.nodes.disk import DiskError, _MemberDisk
+from faultlab.live.nodes.errors import _UnusableDiskError
 from faultlab.live.nodes.recorder import Recorder
 from faultlab.live.nodes.runner import Frame, Runner, encode
 from faultlab.live.nodes.transport import Inbound, Link
@@ -58,7 +59,8 @@ class NodeProcess:
         factories, self._front_end, sources, spare = pickle.loads(settings["code"])
         linecache.cache.update(sources)
         classes = _ShippedClasses(factories.values(), spare)
-        disk = Disk(Path(settings["folder"]), classes)
+        disk = _MemberDisk(Path(settings["folder"]), classes, settings["existed"])
+        self._disk_warnings = disk.warnings
         self._recorder = Recorder(settings["trace"], disk) if settings["trace"] else None
         self._links: dict[str, Link] = {}
         self._tasks: list[asyncio.Task[None]] = []
@@ -80,6 +82,8 @@ class NodeProcess:
 
     async def run(self) -> None:
         self._parent = await control.connect(self._settings, self._handle)
+        for line in self._disk_warnings:
+            self._parent.send(["warning", line])
         with Watchdog(self._running, HANDLER_CPU_S):
             await self._parent.closed
 
@@ -175,7 +179,7 @@ async def main() -> None:
     except Exception as error:
         # The parent reports the last line of output.
         print(" ".join((str(error) if isinstance(error, OSError) else f"{type(error).__name__}: {error}").split()))
-        os._exit(1)
+        os._exit(_UnusableDiskError.EXIT_CODE if isinstance(error, DiskError) else 1)
     await process.run()
 
 

@@ -20,8 +20,9 @@ from faultlab.console import escape_controls
 from faultlab.i18n import N_, _, number
 from faultlab.live.keeper import Reaper
 from faultlab.live.nodes._listener import Listener
+from faultlab.live.nodes._watermark import Watermark
 from faultlab.live.nodes.child import CRASHED, PAUSED, UP, Child
-from faultlab.live.nodes.errors import ClusterError
+from faultlab.live.nodes.errors import ClusterError, _UnusableDiskError
 from faultlab.live.nodes.runner import Frame
 from faultlab.sim import messages
 from faultlab.sim.handler_errors import HandlerError
@@ -33,6 +34,7 @@ PING_TIMEOUT_S = 1.0
 PRINTED_LINES_MAX = 1000
 POLL_S = 0.005
 NO_NETWORK = N_("The cluster's proxy process isn't responding. Start a new cluster.")
+_NOT_STARTED = N_("Node {name} couldn't start: {reason}")
 LARGE_MESSAGE = N_(
     "Node {name} sent {size} MiB to {peer} in one message. Messages this large delay heartbeats and can cause endless "
     "elections, so send a long log in batches."
@@ -53,6 +55,9 @@ class Supervisor:
         self.cuts: set[tuple[str, str]] = set()
         self.on_response: Callable[[str, Frame], None] = lambda node, frame: None
         self.on_crash: Callable[[str], None] = lambda node: None
+        # By default, one unusable disk fails the start. If this callback returns instead, the other nodes start.
+        self._on_unusable_disks: Callable[[dict[str, ClusterError]], None] = _raise_first
+        self._disks_exist = False
         self._token = secrets.token_hex(16)
         self._epoch_s = time.monotonic()
         self._cleanup = contextlib.AsyncExitStack()
@@ -82,12 +87,24 @@ class Supervisor:
             self._cleanup.push_async_callback(self._network.kill)
             await self._network.spawn("faultlab.live.nodes.network", "proxies", {"ports": ports}, self._reaper)
             for name in self.names:
-                await self._spawn(name)
+                await self._spawn(name, self._disks_exist)
             self._links = await self._ask_network("ports")
-            for name in self.names:
-                await self._ask_starting(name, "ping")
+            loaded = await self._wait_until_loaded()
             self._epoch_s, self._running = time.monotonic(), True
-            await asyncio.gather(*(self._begin(name, "first") for name in self.names))
+            await asyncio.gather(*(self._begin(name, "first") for name in loaded))
+
+    async def _wait_until_loaded(self) -> list[str]:
+        """The nodes that have loaded their code and their disks."""
+        unusable: dict[str, ClusterError] = {}
+        for name in self.names:
+            try:
+                await self._ask_starting(name, "ping")
+            except _UnusableDiskError as error:
+                unusable[name] = error
+                self._listeners[name].start_rejecting()
+        if unusable:
+            self._on_unusable_disks(unusable)
+        return [name for name in self.names if name not in unusable]
 
     async def stop(self) -> None:
         """Kill every process, keep the recordings, and remove the temporary folder."""
@@ -120,9 +137,11 @@ class Supervisor:
                 raise ClusterError(_("Node {name} is still running. Kill it before you restart it.", name=name))
             await self.children[name].kill()
             await self._ask_network("ports")  # without the proxies, their ports are no longer ours to connect to
-            if not disk and self._data(name).exists():
-                shutil.rmtree(self._data(name))
-            await self._spawn(name)
+            if not disk:
+                Watermark(self._data(name)).path.unlink(missing_ok=True)
+                if self._data(name).exists():
+                    shutil.rmtree(self._data(name))
+            await self._spawn(name, existed=disk)
             await self._ask_starting(name, "ping")
             await self._begin(name, "again" if disk else "without its disk")
 
@@ -167,14 +186,18 @@ class Supervisor:
     def _data(self, name: str) -> Path:
         return (self._folder or self._temporary) / f"node-{quote(name, safe='')}"
 
-    async def _spawn(self, name: str) -> None:
+    async def _spawn(self, name: str, existed: bool) -> None:
         self.failed.pop(name, None)
         self._loading.add(name)
         settings = {"name": name, "code": self._code, "token": self._token, "listener": self._listeners[name].fileno()}
-        settings |= {"folder": str(self._data(name)), "trace": str(self._traces.get(name, ""))}
+        settings |= {"folder": str(self._data(name)), "existed": existed, "trace": str(self._traces.get(name, ""))}
         child = Child(partial(self._received, name), partial(self._changed, name), partial(self._print, name))
         self.children[name] = child
-        await child.spawn("faultlab.live.nodes.process", quote(name), settings, self._reaper)
+        try:
+            await child.spawn("faultlab.live.nodes.process", quote(name), settings, self._reaper)
+        except (OSError, MemoryError) as error:  # at a limit on processes, open files, or memory
+            reason = str(error) or type(error).__name__
+            raise ClusterError(_(_NOT_STARTED, name=name, reason=reason)) from None
 
     async def _begin(self, name: str, how: str) -> None:
         ports = {target: port for source, target, port in self._links if source == name}
@@ -191,7 +214,8 @@ class Supervisor:
             await child.kill()
             if name not in self.failed:  # an error in `on_start` is an ordinary crash
                 reason = child.last_line or _("its process didn't respond")
-                raise ClusterError(_("Node {name} couldn't start: {reason}", name=name, reason=reason)) from None
+                kind = _UnusableDiskError if child.exit_code == _UnusableDiskError.EXIT_CODE else ClusterError
+                raise kind(_(_NOT_STARTED, name=name, reason=reason)) from None
 
     async def _ask_network(self, *question: Any) -> Any:
         try:
@@ -206,6 +230,8 @@ class Supervisor:
                 self.errors.append(error)
                 self._changed(name, CRASHED)
                 self.warn(f"{self.failure(name)}\n{error.traceback}".rstrip())
+            case ["warning", line]:
+                self.warn(line)
             case ["large", peer, size]:
                 self.warn(_(LARGE_MESSAGE, name=name, peer=peer, size=number(size / 2**20, 1)))
             case _:
@@ -247,3 +273,7 @@ class Supervisor:
             with contextlib.suppress(OSError, ValueError):  # a closed stream must not block the nodes
                 stream.write(f"{escape_controls(text)}\n")
                 stream.flush()
+
+
+def _raise_first(errors: dict[str, ClusterError]) -> None:
+    raise ClusterError(str(next(iter(errors.values()))))

@@ -2,12 +2,14 @@
 
 import contextlib
 import enum
+import errno
 import functools
 import json
 import os
 import pickle
 import random
 import signal
+import subprocess
 import sys
 import threading
 import time
@@ -264,6 +266,21 @@ def test_a_restart_keeps_the_disk_unless_told_otherwise(cluster):
         "fault",
         "without its disk",
     ]
+
+
+def test_a_node_that_hits_a_system_limit_can_be_restarted_later(cluster, monkeypatch):
+    def fork_fails(*_arguments, **_options):
+        raise BlockingIOError(errno.EAGAIN, "Resource temporarily unavailable")
+
+    cluster.kill("A")
+    with monkeypatch.context() as patches:
+        patches.setattr(subprocess, "Popen", fork_fails)
+        with pytest.raises(ClusterError, match=r"^Node A couldn't start: .*temporarily unavailable$"):
+            cluster.restart("A")
+    threads = threading.enumerate()
+    cluster.restart("A")
+    assert set(threading.enumerate()) <= set(threads)  # a limit on address space may leave no room for one
+    assert tell(cluster, "B", "relay", "A") == "A"
 
 
 def test_a_client_follows_a_rejection_under_the_same_id(cluster):

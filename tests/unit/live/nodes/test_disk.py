@@ -153,7 +153,7 @@ def test_damage_before_the_last_record_is_reported_and_the_file_is_kept(tmp_path
     record_missing = whole[: ends[0]] + whole[ends[1] :]
     for damaged in [*flipped, record_missing, whole[: ends[0] - 1], b""]:
         path.write_bytes(damaged)
-        with pytest.raises(DiskError, match=rf"^\S+{FILE_NAME} is corrupt at byte \d+\. [^\n]+$"):
+        with pytest.raises(DiskError, match=rf"^\S+{FILE_NAME} is corrupt at byte \d+\.$"):
             Disk(tmp_path)
         assert path.read_bytes() == damaged
 
