@@ -16,6 +16,7 @@ from urllib3.exceptions import EmptyPoolError, MaxRetryError, ProtocolError
 
 from faultlab.errors import CircuitOpenError, HTTPError
 from faultlab.live import HTTPServer
+from faultlab.live._ports import hold_port
 from faultlab.live.postgres.lab import PostgresLab
 from faultlab.models.backoff import PUBLISHED, average
 from faultlab.models.breaker import CircuitBreaker, NaiveBreaker, state_graph
@@ -270,10 +271,8 @@ def test_a_post_is_retried_after_a_refused_connection_but_not_after_a_503_or_a_r
     with pytest.raises(ProtocolError):
         http.request("POST", url(server))
     assert len(server.requests) == 2 and sleeps == []
-    # Bound but not listening, so the port is ours and refuses connections.
-    with socket.socket() as closed, pytest.raises(MaxRetryError):
-        closed.bind(("127.0.0.1", 0))
-        http.request("POST", f"http://127.0.0.1:{closed.getsockname()[1]}/")
+    with hold_port(socket.create_server(("127.0.0.1", 0))) as closed, pytest.raises(MaxRetryError):
+        http.request("POST", f"http://127.0.0.1:{closed}/")
     assert len(sleeps) == 2
 
 
