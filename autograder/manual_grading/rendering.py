@@ -9,6 +9,7 @@ from typing import Any
 from nbconvert.filters.markdown_mistune import MarkdownWithMath
 
 from autograder.nbgrader_ext.markdown_html import Renderer
+from faultlab.authoring import _dollars
 
 # TeX macros that set links, CSS, or attributes, load code, or change how later formulas look.
 UNSAFE_TEX = re.compile(
@@ -72,6 +73,7 @@ def _preformatted(text: str) -> str:
 def markdown(source: str, attachments: dict[str, Any] | None = None) -> str:
     # The sanitizer defuses tags with a zero-width space, which would break "a<b" in a formula.
     source = source.replace("<\u200b", "<")
+    source = _dollars.restore(source)
     try:
         return str(MarkdownWithMath(renderer=_InertRenderer(attachments or {})).render(source))
     except Exception:  # for example, RecursionError from deeply nested quotes

@@ -7,6 +7,7 @@ import hashlib
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from faultlab.authoring import _dollars
 from faultlab.authoring.markdown import CYRILLIC, LANGUAGES, ROOT, BuildError, Source, language_of
 from faultlab.i18n import _, speaking
 
@@ -28,6 +29,9 @@ def in_language(source: Source, language: str) -> NotebookNode:
     seen: dict[str, int] = {}
     for cell in notebook.cells:
         _tidy_metadata(cell)
+        # The gradebook has the checksums of nbgrader's cells, so their text has to stay as it was released.
+        if cell.cell_type == "markdown" and "nbgrader" not in cell.metadata:
+            cell.source = _dollars.isolate(cell.source)
         cell.id = cell_id(source.name, cell, seen)
         if cell.cell_type == "code":
             cell.outputs, cell.execution_count = [], None

@@ -87,7 +87,8 @@ class Report:
         """For each kind of data a table of its needs and a picture; open where something is missed."""
         notice = html.escape(_("This is a single run (seed {seed}). The checks use several seeds.", seed=self.seed))
         alone = len(self.entries) == 1
-        return f"<p>{notice}</p>" + "".join(_entry_html(entry, alone) for entry in self.entries)
+        entries = "".join(_entry_html(entry, alone) for entry in self.entries)
+        return f'<div class="mathjax_ignore"><p>{notice}</p>{entries}</div>'
 
     def _repr_mimebundle_(self, **kwargs: Any) -> dict[str, str]:
         return {"text/plain": str(self), "text/html": self.to_html()}

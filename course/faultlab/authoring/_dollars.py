@@ -1,0 +1,34 @@
+r"""Keep dollar amounts from being typeset as math.
+
+Authors write `\$5`. JupyterLab's Markdown renderer drops the backslash before MathJax sees the text, so two amounts in
+one paragraph become a formula (jupyterlab/jupyterlab#8645). `\\$5` avoids that, but other renderers then show the
+backslash. MathJax never pairs delimiters across elements, so a sign in its own `<span>` is safe everywhere.
+"""
+
+from __future__ import annotations
+
+import re
+
+ESCAPED = r"\$"
+ISOLATED = rf"<span>{ESCAPED}</span>"
+# Everything but the last alternative is matched only to be skipped.
+TOKEN = re.compile(
+    r"""
+      (?P<fence>`+|~{3,}) .*? (?P=fence)    # code
+    | \$\$ .*? \$\$                         # a displayed formula
+    | \$ (?: \\. | [^\\$\n] )+ \$           # an inline formula
+    | <span>\\\$</span>
+    | \\.
+    """,
+    re.DOTALL | re.VERBOSE,
+)
+
+
+def isolate(markdown: str) -> str:
+    """Put each escaped dollar sign outside code and formulas in its own element."""
+    return TOKEN.sub(lambda found: ISOLATED if found[0] == ESCAPED else found[0], markdown)
+
+
+def restore(markdown: str) -> str:
+    """Undo `isolate`, for a renderer that shows HTML as text."""
+    return markdown.replace(ISOLATED, ESCAPED)
