@@ -171,6 +171,12 @@ def words() -> dict[str, str]:
         "chapter": _("Chapter"),
         "work": _("Your work"),
         "download": _("Download"),
+        "startOver": _("Start over"),
+        "startOverTitle": _("Start this notebook over?"),
+        "startOverBody": _("You'll get a fresh notebook. If you've edited this one, you'll find a copy in Your work."),
+        "startOverFailed": _("Couldn't start over, so nothing was changed. Check your connection and try again."),
+        "cancel": _("Cancel"),
+        "close": _("Close"),
         "notSaved": _(
             "Your changes to {name} aren't saved, because this browser's storage is full or blocked. Download the "
             "file before you close this tab."

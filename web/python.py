@@ -68,10 +68,9 @@ def build(target: Path) -> Path:
         shutil.copyfile(core / name, folder / name)
     engine = folder / "pyodide.asm.mjs"
     engine.write_text(mended(engine.read_text("utf-8")), "utf-8", newline="\n")
-    for wheel in wheels:
-        if package_name(wheel) in ON_DEMAND:
-            shutil.copyfile(wheel, folder / wheel.name)
-    write_json(folder / "pyodide-lock.json", lock(json.loads((core / "pyodide-lock.json").read_text("utf-8")), wheels))
+    listed = lock(json.loads((core / "pyodide-lock.json").read_text("utf-8")), wheels)
+    write_json(folder / "pyodide-lock.json", listed)
+    copy([wheel for wheel in wheels if package_name(wheel) in ON_DEMAND | dependencies(listed)], folder)
 
     inputs = [*sorted(RUNTIME.glob("*.mjs")), *archives.compiled(contents(wheels), core)]
     imports = archives.chapter_imports()
@@ -202,6 +201,15 @@ def lock(theirs: dict, wheels: list[Path]) -> dict:
             "unvendored_tests": False,
         }
     return theirs
+
+
+def dependencies(listed: dict) -> set[str]:
+    """The packages that Pyodide downloads for the sake of others, as it does `packaging` for matplotlib."""
+    needed = set()
+    for name, package in listed["packages"].items():
+        if not name.endswith("-tests"):
+            needed.update(package["depends"])
+    return needed
 
 
 def imports(wheel: Path) -> list[str]:

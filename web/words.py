@@ -13,9 +13,12 @@ def words() -> dict[str, Any]:
             "starting": _("Starting Python… You can already play the recorded scenarios."),
             "ready": _("Python is ready. All controls are live."),
             "working": _("Running…"),
-            "failed": _(
-                "Python couldn't start in this browser. You can still read the chapter and play the recorded scenarios."
-            ),
+            "failed": _("Python didn't start. You can still read the chapter and play the recorded scenarios."),
+            "absent": _("This site was built without Python, so panels play recordings."),
+        },
+        "unavailable": {
+            "failed": _("This requires Python, which didn't start. Check your connection and reload the page."),
+            "absent": _("This requires Python, and this site was built without it."),
         },
         "start": _("Start Python to change the settings"),
         "size": _("Downloads {n} MB and takes a few seconds"),
@@ -26,6 +29,6 @@ def words() -> dict[str, Any]:
         "back": _("Revert changes"),
         "unsaved": _("This browser couldn't save your edit. Copy your code before you leave the page."),
         "stopped": _("Stopped."),
-        "failed": _("This requires Python, which couldn't start in this browser."),
+        "crashed": _("This code crashed Python, so Python has restarted."),
         "gone": _("This panel was closed. Run its cell again to reopen it."),
     }

@@ -1,5 +1,6 @@
 """The site shows figures without Python, and downloads matplotlib only for a reader who redraws one."""
 
+from tests import cdn
 from web.python import public_address
 
 PAGE = "en/3.2-resilience.html"
@@ -18,11 +19,10 @@ def test_figures_are_in_the_page_and_follow_its_theme(browser, site):
         assert light and charts.first.evaluate(TEXT_COLOR) != light
 
 
-def test_matplotlib_is_requested_only_when_a_figure_is_run_and_offline_the_figure_stays(browser, site):
+def test_matplotlib_is_requested_only_when_a_figure_is_run_and_a_failed_download_can_be_retried(browser, site):
     external = []
 
     def block(route):
-        external.append(route.request.url)
         route.abort()
 
     def run(cell):
@@ -32,6 +32,9 @@ def test_matplotlib_is_requested_only_when_a_figure_is_run_and_offline_the_figur
     with browser.new_context() as context:
         context.set_default_timeout(120_000)
         context.route(lambda url: not url.startswith(site), block)
+        cdn.serve(context, site)
+        context.route("**/numpy-*.whl", block)
+        context.on("request", lambda request: request.url.startswith(site) or external.append(request.url))
         page = context.new_page()
         page.goto(f"{site}/{PAGE}")
         figure = page.locator("[data-figure]:has(> .source)").first
@@ -43,3 +46,10 @@ def test_matplotlib_is_requested_only_when_a_figure_is_run_and_offline_the_figur
         assert any(url.startswith(f"{public_address()}matplotlib") for url in external)
         assert "Couldn't download matplotlib" in figure.locator(".error").inner_text()
         assert figure.locator("svg.fl-chart").is_visible()
+
+        context.unroute("**/numpy-*.whl")
+        editor = figure.locator(".source pre")
+        editor.fill(editor.inner_text().replace("Circuit breaker states", "My own title"))
+        run(figure)
+        assert figure.locator(".error").all_inner_texts() == []
+        assert figure.locator("svg.fl-chart text", has_text="My own title").is_visible()

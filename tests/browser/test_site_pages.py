@@ -6,6 +6,8 @@ import re
 
 import pytest
 
+from tests.journeys import ChapterPage
+
 CHAPTER = "3.2-resilience"
 READY = "() => document.querySelector('.python').dataset.state === 'ready'"
 IDLE = "(cell) => document.querySelector(`[data-cell=\"${cell}\"]`).getAttribute('aria-busy') === 'false'"
@@ -95,6 +97,42 @@ def test_an_endless_loop_is_stopped_and_the_page_goes_on_in_russian(reader):
     cell.locator(".run").click()
     assert cell.locator(".error").inner_text() == "Остановлено."
     assert run(page, 9, "1 / 0").endswith("(строка 1: 1 / 0)")
+
+
+def test_run_and_stop_answer_whatever_python_is_doing(window, site, request):
+    # Not `reader`, because a crash of Python is also an uncaught error in the page.
+    page = window.new_page()
+    request.addfinalizer(page.close)
+    page.set_default_timeout(PATIENCE_MS)
+    page.goto(f"{site}/en/{CHAPTER}.html")
+    chapter = ChapterPage(page)
+    chapter.read_until_idle()
+    first, second = chapter.cell("calls_per_s"), chapter.cell("print_states")
+
+    chapter.start(first, "while True: pass")
+    first.get_by_role("button", name="Stop").click()
+    assert chapter.result(first) == "Stopped."
+    assert chapter.run(second, "6 * 7") == "42"
+
+    # After a restart, the cell runs in the background, and the reader runs a new version of it meanwhile.
+    chapter.run(second, "import time; time.sleep(3)")
+    chapter.start(first, "while True: pass")
+    first.get_by_role("button", name="Stop").click()
+    assert chapter.run(first, "'again'") == "'again'"
+    assert chapter.run(second, "'new'") == "'new'"
+
+    assert "Replace input() with a value" in chapter.run(first, "name = input('Name: ')")
+    assert chapter.run(first, "import os; os.abort()") == "This code crashed Python, so Python has restarted."
+    assert chapter.run(second, "faultlab.language()") == "'en'"
+
+
+def test_a_site_without_python_says_so_and_offers_no_run_buttons(reader):
+    page = reader("en/start-here.html", viewport={"width": 360, "height": 740})
+    page.context.route("**/python/**", lambda route: route.fulfill(status=404))
+    page.set_viewport_size({"width": 1100, "height": 900})
+    page.reload()
+    page.get_by_text("This site was built without Python").wait_for()
+    assert page.locator(".run").count() and not page.locator(".run >> visible=true").count()
 
 
 def test_a_telephone_loads_python_only_when_asked(reader):

@@ -23,6 +23,12 @@ export function remember(fact, value = "1") {
   } catch { /* see above */ }
 }
 
+export function forgetChecks(exercise) {
+  for (const key of Object.keys(localStorage)) {
+    if (key.startsWith(`${PREFIX}check/${exercise}/`)) localStorage.removeItem(key);
+  }
+}
+
 // `exercise` is the exercise's folder name, and `check` is the ID that its notebook passes to `check()`.
 export function recordCheck(exercise, check, passed) {
   remember(`check/${exercise}/${check}`, passed ? "1" : null);

@@ -9,8 +9,11 @@
 
 const LONG_MS = 3000;
 
+const failure = (error) => ({ shown: [], changes: [], error });
+
 export class Python {
-  // `cells`: { number, source, slow, apart, figure }, in their order. `told(state)` hears of "off", "starting", "ready", "working" and "failed".
+  // `cells`: { number, source, slow, apart, figure }, in their order. `told(state)` hears of "off", "starting", "ready", "working",
+  // "failed", and "absent" (the site was built without Python).
   constructor(cells, words, told) {
     Object.assign(this, { cells, words, told, worker: null, job: null });
     this.asks = new Map();
@@ -20,6 +23,9 @@ export class Python {
   }
 
   get ready() { return this.state === "ready" || this.state === "working"; }
+
+  // Why Python can't run anything, or undefined if it can.
+  get unavailable() { return this.words.unavailable[this.state]; }
 
   say(state, reason = "") {
     this.state = state;
@@ -36,11 +42,12 @@ export class Python {
       return;
     }
     this.worker.onmessage = ({ data }) => this.receive(data);
-    this.worker.onerror = (event) => this.fail(event.message ?? "worker.js");
+    this.worker.onerror = (event) => this.receive({ failed: event.message || "worker.js" });
   }
 
-  receive({ ready, failed, answer }) {
-    if (failed) return this.fail(failed);
+  receive({ ready, failed, absent, answer }) {
+    if (failed && this.job) return this.restart(this.words.crashed);
+    if (failed) return this.fail(failed, absent ? "absent" : "failed");
     if (ready) this.say("ready");
     else this.finish(JSON.parse(answer));
     this.next();
@@ -56,7 +63,7 @@ export class Python {
 
   // The view of a panel for these values. What was asked of the same panel before, and has not begun, is forgotten.
   ask(cell, panel, params) {
-    if (this.state === "failed") return Promise.resolve({ error: this.words.failed });
+    if (this.unavailable) return Promise.resolve(failure(this.unavailable));
     return new Promise((resolve) => {
       this.asks.set(panel, { cell, panel, params, resolve });
       this.start();
@@ -66,11 +73,11 @@ export class Python {
 
   // Run a cell. What it shows, its error, and what it changed in other panels.
   run(cell) {
-    if (this.state === "failed") return Promise.resolve({ shown: [], changes: [], error: this.words.failed });
-    this.forget(cell);
+    if (this.unavailable) return Promise.resolve(failure(this.unavailable));
     return new Promise((resolve) => {
+      // Register first. Otherwise, an idle worker would take the cell as a background job, which reports nothing.
       this.runs.set(cell, resolve);
-      this.next();
+      this.forget(cell);
     });
   }
 
@@ -82,28 +89,36 @@ export class Python {
 
   // End what runs now; or take back a cell that only waits for its turn.
   stop(cell = this.job?.cell) {
-    const stopped = { shown: [], changes: [], error: this.words.stopped };
+    const error = this.words.stopped;
+    // A cell can be queued and running at once, if the reader ran it during its background run.
+    const isRunning = this.job && this.job.cell === cell;
     if (this.runs.has(cell)) {
-      this.runs.get(cell)(stopped);
+      this.runs.get(cell)(failure(error));
       this.runs.delete(cell);
-      Object.assign(cell, { done: true, error: stopped.error });
-      return;
+      // Cells below may need this one, so skip it only if the reader's edit could be what they're stopping.
+      if (cell.changed) Object.assign(cell, { done: true, error });
     }
-    this.worker?.terminate();
+    if (isRunning) this.restart(error);
+  }
+
+  // End the current job with `error`, and replace the worker.
+  restart(error) {
+    this.worker.terminate();
     this.worker = null;
-    this.finish(stopped);
-    // The others begin anew; an error of this kind says that a cell is not to be tried again.
-    for (const one of this.cells) one.done = one.error === stopped.error;
+    this.finish(failure(error));
+    // The new worker has to run every cell again, except those that hung or crashed an earlier one.
+    const fatal = [this.words.stopped, this.words.crashed];
+    for (const one of this.cells) one.done = fatal.includes(one.error);
     this.start();
   }
 
-  fail(reason) {
+  fail(reason, state = "failed") {
     this.worker?.terminate();
-    this.say("failed", String(reason).split("\n")[0]);
-    const error = this.words.failed;
-    this.finish({ shown: [], changes: [], error });
-    for (const { resolve } of this.asks.values()) resolve({ error });
-    for (const resolve of this.runs.values()) resolve({ shown: [], changes: [], error });
+    this.say(state, String(reason).split("\n")[0]);
+    const reply = failure(this.unavailable);
+    this.finish(reply);
+    for (const { resolve } of this.asks.values()) resolve(reply);
+    for (const resolve of this.runs.values()) resolve(reply);
     this.asks.clear();
     this.runs.clear();
   }
@@ -121,9 +136,11 @@ export class Python {
     if (!cell || (cell.slow && !wanted)) return;
     const resolve = this.runs.get(cell);
     this.runs.delete(cell);
-    this.post({ run: cell.number, source: cell.source, loud: Boolean(resolve) }, cell, (reply) => {
-      cell.done = true;
-      cell.error = reply.error;
+    const { number, source } = cell;
+    this.post({ run: number, source, loud: Boolean(resolve) }, cell, (reply) => {
+      // If the reader ran or reverted the cell in the meantime, it still has to run again.
+      const isCurrent = cell.source === source && !this.runs.has(cell);
+      if (isCurrent) Object.assign(cell, { done: true, error: reply.error });
       resolve?.(reply);
     });
   }

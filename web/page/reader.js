@@ -27,7 +27,7 @@ function told(now, reason) {
   state.title = reason;
   if (now === "working") state.append(" ", button(words.stop, () => python.stop()));
   if (now === "ready") for (const panel of panels) panel.free();
-  if (now === "failed") for (const panel of panels) panel.offer?.remove();
+  if (now === "failed" || now === "absent") for (const panel of panels) panel.offer?.remove();
 }
 
 function button(text, act) {

@@ -15,14 +15,13 @@ Left out: `%magic`, `get_ipython()`, and widgets other than the panels of the co
 from __future__ import annotations
 
 import ast
-import importlib.util
 import inspect
 import json
 import linecache
 import sys
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager, nullcontext, redirect_stderr, redirect_stdout
-from io import StringIO
+from io import StringIO, TextIOBase
 from types import ModuleType
 from typing import Any
 
@@ -75,6 +74,7 @@ class Page:
         """Carry out a cell; returns the value of its last line, if that is an expression without a semicolon."""
         names = self._module.__dict__
         sys.modules["__main__"] = self._module
+        sys.stdin = _NoInput()
         # Python looks here for the text of a line: `inspect.getsource`, and the place of an error.
         linecache.cache[name] = (len(source), None, source.splitlines(keepends=True), name)
         tree = ast.parse(source, name)
@@ -94,7 +94,7 @@ class Page:
         return value
 
     def missing(self, source: str) -> str:
-        """An import of what a cell imports and Python does not have yet; empty if there is nothing."""
+        """An import of what a cell imports and Python has not imported yet; empty if there is nothing."""
         try:
             nodes = list(ast.walk(ast.parse(source)))
         except SyntaxError:
@@ -104,7 +104,8 @@ class Page:
         if "faultlab.plots" in names:
             names.add("matplotlib")
         tops = sorted({name.partition(".")[0] for name in names})
-        absent = [top for top in tops if top not in sys.modules and importlib.util.find_spec(top) is None]
+        # A package whose files are here may still lack a dependency that failed to download.
+        absent = [top for top in tops if top not in sys.modules]
         return f"import {', '.join(absent)}" if absent else ""
 
     def display(self, *values: Any, **_options: Any) -> None:
@@ -176,6 +177,21 @@ class _Printed(StringIO):
         self._room -= len(text)
         self._shown[-1]["text"] += text if self._room > 0 else text[: self._room] + " …"
         return len(text)
+
+
+class _NoInputError(OSError):
+    def _render_traceback_(self) -> list[str]:
+        return [_("This page can't read keyboard input. Replace input() with a value, or open the notebook.")]
+
+
+class _NoInput(TextIOBase):
+    """Standard input. A worker can't wait for the page without HTTP headers that a static host may not send."""
+
+    def read(self, size: int | None = -1, /) -> str:
+        raise _NoInputError
+
+    def readline(self, size: int | None = -1, /) -> str:  # type: ignore[override]
+        raise _NoInputError
 
 
 def best(value: Any) -> dict[str, Any]:
@@ -261,7 +277,8 @@ def stand_in() -> None:
     """Answer to `import anywidget` and `from IPython.display import ...`."""
     modules: dict[str, dict[str, Any]] = {
         "anywidget": {"AnyWidget": AnyWidget},
-        "IPython": {},
+        # Once it finds IPython imported, matplotlib asks for its version and its shell.
+        "IPython": {"version_info": (9, 0), "get_ipython": lambda: None},
         "IPython.display": {"display": page.display, "HTML": HTML, "SVG": SVG, "Code": Code},
     }
     for name, contents in modules.items():

@@ -1,6 +1,7 @@
 // The "Your work" page: list what's saved in this browser, download it as one file, and restore it.
 
 import { BackupError, mergeEntries, mergeFiles, parse, serialize } from "./backup.js";
+import { canStartOver, startOver } from "./start-over.js";
 import { requestPersistence, withFiles } from "./storage.js";
 
 const LIMIT_MB = 200;
@@ -21,6 +22,7 @@ async function report(action, name = "") {
       ? say(error.reason, { name, place: error.place.slice(0, 200), limit: LIMIT_MB })
       : say("storage", { error: error?.name });
   }
+  if (result.textContent) result.scrollIntoView({ block: "nearest" });
 }
 
 async function list() {
@@ -31,9 +33,22 @@ async function list() {
     const saved = Date.parse(last_modified);
     item.append(Object.assign(document.createElement("a"), { href, textContent: path }));
     if (saved) item.append(" ", Object.assign(document.createElement("time"), { dateTime: last_modified, textContent: dates.format(saved) }));
+    if (canStartOver(path)) item.append(" ", startOverButton(path));
     return item;
   }));
   $("empty").hidden = files.length > 0;
+}
+
+function startOverButton(path) {
+  const button = Object.assign(document.createElement("button"), { type: "button", textContent: say("startOver") });
+  const name = path.split("/").at(-1);
+  button.ariaLabel = `${say("startOver")}: ${path}`;
+  button.addEventListener("click", () => report(async () => {
+    const copy = await startOver(path);
+    await list();
+    return say(copy ? "startedOver" : "alreadyFresh", { name, copy: copy?.split("/").at(-1) });
+  }, name));
+  return button;
 }
 
 async function download() {

@@ -2,6 +2,8 @@
 //
 // It gets one message at a time and answers each: { run: cell, source, loud } or { ask: panel, params }. runtime.py does the rest.
 
+// Whether the site was built without Python.
+let absent = false;
 const ready = begin();
 
 async function begin() {
@@ -9,15 +11,19 @@ async function begin() {
   try {
     const { start } = await import(entry);
     const python = await start("page");
+    // A crash leaves the running cell's promise pending forever.
+    python._api.on_fatal = fail;
     return { python, page: python.pyimport("page_runtime").page };
   } catch (error) {
     // The cached entry point may belong to a deployment that's gone. Refresh it, so that reloading the page helps.
-    await fetch(entry, { cache: "reload" }).then((response) => response.text()).catch(() => {});
+    const response = await fetch(entry, { cache: "reload" }).catch(() => null);
+    await response?.text().catch(() => {});
+    absent = response?.status === 404;
     throw error;
   }
 }
 
-const fail = (error) => postMessage({ failed: String(error?.message ?? error).slice(0, 200) });
+const fail = (error) => postMessage({ failed: String(error?.message ?? error).slice(0, 200), absent });
 // Pyodide waits for ever for a file that does not come, and complains only here.
 const onLost = (event) => { event.preventDefault(); fail(event.reason); };
 addEventListener("unhandledrejection", onLost);

@@ -12,12 +12,25 @@ const indexURL = new URL("../", import.meta.url).href;
 const downloadAll = (names) => Promise.all(names.map((name) => download(`${name}.archive`)));
 
 export async function start(purpose, options = {}) {
-  try {
-    return await resume(purpose, options);
-  } catch (error) {
+  const python = await resume(purpose, options).catch((error) => {
     console.warn(`Starting Python without its snapshot: ${error.message}`);
     return boot(purpose, options);
-  }
+  });
+  retryIncompleteDownloads(python);
+  return python;
+}
+
+// Pyodide counts a package as loaded even if one of its dependencies failed to download, and never asks for that one again.
+function retryIncompleteDownloads(python) {
+  const { loadPackagesFromImports, loadedPackages, lockfile } = python;
+  python.loadPackagesFromImports = (...args) => {
+    for (const name of Object.keys(loadedPackages)) {
+      if (!isComplete(name)) delete loadedPackages[name];
+    }
+    return loadPackagesFromImports(...args);
+  };
+  const dependencies = (name) => lockfile.packages[name]?.depends ?? [];
+  const isComplete = (name) => dependencies(name).every((one) => lockfile.packages[one].name in loadedPackages && isComplete(one));
 }
 
 export async function boot(purpose, options = {}) {

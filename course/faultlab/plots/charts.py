@@ -53,8 +53,9 @@ class _Rendered:
 
     def _repr_html_(self) -> str:
         return f"<style>{css_variables('.fl-chart')}{CSS}</style>" + scrollable(
-            f'<svg class="fl-chart" role="img" aria-label="{html.escape(self.title)}" width="{WIDTH_PX}" '
-            f'height="{self.height_px:g}" viewBox="0 0 {WIDTH_PX} {self.height_px:g}">{self.body}</svg>'
+            f'<svg class="fl-chart mathjax_ignore" role="img" aria-label="{html.escape(self.title)}" '
+            f'width="{WIDTH_PX}" height="{self.height_px:g}" '
+            f'viewBox="0 0 {WIDTH_PX} {self.height_px:g}">{self.body}</svg>'
         )
 
 
@@ -64,7 +65,8 @@ def chart(title: str, *, xlabel: str = "", ylabel: str = "", height_px: float = 
     from IPython.display import display
 
     try:
-        import matplotlib
+        # The submodule needs dependencies that the package alone doesn't.
+        import matplotlib.figure
     except ImportError:
         raise ImportError(_("Couldn't download matplotlib. Check your connection and run this cell again.")) from None
     style = {

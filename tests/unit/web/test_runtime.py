@@ -16,6 +16,7 @@ from web.page.runtime import Page, written
 def run(monkeypatch):
     """Run a cell of one chapter."""
     monkeypatch.setitem(sys.modules, "__main__", sys.modules["__main__"])
+    monkeypatch.setattr(sys, "stdin", sys.stdin)
     page = Page()
     # Not in this thread: a test that drove a browser before may have left its loop in it.
     with ThreadPoolExecutor(1) as apart:
@@ -36,6 +37,11 @@ def test_an_error_is_one_line_with_the_place_in_the_readers_code(run):
     assert run(2, "half('no')")["error"].endswith("(line 3: return json.loads(x))")
     assert run(3, "x = 1\nif x\n")["error"] == "SyntaxError: expected ':' (line 2: if x)"
     assert run(4, "exit_code = 3\nraise SystemExit(exit_code)")["error"].startswith("SystemExit: 3 (line 2")
+
+
+@pytest.mark.parametrize("source", ["input()", "import sys; sys.stdin.read()", "import sys; list(sys.stdin)"])
+def test_reading_the_keyboard_says_what_to_do_instead(run, source):
+    assert run(1, source)["error"].startswith("This page can't read keyboard input. Replace input() with a value")
 
 
 def test_a_value_that_is_too_long_for_a_line_has_a_line_for_each_item():

@@ -1,6 +1,8 @@
 // Links from a notebook to the site's pages. They're in the top bar, so that notebooks that are already stored get them too.
 
+import { canStartOver } from "../../../assets/start-over.js";
 import { element, pageLanguage, settings, words } from "./notice.js";
+import { offerStartOver } from "./reset.js";
 
 const PAGE_LINK = /^\.\.\/(en|ru)\/[\w.-]+\.html(#|$)/;
 
@@ -12,14 +14,16 @@ export function allowPageLinks({ urlResolver }) {
   urlResolver.isLocal = (url, ...options) => !PAGE_LINK.test(url) && isLocal(url, ...options);
 }
 
-export function addNavigation(shell, { Widget }) {
+export function addNavigation(shell, { Dialog, Widget }) {
   const node = element("nav", { id: "fl-navigation", ariaLabel: words.course });
   function update() {
-    const path = shell.currentWidget?.context?.path ?? "";
+    const context = shell.currentWidget?.context;
+    const path = context?.path ?? "";
     const language = /^\w+\/(en|ru)\//.exec(path)?.[1] ?? pageLanguage;
     const chapter = settings.chapters[exerciseOf(path) ?? /^course\/\w+\/(.+)\.ipynb$/.exec(path)?.[1]];
     const links = [["index", words.map], [chapter, words.chapter], ["work", words.work]].filter(([page]) => page);
     node.replaceChildren(...links.map(([page, textContent]) => element("a", { href: `../${language}/${page}.html`, textContent })));
+    if (canStartOver(path)) node.append(element("button", { textContent: words.startOver, onclick: () => offerStartOver(context, Dialog) }));
   }
   update();
   shell.currentChanged?.connect(update);

@@ -5,6 +5,7 @@ import { Autosave } from "./autosave.js";
 import { replaceDownload } from "./download.js";
 import { offerRestart } from "./interrupt.js";
 import { addNavigation, allowPageLinks, exerciseOf } from "./navigation.js";
+import { honorStopOnError } from "./queue.js";
 
 // A check that runs on its examples. With `case=` or `seed=`, it only reproduces one failure.
 const CHECK = /^check\("([^"]+)"[\w\s,]*\)\s*$/;
@@ -12,8 +13,9 @@ const CHECK = /^check\("([^"]+)"[\w\s,]*\)\s*$/;
 export const plugin = (jupyter) => ({
   id: "faultlab-site:plugin",
   autoStart: true,
-  requires: [jupyter.IDefaultDrive],
-  activate(app, drive) {
+  requires: [jupyter.IDefaultDrive, jupyter.IKernelSpecs],
+  activate(app, drive, kernelSpecs) {
+    honorStopOnError(kernelSpecs, jupyter);
     // All views of a document share its context.
     const adapted = new WeakSet();
     function createNew(_widget, context) {

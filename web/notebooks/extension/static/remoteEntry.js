@@ -1,7 +1,7 @@
 // JupyterLab loads extensions as module federation containers. This one only hands JupyterLab's packages to plain ES modules,
 // so it needs no bundler.
 {
-  const PACKAGES = ["@jupyterlab/apputils", "@jupyterlab/services", "@lumino/widgets"];
+  const PACKAGES = ["@jupyterlab/apputils", "@jupyterlab/services", "@jupyterlite/services", "@lumino/widgets"];
   const loading = import("./plugin.js");
   let shared;
   const load = async (name) => (await Object.values(shared[name])[0].get())();

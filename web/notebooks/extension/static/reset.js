@@ -1,0 +1,28 @@
+// The "Start over" button's dialog.
+
+import { startOver } from "../../../assets/start-over.js";
+import { hideNotice, showNotice, words } from "./notice.js";
+
+export async function offerStartOver(context, Dialog) {
+  const buttons = [Dialog.cancelButton({ label: words.cancel }), Dialog.warnButton({ label: words.startOver })];
+  const { button } = await new Dialog({ title: words.startOverTitle, body: words.startOverBody, buttons }).launch();
+  if (!button.accept) return;
+  hideNotice(context);
+  try {
+    // The copy is made from storage, so it needs the latest edits.
+    await context.save();
+  } catch {
+    // Autosave has already said why, and offered to download the notebook.
+    return;
+  }
+  try {
+    await startOver(context.path);
+  } catch (error) {
+    console.warn(error);
+    showNotice(context, words.startOverFailed, { [words.close]: () => hideNotice(context) });
+    return;
+  }
+  await context.revert();
+  // Otherwise, checks would still pass on the classes that the old version defined.
+  await context.sessionContext.restartKernel();
+}
