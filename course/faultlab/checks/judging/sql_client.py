@@ -10,7 +10,6 @@ import json
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager, nullcontext
 from itertools import islice
-from types import SimpleNamespace
 from typing import Any, NamedTuple, Self
 
 import psycopg
@@ -57,6 +56,32 @@ class _Result:
         return self.columns[index].name.encode()
 
 
+class _Info:
+    """`db.info`."""
+
+    encoding = "utf-8"
+
+    def __init__(self, ask: Callable[..., Any]) -> None:
+        self._ask = ask
+        self.transaction_status = IDLE
+
+    def __getattr__(self, name: str) -> Any:
+        return _missing(self, psycopg.ConnectionInfo, "db.info", name)
+
+
+class _Transaction:
+    """What `with db.transaction() as block` binds."""
+
+    def __init__(self, connection: Connection, savepoint_name: str | None, force_rollback: bool) -> None:
+        self._ask = connection._ask
+        self.connection, self.savepoint_name, self.force_rollback = connection, savepoint_name, force_rollback
+
+    def __getattr__(self, name: str) -> Any:
+        if name == "status":  # psycopg sets it on the object, so `_missing` wouldn't find it in the class.
+            self._ask("unsupported", "transaction.status")
+        return _missing(self, psycopg.Transaction, "transaction", name)
+
+
 class Connection:
     """`ask(kind, *args)` sends a request to the judge and returns its response."""
 
@@ -69,7 +94,7 @@ class Connection:
         self.adapters = AdaptersMap(psycopg.adapters)
         for kind in (bytes, bytearray, memoryview):
             self.adapters.register_dumper(kind, _ByteaDumper)
-        self.info = SimpleNamespace(transaction_status=IDLE, encoding="utf-8")
+        self.info = _Info(ask)
         self.row_factory: Any = tuple_row
         self.closed = self.broken = False
         self.autocommit = True
@@ -117,7 +142,7 @@ class Connection:
         outermost = self._is_idle()
         name = savepoint_name or (None if outermost else f"_pg3_{self._depth + 1}")
         savepoint = name and Identifier(name).as_string(None)
-        block = SimpleNamespace(connection=self, savepoint_name=name, force_rollback=force_rollback)
+        block = _Transaction(self, name, force_rollback)
         if outermost:
             self._begin()
         if savepoint:
@@ -283,8 +308,9 @@ def _missing(proxy: Any, real: type, label: str, name: str) -> Any:
 
 def _exception(sqlstate: str, message: str, diagnostics: dict[str, str]) -> psycopg.Error:
     info: Any = {ord(code): text.encode() for code, text in diagnostics.items()}
-    if detail := diagnostics.get("D"):
-        message += f"\nDETAIL:  {detail}"
+    for label, field in ("DETAIL", "D"), ("HINT", "H"), ("CONTEXT", "W"):
+        if text := diagnostics.get(field):
+            message += f"\n{label}:  {text}"
     try:
         kind = errors.lookup(sqlstate)
     except KeyError:

@@ -135,7 +135,14 @@ def modes(db):
     db.autocommit = True
 
 
-@pytest.mark.parametrize("case", [values, placeholders, cursors, batches, errors, transactions, modes])
+def error_text(db):
+    try:
+        db.execute("DO $$ BEGIN RAISE 'no' USING DETAIL = 'why', HINT = 'how'; END $$")
+    except psycopg.Error as error:
+        yield str(error)
+
+
+@pytest.mark.parametrize("case", [error_text, values, placeholders, cursors, batches, errors, transactions, modes])
 def test_the_proxy_matches_a_real_connection(case) -> None:
     def observe(db) -> list[str]:
         return [*map(repr, case(db)), repr(db.execute("SELECT * FROM accounts ORDER BY name").fetchall())]
@@ -185,6 +192,8 @@ def test_escaping_works_in_a_process_that_has_never_connected() -> None:
         (lambda db: db.pipeline(), "don't support `db.pipeline`"),
         (lambda db: db.cursor().copy("COPY log FROM STDIN"), "don't support `cursor.copy`"),
         (lambda db: db.cursor("portal"), "don't support `db.cursor.name.`"),
+        (lambda db: db.info.backend_pid, "don't support `db.info.backend_pid`"),
+        (lambda db: db.transaction().__enter__().status, "don't support `transaction.status`"),
         (lambda db: db.__enter__(), "don't support `with db`"),
         (lambda db: db.execute("SELECT 1; SELECT 2"), "one SQL statement at a time"),
     ],
