@@ -26,6 +26,7 @@ from pathlib import Path
 
 from autograder.calibration import mutation
 from faultlab.checks import judging
+from faultlab.checks.judging import _money
 
 
 def points_of(task: mutation.Task) -> dict[str, float]:
@@ -56,7 +57,8 @@ def report(task: mutation.Task, answers: list[Path], counts: Counter[str]) -> It
         else:
             outcome = "MISS" if not failed else "hidden only" if failed[0].hidden else "caught"
         counts.update((kind, outcome))
-        lost = sum(points[v.check] * (1 - v.fraction) for v in failed)
+        verdicts = {name: judging.Verdict(name, judging.RIGHT, 1.0) for name in points} | {v.check: v for v in failed}
+        lost = sum(points[name] * (1 - v.fraction) for name, v in _money.with_penalties(verdicts).items())
         yield f"{task.name}/{kind}/{path.stem}: {outcome}, loses {lost:.3g} of {sum(points.values()):g}"
         yield from (f"    {v.check}: {v.message}" for v in failed)
 

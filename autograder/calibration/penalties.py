@@ -17,6 +17,7 @@ from dataclasses import dataclass
 from autograder.calibration.harness import Bench
 from autograder.calibration.loading import EVERY, LAZY, SAFETY, Candidate, Task
 from faultlab.checks import judging
+from faultlab.checks.judging import _money
 
 SEEDS_MAX = 2
 CHECKS_MIN = 3
@@ -56,17 +57,20 @@ class Penalty:
 def measure(task: Task, mutant: Candidate, seeds: int = SEEDS_MAX) -> Penalty:
     """Run every check of the task, and weight each result by its cell's points."""
     bench = Bench(task, mutant)
-    lost, errors = 0.0, []
-    for name, points in task.points.items():
+    verdicts = {}
+    for name in task.points:
         check = judging.find(name)
         is_cheap = bool(check.pool)  # a specification's checks share their test cases
         verdict = bench.judge(check, range(check.hidden if is_cheap else min(seeds, SEEDS_MAX, check.hidden)))
         if verdict and mutant.meant in (name, EVERY):  # a later seed catches it
             verdict = bench.judge(check, range(check.hidden))
+        verdicts[name] = verdict
+    lost, errors = 0.0, []
+    for name, verdict in _money.with_penalties(verdicts).items():
         if verdict.status == judging.GRADER_ERROR:
             errors.append(f"{name}: {verdict.message}")
         else:
-            lost += points * (1 - verdict.fraction)
+            lost += task.points[name] * (1 - verdict.fraction)
     return Penalty(mutant.name, mutant.kind, lost, sum(task.points.values()), len(task.points), tuple(errors))
 
 

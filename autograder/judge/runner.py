@@ -37,7 +37,7 @@ from autograder.sandbox.statements import statements
 from autograder.sandbox.watch import patience
 from faultlab.authoring import plain_tests
 from faultlab.checks import judging
-from faultlab.checks.judging import GRADER_ERROR, RIGHT, WRONG, Verdict
+from faultlab.checks.judging import GRADER_ERROR, RIGHT, WRONG, Verdict, _money
 from faultlab.checks.judging.card import NOT_HERE
 from faultlab.checks.judging.cell import NotATest, parse_test
 from faultlab.checks.judging.story import Event, Story
@@ -372,6 +372,7 @@ def judge_cells(
         _give_up(cells, judgement, error)
     finally:
         stage.drop()
+    judgement.verdicts = _money.with_penalties(judgement.verdicts)
     judgement.seconds = time.monotonic() - began
     return judgement
 

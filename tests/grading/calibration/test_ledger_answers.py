@@ -12,7 +12,9 @@ import pytest
 from autograder.calibration import harness, loading, mutation
 from autograder.reports.overview.mistakes import Mistakes
 from faultlab.checks import judging
+from faultlab.checks.judging import _money
 from faultlab.live.postgres import untrusted
+from tests.sampling import THOROUGH, sampled
 from tests.services import postgres  # noqa: F401
 
 pytestmark = pytest.mark.usefixtures("postgres")
@@ -21,6 +23,8 @@ pytestmark = pytest.mark.usefixtures("postgres")
 ANSWERS = loading.candidates(TASK)
 CORRECT = [answer for answer in ANSWERS if not answer.meant]
 SAMPLE = ("advisory_locks", "deadlock_retries", "serializable_with_retries")
+SINGLE_MISTAKES = [(answer,) for answer in ANSWERS if answer.meant and answer.kind != loading.LAZY]
+PRICED = ("limit_is_exclusive", "checks_status_without_lock")
 Record = namedtuple("Record", "key account payee amount status")
 
 
@@ -41,11 +45,27 @@ class Processor:
 
 
 @pytest.mark.parametrize("mutant", [answer for answer in ANSWERS if answer.meant], ids=lambda c: c.name)
-def test_a_mutant_fails_its_check(mutant):
+def test_a_mutant_fails_a_visible_case_of_its_check(mutant):
     bench = harness.Bench(TASK, mutant)
     for check in map(judging.find, TASK.objects if mutant.meant == loading.EVERY else [mutant.meant]):
-        verdict = bench.judge(check, range(check.hidden))
-        assert verdict.status in (judging.WRONG, judging.NOT_ATTEMPTED), (check.name, verdict.message)
+        # One example at a time, because a check keeps looking for a loss of money after a harmless failure.
+        verdicts = (bench.judge(replace(check, examples=[example]), []) for example in check.examples)
+        verdict = next((verdict for verdict in verdicts if not verdict), None)
+        assert verdict is not None and verdict.status in (judging.WRONG, judging.NOT_ATTEMPTED), check.name
+        assert mutant.kind or not verdict.loses_money, verdict.message
+
+
+@pytest.mark.parametrize("mutant", sampled(SINGLE_MISTAKES, lambda m: m.name in PRICED, lambda m: m.name))
+def test_a_mistake_costs_half_of_its_task_if_and_only_if_it_loses_money(mutant):
+    bench, task = harness.Bench(TASK, mutant), _money.TASKS[judging.find(mutant.meant).name]
+    own = [name for name in TASK.points if _money.TASKS[name] == task]
+    judged = {name: bench.judge(judging.find(name), [0]) for name in (TASK.points if THOROUGH else own)}
+    verdicts = _money.with_penalties(judged)
+    charged = {_money.TASKS[name] for name, verdict in verdicts.items() if verdict.loses_money}
+    assert charged == ({task} if mutant.kind == loading.SAFETY else set())
+    if charged:
+        assert sum(TASK.points[name] * verdicts[name].fraction for name in own) <= sum(map(TASK.points.get, own)) / 2
+    assert all(verdicts[name] is judged[name] for name in judged if _money.TASKS[name] not in charged)
 
 
 @pytest.mark.parametrize("solution", [answer for answer in CORRECT if answer.name in SAMPLE], ids=lambda c: c.name)

@@ -34,6 +34,7 @@ _FRAME_THEME = (
     '[data-jp-theme-light="false"] .fl-card iframe{color-scheme:dark}</style>'
 )
 _REPRODUCE = N_("To reproduce this, run in a new cell:")
+_LOSES_MONEY = N_("This mistake loses, creates, or duplicates money, so it costs at least half of the task's points.")
 
 Schedule = list[Any]
 
@@ -44,7 +45,8 @@ class Verdict:
     it. Of nodes that ran in a world or a search it is `trace` (as `Trace.to_json` writes it) that shows the failure, at
     its event `at`. For a program, `log` has each line with its outcome, and for requests to a database,
     `side_by_side` has their steps. `snippet` is code that reproduces the failure in a notebook. `cause` names the
-    kind of failure, if the check distinguishes them. As a condition, a verdict is true only if it passed in full."""
+    kind of failure, if the check distinguishes them. `loses_money` marks a failure that costs at least half of its
+    task. As a condition, a verdict is true only if it passed in full."""
 
     check: str
     status: str
@@ -63,6 +65,7 @@ class Verdict:
     snippet: str = ""
     side_by_side: SideBySide | None = None
     cause: str = ""
+    loses_money: bool = False
 
     def __bool__(self) -> bool:
         return self.status == RIGHT
@@ -73,6 +76,8 @@ class Verdict:
     def to_text(self) -> str:
         """The card as text, for terminals and screen readers."""
         headline = f"{self._headline()}: {_(self.title)}" + (f"\n  {self.message}" if self.message else "")
+        if self.loses_money:
+            headline += f"\n  {_(_LOSES_MONEY)}"
         if self.trace is not None:
             lines = trace_text(Trace.from_json(self.trace), self.at).splitlines()
             details = "\n".join(line for line in lines if not self._repeats_message(line))
@@ -99,6 +104,8 @@ class Verdict:
         if self.message:
             message = re.sub(r"`([\w.]+)`", r"<code>\1</code>", html.escape(self.message))
             parts.append(f'<p style="margin:.4em 0;overflow-wrap:anywhere">{message}</p>')
+        if self.loses_money:
+            parts.append(f'<p style="margin:.4em 0"><b>{html.escape(_(_LOSES_MONEY))}</b></p>')
         if self.traceback:
             parts.append(_code(self.traceback))
         if self.trace is not None:

@@ -141,8 +141,8 @@ def demo(name: str, *objects: Any) -> None:
     """
     from IPython.display import display
 
-    # There's no snippet, because it would only repeat this cell.
-    display(replace(_run(_find(name), _names_of(objects, sys._getframe(1))), snippet=""))
+    # There's no snippet, because it would only repeat this cell, and no points are at stake.
+    display(replace(_run(_find(name), _names_of(objects, sys._getframe(1))), snippet="", loses_money=False))
 
 
 def check(name: str, *objects: Any, case: str | None = None, seed: int | None = None) -> None:

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import itertools
 import json
 import re
 import time
 from collections.abc import Iterable, Sequence
 from typing import Any
 
+from faultlab.checks.judging import _money
 from faultlab.checks.judging.card import GRADER_ERROR, NOT_ATTEMPTED, NOT_HERE, PARTLY, RIGHT, WRONG, Schedule, Verdict
 from faultlab.checks.judging.registry import Check
 from faultlab.checks.judging.side_by_side import bounded
@@ -47,11 +49,13 @@ def judge(
         plays += [(case, seed, True) for seed in chosen for case in check.hidden_cases(seed)]
     fraction = 1.0
     worst: Verdict | None = None
-    for schedule, seed, is_hidden in plays:
-        verdict = play_once(check, subject, objects, schedule, seed, is_hidden)
+    verdicts = (play_once(check, subject, objects, *play) for play in plays)
+    for verdict in verdicts:
         if verdict.status in (NOT_ATTEMPTED, GRADER_ERROR, NOT_HERE):
             return verdict
         if verdict.status == WRONG:
+            if check.name in _money.TASKS:
+                verdict = _costliest(verdict, verdicts)
             can_shrink = shorten and not verdict.lost and verdict.cause != TOO_SLOW
             return _shrink(check, subject, objects, verdict) if can_shrink else verdict
         if verdict.fraction < fraction:
@@ -59,6 +63,17 @@ def judge(
     if worst is not None:
         return worst
     return Verdict(check.name, RIGHT, 1.0, title=check.title)
+
+
+def _costliest(first: Verdict, later: Iterable[Verdict]) -> Verdict:
+    """A failure that loses money if there's one, so that a harmless failure in an earlier case can't hide it."""
+    for verdict in itertools.chain([first], later):
+        if verdict.loses_money or verdict.lost:
+            return verdict
+        # Without a call to show, the schema or the class is unusable, so the other cases would fail the same way.
+        if verdict.cause == TOO_SLOW or (verdict.status == WRONG and not verdict.side_by_side):
+            break
+    return first
 
 
 def play_once(
@@ -106,6 +121,7 @@ def play_once(
     if verdict.status in (WRONG, PARTLY) and trial is not None:
         verdict.traceback = verdict.traceback or trial.traceback
         verdict.log, verdict.cause = trial.log, trial.cause
+        verdict.loses_money = trial._loses_money
         verdict.side_by_side = trial.side_by_side and bounded(trial.side_by_side)
         verdict.snippet = _snippet(verdict, objects, trial.minimal_case)
     return verdict
@@ -152,7 +168,8 @@ def _shrink(check: Check, subject: Subject, objects: Sequence[Ref], verdict: Ver
             return False
         again = play_once(check, subject, objects, case, verdict.seed or 0, verdict.hidden)
         runs_left = 0 if again.lost else runs_left - 1
-        if again.status == WRONG and not again.lost and again.cause == verdict.cause:
+        is_same_kind = (again.cause, again.loses_money) == (verdict.cause, verdict.loses_money)
+        if again.status == WRONG and not again.lost and is_same_kind:
             verdict = again
         return verdict is again
 

@@ -9,20 +9,24 @@ import sys
 import threading
 import time
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import suppress
+from contextlib import contextmanager
 from decimal import Decimal
-from types import CodeType, FrameType, FunctionType
+from types import FrameType, FunctionType
 from typing import Any, NamedTuple
 
+from faultlab.checks.judging import _sql_threads
+from faultlab.checks.judging._sql_batches import numbers_in
+from faultlab.checks.judging._sql_state import OBJECTS_MAX as OBJECTS_MAX
+from faultlab.checks.judging._sql_state import ProcessState
 from faultlab.checks.judging.sql_client import Connection
 
 # How often a crashed instance may try its connection before we force its thread out, and before we suspend the thread.
 RETRIES_MAX, ESCAPES_MAX = 4, 64
-LOCK_TYPES = frozenset({"lock", "Lock", "RLock", "Condition", "Semaphore", "BoundedSemaphore"})
-OBJECTS_MAX = 20_000
 # Nothing else runs while a call sleeps, and a check repeats a conflict dozens of times. A realistic backoff would only
 # use up the check's time limit. It isn't zero, so that a loop with a deadline doesn't use up its steps instead.
 SLEEP_MAX_S = 0.01
+# Unused here, but part of an earlier release's API.
+LOCK_TYPES = frozenset({"lock", "Lock", "RLock", "Condition", "Semaphore", "BoundedSemaphore"})
 
 _real_sleep = time.sleep
 _current = threading.local()
@@ -52,24 +56,44 @@ class Processor:
 
 
 class Instance:
-    """`gate` sends a request to the judge, which responds with None to crash the instance."""
+    """`gate` sends a request to the judge, which responds with None to crash the instance.
 
-    def __init__(self, cls: type, gate: Callable[..., Any]) -> None:
-        self._gate = gate
+    Instances with different values of `process` hash strings differently, as separate processes do.
+    """
+
+    def __init__(self, cls: type, gate: Callable[..., Any], process: int = 0) -> None:
+        self._cls, self._gate = cls, gate
         self._crashed = False
         self._retries = 0
-        self._thread = threading.get_ident()
         _shorten_sleeps(cls)
-        self._service = cls(Connection(self._ask), Processor(self._ask))
+        self._state = ProcessState(cls, process)
+        with self._running():
+            self._service = cls(Connection(self._ask), Processor(self._ask))
 
-    def call(self, method: str, args: Sequence[Any], overlaps: bool) -> Any:
-        """`overlaps` says that another instance is paused in the middle of a call."""
+    def call(self, method: str, args: Sequence[Any], overlaps: bool = False) -> Any:
+        """`overlaps` is ignored, because instances share no locks."""
+        with self._running():
+            return _plain(getattr(self._service, method)(*args))
+
+    def _numbers(self, methods: Sequence[str]) -> list[int]:
+        return numbers_in(self._service, methods)
+
+    @staticmethod
+    def _stop_all() -> bool:
+        """End the instances' threads and restore the notebook's variables. Returns False if a thread won't stop."""
+        try:
+            return _sql_threads.stop_all()
+        finally:
+            ProcessState.deactivate()
+
+    @contextmanager
+    def _running(self) -> Iterator[None]:
         self._thread = threading.get_ident()
-        if overlaps and any(map(_is_held, _locks(self._service))):
-            self._ask("shared lock")
+        self._state.activate()
         _current.is_in_call = True
         try:
-            return _plain(getattr(self._service, method)(*args))
+            with _sql_threads.watched(self._cls):
+                yield
         finally:
             _current.is_in_call = False
 
@@ -83,6 +107,7 @@ class Instance:
             if self._retries > RETRIES_MAX:
                 _raise_again(after_lines=(self._retries - RETRIES_MAX) % 8)
         elif (response := self._gate(*request)) is not None:
+            self._state.activate()  # Another instance may have run in the meantime.
             return response
         self._crashed = True
         raise Crashed
@@ -129,49 +154,3 @@ def _plain(value: Any) -> Any:
     if isinstance(value, tuple):
         return tuple(map(_plain, value))
     return list(map(_plain, value)) if isinstance(value, list | Iterator) else value
-
-
-def _locks(service: Any) -> Iterator[Any]:
-    """Find the locks that the service's own code can reach. Libraries' locks, such as a logger's, don't count."""
-    modules = {cls.__module__ for cls in type(service).__mro__} - {"builtins", "abc", "typing"}
-    seen: dict[int, Any] = {}
-    stack = [service]
-    while stack and len(seen) < OBJECTS_MAX:
-        item = stack.pop()
-        if isinstance(item, str | int | None) or id(item) in seen:
-            continue
-        seen[id(item)] = item
-        if type(item).__name__ in LOCK_TYPES and type(item).__module__ not in modules:
-            yield item
-        elif isinstance(item, dict):
-            stack += item.values()
-        elif isinstance(item, list | tuple):
-            stack += item
-        elif isinstance(item, staticmethod | classmethod):
-            stack.append(item.__func__)
-        elif isinstance(item, FunctionType):
-            stack += [item.__defaults__, vars(item)]
-            for cell in item.__closure__ or ():
-                with suppress(ValueError):
-                    stack.append(cell.cell_contents)
-            if item.__globals__.get("__name__") in modules:
-                stack += map(item.__globals__.get, _names(item.__code__))
-        elif isinstance(item, type):
-            if item.__module__ in modules:
-                stack += [*vars(item).values(), *item.__bases__]
-        elif type(item).__module__ in modules:
-            stack += [type(item), getattr(item, "__dict__", None)]
-
-
-def _names(code: CodeType) -> Iterator[str]:
-    yield from code.co_names
-    for constant in code.co_consts:
-        if isinstance(constant, CodeType):
-            yield from _names(constant)
-
-
-def _is_held(lock: Any) -> bool:
-    if not lock.acquire(False):
-        return True
-    lock.release()
-    return False

@@ -12,7 +12,17 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, TypedDict
 
-from faultlab.checks.judging.card import GRADER_ERROR, NOT_ATTEMPTED, NOT_HERE, PARTLY, RIGHT, WRONG, Verdict
+from faultlab.checks.judging import _money
+from faultlab.checks.judging.card import (
+    _LOSES_MONEY,
+    GRADER_ERROR,
+    NOT_ATTEMPTED,
+    NOT_HERE,
+    PARTLY,
+    RIGHT,
+    WRONG,
+    Verdict,
+)
 from faultlab.checks.judging.cell import LATEST, NotATest, parse_test
 from faultlab.checks.judging.tasks import tasks_in
 from faultlab.i18n import LANGUAGES, N_, _, number, speaking
@@ -93,7 +103,7 @@ class Summary:
     def failures(self, task: Task) -> list[Verdict]:
         """A task's failed checks, most basic first. A notebook lists its checks in that order."""
         found = (self.verdicts[name] for name in task["checks"] if name in self.verdicts)
-        return [verdict for verdict in found if verdict.status in (WRONG, PARTLY)]
+        return [verdict for verdict in found if verdict.status in (WRONG, PARTLY) and verdict.cause != _money.HALVED]
 
     def to_text(self) -> str:
         rows = self._rows()
@@ -136,7 +146,8 @@ class Summary:
             return [task["title"], "–", "–", manual]
         ran = {name: self.verdicts[name] for name in checks if name in self.verdicts}
         statuses = [ran[name].status if name in ran else None for name in checks]
-        passed = _("{score} of {points}", score=statuses.count(RIGHT), points=len(checks))
+        halved = sum(verdict.cause == _money.HALVED for verdict in ran.values())
+        passed = _("{score} of {points}", score=statuses.count(RIGHT) + halved, points=len(checks))
         if notes := [_(text, n=statuses.count(status)) for status, text in _UNSCORED.items() if status in statuses]:
             passed += f" ({', '.join(notes)})"
         # The grader rounds each check's score too.
@@ -148,6 +159,8 @@ class Summary:
         for task in self.tasks:
             for verdict in self.failures(task)[:1]:
                 yield task["title"], verdict.check, _(verdict.title)
+            if losses := [verdict for verdict in self.failures(task) if verdict.loses_money]:
+                yield task["title"], losses[0].check, _(_LOSES_MONEY)
 
     @staticmethod
     def _caveat() -> str:
@@ -164,4 +177,4 @@ def show_summary(tasks: Sequence[Task]) -> None:
 
     # Plain tests don't report their results. They're listed by grade_id, which has no dot, unlike a check's name.
     plain = {name: Verdict(name, NOT_HERE) for task in tasks for name in task["checks"] if "." not in name}
-    display(Summary(tasks, {**plain, **LATEST}))
+    display(Summary(tasks, {**plain, **_money.with_penalties(LATEST)}))

@@ -64,6 +64,7 @@ class Trial:
         self.minimal_case: Sequence[str] = ()  # the lines that reproduce the failure, if a program can
         self.side_by_side: SideBySide | None = None
         self.cause = ""  # the kind of failure, which shrinking must preserve
+        self._loses_money = False  # see `_money.py`
         subject.watch, subject.clock, subject.scripted = self._watch, self.clock, hidden
 
     # Calls

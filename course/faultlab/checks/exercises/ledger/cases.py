@@ -6,6 +6,7 @@ transfer(...), pay_bill(...), relay(), ...         call the service
 crash(transfer(...))                               crash the call after each of its steps in turn
 race(transfer(...), transfer(...))                 try the interleavings of two calls that have one preemption
 race(..., preemptions=2)                           try those with two as well, which is about 3 times the work
+many(101, pending(...))                            repeat a step at least so often, with "-1", "-2", ... after its key
 switch_instance()                                  send later calls to the other of two instances
 tamper("DELETE FROM entries")                      run SQL that must have no effect
 processor_declines("b1")                           the processor will decline this payment
@@ -13,12 +14,15 @@ processor_times_out("b1", processed=True)          every attempt at this payment
 processor_times_out_once("b1")                     the next attempt times out before it's processed
 processor_down(), processor_up()                   all payments time out, or none do
 processor_has("b1", "alice", "gas", 3000, "paid")  a record from commits that a failover lost
+
+A long string can be an expression, such as "k" * 300 + "1".
 """
 
 from __future__ import annotations
 
 import ast
 import json
+import re
 from collections.abc import Sequence
 from typing import Any, NamedTuple
 
@@ -31,7 +35,7 @@ LINES_MAX = 50
 BILL = {"key": str, "account": str, "payee": str, "amount": int}
 # Calls that change the ledger. Only these can crash or race.
 WRITES: dict[str, dict[str, Any]] = {
-    "transfer": {"key": str, "source": str, "target": str, "amount": int | float | str},
+    "transfer": {"key": str, "source": str, "target": str, "amount": int | float | str | None},
     "pay_bill": BILL,
     "relay": {},
     "reconcile": {},
@@ -54,10 +58,14 @@ PARAMETERS: dict[str, dict[str, Any]] = {
 }
 DEFAULTS = {"balance": 0, "credit_limit": 0}
 FAULTS = {"crash": 1, "race": 2}
+_REPEATABLE = ("transfer", "pay_bill", "pending", "relay", "processor_has", "processor_times_out")
+_REPEATS_MAX = 1_025
+_STRING_CHARS_MAX = 2_000
+_REPEATED_CHARACTER = re.compile(r"((.)\2{39,})")
 
 
 class Step(NamedTuple):
-    """One line of a case. The arguments of `crash` and `race` are steps."""
+    """One line of a case. The arguments of `crash` and `race` are steps, and so is the last one of `many`."""
 
     name: str
     args: tuple[Any, ...] = ()
@@ -73,7 +81,17 @@ class Step(NamedTuple):
 
 def literal(value: Any) -> str:
     """A value as Python source, with the double quotes that the course's code uses."""
-    return json.dumps(value, ensure_ascii=False) if isinstance(value, str) and len(value) < 80 else brief(value)
+    if not isinstance(value, str):
+        return brief(value)
+    if len(value) <= _STRING_CHARS_MAX and (run := _REPEATED_CHARACTER.search(value)):
+        before, after = value[: run.start()], value[run.end() :]
+        repeated = f"{literal(run[2])} * {len(run[1])}"
+        return " + ".join(filter(None, [before and literal(before), repeated, after and literal(after)]))
+    return json.dumps(value, ensure_ascii=False) if len(value) < 80 else brief(value)
+
+
+def _line(name: str, *args: object) -> str:
+    return str(Step(name, args))
 
 
 def lines_of(text: str) -> list[str]:
@@ -107,6 +125,8 @@ def parse(lines: Sequence[str]) -> list[Step]:
 
 
 def _accounts_exist(call: Step, accounts: set[str]) -> bool:
+    if call.name == "many":
+        return _accounts_exist(call.args[1], accounts)
     values = dict(zip(PARAMETERS[call.name], call.args, strict=True))
     used = {values[name] for name in ("account", "source", "target") if name in values}
     return used <= accounts | ({MISSING_ACCOUNT} if call.name in WRITES else set())
@@ -124,9 +144,11 @@ def _step(node: ast.expr) -> Step:
         if options not in ([], *([("race", "preemptions", count)] for count in "12")):
             raise ValueError
         return Step(name, calls, int(options[0][2]) if options else 1)
+    if name == "many":
+        return _many(node)
     types = PARAMETERS[name]
-    given = dict(zip(types, map(ast.literal_eval, node.args), strict=False))
-    given |= {str(keyword.arg): ast.literal_eval(keyword.value) for keyword in node.keywords}
+    given = dict(zip(types, map(_value, node.args), strict=False))
+    given |= {str(keyword.arg): _value(keyword.value) for keyword in node.keywords}
     values = {key: given[key] if key in given else DEFAULTS[key] for key in types}
     if (
         len(given.keys() & types.keys()) != len(node.args) + len(node.keywords)
@@ -136,3 +158,23 @@ def _step(node: ast.expr) -> Step:
     ):
         raise ValueError
     return Step(name, tuple(values.values()))
+
+
+def _many(node: ast.Call) -> Step:
+    first, second = node.args
+    count, step = _value(first), _step(second)
+    if node.keywords or type(count) is not int or not 0 < count <= _REPEATS_MAX or step.name not in _REPEATABLE:
+        raise ValueError
+    return Step("many", (count, step))
+
+
+def _value(node: ast.expr) -> Any:
+    """A literal, or a string that's built with `+` and `*`."""
+    if not isinstance(node, ast.BinOp):
+        return ast.literal_eval(node)
+    match _value(node.left), node.op, _value(node.right):
+        case str(left), ast.Add(), str(right) if len(left + right) <= _STRING_CHARS_MAX:
+            return left + right
+        case str(text), ast.Mult(), int(count) if 0 <= count <= _STRING_CHARS_MAX // max(1, len(text)):
+            return text * count
+    raise ValueError

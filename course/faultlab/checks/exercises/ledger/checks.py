@@ -3,7 +3,11 @@
 Each step's class inherits the mistakes of the earlier steps. So a failure isn't charged again if the call that failed
 also depends on an earlier rule, and that rule's examples fail with the same cause. If only a return value is wrong, the
 case then runs again and is judged on the rest. Otherwise it's skipped, unless it's the check's first example, because
-a check passes only if its rule held at least once.
+a check passes only if its rule held at least once. Likewise, a case with unusual text or amounts is skipped if an
+earlier check already fails on such values.
+
+A mistake that loses money halves the other checks of its own task (`judging/_money.py`), but not those of the later
+tasks that inherit it.
 """
 
 from __future__ import annotations
@@ -13,14 +17,16 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
+from typing import cast
 
+from faultlab.checks.exercises.ledger._edge_cases import BACKLOG, themes
 from faultlab.checks.exercises.ledger.cases import Step, lines_of, parse
 from faultlab.checks.exercises.ledger.examples import EXAMPLES
 from faultlab.checks.exercises.ledger.generators import GENERATORS
 from faultlab.checks.exercises.ledger.replay import Violation
 from faultlab.checks.exercises.ledger.responses import RETURN_VALUES
 from faultlab.checks.exercises.ledger.runner import ever_waits, first_violation
-from faultlab.checks.judging import Failed, Schedule, Trial, register
+from faultlab.checks.judging import Failed, Schedule, Trial, _money, register
 from faultlab.checks.judging.registry import CHECKS
 from faultlab.checks.judging.side_by_side import printable
 from faultlab.checks.judging.subject import Ref, SubjectError
@@ -62,6 +68,12 @@ CLASSES = {
 # A service without any locks has no deadlocks, and no lost updates if it sums its entries. To keep it from passing,
 # these checks also race two withdrawals.
 NEED_LOCKS = ("lost_update", "deadlock")
+_CRASH_RULES = {
+    "transfer": "retry_crash",
+    "pay_bill": "retry_crash",
+    "relay": "outbox_crash",
+    "reconcile": "outbox_crash",
+}
 
 
 def run(rule: str, trial: Trial, lines: Schedule) -> None:
@@ -72,6 +84,7 @@ def run(rule: str, trial: Trial, lines: Schedule) -> None:
     if violation := _charge(rule, trial, steps, is_required=_is_part_of(lines, EXAMPLES[rule][0])):
         trial.cause, trial.side_by_side, trial.traceback = violation.cause, violation.view, violation.traceback
         trial.minimal_case = lines if violation.view else ()
+        trial._loses_money = violation._loses_money and not _is_inherited(rule, trial, steps, violation)
         raise Failed(printable(violation.message))
 
 
@@ -112,10 +125,38 @@ def _culprit(
     # Statuses are read after the fault is over, so a wrong one can be a sequential rule's mistake.
     is_sequential = not violation.needs_fault or violation.cause == "status"
     suspects = set(violation.rules if is_sequential else _race_rules(steps, violation))
+    own_themes = themes(steps)
     for other in RULES[: RULES.index(rule)]:
-        if other in suspects and violation.cause in _causes(trial, other, rule, examples_max):
-            return other
+        # A harmless slip doesn't excuse a loss of money in the same task, because the loss costs more.
+        needs_loss = violation._loses_money and _class_name(other) == _class_name(rule)
+        for index, lines in enumerate(EXAMPLES[other][:examples_max]):
+            its_themes = themes(parse(lines))
+            has_same_values = bool(its_themes & own_themes - {BACKLOG})
+            is_suspect = other in suspects and (not its_themes or its_themes & own_themes)
+            if not (has_same_values or is_suspect) or not (earlier := _example_violation(trial, other, index, rule)):
+                continue
+            if needs_loss and not earlier._loses_money:
+                continue
+            if is_suspect and earlier.cause == violation.cause:
+                return other
+            if has_same_values and not _example_violation(trial, other, 0, rule):
+                return other
     return None
+
+
+def _is_inherited(rule: str, trial: Trial, steps: Sequence[Step], violation: Violation) -> bool:
+    """Whether the class of an earlier task already has the mistake that loses this money."""
+    suspects = {"postings", *violation.rules, *_race_rules(steps, violation)}
+    for step in steps:
+        if step.name == "crash" and violation.needs_fault:
+            suspects |= {"atomic", _CRASH_RULES[step.args[0].name]}
+    for other in RULES[: RULES.index(rule)]:
+        if other in suspects and _class_name(other) != _class_name(rule):
+            for index, lines in enumerate(EXAMPLES[other]):
+                earlier = None if themes(parse(lines)) else _example_violation(trial, other, index, rule)
+                if earlier and (earlier._loses_money or earlier.cause == violation.cause):
+                    return True
+    return False
 
 
 def _race_rules(steps: Sequence[Step], violation: Violation) -> Iterator[str]:
@@ -133,18 +174,23 @@ def _class_name(rule: str) -> str:
     return next(CLASSES[other] for other in reversed(RULES[: RULES.index(rule) + 1]) if other in CLASSES)
 
 
-def _causes(trial: Trial, other: str, rule: str, examples_max: int | None) -> Iterator[str]:
-    """How the examples of another rule fail, on the class that its check gets."""
-    probe = copy.copy(trial)
-    with suppress(SubjectError):
-        if _class_name(other) != _class_name(rule):
-            probe.objects = [base for base in _bases(trial) if trial.get(base, "__name__") == _class_name(other)]
-        for index, lines in enumerate(EXAMPLES[other][:examples_max] if probe.objects else ()):
-            key = ("ledger cause", other, index, *trial.objects)
-            if key not in trial.subject.memo:
-                violation = first_violation(probe, parse(lines))
-                trial.subject.memo[key] = violation.cause if violation else ""
-            yield trial.subject.memo[key]
+def _example_violation(trial: Trial, other: str, index: int, rule: str) -> Violation | None:
+    """How an example of another rule fails, on the class that its check gets."""
+    key, memo = ("ledger example", other, index, *trial.objects), trial.subject.memo
+    if key not in memo:
+        probe, violation = copy.copy(trial), None
+        with suppress(SubjectError):
+            if _class_name(other) != _class_name(rule):
+                probe.objects = _base(trial, _class_name(other))
+            violation = first_violation(probe, parse(EXAMPLES[other][index])) if probe.objects else None
+        memo[key] = violation
+    return cast("Violation | None", memo[key])
+
+
+def _base(trial: Trial, name: str) -> list[Ref]:
+    """The class of an earlier task. One class may serve for several tasks, but a naive version serves for none."""
+    bases = [base for base in _bases(trial) if trial.get(base, "__name__") == name]
+    return bases or (trial.objects if trial.get(trial.objects[0], "__name__") in CLASSES.values() else [])
 
 
 def _bases(trial: Trial) -> list[Ref]:
@@ -164,3 +210,4 @@ for _rule, _title in TITLES.items():
     _name = f"ledger.{_rule}"
     register(_name, title=_title, examples=EXAMPLES[_rule], generate=GENERATORS[_rule], hidden=1)(partial(run, _rule))
     CHECKS[_name] = replace(CHECKS[_name], parse=lines_of)
+    _money.TASKS[_name] = _class_name(_rule)

@@ -11,9 +11,9 @@ from faultlab.checks.exercises.ledger.cases import FAULTS, Step, literal
 from faultlab.checks.exercises.ledger.model import Model
 from faultlab.checks.exercises.ledger.scheduler import Event
 from faultlab.checks.judging.side_by_side import Row, SideBySide
-from faultlab.i18n import _
+from faultlab.i18n import _, number
 
-SETUP = ("account", "pending", "switch_instance")
+SETUP = ("account", "pending", "switch_instance", "many")
 KINDS = {"call": "call", "return": "return", "blocked": "wait", "crash": "fault"}
 
 
@@ -23,6 +23,10 @@ class Action(NamedTuple):
     step: Step
     events: Sequence[Event]
     in_full: bool = False
+
+    def __deepcopy__(self, _memo: object) -> Action:
+        """An action never changes, and copying its events would take a tenth of the judge's time."""
+        return self
 
     @property
     def crashed(self) -> bool:
@@ -106,6 +110,10 @@ def _describe(step: Step) -> str:
             if status == "paid":
                 return _("The processor paid {key} ({amount} from {account}), but it was lost in a failover.", **values)
             return _("The processor declined {key} ({amount} from {account}), but it was lost in a failover.", **values)
+        case Step("many", (count, repeated)):
+            if not repeated.args:
+                return _("Repeat {step} (count: {count}).", step=repeated, count=number(count))
+            return _("Repeat {step} with numbered keys (count: {count}).", step=repeated, count=number(count))
         case Step("processor_declines", (key,)):
             return _("The processor will decline {key}.", key=literal(key))
         case Step("processor_times_out", (key, True)):
@@ -136,5 +144,6 @@ def balances(before: Model, valid: Sequence[Model], ledger: LedgerState) -> Tabl
         if any(column[name] for column in columns.values()):
             if any(column[name] != closest[name] for column in actual.values()):
                 table.wrong.append(len(table.rows))
-            table.rows.append([name, *(dollars(column[name]) for column in columns.values())])
+            label = name if name.isalnum() and len(name) < 20 else literal(name)
+            table.rows.append([label, *(dollars(column[name]) for column in columns.values())])
     return table if len(table.rows) > 1 else Table([], [])

@@ -1,10 +1,12 @@
 """The visible test cases, in the language of `cases.py`.
 
 A rule's first example is its simplest. Beyond that, a case stays clear of the other rules where it can: for example,
-only `limits` goes right up to a credit limit.
+only `limits` goes right up to a credit limit. The cases with unusual values come last, from `_edge_cases.py`.
 """
 
 from __future__ import annotations
+
+from faultlab.checks.exercises.ledger._edge_cases import EDGE_CASES
 
 ALICE, BOB, CAROL = 'account("alice", balance=10000)', 'account("bob", balance=5000)', 'account("carol", balance=8000)'
 EMPTY_BOB = 'account("bob")'
@@ -50,6 +52,10 @@ EXAMPLES: dict[str, list[list[str]]] = {
             'transfer("t5", "nobody", "bob", 3000)',
             'transfer("t6", "alice", "bob", 12.5)',
             'transfer("t7", "alice", "bob", "3000")',
+            'transfer("t8", "alice", "bob", 3000.0)',
+            'transfer("t9", "alice", "bob", None)',
+            'transfer("t10", "cash", "cash", 3000)',
+            'transfer("t11", "alice", "nobody", 12000)',
         ],
     ],
     "statements": [
@@ -121,7 +127,6 @@ EXAMPLES: dict[str, list[list[str]]] = {
         [ALICE, DOWN, BILL, 'payment_status("b1")', UP, RELAY, RELAY],
         [ALICE, PENDING, """pending("it's 100%s", "alice", "o'brien", 2000)""", SWITCH, RELAY],
         [ALICE, BILL, BILL, RELAY, BILL, RELAY],
-        [ALICE, *(f'pending("b{number}", "alice", "gas", 100)' for number in range(1, 13)), RELAY],
         [ALICE, 'pay_bill("b1", "alice", "gas", 12000)', RELAY, 'payment_status("b1")', 'payment_status("b2")'],
         [ALICE, 'pay_bill("b1", "alice", "gas", -3000)', 'pay_bill("b2", "nobody", "gas", 3000)', RELAY],
         [ALICE, BILL, 'pay_bill("b1", "alice", "water", 3000)', 'transfer("b1", "alice", "processor", 3000)', RELAY],
@@ -184,3 +189,5 @@ EXAMPLES: dict[str, list[list[str]]] = {
         [ALICE, OTHER_PENDING, LOST, OTHER_DECLINED, f"race({RECONCILE}, {RELAY})", RELAY],
     ],
 }
+for _rule, _cases in EDGE_CASES.items():
+    EXAMPLES[_rule] += _cases

@@ -6,7 +6,8 @@ from collections.abc import Callable
 from functools import partial
 from random import Random
 
-from faultlab.checks.exercises.ledger.cases import Step
+from faultlab.checks.exercises.ledger._edge_cases import LOOKALIKES
+from faultlab.checks.exercises.ledger.cases import Step, literal
 
 NAMES = ("ana", "boris", "chen", "dara", "emil", "farah", "goran", "hana")
 PAYEES = ("gas", "water", "phone", "rent")
@@ -19,8 +20,15 @@ def line(name: str, *args: object) -> str:
     return str(Step(name, args))
 
 
+def _with_lookalikes(rng: Random, texts: list[str]) -> list[str]:
+    """Replace two of the texts with a pair that's easy to confuse, after giving it a random prefix."""
+    if len(texts) < 2:
+        return texts
+    return rng.sample([*(texts[0] + text for text in rng.choice(LOOKALIKES)), *texts[2:]], len(texts))
+
+
 def _keys(rng: Random, count: int) -> list[str]:
-    return [f"k{number}" for number in rng.sample(range(1, 1000), count)]
+    return _with_lookalikes(rng, [f"k{number}" for number in rng.sample(range(1, 1000), count)])
 
 
 def _small(rng: Random) -> int:
@@ -28,8 +36,8 @@ def _small(rng: Random) -> int:
 
 
 def _accounts(rng: Random, count: int) -> tuple[list[str], list[str]]:
-    names = rng.sample(NAMES, count)
-    return names, [f'account("{name}", balance={FUNDS})' for name in names]
+    names = _with_lookalikes(rng, rng.sample(NAMES, count))
+    return names, [f"account({literal(name)}, balance={FUNDS})" for name in names]
 
 
 def _transfers(rng: Random, count: int) -> tuple[list[str], list[str], list[str]]:
@@ -140,7 +148,7 @@ def outbox(rng: Random) -> list[str]:
 
 def timeouts(rng: Random) -> list[str]:
     setup, bills = _bills(rng, 4)
-    faults = [f'processor_times_out("{bill[0]}", processed={rng.random() < 0.5})' for bill in rng.sample(bills, 2)]
+    faults = [line("processor_times_out", bill[0], rng.random() < 0.5) for bill in rng.sample(bills, 2)]
     return [
         *setup,
         *faults,
@@ -166,7 +174,7 @@ def outbox_crash(rng: Random) -> list[str]:
 
 def relay_race(rng: Random) -> list[str]:
     setup, bills = _bills(rng, 2)
-    faults = [line("processor_declines", bills[0][0]), f'processor_times_out("{bills[1][0]}", processed=False)']
+    faults = [line("processor_declines", bills[0][0]), line("processor_times_out", bills[1][0], False)]
     return [
         *setup,
         *(line("pending", *bill) for bill in bills),

@@ -17,6 +17,7 @@ if TYPE_CHECKING:
     from faultlab.live.postgres.untrusted.sessions import Session
 
 STEPS_MAX = 500
+_STEPS_PER_BACKLOG_ITEM = 50
 PAYMENT_CHARS_MAX = 2_000
 LIBPQ_STATUS = {Status.IDLE: 0, Status.IN_TRANSACTION: 2, Status.FAILED: 3}
 # Statements that mean the same inside a transaction block, so their implicit commit can be a separate step.
@@ -49,6 +50,7 @@ class Lane:
         self.request: Statement | Call | None = None
         self.blocked = self.splits_commits = False
         self.crash_after: int | None = None
+        self._steps_max = STEPS_MAX
         self.on_result: Callable[[Lane, Statement, Result], None] = lambda lane, statement, result: None
         self._pending, self._processor, self._events = pending, processor, events
         self._steps = 0
@@ -56,17 +58,20 @@ class Lane:
         self._wrapped = False
         self._uncommitted: Result | None = None
 
+    def _allow_for_backlog(self, items: int) -> None:
+        self._steps_max += _STEPS_PER_BACKLOG_ITEM * items
+
     def step(self) -> None:
         if self._uncommitted is not None:
             self.session.send(b"COMMIT")
             self.poll()
             return
         self._steps += 1
-        if self._steps > STEPS_MAX:
+        if self._steps > self._steps_max:
             message = _(
                 "`{call}` didn't finish within {count} SQL statements and processor calls. Look for an endless loop.",
                 call=self._pending.label,
-                count=number(STEPS_MAX),
+                count=number(self._steps_max),
             )
             raise Failed(message)
         request, self.request = self.request, None
@@ -211,11 +216,6 @@ def _parse(request: list[Any]) -> Statement | Call:
             message = _(
                 "Checks don't support `{feature}`. Use `db.execute`, `db.cursor()`, and `db.transaction()`.",
                 feature=feature[:80],
-            )
-        case ["shared lock"]:
-            message = _(
-                "Your service holds a Python lock that its instances share. Real instances are separate processes, "
-                "so take the lock in PostgreSQL instead."
             )
         case _:
             raise SubjectLost(_("its process sent an invalid response"))

@@ -6,7 +6,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import Any, NoReturn
 
-from faultlab.checks.exercises.ledger import evidence, responses
+from faultlab.checks.exercises.ledger import _backlogs, evidence, responses
+from faultlab.checks.exercises.ledger._losses import Attempt, loses_money
 from faultlab.checks.exercises.ledger.audit import MONEY_LOSSES, Entry, Finding, LedgerState, audit
 from faultlab.checks.exercises.ledger.cases import BANK_ACCOUNTS, FAULTS, WRITES, Step
 from faultlab.checks.exercises.ledger.checkpoints import Checkpoint, State
@@ -15,6 +16,7 @@ from faultlab.checks.exercises.ledger.processor import Record
 from faultlab.checks.exercises.ledger.scheduler import Call, Event, Outcome, QueryError, Race, Run
 from faultlab.checks.judging import Failed, Trial
 from faultlab.checks.judging.side_by_side import SideBySide
+from faultlab.checks.judging.subject import SubjectError
 from faultlab.checks.judging.trial import TOO_SLOW
 from faultlab.i18n import _
 
@@ -31,6 +33,7 @@ class Violation(Exception):
     view: SideBySide | None = None
     traceback: str = ""
     needs_fault: bool = False  # whether the same calls pass without the crash or race
+    _loses_money: bool = False
 
 
 @dataclass
@@ -45,6 +48,7 @@ class Replay:
     checkpoint: Checkpoint | None = None
     crashed: bool = False
     waited: bool = False
+    _skims: bool = False  # whether to audit only after a relay, a reconciliation, and the last step
     race: Race = field(init=False)
     run: Run = field(init=False)
 
@@ -52,24 +56,59 @@ class Replay:
         self.state = State()
         self.rules = ["postings"]
         self.is_repeat = False
+        self._attempt: Attempt | None = None  # the call or race that's being judged
         # The steps before the fault are the same in every run, so only the first run audits them.
         self.audits = not (self.checkpoint and self.checkpoint.is_reached)
 
     def play(self) -> Replay:
         with self._open() as self.run:
-            if restored := self.checkpoint and self.checkpoint.restore(self.state.processor):
-                self.state = restored
-            else:
-                for account in BANK_ACCOUNTS:
-                    self._call(Step("open_account", (account, None)))
-            for step in self.steps[self.state.position :]:
-                if step.name in FAULTS and self.checkpoint:
-                    self.checkpoint.save(self.state)
-                self._step(step)
-                if self.is_repeat:
-                    break
-                self.state.position += 1
+            try:
+                self._play_steps()
+            except Violation as violation:
+                violation._loses_money = self._loses_money(violation)
+                raise
         return self
+
+    def _play_steps(self) -> None:
+        if restored := self.checkpoint and self.checkpoint.restore(self.state.processor):
+            self.state = restored
+        else:
+            for account in BANK_ACCOUNTS:
+                self._call(Step("open_account", (account, None)))
+        for step in self.steps[self.state.position :]:
+            if step.name in FAULTS and self.checkpoint:
+                self.checkpoint.save(self.state)
+            if self._skims:
+                self.audits = step.name in ("relay", "reconcile") or self.state.position == len(self.steps) - 1
+            if step.name == "many":
+                step = self._many(*step.args)
+            else:
+                self._step(step)
+            self.state.history.finish(step)
+            if self.is_repeat:
+                break
+            self.state.position += 1
+
+    def _loses_money(self, violation: Violation) -> bool:
+        if self._attempt is None or violation.cause in (TOO_SLOW, "refused", "method", "schema"):
+            return False
+        try:
+            return loses_money(self._attempt, self.state, self.run, self._read_ledger)
+        except (Violation, Failed, SubjectError):
+            return violation.cause in MONEY_LOSSES  # The service is too broken to tell us more.
+
+    def _many(self, count: int, step: Step) -> Step:
+        """Repeat a step, audit once at the end, and return the step with its actual count."""
+        try:
+            count = _backlogs.size(count, self.steps, self.trial, self.run)
+        except Failed as failure:
+            raise Violation(*responses.stop_reason(failure)) from None
+        self.run._backlog += count
+        audits = self.audits
+        for index, repeat in enumerate(_backlogs.numbered(step, count), start=1):
+            self.audits = audits and index == count
+            self._step(repeat)
+        return Step("many", (count, step))
 
     def _open(self) -> Run:
         """A schema that exceeds a limit takes seconds to do so, so it gets only one try."""
@@ -82,6 +121,7 @@ class Replay:
         raise Violation(*memo[key])
 
     def _step(self, step: Step) -> None:
+        self._attempt = None
         processor = self.state.processor
         match step:
             case Step("account", (name, balance, limit)):
@@ -89,7 +129,9 @@ class Replay:
                 self.state.accounts.append(name)
                 self.state.models[0].limits[name] = limit
                 if balance:
-                    self._request(Step("transfer", (f"deposit-{name}", "cash", name, balance)))
+                    # A name can be any text, but a key can't have a colon.
+                    label = name if name.isalpha() and len(name) < 20 else len(self.state.accounts)
+                    self._request(Step("transfer", (f"deposit-{label}", "cash", name, balance)))
             case Step("pending", bill):
                 was_down, processor.is_down = processor.is_down, True
                 self._request(Step("pay_bill", bill))
@@ -114,7 +156,6 @@ class Replay:
                 self._status(step, self.state.models[0].rules(Step("relay")))
             case _:
                 self._request(step)
-        self.state.history.finish(step)
 
     def _call(self, call: Step) -> Any:
         """The result of a call that must not raise."""
@@ -145,6 +186,7 @@ class Replay:
         state.client_keys.update(call.args[0] for call in step.calls if call.name == "pay_bill")
         state.processor.begin_step()
         outcomes = self._execute(step)
+        self._attempt = Attempt(state.models, step.calls, outcomes)
         if step.name in FAULTS:
             self.audits, self.crashed = True, outcomes[0].crashed
             if self.checkpoint and self.checkpoint.is_repeat(outcomes, state.history.latest.events, state.processor):
@@ -179,7 +221,7 @@ class Replay:
         if not state.models or (self.audits and step.calls[0].name in WRITES):
             self._audit(before[0], judged, responses.hint(step.calls, outcomes))
         if outcomes and step.calls[0].name in ("relay", "reconcile") and step.name != "race" and self.audits:
-            for key in state.models[0].bills:
+            for key in _backlogs.sample(list(state.models[0].bills)):
                 self._status(Step("payment_status", (key,)), self.rules, after=action)
         state.history.add(action, before[0])
 
@@ -234,6 +276,7 @@ class Replay:
         if "status" in self.waived:
             return
         self.rules = rules
+        self._attempt = self._attempt or Attempt(self.state.models, (), ())
         value, key = self._call(call), call.args[0]
         models = [model for model in self.state.models if value in model.statuses(key)]
         if not models:

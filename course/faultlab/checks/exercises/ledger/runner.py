@@ -6,6 +6,7 @@ from collections.abc import Callable, Sequence
 from contextlib import suppress
 from functools import partial
 
+from faultlab.checks.exercises.ledger import _backlogs
 from faultlab.checks.exercises.ledger.cases import BANK_ACCOUNTS, FAULTS, Step
 from faultlab.checks.exercises.ledger.checkpoints import Checkpoint
 from faultlab.checks.exercises.ledger.interleavings import explore
@@ -18,6 +19,7 @@ from faultlab.live.postgres.untrusted import LimitExceeded
 # By the number of preemptions. Past these, a race runs a sample of its schedules, so long designs stay affordable.
 RUNS_MAX = {1: 120, 2: 20}
 TURNS_MAX = 20
+_LONG_CASE_STEPS = 12
 
 
 def first_violation(trial: Trial, steps: Sequence[Step], waived: frozenset[str] = frozenset()) -> Violation | None:
@@ -26,35 +28,69 @@ def first_violation(trial: Trial, steps: Sequence[Step], waived: frozenset[str] 
     if key in trial.subject.memo:
         return None
     fault = next((step for step in steps if step.name in FAULTS), None)
+    replay = partial(Replay, trial, steps, waived)
     try:
-        _play_all(partial(Replay, trial, steps, waived), fault)
+        if fault is not None:
+            _play_all(replay, fault)
+        elif len(steps) < _LONG_CASE_STEPS or not _passes_with_few_audits(replay):
+            replay().play()
     except LimitExceeded as error:  # while saving or restoring a checkpoint, which `Run` doesn't supervise
         return Violation(TOO_SLOW, _("Your SQL was stopped: {reason}.", reason=error))
     except Violation as violation:
+        if violation.cause == TOO_SLOW and _backlogs.stop_enlarging(steps, trial):
+            return first_violation(trial, steps, waived)
         if fault is None or violation.cause == TOO_SLOW:
             return violation
         # If the calls also fail without the fault, that's the simpler failure to show.
         violation.needs_fault = True
-        return first_violation(trial, [call for step in steps for call in step.calls], waived) or violation
+        simpler = first_violation(trial, [call for step in steps for call in step.calls], waived)
+        return simpler if simpler and simpler._loses_money >= violation._loses_money else violation
     trial.subject.memo[key] = True
     return None
 
 
-def _play_all(replay: Callable[..., Replay], fault: Step | None) -> None:
+def _play_all(replay: Callable[..., Replay], fault: Step) -> None:
+    """Raises the first violation that loses money, or else the first one."""
     replay = partial(replay, checkpoint=Checkpoint())
-    if fault is None:
-        replay().play()
-    elif fault.name == "race":
+    harmless: list[Violation] = []
+
+    def play(**options: object) -> Replay:
+        run = replay(**options)
+        try:
+            run.play()
+        except Violation as violation:
+            reached_fault = run.crashed or hasattr(run, "race")
+            if violation._loses_money or violation.cause == TOO_SLOW:
+                raise
+            harmless.append(violation)
+            if not reached_fault or violation.cause == "refused":
+                raise harmless[0] from None
+        return run
+
+    if fault.name == "race":
         explore(
-            lambda schedule: replay(schedule=schedule).play().race,
+            lambda schedule: play(schedule=schedule).race,
             fault.preemptions,
             symmetric=are_mirror_images(*fault.args),
             runs_max=RUNS_MAX[fault.preemptions],
         )
     else:
         point = 1
-        while replay(crash_after=point).play().crashed:
+        while play(crash_after=point).crashed:
             point += 1
+    if harmless:
+        raise harmless[0]
+
+
+def _passes_with_few_audits(replay: Callable[..., Replay]) -> bool:
+    """Audits take about half of a long case's time, and most of them only serve to find the first wrong step."""
+    try:
+        replay(_skims=True).play()
+    except Violation as violation:
+        if violation.cause == TOO_SLOW:
+            raise
+        return False
+    return True
 
 
 def are_mirror_images(first: Step, second: Step) -> bool:

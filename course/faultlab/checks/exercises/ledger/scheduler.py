@@ -7,6 +7,7 @@ and only one step runs at a time, so the result doesn't depend on the machine's 
 from __future__ import annotations
 
 import importlib.util
+import itertools
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
 from typing import TYPE_CHECKING, NamedTuple, Self
@@ -14,7 +15,7 @@ from typing import TYPE_CHECKING, NamedTuple, Self
 from faultlab.checks.exercises.ledger.lane import Lane, Processor
 from faultlab.checks.exercises.ledger.racing import Race, Scheduler, never_released
 from faultlab.checks.exercises.ledger.steps import Call, Event, Outcome, Statement, shorten
-from faultlab.checks.judging.subject import Gate, Pending, Ref, SubjectError, SubjectLost
+from faultlab.checks.judging.subject import Gate, LocalChannel, Pending, Ref, SubjectError, SubjectLost
 from faultlab.checks.judging.trial import Failed, NotHere, Trial
 from faultlab.i18n import N_, _
 from faultlab.live.postgres import untrusted
@@ -54,6 +55,8 @@ class Run:
         self._subject, self._cls, self._processor = trial.subject, trial.objects[0], processor
         self._instances: dict[int, Instance] = {}
         self._lanes: list[Lane] = []
+        self._processes = itertools.count()
+        self._backlog = 0  # A call gets more steps for each item that it may have to work through.
         if importlib.util.find_spec("psycopg") is None:
             raise NotHere(N_("This check needs PostgreSQL. Run it on Binder or in a local installation."))
         with self._supervised():
@@ -62,7 +65,8 @@ class Run:
             if not isinstance(schema, str):
                 raise Failed(_("`schema` must be a string of SQL, but it's {value}.", value=shorten(repr(schema))))
             if not Statement(schema).keyword:
-                self._stop_if_unwritten()
+                with self:
+                    self._stop_if_unwritten()
             try:
                 self._database = untrusted.database()
             except OSError as error:
@@ -75,8 +79,20 @@ class Run:
     def __enter__(self) -> Self:
         return self
 
-    def __exit__(self, *_raised: object) -> None:
-        self.restart()
+    def __exit__(self, _kind: object = None, error: object = None, *_raised: object) -> None:
+        try:
+            self.restart()
+        finally:
+            self._stop_code(is_lost=isinstance(error, SubjectLost))
+
+    def _stop_code(self, is_lost: bool) -> None:
+        """Don't let a loop outlive its run, even if the learner has interrupted the kernel."""
+        if is_lost and not isinstance(self._subject._channel, LocalChannel):
+            return  # The grader kills the whole process.
+        with self._supervised():
+            has_stopped = self._subject.attempt(SERVICE, "_stop_all").value
+        if is_lost and not has_stopped:
+            raise SubjectLost(_("it's still running and can't be stopped, so restart the kernel"), timed_out=True)
 
     def restart(self) -> None:
         """Discard every instance, so that later calls can rely only on the database."""
@@ -119,12 +135,18 @@ class Run:
             raise QueryError(result.error)
         return result.rows
 
+    def _numbers(self, methods: Sequence[str]) -> list[int]:
+        """The ints in these methods of the service, any of which could be a batch size."""
+        with self._supervised():
+            numbers = self._subject.attempt(self._instance(0).ref, "_numbers", list(methods)).value
+        return [number for number in numbers if type(number) is int] if isinstance(numbers, list) else []
+
     def _stop_if_unwritten(self) -> None:
         """Let the starter code raise its NotImplementedError before we start a server for it."""
         pending = self._subject.start(SERVICE, "", self._cls, GATE)
         pending.wait()
         if pending.outcome and isinstance(ref := pending.outcome.value, Ref):
-            pending = self._subject.start(ref, "call", "open_account", ("cash", None), False)
+            pending = self._subject.start(ref, "call", "open_account", ("cash", None))
             pending.wait()
         if pending.outcome is None:
             pending.resume(None)
@@ -135,7 +157,7 @@ class Run:
         if index not in self._instances:
             session = self._database.session()
             logged = len(self.events)
-            pending = self._subject.start(SERVICE, "", self._cls, GATE)
+            pending = self._subject.start(SERVICE, "", self._cls, GATE, next(self._processes))
             outcome = _complete(self._lane(index, session, pending, f"{self._cls!r}(db, processor)"))
             if outcome.error is not None:
                 raise SubjectError(outcome.error)
@@ -149,14 +171,14 @@ class Run:
 
     def _start(self, index: int, call: Call) -> Lane:
         session, ref = self._instance(index)
-        overlaps = any(lane.outcome is None for lane in self._lanes)
         self.events.append(Event(index, "call", str(call)))
-        pending = self._subject.start(ref, "call", call.method, call.args, overlaps)
+        pending = self._subject.start(ref, "call", call.method, call.args)
         return self._lane(index, session, pending, str(call))
 
     def _lane(self, index: int, session: Session, pending: Pending, label: str) -> Lane:
         pending.label = label
         lane = Lane(index, session, pending, self._processor, self.events)
+        lane._allow_for_backlog(self._backlog)
         self._lanes.append(lane)
         lane.advance()
         return lane

@@ -186,14 +186,9 @@ class Locking(Counter):
             self.racy()
 
 
-@pytest.mark.parametrize("name", ["lock", "semaphore", "a"])
-def test_a_python_lock_shared_by_instances_is_reported(name: str) -> None:
-    with pytest.raises(Failed, match="Python lock that its instances share"):
-        results(Locking, *[Call("locked", (name,))] * 2)
-
-
-def test_an_instance_may_have_its_own_python_lock() -> None:
-    assert list(results(Locking, *[Call("locked", ("own",))] * 2)) == [("2",), ("1",)]
+@pytest.mark.parametrize("name", ["lock", "semaphore", "a", "own"])
+def test_a_python_lock_doesnt_stop_another_instance(name: str) -> None:
+    assert list(results(Locking, *[Call("locked", (name,))] * 2)) == [("2",), ("1",)]
 
 
 def orders(first: Call, second: Call, **options: int) -> list[str]:

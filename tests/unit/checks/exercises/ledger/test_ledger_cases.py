@@ -33,6 +33,14 @@ def test_every_case_is_valid_and_survives_a_snippet() -> None:
         assert parse([str(call) for call in calls]) == calls
 
 
+def test_every_case_stays_within_the_contract() -> None:
+    for case in all_cases(seeds=20):
+        calls = [call for step in parse(case) for call in step.calls]
+        requests = [call for call in calls if call.name in ("transfer", "pay_bill", "pending", "processor_has")]
+        assert not any(":" in request.args[0] for request in requests)
+        assert sum(abs(value) for call in calls for value in call.args if type(value) is int) < 2**63
+
+
 def test_a_damaged_case_is_parsed_or_rejected_in_one_line() -> None:
     rng, cases, rejected = random.Random(0), all_cases(seeds=1), 0
     for _attempt in range(1500):
@@ -55,6 +63,10 @@ def test_a_damaged_case_is_parsed_or_rejected_in_one_line() -> None:
         ('account("a", 1, balance=2)', "isn't a valid step"),
         ('crash(account("a"))', "isn't a valid step"),
         ("race(relay(), relay(), preemptions=9)", "isn't a valid step"),
+        ("many(5000, relay())", "isn't a valid step"),
+        ("many(2, crash(relay()))", "isn't a valid step"),
+        ('payment_status("k" * 10000000000)', "isn't a valid step"),
+        ('many(2, pending("b", "bob", "gas", 1))', "doesn't open"),
         ("crash(relay())\ncrash(relay())", "only one crash or race"),
         (f"{ALICE}\n{ALICE}", "Open each account once"),
         ('balance("bob")', "doesn't open"),

@@ -1,0 +1,96 @@
+"""Decides whether a violation loses, creates, or duplicates money.
+
+The symptom doesn't tell us: an unsent payment may be late or lost for good, and a wrong response may be cosmetic or
+acknowledge a transfer that never happened. So we bring the processor back, let the service catch up, and then check
+whether the money is where the service's own responses say it should be.
+"""
+
+from __future__ import annotations
+
+import itertools
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
+from typing import NamedTuple
+
+from faultlab.checks.exercises.ledger.audit import MONEY_LOSSES, LedgerState, audit, expected_balances
+from faultlab.checks.exercises.ledger.cases import Step
+from faultlab.checks.exercises.ledger.checkpoints import State
+from faultlab.checks.exercises.ledger.model import POSTED, Model, _posting
+from faultlab.checks.exercises.ledger.scheduler import Call, Outcome, Run
+
+LOSSES = (*MONEY_LOSSES, "payment", "unsent", "balance")
+
+
+class Attempt(NamedTuple):
+    """A call or a race, with the valid states before it."""
+
+    before: Sequence[Model]
+    calls: Sequence[Step]
+    outcomes: Sequence[Outcome]
+
+
+def loses_money(attempt: Attempt, state: State, run: Run, read_ledger: Callable[[], LedgerState]) -> bool:
+    """Continues the run, so call this last."""
+    models = [model for before in attempt.before for model in _explanations(before, attempt)]
+    if not models:
+        return True  # The service acknowledged a request that it had to refuse.
+    ledger = read_ledger()
+    if all(_has(MONEY_LOSSES, model, ledger, state) for model in models):
+        return True
+    processor = state.processor
+    processor.is_down, processor.timeouts, processor.drops_next = False, {}, set()
+    processor.begin_step()
+    run.restart()  # Work that only a running instance knows about is one crash away from being lost.
+    if any(call.name == "reconcile" for call in attempt.calls):
+        run.call(Call("reconcile"))
+        for model in models:
+            model.apply(Step("reconcile"))
+    if any(model.bills for model in models):
+        _drain(run, state, read_ledger)
+        for model in models:
+            model.apply(Step("relay"))
+    ledger = read_ledger()
+    return all(
+        _has(LOSSES, model, ledger, state) or expected_balances(model, ledger) != ledger.balances for model in models
+    )
+
+
+def _explanations(before: Model, attempt: Attempt) -> Iterator[Model]:
+    """The states in which every acknowledged request has taken effect. The other calls may have, too."""
+    calls = list(attempt.calls)
+    posted = {index for index, outcome in enumerate(attempt.outcomes) if outcome.value == POSTED}
+    posted &= {index for index, call in enumerate(calls) if call.name in ("transfer", "pay_bill")}
+    for index in posted:
+        calls[index] = _as_accepted(before, calls[index])
+    # An invalid request, such as one for zero cents, does harm only if it changes a balance.
+    required = {index for index in posted if before._is_valid(_posting(calls[index]))}
+    for count in range(len(calls) + 1):
+        for order in itertools.permutations(range(len(calls)), count):
+            model = before.copy()
+            responses = {index: model.apply(calls[index], settles=False) for index in order}
+            if all(responses.get(index) == POSTED for index in required):
+                yield model
+
+
+def _as_accepted(model: Model, request: Step) -> Step:
+    """A valid request with the same effect. Being too lenient loses nothing if the transfer then really happens."""
+    key, source, other, amount = request.args
+    with suppress(TypeError, ValueError, OverflowError):
+        amount = amount if type(amount) is int else round(float(amount))
+    if model.requests.get(key, (request, POSTED)) != (request, POSTED):
+        key += ":new"
+    return Step(request.name, (key, source, other, amount))
+
+
+def _drain(run: Run, state: State, read_ledger: Callable[[], LedgerState]) -> None:
+    """Call the relay for as long as it gets anywhere."""
+    progress = None
+    for _round in range(len(state.client_keys) + 1):
+        run.call(Call("relay"))
+        previous, progress = progress, (len(state.processor.decided), len(read_ledger().entries))
+        if progress == previous:
+            return
+
+
+def _has(causes: Sequence[str], model: Model, ledger: LedgerState, state: State) -> bool:
+    return any(finding.cause in causes for finding in audit(model, ledger, state.client_keys))

@@ -1,0 +1,37 @@
+"""A mistake that loses, creates, or duplicates money costs at least half of its task.
+
+Each check is judged on its own. Afterward, if one of them found such a mistake, the other checks of the same task keep
+only half of their points.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+
+from faultlab.checks.judging.card import PARTLY, Verdict
+from faultlab.i18n import _
+
+# The task of each check that the rule applies to. A topic adds its checks when it registers them.
+TASKS: dict[str, str] = {}
+SHARE_KEPT = 0.5
+# The `cause` of a verdict that lost points only because of another check.
+HALVED = "halved"
+
+
+def with_penalties(verdicts: Mapping[str, Verdict]) -> dict[str, Verdict]:
+    """The verdicts of one submission, under the same keys, with the rule applied."""
+    culprits: dict[str, str] = {}
+    for verdict in verdicts.values():
+        if verdict.loses_money and verdict.check in TASKS:
+            culprits.setdefault(TASKS[verdict.check], verdict.check)
+    result = dict(verdicts)
+    for key, verdict in verdicts.items():
+        if verdict.fraction > SHARE_KEPT and (culprit := culprits.get(TASKS.get(verdict.check, ""))):
+            message = _(
+                "This check passed, but it earns only half of its points, because `{check}` found a mistake in the "
+                "same task that loses, creates, or duplicates money.",
+                check=culprit,
+            )
+            result[key] = replace(verdict, status=PARTLY, fraction=SHARE_KEPT, message=message, cause=HALVED)
+    return result
