@@ -37,7 +37,7 @@ from autograder.sandbox.statements import statements
 from autograder.sandbox.watch import patience
 from faultlab.authoring import plain_tests
 from faultlab.checks import judging
-from faultlab.checks.judging import GRADER_ERROR, RIGHT, WRONG, Verdict, _money
+from faultlab.checks.judging import GRADER_ERROR, RIGHT, WRONG, Verdict, _money, _revisions
 from faultlab.checks.judging.card import NOT_HERE
 from faultlab.checks.judging.cell import NotATest, parse_test
 from faultlab.checks.judging.story import Event, Story
@@ -226,6 +226,7 @@ class _Stage:
         self.limits = limits
         self.judgement = judgement
         self.python = python
+        self.revisions: _revisions.Revisions = {}
         self.sources: dict[int, str] = {}
         self.memo: dict[Any, Any] = {}  # see `Subject.memo`
         self.until = time.monotonic() + limits.submission_s * patience()
@@ -356,6 +357,7 @@ def judge_cells(
     judgement = Judgement()
     began = time.monotonic()
     stage = _Stage(start, limits, judgement, hash_seeds, python)
+    stage.revisions = _revisions.declared_in(cell.source for cell in cells)
     try:
         for position, cell in enumerate(cells):
             if cell.grade_id is None:
@@ -467,7 +469,7 @@ def _judge_check(check: judging.Check, objects: list[str], stage: _Stage, privat
         return Subject(channels[-1], answer_timeout_s=answer_s, settle_s=settle_s, patience=factor)
 
     subject = subject_of(worker)
-    subject.memo = stage.memo
+    subject.memo, subject._revisions = stage.memo, stage.revisions
     subject.elsewhere = lambda target, steps: [_steps(subject_of(other), target, steps) for other in stage.others()]
     try:
         seeds = private.seeds_for(check) if hidden else None

@@ -33,6 +33,7 @@ from autograder.submissions.images import is_base64 as is_base64
 from autograder.submissions.notebook_cells import Data, SubmittedCell
 from autograder.submissions.notebook_cells import Trusted as Trusted
 from faultlab.authoring.plain_tests import visible
+from faultlab.checks.judging import _revisions
 from faultlab.i18n import LANGUAGES, N_, _, number
 
 BYTES_MAX = 32_000_000
@@ -87,6 +88,7 @@ def examine(
         restored = instructions.restore(cells, released, language_of(raw))
         cells = restored.cells
         findings += [*restored.findings, *images.embed(cells, files or {})]
+        _restore_revisions(cells, raw, findings)
     except Ungradable as error:
         return Examined(_notebook([_blank(t) for t in trusted], None), ungradable=str(error))
     except RecursionError:
@@ -306,6 +308,19 @@ def _restore(cells: list[SubmittedCell], trusted: list[Trusted], findings: list[
             cells.insert(place, cells.pop(at))
             findings.append(_("Check {id} was above the code it tests, so the grader moved it back.", id=one.grade_id))
     return doubtful
+
+
+def _restore_revisions(cells: list[SubmittedCell], raw: Data, findings: list[str]) -> None:
+    """The notebook's metadata repeats its contract revisions, so editing the setup cell doesn't turn a rule off."""
+    metadata = raw.get("metadata")
+    about = metadata.get("faultlab") if isinstance(metadata, dict) else None
+    declared = _revisions.declared_in(cell.source for cell in cells if cell.type == "code")
+    built = _revisions.highest(declared, about.get("revisions") if isinstance(about, dict) else None)
+    if built != declared:
+        # At the end, so that the other cells keep their numbers.
+        cells.append(SubmittedCell("code", f"{_revisions.VARIABLE} = {built}"))
+        text = N_("The line that sets `{name}` was edited or deleted, so the grader restored it.")
+        findings.append(_(text, name=_revisions.VARIABLE))
 
 
 def _is_answer(cell: SubmittedCell, grade_ids: list[str]) -> bool:

@@ -17,7 +17,7 @@ from pathlib import Path
 from types import FrameType
 from typing import Any
 
-from faultlab.checks.judging import custom
+from faultlab.checks.judging import _revisions, custom
 from faultlab.checks.judging.card import NOT_HERE, RIGHT, STATUS_NAMES, Verdict
 from faultlab.checks.judging.play import judge
 from faultlab.checks.judging.registry import Check, find
@@ -124,10 +124,12 @@ def _outdated(objects: Sequence[Any], scope: dict[str, Any]) -> str:
     return ""
 
 
-def _run(chosen: Check, called: dict[str, Any], seed: int | None = None) -> Verdict:
+def _run(chosen: Check, objects: Sequence[Any], caller: FrameType, seed: int | None = None) -> Verdict:
+    called = _names_of(objects, caller)
     # nbgrader's Validate treats any output on stderr as a failure, even a warning.
     with redirect_stderr(sys.stdout):
         subject = Subject(LocalChannel(called))
+        subject._revisions = _revisions.highest(caller.f_globals.get(_revisions.VARIABLE))
         subject.elsewhere = lambda target, steps: _elsewhere(called[target.target[1]], steps)
         verdict = judge(chosen, subject, [named(key) for key in called], hidden=seed is not None, seeds=[seed or 0])
         lanes.give_up()
@@ -142,7 +144,7 @@ def demo(name: str, *objects: Any) -> None:
     from IPython.display import display
 
     # There's no snippet, because it would only repeat this cell, and no points are at stake.
-    display(replace(_run(_find(name), _names_of(objects, sys._getframe(1))), snippet="", loses_money=False))
+    display(replace(_run(_find(name), objects, sys._getframe(1)), snippet="", loses_money=False))
 
 
 def check(name: str, *objects: Any, case: str | None = None, seed: int | None = None) -> None:
@@ -162,13 +164,15 @@ def check(name: str, *objects: Any, case: str | None = None, seed: int | None = 
         chosen = replace(chosen, examples=[])
     else:
         LATEST.pop(name, None)  # in case the learner interrupts this run
-    verdict = _run(chosen, _names_of(objects, sys._getframe(1)), seed)
+    verdict = _run(chosen, objects, sys._getframe(1), seed)
     if case is None and seed is None:
         LATEST[name] = verdict
         if verdict.status == RIGHT and chosen.hidden:
-            verdict.message = _("The example cases passed. Grading also runs hidden cases.")
+            passed = _("The example cases passed. Grading also runs hidden cases.")
+            verdict.message = f"{passed} {verdict.message}".rstrip()
     elif verdict.status == RIGHT:
-        verdict.message = _("This test case passes.")
+        passed = _("This test case passes.")
+        verdict.message = f"{passed} {verdict.message}".rstrip()
     if outdated := _outdated(objects, sys._getframe(1).f_globals):
         verdict.message = f"{outdated} {verdict.message}".rstrip()
     display(verdict)

@@ -227,6 +227,8 @@ class Subject:
         self.runs_ahead = not isinstance(channel, LocalChannel)
         # Results that later checks of the same code can reuse. Whoever changes the code must clear this.
         self.memo: dict[Any, Any] = {}
+        # The contract revisions that the learner's notebook declares (`_revisions.py`), or None without a notebook.
+        self._revisions: Mapping[str, int] | None = None
         self._used = True
         if isinstance(channel, LocalChannel):
             channel.take = self._take

@@ -60,6 +60,7 @@ class Trial:
         self.at: int | None = None
         self.traceback = ""
         self.remark = ""  # what to say of a check that earns a part of its points
+        self._advice = ""  # what to say if the check passes
         self.log: list[list[str]] = []  # each line of a program that ran, with its outcome
         self.minimal_case: Sequence[str] = ()  # the lines that reproduce the failure, if a program can
         self.side_by_side: SideBySide | None = None

@@ -26,7 +26,7 @@ from itertools import takewhile
 from random import Random
 from typing import Any
 
-from faultlab.checks.exercises.consensus import raft_decisions, raft_diagnosis, raft_view
+from faultlab.checks.exercises.consensus import _raft_timers, raft_decisions, raft_diagnosis, raft_view
 from faultlab.checks.exercises.consensus.causes import blame, sample_run
 from faultlab.checks.exercises.consensus.raft_decisions import CASES, ENTRIES
 from faultlab.checks.exercises.consensus.raft_situations import ELECTABLE, SITUATIONS, STORIES
@@ -42,7 +42,7 @@ from faultlab.checks.exercises.consensus.raft_view import (
 )
 from faultlab.checks.exercises.consensus.raft_view import HANDLED as HANDLED  # re-exported for compatibility
 from faultlab.checks.exercises.consensus.searching import memo, remote, search
-from faultlab.checks.judging import Failed, Schedule, Trial, register, runs
+from faultlab.checks.judging import Failed, Schedule, Trial, _revisions, register, runs
 from faultlab.checks.judging.nodes import Remote, RemoteNode
 from faultlab.checks.judging.shapes import bare
 from faultlab.checks.judging.subject import SubjectError, SubjectLost
@@ -158,12 +158,27 @@ def told(t: Trial, step: str, name: str, order: str) -> tuple[Trace, Trace]:
 
 def decided(t: Trial, step: str, case: raft_decisions.Case) -> None:
     """Play a case as far as the nodes follow it, and judge it by its rule."""
+    _obeyed(t, case.rule, *_play_case(t, step, case))
+
+
+def _play_case(t: Trial, step: str, case: raft_decisions.Case) -> tuple[Trace, Trace]:
     names, clients = case.nodes.split(), stages.asking(*(word[1] for word in case.script if word[0] == "ask"))
     try:
         trace = stages.story(script=case.script, clients=clients, **remote(t, dict.fromkeys(names, t.objects[0])))
     except stages.Stuck as stuck:
         trace = stuck.trace
-    _obeyed(t, case.rule, trace, in_form(t, Reader(step), runs.sound(t, trace)))
+    return trace, in_form(t, Reader(step), runs.sound(t, trace))
+
+
+def _check_timers(t: Trial, step: str, case: raft_decisions.Case) -> None:
+    if _revisions.applies(t, "raft", _raft_timers.REVISION):
+        decided(t, step, case)
+        return
+    # Earlier copies weren't graded on this case, so no failure in it may cost them points.
+    with suppress(Failed, SubjectError):
+        _trace, formed = _play_case(t, step, case)
+        if violation := next(case.rule(formed), None):
+            _revisions.advise(t, violation[1])
 
 
 def _obeyed(t: Trial, rule: raft_decisions.Rule, trace: Trace, formed: Trace) -> None:
@@ -350,6 +365,9 @@ def _by_step(step: str) -> Callable[[Callable[[Trial, str, Any], None]], Callabl
                 if not schedule:
                     explored(t, "one timeout", NAMES, *_united(step))
                 for name, value in schedule:
+                    if name in _raft_timers.CASES:
+                        _check_timers(t, step, _raft_timers.CASES[name])
+                        continue
                     if (key := (play, name, _variant(name, value))) in passed:
                         continue
                     if name in CASES:
@@ -618,7 +636,7 @@ def _asked_twice(t: Trial, seed: int) -> None:
 @register(
     "raft.stable",
     title=N_("Decision 5: A healthy leader isn't deposed, and a failed one is replaced"),
-    examples=[*shown("deposed"), [["calm", 1]]],
+    examples=[*shown("deposed"), [["calm", 1]], *shown(*_raft_timers.ELECTION_CASES)],
     generate=lambda rng: [*orders(rng, "deposed"), ["calm", rng.randrange(10**6)]],
     hidden=1,
 )
@@ -796,7 +814,9 @@ UP_TO_DATE = {"stale leader": 2, "rejoin": 1, "a leader": 1}
 @register(
     "raft.up_to_date",
     title=N_("Decision 7: A node that's missing committed entries can't be elected, but an up-to-date node can"),
-    examples=shown("the second candidate is better", "older and longer", *UP_TO_DATE, *ELECTABLE),
+    examples=shown(
+        "the second candidate is better", "older and longer", *UP_TO_DATE, *ELECTABLE, *_raft_timers.REPLICATION_CASES
+    ),
     generate=lambda rng: orders(rng, rng.choice(["stale leader", "rejoin"]), rng.choice([*ELECTABLE])),
     hidden=1,
 )

@@ -1,0 +1,170 @@
+"""When a Raft node may reset its election timer (exercise 3.5, task 1, revision 2 of the contract).
+
+An extra reset never breaks safety, and it only makes elections slower on average, so neither the model checker nor a
+few seeded runs would notice it. These cases deliver each kind of message to a follower and to a candidate, and look at
+what the handler did to the timer.
+"""
+
+from __future__ import annotations
+
+from faultlab.checks.exercises.consensus.paxos_rules import Handled
+from faultlab.checks.exercises.consensus.raft_decisions import (
+    A_LEADS,
+    SILENCE,
+    Breaches,
+    Case,
+    Fields,
+    _asks_vote,
+    _written,
+    transitions,
+)
+from faultlab.checks.exercises.consensus.raft_situations import FIVE
+from faultlab.i18n import N_, _
+from faultlab.models.raft import LEADER
+from faultlab.models.raft_stages import Script
+from faultlab.sim.trace import Trace
+
+REVISION = 2
+
+
+def violations(trace: Trace) -> Breaches:
+    """Each message after which a node's election timer isn't as the contract requires."""
+    is_running = dict.fromkeys(trace.nodes, True)
+    for step, before, after in transitions(trace):
+        changed = trace.timers.get(step.at, {})
+        if "election" in changed:
+            is_running[step.node] = changed["election"] is not None
+        elif (step.kind, step.given) == ("timer", "election"):
+            is_running[step.node] = False
+        if step.kind != "deliver" or after["role"] == LEADER:
+            continue
+        if not is_running[step.node]:
+            text = N_(
+                "Election timer: {node} has no election timer running after it handled `{kind}` from {other}, so it "
+                "can't start an election. Every follower and candidate needs one, including a leader that steps down."
+            )
+            yield step.at, _(text, node=step.node, kind=step.given[0], other=step.other)
+        elif "election" in changed and before["role"] != LEADER and not _may_reset(step, before):
+            rule = _(
+                "A follower or candidate may reset it only when it starts an election, grants a vote, or receives "
+                "AppendEntries from the current leader. Extra resets let nodes that can't win hold back one that can."
+            )
+            yield step.at, f"{_describe_reset(step, before)} {rule}"
+
+
+def _may_reset(step: Handled, before: Fields) -> bool:
+    if step.given[0] == "append_entries":
+        return bool(step.given[1] >= before["term"])
+    return any(message[2] for _at, _to, message in step.named("vote"))
+
+
+def _describe_reset(step: Handled, before: Fields) -> str:
+    kind, term = step.given[:2]
+    if term < before["term"]:
+        text = N_(
+            "Election timer: {node} is in term {current}, but it reset its timer on a stale `{kind}` from {other} "
+            "in term {term}."
+        )
+    elif kind == "request_vote":
+        text = N_("Election timer: {node} rejected {other}'s vote request for term {term}, but still reset its timer.")
+    elif term > before["term"]:
+        text = N_(
+            "Election timer: {node} reset its timer just because {other}'s `{kind}` response carried a higher term "
+            "({term})."
+        )
+    else:
+        text = N_("Election timer: {node} reset its timer when it received a `{kind}` response from {other}.")
+    return _(text, node=step.node, other=step.other, kind=kind, term=term, current=before["term"])
+
+
+def _round_trip(candidate: str, voter: str) -> Script:
+    return ("deliver", candidate, voter, "request_vote"), ("deliver", voter, candidate, "vote")
+
+
+def _stale_heartbeat(node: str) -> Script:
+    return SILENCE, ("timer", "A", "heartbeat"), ("deliver", "A", node, "append_entries")
+
+
+def _late_responses(timeouts: str, *meanwhile: tuple[str, ...]) -> Script:
+    """B's response to a heartbeat deposes A before the responses from C, D, and E arrive."""
+    return (
+        ("timeout", "A"),
+        FIVE,
+        *(("timeout", name) for name in f"B{timeouts}"),
+        *_stale_heartbeat("B"),
+        *(("deliver", "A", name, "append_entries") for name in "CDE"),
+        ("deliver", "B", "A", "appended"),
+        *meanwhile,
+        *(("deliver", name, "A", "appended") for name in "CDE"),
+    )
+
+
+ELECTION_CASES = {
+    # A is in term 1. It hears of term 2 as a candidate and of term 3 as a follower, and then gets a stale vote.
+    "timer: responses from other terms": Case(
+        violations,
+        (
+            *(("timeout", name) for name in "BBCCC"),
+            SILENCE,
+            ("timeout", "A"),
+            *_round_trip("A", "B"),
+            *_round_trip("A", "C"),
+            *_round_trip("A", "D"),
+        ),
+        "A B C D",
+    ),
+    # A and B compete in term 1, and then B starts term 2 with messages still in flight.
+    "timer: rival candidates": Case(
+        violations,
+        (
+            ("timeout", "A"),
+            ("timeout", "B"),
+            *_round_trip("A", "C"),
+            *_round_trip("A", "B"),
+            ("deliver", "B", "C", "request_vote"),
+            ("deliver", "B", "D", "request_vote"),
+            ("timeout", "B"),
+            ("deliver", "C", "B", "vote"),
+            ("deliver", "B", "D", "request_vote"),
+            *_round_trip("A", "D"),
+            ("deliver", "B", "E", ("request_vote", 2, 0, 0)),
+            ("crash", "B"),
+            ("restart", "B"),
+            ("deliver", "E", "B", "vote"),
+        ),
+        "A B C D E",
+    ),
+    # A still leads term 1, while C is a follower in term 2 and then a candidate in term 3.
+    "timer: a stale leader": Case(
+        violations,
+        (
+            *A_LEADS,
+            *_asks_vote("B", "C"),
+            *_stale_heartbeat("C"),
+            ("timeout", "C"),
+            *_stale_heartbeat("C"),
+            ("deliver", "C", "A", "appended"),
+        ),
+    ),
+    # A is a follower in term 2, and the responses are from terms 2, 1, and 3.
+    "timer: late responses to a follower": Case(violations, _late_responses("CEE"), "A B C D E"),
+    # A is a candidate in term 3, and the responses are from terms 2, 3, and 4.
+    "timer: late responses to a candidate": Case(violations, _late_responses("CDDEEE", ("timeout", "A")), "A B C D E"),
+}
+# Logs are empty in step 1, so only step 2 can reject a request that has a higher term.
+REPLICATION_CASES = {
+    # C lacks an entry. It's rejected by a follower, the leader, and a candidate.
+    "timer: a candidate that can't win": Case(
+        violations,
+        (
+            *A_LEADS,
+            *_written("ann", "A", "B"),
+            *_asks_vote("C", "B"),
+            *_round_trip("C", "A"),
+            ("timeout", "B"),
+            ("timeout", "C"),
+            *_asks_vote("C", "B"),
+        ),
+    ),
+}
+CASES = ELECTION_CASES | REPLICATION_CASES

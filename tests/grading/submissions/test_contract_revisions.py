@@ -1,0 +1,77 @@
+"""The grader applies a rule only if the submitted copy of the exercise states it."""
+
+import json
+import shutil
+
+import pytest
+from click.testing import CliRunner
+
+from autograder.cli import main
+from autograder.submissions import sanitize
+from autograder.workflow.course import trusted_in
+from faultlab.checks.judging import _revisions
+from faultlab.workspace.material import ROOT
+from tests.answers import code_of
+
+NAME = "3.5-consensus"
+LINE = '_CONTRACT_REVISIONS = {"raft": 2}'
+
+
+def released(language="en"):
+    return json.loads((ROOT / "exercises" / language / NAME / f"{NAME}.ipynb").read_text("utf-8"))
+
+
+def edited(notebook, old, new):
+    (cell,) = (cell for cell in notebook["cells"] if old in "".join(cell["source"]))
+    cell["source"] = "".join(cell["source"]).replace(old, new)
+    return notebook
+
+
+def sanitized(notebook):
+    examined = sanitize.examine(json.dumps(notebook).encode(), trusted_in(released()), [released(), released("ru")])
+    code = [cell["source"] for cell in examined.notebook["cells"] if cell["cell_type"] == "code"]
+    return _revisions.declared_in(code), examined.findings
+
+
+@pytest.mark.parametrize("language", ["en", "ru"])
+def test_the_released_notebook_declares_its_revision_even_without_metadata(language):
+    assert sanitized(released(language)) == ({"raft": 2}, [])
+    assert sanitized({**released(language), "metadata": {}}) == ({"raft": 2}, [])
+
+
+@pytest.mark.parametrize("line", ["", f"# {LINE}", LINE.replace("2", "1"), LINE.replace("2", "2 +")])
+def test_an_edited_declaration_is_restored(line):
+    declared, (finding,) = sanitized(edited(released(), LINE, line))
+    assert declared == {"raft": 2} and "_CONTRACT_REVISIONS" in finding
+
+
+@pytest.mark.parametrize("value", [None, 2, ["raft"], {"raft": "2"}, {"raft": True}, {"a}\nb": 2}, {"raft": 10**30}])
+def test_invalid_metadata_declares_nothing(value):
+    notebook = edited(released(), LINE, "")
+    notebook["metadata"]["faultlab"]["revisions"] = value
+    assert sanitized(notebook) == ({}, [])
+
+
+@pytest.mark.thorough
+@pytest.mark.slow
+@pytest.mark.sandbox
+def test_an_extra_timer_reset_costs_points_only_in_a_current_copy(tmp_path, monkeypatch):
+    monkeypatch.setenv("FAULTLAB_ROOT", str(tmp_path))
+    shutil.copytree(ROOT / "exercises", tmp_path / "exercises")
+    copies = {"current": released()}
+    for record in (ROOT / "tests" / "compatibility").glob("*/solved.json"):
+        copies[record.parent.name] = {"cells": json.loads(record.read_text("utf-8"))[NAME], "metadata": {}}
+    for student, notebook in copies.items():
+        for cell in notebook["cells"]:
+            if cell["id"] in ("raft-1", "raft-2", "raft-3"):
+                cell["source"] = code_of(f"{NAME}/raft", "resets_on_any_higher_term")
+        path = tmp_path / "grading" / "submitted" / student / NAME / f"{NAME}.ipynb"
+        path.parent.mkdir(parents=True)
+        path.write_text(json.dumps(notebook))
+    assert CliRunner().invoke(main, ["--language", "en", "grade", NAME]).exit_code == 0
+    for student in copies:
+        record = json.loads((tmp_path / "grading" / "autograded" / student / NAME / "verdicts.json").read_text("utf-8"))
+        verdicts = {key: verdict for key, verdict in record["verdicts"].items() if key.startswith("raft-")}
+        failed = {key for key, verdict in verdicts.items() if verdict["score"] != verdict["points"]}
+        assert failed == ({"raft-stable", "raft-up_to_date"} if student == "current" else set())
+        assert "Election timer:" in verdicts["raft-stable"]["message"]
