@@ -42,7 +42,16 @@ class Restore(Spec):
         "chain": [call(30, MON, ON_MON), call(100, FRI, WED, THU) + call(100, WED, THU, FRI | {"base": "wed"})],
         "damaged": [call(80, THU | CORRUPT, WED), call(80, TUE, WED | CORRUPT, THU), call(100, FRI, WED)],
         "nothing": [call(10), call(10, TUE), call(10, MON), call(80, THU)],
-        "log": [call(40, TUE, wal=wal) for wal in ("(20, 30)", "(30, 50), (24, 30)", "(20, 30), (31, 50)")],
+        "log": [
+            call(40, TUE, wal=wal)
+            for wal in (
+                "(20, 30)",
+                "(30, 50), (24, 30)",
+                "(20, 30), (31, 50)",
+                "(20, 35), (20, 30)",
+                "(20, 30), (20, 35)",
+            )
+        ],
         "together": [call(90, WED, THU, wal="(70, 80)"), call(90, THU | CORRUPT, WED, wal="(40, 80)")],
     }
 

@@ -61,10 +61,16 @@ class Cart(Replicated):
         "150 times phone.remove('item {i}') & tablet.add('item {i}', 0)",
     )
     scenarios: ClassVar = {
-        "local": ["phone.remove('tea'); phone.add('tea', 2); phone.add('tea'); phone.remove('tea'); phone.add('tea')"],
+        "local": [
+            "phone.remove('tea'); phone.add('tea', 2); phone.add('tea'); phone.remove('tea'); phone.add('tea')",
+            "phone.add('tea', 2); phone.add('milk'); phone.remove('tea'); phone.remove('tea'); phone.add('tea')",
+        ],
         "sets": [
             "phone.set_quantity('tea', 2); phone.conflicts(); phone.add('tea', 3); phone.set_quantity('tea', 2)",
             "phone.set_quantity('tea', 0); phone.add('tea'); phone.set_quantity('tea', 0)",
+            "phone.add('tea'); phone.set_quantity('tea', 3); phone.set_quantity('tea', 1); "
+            "phone.set_quantity('tea', 2)",
+            "phone.add('tea'); tablet.set_quantity('tea', 3); phone -> tablet; tablet.conflicts()",
         ],
         "refuses": ["phone.add('tea'); phone.add('tea', 0); phone.add('tea', -1); phone.set_quantity('tea', -1)"],
         "sums": ["phone.add('milk', 2); tablet.add('milk', 3); tablet.add('tea'); tablet -> phone"],
@@ -72,16 +78,30 @@ class Cart(Replicated):
             f"{SHARED}; tablet.remove('milk'); phone.add('milk', 3); tablet -> phone; phone -> tablet",
             f"{SHARED}; tablet.set_quantity('milk', 2); phone.remove('milk'); phone -> tablet",
             "phone.add('milk', 2); tablet.remove('milk'); phone -> tablet; tablet.set_quantity('milk', 5)",
+            f"{SHARED}; phone.remove('milk'); phone -> tablet; phone.add('milk'); phone.remove('milk'); "
+            "phone -> tablet",
+            f"{SHARED}; tablet.add('milk'); laptop.add('milk'); laptop -> tablet; tablet.remove('milk'); "
+            "tablet.add('milk')",
         ],
         "offline": [
             f"{SHARED}; phone -> tablet; tablet -> laptop; tablet.remove('milk'); phone -> tablet",
             "phone.set_quantity('tea', 5); phone -> s1; phone.set_quantity('tea', 3); phone -> tablet; s1 -> tablet",
+            "phone.add('tea'); phone -> s1; phone.add('tea'); phone -> tablet; s1 -> tablet",
+            "phone.set_quantity('tea', 5); phone -> tablet; phone.set_quantity('tea', 3); phone -> tablet",
+            "phone.set_quantity('tea', 5); phone -> s1; phone.remove('tea'); phone -> tablet; s1 -> tablet; "
+            "phone.set_quantity('tea', 3); phone -> tablet; phone.remove('tea'); phone -> tablet",
         ],
-        "restart": [f"{SHARED}; restart phone; phone.add('milk'); phone -> tablet"],
+        "restart": [
+            f"{SHARED}; restart phone; phone.add('milk'); phone -> tablet",
+            "phone.set_quantity('tea', 2); restart phone",
+        ],
         "conflicts": [
             f"{CONTESTED}; tablet.add('milk'); tablet.conflicts()",
             f"phone.set_quantity('tea', 1); tablet.set_quantity('tea', 2); {CONTESTED}",
             "phone.set_quantity('tea', 0); tablet.set_quantity('tea', 2); phone -> tablet; tablet.conflicts()",
+            f"{CONTESTED}; laptop.set_quantity('milk', 3); laptop -> tablet; tablet.conflicts()",
+            f"{CONTESTED}; laptop.set_quantity('milk', 9); laptop -> tablet; tablet.conflicts()",
+            f"laptop.set_quantity('milk', 3); laptop -> phone; {CONTESTED}",
         ],
         "settles": [
             "phone.set_quantity('milk', 3); tablet.set_quantity('milk', 3); phone -> tablet; tablet.conflicts()",

@@ -42,13 +42,18 @@ class ORSet(Replicated):
     )
     scenarios: ClassVar = {
         "local": [
-            "a.remove('ox'); a.add('red fox'); a.add('red fox'); a.add('ox'); a.remove('ox'); a.remove('red fox')"
+            "a.remove('ox'); a.add('red fox'); a.add('red fox'); a.add('ox'); a.remove('ox'); a.remove('red fox')",
+            "a.add('ox'); a.add('Ox'); a.add('fox'); a.remove('Ox'); a.remove('ox')",
         ],
         "contains": [f"{SHARED}; b.contains('ox'); a.remove('ox'); a.contains('ox'); c.contains('ox')"],
-        "converges": ["a.add('ox'); b.add(''); a -> b; b -> c; a.add('bee'); a -> c; 8 times a.add('ant'); a -> c"],
+        "converges": [
+            "a.add('ox'); b.add(''); a -> b; b -> c; a.add('bee'); a -> c; 8 times a.add('ant'); a -> c",
+            "a.add(''); a -> b; a -> b",
+        ],
         "observed": [
             f"{SHARED}; a.remove('ox'); a -> b; a.add('ox'); b.add('ox'); a -> b; b.remove('ox'); b -> a",
             f"{SHARED}; c.add('ox'); a.remove('ox'); c -> a; a -> b; c.remove('ox'); c -> b",
+            "a.add('ox'); a.add('emu'); a -> b; a.remove('ox'); a -> b",
         ],
         "concurrent": [
             f"{SHARED}; a.remove('ox'); b.add('ox'); a -> b; b -> a",
@@ -60,6 +65,9 @@ class ORSet(Replicated):
             f"{SHARED}; b.remove('ox'); a -> b",
             f"{SHARED}; a.add('ant'); a -> s1; a.remove('ant'); a -> b; s1 -> b",
             f"{SHARED}; a -> s1; a.add('ant'); a -> b; s1 -> b",
+            "a.add('ox'); a.add('emu'); a -> b; a -> s1; b.remove('ox'); s1 -> b; b -> a; s1 -> a",
+            "a.add('ox'); a -> s1; a.add('ant'); a -> b; s1 -> b; b.remove('ant'); a -> b",
+            "a.add('ox'); a -> s1; a.add('ant'); s1 -> a; a.add('bee'); a -> b",
         ],
         "restart": [f"{SHARED}; a.remove('ox'); a -> b; restart a; a.add('ant'); a -> b"],
         "size": [f"a.add('ox'); a -> b; {workload}; a.state(); b.state()" for workload in workloads],

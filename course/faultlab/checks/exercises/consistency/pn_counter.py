@@ -38,10 +38,13 @@ class PNCounter(Replicated):
         "merge": [
             "a.increment(2); b.increment(2); b.decrement(1); a -> b; b -> c",
             "a.increment(2); a -> b; a.decrement(2); a -> b; c.decrement(1); c -> b; west.decrement(0); west -> b",
+            "a.decrement(1); b.decrement(3); a -> b; a.increment(0); a -> c",
+            "a.increment(1); b.increment(2); c.increment(3); a -> c; b -> c; c -> a",
         ],
         "repeated": [
             "a.increment(2); a -> b; a -> b; a.decrement(1); a -> b; a.increment(8); a -> b",
             "a.increment(2); a -> s1; a.increment(1); a -> b; s1 -> b; s1 -> a",
+            "a.decrement(2); a -> b; a -> s1; a.decrement(1); a -> b; s1 -> b; s1 -> a",
         ],
         "restart": [f"{opening}; a.decrement(1); restart a; a.increment(2); a.decrement(1); a -> b; restart c"],
         "size": [f"a.increment(1); a -> b; {workload}; a.state(); b.state()" for workload in workloads],

@@ -16,6 +16,7 @@ __getattr__ = old_attributes(__name__, "faultlab.legacy.checks.resolution")
 VALUES = ["red", "green", "blue", "black", "white", "pink", 0, "", None]
 TIMES_S = [-3.0, -2.0, 0.0, 3.0001, 3.0002, 9.75, 10.0]
 NAMES = ["A", "B", "a", "node9", "node10", "node2"]
+_OVERWRITTEN = "a.write('red', None); a -> b; a -> s1; ctx = copy(a.read()[1]); a.write('blue', copy(ctx))"
 
 
 def last_writer(*versions: tuple[Any, float, str]) -> str:
@@ -35,8 +36,15 @@ class LastWriter(Spec):
             last_writer(("red", 9.75, "B"), ("blue", 10.0, "A"), ("green", 2.5, "C")),
             last_writer((0, 0.0, "A"), ("red", -1.0, "B")),
             last_writer(),
+            last_writer(("red", -3.0, "A")),
+            last_writer(("red", 3.0001, "B"), (None, 3.0002, "A")),
+            last_writer(("red", 1.0, "B"), ("blue", 2.0, "A"), ("green", 1.0, "C")),
         ],
-        "ties": [last_writer(("red", 4.0, "node10"), ("blue", 4.0, "node9"), ("green", 4.0, "node2"))],
+        "ties": [
+            last_writer(("red", 4.0, "node10"), ("blue", 4.0, "node9"), ("green", 4.0, "node2")),
+            last_writer(("red", 4.0, "B"), ("blue", 4.0, "a")),
+            last_writer(("red", 4.0, "Az"), ("blue", 4.0, "B"), ("green", 1.0, "C")),
+        ],
     }
     cases_per_seed = 2
 
@@ -83,15 +91,34 @@ class Register(Replicated):
         "replaces": [
             "a.write('red', None); ctx = copy(a.read()[1]); a.write(0, copy(ctx))",
             "a.write('red', None); a -> b; ctx = copy(b.read()[1]); b.write('red', copy(ctx))",
+            "a.write('red', None); a -> b; a.write('blue', None); ctx = copy(a.read()[1]); b.write(0, copy(ctx))",
+            "a.write('red', None); ctx = copy(a.read()[1]); b.write('blue', copy(ctx)); "
+            "ctx2 = copy(b.read()[1]); a.write('green', copy(ctx2))",
         ],
-        "concurrent": ["ctx = copy(a.read()[1]); a.write('red', None); a.write('blue', None); a.write(0, copy(ctx))"],
-        "settles": ["a.write('red', None); a.write('blue', None); ctx = copy(a.read()[1]); a.write('red', copy(ctx))"],
-        "stale": ["a.write('red', None); ctx = copy(a.read()[1]); a.write('blue', copy(ctx)); a.write(0, copy(ctx))"],
+        "concurrent": [
+            "ctx = copy(a.read()[1]); a.write('red', None); a.write('blue', None); a.write(0, copy(ctx))",
+            "a.write(0, None); a.write(0, None)",
+        ],
+        "settles": [
+            "a.write('red', None); a.write('blue', None); ctx = copy(a.read()[1]); a.write('red', copy(ctx))",
+            "a.write('red', None); a.write('blue', None); b.write('green', None); b -> a; "
+            "ctx = copy(a.read()[1]); a.write('black', copy(ctx))",
+        ],
+        "stale": [
+            "a.write('red', None); ctx = copy(a.read()[1]); a.write('blue', copy(ctx)); a.write(0, copy(ctx))",
+            "a.write('red', None); ctx = copy(a.read()[1]); b.write('blue', None); b -> a; a.write(0, copy(ctx))",
+        ],
         "merges": [
             "a.write('red', None); b.write('red', None); b.write(None, None); a -> b; b -> a",
             "a.write('red', None); restart a; a.write(0, None)",
             "a.write('red', None); a -> b; ctx = copy(b.read()[1]); b.write('red', copy(ctx)); a -> b; b -> a",
             "a.write('red', None); ctx = copy(a.read()[1]); b.write('blue', copy(ctx)); a -> b",
+            "a.write(None, None); a.write(0, None); a -> b; a -> b; a.write('red', None); a -> b",
+            f"{_OVERWRITTEN}; a -> b; s1 -> b; s1 -> a; ctx2 = copy(b.read()[1]); b.write(0, copy(ctx2))",
+            f"{_OVERWRITTEN}; a -> c; c -> b; s1 -> c; c -> a",
+            "a.write('red', None); a -> b; ctx = copy(a.read()[1]); a.write('red', copy(ctx)); a -> b; "
+            "b.write('blue', copy(ctx))",
+            "9 times a.write('red', None); a -> b; a.write('blue', None); a -> b",
         ],
     }
 
@@ -134,7 +161,9 @@ class MergeCounter(Spec):
     topic = "resolution"
     objects = ("merge_counter",)
     rules: ClassVar = {"sums": N_("Rule 7: The merged counter includes every replica's net change")}
-    examples: ClassVar = {"sums": ["merge_counter(10, [13, 15])", "merge_counter(2, [0, 0, -1])"]}
+    examples: ClassVar = {
+        "sums": ["merge_counter(10, [13, 15])", "merge_counter(2, [0, 0, -1, 5])", "merge_counter(3, [])"],
+    }
     cases_per_seed = 2
 
     @operation(

@@ -53,6 +53,7 @@ class Clock(Spec):
         "receive": [
             NEW + "a.tick()\na.receive({'A': 1})\na.receive({'A': 5})\na.tick()",
             NEW + "a.receive({'B': 9})\na.receive({'B': 10})\na.receive({'A': 1, 'B': 9})",
+            NEW + "a.receive({'B': 2, 'C': 1})\na.receive({'B': 1, 'C': 3, 'A': 4})",
         ],
         "unknown": [NEW + "a.tick()\na.receive({'P': 3})\na.receive({'Q': 0})\na.receive({})"],
         "causality": [NEW + "a.receive({'B': 2})\na.tick()\na.send()"],
@@ -123,11 +124,20 @@ class Comparison(Spec):
         "compare": [
             "VectorClock.compare({'A': 9, 'B': 1000}, copy({'A': 10, 'B': 1000}))",
             "VectorClock.compare({'A': 3, 'B': 1}, copy({'B': 2, 'A': 1}))",
+            "VectorClock.compare({'A': 1, 'B': 1}, copy({'A': 2, 'B': 2}))",
+            "VectorClock.compare({'A': 2, 'B': 2}, copy({'A': 1, 'B': 1}))",
+            "VectorClock.compare({'A': 1, 'B': 2, 'C': 1, 'D': 3}, copy({'A': 1, 'B': 3, 'C': 2, 'D': 1}))",
         ],
         "equal": ["VectorClock.compare({'A': 1, 'B': 2}, copy({'B': 2, 'A': 1}))\nVectorClock.compare({}, copy({}))"],
         "missing": [
             "VectorClock.compare({'A': 1, 'B': 1}, copy({'A': 1}))",
             "VectorClock.compare({'A': 1}, copy({'A': 1, 'B': 0}))",
+            "VectorClock.compare({'A': 1}, copy({'A': 1, 'B': 1}))",
+            "VectorClock.compare({'A': 1, 'B': 0}, copy({'A': 1}))",
+            "VectorClock.compare({'A': 2}, copy({'B': 1}))",
+            "VectorClock.compare({'A': 1, 'B': 2}, copy({'A': 1, 'C': 1}))",
+            "VectorClock.compare({'A': 1}, copy({'B': 0}))",
+            "VectorClock.compare({}, copy({'A': 1}))\nVectorClock.compare({'A': 1}, copy({}))",
         ],
     }
     prelude = PRELUDE

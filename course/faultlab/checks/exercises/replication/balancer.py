@@ -22,6 +22,10 @@ def example(*steps: tuple[str, float] | tuple[str, float, bool]) -> str:
     return "\n".join(["balancer = Balancer(['B', 'A'])", *(forms[len(step)].format(*step) for step in steps)])
 
 
+# B has failed twice, at 1 s and at 5 s. A has r4 in flight, and it was chosen last.
+_TWO_FAILURES = (("r1", 0), ("r2", 0), ("r3", 0), ("r4", 0), ("r2", 0, True), ("r1", 1, False), ("r3", 5, False))
+
+
 @register_spec
 class Balancer(Spec):
     topic = "balancer"
@@ -32,11 +36,21 @@ class Balancer(Spec):
         "failures": N_("Rule 3: A failed request counts as in flight for another 10 s"),
     }
     examples: ClassVar = {
-        "fewest": [example(("r1", 0), ("r2", 1), ("r2", 2, True), ("r3", 3))],
-        "turns": [example(("r1", 0), ("r1", 0, True), ("r2", 0), ("r2", 0, True), ("r3", 0))],
+        "fewest": [
+            example(("r1", 0), ("r2", 1), ("r2", 2, True), ("r3", 3)),
+            example(("r1", 0), ("r2", 0), ("r1", 0, True))
+            + "\nBalancer(['B', 'A']).choose(0)\nr3 = balancer.choose(1)",
+        ],
+        "turns": [
+            example(("r1", 0), ("r1", 0, True), ("r2", 0), ("r2", 0, True), ("r3", 0)),
+            example(("r1", 0), ("r2", 0), ("r3", 0), ("r1", 0, True), ("r4", 1)),
+            example(("r1", 0), ("r2", 0), ("r1", 1, False), ("r3", 2)),
+        ],
         "failures": [
             example(("r1", 0), ("r1", 0.5, False), ("r2", 1), ("r2", 1, True), ("r3", 10.25)),
             example(("r1", 0), ("r2", 0), ("r2", 0.5, False), ("r3", 10.75)),
+            *(example(*_TWO_FAILURES, ("r5", now_s)) for now_s in (6, 12)),
+            *(example(*_TWO_FAILURES, ("r4", 5, True), ("r5", now_s)) for now_s in (12, 20)),
         ],
     }
 

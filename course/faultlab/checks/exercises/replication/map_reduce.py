@@ -44,8 +44,15 @@ class MapReduce(Spec):
         "nobody_left": N_("Rule 3: RuntimeError is raised if every worker dies before the job is done"),
     }
     examples: ClassVar = {
-        "result": [call(parts, 2, {}) for parts in (["to be or", "not to be"], ["to", "the", "", "be", "to"], [])],
-        "death": [call(["to", "be", "or"], 3, {0: 0, 2: 0}), call(["to", "be", "or", "is"], 3, {0: 1, 1: 0})],
+        "result": [
+            *(call(parts, 2, {}) for parts in (["to be or", "not to be"], ["to", "the", "", "be", "to"], [])),
+            call(list("abcdefghijk"), 2, {}),
+        ],
+        "death": [
+            call(["to", "be", "or"], 3, {0: 0, 2: 0}),
+            call(["to", "be", "or", "is"], 3, {0: 1, 1: 0}),
+            call(["to"], 7, dict.fromkeys(range(6), 0)),
+        ],
         "nobody_left": [call(["to", "be"], 1, {0: 1}), call(["to", "be", "or", "is", "a"], 2, {0: 1, 1: 0})],
     }
     prelude = PRELUDE

@@ -23,6 +23,7 @@ def examples_for(method: str) -> list[str]:
         example(f"{method}((1, 7))", "choose({'B': (1, 6)})", "choose({'B': (1, 6), 'C': (1, 7)})"),
         example(f"{method}((1, 8))", f"{method}((1, 6))", "choose({'B': (1, 7)})"),
         example(f"{method}((2, 3))", "choose({'B': (2, 4)})", "choose({'B': (1, 9)})"),
+        example(f"{method}((2, 3))", f"{method}((1, 9))", f"{method}((1, 8))", "choose({'B': (1, 5000000)})"),
     ]
 
 
@@ -38,7 +39,19 @@ class Session(Spec):
         "no_way_back": N_("Rule 2: The chosen replica isn't behind anything this user has read"),
         "spares_primary": N_("Rule 3: A read goes to the primary only if no replica is eligible"),
     }
-    examples: ClassVar = {"own_writes": WRITES, "no_way_back": READS, "spares_primary": [WRITES[0], READS[0]]}
+    examples: ClassVar = {
+        "own_writes": [
+            *WRITES,
+            example("wrote((1, 7))", "read((1, 5))", "choose({'B': (1, 6)})"),
+            example("wrote((1, 7))") + "\nSession().wrote((1, 2))\nsession.choose({'B': (1, 6)})",
+        ],
+        "no_way_back": READS,
+        "spares_primary": [
+            WRITES[0],
+            READS[0],
+            example("read((1, 9))", "read((2, 3))", "choose({'B': (2, 3)})", "choose({'B': (3, 1)})"),
+        ],
+    }
     cases_per_seed = 12
 
     @operation("session = Session()")

@@ -30,6 +30,7 @@ OPENED, RECOVERED = NEW + wait(100) + TRIP, NEW + wait(100) + TRIP + wait(45)
 TWO_PROBES = new("probes_max=2") + wait(100) + TRIP + wait(45) + begin(1, 2)
 FAILURES = ["HTTPError(500)", "HTTPError(502)", "HTTPError(600)", "ConnectionResetError()", "TimeoutError()"]
 OTHERS = ["HTTPError(404)", "HTTPError(499)", "ValueError()", "S3Error(503, 'SlowDown')", "CircuitOpenError()", "None"]
+_EASILY_MISCOUNTED = ["HTTPError(304)", "HTTPError(408)", "HTTPError(429, 5)", "HTTPError(503, 5)"]
 
 EXAMPLES = {
     "answers": [NEW + call("{'balance': 100}") + call("None") + call("HTTPError(404)") + FAIL, RECOVERED + OK],
@@ -45,7 +46,7 @@ EXAMPLES = {
         NEW + FAIL * 4 + call("HTTPError(503), lasts_s=15"),
     ],
     "failures": [
-        *(NEW + call(outcome) * 6 for outcome in FAILURES + OTHERS),
+        *(NEW + call(outcome) * 6 for outcome in FAILURES + OTHERS + _EASILY_MISCOUNTED),
         *(RECOVERED + call(outcome) + OK for outcome in ("HTTPError(404)", "None")),
     ],
     "open": [OPENED + OK + wait(10) + OK],
@@ -69,10 +70,14 @@ EXAMPLES = {
         NEW + wait(100) + begin(1, 2) + TRIP + wait(45) + begin(3) + finish(1, "'ok'") + finish(2) + OK,
         TWO_PROBES + finish(1, "'ok'") + finish(2) + TRIP,
         TWO_PROBES + finish(1) + wait(45) + begin(3) + finish(2, "'ok'"),
+        TWO_PROBES + finish(1) + wait(45) + finish(2) + OK,
     ],
     "settings": [
         new("failure_threshold=3, recovery_time_s=60.5") + wait(1) + TRIP + wait(60.25) + OK + wait(1) + OK,
         new("window_s=40.0, recovery_time_s=4.0") + FAIL * 3 + wait(30) + FAIL * 3,
         NEW + FAIL * 3 + NEW + "CircuitBreaker(clock, 1, 2.0, 3.0, 4).call(request(HTTPError(503)))\n" + TRIP,
+        new("failure_threshold=1") + FAIL * 3,
+        new("failure_threshold=12") + FAIL * 14,
+        new("recovery_time_s=0.0") + TRIP + OK,
     ],
 }

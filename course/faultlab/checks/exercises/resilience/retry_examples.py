@@ -32,13 +32,26 @@ RETRY = {
     "attempts": [new(attempts_max=n) + call(TIMEOUT, "HTTPError(503, 1)") * 2 for n in (3, 1)],
     "refused": [new(attempts_max=0) + new(attempts_max=-1) + new(attempts_max=1)],
     "last_error": [NEW + call(TIMEOUT, PERMANENT), new(attempts_max=2) + call(TIMEOUT, "ConnectionResetError()")],
-    "retryable": [NEW + call(PERMANENT), new(permanent="HTTPError") + call(PERMANENT, "HTTPError(403, 5)")],
+    "retryable": [
+        NEW + call(PERMANENT),
+        new(permanent="HTTPError") + call(PERMANENT, "HTTPError(403, 5)"),
+        new(permanent="ConnectionResetError") + call("ConnectionResetError()"),
+    ],
     "jitter": [new(point) + FLAKY * 2 for point in (0, 0.5, "random")],
     "backoff": [NEW + FLAKY * 2, new(cap_s=1e4) + DOWN, new(base_s=0.0) + FLAKY],
     "cap": [new(point, base_s=base_s, cap_s=5.0) + FLAKY for point, base_s in ((1, 2.0), (0.5, 2.0), (1, 8.0))],
-    "retry_after": [new(cap_s=4.0) + RETRY_AFTER, new(0.5, base_s=3.0) + call("HTTPError(503, 1)", OK)],
+    "retry_after": [
+        new(cap_s=4.0) + RETRY_AFTER,
+        new(0.5, base_s=3.0) + call("HTTPError(503, 1)", OK),
+        NEW + call("CircuitOpenError(2.5)", OK),
+    ],
     "last_wait": [new(attempts_max=2) + DOWN, NEW + call(PERMANENT)],
-    "deadline": [DEADLINE + "clock.advance(50)\n" + case for case in (DOWN, call(TIMEOUT, lasts_s=1), RETRY_AFTER)],
+    "deadline": [
+        *(DEADLINE + "clock.advance(50)\n" + case for case in (DOWN, call(TIMEOUT, lasts_s=1), RETRY_AFTER)),
+        new(deadline_s=0.0) + DOWN,
+        new(deadline_s=2.0) + call(TIMEOUT, lasts_s=2),
+        new("random", cap_s=1.0, deadline_s=0.75) + DOWN * 6,
+    ],
     "deadline_edge": [new(base_s=s, cap_s=s, deadline_s=2.0) + call(TIMEOUT, lasts_s=2 - s) for s in (1.5, 0.0)],
 }
 LONG = {
@@ -47,9 +60,21 @@ LONG = {
 }
 DEPOSITS = [(0.1, 10), (0.3, 10), (0.0625, 16), (0.333, 3)]
 BUCKET = {
-    "tokens": [bucket(0.25, 1.75) + SPEND * 2 + deposit(1) + SPEND, bucket(0.75, 0.0) + SPEND + deposit(9) + SPEND * 5],
+    "tokens": [
+        bucket(0.25, 1.75) + SPEND * 2 + deposit(1) + SPEND,
+        bucket(0.75, 0.0) + SPEND + deposit(9) + SPEND * 5,
+        bucket(0.75, 3.75) + deposit(1) + SPEND + deposit(1) + SPEND * 4,
+    ],
     "tenths": [bucket(ratio, 1.0) + SPEND * 2 + deposit(times) + SPEND * 4 for ratio, times in DEPOSITS],
 }
 # Each case starts with a call that runs out of tokens, so code that ignores the budget can't pass any of it.
 EXHAUSTED = bucket(0.5, 0.25) + new(cap_s=1.0, deadline_s=9.5, budget="budget") + DOWN
-BUDGET = {"budget": [EXHAUSTED, EXHAUSTED + DOWN * 3, EXHAUSTED + call(PERMANENT) + RETRY_AFTER + SPEND * 2]}
+BUDGET = {
+    "budget": [
+        EXHAUSTED,
+        EXHAUSTED + DOWN * 3,
+        EXHAUSTED + call(PERMANENT) + RETRY_AFTER + SPEND * 2,
+        EXHAUSTED + deposit(2) + call("HTTPError(503, 0.25)") + SPEND,
+        EXHAUSTED + deposit(2) + new(base_s=0.0, budget="budget") + DOWN,
+    ]
+}
