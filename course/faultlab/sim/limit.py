@@ -30,10 +30,10 @@ import threading
 import time
 from collections.abc import Callable
 from dataclasses import dataclass
-from types import TracebackType
+from types import FrameType, TracebackType
 from typing import Any, TypeVar
 
-from faultlab.sim import lanes, ticks
+from faultlab.sim import _unwinding, lanes, ticks
 
 WORK_S, WAIT_S, LOOK_S = 1.0, 8.0, 0.1
 # What was stopped may have an end to write, and somebody who waits for it.
@@ -50,7 +50,7 @@ class Watchdog:
     """`with Watchdog(running):` around a run. `running()` is another number for each handler, and None while there is
     none: a run that computes for long between two handlers is not to be stopped.
 
-    A handler that swallows even `error` gets it again, each time after half as much work."""
+    A handler that swallows even `error` gets it again after half as much work, in a form that it can't catch."""
 
     def __init__(
         self,
@@ -69,8 +69,12 @@ class Watchdog:
         self._since_work_s = self._since_s = 0.0
         self._patience = 1.0
         self._due = self._sent = self.stopped = False
+        self._caller: FrameType | None = None
+        self._raised = error
+        self._trace, self._replaced_trace = sys.gettrace(), False
 
     def __enter__(self) -> Watchdog:
+        self._caller = sys._getframe(1)
         if self._signal is not None:
             self._before = signal.signal(self._signal, self._raise)
         _watch.add(self)
@@ -78,6 +82,9 @@ class Watchdog:
 
     def __exit__(self, *_raised: object) -> None:
         _watch.remove(self)
+        self._caller, self._raised = None, self._error
+        if self._replaced_trace:
+            sys.settrace(self._trace)
         if self._signal is not None:
             signal.signal(self._signal, self._before or signal.SIG_DFL)
         elif self._sent:
@@ -105,14 +112,17 @@ class Watchdog:
             self._stop()
 
     def _stop(self) -> None:
+        self._raised = self._error
+        if self._patience < 0.5:  # This handler has been stopped before.
+            self._raised, self._replaced_trace = _unwinding.uncatchable(self._error, self._caller), True
         self._due = self.stopped = True
         if self._signal is not None:
             signal.pthread_kill(self._target, self._signal)
         elif self._target == threading.get_ident():
-            raise self._error
+            raise self._raised
         else:
             self._sent = True
-            ctypes.pythonapi.PyThreadState_SetAsyncExc(ctypes.c_ulong(self._target), ctypes.py_object(self._error))
+            ctypes.pythonapi.PyThreadState_SetAsyncExc(ctypes.c_ulong(self._target), ctypes.py_object(self._raised))
 
     def _raise(self, signum: int, frame: object) -> None:
         # All watchdogs of the main thread share one signal: it may be meant for one further out.
@@ -123,7 +133,7 @@ class Watchdog:
         self._due = False
         # The handler may have returned since the signal was sent.
         if self._running() is not None:
-            raise self._error
+            raise self._raised
 
 
 class _Nothing(BaseException):

@@ -10,6 +10,7 @@ from __future__ import annotations
 import ast
 import sys
 import textwrap
+import threading
 from collections.abc import Sequence
 from contextlib import redirect_stderr
 from dataclasses import replace
@@ -17,17 +18,18 @@ from pathlib import Path
 from types import FrameType
 from typing import Any
 
-from faultlab.checks.judging import _revisions, custom
+from faultlab.checks.judging import _leftover_threads, _revisions, custom
 from faultlab.checks.judging.card import NOT_HERE, RIGHT, STATUS_NAMES, Verdict
 from faultlab.checks.judging.play import judge
 from faultlab.checks.judging.registry import Check, find
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
-from faultlab.i18n import _
+from faultlab.i18n import N_, _
 from faultlab.sim import lanes
 
 SHOWN_CHARS_MAX = 60
 # The result of each check's last run on its examples, for the exercise's summary.
 LATEST: dict[str, Verdict] = {}
+_STILL_RUNNING = N_("Your code is still running and can't be stopped. Restart the kernel (Kernel → Restart Kernel).")
 
 # Before a learner's code imports one.
 lanes.use_locks()
@@ -126,13 +128,21 @@ def _outdated(objects: Sequence[Any], scope: dict[str, Any]) -> str:
 
 def _run(chosen: Check, objects: Sequence[Any], caller: FrameType, seed: int | None = None) -> Verdict:
     called = _names_of(objects, caller)
+    threads = set(threading.enumerate())
     # nbgrader's Validate treats any output on stderr as a failure, even a warning.
     with redirect_stderr(sys.stdout):
         subject = Subject(LocalChannel(called))
         subject._revisions = _revisions.highest(caller.f_globals.get(_revisions.VARIABLE))
         subject.elsewhere = lambda target, steps: _elsewhere(called[target.target[1]], steps)
-        verdict = judge(chosen, subject, [named(key) for key in called], hidden=seed is not None, seeds=[seed or 0])
+        try:
+            verdict = judge(chosen, subject, [named(key) for key in called], hidden=seed is not None, seeds=[seed or 0])
+        except KeyboardInterrupt:
+            if not _leftover_threads.stop(threads):
+                print(_(_STILL_RUNNING))
+            raise
         lanes.give_up()
+        if not verdict and not _leftover_threads.stop(threads):
+            verdict.message = f"{verdict.message} {_(_STILL_RUNNING)}".lstrip()
     return verdict
 
 

@@ -1,0 +1,53 @@
+"""Stops the learner's code that a check gave up on. The grader replaces its sandbox instead, but a kernel lives on."""
+
+from __future__ import annotations
+
+import ctypes
+import threading
+import time
+from collections.abc import Collection
+from types import TracebackType
+
+from faultlab.sim import _unwinding
+from faultlab.sim.limit import _drop_what_is_pending, _place_of
+
+POLLS, POLL_S = 10, 0.02
+# The share of a core above which the remaining threads count as busy rather than blocked.
+BUSY_SHARE = 0.1
+
+
+def stop(older: Collection[threading.Thread]) -> bool:
+    """Interrupt learner code in every thread but the `older` ones. Returns False if some of it still uses the CPU."""
+    # A panel that's updating at the same time has its own time limit.
+    threads = [thread for thread in threading.enumerate() if thread not in older and thread.name != "time limit"]
+    for error in (SystemExit, _unwinding.uncatchable(SystemExit)):
+        threads = list(filter(_is_in_learner_code, threads))
+        if not threads:
+            return True
+        for thread in threads:
+            ctypes.pythonapi.PyThreadState_SetAsyncExc(ctypes.c_ulong(thread.ident or 0), ctypes.py_object(error))
+        cpu_s = _other_threads_cpu_s()
+        if _wait_for(threads):
+            return True
+        _drop_what_is_pending()
+    # What's left is inside a call to C code, which no exception can interrupt.
+    return _other_threads_cpu_s() - cpu_s < BUSY_SHARE * POLLS * POLL_S
+
+
+def _wait_for(threads: list[threading.Thread]) -> bool:
+    for _poll in range(POLLS):
+        if not any(map(_is_in_learner_code, threads)):
+            return True
+        time.sleep(POLL_S)
+    return False
+
+
+def _is_in_learner_code(thread: threading.Thread) -> bool:
+    place: TracebackType | None = _place_of(thread)
+    while place is not None and not _unwinding.is_learner_code(place.tb_frame):
+        place = place.tb_next
+    return place is not None
+
+
+def _other_threads_cpu_s() -> float:
+    return time.process_time() - time.thread_time()

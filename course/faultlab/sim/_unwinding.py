@@ -1,0 +1,69 @@
+"""Ends a loop that catches every exception, such as `while True: try: ... except: pass`.
+
+Raising again doesn't help, because the exception almost always lands inside the `try` block. A trace function can raise
+on each line that runs next, including the lines of the `except` block, until the learner's frames are gone. That skips
+their `finally` blocks and `with` exits too, so try an ordinary exception first.
+"""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Iterator
+from functools import partial
+from itertools import takewhile
+from types import FrameType
+from typing import Any
+
+LIBRARIES = frozenset({*sys.stdlib_module_names, "faultlab", "autograder"})
+
+
+def stack(frame: FrameType | None) -> Iterator[FrameType]:
+    """A frame and its callers."""
+    while frame is not None:
+        yield frame
+        frame = frame.f_back
+
+
+def is_learner_code(frame: FrameType) -> bool:
+    package = str(frame.f_globals.get("__name__")).partition(".")[0]
+    return package not in LIBRARIES and "-packages" not in frame.f_code.co_filename
+
+
+def uncatchable(error: type[BaseException], caller: FrameType | None = None) -> type[BaseException]:
+    """A subclass of `error` that learner code can't catch, up to the frame `caller` or else in the whole thread.
+
+    It replaces the thread's trace function, so a thread that keeps running should restore its own afterward."""
+
+    # A thread that's sent an exception class instantiates it, which is the only way to run code in that thread.
+    def __init__(_self: BaseException, *_args: object) -> None:
+        frames = list(stack(sys._getframe(1)))
+        if caller is None or caller in frames:
+            for frame in filter(is_learner_code, takewhile(lambda frame: frame is not caller, frames)):
+                _set_trap(frame, error)
+
+    return type(error.__name__, (error,), {"__init__": __init__})
+
+
+def _set_trap(frame: FrameType, error: type[BaseException]) -> None:
+    trap = _Trap(_raise_on_line, error)
+    trap.frame_id = id(frame)
+    frame.f_trace = trap
+    sys.settrace(lambda *_event: None)
+
+
+def _raise_on_line(error: type[BaseException], _frame: FrameType, event: str, _arg: object) -> None:
+    if event == "line":
+        raise error
+
+
+class _Trap(partial[Any]):
+    """A frame's trace function. Python removes one as soon as it raises, so this one reinstalls itself when freed.
+
+    It's a `partial` because a method's `self` would stay alive in the traceback."""
+
+    frame_id = 0
+
+    def __del__(self) -> None:
+        frame = sys._getframe().f_back
+        if frame is not None and id(frame) == self.frame_id:
+            _set_trap(frame, self.args[0])
