@@ -89,7 +89,7 @@ QUICK = {("breaker.http", "plain"), ("breaker.threshold", "BaseException"), ("ra
 
 
 def cases_for(task):
-    """Every loop for the task's first check, and one for each other check. A specification's checks run the same way."""
+    """Every loop for the first check, and one for each other check. The checks of one specification count as one."""
     distinct = {}
     for name in task.objects:
         distinct.setdefault(judging.find(name).pool or name, name)
