@@ -15,6 +15,7 @@ import pytest
 from autograder.calibration import loading
 from faultlab import widgets
 from faultlab.checks import judging
+from faultlab.checks.exercises.bank.resilience import my_bank
 from faultlab.checks.judging import cell
 from faultlab.checks.judging.registry import CHECKS, Check
 from faultlab.checks.judging.subject import Subject
@@ -124,6 +125,19 @@ def test_a_loop_ends_when_its_panel_times_out(task, loop):
     names["widgets"] = widgets
     eval(f"widgets.{PANELS[task]}", names)
     assert names["entered"] and running(names) == []
+
+
+@pytest.mark.thorough
+@pytest.mark.parametrize("loop", LOOPS)
+def test_a_loop_ends_when_the_bank_panel_times_out(loop):
+    names = notebook(f"""{TASKS["resilience"].reference}
+class Looping(PaymentBreaker):
+    def pay(self, *args):
+        entered.append(1)
+{textwrap.indent(LOOPS[loop], " " * 8)}
+""")
+    panel = widgets.bank_panel(my_bank(names["Looping"], names["database_retry"], names["BULKHEADS"]))
+    assert "Your code timed out" in str(panel.view) and running(names) == []
 
 
 @pytest.mark.parametrize("name", sampled([["races"], ["probe_race"], ["unlocked"]], lambda name: name == "races"))
