@@ -22,13 +22,15 @@ Source: stateright and DSLabs for handlers that are searched as they are run; TL
 from __future__ import annotations
 
 import marshal
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Hashable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import permutations
 from typing import Any, Protocol
 
-from faultlab.sim.host import Host, Outcome, Step
-from faultlab.sim.messages import joined
+from faultlab.sim._handler_typos import Typo, handler_typos
+from faultlab.sim._property_errors import Vocabulary
+from faultlab.sim.host import HANDLERS, Host, Outcome, Step
+from faultlab.sim.messages import joined, msg
 from faultlab.sim.node import CANCEL, NOTE, REFUSE, REPLY, SEND, TIMER, Factory, is_called
 from faultlab.sim.plain import ATOMS, Plain, for_reading, in_order, is_builtin, literal, plain, rebuilt, shown
 from faultlab.sim.properties import NodeView, Responses, Snapshot
@@ -509,6 +511,50 @@ class Cluster:
         node, (_kind, source, message) = self._inputs.items[what]
         return self._flights.setdefault(what, (source, self.names[node], for_reading(message)))
 
+    # Typos
+
+    def _classes(self) -> dict[str, type]:
+        """The classes of the nodes that run in this process."""
+        steppers = zip(self.names, self.steppers, strict=True)
+        return {name: host.kind for name, host in steppers if isinstance(host, Host) and host.kind}
+
+    def _vocabulary(self) -> Vocabulary:
+        fields = {name for local in self._locals.items for name in visible(local.fields)}
+        disk_keys = {key for local in self._locals.items for key in local.disk}
+        return Vocabulary(self.names, [client.name for client in self.clients], fields, disk_keys, self._classes())
+
+    def _handler_typos(self) -> list[Typo]:
+        inputs = (self._inputs.items[what] for _local, what in self.moves)
+        return handler_typos(self._classes(), ((self.names[node], HANDLERS[event[0]]) for node, event in inputs))
+
+    # Fairness (`sim/_livelock.py`)
+
+    def _obligation(self, action: Action) -> Hashable:
+        # A message may be unhashable, but equal messages on a link are one object in `_inputs`.
+        return (*action[:3], id(action[3])) if action[0] in (DELIVER, AGAIN, LOSE) else action
+
+    def _timers_set(self, state: State) -> set[Hashable]:
+        """The timers that are waiting, whether or not the budget lets them fire."""
+        locals_ = zip(self.names, state[0], strict=True)
+        return {(FIRE, name, timer) for name, local in locals_ for timer in self.local(local).timers}
+
+    def _timers_restarted(self, state: State, action: Action) -> set[Hashable]:
+        if action[0] in (DELIVER, AGAIN):
+            name, event = action[2], ("message", action[1], action[3])
+        elif action[0] == FIRE:
+            name, event = action[1], ("timer", action[2])
+        else:
+            return set()
+        node = self._position[name]
+        if not self.local(state[0][node]).timers:
+            return set()
+        effects = self.move(state[0][node], self._input(node, *event)).outcome.get("effects", ())
+        return {(FIRE, name, effect[1]) for effect in effects if effect[0] == TIMER}
+
+    def _is_busy(self, action: Action) -> bool:
+        """Whether a step that changes nothing counts as a loop. A lasting network always redelivers old messages."""
+        return action[0] == FIRE or (action[0] == DELIVER and self.network != LASTING)
+
     # Symmetry
 
     def canonical(self, state: State) -> State:
@@ -586,6 +632,11 @@ class Cluster:
     def trace(self, actions: Iterable[Action], title: str = "") -> Trace:
         """The prefix and a schedule as an untimed trace; ValueError if a step is not possible."""
         return _Recorder(self).record([*self.prefix, *actions], title)
+
+    def _loop_trace(self, actions: Iterable[Action], loop: Sequence[Action], title: str) -> tuple[Trace, int]:
+        """A trace that ends with one round of a loop between two notes, and the index of the first note."""
+        recorder = _Recorder(self)
+        return recorder.record([*self.prefix, *actions], title, loop), recorder.loop_start
 
 
 def _summary(outcome: Outcome) -> Plain:
@@ -682,20 +733,22 @@ class _Recorder:
         self.shown: dict[str, dict[str, Plain]] = {name: {} for name in cluster.names}
         self.waiting: set[str] = set()
         self.at = 0.0
+        self.loop_start = -1
 
-    def record(self, actions: Sequence[Action], title: str) -> Trace:
+    def record(self, actions: Sequence[Action], title: str, loop: Sequence[Action] = ()) -> Trace:
         cluster = self.cluster
         state = cluster._first_state()
         down = {name: cluster._local_number(_Local(i, False, {}, {}, ())) for i, name in enumerate(cluster.names)}
         for node, name in enumerate(cluster.names):
             self._handler(down[name], cluster._input(node, "start", "disk"), ("start", name, "", -1, "first"))
-        for action in actions:
-            self.at += 1
-            found = cluster.find(state, action)
-            if found is None:
-                raise ValueError(f"step {self.at:.0f}: {action!r} isn't possible in this state")
-            self._act(found[0], state)
-            state = found[1]
+        state = self._play(actions, state)
+        if loop:
+            first = loop[0]
+            name = first[2] if first[0] in (DELIVER, AGAIN, LOSE) else first[1]
+            self.loop_start = len(self.rows)
+            self.rows.append((self.at, "note", name, "", -1, msg("loop starts")))
+            self._play(loop, state)
+            self.rows.append((self.at, "note", name, "", -1, msg("loop repeats")))
         return Trace(
             nodes=cluster.names,
             rows=tuple(self.rows),
@@ -707,7 +760,18 @@ class _Recorder:
             lasting=cluster.network == LASTING,
             title=title,
             clients=tuple(c.name for c in cluster.clients),
+            _classes=cluster._classes(),
         )
+
+    def _play(self, actions: Sequence[Action], state: State) -> State:
+        for action in actions:
+            self.at += 1
+            found = self.cluster.find(state, action)
+            if found is None:
+                raise ValueError(f"step {self.at:.0f}: {action!r} isn't possible in this state")
+            self._act(found[0], state)
+            state = found[1]
+        return state
 
     def _act(self, action: Action, state: State) -> None:
         cluster, kind, first = self.cluster, action[0], action[1]

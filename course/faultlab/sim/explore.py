@@ -11,6 +11,7 @@
    says so.
 4. To save states, the search first ignores the insertion order of dicts. If the audit finds a handler that depends on
    it, or a counterexample doesn't replay with the real order, the search is repeated with the order preserved.
+5. A node with a misspelled handler ignores its events, so a search of it proves nothing (`sim/_handler_typos.py`).
 """
 
 from __future__ import annotations
@@ -19,6 +20,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from faultlab.sim import search
+from faultlab.sim._handler_typos import Typo
 from faultlab.sim.audit import audit as audit_of
 from faultlab.sim.cluster import AGAIN as AGAIN  # re-exported for compatibility
 from faultlab.sim.cluster import CRASH as CRASH  # re-exported for compatibility
@@ -39,7 +41,7 @@ from faultlab.sim.host import Host
 from faultlab.sim.limit import Watchdog
 from faultlab.sim.messages import joined, msg
 from faultlab.sim.node import Factory
-from faultlab.sim.properties import EVENTUALLY, OK, VIOLATED, Property, Snapshot, always, judge
+from faultlab.sim.properties import ERROR, EVENTUALLY, OK, OPEN, SOMETIMES, VIOLATED, Property, Snapshot, _judge, always
 from faultlab.sim.scenario import Client
 from faultlab.sim.search import Action, Bounds, BrokenSymmetry, Result
 from faultlab.sim.trace import Trace
@@ -55,6 +57,8 @@ class Exploration(Result):
     suspicions: tuple[str, ...] = ()
     unchecked: str = ""
     properties: tuple[Property, ...] = ()
+    # Warnings about misspelled handlers that this search never needed.
+    _harmless: tuple[str, ...] = ()
 
     @property
     def ok(self) -> bool:
@@ -73,22 +77,33 @@ class Exploration(Result):
 
     def trace(self, name: str = "") -> Trace:
         """The schedule that decides a property, with what all properties came to on it. Without a name: that of the
-        first violated property. ValueError if there is no such schedule."""
+        first violated property. A livelock's trace has the path to the loop, then one round of it between two notes.
+        For a property that raised, it's the path to that state. ValueError if there is no such schedule."""
+        paths = self.paths | self._error_paths
         if not name:
             name = next((f.name for f in self.findings if f.status == VIOLATED and f.name in self.paths), "")
-        if name not in self.paths:
-            known = ", ".join(self.paths) or "none"
+        if name not in paths:
+            known = ", ".join(paths) or "none"
             what = f"the search found no trace for {name!r}" if name else "the search found no counterexample"
             raise ValueError(f"{what}; properties that have a trace: {known}")
         chosen = next(f for f in self.findings if f.name == name)
-        trace, finished = self.cluster.trace(self.paths[name], name), chosen.kind == EVENTUALLY
+        if name not in self.loops:
+            finished = chosen.kind == EVENTUALLY and chosen.status == VIOLATED
+            return self._judged(self.cluster.trace(paths[name], name), finished)
+        trace, start = self.cluster._loop_trace(paths[name], self.loops[name], name)
+        findings = self._judged(trace, finished=False).findings
+        return trace.with_findings(*(replace(chosen, event=start) if f.name == name else f for f in findings))
+
+    def _judged(self, trace: Trace, finished: bool) -> Trace:
+        # The search has seen more states than this trace, so it knows better which properties have mistakes.
+        sound = {f.name for f in self.findings if f.status != ERROR}
         if not self.cluster.prefix:
-            return judge(trace, self.properties, finished)
+            return _judge(trace, self.properties, finished, lenient=sound)
         # As in the search: what held on the staged way has been held, everything else is asked from its end on.
         staged = self.cluster.trace([])
-        on_the_way = judge(staged, self.properties).findings
+        on_the_way = _judge(staged, self.properties, lenient=sound).findings
         held = [replace(f, unknown_at=-1) for f in on_the_way if f.kind == EVENTUALLY and f.status == OK]
-        return judge(trace, self.properties, finished, since=len(staged), before=held)
+        return _judge(trace, self.properties, finished, len(staged), held, sound)
 
     def __str__(self) -> str:
         raised = [f"    {where}" for error in self.errors[:1] if (where := location(error.traceback))]
@@ -98,8 +113,8 @@ class Exploration(Result):
 
 
 def warnings_of(result: Result) -> list[str]:
-    """The determinism warnings of a search, and a note if the check in a second process was skipped."""
-    found = list(getattr(result, "suspicions", ()))
+    """The warnings about a search's nodes, and a note if the check in a second process was skipped."""
+    found = [*getattr(result, "suspicions", ()), *getattr(result, "_harmless", ())]
     if why := getattr(result, "unchecked", ""):
         found.append(msg("Skipped the determinism check in a second process: {why}.", why=why))
     return found
@@ -177,12 +192,25 @@ def explore(
             cluster, result = run(dict_order=True)
             found, unchecked, _order_matters = audit_of(cluster) if audit else ([], "", False)
     made = {"cluster": cluster, "suspicions": (*suspicions, *found), "unchecked": unchecked, "properties": every}
-    return Exploration(**vars(result), **made)
+    return _with_typos(Exploration(**vars(result), **made), cluster._handler_typos())
+
+
+def _with_typos(result: Exploration, typos: Sequence[Typo]) -> Exploration:
+    """Rule 5. A counterexample or a witness still stands, because it's a real run."""
+    result._harmless = tuple(typo.warning for typo in typos if not typo.matters)
+    if serious := [typo for typo in typos if typo.matters]:
+        result.suspicions = (*(typo.warning for typo in serious), *result.suspicions)
+        result.findings = tuple(
+            replace(f, status=OPEN, because=serious[0].consequence) if f.status == OK and f.kind != SOMETIMES else f
+            for f in result.findings
+        )
+    return result
 
 
 def _replays_in_order(cluster: Cluster, result: Result) -> bool:
     """Whether every counterexample leads to the same state when dicts keep their insertion order."""
-    paths = [result.paths[f.name] for f in result.findings if f.status == VIOLATED and f.name in result.paths]
+    violated = [f.name for f in result.findings if f.status == VIOLATED and f.name in result.paths]
+    paths = [result.paths[name] + result.loops.get(name, []) for name in violated]
     if not paths or any("endless" in moved.outcome for moved in cluster.moves.values()):
         return True
     return all(map(cluster.replays_in_order, paths))

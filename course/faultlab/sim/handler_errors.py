@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import os
 import re
+import sys
 import warnings
 from collections.abc import Iterable
 from typing import NamedTuple
@@ -22,7 +23,7 @@ WARNINGS_MAX = 3
 
 
 class HandlerWarning(RuntimeWarning):
-    """A handler raised an exception during `simulate`. Filter this category if your nodes fail on purpose."""
+    """`simulate` found a mistake in a handler or a property. Filter this category if your nodes fail on purpose."""
 
 
 class Location(NamedTuple):
@@ -33,7 +34,15 @@ class Location(NamedTuple):
     source: str
 
     def __str__(self) -> str:
-        return f"{os.path.basename(self.file)}:{self.line}: {self.source}".removesuffix(": ")[:LOCATION_CHARS_MAX]
+        return f"{_file_name(self.file)}:{self.line}: {self.source}".removesuffix(": ")[:LOCATION_CHARS_MAX]
+
+
+def _file_name(file: str) -> str:
+    """A file's name, or "In[3]" for a notebook cell, whose file is a temporary one with a meaningless name."""
+    try:
+        return str(sys.modules["IPython"].get_ipython().compile.format_code_name(file)[1])
+    except (KeyError, AttributeError, TypeError):  # not in IPython, or not a cell
+        return os.path.basename(file)
 
 
 class HandlerError(NamedTuple):

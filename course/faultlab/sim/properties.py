@@ -12,6 +12,8 @@
    unless another state decides it. To handle "unknown" yourself, compare `verdict.status`.
 6. A value that is true whatever it holds, such as a generator or a function that wasn't called, is a mistake. It
    violates an `always` and leaves the other kinds open.
+7. A predicate that raises, or that reads a field that no node ever has, is neither ok nor violated. Its status is
+   "error", and the reason gives the line (`sim/_property_errors.py`).
 
 The three kinds are those of stateright (always, sometimes, eventually). The same property is checked by the model
 checker, in every state that it reaches, and on a trace, after every event.
@@ -19,10 +21,38 @@ checker, in every state that it reaches, and on a trace, after every event.
 
 from __future__ import annotations
 
-from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Iterator, Mapping, Sequence, ValuesView
+from collections.abc import (
+    AsyncIterator,
+    Awaitable,
+    Callable,
+    Collection,
+    ItemsView,
+    Iterable,
+    Iterator,
+    KeysView,
+    Mapping,
+    Sequence,
+    ValuesView,
+)
 from dataclasses import dataclass, replace
+from functools import partial
 from typing import Any
 
+from faultlab.sim._handler_typos import Typo, handler_typos
+from faultlab.sim._property_errors import (
+    DISK_KEY,
+    FIELD,
+    NODE,
+    Evaluator,
+    Vocabulary,
+    Watched,
+    current,
+    in_check,
+    lookup_error,
+    note_miss,
+    raised,
+)
+from faultlab.sim._property_errors import ERROR as ERROR
 from faultlab.sim.history.operations import Operation
 from faultlab.sim.history.recorded import recorded
 from faultlab.sim.history.verdict import UNKNOWN, Verdict
@@ -33,43 +63,102 @@ from faultlab.sim.truth import doubts, inconclusive
 
 ALWAYS, SOMETIMES, EVENTUALLY = "always", "sometimes", "eventually"
 OK, VIOLATED, OPEN = "ok", "violated", "open"
+_ABSENT = object()
 
 
 class NodeView:
     """One node in a snapshot. Its fields are attributes; of a node that is down only `name`, `up` and `disk` are left.
 
+    It also reads like the node's dict in `trace.at(t)`: `node["term"]`, `node["disk.term"]`, `"term" in node`.
     `get(field, default)` asks for a field that may not be there. What it returns belongs to the run: do not change it.
     """
 
-    __slots__ = ("disk", "fields", "name", "up")
+    # Mangled, so that they don't hide a node's own `_fields` or `_disk`.
+    __slots__ = ("__disk", "__fields", "name", "up")
 
     def __init__(self, name: str, fields: Mapping[str, Plain], disk: Mapping[str, Plain], up: bool) -> None:
-        self.name, self.fields, self.disk, self.up = name, fields, disk, up
+        self.name, self.__fields, self.__disk, self.up = name, fields, disk, up
+
+    @property
+    def fields(self) -> Mapping[str, Plain]:
+        return self.__fields if current.get() is None else Watched(self.__fields, FIELD)
+
+    @fields.setter
+    def fields(self, fields: Mapping[str, Plain]) -> None:
+        self.__fields = fields
+
+    @property
+    def disk(self) -> Mapping[str, Plain]:
+        return self.__disk if current.get() is None else Watched(self.__disk, DISK_KEY)
+
+    @disk.setter
+    def disk(self, disk: Mapping[str, Plain]) -> None:
+        self.__disk = disk
 
     def __getattr__(self, field: str) -> Plain:
         try:
-            return self.fields[field]
+            return self.__fields[field]
         except KeyError:
-            if self.up:
-                text = msg(
-                    "node {node} has no field {field} (available fields: {known})",
-                    node=self.name,
-                    field=repr(field),
-                    known=", ".join(self.fields) or "–",
-                )
-            else:
-                text = msg(
-                    "node {node} is down, so it has no field {field}; loop over s.up, or use .get()",
-                    node=self.name,
-                    field=repr(field),
-                )
-            raise AttributeError(text) from None
+            # These aren't ordinary methods because nodes often have fields with the same names.
+            if field in ("keys", "values", "items") and not in_check.get():
+                evaluator = current.get()
+                if evaluator is None or field not in evaluator.field_names:
+                    return getattr(self.__as_dict(), field)
+            text = self.__lacks(field)
+            raise lookup_error(AttributeError(text), FIELD, field, text) from None
+
+    def __lacks(self, field: str) -> str:
+        if self.up:
+            return msg(
+                "node {node} has no field {field} (available fields: {known})",
+                node=self.name,
+                field=repr(field),
+                known=", ".join(self.__fields) or "–",
+            )
+        return msg(
+            "node {node} is down, so it has no field {field}; loop over s.up, or use .get()",
+            node=self.name,
+            field=repr(field),
+        )
+
+    def __as_dict(self) -> dict[str, Plain]:
+        return {**self.__fields, **{f"disk.{key}": value for key, value in self.__disk.items()}}
 
     def get(self, field: str, default: Plain = None) -> Plain:
-        return self.fields.get(field, default)
+        if field in self.__fields:
+            return self.__fields[field]
+        if isinstance(field, str) and field.startswith("disk."):
+            return self.disk.get(field[5:], default)
+        note_miss(FIELD, field)
+        return default
+
+    def __getitem__(self, field: str) -> Plain:
+        if field in self.__fields:
+            return self.__fields[field]
+        if isinstance(field, str) and field.startswith("disk."):
+            return self.disk[field[5:]]
+        raise lookup_error(KeyError(field), FIELD, field, self.__lacks(field))
+
+    def __contains__(self, field: str) -> bool:
+        return self.get(field, _ABSENT) is not _ABSENT
+
+    def __iter__(self) -> Iterator[str]:
+        return iter(self.__as_dict())
+
+    def __len__(self) -> int:
+        return len(self.__fields) + len(self.__disk)
+
+    def __bool__(self) -> bool:
+        return True
+
+    def __eq__(self, other: object) -> bool:
+        # Two nodes with equal fields are still different nodes.
+        return self.__as_dict() == other if isinstance(other, dict) else NotImplemented
+
+    __hash__ = object.__hash__
 
     def __repr__(self) -> str:
-        inside = ", ".join(f"{k}={v!r}" for k, v in self.fields.items())
+        inside = ", ".join(f"{k}={v!r}" for k, v in self.__fields.items())
         return f"{self.name}({inside})" if self.up else f"{self.name}(down)"
 
 
@@ -82,7 +171,8 @@ class NoHistory(ValueError):
 
 
 class Snapshot:
-    """All nodes at one moment: `s["A"].term`, `s.up` (the nodes that are up), `s.nodes` (all of them).
+    """All nodes at one moment: `s["A"].term`, `s.up` (the nodes that are up), `s.nodes` (all of them). Like
+    `trace.at(t)`, it also reads as a dict of the nodes.
 
     `replies` are the answers that clients have had so far, as (request, result); `flying` the messages on their way, as
     (source, target, message); `told` what passed between clients and nodes, as ("call", request, call), ("reply",
@@ -90,7 +180,7 @@ class Snapshot:
     with `history`). `failure` is "" or says which node's handler has failed, and how.
     """
 
-    __slots__ = ("failure", "flying", "nodes", "replies", "told")
+    __slots__ = ("_nodes", "failure", "flying", "replies", "told")
 
     def __init__(
         self,
@@ -100,10 +190,42 @@ class Snapshot:
         told: Sequence[tuple[Plain, ...]] = (),
         failure: str = "",
     ) -> None:
-        self.nodes, self.replies, self.flying, self.told, self.failure = nodes, replies, flying, told, failure
+        self._nodes, self.replies, self.flying, self.told, self.failure = nodes, replies, flying, told, failure
+
+    @property
+    def nodes(self) -> Mapping[str, NodeView]:
+        return self._nodes if current.get() is None else Watched(self._nodes, NODE)
+
+    @nodes.setter
+    def nodes(self, nodes: Mapping[str, NodeView]) -> None:
+        self._nodes = nodes
 
     def __getitem__(self, name: str) -> NodeView:
-        return self.nodes[name]
+        try:
+            return self._nodes[name]
+        except KeyError:
+            raise lookup_error(KeyError(name), NODE, name, "") from None
+
+    def __contains__(self, name: str) -> bool:
+        return name in self.nodes
+
+    def __iter__(self) -> Iterator[str]:
+        return iter(self._nodes)
+
+    def __len__(self) -> int:
+        return len(self._nodes)
+
+    def get(self, name: str, default: Any = None) -> Any:
+        return self.nodes.get(name, default)
+
+    def keys(self) -> KeysView[str]:
+        return self._nodes.keys()
+
+    def values(self) -> ValuesView[NodeView]:
+        return self._nodes.values()
+
+    def items(self) -> ItemsView[str, NodeView]:
+        return self._nodes.items()
 
     def history(self) -> tuple[Operation, ...]:
         """What the clients have seen so far, for the checkers of `sim/history`; moments count what passed."""
@@ -116,7 +238,7 @@ class Snapshot:
 
     @property
     def up(self) -> list[NodeView]:
-        return [node for node in self.nodes.values() if node.up]
+        return [node for node in self._nodes.values() if node.up]
 
 
 Predicate = Callable[[Snapshot], Any]
@@ -132,28 +254,30 @@ class Property:
 
     def look(self, snapshot: Snapshot) -> tuple[bool | None, str]:
         """Whether the predicate holds (None if it's inconclusive), and if not, why. One that raises doesn't hold."""
+        return self._evaluate(snapshot)[:2]
+
+    def _evaluate(self, snapshot: Snapshot) -> tuple[bool | None, str, Exception | None]:
+        """What `look` returns, and the exception if the predicate raised one."""
         reasons: list[str] = []
+        exception = None
         token = doubts.set(reasons)
         try:
             answer = self.predicate(snapshot)
             if answer is True:  # by far the most common answer
                 holds, because = True, ""
             elif mistake := _mistake(answer):
-                return (False if self.kind == ALWAYS else None), mistake
+                return (False if self.kind == ALWAYS else None), mistake, None
             else:
                 holds, because = _meaning(answer)
         except NoHistory as error:
             raise error.with_traceback(None) from None
         except Exception as error:
-            holds = False
-            because = msg(
-                "the property's predicate raised {exception}: {text}", exception=type(error).__name__, text=str(error)
-            )
+            holds, because, exception = False, raised(error), error
         finally:
             doubts.reset(token)
         if reasons:
-            return None, msg("the property depends on an inconclusive result: {why}", why=reasons[0])
-        return holds, because
+            return None, msg("the property depends on an inconclusive result: {why}", why=reasons[0]), None
+        return holds, because, exception
 
 
 def _meaning(answer: Any) -> tuple[bool, str]:
@@ -322,7 +446,22 @@ def judge(
     `finished` says that nothing could have happened after its end; only then can an `eventually` be violated. Where
     another trace has the same first `since` events and came to the findings `before`, only the rest is looked at.
     """
+    return _judge(trace, properties, finished, since, before)
+
+
+def _judge(
+    trace: Trace,
+    properties: Iterable[Property],
+    finished: bool = False,
+    since: int = 0,
+    before: Iterable[Finding] = (),
+    lenient: Collection[str] = (),
+) -> Trace:
+    """`judge`, without looking for mistakes in the properties named in `lenient`."""
     watched, before = distinct(properties), list(before)
+    if any(f.status == ERROR for f in before):
+        since = 0
+    evaluators = [Evaluator(p, partial(_vocabulary, trace), p.name in lenient) for p in watched]
     # A finding keeps only the position of an inconclusive answer, so that state is evaluated again.
     since = _last_handler(trace, min([since, *(f.unknown_at + 1 for f in before if f.unknown_at >= 0)]))
     found = {f.name: f for f in before if 0 <= f.event < since}
@@ -340,21 +479,50 @@ def judge(
         if waiting or (index + 1 < len(trace) and _follows(trace, index + 1)):
             continue  # a property is about all nodes, and some have not begun yet, or one is in its handler
         snapshot = course.snapshot(keep=False)
-        for p in watched:
-            if p.name in found:
+        for p, evaluator in zip(watched, evaluators, strict=True):
+            if p.name in found or evaluator.broken:
                 continue
-            holds, sentence = p.look(snapshot)
+            holds, sentence = evaluator.look(snapshot, handled)
             if holds is None:
                 unsure.setdefault(p.name, Finding(p.name, p.kind, OPEN, sentence, unknown_at=handled))
             elif p.kind == ALWAYS and not holds:
                 found[p.name] = Finding(p.name, p.kind, VIOLATED, sentence, handled)
             elif p.kind != ALWAYS and holds:
                 found[p.name] = Finding(p.name, p.kind, OK, "", handled)
+    typos = [typo for typo in _handler_typos(trace) if typo.matters]
     for p in watched:
-        undecided = OK if p.kind == ALWAYS else VIOLATED if p.kind == EVENTUALLY and finished else OPEN
-        otherwise = unsure.get(p.name, Finding(p.name, p.kind, undecided))
+        otherwise = unsure[p.name] if p.name in unsure else _undecided(p, finished, typos)
         found[p.name] = replace(found.get(p.name, otherwise), unknown_at=otherwise.unknown_at)
+    for p, evaluator in zip(watched, evaluators, strict=True):
+        if error := evaluator.error(found[p.name].status == OK):
+            found[p.name] = Finding(p.name, p.kind, ERROR, error, -1 if evaluator.where is None else evaluator.where)
     return trace.with_findings(*(found[p.name] for p in watched))
+
+
+def _undecided(p: Property, finished: bool, typos: Sequence[Typo]) -> Finding:
+    """The finding for a property that no event of a trace has decided."""
+    if p.kind == EVENTUALLY and finished:
+        return Finding(p.name, p.kind, VIOLATED)
+    if typos:
+        return Finding(p.name, p.kind, OPEN, typos[0].consequence)
+    if p.kind == ALWAYS:
+        return Finding(p.name, p.kind, OK)
+    if p.kind == SOMETIMES:
+        return Finding(p.name, p.kind, OPEN, msg("another run may still satisfy it"))
+    return Finding(p.name, p.kind, OPEN, msg("a longer run may still satisfy it"))
+
+
+def _vocabulary(trace: Trace) -> Vocabulary:
+    names = {name for changed in trace.changes.values() for name in changed}
+    on_disk = {name for name in names if name.startswith("disk.")}
+    disk_keys = {name[5:] for name in on_disk}
+    return Vocabulary(trace.nodes, trace.clients, names - on_disk, disk_keys, trace._classes, trace._has_states)
+
+
+def _handler_typos(trace: Trace) -> list[Typo]:
+    """The misspelled handlers of the nodes that produced a trace."""
+    handlers = {"start": "on_start", "deliver": "on_message", "timer": "on_timer", "request": "on_request"}
+    return handler_typos(trace._classes, ((row[2], handlers[row[1]]) for row in trace.rows if row[1] in handlers))
 
 
 def _last_handler(trace: Trace, events: int) -> int:

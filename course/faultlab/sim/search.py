@@ -12,7 +12,8 @@ A model is a set of initial states and a function from a state to its successors
 5. A search that a bound has stopped says "not exhausted" and which bound it was. It never says "correct".
 6. `always` and `sometimes` are decided by single states. `eventually` belongs to whole runs: its bit travels with the
    state, so a state that is reached with and without it counts twice. A run may end where no action that must happen
-   is left: faults never must. Cycles are not taken for endless runs; there is no fairness here.
+   is left: faults never must. A run that loops forever is a counterexample too, if the loop is fair
+   (`sim/_livelock.py`). 1 and 2 look for such loops among the states they've expanded; 3 doesn't.
 7. A state in which a predicate is inconclusive (`sim/properties.py`, rule 5) decides nothing, and the property stays
    open even if the search is exhausted, unless another state decides it.
 
@@ -26,10 +27,12 @@ import heapq
 import sys
 import time
 from collections.abc import Callable, Hashable, Iterable, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from random import Random
 from typing import Any, Protocol
 
+from faultlab.sim._livelock import Component, components, livelock, needs_fairness, needs_timers
+from faultlab.sim._property_errors import ERROR, Evaluator, Vocabulary
 from faultlab.sim.messages import joined, msg, nmsg
 from faultlab.sim.properties import ALWAYS, EVENTUALLY, OK, OPEN, SOMETIMES, VIOLATED, Property, distinct
 from faultlab.sim.trace import Finding, all_ok, step_count
@@ -86,7 +89,8 @@ class Bounds:
 class Result:
     """What a search came to. `generated` counts transitions, the initial states among them (as TLC does); `depth` is
     the number of states on the longest of the shortest ways (TLC's depth). `paths` maps the name of a decided property
-    to the schedule that decides it: a counterexample, or for `sometimes` a witness."""
+    to the schedule that decides it: a counterexample, or for `sometimes` a witness. If an `eventually` fails in a
+    livelock, its path leads to the loop, and `loops` has the steps that then repeat."""
 
     states: int = 0
     generated: int = 0
@@ -96,6 +100,9 @@ class Result:
     seconds: float = 0.0
     findings: tuple[Finding, ...] = ()
     paths: dict[str, list[Action]] = field(default_factory=dict)
+    loops: dict[str, list[Action]] = field(default_factory=dict, kw_only=True)
+    # Where predicates raised. These stay out of `paths`, because they aren't counterexamples.
+    _error_paths: dict[str, list[Action]] = field(default_factory=dict, kw_only=True)
 
     @property
     def ok(self) -> bool:
@@ -130,7 +137,8 @@ class Result:
     def __str__(self) -> str:
         lines = [self.summary]
         for f in self.findings:
-            steps = [" (", step_count(len(self.paths[f.name])), ")"] if f.name in self.paths else []
+            length = len(self.paths.get(f.name, ())) + len(self.loops.get(f.name, ()))
+            steps = [" (", step_count(length), ")"] if f.name in self.paths else []
             reason = [": ", f.because] if f.because else []
             lines.append(joined([f"  {f.kind} {f.name}: {f.status}", *steps, *reason]))
         return joined(lines, "\n")
@@ -144,67 +152,83 @@ class _Book:
     def __init__(self, model: Model, properties: Iterable[Property], bounds: Bounds, stop_early: bool) -> None:
         self.model, self.bounds, self.stop_early = model, bounds, stop_early
         self.properties = distinct(properties)
-        self.single = [p for p in self.properties if p.kind != EVENTUALLY]
-        self.eventually = [p for p in self.properties if p.kind == EVENTUALLY]
+        vocabulary = getattr(model, "_vocabulary", Vocabulary)
+        self._evaluators = [(p, Evaluator(p, vocabulary)) for p in self.properties]
+        self.single = [pair for pair in self._evaluators if pair[0].kind != EVENTUALLY]
+        self.eventually = [pair for pair in self._evaluators if pair[0].kind == EVENTUALLY]
+        self.all_held = (1 << 2 * len(self.eventually)) - 1
         self.decided: dict[str, tuple[str, str, Any]] = {}
         self.enough = False
-        self.ended_runs = 0
         self.begun = time.monotonic()
-        self._held: dict[State, int] = {}
+        self._held: dict[tuple[State, int], int] = {}
         # By name: why a predicate was first inconclusive, and the properties that can't be proved because of it.
         self._doubts: dict[str, str] = {}
         self._unproved: set[str] = set()
+        # The properties that a run can avoid forever, but only unfairly.
+        self.need_fairness: set[str] = set()
 
     def look(self, state: State, node: Any) -> None:
         """Ask the properties of single states about one that was reached as `node`."""
         if not self.single:
             return
         snapshot = self.model.snapshot(state)
-        for p in self.single:
+        for p, evaluator in self.single:
             if p.name in self.decided:
                 continue
-            holds, sentence = p.look(snapshot)
-            if holds is None:
+            holds, sentence = evaluator.look(snapshot, node)
+            if evaluator.broken:
+                self.decide(p, ERROR, sentence, None)
+            elif holds is None:
                 self._doubts.setdefault(p.name, sentence)
                 self._unproved.add(p.name)
             elif holds == (p.kind == SOMETIMES):
-                self._decide(p, OK if holds else VIOLATED, sentence, node)
+                self.decide(p, OK if holds else VIOLATED, sentence, node)
 
-    def _decide(self, p: Property, status: str, because: str, node: Any) -> None:
+    def decide(self, p: Property, status: str, because: str, node: Any) -> None:
         self.decided[p.name] = (status, because, node)
         if (self.stop_early and status == VIOLATED) or len(self.decided) == len(self.properties):
             self.enough = True
 
-    @property
-    def answered(self) -> str:
-        """Why `enough` was enough."""
-        violated = any(status == VIOLATED for status, _because, _node in self.decided.values())
-        if violated:
-            return msg("the model checker stopped after finding a violation")
-        return msg("the model checker stopped once it had a result for every property")
-
-    def held(self, state: State) -> int:
-        """Two bits for each `eventually`: HELD if it holds in this state, MAYBE_HELD if it's inconclusive."""
-        if state not in self._held:
-            snapshot, bits = self.model.snapshot(state), 0
-            for position, p in enumerate(self.eventually):
-                holds, sentence = p.look(snapshot)
-                if holds is None:
+    def held(self, state: State, bits: int, node: Any) -> int:
+        """`bits` after a run has reached this state. Each `eventually` has two: HELD once it has held, MAYBE_HELD once
+        it has been inconclusive."""
+        if bits == self.all_held:
+            return bits
+        after = self._held.get((state, bits))
+        if after is None:
+            snapshot, after = self.model.snapshot(state), bits
+            for position, (p, evaluator) in enumerate(self.eventually):
+                if bits >> 2 * position & HELD == HELD:
+                    continue
+                holds, sentence = (True, "") if evaluator.broken else evaluator.look(snapshot, node)
+                if holds is None and evaluator.broken:
+                    self.decide(p, ERROR, sentence, None)
+                elif holds is None:
                     self._doubts.setdefault(p.name, sentence)
-                bits |= (MAYBE_HELD if holds is None else HELD if holds else 0) << 2 * position
-            self._held[state] = bits
-        return self._held[state]
+                after |= (MAYBE_HELD if holds is None else HELD if holds else 0) << 2 * position
+            self._held[state, bits] = after
+        return after
 
-    def end_of_run(self, bits: int, node: Any) -> None:
-        """A run may end here."""
-        self.ended_runs += 1
-        for position, p in enumerate(self.eventually):
+    def waiting(self, bits: int) -> list[Property]:
+        """The undecided `eventually` properties that a run with these bits isn't known to have satisfied."""
+        unheld = (p for i, (p, _evaluator) in enumerate(self.eventually) if bits >> 2 * i & HELD != HELD)
+        return [p for p in unheld if p.name not in self.decided]
+
+    def failing(self, bits: int) -> list[Property]:
+        """The undecided properties that fail if a run gets no further than these bits."""
+        failing = []
+        for position, (p, _evaluator) in enumerate(self.eventually):
             seen = bits >> 2 * position & HELD
             if seen == MAYBE_HELD:
                 self._unproved.add(p.name)
             elif not seen and p.name not in self.decided:
-                because = msg("the run ended without ever satisfying the property")
-                self._decide(p, VIOLATED, because, node)
+                failing.append(p)
+        return failing
+
+    def end_of_run(self, bits: int, node: Any) -> None:
+        """A run may end here."""
+        for p in self.failing(bits):
+            self.decide(p, VIOLATED, msg("the run ended without ever satisfying the property"), node)
 
     def out_of_bounds(self, states: int) -> str:
         """Why the search must stop now, or ""."""
@@ -222,24 +246,50 @@ class _Book:
 
     def close(self, result: Result, path_of: Callable[[Any], list[Action]]) -> Result:
         """Write down what the properties came to."""
+        verdicts = {p.name: self.decided.get(p.name) or self._undecided(p, result.exhausted) for p in self.properties}
+        for p, evaluator in self._evaluators:
+            if error := evaluator.error(verdicts[p.name][0] == OK):
+                verdicts[p.name] = (ERROR, error, None)
+                result.loops.pop(p.name, None)
+                if evaluator.where is not None:
+                    result._error_paths[p.name] = path_of(evaluator.where)
+        if not result.exhausted and not result.stopped:
+            result.stopped = _answered({status for status, _because, _node in verdicts.values()})
         findings = []
         for p in self.properties:
-            doubt = self._doubts[p.name] if p.name in self._unproved else ""
-            undecided = OPEN if doubt else self._undecided(p, result.exhausted)
-            status, because, node = self.decided.get(p.name, (undecided, doubt, None))
+            status, because, node = verdicts[p.name]
             if node is not None:
                 result.paths[p.name] = path_of(node)
+            if status == OPEN and not because:
+                because = self._unfinished(p, result.stopped)
             findings.append(Finding(p.name, p.kind, status, because))
         result.findings = tuple(findings)
         result.seconds = time.monotonic() - self.begun
         return result
 
-    def _undecided(self, p: Property, exhausted: bool) -> str:
+    def _undecided(self, p: Property, exhausted: bool) -> tuple[str, str, None]:
+        if p.name in self._unproved:
+            return OPEN, self._doubts[p.name], None
         if not exhausted:
-            return OPEN
+            return OPEN, "", None
         if p.kind == SOMETIMES:
-            return VIOLATED
-        return OK if p.kind == ALWAYS or self.ended_runs else OPEN
+            return VIOLATED, "", None
+        return OK, needs_fairness() if p.name in self.need_fairness else "", None
+
+    def _unfinished(self, p: Property, stopped: str) -> str:
+        """Why a property is open after a search that wasn't exhaustive."""
+        if p.kind != EVENTUALLY or self.enough:
+            return stopped
+        return msg("{why}; finding a livelock takes a full search of states that repeat exactly", why=stopped)
+
+
+def _answered(statuses: set[str]) -> str:
+    """Why a search stopped before it reached a limit."""
+    if VIOLATED in statuses:
+        return msg("the model checker stopped after finding a violation")
+    if ERROR in statuses:
+        return msg("the model checker stopped because of an error in a property")
+    return msg("the model checker stopped once it had a result for every property")
 
 
 def _depth_limit(steps: int) -> str:
@@ -272,34 +322,39 @@ class _Graph:
 
     def __init__(self, model: Model, book: _Book) -> None:
         self._canonical, self._book = model.canonical, book
-        self._known: set[Any] = set()
+        self._known: dict[Any, int] = {}
+        self._is_busy = getattr(model, "_is_busy", lambda action: False)
         self._with_bits = bool(book.eventually)
         self.states: list[State] = []
         self.bits: list[int] = []
         self.parents: list[int] = []
         self.actions: list[Action] = []
+        # The successors of the expanded states in which some `eventually` has yet to hold.
+        self.edges: dict[int, list[int]] = {}
 
-    def meet(self, state: State, bits: int, parent: int, action: Action) -> bool:
-        """Note a state; True if it is new."""
-        state = self._canonical(state)
+    def meet(self, state: State, bits: int, parent: int, action: Action) -> int:
+        """Note a state. In a search with an `eventually`, the answer is its index."""
+        state = key = self._canonical(state)
+        new = len(self.states)
         if self._with_bits:
-            bits |= self._book.held(state)
-        key = (state, bits) if self._with_bits else state
-        if key in self._known:
-            return False
-        self._known.add(key)
+            bits = self._book.held(state, bits, new)
+            key = (state, bits)
+        index = self._known.get(key)
+        if index is not None:
+            return index
+        self._known[key] = new if self._with_bits else 0  # only `edges` needs the index, which costs memory
         self.states.append(state)
         self.bits.append(bits)
         self.parents.append(parent)
         self.actions.append(action)
-        self._book.look(state, len(self.states) - 1)
-        return True
+        self._book.look(state, new)
+        return new
 
     def begin(self, model: Model) -> int:
         """Meet the initial states; the answer is how many there are. What held on the way to them has been held."""
         bits, count = 0, 0
         for state in model.passed() if self._with_bits else ():
-            bits |= self._book.held(state)
+            bits = self._book.held(state, bits, 0)
         for state in model.initial():
             count += 1
             self.meet(state, bits, -1, None)
@@ -308,14 +363,24 @@ class _Graph:
     def expand(self, model: Model, index: int) -> int:
         """Meet the successors of a state; the answer is how many there are."""
         state, bits, count, may_end = self.states[index], self.bits[index], 0, True
+        waiting, edges = bits != self._book.all_held, []
         for action, after in model.successors(state):
             count += 1
             if after != state:
-                self.meet(after, bits, index, action)
+                edges.append(self.meet(after, bits, index, action))
                 may_end = may_end and not model.must(action)
-        if may_end:
-            self._book.end_of_run(bits, index)
+            elif waiting and self._is_busy(action):
+                edges.append(index)
+        if waiting:
+            self.edges[index] = edges
+            if may_end:
+                self._book.end_of_run(bits, index)
         return count
+
+    def component(self, model: Model, members: set[int], start: State) -> Component:
+        """The real states behind these members, from `start`, which is one of them up to symmetry."""
+        states = {self.states[index] for index in members}
+        return Component(model, start, lambda state: self._canonical(state) in states)
 
     def way(self, index: int) -> list[int]:
         """The states from the start to this one."""
@@ -407,21 +472,73 @@ def _finish(
 ) -> Result:
     result.states = len(graph.states)
     result.exhausted = exhausted
-    if not exhausted and not result.stopped:
-        result.stopped = book.answered
-    kinds = {p.name: p for p in book.properties}
+    if exhausted or not book.enough:
+        _find_livelocks(model, book, graph, result)
+    book.close(result, lambda index: _concrete(model, graph, index)[0])
+    return _polished(model, book, result, shorten_paths)
 
-    def path_of(index: int) -> list[Action]:
-        return _concrete(model, [graph.states[i] for i in graph.way(index)])
 
-    book.close(result, path_of)
-    if shorten_paths:
-        result.paths = {name: shorten(model, path, kinds[name]) for name, path in result.paths.items()}
+def _find_livelocks(model: Model, book: _Book, graph: _Graph, result: Result) -> None:
+    """Decide the `eventually` properties that a run can avoid forever, by the loop that was reached first."""
+    blocked: list[tuple[set[int], Property]] = []
+
+    def report(members: set[int], p: Property, status: str) -> None:
+        start = _concrete(model, graph, min(members))[1]
+        try:
+            loop = result.loops[p.name] = graph.component(model, members, start).loop()
+        except LookupError as error:
+            raise BrokenSymmetry("a loop among states that the model calls the same doesn't close") from error
+        book.decided[p.name] = (status, livelock(len(loop)) if status == VIOLATED else needs_timers(), min(members))
+
+    for members in sorted(components(graph.edges), key=min):
+        first = min(members)
+        waiting = book.waiting(graph.bits[first])  # bits are never cleared, so they're the same all around a loop
+        if not waiting:
+            continue
+        component = graph.component(model, members, graph.states[first])
+        if not component.fair:
+            book.need_fairness.update(p.name for p in waiting)
+            continue
+        for p in book.failing(graph.bits[first]):
+            if component.blocked:
+                blocked.append((members, p))
+            else:
+                report(members, p, VIOLATED)
+    for members, p in blocked:
+        if p.name not in book.decided:
+            report(members, p, OPEN)
+
+
+def _polished(model: Model, book: _Book, result: Result, shorten_paths: bool) -> Result:
+    """Shorten the paths (rule 4), and show the loop where a run doesn't end but repeats steps that change nothing."""
+    findings = []
+    for p, finding in zip(book.properties, result.findings, strict=True):
+        if p.name in result.paths and p.name not in result.loops:
+            if shorten_paths:
+                result.paths[p.name] = shorten(model, result.paths[p.name], p)
+            if p.kind == EVENTUALLY and (loop := _busy_loop(model, result.paths[p.name])):
+                result.loops[p.name] = loop
+                finding = replace(finding, because=livelock(len(loop)))
+        findings.append(finding)
+    result.findings = tuple(findings)
     return result
 
 
-def _concrete(model: Model, way: Sequence[State]) -> list[Action]:
-    """The actions along a way of canonical states: under symmetry each step is taken where it is really possible."""
+def _busy_loop(model: Model, actions: Sequence[Action]) -> list[Action]:
+    """The fair loop that stays in the last state of a schedule, or []."""
+    if not hasattr(model, "_is_busy"):
+        return []
+    last = play(model, actions)[-1]
+    if not any(model._is_busy(action) for action, after in model.successors(last) if after == last):
+        return []
+    component = Component(model, last, lambda state: False)
+    return component.loop() if component.fair and not component.blocked else []
+
+
+def _concrete(model: Model, graph: _Graph, index: int) -> tuple[list[Action], State]:
+    """The actions that lead to a canonical state, and the real state that they reach: under symmetry each step is taken
+    where it is really possible."""
+    way = [graph.states[i] for i in graph.way(index)]
     state = next(s for s in model.initial() if model.canonical(s) == way[0])
     actions = []
     for wanted in way[1:]:
@@ -431,7 +548,7 @@ def _concrete(model: Model, way: Sequence[State]) -> list[Action]:
             raise BrokenSymmetry("two states that the model calls the same have different successors")
         actions.append(step[0])
         state = step[1]
-    return actions
+    return actions, state
 
 
 def walks(
@@ -462,7 +579,7 @@ def walks(
     seen: set[State] = set()
     starts, held_before = list(model.initial()), 0
     for state in model.passed() if book.eventually else ():
-        held_before |= book.held(state)
+        held_before = book.held(state, held_before, ())
     for number in range(count):
         draw = Random(f"{seed}/walk/{number}")
         state, path, bits = draw.choice(starts), [], held_before
@@ -470,7 +587,7 @@ def walks(
             if state not in seen:
                 seen.add(state)
                 book.look(state, tuple(path))
-            bits |= book.held(state) if book.eventually else 0
+            bits = book.held(state, bits, tuple(path)) if book.eventually else 0
             moves = [(a, s) for a, s in model.successors(state) if s != state]
             if not any(model.must(a) for a, _s in moves):
                 book.end_of_run(bits, tuple(path))
@@ -481,16 +598,13 @@ def walks(
             result.generated += 1
         result.depth = max(result.depth, len(path) + 1)
         if book.enough:
-            result.stopped = book.answered
+            result.stopped = ""
             break
         if stopped := book.out_of_bounds(len(seen)):
             result.stopped = stopped
             break
     result.states = len(seen)
-    kinds = {p.name: p for p in book.properties}
-    book.close(result, list)
-    result.paths = {name: shorten(model, path, kinds[name]) for name, path in result.paths.items()}
-    return result
+    return _polished(model, book, book.close(result, list), shorten_paths=True)
 
 
 # Schedules
@@ -540,9 +654,14 @@ def shorten(model: Model, actions: Sequence[Action], p: Property, seconds_max: f
     return best
 
 
+def _holds(model: Model, state: State, p: Property) -> bool | None:
+    """None if the predicate raises, so that shortening can't turn a counterexample into an error."""
+    return Evaluator(p, getattr(model, "_vocabulary", Vocabulary)).look(model.snapshot(state), None)[0]
+
+
 def _decides(model: Model, actions: Sequence[Action], p: Property) -> bool:
     states = play(model, actions)
-    holds = [p.look(model.snapshot(state))[0] for state in states]
+    holds = [_holds(model, state, p) for state in states]
     if p.kind == EVENTUALLY:
         last = states[-1]
         over = not any(model.must(a) for a, after in model.successors(last) if after != last)
@@ -555,6 +674,6 @@ def _up_to_the_decision(model: Model, actions: list[Action], p: Property) -> lis
     if p.kind == EVENTUALLY:
         return actions
     for length, state in enumerate(play(model, actions)):
-        if p.look(model.snapshot(state))[0] == (p.kind == SOMETIMES):
+        if _holds(model, state, p) == (p.kind == SOMETIMES):
             return actions[:length]
     return actions

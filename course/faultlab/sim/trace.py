@@ -84,9 +84,10 @@ class Event(NamedTuple):
 
 @dataclass(frozen=True)
 class Finding:
-    """What a property came to: `kind` always, sometimes or eventually; `status` ok, violated, or open (not decided by
-    what was run); `event` the index at which it was decided, or -1; `because` a sentence. `unknown_at` is the index
-    of the first event at which the predicate was inconclusive, or -1. As a condition, only ok is true."""
+    """What a property came to: `kind` always, sometimes or eventually; `status` ok, violated, open (not decided by
+    what was run), or error (a mistake in the property itself); `event` the index at which it was decided, or -1;
+    `because` a sentence. `unknown_at` is the index of the first event at which the predicate was inconclusive, or -1.
+    As a condition, only ok is true."""
 
     name: str
     kind: str
@@ -96,7 +97,7 @@ class Finding:
     unknown_at: int = field(default=-1, repr=False)
 
     def __bool__(self) -> bool:
-        if self.status == "open":
+        if self.status in ("open", "error"):
             return inconclusive(
                 self.because or msg("the property {name} is neither proven nor violated", name=repr(self.name))
             )
@@ -141,6 +142,9 @@ class Trace:
     findings: tuple[Finding, ...] = ()
     _checkpoints: dict[int, States] = field(default_factory=dict, repr=False)
     _causes: list[tuple[int, ...]] = field(default_factory=list, repr=False)
+    # For finding mistakes in handlers and properties. Neither is saved with the trace.
+    _classes: Mapping[str, type] = field(default_factory=dict, repr=False)
+    _has_states: bool = field(default=True, repr=False)
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "rows", tuple(self.rows))
@@ -165,7 +169,12 @@ class Trace:
         nodes, events = nmsg("{n} node", "{n} nodes", len(self.nodes)), nmsg("{n} event", "{n} events", len(self))
         length = step_count(int(self.end_s)) if self.untimed else msg("{seconds} s", seconds=float(self.end_s))
         summary = joined([nodes, events, length], ", ")
-        return joined(["Trace(", joined([summary, *map(str, self.errors[:1])], "; "), ")"])
+        return joined(["Trace(", joined([summary, *map(str, self.errors[:1]), *self._mistakes()[:1]], "; "), ")"])
+
+    def _mistakes(self) -> list[str]:
+        """A line for each property whose status is "error"."""
+        broken = (f for f in self.findings if f.status == "error")
+        return [msg("error in the property {name}: {why}", name=repr(f.name), why=f.because) for f in broken]
 
     def __eq__(self, other: object) -> bool:
         if not isinstance(other, Trace):
@@ -318,11 +327,12 @@ class Trace:
             kept[name] = {i: value for i, value in kept[name].items() if i < events}
         end_s = self.rows[events - 1][0] if events > 0 else 0.0
         found = tuple(f if f.event < events else replace(f, status="open", because="", event=-1) for f in self.findings)
-        return Trace(**{**kept, "rows": self.rows[: max(events, 0)], "end_s": end_s, "findings": found})
+        kept |= {"rows": self.rows[: max(events, 0)], "end_s": end_s, "findings": found}
+        return Trace(**kept, _classes=self._classes)
 
     def with_findings(self, *findings: Finding) -> Trace:
         """The same events with what was found in them."""
-        return Trace(**{**self._shallow(), "findings": tuple(findings)})
+        return Trace(**{**self._shallow(), "findings": tuple(findings)}, _classes=self._classes)
 
     def _shallow(self, but: str = "") -> dict[str, Any]:
         return {name: value for name, value in vars(self).items() if not name.startswith("_") and name != but}

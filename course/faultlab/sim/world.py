@@ -39,7 +39,7 @@ from faultlab.sim.messages import nmsg
 from faultlab.sim.node import CANCEL, NOTE, REFUSE, SEND, TIMER, Context, Factory, Node, demand_end, fired
 from faultlab.sim.parts import slots_of
 from faultlab.sim.plain import ATOMS, Plain, copied
-from faultlab.sim.properties import Property, judge
+from faultlab.sim.properties import Property, _handler_typos, judge
 from faultlab.sim.scenario import Client, Link, Network, Scenario, with_real_calls
 from faultlab.sim.state import Changes, fields_of, restore, variables
 from faultlab.sim.streams import stream, stream_text
@@ -208,6 +208,7 @@ class World:
         self._cuts: set[tuple[str, str]] = set()
         self._loss: float | None = None
         self._ended = ""
+        self._classes: dict[str, type] = {}
         self._slots = {name: _Slot(self, name, self.names, factory) for name, factory in nodes.items()}
         weather = any(f.kind == fault.LOSS for f in self.scenario.faults)
         for slot in self._slots.values():
@@ -295,6 +296,8 @@ class World:
             title=title,
             clients=tuple(self._desks),
             scenario=self.scenario.to_json(),
+            _classes=dict(self._classes),
+            _has_states=self._states,
         )
 
     def copy(self, scenario: Scenario | None = None) -> World:
@@ -310,7 +313,7 @@ class World:
         twin._rows = None if self._rows is None else self._rows[:]
         twin._states = self._states
         twin._changes, twin._timers_set = dict(self._changes), dict(self._timers_set)
-        twin._tracebacks = dict(self._tracebacks)
+        twin._tracebacks, twin._classes = dict(self._tracebacks), dict(self._classes)
         twin._desks = {name: replace(desk) for name, desk in self._desks.items()}
         for name, slot in self._slots.items():
             slot.copy_to(twin._slots[name])
@@ -364,6 +367,8 @@ class World:
             self._fail(slot, error, "__init__")
             return
         slot.watch = not isinstance(slot.node, Elsewhere)
+        if slot.watch:
+            self._classes[slot.name] = type(slot.node)
         slot.variables = variables if slot.watch and slots_of(type(slot.node)) else vars
         self._handle(slot, slot.node.on_start)
 
@@ -697,6 +702,7 @@ def simulate(
 
     A handler that raises crashes its node, and the run continues. A `HandlerWarning` then shows the exception and its
     line, and `trace.errors` has the tracebacks. A `World` records the same errors without a warning.
+    A misspelled handler and a mistake in a property get the same kind of warning.
     """
     scenario = Scenario(until_s, seed=seed, network=network, faults=faults, clients=clients, events_max=events_max)
     world = World(nodes, scenario, states=states).run()
@@ -704,5 +710,11 @@ def simulate(
     warn(trace.errors)
     if not states:
         world._warn_about_state()
-    watched = list(properties)
-    return judge(trace, watched) if watched else trace
+    for typo in _handler_typos(trace):
+        warn_explicit(typo.warning, HandlerWarning, typo.file, typo.line)
+    if watched := list(properties):
+        trace = judge(trace, watched)
+    # `trace.violated` doesn't list these, so they could pass for success.
+    for mistake in trace._mistakes():
+        warn_explicit(mistake, HandlerWarning, "<simulate>", 0)
+    return trace

@@ -1,6 +1,7 @@
 """A model checker's result as a card, in the current language, as both text and HTML.
 
-1. The overall verdict comes first. A search that hit a limit never passes, nor does one with a determinism warning.
+1. The overall verdict comes first. A search that hit a limit never passes, nor does one with a mistake in a
+   property or a warning about its nodes.
 2. Then how much was searched, and whether the search was exhaustive.
 3. Then each property's result and reason, and the line of code that opens a counterexample.
 """
@@ -18,13 +19,13 @@ from faultlab.sim.cluster import NO_FAILURE
 from faultlab.sim.explore import warnings_of
 from faultlab.sim.handler_errors import with_location
 from faultlab.sim.messages import Message
-from faultlab.sim.properties import ALWAYS, EVENTUALLY, OK, OPEN, SOMETIMES, VIOLATED
+from faultlab.sim.properties import ALWAYS, ERROR, EVENTUALLY, OK, OPEN, SOMETIMES, VIOLATED
 from faultlab.sim.search import Result
 from faultlab.sim.trace import Finding
 from faultlab.wording import said
 
-SIGNS = {OK: "✓", VIOLATED: "✗", OPEN: "?", "suspicious": "⚠"}
-COLOURS = {OK: "#009E73", VIOLATED: "#D55E00", OPEN: "#E69F00", "suspicious": "#E69F00"}
+SIGNS = {OK: "✓", VIOLATED: "✗", OPEN: "?", ERROR: "⚠", "suspicious": "⚠"}
+COLOURS = {OK: "#009E73", VIOLATED: "#D55E00", OPEN: "#E69F00", ERROR: "#E69F00", "suspicious": "#E69F00"}
 MEANINGS = {
     (ALWAYS, OK): N_("Holds in every reachable state."),
     (ALWAYS, VIOLATED): N_("The invariant is violated."),
@@ -61,12 +62,15 @@ class ResultCard:
         if getattr(self.result, "suspicions", ()):
             return "suspicious"
         statuses = [f.status for f in self.result.findings]
+        if ERROR in statuses:
+            return ERROR
         return VIOLATED if VIOLATED in statuses else OPEN if OPEN in statuses or not self.result.exhausted else OK
 
     @property
     def verdict(self) -> str:
         return {
             "suspicious": _("Unreliable result: see the warnings below"),
+            ERROR: _("A property has an error"),
             VIOLATED: _("The model checker found a violation"),
             OPEN: _("The search was inconclusive"),
             OK: _("All properties hold within this budget"),
@@ -78,6 +82,10 @@ class ResultCard:
 
     def meaning(self, found: Finding) -> str:
         """What a property came to, with the length of its schedule and the reason."""
+        if found.status == ERROR:
+            return _("Couldn't check this property: {why}", why=said(found.because))
+        if found.name in self.result.loops:
+            return self._loop(found)
         sentences = [_(MEANINGS[found.kind, found.status])]
         # For a violated `eventually`, the reason would only repeat the meaning.
         if found.because and (found.kind, found.status) != (EVENTUALLY, VIOLATED):
@@ -101,16 +109,32 @@ class ResultCard:
                 )
         return " ".join(sentences)
 
+    def _loop(self, found: Finding) -> str:
+        meaning = _("At least one run never satisfies this property.") if found.status == VIOLATED else ""
+        steps = len(self.result.paths[found.name])
+        start = ngettext("The loop starts after {n} step.", "The loop starts after {n} steps.", steps)
+        if not steps:
+            start = _("The loop starts in the initial state.")
+        return f"{meaning} {_sentence(said(found.because))} {start}".lstrip()
+
     def warnings(self) -> Iterator[str]:
-        """The determinism warnings, and any check that was skipped."""
+        """The warnings about the nodes, and any check that was skipped."""
         return map(said, warnings_of(self.result))
 
     def next_step(self) -> tuple[str, str] | None:
-        """A sentence and the code that it is about; None if nothing is violated by a schedule."""
-        broken = [f.name for f in self.result.findings if f.status == VIOLATED and f.name in self.result.paths]
-        if not broken or not hasattr(self.result, "trace"):
+        """A sentence and the code that it is about; None if no trace shows a problem."""
+        result = self.result
+        if not hasattr(result, "trace"):
             return None
-        return _("To step through the counterexample, run:"), f"trace_panel({self.name}.trace({broken[0]!r}))"
+        broken = [f.name for f in result.findings if f.status == VIOLATED and f.name in result.paths]
+        for sentence, names in (
+            (_("To step through the counterexample, run:"), broken),
+            (_("To step through the loop, run:"), result.loops),
+            (_("To see the state that caused the error, run:"), result._error_paths),
+        ):
+            for name in names:
+                return sentence, f"trace_panel({self.name}.trace({name!r}))"
+        return None
 
     @property
     def text(self) -> str:

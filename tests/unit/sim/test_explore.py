@@ -683,15 +683,6 @@ def test_a_node_that_is_made_with_fields_has_them_at_every_start():
     assert found.ok
 
 
-def test_a_property_that_raises_is_violated_and_says_why():
-    result = explore({"A": Ask, "B": Ask}, [always("typo", lambda s: s["A"].anwsered == 0)], audit=False)
-    assert (
-        "raised AttributeError: node A has no field 'anwsered' (available fields: answered"
-        in result.findings[0].because
-    )
-    assert result.paths["typo"] == []
-
-
 @pytest.mark.slow
 def test_an_endless_handler_is_cut_off_and_the_search_ends(monkeypatch):
     class Stuck(Ask):
@@ -885,7 +876,11 @@ def test_there_is_no_trace_for_what_no_schedule_decides():
 
 
 def test_a_protocol_in_which_nothing_happens_is_caught_by_sometimes():
-    result = explore(dict.fromkeys("ABC", Node), [SOME_LEADER, always("safe", lambda s: True)], audit=False)
+    class Idle(Node):
+        def on_start(self, ctx):
+            self.role = "follower"
+
+    result = explore(dict.fromkeys("ABC", Idle), [SOME_LEADER, always("safe", lambda s: True)], audit=False)
     assert [f.status for f in result.findings] == ["violated", "ok", "ok"]
 
 

@@ -128,13 +128,13 @@ def test_a_field_that_is_not_there_is_an_error_that_names_those_that_are():
     assert view.get("leader", "none") == "none"
 
 
-def test_a_property_that_raises_does_not_hold_and_says_why():
+def test_a_property_that_raises_is_an_error_and_says_why():
     def wrong(s):
         return s["A"].leader
 
     (finding,) = judge(simulate(RING, 1.0), [always("wrong", wrong)]).findings
-    assert finding.status == "violated"
-    assert "raised AttributeError: node A has no field 'leader'" in finding.because
+    assert finding.status == "error"
+    assert "raised AttributeError" in finding.because and 'return s["A"].leader' in finding.because
     assert always("wrong", wrong).look(Snapshot({})) == (False, "the property's predicate raised KeyError: 'A'")
 
 

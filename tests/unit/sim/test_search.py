@@ -3,6 +3,7 @@
 from dataclasses import dataclass, field
 from itertools import count
 
+import networkx as nx
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
@@ -106,15 +107,21 @@ def test_sometimes_has_a_shortest_witness_or_is_violated_when_all_was_seen(graph
 
 @few
 @given(graphs(), bad_states)
-def test_eventually_is_violated_exactly_if_a_run_may_end_without_it_and_the_counterexample_is_a_shortest(graph, good):
+def test_eventually_is_violated_exactly_if_a_run_may_end_or_loop_without_it(graph, good):
     def may_end(state):
         return not any(graph.must(a) for a, t in graph.successors(state) if t != state)
 
     without = distances(graph, lambda s: s not in good)
     ends = [steps for state, steps in without.items() if may_end(state)]
-    any_end = [s for s in distances(graph) if may_end(s)]
+    # Each action belongs to one state, so any loop through two states is fair.
+    steps = nx.DiGraph((s, t) for s in without for _a, t in graph.successors(s) if t != s and t in without)
+    loops = not nx.is_directed_acyclic_graph(steps)
     result = breadth_first(graph, [eventually("done", lambda s: s in good)])
-    assert result.findings[0].status == ("violated" if ends else "ok" if any_end else "open")
+    assert result.findings[0].status == ("violated" if ends or loops else "ok")
+    if loops and not ends:
+        states = play(graph, result.paths["done"] + result.loops["done"])
+        assert states[-1] == states[len(result.paths["done"])]
+        assert not good & set(states)
     if ends:
         states = play(graph, result.paths["done"])
         assert len(states) - 1 == min(ends)

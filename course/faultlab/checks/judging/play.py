@@ -16,6 +16,7 @@ from faultlab.checks.judging.side_by_side import bounded
 from faultlab.checks.judging.subject import Ref, Subject, SubjectError, SubjectLost
 from faultlab.checks.judging.trial import TOO_SLOW, Failed, NotHere, Trial
 from faultlab.i18n import N_, _
+from faultlab.sim._property_errors import checking
 from faultlab.sim.lanes import NoLanes
 from faultlab.sim.trace import Trace
 
@@ -87,7 +88,8 @@ def play_once(
         subject.forget()
         trial = Trial(subject, objects, seed, hidden)
         verdict.story = trial.story
-        result = check.run(trial, schedule)
+        with checking():
+            result = check.run(trial, schedule)
     except Failed as failure:
         verdict.message = str(failure)
     except NotHere as reason:

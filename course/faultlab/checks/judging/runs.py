@@ -22,6 +22,7 @@ from faultlab.checks.judging.evidence import Cause
 from faultlab.checks.judging.subject import Ref
 from faultlab.checks.judging.trial import Trial
 from faultlab.i18n import _, number
+from faultlab.sim._property_errors import is_raised
 from faultlab.sim.cluster import NO_FAILURE
 from faultlab.sim.explore import Exploration
 from faultlab.sim.messages import Message
@@ -102,8 +103,18 @@ def explain(t: Trial, trace: Trace, symptom: str, at: int, cause: Cause | None) 
     wrong(t, trace, f"{symptom} {cause.text}", cause.event)
 
 
+def _message(found: Finding, words: Words) -> str:
+    """What a learner reads about a violated property. One that raised says nothing about its rule."""
+    if is_raised(found.because):
+        return _(
+            "The check couldn't read your nodes' state or messages: {why}. Check their names and types.",
+            why=found.because,
+        )
+    return words.get(found.name) or said(found.because or found.name)
+
+
 def _fail(t: Trial, trace: Trace, found: Finding, words: Words) -> NoReturn:
-    message = words.get(found.name) or said(found.because or found.name)
+    message = _message(found, words)
     traceback = ""
     if found.name == NO_FAILURE:
         first = trace.errors[0]

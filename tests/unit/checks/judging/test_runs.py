@@ -64,6 +64,25 @@ def searched(node, *properties, **how):
     return verdict(node, lambda t: runs.search(t, nodes(t), properties, WORDS, **how) and None)
 
 
+class Unreadable(Selfish):
+    def on_timer(self, ctx, timer):
+        del self.role
+
+
+def test_a_state_that_makes_a_property_raise_fails_the_check_without_blaming_the_rule():
+    def held(t):
+        runs.hold(t, runs.run(t, nodes(t), Scenario(2)), [ONE_LEADER], WORDS)
+
+    for found in (searched(Unreadable, ONE_LEADER), verdict(Unreadable, held)):
+        assert found.status == judging.WRONG
+        assert "couldn't read your nodes' state" in found.message and "has no field 'role'" in found.message
+    assert searched(Unreadable, ALL).status == searched(Unreadable, SOMEBODY).status == judging.WRONG
+
+
+def test_a_check_may_probe_for_a_field_that_the_learner_does_not_have():
+    assert searched(Selfish, sometimes("plain", lambda s: s["A"].get("roles") is None)).status == judging.RIGHT
+
+
 def test_a_violated_property_fails_with_the_check_s_sentence_and_the_shortest_schedule():
     found = searched(Selfish, ONE_LEADER)
     assert (found.status, found.message) == (judging.WRONG, "Two nodes lead at once.")

@@ -18,7 +18,6 @@ from faultlab.sim.explore import explore
 from faultlab.sim.host import Outcome, Step
 from faultlab.sim.node import Node
 from faultlab.sim.properties import OK, SOMETIMES, VIOLATED, Property
-from faultlab.wording import said
 
 
 class CachedRemote:
@@ -69,7 +68,7 @@ def search(t: Trial, nodes: runs.Nodes, properties: Iterable[Property], words: M
         trace = runs.sound(t, result.trace(name))
         found = next(found for found in trace.findings if found.name == name)
         at = found.event if found.event >= 0 else len(trace) - 1
-        runs.wrong(t, trace, words.get(name) or said(found.because or name), at)
+        runs.wrong(t, trace, runs._message(found, words), at)
     for found in result.findings:
         if found.kind == SOMETIMES and found.status != OK:
             t.fail(words.get(found.name) or _("This never happens, in any order of events: {what}.", what=found.name))

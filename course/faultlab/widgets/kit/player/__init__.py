@@ -40,7 +40,7 @@ from faultlab.sim.faults import Fault, Schedule, flat
 from faultlab.sim.handler_errors import with_location
 from faultlab.sim.node import Factory, label
 from faultlab.sim.plain import Plain
-from faultlab.sim.properties import Property, judge
+from faultlab.sim.properties import Property, _handler_typos, judge
 from faultlab.sim.scenario import Client, Network, Scenario
 from faultlab.sim.text import readable
 from faultlab.sim.timeline import Timeline
@@ -286,8 +286,9 @@ def _event_words() -> dict[str, str]:
         "sometimes_violated": _("didn't hold in any state"),
         "sometimes_open": _("not observed in this run"),
         "eventually_ok": _("held by the end of the run"),
-        "eventually_violated": _("never held before the run ended"),
+        "eventually_violated": _("never held in this run"),
         "eventually_open": _("still pending when the run stopped"),
+        "property_error": _("error in the property"),
         "why_chance": _("random loss"),
         "why_cut": _("link down"),
         "why_hand": _("dropped manually"),
@@ -562,7 +563,9 @@ def still_spec(
 ) -> dict[str, Json]:
     """The spec of a panel that never asks Python anything."""
     if start is None:
-        start = min((f.event for f in trace.findings if f.status == "violated"), default=-1)
+        start = min((f.event for f in trace.findings if f.status == "violated"), default=None)
+    if start is None:
+        start = max((f.event for f in trace.findings if f.status == "error"), default=-1)
     return {
         "title": title or said(trace.title) or _("Execution trace"),
         "question": question,
@@ -579,9 +582,9 @@ def still_view(trace: Trace, answers: Answers | None = None) -> dict[str, Json]:
 
 
 def error_notice(trace: Trace) -> dict[str, Json]:
-    """The first exception in a handler, for the panel's status line. In the log alone it's easy to miss."""
-    errors = trace.errors
-    return {"notice": said(str(errors[0]))} if errors else {}
+    """The first exception in a handler, or misspelled handler, for the panel's status line. It's easy to miss."""
+    problems = [*map(str, trace.errors[:1]), *(typo.warning for typo in _handler_typos(trace))]
+    return {"notice": said(problems[0])} if problems else {}
 
 
 def summary(trace: Trace) -> str:

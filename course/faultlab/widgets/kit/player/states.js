@@ -5,7 +5,7 @@ import { button } from "../controls.js";
 import { below, HANDLERS, stateAt, timersAt } from "./trace.js";
 
 const HEIGHT_PX = 400;
-const FINDING_SIGNS = { ok: "✓", violated: "⚠", open: "○" };
+const FINDING_SIGNS = { ok: "✓", violated: "⚠", open: "○", error: "!" };
 
 // A view of HTML alone.
 export const page = (make, more = {}) => {
@@ -121,7 +121,8 @@ function beforeValue(trace, index, who, field) {
 
 // ------------------------------------------------------------------------------------------------ properties
 
-const wordsOf = (finding, words) => `${words[`${finding.kind}_${finding.status}`] ?? finding.status}${finding.because ? `: ${finding.because}` : ""}`;
+const worst = (findings) => findings.find((f) => f.status === "violated") ?? findings.find((f) => f.status === "error");
+const wordsOf = (finding, words) => `${words[`${finding.status === "error" ? "property" : finding.kind}_${finding.status}`] ?? finding.status}${finding.because ? `: ${finding.because}` : ""}`;
 
 function makeFindingsList(player) {
   const list = html("ul", { class: "fl-pl-findings" });
@@ -143,14 +144,14 @@ export function makeVerdicts(player) {
   const { words } = player;
   const sign = html("span", { class: "fl-pl-sign", "aria-hidden": "true" });
   const text = html("span", {});
-  const node = button(sign, () => player.seek(player.trace.findings.find((f) => f.status === "violated").event), { class: "fl-pl-verdicts fl-answer", "aria-live": "polite" });
+  const node = button(sign, () => player.seek(worst(player.trace.findings).event), { class: "fl-pl-verdicts fl-answer", "aria-live": "polite" });
   node.append(text);
   function show() {
     const { trace, past, index } = player;
-    const broken = trace.findings.find((f) => f.status === "violated");
+    const broken = worst(trace.findings);
     const kept = trace.findings.filter((f) => f.status === "ok");
     const told = past ? ["", fill(words.past_count, { past: past.size, before: Math.max(0, index) })]
-      : broken ? ["violated", `${broken.title ?? broken.name} – ${wordsOf(broken, words)}`] : kept.length ? ["ok", kept.map((f) => f.title ?? f.name).join(" · ")] : ["", ""];
+      : broken ? [broken.status, `${broken.title ?? broken.name} – ${wordsOf(broken, words)}`] : kept.length ? ["ok", kept.map((f) => f.title ?? f.name).join(" · ")] : ["", ""];
     setText(sign, FINDING_SIGNS[told[0]] ?? "");
     setAttributes(sign, { class: `fl-pl-sign fl-pl-${told[0]}` });
     setText(text, told[1]);

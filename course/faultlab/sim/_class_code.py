@@ -1,0 +1,90 @@
+"""The names that a node class uses, read from its bytecode, because a notebook cell may have no source file.
+
+A run shows only what happened. Telling a typo from a branch that wasn't reached takes a look at the code.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from types import CodeType, FunctionType
+from typing import Any
+
+from faultlab.sim.node import Node
+
+_CONTAINERS = (dict, list, tuple, set, frozenset)
+
+
+def own_classes(kind: type) -> list[type]:
+    """A class and its bases in lookup order, without the simulator's."""
+    return [base for base in kind.__mro__ if base not in Node.__mro__]
+
+
+def members(kind: type) -> Iterator[tuple[str, Any]]:
+    """The methods and class attributes, including overridden ones."""
+    for base in own_classes(kind):
+        yield from vars(base).items()
+
+
+def reachable(values: Iterable[Any]) -> Iterator[CodeType | str]:
+    """The code and strings in these values, following decorators, dispatch tables, and functions of the same module."""
+    pending, seen = list(values), {}
+    while pending:
+        value = pending.pop()
+        if id(value) in seen:
+            continue
+        seen[id(value)] = value
+        if isinstance(value, str):
+            yield value
+        elif isinstance(value, CodeType):
+            yield value
+            pending += value.co_consts
+        elif isinstance(value, FunctionType):
+            pending += [value.__code__, getattr(value, "__wrapped__", None), *_globals_used(value)]
+        elif isinstance(value, _CONTAINERS):
+            items = [*value, *value.values()] if isinstance(value, dict) else list(value)
+            pending += items + [item.__name__ for item in items if isinstance(item, FunctionType)]
+        elif isinstance(value, property):
+            pending += [value.fget, value.fset]
+        elif isinstance(value, staticmethod | classmethod):
+            pending.append(value.__func__)
+
+
+def _globals_used(function: FunctionType) -> Iterator[Any]:
+    for name in function.__code__.co_names:
+        value = function.__globals__.get(name)
+        if isinstance(value, FunctionType):
+            if value.__globals__ is function.__globals__:
+                yield value
+        elif isinstance(value, (str, *_CONTAINERS)):
+            yield value
+
+
+def mentioned(values: Iterable[Any]) -> set[str]:
+    """Every attribute name, global name, and string in these values."""
+    names: set[str] = set()
+    for item in reachable(values):
+        names.update([item] if isinstance(item, str) else item.co_names)
+    return names
+
+
+def strings(values: Iterable[Any]) -> set[str]:
+    return {item for item in reachable(values) if isinstance(item, str)}
+
+
+def assigned(values: list[Any]) -> set[str]:
+    """The attributes that this code may set."""
+    import dis
+
+    codes = [item for item in reachable(values) if isinstance(item, CodeType)]
+    names = {op.argval for code in codes for op in dis.get_instructions(code) if op.opname == "STORE_ATTR"}
+    by_string = [code for code in codes if not {"setattr", "vars", "__dict__"}.isdisjoint(code.co_names)]
+    return names | strings(by_string)
+
+
+def closest(name: str, known: Iterable[str], cutoff: float = 0.66) -> str:
+    """The known name that `name` is most likely a misspelling of, or ""."""
+    from difflib import get_close_matches
+
+    by_lowercase = {other.lower(): other for other in sorted(known)}
+    matches = get_close_matches(name.lower(), by_lowercase, n=1, cutoff=cutoff)
+    return by_lowercase[matches[0]] if matches else ""

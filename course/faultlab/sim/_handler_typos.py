@@ -1,0 +1,117 @@
+"""Misspelled handlers, such as `on_msg`. Every handler is optional, so a node with one just ignores its events.
+
+A method is reported if nothing in the class refers to it, and it looks like a handler that its class doesn't define.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+from types import CodeType, FunctionType
+from typing import NamedTuple
+
+from faultlab.sim._class_code import closest, members, mentioned, own_classes
+from faultlab.sim._property_errors import in_check
+from faultlab.sim.host import HANDLERS
+from faultlab.sim.messages import msg
+from faultlab.sim.node import Node
+
+# What other frameworks and textbooks call each handler.
+_SYNONYMS = {
+    "on_start": "start startup started init initialize begin boot setup restart recover",
+    "on_message": "message msg receive received recv deliver delivery packet",
+    "on_timer": "timer timeout tick alarm expire",
+    "on_request": "request req call client command",
+}
+_HANDLER_OF = {word: handler for handler, words in _SYNONYMS.items() for word in words.split()}
+# A class that uses one of these may call a method without ever naming it.
+_BY_NAME = frozenset({"getattr", "dir", "vars", "methodcaller"})
+
+
+class Typo(NamedTuple):
+    """`matters` is whether the node got an event that the method should have handled."""
+
+    method: str
+    handler: str
+    matters: bool
+    file: str
+    line: int
+
+    @property
+    def warning(self) -> str:
+        return msg(
+            "{method} is never called, because it isn't a handler. Did you mean {handler}?",
+            method=self.method,
+            handler=self.handler,
+        )
+
+    @property
+    def consequence(self) -> str:
+        """Why a property that held isn't proven."""
+        return msg("{method} never ran; did you mean {handler}?", method=self.method, handler=self.handler)
+
+
+def handler_typos(classes: Mapping[str, type], events: Iterable[tuple[str, str]]) -> list[Typo]:
+    """The typos in these nodes' classes. `events` has a (node, handler) pair for each handler that was due."""
+    if in_check.get():
+        return []
+    found = [(kind, *one) for kind in dict.fromkeys(classes.values()) for one in _misspelled(kind)]
+    due = {(classes.get(node), handler) for node, handler in events} if found else set()
+    typos = []
+    for kind, owner, name, code, handler in found:
+        matters = (kind, handler) in due
+        if matters or _BY_NAME.isdisjoint(_used(kind)):
+            typos.append(Typo(f"{owner.__name__}.{name}", handler, matters, code.co_filename, code.co_firstlineno))
+    return list(dict.fromkeys(typos))
+
+
+def _misspelled(kind: type) -> Iterator[tuple[type, str, CodeType, str]]:
+    used = _used(kind)
+    defined: set[str] = set()
+    for owner in own_classes(kind):
+        # A handler in this class or a subclass is the one that's meant. One in a base class may be the one to override.
+        defined.update(vars(owner))
+        for name, method in vars(owner).items():
+            if not isinstance(method, FunctionType) or name in used or name in _SYNONYMS or name.endswith("__"):
+                continue
+            code = getattr(method, "__wrapped__", method).__code__
+            handler = _intended(kind, name, _parameters(code), dispatches=not _BY_NAME.isdisjoint(used))
+            if handler and handler not in defined:
+                yield owner, name, code, handler
+
+
+def _used(kind: type) -> set[str]:
+    """The names that the class refers to. A method that calls itself or its `super()` doesn't count as a caller."""
+    used: set[str] = set()
+    for name, value in members(kind):
+        used |= mentioned([value]) - {name}
+        if isinstance(value, FunctionType) and value.__name__ != name:
+            used.add(value.__name__)
+    return used
+
+
+def _intended(kind: type, name: str, parameters: tuple[str, ...], dispatches: bool) -> str:
+    """The handler that an unused method was meant to be, or "". `dispatches`: the class may call it by name."""
+    letters = name.lower().replace("_", "")
+    stem = letters.removeprefix("on").removeprefix("handle")
+    has_prefix = letters.startswith("on")
+    misspelled = closest(letters, [handler.replace("_", "") for handler in _SYNONYMS], 0.8)
+    word = misspelled.removeprefix("on") or closest(stem, _HANDLER_OF, 0.8)
+    for handler in [_HANDLER_OF[word]] if word else HANDLERS.values():
+        default = getattr(Node, handler)
+        expected = _parameters(default.__code__)
+        fits = len(parameters) == len(expected)
+        if getattr(kind, handler) is not default:
+            likely = bool(word) and has_prefix and fits and not dispatches
+        elif dispatches:
+            likely = bool(word) and has_prefix and fits
+        elif word:
+            likely = has_prefix or (fits and parameters[1] == "ctx")
+        else:
+            likely = has_prefix and fits and len(expected) > 2 and parameters[2] == expected[2]
+        if likely:
+            return handler
+    return ""
+
+
+def _parameters(code: CodeType) -> tuple[str, ...]:
+    return code.co_varnames[: code.co_argcount]

@@ -1,0 +1,231 @@
+"""Mistakes in a property itself. They make its status "error", because they say nothing about the protocol.
+
+1. The predicate raises. One case is tolerated: a `sometimes` or `eventually` may read a field that isn't there yet, as
+   long as the property turns out to hold.
+2. The predicate looks up a field, disk key, or node that doesn't exist anywhere, however it asks. A field exists if a
+   node had it in some state, or if a node's class assigns it in code that wasn't reached.
+
+In a check, the properties are the course's and the nodes are the learner's, so the nodes are at fault. There, a
+predicate that raises simply doesn't hold, and an unreadable state never earns a pass.
+"""
+
+from __future__ import annotations
+
+import linecache
+import os
+import sys
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from contextlib import contextmanager
+from contextvars import ContextVar
+from dataclasses import dataclass, field
+from functools import cached_property
+from types import FrameType
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from faultlab.sim._class_code import assigned, closest, members, mentioned, strings
+from faultlab.sim.handler_errors import Location, with_location
+from faultlab.sim.host import failure
+from faultlab.sim.messages import Message, joined, msg
+
+if TYPE_CHECKING:
+    from faultlab.sim.properties import Property
+
+ERROR = "error"
+FIELD, DISK_KEY, NODE = "field", "disk key", "node"
+_SIM = os.path.dirname(__file__) + os.sep
+_COURSE = os.path.dirname(os.path.dirname(__file__)) + os.sep
+
+in_check: ContextVar[bool] = ContextVar("in_check", default=False)
+# The evaluator whose predicate is running.
+current: ContextVar[Evaluator | None] = ContextVar("current", default=None)
+
+
+@contextmanager
+def checking() -> Iterator[None]:
+    """Evaluate properties as a check does."""
+    token = in_check.set(True)
+    try:
+        yield
+    finally:
+        in_check.reset(token)
+
+
+def raised(error: Exception, text: str = "") -> Message:
+    name = type(error).__name__
+    return msg("the property's predicate raised {exception}: {text}", exception=name, text=text or str(error))
+
+
+def is_raised(because: str) -> bool:
+    """Whether this reason came from `raised`."""
+    return isinstance(because, Message) and because.template == raised(Exception()).template
+
+
+@dataclass
+class Vocabulary:
+    """The names that exist in a run or a search. `classes` lacks the nodes whose code isn't available."""
+
+    nodes: Iterable[str] = ()
+    clients: Iterable[str] = ()
+    fields: set[str] = field(default_factory=set)
+    disk_keys: set[str] = field(default_factory=set)
+    classes: Mapping[str, type] = field(default_factory=dict)
+    has_states: bool = True
+
+    @cached_property
+    def _code(self) -> list[Any]:
+        return [value for kind in set(self.classes.values()) for _name, value in members(kind)]
+
+    @cached_property
+    def all_fields(self) -> set[str]:
+        return self.fields | assigned(self._code)
+
+    def typo(self, kind: str, name: str) -> tuple[str, str] | None:
+        """What's wrong with looking up this name and the name that was likely meant, or None if it may be intended."""
+        # Without the code, a name that never came up in this run may still be right. It takes a near miss to tell.
+        certain = bool(self.classes) and set(self.classes) == set(self.nodes)
+        if kind == NODE:
+            known = set(self.nodes)
+            # The name may be a field's value, such as a client or "nobody".
+            exists = not name or name in known or name in self.clients or name in strings(self._code)
+            problem = msg("there's no node {name}", name=repr(name))
+        elif not self.has_states:
+            return msg("the run didn't record {name}; pass states=True", name=repr(name)), ""
+        elif kind == FIELD:
+            known = self.all_fields
+            exists = name in known
+            problem = msg("no node ever has a field {name}", name=repr(name))
+        else:
+            users = [value for value in self._code if "disk" in mentioned([value])]
+            literals = strings(users)
+            exists = name in self.disk_keys or name in literals
+            known = self.disk_keys
+            if users and not (known and known <= literals):  # the keys may be computed, as in a key-value store
+                certain, known = False, literals
+            problem = msg("no node ever has a disk key {name}", name=repr(name))
+        if exists:
+            return None
+        if likely := closest(name, known):
+            return problem, likely
+        listed = ", ".join(sorted(known)) or "–"
+        return (msg("{problem} (available: {known})", problem=problem, known=listed), "") if certain else None
+
+
+def _suggesting(problem: str, likely: str) -> str:
+    return msg("{problem}; did you mean {name}?", problem=problem, name=repr(likely)) if likely else problem
+
+
+class Missing(NamedTuple):
+    """A failed lookup in a snapshot."""
+
+    kind: str
+    name: Any
+    text: str
+
+
+def _missing(error: Exception) -> Missing | None:
+    return vars(error).get("_faultlab_missing")
+
+
+class Evaluator:
+    """Evaluates one property throughout a run or a search, and remembers its mistakes.
+
+    `broken` means that there's no point in going on. `where` is the position at which the predicate raised.
+    """
+
+    def __init__(self, p: Property, vocabulary: Callable[[], Vocabulary], lenient: bool = False) -> None:
+        self._property, self._vocabulary = p, vocabulary
+        self._lenient = lenient or in_check.get()
+        self._missed: dict[tuple[str, str], Location | None] = {}
+        self._exception: Exception | None = None
+        self.broken = False
+        self.where: Any = None
+
+    def look(self, snapshot: Any, where: Any) -> tuple[bool | None, str]:
+        """Like `Property.look`, but a predicate that's broken is inconclusive."""
+        token = current.set(None if self._lenient else self)
+        try:
+            holds, because, error = self._property._evaluate(snapshot)
+        finally:
+            current.reset(token)
+        if error is None or self._lenient:
+            return holds, because
+        self.broken = self._property.kind == "always" or _missing(error) is None
+        if self.broken or self._exception is None:
+            self._exception, self.where = error, where
+        return None if self.broken else False, because
+
+    def miss(self, kind: str, name: Any) -> None:
+        if not isinstance(name, str) or (kind, name) in self._missed or name.startswith("__"):
+            return
+        frame: FrameType | None = sys._getframe()
+        while frame and frame.f_code.co_filename.startswith(_SIM):
+            frame = frame.f_back
+        # The course's own properties probe for optional fields on purpose.
+        self._missed[kind, name] = None
+        if frame and not frame.f_code.co_filename.startswith(_COURSE):
+            file, line = frame.f_code.co_filename, frame.f_lineno
+            self._missed[kind, name] = Location(file, line, linecache.getline(file, line).strip())
+
+    @cached_property
+    def field_names(self) -> set[str]:
+        return self._vocabulary().all_fields
+
+    def error(self, holds: bool) -> str:
+        """What's wrong with the property, or "". `holds` is whether it would otherwise count as ok."""
+        missed = [(key, place) for key, place in self._missed.items() if place]
+        vocabulary = self._vocabulary() if missed else Vocabulary()
+        typos = {key: (*typo, place) for key, place in missed if (typo := vocabulary.typo(*key))}
+        error = self._exception
+        if error is not None:
+            kind, name, text = _missing(error) or ("", "", "")
+            if isinstance(name, str) and (kind, name) in typos:
+                problem, likely, _place = typos[kind, name]
+                return _located(error, _suggesting(text or problem, likely) if likely else problem)
+            # After a typo in `.get`, an exception is usually just the consequence of getting None.
+            if not typos and (self.broken or not holds):
+                return _located(error, text)
+        for problem, likely, place in typos.values():
+            return joined([_suggesting(problem, likely), f" [{place}]"])
+        return ""
+
+
+def _located(error: Exception, text: str) -> str:
+    return with_location(raised(error, text), failure("", error)["traceback"])
+
+
+def note_miss(kind: str, name: Any) -> None:
+    """Tell the running property's evaluator, if there is one, that a lookup found nothing."""
+    evaluator = current.get()
+    if evaluator is not None:
+        evaluator.miss(kind, name)
+
+
+def lookup_error(error: Exception, kind: str, name: Any, text: str) -> Exception:
+    """`error`, marked as a failed lookup in a snapshot."""
+    note_miss(kind, name)
+    vars(error)["_faultlab_missing"] = Missing(kind, name, text)
+    return error
+
+
+class Watched(dict[str, Any]):
+    """A copy of one of a snapshot's dicts that notes the keys it's asked for and doesn't have."""
+
+    __slots__ = ("_kind",)
+
+    def __init__(self, items: Mapping[str, Any], kind: str) -> None:
+        super().__init__(items)
+        self._kind = kind
+
+    def __missing__(self, key: str) -> Any:
+        raise lookup_error(KeyError(key), self._kind, key, "")
+
+    def __contains__(self, key: object) -> bool:
+        if dict.__contains__(self, key):
+            return True
+        note_miss(self._kind, key)
+        return False
+
+    def get(self, key: str, default: Any = None, /) -> Any:
+        if not dict.__contains__(self, key):
+            note_miss(self._kind, key)
+        return dict.get(self, key, default)
