@@ -5,7 +5,8 @@ A method is reported if nothing in the class refers to it, and it looks like a h
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Mapping
+from functools import lru_cache
 from types import CodeType, FunctionType
 from typing import NamedTuple
 
@@ -54,7 +55,7 @@ def handler_typos(classes: Mapping[str, type], events: Iterable[tuple[str, str]]
     """The typos in these nodes' classes. `events` has a (node, handler) pair for each handler that was due."""
     if in_check.get():
         return []
-    found = [(kind, *one) for kind in dict.fromkeys(classes.values()) for one in _misspelled(kind)]
+    found = [(kind, *one) for kind in dict.fromkeys(classes.values()) for one in _misspelled(kind, _methods(kind))]
     due = {(classes.get(node), handler) for node, handler in events} if found else set()
     typos = []
     for kind, owner, name, code, handler in found:
@@ -64,8 +65,14 @@ def handler_typos(classes: Mapping[str, type], events: Iterable[tuple[str, str]]
     return list(dict.fromkeys(typos))
 
 
-def _misspelled(kind: type) -> Iterator[tuple[type, str, CodeType, str]]:
-    used = _used(kind)
+def _methods(kind: type) -> tuple[tuple[str, FunctionType], ...]:
+    return tuple((name, value) for name, value in members(kind) if isinstance(value, FunctionType))
+
+
+@lru_cache(maxsize=64)
+def _misspelled(kind: type, _version: object) -> list[tuple[type, str, CodeType, str]]:
+    """Cached, because short simulations run by the hundred. `_version` changes if a method is added or replaced."""
+    used, found = _used(kind), []
     defined: set[str] = set()
     for owner in own_classes(kind):
         # A handler in this class or a subclass is the one that's meant. One in a base class may be the one to override.
@@ -73,10 +80,11 @@ def _misspelled(kind: type) -> Iterator[tuple[type, str, CodeType, str]]:
         for name, method in vars(owner).items():
             if not isinstance(method, FunctionType) or name in used or name in _SYNONYMS or name.endswith("__"):
                 continue
-            code = getattr(method, "__wrapped__", method).__code__
+            code = getattr(getattr(method, "__wrapped__", None), "__code__", method.__code__)
             handler = _intended(kind, name, _parameters(code), dispatches=not _BY_NAME.isdisjoint(used))
             if handler and handler not in defined:
-                yield owner, name, code, handler
+                found.append((owner, name, code, handler))
+    return found
 
 
 def _used(kind: type) -> set[str]:

@@ -75,11 +75,11 @@ class Component:
     """
 
     def __init__(self, model: Any, start: Hashable, inside: Callable[[Hashable], bool]) -> None:
-        self._start = start
+        self.start = start
         self._edges: dict[Hashable, list[Edge]] = {}
         key = getattr(model, "_obligation", repr)
-        timers = getattr(model, "_timers_set", lambda state: set())
-        restarted = getattr(model, "_timers_restarted", lambda state, action: set())
+        timers: Callable[..., set[Hashable]] = getattr(model, "_timers_set", lambda state: set())
+        restarted: Callable[..., set[Hashable]] = getattr(model, "_timers_restarted", lambda state, action: set())
         steps = {start: model.successors(start)}
         enabled = {start: {key(action) for action, _after in steps[start] if model.must(action)}}
         owed = enabled[start] | timers(start)
@@ -101,15 +101,15 @@ class Component:
 
     def loop(self) -> list[Any]:
         """The actions of a loop from `start` that meets the obligations. It's short, but may not be the shortest."""
-        owed, state = set(self._met), self._start
+        owed, state = set(self._met), self.start
         taken: list[Edge] = []
         while owed:
             for edge in self._path(state, lambda edge: not owed.isdisjoint(edge.meets)):
                 taken.append(edge)
                 owed.difference_update(edge.meets)
             state = taken[-1].after
-        if state != self._start or not taken:
-            taken += self._path(state, lambda edge: edge.after == self._start)
+        if state != self.start or not taken:
+            taken += self._path(state, lambda edge: edge.after == self.start)
         return [edge.action for edge in taken]
 
     def _path(self, start: Hashable, wanted: Callable[[Edge], bool]) -> list[Edge]:
@@ -141,8 +141,8 @@ def _fairness() -> str:
 def livelock(steps: int) -> str:
     """The reason for a violation."""
     return nmsg(
-        "livelock: a loop of {n} step can repeat forever, even under weak fairness ({fairness})",
-        "livelock: a loop of {n} steps can repeat forever, even under weak fairness ({fairness})",
+        "this is a livelock: a loop of {n} step can repeat forever, even under weak fairness ({fairness})",
+        "this is a livelock: a loop of {n} steps can repeat forever, even under weak fairness ({fairness})",
         steps,
         fairness=_fairness(),
     )

@@ -135,6 +135,9 @@ class Evaluator:
     def __init__(self, p: Property, vocabulary: Callable[[], Vocabulary], lenient: bool = False) -> None:
         self._property, self._vocabulary = p, vocabulary
         self._lenient = lenient or in_check.get()
+        # The course's own properties probe for optional fields on purpose.
+        code = getattr(p.predicate, "__code__", None)
+        self._watching = not self._lenient and not (code and code.co_filename.startswith(_COURSE))
         self._missed: dict[tuple[str, str], Location | None] = {}
         self._exception: Exception | None = None
         self.broken = False
@@ -142,11 +145,12 @@ class Evaluator:
 
     def look(self, snapshot: Any, where: Any) -> tuple[bool | None, str]:
         """Like `Property.look`, but a predicate that's broken is inconclusive."""
-        token = current.set(None if self._lenient else self)
+        token = current.set(self) if self._watching else None
         try:
             holds, because, error = self._property._evaluate(snapshot)
         finally:
-            current.reset(token)
+            if token:
+                current.reset(token)
         if error is None or self._lenient:
             return holds, because
         self.broken = self._property.kind == "always" or _missing(error) is None
@@ -160,9 +164,8 @@ class Evaluator:
         frame: FrameType | None = sys._getframe()
         while frame and frame.f_code.co_filename.startswith(_SIM):
             frame = frame.f_back
-        # The course's own properties probe for optional fields on purpose.
         self._missed[kind, name] = None
-        if frame and not frame.f_code.co_filename.startswith(_COURSE):
+        if frame and not frame.f_code.co_filename.startswith(_COURSE):  # a predicate may call the course's helpers
             file, line = frame.f_code.co_filename, frame.f_lineno
             self._missed[kind, name] = Location(file, line, linecache.getline(file, line).strip())
 

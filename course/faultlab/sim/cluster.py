@@ -634,7 +634,7 @@ class Cluster:
         return _Recorder(self).record([*self.prefix, *actions], title)
 
     def _loop_trace(self, actions: Iterable[Action], loop: Sequence[Action], title: str) -> tuple[Trace, int]:
-        """A trace that ends with one round of a loop between two notes, and the index of the first note."""
+        """A trace that ends with one round of a loop between two notes, and the index of the loop's first event."""
         recorder = _Recorder(self)
         return recorder.record([*self.prefix, *actions], title, loop), recorder.loop_start
 
@@ -745,8 +745,8 @@ class _Recorder:
         if loop:
             first = loop[0]
             name = first[2] if first[0] in (DELIVER, AGAIN, LOSE) else first[1]
-            self.loop_start = len(self.rows)
             self.rows.append((self.at, "note", name, "", -1, msg("loop starts")))
+            self.loop_start = len(self.rows)
             self._play(loop, state)
             self.rows.append((self.at, "note", name, "", -1, msg("loop repeats")))
         return Trace(

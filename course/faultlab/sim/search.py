@@ -41,6 +41,8 @@ from faultlab.sim.truth import inconclusive
 State = Hashable
 Action = Any
 CHUNK = 256
+# After an error in one property, a small search still answers the others, but a large one stops early.
+_STATES_AFTER_ERROR = 5_000
 # HELD includes MAYBE_HELD, so `|` keeps the stronger of the two along a run.
 MAYBE_HELD, HELD = 0b01, 0b11
 
@@ -232,6 +234,8 @@ class _Book:
 
     def out_of_bounds(self, states: int) -> str:
         """Why the search must stop now, or ""."""
+        if self.stop_early and states > _STATES_AFTER_ERROR and any(e.broken for _p, e in self._evaluators):
+            return _answered({ERROR})
         if states > self.bounds.states_max:
             return nmsg(
                 "the model checker reached its limit of {n} state",
@@ -480,15 +484,17 @@ def _finish(
 
 def _find_livelocks(model: Model, book: _Book, graph: _Graph, result: Result) -> None:
     """Decide the `eventually` properties that a run can avoid forever, by the loop that was reached first."""
-    blocked: list[tuple[set[int], Property]] = []
+    blocked: dict[str, tuple[set[int], Component]] = {}
 
-    def report(members: set[int], p: Property, status: str) -> None:
+    def report(members: set[int], component: Component, name: str, status: str) -> None:
         start = _concrete(model, graph, min(members))[1]
+        if start != component.start:
+            component = graph.component(model, members, start)
         try:
-            loop = result.loops[p.name] = graph.component(model, members, start).loop()
+            loop = result.loops[name] = component.loop()
         except LookupError as error:
             raise BrokenSymmetry("a loop among states that the model calls the same doesn't close") from error
-        book.decided[p.name] = (status, livelock(len(loop)) if status == VIOLATED else needs_timers(), min(members))
+        book.decided[name] = (status, livelock(len(loop)) if status == VIOLATED else needs_timers(), min(members))
 
     for members in sorted(components(graph.edges), key=min):
         first = min(members)
@@ -501,12 +507,12 @@ def _find_livelocks(model: Model, book: _Book, graph: _Graph, result: Result) ->
             continue
         for p in book.failing(graph.bits[first]):
             if component.blocked:
-                blocked.append((members, p))
+                blocked.setdefault(p.name, (members, component))
             else:
-                report(members, p, VIOLATED)
-    for members, p in blocked:
-        if p.name not in book.decided:
-            report(members, p, OPEN)
+                report(members, component, p.name, VIOLATED)
+    for name, (members, component) in blocked.items():
+        if name not in book.decided:
+            report(members, component, name, OPEN)
 
 
 def _polished(model: Model, book: _Book, result: Result, shorten_paths: bool) -> Result:
@@ -524,11 +530,13 @@ def _polished(model: Model, book: _Book, result: Result, shorten_paths: bool) ->
     return result
 
 
-def _busy_loop(model: Model, actions: Sequence[Action]) -> list[Action]:
+def _busy_loop(model: Any, actions: Sequence[Action]) -> list[Action]:
     """The fair loop that stays in the last state of a schedule, or []."""
     if not hasattr(model, "_is_busy"):
         return []
-    last = play(model, actions)[-1]
+    (last,) = model.initial()
+    for action in actions:
+        last = model.find(last, action)[1]  # unlike `play`, this tells equal messages of different classes apart
     if not any(model._is_busy(action) for action, after in model.successors(last) if after == last):
         return []
     component = Component(model, last, lambda state: False)

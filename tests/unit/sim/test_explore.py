@@ -878,7 +878,7 @@ def test_there_is_no_trace_for_what_no_schedule_decides():
 def test_a_protocol_in_which_nothing_happens_is_caught_by_sometimes():
     class Idle(Node):
         def on_start(self, ctx):
-            self.role = "follower"
+            self.leads = False
 
     result = explore(dict.fromkeys("ABC", Idle), [SOME_LEADER, always("safe", lambda s: True)], audit=False)
     assert [f.status for f in result.findings] == ["violated", "ok", "ok"]

@@ -67,7 +67,7 @@ def test_a_livelock_is_a_counterexample_with_a_marked_loop(options):
     trace = result.trace()
     steps = [event.detail or event.kind for event in trace.of("deliver", "note")]
     assert steps == ["deliver", "loop starts", "deliver", "deliver", "loop repeats"]
-    assert trace.violated == ["done"] and trace[trace.findings[0].event].detail == "loop starts"
+    assert trace.violated == ["done"] and trace[trace.findings[0].event - 1].detail == "loop starts"
     assert Trace.from_json(trace.to_json()) == trace
 
 

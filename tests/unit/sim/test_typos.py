@@ -237,6 +237,16 @@ def test_an_error_leaves_the_other_properties_checked():
     assert [f.status for f in result.findings[:2]] == ["error", "violated"]
 
 
+def test_an_error_ends_a_search_that_would_go_on_for_long():
+    class Endless(Counter):
+        def on_timer(self, ctx, timer):
+            self.count += 1
+            ctx.set_timer(timer, 1)
+
+    result = search(Endless, always("broken", lambda s: 1 / 0))
+    assert result.states < 10_000 and "because of an error in a property" in result.stopped
+
+
 def test_the_simulator_warns_about_an_exception_because_violated_is_empty():
     with pytest.warns(HandlerWarning, match="error in the property 'p'.*ZeroDivisionError"):
         trace = simulate({"A": Counter}, 1, properties=[always("p", lambda s: 1 / 0)])

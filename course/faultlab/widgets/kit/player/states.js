@@ -122,7 +122,11 @@ function beforeValue(trace, index, who, field) {
 // ------------------------------------------------------------------------------------------------ properties
 
 const worst = (findings) => findings.find((f) => f.status === "violated") ?? findings.find((f) => f.status === "error");
-const wordsOf = (finding, words) => `${words[`${finding.status === "error" ? "property" : finding.kind}_${finding.status}`] ?? finding.status}${finding.because ? `: ${finding.because}` : ""}`;
+
+function wordsOf(finding, words) {
+  const status = finding.status === "error" ? words.property_error : words[`${finding.kind}_${finding.status}`];
+  return `${status ?? finding.status}${finding.because ? `: ${finding.because}` : ""}`;
+}
 
 function makeFindingsList(player) {
   const list = html("ul", { class: "fl-pl-findings" });
