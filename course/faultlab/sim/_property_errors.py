@@ -20,15 +20,12 @@ from contextvars import ContextVar
 from dataclasses import dataclass, field
 from functools import cached_property
 from types import FrameType
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from faultlab.sim._class_code import assigned, closest, members, mentioned, strings
 from faultlab.sim.handler_errors import Location, with_location
 from faultlab.sim.host import failure
 from faultlab.sim.messages import Message, joined, msg
-
-if TYPE_CHECKING:
-    from faultlab.sim.properties import Property
 
 ERROR = "error"
 FIELD, DISK_KEY, NODE = "field", "disk key", "node"
@@ -127,12 +124,12 @@ def _missing(error: Exception) -> Missing | None:
 
 
 class Evaluator:
-    """Evaluates one property throughout a run or a search, and remembers its mistakes.
+    """Evaluates one `Property` throughout a run or a search, and remembers its mistakes.
 
     `broken` means that there's no point in going on. `where` is the position at which the predicate raised.
     """
 
-    def __init__(self, p: Property, vocabulary: Callable[[], Vocabulary], lenient: bool = False) -> None:
+    def __init__(self, p: Any, vocabulary: Callable[[], Vocabulary], lenient: bool = False) -> None:
         self._property, self._vocabulary = p, vocabulary
         self._lenient = lenient or in_check.get()
         # The course's own properties probe for optional fields on purpose.
