@@ -2,7 +2,7 @@
 
 Almost any protocol can loop if the scheduler starves it, so a loop counts only under weak fairness: an action that must
 happen (`Model.must`) and stays enabled is eventually taken. Call such an action an obligation. A step meets it by
-taking the action, by disabling it, or by restarting the timer that it stands for.
+taking the action, by disabling it, or, for a timer, by restarting it.
 
 A run can stay in a strongly connected component forever, and take each of its edges again and again. So a component has
 a fair loop exactly if, for any one of its states, each obligation is met on some edge of the component.

@@ -126,7 +126,7 @@ def _missing(error: Exception) -> Missing | None:
 class Evaluator:
     """Evaluates one `Property` throughout a run or a search, and remembers its mistakes.
 
-    `broken` means that there's no point in going on. `where` is the position at which the predicate raised.
+    `broken` means that there's no point in continuing. `where` is the position at which the predicate raised.
     """
 
     def __init__(self, p: Any, vocabulary: Callable[[], Vocabulary], lenient: bool = False) -> None:
