@@ -23,7 +23,9 @@ pytestmark = pytest.mark.usefixtures("postgres")
 ANSWERS = loading.candidates(TASK)
 CORRECT = [answer for answer in ANSWERS if not answer.meant]
 SAMPLE = ("advisory_locks", "deadlock_retries", "serializable_with_retries")
-SINGLE_MISTAKES = [(answer,) for answer in ANSWERS if answer.meant and answer.kind != loading.LAZY]
+MUTANTS = [(answer,) for answer in ANSWERS if answer.meant]
+SINGLE_MISTAKES = [(mutant,) for (mutant,) in MUTANTS if mutant.kind != loading.LAZY]
+LARGE_BACKLOGS = ("statement_has_one_page", "reconciles_the_latest_records")
 PRICED = ("limit_is_exclusive", "checks_status_without_lock")
 Record = namedtuple("Record", "key account payee amount status")
 
@@ -44,7 +46,7 @@ class Processor:
         return list(self.decided.values())
 
 
-@pytest.mark.parametrize("mutant", [answer for answer in ANSWERS if answer.meant], ids=lambda c: c.name)
+@pytest.mark.parametrize("mutant", sampled(MUTANTS, lambda m: m.name not in LARGE_BACKLOGS, lambda m: m.name))
 def test_a_mutant_fails_a_visible_case_of_its_check(mutant):
     bench = harness.Bench(TASK, mutant)
     for check in map(judging.find, TASK.objects if mutant.meant == loading.EVERY else [mutant.meant]):

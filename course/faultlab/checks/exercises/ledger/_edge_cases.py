@@ -14,7 +14,7 @@ from faultlab.checks.exercises.ledger.cases import Step, _line
 TEXT, AMOUNTS, BACKLOG = "text", "amounts", "backlog"
 PLAIN_TEXT = re.compile(r"[a-z][a-z0-9-]{0,19}")
 
-# Different strings that become equal after case folding, trimming, normalization, parsing, LIKE, or truncation.
+# Different strings that are equal after case folding, trimming, normalization, parsing, LIKE, or truncation.
 LOOKALIKES = [
     ("ann", "Ann"),
     ("bo ", "bo"),
@@ -146,6 +146,8 @@ def _outbox() -> Iterator[list[str]]:
     yield [*_accounts(["a"], 10000), *_accounts(names), *reuses]
     retries = [_line("pay_bill", "t1", "alice", payee, 100) for payee in ("", "None", "processor")]
     yield [ALICE, 'transfer("t1", "alice", "processor", 100)', *retries]
+    statuses = [_line("payment_status", key) for key in ("B1", "b1 ", "b_", "b", "")]
+    yield [ALICE, 'pending("b1", "alice", "gas", 100)', *statuses, 'pay_bill("b2", "processor", "gas", 100)']
     yield [ALICE, 'many(101, pending("b", "alice", "gas", 1))', RELAY]
 
 
@@ -190,6 +192,8 @@ def _reconcile() -> Iterator[list[str]]:
         records = [_line("processor_has", *bill, "paid") for bill in bills]
         yield [*accounts, *kept, *records, RECONCILE, SWITCH, *(_line("pay_bill", *bill) for bill in bills[::2])]
     yield [ALICE, 'many(21, processor_has("b", "alice", "gas", 1, "paid"))', RECONCILE, RECONCILE]
+    declined = 'many(11, processor_has("b", "alice", "gas", 1, "declined"))'
+    yield [ALICE, 'many(11, pending("b", "alice", "gas", 1))', declined, RECONCILE]
 
 
 EDGE_CASES = {

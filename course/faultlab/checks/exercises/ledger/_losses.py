@@ -1,6 +1,6 @@
 """Decides whether a violation loses, creates, or duplicates money.
 
-The symptom doesn't tell us: an unsent payment may be late or lost for good, and a wrong response may be cosmetic or
+The symptom doesn't tell us: an unsent payment may be late or lost permanently, and a wrong response may be cosmetic or
 acknowledge a transfer that never happened. So we bring the processor back, let the service catch up, and then check
 whether the money is where the service's own responses say it should be.
 """
@@ -33,7 +33,7 @@ def loses_money(attempt: Attempt, state: State, run: Run, read_ledger: Callable[
     """Continues the run, so call this last."""
     models = [model for before in attempt.before for model in _explanations(before, attempt)]
     if not models:
-        return True  # The service acknowledged a request that it had to refuse.
+        return True  # The service acknowledged a request that should have been rejected.
     ledger = read_ledger()
     if all(_has(MONEY_LOSSES, model, ledger, state) for model in models):
         return True

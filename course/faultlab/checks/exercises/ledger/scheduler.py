@@ -56,7 +56,7 @@ class Run:
         self._instances: dict[int, Instance] = {}
         self._lanes: list[Lane] = []
         self._processes = itertools.count()
-        self._backlog = 0  # A call gets more steps for each item that it may have to work through.
+        self._backlog = 0  # A call gets more steps for each item of the backlog.
         if importlib.util.find_spec("psycopg") is None:
             raise NotHere(N_("This check needs PostgreSQL. Run it on Binder or in a local installation."))
         with self._supervised():

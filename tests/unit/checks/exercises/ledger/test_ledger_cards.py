@@ -5,6 +5,8 @@ from __future__ import annotations
 import importlib.util
 import json
 import sys
+import threading
+from dataclasses import replace
 from typing import Any
 
 import pytest
@@ -209,6 +211,25 @@ def test_an_unrelated_earlier_mistake_excuses_nothing(classes: dict) -> None:
 
     assert judge("postings", Ledger, shorten=False).cause == "error"
     assert judge("retry", ForgetsRejections, shorten=False).cause == "decision"
+
+
+def test_a_relay_may_work_in_batches_and_hold_a_python_lock(classes: dict) -> None:
+    class Batched(classes["Payments"]):
+        mutex = threading.Lock()
+
+        def relay(self):
+            query = "SELECT * FROM outbox WHERE status = 'pending' AND key > %s ORDER BY key LIMIT 150"
+            last = ""
+            with self.mutex:
+                while batch := self.db.execute(query, [last]).fetchall():
+                    for last, *payment, _status in batch:
+                        self.atomically(self.settle, last, self.processor.pay(last, *payment))
+
+    case = ['account("a", balance=500)', 'many(2, pending("b", "a", "gas", 1))', "relay()"]
+    race = [*case[:1], 'pending("b", "a", "gas", 1)', "race(relay(), relay())"]
+    subject = Subject(LocalChannel({"Service": Batched}), answer_timeout_s=60, patience=10)
+    assert judging.judge(replace(judging.find("ledger.outbox"), examples=[case, race]), subject, [named("Service")])
+    assert 151 in subject.memo.values()
 
 
 def test_skipping_repeated_work_changes_no_card(classes: dict, monkeypatch: pytest.MonkeyPatch) -> None:
