@@ -1,4 +1,7 @@
-"""Stops the learner's code that a check gave up on. The grader replaces its sandbox instead, but a kernel lives on."""
+"""Stops the learner's code that a check gave up on. The grader replaces its sandbox instead, but a kernel lives on.
+
+This file is copied into the sandbox too, because `_sql_threads.py` uses it between the runs of one check.
+"""
 
 from __future__ import annotations
 

@@ -62,7 +62,7 @@ class Instance:
     """
 
     def __init__(self, cls: type, gate: Callable[..., Any], process: int = 0) -> None:
-        self._cls, self._gate = cls, gate
+        self._gate = gate
         self._crashed = False
         self._retries = 0
         _shorten_sleeps(cls)
@@ -79,10 +79,10 @@ class Instance:
         return numbers_in(self._service, methods)
 
     @staticmethod
-    def _stop_all() -> bool:
-        """End the instances' threads and restore the notebook's variables. Returns False if a thread won't stop."""
+    def _stop_all() -> None:
+        """End the instances' threads and restore the notebook's variables."""
         try:
-            return _sql_threads.stop_all()
+            _sql_threads.stop_all()
         finally:
             ProcessState.deactivate()
 
@@ -92,7 +92,7 @@ class Instance:
         self._state.activate()
         _current.is_in_call = True
         try:
-            with _sql_threads.watched(self._cls):
+            with _sql_threads.watched():
                 yield
         finally:
             _current.is_in_call = False

@@ -90,9 +90,7 @@ class Run:
         if is_lost and not isinstance(self._subject._channel, LocalChannel):
             return  # The grader kills the whole process.
         with self._supervised():
-            has_stopped = self._subject.attempt(SERVICE, "_stop_all").value
-        if is_lost and not has_stopped:
-            raise SubjectLost(_("it's still running and can't be stopped, so restart the kernel"), timed_out=True)
+            self._subject.attempt(SERVICE, "_stop_all")
 
     def restart(self) -> None:
         """Discard every instance, so that later calls can rely only on the database."""
