@@ -8,12 +8,18 @@ from pathlib import Path
 
 import pytest
 
+from faultlab.live import conda
+from faultlab.live.programs import ETCD
+
 
 def require(find: Callable[[], Path]) -> Path:
-    """Return `find()`, which may download a server. If that fails, skip the test locally but fail it in CI."""
+    """Return `find()`, which may download a server. If that fails, skip the test locally but fail it in CI.
+
+    Even CI skips it on a platform that we have no pins for and conda-forge has no build for, such as etcd on ARM."""
     try:
         return find()
     except OSError as error:
-        if os.environ.get("CI", "").lower() in ("1", "true"):
+        is_expected = isinstance(error, conda._NoBuild) and not ETCD.pins
+        if os.environ.get("CI", "").lower() in ("1", "true") and not is_expected:
             pytest.fail(str(error))
         pytest.skip(str(error))

@@ -43,6 +43,7 @@ def problem() -> str:
     """Why this computer can't run PostgreSQL, in one line, or "" if it can. Installs PostgreSQL if necessary."""
     try:
         binaries.programs()
+        untrusted._working_programs()
     except OSError as error:
         return _("This assignment needs PostgreSQL, which isn't available: {why}", why=" ".join(str(error).split()))
     return ""
@@ -85,7 +86,7 @@ def launcher() -> tuple[str, ...]:
     """A command prefix that confines a server to its working directory. Empty if that doesn't work here."""
     if sys.platform != "linux":
         return ()
-    programs = binaries.programs()
+    programs = untrusted._working_programs()
     readable = [*SYSTEM_PATHS, *(str(path) for path in (programs, programs.parent / "lib", programs.parent / "share"))]
     try:
         config: dict[str, object] = {

@@ -42,6 +42,10 @@ ERRORS = {
 }
 
 
+class _NoBuild(FileNotFoundError):
+    """The channel has no build for this platform, so trying again won't help."""
+
+
 def cache_folder() -> Path:
     """The folder that holds every environment."""
     if chosen := os.environ.get("FAULTLAB_PROGRAMS"):
@@ -96,7 +100,8 @@ def install(name: str, specs: Sequence[str], pins: Mapping[str, str] | None = No
     # A mirror's URL may contain a password, so name the variable instead.
     source = CHANNEL if channel() == CHANNEL else "FAULTLAB_CONDA_MIRROR"
     message = ERRORS[error["error"]]
-    raise OSError(_(message, name=name, source=source, folder=prefix.parent, detail=error["detail"]))
+    kind = _NoBuild if error["error"] == "no_build" else OSError
+    raise kind(_(message, name=name, source=source, folder=prefix.parent, detail=error["detail"]))
 
 
 @contextmanager

@@ -47,10 +47,11 @@ from pathlib import Path
 from typing import Any, Self
 
 from faultlab.errors import FaultlabError
-from faultlab.i18n import _
+from faultlab.i18n import N_, _
 from faultlab.live.browser import IN_BROWSER
+from faultlab.live.conda import _NoBuild
 from faultlab.live.keeper import Kept, free_ports
-from faultlab.live.programs import ETCD
+from faultlab.live.programs import ETCD, _fallback
 from faultlab.live.server import HOST
 
 LEADER, FOLLOWER, CANDIDATE, PRE_CANDIDATE = "leader", "follower", "candidate", "pre-candidate"
@@ -104,12 +105,19 @@ class RoleChange:
 
 def etcd_program() -> Path:
     """The etcd on PATH if it's recent enough, or else conda-forge's, downloaded on first use. Raises OSError."""
-    if not IN_BROWSER and os.name == "posix" and (on_path := shutil.which("etcd")):
-        with contextlib.suppress(OSError):
+    on_path = None if IN_BROWSER or os.name != "posix" else shutil.which("etcd")
+    if on_path and not _fallback.is_skipped(on_path):
+        with contextlib.suppress(OSError, subprocess.TimeoutExpired):
             _version(on_path)
             return Path(on_path)
     try:
         program = ETCD.install() / "etcd"
+    except _NoBuild as error:
+        text = N_(
+            "etcd 3.4 or later isn't installed, and conda-forge has no build for this platform. Install it with "
+            "`brew install etcd` on macOS, or `apt install etcd-server` on Debian."
+        )
+        raise _NoBuild(_(text)) from error
     except OSError as error:
         raise FileNotFoundError(f"{error}.") from error
     _version(program)
@@ -288,7 +296,10 @@ class EtcdCluster:
         """Start every member and wait until all of them answer."""
         if self._members:
             raise RuntimeError(_("The etcd cluster is already running. Call stop() before starting it again."))
-        self._program = etcd_program()
+        _fallback.start_first_working(etcd_program, self._start)
+
+    def _start(self, program: Path) -> None:
+        self._program = program
         self.version = _version(self._program)
         for tried in range(1, PORTS_TRIED + 1):
             self._begin_all()
@@ -337,9 +348,11 @@ class EtcdCluster:
                     answer = self._ask(name, "maintenance/status", {}, STATUS_LIMIT_S)
                     self._names_by_id[answer["header"]["member_id"]] = name
                     continue
+                kept = self._members[name]._kept
+                has_exited = kept is None or kept._has_exited()
                 log = self._members[name].log
-                # The log tells of its end, the process id does not: it may be a zombie's, or another process's by now.
-                if FATAL in log or time.monotonic() > end_s:
+                # Check the log too, because the process ID may belong to another process by now.
+                if has_exited or FATAL in log or time.monotonic() > end_s:
                     line = "".join(log.splitlines()[-1:])
                     raise OSError(_("Node {name} failed to start. Last log line: {line}", name=name, line=line))
                 time.sleep(POLL_S)

@@ -56,6 +56,14 @@ class Kept:
         assert self._shell.stdout is not None
         return int(self._shell.stdout.readline())
 
+    def _has_exited(self) -> bool:
+        import psutil  # not available in a browser, which imports this module
+
+        try:
+            return bool(psutil.Process(self.pid).status() == psutil.STATUS_ZOMBIE)
+        except psutil.NoSuchProcess:
+            return True
+
     def again(self) -> None:
         """Start the server anew; returns before it answers."""
         assert self._shell.stdin is not None

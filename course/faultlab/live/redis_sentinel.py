@@ -16,8 +16,8 @@ With `min_replicas_to_write=1` a master that has no replica refuses writes: none
 Two things are faster here than by default. A master is suspected after 1 s of silence, not after 30 s. One that comes
 back is corrected after a second or two, not after ten, because the Sentinels ask and tell each other more often.
 
-Without an installed Redis or Valkey, the first run downloads Valkey. If that fails, the result is a recorded run, which
-`python -m faultlab.live.redis_sentinel` updates.
+Without an installed Redis 6 or Valkey that starts, the first run downloads Valkey. If that fails, the result is a
+recorded run, which `python -m faultlab.live.redis_sentinel` updates.
 
 Source: Redis documentation, "High availability with Redis Sentinel".
 """
@@ -41,7 +41,7 @@ from faultlab.i18n import N_, _, language, ngettext
 from faultlab.live.browser import IN_BROWSER, say_recorded
 from faultlab.live.keeper import Kept, free_ports
 from faultlab.live.postgres.steps import table
-from faultlab.live.programs import redis_program
+from faultlab.live.programs import _fallback, redis_program
 from faultlab.live.server import HOST, TIMEOUT_S
 
 RECORDED = Path(__file__).with_name("redis_failover.json")
@@ -122,12 +122,14 @@ def sentinel_failover(stuck_s: float = 0.3, min_replicas_to_write: int = 0) -> S
     if IN_BROWSER:
         say_recorded("Redis")
     else:
-        try:
-            program = redis_program()
-        except OSError as error:
-            print(_("Couldn't run Redis, so this is a recorded run. Reason: {why}.", why=error))
-        else:
-            with _running(program, min_replicas_to_write) as (master, sentinels):
+        with ExitStack() as stack:
+            try:
+                master, sentinels = _fallback.start_first_working(
+                    redis_program, lambda program: stack.enter_context(_running(program, min_replicas_to_write))
+                )
+            except OSError as error:
+                print(_("Couldn't run Redis, so this is a recorded run. Reason: {why}.", why=str(error).rstrip(".")))
+            else:
                 return _play(master, sentinels, stuck_s)
     data = json.loads(RECORDED.read_text(encoding="utf-8"))[min_replicas_to_write > 0]
     return SentinelFailover(**{**data, "said": tuple(map(tuple, data["said"])), "recorded": True})
@@ -148,6 +150,11 @@ class _Server:
         with suppress(redis.RedisError), redis.Redis(HOST, self.port, **_once()) as client:
             return client.execute_command(*words)
         return None
+
+    def require_running(self) -> None:
+        if self.kept._has_exited():
+            lines = (self.folder / "log").read_text(encoding="utf-8", errors="replace").splitlines()
+            raise OSError(_("Redis exited during startup: {log}", log=" ".join(lines[-2:])))
 
     def follows(self) -> bool:
         """Whether it is a replica that has what its master has."""
@@ -174,6 +181,13 @@ def _running(program: Path, min_replicas_to_write: int) -> Iterator[tuple[_Serve
     first, *ports = free_ports(6)
     data = ["--save", "", "--appendonly", "yes", "--repl-diskless-sync-delay", "0"]
     data += ["--min-replicas-to-write", str(min_replicas_to_write)]
+    started: list[_Server] = []
+
+    def check_all() -> None:
+        time.sleep(0.02)
+        for server in started:
+            server.require_running()
+
     with ExitStack() as stack:
 
         def start(port: int, *options: str, configuration: str = "") -> _Server:
@@ -182,17 +196,18 @@ def _running(program: Path, min_replicas_to_write: int) -> Iterator[tuple[_Serve
             (folder / "conf").write_text(configuration)  # a Sentinel writes down there what it learns
             server = _Server(program, folder, port, str(folder / "conf"), *options)
             stack.callback(server.kept.end)
+            started.append(server)
             return server
 
         master = start(first, *data)
-        replicas = [start(port, *data, "--replicaof", f"{HOST} {first}") for port in ports[:2]]
-        _wait(lambda: all(replica.follows() for replica in replicas))
+        replicas = [start(port, *data, "--replicaof", HOST, str(first)) for port in ports[:2]]
+        _wait(lambda: all(replica.follows() for replica in replicas), check_all)
         told = CONFIGURATION.format(port=first)
         sentinels = [start(port, "--sentinel", configuration=told) for port in ports[2:]]
-        _wait(lambda: all(sentinel.ask("PING") for sentinel in sentinels))
+        _wait(lambda: all(sentinel.ask("PING") for sentinel in sentinels), check_all)
         for sentinel in sentinels:
             sentinel.ask("SENTINEL", "DEBUG", *PERIODS)  # since Redis 7
-        _wait(lambda: all(sentinel.knows_all() for sentinel in sentinels))
+        _wait(lambda: all(sentinel.knows_all() for sentinel in sentinels), check_all)
         yield master, sentinels
 
 

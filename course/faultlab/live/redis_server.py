@@ -1,4 +1,4 @@
-"""A Redis server: a real Redis or Valkey if this machine has one, or else fakeredis. `kind` says which.
+"""A Redis server: a real Redis or Valkey if this machine has one that starts, or else fakeredis. `kind` says which.
 
 This module never downloads a server, because checks use it under a time limit and during grading.
 
@@ -21,15 +21,18 @@ import re
 import socket
 import subprocess
 import threading
+from pathlib import Path
 from typing import Any
 
 from faultlab.errors import RedisError
-from faultlab.live.programs import find_redis
+from faultlab.i18n import _
+from faultlab.live.programs import _fallback, find_redis
+from faultlab.live.progress import ProgressLine
 from faultlab.live.server import HOST, PATIENCE_S, Service, caused_by
 
 # The shell starts the server and then only waits for its standard input to end, which happens when the parent is gone.
 # There is nothing to save, so the server need not be asked politely (that would take it up to 0.1 s).
-KEEPER = '"$0" "$@" & exec >/dev/null; cat; kill -9 $!; wait'
+KEEPER = '"$0" "$@" 2>&1 & exec >/dev/null; cat; kill -9 $!; wait'
 PORTS_TRIED = 5
 
 # What a real server says, by the first word of its reply.
@@ -70,10 +73,22 @@ class RedisServer(Service):
     def start(self) -> None:
         if self._server:
             raise RuntimeError("RedisServer is already running. Call stop() before starting it again.")
+        if not self._fake and (program := self._program):
+            try:
+                _fallback.start_first_working(self._find, self._start_real)
+            except OSError as error:
+                ProgressLine("").finish(_("{problem}. Using a Redis emulator instead.", problem=error))
+                _fallback.skip(program)  # or every test case would try it and repeat the notice
+                self._fake = True
         if self._fake:
             self._start_fake()
-        else:
-            self._start_real()
+
+    def _find(self) -> Path:
+        if self._program is not None and _fallback.is_skipped(self._program):
+            self._program = find_redis()
+        if self._program is None:
+            raise OSError(_("no other Redis or Valkey is installed"))
+        return self._program
 
     def stop(self) -> None:
         server, self._server = self._server, None
@@ -86,12 +101,12 @@ class RedisServer(Service):
         else:
             server.communicate(timeout=5)
 
-    def _start_real(self) -> None:
-        for _ in range(PORTS_TRIED):
+    def _start_real(self, program: Path) -> None:
+        for _attempt in range(PORTS_TRIED):
             self.port = _free_port()
             options = ["--port", str(self.port), "--bind", HOST, "--save", "", "--appendonly", "no", "--databases", "1"]
             server = subprocess.Popen(
-                ["sh", "-c", KEEPER, str(self._program), *options],
+                ["sh", "-c", KEEPER, str(program), *options],
                 stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True,
                 start_new_session=True,  # an interrupt of the kernel must not reach the server
             )  # fmt: skip
@@ -103,10 +118,10 @@ class RedisServer(Service):
                 if "eady to accept connections" in line:
                     self._server = server
                     version = re.search(r"(?:version=| v=)([\d.]+\d)", "".join(lines))
-                    self.kind = f"{self._program.name} {version[1] if version else ''}".strip()
+                    self.kind = f"{program.name} {version[1] if version else ''}".strip()
                     return
             server.communicate()
-        raise OSError("redis-server failed to start. Its log ends with: " + "".join(lines[-3:]))
+        raise OSError(_("Redis exited during startup: {log}", log=" ".join("".join(lines[-2:]).split())))
 
     def _start_fake(self) -> None:
         import importlib.metadata

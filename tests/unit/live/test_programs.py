@@ -316,7 +316,25 @@ def test_the_command_installs_what_it_can_and_reports_the_rest(channel, nothing_
     assert main([]) == 1
     output = capsys.readouterr()
     assert output.out == f"{VALKEY.folder / 'valkey-server'}\n"
-    assert "PostgreSQL isn't installed" in output.err and "etcd isn't installed" in output.err
+    assert "PostgreSQL isn't installed" in output.err and "etcd 3.4 or later isn't installed" in output.err
+
+
+@pytest.mark.parametrize(("language", "warning"), [("en", "Warning: "), ("ru", "Предупреждение: ")])
+def test_a_platform_without_an_etcd_build_gets_a_warning(
+    channel, nothing_installed, monkeypatch, capsys, language, warning
+):
+    use_language(language)
+    monkeypatch.setattr(binaries, "account", dict)  # `nobody` can't access tmp_path
+    channel.publish("valkey-server", "9.0")
+    POSTGRESQL.folder.mkdir(parents=True)
+    (POSTGRESQL.folder / "postgres").write_text("#!/bin/sh\necho 'postgres (PostgreSQL) 18.1'\n")
+    (POSTGRESQL.folder / "postgres").chmod(0o755)
+    assert main([]) == 0
+    output = capsys.readouterr()
+    assert output.out.splitlines() == [str(POSTGRESQL.folder / "postgres"), str(VALKEY.folder / "valkey-server")]
+    (line,) = [line for line in output.err.splitlines() if "etcd" in line.replace(str(conda.cache_folder()), "")]
+    assert line.startswith(warning) and "`brew install etcd`" in line and "`apt install etcd-server`" in line
+    assert etcd_lock().recorded and "`brew install etcd`" in capsys.readouterr().out
 
 
 def test_updating_the_pins_keeps_other_platforms(channel, tmp_path, monkeypatch):

@@ -1,7 +1,7 @@
 """Where PostgreSQL's programs are, and as whom they run.
 
-An installed PostgreSQL comes first if it's version 17 or later, which added incremental backups. Otherwise, we install
-conda-forge's build on first use.
+An installed PostgreSQL comes first if it's version 17 or later, which added incremental backups. Otherwise, or if it
+can't start, we install conda-forge's build on first use.
 
 PostgreSQL refuses to run as root, so root's server runs as `nobody`. That account needs access to the programs
 where they are. A copy won't do, because conda's builds have their absolute path compiled in.
@@ -14,18 +14,22 @@ import os
 import re
 import shutil
 import subprocess
+from collections.abc import Callable
 from functools import lru_cache
 from pathlib import Path
 from typing import Any
 
 from faultlab.i18n import _
 from faultlab.live.browser import IN_BROWSER
-from faultlab.live.programs import POSTGRESQL
+from faultlab.live.programs import POSTGRESQL, _fallback
 
 MAJOR_MIN = 17
 ORDINARY_USER = "nobody"
 NEEDED = ("initdb", "postgres", "pg_basebackup", "pg_combinebackup", "pg_verifybackup", "pg_rewind", "pg_waldump")
 INSTALLED = ("/usr/lib/postgresql", "/usr/pgsql-*", "/opt/homebrew/opt", "/usr/local/opt")
+# Without a locale, a build with translations on macOS, such as Homebrew's, starts a thread to look one up. The server
+# then exits with "postmaster became multithreaded during startup".
+_ENVIRONMENT = {"PATH": "/usr/bin:/bin", "LC_ALL": "C", "TZ": "UTC"}
 
 
 def account() -> dict[str, Any]:
@@ -46,9 +50,9 @@ def programs() -> Path:
     if os.name != "posix":
         raise OSError(_("The PostgreSQL lab requires Linux or macOS"))
     for folder in _candidates():
-        with contextlib.suppress(OSError):
+        with contextlib.suppress(OSError, subprocess.TimeoutExpired):
             complete = all((folder / program).exists() for program in NEEDED)
-            if complete and _installed_major(folder) >= MAJOR_MIN:
+            if complete and not _fallback.is_skipped(folder / "postgres") and _installed_major(folder) >= MAJOR_MIN:
                 return folder
     folder = POSTGRESQL.install()
     try:
@@ -63,6 +67,21 @@ def programs() -> Path:
             raise OSError(message) from error
         raise OSError(_("`postgres --version` failed: {error}", error=error)) from error
     return folder
+
+
+def _start_first_working(start: Callable[[Path], _fallback.T]) -> _fallback.T:
+    """Return `start(programs())`. If an installed PostgreSQL fails, `programs` moves on to the next one."""
+
+    def find() -> Path:
+        if _fallback.is_skipped(programs() / "postgres"):
+            programs.cache_clear()
+        return programs() / "postgres"
+
+    try:
+        return _fallback.start_first_working(find, lambda postgres: start(postgres.parent))
+    except OSError:
+        programs.cache_clear()
+        raise
 
 
 def major_version(text: str) -> int:

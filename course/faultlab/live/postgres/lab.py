@@ -38,7 +38,7 @@ from typing import Any, Self
 import psycopg
 
 from faultlab.i18n import N_, _
-from faultlab.live.postgres.binaries import account, programs
+from faultlab.live.postgres.binaries import _ENVIRONMENT, _start_first_working, account
 from faultlab.live.postgres.folder import Room
 from faultlab.live.postgres.interleaving import COLUMNS, play, read
 from faultlab.live.postgres.measurement import made_on
@@ -81,13 +81,16 @@ class PostgresLab:
     to take over by 0.7 s. `fsync` is for whoever measures how long a payment takes."""
 
     def __init__(self, payments: int = PAYMENTS, summarize_wal: bool = True, fsync: bool = False) -> None:
-        self.programs = programs()
+        _start_first_working(lambda programs: self._create(programs, payments, summarize_wal, fsync))
+
+    def _create(self, programs: Path, payments: int, summarize_wal: bool, fsync: bool) -> None:
+        self.programs = programs
         self.room = Room()
         try:
             self._servers: dict[str, Server] = {}
             self._based_on: dict[str, str | None] = {}
             self._payments_in: dict[str, str | None] = {}
-            self.version = self._run("postgres", "--version").stdout.split()[2]
+            self.version = self._version()
             for name in FOLDERS:
                 self.room.folder(name)
             first = self._server(FIRST)
@@ -424,6 +427,12 @@ class PostgresLab:
 
     # -------- below the surface
 
+    def _version(self) -> str:
+        done = self._run("postgres", "--version")
+        if done.returncode:  # It may need a variable, such as a library path, that the lab's environment lacks.
+            raise ServerFailed(_("`postgres --version` failed: {error}", error=" ".join(done.stderr.split())))
+        return str(done.stdout.split()[2])
+
     def _server(self, name: str) -> Server:
         port = max((server.port for server in self._servers.values()), default=PORT - 1) + 1
         server = Server(name, self.room.path, port, self.programs)
@@ -483,8 +492,7 @@ class PostgresLab:
         inside: str = "",
     ) -> Any:
         port = str(self._servers[on].port) if on in self._servers else str(PORT)
-        settings = {"PGHOST": str(self.room.path), "PGPORT": port, "PGUSER": USER, "PGDATABASE": USER,
-                    "PATH": "/usr/bin:/bin", "LC_ALL": "C", "TZ": "UTC"}  # fmt: skip
+        settings = {"PGHOST": str(self.room.path), "PGPORT": port, "PGUSER": USER, "PGDATABASE": USER, **_ENVIRONMENT}
         return subprocess.run(
             [self.programs / command if program else command, *arguments], capture_output=True, text=True, check=False,
             input=given, stdin=None if given is not None else subprocess.DEVNULL, timeout=COMMAND_LIMIT_S,

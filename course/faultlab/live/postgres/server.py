@@ -22,7 +22,7 @@ import psutil
 import psycopg
 
 from faultlab.i18n import _
-from faultlab.live.postgres.binaries import account
+from faultlab.live.postgres.binaries import _ENVIRONMENT, account
 from faultlab.live.postgres.steps import ServerFailed
 
 START_LIMIT_S = 30.0
@@ -90,7 +90,7 @@ class Server:
             ["sh", "-c", KEEPER, "sh", *self.launcher, self.programs / "postgres", "-D", self.data,
              "-p", str(self.port), "-k", self.room, "-c", f"cluster_name={self.name}"],
             stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True, bufsize=1,
-            env={"PATH": "/usr/bin:/bin", "FAULTLAB_LOG": str(log), "TZ": "UTC"}, cwd=self.room,
+            env={**_ENVIRONMENT, "FAULTLAB_LOG": str(log)}, cwd=self.room,
             start_new_session=True,  # an interrupt of the notebook's kernel must not reach the server
             **self.account,
         )  # fmt: skip

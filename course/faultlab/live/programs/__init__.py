@@ -1,8 +1,8 @@
 """The servers that the labs run: PostgreSQL, etcd, and Redis or Valkey.
 
-An installed server comes first. Otherwise, the lab installs conda-forge's build on first use. To install all three
-ahead of time, run `python -m faultlab.live.programs`. `postgres/binaries.py` looks for an installed PostgreSQL, and
-`etcd_cluster.py` looks for etcd.
+An installed server comes first. If there's none, or it's too old or can't start, the lab installs conda-forge's build
+on first use. To install all three ahead of time, run `python -m faultlab.live.programs`. `postgres/binaries.py` looks
+for an installed PostgreSQL, and `etcd_cluster.py` looks for etcd.
 
 `pins.json` lists the exact builds that we tested, by platform. Other platforms get the newest build in the range.
 """
@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import shutil
 import subprocess
 from dataclasses import dataclass
@@ -19,11 +20,13 @@ from pathlib import Path
 from faultlab.i18n import _
 from faultlab.live import conda
 from faultlab.live.browser import IN_BROWSER
+from faultlab.live.programs import _fallback
 
 PINS = Path(__file__).with_name("pins.json")
+_REDIS_MAJOR_MIN = 6  # The Sentinel lab uses ACLs, and redis-py speaks RESP3.
 
 # Remember failed downloads, so that an offline learner waits for a timeout once and not in every cell.
-_failures: dict[Path, str] = {}
+_failures: dict[Path, OSError] = {}
 
 
 @dataclass(frozen=True)
@@ -48,11 +51,12 @@ class Package:
             raise OSError(_("{name} can't run in a browser", name=self.name))
         folder = self.folder
         if folder in _failures and not os.path.isdir(folder):
-            raise OSError(_("{error}. To retry, restart the kernel", error=_failures[folder]))
+            kind = conda._NoBuild if isinstance(_failures[folder], conda._NoBuild) else OSError
+            raise kind(_("{error}. To retry, restart the kernel", error=_failures[folder]))
         try:
             return conda.install(self.name, [self.spec], self.pins)
         except OSError as error:
-            _failures[folder] = str(error)
+            _failures[folder] = error
             raise
 
 
@@ -63,11 +67,11 @@ PACKAGES = (POSTGRESQL, ETCD, VALKEY)
 
 
 def find_redis() -> Path | None:
-    """A working Redis or Valkey server that's already on this machine. Never downloads."""
+    """A Redis 6 or later, or a Valkey, that's already on this machine. Never downloads."""
     if IN_BROWSER or os.name != "posix":
         return None
     for candidate in (shutil.which("redis-server"), shutil.which("valkey-server"), VALKEY.folder / "valkey-server"):
-        if candidate and _runs(candidate):
+        if candidate and not _fallback.is_skipped(candidate) and _is_usable(candidate):
             return Path(candidate)
     return None
 
@@ -77,13 +81,15 @@ def redis_program() -> Path:
     if found := find_redis():
         return found
     program = VALKEY.install() / "valkey-server"
-    if not _runs(program):
+    if not _is_usable(program):
         raise OSError(_("{program} doesn't run on this machine. Install Redis or Valkey yourself", program=program))
     return program
 
 
-def _runs(program: Path | str) -> bool:
+def _is_usable(program: Path | str) -> bool:
     try:
-        return subprocess.run([program, "--version"], capture_output=True, timeout=20, check=False).returncode == 0
-    except (OSError, subprocess.TimeoutExpired):
+        done = subprocess.run([program, "--version"], capture_output=True, timeout=20, check=True)
+    except (OSError, subprocess.SubprocessError):
         return False
+    major = re.search(rb" v=(\d+)", done.stdout)
+    return major is None or int(major[1]) >= _REDIS_MAJOR_MIN

@@ -8,23 +8,47 @@ import os
 import sys
 import tempfile
 from collections.abc import Sequence
+from pathlib import Path
 
+from faultlab.i18n import _
 from faultlab.live import conda
-from faultlab.live.etcd_cluster import etcd_program
-from faultlab.live.postgres.binaries import programs as postgres_folder
-from faultlab.live.programs import PACKAGES, PINS, redis_program
+from faultlab.live.etcd_cluster import EtcdCluster, etcd_program
+from faultlab.live.postgres.untrusted import _working_programs
+from faultlab.live.programs import PACKAGES, PINS, _fallback, redis_program
+from faultlab.live.redis_server import RedisServer
 
 
 def install_all() -> int:
-    """Print the path of each server. One failure doesn't stop the others, but it makes the exit status 1."""
+    """Print the path of each server. One failure doesn't stop the others, but it makes the exit status 1.
+
+    A platform without an etcd build only gets a warning, because the etcd labs can play a recording."""
     status = 0
-    for find in (lambda: postgres_folder() / "postgres", etcd_program, redis_program):
+    for find in (lambda: _working_programs() / "postgres", _working_etcd, _working_redis):
         try:
             print(find(), flush=True)
         except OSError as error:
-            print(f"{str(error).rstrip('.')}.", file=sys.stderr)
-            status = 1
+            message = f"{str(error).rstrip('.')}."
+            if find is _working_etcd and isinstance(error, conda._NoBuild):
+                message = _("Warning: {problem} Until then, the etcd labs play a recording.", problem=message)
+            else:
+                status = 1
+            print(message, file=sys.stderr)
     return status
+
+
+def _working_etcd() -> Path:
+    if not _fallback.is_downloaded(etcd_program()):
+        with EtcdCluster(1):
+            pass
+    return etcd_program()
+
+
+def _working_redis() -> Path:
+    if not _fallback.is_downloaded(redis_program()):
+        server = RedisServer()
+        _fallback.start_first_working(redis_program, server._start_real)
+        server.stop()
+    return redis_program()
 
 
 def update_pins() -> None:

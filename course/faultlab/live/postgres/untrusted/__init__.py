@@ -9,6 +9,7 @@ from __future__ import annotations
 import atexit
 import os
 import threading
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from faultlab.i18n import _
@@ -17,6 +18,7 @@ from faultlab.live.postgres.binaries import programs
 from faultlab.live.postgres.steps import ServerFailed
 from faultlab.live.postgres.untrusted.limits import LimitExceeded
 from faultlab.live.postgres.untrusted.results import Column, Error, Result, SchemaError, Status
+from faultlab.live.programs import _fallback
 
 if TYPE_CHECKING:
     import psycopg
@@ -39,11 +41,20 @@ __all__ = [
 _databases: dict[tuple[int, int], Database] = {}
 
 
+def _working_programs() -> Path:
+    """Like `programs`, but an installed PostgreSQL has to start first, so that no check waits for its replacement."""
+    if not _fallback.is_downloaded(programs() / "postgres"):
+        from faultlab.live.postgres.untrusted.instance import _template
+
+        _template()
+    return programs()
+
+
 def database() -> Database:
     """This thread's database. Call `reset` before using it. Raises OSError with one line if there's no PostgreSQL."""
     owner = os.getpid(), threading.get_ident()
     if owner not in _databases:
-        programs()
+        _working_programs()
         from faultlab.live.postgres.untrusted.throwaway import Database
 
         _databases[owner] = Database()
@@ -69,7 +80,7 @@ def scratch_database(schema: str = "") -> psycopg.Connection[Any]:
     if IN_BROWSER:
         raise ServerFailed(_("PostgreSQL can't run in a browser, so this cell needs Binder or a local install."))
     try:
-        programs()
+        _working_programs()
     except OSError as error:
         raise ServerFailed(str(error)) from error  # which a notebook shows without a traceback
     from faultlab.live.postgres.untrusted import scratch

@@ -8,10 +8,11 @@ from collections.abc import Mapping, Sequence
 from functools import cache
 from pathlib import Path
 
-from faultlab.live.postgres.binaries import account, programs
+from faultlab.live.postgres.binaries import _ENVIRONMENT, _start_first_working, account, programs
 from faultlab.live.postgres.folder import Room
 from faultlab.live.postgres.server import AT_ONCE, USER, Server
 from faultlab.live.postgres.steps import ServerFailed
+from faultlab.live.programs import _fallback
 
 LEARNER = "learner"
 DATABASE = "postgres"
@@ -84,13 +85,19 @@ class Instance:
         self.room.remove()
 
 
-@cache
 def _template() -> Room:
-    initdb, postgres = programs() / "initdb", programs() / "postgres"
+    return _start_first_working(_initialize)
+
+
+@cache
+def _initialize(folder: Path) -> Room:
+    initdb, postgres = folder / "initdb", folder / "postgres"
     room = Room()
     try:
         _run(room, initdb, "-D", DATA, "-U", USER, "-A", "trust", "-E", "UTF8", "--locale=C", "-N", "--wal-segsize=1")
         _run(room, postgres, "--single", "-F", "-D", DATA, "-c", "exit_on_error=on", DATABASE, stdin=SETUP)
+        if not _fallback.is_downloaded(postgres):
+            _start_once(Server(DATA, room.path, PORT, folder))
     except BaseException:
         room.remove()
         raise
@@ -98,12 +105,24 @@ def _template() -> Room:
     return room
 
 
+def _start_once(server: Server) -> None:
+    """Some builds work in single-user mode but fail as a server. Find that out before a check depends on it."""
+    settings = server.data / "postgresql.auto.conf"
+    original = settings.read_bytes()
+    server.configure(**SETTINGS)
+    try:
+        server.start()
+    finally:
+        server.stop()
+    settings.write_bytes(original)
+
+
 def _run(room: Room, *command: str | Path, stdin: str = "") -> None:
     name = Path(command[0]).name
     try:
         done = subprocess.run(
             command, input=stdin, capture_output=True, text=True, errors="replace", check=False, cwd=room.path,
-            env={"PATH": "/usr/bin:/bin", "TZ": "UTC"}, timeout=SETUP_LIMIT_S, **account(),
+            env=_ENVIRONMENT, timeout=SETUP_LIMIT_S, **account(),
         )  # fmt: skip
     except subprocess.TimeoutExpired as error:
         raise ServerFailed(f"{name} timed out") from error
