@@ -9,6 +9,7 @@ from concurrent.futures import FIRST_COMPLETED, Future, wait
 from contextlib import closing
 from dataclasses import dataclass, field
 from functools import cached_property
+from pathlib import Path
 
 from autograder import errors, sandbox
 from autograder.batch.local import InPlace, Judges, Processes
@@ -17,7 +18,7 @@ from autograder.batch.regrade import Regrade
 from autograder.grades.text import score_of
 from autograder.judge import postgres
 from autograder.judge.job import Job, Judged, Settings
-from autograder.nbgrader_ext import database, pipeline
+from autograder.nbgrader_ext import _own_work, database, pipeline
 from autograder.sandbox import backends, watch
 from autograder.submissions.sanitize import Trusted
 from autograder.workflow import deadlines, grading_state, instructor, learner
@@ -74,7 +75,7 @@ class Run:
         for student in without_page:
             self._tell(student, total, self._finish(student))
         if todo:
-            with closing(self._judges(len(todo))) as judges:
+            with closing(self._judges(todo)) as judges:
                 if again and whole_class:
                     regrade.begin(todo)
                 self._grade_all(judges, todo, total, regrade)
@@ -119,7 +120,8 @@ class Run:
             )
         return set(students if again else ())
 
-    def _judges(self, submissions: int) -> Judges:
+    def _judges(self, students: list[str]) -> Judges:
+        submissions = len(students)
         tests = (cell.source for cells in self._trusted.values() for cell in cells if cell.is_test)
         needs_postgres = postgres.is_needed(tests)
         if self.cluster:
@@ -130,22 +132,33 @@ class Run:
                 self.say(line)
             self._announce(submissions, min(submissions, cluster.threads))
             return cluster
-        try:
-            name = self._settings.starter().box_name
-        except sandbox.NoSandbox as error:
-            raise CourseError(str(error)) from error
-        if needs_postgres and (problem := postgres.problem()):
-            raise CourseError(problem)
-        self.say(backends.explain(name, bool(self._settings.sandbox)))
-        if caution := sandbox.caution(name):
-            self.say(caution)
-        if needs_postgres and (caution := postgres.caution()):
-            self.say(caution)
+        self._require_sandbox([*map(self._folder, students)], needs_postgres)
         count = min(submissions, self.jobs or watch.cores())
         if count == 1:
             return InPlace()
         self._announce(submissions, count)
         return Processes(count)
+
+    def _require_sandbox(self, folders: list[Path], needs_postgres: bool) -> None:
+        """Say how the submissions will be confined, or raise CourseError if they can't run here."""
+        settings = _own_work.permit(self._settings, self.course.config, folders)
+        try:
+            name = settings.starter().box_name
+        except sandbox.NoSandbox as error:
+            raise CourseError(_own_work.refusal(error, settings, self.course.config, folders)) from error
+        if needs_postgres and (problem := postgres.problem()):
+            raise CourseError(problem)
+        if settings != self._settings:
+            self.say(_own_work.notice())
+            return
+        self.say(backends.explain(name, bool(settings.sandbox)))
+        if caution := sandbox.caution(name):
+            self.say(caution)
+        if needs_postgres and (caution := postgres.caution()):
+            self.say(caution)
+
+    def _folder(self, student: str) -> Path:
+        return self.course.grading / "submitted" / student / self.assignment
 
     def _announce(self, submissions: int, jobs: int) -> None:
         self.say(
@@ -180,7 +193,7 @@ class Run:
             }
 
     def _jobs_of(self, student: str) -> list[Job]:
-        folder = self.course.grading / "submitted" / student / self.assignment
+        folder = self._folder(student)
         jobs = []
         for name, trusted in self._trusted.items():
             try:
@@ -188,7 +201,11 @@ class Run:
             except Exception:  # recording reads it again, and says what is wrong
                 continue
             if not notebook.metadata.faultlab.doctor.ungradable:
-                jobs.append(pipeline.job_of(notebook, beside.files, self._settings))
+                # A cluster's workers aren't the user's own computer.
+                settings = (
+                    self._settings if self.cluster else _own_work.permit(self._settings, self.course.config, [folder])
+                )
+                jobs.append(pipeline.job_of(notebook, beside.files, settings))
         return jobs
 
     def _finish(self, student: str, jobs: list[Job] | None = None, future: Future[list[Judged]] | None = None) -> str:

@@ -24,11 +24,13 @@ import os
 import shutil
 import sys
 from collections.abc import Sequence
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
 import nbformat
 import nbgrader
+import psutil
 from nbconvert.exporters import NotebookExporter
 from nbgrader.api import Gradebook
 from nbgrader.converters.base import BaseConverter, NbGraderException
@@ -52,7 +54,7 @@ from autograder.grades.status import status_of as status_of
 from autograder.judge.job import Job, Judged, Settings, versions
 from autograder.judge.private import Private
 from autograder.judge.runner import Cell, Judgement, Limits, grader_error
-from autograder.nbgrader_ext import penalties
+from autograder.nbgrader_ext import _own_work, penalties
 from autograder.nbgrader_ext.exchange import (
     Collect as Collect,  # where a course's own configuration may still look for it
 )
@@ -162,6 +164,7 @@ class SubmissionExporter(NotebookExporter):
         self.ahead: list[tuple[Job, Judged]] | None = getattr(self.parent, "ahead", None)
         # The sanitized copy that nbgrader will ask for next. Every other file gets sanitized.
         self._sanitized: Path | None = None
+        self._submitted: list[Path] = []  # the folder that the current notebook came from
         if isinstance(self.parent, BaseConverter):
             self._demand_settings(self.parent)
             penalties.require_valid_syllabus(self)
@@ -177,12 +180,20 @@ class SubmissionExporter(NotebookExporter):
             raise NbGraderException(message)
 
     def _demand_sandbox(self, converter: Any) -> None:
+        folders = [*map(Path, converter.assignments)]
         try:
-            settings = JudgeExecute(parent=self).settings()
+            configured = JudgeExecute(parent=self).settings()
+            settings = _own_work.permit(configured, self.config, folders)
             name = settings.starter().box_name
-        except (sandbox.NoSandbox, ValueError) as error:
+        except sandbox.NoSandbox as error:
+            converter.log.error(message := _own_work.refusal(error, configured, self.config, folders))
+            raise NbGraderException(message) from error
+        except ValueError as error:
             converter.log.error(str(error))
             raise NbGraderException(str(error)) from error
+        if settings != configured:
+            converter.log.warning(_own_work.notice())
+            return
         converter.log.info(backends.explain(name, bool(settings.sandbox)))
         if caution := sandbox.caution(name):
             converter.log.warning(caution)
@@ -224,6 +235,7 @@ class SubmissionExporter(NotebookExporter):
         # The second pass reads a folder without what lies beside the notebook.
         released = released_versions(course, about["assignment"], about["notebook"])
         notebook, self.beside = read_submitted(path, trusted, self._expected, released)
+        self._submitted = [path.parent]
         examined = notebook.metadata.faultlab.doctor
         if examined.ungradable:
             self.log.error("%s cannot be graded: %s", filename, examined.ungradable)
@@ -276,7 +288,7 @@ def _is_being_graded(folder: Path) -> bool:
 
 def _started(pid: int) -> str:
     """When a process started: a number may be given to a process again, this pair is not."""
-    return watch.born(pid) or ("gone" if sys.platform == "linux" else "unknown")
+    return watch.born(pid) or ("unknown" if sys.platform != "linux" and psutil.pid_exists(pid) else "gone")
 
 
 # Judging
@@ -354,7 +366,7 @@ class JudgeExecute(NbGraderPreprocessor):
         ahead = getattr(self.parent, "ahead", None) or []
         job = job_of(nb, files, ahead[0][0].settings if ahead else self.settings())
         # It is another job if the files have changed meanwhile, or if a course's own step has changed the cells.
-        judged = next((result for done, result in ahead if done == job), None) or job.run()
+        judged = next((result for done, result in ahead if done == job), None) or self._run(job)
         judgement = judged.judgement
         for position, cell in enumerate(c for c in nb.cells if c.cell_type == "code"):
             cell.outputs = [nbformat.from_dict(o) for o in judgement.outputs.get(position, [])]
@@ -362,6 +374,12 @@ class JudgeExecute(NbGraderPreprocessor):
                 text = _("This cell didn't finish: {what}.", what=judgement.skipped[position])
                 cell.outputs.append(nbformat.v4.new_output("display_data", {"text/plain": text}))
         return judged, job.settings.seeds
+
+    def _run(self, job: Job) -> Judged:
+        # If an earlier job was exempt from the sandbox, that doesn't extend to these files.
+        settings = replace(job.settings, unsafe=self.unsafe_no_sandbox)
+        settings = _own_work.permit(settings, self.config, getattr(self.parent, "_submitted", []))
+        return replace(job, settings=settings).run()
 
     def _refuse(self, nb: Any, reason: str) -> Judgement:
         """Nothing is run; every test waits for a person."""

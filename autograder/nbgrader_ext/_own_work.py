@@ -1,0 +1,98 @@
+"""When a submission may be graded without a sandbox and without `--unsafe-no-sandbox`.
+
+Someone studying alone has already run their own code in a notebook, so grading it exposes nothing new. A submission is
+the user's own if all of these hold:
+
+1. The exchange is private, and this isn't a class hub. A Binder session has only one user, so it doesn't count as one.
+2. The student ID is the user's account name.
+3. This account submitted the same files under that ID. The proof is the copy in nbgrader's cache, which only submitting
+   writes to. An import, or a file that was copied into `grading/submitted/` or the exchange, has no such copy.
+
+Every way to start grading goes through `permit`.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import os
+from collections.abc import Sequence
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+from autograder.judge.job import Settings
+from autograder.sandbox import BUBBLEWRAP, LANDLOCK, NoSandbox, backends
+from autograder.submissions import files, sanitize, versions
+from autograder.submissions.student_ids import key
+from faultlab.i18n import N_, _
+
+
+def permit(settings: Settings, config: Any, folders: Sequence[Path]) -> Settings:
+    """Return `settings`, or a copy that needs no sandbox if there is none and every folder is the user's own work.
+
+    Each folder is `<student>/<assignment>`, and `config` is the course's nbgrader configuration. To catch files that
+    change in the meantime, call this again after reading a submission."""
+    if settings.unsafe or settings.sandbox or any(backends.probe(name).works for name in (BUBBLEWRAP, LANDLOCK)):
+        return settings
+    if folders and all(is_own(config, folder) for folder in folders):
+        return replace(settings, unsafe=True)
+    return settings
+
+
+def notice() -> str:
+    return _("No sandbox is available on this computer, so your own code runs without one, as it does in a notebook.")
+
+
+def refusal(error: NoSandbox, settings: Settings, config: Any, folders: Sequence[Path]) -> str:
+    """The message of `error`, plus what someone studying alone can do instead."""
+    if settings.sandbox or not _is_studying_alone(config):
+        return str(error)
+    for folder in folders:
+        if is_own(config, folder):
+            text = N_(
+                "To grade only your own work, which needs no sandbox, run `faultlab grade {name} --student {id}`."
+            )
+            return f"{error} {_(text, name=folder.name, id=folder.parent.name)}"
+    text = N_("Your own work needs no sandbox if you submit it on this computer, without --student.")
+    return f"{error} {_(text)}"
+
+
+def is_own(config: Any, folder: Path) -> bool:
+    """Whether the submission in `folder` meets the three rules above."""
+    from nbgrader.utils import get_username
+
+    student, assignment = folder.parent.name, folder.name
+    # An account without a name raises KeyError.
+    with contextlib.suppress(OSError, KeyError):
+        if _is_studying_alone(config) and key(student) == key(get_username()):
+            cache = Path(config.Exchange.cache, config.CourseDirectory.course_id.strip())
+            sent = reversed(versions.in_exchange(cache, assignment, student))
+            return any(v.path.lstat().st_uid == os.geteuid() and _has_only_files_of(folder, v.path) for v in sent)
+    return False
+
+
+def _is_studying_alone(config: Any) -> bool:
+    ours = config.get("Faultlab", {})
+    is_hub = "JUPYTERHUB_USER" in os.environ and "BINDER_REPO_URL" not in os.environ
+    return bool(ours.get("active")) and not ours.get("shared") and not is_hub
+
+
+def _has_only_files_of(folder: Path, sent: Path) -> bool:
+    """Unlike `files.fingerprint`, this skips no links and doesn't trust the folder's own list of copies."""
+    # Collecting may copy a notebook to the expected name, and keeps the older one if only the outputs have changed.
+    notebooks = {sanitize.inputs(path.read_bytes()) for path in files.notebooks(sent)}
+    for path in files.entries(folder):
+        if path.is_symlink() or not path.is_file():
+            return False
+        original = sent / path.relative_to(folder)
+        if path.parent == folder and files.is_notebook(path):
+            is_sent = files.is_gap(path) or sanitize.inputs(path.read_bytes()) in notebooks
+        else:
+            is_sent = original.is_file() and _content(original) == _content(path)
+        if not is_sent:
+            return False
+    return True
+
+
+def _content(path: Path) -> bytes:
+    return sanitize.inputs(path.read_bytes()) if files.is_notebook(path) else path.read_bytes()
