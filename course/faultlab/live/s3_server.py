@@ -22,6 +22,7 @@ import contextlib
 import io
 import os
 import socket
+import socketserver
 import threading
 import time
 from collections.abc import Callable, Iterable
@@ -138,12 +139,17 @@ class S3Server(Service):
     def _serve(self) -> None:
         import moto.backends
         from moto.moto_server.werkzeug_app import create_backend_app
-        from werkzeug.serving import make_server
+        from werkzeug.serving import ThreadedWSGIServer
+
+        class Server(ThreadedWSGIServer):
+            def server_bind(self) -> None:
+                # The base class also looks up the address's host name, which can stall for 35 s on macOS.
+                socketserver.TCPServer.server_bind(self)
 
         self._connections: dict[threading.Thread, Any] = {}
         # Serve only S3, because the dependencies of moto's other services aren't installed.
         app = self._faulty(create_backend_app("s3"))
-        self._server = make_server(HOST, 0, app, threaded=True, request_handler=_handler_class(self._connections))
+        self._server = Server(HOST, 0, app, _handler_class(self._connections))
         self.port = self._server.server_address[1]
         self._thread = threading.Thread(
             target=self._server.serve_forever, args=(POLL_S,), name="faultlab-S3Server", daemon=True

@@ -37,6 +37,13 @@ def test_two_puts_of_one_key_are_one_object_with_the_last_content(store):
     assert store.objects()["report.pdf"] == b"second"
 
 
+def test_starting_doesnt_wait_for_a_reverse_dns_lookup(monkeypatch):
+    monkeypatch.setattr(socket, "gethostbyaddr", lambda address: pytest.fail("this can take 35 s on macOS"))
+    with S3Server() as server:
+        server.operation("report.pdf", b"x")
+        assert server.puts == ["report.pdf"]
+
+
 def test_a_key_may_have_folders_spaces_and_other_alphabets(store):
     store.operation("отчёты/за июль.pdf", b"x")
     assert store.puts == ["отчёты/за июль.pdf"]
