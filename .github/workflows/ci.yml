@@ -33,6 +33,22 @@ jobs:
           docker run --rm --privileged --init --shm-size 1g --env LANG=C.UTF-8 --volume "$PWD:/checkout:ro"
           buildpack-deps:bookworm sh -c 'cp -r /checkout /srv/ci-checkout && cd /srv/ci-checkout && .ci/run'
 
+  # Publishing doesn't wait for this job, because the site doesn't depend on macOS.
+  macos:
+    runs-on: macos-15
+    timeout-minutes: 45
+    concurrency:
+      group: macos-${{ github.ref }}
+      cancel-in-progress: true
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-python@v7
+        with:
+          python-version: "3.12"
+      - run: .ci/macos
+
   publish:
     needs: test
     if: github.ref == format('refs/heads/{0}', github.event.repository.default_branch)

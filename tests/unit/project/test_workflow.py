@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 from pathlib import Path
 
 import yaml
@@ -19,6 +20,16 @@ def test_every_push_and_pull_request_runs_the_ci_script() -> None:
     (step,) = [step for step in TEST["steps"] if ".ci/run" in step.get("run", "")]
     assert not {"if", "continue-on-error"} & {*TEST, *step}
     assert os.access(ROOT / ".ci" / "run", os.X_OK)
+
+
+def test_the_macos_job_names_only_tests_that_exist() -> None:
+    job, script = WORKFLOW["jobs"]["macos"], ROOT / ".ci" / "macos"
+    assert job["runs-on"].startswith("macos-") and job["steps"][-1] == {"run": ".ci/macos"}
+    assert os.access(script, os.X_OK)
+    named = re.findall(r"(tests/\S+\.py)(?:::(\w+))?", script.read_text("utf-8"))
+    assert named
+    for pattern, test in named:
+        assert any(f"def {test}" in path.read_text("utf-8") for path in ROOT.glob(pattern)), pattern
 
 
 def test_only_a_tested_commit_of_the_default_branch_is_published() -> None:
