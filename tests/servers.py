@@ -15,7 +15,7 @@ from faultlab.live.programs import ETCD
 def require(find: Callable[[], Path]) -> Path:
     """Return `find()`, which may download a server. If that fails, skip the test locally but fail it in CI.
 
-    Even CI skips it on a platform that we have no pins for and conda-forge has no build for, such as etcd on ARM."""
+    Even CI skips it if conda-forge has no build for an unpinned platform, as with etcd on ARM."""
     try:
         return find()
     except OSError as error:

@@ -145,7 +145,7 @@ class Run:
         try:
             name = settings.starter().box_name
         except sandbox.NoSandbox as error:
-            raise CourseError(_own_work.refusal(error, settings, self.course.config, folders)) from error
+            raise CourseError(_own_work.rejection(error, settings, self.course.config, folders)) from error
         if needs_postgres and (problem := postgres.problem()):
             raise CourseError(problem)
         if settings != self._settings:

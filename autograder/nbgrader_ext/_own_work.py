@@ -43,7 +43,7 @@ def notice() -> str:
     return _("No sandbox is available on this computer, so your own code runs without one, as it does in a notebook.")
 
 
-def refusal(error: NoSandbox, settings: Settings, config: Any, folders: Sequence[Path]) -> str:
+def rejection(error: NoSandbox, settings: Settings, config: Any, folders: Sequence[Path]) -> str:
     """The message of `error`, plus what someone studying alone can do instead."""
     if settings.sandbox or not _is_studying_alone(config):
         return str(error)

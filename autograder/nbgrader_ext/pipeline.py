@@ -186,7 +186,7 @@ class SubmissionExporter(NotebookExporter):
             settings = _own_work.permit(configured, self.config, folders)
             name = settings.starter().box_name
         except sandbox.NoSandbox as error:
-            converter.log.error(message := _own_work.refusal(error, configured, self.config, folders))
+            converter.log.error(message := _own_work.rejection(error, configured, self.config, folders))
             raise NbGraderException(message) from error
         except ValueError as error:
             converter.log.error(str(error))

@@ -36,7 +36,7 @@ def is_downloaded(program: Path) -> bool:
 
 
 def start_first_working(find: Callable[[], Path], start: Callable[[Path], T]) -> T:
-    """Return `start(find())`, and try again whenever an installed server fails. Raises OSError with one line.
+    """Return `start(find())`, and retry whenever an installed server fails. Raises OSError with one line.
 
     `find` must pass over skipped programs, and `start` must clean up after itself if it fails."""
     first = find()
