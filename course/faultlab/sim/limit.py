@@ -50,7 +50,7 @@ class Watchdog:
     """`with Watchdog(running):` around a run. `running()` is another number for each handler, and None while there is
     none: a run that computes for long between two handlers is not to be stopped.
 
-    A handler that swallows even `error` gets it again after half as much work, in a form that it can't catch."""
+    A handler that swallows even `error` gets it again after half as much work, and can't catch it then."""
 
     def __init__(
         self,

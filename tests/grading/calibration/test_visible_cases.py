@@ -6,11 +6,12 @@ from autograder.calibration import loading
 from autograder.calibration.harness import stop_threads, submission
 from faultlab.checks import judging
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
-from tests.sampling import sampled
+from tests.sampling import THOROUGH, sampled
 
-# Nobody would make these mistakes by accident. They show that the hidden cases go beyond the visible ones.
+# No one would make these mistakes by accident. They show that the hidden cases go beyond the visible ones.
 CONTRIVED = {"ten_links_at_most", "keeps_five_writes"}
 QUICK = ("vector_clock", "resolution", "pn_counter", "or_set", "cart", "session", "balancer", "map_reduce", "restore")
+SLOW_CHECKS = () if THOROUGH else ("cart.large", "cart.tests_")
 TASKS = [[task] for task in loading.tasks() if task.name != "ledger"]
 
 
@@ -29,5 +30,6 @@ def fails_visibly(task, mutant):
 
 @pytest.mark.parametrize("task", sampled(TASKS, lambda task: task.name in QUICK, lambda task: task.name))
 def test_every_mutant_fails_a_visible_case(task):
-    hidden_only = {mutant.name for mutant in loading.mutants(task) if not fails_visibly(task, mutant)}
+    mutants = [mutant for mutant in loading.mutants(task) if not mutant.meant.startswith(SLOW_CHECKS)]
+    hidden_only = {mutant.name for mutant in mutants if not fails_visibly(task, mutant)}
     assert hidden_only <= CONTRIVED

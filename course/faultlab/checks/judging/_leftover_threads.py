@@ -15,8 +15,8 @@ from faultlab.sim import _unwinding
 from faultlab.sim.limit import _drop_what_is_pending, _place_of
 
 POLLS, POLL_S = 10, 0.02
-# The share of a core above which the remaining threads count as busy rather than blocked.
-BUSY_SHARE = 0.1
+# The CPU usage, in cores, above which the remaining threads count as busy rather than blocked.
+BUSY_CORES = 0.1
 
 
 def stop(older: Collection[threading.Thread]) -> bool:
@@ -34,7 +34,7 @@ def stop(older: Collection[threading.Thread]) -> bool:
             return True
         _drop_what_is_pending()
     # What's left is inside a call to C code, which no exception can interrupt.
-    return _other_threads_cpu_s() - cpu_s < BUSY_SHARE * POLLS * POLL_S
+    return _other_threads_cpu_s() - cpu_s < BUSY_CORES * POLLS * POLL_S
 
 
 def _wait_for(threads: list[threading.Thread]) -> bool:
