@@ -30,8 +30,10 @@ CACHE = tools.BUILD / "python"
 # isn't needed either, because `course_files` parses the catalogs.
 LOCALES = re.compile(r"babel/(messages/|locale-data/(?!(root|en|en_US|ru|ru_RU)\.dat))")
 LEXERS = re.compile(r"pygments/lexers/(?!(__init__|_mapping|python|special|text|shell|html|javascript|css)\.py)")
+# Entry points stay, because that's how matplotlib finds a notebook's backend.
 UNUSED = re.compile(
-    r"(^|/)(tests?|labextension|sphinxext)/|\.(pyi|typed|h|c|js\.map)$|\.data/|\.dist-info/(?!METADATA$)"
+    r"(^|/)(tests?|labextension|sphinxext)/|\.(pyi|typed|h|c|js\.map)$|\.data/"
+    r"|\.dist-info/(?!(METADATA|entry_points\.txt)$)"
 )
 # The parts of the grader that only instructors run.
 GRADER = re.compile(r"autograder/(right|wrong|calibration|sandbox|batch|lms|reports/overview|\w+/templates)/")

@@ -23,6 +23,7 @@ CHAPTERS = [
     name for name in outline.names() if name != "index" and any(c.kind == "code" for c in read(name, "en").cells)
 ]
 EDIT = "print('edited', 6 * 7)"
+CHART = "from faultlab.plots import chart\nwith chart('From $5 to $9') as ax: ax.plot([5, 9])"
 # What the summary says about a breaker that opens one failure late, with the other tasks untouched.
 HALF_RIGHT = "19 of 56"
 
@@ -130,8 +131,13 @@ def test_run_all_checks_a_half_right_exercise_on_the_site_and_the_learner_can_st
     notebook = NotebookPage(visitor)
     solve_half_of_the_exercise(notebook)
 
+    scratch = notebook.cell("import threading")
+    notebook.write(scratch, CHART)
+    notebook.click_run()
+    assert scratch.locator("svg.fl-chart text", has_text="From $5 to $9").count() == 1, notebook.output(scratch)
+
     # As in JupyterLab, an error outside a check or an answer does stop Run All.
-    notebook.write(notebook.cell("import threading"), "import time; time.sleep(1); 1 / 0")
+    notebook.write(scratch, "import time; time.sleep(1); 1 / 0")
     notebook.run_all()
     assert notebook.panel.locator(".fl-card, .fl-summary").count() == 0
 

@@ -220,3 +220,21 @@ def test_two_tabs_of_a_chapter_keep_each_others_edits_and_a_failed_save_is_repor
         tabs[1].evaluate("() => { Storage.prototype.setItem = () => { throw new Error() } }")
         editors[1].fill("more")
         expect(tabs[1].get_by_role("alert")).to_contain_text("couldn't save your edit")
+
+
+def test_starting_over_keeps_a_copy_and_resets_only_that_exercises_progress(new_browser):
+    passed = "faultlab/progress/check/3.2-resilience/breaker.threshold"
+    page = new_browser({READ: "1", passed: "1"}, [notebook("mine")])
+    page.reload()
+    before = page.evaluate(STORED)
+    page.route("**/files/**", lambda route: route.abort(), times=1)
+    page.get_by_role("button", name="Start over").click()
+    expect(page.locator("#result")).to_contain_text("nothing was changed")
+    assert page.evaluate(STORED) == before
+
+    page.get_by_role("button", name="Start over").click()
+    expect(page.locator("#result")).to_contain_text("3.2-resilience (1).ipynb")
+    entries, files = page.evaluate(STORED)
+    assert READ in entries and passed not in entries
+    assert files[COPY] == notebook("mine")["content"]
+    assert "YOUR CODE HERE" in json.dumps(files[EXERCISE])
