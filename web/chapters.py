@@ -25,6 +25,7 @@ from typing import Any
 from IPython.core.displayhook import DisplayHook
 from IPython.core.displaypub import DisplayPublisher
 from IPython.core.interactiveshell import InteractiveShell
+from traitlets.config import Config
 
 from faultlab.authoring.build import ROOT
 from faultlab.widgets.kit.page import Recording, record
@@ -164,7 +165,8 @@ def run_all(chapters: Iterable[Chapter], workers: int | None = None) -> Iterator
     """Run each chapter in its own process, so that none sees what another defines."""
     context = get_context("forkserver")
     context.set_forkserver_preload([__name__])  # imports are paid for once
-    with ProcessPoolExecutor(workers, mp_context=context, max_tasks_per_child=1) as pool:
+    # With the real Dask, a page would link to a dashboard on the machine that built it.
+    with ProcessPoolExecutor(workers, context, initializer=without_dask, max_tasks_per_child=1) as pool:
         yield from pool.map(run, chapters)
 
 
@@ -173,6 +175,13 @@ def without_servers() -> None:
     from faultlab.live import browser
 
     browser.IN_BROWSER = True
+
+
+def without_dask() -> None:
+    without_servers()
+    from faultlab.live.turns import stand_for_dask
+
+    stand_for_dask()
 
 
 class _Hook(DisplayHook):
@@ -200,14 +209,20 @@ class _Shell:
     """IPython without a kernel. What a cell prints and shows is kept in its order."""
 
     def __init__(self) -> None:
-        self._shell = InteractiveShell.instance(displayhook_class=_Hook, display_pub_class=_Publisher, colors="nocolor")
+        self._shell = InteractiveShell.instance(
+            config=Config({"HistoryManager": {"enabled": False}}),  # no history file in the builder's home
+            displayhook_class=_Hook,
+            display_pub_class=_Publisher,
+            colors="nocolor",
+        )
 
     def run(self, source: str) -> tuple[list[Output], BaseException | None]:
         bundles = self._shell.display_pub.bundles = []
         printed = _Printed(bundles)
         began_s = time.process_time()
         with redirect_stdout(printed), redirect_stderr(printed):
-            result = self._shell.run_cell(source)
+            # The model checker's determinism check finds a class's source in the history.
+            result = self._shell.run_cell(source, store_history=True)
         self.work_s = time.process_time() - began_s
         shown = [output for bundle in bundles if (output := _best(bundle["data"]))]
         return shown, result.error_before_exec or result.error_in_exec

@@ -69,6 +69,11 @@ def open_chapter(page, name):
     return follow_link(page, page.locator(f'.jp-RenderedMarkdown a[href*="{name}.ipynb"]').first, name)
 
 
+def without_timings(text):
+    """Chapter 3.7 has a table of measured times."""
+    return re.sub(r"\b[\d.]+ [\d.]+ (?=completed|worker crashed)", "", text)
+
+
 def walk_through_chapter(notebook):
     notebook.run_each_cell()
     assert notebook.errors.all_text_contents() == []
@@ -105,7 +110,7 @@ def test_every_cell_on_a_page_runs_and_shows_what_was_published(visitor, site, n
             cell.locator(".fl-panel svg").first.wait_for(state="attached")
         elif cell.get_attribute("data-figure") is not None:
             assert cell.locator("svg.fl-chart path").count() and cell.locator("svg.fl-chart text").count()
-        elif shown != published:
+        elif without_timings(shown) != without_timings(published):
             differences.append((published, shown))
     assert differences == []
     assert chapter.run(chapter.cells[-1], EDIT) == "edited 42"

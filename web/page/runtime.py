@@ -5,7 +5,8 @@
 
 1. A notebook has a kernel with IPython, and widgets. Their imports alone take a browser 3 to 7 seconds, so this module
    stands in for the little that a chapter needs of them: `anywidget.AnyWidget`, and `IPython.display`.
-2. Cells share one namespace. The last expression of a cell is shown in the best form that it has. `await` works.
+2. A cell sees the names that the cells above it defined. The page runs the cells below in the background, and they may
+   reuse those names. The last expression of a cell is shown in the best form that it has. `await` works.
 3. An error is one line, with the place in the reader's own code.
 4. A panel is known by its cell and its place in it. What Python changes in one comes back with the next answer.
 
@@ -52,6 +53,8 @@ class Page:
 
     def __init__(self) -> None:
         self._module = ModuleType("__main__")
+        self._builtin_names = dict(self._module.__dict__)
+        self._defined: dict[int, dict[str, Any]] = {}
         self._panels: dict[str, AnyWidget] = {}
         self._changes: dict[tuple[int, str], Any] = {}
         self._shown: list[dict[str, Any]] = []
@@ -62,13 +65,35 @@ class Page:
         error = None
         printed = _Printed(self._shown)
         try:
-            with redirect_stdout(printed), redirect_stderr(printed):
+            with redirect_stdout(printed), redirect_stderr(printed), self._defining(cell):
                 value = await self._value(source, f"<cell {cell}>", loud)
                 if value is not None:
                     self.display(value)
         except BaseException as raised:  # SystemExit too: a cell that calls exit() does not end the page's Python
             error = told(raised)
         return self._reply(cell, loud, error)
+
+    def _load_names(self, last_cell: int) -> None:
+        """Put the namespace back as it was after `last_cell`. Functions refer to this dict, so edit it in place."""
+        names = self._module.__dict__
+        names.clear()
+        names.update(self._builtin_names)
+        for cell in sorted(self._defined):
+            if cell <= last_cell:
+                names.update(self._defined[cell])
+
+    @contextmanager
+    def _defining(self, cell: int) -> Iterator[None]:
+        """Run a cell on top of those above it. As in a notebook, names from its earlier runs stay for those below."""
+        self._load_names(cell - 1)
+        before = dict(self._module.__dict__)
+        try:
+            yield
+        finally:
+            defined = self._defined.setdefault(cell, {})
+            for name, value in self._module.__dict__.items():
+                if name in defined or name not in before or before[name] is not value:
+                    defined[name] = value
 
     async def _value(self, source: str, name: str, loud: bool) -> Any:
         """Carry out a cell; returns the value of its last line, if that is an expression without a semicolon."""
@@ -135,6 +160,7 @@ class Page:
         widget = self._panels.get(panel)
         if widget is None:
             return "null"
+        self._load_names(int(panel.partition(".")[0]))
         widget.params = json.loads(params)
         return json.dumps(widget.view)
 

@@ -91,6 +91,9 @@ def audit(cluster: Cluster, sample_max: int = SAMPLE_MAX) -> tuple[list[str], st
             remote.append((stepper, steps))
     if found:
         return list(dict.fromkeys(found)), "", order_matters
+    if sys.platform == "emscripten":
+        # A browser never has a second process, so a warning on every result would tell the learner nothing.
+        return [], "", False
     try:
         for stepper, steps in remote:
             here = stepper.steps(steps)

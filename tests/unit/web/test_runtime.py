@@ -32,6 +32,15 @@ def test_a_cell_shows_what_it_prints_and_its_last_value_and_leaves_its_names(run
     assert run(3, "4;")["shown"] == []
 
 
+def test_a_cell_sees_the_names_of_the_cells_above_it_even_after_those_below_have_run(run):
+    run(1, "result = 'first'\ndef latest(): return result")
+    run(5, "result = 'second'")
+    assert run(3, "latest()")["shown"][0]["text"] == "'first'"
+    assert run(7, "latest()")["shown"][0]["text"] == "'second'"
+    run(1, "result = 'edited'")
+    assert run(3, "latest()")["shown"][0]["text"] == "'edited'"
+
+
 def test_an_error_is_one_line_with_the_place_in_the_readers_code(run):
     run(1, "import json\ndef half(x):\n    return json.loads(x)")
     assert run(2, "half('no')")["error"].endswith("(line 3: return json.loads(x))")
