@@ -159,3 +159,11 @@ def needs_timers() -> str:
         "possible livelock: a run can loop forever, but only while a timer is waiting that the budget doesn't allow "
         "to fire; raise timers, or pass timers=None"
     )
+
+
+def out_of_timers() -> str:
+    """The reason for a violation that a larger budget might not have."""
+    return msg(
+        "the run ended without satisfying the property, but a timer was still set when the budget ran out; if this is "
+        "a retry, raise timers and search again"
+    )

@@ -238,7 +238,21 @@ class Snapshot:
 
     @property
     def up(self) -> list[NodeView]:
-        return [node for node in self._nodes.values() if node.up]
+        return _RunningNodes([node for node in self._nodes.values() if node.up])
+
+
+class _RunningNodes(list[NodeView]):
+    """A plain list would make `"A" in s.up` false in every state, and any property that it guards would pass."""
+
+    __slots__ = ()
+
+    def __contains__(self, wanted: object) -> bool:
+        if not isinstance(wanted, str):
+            return super().__contains__(wanted)
+        if any(node.name == wanted for node in self):
+            return True
+        note_miss(NODE, wanted)
+        return False
 
 
 Predicate = Callable[[Snapshot], Any]
@@ -282,6 +296,8 @@ class Property:
 
 def _meaning(answer: Any) -> tuple[bool, str]:
     """Whether a predicate's answer means that it holds, and the reason if it doesn't."""
+    if answer is None:
+        return False, msg("the predicate returned None; if the property holds here, it must return True")
     if not isinstance(answer, str):
         holds = bool(answer)
         return holds, answer.because if not holds and isinstance(answer, Verdict | Finding) else ""
@@ -333,6 +349,8 @@ def distinct(properties: Iterable[Property]) -> list[Property]:
     listed = list(properties)
     first: dict[str, Property] = {}
     for p in listed:
+        if callable(p) and not isinstance(p, Property):
+            raise TypeError(msg("a function isn't a property; wrap it, as in always(name, function)"))
         other = first.setdefault(p.name, p)
         if other != p and not other.kind == p.kind == ALWAYS:
             raise ValueError(msg("two properties are named {name}; rename one of them", name=repr(p.name)))

@@ -31,8 +31,8 @@ from dataclasses import dataclass, field, replace
 from random import Random
 from typing import Any, Protocol
 
-from faultlab.sim._livelock import Component, components, livelock, needs_fairness, needs_timers
-from faultlab.sim._property_errors import ERROR, Evaluator, Vocabulary
+from faultlab.sim._livelock import Component, components, livelock, needs_fairness, needs_timers, out_of_timers
+from faultlab.sim._property_errors import ERROR, Evaluator, Vocabulary, in_check
 from faultlab.sim.messages import joined, msg, nmsg
 from faultlab.sim.properties import ALWAYS, EVENTUALLY, OK, OPEN, SOMETIMES, VIOLATED, Property, distinct
 from faultlab.sim.trace import Finding, all_ok, step_count
@@ -525,18 +525,30 @@ def _polished(model: Model, book: _Book, result: Result, shorten_paths: bool) ->
             if p.kind == EVENTUALLY and (loop := _busy_loop(model, result.paths[p.name])):
                 result.loops[p.name] = loop
                 finding = replace(finding, because=livelock(len(loop)))
+            elif p.kind == EVENTUALLY and _ends_with_a_timer_set(model, result.paths[p.name]):
+                finding = replace(finding, because=out_of_timers())
         findings.append(finding)
     result.findings = tuple(findings)
     return result
+
+
+def _last_state(model: Any, actions: Sequence[Action]) -> State:
+    (last,) = model.initial()
+    for action in actions:
+        last = model.find(last, action)[1]  # unlike `play`, this tells equal messages of different classes apart
+    return last
+
+
+def _ends_with_a_timer_set(model: Any, actions: Sequence[Action]) -> bool:
+    # A check sets its own budget, so its learner couldn't follow the advice to raise it.
+    return hasattr(model, "_timers_set") and not in_check.get() and bool(model._timers_set(_last_state(model, actions)))
 
 
 def _busy_loop(model: Any, actions: Sequence[Action]) -> list[Action]:
     """The fair loop that stays in the last state of a schedule, or []."""
     if not hasattr(model, "_is_busy"):
         return []
-    (last,) = model.initial()
-    for action in actions:
-        last = model.find(last, action)[1]  # unlike `play`, this tells equal messages of different classes apart
+    last = _last_state(model, actions)
     if not any(model._is_busy(action) for action, after in model.successors(last) if after == last):
         return []
     component = Component(model, last, lambda state: False)

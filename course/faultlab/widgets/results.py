@@ -157,7 +157,8 @@ class ResultCard:
         ]
         colour = COLOURS[self.status]
         parts = [
-            f'<div class="fl-card" style="border-left:4px solid {colour};padding:.4em .9em;margin:.4em 0">',
+            f'<div class="fl-card mathjax_ignore" style="border-left:4px solid {colour};padding:.4em .9em;'
+            'margin:.4em 0">',
             f"<div><b>{SIGNS[self.status]} {html.escape(self.verdict)}</b></div>",
             f'<p style="margin:.4em 0">{html.escape(self.searched)}</p>',
             scrollable(f'<table style="margin:0;border:0">{"".join(rows)}</table>'),

@@ -144,7 +144,7 @@ def test_a_property_that_raises_is_an_error_and_says_why():
         (True, (True, "")),
         (False, (False, "")),
         ("two", (False, "two")),
-        (None, (False, "")),
+        (None, (False, "the predicate returned None; if the property holds here, it must return True")),
         ([1], (True, "")),
         (0, (False, "")),
     ],

@@ -291,3 +291,14 @@ def test_a_field_named_like_a_dict_method_is_still_a_field():
 
     same = always("p", lambda s: [getattr(n, "items", None) for n in s.up] == [["milk"], None])
     assert explore({"A": Cart, "B": Node}, [same], audit=False)
+
+
+@pytest.mark.parametrize(("name", "status"), [("B", "violated"), ("b", "error")])
+def test_asking_whether_a_name_is_up_does_not_make_a_property_vacuous(name, status):
+    assert search(Counter, always("p", lambda s: name not in s.up)).findings[0].status == status
+
+
+def test_a_forgotten_return_and_a_bare_function_are_explained():
+    assert "returned None" in search(Counter, always("p", lambda s: None)).findings[0].because
+    with pytest.raises(TypeError, match=r"wrap it, as in always"):
+        search(Counter, lambda s: True)
