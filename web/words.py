@@ -28,6 +28,7 @@ def words() -> dict[str, Any]:
         "stop": _("Stop"),
         "back": _("Revert changes"),
         "unsaved": _("This browser couldn't save your edit. Copy your code before you leave the page."),
+        "stale": _("This output is from before your edit. Run the cell to update it."),
         "stopped": _("Stopped."),
         "crashed": _("This code crashed Python, so Python has restarted."),
         "gone": _("This panel was closed. Run its cell again to reopen it."),

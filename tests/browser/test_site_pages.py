@@ -71,6 +71,9 @@ def test_python_answers_what_was_not_recorded_and_what_was_done_to_the_panel_sta
     page.reload()
     assert code(page, 5).locator(".source pre").inner_text().startswith("for i in range(2)")
     page.wait_for_function("() => document.querySelector('[data-cell=\"5\"] .shown').innerText.trim() === '0\\n10'")
+    assert "before your edit" not in code(page, 5).inner_text()
+    # This one failed, so it isn't run again, and the page still has the original code's output.
+    assert "before your edit" in code(page, 9).inner_text()
     code(page, 5).locator(".back").click()
     assert "calls_per_s" in code(page, 5).inner_text() and "2000" in code(page, 5).locator(".shown").text_content()
 

@@ -60,7 +60,11 @@ export class Cell {
   // Show the saved edit, if there is one, and return it.
   load() {
     const edit = this.kept.of(this.number, this.original.text);
-    if (edit && edit.text !== this.text) this.code.textContent = edit.text;
+    if (edit && edit.text !== this.text) {
+      this.code.textContent = edit.text;
+      // Running or reverting the cell replaces this note along with the output.
+      if (this.shown.hasChildNodes()) this.shown.prepend(this.stale);
+    }
     this.edited ||= Boolean(edit);
     this.update();
     return edit;
@@ -82,6 +86,7 @@ export class Cell {
       this.keep(false);
     });
     this.warning = element("p", { class: "error", role: "alert" }, words.unsaved);
+    this.stale = element("p", { class: "stale" }, words.stale);
     this.runs = element("button", { type: "button", class: "run" }, words.run);
     this.back = element("button", { type: "button", class: "back" }, words.back);
     this.runs.addEventListener("click", () => (this.running ? this.python.stop(this) : this.run()));

@@ -266,7 +266,9 @@ def told(error: BaseException) -> str:
     if line is None:
         return what
     place = _("line {line}", line=line)
-    text = linecache.getline(name, line).strip()[:80]
+    text = linecache.getline(name, line).strip()
+    if len(text) > WIDTH:
+        text = f"{text[:WIDTH]}…"
     return f"{what} ({place}: {text})" if text else f"{what} ({place})"
 
 
