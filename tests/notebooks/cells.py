@@ -5,14 +5,15 @@ from __future__ import annotations
 import ast
 from typing import Any
 
-from faultlab.authoring import build
+from faultlab.authoring import _dollars, build
 
 FOLDED = "jp-MarkdownHeadingCollapsed"
 LITERATURE = "## Further reading", "## Что почитать"
 
 
 def prose(chapter: str, language: str = "en") -> str:
-    return " ".join(" ".join(cell.source.split()) for cell in _cells(chapter, language) if cell.cell_type == "markdown")
+    texts = [_dollars.restore(cell.source) for cell in _cells(chapter, language) if cell.cell_type == "markdown"]
+    return " ".join(" ".join(text.split()) for text in texts)
 
 
 def defined(chapter: str, *variables: str) -> dict[str, Any]:

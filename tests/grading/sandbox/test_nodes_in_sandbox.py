@@ -331,10 +331,18 @@ def test_a_new_sandbox_process_continues_from_the_state_of_one_that_has_ended(st
     assert greeted.get("error") is None and greeted["fields"]["counts"] == {"A": 7}
 
 
-def test_a_loop_that_swallows_every_exception_loses_its_process_and_nothing_else(
+def test_a_loop_that_swallows_every_exception_fails_and_keeps_its_process(
     start: Any, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     line = "\n        while True:\n            try: sum(range(1000))\n            except BaseException: pass"
+    verdict = verdict_on([CALM.replace("{line}", line).replace("{after}", "")], start, monkeypatch, answer_s=10.0)
+    assert not verdict.lost and verdict.status == judging.WRONG and "infinite loop" in verdict.message
+
+
+def test_a_call_that_cannot_be_interrupted_loses_its_process_and_nothing_else(
+    start: Any, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    line = "sum(range(10**12))"
     verdict = verdict_on([CALM.replace("{line}", line).replace("{after}", "")], start, monkeypatch, answer_s=1.0)
     assert verdict.lost and verdict.status == judging.WRONG and "did not return within" in verdict.message
 

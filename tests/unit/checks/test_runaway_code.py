@@ -202,7 +202,7 @@ def answer():
     assert running(names) == [] and not names["lock"].locked()
 
 
-def test_interrupting_the_kernel_ends_the_loop(one_call):
+def test_interrupting_the_kernel_ends_the_loop(one_call, interruptible):
     names = notebook(f"def answer():\n    interrupt()\n{textwrap.indent(SPIN, '    ')}")
     names["interrupt"] = lambda: signal.pthread_kill(threading.main_thread().ident, signal.SIGINT)
     with pytest.raises(KeyboardInterrupt):

@@ -121,7 +121,7 @@ def test_a_loop_after_a_crash_and_a_background_thread_end_with_their_run():
     assert_stopped(ticks)
 
 
-def test_interrupting_the_kernel_stops_the_loop_and_restores_the_variables():
+def test_interrupting_the_kernel_stops_the_loop_and_restores_the_variables(interruptible):
     code = f"N = 0\ndef count(self):\n global N\n N = 1\n INTERRUPT()\n {STUBBORN.format('BaseException')}"
     names = load(code, TICKS=(ticks := Ticks()), INTERRUPT=_thread.interrupt_main)
     with pytest.raises(KeyboardInterrupt), start(impatient(names)) as run:
