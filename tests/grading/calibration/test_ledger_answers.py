@@ -63,8 +63,9 @@ def test_a_mistake_costs_half_of_its_task_if_and_only_if_it_loses_money(mutant):
     own = [name for name in TASK.points if _money.TASKS[name] == task]
     judged = {name: bench.judge(judging.find(name), [0]) for name in (TASK.points if THOROUGH else own)}
     verdicts = _money.with_penalties(judged)
-    charged = {_money.TASKS[name] for name, verdict in verdicts.items() if verdict.loses_money}
-    assert charged == ({task} if mutant.kind == loading.SAFETY else set())
+    charged = [_money.TASKS[name] for name, verdict in verdicts.items() if verdict.loses_money]
+    # No earlier task may be charged. A later one can be, if the mistake also loses money in that task's own races.
+    assert charged[:1] == ([task] if mutant.kind == loading.SAFETY else [])
     if charged:
         assert sum(TASK.points[name] * verdicts[name].fraction for name in own) <= sum(map(TASK.points.get, own)) / 2
     assert all(verdicts[name] is judged[name] for name in judged if _money.TASKS[name] not in charged)
