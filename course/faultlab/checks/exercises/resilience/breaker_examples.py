@@ -28,6 +28,7 @@ NEW, OK, FAIL = new(), call("'ok'"), call("HTTPError(503)")
 TRIP = FAIL * 6
 OPENED, RECOVERED = NEW + wait(100) + TRIP, NEW + wait(100) + TRIP + wait(45)
 TWO_PROBES = new("probes_max=2") + wait(100) + TRIP + wait(45) + begin(1, 2)
+_LOW_THRESHOLD = new("failure_threshold=1, probes_max=2") + wait(100) + FAIL * 2 + wait(45)
 FAILURES = ["HTTPError(500)", "HTTPError(502)", "HTTPError(600)", "ConnectionResetError()", "TimeoutError()"]
 OTHERS = ["HTTPError(404)", "HTTPError(499)", "ValueError()", "S3Error(503, 'SlowDown')", "CircuitOpenError()", "None"]
 _EASILY_MISCOUNTED = ["HTTPError(304)", "HTTPError(408)", "HTTPError(429, 5)", "HTTPError(503, 5)"]
@@ -70,7 +71,7 @@ EXAMPLES = {
         NEW + wait(100) + begin(1, 2) + TRIP + wait(45) + begin(3) + finish(1, "'ok'") + finish(2) + OK,
         TWO_PROBES + finish(1, "'ok'") + finish(2) + TRIP,
         TWO_PROBES + finish(1) + wait(45) + begin(3) + finish(2, "'ok'"),
-        TWO_PROBES + finish(1) + wait(45) + finish(2) + OK,
+        _LOW_THRESHOLD + begin(1, 2) + finish(1) + wait(45) + finish(2) + OK,
     ],
     "settings": [
         new("failure_threshold=3, recovery_time_s=60.5") + wait(1) + TRIP + wait(60.25) + OK + wait(1) + OK,
