@@ -90,7 +90,7 @@ export class Python {
   // End what runs now; or take back a cell that only waits for its turn.
   stop(cell = this.job?.cell) {
     const error = this.words.stopped;
-    // A cell can be queued and running at once, if the reader ran it during its background run.
+    // A cell can be both queued and running if the reader ran it during its background run.
     const isRunning = this.job && this.job.cell === cell;
     if (this.runs.has(cell)) {
       this.runs.get(cell)(failure(error));
