@@ -10,13 +10,14 @@ is up is left to `make test`, and said.
 from __future__ import annotations
 
 import ast
+import os
 import subprocess
 import sys
 import time
 from collections import defaultdict
 from collections.abc import Iterator
 from functools import cache
-from pathlib import Path
+from pathlib import Path, PurePosixPath
 
 import pytest
 
@@ -35,16 +36,57 @@ READ_BY = {
 }
 
 
-def changed(root: Path = ROOT) -> list[str]:
-    """The files that differ from the upstream branch, committed or not; the last commit's, if there are none."""
+def git(root: Path, *arguments: str) -> list[str] | None:
+    """The paths or commit that a Git command prints, or None if it fails."""
+    try:
+        done = subprocess.run(["git", *arguments], cwd=root, capture_output=True, encoding="utf-8")
+    except FileNotFoundError:
+        return None
+    if done.returncode != 0:
+        return None
+    return [entry for entry in done.stdout.rstrip("\n").split("\0") if entry]
 
-    def git(*arguments: str) -> list[str]:
-        done = subprocess.run(["git", *arguments], cwd=root, capture_output=True, text=True)
-        return done.stdout.splitlines() if done.returncode == 0 else []
 
-    base = (git("merge-base", "HEAD", "@{upstream}") or ["HEAD"])[0]
-    new = git("ls-files", "--others", "--exclude-standard")
-    return sorted({*git("diff", "--name-only", base), *new}) or git("diff", "--name-only", "HEAD~1")
+def differences(root: Path, base: str) -> list[str] | None:
+    """The files that differ from `base`, including untracked files and both names of a renamed file."""
+    tracked = git(root, "diff", "-z", "--name-only", "--no-renames", base, "--")
+    untracked = git(root, "ls-files", "-z", "--others", "--exclude-standard")
+    if tracked is None or untracked is None:
+        return None
+    return sorted({*tracked, *untracked})
+
+
+def changed(root: Path = ROOT) -> list[str] | None:
+    """The files in the change under test, or None if the clone lacks the history to tell.
+
+    The change starts at the commit in FAULTLAB_BASE. Without that, it's whatever differs from the upstream branch,
+    committed or not, or else the last commit.
+    """
+    if base := os.environ.get("FAULTLAB_BASE"):
+        fork = git(root, "merge-base", "HEAD", base)
+        return differences(root, fork[0]) if fork else None
+    fork = git(root, "merge-base", "HEAD", "@{upstream}") or ["HEAD"]
+    return differences(root, fork[0]) or differences(root, "HEAD~1")
+
+
+@cache
+def change_under_test() -> list[str] | None:
+    return changed()
+
+
+def touches(*paths: str) -> bool:
+    """Whether the change under test includes any of these files, or anything in these folders.
+
+    If the change is unknown, everything counts as changed. A path that doesn't exist is an error, because it would
+    silently never match.
+    """
+    for path in paths:
+        if not (ROOT / path).exists():
+            raise FileNotFoundError(f"A test watches {path} for changes, but it doesn't exist.")
+    files = change_under_test()
+    if files is None:
+        return True
+    return any(PurePosixPath(file).is_relative_to(path) for file in files for path in paths)
 
 
 def file_of(module: str) -> Path | None:
@@ -123,6 +165,9 @@ def main(arguments: list[str]) -> int:
         chosen = [*(str(p.relative_to(ROOT)) for p in files), "-k", topic]
     else:
         files = changed()
+        if files is None:
+            print("Git can't tell what changed. Run `git fetch --unshallow`, or set TOPIC.", file=sys.stderr)
+            return 1
         chosen = [str(path.relative_to(ROOT)) for path in near(files)]
         print(f"{len(files)} files were changed; {len(chosen)} test files know of them.", flush=True)
         if not chosen:

@@ -1,6 +1,88 @@
-"""`make quick` finds the tests that a change reaches."""
+"""Finding the change under test, and the tests that it reaches."""
+
+import subprocess
+
+import pytest
 
 from tests import touched
+
+
+def git(folder, *arguments):
+    identity = ["-c", "user.name=Test", "-c", "user.email=test@example.com", "-c", "commit.gpgsign=false"]
+    subprocess.run(["git", *identity, *arguments], cwd=folder, check=True, capture_output=True)
+
+
+def commit(folder, name):
+    (folder / name).write_text(name, encoding="utf-8")
+    git(folder, "add", ".")
+    git(folder, "commit", "-m", name)
+
+
+@pytest.fixture
+def clone(tmp_path, monkeypatch):
+    """Clones a repository whose three commits each add a file."""
+    monkeypatch.delenv("FAULTLAB_BASE", raising=False)
+    git(tmp_path, "init", "origin")
+    for name in ("first", "second", "третий"):
+        commit(tmp_path / "origin", name)
+
+    def make(*options):
+        git(tmp_path, "clone", *options, (tmp_path / "origin").as_uri(), "clone")
+        return tmp_path / "clone"
+
+    return make
+
+
+def test_in_a_fresh_clone_the_change_is_the_last_commit(clone):
+    assert touched.changed(clone()) == ["третий"]
+
+
+def test_local_work_includes_unpushed_commits_renames_and_untracked_files(clone):
+    folder = clone()
+    commit(folder, "unpushed")
+    git(folder, "mv", "first", "renamed")
+    (folder / "untracked").touch()
+    assert touched.changed(folder) == ["first", "renamed", "unpushed", "untracked"]
+
+
+def test_a_base_commit_covers_every_commit_of_a_push(clone, monkeypatch):
+    monkeypatch.setenv("FAULTLAB_BASE", "HEAD~2")
+    assert touched.changed(clone()) == ["second", "третий"]
+
+
+def test_the_change_is_unknown_in_a_shallow_clone(clone):
+    assert touched.changed(clone("--depth", "1")) is None
+
+
+def test_the_change_is_unknown_if_the_base_commit_is_missing(clone, monkeypatch):
+    monkeypatch.setenv("FAULTLAB_BASE", "0" * 40)
+    assert touched.changed(clone()) is None
+
+
+@pytest.mark.parametrize(
+    ("files", "expected"),
+    [
+        (["course/faultlab/widgets/cart/picture.js"], True),
+        (["README.md"], True),
+        (["course/faultlab/widgets/cart_merge/picture.js"], False),
+        ([], False),
+        (None, True),
+    ],
+)
+def test_a_trigger_fires_for_its_own_paths_or_an_unknown_change(files, expected, monkeypatch):
+    monkeypatch.setattr(touched, "change_under_test", lambda: files)
+    assert touched.touches("README.md", "course/faultlab/widgets/cart") is expected
+
+
+def test_a_trigger_whose_path_does_not_exist_is_an_error():
+    with pytest.raises(FileNotFoundError, match="course/faultlab/checks/raft"):
+        touched.touches("README.md", "course/faultlab/checks/raft")
+
+
+def test_every_path_that_make_quick_watches_or_runs_exists():
+    for watched, tests in touched.READ_BY.items():
+        for path in (watched, *tests):
+            assert (touched.ROOT / path).exists(), path
 
 
 def names(*files):
