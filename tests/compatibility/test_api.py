@@ -3,6 +3,7 @@
 import dataclasses
 import re
 from pathlib import Path
+from types import ModuleType
 
 import click
 import pytest
@@ -18,6 +19,7 @@ from faultlab.widgets.breaker import BreakerPanel
 from tests.compatibility import api
 
 HERE = Path(__file__).parent
+RELEASES = sorted(path.parent for path in HERE.glob("*/api.txt"))
 # The only recorded entries that may fail, each with its reason.
 EXCEPTIONS = {
     ("module", "autograder.worker", "Cells(out, err)"): (
@@ -37,16 +39,17 @@ def problems(release: Path, entries: list[api.Entry]) -> dict[api.Entry, str]:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("kind", [*api.KINDS, "plan"])
-def test_everything_that_a_release_offered_still_works(release, kind):
-    entries = [entry for entry in recorded(release) if entry.kind == kind]
-    found = problems(release, entries)
+@pytest.mark.parametrize("folder", RELEASES, ids=lambda folder: folder.name)
+def test_everything_that_a_release_offered_still_works(folder, kind):
+    entries = [entry for entry in recorded(folder) if entry.kind == kind]
+    found = problems(folder, entries)
     broken = [f"[{kind} {e.subject}] {e.text}: {why}" for e, why in found.items() if e not in EXCEPTIONS]
     assert not broken, "\n" + "\n".join(broken)
     assert [entry for entry in entries if entry in EXCEPTIONS and entry not in found] == [], "remove these exceptions"
 
 
 def test_every_kind_of_entry_is_recorded():
-    kinds = {entry.kind for path in HERE.glob("*/api.txt") for entry in recorded(path.parent)}
+    kinds = {entry.kind for release in RELEASES for entry in recorded(release)}
     assert kinds == {*api.KINDS, "plan"}
 
 
@@ -59,12 +62,32 @@ def test_the_reference_prediction_passes_the_checks_of_its_release(release):
         exec(cell, {"check": check, **api.plans.reference_plans(release)})
 
 
+def test_no_record_holds_a_name_that_a_module_only_imports():
+    imports = {"annotations", "Any", "Callable", "dataclass", "old_attributes"}
+    found = set()
+    for release in RELEASES:
+        for kind, module, text in recorded(release):
+            if kind == "module" and re.match(r"(__all__\.)?(\w+)", text)[2] in imports:
+                found.add((module, text))
+    assert found == {("faultlab.legacy.moved", "old_attributes(owner, *modules)")}
+
+
+def test_the_recorder_ignores_an_all_that_a_module_invents(tmp_path):
+    """In 9a5f952, `old_attributes` answered `__all__` with every global of the module."""
+    path = tmp_path / "split.py"
+    path.write_text("from typing import Any\nLIMIT = 3\ndef __getattr__(name): return ['Any', 'LIMIT']\n", "utf-8")
+    module = ModuleType("split")
+    exec(path.read_text("utf-8"), vars(module))
+    assert module.__all__ == ["Any", "LIMIT"]
+    assert list(api.modules.module_lines(module, path)) == ["LIMIT"]
+
+
 # Each test below breaks the product in one way, and expects the recorded API to expose it.
 
 
 def noticed(kind: str, subject: str) -> dict[str, str]:
     found = {}
-    for release in (path.parent for path in HERE.glob("*/api.txt")):
+    for release in RELEASES:
         found |= problems(release, [entry for entry in recorded(release) if entry[:2] == (kind, subject)])
     return {entry.text: why for entry, why in found.items()}
 

@@ -19,6 +19,7 @@ import enum
 import importlib
 import inspect
 import re
+import sys
 from collections.abc import Iterator
 from functools import cache
 from inspect import Parameter, Signature
@@ -55,11 +56,18 @@ def public_modules() -> Iterator[tuple[ModuleType, Path]]:
 def entries() -> Iterator[tuple[str, str]]:
     for module, path in public_modules():
         yield from ((module.__name__, line) for line in ("import", *module_lines(module, path)))
+    yield from ((name, "import") for name in aliases())
+
+
+def aliases() -> list[str]:
+    """The other names under which `old_names` makes modules importable."""
+    finders = [finder for finder in sys.meta_path if type(finder).__name__ == "OldNames"]
+    return sorted(name for finder in finders for name in getattr(finder, "new", ()))
 
 
 def module_lines(module: ModuleType, path: Path) -> Iterator[str]:
-    exported = getattr(module, "__all__", ())
-    for name in sorted({*defined_names(ast.parse(path.read_text("utf-8")).body), *exported}):
+    exported = exported_names(module)
+    for name in sorted({*names_defined_in(path), *forwarded_names(module), *exported}):
         if (name.startswith("_") and name not in exported) or not hasattr(module, name):
             continue
         value = getattr(module, name)
@@ -70,6 +78,27 @@ def module_lines(module: ModuleType, path: Path) -> Iterator[str]:
             yield f"__all__.{name}"
         if inspect.isclass(value) and (value.__module__, value.__name__) == (module.__name__, name):
             yield from class_lines(value)
+
+
+def exported_names(module: ModuleType) -> list[str]:
+    """The `__all__` that a module's source declares.
+
+    `getattr` would also ask the module's `__getattr__`, which in 9a5f952 answers with every global, imports included.
+    """
+    return list(vars(module).get("__all__", ()))
+
+
+def forwarded_names(module: ModuleType) -> Iterator[str]:
+    """The names defined in the modules that `old_attributes` forwards to."""
+    lookup = vars(module).get("__getattr__")
+    if not inspect.isfunction(lookup):
+        return
+    for target in inspect.getclosurevars(lookup).nonlocals.get("modules", ()):
+        yield from names_defined_in(Path(inspect.getfile(importlib.import_module(target))))
+
+
+def names_defined_in(path: Path) -> Iterator[str]:
+    return defined_names(ast.parse(path.read_text("utf-8")).body)
 
 
 def defined_names(statements: list[ast.stmt]) -> Iterator[str]:
