@@ -31,15 +31,16 @@ from typing import Any, Protocol
 
 from autograder.judge import asserts, missing_names, postgres
 from autograder.judge.hangs import HangMonitor
-from autograder.judge.private import Private
+from autograder.judge.private import Private as Private
 from autograder.sandbox.process import deeper_than
 from autograder.sandbox.statements import statements
-from autograder.sandbox.watch import patience
+from autograder.sandbox.watch import patience as patience
 from faultlab.authoring import plain_tests
 from faultlab.checks import judging
 from faultlab.checks.judging import GRADER_ERROR, RIGHT, WRONG, Verdict, _money, _revisions
 from faultlab.checks.judging.card import NOT_HERE
-from faultlab.checks.judging.cell import NotATest, parse_test
+from faultlab.checks.judging.cell import NotATest as NotATest
+from faultlab.checks.judging.cell import parse_test as parse_test
 from faultlab.checks.judging.story import Event, Story
 from faultlab.checks.judging.subject import Ref, Subject, SubjectLost, named
 from faultlab.i18n import _, ngettext

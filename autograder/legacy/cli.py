@@ -8,6 +8,9 @@ from typing import Any
 import click
 
 from autograder.cli import common, main
+from autograder.cli.common import assignment_argument as assignment_argument
+from autograder.cli.help_pages import Translated as Translated
+from autograder.cli.help_pages import TranslatedCommand as TranslatedCommand
 
 
 def command(text: str) -> Callable[[Callable[..., Any]], click.Command]:

@@ -12,12 +12,13 @@ function whose parameters have changed.
 
 from __future__ import annotations
 
+import ast
 import functools
 import importlib
 import importlib.util
 import inspect
 import sys
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from importlib.abc import InspectLoader, Loader, MetaPathFinder
 from importlib.machinery import ModuleSpec
 from types import CodeType, ModuleType
@@ -88,8 +89,7 @@ def old_attributes(owner: str, *modules: str) -> Callable[[str], Any]:
 
     def lookup(name: str) -> Any:
         if name == "__all__":  # for `import *`
-            namespaces = [vars(sys.modules[owner]), *(vars(importlib.import_module(module)) for module in modules)]
-            return sorted({key for namespace in namespaces for key in namespace if not key.startswith("_")})
+            return sorted({key for module in (owner, *modules) for key in _public_names(module)})
         # `from package import submodule` asks here first, and mustn't pay for importing `modules`.
         if not name.startswith("_") and not is_submodule(name):
             for module in map(importlib.import_module, modules):
@@ -98,6 +98,25 @@ def old_attributes(owner: str, *modules: str) -> Callable[[str], Any]:
         raise AttributeError(f"module {owner!r} has no attribute {name!r}")
 
     return lookup
+
+
+def _public_names(name: str) -> set[str]:
+    """The public names that a module defines or re-exports. What it imports for its own use isn't among them."""
+    module = importlib.import_module(name)
+    defined = _defined_names(ast.parse(inspect.getsource(module)))
+    return {key for key in defined if key in vars(module) and not key.startswith("_")}
+
+
+def _defined_names(node: ast.AST) -> Iterator[str]:
+    if isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef | ast.ClassDef):
+        yield node.name
+    elif isinstance(node, ast.Name) and isinstance(node.ctx, ast.Store):
+        yield node.id
+    elif isinstance(node, ast.alias) and node.asname == node.name:
+        yield node.name
+    else:
+        for child in ast.iter_child_nodes(node):
+            yield from _defined_names(child)
 
 
 def old_signature(adapter: Callable[..., Any], when: Callable[..., bool] | None = None) -> Callable[[F], F]:

@@ -20,7 +20,7 @@ FILES = {
     "shop/front/sign.py": "import pathlib\nprint(pathlib.Path(__file__).parent.name)\n",
     "shop/office/__init__.py": "from faultlab.legacy.moved import old_attributes\n"
     "__getattr__ = old_attributes(__name__, 'shop.office.desk')\n",
-    "shop/office/desk.py": "pens = []\n_key = 1\n",
+    "shop/office/desk.py": "from typing import Any\nfrom math import pi as pi\npens = []\n_key = 1\n",
     "shop/office/safe.py": "",
     "shop/cellar/__init__.py": "",
     "shop/cellar/__main__.py": "print('ran the package')\n",
@@ -109,6 +109,10 @@ def test_a_module_that_became_a_package_keeps_its_public_names(shop):
     assert not hasattr(imported("shop.office"), "_key")
     with pytest.raises(ImportError, match="cannot import name 'ink'"):
         exec("from shop.office import ink")
+
+
+def test_a_star_import_gives_what_is_defined_or_reexported_but_no_other_import(shop):
+    assert imported("shop.office").__all__ == ["pens", "pi"]
 
 
 def test_importing_a_submodule_does_not_load_the_old_names(shop):

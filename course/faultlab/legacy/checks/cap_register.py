@@ -3,6 +3,11 @@
 from __future__ import annotations
 
 from faultlab.checks.exercises.cap.cap_register import CAUSAL, LINEARIZABLE
+from faultlab.checks.judging.calls import READ as READ
+from faultlab.checks.judging.calls import WRITE as WRITE
+from faultlab.checks.judging.calls import Op as Op
+from faultlab.checks.judging.calls import operations as operations
+from faultlab.checks.judging.calls import same as same
 from faultlab.i18n import _
 from faultlab.sim.history import VIOLATED, linearizable
 from faultlab.sim.properties import Property, always, sometimes

@@ -13,7 +13,7 @@ from typing import Any
 
 from faultlab import errors
 from faultlab.checks.exercises.resilience.retry_live import start
-from faultlab.checks.exercises.resilience.retry_policies import policy
+from faultlab.checks.exercises.resilience.retry_policies import policy as policy
 from faultlab.checks.judging import Schedule, Trial
 from faultlab.checks.judging.subject import Outcome, Ref, SubjectError
 from faultlab.errors import HTTPError, RedisError, S3Error, SMTPError
