@@ -9,9 +9,10 @@ RUN := PATH="$(CURDIR)/$(VENV)/bin:$$PATH" $(VENV)/bin/python
 WANTED := $(or $(if $(filter command line,$(origin LANGUAGE)),$(LANGUAGE)),$(FAULTLAB_LANGUAGE),$(LANGUAGE),$(LC_ALL),$(LC_MESSAGES),$(LANG))
 READER := $(if $(filter ru%,$(WANTED)),ru,en)
 
-# What `make test` runs: TESTS=tests/unit, PYTEST="-x -k breaker".
+# What `make test` runs: TESTS=tests/unit, PYTEST="-x -k breaker", SHARD=2/4.
 TESTS ?=
 PYTEST ?=
+SHARD ?=
 GATES ?=
 SITE ?=
 NAME ?=
@@ -47,8 +48,8 @@ install = for python in "$(PYTHON)" $(VENV)/bin/python; do \
 	found=$$("$(PYTHON)" --version 2>&1) || found='missing or not working'; \
 	echo "Faultlab needs Python 3.11 or newer, but \"$(PYTHON)\" is $$found. Run the command again with PYTHON=/path/to/python." >&2; exit 1
 
-# Two workers share the files out (tests/conftest.py says how); PYTEST=-n0 runs all in one, for a debugger.
-SIDE_BY_SIDE := -n auto --maxprocesses 4 --no-loadscope-reorder
+# tests/runner divides the files among the workers. For a debugger, set PYTEST=-n0.
+SIDE_BY_SIDE := -n auto --maxprocesses 4 -q --progress $(if $(SHARD),--shard $(SHARD))
 
 test: setup-test ## Run the tests. Set TESTS=tests/unit to run a subset.
 	@FAULTLAB_CHROMIUM=$$($(RUN) tests/chromium.py); export FAULTLAB_CHROMIUM; \

@@ -1,8 +1,4 @@
-"""What holds for every test: English is spoken, the browser comes last, and what is thorough waits to be asked for.
-
-Playwright keeps an event loop in the thread as long as its browser is open; a test that starts one of its own could not
-run beside it. pytest-xdist hands out the tests in the order in which they are collected, so this holds for each worker.
-"""
+"""Settings and fixtures for every test. Tests run in English, and `thorough` ones run only on request."""
 
 from __future__ import annotations
 
@@ -14,11 +10,12 @@ from pathlib import Path
 
 import pytest
 from hypothesis import settings
-from xdist.scheduler import LoadFileScheduling
 
 from faultlab import i18n
 from faultlab.live.conda import cache_folder
 from tests.sampling import THOROUGH, examples
+
+pytest_plugins = ["tests.runner.plugin"]
 
 settings.register_profile("course", max_examples=examples(100))
 settings.load_profile("course")
@@ -26,15 +23,9 @@ settings.load_profile("course")
 # Tests that change HOME still share one copy of each downloaded server.
 os.environ["FAULTLAB_PROGRAMS"] = str(cache_folder())
 
-HERE = Path(__file__).parent
-# Files whose cases take long and do not lean on each other: each `[case]` may go to another worker.
-SPREAD = ("tests/browser/test_notebooks.py", "tests/browser/test_every_panel.py")
-
 
 @pytest.hookimpl(trylast=True)
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    browser = HERE / "browser"
-    items.sort(key=lambda item: browser in item.path.parents)
     if not THOROUGH:
         left_out = [item for item in items if item.get_closest_marker("thorough")]
         config.hook.pytest_deselected(items=left_out)
@@ -47,19 +38,6 @@ def pytest_runtest_teardown(item: pytest.Item, nextitem: pytest.Item | None) -> 
     if nextitem is not None and nextitem.path != item.path:
         gc.collect()
         gc.freeze()
-
-
-class ByFile(LoadFileScheduling):
-    """A file's tests share what they set up, so they stay with one worker."""
-
-    def _split_scope(self, nodeid: str) -> str:
-        file = super()._split_scope(nodeid)
-        return file + nodeid.partition("[")[2] if file in SPREAD else file
-
-
-@pytest.hookimpl(optionalhook=True)
-def pytest_xdist_make_scheduler(config: pytest.Config, log: object) -> ByFile:
-    return ByFile(config, log)
 
 
 @pytest.fixture(autouse=True)

@@ -1,0 +1,1 @@
+"""pytest plugins that schedule the suite by recorded durations and report its progress."""

@@ -1,0 +1,27 @@
+"""The command-line options of the plugins in this package."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.runner.durations import RECORD, Durations, Recorder
+from tests.runner.progress import Progress
+from tests.runner.scheduling import Scheduler, Shard
+
+
+def pytest_addoption(parser: pytest.Parser) -> None:
+    group = parser.getgroup("faultlab")
+    group.addoption("--shard", type=Shard.parse, metavar="K/N", help="run only the Kth of N equally long parts")
+    group.addoption("--record-durations", action="store_true", help=f"update {RECORD} for the tests that pass")
+    group.addoption("--progress", action="store_true", help="show the time left instead of a dot for each test")
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    durations = Durations(config.rootpath)
+    config.pluginmanager.register(Scheduler(durations))
+    if hasattr(config, "workerinput"):
+        return
+    if config.getoption("record_durations"):
+        config.pluginmanager.register(Recorder(durations))
+    if config.getoption("progress"):
+        config.pluginmanager.register(Progress(config, durations))
