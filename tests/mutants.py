@@ -18,6 +18,7 @@ from __future__ import annotations
 
 import argparse
 import ast
+import compileall
 import contextlib
 import json
 import math
@@ -35,6 +36,7 @@ from collections import Counter, defaultdict
 from collections.abc import Iterator
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
+from py_compile import PycInvalidationMode
 from xml.etree import ElementTree
 
 import psutil
@@ -261,6 +263,11 @@ class Copy:
         self.seconds: dict[str, float] = defaultdict(float)
         self.failing: list[str] = []
 
+    def compile(self) -> None:
+        """Saves every process from compiling the project. Hashes, unlike timestamps, notice any planted mistake."""
+        for folder in ("course/faultlab", "autograder", "web"):
+            compileall.compile_dir(self.root / folder, quiet=2, invalidation_mode=PycInvalidationMode.CHECKED_HASH)
+
     def test(self, *arguments: str, cpu_s: int | None = None, **variables: str) -> tuple[int, str]:
         """Status and output of pytest. It has `cpu_s` seconds of the processor, and many more to wait for it; a status
         below 0 says that they were not enough."""
@@ -307,11 +314,13 @@ class Copy:
         for number, mutant in enumerate(mutants):
             marked[mutant.path].setdefault(mutant.line, mutant.marked.replace("NUMBER", str(number)))
         before = {path: self.change(path, lines) for path, lines in marked.items()}
+        self.compile()
         status, output = self.test(
             f"--junitxml={self.report}", "-o", "junit_family=xunit1", *suite, MARKS=str(self.marks)
         )
         for path, text in before.items():
             (self.root / path).write_text(text, encoding="utf-8")
+        self.compile()
         if status not in (0, 1) or not self.report.exists():
             sys.exit(output[-3000:])
         for case in ElementTree.parse(self.report).iter("testcase"):
