@@ -11,27 +11,29 @@ permissions:
 
 jobs:
   test:
-    # Pinned, because the sysctl below depends on the Ubuntu release.
+    # Pinned, because .ci/container depends on the Ubuntu release.
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1/4, 2/4, 3/4, 4/4]
     # Without this, a slow run of an older commit could finish last and overwrite a newer site.
     concurrency:
-      group: test-${{ github.ref }}
+      group: test-${{ github.ref }}-${{ matrix.shard }}
       cancel-in-progress: true
+    env:
+      SHARD: ${{ matrix.shard }}
+      # The change under test: the whole push on the default branch, and the whole branch anywhere else.
+      FAULTLAB_BASE: >-
+        ${{ github.ref_name == github.event.repository.default_branch && github.event.before
+        || format('origin/{0}', github.event.repository.default_branch) }}
     steps:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      # The sandbox tests also run bubblewrap as an ordinary user. Ubuntu blocks that, even inside a container.
-      - name: Allow unprivileged user namespaces
-        run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
-      # .ci/run needs root on Debian to install its packages; Ubuntu's chromium package is only a stub for a snap.
-      # --privileged lets bubblewrap create namespaces and mounts, and --init reaps the processes that tests orphan.
-      # The checkout is copied because git rejects a repository that another user owns.
-      - name: Run .ci/run on Debian 12
-        run: >-
-          docker run --rm --privileged --init --shm-size 1g --env LANG=C.UTF-8 --volume "$PWD:/checkout:ro"
-          buildpack-deps:bookworm sh -c 'cp -r /checkout /srv/ci-checkout && cd /srv/ci-checkout && .ci/run'
+          fetch-depth: 0
+      - run: .ci/container
 
   # Publishing doesn't wait for this job, because the site doesn't depend on macOS.
   macos:

@@ -6,6 +6,7 @@ import os
 import re
 from pathlib import Path
 
+import pytest
 import yaml
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -13,13 +14,29 @@ FOLDER = ROOT / ".github" / "workflows"
 # BaseLoader keeps every scalar a string; other loaders read the key `on` as True.
 WORKFLOW = yaml.load((FOLDER / "ci.yml").read_text("utf-8"), yaml.BaseLoader)
 TEST, PUBLISH = WORKFLOW["jobs"]["test"], WORKFLOW["jobs"]["publish"]
+NIGHTLY = yaml.load((FOLDER / "thorough.yml").read_text("utf-8"), yaml.BaseLoader)
 
 
 def test_every_push_and_pull_request_runs_the_ci_script() -> None:
     assert not WORKFLOW["on"]["push"] and not WORKFLOW["on"]["pull_request"], "a filter leaves some changes untested"
-    (step,) = [step for step in TEST["steps"] if ".ci/run" in step.get("run", "")]
+    (step,) = [step for step in TEST["steps"] if step.get("run") == ".ci/container"]
     assert not {"if", "continue-on-error"} & {*TEST, *step}
-    assert os.access(ROOT / ".ci" / "run", os.X_OK)
+    assert os.access(ROOT / ".ci" / "run", os.X_OK) and os.access(ROOT / ".ci" / "container", os.X_OK)
+
+
+def test_the_thorough_suite_runs_on_a_schedule() -> None:
+    assert NIGHTLY["on"]["schedule"]
+    assert NIGHTLY["jobs"]["thorough"]["steps"][-1] == {"run": ".ci/container thorough"}
+
+
+@pytest.mark.parametrize("job", [TEST, NIGHTLY["jobs"]["thorough"]], ids=["test", "thorough"])
+def test_the_parallel_jobs_cover_every_shard_and_have_the_history(job) -> None:
+    shards = job["strategy"]["matrix"]["shard"]
+    assert shards == [f"{number + 1}/{len(shards)}" for number in range(len(shards))]
+    assert job["env"]["SHARD"] == "${{ matrix.shard }}"
+    assert job["steps"][0]["with"]["fetch-depth"] == "0"
+    for variable in job["env"]:
+        assert f"--env {variable}" in (ROOT / ".ci" / "container").read_text("utf-8")
 
 
 def test_the_macos_job_names_only_tests_that_exist() -> None:
@@ -50,3 +67,7 @@ def test_a_push_to_another_branch_cannot_displace_a_waiting_deployment() -> None
     assert "concurrency" not in WORKFLOW
     assert PUBLISH["concurrency"] == {"group": "pages", "cancel-in-progress": "false"}
     assert "github.ref" in TEST["concurrency"]["group"]
+
+
+def test_the_shards_of_one_run_do_not_cancel_each_other() -> None:
+    assert "matrix.shard" in TEST["concurrency"]["group"]
