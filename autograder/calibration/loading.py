@@ -33,7 +33,6 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from autograder.legacy import answer_files
 from faultlab.authoring.build import ASSIGNMENTS, BuildError, read_source
 from faultlab.checks.judging.cell import NotATest, parse_test
 from faultlab.workspace.material import ROOT, STAFF_COPY
@@ -41,6 +40,9 @@ from faultlab.workspace.material import ROOT, STAFF_COPY
 EVERY = "*"
 KINDS = SAFETY, LAZY = "safety", "lazy"
 ANSWERS = Path(__file__).resolve().with_name("answers")
+# An instructor may still keep their own answers where earlier releases did.
+_OLD_MUTANTS = "autograder/wrong"
+_OLD_ALTERNATIVES = "autograder/right"
 REQUIRED_KEYS = ("name", "check", "description")
 KEYS = (*REQUIRED_KEYS, "kind", "base", "replace", "code")
 SOLUTION_BLOCK = re.compile(r"^ *### BEGIN SOLUTION\n.*?### END SOLUTION\n", re.DOTALL | re.MULTILINE)
@@ -95,7 +97,7 @@ def tasks(root: Path = ROOT) -> list[Task]:
 
 def tasks_of(assignment: str, root: Path = ROOT, on_error: OnError = _raise) -> Iterator[Task]:
     """The same for one assignment. If `on_error` returns, the task that caused the error is skipped."""
-    folders = (_answers(root), root / answer_files.MUTANTS, root / answer_files.ALTERNATIVES)
+    folders = (_answers(root), root / _OLD_MUTANTS, root / _OLD_ALTERNATIVES)
     files = (path for folder in folders for path in (folder / assignment).glob("*/*"))
     names = sorted({path.parent.name for path in files if path.suffix in (".py", ".toml")})
     try:
@@ -139,7 +141,7 @@ def candidates(task: Task, root: Path = ROOT) -> list[Candidate]:
 
 def alternatives(task: Task, root: Path = ROOT) -> list[Candidate]:
     """The correct solutions other than the reference."""
-    folders = (_answers(root), root / answer_files.ALTERNATIVES)
+    folders = (_answers(root), root / _OLD_ALTERNATIVES)
     paths = [path for folder in folders for path in sorted((folder / task.title).glob("*.py"))]
     return [Candidate(path.stem, path.read_text(encoding="utf-8")) for path in paths]
 
@@ -162,16 +164,22 @@ def mutants(task: Task, root: Path = ROOT, on_error: OnError = _raise) -> Iterat
 
 def _entries(task: Task, root: Path, on_error: OnError) -> Iterator[tuple[str, dict[str, Any]]]:
     """Each mutant as it was written, with its location for error messages."""
-    files = [*(_answers(root) / task.title).glob("*.toml"), *(root / answer_files.MUTANTS / task.title).glob("*.py")]
+    files = [*(_answers(root) / task.title).glob("*.toml"), *(root / _OLD_MUTANTS / task.title).glob("*.py")]
     for path in sorted(files):
         where = path.relative_to(root).as_posix() if path.is_relative_to(root) else str(path)
         try:
-            entries = _parse(path.read_text("utf-8")) if path.suffix == ".toml" else [answer_files.read_mutant(path)]
+            entries = _parse(path.read_text("utf-8")) if path.suffix == ".toml" else [_read_old_mutant(path)]
         except (OSError, SyntaxError, TypeError, ValueError) as error:
             on_error(GateError(f"{where}: {error}"))
             continue
         for number, entry in enumerate(entries, 1):
             yield f"{where}: mutant {entry.get('name') or number}", entry
+
+
+def _read_old_mutant(path: Path) -> dict[str, Any]:
+    from autograder.legacy.answer_files import read_mutant
+
+    return read_mutant(path)
 
 
 def _parse(text: str) -> list[dict[str, Any]]:

@@ -1,8 +1,6 @@
 """Grades: reading the gradebook, each submission's status, and the final grade."""
 
-from faultlab.legacy.moved import old_attributes
+from faultlab._compat import retired_names
 
 # Earlier releases had a module of this name.
-__getattr__ = old_attributes(
-    __name__, "autograder.grades.status", "autograder.nbgrader_ext.export", "autograder.nbgrader_ext.recording"
-)
+__getattr__ = retired_names(__name__)

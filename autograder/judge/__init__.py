@@ -1,6 +1,6 @@
 """The judge: runs a notebook's checks against its sandboxed code and returns the verdicts. Start with `runner`."""
 
-from faultlab.legacy.moved import old_attributes
+from faultlab._compat import retired_names
 
 # Earlier releases had a module of this name.
-__getattr__ = old_attributes(__name__, "autograder.judge.runner")
+__getattr__ = retired_names(__name__)

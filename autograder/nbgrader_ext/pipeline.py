@@ -71,12 +71,12 @@ from autograder.submissions import files as submission_files
 from autograder.submissions import sanitize, timestamps
 from autograder.submissions.files import settle_names as settle_names
 from faultlab import i18n
+from faultlab._compat import retired_names
 from faultlab.authoring import plain_tests
 from faultlab.checks.judging import GRADER_ERROR, NOT_ATTEMPTED, PARTLY, RIGHT, WRONG, Verdict, custom
 from faultlab.i18n import LANGUAGES, N_, _, language
-from faultlab.legacy.moved import old_attributes
 
-__getattr__ = old_attributes(__name__, "autograder.legacy.wrappers")
+__getattr__ = retired_names(__name__)
 
 MARKER = ".being-graded"
 HERE = Path(__file__).parents[1]

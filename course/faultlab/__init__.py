@@ -5,11 +5,12 @@
 folders and what each may import, see docs/architecture.md.
 """
 
+import sys
+
+from faultlab import _compat
 from faultlab.i18n import language, use_language
-from faultlab.legacy.modules import MOVED
-from faultlab.legacy.moved import old_names
 from faultlab.wording import said
 
 __all__ = ["language", "said", "use_language"]
 
-old_names(MOVED)
+sys.meta_path.insert(0, _compat.MovedModuleFinder())

@@ -6,14 +6,12 @@
 2. Moving a package moves its submodules too.
 3. Old names work with `import`, `importlib.import_module`, pickles, and `python -m`.
 
-`old_attributes` covers a module that was split or became a package. `old_signature` and `old_parameter` cover a
-function whose parameters have changed.
+`old_attributes` covers a module that was split or became a package.
 """
 
 from __future__ import annotations
 
 import ast
-import functools
 import importlib
 import importlib.util
 import inspect
@@ -22,9 +20,10 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from importlib.abc import InspectLoader, Loader, MetaPathFinder
 from importlib.machinery import ModuleSpec
 from types import CodeType, ModuleType
-from typing import Any, TypeVar, cast
+from typing import Any
 
-F = TypeVar("F", bound=Callable[..., Any])
+from faultlab._compat import old_parameter as old_parameter
+from faultlab._compat import old_signature as old_signature
 
 
 class Moved(Loader):
@@ -117,59 +116,3 @@ def _defined_names(node: ast.AST) -> Iterator[str]:
     else:
         for child in ast.iter_child_nodes(node):
             yield from _defined_names(child)
-
-
-def old_signature(adapter: Callable[..., Any], when: Callable[..., bool] | None = None) -> Callable[[F], F]:
-    """Send calls written for an earlier signature to `adapter`, which has that signature.
-
-    A call is old if it fits only the adapter. Where a call can fit both, `when` gets its arguments and decides.
-    """
-
-    def decorate(function: F) -> F:
-        old, new = inspect.signature(adapter), inspect.signature(function)
-
-        @functools.wraps(function)
-        def dispatch(*args: Any, **kwargs: Any) -> Any:
-            is_old = when(*args, **kwargs) if when else not _fits(new, args, kwargs) and _fits(old, args, kwargs)
-            return (adapter if is_old else function)(*args, **kwargs)
-
-        return _also_accepts(cast(F, dispatch), old)
-
-    return decorate
-
-
-def old_parameter(name: str, convert: Callable[[Any], Any] = lambda value: value) -> Callable[[F], F]:
-    """Accept the first parameter under its old `name` too.
-
-    If its type has changed as well, `convert` gets every value, old or new, and returns the new type.
-    """
-
-    def decorate(function: F) -> F:
-        new = inspect.signature(function)
-        first, *rest = new.parameters.values()
-
-        @functools.wraps(function)
-        def dispatch(*args: Any, **kwargs: Any) -> Any:
-            if args:
-                args = (convert(args[0]), *args[1:])
-            elif name in kwargs:
-                args = (convert(kwargs.pop(name)),)
-            return function(*args, **kwargs)
-
-        return _also_accepts(cast(F, dispatch), new.replace(parameters=[first.replace(name=name), *rest]))
-
-    return decorate
-
-
-def _fits(signature: inspect.Signature, args: Sequence[Any], kwargs: Mapping[str, Any]) -> bool:
-    try:
-        signature.bind(*args, **kwargs)
-    except TypeError:
-        return False
-    return True
-
-
-def _also_accepts(function: F, old: inspect.Signature) -> F:
-    # The compatibility tests read this attribute.
-    vars(function)["old_signatures"] = (*vars(function).get("old_signatures", ()), old)
-    return function

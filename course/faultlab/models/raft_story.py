@@ -11,7 +11,7 @@ commit nothing.
    client asks for anything here, and an entry of an older term is not committed by counting.
 
 `story` is the run, `answers` what the exercise asks about it, read off the run. "After second n" means after everything
-that happens in it. `faultlab.legacy.raft_scenario.model` has an older story, in which times were left open.
+that happens in it.
 """
 
 from __future__ import annotations

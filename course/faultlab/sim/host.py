@@ -25,7 +25,6 @@ from functools import cached_property
 from random import Random
 
 from faultlab.sim.classes import Classes
-from faultlab.sim.legacy import KEPT_AS as KEPT_AS
 from faultlab.sim.limit import HandlerTimeout
 from faultlab.sim.messages import Message, english, msg
 from faultlab.sim.node import Context, Factory, Node, demand_end, fired
@@ -37,6 +36,7 @@ Outcome = dict[str, Plain]
 HANDLERS = {"start": "on_start", "message": "on_message", "timer": "on_timer", "request": "on_request"}
 NAME_CHARS_MAX, LINE_CHARS_MAX, TRACEBACK_CHARS_MAX = 100, 300, 4_000
 HERE = os.path.dirname(__file__)
+KEPT_AS = "(kept as)"  # unused; earlier releases exported it
 
 
 class Abort(Exception):

@@ -16,18 +16,11 @@ socket, a file, a generator, a reference cycle, or a dict key that's compared by
 from __future__ import annotations
 
 import marshal
-from collections import OrderedDict, defaultdict
+from collections import Counter, OrderedDict, defaultdict
 from collections.abc import Callable, Iterable, Iterator
 from operator import is_
 from typing import Any
 
-from faultlab.sim import legacy
-from faultlab.sim.legacy import BASES as BASES
-from faultlab.sim.legacy import KINDS as KINDS
-from faultlab.sim.legacy import KNOWN as KNOWN
-from faultlab.sim.legacy import Known as Known
-from faultlab.sim.legacy import kinds as kinds
-from faultlab.sim.legacy import with_kinds as with_kinds
 from faultlab.sim.messages import Message, english
 from faultlab.sim.parsing import parse
 from faultlab.sim.parts import (
@@ -83,7 +76,11 @@ def plain(value: Plain, depth: int = 0, met: list[type] | None = None) -> Plain:
     except Unsupported as error:
         path, reason = explain(error)
         raise TypeError(f"value{path}: {reason}" if path else reason) from None
-    return copy if met is None else legacy.without_kinds(copy, met)
+    if met is None:
+        return copy
+    from faultlab.sim import legacy
+
+    return legacy.without_kinds(copy, met)
 
 
 def copied(value: Plain, depth: int = 0, visited: Visited | None = None) -> Plain:
@@ -304,3 +301,23 @@ def from_literal(text: str) -> Plain:
         return copied(parse(text))
     except (SyntaxError, TypeError, ValueError, OverflowError, MemoryError, RecursionError) as error:
         raise ValueError(f"not a valid literal: {text[:80]!r}") from error
+
+
+# Only programs written for earlier releases use the rest. `sim` also runs in the sandbox, so it can't use `_compat`.
+
+KINDS = "None, bool, int, float, str, list, tuple, set, and dict"
+BASES = (OrderedDict, dict, list, set, tuple, int, float, str)
+KNOWN = {kind.__name__: kind for kind in (*BASES, bool, defaultdict, Counter)}
+Known = Callable[[str], Any]
+
+
+def kinds(value: Plain, known: Known) -> Plain:
+    from faultlab.sim import legacy
+
+    return legacy.kinds(value, known)
+
+
+def with_kinds(value: Plain, lost: Plain, known: Known) -> Any:
+    from faultlab.sim import legacy
+
+    return legacy.with_kinds(value, lost, known)

@@ -19,7 +19,6 @@ from autograder.sandbox.view import JUDGING_MODULES
 from faultlab.authoring.build import ROOT
 from faultlab.checks import judging
 from faultlab.checks.exercises import TOPICS
-from faultlab.legacy import moved
 
 PACKAGE = ROOT / "course" / "faultlab"
 STANDARD = set(sys.stdlib_module_names)
@@ -100,13 +99,14 @@ LAYERS = [
     ["autograder.submissions", "autograder.sandbox"],
     ["autograder.errors", "autograder.logs"],
     ["faultlab.legacy", "faultlab.authoring"],
+    [f"faultlab.checks.{path.stem}" for path in PACKAGE.glob("checks/[a-z]*.py")],
     [f"faultlab.checks.exercises.{path.parent.name}" for path in PACKAGE.glob("checks/exercises/*/__init__.py")],
     ["faultlab.checks.judging", "faultlab.plots", "faultlab.workspace"],
     ["faultlab.widgets"],
     ["faultlab.live"],
     ["faultlab.models", "faultlab.wording"],
     ["faultlab.sim", "faultlab.errors", "faultlab.i18n", "faultlab.atomic", "faultlab.console", "faultlab.markup"],
-    ["faultlab.legacy.moved", "faultlab.legacy.modules", "autograder.legacy.modules"],
+    ["faultlab._compat"],
 ]
 DEPTH = {folder: depth for depth, layer in enumerate(LAYERS) for folder in layer}
 # Old copies of exercise 3.5 use today's check names, so those checks have to call the retired ones.
@@ -158,18 +158,6 @@ def test_every_module_that_registers_checks_is_listed_as_a_topic() -> None:
         loaded += (imported & files.keys()) - set(loaded)
     assert set(TOPICS.values()) <= registering <= {name.removeprefix("faultlab.checks.exercises.") for name in loaded}
     assert not [topic for topic in TOPICS if not judging.names(topic)]
-
-
-def test_the_project_itself_uses_no_name_that_a_module_had_before_it_moved() -> None:
-    old = moved._OLD_NAMES.new
-    found = [
-        f"{name} imports {module}"
-        for name, path in modules().items()
-        for module in imports(path)
-        if module in old or module.rpartition(".")[0] in old
-    ]
-    assert old
-    assert not found
 
 
 def test_no_modules_import_each_other_not_even_for_their_types() -> None:

@@ -8,6 +8,8 @@ import random
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 
+from faultlab._compat import has_file
+from faultlab.checks.exercises import TOPICS
 from faultlab.checks.judging.card import Schedule
 from faultlab.checks.judging.trial import Trial
 
@@ -68,12 +70,8 @@ def register(
 def find(name: str) -> Check:
     """The check of that name, importing its topic's module; KeyError with the known names otherwise."""
     topic = name.partition(".")[0]
-    if name not in CHECKS and topic.isidentifier():
-        try:
-            importlib.import_module(f"faultlab.checks.{topic}")
-        except ModuleNotFoundError as error:
-            if error.name != f"faultlab.checks.{topic}":
-                raise
+    if name not in CHECKS:
+        _import_topic(topic)
     if name not in CHECKS:
         known = ", ".join(sorted(n for n in CHECKS if n.startswith(topic + "."))) or "none of that topic"
         raise KeyError(f"no check {name!r}; known: {known}")
@@ -87,5 +85,13 @@ def below(name: str) -> list[Check]:
 
 def names(topic: str) -> list[str]:
     """The names of a topic's checks, in the order in which they were written."""
-    importlib.import_module(f"faultlab.checks.{topic}")
+    _import_topic(topic)
     return [n for n in CHECKS if n.startswith(topic + ".")]
+
+
+def _import_topic(topic: str) -> None:
+    if topic in TOPICS:
+        importlib.import_module(f"faultlab.checks.exercises.{TOPICS[topic]}")
+    elif topic.isidentifier() and has_file(f"faultlab.checks.{topic}"):
+        # The first release told instructors to put their own topics there.
+        importlib.import_module(f"faultlab.checks.{topic}")

@@ -15,13 +15,13 @@ from dataclasses import dataclass, replace
 from itertools import pairwise
 from typing import Any, ClassVar, NamedTuple
 
+from faultlab._compat import retired_names
 from faultlab.checks.judging.spec import Call, Operation, Raises, Result, Spec, operation, show
 from faultlab.checks.judging.subject import Ref
 from faultlab.checks.judging.templates import Code, Template
 from faultlab.i18n import _
-from faultlab.legacy.moved import old_attributes
 
-__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.replicas")
+__getattr__ = retired_names(__name__)
 
 TEXT_CHARS, NUMBER_BITS = 32, 64
 STATE_CHARS_MAX = 1_000

@@ -24,8 +24,8 @@ from math import sqrt
 from statistics import fmean, stdev
 from typing import Any
 
+from faultlab._compat import old_parameter, old_signature
 from faultlab.i18n import _, ngettext, number
-from faultlab.legacy.moved import old_parameter, old_signature
 from faultlab.models.bulkhead import (
     SERVED,
     Design,

@@ -20,8 +20,8 @@ from copy import deepcopy
 from dataclasses import dataclass, field
 from typing import Any
 
+from faultlab._compat import old_signature
 from faultlab.i18n import N_, _
-from faultlab.legacy.moved import old_signature
 from faultlab.models.cart import CounterCart, LastWriterCart, UnionCart
 from faultlab.models.clocks import VectorClock
 from faultlab.widgets.kit.panel import choice, number, outcome, preset, question, slider

@@ -17,8 +17,8 @@ from itertools import pairwise
 from statistics import median
 from typing import Any
 
+from faultlab._compat import old_parameter
 from faultlab.i18n import N_, _, ngettext
-from faultlab.legacy.moved import old_parameter
 from faultlab.models.convergence import (
     ALL,
     COUNTER,

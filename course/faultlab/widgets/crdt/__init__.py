@@ -19,8 +19,8 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
+from faultlab._compat import old_signature
 from faultlab.i18n import N_, _, ngettext
-from faultlab.legacy.moved import old_signature
 from faultlab.models.crdt import TYPES
 from faultlab.widgets.kit.panel import choice, number, outcome, preset, question, slider
 from faultlab.widgets.kit.steps import Step, StepsPanel

@@ -34,8 +34,8 @@ from typing import Any
 import anywidget
 import traitlets
 
+from faultlab._compat import old_parameter
 from faultlab.i18n import _, language
-from faultlab.legacy.moved import old_parameter
 from faultlab.widgets.kit import modules, theme
 from faultlab.widgets.kit.learner import LEARNER_TIME_MAX_S as LEARNER_TIME_MAX_S  # re-exported for compatibility
 from faultlab.widgets.kit.learner import LEARNER_WAIT_MAX_S as LEARNER_WAIT_MAX_S  # re-exported for compatibility

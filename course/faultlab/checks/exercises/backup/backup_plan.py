@@ -9,6 +9,7 @@ from __future__ import annotations
 import math
 from collections.abc import Callable, Sequence
 
+from faultlab._compat import retired_names
 from faultlab.checks.exercises.backup.plan_report import (
     BUDGET_USD_MONTH,
     DISASTER_NAMES,
@@ -22,11 +23,10 @@ from faultlab.checks.judging import Schedule, Trial, register
 from faultlab.checks.judging.schema import parse_plan
 from faultlab.checks.judging.scoring import Requirement, at_most, safety, score, target
 from faultlab.i18n import N_, _, number
-from faultlab.legacy.moved import old_attributes
 from faultlab.models.backup_plan import BANK, Plan, bill, total_usd_month
 
 __all__ = ["backup_report"]
-__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.backup_plan")
+__getattr__ = retired_names(__name__)
 
 ORDINARY = ["zone", "region", "mistake", "damage"]
 

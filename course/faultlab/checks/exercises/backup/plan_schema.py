@@ -7,11 +7,11 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
+from faultlab._compat import retired_names
 from faultlab.checks.judging import schema
 from faultlab.checks.judging.quantities import DAY_S, HOUR_S, spoken
 from faultlab.checks.judging.schema import Parser, ValidationError, optional
 from faultlab.i18n import _
-from faultlab.legacy.moved import old_attributes
 from faultlab.models.backup_plan import (
     BANK,
     KINDS,
@@ -28,7 +28,7 @@ from faultlab.models.backup_plan import (
 )
 from faultlab.models.prices import CLASSES, STANDARD
 
-__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.backup_plans")
+__getattr__ = retired_names(__name__)
 
 # The model's name for a key or choice -> the name in the exercise. Earlier releases used the model's names in plans, so
 # the parser accepts both. Locations have their own table because "zone" and "region" also name disasters.

@@ -4,12 +4,12 @@ import random
 from collections.abc import Iterator
 from typing import Any, ClassVar
 
+from faultlab._compat import retired_names
 from faultlab.checks.judging import Result, Spec, operation, register_spec
 from faultlab.i18n import N_, _
-from faultlab.legacy.moved import old_attributes
 from faultlab.models.backup import replay
 
-__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.restore")
+__getattr__ = retired_names(__name__)
 
 
 def backup(name: str, base: str | None, state: float, ok: bool = True) -> dict[str, Any]:

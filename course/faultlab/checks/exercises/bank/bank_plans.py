@@ -11,6 +11,7 @@ from collections.abc import Iterable, Mapping
 from math import inf
 from typing import Any, TypeVar
 
+from faultlab._compat import retired_names
 from faultlab.checks.judging.quantities import MINUTE_S, brief
 from faultlab.checks.judging.schema import (
     Parser,
@@ -27,7 +28,6 @@ from faultlab.checks.judging.schema import (
     record,
 )
 from faultlab.i18n import _
-from faultlab.legacy.moved import old_attributes
 from faultlab.models.bank import cut, flow, reads, recovery, stores
 from faultlab.models.bank.demand import LINES, SERVICES
 from faultlab.models.bank.desk import ASK, SEND, Action
@@ -232,4 +232,4 @@ def places_in(data: Any, names: tuple[str, ...]) -> dict[str, str] | None:
     return routes or None
 
 
-__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.bank_plans")
+__getattr__ = retired_names(__name__)

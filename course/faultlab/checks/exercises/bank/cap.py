@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from faultlab._compat import retired_names
 from faultlab.checks.exercises.bank.bank_plans import choice_in
 from faultlab.checks.exercises.bank.requirements import combined, percent_down, sheet_of, weakest
 from faultlab.checks.judging import Schedule, Trial, register
@@ -11,7 +12,6 @@ from faultlab.checks.judging.schema import parse_plan
 from faultlab.checks.judging.scoring import Requirement, at_least, at_most, safety, score, target
 from faultlab.checks.judging.sheet import Report, report_of
 from faultlab.i18n import N_, _, number
-from faultlab.legacy.moved import old_attributes
 from faultlab.models.bank.cut import AUDIT, BALANCES, FRAUD, HISTORY, KINDS, PREFERENCES, Choice, Outcome, cut
 
 SERVED, OVERDRAWN_USD_MAX = 0.80, 10_000
@@ -87,4 +87,4 @@ def cap_report(data: Any) -> Report:
     return combined(map(report, KINDS))
 
 
-__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.cap")
+__getattr__ = retired_names(__name__)

@@ -6,6 +6,7 @@ from collections.abc import Callable, Sequence
 from functools import cache
 from typing import Any, NamedTuple
 
+from faultlab._compat import retired_names
 from faultlab.checks.exercises.bank.bank_plans import route_in
 from faultlab.checks.exercises.bank.profile_merge import ProfileMerge
 from faultlab.checks.exercises.bank.requirements import percent_up, sheet_of, weakest
@@ -14,7 +15,6 @@ from faultlab.checks.judging.schema import ValidationError, parse_plan
 from faultlab.checks.judging.scoring import Requirement, at_most, score, target
 from faultlab.checks.judging.sheet import Report, report_of
 from faultlab.i18n import N_, _
-from faultlab.legacy.moved import old_attributes
 from faultlab.models.bank.reads import play
 from faultlab.sim.history import VIOLATED, Verdict, linearizable, monotonic_reads, read_your_writes
 from faultlab.sim.history.operations import History
@@ -102,4 +102,4 @@ def reads_report(data: Any) -> Report:
 
 register_spec(ProfileMerge)
 
-__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.consistency")
+__getattr__ = retired_names(__name__)

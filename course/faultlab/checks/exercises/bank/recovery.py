@@ -8,6 +8,7 @@ from itertools import pairwise
 from math import ceil, inf
 from typing import Any
 
+from faultlab._compat import retired_names
 from faultlab.checks.exercises.bank.bank_plans import keeping_in, model_choice, recovery_in, store_in
 from faultlab.checks.exercises.bank.requirements import sheet_of, weakest
 from faultlab.checks.judging import Schedule, Trial, register
@@ -16,7 +17,6 @@ from faultlab.checks.judging.schema import ValidationError, at, invalid, list_of
 from faultlab.checks.judging.scoring import Requirement, at_most, safety, score, target
 from faultlab.checks.judging.sheet import Report, Row, Sheet, report_of
 from faultlab.i18n import N_, _, ngettext, number
-from faultlab.legacy.moved import old_attributes
 from faultlab.models.bank import stores
 from faultlab.models.bank.demand import CUT, DATABASE, REGION, STUTTER, Fault
 from faultlab.models.bank.failback import COMPARE, FOLLOW, MINUTES, PROMOTE, SAVE, SEND, STOP, fail_back
@@ -329,4 +329,4 @@ def calendar(t: Trial, schedule: Schedule) -> float:
     return score(t, requirements)
 
 
-__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.recovery")
+__getattr__ = retired_names(__name__)

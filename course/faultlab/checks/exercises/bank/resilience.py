@@ -11,6 +11,7 @@ from collections.abc import Iterable
 from dataclasses import replace
 from typing import Any
 
+from faultlab._compat import retired_names
 from faultlab.checks.exercises.bank.bank_design import my_bank
 from faultlab.checks.exercises.bank.bank_plans import bulkheads_in, pool_key
 from faultlab.checks.exercises.bank.bank_run import TheirDesk, delay_of, demand_right
@@ -22,7 +23,6 @@ from faultlab.checks.judging.schema import parse_plan
 from faultlab.checks.judging.scoring import Requirement, at_least, at_most, safety, score, target
 from faultlab.checks.judging.sheet import Report, Sheet, report_of
 from faultlab.i18n import N_, _, ngettext, number
-from faultlab.legacy.moved import old_attributes
 from faultlab.models.bank.demand import (
     CONNECTIONS,
     DATABASE,
@@ -400,4 +400,4 @@ def bank(t: Trial, schedule: Schedule) -> float:
     return score(t, success_rates(run, LINES, 0.5), weakest=True)
 
 
-__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.resilience")
+__getattr__ = retired_names(__name__)

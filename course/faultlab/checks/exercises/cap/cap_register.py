@@ -18,6 +18,7 @@ from functools import partial
 from itertools import pairwise
 from typing import Any, NoReturn
 
+from faultlab._compat import retired_names
 from faultlab.checks.exercises.cap.register_trace import Replicas, out_of_touch, stopped_sending
 from faultlab.checks.judging import Schedule, Trial, register
 from faultlab.checks.judging.calls import READ, WRITE, Op, operations, same
@@ -26,7 +27,6 @@ from faultlab.checks.judging.quantities import brief
 from faultlab.checks.judging.runs import explain, run, sound, wrong
 from faultlab.checks.judging.shapes import bare, exact_key
 from faultlab.i18n import N_, _, number
-from faultlab.legacy.moved import old_attributes
 from faultlab.sim.faults import Fault, crash, cut, delay, heal, loss, partition, random_faults, restart, skew
 from faultlab.sim.faults import Schedule as Faults
 from faultlab.sim.history import VIOLATED, causal_convergence, linearizable
@@ -38,7 +38,7 @@ from faultlab.sim.scenario import Client, Network, Scenario
 from faultlab.sim.search import Bounds
 from faultlab.sim.trace import Trace
 
-__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.cap_register")
+__getattr__ = retired_names(__name__)
 
 NAMES = "ABCDE"
 # Where a run is ended that would not end by itself (a timer that is set for at once, again and again): handlers of a

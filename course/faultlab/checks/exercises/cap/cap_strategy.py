@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import random
 
+from faultlab._compat import retired_names
 from faultlab.checks.exercises.cap.strategies import strategy_in
 from faultlab.checks.exercises.cap.strategy_report import strategy_report
 from faultlab.checks.exercises.cap.strategy_requirements import graded, requirement
@@ -16,11 +17,10 @@ from faultlab.checks.judging import Schedule, Trial, register
 from faultlab.checks.judging.schema import parse_plan
 from faultlab.checks.judging.scoring import credit_for, score
 from faultlab.i18n import N_, _
-from faultlab.legacy.moved import old_attributes
 from faultlab.models.cap_strategy import KINDS, simulate
 
 __all__ = ["strategy_report"]
-__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.cap_strategy")
+__getattr__ = retired_names(__name__)
 
 SEEDS = [1, 2, 3]
 # With this seed a read follows a write so closely that a cache of 0.1 s misses it.

@@ -5,10 +5,10 @@ from __future__ import annotations
 import math
 from typing import Any
 
+from faultlab._compat import retired_names
 from faultlab.checks.judging import schema
 from faultlab.checks.judging.schema import optional
 from faultlab.i18n import _
-from faultlab.legacy.moved import old_attributes
 from faultlab.models.cap_strategy import (
     ACCEPT,
     COUNTER,
@@ -25,7 +25,7 @@ from faultlab.models.cap_strategy import (
     Strategy,
 )
 
-__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.strategies")
+__getattr__ = retired_names(__name__)
 
 # The keys and choices that learners write, each with its name in `Strategy`. Earlier releases used the latter in plans
 # too, so those are still accepted.

@@ -26,6 +26,7 @@ from itertools import takewhile
 from random import Random
 from typing import Any
 
+from faultlab._compat import old_signature
 from faultlab.checks.exercises.consensus import _raft_timers, raft_decisions, raft_diagnosis, raft_view
 from faultlab.checks.exercises.consensus.causes import blame, sample_run
 from faultlab.checks.exercises.consensus.raft_decisions import CASES, ENTRIES
@@ -47,7 +48,6 @@ from faultlab.checks.judging.nodes import Remote, RemoteNode
 from faultlab.checks.judging.shapes import bare
 from faultlab.checks.judging.subject import SubjectError, SubjectLost
 from faultlab.i18n import N_, _, ngettext, number
-from faultlab.legacy.moved import old_signature
 from faultlab.models import raft_properties as promised
 from faultlab.models import raft_stages as stages
 from faultlab.models.raft import CANDIDATE, FOLLOWER, LEADER

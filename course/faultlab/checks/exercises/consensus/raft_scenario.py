@@ -9,18 +9,16 @@ Copies of the exercise from earlier releases ask about another scenario, with a 
 
 from __future__ import annotations
 
-import functools
 from collections.abc import Callable
 
+from faultlab._compat import retired_names
 from faultlab.checks.exercises.consensus.prediction import answer_at, attempted, brief, is_number, set_at, written
 from faultlab.checks.judging import Schedule, Trial, register
 from faultlab.checks.judging.runs import wrong
 from faultlab.i18n import N_, _
-from faultlab.legacy.moved import old_attributes
-from faultlab.legacy.raft_scenario import checks as retired
 from faultlab.models import raft_story
 
-__getattr__ = old_attributes(__name__, retired.__name__, "faultlab.checks.exercises.consensus.prediction")
+__getattr__ = retired_names(__name__)
 
 # For each question: the second at which the trace for a wrong answer ends, before it reveals the answer, and a hint.
 QUESTIONS = {
@@ -66,12 +64,6 @@ QUESTIONS = {
 }
 
 
-def is_short(t: Trial, name: str) -> bool:
-    """Is this entry one of the short answers, and not a dict as in earlier copies of the exercise?"""
-    value = t.value(t.objects[0])
-    return isinstance(value, dict) and attempted(value.get(name)) and not isinstance(value[name], dict)
-
-
 def expect_short(t: Trial, name: str) -> None:
     """The short answer should be what the run came to."""
     path, right = (name,), raft_story.answers()[name]
@@ -85,15 +77,18 @@ def expect_short(t: Trial, name: str) -> None:
         wrong(t, trace, f"{message} {_(hint)}", len(trace) - 1)
 
 
-def also_short(play: Callable[[Trial, Schedule], None]) -> Callable[[Trial, Schedule], None]:
-    """A check of an entry in its earlier form, which judges the short answer as well."""
+def _judge(name: str) -> Callable[[Trial, Schedule], None]:
+    """Return the check of one question. Its schedule matters only for an answer from an earlier copy."""
 
-    @functools.wraps(play)
     def run(t: Trial, schedule: Schedule) -> None:
-        if is_short(t, play.__name__):
-            expect_short(t, play.__name__)
+        prediction = t.value(t.objects[0])
+        answer = prediction.get(name) if isinstance(prediction, dict) else None
+        if isinstance(answer, dict) and attempted(answer):
+            from faultlab.legacy.raft_scenario import checks
+
+            getattr(checks, name)(t, schedule)
         else:
-            play(t, schedule)
+            expect_short(t, name)
 
     return run
 
@@ -102,39 +97,39 @@ first_leader = register(
     "raft_scenario.first_leader",
     title=N_("When the first new leader is elected"),
     examples=[["at_14", "elected_s"]],
-)(also_short(retired.first_leader))
+)(_judge("first_leader"))
 terms = register(
     "raft_scenario.terms",
     title=N_("The highest term"),
     examples=[[9, 14, 24]],
-)(also_short(retired.terms))
+)(_judge("terms"))
 split_brain = register(
     "raft_scenario.split_brain",
     title=N_("Which nodes believe they're the leader"),
     examples=[["at_20", "commits", "steps_down_s"]],
-)(also_short(retired.split_brain))
+)(_judge("split_brain"))
 entry = register(
     "raft_scenario.entry",
     title=N_("Which logs contain the new leader's no-op entry"),
     examples=[["holders_at_20", "committed_s"]],
-)(also_short(retired.entry))
+)(_judge("entry"))
 electable = register(
     "raft_scenario.electable",
     title=N_("Which nodes could win an uncontested election"),
-    examples=[list(retired.LATENCIES)],
-)(also_short(retired.electable))
+    examples=[[1, 2, 3, 5]],
+)(_judge("electable"))
 next_leader = register(
     "raft_scenario.next_leader",
     title=N_("When the cluster has a single leader again"),
     examples=[["at_34", "terms_at_34"]],
-)(also_short(retired.next_leader))
+)(_judge("next_leader"))
 returner = register(
     "raft_scenario.returner",
     title=N_("Which logs contain Ann's write"),
     examples=[["starts_in_term", "roles", "terms_at_34", "anns_entry"]],
-)(also_short(retired.returner))
+)(_judge("returner"))
 outage = register(
     "raft_scenario.outage",
     title=N_("When a leader first commits an entry after the crash"),
     examples=[["total_s", "longest_s"]],
-)(also_short(retired.outage))
+)(_judge("outage"))

@@ -11,15 +11,15 @@ from collections.abc import Iterator, Mapping, Sequence
 from itertools import product
 from typing import Any, ClassVar
 
+from faultlab._compat import retired_names
 from faultlab.checks.exercises.consistency import cart_tests as cart_tests  # registers its checks
 from faultlab.checks.judging import Code, Result, operation, register_spec
 from faultlab.checks.judging.replicas import PRELUDE, READ, Merge, Replicated, Update, when
 from faultlab.checks.judging.spec import Rules, equal, show
 from faultlab.i18n import N_, _, number
-from faultlab.legacy.moved import old_attributes
 from faultlab.sim import ticks
 
-__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.cart")
+__getattr__ = retired_names(__name__)
 
 GROCERIES, QUANTITIES = ["milk", "milk", "tea"], [-1, 0, 0, 1, 2, 2, 3, 3, 9, 10]
 AMOUNTS = [[], [1], [2], [2], [3], [9], [0], [-1]]

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from typing import Any, ClassVar
 
+from faultlab._compat import retired_names
 from faultlab.checks.judging import Result, operation, register_spec
 from faultlab.checks.judging.replicas import READ, Merge, Replicated, Update, when
 from faultlab.i18n import N_
-from faultlab.legacy.moved import old_attributes
 
-__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.or_set")
+__getattr__ = retired_names(__name__)
 
 # Python doesn't intern a string with a space in it, so comparing items with `is` fails on "red fox".
 TAGS = ["ox", "ox", "ox", "ox", "red fox", "red fox", "", "Ox"]

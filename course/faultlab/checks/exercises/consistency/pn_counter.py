@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from typing import Any, ClassVar
 
+from faultlab._compat import retired_names
 from faultlab.checks.judging import Result, operation, register_spec
 from faultlab.checks.judging.replicas import READ, Merge, Replicated, Update, when
 from faultlab.checks.judging.spec import equal
 from faultlab.i18n import N_
-from faultlab.legacy.moved import old_attributes
 
-__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.pn_counter")
+__getattr__ = retired_names(__name__)
 
 AMOUNTS = [[], [1], [1], [2], [2], [2], [3], [8], [1000], [0], [-1], [-5]]
 

@@ -6,12 +6,12 @@ import random
 from collections.abc import Iterator
 from typing import Any, ClassVar
 
+from faultlab._compat import retired_names
 from faultlab.checks.judging import Code, Result, Spec, operation, register_spec
 from faultlab.checks.judging.replicas import READ, Replicated, Update, when
 from faultlab.i18n import N_, _
-from faultlab.legacy.moved import old_attributes
 
-__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.resolution")
+__getattr__ = retired_names(__name__)
 
 VALUES = ["red", "green", "blue", "black", "white", "pink", 0, "", None]
 TIMES_S = [-3.0, -2.0, 0.0, 3.0001, 3.0002, 9.75, 10.0]

@@ -6,12 +6,12 @@ import random
 from collections.abc import Iterator
 from typing import ClassVar
 
+from faultlab._compat import retired_names
 from faultlab.checks.judging import Code, Result, Spec, operation, register_spec
 from faultlab.checks.judging.replicas import PRELUDE, when
 from faultlab.i18n import N_
-from faultlab.legacy.moved import old_attributes
 
-__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.vector_clock")
+__getattr__ = retired_names(__name__)
 
 Vector = dict[str, int]
 CLOCKS = {"a": "A", "b": "B", "node": "node 7"}

@@ -5,12 +5,12 @@ from collections.abc import Iterator, Sequence
 from itertools import pairwise
 from typing import Any, ClassVar
 
+from faultlab._compat import retired_names
 from faultlab.checks.judging import Raises, Result, Spec, operation, register_spec
 from faultlab.checks.judging.spec import equal, show
 from faultlab.i18n import N_, _
-from faultlab.legacy.moved import old_attributes
 
-__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.critical")
+__getattr__ = retired_names(__name__)
 
 STEP_NAMES = ("detect", "decide", "fence", "promote", "start", "redirect", "verify", "notify", "restore")
 TOLERANCE = 1e-6

@@ -9,6 +9,7 @@ from __future__ import annotations
 import math
 from collections.abc import Callable
 
+from faultlab._compat import retired_names
 from faultlab.checks.exercises.disaster_recovery import plan_report
 from faultlab.checks.exercises.disaster_recovery.plan_report import MISTAKE_MIN, dr_report
 from faultlab.checks.exercises.disaster_recovery.plan_schema import Read, plan_in
@@ -19,11 +20,10 @@ from faultlab.checks.judging.recovery_targets import Recovery
 from faultlab.checks.judging.schema import parse_plan
 from faultlab.checks.judging.scoring import Requirement, safety, score, target
 from faultlab.i18n import N_
-from faultlab.legacy.moved import old_attributes
 from faultlab.models.dr_plan import DATABASE, FILES, PLATFORM, Plan
 
 __all__ = ["System", "contradictions", "dr_report"]
-__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.dr_plan")
+__getattr__ = retired_names(__name__)
 
 # These hold data that can't be recreated, so losing it is a safety violation.
 CRITICAL = (DATABASE, "payment", FILES)

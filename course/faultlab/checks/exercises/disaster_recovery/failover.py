@@ -16,13 +16,13 @@ from dataclasses import dataclass
 from itertools import pairwise
 from typing import Any, NoReturn
 
+from faultlab._compat import retired_names
 from faultlab.checks.exercises.disaster_recovery.failover_trace import PROMOTE, STEPS, USE, Run, Step
 from faultlab.checks.judging import Schedule, Trial, register
 from faultlab.checks.judging.evidence import Cause, event_at, seconds, shared
 from faultlab.checks.judging.runs import Nodes, sound, wrong
 from faultlab.checks.judging.scoring import at_most
 from faultlab.i18n import N_, _
-from faultlab.legacy.moved import old_attributes
 from faultlab.models.fencing import CONTROLLER, EAST, MISSES, POWER, ROUTER, WEST, around, safety
 from faultlab.sim.cluster import NO_FAILURE
 from faultlab.sim.faults import Fault, crash, cut, delay, drop, duplicate, pause, restart
@@ -31,7 +31,7 @@ from faultlab.sim.scenario import Network, Scenario
 from faultlab.sim.search import Bounds
 from faultlab.sim.trace import Trace
 
-__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.failover")
+__getattr__ = retired_names(__name__)
 
 HIDDEN = 4
 UNTIL_S, LONG_S = 16.0, 30.0

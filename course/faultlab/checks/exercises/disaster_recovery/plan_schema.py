@@ -9,11 +9,11 @@ from functools import partial
 from graphlib import CycleError, TopologicalSorter
 from typing import Any
 
+from faultlab._compat import retired_names
 from faultlab.checks.judging import schema
 from faultlab.checks.judging.quantities import DAY_S, MINUTE_S
 from faultlab.checks.judging.schema import Parser, ValidationError, optional, tolerate
 from faultlab.i18n import _
-from faultlab.legacy.moved import old_attributes
 from faultlab.models.dr_plan import (
     ACTIONS,
     ALONE,
@@ -27,7 +27,7 @@ from faultlab.models.dr_plan import (
 )
 from faultlab.models.failover import Step
 
-__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.dr_plans")
+__getattr__ = retired_names(__name__)
 
 
 @dataclass(frozen=True)

@@ -5,12 +5,12 @@ import random
 from collections.abc import Iterator
 from typing import ClassVar
 
+from faultlab._compat import retired_names
 from faultlab.checks.judging import Code, Result, Spec, operation, register_spec
 from faultlab.checks.judging.spec import seconds
 from faultlab.i18n import N_, _
-from faultlab.legacy.moved import old_attributes
 
-__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.balancer")
+__getattr__ = retired_names(__name__)
 
 PENALTY_S = 10
 REQUESTS, NOISE = 1000, 80  # five standard deviations

@@ -10,15 +10,15 @@ from collections.abc import Callable, Sequence
 from functools import partial
 from typing import Any
 
+from faultlab._compat import retired_names
 from faultlab.checks.exercises.replication.cases import CASES, HOLDS, Call, Case, Event, Impossible
 from faultlab.checks.judging import Check, Schedule, Trial, register
 from faultlab.checks.judging.registry import CHECKS
 from faultlab.checks.judging.schema import ValidationError, parse_plan
 from faultlab.checks.judging.spec import show
 from faultlab.i18n import N_, _
-from faultlab.legacy.moved import old_attributes
 
-__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.hunt")
+__getattr__ = retired_names(__name__)
 
 EVENTS_MAX, HIDDEN = 10, 10
 OLD_EVENT_NAMES = {"again": "redeliver"}

@@ -4,12 +4,12 @@ import random
 from collections.abc import Iterator
 from typing import Any, ClassVar
 
+from faultlab._compat import retired_names
 from faultlab.checks.judging import Raises, Result, Spec, operation, register_spec
 from faultlab.checks.judging.spec import show
 from faultlab.i18n import N_, _
-from faultlab.legacy.moved import old_attributes
 
-__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.map_reduce")
+__getattr__ = retired_names(__name__)
 
 # The empty string has a falsy key, value, and result, and "the" has no pairs at all.
 PRELUDE = """

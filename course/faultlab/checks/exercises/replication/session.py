@@ -4,11 +4,11 @@ import random
 from collections.abc import Iterator
 from typing import ClassVar
 
+from faultlab._compat import retired_names
 from faultlab.checks.judging import Result, Spec, operation, register_spec
 from faultlab.i18n import N_, _
-from faultlab.legacy.moved import old_attributes
 
-__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.session")
+__getattr__ = retired_names(__name__)
 
 POSITIONS = [(1, 0), (1, 1), (1, 9), (1, 10), (1, 11), (1, 5_000_000), (2, 3), (2, 4), (2, 10), (3, 1)]
 REASONS = {"own_writes": N_("This user wrote at {seen}."), "no_way_back": N_("This user has already read at {seen}.")}

@@ -10,14 +10,14 @@ import random
 from collections.abc import Iterator
 from typing import Any, ClassVar, NamedTuple
 
+from faultlab._compat import retired_names
 from faultlab.checks.exercises.resilience import breaker_examples, breaker_live
 from faultlab.checks.judging import EVERY_RULE, Code, Raises, Result, Spec, operation, register, register_spec
 from faultlab.checks.judging.spec import TICK_S, equal, seconds, show
 from faultlab.errors import HTTPError
 from faultlab.i18n import N_, _
-from faultlab.legacy.moved import old_attributes
 
-__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.breaker")
+__getattr__ = retired_names(__name__)
 
 CLOSED, OPEN, HALF_OPEN = "CLOSED", "OPEN", "HALF_OPEN"
 STATE = "breaker.state"

@@ -16,6 +16,7 @@ from itertools import chain
 from operator import itemgetter
 from typing import Any
 
+from faultlab._compat import retired_names
 from faultlab.checks.exercises.resilience.bulkhead_schema import ADMIN as ADMIN
 from faultlab.checks.exercises.resilience.bulkhead_schema import API as API
 from faultlab.checks.exercises.resilience.bulkhead_schema import CAPACITY, parse, reserved, scaled_to_fit
@@ -28,7 +29,6 @@ from faultlab.checks.judging.quantities import percent_down, seconds_up
 from faultlab.checks.judging.schema import parse_plan, shown
 from faultlab.checks.judging.scoring import Requirement, all_of, at_least, at_most, credit_for, score, target
 from faultlab.i18n import N_, _, ngettext, number, percent
-from faultlab.legacy.moved import old_attributes
 from faultlab.models.bulkhead import (
     SERVED,
     TIMED_OUT,
@@ -42,7 +42,7 @@ from faultlab.models.bulkhead import (
     simulate,
 )
 
-__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.bulkhead")
+__getattr__ = retired_names(__name__)
 
 DURATION_S = 40.0
 TROUBLE_S = (10.0, 30.0)

@@ -12,13 +12,13 @@ from collections.abc import Iterator
 from fractions import Fraction
 from typing import Any, ClassVar
 
+from faultlab._compat import retired_names
 from faultlab.checks.exercises.resilience import retry_errors, retry_examples, retry_live  # noqa: F401  # they register
 from faultlab.checks.judging import EVERY_RULE, Code, Raises, Result, Spec, operation, register_spec
 from faultlab.checks.judging.spec import TICK_S, seconds, show
 from faultlab.i18n import N_, _
-from faultlab.legacy.moved import old_attributes
 
-__getattr__ = old_attributes(__name__, "faultlab.legacy.checks.retry")
+__getattr__ = retired_names(__name__)
 
 RANDOM, NO_DEADLINE_S, TOLERANCE_S = "random", 1e6, 1e-6
 ERRORS = [Code(f"{name}()") for name in ("TimeoutError", "ConnectionResetError", "ValueError", "KeyError")]
