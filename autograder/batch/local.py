@@ -8,6 +8,7 @@ from concurrent.futures import Future, ThreadPoolExecutor
 
 from autograder.batch.process import JudgeProcess
 from autograder.judge.job import Job, Judged
+from faultlab.i18n import _in_this_language
 
 
 class Judges(ABC):
@@ -58,7 +59,7 @@ class Processes(Judges):
         return 2 * len(self._all)
 
     def submit(self, jobs: list[Job]) -> Future[list[Judged]]:
-        return self._threads.submit(self.run, jobs)
+        return self._threads.submit(_in_this_language(self.run), jobs)
 
     def run(self, jobs: list[Job]) -> list[Judged]:
         """Wait for a judge, and for its results."""

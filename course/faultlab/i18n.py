@@ -13,16 +13,32 @@ from __future__ import annotations
 
 import json
 import os
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from contextvars import ContextVar
 from functools import cache
 from pathlib import Path
-from typing import Any
+from typing import Any, ParamSpec, TypeVar
 
 LANGUAGES = ("en", "ru")
 LOCALE_DIR = Path(__file__).parent / "locale"
 
+_Arguments = ParamSpec("_Arguments")
+_Result = TypeVar("_Result")
+
+
+class _Override:
+    """The language of a `speaking` block. A task that the block started may outlive it, and keeps that language."""
+
+    def __init__(self, name: str | None) -> None:
+        self.name = name
+        self.ended = False
+
+
+# The process's language, if one was chosen. It isn't a context variable, because a kernel may run each cell and each
+# widget callback in a different task or thread.
 _current: list[str] = []
+_override: ContextVar[_Override | None] = ContextVar("language override", default=None)
 
 
 def default_language() -> str:
@@ -35,27 +51,59 @@ def default_language() -> str:
 
 
 def use_language(name: str) -> None:
-    """Show everything in `name` ("en" or "ru") from now on; ValueError for any other."""
+    """Show everything in `name` ("en" or "ru") from now on, in every thread; ValueError for any other language.
+
+    Inside a `speaking` block, this changes only that block's language.
+    """
     if name not in LANGUAGES:
         raise ValueError(f"language {name!r}: choose one of {', '.join(LANGUAGES)}")
-    _current[:] = [name]
+    override = _override.get()
+    if override is not None and not override.ended:
+        override.name = name
+    else:
+        _override.set(None)
+        _current[:] = [name]
 
 
 def language() -> str:
     """The language in use: "en" or "ru"."""
+    override = _override.get()
+    if override is not None and override.name is not None:
+        return override.name
     return _current[0] if _current else default_language()
 
 
 @contextmanager
 def speaking(name: str | None) -> Iterator[None]:
-    """Everything in `name` for as long as the block lasts; None changes nothing."""
-    before = list(_current)
+    """Use the language `name` inside the block, without affecting other threads or tasks. None changes nothing.
+
+    asyncio tasks started in the block inherit its language. To pass it to a thread, use `contextvars.copy_context`.
+    """
+    outer = _override.get()
+    override = _Override(outer.name if outer else None)
+    _override.set(override)
     try:
         if name is not None:
             use_language(name)
         yield
     finally:
-        _current[:] = before
+        override.ended = True
+        # `reset` would raise if the block ended in another context, as a generator's can.
+        _override.set(outer)
+
+
+def _in_this_language(function: Callable[_Arguments, _Result]) -> Callable[_Arguments, _Result]:
+    """Wrap a function for a worker thread, which wouldn't otherwise inherit the caller's `speaking` block."""
+    override = _override.get()
+
+    def call(*args: _Arguments.args, **kwargs: _Arguments.kwargs) -> _Result:
+        token = _override.set(override)
+        try:
+            return function(*args, **kwargs)
+        finally:
+            _override.reset(token)
+
+    return call
 
 
 @cache

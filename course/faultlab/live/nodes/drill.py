@@ -21,7 +21,7 @@ import time
 from concurrent.futures import Future, ThreadPoolExecutor
 from typing import TYPE_CHECKING, Any
 
-from faultlab.i18n import N_, _, number
+from faultlab.i18n import N_, _, _in_this_language, number
 from faultlab.live.browser import IN_BROWSER, say_recorded
 from faultlab.live.nodes import recording
 from faultlab.live.nodes.errors import ClusterError, RejectedError
@@ -105,7 +105,7 @@ class _Drill:
     def run(self, kills: int, progress: ProgressLine) -> None:
         self._cluster.leader(self._timeout_s)
         self._await_write(N_("A leader was elected, but it didn't acknowledge a write within {seconds} s."))
-        load = [self._pool.submit(self._work, client) for client in self._clients]
+        load = [self._pool.submit(_in_this_language(self._work), client) for client in self._clients]
         for kill in range(1, kills + 1):
             progress.show(_("Killing the leader: {kill} of {kills}", kill=kill, kills=kills))
             self._fail_over(isolate=kill % 2 == 1)
@@ -116,7 +116,11 @@ class _Drill:
         self._restart_all()
         keys = [write.call[1] for write in completed(self._cluster.history(), "write")]
         step = len(self._clients)
-        list(self._pool.map(self._read_back, self._clients, [keys[first::step] for first in range(step)]))
+        list(
+            self._pool.map(
+                _in_this_language(self._read_back), self._clients, [keys[first::step] for first in range(step)]
+            )
+        )
 
     def _fail_over(self, isolate: bool) -> None:
         cluster = self._cluster
@@ -152,7 +156,7 @@ class _Drill:
         """Partition the leader from its peers, and send it a write it can't replicate."""
         self._cluster.partition([[leader], [name for name in NODES if name != leader]])
         probe = self._cluster.client(PROBE, leader, timeout_s=self._timeout_s, retry=False)
-        stranded = self._pool.submit(_attempt, probe, self._probe_write())
+        stranded = self._pool.submit(_in_this_language(_attempt), probe, self._probe_write())
         time.sleep(ISOLATION_S)
         # This question queues behind the write, so even on a busy machine the leader handles the write before it dies.
         with contextlib.suppress(TimeoutError):

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any, TypeVar
 
 from faultlab.atomic import atomic_write
-from faultlab.i18n import _
+from faultlab.i18n import _, _in_this_language
 from faultlab.live.nodes import tracing
 from faultlab.live.nodes.clients import Clients
 from faultlab.live.nodes.errors import ClusterError
@@ -51,7 +51,7 @@ class Session:
         self._closing = asyncio.Event()
         self._submitting = threading.Lock()
         self._loop = asyncio.new_event_loop()
-        self._thread = threading.Thread(target=self._serve, name="faultlab-NodeCluster", daemon=True)
+        self._thread = threading.Thread(target=_in_this_language(self._serve), name="faultlab-NodeCluster", daemon=True)
         self._thread.start()
         self._finalizer: weakref.finalize[..., Any] | None = None
         if folder is not None:
