@@ -246,9 +246,10 @@ class _Printed(StringIO):
 
 def _best(data: Mapping[str, Any]) -> Output | None:
     if WIDGET in data:
-        from ipywidgets.widgets.widget import _instances
+        from ipywidgets import widget_serialization
 
-        return record(_instances[data[WIDGET]["model_id"]])
+        find_widget = widget_serialization["from_json"]
+        return record(find_widget(f"IPY_MODEL_{data[WIDGET]['model_id']}", None))
     for kind, form in (("html", "text/html"), ("svg", "image/svg+xml"), ("text", "text/plain")):
         if text := data.get(form, "").rstrip():
             return Shown(kind, text)
