@@ -8,6 +8,13 @@ asked for, so that a notebook loads what it uses.
 from __future__ import annotations
 
 from importlib import import_module
+from typing import TYPE_CHECKING, Any
+
+if TYPE_CHECKING:
+    # Type checkers can't follow lazy exports. These are the panels that take the simulator's results.
+    from faultlab.widgets.consistency import history_panel as history_panel
+    from faultlab.widgets.kit.player import trace_panel as trace_panel
+    from faultlab.widgets.kit.player import world_panel as world_panel
 
 _TOPICS = {
     "breaker_panel": "breaker",
@@ -60,7 +67,7 @@ _TOPICS = {
 __all__ = list(_TOPICS)
 
 
-def __getattr__(name: str) -> object:
+def __getattr__(name: str) -> Any:
     if name not in _TOPICS:
         raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
     return getattr(import_module(f".{_TOPICS[name]}", __name__), name)

@@ -1,0 +1,35 @@
+# For type checkers, which can't follow the lazy exports in __init__.py.
+
+from faultlab.live.etcd_cluster import EtcdCluster as EtcdCluster
+from faultlab.live.etcd_cluster import EtcdError as EtcdError
+from faultlab.live.etcd_fencing import etcd_lock as etcd_lock
+from faultlab.live.etcd_run import Recording as Recording
+from faultlab.live.etcd_run import failover_recording as failover_recording
+from faultlab.live.etcd_run import failover_run as failover_run
+from faultlab.live.http_server import HTTPServer as HTTPServer
+from faultlab.live.local_dask import dask_client as dask_client
+from faultlab.live.nodes.cluster import NodeCluster as NodeCluster
+from faultlab.live.nodes.drill import kill_leaders as kill_leaders
+from faultlab.live.nodes.errors import ClusterError as ClusterError
+from faultlab.live.nodes.errors import RejectedError as RejectedError
+from faultlab.live.payments.drill import payment_drill as payment_drill
+from faultlab.live.postgres.failover import Failover as Failover
+from faultlab.live.postgres.failover import recorded_failovers as recorded_failovers
+from faultlab.live.postgres.ledger import BankLedger as BankLedger
+from faultlab.live.postgres.recorded import bank_ledger as bank_ledger
+from faultlab.live.postgres.recorded import postgres_failover as postgres_failover
+from faultlab.live.postgres.recorded import postgres_lab as postgres_lab
+from faultlab.live.postgres.recorded import postgres_stale_reads as postgres_stale_reads
+from faultlab.live.postgres.stale_reads import StaleReads as StaleReads
+from faultlab.live.postgres.untrusted import scratch_database as scratch_database
+from faultlab.live.proxy import FaultProxy as FaultProxy
+from faultlab.live.redis_sentinel import SentinelFailover as SentinelFailover
+from faultlab.live.redis_sentinel import sentinel_failover as sentinel_failover
+from faultlab.live.redis_server import RedisServer as RedisServer
+from faultlab.live.s3_server import S3Server as S3Server
+from faultlab.live.server import PATIENCE_S as PATIENCE_S
+from faultlab.live.server import TIMEOUT_S as TIMEOUT_S
+from faultlab.live.server import Plan as Plan
+from faultlab.live.smtp_server import SMTPServer as SMTPServer
+from faultlab.live.workers import WorkerRun as WorkerRun
+from faultlab.live.workers import run_on_workers as run_on_workers
