@@ -38,7 +38,8 @@ PYTHON, UV, READY = VENV / "bin" / "python", VENV / "bin" / "uv", VENV / "ready"
 LIST, DEV_LIST = ROOT / "requirements.txt", ROOT / "requirements-dev.txt"
 HUB_LIST = ROOT / "requirements-hub.txt"
 # What students get. The hub's students fetch exercises from the exchange as they're released.
-HUB_FILES = ("pyproject.toml", "README.md", "LICENSE", "autograder", "course/faultlab", "course/en", "course/ru")
+_PACKAGES = ("autograder", "course/faultlab", "course/_faultlab_pytest")
+HUB_FILES = ("pyproject.toml", "README.md", "LICENSE", *_PACKAGES, "course/en", "course/ru")
 STUDENT_FILES = (*HUB_FILES, "exercises")
 PRIVATE = ("autograder/calibration/answers", "autograder/right", "autograder/wrong")
 OWN = ("pyproject.toml", "course/faultlab/settings/*.*")

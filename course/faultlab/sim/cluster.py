@@ -24,7 +24,7 @@ from __future__ import annotations
 import marshal
 from collections.abc import Hashable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
-from itertools import permutations
+from itertools import chain, permutations
 from typing import Any, Protocol
 
 from faultlab.sim._handler_typos import Typo, handler_typos
@@ -37,7 +37,7 @@ from faultlab.sim.properties import NodeView, Responses, Snapshot
 from faultlab.sim.scenario import Client, Scenario, with_real_calls
 from faultlab.sim.search import Action
 from faultlab.sim.state import same, visible
-from faultlab.sim.text import MARK, fingerprint
+from faultlab.sim.text import MARK, fingerprint, readable
 from faultlab.sim.trace import GONE, Row, Trace, ignored_response
 
 UNORDERED, FIFO, LASTING = "unordered", "fifo", "lasting"
@@ -133,7 +133,8 @@ class Cluster:
 
     `nodes` maps names to classes. `steppers` maps names to whoever runs their steps, for code that lives elsewhere.
     `prefix` is a schedule that leads to where the search begins; its steps may be shortened: ("deliver", "A", "B")
-    takes the first message of that link, ("deliver", "A", "B", "vote") the first with that label or class.
+    takes the first message of that link, ("deliver", "A", "B", "vote") the first with that label or class, and
+    ("deliver", "A", "B", "Vote(term=2)") the one that prints that way.
     ValueError if a step is not possible.
     `symmetry` lists groups of names that may change places: their classes must be the same, a name must occur in fields
     and messages only as itself, and no property may tell them apart.
@@ -673,7 +674,16 @@ def _chosen(wanted: Action, possible: Sequence[Action]) -> Action | None:
     """The step that a step of a prefix stands for. An exact match comes before one that's merely equal."""
     exact = (action for action in possible if wanted and same(tuple(wanted), action[: len(wanted)]))
     first = next((action for action in possible if _means(wanted, action)), None)
+    if first is None:
+        exact = chain(exact, (action for action in possible if _spells_out(wanted, action)))
     return first if first is not None and is_builtin((tuple(wanted), first)) else next(exact, first)
+
+
+def _spells_out(wanted: Action, action: Action) -> bool:
+    """Whether a step of a prefix gives this step's message as text, such as "Vote(term=2)"."""
+    if len(action) < 4 or tuple(wanted[:3]) != action[:3]:
+        return False
+    return tuple(wanted[3:]) == (readable(action[3]), *action[4:])
 
 
 def _means(wanted: Action, action: Action) -> bool:

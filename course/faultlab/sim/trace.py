@@ -489,6 +489,10 @@ def _brief(value: Plain) -> str:
 
 def _line(event: Event, sent: Mapping[int, Plain], untimed: bool) -> str:
     at = f"{event.at_s:6.0f} " if untimed else f"{event.at_s:9.4f} s"
+    return f"{at}  {_description(event, sent)}"
+
+
+def _description(event: Event, sent: Mapping[int, Plain]) -> str:
     node, other, detail = event.node, event.other, event.detail
     payload, message = shown(detail), shown(sent.get(event.number))
     texts = {
@@ -503,5 +507,4 @@ def _line(event: Event, sent: Mapping[int, Plain], untimed: bool) -> str:
         "give up": f"client {other} gives up on {payload}",
         "error": f"{node} fails: {detail}",
     }
-    text = texts.get(event.kind, f"{node} {event.kind} {'' if detail is None else detail}".strip())
-    return f"{at}  {text}"
+    return texts.get(event.kind, f"{node} {event.kind} {'' if detail is None else detail}".strip())
