@@ -23,7 +23,7 @@ WITH ?=
 MUTANTS ?=
 
 .DEFAULT_GOAL := help
-.PHONY: help lab setup setup-lab setup-test test thorough quick panel gates mutants bench build site student-wheel lint lock set-repository clean
+.PHONY: help lab setup setup-lab setup-test test thorough quick panel gates mutants bench build site reference student-wheel lint lock set-repository clean
 .DELETE_ON_ERROR:
 
 help: ## List the available commands.
@@ -93,6 +93,10 @@ SCRIPTS := course/faultlab/widgets tests web
 site: setup-lab ## Build the static site in build/site. For one chapter, set SITE="--pages --only 3.2-resilience".
 	@$(RUN) -m web $(SITE)
 
+reference: setup-lab ## Build the API reference, and the front page that it links to, in build/site.
+	@$(RUN) -m web --pages --only index --reference
+	@echo 'Open build/site/reference/index.html in a browser.'
+
 student-wheel: setup-lab ## Build a wheel without solutions in build/student, for students to install.
 	@$(RUN) install.py --student-wheel build/student
 
@@ -116,6 +120,8 @@ lock: setup-lab ## Update the lock files after changing a dependency.
 	  $(UV) pip compile web/$$name.in -c requirements.txt --no-deps "$$@" --generate-hashes --no-header --no-annotate \
 	    --quiet -o web/$$name.txt || exit 1; \
 	done
+	@$(UV) pip compile web/reference.in --universal --python-version 3.11 --generate-hashes --no-header --no-annotate --quiet \
+	  $(ON_TOP) -o web/reference.txt
 	@$(RUN) -m tests.oxlint --lock
 
 set-repository: setup-lab ## Set the repository's public address to URL and rebuild the notebooks. See docs/publishing.md.

@@ -7,7 +7,7 @@ import sys
 from pathlib import Path
 
 from faultlab.authoring.build import LANGUAGES, ROOT
-from web import lite, pages, python, search
+from web import _reference, lite, pages, python, search
 from web.chapters import ChapterError
 from web.tools import SiteError
 
@@ -17,11 +17,14 @@ def main(arguments: list[str] | None = None) -> int:
     parser.add_argument("--into", type=Path, default=ROOT / "build" / "site", metavar="FOLDER")
     parser.add_argument("--only", nargs="+", choices=pages.names(), metavar="CHAPTER", help="pages of these alone")
     parser.add_argument("--pages", action="store_true", help="no notebooks and no Python: quick, to look at pages")
+    parser.add_argument("--reference", action="store_true", help="build the API reference, which --only leaves out")
     options = parser.parse_args(arguments)
     wanted = [(name, language) for name in options.only or pages.names() for language in LANGUAGES]
     try:
         pages.write(wanted, options.into)
         search.build(options.into)
+        if options.reference or not options.only:
+            _reference.build(options.into / "reference")
         if not options.pages:
             python.build(options.into)
             lite.build(options.into)

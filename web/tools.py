@@ -7,6 +7,7 @@ conda-forge on first use.
 
 from __future__ import annotations
 
+import fcntl
 import hashlib
 import os
 import shutil
@@ -28,15 +29,18 @@ class SiteError(Exception):
     """Why the site cannot be built, in one line."""
 
 
-def ready() -> Path:
-    """The folder with the tools, installed anew whenever their list has changed."""
-    wanted = HERE / "tools.txt"
-    stamp = TOOLS / "ready"
-    if not stamp.exists() or stamp.read_bytes() != wanted.read_bytes():
-        shutil.rmtree(TOOLS, ignore_errors=True)
-        pip("install", "--target", str(TOOLS), "--require-hashes", "--no-deps", "-r", str(wanted))
-        shutil.copyfile(wanted, stamp)
-    return TOOLS
+def ready(lock: str = "tools.txt", folder: Path = TOOLS) -> Path:
+    """The folder with a lock file's packages, which are reinstalled whenever that file changes."""
+    wanted = HERE / lock
+    stamp = folder / "ready"
+    BUILD.mkdir(exist_ok=True)
+    with (BUILD / f"{folder.name}.lock").open("w") as mutex:
+        fcntl.flock(mutex, fcntl.LOCK_EX)  # parallel tests may build at the same time
+        if not stamp.exists() or stamp.read_bytes() != wanted.read_bytes():
+            shutil.rmtree(folder, ignore_errors=True)
+            pip("install", "--target", str(folder), "--require-hashes", "--no-deps", "-r", str(wanted))
+            shutil.copyfile(wanted, stamp)
+    return folder
 
 
 def pip(command: str, *arguments: str) -> None:

@@ -28,7 +28,7 @@ from faultlab.sim.handler_errors import HandlerWarning
 from faultlab.sim.latency import Constant, Exponential, LogNormal, Mixture, Pareto, Uniform
 from faultlab.sim.loop import Loop
 from faultlab.sim.node import Context, Node
-from faultlab.sim.properties import Property, always, eventually, judge, sometimes
+from faultlab.sim.properties import NodeView, Property, Snapshot, always, eventually, judge, sometimes
 from faultlab.sim.scenario import Client, Link, Network, Scenario
 from faultlab.sim.search import Bounds
 from faultlab.sim.streams import stream
@@ -52,9 +52,11 @@ __all__ = [
     "Mixture",
     "Network",
     "Node",
+    "NodeView",
     "Pareto",
     "Property",
     "Scenario",
+    "Snapshot",
     "Trace",
     "Uniform",
     "VirtualClock",

@@ -21,6 +21,7 @@ from dataclasses import dataclass, replace
 
 from faultlab.sim import search
 from faultlab.sim._handler_typos import Typo
+from faultlab.sim._property_errors import ERROR
 from faultlab.sim.audit import audit as audit_of
 from faultlab.sim.cluster import AGAIN as AGAIN  # re-exported for compatibility
 from faultlab.sim.cluster import CRASH as CRASH  # re-exported for compatibility
@@ -41,7 +42,7 @@ from faultlab.sim.host import Host
 from faultlab.sim.limit import Watchdog
 from faultlab.sim.messages import joined, msg
 from faultlab.sim.node import Factory
-from faultlab.sim.properties import ERROR, EVENTUALLY, OK, OPEN, SOMETIMES, VIOLATED, Property, Snapshot, _judge, always
+from faultlab.sim.properties import EVENTUALLY, OK, OPEN, SOMETIMES, VIOLATED, Property, Snapshot, _judge, always
 from faultlab.sim.scenario import Client
 from faultlab.sim.search import Action, Bounds, BrokenSymmetry, Result
 from faultlab.sim.trace import Trace

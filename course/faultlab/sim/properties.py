@@ -41,6 +41,7 @@ from typing import Any
 from faultlab.sim._handler_typos import Typo, handler_typos
 from faultlab.sim._property_errors import (
     DISK_KEY,
+    ERROR,
     FIELD,
     NODE,
     Evaluator,
@@ -52,7 +53,6 @@ from faultlab.sim._property_errors import (
     note_miss,
     raised,
 )
-from faultlab.sim._property_errors import ERROR as ERROR
 from faultlab.sim.history.operations import Operation
 from faultlab.sim.history.recorded import recorded
 from faultlab.sim.history.verdict import UNKNOWN, Verdict

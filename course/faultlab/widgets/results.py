@@ -15,11 +15,12 @@ from dataclasses import dataclass
 
 from faultlab.i18n import N_, _, ngettext
 from faultlab.markup import scrollable
+from faultlab.sim._property_errors import ERROR
 from faultlab.sim.cluster import NO_FAILURE
 from faultlab.sim.explore import warnings_of
 from faultlab.sim.handler_errors import with_location
 from faultlab.sim.messages import Message
-from faultlab.sim.properties import ALWAYS, ERROR, EVENTUALLY, OK, OPEN, SOMETIMES, VIOLATED
+from faultlab.sim.properties import ALWAYS, EVENTUALLY, OK, OPEN, SOMETIMES, VIOLATED
 from faultlab.sim.search import Result
 from faultlab.sim.trace import Finding
 from faultlab.wording import said

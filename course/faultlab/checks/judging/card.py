@@ -145,6 +145,9 @@ class Verdict:
     def _where(self) -> str:
         return _("What happened (hidden test case, seed {seed})", seed=self.seed) if self.hidden else _("What happened")
 
+    def __str__(self) -> str:
+        return self.to_text()  # what `check` prints outside a notebook
+
     def _repr_mimebundle_(self, **kwargs: Any) -> dict[str, str]:
         return {"text/plain": self.to_text(), "text/html": self.to_html()}
 

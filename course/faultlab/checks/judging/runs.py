@@ -32,6 +32,8 @@ from faultlab.sim.scenario import Scenario
 from faultlab.sim.trace import Finding, Trace
 from faultlab.wording import said
 
+__all__ = ["PREFIX", "Nodes", "Words", "explain", "hold", "run", "search", "sound", "wrong"]
+
 # In `words`: what to say of a staged way that the nodes cannot be led along.
 PREFIX = "prefix"
 

@@ -27,6 +27,32 @@ from faultlab.checks.judging.subject import Ref
 from faultlab.checks.judging.trial import Trial
 from faultlab.i18n import _
 
+__all__ = [
+    "Parser",
+    "ValidationError",
+    "anything",
+    "at",
+    "boolean",
+    "choice",
+    "duration",
+    "integer",
+    "intended",
+    "invalid",
+    "isolated",
+    "list_of",
+    "map_of",
+    "missing",
+    "number",
+    "optional",
+    "parse_plan",
+    "percentage",
+    "record",
+    "shown",
+    "string",
+    "tolerate",
+    "valid_items",
+]
+
 T = TypeVar("T")
 Parser = Callable[[Any, str], T]
 

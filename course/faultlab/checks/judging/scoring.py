@@ -16,6 +16,8 @@ from dataclasses import dataclass
 from faultlab.checks.judging.trial import Trial
 from faultlab.i18n import _, percent
 
+__all__ = ["BEST_MISS", "Requirement", "all_of", "at_least", "at_most", "credit_for", "safety", "score", "target"]
+
 # The smallest miss must still be visible after points are rounded.
 BEST_MISS = 0.99
 

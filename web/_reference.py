@@ -1,0 +1,72 @@
+"""Build the API reference from `docs/reference` with Sphinx. Any warning, such as a broken link, fails the build.
+
+Sphinx reads a temporary copy of the sources. That lets the Markdown pages keep links that work in the repository, and
+lets the reference include the guides that it depends on, even if the repository isn't published.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+from faultlab.authoring.badge import site_repository
+from faultlab.authoring.build import ROOT
+from web import tools
+
+SOURCES = ROOT / "docs" / "reference"
+GUIDES = (ROOT / "docs" / "real-cluster.md", ROOT / "docs" / "writing-checks.md")
+# Code comes first in the pattern so that `handlers[0](ctx)` isn't taken for a link.
+CODE_OR_LINK = re.compile(
+    r"^```.*?^```|`[^`\n]*`|\[(?P<text>[^\]]+)\]\((?!https?://)(?P<path>[^)#\s]+)(?P<fragment>#[^)\s]*)?\)",
+    re.DOTALL | re.MULTILINE,
+)
+TRANSLATION_LINK = re.compile(r"^\[Русский\]\(.*\)\n", re.MULTILINE)
+
+
+def build(target: Path) -> None:
+    """Write the reference's HTML to `target`. Raises SiteError with Sphinx's warnings, one per line."""
+    packages = tools.ready("reference.txt", tools.BUILD / "reference-tools")
+    environment = os.environ | {"PYTHONPATH": str(packages), "FAULTLAB_LANGUAGE": "en"}
+    with tempfile.TemporaryDirectory() as temporary:
+        work = Path(temporary).resolve()
+        _copy_sources(work / "sources")
+        command = [sys.executable, "-m", "sphinx", "--quiet", "--no-color", "--nitpicky", "--fail-on-warning"]
+        command += ["--doctree-dir", str(work / "doctrees"), str(work / "sources"), str(work / "html")]
+        done = subprocess.run(command, env=environment, capture_output=True, text=True)
+        if done.returncode:
+            warnings = done.stderr.replace(str(work / "sources"), "docs/reference").strip()
+            raise tools.SiteError(f"The API reference didn't build:\n{warnings}")
+        shutil.rmtree(target, ignore_errors=True)
+        shutil.copytree(work / "html", target)
+
+
+def _copy_sources(folder: Path) -> None:
+    shutil.copytree(SOURCES, folder)
+    shutil.copyfile(tools.HERE / "page" / "icon.svg", folder / "icon.svg")
+    for page in (*SOURCES.glob("*.md"), *GUIDES):
+        (folder / page.name).write_text(with_site_links(page, site_repository()), encoding="utf-8")
+
+
+def with_site_links(page: Path, repository: str) -> str:
+    """A Markdown page whose links lead to the reference's own pages, or else to the published `repository`."""
+
+    def link(found: re.Match[str]) -> str:
+        if found["path"] is None:
+            return found[0]
+        text, fragment = found["text"], found["fragment"] or ""
+        file = (page.parent / found["path"]).resolve()
+        if not file.exists():
+            raise tools.SiteError(f"{page.name} links to {found['path']}, which doesn't exist.")
+        if file.parent == SOURCES or file in GUIDES:
+            return f"[{text}]({file.name}{fragment})"
+        path = file.relative_to(ROOT).as_posix()
+        if repository:
+            return f"[{text}]({repository}/blob/HEAD/{path}{fragment})"
+        return f"{text} (`{path}` in the repository)"
+
+    return CODE_OR_LINK.sub(link, TRANSLATION_LINK.sub("", page.read_text("utf-8")))
