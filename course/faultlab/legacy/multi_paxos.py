@@ -55,8 +55,9 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
+from faultlab.legacy._models.paxos import LATENCY_S, STEADY, Preset
 from faultlab.models import registers
-from faultlab.models.paxos import LATENCY_S, NO_BALLOT, STEADY, Ballot, Preset, ballot_name, quorum
+from faultlab.models.paxos import NO_BALLOT, Ballot, ballot_name, quorum
 from faultlab.models.raft import Raft
 from faultlab.sim.faults import crash, drop
 from faultlab.sim.messages import msg, nmsg

@@ -46,6 +46,7 @@ from datetime import datetime
 from pathlib import Path
 from typing import Any, Self
 
+from faultlab._compat import retired_names
 from faultlab.errors import FaultlabError
 from faultlab.i18n import N_, _
 from faultlab.live.browser import IN_BROWSER
@@ -53,6 +54,8 @@ from faultlab.live.conda import _NoBuild
 from faultlab.live.keeper import Kept, free_ports
 from faultlab.live.programs import ETCD, _fallback
 from faultlab.live.server import HOST
+
+__getattr__ = retired_names(__name__)
 
 LEADER, FOLLOWER, CANDIDATE, PRE_CANDIDATE = "leader", "follower", "candidate", "pre-candidate"
 NO_LEADER, DOWN = "no leader", "down"  # what a status says instead
@@ -122,20 +125,6 @@ def etcd_program() -> Path:
         raise FileNotFoundError(f"{error}.") from error
     _version(program)
     return program
-
-
-def installed() -> bool:
-    """Whether a cluster can be started here. Downloads etcd if necessary, just as starting one would."""
-    try:
-        etcd_program()
-    except OSError:
-        return False
-    return True
-
-
-def installed_version() -> str:
-    """The version of `etcd_program()`, such as "3.4.23"."""
-    return _version(etcd_program())
 
 
 def _version(program: Path | str) -> str:
@@ -494,13 +483,3 @@ class EtcdCluster:
         if reply.status != 200:
             raise parse_refusal(reply.status, answer)
         return answer
-
-
-# Unused here, but part of an earlier release's API. `keeper.KEEPER` takes different arguments.
-KEEPER = """
-begin() { etcd "$@" >> "$FAULTLAB_LOG" 2>&1 & echo $!; }
-begin "$@"
-while read -r _; do kill -9 $! 2> /dev/null; wait; begin "$@"; done
-exec > /dev/null 2>&1
-kill -9 $!; wait; rm -rf "$FAULTLAB_FOLDER"; rmdir "${FAULTLAB_FOLDER%/*}"
-"""

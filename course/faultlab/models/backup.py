@@ -21,8 +21,12 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
+from faultlab._compat import retired_names
+
 if TYPE_CHECKING:
     from networkx import DiGraph
+
+__getattr__ = retired_names(__name__)
 
 FULL, INCREMENTAL, DIFFERENTIAL = STRATEGIES = ("full", "incremental", "differential")
 DAY_H = 24.0
@@ -171,15 +175,3 @@ def grandfather_father_son(
             first.setdefault(day // length, day)
         kept |= {day: name for period, day in first.items() if period > today // length - count}
     return kept
-
-
-def needed(backups: Sequence[Backup], kept: Iterable[str]) -> set[str]:
-    """The names of all backups that must stay so that those in `kept` can be restored."""
-    bases = {backup.name: backup.base for backup in backups}
-    stay: set[str] = set()
-    for name in kept:
-        link: str | None = name
-        while link is not None and link not in stay:
-            stay.add(link)
-            link = bases.get(link)
-    return stay

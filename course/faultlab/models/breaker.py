@@ -39,15 +39,18 @@ from __future__ import annotations
 import logging
 import threading
 from collections import deque
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Protocol
 
+from faultlab._compat import retired_names
 from faultlab.errors import BulkheadFullError, CircuitOpenError, FaultlabError, HTTPError
-from faultlab.sim import VirtualClock, stream
+from faultlab.sim import VirtualClock
 
 if TYPE_CHECKING:
     from networkx import DiGraph
+
+__getattr__ = retired_names(__name__)
 
 CLOSED, OPEN, HALF_OPEN = "CLOSED", "OPEN", "HALF_OPEN"
 STATES = (CLOSED, OPEN, HALF_OPEN)
@@ -56,7 +59,6 @@ THRESHOLD_REACHED = "threshold reached"
 RECOVERY_ELAPSED = "recovery time elapsed"
 PROBE_SUCCEEDED = "probe succeeded"
 PROBE_FAILED = "probe failed"
-EVENTS = (THRESHOLD_REACHED, RECOVERY_ELAPSED, PROBE_SUCCEEDED, PROBE_FAILED)
 
 # The whole machine. The picture of it in the chapter and in the panel is drawn from this table.
 TRANSITIONS = {
@@ -484,27 +486,6 @@ class Drive:
 
     def count(self, outcome: str) -> int:
         return sum(kind == outcome for _, kind in self.outcomes)
-
-
-def traffic(
-    seed: int,
-    duration_s: float = 60.0,
-    rate_per_s: float = 10.0,
-    failure_share: float = 0.0,
-    outages: Sequence[tuple[float, float]] = (),
-    latency_s: float = 0.02,
-) -> list[Call]:
-    """Poisson arrivals.
-
-    Each call fails with probability `failure_share`, and always during an outage (from_s, to_s).
-    """
-    arrivals, fates = stream(seed, "arrivals"), stream(seed, "fates")
-    calls, at_s = [], arrivals.expovariate(rate_per_s)
-    while at_s < duration_s:
-        fails = fates.random() < failure_share or any(start <= at_s < end for start, end in outages)
-        calls.append(Call(at_s, latency_s, HTTPError(503) if fails else None))
-        at_s += arrivals.expovariate(rate_per_s)
-    return calls
 
 
 def drive(

@@ -39,7 +39,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
-from faultlab.sim.trace import AT_NODE, Trace
+from faultlab._compat import retired_names
+
+__getattr__ = retired_names(__name__)
 
 BEFORE, AFTER, EQUAL, CONCURRENT = "before", "after", "equal", "concurrent"
 LOCAL, SEND, RECEIVE = "local", "send", "receive"
@@ -173,26 +175,6 @@ def possible_order(columns: Mapping[str, Sequence[Event]]) -> list[Event]:
             sent.add(event.message)
         order.append(event)
     return order
-
-
-def trace_stamps(trace: Trace) -> dict[int, Stamp]:
-    """Lamport and vector timestamps for each node event in a trace, keyed by event index.
-
-    Every event ticks the clock, even if one handler produces several. Clients don't count as processes. A duplicated
-    message carries the timestamp of the original send.
-    """
-    origin: dict[int, object] = {}
-    events, indexes = [], []
-    for index, row in enumerate(trace.rows):
-        _at_s, kind, node, _other, number, detail = row
-        if kind == "duplicate":
-            origin[number] = origin.get(detail, detail)
-        if kind not in AT_NODE or not node:
-            continue
-        form = {"send": SEND, "deliver": RECEIVE}.get(kind, LOCAL)
-        events.append(Event(node, form, str(origin.get(number, number)) if form != LOCAL else ""))
-        indexes.append(index)
-    return dict(zip(indexes, stamps(events), strict=True))
 
 
 def concurrent_pairs(made: Sequence[Stamp]) -> list[tuple[int, int]]:

@@ -16,9 +16,8 @@ What is promised (Gray & Lamport, section 2)
 4. Non-triviality: if nothing fails, all prepared leads to all committed, and one aborted leads to all aborted.
 5. Non-blocking: if enough nodes have been well for long enough, their RMs decide. Two-phase commit does not have it.
 
-`TCommit` is 1 to 3 as a specification, with no messages: each RM sees the states of all others. The protocols carry it
-out with messages: `models/two_phase_commit.py`, `models/paxos_commit.py`. What their RMs share is `ResourceManager`;
-what they cost, `cost` counts.
+`TCommit` is 1 to 3 as a specification, with no messages: each RM sees the states of all others. A protocol such as
+`models/paxos_commit.py` implements it with messages. Its RMs extend `ResourceManager`, and `cost` counts what it costs.
 
 What is counted (section 3.2). Processes run on machines, and several may share one. A message between processes of one
 machine costs nothing and takes no time. What a process sends in one step to processes of one machine is one message. It

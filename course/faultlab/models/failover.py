@@ -18,14 +18,17 @@ Sources: J. Kelley, M. Walker, "Critical-Path Planning and Scheduling", 1959; th
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from faultlab._compat import retired_names
 from faultlab.sim.streams import stream
 
 if TYPE_CHECKING:
     from networkx import DiGraph
+
+__getattr__ = retired_names(__name__)
 
 BEST, WORST = 0.7, 2.5  # of the likely duration, where a step does not say
 STRETCHED, STRETCH = 0.0874, 5.0  # how many resolvers keep an address too long, and (an assumption) how much too long
@@ -148,11 +151,6 @@ def spread(steps: Sequence[Step], runs: int = 400, seed: int = 1, until: str = "
     return sorted(total(schedule(steps, minutes), until) for minutes in durations)
 
 
-def percentile(totals: Sequence[float], percent: float) -> float:
-    """The value that so many percent of the sorted `totals` do not exceed."""
-    return totals[min(len(totals) - 1, int(len(totals) * percent / 100))]
-
-
 def moved_share(after_min: float, ttl_min: float) -> float:
     """Which share of the clients has asked for the address again so long after it was changed."""
     if after_min < 0:
@@ -161,17 +159,6 @@ def moved_share(after_min: float, ttl_min: float) -> float:
     late_min = ttl_min * STRETCH
     late = 1.0 if after_min >= late_min else after_min / late_min
     return (1 - STRETCHED) * in_time + STRETCHED * late
-
-
-def without(steps: Iterable[Step], name: str) -> tuple[Step, ...]:
-    """The steps without one: what came after it comes after what it came after."""
-    gone = next(step for step in steps if step.name == name)
-    left = []
-    for step in steps:
-        if step.name != name:
-            after = dict.fromkeys(a for before in step.after for a in (gone.after if before == name else (before,)))
-            left.append(Step(step.name, step.minutes, tuple(after), step.owner, step.best, step.worst))
-    return tuple(left)
 
 
 # A runbook as it is often written: one list, everything in turn, the times of people who know what they do.

@@ -18,8 +18,8 @@ Oral messages, OM(m) (section 3): whoever passes something on can change it.
 
 OM(m) works if there are at most m traitors and more than 3m generals. With three generals and one traitor nothing
 works: to a lieutenant "the commander told the other one something else" and "the other one lies about it" look the
-same, and they demand different answers. `rules_for_three` tries every rule there is. Six generals are three camps of
-two, so with two traitors they are no better off, and so on: n > 3m is needed, whatever the algorithm.
+same, and they demand different answers. Six generals are three camps of two, so with two traitors they are no better
+off, and so on: n > 3m is needed, whatever the algorithm.
 
 Signed messages, SM(m) (section 4): a signature cannot be forged, except by traitors for one another.
 1. The commander signs his order and sends it to every lieutenant.
@@ -36,7 +36,7 @@ round: (n - 1)(n - 2) ... (n - m - 1), which is the number in the paper. `Outcom
 
 A message is named by its path, the generals through whom the order went, its sender last, and by who receives it. So a
 lie is an entry ((path), receiver): what is said there. `oral` and `signed` take a table of such entries, or a function.
-"All lies" is every choice that the traitors have, one run each (`every_run`).
+"All lies" is every choice that the traitors have, one run each.
 
 Left out: missing links between generals (section 5 of the paper), and asynchronous networks, where a silent general
 cannot be told from a slow one: there agreement needs other means (Castro, Liskov 1999).
@@ -48,18 +48,18 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field, replace
-from itertools import combinations, permutations, product
-from random import Random
-from typing import Any, TypeVar
+from dataclasses import dataclass, field
+from itertools import permutations
+from typing import Any
 
-from faultlab.sim.streams import stream
+from faultlab._compat import retired_names
+
+__getattr__ = retired_names(__name__)
 
 ATTACK, RETREAT = "attack", "retreat"
 ORDERS = (ATTACK, RETREAT)
 COMMANDER = "C"
 
-T = TypeVar("T")
 Path = tuple[str, ...]
 # What a traitor says in place of the truth: (path, receiver, truth) -> order, or None to stay silent.
 Lie = Callable[[Path, str, str], "str | None"]
@@ -259,11 +259,6 @@ def opposite(_path: Path, _to: str, truth: str) -> str:
     return RETREAT if truth == ATTACK else ATTACK
 
 
-def messages(count: int, m: int) -> int:
-    """M(n, m): how many messages OM(m) sends among n generals, if nobody is silent."""
-    return (count - 1) * (1 + messages(count - 1, m - 1)) if m else count - 1
-
-
 def messages_of_last_round(count: int, m: int) -> int:
     """(n - 1)(n - 2) ... (n - m - 1), the number that the paper gives."""
     return (count - 1) * messages_of_last_round(count - 1, m - 1) if m else count - 1
@@ -372,52 +367,6 @@ def signed(
 
 # All lies
 
-Choose = Callable[[Sequence[Any]], Any]
-
-
-def every_run(play: Callable[[Choose], T]) -> Iterator[T]:
-    """What `play(choose)` answers, for every way to choose: it asks `choose(options)` wherever something is open.
-
-    What is open may depend on what was chosen before. Like an odometer: the last choice that has an option left moves
-    on, and everything after it begins anew.
-    """
-    script: list[int] = []
-    while True:
-        sizes: list[int] = []
-
-        def choose(options: Sequence[Any], sizes: list[int] = sizes) -> Any:
-            place = len(sizes)
-            if place == len(script):
-                script.append(0)
-            sizes.append(len(options))
-            return options[script[place]]
-
-        yield play(choose)
-        while script and script[-1] + 1 >= sizes[len(script) - 1]:
-            script.pop()
-        if not script:
-            return
-        script[-1] += 1
-
-
-def oral_runs(count: int, m: int, traitors: Iterable[str], order: str) -> Iterator[Outcome]:
-    """OM(m) with every lie that these traitors can tell. Silence is not tried apart: it is heard as "retreat"."""
-    false = frozenset(traitors)
-    return every_run(lambda choose: oral(count, m, false, order, lambda _path, _to, _truth: choose(ORDERS)))
-
-
-def signed_runs(count: int, m: int, traitors: Iterable[str], order: str) -> Iterator[Outcome]:
-    """SM(m) with everything that these traitors can show or hold back."""
-    false = frozenset(traitors)
-
-    def play(choose: Choose) -> Outcome:
-        def lie(_path: Path, _to: str, possible: tuple[str, ...], _honest: tuple[str, ...]) -> list[str]:
-            return [value for value in possible if choose((True, False))]
-
-        return signed(count, m, false, order, lie)
-
-    return every_run(play)
-
 
 def camps(count: int, traitors_max: int) -> Iterator[frozenset[str]]:
     """Every set of at most so many traitors, up to the names of lieutenants, who are all alike."""
@@ -425,90 +374,3 @@ def camps(count: int, traitors_max: int) -> Iterator[frozenset[str]]:
         for number in {size, size - 1} & set(range(count)):
             lieutenants = generals(count)[1 : number + 1]
             yield frozenset(lieutenants if number == size else [COMMANDER, *lieutenants])
-
-
-@dataclass(frozen=True)
-class Verdict:
-    """How many runs were tried, and the first that breaks IC1 or IC2 (None: there is none among them)."""
-
-    tried: int
-    failure: Outcome | None
-
-    def __bool__(self) -> bool:
-        return self.failure is None
-
-
-def verdict(runs: Iterable[Outcome]) -> Verdict:
-    """Look at runs until one fails."""
-    tried = 0
-    for outcome in runs:
-        tried += 1
-        if not outcome.holds:
-            return Verdict(tried, replace(outcome, is_counterexample=True))
-    return Verdict(tried, None)
-
-
-def all_lies(
-    count: int, m: int, traitors_max: int | None = None, runs: Callable[..., Iterator[Outcome]] = oral_runs
-) -> Verdict:
-    """Try every set of at most `traitors_max` (default m) traitors, both orders, and all their lies.
-
-    Feasible for up to some twenty choices of the traitors: OM(1), SM(1), and SM(2) among four. `runs` is `oral_runs` or
-    `signed_runs`.
-    """
-    most = m if traitors_max is None else traitors_max
-    cases = product(camps(count, most), ORDERS)
-    return verdict(outcome for traitors, order in cases for outcome in runs(count, m, traitors, order))
-
-
-def random_lies(count: int, m: int, traitors_max: int, tries: int, seed: int = 1) -> Verdict:
-    """Run the oral messages algorithm against random lies, `tries` times for each set of traitors and each order.
-
-    This can find a counterexample, but finding none doesn't prove that the algorithm is correct.
-    """
-
-    def runs() -> Iterator[Outcome]:
-        for (number, traitors), order in product(enumerate(camps(count, traitors_max)), ORDERS):
-            draw = stream(seed, "lies", number, order)
-            for _ in range(tries):
-                # Fair coin flips tend to cancel out, so the traitors in each run share a random bias.
-                yield oral(count, m, traitors, order, _biased(draw, draw.random()))
-
-    return verdict(runs())
-
-
-def _biased(draw: Random, bias: float) -> Lie:
-    return lambda _path, _to, _truth: ATTACK if draw.random() < bias else RETREAT
-
-
-def traitor_sets(count: int, size: int) -> list[frozenset[str]]:
-    """Every way to choose exactly `size` traitors from `count` generals."""
-    return [frozenset(chosen) for chosen in combinations(generals(count), size)]
-
-
-# Three generals
-
-
-def rules_for_three() -> tuple[int, list[tuple[Any, ...]]]:
-    """Every way in which three generals can exchange what they heard once and decide: how many, and which of them
-    survive one traitor.
-
-    A lieutenant tells the other one something that depends on what he heard (four functions), and decides by what he
-    has heard from both (sixteen). The two need not do the same. None survives.
-    """
-    words = [dict(zip(ORDERS, said, strict=True)) for said in product(ORDERS, repeat=2)]
-    pairs = list(product(ORDERS, repeat=2))
-    rules = [dict(zip(pairs, decided, strict=True)) for decided in product(ORDERS, repeat=4)]
-    tried = list(product(words, words, rules, rules))
-    return len(tried), [t for t in tried if _survives(*t)]
-
-
-def _survives(
-    word1: Mapping[str, str], word2: Mapping[str, str], rule1: Mapping[Any, str], rule2: Mapping[Any, str]
-) -> bool:
-    for order, lie in product(ORDERS, repeat=2):
-        # The commander is loyal, one lieutenant says `lie`; the other one must obey.
-        if rule1[order, lie] != order or rule2[order, lie] != order:
-            return False
-    # The commander tells them two different orders, and they must do the same.
-    return all(rule1[a, word2[b]] == rule2[b, word1[a]] for a, b in product(ORDERS, repeat=2))

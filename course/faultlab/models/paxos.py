@@ -31,7 +31,7 @@ a time.
 
 Why it may not end. A higher promise made in time stops any ballot. Two proposers that take turns stop each other for
 ever, and no protocol without assumptions about time escapes that (Fischer, Lynch, Paterson 1985). With patience, and
-chance in the waiting, it ends soon (`DUEL`, `DUEL_MENDED`). It costs time, never safety.
+chance in the waiting, it ends soon. It costs time, never safety.
 
 What it costs, with n acceptors and nothing failing: n messages in each phase, and n for each learner beside the
 proposer (`messages`). It takes two round trips.
@@ -57,16 +57,15 @@ Parliament", submitted in 1990 and printed in ACM TOCS 16(2), 1998: legislators 
 from __future__ import annotations
 
 import inspect
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Any
 
+from faultlab._compat import retired_names
 from faultlab.models.commit import names
 from faultlab.sim.cluster import LASTING
 from faultlab.sim.explore import Exploration, explore
-from faultlab.sim.faults import crash, drop, restart
-from faultlab.sim.latency import Constant
 from faultlab.sim.messages import joined, msg
 from faultlab.sim.node import Context, Factory, Node
 from faultlab.sim.plain import Plain
@@ -79,13 +78,13 @@ from faultlab.sim.properties import (
     Property,
     Snapshot,
     always,
-    eventually,
     sometimes,
 )
-from faultlab.sim.scenario import Client, Network, Scenario
+from faultlab.sim.scenario import Client
 from faultlab.sim.search import Action, Bounds
 from faultlab.sim.trace import Event, Finding, Trace
-from faultlab.sim.world import simulate
+
+__getattr__ = retired_names(__name__)
 
 Ballot = tuple[int, str]
 # Lower than every ballot. An acceptor that has accepted nothing says so with it.
@@ -460,11 +459,6 @@ def progress(acceptors: Sequence[str]) -> list[Property]:
     ]
 
 
-def termination(acceptors: Sequence[str]) -> Property:
-    """With one proposer, no faults and no second ballot, every run ends with a chosen value that the client knows."""
-    return eventually("a value is chosen and told", lambda s: bool(chosen(s, acceptors)) and bool(s.replies))
-
-
 def _agree(s: Snapshot, acceptors: Sequence[str]) -> Any:
     known, believed = chosen(s, acceptors), learned(s)
     if len({*known, *believed.values()}) < 2:
@@ -622,12 +616,6 @@ def _telling_moments(trace: Trace, acceptors: set[str]) -> Iterator[tuple[int, i
             yield began, i
 
 
-def broken(trace: Trace, properties: Iterable[Property]) -> list[Finding]:
-    """Which `always` properties a trace breaks, judged by all that happened in it."""
-    looks = [(p, p.look(remembered(trace))) for p in properties]
-    return [Finding(p.name, p.kind, VIOLATED, because) for p, (holds, because) in looks if holds is False]
-
-
 # For pictures
 
 
@@ -725,25 +713,6 @@ def _note(view: BallotView, index: int, event: Event, message: Plain, heard: Pla
 
 # Runs to look at
 
-LATENCY_S = 0.01
-STEADY = Network(Constant(LATENCY_S))
-
-
-@dataclass(frozen=True)
-class Preset:
-    """A run with a story: `nodes` and `scenario` for a `World`."""
-
-    title: str
-    nodes: Mapping[str, Factory]
-    scenario: Scenario
-
-    def run(self, seed: int = 1) -> Trace:
-        """Run it. The seed only matters where there is chance."""
-        s = self.scenario
-        return simulate(
-            self.nodes, s.until_s, seed=seed, network=s.network, faults=s.faults, clients=s.clients, title=self.title
-        )
-
 
 def clients(*values: Plain, apart_s: float = 0.0, start_s: float = 0.0) -> list[Client]:
     """A client "c1" that proposes the first value to "p1", "c2" the second to "p2", each `apart_s` after the one
@@ -754,49 +723,6 @@ def clients(*values: Plain, apart_s: float = 0.0, start_s: float = 0.0) -> list[
         )
         for i, value in enumerate(values)
     ]
-
-
-# A ballot takes four latencies. These proposers give up after three, and each is in time to stop the other's phase 2.
-IMPATIENT_S = 3 * LATENCY_S
-_APART_S = 1.5 * LATENCY_S
-DUEL = Preset(
-    "two proposers stop each other for ever",
-    paxos(2, proposer=partial(Proposer, retry_s=IMPATIENT_S, backoff_s=0.0)),
-    Scenario(3.0, network=STEADY, clients=clients("x", "y", apart_s=_APART_S)),
-)
-DUEL_MENDED = Preset(
-    "the same two, with chance in the waiting",
-    paxos(2, proposer=partial(Proposer, retry_s=IMPATIENT_S, backoff_s=LATENCY_S)),
-    DUEL.scenario,
-)
-ALONE = Preset("one proposer", paxos(1), Scenario(1.0, network=STEADY, clients=clients("x")))
-ADOPTED = Preset(
-    "a value that must be adopted",
-    paxos(2),
-    # The accept to a3 and all news of p1's success are lost with p1: x is chosen, and nobody knows it.
-    Scenario(
-        1.0,
-        network=STEADY,
-        clients=clients("x", "y", apart_s=0.1),
-        faults=[drop("p1", "a3", 2), crash("p1", 3.5 * LATENCY_S)],
-    ),
-)
-LOST_PROMISE = Preset(
-    "a lost promise",
-    paxos(1),
-    Scenario(1.0, network=STEADY, clients=clients("x"), faults=[drop("a1", "p1", 1)]),
-)
-RESTARTED = Preset(
-    "an acceptor restarts between promise and accept",
-    paxos(1),
-    Scenario(
-        1.0,
-        network=STEADY,
-        clients=clients("x"),
-        faults=[drop("p1", "a3", 1), crash("a1", 1.5 * LATENCY_S), restart("a1", 2.5 * LATENCY_S)],
-    ),
-)
-PRESETS = {p.title: p for p in (ALONE, LOST_PROMISE, ADOPTED, RESTARTED, DUEL, DUEL_MENDED)}
 
 
 # Where a search may begin

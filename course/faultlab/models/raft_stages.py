@@ -23,6 +23,7 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
+from faultlab._compat import retired_names
 from faultlab.models.raft import Raft
 from faultlab.models.raft_properties import safety
 from faultlab.sim.cluster import Budget, Cluster
@@ -36,6 +37,8 @@ from faultlab.sim.scenario import Client, Link, Network, Scenario
 from faultlab.sim.search import Action
 from faultlab.sim.trace import Trace
 from faultlab.sim.world import World
+
+__getattr__ = retired_names(__name__)
 
 Nodes = Mapping[str, Factory]
 Script = Sequence[tuple[Any, ...]]
@@ -244,23 +247,6 @@ def rejoin(nodes: Nodes, **more: Any) -> Stage:
     return staged(nodes, script, asking("ann", "bob"), **more)
 
 
-def deposed(nodes: Nodes, **more: Any) -> Stage:
-    """Three nodes. A has led, and has been deposed by C's question for votes; B is down, and C lacks Ann's entry, which
-    A and B have. Only A can be elected."""
-    script = [
-        ("timeout", "A"),
-        ("talk", "A B C"),
-        ("ask", "ann", "A"),
-        ("talk", "A B"),
-        ("crash", "B"),
-        ("silence",),
-        ("timeout", "C"),
-        ("talk", "A C"),
-        ("silence",),
-    ]
-    return staged(nodes, script, asking("ann"), **more)
-
-
 def succession(nodes: Nodes, **more: Any) -> Stage:
     """Three nodes. A leads in term 1, and Ann's entry has reached B, which begins term 2: whether Ann's call is carried
     out is open. Bob has not asked yet."""
@@ -448,4 +434,3 @@ FIGURE_8 = _preset(
         _writer("dan", 4, "E", 3.4),
     ],
 )
-PRESETS = (ONE_CABLE, NEW_LEADER, SPLIT_VOTE, STALE_LEADER, MINORITY_PARTITION, OLD_TERM, HIGH_TERM, FIGURE_8)

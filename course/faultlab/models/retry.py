@@ -36,7 +36,10 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import Any, Protocol
 
+from faultlab._compat import retired_names
 from faultlab.errors import HTTPError
+
+__getattr__ = retired_names(__name__)
 
 # Delay strategies: small values. `delay(attempt, previous_s, rng)` is the wait in seconds after failed attempt number
 # `attempt` (from 1), where `previous_s` was the wait before (None at first); `bounds(attempt)` is the interval in
@@ -341,48 +344,9 @@ class Retry:
         return wait_s
 
 
-class NaiveRetry:
-    """A typical first attempt at a retry loop, with the typical mistakes.
-
-    It retries every error, adds jitter after applying the cap, and ignores deadlines, Retry-After, and idempotency.
-    With `attempts_max=0`, it returns None without calling the operation.
-    """
-
-    def __init__(
-        self,
-        sleep: Callable[[float], object],
-        rng: random.Random,
-        attempts_max: int = 5,
-        base_s: float = 1.0,
-        cap_s: float = 300.0,
-    ) -> None:
-        self._sleep = sleep
-        self._rng = rng
-        self._attempts_max = attempts_max
-        self._delays = NaivePlusMinus(0.25, base_s, cap_s)
-
-    def call(self, operation: Callable[[], Any]) -> Any:
-        for attempt in range(1, self._attempts_max + 1):
-            try:
-                return operation()
-            except Exception:
-                if attempt == self._attempts_max:
-                    raise
-                self._sleep(self._delays.delay(attempt, None, self._rng))
-        return None
-
-
 # What retries do to the load
 
 
 def amplification(layers: int, attempts: int) -> int:
     """Calls that reach the bottom for one request at the top, if all fail and each of `layers` makes `attempts`."""
     return attempts**layers
-
-
-def calls_expected(attempts_max: int, failure_share: float) -> float:
-    """The expected number of attempts per request: 1 + p + ... + p^(attempts_max - 1).
-
-    Each attempt fails independently with probability p = `failure_share`.
-    """
-    return sum(failure_share**retry for retry in range(attempts_max))

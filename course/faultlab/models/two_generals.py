@@ -22,7 +22,7 @@ that).
 
 What remains is to make it unlikely. One message, n messengers, and A attacks in any case: only one attacks with
 probability loss ** n. It falls fast, and never to 0. More acknowledgements do not help: they move the doubt to the
-last message, and cost the attack whenever any message fails (`chances`).
+last message, and cost the attack whenever any message fails.
 
 So no protocol over a network that may lose any message lets two parties decide together by a deadline. TCP's closing
 handshake and the in-doubt participant of two-phase commit are this problem in other clothes. What is done about it:
@@ -39,21 +39,16 @@ the proof.
 
 from __future__ import annotations
 
-import math
-from collections import Counter
 from collections.abc import Collection, Iterator
 from functools import partial
 from itertools import chain, combinations, product
-from typing import Any
 
+from faultlab._compat import retired_names
 from faultlab.sim.cluster import Budget, Cluster
-from faultlab.sim.latency import Constant
-from faultlab.sim.messages import msg
 from faultlab.sim.node import Context, Factory, Node
 from faultlab.sim.plain import Plain
-from faultlab.sim.properties import Property, Snapshot, always, sometimes
-from faultlab.sim.scenario import Network
-from faultlab.sim.world import simulate
+
+__getattr__ = retired_names(__name__)
 
 A, B = "A", "B"
 # The numbers of the last message heard, of A and of B, when nothing is on its way any more.
@@ -112,23 +107,6 @@ def attackers(rules: Rules, end: End) -> list[str]:
     return [name for name, rule, heard in zip((A, B), rules, end, strict=True) if heard in rule]
 
 
-def together(last: int, rules: Rules) -> list[Property]:
-    """What is wanted, for the model checker; it is asked of states in which no message is on its way."""
-
-    def coordinated(s: Snapshot) -> Any:
-        who = attackers(rules, (s[A].heard, s[B].heard))
-        return bool(s.flying) or len(who) != 1 or msg("general {name} attacks alone", name=who[0])
-
-    def told(s: Snapshot) -> Any:
-        return bool(s.flying) or B not in attackers(rules, (s[A].heard, s[B].heard)) or s[B].heard > 0
-
-    return [
-        always("nobody attacks alone", coordinated),
-        always("B attacks only if he was told to", told),
-        sometimes("both attack", lambda s: not s.flying and len(attackers(rules, (s[A].heard, s[B].heard))) == 2),
-    ]
-
-
 def ends(last: int) -> set[End]:
     """How a run of the protocol can end if any message may be lost, found by taking every step of the model checker."""
     cluster = Cluster(two_generals(last), budget=Budget(losses=last))
@@ -174,32 +152,3 @@ def surviving_rules(last: int) -> tuple[int, list[Rules]]:
 # How likely
 
 BOTH, ALONE, NOBODY = "both attack", "one attacks alone", "nobody attacks"
-
-
-def chances(last: int, messengers: int, loss: float) -> dict[str, float]:
-    """How likely each end is under the rule `all_heard`, if each messenger is lost with probability `loss`."""
-    arrives = 1 - loss**messengers
-    both, alone = arrives**last, arrives ** (last - 1) * loss**messengers
-    return {BOTH: both, ALONE: alone, NOBODY: 1 - both - alone}
-
-
-def measured(last: int, messengers: int, loss: float, runs: int, seed: int = 1) -> dict[str, float]:
-    """The same as shares of `runs` simulated runs."""
-    nodes, rules = two_generals(last, messengers), all_heard(last)
-    counted: Counter[str] = Counter()
-    for number in range(runs):
-        network = Network(Constant(0.1), loss=loss)
-        final = simulate(nodes, last + 1.0, seed=seed * 1_000_003 + number, network=network)
-        states = final.state(len(final) - 1)
-        who = attackers(rules, (states[A]["heard"], states[B]["heard"]))
-        counted[(NOBODY, ALONE, BOTH)[len(who)]] += 1
-    return {what: counted[what] / runs for what in (BOTH, ALONE, NOBODY)}
-
-
-def messengers_needed(loss: float, alone_max: float) -> int:
-    """How many messengers make it at most `alone_max` likely that A attacks alone (one message). ValueError for 0,
-    which no number of them reaches, and for a loss that is not between 0 and 1."""
-    if not (0 < loss < 1 and 0 < alone_max < 1):
-        raise ValueError("both are probabilities above 0 and below 1: no number of messengers makes it certain")
-    # A hair less, so that loss ** 2 asks for two in spite of rounding.
-    return max(1, math.ceil(math.log(alone_max) / math.log(loss) - 1e-9))

@@ -1,7 +1,7 @@
 """Static charts for notebooks and reports.
 
 `chart` gives you matplotlib axes to draw on, and `draw_graph` draws a networkx graph. Both follow the page's theme.
-`backoff` compares backoff strategies, and `svg` embeds a figure in a page.
+`svg` embeds a figure in a page.
 """
 
 from faultlab.plots.charts import chart

@@ -76,7 +76,7 @@ def breaches(files: Iterator[Path] | list[Path], allowed: set[str], lazy: bool =
     [
         ("errors.py", set()),
         ("sim", {"networkx", "faultlab.sim"}),
-        ("models", {"networkx", "faultlab.sim", "faultlab.errors", "faultlab.models"}),
+        ("models", {"networkx", "faultlab.sim", "faultlab.errors", "faultlab.models", "faultlab._compat"}),
         *((f"checks/judging/{name}.py", IN_SANDBOX) for name in JUDGING_MODULES if name != "sql_client"),
         ("checks/judging/sql_client.py", {"psycopg"}),
     ],

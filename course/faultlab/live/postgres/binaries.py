@@ -19,9 +19,12 @@ from functools import lru_cache
 from pathlib import Path
 from typing import Any
 
+from faultlab._compat import retired_names
 from faultlab.i18n import _
 from faultlab.live.browser import IN_BROWSER
 from faultlab.live.programs import POSTGRESQL, _fallback
+
+__getattr__ = retired_names(__name__)
 
 MAJOR_MIN = 17
 ORDINARY_USER = "nobody"
@@ -90,21 +93,6 @@ def major_version(text: str) -> int:
     if match is None:
         raise OSError(_("expected a version number, but got {output!r}", output=text.strip()[:80]))
     return int(match[1])
-
-
-def readable(folder: Path, room: Path) -> Path:
-    """`folder` if the account may run what is in it; else a copy of the whole installation in `room`.
-
-    Kept for compatibility. The copy works only if the build is relocatable.
-    """
-    try:
-        _said(folder / "postgres", "--version", **account())
-        return folder
-    except PermissionError:
-        copied = room / "installation"
-        if not copied.exists():
-            shutil.copytree(folder.parent, copied, symlinks=True)
-        return copied / folder.name
 
 
 def _installed_major(folder: Path) -> int:

@@ -14,6 +14,10 @@ contrast ratio.
 
 from __future__ import annotations
 
+from faultlab._compat import retired_names
+
+__getattr__ = retired_names(__name__)
+
 OKABE_ITO = {
     "blue": "#0072B2",
     "orange": "#E69F00",
@@ -39,8 +43,6 @@ ROLES = {
 # On a dark ground sky stands in for blue, which would have to be bleached to be seen.
 ROLES_DARK = ROLES | {"accent": "sky", "a": "sky"}
 
-STATE_SHAPES = {"CLOSED": "circle", "OPEN": "square", "HALF_OPEN": "diamond"}
-CALL_SHAPES = {"ok": "dot", "failed": "cross", "rejected": "box"}
 
 LIGHT = {"ground": "#FFFFFF", "text": "#212121", "text_2": "#5F5F5F", "line": "#BDBDBD"}
 DARK = {"ground": "#212121", "text": "#F0F0F0", "text_2": "#BDBDBD", "line": "#616161"}
@@ -104,33 +106,3 @@ def css_variables(scope: str = ".fl-panel") -> str:
         lines += [f"  --fl-fill-{name}: {hue};" for name, hue in OKABE_ITO.items()]
         blocks.append(selector + " {\n" + "\n".join(lines) + "\n}")
     return "\n".join(blocks) + "\n"
-
-
-def matplotlib_style(dark: bool = False) -> dict[str, object]:
-    """matplotlib rcParams that make a figure match the panels: thin axes, no frame, and the same palette."""
-    from matplotlib.rcsetup import cycler
-
-    colors = DARK if dark else LIGHT
-    return {
-        "figure.facecolor": "none",
-        "axes.facecolor": "none",
-        "savefig.facecolor": "none",
-        "axes.edgecolor": colors["line"],
-        "axes.labelcolor": colors["text_2"],
-        "axes.titlecolor": colors["text"],
-        "axes.linewidth": 0.8,
-        "axes.spines.top": False,
-        "axes.spines.right": False,
-        "axes.prop_cycle": cycler(color=[mark_colour(n, dark) for n in OKABE_ITO if n != "yellow"]),
-        "axes.titlesize": 11,
-        "axes.labelsize": 10,
-        "xtick.color": colors["text_2"],
-        "ytick.color": colors["text_2"],
-        "text.color": colors["text"],
-        "grid.color": colors["line"],
-        "grid.linewidth": 0.4,
-        "legend.frameon": False,
-        "lines.linewidth": 1.8,
-        "font.size": 10,
-        "svg.fonttype": "none",
-    }

@@ -1,0 +1,1 @@
+"""Released code from `faultlab.live` that the course no longer uses."""

@@ -1,0 +1,1 @@
+"""Released code from `faultlab.models` that the course no longer uses."""

@@ -1,0 +1,1 @@
+"""Released code from `faultlab.widgets` that the course no longer uses."""
