@@ -21,12 +21,17 @@ KEYWORDS |= {"msg": None, "nmsg": (1, 2)}  # faultlab.sim.messages
 METHODS = [("**.py", "python"), ("**.j2", "jinja2")]
 
 
+def has_sources(folder: str) -> bool:
+    """By default, Babel would skip private packages, whose names start with an underscore."""
+    return not Path(folder).name.startswith((".", "__"))
+
+
 def marked() -> dict[str, str]:
     """Each message id that the code marks with _() or N_(), and one place where it stands."""
     found: dict[str, str] = {}
     for folder in ("course/faultlab", "autograder", "web"):
         for name, line, text, _comments, _context in extract_from_dir(
-            ROOT / folder, method_map=METHODS, keywords=KEYWORDS
+            ROOT / folder, method_map=METHODS, keywords=KEYWORDS, directory_filter=has_sources
         ):
             if text:
                 found.setdefault(text, f"{folder}/{name}:{line}")

@@ -32,6 +32,8 @@ SKIPPED = {"legacy", "legacy.py", "compatibility.md", "answers", "node_modules"}
 SUFFIXES = {".py", ".md", ".js", ".mjs", ".json", ".toml", ".j2"}
 MODULE = r"(?:faultlab|autograder)\b[\w.]*"
 IMPORT = re.compile(rf"^ *(?:>>> )?(import {MODULE}[\w., ]*|from {MODULE} import (?:\([^)]*\)|[\w, *]+))", re.MULTILINE)
+CODE_BLOCK = re.compile(r"^```.*?^```", re.MULTILINE | re.DOTALL)
+ATTRIBUTE = re.compile(r"(?<![\w.\"'])(\w+)\.(\w+)")
 DOTTED = re.compile(r"(?<![\w./-])(?:faultlab|autograder)(?:\.\w+)+")
 
 
@@ -58,6 +60,10 @@ def names_used(path, text):
         for node in ast.walk(ast.parse(text)):
             if isinstance(node, ast.Attribute) and isinstance(node.value, ast.Name) and node.value.id in owners:
                 names.add(f"{owners[node.value.id]}.{node.attr}")
+    elif owners:
+        for variable, attribute in ATTRIBUTE.findall("".join(CODE_BLOCK.findall(text))):
+            if variable in owners:
+                names.add(f"{owners[variable]}.{attribute}")
     return names
 
 
@@ -97,6 +103,11 @@ def test_no_current_file_names_retired_code_or_uses_an_old_name():
 )
 def test_an_old_name_is_noticed(code):
     assert any(map(is_old, names_used("example.py", code)))
+
+
+def test_an_old_name_in_a_notebook_is_noticed():
+    page = "```{code-cell} ipython3\nfrom faultlab.models import paxos\n\npaxos.DUEL.run(paxos.quorum)\n```"
+    assert [name for name in names_used("chapter.md", page) if is_old(name)] == ["faultlab.models.paxos.DUEL"]
 
 
 def test_the_tables_list_exactly_the_modules_that_ask_them():
