@@ -6,6 +6,7 @@ folders and what each may import, see docs/architecture.md.
 """
 
 import sys
+from typing import TYPE_CHECKING
 
 from faultlab import _compat
 from faultlab.i18n import language, use_language
@@ -14,3 +15,19 @@ from faultlab.wording import said
 __all__ = ["language", "said", "use_language"]
 
 sys.meta_path.insert(0, _compat.MovedModuleFinder())
+
+if TYPE_CHECKING:
+    # Type checkers mustn't see `__getattr__`, or they'd accept any misspelled name.
+    __version__: str
+else:
+
+    def __getattr__(name: str) -> str:
+        """Look up `__version__` only on demand, because reading a package's metadata is slow."""
+        if name != "__version__":
+            raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+        from importlib import metadata
+
+        try:
+            return metadata.version("faultlab")
+        except metadata.PackageNotFoundError:
+            raise AttributeError("faultlab has no __version__, because this copy isn't installed") from None
