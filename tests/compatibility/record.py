@@ -1,6 +1,4 @@
-"""Write down what a release promises to those who use it: run once, by that release's own code, before it goes out.
-
-docs/compatibility.md has the commands. `record_api.py` then adds the list of public names to the same folder.
+"""Record a release's notebooks and sample data. `record_release.py` runs this under the release's own code.
 
 used.txt        what code of chapters, exercises and CONTRIBUTING takes from the package, a use a line. The cells run,
                 and each call and attribute is noted where it happens: `Trace.at(1)` has one argument by position.
@@ -17,6 +15,7 @@ copies/         a reader's copies of two notebooks, one of them edited, and the 
 from __future__ import annotations
 
 import ast
+import contextlib
 import inspect
 import json
 import operator
@@ -26,7 +25,7 @@ import shutil
 import sqlite3
 import subprocess
 import sys
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -173,6 +172,17 @@ class Used:
                 print(f"{type(error).__name__}: {error} in\n{cell[:300]}", file=sys.stderr)
 
 
+def uses(documents: list[Any]) -> set[str]:
+    """Run the notebooks. Their test cells are skipped, because `test_old_exercises.py` grades those."""
+    used = Used()
+    for notebook in documents:
+        cells = [cell for cell in notebook.cells if cell.cell_type == "code"]
+        used.run([cell.source for cell in cells if not cell.metadata.get("nbgrader", {}).get("grade")])
+    used.run([CONTRIBUTING])
+    # A notebook can get an object of a private class, whose name and module we're free to change.
+    return {line for line in used.lines if not re.search(r"[.:]_[^_]", line.partition("(")[0])}
+
+
 # Files
 
 
@@ -204,6 +214,8 @@ def commands() -> Iterator[str]:
             line = re.sub(r"^\S*(python|\{sys.executable\}) -m autograder.cli", "faultlab", line.lstrip("!"))
             line = re.sub(r"^\S*python -m", "python -m", line.replace("\\", "/"))
             line = re.sub(r"^\.venv/bin/", "", line)
+            if line.endswith("."):  # a sentence that wrapped before "make"
+                continue
             if re.fullmatch(r"""(make|faultlab|python -m faultlab\.\w+)( [-\w./=:"'{}]+| "[^"]*")+""", line):
                 yield line
 
@@ -316,14 +328,24 @@ def course(root: Path) -> None:
 
 def keep_only_data(root: Path) -> None:
     """Dump the gradebook as text, and delete the files that the tests don't read."""
-    with sqlite3.connect(root / "grading" / "gradebook.db") as connection:
-        lines = "\n".join(connection.iterdump())
-    (root / "grading" / "gradebook.sql").write_text(lines + "\n", encoding="utf-8")
+    dump_database(root / "grading" / "gradebook.db")
     for path in [root / "work", *(root / "grading").iterdir()]:
         if path.name not in ("submitted", "autograded", "gradebook.sql", "lms.json"):
             shutil.rmtree(path) if path.is_dir() else path.unlink(missing_ok=True)
-    # Each failure card embeds the trace player, which would add most of a megabyte to the fixture.
-    for path in (root / "grading").glob("autograded/*/*/*.ipynb"):
+    strip_cards(root / "grading")
+
+
+def dump_database(path: Path) -> None:
+    """Replace a SQLite file with its SQL text."""
+    with contextlib.closing(sqlite3.connect(path)) as connection:
+        lines = "\n".join(connection.iterdump())
+    path.with_suffix(".sql").write_text(lines + "\n", encoding="utf-8")
+    path.unlink()
+
+
+def strip_cards(grading: Path) -> None:
+    """Each failure card embeds the trace player, which would add most of a megabyte to the fixture."""
+    for path in grading.glob("autograded/*/*/*.ipynb"):
         notebook = json.loads(path.read_text("utf-8"))
         for output in (output for cell in notebook["cells"] for output in cell.get("outputs", ())):
             output.get("data", {}).pop("text/html", None)
@@ -365,23 +387,20 @@ def write(path: Path, data: Any) -> None:
         path.write_text("[\n" + ",\n".join(json.dumps(v, ensure_ascii=False) for v in data) + "\n]\n", encoding="utf-8")
 
 
-def main(target: Path) -> None:
+def write_lines(path: Path, lines: Iterable[str]) -> None:
+    path.write_text("".join(f"{line}\n" for line in sorted(set(lines))), encoding="utf-8")
+
+
+def samples(target: Path) -> None:
     shutil.rmtree(target, ignore_errors=True)
     target.mkdir(parents=True)
     chapters, answers = notebooks("course/src"), notebooks("solutions")
     write(target / "chapters.json", {name: code(notebook) for name, notebook in chapters.items()})
     write(target / "solved.json", {name: solved(notebook) for name, notebook in answers.items()})
-    (target / "commands.txt").write_text("".join(f"{line}\n" for line in sorted(set(commands()))), encoding="utf-8")
+    write_lines(target / "commands.txt", commands())
     write(target / "scenarios.json", scenarios())
     write(target / "traces.json", traces())
     course(target / "course")
     imported(target / "imported", target / "course")
     copies(target / "copies")
-    used = Used()
-    for cells in [*map(code, [*chapters.values(), *answers.values()]), [CONTRIBUTING]]:
-        used.run(cells)
-    (target / "used.txt").write_text("".join(f"{line}\n" for line in sorted(used.lines)), encoding="utf-8")
-
-
-if __name__ == "__main__":
-    main(Path(sys.argv[1]).resolve())
+    write_lines(target / "used.txt", uses([*chapters.values(), *answers.values()]))

@@ -16,15 +16,16 @@ from faultlab.checks import check
 from faultlab.checks.judging import backup_plans, registry, schema
 from faultlab.models import retry, timeouts
 from faultlab.widgets.breaker import BreakerPanel
+from tests import api_reference
 from tests.compatibility import api
+from tests.compatibility.releases import RELEASES
 
-HERE = Path(__file__).parent
-RELEASES = sorted(path.parent for path in HERE.glob("*/api.txt"))
+each_release = pytest.mark.parametrize("release", RELEASES, ids=lambda release: release.name)
 # The only recorded entries that may fail, each with its reason.
 EXCEPTIONS = {
     ("module", "autograder.worker", "Cells(out, err)"): (
-        "Still works, as test_old_calls.py shows. The worker runs in the sandbox without faultlab.moved, so it shifts "
-        "the arguments itself, and its signature doesn't show that."
+        "Still works, as test_old_calls.py shows. The worker runs in the sandbox without faultlab._compat, so it "
+        "shifts the arguments itself, and its signature doesn't show that."
     ),
 }
 
@@ -39,10 +40,10 @@ def problems(release: Path, entries: list[api.Entry]) -> dict[api.Entry, str]:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("kind", [*api.KINDS, "plan"])
-@pytest.mark.parametrize("folder", RELEASES, ids=lambda folder: folder.name)
-def test_everything_that_a_release_offered_still_works(folder, kind):
-    entries = [entry for entry in recorded(folder) if entry.kind == kind]
-    found = problems(folder, entries)
+@each_release
+def test_everything_that_a_release_offered_still_works(release, kind):
+    entries = [entry for entry in recorded(release) if entry.kind == kind]
+    found = problems(release, entries)
     broken = [f"[{kind} {e.subject}] {e.text}: {why}" for e, why in found.items() if e not in EXCEPTIONS]
     assert not broken, "\n" + "\n".join(broken)
     assert [entry for entry in entries if entry in EXCEPTIONS and entry not in found] == [], "remove these exceptions"
@@ -54,6 +55,7 @@ def test_every_kind_of_entry_is_recorded():
 
 
 @pytest.mark.slow
+@each_release
 def test_the_reference_prediction_passes_the_checks_of_its_release(release):
     """PREDICTION has no parser to probe, so its keys are tested by running the checks that read them."""
     cells = [cell for cell in api.plans.code_cells(release) if re.fullmatch(r'check\("[\w.]+", PREDICTION\)', cell)]
@@ -80,6 +82,22 @@ def test_the_recorder_ignores_an_all_that_a_module_invents(tmp_path):
     exec(path.read_text("utf-8"), vars(module))
     assert module.__all__ == ["Any", "LIMIT"]
     assert list(api.modules.module_lines(module, path)) == ["LIMIT"]
+
+
+def test_recording_the_current_code_would_promise_only_what_the_reference_lists():
+    documented = api_reference.documented()
+    entries = [api.Entry("module", *entry) for entry in api.modules.declared_entries(documented)]
+    assert sorted(api.loads(api.dumps(entries))) == sorted(entries)
+    assert problems(RELEASES[-1], entries) == {}
+    names = {(module, re.match(r"(?:__all__\.)?([\w.]+)", text)[1]) for _kind, module, text in entries}
+    assert names == {(module, path or "import") for module, path in documented}
+    assert ("module", "faultlab.sim", "always(name, predicate)") in entries
+
+
+def test_a_declared_exception_is_recorded_with_its_base_classes():
+    entries = api.modules.declared_entries([("faultlab.live.nodes.disk", "DiskError")])
+    bases = [line.partition(" < ")[2] for _module, line in entries if " < " in line]
+    assert bases == ["FaultlabError", "OSError", "Exception", "BaseException"]
 
 
 # Each test below breaks the product in one way, and expects the recorded API to expose it.

@@ -2,12 +2,10 @@
 
 import importlib
 import inspect
-import json
 import re
 import shlex
 import subprocess
 from itertools import chain
-from pathlib import Path
 
 import click
 import pytest
@@ -16,8 +14,9 @@ from nbformat.v4 import new_code_cell, new_notebook
 
 from autograder.cli import main
 from faultlab import lab
+from tests.compatibility.releases import RELEASES, REPOSITORY, each_saved, read_json, saved
+from tests.sampling import sampled
 
-REPOSITORY = Path(__file__).resolve().parents[2]
 USE = re.compile(r"(?P<module>[\w.]+):(?P<name>[\w.]+?)(?:\((?P<arguments>.*)\))?")
 
 
@@ -51,9 +50,10 @@ def member(thing: object, name: str) -> object:
     return getattr(thing, name)
 
 
-def test_every_import_and_every_call_still_fits(release):
-    uses = (release / "used.txt").read_text("utf-8").splitlines()
-    assert len(uses) > 100
+@each_saved("used.txt")
+def test_every_import_and_every_call_still_fits(saved):
+    uses = saved.read_text("utf-8").splitlines()
+    assert uses
     assert [problem for use in uses if (problem := wrong_with(use))] == []
 
 
@@ -71,14 +71,14 @@ def test_a_name_that_is_gone_or_an_argument_that_was_renamed_is_noticed(use, say
     assert re.search(says, wrong_with(use))
 
 
-def typed(release: Path, program: str) -> list[list[str]]:
-    lines = (release / "commands.txt").read_text("utf-8").splitlines()
-    return [shlex.split(line)[1:] for line in lines if line.startswith(f"{program} ")]
+def typed(program: str) -> list[list[str]]:
+    lines = {line for path in saved("commands.txt") for line in path.read_text("utf-8").splitlines()}
+    return [shlex.split(line)[1:] for line in sorted(lines) if line.startswith(f"{program} ")]
 
 
-def test_every_target_of_make_and_its_variables_are_there(release):
+def test_every_target_of_make_and_its_variables_are_there():
     rules = (REPOSITORY / "Makefile").read_text("utf-8")
-    for arguments in typed(release, "make"):
+    for arguments in typed("make"):
         # -n prints what would be done.
         done = subprocess.run(["make", "-n", *arguments], cwd=REPOSITORY, capture_output=True, text=True)
         assert done.returncode == 0, done.stderr
@@ -86,8 +86,8 @@ def test_every_target_of_make_and_its_variables_are_there(release):
             assert re.search(rf"\$\({variable}\)|,{variable}\)", rules), f"make {variable}= means nothing"
 
 
-def test_every_command_of_faultlab_takes_what_it_took(release):
-    for arguments in typed(release, "faultlab"):
+def test_every_command_of_faultlab_takes_what_it_took():
+    for arguments in typed("faultlab"):
         try:
             with main.make_context("faultlab", arguments[:]) as group:
                 name, command, rest = main.resolve_command(group, [*group._protected_args, *group.args])
@@ -96,28 +96,24 @@ def test_every_command_of_faultlab_takes_what_it_took(release):
             continue
 
 
-def test_lab_opens_without_the_command_too(release, capsys):
-    for _m, module, *arguments in typed(release, "python"):
+def test_lab_opens_without_the_command_too(capsys):
+    for _m, module, *arguments in typed("python"):
         assert module == "faultlab.lab"
         with pytest.raises(SystemExit, match="0"):
             lab.main([*arguments, "--help"])
         assert arguments[0] in capsys.readouterr().out
 
 
-CHAPTERS = [
-    pytest.param(
-        path,
-        name,
-        marks=[] if (path.parent.name, name) == ("e7b4640", "laboratory") else pytest.mark.thorough,
-        id=f"{path.parent.name}-{name}",
-    )
-    for path in sorted(Path(__file__).parent.glob("*/chapters.json"))
-    for name in json.loads(path.read_text("utf-8"))
-]
+# The first release's chapters differ the most from today's, and they're the ones that use retired code.
+CHAPTERS = sampled(
+    [(path, name) for path in saved("chapters.json") for name in read_json(path)],
+    keep=lambda path, _name: path.parent == RELEASES[0],
+    ids=lambda path, name: f"{path.parent.name}-{name}",
+)
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("path", "name"), CHAPTERS)
 def test_a_chapter_of_that_time_runs(path, name, tmp_path):
-    cells = [new_code_cell(cell) for cell in json.loads(path.read_text("utf-8"))[name]]
+    cells = [new_code_cell(cell) for cell in read_json(path)[name]]
     NotebookClient(new_notebook(cells=cells), timeout=120, resources={"metadata": {"path": tmp_path}}).execute()

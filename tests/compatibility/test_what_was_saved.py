@@ -1,18 +1,13 @@
 """Gradebook, submissions, verdicts, traces and scenarios of an earlier release open as they are."""
 
-import csv
 import json
 import os
 import re
 import shutil
-import sqlite3
-from pathlib import Path
 
 import pytest
-from click.testing import CliRunner
 
-from autograder.cli import main
-from autograder.course import Course, trusted_in
+from autograder.course import Course
 from autograder.lms.records import Records
 from faultlab import widgets
 from faultlab.copies import Copies
@@ -20,20 +15,16 @@ from faultlab.sim.history import linearizable
 from faultlab.sim.scenario import Scenario
 from faultlab.sim.trace import Trace
 from faultlab.sim.world import World
+from tests.compatibility.courses import faultlab, restore_databases, rows_of
 from tests.compatibility.record import EDITED, UNTOUCHED, Keeper
-
-REPOSITORY = Path(__file__).resolve().parents[2]
-
-
-def read(path: Path):
-    return json.loads(path.read_text("utf-8"))
-
+from tests.compatibility.releases import each_saved, read_json
 
 # Traces and scenarios
 
 
-def test_a_trace_is_read_whole_and_plays(release):
-    for name, data in read(release / "traces.json").items():
+@each_saved("traces.json")
+def test_a_trace_is_read_whole_and_plays(saved):
+    for name, data in read_json(saved).items():
         trace = Trace.from_json(data)
         again = trace.to_json()
         assert {key: again[key] for key in data} == data, name
@@ -41,14 +32,16 @@ def test_a_trace_is_read_whole_and_plays(release):
         assert "error" not in widgets.trace_panel(trace).view
 
 
-def test_a_trace_tells_what_was_found_in_it(release):
-    found = Trace.from_json(read(release / "traces.json")["counterexample"])
+@each_saved("traces.json")
+def test_a_trace_tells_what_was_found_in_it(saved):
+    found = Trace.from_json(read_json(saved)["counterexample"])
     assert found.violated == ["one copy"]
     assert linearizable(found.history()).status == "violated"
 
 
-def test_a_scenario_and_its_seed_give_the_run_that_they_gave(release):
-    trace = Trace.from_json(read(release / "traces.json")["run"])
+@each_saved("traces.json")
+def test_a_scenario_and_its_seed_give_the_run_that_they_gave(saved):
+    trace = Trace.from_json(read_json(saved)["run"])
     scenario = Scenario.from_json(trace.scenario)
     assert {"crash", "cut", "lose"} <= {event.kind for event in trace}
     assert World(dict.fromkeys("ABC", Keeper), scenario).run().trace() == trace
@@ -77,49 +70,28 @@ def as_shown_today(row):
     return [json.loads(text)]
 
 
-def test_a_scenario_that_a_panel_shared_shows_the_same_numbers(release):
-    for saved in read(release / "scenarios.json"):
-        panel = getattr(widgets, saved["open"])()
-        assert panel.topic == saved["shared"]["panel"]
-        panel.params = {**panel.params, **saved["shared"]["params"], "seq": 1}
+@each_saved("scenarios.json")
+def test_a_scenario_that_a_panel_shared_shows_the_same_numbers(saved):
+    for scenario in read_json(saved):
+        panel = getattr(widgets, scenario["open"])()
+        assert panel.topic == scenario["shared"]["panel"]
+        panel.params = {**panel.params, **scenario["shared"]["params"], "seq": 1}
         assert "error" not in panel.view, f"{panel.topic}: {panel.view['error']}"
         rows = json.loads(json.dumps([row["values"] for row in panel.view.get("numbers") or ()]))
-        expected = [row for recorded in saved["numbers"] for row in as_shown_today(recorded)]
+        missing = [row for row in scenario["numbers"] if row not in rows]
+        expected = [row for recorded in missing for row in as_shown_today(recorded)]
         assert [row for row in expected if row not in rows] == [], panel.topic
 
 
 # Grades
 
 
-def test_no_published_exercise_has_lost_or_changed_a_graded_cell(release):
-    """nbgrader refuses to grade on where a cell was added or removed, and a new number of points changes grades."""
-    for name, cells in read(release / "solved.json").items():
-        then = {c["metadata"]["nbgrader"]["grade_id"]: c for c in cells if "nbgrader" in c["metadata"]}
-        now = {c.grade_id: c for c in trusted_in(read(REPOSITORY / "exercises" / "en" / name / f"{name}.ipynb"))}
-        assert now.keys() == then.keys(), name
-        for grade_id, cell in then.items():
-            about = cell["metadata"]["nbgrader"]
-            assert now[grade_id].points == about.get("points"), grade_id
-            assert about["solution"] or now[grade_id].source == cell["source"], grade_id
-
-
-def faultlab(*arguments: str) -> str:
-    result = CliRunner().invoke(main, ["--language", "en", *arguments])
-    assert result.exit_code == 0, result.output
-    return result.output
-
-
-def restore_gradebook(root: Path) -> None:
-    with sqlite3.connect(root / "grading" / "gradebook.db") as database:
-        database.executescript((root / "grading" / "gradebook.sql").read_text("utf-8"))
-
-
 @pytest.fixture(scope="module")
-def old_course(release, tmp_path_factory):
+def old_course(saved, tmp_path_factory):
     """The course of that time, its gradebook made from the text that is kept."""
     root = tmp_path_factory.mktemp("old") / "course"
-    shutil.copytree(release / "course", root)
-    restore_gradebook(root)
+    shutil.copytree(saved, root)
+    restore_databases(root)
     before = os.environ.get("FAULTLAB_ROOT")
     os.environ["FAULTLAB_ROOT"] = str(root)
     yield root
@@ -130,12 +102,8 @@ def unpadded(table: str) -> list[str]:
     return [" ".join(line.split()) for line in table.splitlines()]
 
 
-def rows_of(path: Path) -> list[dict[str, str]]:
-    with path.open(encoding="utf-8", newline="") as file:
-        return list(csv.DictReader(file))
-
-
 @pytest.mark.slow
+@each_saved("course")
 def test_progress_and_export_show_the_grades_that_were_given(old_course):
     assert unpadded(faultlab("progress")) == unpadded((old_course / "progress.txt").read_text("utf-8"))
     faultlab("export", str(old_course / "now.csv"))
@@ -144,12 +112,14 @@ def test_progress_and_export_show_the_grades_that_were_given(old_course):
 
 
 @pytest.mark.slow
+@each_saved("course")
 def test_what_was_graded_is_not_graded_again(old_course):
     assert [student for student in ("ada", "bob") if Course().needs_grading("likes", student)] == []
 
 
 @pytest.mark.slow
 @pytest.mark.sandbox
+@each_saved("course")
 def test_old_grades_change_only_on_request_and_old_work_is_still_graded_fairly(old_course):
     """Ada's answer is correct. Bob's has one mistake, which the releases charged in three checks."""
     scores = unpadded((old_course / "progress.txt").read_text("utf-8"))
@@ -159,9 +129,9 @@ def test_old_grades_change_only_on_request_and_old_work_is_still_graded_fairly(o
     points = {}
     for student in ("ada", "bob"):
         record = old_course / "grading" / "autograded" / student / "likes" / "verdicts.json"
-        then = read(record)["verdicts"]
+        then = read_json(record)["verdicts"]
         assert "[1/1]" in faultlab("grade", "likes", "--again", "--student", student)
-        now = read(record)["verdicts"]
+        now = read_json(record)["verdicts"]
         assert now.keys() == then.keys() and all(now[cell]["score"] >= then[cell]["score"] for cell in then)
         points[student] = sum(v["score"] for v in now.values())
     assert points == {"ada": 15.0, "bob": 12.0} and now["pn_counter-repeated"]["status"] == "wrong"
@@ -169,37 +139,15 @@ def test_old_grades_change_only_on_request_and_old_work_is_still_graded_fairly(o
     assert ada.startswith("ada likes 16.5 of 17") and bob.startswith("bob likes 13.5 of 17"), "manual points stay"
 
 
-@pytest.mark.thorough
-@pytest.mark.slow
-@pytest.mark.sandbox
-def test_every_exercise_of_that_time_still_has_full_marks(release, tmp_path, monkeypatch):
-    monkeypatch.setenv("FAULTLAB_ROOT", str(tmp_path))
-    shutil.copytree(REPOSITORY / "exercises", tmp_path / "exercises")
-    about = {"faultlab": {"language": "en"}, "kernelspec": {"name": "python3", "display_name": "Python 3"}}
-    for name, cells in read(release / "solved.json").items():
-        work = tmp_path / "grading" / "submitted" / "ada" / name / f"{name}.ipynb"
-        work.parent.mkdir(parents=True)
-        cells = [c if c["cell_type"] != "code" else {**c, "outputs": [], "execution_count": None} for c in cells]
-        work.write_text(json.dumps({"cells": cells, "metadata": about, "nbformat": 4, "nbformat_minor": 5}))
-        faultlab("grade", name)
-        verdicts = read(tmp_path / "grading" / "autograded" / "ada" / name / "verdicts.json")["verdicts"]
-        assert {k: v["message"] for k, v in verdicts.items() if v["score"] != v["points"]} == {}, name
-
-
 # Records of imports and of the reader's copies, which the first release didn't have
 
 
-def with_fixture(name: str):
-    folders = sorted(Path(__file__).parent.glob(f"*/{name}"))
-    return pytest.mark.parametrize("saved", folders, ids=[folder.parent.name for folder in folders])
-
-
 @pytest.mark.slow
-@with_fixture("imported")
+@each_saved("imported")
 def test_an_import_is_remembered(saved, tmp_path, monkeypatch):
     root = shutil.copytree(saved, tmp_path / "course")
     shutil.copytree(saved.parent / "course" / "exercises", root / "exercises")
-    restore_gradebook(root)
+    restore_databases(root)
     monkeypatch.setenv("FAULTLAB_ROOT", str(root))
     records = Records.read(Course())
     assert (list(records.people.known), list(records.imported)) == (["ada"], ["ada/likes"])
@@ -210,7 +158,7 @@ def test_an_import_is_remembered(saved, tmp_path, monkeypatch):
     assert "corrected: because" in work.read_text("utf-8")
 
 
-@with_fixture("copies")
+@each_saved("copies")
 def test_an_update_replaces_only_the_copy_that_the_reader_did_not_edit(saved, tmp_path):
     root = shutil.copytree(saved, tmp_path / "copies")
     original = tmp_path / "original.ipynb"

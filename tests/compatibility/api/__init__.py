@@ -26,10 +26,16 @@ class Entry(NamedTuple):
     text: str
 
 
-def offered(release: Path) -> Iterator[Entry]:
-    """Everything that the imported packages offer. `release` is the folder with their recorded solutions."""
+def offered(release: Path, documented: Iterable[tuple[str, str]] | None) -> Iterator[Entry]:
+    """What the imported packages promise. `release` is the folder with their recorded solutions.
+
+    `documented` lists the module and name of each entry in the API reference. Without a reference, every Python name
+    that has no leading underscore counts.
+    """
     for kind, handler in KINDS.items():
-        yield from (Entry(kind, *found) for found in handler.entries())
+        is_declared = handler is modules and documented is not None
+        found = modules.declared_entries(documented) if is_declared else handler.entries()
+        yield from (Entry(kind, *entry) for entry in found)
     yield from (Entry("plan", *found) for found in plans.entries(release))
 
 

@@ -20,7 +20,7 @@ from unittest import mock
 import click
 
 from .make import MAKEFILE
-from .modules import NOT_MODULES, source_files
+from .modules import is_public_module, source_files
 
 ROOT = MAKEFILE.parent
 PYTHON = "python -m "
@@ -46,8 +46,9 @@ def entries() -> Iterator[tuple[str, str]]:
     if (ROOT / "web").is_dir():
         files["web"] = ROOT / "web" / "__main__.py"
     for name, path in files.items():
-        if NOT_MODULES.isdisjoint(name.split(".")) and '\nif __name__ == "__main__":' in path.read_text("utf-8"):
-            names.append(PYTHON + name.removesuffix(".__main__"))
+        module = name.removesuffix(".__main__")
+        if is_public_module(module) and '\nif __name__ == "__main__":' in path.read_text("utf-8"):
+            names.append(PYTHON + module)
     for name in names:
         yield from ((name, line) for line in lines(parameters(name)))
 

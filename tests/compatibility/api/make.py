@@ -14,7 +14,7 @@ BUILT_IN = {"CURDIR", "MAKE", "MAKEFILE_LIST"}
 
 def entries() -> Iterator[tuple[str, str]]:
     text = MAKEFILE.read_text("utf-8")
-    internal = {*re.findall(r"^(\w+) *:=", text, re.MULTILINE), *BUILT_IN}
+    internal = {*re.findall(r"^(\w+) *:?=", text, re.MULTILINE), *BUILT_IN}
     variables = set(re.findall(r"\$\(([A-Z_]+)\)", text)) - internal
     yield from (("", target) for target in re.findall(r"^([a-z][\w-]*):(?!=)", text, re.MULTILINE))
     yield from (("", f"{name}=") for name in sorted(variables))

@@ -20,7 +20,7 @@ import importlib
 import inspect
 import re
 import sys
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from functools import cache
 from inspect import Parameter, Signature
 from pathlib import Path
@@ -47,9 +47,13 @@ def source_files() -> dict[str, Path]:
     return found
 
 
+def is_public_module(name: str) -> bool:
+    return not any(part in NOT_MODULES or part.startswith("_") for part in name.split("."))
+
+
 def public_modules() -> Iterator[tuple[ModuleType, Path]]:
     for name, path in source_files().items():
-        if not any(part in NOT_MODULES or part.startswith("_") for part in name.split(".")):
+        if is_public_module(name):
             yield importlib.import_module(name), path
 
 
@@ -59,8 +63,30 @@ def entries() -> Iterator[tuple[str, str]]:
     yield from ((name, "import") for name in aliases())
 
 
+def declared_entries(documented: Iterable[tuple[str, str]]) -> Iterator[tuple[str, str]]:
+    """The entries for these names, under the module that exports them. Where they're defined stays private."""
+    for module_name, path in sorted(documented):
+        module = importlib.import_module(module_name)
+        name, _, member = path.partition(".")
+        if not name:
+            yield module_name, "import"
+            continue
+        value = getattr(module, name)
+        if member:
+            yield module_name, path + as_text(member_signature(value, member))
+            continue
+        yield module_name, name + as_text(signature(value))
+        yield module_name, f"__all__.{name}"
+        if inspect.isclass(value) and issubclass(value, BaseException):
+            yield from ((module_name, f"{name} < {base.__name__}") for base in value.__mro__[1:-1] if is_public(base))
+
+
+def is_public(cls: type) -> bool:
+    return "._" not in f"{cls.__module__}.{cls.__name__}"
+
+
 def aliases() -> list[str]:
-    """The other names under which `old_names` makes modules importable."""
+    """The other names under which 9a5f952's `old_names` makes modules importable."""
     finders = [finder for finder in sys.meta_path if type(finder).__name__ == "OldNames"]
     return sorted(name for finder in finders for name in getattr(finder, "new", ()))
 
@@ -89,7 +115,7 @@ def exported_names(module: ModuleType) -> list[str]:
 
 
 def forwarded_names(module: ModuleType) -> Iterator[str]:
-    """The names defined in the modules that `old_attributes` forwards to."""
+    """The names defined in the modules that 9a5f952's `old_attributes` forwards to."""
     lookup = vars(module).get("__getattr__")
     if not inspect.isfunction(lookup):
         return
@@ -226,7 +252,7 @@ def problem(module_name: str, line: str) -> str | None:
 def call_problem(old: Signature, value: Any, member: str) -> str | None:
     function = getattr(value, member) if member else value
     now = member_signature(value, member) if member else signature(value)
-    # faultlab.moved notes on a function which earlier signatures it still accepts.
+    # faultlab._compat notes on a function which earlier signatures it still accepts.
     if inspect.isclass(function):
         adapted = [without_self(found) for found in getattr(function.__init__, "old_signatures", ())]
     else:

@@ -1,0 +1,48 @@
+"""Today's site scripts open what an earlier site stored in a browser, and restore its backups."""
+
+import pytest
+
+from tests.compatibility import record_browser
+from tests.compatibility.releases import each_saved, read_json
+
+pytestmark = [pytest.mark.browser, pytest.mark.slow]
+
+RESTORE = """async (text) => {
+  const { mergeEntries, mergeFiles, parse } = await import("./assets/backup.js");
+  const { withFiles } = await import("./assets/storage.js");
+  const backup = parse(text);
+  await withFiles((files) => mergeFiles(files, backup.files, "now").records);
+  Object.assign(localStorage, mergeEntries(localStorage, backup.entries).entries);
+}"""
+READ = """async () => {
+  const { recall } = await import("./assets/progress.js");
+  const { editKey, parseEdits } = await import("./assets/edits.js");
+  const { withFiles } = await import("./assets/storage.js");
+  return {
+    progress: ["check/3.2-resilience/breaker.threshold", "read/3.1-cap", "last"].map(recall),
+    edit: parseEdits(localStorage.getItem("faultlab/3.2-resilience"))[editKey(4, "limit = 3")],
+    language: localStorage.getItem("faultlab.language"),
+    files: [...(await withFiles()).values()].map(({ path, type, format, content }) => [path, type, format, content]),
+  };
+}"""
+
+
+def expected(ran: bool):
+    return {
+        "progress": ["1", "1", "3.2-resilience#2"],
+        "edit": {"from": "limit = 3", "text": "limit = 5", "ran": ran},
+        "language": "ru",
+        "files": sorted(map(list, record_browser.FILES)),
+    }
+
+
+@each_saved("browser")
+def test_stored_work_opens_and_its_backup_restores(saved):
+    with record_browser.chromium() as browser, record_browser.site() as origin:
+        same_browser = record_browser.open_page(browser, origin, read_json(saved / "storage.json"))
+        assert same_browser.evaluate(READ) == expected(ran=True)
+
+        new_browser = record_browser.open_page(browser, origin)
+        new_browser.evaluate(RESTORE, (saved / "backup.json").read_text("utf-8"))
+        # Restored code waits for the reader to run it.
+        assert new_browser.evaluate(READ) == expected(ran=False)
