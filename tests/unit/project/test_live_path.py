@@ -14,6 +14,7 @@ from autograder.legacy import modules as grader_modules
 from faultlab._compat import has_file
 from faultlab.authoring.build import ROOT
 from faultlab.legacy import _attributes, modules
+from tests.compatibility import api
 
 RETIRED = ("faultlab.legacy", "faultlab.sim.legacy", "autograder.legacy")
 MOVED = modules.MOVED | grader_modules.MOVED
@@ -114,6 +115,22 @@ def test_the_tables_list_exactly_the_modules_that_ask_them():
     asking = {path for path, text in live_files() if "\n__getattr__ = retired_names(__name__)" in text}
     listed = {Path(importlib.import_module(name).__file__).relative_to(ROOT).as_posix() for name in FORWARDED}
     assert {path for path in asking if path.endswith(".py")} == listed
+
+
+def test_a_star_import_gives_every_released_name_of_a_module_with_retired_names():
+    released = {name: set() for name in FORWARDED}
+    for record in (ROOT / "tests" / "compatibility").glob("*/api.txt"):
+        for entry in api.loads(record.read_text("utf-8")):
+            owner = MOVED.get(entry.subject, entry.subject)
+            if entry.kind == "module" and owner in released and entry.text != "import":
+                released[owner].add(re.match(r"(?:__all__\.)?(\w+)", entry.text)[1])
+    for owner, names in released.items():
+        if "__all__" in vars(importlib.import_module(owner)):
+            continue  # the compatibility tests cover a declared `__all__`
+        imported = {}
+        exec(f"from {owner} import *", imported)
+        assert names and names <= imported.keys(), owner
+        assert not {"Any", "annotations", "retired_names"} & imported.keys(), owner
 
 
 @pytest.mark.slow

@@ -11,7 +11,7 @@ import random
 
 from faultlab._compat import retired_names
 from faultlab.checks.exercises.cap.strategies import strategy_in
-from faultlab.checks.exercises.cap.strategy_report import strategy_report
+from faultlab.checks.exercises.cap.strategy_report import strategy_report as strategy_report
 from faultlab.checks.exercises.cap.strategy_requirements import graded, requirement
 from faultlab.checks.judging import Schedule, Trial, register
 from faultlab.checks.judging.schema import parse_plan
@@ -19,7 +19,6 @@ from faultlab.checks.judging.scoring import credit_for, score
 from faultlab.i18n import N_, _
 from faultlab.models.cap_strategy import KINDS, simulate
 
-__all__ = ["strategy_report"]
 __getattr__ = retired_names(__name__)
 
 SEEDS = [1, 2, 3]
