@@ -1,10 +1,23 @@
-"""Known answers, for tests that need a realistic submission."""
+"""Known answers, loaded once for all the tests that need them."""
+
+from functools import cache
 
 from autograder.calibration import loading
 
 
+@cache
+def tasks() -> dict[str, loading.Task]:
+    """Every task, by its name."""
+    return {task.name: task for task in loading.tasks()}
+
+
+@cache
+def answers(task: str) -> list[loading.Candidate]:
+    """A task's mutants and correct solutions. Loading fails unless every mutant applies and compiles."""
+    return loading.candidates(tasks()[task])
+
+
 def code_of(title: str, name: str) -> str:
     """The code of a mutant or a correct solution. `title` is "<assignment>/<task>"."""
-    (task,) = (task for task in loading.tasks_of(title.partition("/")[0]) if task.title == title)
-    (code,) = (candidate.code for candidate in loading.candidates(task) if candidate.name == name)
+    (code,) = (answer.code for answer in answers(title.partition("/")[2]) if answer.name == name)
     return code

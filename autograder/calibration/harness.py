@@ -16,6 +16,7 @@ from autograder.sandbox.watch import patience
 from faultlab.checks import judging
 from faultlab.checks.judging.card import NOT_HERE
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
+from faultlab.checks.judging.wire import Message
 from faultlab.sim.limit import _drop_what_is_pending
 
 SETTLE_S = 0.02
@@ -59,6 +60,18 @@ def stop_threads(names: dict[str, Any]) -> None:
     _drop_what_is_pending()
 
 
+class _DirectChannel(LocalChannel):
+    """Runs a node's handlers in the calling thread, which saves two thread switches for each one.
+
+    Handlers make no callbacks, and the servant's watchdog stops one that hangs.
+    """
+
+    def send(self, message: Message) -> None:
+        if message["op"] in ("steps", "world"):
+            message = {**message, "alone": True}
+        super().send(message)
+
+
 class Bench:
     """One candidate, ready to be judged. Its checks share cached results, as they do in grading."""
 
@@ -71,7 +84,7 @@ class Bench:
         # Like the grader, allow more time on a busy machine.
         factor = patience()
         answer_s, settle_s = ANSWER_TIMEOUT_S * factor, SETTLE_S * factor
-        return Subject(LocalChannel(self._names), answer_timeout_s=answer_s, settle_s=settle_s, patience=factor)
+        return Subject(_DirectChannel(self._names), answer_timeout_s=answer_s, settle_s=settle_s, patience=factor)
 
     def clear_cache(self) -> None:
         """Make the next check run the code again instead of reusing a result."""

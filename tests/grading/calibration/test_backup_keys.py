@@ -11,9 +11,10 @@ from faultlab.checks.exercises.backup.plan_schema import plan_in
 from faultlab.checks.judging.schema import ValidationError
 from faultlab.models.objectives import RENAMED_KEYS
 from faultlab.widgets import objectives_panel, places_panel
+from tests.answers import tasks
 from tests.compatibility.api.plans import reference_plans
 
-TASKS = {task.name: task for task in mutation.tasks()}
+TASKS = tasks()
 OLD_PLAN = reference_plans(Path(__file__).parents[2] / "compatibility" / "12aa5a4")["BACKUP_PLAN"]
 REFERENCE = TASKS["objectives"].reference
 # Accepts exactly one set of keys, so it would fail if it were given both.

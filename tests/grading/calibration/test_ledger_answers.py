@@ -14,19 +14,62 @@ from autograder.reports.overview.mistakes import Mistakes
 from faultlab.checks import judging
 from faultlab.checks.judging import _money
 from faultlab.live.postgres import untrusted
+from tests.answers import answers, tasks
 from tests.sampling import THOROUGH, sampled
 from tests.services import postgres  # noqa: F401
 
 pytestmark = pytest.mark.usefixtures("postgres")
 
-(TASK,) = loading.tasks_of("capstone-ledger")
-ANSWERS = loading.candidates(TASK)
+TASK = tasks()["ledger"]
+ANSWERS = answers("ledger")
 CORRECT = [answer for answer in ANSWERS if not answer.meant]
 SAMPLE = ("advisory_locks", "deadlock_retries", "serializable_with_retries")
 MUTANTS = [(answer,) for answer in ANSWERS if answer.meant]
 SINGLE_MISTAKES = [(mutant,) for (mutant,) in MUTANTS if mutant.kind != loading.LAZY]
 LARGE_BACKLOGS = ("statement_has_one_page", "reconciles_the_latest_records")
 PRICED = ("limit_is_exclusive", "checks_status_without_lock")
+# For mutants that pass several slow examples, the index of one that they fail. It runs first, which only saves time.
+TRY_FIRST = {
+    "short_entry_keys": 7,
+    "short_account_names": 7,
+    "float_balance": 8,
+    "rejects_empty_keys": 6,
+    "balance_ignores_case": 5,
+    "trims_account_names": 5,
+    "short_request_keys": 6,
+    "keys_truncated": 6,
+    "keys_ignore_case": 4,
+    "keys_trimmed": 4,
+    "keys_as_ascii": 4,
+    "keys_as_numbers": 4,
+    "short_fingerprints": 7,
+    "fingerprint_joined_with_a_bar": 4,
+    "fingerprint_ignores_case": 5,
+    "fingerprint_with_float_amount": 6,
+    "conflict_assumed_posted": 2,
+    "locks_only_accounts_without_credit": 1,
+    "locks_the_pair": 1,
+    "unlimited_accounts_not_locked": 1,
+    "lock_built_with_an_f_string": 3,
+    "lock_order_ignores_case": 2,
+    "relays_one_batch": 15,
+    "relays_100_payments": 15,
+    "relays_500_payments": 15,
+    "short_payees": 10,
+    "integer_outbox_amounts": 11,
+    "payee_trimmed": 8,
+    "amount_sent_through_a_float": 11,
+    "gives_up_after_ten_attempts": 4,
+    "refund_looked_up_with_like": 3,
+    "settles_without_transaction": 2,
+    "refunds_before_marking": 2,
+    "refund_deadlocks_with_a_bill": 3,
+    "timeout_resets_status": 2,
+    "reconcile_ignores_case": 7,
+    "reconcile_settles_without_transaction": 2,
+    "restore_deadlocks_with_a_refund": 2,
+    "reconcile_refunds_without_lock": 2,
+}
 Record = namedtuple("Record", "key account payee amount status")
 
 
@@ -50,8 +93,10 @@ class Processor:
 def test_a_mutant_fails_a_visible_case_of_its_check(mutant):
     bench = harness.Bench(TASK, mutant)
     for check in map(judging.find, TASK.objects if mutant.meant == loading.EVERY else [mutant.meant]):
+        first = TRY_FIRST.get(mutant.name, 0)
+        examples = [*check.examples[first:], *check.examples[:first]]
         # One example at a time, because a check keeps looking for a loss of money after a harmless failure.
-        verdicts = (bench.judge(replace(check, examples=[example]), []) for example in check.examples)
+        verdicts = (bench.judge(replace(check, examples=[example]), []) for example in examples)
         verdict = next((verdict for verdict in verdicts if not verdict), None)
         assert verdict is not None and verdict.status in (judging.WRONG, judging.NOT_ATTEMPTED), check.name
         assert mutant.kind or not verdict.loses_money, verdict.message

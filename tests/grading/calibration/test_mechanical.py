@@ -5,8 +5,9 @@ import sys
 
 import pytest
 
-from autograder.calibration import loading, mechanical
+from autograder.calibration import mechanical
 from autograder.calibration.operators import mutations
+from tests.answers import tasks
 
 # It forks, which is only safe in a process of its own.
 TOY = """
@@ -64,7 +65,7 @@ def test_survivors_are_listed_and_hangs_are_stopped():
 
 
 def test_every_default_topic_is_a_task():
-    assert set(mechanical.TOPICS) <= {task.name for task in loading.tasks()}
+    assert set(mechanical.TOPICS) <= set(tasks())
 
 
 def test_an_unknown_task_is_reported_in_one_line(capsys):

@@ -1,9 +1,4 @@
-"""The gates: wrong implementations lose points in the check meant for them, right ones get full marks.
-
-For a task that hasn't changed, `make test` runs one alternative solution on one hidden test case. It also runs the
-task's mutants, but only one per check if the task is in `SLOW_TASKS`. (The reference solution is graded in
-`test_exercise_graded.py`.) `make thorough` and `make gates` run everything.
-"""
+"""The mutation tests' own rules, and the command that runs them. `test_mutants.py` runs the known answers."""
 
 from itertools import groupby
 
@@ -11,61 +6,16 @@ import pytest
 
 from autograder.calibration import held_out, mutation
 from faultlab.checks import judging
-from faultlab.checks.exercises import TOPICS
-from tests.sampling import THOROUGH, sampled
-from tests.services import postgres  # noqa: F401
-from tests.touched import changed
+from tests.answers import answers, tasks
 
-SEEDS = 2
-TASKS = mutation.tasks()
-# Loading fails unless every mutant applies and compiles.
-CASES = [(task, candidate) for task in TASKS for candidate in mutation.candidates(task)]
+TASKS = list(tasks().values())
 REFERENCE = "class Counter:\n    def up(self):\n        return 1\n"
 TASK = mutation.Task("a", "counter", REFERENCE, {"counter.limit": ["Counter"]})
-# The first by name.
-ONE_RIGHT = {task.title: c for task, c in reversed(CASES) if not c.meant and c.name != "reference"}
-# These fail only by using up their time limit. Other mutants fail the same checks sooner.
-SLOW = ("walks_for_each_change", "compares_every_pair")
-SLOW_TASKS = ("breaker", "cap_register", "cart", "raft", "takeover")
-FIRST_MUTANT = {c.meant: c for _task, c in reversed(CASES) if c.meant and c.name not in SLOW}
-CHANGED = changed()
-
-
-def is_changed(task):
-    places = (
-        f"course/faultlab/checks/exercises/{TOPICS[task.name].replace('.', '/')}",
-        f"solutions/{task.assignment}.md",
-        f"autograder/calibration/answers/{task.title}/",
-    )
-    return any(path.startswith(places) and not path.endswith(".toml") for path in CHANGED)
-
-
-def in_sample(task, candidate):
-    if task.name == "ledger":  # It's slow, so `test_ledger_answers.py` has a quicker version.
-        return False
-    if is_changed(task):
-        return True
-    if not candidate.meant:
-        return candidate == ONE_RIGHT[task.title]
-    if task.name in SLOW_TASKS and candidate.meant in task.objects:
-        return candidate == FIRST_MUTANT[candidate.meant]
-    return candidate.name not in SLOW
-
-
-@pytest.mark.parametrize(("task", "candidate"), sampled(CASES, in_sample, lambda task, c: f"{task.name}-{c.name}"))
-def test_the_checks_tell_wrong_from_right(task, candidate, request):
-    if task.name == "ledger":
-        request.getfixturevalue("postgres")
-    seeds = SEEDS if candidate.meant or is_changed(task) or THOROUGH else 1
-    if candidate.meant in task.objects and (target := judging.find(candidate.meant)).pool:
-        seeds = target.hidden  # a specification relies on generated cases instead of one example per mistake
-    result = mutation.examine(task, candidate, seeds)
-    assert not result.missed, (result.alarms, result.flakes, result.broken)
 
 
 @pytest.mark.parametrize("task", TASKS, ids=lambda task: task.name)
 def test_every_check_has_a_wrong_implementation_meant_for_it(task):
-    meant = {candidate.meant for candidate in mutation.candidates(task)}
+    meant = {candidate.meant for candidate in answers(task.name)}
     assert not set(task.objects) - meant
 
 
@@ -76,12 +26,12 @@ def test_every_check_of_the_topic_stands_in_the_assignment(task):
 
 @pytest.mark.parametrize("task", TASKS, ids=lambda task: task.name)
 def test_there_are_right_ones_of_at_least_three_shapes(task):
-    assert sum(not candidate.meant for candidate in mutation.candidates(task)) >= 4  # the reference and three more
+    assert sum(not candidate.meant for candidate in answers(task.name)) >= 4  # the reference and three more
 
 
 @pytest.mark.parametrize("task", TASKS, ids=lambda task: task.name)
 def test_mutants_are_grouped_by_check(task):
-    checks = [check for check, _group in groupby(c.meant for c in mutation.candidates(task))]
+    checks = [check for check, _group in groupby(c.meant for c in answers(task.name))]
     assert len(checks) == len(set(checks))
 
 
@@ -95,8 +45,8 @@ def test_what_the_grader_withholds_is_withheld_here():
 
 
 def test_a_wrong_one_is_stopped_at_its_first_failure_unless_all_of_it_is_wanted():
-    task = next(task for task in TASKS if task.name == "bulkhead")
-    candidate = next(c for c in mutation.candidates(task) if c.name == "unbounded_queue")
+    task = tasks()["bulkhead"]
+    candidate = next(c for c in answers(task.name) if c.name == "unbounded_queue")
     stopped, whole = mutation.examine(task, candidate, 2), mutation.examine(task, candidate, 2, thorough=True)
     assert stopped.killed and whole.killed
     assert stopped.plays == 2 and whole.plays == 6  # the examples, then two hidden schedules, each of them twice
@@ -123,7 +73,7 @@ def test_the_report_counts_what_was_missed():
 
 
 def test_a_blind_test_counts_misses_and_false_alarms(tmp_path, capsys):
-    task = next(task for task in TASKS if task.name == "objectives")
+    task = tasks()["objectives"]
     for kind in ("right", "wrong"):
         (tmp_path / task.title / kind).mkdir(parents=True)
         (tmp_path / task.title / kind / "solved.py").write_text(task.reference, encoding="utf-8")

@@ -8,9 +8,16 @@ import pytest
 from autograder.calibration import harness, loading, mutation, penalties
 from autograder.calibration.penalties import Penalty
 from faultlab.checks.judging import registry
+from tests.answers import answers, tasks
+from tests.sampling import sampled
 from tests.services import postgres  # noqa: F401
+from tests.touched import touches
 
-TASKS = loading.tasks()
+ASSIGNMENTS = sorted({task.assignment for task in tasks().values()})
+# Measuring a penalty runs every check of the task on hidden cases, which is too slow for the other exercises.
+QUICK = ["3.3-backup"]
+if touches("course/faultlab/checks/exercises/disaster_recovery", "solutions/3.4-disaster-recovery.md"):
+    QUICK.append("3.4-disaster-recovery")
 POINTS = {"toy.one": 1, "toy.two": 3, "toy.three": 4}
 TOY = loading.Task("a", "toy", "def double(n):\n    return 2 * n\n", {key: ["double"] for key in POINTS}, POINTS)
 
@@ -62,11 +69,14 @@ def test_the_limit_applies_only_to_a_whole_exercise(toy, monkeypatch, capsys):
     assert mutation.main(["--jobs", "1", "--no-penalties"]) == 0
 
 
-@pytest.mark.thorough
-@pytest.mark.parametrize("assignment", sorted({task.assignment for task in TASKS}))
+@pytest.mark.parametrize("assignment", sampled(zip(ASSIGNMENTS), lambda assignment: assignment in QUICK))
 def test_penalties_are_in_proportion(assignment, request):
     if assignment == "capstone-ledger":
         request.getfixturevalue("postgres")
-    tasks = [task for task in TASKS if task.assignment == assignment]
-    measured = [penalties.measure(task, mutant) for task in tasks for mutant in loading.mutants(task)]
+    measured = []
+    for task in tasks().values():
+        if task.assignment == assignment:
+            single_mistakes = [answer for answer in answers(task.name) if answer.meant and not answer.kind]
+            measured += [penalties.measure(task, mutant) for mutant in single_mistakes]
+    assert not [error for one in measured for error in one.errors]
     assert penalties.in_proportion(measured), [one.name for one in measured if one.is_harsh]

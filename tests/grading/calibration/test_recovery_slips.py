@@ -4,8 +4,7 @@ import pytest
 
 from autograder.calibration import mutation
 from faultlab.checks import judging
-
-TASKS = {task.name: task for task in mutation.tasks()}
+from tests.answers import tasks
 
 
 @pytest.mark.parametrize(
@@ -20,7 +19,7 @@ TASKS = {task.name: task for task in mutation.tasks()}
     ],
 )
 def test_a_slip_leaves_the_points_that_it_has_no_part_in(check, old, new, share):
-    task = TASKS[check.partition(".")[0]]
+    task = tasks()[check.partition(".")[0]]
     assert old in task.reference
     bench = mutation.Bench(task, mutation.Candidate("slip", task.reference.replace(old, new)))
     assert bench.judge(judging.find(check), []).fraction == pytest.approx(share)

@@ -8,10 +8,11 @@ import pytest
 from autograder.calibration import loading, snippets
 from autograder.submissions.notebook_cells import without_snippets
 from faultlab.checks.judging import play
+from tests.answers import answers, tasks
 from tests.sampling import THOROUGH, sampled
 from tests.services import postgres  # noqa: F401
 
-CASES = [(task, mutant) for task in loading.tasks() for mutant in loading.mutants(task)]
+CASES = [(task, mutant) for task in tasks().values() for mutant in answers(task.name) if mutant.meant]
 FIRST = {task.title: mutant for task, mutant in reversed(CASES) if mutant.kind != loading.LAZY}
 
 
@@ -36,6 +37,6 @@ def test_a_snippet_reproduces_its_failure(task, mutant, request):
     ],
 )
 def test_a_broken_snippet_is_reported(monkeypatch, snippet, problem):
-    (task,) = (task for task in loading.tasks_of("3.3-backup") if task.name == "objectives")
+    task = tasks()["objectives"]
     monkeypatch.setattr(play, "_snippet", lambda *given: snippet)
     assert problem in snippets.verify(task, FIRST[task.title], seeds=0)[0].problem

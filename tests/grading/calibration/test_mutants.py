@@ -1,0 +1,55 @@
+"""Every mutant fails the check that it targets, and fails a visible case, so a learner sees it before submitting.
+
+A mutant runs only up to its first failure. The first mutant of each check then runs again, to show that the check is
+deterministic, and `make thorough` repeats them all. The ledger's mutants are in `test_ledger_answers.py`.
+"""
+
+from dataclasses import replace
+
+import pytest
+
+from autograder.calibration import harness, loading
+from faultlab.checks import judging
+from tests.answers import answers, tasks
+from tests.sampling import THOROUGH, sampled
+
+SEEDS = 2
+FAILED = (judging.WRONG, judging.PARTLY, judging.NOT_ATTEMPTED)
+# No one would make these mistakes by accident. They show that the hidden cases go beyond the visible ones.
+CONTRIVED = ("ten_links_at_most", "keeps_five_writes")
+# These fail only by using up their time limit. Other mutants fail the same checks sooner.
+SLOW = ("walks_for_each_change", "compares_every_pair")
+
+CASES = [(task, one) for task in tasks().values() if task.name != "ledger" for one in answers(task.name) if one.meant]
+FIRST_MUTANT = {mutant.meant: mutant for _task, mutant in reversed(CASES) if mutant.name not in SLOW}
+
+
+def run(bench, check):
+    """The verdict on the visible cases or, if they pass, on the hidden ones."""
+    visible = bench.judge(check, [])
+    if not visible:
+        return visible
+    # A specification relies on generated cases instead of one example per mistake.
+    seeds = check.hidden if check.pool else SEEDS
+    return bench.judge(replace(check, examples=[]), range(seeds))
+
+
+@pytest.mark.parametrize(
+    ("task", "mutant"), sampled(CASES, lambda _task, m: m.name not in SLOW, lambda task, m: f"{task.name}-{m.name}")
+)
+def test_a_mutant_fails_its_check_and_a_visible_case(task, mutant):
+    bench = harness.Bench(task, mutant)
+    targets = task.objects if mutant.meant == loading.EVERY else [mutant.meant]
+    verdicts = {name: run(bench, judging.find(name)) for name in targets}
+    for name, verdict in verdicts.items():
+        assert verdict.status in FAILED, (name, verdict.status, verdict.message)
+
+    if all(verdict.hidden for verdict in verdicts.values()) and mutant.name not in CONTRIVED:
+        others = (bench.judge(judging.find(name), []) for name in task.objects if name not in targets)
+        assert any(verdict.status in FAILED for verdict in others), "only hidden cases find this mistake"
+
+    if THOROUGH or mutant is FIRST_MUTANT[mutant.meant]:
+        bench.clear_cache()
+        for name, first in verdicts.items():
+            second = run(bench, judging.find(name))
+            assert (second.status, second.fraction) == (first.status, first.fraction), name
