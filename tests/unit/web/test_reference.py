@@ -11,6 +11,7 @@ from bs4 import BeautifulSoup
 
 from autograder import cli
 from tests import api_reference
+from web import __main__ as site
 from web import _reference
 from web.tools import SiteError
 
@@ -133,6 +134,18 @@ def test_a_broken_cross_reference_fails_the_build(tmp_path, monkeypatch):
     with pytest.raises(SiteError, match=r"docs/reference/index.rst:4: .* not found: faultlab.sim.explode"):
         _reference.build(tmp_path / "html")
     assert not (tmp_path / "html").exists()
+
+
+@pytest.mark.parametrize(
+    ("options", "is_built"), [([], True), (["--only", "index"], False), (["--only", "index", "--reference"], True)]
+)
+def test_a_partial_site_has_the_reference_only_on_request(options, is_built, tmp_path, monkeypatch):
+    targets = []
+    monkeypatch.setattr(site.pages, "write", lambda wanted, target: None)
+    monkeypatch.setattr(site.search, "build", lambda target: None)
+    monkeypatch.setattr(_reference, "build", targets.append)
+    assert site.main(["--pages", "--into", str(tmp_path), *options]) == 0
+    assert targets == ([tmp_path / "reference"] if is_built else [])
 
 
 def test_links_lead_to_the_reference_or_else_to_the_repository():
