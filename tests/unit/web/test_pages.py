@@ -44,6 +44,8 @@ def nowhere(site, assets, path, link):
     if address.startswith(outline.NOTEBOOK):
         return not (ROOT / address.removeprefix(outline.NOTEBOOK)).exists()
     target = path if not address else (assets / path).parent.joinpath(address).resolve().relative_to(assets).as_posix()
+    if target.startswith("reference/"):
+        return not (ROOT / "docs" / target).with_suffix(".md").exists()
     if target not in site:
         return not (assets / target).exists()
     return bool(anchor) and unquote(anchor) not in map(unescape, ID.findall(site[target]))
