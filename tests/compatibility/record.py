@@ -391,12 +391,13 @@ def write_lines(path: Path, lines: Iterable[str]) -> None:
     path.write_text("".join(f"{line}\n" for line in sorted(set(lines))), encoding="utf-8")
 
 
+def solutions(target: Path) -> None:
+    write(target / "solved.json", {name: solved(notebook) for name, notebook in notebooks("solutions").items()})
+
+
 def samples(target: Path) -> None:
-    shutil.rmtree(target, ignore_errors=True)
-    target.mkdir(parents=True)
     chapters, answers = notebooks("course/src"), notebooks("solutions")
     write(target / "chapters.json", {name: code(notebook) for name, notebook in chapters.items()})
-    write(target / "solved.json", {name: solved(notebook) for name, notebook in answers.items()})
     write_lines(target / "commands.txt", commands())
     write(target / "scenarios.json", scenarios())
     write(target / "traces.json", traces())

@@ -51,18 +51,22 @@ def drop_repeats(path: Path, earlier: list[Path]) -> None:
         chapters = [cells for copy in earlier for cells in json.loads(copy.read_bytes()).values()]
         recorded = json.loads(path.read_bytes())
         record.write(path, {name: cells for name, cells in recorded.items() if cells and cells not in chapters})
-    elif path.name != "solved.json" and contents(path) in map(contents, earlier):
+    elif path.name not in ("api.txt", "solved.json") and contents(path) in map(contents, earlier):
         shutil.rmtree(path) if path.is_dir() else path.unlink()
 
 
 def main(release: Path, *earlier: Path) -> None:
+    shutil.rmtree(release, ignore_errors=True)
+    release.mkdir(parents=True)
+    record.solutions(release)
+    # First, because making the samples registers checks that aren't part of the release.
+    write_api(release, list(earlier))
     record.samples(release)
     record_term.record(release / "term")
     record_disk.record(release / "disk")
     record_browser.record(release / "browser")
     for path in list(release.iterdir()):
         drop_repeats(path, [folder / path.name for folder in earlier if (folder / path.name).exists()])
-    write_api(release, list(earlier))
 
 
 if __name__ == "__main__":

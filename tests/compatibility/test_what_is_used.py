@@ -14,7 +14,7 @@ from nbformat.v4 import new_code_cell, new_notebook
 
 from autograder.cli import main
 from faultlab import lab
-from tests.compatibility.releases import RELEASES, REPOSITORY, each_saved, read_json, saved
+from tests.compatibility.releases import RELEASES, REPOSITORY, read_json, saved
 from tests.sampling import sampled
 
 USE = re.compile(r"(?P<module>[\w.]+):(?P<name>[\w.]+?)(?:\((?P<arguments>.*)\))?")
@@ -50,10 +50,9 @@ def member(thing: object, name: str) -> object:
     return getattr(thing, name)
 
 
-@each_saved("used.txt")
-def test_every_import_and_every_call_still_fits(saved):
-    uses = saved.read_text("utf-8").splitlines()
-    assert uses
+def test_every_import_and_every_call_still_fits():
+    uses = sorted({line for path in saved("used.txt") for line in path.read_text("utf-8").splitlines()})
+    assert len(uses) > 100
     assert [problem for use in uses if (problem := wrong_with(use))] == []
 
 
