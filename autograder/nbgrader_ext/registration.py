@@ -119,7 +119,13 @@ class _SaveAddedCells(SaveCells):
             entry = None
         if entry is not None and entry.submissions:
             self._add_cells(entry)
-        super()._create_notebook(nb)
+        # nbgrader commits after every cell, which is slow. Inside our transaction, its commits only flush.
+        session = self.gradebook.db
+        session.remove()
+        with self.gradebook.engine.begin() as connection:
+            session.configure(bind=connection)
+            super()._create_notebook(nb)
+            session.remove()
 
     def _add_cells(self, entry: Any) -> None:
         kinds = ("grade", "solution", "task", "source")

@@ -226,6 +226,19 @@ def test_a_changed_hidden_test_reaches_the_gradebook(example):
         assert "tokens=918" in gradebook.find_source_cell("wait-seconds", NAME, NAME).source
 
 
+def test_a_registration_that_fails_partway_leaves_the_gradebook_as_it_was(example, monkeypatch):
+    def disk_full(*_arguments, **_options):
+        raise OSError("the disk is full")
+
+    sources.register(Course(example), NAME)
+    replace(example / "solutions" / f"{NAME}.md", HIDDEN, "918")
+    monkeypatch.setattr("nbgrader.api.Gradebook.update_or_create_source_cell", disk_full)
+    with pytest.raises(OSError, match="the disk is full"):
+        sources.register(Course(example), NAME)
+    with Course(example).api.gradebook as gradebook:
+        assert f"tokens={HIDDEN}" in gradebook.find_source_cell("wait-seconds", NAME, NAME).source
+
+
 def test_russian_alone_is_enough(example):
     (example / "solutions" / f"{NAME}.md").write_text(
         "# Удвоение\n\nНапишите функцию, которая удваивает число.\n" + TASK
