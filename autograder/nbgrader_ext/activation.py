@@ -49,9 +49,10 @@ def contribute() -> Config:
     report = app.fail if sys.modules["nbgrader.apps.baseapp"].NbGrader.initialized() else app.log.error
     for problem in dict.fromkeys(problems):
         report("%s", problem)
-    from autograder.nbgrader_ext import patches
+    from autograder.nbgrader_ext import database, patches
 
     patches.apply()
+    database.share_engines()
     settings.prepare(config)
     # nbgrader applies its command line after every file, so the result doesn't depend on where ours is in the order.
     app.cli_config = _without_placeholders(config)
