@@ -1,11 +1,11 @@
-"""The published exercises through the whole chain: built, fetched, solved, handed in, graded, shown.
+"""Every published exercise, end to end: built, fetched, solved, submitted, graded, and shown as feedback.
 
-Each exercise is graded twice: the instructor's solution, and a beginning in which one task is answered, with a mistake.
-`make test` plays one hidden schedule of each check, and leaves out the exercises whose checks take longest unless they
-were changed: `test_gates.py` has right solutions of their tasks too. `make thorough` plays all, and grades what was
-fetched and not touched, and the solution with the same mistake.
+Each exercise gets two submissions: the instructor's solution, and one that answers a single task, with a mistake.
+`make test` runs each check's visible cases and one hidden case. `make thorough` runs them all, and also grades an
+untouched notebook and the whole solution with the same mistake.
 """
 
+import functools
 import html
 import json
 import os
@@ -18,7 +18,6 @@ import nbformat
 import pytest
 from click.testing import CliRunner
 
-from autograder.calibration import mutation
 from autograder.cli import main
 from autograder.judge.runner import Private
 from autograder.reports.overview.page import Overview
@@ -28,8 +27,7 @@ from faultlab.checks.judging.story import Story
 from faultlab.i18n import catalogue
 from faultlab.sim.trace import Trace
 from tests import axe
-from tests.sampling import THOROUGH, sampled
-from tests.touched import changed
+from tests.sampling import THOROUGH
 
 REPOSITORY = Path(__file__).resolve().parents[2]
 
@@ -65,8 +63,8 @@ EXERCISES = {
     "cap": Exercise(
         "3.1-cap",
         "cap_strategy",
-        '"write": 1, "merge": "counter"',
-        '"write": 1, "merge": "last_writer"',
+        '"merge": "counter"',
+        '"merge": "last_write_wins"',
         "cap_strategy-score",
     ),
     "backup": Exercise(
@@ -120,16 +118,18 @@ EXERCISES = {
         "cart-conflicts",
     ),
 }
-# About a minute of processor time each.
-LONG = {"cap", "consensus", "consistency"}
-CHANGED = changed()
-
-
-def is_graded(name):
-    exercise = EXERCISES[name].name
-    topics = {task.name for task in mutation.tasks() if task.assignment == exercise}
-    places = (f"solutions/{exercise}", *(f"course/faultlab/checks/{topic}" for topic in topics))
-    return name not in LONG or any(path.startswith(places) for path in CHANGED)
+if not THOROUGH:
+    # Raft and the cart are most of their exercises' grading time, and a mistake in them would grade them twice.
+    EXERCISES["consensus"] = Exercise(
+        "3.5-consensus", "paxos", "if ballot > self.promised:", "if ballot[0] > self.promised[0]:", "paxos-promise"
+    )
+    EXERCISES["consistency"] = Exercise(
+        "3.6-consistency",
+        "vector_clock",
+        "def send(self):\n        return self.tick()",
+        "def send(self):\n        return self.vector()",
+        "vector_clock-send",
+    )
 
 
 def faultlab(*arguments, language="en"):
@@ -205,54 +205,29 @@ def course(tmp_path_factory, empty_gradebook):
 
 
 @pytest.fixture(scope="module")
-def resilience(course):
-    return Graded(course, EXERCISES["resilience"])
+def grade(course):
+    """Grades an exercise the first time that a test asks for it."""
+    return functools.cache(lambda name: Graded(course, EXERCISES[name]))
 
 
-@pytest.fixture(scope="module")
-def cap(course):
-    return Graded(course, EXERCISES["cap"])
+@pytest.fixture(params=EXERCISES)
+def graded(request, grade):
+    return grade(request.param)
 
 
-@pytest.fixture(scope="module")
-def backup(course):
-    return Graded(course, EXERCISES["backup"])
+@pytest.fixture
+def resilience(grade):
+    return grade("resilience")
 
 
-@pytest.fixture(scope="module")
-def disaster(course):
-    return Graded(course, EXERCISES["disaster"])
+@pytest.fixture
+def disaster(grade):
+    return grade("disaster")
 
 
-@pytest.fixture(scope="module")
-def controller(course):
-    return Graded(course, EXERCISES["controller"])
-
-
-@pytest.fixture(scope="module")
-def bank(course):
-    return Graded(course, EXERCISES["bank"])
-
-
-@pytest.fixture(scope="module")
-def ledger(course):
-    return Graded(course, EXERCISES["ledger"])
-
-
-@pytest.fixture(scope="module")
-def consensus(course):
-    return Graded(course, EXERCISES["consensus"])
-
-
-@pytest.fixture(scope="module")
-def consistency(course):
-    return Graded(course, EXERCISES["consistency"])
-
-
-@pytest.fixture(params=sampled([(name,) for name in EXERCISES], is_graded))
-def graded(request):
-    """Each exercise in turn."""
-    return request.getfixturevalue(request.param)
+@pytest.fixture
+def controller(grade):
+    return grade("controller")
 
 
 def test_every_exercise_is_graded_here():
@@ -264,6 +239,15 @@ def test_the_solution_has_full_marks(graded):
     assert {v["status"] for v in found.values()} == {"right"}, {
         k: v["message"] for k, v in found.items() if v["message"]
     }
+
+
+def test_the_instructors_answers_run_without_errors_or_warnings(graded):
+    """Full marks cover the visible tests, but not a cell that fails after it has defined what they need."""
+    folder = graded.root / "grading" / "autograded" / "solved" / graded.name
+    assert json.loads((folder / "verdicts.json").read_text(encoding="utf-8"))["skipped"] == {}
+    notebook = nbformat.read(folder / graded.work.name, as_version=4)
+    outputs = [output for cell in notebook.cells for output in cell.get("outputs", ())]
+    assert [output for output in outputs if output.output_type == "error" or output.get("name") == "stderr"] == []
 
 
 def test_what_was_fetched_and_not_touched_has_no_marks(graded):
