@@ -4,7 +4,8 @@ Nothing here needs docker: repo2docker renders the Dockerfile, and the steps in 
 postBuild) run as they stand there, in a fresh environment that holds the Jupyter of Binder's own base. Then a reader
 comes by a README's badge, with Chromium.
 
-pip takes minutes for its line. `make test` has uv do the same; `make thorough` runs the line itself.
+pip takes minutes for its line, so `make test` runs it with uv, after installing the dependencies from our own cache.
+`make thorough` runs the line itself.
 """
 
 from __future__ import annotations
@@ -36,6 +37,7 @@ from faultlab.live.conda import cache_folder
 from faultlab.live.programs import PACKAGES
 from install import uv_settings
 from tests.browser.conftest import CHROMIUM_OPTIONS, Notebook
+from tests.bytecode import reuse_bytecode
 from tests.sampling import THOROUGH
 
 # In Binder's base these come first, and the course must live with the versions that are there.
@@ -150,10 +152,9 @@ def image() -> Iterator[Image]:
     user: dict[str, object] = {}
     if os.geteuid() == 0:
         user = {"user": 1000, "group": 1000, "extra_groups": []}
-        for path in (folder, *folder.rglob("*")):
-            os.chown(path, 1000, 1000)
+    settings = package_settings()
     environment = {
-        **package_settings(),
+        **settings,
         "HOME": str(home),
         "KERNEL_PYTHON_PREFIX": str(prefix),
         "LC_ALL": "C.UTF-8",
@@ -168,18 +169,27 @@ def image() -> Iterator[Image]:
         for package in PACKAGES:
             package.install()
         environment["FAULTLAB_PROGRAMS"] = str(cache_folder())
-    emulated = Image(home, prefix, user, environment)
     try:
-        shutil.copy(uv.find_uv_bin(), folder)
-        for step in (
-            f"{python_for(bool(user))} -m venv --without-pip {prefix}",
-            f"{emulated.install_by_uv} {' '.join(base_versions())}",
-        ):
-            made = emulated.run(step)
+        install = [shutil.copy(uv.find_uv_bin(), folder), "pip", "install", "--quiet", "--python", prefix]
+        steps = [[python_for(bool(user)), "-m", "venv", "--without-pip", prefix], [*install, *base_versions()]]
+        if not THOROUGH:  # take the course's dependencies from our cache, because the image's user would download them
+            steps.append([*install, "--requirements", home / "pyproject.toml"])
+        for step in steps:
+            made = subprocess.run(step, cwd=home, env={**settings, **os.environ}, capture_output=True, text=True)
             assert made.returncode == 0, made.stderr[-3000:]
-        yield emulated
+        reuse_bytecode(home / "autograder", home / "course" / "faultlab", *prefix.glob("lib/*/site-packages/*"))
+        if user:
+            hand_over(folder)
+        yield Image(home, prefix, user, environment)
     finally:
         shutil.rmtree(folder, ignore_errors=True)
+
+
+def hand_over(folder: Path) -> None:
+    """Give a folder to the image's user, except for links, which lead to uv's cache and our own Python."""
+    for path in (folder, *folder.rglob("*")):
+        if not path.is_symlink() and (path.is_dir() or path.stat().st_nlink == 1):
+            os.chown(path, 1000, 1000)
 
 
 def test_repo2docker_accepts_the_folder(tmp_path: Path) -> None:

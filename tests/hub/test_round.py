@@ -17,6 +17,7 @@ from autograder.hub import config, places
 from faultlab.live import conda
 from faultlab.workspace import material
 from tests.answers import code_of
+from tests.bytecode import reuse_bytecode
 from tests.hub import machine
 from tests.hub.machine import Machine
 from tests.hub.users import GRADING, URL, User, eventually
@@ -43,17 +44,18 @@ COMMENT = "Say what the cart does with them."
 
 
 @pytest.fixture(scope="module")
-def server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Machine]:
+def server(build_wheel) -> Iterator[Machine]:
     """A server with the students' install, on which `faultlab setup-hub` has run."""
     if why := machine.missing():
         (pytest.fail if os.environ.get("CI") == "true" else pytest.skip)(why)
     config.proxy_command()  # download it now, because the server has no network
-    wheel = install.build_wheel(Path(sys.executable), install.HUB_FILES, tmp_path_factory.mktemp("wheel"))
+    wheel = build_wheel(install.HUB_FILES)
     with machine.booted(conda.cache_folder(), wheel.parent) as server, server.network():
         pip = ("uv", "pip", "install", "--offline", "--no-cache", "--no-config", "--no-deps", "--reinstall")
         server.run(*pip, "--python", sys.executable, wheel)
         # As pip would, because students can't write bytecode.
         packages = Path(pytest.__file__).parents[1]
+        reuse_bytecode(server.path(packages / "autograder"), server.path(packages / "faultlab"))
         server.run("python", "-m", "compileall", "-q", packages / "autograder", packages / "faultlab")
         server.path("/root/students.txt").write_text("ann\nBob  # JupyterHub lowercases names\n")
         server.first_run = server.run(*SET_UP)

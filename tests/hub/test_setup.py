@@ -19,6 +19,7 @@ from autograder.sandbox import backends
 from autograder.workflow import releasing
 from autograder.workflow.course import CourseError
 from faultlab.workspace import layout
+from tests.bytecode import reuse_bytecode
 
 
 def test_a_class_list_may_have_comments_duplicates_and_windows_line_endings(tmp_path: Path) -> None:
@@ -106,8 +107,8 @@ def test_the_hub_is_not_installed_over_other_files(tmp_path: Path) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("files", [install.HUB_FILES, install.STUDENT_FILES], ids=["hub", "own-computer"])
-def test_a_students_wheel_has_no_answers(tmp_path: Path, files: tuple[str, ...]) -> None:
-    with zipfile.ZipFile(install.build_wheel(Path(sys.executable), files, tmp_path)) as wheel:
+def test_a_students_wheel_has_no_answers(build_wheel, files: tuple[str, ...]) -> None:
+    with zipfile.ZipFile(build_wheel(files)) as wheel:
         contents = {name: wheel.read(name) for name in wheel.namelist()}
     assert "faultlab/material/course/ru/index.ipynb" in contents
     assert any("material/exercises/" in name for name in contents) == (files == install.STUDENT_FILES)
@@ -119,10 +120,11 @@ def test_a_students_wheel_has_no_answers(tmp_path: Path, files: tuple[str, ...])
 
 
 @pytest.mark.slow
-def test_a_student_can_work_from_the_wheel_on_their_own_computer(tmp_path: Path) -> None:
+def test_a_student_can_work_from_the_wheel_on_their_own_computer(build_wheel, tmp_path: Path) -> None:
     site, folder = tmp_path / "site", tmp_path / "course"
-    with zipfile.ZipFile(install.build_wheel(Path(sys.executable), install.STUDENT_FILES, tmp_path)) as wheel:
+    with zipfile.ZipFile(build_wheel(install.STUDENT_FILES)) as wheel:
         wheel.extractall(site)
+    reuse_bytecode(site / "autograder", site / "faultlab")
     folder.mkdir()
     environment = {**os.environ, "PYTHONPATH": str(site), "HOME": str(tmp_path)}
     environment.pop("FAULTLAB_ROOT", None)

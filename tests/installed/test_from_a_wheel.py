@@ -4,6 +4,7 @@ One story: an empty folder, the course laid out in it, an exercise fetched, solv
 and an update that meets what the reader has done.
 """
 
+import functools
 import html
 import json
 import os
@@ -21,6 +22,7 @@ import pytest
 
 import install
 from tests.answers import code_of
+from tests.bytecode import reuse_bytecode
 
 ROOT = Path(__file__).resolve().parents[2]
 PROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
@@ -38,10 +40,14 @@ def run(*command, folder=ROOT, environment=None) -> str:
     return done.stdout + done.stderr
 
 
-def uv(*arguments) -> str:
+@functools.cache
+def uv_settings() -> dict[str, str]:
     listed = subprocess.run([*install.pip(), "config", "list"], capture_output=True, text=True).stdout
-    settings = {"UV_SYSTEM_CERTS": "1", "UV_INDEX_STRATEGY": "unsafe-best-match", **install.uv_settings(listed)}
-    return run(sys.executable, "-m", "uv", *arguments, environment={**settings, **os.environ})
+    return {"UV_SYSTEM_CERTS": "1", "UV_INDEX_STRATEGY": "unsafe-best-match", **install.uv_settings(listed)}
+
+
+def uv(*arguments) -> str:
+    return run(sys.executable, "-m", "uv", *arguments, environment={**uv_settings(), **os.environ})
 
 
 class Reader:
@@ -83,6 +89,7 @@ def python(tmp_path_factory, wheel) -> Path:
     wanted = [*PROJECT["dependencies"], *PROJECT["optional-dependencies"]["lab"], *tests, *BESIDE]
     uv("pip", "install", "--quiet", "--python", found, "--resolution", "lowest-direct", *wanted)
     uv("pip", "install", "--quiet", "--python", found, "--no-deps", wheel)
+    reuse_bytecode(*place.glob("lib/*/site-packages/*"))
     return found
 
 
@@ -118,7 +125,7 @@ def graded(reader) -> Reader:
     reader.solve("sending_is_no_event")
     reader.faultlab("submit", NAME, "--student", "bob")
     reader.solve()
-    reader.said = reader.faultlab("grade", NAME)
+    reader.said = reader.faultlab("grade", NAME, "--jobs", "1")  # the hub's tests run judge processes from a wheel
     return reader
 
 

@@ -28,6 +28,7 @@ import pytest
 
 from autograder import sandbox
 from autograder.sandbox import folders, view
+from tests.bytecode import reuse_bytecode
 from tests.grading.sandbox.sandbox_cases import SHARED, cases_for
 from tests.sampling import THOROUGH, sampled
 
@@ -85,6 +86,7 @@ class Stage:
         course = view.course_package()
         shutil.copytree(view.GRADER, repository / "autograder", ignore=shutil.ignore_patterns("__pycache__"))
         shutil.copytree(course, repository / "course" / "faultlab", ignore=shutil.ignore_patterns("__pycache__"))
+        reuse_bytecode(repository / "autograder", repository / "course" / "faultlab")
         (repository / "pyproject.toml").touch()
         shutil.copy(HERE / "sandbox_cases.py", repository)
         for path in [folder, *folder.rglob("*")]:
