@@ -10,9 +10,12 @@ import shutil
 import subprocess
 import sys
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 from nbformat.v4 import new_code_cell, new_markdown_cell, new_notebook
+
+from tests.grading import warm
 
 REPOSITORY = Path(__file__).resolve().parents[2]
 
@@ -104,8 +107,6 @@ class TinyCourse:
 
     def __init__(self, root: Path, gradebook: Path | None = None, repository: Path = REPOSITORY) -> None:
         self.root = root
-        # How programs are started here: another user has another Python.
-        self.python, self.settings = sys.executable, {}
         for language in ("en", "ru"):
             self.write(root / "exercises" / language / "counter" / "counter.ipynb", assignment(language))
         (root / "private").mkdir()
@@ -138,10 +139,9 @@ class TinyCourse:
         home = str(self.root / "home")
         return {**os.environ, "FAULTLAB_ROOT": str(self.root), "FAULTLAB_LANGUAGE": "en", "PATH": path, "HOME": home}
 
-    def run(self, *command: str, **options) -> subprocess.CompletedProcess:
-        """Run a program as a user of the course would, in its folder."""
-        settings = {"cwd": self.root, "env": self.environment, "capture_output": True, "text": True, "timeout": 200}
-        return subprocess.run([self.python, "-m", *command], **{**settings, **self.settings, **options})
+    def run(self, *command: str, timeout: float = 200) -> subprocess.CompletedProcess:
+        """Run a module in its own process, in the course's folder."""
+        return warm.run(command, self.root, self.environment, timeout)
 
     def faultlab(self, *arguments: str, **options) -> subprocess.CompletedProcess:
         return self.run("autograder.cli", *arguments, **options)
@@ -183,9 +183,66 @@ def empty_gradebook(tmp_path_factory):
     os.environ["PATH"] = os.pathsep.join((str(Path(sys.executable).parent), os.environ["PATH"]))
     from nbgrader.api import Gradebook
 
+    from autograder.nbgrader_ext.steps import _newest_schema
+
     path = tmp_path_factory.mktemp("gradebook") / "gradebook.db"
-    with Gradebook(f"sqlite:///{path}", "reliability"):
-        return path
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr("nbgrader.api.get_alembic_version", _newest_schema)
+        Gradebook(f"sqlite:///{path}", "reliability").close()
+    return path
+
+
+@pytest.fixture(scope="module", autouse=True)
+def one_core():
+    """Unless a test passes --jobs, judge in this process. Each judge process takes over a second to start."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr("autograder.batch.run.watch", SimpleNamespace(cores=lambda: 1))
+        yield
+
+
+@pytest.fixture(scope="session")
+def create_fast_engine():
+    """Like `sqlalchemy.create_engine`, but SQLite engines share their compiled queries and don't wait for the disk.
+
+    Each test has its own gradebook, and compiling nbgrader's queries for it takes longer than running them."""
+    from sqlalchemy import create_engine, event
+
+    first, compiled = create_engine("sqlite://"), {}
+    first.connect().close()  # initializes its dialect
+
+    def create(url, **options):
+        engine = create_engine(url, **options)
+        if engine.name == "sqlite":
+            engine.dialect = first.dialect  # part of each query's key in the cache
+            engine.update_execution_options(compiled_cache=compiled)
+            event.listen(engine, "connect", lambda connection, _record: connection.execute("PRAGMA synchronous = OFF"))
+        return engine
+
+    return create
+
+
+@pytest.fixture(scope="module", autouse=True)
+def fast_sqlite(create_fast_engine):
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr("sqlalchemy.create_engine", create_fast_engine)
+        yield
+
+
+@pytest.fixture(scope="session")
+def postgres_server():
+    from faultlab.live.postgres.lab import FIRST, PostgresLab
+
+    with PostgresLab(payments=1) as lab:
+        yield lab.server(FIRST)
+
+
+@pytest.fixture
+def postgres_url(postgres_server):
+    """The address of an empty PostgreSQL database named `grades`."""
+    with postgres_server.connect() as connection:
+        connection.execute("DROP DATABASE IF EXISTS grades WITH (FORCE)")
+        connection.execute("CREATE DATABASE grades")
+    return f"postgresql://postgres:s3cret@/grades?host={postgres_server.room}&port={postgres_server.port}"
 
 
 @pytest.fixture(scope="module")

@@ -2,10 +2,9 @@
 
 import datetime
 import json
+import os
 import random
 import signal
-import subprocess
-import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
 
@@ -18,6 +17,7 @@ from autograder.workflow import deadlines, grading_state
 from autograder.workflow.course import CourseError
 from faultlab.checks.judging import registry
 from tests.commands import faultlab
+from tests.grading import warm
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.slow]
 
@@ -96,7 +96,8 @@ def test_judges_side_by_side_give_the_verdicts_of_one_and_none_is_made_twice(cou
     assert faultlab("grade", "counter", "-j", "1").startswith(("Running submitted code in the ", "Using the "))
     alone = course.record("bob")["verdicts"]
     monkeypatch.setattr("autograder.judge.job.Job.run", None)
-    assert "2 at a time" in faultlab("grade", "counter", "--again", "--jobs", "2")
+    monkeypatch.setattr("autograder.batch.run.watch.cores", lambda: 8)
+    assert "2 at a time" in faultlab("grade", "counter", "--again")
     assert course.record("bob")["verdicts"] == alone and times_judged(course, "bob") == 2
 
 
@@ -116,17 +117,17 @@ def test_a_regrade_that_is_stopped_keeps_all_grades_leaves_no_process_and_goes_o
     with_cue(course, "wait")
     faultlab("grade", "counter", "-j", "1")
     (course.root / "hold").touch()
-    # A test run in the background passes on that it ignores Ctrl-C.
-    code = "import signal as s; s.signal(s.SIGINT, s.default_int_handler); from autograder.cli import main; main()"
-    command = [sys.executable, "-c", code, "grade", "counter", "--again", "-j", "2"]
-    with subprocess.Popen(command, env=course.environment, text=True, stdout=-1, stderr=subprocess.STDOUT) as first:
-        held(course)
-        next(line for line in first.stdout if line.startswith("[2/3]"))
-        family = psutil.Process(first.pid).children(recursive=True)
-        first.send_signal(how)
-        rest = first.stdout.read()
-    assert len(rest.splitlines()) == (how == signal.SIGINT), rest
+    log = course.root / "output.txt"
+    command = ["autograder.cli", "grade", "counter", "--again", "-j", "2"]
+    first = warm.start(command, course.root, course.environment, log, log)
+    held(course)
+    until(lambda: "[2/3]" in log.read_text())
+    family = psutil.Process(first.pid).children(recursive=True)
+    os.kill(first.pid, how)
+    first.join()
     until(lambda: all(map(is_gone, family)))
+    rest = log.read_text().partition("[2/3]")[2].splitlines()[1:]
+    assert len(rest) == (how == signal.SIGINT), rest
     assert scores(course) == SCORES
     assert "different checks or seeds stopped with 1 submission left" in faultlab("grade", "counter", "--seeds", "7")
     assert "[1/1] cyd" in faultlab("grade", "counter", "--again")
@@ -148,39 +149,30 @@ def test_a_container_s_quota_bounds_the_cores(tmp_path, monkeypatch):
 # Larger than one machine
 
 
-@pytest.fixture
-def postgres():
-    from faultlab.live.postgres.lab import FIRST, PostgresLab
-
-    with PostgresLab(payments=1) as lab:
-        server = lab.server(FIRST)
-        with server.connect() as connection:
-            connection.execute("CREATE DATABASE grades")
-        yield server, f"postgresql://postgres:s3cret@/grades?host={server.room}&port={server.port}"
-
-
-def test_a_cluster_grades_into_postgresql_and_a_worker_that_dies_loses_nothing(course, postgres, monkeypatch):
+def test_a_cluster_grades_into_postgresql_and_a_worker_that_dies_loses_nothing(
+    course, postgres_server, postgres_url, monkeypatch
+):
     from distributed import LocalCluster
 
     with_cue(course, "wait")
     (course.root / "hold").touch()
     monkeypatch.setattr("autograder.judge.job.Job.run", None)
     options = {"n_workers": 2, "threads_per_worker": 1, "host": "127.0.0.1", "dashboard_address": "127.0.0.1:0"}
-    with LocalCluster(**options) as cluster, ThreadPoolExecutor() as beside:
+    with LocalCluster(**options, scheduler_kwargs={"dashboard": False}) as cluster, ThreadPoolExecutor() as beside:
         killed = beside.submit(lambda: held(course).parent().kill())
-        told = faultlab("grade", "counter", "--cluster", cluster.scheduler_address, "--db", postgres[1])
+        told = faultlab("grade", "counter", "--cluster", cluster.scheduler_address, "--db", postgres_url)
         killed.result()
         assert " sandbox" in told and scores(course) == SCORES
         monkeypatch.setattr("autograder.batch.cluster.versions", lambda: {"checks": "newer"})
         told = faultlab("grade", "counter", "--again", "--cluster", cluster.scheduler_address, ok=False)
         assert "A worker is running a different version of the course" in told
     assert [times_judged(course, student) for student in SCORES] == [1, 1, 1]
-    with postgres[0].connect(dbname="grades") as connection:
+    with postgres_server.connect(dbname="grades") as connection:
         assert connection.execute("SELECT sum(auto_score) FROM grade").fetchone() == (11,)
 
 
-def test_a_gradebook_moves_to_postgresql_and_back_with_all_that_people_gave(course, postgres):
-    server, url = postgres
+def test_a_gradebook_moves_to_postgresql_and_back_with_all_that_people_gave(course, postgres_server, postgres_url):
+    url = postgres_url
     faultlab("grade", "counter", "-j", "1")
     by_hand(course, "bob", why=2.5)
     faultlab("deadline", "counter", "--due", "2026-01-03 00:00", "--extend", "2h", "--student", "bob")
@@ -193,9 +185,11 @@ def test_a_gradebook_moves_to_postgresql_and_back_with_all_that_people_gave(cour
     assert faultlab("progress") == before and not file.exists()
     assert file.with_suffix(".url").stat().st_mode & 0o077 == 0
     assert {s["student"]: s["score"] for s in course.course().api.get_submissions("counter")} == scores(course)
-    server.stop()
-    assert "Can't connect to the PostgreSQL gradebook grades" in faultlab("progress", ok=False)
-    server.start()
+    postgres_server.stop()
+    try:
+        assert "Can't connect to the PostgreSQL gradebook grades" in faultlab("progress", ok=False)
+    finally:
+        postgres_server.start()
     faultlab("grade", "counter", "--db", f"sqlite:///{file}")
     assert faultlab("progress") == before and file.exists()
     assert "Pass an empty database" in faultlab("grade", "counter", "--db", url, ok=False)

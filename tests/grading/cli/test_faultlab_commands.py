@@ -5,8 +5,6 @@ import json
 import os
 import re
 import signal
-import subprocess
-import sys
 import time
 
 import pytest
@@ -15,14 +13,10 @@ from click.testing import CliRunner
 from autograder.cli import main
 from autograder.sandbox import backends
 from autograder.workflow import instructor
+from tests.commands import faultlab
+from tests.grading import warm
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.slow]
-
-
-def faultlab(*arguments, ok=True):
-    result = CliRunner().invoke(main, ["--language", "en", *arguments])
-    assert (result.exit_code == 0) is ok, result.output
-    return result.output
 
 
 def solve(tiny, code=None, why="Because memory ends."):
@@ -230,20 +224,14 @@ def test_nbgrader_killed_in_the_middle_leaves_nothing_that_a_second_run_does_not
     course.hand_in("slow", course.filled(course.RIGHT, more=["import time\ntime.sleep(0.8)"]))
     instructor.register(course.course(), "counter")
     instructor.collect(course.course(), "counter")
-    with subprocess.Popen(
-        [sys.executable, "-m", "nbgrader", "autograde", "counter"],
-        cwd=tmp_path,
-        env=course.environment,
-        stdout=subprocess.DEVNULL,
-        stderr=subprocess.DEVNULL,
-        start_new_session=True,
-    ) as first:
-        half = tmp_path / "grading" / "autograded" / "slow" / "counter" / "counter.ipynb"
-        end = time.monotonic() + 90
-        while not half.exists() and time.monotonic() < end and first.poll() is None:
-            time.sleep(0.05)
-        assert first.poll() is None
-        os.killpg(first.pid, signal.SIGKILL)
+    first = warm.start(["nbgrader", "autograde", "counter"], tmp_path, course.environment)
+    half = tmp_path / "grading" / "autograded" / "slow" / "counter" / "counter.ipynb"
+    end = time.monotonic() + 90
+    while not half.exists() and time.monotonic() < end and first.is_alive():
+        time.sleep(0.05)
+    assert first.is_alive()
+    os.killpg(first.pid, signal.SIGKILL)
+    first.join()
     assert course.grades()["slow"]["status"] == "not graded yet"
     again = course.nbgrader("autograde", "counter")
     assert again.returncode == 0, again.stdout + again.stderr

@@ -71,17 +71,8 @@ def save(ask):
 
 @pytest.fixture(params=["sqlite", pytest.param("postgresql", marks=pytest.mark.slow)])
 def database(request, tiny):
-    if request.param == "sqlite":
-        yield
-        return
-    from faultlab.live.postgres.lab import FIRST, PostgresLab
-
-    with PostgresLab(payments=1) as lab:
-        server = lab.server(FIRST)
-        instructor.move_gradebook(
-            tiny.course(), f"postgresql://postgres@/postgres?host={server.room}&port={server.port}"
-        )
-        yield
+    if request.param == "postgresql":
+        instructor.move_gradebook(tiny.course(), request.getfixturevalue("postgres_url"))
 
 
 def states(opened):

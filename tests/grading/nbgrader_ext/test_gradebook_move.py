@@ -15,38 +15,30 @@ from autograder.workflow.course import Course, CourseError
 STEPS = (database.MOVE_RECORD, "gradebook.url", "gradebook-until")
 
 
-@pytest.fixture(scope="module")
-def server():
-    from faultlab.live.postgres.lab import FIRST, PostgresLab
-
-    with PostgresLab(payments=1) as lab:
-        yield lab.server(FIRST)
-
-
 @pytest.fixture(params=["sqlite", pytest.param("postgresql", marks=pytest.mark.slow)])
 def url(request, tmp_path):
     if request.param == "sqlite":
         return f"sqlite:///{tmp_path / 'other.db'}"
-    server = request.getfixturevalue("server")
-    with server.connect() as connection:
-        connection.execute("DROP SCHEMA IF EXISTS grades CASCADE")
-        connection.execute("CREATE SCHEMA grades")
-        connection.execute("ALTER ROLE postgres SET search_path TO grades")
-    return database.address(f"postgresql://postgres@/postgres?host={server.room}&port={server.port}")
+    return database.address(request.getfixturevalue("postgres_url"))
 
 
-@pytest.fixture
-def file(tmp_path, tiny_class, empty_gradebook, monkeypatch):
-    """The course's gradebook.db, in which ann has one point."""
-    monkeypatch.setenv("FAULTLAB_ROOT", str(tmp_path))
-    monkeypatch.setenv("FAULTLAB_LANGUAGE", "en")
-    course = tiny_class(tmp_path, empty_gradebook).course()
+@pytest.fixture(scope="module")
+def one_point(tiny):
+    """A gradebook in which ann has one point."""
+    course = tiny.course()
     instructor.register(course, "counter")
     with course.api.gradebook as gradebook:
         gradebook.add_student("ann", last_name="Ли")
         gradebook.add_submission("counter", "ann", timestamp="2026-03-02 20:30:00.5")
     score(course.gradebook, 1)
     return course.gradebook
+
+
+@pytest.fixture
+def file(tmp_path, tiny_class, one_point, monkeypatch):
+    """The gradebook.db of the test's own course."""
+    monkeypatch.setenv("FAULTLAB_ROOT", str(tmp_path))
+    return tiny_class(tmp_path, one_point).course().gradebook
 
 
 def score(where, new=None):

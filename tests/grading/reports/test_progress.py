@@ -6,6 +6,8 @@ import os
 import re
 import shutil
 import sqlite3
+import subprocess
+import sys
 
 import pytest
 from nbformat.v4 import new_code_cell, new_output
@@ -91,7 +93,7 @@ def test_progress_starts_without_nbgrader(school):
     script = (
         "from autograder.cli import main; main(['progress'], standalone_mode=False); import sys; print(*sys.modules)"
     )
-    said = school.run("timeit", "-n1", "-r1", script).stdout
+    said = subprocess.check_output([sys.executable, "-c", script], cwd=school.root, env=school.environment, text=True)
     assert "late" in said and "autograder.reports.progress" in said
     assert not {"nbgrader", "sqlalchemy", "IPython"} & set(said.split())
 

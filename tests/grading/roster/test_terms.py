@@ -115,20 +115,14 @@ def test_a_shared_exchange_keeps_its_permissions_and_its_other_courses(school, t
     assert Course(ARCHIVE.absolute()).exchange.is_relative_to(ARCHIVE.absolute())
 
 
-def test_a_postgresql_gradebook_is_archived_as_a_file(school):
-    from faultlab.live.postgres.lab import FIRST, PostgresLab
-
+def test_a_postgresql_gradebook_is_archived_as_a_file(school, postgres_server, postgres_url):
     enroll(school)
-    with PostgresLab(payments=1) as lab:
-        server = lab.server(FIRST)
-        with server.connect() as connection:
-            connection.execute("CREATE DATABASE grades")
-        instructor.move_gradebook(
-            school.course(), f"postgresql://postgres@/grades?host={server.room}&port={server.port}"
-        )
-        school("new-term", "fall")
-        assert school.course().config.CourseDirectory.db_url.startswith("postgresql")
-        assert extensions(school.course()) == {}
+    instructor.move_gradebook(school.course(), postgres_url)
+    school("new-term", "fall")
+    assert school.course().config.CourseDirectory.db_url.startswith("postgresql")
+    assert extensions(school.course()) == {}
+    with postgres_server.connect() as connection:
+        connection.execute("DROP DATABASE grades WITH (FORCE)")
     assert extensions(Course(ARCHIVE.absolute())) == {"ann": 3}
 
 

@@ -4,6 +4,7 @@ When the tests run as root, that user is `nobody`, with a copy of the project an
 is whoever runs the tests.
 """
 
+import functools
 import importlib.util
 import json
 import os
@@ -18,6 +19,7 @@ import psutil
 import pytest
 
 from faultlab.live.postgres import binaries
+from tests.bytecode import reuse_bytecode
 from tests.servers import require
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.slow]
@@ -64,13 +66,16 @@ def other(tiny_class, empty_gradebook):
     place.chmod(0o755)
     root = place / "course"
     if not ROOT:
-        yield tiny_class(root, empty_gradebook)
+        course = tiny_class(root, empty_gradebook)
+        course.run = functools.partial(run_module, sys.executable, cwd=root, env=course.environment)
+        yield course
         shutil.rmtree(place, ignore_errors=True)
         return
     repository = place / "project"
     skip = shutil.ignore_patterns("__pycache__")
     shutil.copytree(REPOSITORY / "autograder", repository / "autograder", ignore=skip)
     shutil.copytree(REPOSITORY / "course" / "faultlab", repository / "course" / "faultlab", ignore=skip)
+    reuse_bytecode(repository / "autograder", repository / "course" / "faultlab")
     (repository / "pyproject.toml").touch()
     for path in [repository, *repository.rglob("*")]:
         path.chmod(0o755 if path.is_dir() else 0o644)
@@ -85,9 +90,7 @@ def other(tiny_class, empty_gradebook):
     (root / "tmp").mkdir()
     user = pwd.getpwnam("nobody")
     own(root, user)
-    course.python = str(python)
-    course.settings = {"user": user.pw_uid, "group": user.pw_gid, "extra_groups": []}
-    course.settings["env"] = {
+    environment = {
         "PATH": f"{programs}:/usr/bin:/bin",
         "HOME": str(root / "home"),
         "TMPDIR": str(root / "tmp"),
@@ -97,8 +100,14 @@ def other(tiny_class, empty_gradebook):
         "FAULTLAB_ROOT": str(root),
         "FAULTLAB_LANGUAGE": "en",
     }
+    account = {"user": user.pw_uid, "group": user.pw_gid, "extra_groups": []}
+    course.run = functools.partial(run_module, python, cwd=root, env=environment, **account)
     yield course
     shutil.rmtree(place, ignore_errors=True)
+
+
+def run_module(python, *command, timeout=200, **options):
+    return subprocess.run([python, "-m", *command], capture_output=True, text=True, timeout=timeout, **options)
 
 
 def own(folder, user):
