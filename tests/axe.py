@@ -11,6 +11,7 @@ from functools import cache
 from playwright.sync_api import Frame, Page
 
 from tests.oxlint.__main__ import install
+from tests.waiting import until
 
 LOOKS = [("light", 1100), ("dark", 360), ("dark", 1100), ("light", 360)]
 OPTIONS = {
@@ -82,7 +83,7 @@ def audit(page: Page, views: bool = True) -> list[str]:
     With `views`, which takes several times as long, every view and sheet of its panels is checked too.
     """
     found: dict[str, str] = {}
-    page.wait_for_function(DRAWN)
+    until(page, DRAWN)
     page.evaluate(UNFOLD)
     page.evaluate(NO_SHADOWS)
     frames = [page.main_frame]

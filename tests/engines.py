@@ -56,6 +56,9 @@ def firefox(downloads: Path) -> Iterator[WebDriver]:
     for name in BACKGROUND_SERVICES:
         options.set_preference(name, False)
     options.set_preference("services.settings.server", "data:,#remote-settings-dummy/v1")
+    # Without a GPU, drawing is expensive, and spare processes would only wait for tabs that never open.
+    options.set_preference("layout.frame_rate", 10)
+    options.set_preference("dom.ipc.processPrelaunch.enabled", False)
     options.set_preference("browser.download.folderList", 2)
     options.set_preference("browser.download.dir", str(downloads))
     geckodriver = which("geckodriver") or str(conda.install("geckodriver", ["geckodriver >=0.36"]) / "geckodriver")

@@ -5,8 +5,21 @@ Nothing here calls JupyterLab's commands or the page's scripts, and each step wa
 
 from playwright.sync_api import expect
 
+from tests.answers import code_of
+from tests.waiting import until
+
 PATIENCE_MS = 120_000
 CELLS_MAX = 200
+# What the summary says about a breaker that opens one failure late, with the other tasks untouched.
+HALF_RIGHT = "19 of 56"
+EDIT = "print('edited', 6 * 7)"
+# Playwright's selectors search the whole page in JavaScript, which is too slow to repeat for each cell of a chapter.
+IN_FRONT = 'document.querySelector(".jp-NotebookPanel:not(.lm-mod-hidden)")'
+ACTIVE_CELL = f'{IN_FRONT}.querySelector(".jp-Cell.jp-mod-active")'
+IS_IDLE = f"""(
+  ![...{IN_FRONT}.querySelectorAll(".jp-InputPrompt")].some((prompt) => prompt.textContent.includes("*"))
+  && {IN_FRONT}.querySelector('.jp-Notebook-ExecutionIndicator[data-status="idle"], .jp-KernelStatus-success') !== null
+)"""
 
 
 def words(text):
@@ -25,7 +38,7 @@ class ChapterPage:
     def __init__(self, page):
         self.page = page
         page.locator('.python[data-state="ready"]').wait_for(state="attached")
-        self.cells = page.locator("section.code").all()
+        self.cells = page.locator("xpath=//section[@data-cell]").all()
 
     def read_until_idle(self):
         """Python runs the chapter in the background, and nothing shows when it's done. Its worker just goes quiet."""
@@ -36,7 +49,7 @@ class ChapterPage:
         })""")
 
     def cell(self, text):
-        return self.page.locator(f'[data-cell="{self._number(text)}"]')
+        return self.page.locator(f'xpath=//*[@data-cell="{self._number(text)}"]')
 
     def _number(self, text):
         source = self.page.locator(".source", has_text=text)
@@ -74,10 +87,7 @@ class NotebookPage:
         self.wait_until_idle()
 
     def wait_until_idle(self):
-        expect(self.panel.locator(".jp-InputPrompt", has_text="*")).to_have_count(0, timeout=PATIENCE_MS)
-        self.panel.locator(
-            '.jp-Notebook-ExecutionIndicator[data-status="idle"], .jp-KernelStatus-success'
-        ).first.wait_for(state="attached")
+        until(self.page, f"() => {IS_IDLE}", timeout=PATIENCE_MS)
 
     def cell(self, text):
         """The first code cell with this text. The result still finds the cell after an edit."""
@@ -89,16 +99,32 @@ class NotebookPage:
         replace_text(cell.locator(".cm-content"), source)
 
     def click_run(self):
-        self.panel.locator('[data-command="notebook:run-cell-and-select-next"]').click()
-        self.wait_until_idle()
+        self._run_active_cell(self._run_button())
+
+    def _run_button(self):
+        """Where it is on the screen."""
+        button = self.panel.locator('[data-command="notebook:run-cell-and-select-next"]')
+        button.hover()
+        box = button.bounding_box()
+        return box["x"] + box["width"] / 2, box["y"] + box["height"] / 2
+
+    def _run_active_cell(self, button):
+        number = f"{ACTIVE_CELL}?.dataset.windowedListIndex"
+        before = self.page.evaluate(number)
+        self.page.mouse.click(*button)
+        until(self.page, f"(before) => {number} !== before && {IS_IDLE}", arg=before, timeout=PATIENCE_MS)
 
     def run_each_cell(self):
         self.panel.locator(".jp-Cell h1").first.click()
-        current = self.panel.locator(".jp-CodeCell.jp-mod-active .cm-content")
+        button = self._run_button()
         # Running the last cell appends an empty one.
+        is_at_end = f"""() => {{
+          const cell = {ACTIVE_CELL};
+          return cell?.matches(".jp-CodeCell") && cell.querySelector(".cm-content")?.textContent === "";
+        }}"""
         for _ in range(CELLS_MAX):
-            self.click_run()
-            if current.all_text_contents() == [""]:
+            self._run_active_cell(button)
+            if self.page.evaluate(is_at_end):
                 return
         raise AssertionError("Clicking Run never reached the end of the notebook.")
 
@@ -115,4 +141,33 @@ class NotebookPage:
         """The last row of the exercise's summary."""
         total = self.panel.locator(".fl-summary tr").last
         total.scroll_into_view_if_needed()
-        return words(total.inner_text())
+        return words(" ".join(total.locator("th, td").all_text_contents()))
+
+
+def follow_link(page, link, name):
+    link.click()
+    page.locator(".lm-TabBar-tab.jp-mod-current", has_text=name).wait_for()
+    return NotebookPage(page)
+
+
+def open_chapter(page, name):
+    return follow_link(page, page.locator(f'.jp-RenderedMarkdown a[href*="{name}.ipynb"]').first, name)
+
+
+def walk_through_chapter(notebook):
+    notebook.run_each_cell()
+    assert notebook.errors.all_text_contents() == []
+    # A dollar amount that MathJax took for a formula. The course has no real ones.
+    assert notebook.panel.locator("mjx-container").count() == 0
+    cell = notebook.cell("use_language")
+    notebook.write(cell, EDIT)
+    notebook.click_run()
+    assert notebook.output(cell) == "edited 42"
+
+
+def solve_half_of_the_exercise(notebook):
+    notebook.write(notebook.cell("class CircuitBreaker"), code_of("3.2-resilience/breaker", "one_too_late"))
+    notebook.run_all()
+    assert HALF_RIGHT in notebook.summary()
+    failed = notebook.panel.locator(".fl-card", has_text="✗")
+    assert failed.count() == 1 and "threshold" in failed.text_content()

@@ -15,6 +15,15 @@ from faultlab import widgets
 
 # How often a panel is asked whether Python has answered. Playwright would ask at each frame, and have them all drawn.
 LOOK_MS = 10
+ANSWERED = f"""async (panel, after) => {{
+  const late = performance.now() + 120000;
+  const isOld = () => panel.dataset.seq === after && !panel.matches(".fl-stale");
+  while (panel.faultlab.link.busy || isOld()) {{
+    if (performance.now() > late) throw new Error("Python didn't answer, or wasn't asked.");
+    await new Promise((resolve) => setTimeout(resolve, {LOOK_MS}));
+  }}
+  return panel.dataset.seq ?? null;
+}}"""
 SCRIPT = Path(__file__).with_suffix(".js")
 # Every panel that a notebook can open: one that is exported is tested from that day on.
 PANELS = [name for name in widgets.__all__ if name.endswith("_panel")]
@@ -54,28 +63,38 @@ def loaded(script: Path) -> str:
     return "data:text/javascript;base64," + b64encode(script.read_bytes()).decode()
 
 
+def evaluate(locator, function: str, argument: Any = None) -> Any:
+    """Like `locator.evaluate` for an element that's already there, at a third of the cost: it makes no handle."""
+    script = f"""(found, argument) => {{
+      if (found.length !== 1) throw new Error(`Expected one element, but found ${{found.length}}.`);
+      return ({function})(found[0], argument);
+    }}"""
+    return locator.evaluate_all(script, argument)
+
+
 def in_page(locator, function: str, options: Any = None, script: Path = SCRIPT) -> Any:
     """What a function of a module, here `panels.js`, answers about a panel or another part of the page."""
-    call = f"async (node, options) => (await import({loaded(script)!r})).{function}(node, options)"
-    return locator.evaluate(call, options)
+    # As JSON, because Playwright's own serialization is slow for large values.
+    call = f"""async (node, options) => {{
+      const module = await import({loaded(script)!r});
+      return JSON.stringify(await module.{function}(node, options) ?? null);
+    }}"""
+    return json.loads(evaluate(locator, call, options))
 
 
-def wait_for_answers(panel) -> None:
-    """Wait until Python has answered all that was asked: whoever drags a mark asks many times."""
-    panel.page.wait_for_function("(p) => !p.faultlab.link.busy", arg=panel.element_handle(), polling=LOOK_MS)
+def wait_for_answers(panel, after: str | None = None) -> str:
+    """Wait until Python has answered all that was asked, and return the number of the view that's drawn.
+
+    With `after`, also wait for a view other than that one, or for an error.
+    """
+    return evaluate(panel, ANSWERED, after)
 
 
 def act_and_wait(panel, act) -> None:
     """Do something that asks Python, and wait until its answer is drawn."""
-    wait_for_answers(panel)
-    before = panel.get_attribute("data-seq")
+    before = wait_for_answers(panel)
     act()
-    panel.page.wait_for_function(
-        "([p, before]) => !p.faultlab.link.busy && (p.dataset.seq !== before || p.matches('.fl-stale'))",
-        arg=[panel.element_handle(), before],
-        polling=LOOK_MS,
-    )
-    assert panel.get_attribute("data-seq") != before, panel.locator(".fl-status").inner_text()
+    assert wait_for_answers(panel, after=before) != before, panel.locator(".fl-status").inner_text()
 
 
 def drag(panel, handle, right_px: float, down_px: float = 0) -> None:
@@ -118,12 +137,13 @@ def press(panel, name: str):
 @contextmanager
 def seen(notebook, *, dark: bool = False, width: int = 1280, height: int = 1700) -> Iterator[None]:
     """The page in this theme and of this size; afterwards it is as it was before."""
+    before = notebook.page.viewport_size
     notebook.page.set_viewport_size({"width": width, "height": height})
     notebook.use_theme(dark)
     try:
         yield
     finally:
-        notebook.page.set_viewport_size({"width": 1280, "height": 1700})
+        notebook.page.set_viewport_size(before)
         notebook.use_theme(False)
 
 
@@ -132,10 +152,10 @@ def operate(panel, control: dict) -> None:
     found = panel.locator(f'[data-control="{control["name"]}"]')
     box = found.locator("input, select").first
     if control["kind"] == "slider":
-        ended = box.evaluate("(input) => Number(input.value) >= Number(input.max)")
+        ended = evaluate(box, "(input) => Number(input.value) >= Number(input.max)")
         act_and_wait(panel, lambda: box.press("PageDown" if ended else "PageUp"))
-    elif box.evaluate("(box) => box.matches('select')"):
-        last = box.evaluate("(select) => select.selectedIndex === select.options.length - 1")
+    elif evaluate(box, "(box) => box.matches('select')"):
+        last = evaluate(box, "(select) => select.selectedIndex === select.options.length - 1")
         act_and_wait(panel, lambda: box.select_option(index=0 if last else len(control["options"]) - 1))
     elif control["kind"] == "choice":
         act_and_wait(panel, lambda: found.locator("input:checked").press("ArrowRight"))

@@ -10,7 +10,7 @@ import subprocess
 import sys
 import threading
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from pathlib import Path
 
 import pytest
@@ -49,6 +49,8 @@ class Files(http.server.SimpleHTTPRequestHandler):
     """Files with their types, and nothing on the terminal."""
 
     protocol_version = "HTTP/1.1"
+    # Otherwise, a small file's body waits 40 ms for the acknowledgment of its headers.
+    disable_nagle_algorithm = True
     extensions_map = http.server.SimpleHTTPRequestHandler.extensions_map | {
         ".mjs": "text/javascript",
         ".wasm": "application/wasm",
@@ -56,6 +58,11 @@ class Files(http.server.SimpleHTTPRequestHandler):
 
     def log_message(self, *_arguments: object) -> None:
         pass
+
+    def handle(self) -> None:
+        # A page or a worker may be closed in the middle of a download.
+        with suppress(ConnectionError):
+            super().handle()
 
     def end_headers(self) -> None:
         # What GitHub Pages sends.

@@ -24,12 +24,12 @@ from contextlib import contextmanager, suppress
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any
-from urllib.parse import parse_qs, urlsplit
+from urllib.parse import parse_qs, urlencode, urlsplit
 
 ROOT = Path(__file__).resolve().parents[1]
 sys.path[:0] = [str(ROOT), str(ROOT / "course")]
 
-from tests.panels import LOOK_MS, PANELS, WIDTHS, call_of, in_page, misfits  # noqa: E402
+from tests.panels import LOOK_MS, PANELS, WIDTHS, call_of, evaluate, in_page, misfits  # noqa: E402
 
 SOURCES = ROOT / "course" / "faultlab"
 PAGE = Path(__file__).with_suffix(".html")
@@ -70,12 +70,19 @@ class Workshop:
             call, before = call_of(self.name, self.arguments)
             known: dict[str, Any] = {}
             exec(before, known)
-            key = str(len(self.panels))
-            self.panels[key] = eval(call, known)
-            return key
+            return self.add(eval(call, known))
+
+    def add(self, panel: Any) -> str:
+        """Remember a panel, and return its key."""
+        key = str(len(self.panels))
+        self.panels[key] = panel
+        return key
 
     def page(self, query: dict[str, str], still: bool) -> str:
-        """The page of a new panel, or what is wrong in its Python or in its imports."""
+        return PAGE.read_text("utf-8").replace("@told@", self.described(query, still).replace("<", "\\u003c"))
+
+    def described(self, query: dict[str, str], still: bool) -> str:
+        """As JSON, the panel with the query's `key` or else a new one, or what is wrong in its Python or imports."""
         told = {
             "name": self.name,
             "language": "en",
@@ -87,13 +94,13 @@ class Workshop:
         told |= {name: int(value) if value.isdigit() else value for name, value in query.items()}
         told["version"] = "" if still else newest()
         try:
-            key = self.make(str(told["language"]))
+            key = query.get("key") or self.make(str(told["language"]))
             panel = self.panels[key]
             data = {"spec": panel.spec, "params": panel.params, "view": panel.view}
             told |= {"key": key, "style": panel._css, "data": data}
         except Exception as error:
             told["error"] = f"{type(error).__name__}: {error}"
-        return PAGE.read_text("utf-8").replace("@told@", json.dumps(told).replace("<", "\\u003c"))
+        return json.dumps(told)
 
     def answer(self, key: str, params: dict[str, Any]) -> str:
         with self.lock:
@@ -124,6 +131,7 @@ def served(workshop: Workshop, still: bool, port: int = 0) -> Iterator[str]:
             query = {name: values[-1] for name, values in parse_qs(url.query).items()}
             pages = {
                 "/": ("text/html", lambda: workshop.page(query, still)),
+                "/panel": ("application/json", lambda: workshop.described(query, still)),
                 "/script": ("text/javascript", lambda: workshop.panels[query["key"]]._esm),
                 "/place": ("text/plain", lambda: workshop.place(query["key"], int(query["line"]))),
                 "/lint": ("text/plain", workshop.lint),
@@ -154,11 +162,13 @@ def served(workshop: Workshop, still: bool, port: int = 0) -> Iterator[str]:
             pass
 
     server = ThreadingHTTPServer(("127.0.0.1", port), Handler)
-    threading.Thread(target=server.serve_forever, daemon=True).start()
+    # `shutdown` waits for the next poll.
+    threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.05}, daemon=True).start()
     try:
         yield f"http://127.0.0.1:{server.server_port}"
     finally:
         server.shutdown()
+        server.server_close()
 
 
 def chromium() -> str | None:
@@ -173,28 +183,46 @@ class PanelError(Exception):
     """A panel didn't open, or its script raised an error."""
 
 
-def inspected(page: Any, workshop: Workshop, language: str, **options: Any) -> Iterator[tuple[str, dict, list[dict]]]:
+def open_panel(page: Any, address: str, **query: Any) -> None:
+    """Show a panel in `page`, which is loaded only if it isn't the workshop's page yet. Raises PanelError."""
+    if page.url.startswith(f"{address}/"):
+        page.evaluate("(query) => workshop.replace(query)", query)
+    else:
+        page.goto(f"{address}/?{urlencode(query)}")
+        page.wait_for_function("() => document.querySelector('.fl-panel') || trouble.textContent", polling=LOOK_MS)
+    raise_trouble(page)
+
+
+def raise_trouble(page: Any) -> None:
+    if trouble := page.evaluate("async () => { await Promise.all(reports); return trouble.textContent; }"):
+        raise PanelError(trouble.strip())
+
+
+def inspected(
+    page: Any, address: str, workshop: Workshop, language: str, **options: Any
+) -> Iterator[tuple[str, dict, list[dict]]]:
     """Yield the name, spec, and `inspectAll` result of the whole panel and each of its parts. Russian is dark."""
     arguments, parts = workshop.arguments, [""]
-    with served(workshop, still=True) as address:
+    try:
         for part in parts:
             workshop.arguments = ", ".join(filter(None, (arguments, part and f"part={part!r}")))
-            page.goto(f"{address}/?language={language}&dark={int(language == 'ru')}&width={options['widths'][0]}")
-            page.wait_for_function("() => document.querySelector('.fl-panel') || trouble.textContent", polling=LOOK_MS)
+            open_panel(page, address, language=language, dark=int(language == "ru"), width=options["widths"][0])
             panel = page.locator(".fl-panel")
-            scenarios = in_page(panel, "inspectAll", options) if panel.count() else []
-            if trouble := page.evaluate("async () => { await Promise.all(reports); return trouble.textContent; }"):
-                raise PanelError(trouble.strip())
-            spec = panel.evaluate("(p) => p.faultlab.spec")
+            scenarios = in_page(panel, "inspectAll", options)
+            raise_trouble(page)
+            spec = evaluate(panel, "(p) => p.faultlab.spec")
             parts += [] if part or "part=" in arguments else spec["parts"]
             yield part, spec, scenarios
-    workshop.arguments = arguments
+    finally:
+        workshop.arguments = arguments
 
 
 def photograph(page: Any, workshop: Workshop, folder: Path, scenario: str, language: str, width: int) -> bool:
     """Save contact sheets, and print each flaw once. Return True if there are none."""
     figures, found, names = [], {}, {}
-    for part, spec, scenarios in inspected(page, workshop, language, widths=[width], only=scenario, snapshots=True):
+    with served(workshop, still=True) as address:
+        parts = list(inspected(page, address, workshop, language, widths=[width], only=scenario, snapshots=True))
+    for part, spec, scenarios in parts:
         names |= dict.fromkeys(preset["name"] for preset in spec["presets"])
         for one in scenarios:
             label = f"{part} {one['name']}".strip()
@@ -215,6 +243,7 @@ def photograph(page: Any, workshop: Workshop, folder: Path, scenario: str, langu
         path = folder / f"{workshop.name}-{language}-{width}-{start // count + 1}.png"
         page.screenshot(path=path, full_page=True)
         print(path, flush=True)
+    page.goto("about:blank")
     return not found
 
 

@@ -5,10 +5,11 @@ the machine's Jupyter settings reaches it. Fixtures:
 
     lab             the server: `lab.write(name, cells)` puts a notebook into its folder
     browser         the Chromium
-    notebook_page   one open notebook for all panels: `notebook_page.show(source, topic)` puts the next one into it
-    open_notebook   open_notebook(path, dark=False, width=1280, ...) -> Notebook, closed after the test
-    screenshots     the folder for pictures: FAULTLAB_SCREENSHOTS, else build/screenshots; where the first is not set,
-                    notebooks and panels are not photographed
+    stage           for a panel's own behavior: `stage.show(source, topic)` opens it, without JupyterLab unless thorough
+    notebook_page   the same in JupyterLab, in one notebook that stays open
+    desk            the one page with JupyterLab, with nothing open
+    open_notebook   open_notebook(path, dark=False, width=1280, ...) -> Notebook in that page, closed after the test
+    photograph      photograph(page, name) saves a screenshot in FAULTLAB_SCREENSHOTS, if that is set
     site            the address of the course's static site
     running_lab     running_lab(command, root, home) -> a context with another server
 
@@ -35,12 +36,22 @@ from pathlib import Path
 import nbformat
 import pytest
 
+from tests import cdn
+from tests.chromium import NAMES
+from tests.journeys import PATIENCE_MS
+from tests.sampling import THOROUGH
 from tests.site import PLACE, served, shared_site
+from tests.stage import Stage
+from tests.waiting import calmed, until
+from tests.workshop import Workshop
+from tests.workshop import served as workshop_served
 
-ROOT = Path(__file__).resolve().parents[2]
+SCREENSHOTS = Path(folder) if (folder := os.environ.get("FAULTLAB_SCREENSHOTS")) else None
 TOKEN = "browser-test"
 # The notebook in which all panels are shown, one after the other.
 STAGE = "panels.ipynb"
+LAB_WINDOW = {"width": 1280, "height": 1500}
+STAGE_WINDOW = {"width": 1120, "height": 800}
 CHROMIUM_OPTIONS = [
     "--no-sandbox",
     "--disable-gpu",
@@ -50,9 +61,10 @@ CHROMIUM_OPTIONS = [
     "--disable-component-update",
     "--disable-sync",
     "--hide-scrollbars",
+    # Nothing but this machine can be reached. Blocking with `route` would turn off the cache and slow every request.
+    "--no-proxy-server",
+    "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost",
 ]
-# How often a page is asked whether it is ready. Playwright would ask at each frame, and have them all drawn for that.
-LOOK_MS = 50
 # "Idle" is shown before the kernel is connected; what is run then is silently dropped.
 READY = """() => {
   const w = window.jupyterapp?.shell.currentWidget, k = w?.sessionContext?.session?.kernel;
@@ -63,6 +75,7 @@ RUN_ALL = """() => {
   for (const cell of jupyterapp.shell.currentWidget.content.widgets) cell.model.executionCount = null;
   jupyterapp.commands.execute('notebook:run-all-cells');
 }"""
+CHANGE_THEME = "(theme) => { jupyterapp.commands.execute('apputils:change-theme', {theme}) }"
 BEGUN = """() => {
   const w = window.jupyterapp.shell.currentWidget;
   const code = w.content.widgets.filter((c) => c.model.type === 'code' && c.model.sharedModel.source.trim());
@@ -192,9 +205,8 @@ def browser() -> Iterator[object]:
 
     with sync_playwright() as playwright:
         try:
-            chromium = Path(os.environ.get("FAULTLAB_CHROMIUM") or "/usr/bin/chromium")
-            chosen = {"executable_path": str(chromium)} if chromium.exists() else {}
-            running = playwright.chromium.launch(args=CHROMIUM_OPTIONS, **chosen)
+            chromium = os.environ.get("FAULTLAB_CHROMIUM") or next(filter(None, map(shutil.which, NAMES)), None)
+            running = playwright.chromium.launch(executable_path=chromium, args=CHROMIUM_OPTIONS)
         except Error as error:
             message = f"no Chromium, so the pages were not tested: {str(error).splitlines()[0]}"
             if os.environ.get("CI", "").lower() in ("1", "true"):
@@ -212,10 +224,12 @@ def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
 
 
 @pytest.fixture(scope="session")
-def screenshots() -> Path:
-    folder = Path(os.environ.get("FAULTLAB_SCREENSHOTS") or ROOT / "build" / "screenshots")
-    folder.mkdir(parents=True, exist_ok=True)
-    return folder
+def photograph() -> Callable[..., None]:
+    def save(page, name: str, **options) -> None:
+        if SCREENSHOTS:
+            page.screenshot(path=SCREENSHOTS / f"{name}.png", **options)
+
+    return save
 
 
 @dataclass
@@ -236,7 +250,7 @@ class Notebook:
 
     def wait_until_ready(self, patience_s: float = 180) -> None:
         """Wait until the notebook in front can be run."""
-        self.page.wait_for_function(READY, timeout=patience_s * 1000, polling=LOOK_MS)
+        until(self.page, READY, timeout=patience_s * 1000)
 
     def run_all(self, patience_s: float = 180, errors: bool = False) -> None:
         """Run every cell and wait until the kernel is idle; without `errors`, fails if a cell shows one."""
@@ -244,13 +258,13 @@ class Notebook:
 
         self.page.evaluate(RUN_ALL)
         try:
-            self.page.wait_for_function(BEGUN, timeout=30_000, polling=LOOK_MS)
+            until(self.page, BEGUN, timeout=30_000)
         except TimedOut:
             # Now and then nothing comes of what is run right after a kernel's start.
             self.page.evaluate("() => jupyterapp.shell.currentWidget.sessionContext.restartKernel()")
             self.wait_until_ready()
             self.page.evaluate(RUN_ALL)
-        self.page.wait_for_function(FINISHED, timeout=patience_s * 1000, polling=LOOK_MS)
+        until(self.page, FINISHED, timeout=patience_s * 1000)
         if errors:
             return
         shown = self.page.locator(
@@ -261,10 +275,11 @@ class Notebook:
     def use_theme(self, dark: bool) -> None:
         """Light or dark. Lab keeps the theme on the server, so every new page has to say which one it wants."""
         theme = "JupyterLab Dark" if dark else "JupyterLab Light"
-        self.page.evaluate("(theme) => { jupyterapp.commands.execute('apputils:change-theme', {theme}) }", theme)
+        if self.page.evaluate("() => document.body.dataset.jpThemeName") != theme:
+            self.page.evaluate(CHANGE_THEME, theme)
         self.page.wait_for_selector(f'body[data-jp-theme-name="{theme}"]', state="attached")
         # Lab removes its splash screen a moment later, and twice, with an error, if the theme changes again before.
-        self.page.wait_for_function("() => !document.getElementById('jupyterlab-splash')", polling=LOOK_MS)
+        until(self.page, "() => !document.getElementById('jupyterlab-splash')")
 
     def put(self, source: str, errors: bool = False) -> None:
         """Put `source` into the first cell and run all cells; without `errors`, fails if a cell shows one."""
@@ -325,83 +340,120 @@ class Notebook:
 
 @pytest.fixture(scope="session")
 def window(browser) -> Iterator[object]:
-    """What all pages of notebooks are opened in: the first one loads and compiles JupyterLab, the others find it."""
-    context = browser.new_context()
-    yield context
-    context.close()
-
-
-@pytest.fixture(scope="module")
-def desk(lab: Lab, window) -> Iterator[object]:
-    """One page for all notebooks that a file opens one after the other: JupyterLab takes eight seconds to start in it.
-
-    It does not stay: Chromium seldom draws a page that lies behind another one."""
-    page = lab_page(lab, window)
-    yield page
-    page.close()
+    """A browser context whose pages share what they've downloaded of the site."""
+    with calmed(browser.new_context()) as context:
+        yield context
 
 
 @pytest.fixture
-def open_notebook(lab: Lab, desk, screenshots: Path) -> Iterator[Callable[..., Notebook]]:
-    """Open a notebook and wait until its kernel is ready; closed after the test."""
-    opened = []
+def learner(browser):
+    """A browser with no saved work, in which no script may fail."""
+    failures = []
+    with calmed(browser.new_context(viewport={"width": 1280, "height": 900})) as context:
+        context.set_default_timeout(PATIENCE_MS)
+        context.on("weberror", lambda failure: failures.append(str(failure.error)))
+        yield context
+    assert failures == []
 
-    def open_(path: str, *, dark: bool = False, width: int = 1280, height: int = 1500) -> Notebook:
-        desk.set_viewport_size({"width": width, "height": height})
-        opened.append(in_lab(desk, path, screenshots))
-        opened[-1].use_theme(dark)
-        return opened[-1]
 
-    yield open_
-    # Without a question whether to save it.
-    desk.evaluate("() => { for (const one of [...jupyterapp.shell.widgets('main')]) one.dispose() }")
-    for notebook in opened:
-        notebook.leave()
-    shut_down_kernels(lab)
+@pytest.fixture
+def visitor(learner, site):
+    """A page for the site, with a stand-in for Pyodide's CDN."""
+    cdn.serve(learner, site)
+    return learner.new_page()
 
 
 @pytest.fixture(scope="session")
-def notebook_page(lab: Lab, window, screenshots: Path) -> Iterator[Notebook]:
-    """One notebook for all tests of panels: `Notebook.show` takes a fraction of a second."""
-    page = lab_page(lab, window)
-    notebook = in_lab(page, lab.write(STAGE, ["pass"]), screenshots)
-    notebook.use_theme(False)
+def lab_page(lab: Lab, browser) -> Iterator[object]:
+    """The one page with JupyterLab, which takes seven seconds to load. Tests use the fixtures below instead."""
+    # A context of its own, because Chromium seldom draws a page that lies behind another one.
+    with calmed(browser.new_context(viewport=LAB_WINDOW)) as context:
+        page = context.new_page()
+        page.set_default_timeout(120_000)
+        page.goto(f"{lab.url}/lab?token={TOKEN}")
+        until(page, "() => window.jupyterapp?.shell.currentWidget", timeout=180_000)
+        page.evaluate("() => { if (!jupyterapp.shell.leftCollapsed) jupyterapp.shell.collapseLeft() }")
+        yield page
+
+
+@pytest.fixture
+def desk(lab: Lab, lab_page) -> Iterator[object]:
+    """JupyterLab with nothing open but the Launcher, and no kernel. It's the same again after the test."""
+    close_all(lab, lab_page)
+    yield lab_page
+    close_all(lab, lab_page)
+    lab_page.set_viewport_size(LAB_WINDOW)
+
+
+@pytest.fixture
+def open_notebook(desk) -> Iterator[Callable[..., Notebook]]:
+    """Open a notebook and wait until its kernel is ready; closed after the test."""
+    opened = []
+
+    def open_(path: str, *, dark: bool = False, **size: int) -> Notebook:
+        desk.set_viewport_size(LAB_WINDOW | size)
+        opened.append(in_lab(desk, path, dark))
+        return opened[-1]
+
+    yield open_
+    for notebook in opened:
+        notebook.leave()
+
+
+@pytest.fixture
+def notebook_page(lab: Lab, lab_page) -> Iterator[Notebook]:
+    """A notebook for `Notebook.show`. It stays open with its kernel until a test needs the `desk`."""
+    if not (lab.root / STAGE).exists():
+        lab.write(STAGE, ["pass"])
+    notebook = in_lab(lab_page, STAGE, dark=False)
     yield notebook
-    page.close()
+    notebook.leave()
+    # A panel that's still playing would slow down every later test.
+    lab_page.evaluate("() => jupyterapp.shell.currentWidget.content.widgets[0].model.clearExecution()")
 
 
-def lab_page(lab: Lab, window):
-    """A page with JupyterLab, in which no notebook is open."""
-    page = window.new_page()
-    page.set_viewport_size({"width": 1280, "height": 1500})
-    page.set_default_timeout(120_000)
-    page.goto(f"{lab.url}/lab/workspaces/test-{time.monotonic_ns()}?token={TOKEN}")
-    page.wait_for_function("() => window.jupyterapp?.shell.currentWidget", timeout=180_000, polling=LOOK_MS)
-    page.evaluate("() => { if (!jupyterapp.shell.leftCollapsed) jupyterapp.shell.collapseLeft() }")
-    return page
+@pytest.fixture(scope="session")
+def light_stage(browser) -> Iterator[Stage]:
+    workshop = Workshop("stage")
+    with workshop_served(workshop, still=True) as address, browser.new_page(viewport=STAGE_WINDOW) as page:
+        page.set_default_timeout(120_000)
+        yield Stage(page, workshop, address)
 
 
-def in_lab(page, path: str, screenshots: Path) -> Notebook:
+@pytest.fixture
+def stage(request: pytest.FixtureRequest) -> Iterator[Stage | Notebook]:
+    """Where a panel's own behavior is tested: on a page of its own, or in JupyterLab in a thorough run."""
+    if THOROUGH:
+        yield request.getfixturevalue("notebook_page")
+        return
+    light = request.getfixturevalue("light_stage")
+    yield light
+    light.clear()
+
+
+def in_lab(page, path: str, dark: bool) -> Notebook:
     """The notebook in this page's JupyterLab, ready to run."""
-    notebook = Notebook(page, screenshots if os.environ.get("FAULTLAB_SCREENSHOTS") else None)
+    notebook = Notebook(page, SCREENSHOTS)
     page.on("pageerror", notebook.hear)
-    page.evaluate("(path) => { jupyterapp.commands.execute('docmanager:open', { path }) }", path)
-    page.wait_for_function(
-        "(path) => jupyterapp.shell.currentWidget?.context?.path === path", arg=path, polling=LOOK_MS
-    )
+    notebook.use_theme(dark)
+    in_front = "(path) => jupyterapp.shell.currentWidget?.context?.path === path"
+    if not page.evaluate(in_front, path):
+        page.evaluate("(path) => { jupyterapp.commands.execute('docmanager:open', { path }) }", path)
+        until(page, in_front, arg=path)
     notebook.wait_until_ready()
     return notebook
 
 
-def shut_down_kernels(lab: Lab) -> None:
-    """A session lasts as long as its kernel: end them, so that the next test starts clean. That of the panels stays."""
+def close_all(lab: Lab, page) -> None:
+    """Close every document without saving it, and end the kernels, so that the next test starts clean."""
+    page.evaluate("""() => {
+      for (const one of [...jupyterapp.shell.widgets("main")]) if (!one.id.startsWith("launcher")) one.dispose();
+    }""")
     headers = {"Authorization": f"token {TOKEN}"}
     with urllib.request.urlopen(
-        urllib.request.Request(f"{lab.url}/api/sessions", headers=headers), timeout=10
+        urllib.request.Request(f"{lab.url}/api/sessions", headers=headers), timeout=60
     ) as answer:
         sessions = json.load(answer)
     for session in sessions:
-        if session["path"] == STAGE:
-            continue
         address = f"{lab.url}/api/sessions/{session['id']}"
-        urllib.request.urlopen(urllib.request.Request(address, headers=headers, method="DELETE"), timeout=10).close()
+        urllib.request.urlopen(urllib.request.Request(address, headers=headers, method="DELETE"), timeout=60).close()

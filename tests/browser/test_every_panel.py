@@ -8,15 +8,19 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from inspect import getfile, unwrap
+from pathlib import Path
 
 import pytest
 
 from faultlab import widgets
+from faultlab.authoring.build import ROOT
 from tests.panels import (
     PANELS,
     WIDTHS,
     act_and_wait,
+    evaluate,
     flaws,
     in_page,
     misfits,
@@ -26,29 +30,51 @@ from tests.panels import (
     shared_scenario,
 )
 from tests.sampling import THOROUGH, sampled
-from tests.touched import changed
+from tests.touched import touches
+from tests.waiting import until
 from tests.workshop import Workshop, inspected, served
 
-CHANGED = changed()
+# The panels share their controls, so `make test` operates only these, plus those that get every check.
+OPERATED = ("breaker_panel", "trace_panel", "crdt_panel", "cart_merge_panel")
+# Every check takes about 15 seconds more per panel, so `make test` leaves the rest of a wide change to `make thorough`.
+WIDENED_MAX = 3
 
 
-def is_changed(name: str) -> bool:
-    folder = getattr(widgets, name).__module__.replace(".", "/")
-    return any(path.startswith(f"course/{folder}") for path in CHANGED)
+def source_of(name: str) -> str:
+    """The folder or the module of a panel's topic."""
+    file = Path(getfile(unwrap(getattr(widgets, name))))
+    # As in course/faultlab/widgets/quorum. A retired panel is in `legacy` instead of `widgets`.
+    return "/".join(file.relative_to(ROOT).parts[:4])
+
+
+def widened() -> list[str]:
+    """The panels that get every check: those that changed, and then a few that stand in for a change to the kit."""
+    names = [name for name in PANELS if touches(source_of(name))]
+    if touches("course/faultlab/widgets/kit"):
+        names += [name for name in OPERATED if name not in names]
+    return names[:WIDENED_MAX]
+
+
+WIDENED = widened()
 
 
 def is_looked_at(language: str, name: str) -> bool:
     """Russian words are the longer ones: in English a panel is looked at when it was changed, and before a release."""
-    return language == "ru" or is_changed(name)
+    return language == "ru" or name in WIDENED
 
 
 @pytest.fixture(scope="module")
-def page(browser) -> Iterator[object]:
-    """A page without JupyterLab, where a panel opens and lays out several times faster. It's low, to paint little."""
-    page = browser.new_page(viewport={"width": 900, "height": 100})
-    page.set_default_timeout(120_000)
-    yield page
-    page.close()
+def inspect(browser) -> Iterator[Callable]:
+    """`inspected`, in one page without JupyterLab. The page is low, so that it paints little."""
+    workshop = Workshop(PANELS[0])
+    with served(workshop, still=True) as address, browser.new_page(viewport={"width": 900, "height": 100}) as page:
+        page.set_default_timeout(120_000)
+
+        def inspect_(name: str, language: str, widths: list[int]):
+            workshop.name = name
+            return list(inspected(page, address, workshop, language, widths=widths))
+
+        yield inspect_
 
 
 # ---------------------------------------------------------------- it fits, and keeps its secret
@@ -58,10 +84,10 @@ LOOKS = [(language, name) for language in ("en", "ru") for name in PANELS]
 
 
 @pytest.mark.parametrize(("language", "name"), sampled(LOOKS, is_looked_at, "{}-{}".format))
-def test_every_scenario_fits_and_keeps_its_secret_until_the_bet(page, language, name):
+def test_every_scenario_fits_and_keeps_its_secret_until_the_bet(inspect, language, name):
     problems = []
-    widths = WIDTHS if THOROUGH or is_changed(name) else [max(WIDTHS), min(WIDTHS)]
-    for part, spec, scenarios in inspected(page, Workshop(name), language, widths=widths):
+    widths = WIDTHS if THOROUGH or name in WIDENED else [max(WIDTHS), min(WIDTHS)]
+    for part, spec, scenarios in inspect(name, language, widths):
         asked = [scenario for scenario in scenarios if scenario["question"]]
         for scenario in scenarios:
             found = [": ".join(misfit) for misfit in misfits(scenario["looks"])]
@@ -103,14 +129,10 @@ def tokens(text: str) -> set[str]:
 # ---------------------------------------------------------------- everything answers
 
 
-# The panels share their controls, so `make test` operates only these, plus any that changed.
-OPERATED = ("breaker_panel", "trace_panel", "crdt_panel", "cart_merge_panel")
-
-
-@pytest.mark.parametrize("name", sampled(zip(PANELS), lambda name: name in OPERATED or is_changed(name)))
+@pytest.mark.parametrize("name", sampled(zip(PANELS), lambda name: name in OPERATED or name in WIDENED))
 def test_in_a_notebook_the_keyboard_reaches_every_control_and_each_changes_what_is_drawn(notebook_page, name):
     panel = opened(notebook_page, name)
-    spec, first = panel.evaluate("(p) => [p.faultlab.spec, p.faultlab.params]")
+    spec, first = evaluate(panel, "(p) => [p.faultlab.spec, p.faultlab.params]")
     asks = panel.locator('[data-action="show"]').is_visible()
     if asks:
         walk_through(panel)
@@ -122,10 +144,10 @@ def test_in_a_notebook_the_keyboard_reaches_every_control_and_each_changes_what_
     for tab in panel.locator("[data-view]:visible").all() if unmoved else ():
         tab.click()
         for handle in panel.locator(".fl-view:not([hidden]) [role=slider]:visible").all():
-            before = panel.evaluate("(p) => p.faultlab.params")
+            before = evaluate(panel, "(p) => p.faultlab.params")
             ended = handle.evaluate("(mark) => mark.ariaValueNow === mark.ariaValueMax")
             handle.press("ArrowLeft" if ended else "ArrowRight")
-            after = panel.evaluate("(p) => p.faultlab.params")
+            after = evaluate(panel, "(p) => p.faultlab.params")
             unmoved -= {name for name in unmoved if after[name] != before[name]}
     assert not unmoved, f"nothing in the picture moves these: {unmoved}"
     panel.locator("[data-view]:visible").first.click()
@@ -147,17 +169,17 @@ def test_in_a_notebook_the_keyboard_reaches_every_control_and_each_changes_what_
     if spec.get("still"):
         return
     scenario = shared_scenario(panel)
-    assert scenario == {"panel": spec["topic"], "params": panel.evaluate("(p) => p.faultlab.params")}
+    assert scenario == {"panel": spec["topic"], "params": evaluate(panel, "(p) => p.faultlab.params")}
     panel.locator('[data-action="close"]:visible').click()
     act_and_wait(panel, panel.locator('[data-action="reset"]').click)
     assert (
-        panel.evaluate("(p) => p.faultlab.params") == first
+        evaluate(panel, "(p) => p.faultlab.params") == first
         and panel.locator('[data-action="show"]').is_visible() == asks
     )
     panel.locator('[data-action="share"]').click()
     panel.locator('[data-action="scenario"]').fill(json.dumps(scenario))
     act_and_wait(panel, panel.locator('[data-action="apply"]').click)
-    assert panel.evaluate("(p) => p.faultlab.params") == scenario["params"]
+    assert evaluate(panel, "(p) => p.faultlab.params") == scenario["params"]
     assert not notebook_page.complaints
 
 
@@ -196,15 +218,15 @@ def test_on_a_phone_a_finger_drags_marks_and_time_and_still_scrolls_the_page(bro
         mark = panel.locator(".fl-drag").last
         before = mark.bounding_box()
         y = before["y"] + before["height"] / 2
-        assert panel.evaluate("(p) => p.querySelector('.fl-main').nextElementSibling.className") == "fl-rail"
+        assert evaluate(panel, "(p) => p.querySelector('.fl-main').nextElementSibling.className") == "fl-rail"
         # Mostly upward, which would scroll the page anywhere else.
         act_and_wait(panel, lambda: swipe(page, before["x"] + before["width"] / 2, y, -30, -60))
         assert mark.bounding_box()["x"] == pytest.approx(before["x"] - 30, abs=5)
         assert page.evaluate("scrollY") == 0
 
         swipe(page, 300, y + 120, -100, 0)
-        page.wait_for_function("() => document.querySelector('.fl-panel').faultlab.time < 30")
-        time = panel.evaluate("(p) => p.faultlab.time")
+        until(page, "() => document.querySelector('.fl-panel').faultlab.time < 30")
+        time = evaluate(panel, "(p) => p.faultlab.time")
         swipe(page, 300, y + 120, -10, -150)
-        page.wait_for_function("() => scrollY > 0")
-        assert panel.evaluate("(p) => p.faultlab.time") == time
+        until(page, "() => scrollY > 0")
+        assert evaluate(panel, "(p) => p.faultlab.time") == time

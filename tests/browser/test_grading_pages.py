@@ -1,6 +1,6 @@
-"""nbgrader's pages in JupyterLab, as `make lab` opens it, for one person who learns and grades on one machine.
+"""The course and nbgrader's pages in JupyterLab, as `make lab` opens it, for someone who learns and grades alone.
 
-One story from empty folders to the feedback: every fixture takes the next step with the browser, every test looks at
+One story from a chapter to the feedback: every fixture takes the next step with the browser, every test looks at
 what a step shows. The course is a copy, and so are its `work/` and `grading/`.
 """
 
@@ -14,7 +14,12 @@ from pathlib import Path
 
 import pytest
 
+from faultlab.checks.judging import RIGHT
 from tests.answers import code_of
+from tests.browser.conftest import SCREENSHOTS, Notebook
+from tests.journeys import NotebookPage, follow_link, open_chapter, walk_through_chapter
+from tests.outputs import assert_chapter_ran, assert_first_draft_is_judged, cards, word
+from tests.waiting import calmed, until
 
 ROOT = Path(__file__).resolve().parents[2]
 NAME = "3.2-resilience"
@@ -40,15 +45,22 @@ def lab_ru(tmp_path_factory, running_lab):
 
 @pytest.fixture(scope="module")
 def page(lab_ru, browser, token):
-    """The first page of this Lab, with nbgrader's menu."""
-    context = browser.new_context(viewport={"width": 1400, "height": 1300})
-    opened = context.new_page()
-    opened.set_default_timeout(PATIENCE_S * 1000)
-    opened.goto(f"{lab_ru.url}/lab?token={token}")
-    for command in ("nbgrader:open-assignment-list", "nbgrader:open-formgrader"):
-        opened.wait_for_function("(name) => window.jupyterapp?.commands.hasCommand(name)", arg=command)
-    yield opened
-    context.close()
+    """The first page of this Lab, with the index and nbgrader's menu."""
+    with calmed(browser.new_context(viewport={"width": 1280, "height": 900})) as context:
+        opened = context.new_page()
+        opened.set_default_timeout(PATIENCE_S * 1000)
+        opened.goto(f"{lab_ru.url}/?token={token}")
+        yield opened
+
+
+@pytest.fixture
+def notebook(page):
+    """Whichever notebook is in front. No script may fail during the test."""
+    watched = Notebook(page, SCREENSHOTS)
+    page.on("pageerror", watched.hear)
+    yield watched
+    watched.leave()
+    assert not watched.complaints
 
 
 def abroad(page, lab, act) -> list[str]:
@@ -69,55 +81,57 @@ def assignment_list(page):
 
 
 @pytest.fixture(scope="module")
-def fetched(page, lab_ru, screenshots):
+def fetched(page, lab_ru, photograph):
     """The assignment is fetched from the list, and opened from it."""
-    shown = assignment_list(page)
+    page.get_by_role("menuitem", name="Nbgrader").click()
+    page.get_by_role("menuitem", name="Assignment List").click()
+    shown = page.locator("#nbgrader-assignment-list")
     released = shown.locator("#released_assignments_list .list_item", has_text=NAME)
     released.wait_for()
-    page.screenshot(path=screenshots / "grading-released.png")
+    photograph(page, "grading-released")
     released.get_by_text("Fetch", exact=True).click()
     mine = shown.locator("#fetched_assignments_list")
     mine.locator(".assignment-notebooks-link").click()
-    mine.locator(".nested_list_item a").click()
-    page.wait_for_function(
-        """() => {
-          const w = jupyterapp.shell.currentWidget;
-          return w?.context?.path.startsWith('work/') && w.context.isReady && w.sessionContext.isReady;
-        }"""
-    )
+    follow_link(page, mine.locator(".nested_list_item a"), f"{NAME}.ipynb")
     return lab_ru.root / "work" / NAME / f"{NAME}.ipynb"
 
 
 @pytest.fixture(scope="module")
-def validated(page, fetched, screenshots):
-    """A wrong answer to the first task and words for the last one are saved; what *Validate* says about them."""
+def answered(page, fetched):
+    """A wrong answer to the first task is typed in."""
+    exercise = NotebookPage(page)
+    exercise.write(exercise.cell("class CircuitBreaker"), code_of(f"{NAME}/breaker", "first_draft"))
+    return exercise
+
+
+@pytest.fixture(scope="module")
+def validated(page, answered, photograph):
+    """Words for the last task are added and saved; what *Validate* says about the answers."""
     page.evaluate(
-        """(answers) => {
-          for (const cell of jupyterapp.shell.currentWidget.content.widgets) {
-            const id = cell.model.getMetadata('nbgrader')?.grade_id;
-            if (id in answers) cell.model.sharedModel.setSource(answers[id]);
-          }
-          jupyterapp.commands.execute('docmanager:save');
+        """(words) => {
+          const cells = jupyterapp.shell.currentWidget.content.widgets;
+          const cell = cells.find((one) => one.model.getMetadata('nbgrader')?.grade_id === 'bulkhead-reasons');
+          cell.model.sharedModel.setSource(words);
+          return jupyterapp.commands.execute('docmanager:save');
         }""",
-        {"breaker": code_of(f"{NAME}/breaker", "first_draft"), "bulkhead-reasons": WORDS},
+        WORDS,
     )
-    page.wait_for_function("() => !jupyterapp.shell.currentWidget.context.model.dirty")
-    page.locator(".jp-NotebookPanel-toolbar").get_by_text("Validate", exact=True).click()
+    answered.panel.locator(".jp-NotebookPanel-toolbar").get_by_text("Validate", exact=True).click()
     dialog = page.locator(".jp-Dialog", has_text="Validation Results")
     dialog.wait_for()
-    page.screenshot(path=screenshots / "grading-validated.png")
+    photograph(page, "grading-validated")
     said = dialog.inner_text()
     dialog.get_by_text("Ok", exact=True).click()
     return said
 
 
 @pytest.fixture(scope="module")
-def handed_in(page, validated, screenshots):
+def handed_in(page, validated, photograph):
     shown = assignment_list(page)
     shown.locator("#fetched_assignments_list").get_by_text("Submit", exact=True).click()
     row = shown.locator("#submitted_assignments_list > .list_item")
     row.first.wait_for()
-    page.screenshot(path=screenshots / "grading-submitted.png")
+    photograph(page, "grading-submitted")
     return row
 
 
@@ -144,24 +158,24 @@ def press(formgrader, button) -> str:
 
 
 @pytest.fixture(scope="module")
-def collected(page, formgrader, screenshots):
+def collected(page, formgrader, photograph):
     formgrader.locator("td.name", has_text=NAME).wait_for()
     said = press(formgrader, row_of(formgrader).locator("td.collect a"))
-    page.screenshot(path=screenshots / "grading-collected.png")
+    photograph(page, "grading-collected")
     return said
 
 
 @pytest.fixture(scope="module")
-def autograded(page, formgrader, collected, screenshots):
+def autograded(page, formgrader, collected, photograph):
     row_of(formgrader).locator("td.num-submissions a").click()
     said = press(formgrader, formgrader.locator("td.autograde a"))
     formgrader.locator("td.status", has_text="needs manual grading").wait_for()
-    page.screenshot(path=screenshots / "grading-autograded.png")
+    photograph(page, "grading-autograded")
     return said
 
 
 @pytest.fixture(scope="module")
-def graded_by_hand(page, formgrader, autograded, screenshots):
+def graded_by_hand(page, formgrader, autograded, photograph):
     """Seven points and a comment for the words, on the page for grading by hand; what that page shows."""
     formgrader.get_by_text("Manual Grading").first.click()
     formgrader.locator("#main-table a", has_text=NAME).click()
@@ -178,12 +192,12 @@ def graded_by_hand(page, formgrader, autograded, screenshots):
     with page.expect_response(lambda r: "/api/comment/" in r.url and r.request.method == "PUT"):
         comment.fill(COMMENT)
         comment.press("Tab")
-    page.screenshot(path=screenshots / "grading-by-hand.png")
+    photograph(page, "grading-by-hand")
     return formgrader.locator("body").inner_text()
 
 
 @pytest.fixture(scope="module")
-def feedback(page, lab_ru, formgrader, graded_by_hand, screenshots):
+def feedback(page, lab_ru, formgrader, graded_by_hand, photograph):
     """The feedback is made, released, fetched from the list and opened in Lab; its frame, and requests to elsewhere."""
     formgrader.get_by_text("Manual Grading").first.click()
     formgrader.get_by_text("Manage Assignments").first.click()
@@ -200,13 +214,33 @@ def feedback(page, lab_ru, formgrader, graded_by_hand, screenshots):
         page.frame_locator(".jp-HTMLViewer iframe").locator(".fl-story").first.wait_for()
 
     asked = abroad(page, lab_ru, open_it)
-    page.screenshot(path=screenshots / "grading-feedback.png")
+    photograph(page, "grading-feedback")
     return page.frame_locator(".jp-HTMLViewer iframe"), asked
+
+
+def test_a_chapter_is_opened_from_the_index_and_runs_cell_by_cell(page, notebook):
+    chapter = open_chapter(page, NAME)
+    assert page.evaluate("jupyterapp.shell.currentWidget.context.path") == f"course/ru/{NAME}.ipynb"
+    walk_through_chapter(chapter)
+    assert_chapter_ran(notebook)
+    # The exercise has the same file name, and some of the same panels.
+    page.evaluate("""async () => {
+      const { currentWidget } = jupyterapp.shell;
+      await currentWidget.sessionContext.shutdown();
+      currentWidget.dispose();
+    }""")
 
 
 def test_the_assignment_list_fetches_the_exercise_in_the_language_lab_was_opened_in(fetched):
     notebook = json.loads(fetched.read_text(encoding="utf-8"))
     assert notebook["metadata"]["faultlab"]["language"] == "ru"
+
+
+def test_run_all_shows_what_is_missing_what_is_wrong_and_what_is_right(notebook, answered):
+    answered.run_all()
+    assert_first_draft_is_judged(notebook, "ru")
+    passed = list(cards(notebook).values()).count(word(RIGHT, "ru"))
+    assert f"{passed} из 56" in answered.summary()
 
 
 def test_validate_names_the_checks_that_fail_and_says_why_in_that_language(validated):
@@ -253,12 +287,13 @@ def test_the_feedback_asks_nothing_of_other_machines(feedback):
 
 def test_the_index_counts_the_points_then(page, lab_ru, graded_by_hand):
     page.evaluate("() => { jupyterapp.commands.execute('docmanager:open', {path: 'course/ru/index.ipynb'}) }")
-    page.wait_for_function(
+    until(
+        page,
         """() => {
           const w = jupyterapp.shell.currentWidget, k = w?.sessionContext?.session?.kernel;
           const open = w?.context?.path === 'course/ru/index.ipynb' && w.context.isReady;
           return open && k?.connectionStatus === 'connected' && k.status === 'idle';
-        }"""
+        }""",
     )
     page.evaluate("() => { jupyterapp.commands.execute('notebook:run-all-cells') }")
     page.locator(".jp-OutputArea-output", has_text=f"{NAME}  ").filter(has_text=" из 100").wait_for()

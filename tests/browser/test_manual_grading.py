@@ -51,7 +51,7 @@ def course(lab, monkeypatch):
         shutil.rmtree(lab.root / folder, ignore_errors=True)
 
 
-def test_grading_by_keyboard_beside_another_grader_and_formgrader(course, lab, desk, browser, screenshots):
+def test_grading_by_keyboard_beside_another_grader_and_formgrader(course, lab, desk, browser, photograph):
     def stored(student):
         return handlers.respond(course.root, "open", {**QUESTION, "student": student, "view": "test"}, "Kim")[1]
 
@@ -108,7 +108,7 @@ def test_grading_by_keyboard_beside_another_grader_and_formgrader(course, lab, d
     expect(alert).to_contain_text("Saved grade: 9")
     expect(alert).to_contain_text("Your grade: 4")
     expect(answer).to_contain_text("bob used")
-    desk.screenshot(path=screenshots / "manual-grading-conflict.png")
+    photograph(desk, "manual-grading-conflict")
     view.get_by_text("Save mine instead").click()
     expect(status).to_have_text("Saved")
 

@@ -3,81 +3,42 @@
 Each runs once, in one language and one theme; `make thorough` adds the other two. Code cells are written once for both
 languages, so that the other one can differ in words only, and those are held together without a kernel
 (`tests/notebooks`). Copies are opened, never the committed notebooks: running one saves outputs into it.
+
+`make test` runs chapter 3.2 and its exercise in `test_grading_pages.py` instead, by clicking.
 """
 
 from __future__ import annotations
 
 import re
-from collections import Counter
 from pathlib import Path
 
 import pytest
 
-from faultlab.checks.judging import NOT_ATTEMPTED, RIGHT, STATUS_NAMES, WRONG
+from faultlab.checks.judging import RIGHT
 from faultlab.i18n import LANGUAGES, catalogue
 from tests.answers import code_of
+from tests.outputs import PATIENCE_S, assert_chapter_ran, assert_first_draft_is_judged, cards, compared, word
 from tests.panels import act_and_wait
+from tests.waiting import until
 
 ROOT = Path(__file__).resolve().parents[2]
 CHAPTERS = [p.stem for p in sorted((ROOT / "course" / "src").glob("*.md")) if "{code-cell}" in p.read_text("utf-8")]
 EXERCISE = "3.2-resilience"
-# Panels by the names of the functions that open them, where that is not the panel's topic.
-TOPICS = {"trace": "player", "world": "player", "history": "consistency"}
-# A quiet machine needs a tenth of it.
-PATIENCE_S = 240
-
-# What every code cell has put out: its errors, what is on stderr, and, if it is one of the checks, the card's verdict;
-# `drawn` says that the page shows that card, which takes a moment longer.
-PUT_OUT = """() => jupyterapp.shell.currentWidget.content.widgets.filter((c) => c.model.type === 'code').map((c) => {
-  const outputs = c.model.sharedModel.toJSON().outputs, about = c.model.getMetadata('nbgrader') ?? {};
-  const html = outputs.map((o) => [o.data?.['text/html'] ?? ''].flat().join('')).join('');
-  const verdict = (root) => root.querySelector('.fl-card b')?.textContent ?? '';
-  const card = verdict(new DOMParser().parseFromString(html, 'text/html'));
-  return {
-    gradeId: about.grade_id ?? '',
-    isTest: Boolean(about.grade),
-    mayFail: (c.model.getMetadata('tags') ?? []).includes('raises-exception'),
-    errors: outputs.filter((o) => o.output_type === 'error').map((o) => o.ename),
-    noise: outputs.filter((o) => o.name === 'stderr').map((o) => [o.text].flat().join('')),
-    card,
-    drawn: !about.grade || (card !== '' && verdict(c.node) === card),
-  };
-})"""
-OPACITY = "element => getComputedStyle(element).opacity"
-# A second element with an id that an earlier one has: an arrow head or a label would then belong to the wrong panel.
-SHARED_IDS = """() => {
-  const ids = [...document.querySelectorAll('.fl-panel [id], .fl-card [id]')].map((e) => e.id);
-  return ids.filter((id, i) => ids.indexOf(id) !== i);
-}"""
-PATH = "() => jupyterapp.shell.currentWidget?.context?.path ?? ''"
 
 
 def in_turn(names: list[str]) -> list:
-    """Each name with a language and a theme, which take turns; `make thorough` has it with the others, too."""
+    """Each name with a language, which take turns, and a theme; `make thorough` has it with the others, too.
+
+    The theme changes only once, halfway, because that takes JupyterLab a second or two.
+    """
     cases = []
     for index, name in enumerate(names):
-        (here, there), dark = (LANGUAGES if index % 2 == 0 else LANGUAGES[::-1]), index // 2 % 2 == 1
-        cases.append(pytest.param(name, here, dark, id=f"{name}-{here}"))
+        here, there = LANGUAGES if index % 2 == 0 else LANGUAGES[::-1]
+        dark = index >= len(names) // 2
+        marks = [pytest.mark.thorough] if name == EXERCISE else []
+        cases.append(pytest.param(name, here, dark, id=f"{name}-{here}", marks=marks))
         cases.append(pytest.param(name, there, not dark, id=f"{name}-{there}", marks=pytest.mark.thorough))
     return cases
-
-
-def word(status: str, language: str) -> str:
-    """What a card calls a verdict."""
-    return catalogue(language)[STATUS_NAMES[status]] if language != "en" else STATUS_NAMES[status]
-
-
-def assert_panels_are_drawn(notebook) -> None:
-    """Every panel that the cells of the notebook in front ask for shows a picture."""
-    sources = notebook.page.evaluate(
-        """() => jupyterapp.shell.currentWidget.content.widgets
-             .filter((c) => c.model.type === 'code').map((c) => c.model.sharedModel.source)"""
-    )
-    asked = [name for source in sources for name in re.findall(r"^(\w+)_panel\(", source, re.MULTILINE)]
-    for topic, count in Counter(TOPICS.get(name, name) for name in asked).items():
-        for index in range(count):
-            panel = notebook.page.locator(f".fl-panel.fl-{topic}").nth(index)
-            panel.locator("svg.fl-picture > *").first.wait_for(state="attached", timeout=PATIENCE_S * 1000)
 
 
 def the_index_says_where_the_learner_is_and_leads_on(notebook, language: str) -> None:
@@ -85,7 +46,7 @@ def the_index_says_where_the_learner_is_and_leads_on(notebook, language: str) ->
     assert said in notebook.page.locator(".jp-OutputArea-output").first.inner_text()
     notebook.page.locator('a[href*="start-here.ipynb"]').first.click()
     path = "() => jupyterapp.shell.currentWidget?.context?.path"
-    notebook.page.wait_for_function(f"() => ({path})() === 'course/{language}/start-here.ipynb'")
+    until(notebook.page, f"() => ({path})() === 'course/{language}/start-here.ipynb'")
 
 
 # The panels of the laboratory's puzzles, by their place in the notebook.
@@ -151,14 +112,10 @@ MORE = {
 def test_a_chapter_runs_from_top_to_bottom_and_draws_its_panels(lab, open_notebook, name, language, dark):
     for path in sorted((ROOT / "course" / language).glob("*.ipynb")):
         lab.copy(path, f"course/{language}/{path.name}")
-    notebook = open_notebook(f"course/{language}/{name}.ipynb", dark=dark)
+    notebook = open_notebook(f"course/{language}/{name}.ipynb", dark=dark, height=900)
     notebook.run_all(PATIENCE_S, errors=True)
-    for cell in notebook.page.evaluate(PUT_OUT):
-        assert not cell["noise"], cell
-        assert cell["mayFail"] or not cell["errors"], cell
-    assert_panels_are_drawn(notebook)
+    assert_chapter_ran(notebook)
     notebook.whole_page(f"{name}-{language}")
-    assert notebook.page.evaluate(SHARED_IDS) == []
     if name in MORE:
         MORE[name](notebook, language)
     assert not notebook.complaints
@@ -176,32 +133,6 @@ def answer(notebook, grade_id: str, source: str) -> None:
     )
 
 
-def cards(notebook) -> dict[str, str]:
-    """The verdict's words by test cell; fails for a mistake where none is expected."""
-    found = {}
-    all_drawn = f"() => ({PUT_OUT})().every((cell) => cell.drawn)"
-    notebook.page.wait_for_function(all_drawn, timeout=PATIENCE_S * 1000, polling=500)
-    for cell in notebook.page.evaluate(PUT_OUT):
-        assert not cell["noise"], cell
-        assert cell["mayFail"] or not cell["errors"], cell
-        if cell["isTest"]:
-            found[cell["gradeId"]] = cell["card"].partition(" ")[2]
-        else:
-            assert set(cell["errors"]) <= {"NotImplementedError"}, cell
-    return found
-
-
-def compared(notebook) -> list[tuple[str, str]]:
-    """The numbers of the breaker panel when every second call fails: the reference's, and the learner's."""
-    panel = notebook.panel("breaker")
-    panel.scroll_into_view_if_needed()
-    act_and_wait(panel, panel.locator('[data-preset="flapping"]').click)
-    panel.locator('[data-action="show"]').click()
-    rows = panel.locator(".fl-numbers-table tbody tr").all()
-    assert rows and "CircuitBreaker" in panel.inner_text()
-    return [tuple(row.locator("td").all_inner_texts()[-2:]) for row in rows]
-
-
 @pytest.mark.parametrize(("name", "language", "dark"), in_turn([EXERCISE]))
 def test_an_exercise_tells_what_is_missing_what_is_wrong_and_what_is_right(lab, open_notebook, name, language, dark):
     file = f"{name}.ipynb"
@@ -209,30 +140,8 @@ def test_an_exercise_tells_what_is_missing_what_is_wrong_and_what_is_right(lab, 
     notebook = open_notebook(path, dark=dark)
     answer(notebook, "breaker", code_of(f"{name}/breaker", "first_draft"))
     notebook.run_all(PATIENCE_S, errors=True)
-    found = cards(notebook)
-    breaker = {grade_id: said for grade_id, said in found.items() if grade_id.startswith("breaker-")}
-    assert len(found) > 50 and len(breaker) > 15
-    assert {said for grade_id, said in found.items() if grade_id not in breaker} == {word(NOT_ATTEMPTED, language)}
-    assert breaker["breaker-reopens"] == word(WRONG, language)
-    assert breaker["breaker-threshold"] == word(RIGHT, language)
-    assert_panels_are_drawn(notebook)
-    notebook.whole_page(f"exercise-{language}")
-    assert any(reference != learners for reference, learners in compared(notebook))
-    a_story_is_scrubbed_alone(notebook, language)
+    assert_first_draft_is_judged(notebook, language)
     assert not notebook.complaints
-
-
-def a_story_is_scrubbed_alone(notebook, language: str) -> None:
-    """The slider of a card's story dims the steps that are still to come, in its own card only."""
-    story, other = notebook.page.locator(".fl-story").first, notebook.page.locator(".fl-story").nth(1)
-    steps, slider = story.locator("[data-step]"), story.locator("input[type=range]")
-    slider.focus()
-    slider.press("Home")
-    assert float(steps.last.evaluate(OPACITY)) < 0.5
-    assert float(other.locator("[data-step]").last.evaluate(OPACITY)) == 1
-    notebook.screenshot(f"exercise-{language}-first-step", story)
-    slider.press("End")
-    assert float(steps.last.evaluate(OPACITY)) == 1
 
 
 @pytest.mark.thorough

@@ -1,12 +1,12 @@
-"""The backoff panel in real JupyterLab: what both sides have done by the cursor, and the curves of what they cost."""
+"""The backoff panel: what both sides have done by the cursor, and the curves of what they cost."""
 
 from __future__ import annotations
 
 from tests.panels import act_and_wait, opened, show_view
 
 
-def test_the_counts_follow_the_time_cursor_and_the_curves_the_strategies(notebook_page):
-    panel = opened(notebook_page, "backoff_panel", "reveal=True")
+def test_the_counts_follow_the_time_cursor_and_the_curves_the_strategies(stage):
+    panel = opened(stage, "backoff_panel", "reveal=True")
     before = panel.get_attribute("data-seq")
     panel.locator('[data-action="time"]').fill("1")
     assert panel.locator("svg.fl-picture text", has_text="100 finished").count() == 2
@@ -15,4 +15,4 @@ def test_the_counts_follow_the_time_cursor_and_the_curves_the_strategies(noteboo
     assert panel.locator("text.fl-backoff-A", has_text="±25%").count() == 2
     act_and_wait(panel, lambda: panel.locator('[data-control="a"] select').select_option("none"))
     assert panel.locator("text.fl-backoff-A", has_text="no delay").count() == 2
-    assert not notebook_page.complaints
+    assert not stage.complaints

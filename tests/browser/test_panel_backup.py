@@ -1,12 +1,12 @@
-"""The week of backups in real JupyterLab: the dragged moment, and copies damaged by key and mended by click."""
+"""The week of backups: the dragged moment, and copies damaged by key and mended by click."""
 
 from __future__ import annotations
 
 from tests.panels import act_and_wait, drag, opened, press
 
 
-def test_the_moment_is_dragged_and_copies_are_damaged_and_mended(notebook_page):
-    panel = opened(notebook_page, "backup_panel", "at=FRI + 20, speed=50, reveal=True")
+def test_the_moment_is_dragged_and_copies_are_damaged_and_mended(stage):
+    panel = opened(stage, "backup_panel", "at=FRI + 20, speed=50, reveal=True")
     lost = panel.locator(".fl-view svg .fl-big")
     assert lost.all_text_contents() == ["✗ Data loss: 20 h"] * 3
     first = press(panel, "Incremental backups, Mon, 100 GB: intact")
@@ -20,4 +20,4 @@ def test_the_moment_is_dragged_and_copies_are_damaged_and_mended(notebook_page):
     assert float(handle.get_attribute("aria-valuenow")) < 100
     act_and_wait(panel, lambda: handle.press("End"))
     assert handle.get_attribute("aria-valuetext") == "Sun 22:00" and lost.first.text_content() == "✗ Data loss: 22 h"
-    assert not notebook_page.complaints
+    assert not stage.complaints

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 
 from tests.panels import act_and_wait, drag, opened, output_of, picture_of, shared_scenario
+from tests.waiting import until
 
 BROKEN_CLASS = """
 class Mine:
@@ -40,7 +41,7 @@ def test_time_plays_steps_and_scrubs_without_asking_python(notebook_page):
     assert clock.inner_text() != after_step
     panel.locator('[data-action="speed"]').select_option(label="30×")
     panel.locator('[data-action="play"]').click()
-    notebook_page.page.wait_for_function("() => parseFloat(document.querySelector('.fl-clock').textContent) > 25")
+    until(notebook_page.page, "() => parseFloat(document.querySelector('.fl-clock').textContent) > 25")
     panel.locator('[data-action="play"]').click()
     stopped = clock.inner_text()
     panel.locator('[data-action="time"]').fill("25")  # on a slow machine, playback stops much later
@@ -118,8 +119,9 @@ def test_with_reduced_motion_time_goes_from_event_to_event(notebook_page):
         panel = opened(notebook_page, "breaker_panel", "reveal=True")
         panel.locator('[data-action="time"]').fill("0")
         panel.locator('[data-action="play"]').click()
-        first = notebook_page.page.wait_for_function(
-            "() => { const t = parseFloat(document.querySelector('.fl-clock').textContent); return t > 0 && t }"
+        first = until(
+            notebook_page.page,
+            "() => { const t = parseFloat(document.querySelector('.fl-clock').textContent); return t > 0 && t }",
         )
         assert first.json_value() < 3, "one event at a time, not a glide of ten seconds per second"
     finally:

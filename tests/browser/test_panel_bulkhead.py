@@ -1,4 +1,4 @@
-"""The bulkhead panel in real JupyterLab: the dragged hang, a learner's design, a cursor that needs no Python."""
+"""The bulkhead panel: the dragged hang, a learner's design, a cursor that needs no Python."""
 
 from __future__ import annotations
 
@@ -13,9 +13,9 @@ DESIGN = (
 
 
 @pytest.fixture
-def panel(notebook_page):
-    yield opened(notebook_page, "bulkhead_panel", "reveal=True")
-    assert not notebook_page.complaints
+def panel(stage):
+    yield opened(stage, "bulkhead_panel", "reveal=True")
+    assert not stage.complaints
 
 
 def test_the_hang_is_dragged_and_moved_by_keys(panel):
@@ -44,13 +44,13 @@ def test_the_names_of_the_rows_tell_what_is_so_at_the_cursor(panel):
     assert panel.get_attribute("data-seq") == before, "the browser does this alone"
 
 
-def test_a_learners_design_is_shown_and_a_broken_one_is_one_line(notebook_page):
-    panel = opened(notebook_page, "bulkhead_panel", f"{DESIGN}, reveal=True")
+def test_a_learners_design_is_shown_and_a_broken_one_is_one_line(stage):
+    panel = opened(stage, "bulkhead_panel", f"{DESIGN}, reveal=True")
     assert "/40" in picture_of(panel)
     for name in ("surge", "night"):
         act_and_wait(panel, panel.locator(f'[data-preset="{name}"]').click)
         assert panel.locator(".fl-status").inner_text() == ""
-    panel = opened(notebook_page, "bulkhead_panel", "{'pools': []}, reveal=True")
+    panel = opened(stage, "bulkhead_panel", "{'pools': []}, reveal=True")
     assert "'pools' and 'routes'" in panel.locator(".fl-status").inner_text()
     assert "/80" in picture_of(panel)
-    assert not notebook_page.complaints
+    assert not stage.complaints

@@ -1,10 +1,10 @@
-"""The CAP panel in real JupyterLab: the cut moved by pointer and by keys, calls by hand, lanes and verdict."""
+"""The CAP panel: the cut moved by pointer and by keys, calls by hand, lanes and verdict."""
 
 from __future__ import annotations
 
 import pytest
 
-from tests.panels import act_and_wait, drag, opened, shared_scenario, show_view
+from tests.panels import act_and_wait, drag, evaluate, opened, shared_scenario, show_view
 
 SHOWN = """(p) => {
   const {player} = p.faultlab.ctx, {params} = p.faultlab, rows = [...p.querySelectorAll('.fl-rows-node')];
@@ -22,12 +22,12 @@ SHOWN = """(p) => {
 
 
 def seek(panel, moment: float) -> dict:
-    panel.evaluate("(p, t) => p.faultlab.ctx.player.seekPos(t)", moment)
-    return panel.evaluate(SHOWN)
+    evaluate(panel, "(p, t) => p.faultlab.ctx.player.seekPos(t)", moment)
+    return evaluate(panel, SHOWN)
 
 
-def test_the_nodes_the_lanes_and_the_verdict_follow_the_cursor(notebook_page):
-    panel = opened(notebook_page, "cap_panel", 'preset="ap_heal", reveal=True')
+def test_the_nodes_the_lanes_and_the_verdict_follow_the_cursor(stage):
+    panel = opened(stage, "cap_panel", 'preset="ap_heal", reveal=True')
     before = seek(panel, 1.0)
     assert before["values"] == ["x = 1"] * 5 and set(before["sides"]) == {"no partition"} and not any(before["gaps"])
     assert before["verdicts"][2] == "✓Register is linearizable so far (violation ahead at 3.80 s)"
@@ -45,65 +45,65 @@ def test_the_nodes_the_lanes_and_the_verdict_follow_the_cursor(notebook_page):
     assert after["verdicts"][1] == "⚠All replicas hold x = 2 · Acknowledged writes lost: B x=3"
     assert [bar for bar in after["bars"] if bar.startswith("⚠")] == ["⚠ x=3 (later lost)", "⚠ x=2", "⚠ x→2 (stale)"]
     panel.get_by_role("button", name="Linearizability violated at").click()
-    assert panel.evaluate(SHOWN)["pos"] == pytest.approx(3.8)
-    assert not notebook_page.complaints
+    assert evaluate(panel, SHOWN)["pos"] == pytest.approx(3.8)
+    assert not stage.complaints
 
 
-def test_a_press_between_two_nodes_cuts_there_moves_the_cut_and_heals_it(notebook_page):
-    panel = opened(notebook_page, "cap_panel", 'preset="yours", reveal=True')
+def test_a_press_between_two_nodes_cuts_there_moves_the_cut_and_heals_it(stage):
+    panel = opened(stage, "cap_panel", 'preset="yours", reveal=True')
     seek(panel, 1.0)
     act_and_wait(panel, panel.locator('[data-gap="2"]').click)
-    cut = panel.evaluate(SHOWN)
+    cut = evaluate(panel, SHOWN)
     assert cut["gaps"] == [False, True, False, False] and cut["sides"] == ["no quorum"] * 2 + ["has quorum"] * 3
     assert cut["faults"] == [{"at_s": 1.0, "kind": "partition", "groups": [["A", "B"], ["C", "D", "E"]]}]
     # At the same moment it is the same cut that moves; later it is another one.
     act_and_wait(panel, panel.locator('[data-gap="1"]').click)
-    assert panel.evaluate(SHOWN)["cuts"] == [["A | B C D E", 1, 8]]
+    assert evaluate(panel, SHOWN)["cuts"] == [["A | B C D E", 1, 8]]
     seek(panel, 2.0)
     panel.locator('[data-gap="4"]').focus()
     act_and_wait(panel, lambda: panel.page.keyboard.press("Enter"))
-    assert panel.evaluate(SHOWN)["cuts"] == [["A | B C D E", 1, 2], ["A B C D | E", 2, 8]]
+    assert evaluate(panel, SHOWN)["cuts"] == [["A | B C D E", 1, 2], ["A B C D | E", 2, 8]]
     seek(panel, 3.0)
     heal = panel.locator('[data-gap="4"]')
     assert heal.get_attribute("aria-label") == "Heal the partition between D and E"
     act_and_wait(panel, heal.click)
-    healed = panel.evaluate(SHOWN)
+    healed = evaluate(panel, SHOWN)
     assert healed["cuts"][1] == ["A B C D | E", 2, 3] and set(healed["sides"]) == {"no partition"}
-    assert not notebook_page.complaints
+    assert not stage.complaints
 
 
-def test_the_cut_is_dragged_in_time_and_between_lanes_and_moved_with_keys(notebook_page):
-    panel = opened(notebook_page, "cap_panel", 'preset="majority", reveal=True')
+def test_the_cut_is_dragged_in_time_and_between_lanes_and_moved_with_keys(stage):
+    panel = opened(stage, "cap_panel", 'preset="majority", reveal=True')
     handles = panel.locator(".fl-cap-handle:visible")
-    a_second = panel.evaluate("(p) => { const {x} = p.faultlab.ctx; return x(1) - x(0); }")
+    a_second = evaluate(panel, "(p) => { const {x} = p.faultlab.ctx; return x(1) - x(0); }")
     drag(panel, handles.nth(1), -a_second, 0)
-    assert panel.evaluate(SHOWN)["cuts"][0][1:] == [1.5, pytest.approx(4.0, abs=0.1)]
+    assert evaluate(panel, SHOWN)["cuts"][0][1:] == [1.5, pytest.approx(4.0, abs=0.1)]
     drag(panel, handles.nth(0), a_second / 2, 0)
-    assert panel.evaluate(SHOWN)["cuts"][0][1] == pytest.approx(2.0, abs=0.1)
+    assert evaluate(panel, SHOWN)["cuts"][0][1] == pytest.approx(2.0, abs=0.1)
     drag(panel, handles.nth(2), 0, -71)
-    assert panel.evaluate(SHOWN)["cuts"][0][0] == "A B | C D E"
+    assert evaluate(panel, SHOWN)["cuts"][0][0] == "A B | C D E"
     before = seek(panel, 1.0)["index"]
     act_and_wait(panel, lambda: handles.nth(2).press("ArrowLeft"))
-    shown = panel.evaluate(SHOWN)
+    shown = evaluate(panel, SHOWN)
     assert shown["cuts"][0][0] == "A | B C D E" and shown["index"] == before, "the player does not step as well"
     assert handles.nth(2).get_attribute("aria-valuetext") == "after node A"
-    assert not notebook_page.complaints
+    assert not stage.complaints
 
 
-def test_a_cut_without_an_end_is_healed_by_dragging_its_end(notebook_page):
+def test_a_cut_without_an_end_is_healed_by_dragging_its_end(stage):
     unhealed = 'faults=partition("A B | C D E", 2.0), until_s=6, reveal=True'
-    panel = opened(notebook_page, "cap_panel", unhealed, before="from faultlab.sim.faults import partition")
-    assert panel.evaluate(SHOWN)["cuts"] == [["A B | C D E", 2, 6]]
+    panel = opened(stage, "cap_panel", unhealed, before="from faultlab.sim.faults import partition")
+    assert evaluate(panel, SHOWN)["cuts"] == [["A B | C D E", 2, 6]]
     end = panel.locator(".fl-cap-handle:visible").nth(1)
     act_and_wait(panel, lambda: end.press("ArrowLeft"))
     act_and_wait(panel, lambda: end.press("PageDown"))
-    shown = panel.evaluate(SHOWN)
+    shown = evaluate(panel, SHOWN)
     assert [f["kind"] for f in shown["faults"]] == ["partition", "heal"] and shown["cuts"][0][2] < 5.9
-    assert not notebook_page.complaints
+    assert not stage.complaints
 
 
-def test_a_write_and_a_read_by_hand_are_made_shown_and_taken_away(notebook_page):
-    panel = opened(notebook_page, "cap_panel", 'preset="ap_cut", reveal=True')
+def test_a_write_and_a_read_by_hand_are_made_shown_and_taken_away(stage):
+    panel = opened(stage, "cap_panel", 'preset="ap_cut", reveal=True')
     seek(panel, 2.45)
     panel.locator('[data-action="target"]').select_option(label="node D")
     write = panel.locator('[data-do="write"]')
@@ -111,13 +111,13 @@ def test_a_write_and_a_read_by_hand_are_made_shown_and_taken_away(notebook_page)
         "Write x = 3 on node D at 2.45 s"
     )
     act_and_wait(panel, write.click)
-    shown = panel.evaluate(SHOWN)
+    shown = evaluate(panel, SHOWN)
     assert shown["ops"][-1] == {"at_s": 2.45, "node": "D", "do": "write", "value": 3} and shown["pos"] == 2.45
     assert seek(panel, 2.46)["values"][3] == "x = 3"
     panel.locator('[data-do="read"]').focus()
     act_and_wait(panel, lambda: panel.page.keyboard.press("Enter"))
-    assert panel.evaluate("(p) => p.faultlab.view.cap.ops[3].text") == "x→3", "in the order of time"
-    assert len(panel.evaluate(SHOWN)["bars"]) == 7
+    assert evaluate(panel, "(p) => p.faultlab.view.cap.ops[3].text") == "x→3", "in the order of time"
+    assert len(evaluate(panel, SHOWN)["bars"]) == 7
     shared = shared_scenario(panel)
     assert shared["panel"] == "cap" and len(shared["params"]["ops"]) == 7
     panel.locator('[data-action="close"]').first.click()
@@ -125,16 +125,16 @@ def test_a_write_and_a_read_by_hand_are_made_shown_and_taken_away(notebook_page)
     for _call in range(2):
         act_and_wait(panel, panel.locator("[data-remove]").last.click)
     show_view(panel, "run")
-    assert len(panel.evaluate(SHOWN)["bars"]) == 5
+    assert len(evaluate(panel, SHOWN)["bars"]) == 5
     bar = panel.get_by_role("button", name="Request to node B: ⚠ x=2").first
     bar.focus()
     panel.page.keyboard.press("Enter")
-    assert panel.evaluate(SHOWN)["pos"] == 2.0 and not panel.evaluate("(p) => p.faultlab.ctx.player.runner.playing")
-    assert not notebook_page.complaints
+    assert evaluate(panel, SHOWN)["pos"] == 2.0 and not evaluate(panel, "(p) => p.faultlab.ctx.player.runner.playing")
+    assert not stage.complaints
 
 
 @pytest.mark.thorough
-def test_a_class_of_the_learners_is_played_also_one_that_raises(notebook_page):
+def test_a_class_of_the_learners_is_played_also_one_that_raises(stage):
     more = """
 from faultlab.models.cap_register import CPRegister
 
@@ -145,18 +145,18 @@ class Raises(CPRegister):
     def on_request(self, ctx, request, call):
         raise RuntimeError("no")
 """
-    panel = opened(notebook_page, "cap_panel", "Mine, reveal=True", before=more)
+    panel = opened(stage, "cap_panel", "Mine, reveal=True", before=more)
     assert panel.locator('[data-control="register"] option:checked').text_content() == "Mine"
     assert seek(panel, 3.0)["values"] == ["x = 2"] * 3 + ["x = 1"] * 2
-    panel = opened(notebook_page, "cap_panel", "Raises, reveal=True", before=more)
+    panel = opened(stage, "cap_panel", "Raises, reveal=True", before=more)
     assert "RuntimeError in on_request: no" in panel.locator(".fl-status").inner_text()
-    assert set(seek(panel, 1.0)["values"]) == {"x = ∅"} and panel.evaluate(SHOWN)["sides"][0] == "crashed"
-    assert not notebook_page.complaints
+    assert set(seek(panel, 1.0)["values"]) == {"x = ∅"} and evaluate(panel, SHOWN)["sides"][0] == "crashed"
+    assert not stage.complaints
 
 
 @pytest.mark.thorough
-def test_it_plays_and_keeps_its_height(notebook_page):
-    panel = opened(notebook_page, "cap_panel", 'preset="ap_heal", reveal=True')
+def test_it_plays_and_keeps_its_height(stage):
+    panel = opened(stage, "cap_panel", 'preset="ap_heal", reveal=True')
     panel.locator('[data-action="speed"]').select_option("4")
     heights = panel.evaluate("""async (p) => {
       const seen = new Set(), {player} = p.faultlab.ctx, end = performance.now() + 15000;
@@ -169,4 +169,4 @@ def test_it_plays_and_keeps_its_height(notebook_page):
       return [player.pos, [...seen]];
     }""")
     assert heights[0] >= 7.5 and len(heights[1]) == 1
-    assert not notebook_page.complaints
+    assert not stage.complaints

@@ -1,4 +1,4 @@
-"""The cart on phone and tablet in real JupyterLab: both shop, offline too, and the customer settles a conflict."""
+"""The cart on phone and tablet: both shop, offline too, and the customer settles a conflict."""
 
 from __future__ import annotations
 
@@ -20,8 +20,8 @@ def choose(panel, row: str) -> None:
     panel.locator(f'.fl-cart-row[aria-label^="{row} "]').click()
 
 
-def test_two_devices_shop_offline_and_meet(notebook_page):
-    panel = opened(notebook_page, "cart_panel", "reveal=True, merge='counter', steps=[]")
+def test_two_devices_shop_offline_and_meet(stage):
+    panel = opened(stage, "cart_panel", "reveal=True, merge='counter', steps=[]")
     for name in (
         "Phone: increase the quantity of milk",
         "Phone: online",
@@ -42,11 +42,11 @@ def test_two_devices_shop_offline_and_meet(notebook_page):
     choose(panel, "Phone: milk")
     do(panel, "Phone: remove milk")
     assert "Phone: empty" in summary(panel) and "Tablet: empty" in summary(panel)
-    assert not notebook_page.complaints
+    assert not stage.complaints
 
 
-def test_an_item_is_chosen_with_the_keys_and_its_quantity_is_set(notebook_page):
-    panel = opened(notebook_page, "cart_panel", "reveal=True, merge='every', steps=[]")
+def test_an_item_is_chosen_with_the_keys_and_its_quantity_is_set(stage):
+    panel = opened(stage, "cart_panel", "reveal=True, merge='every', steps=[]")
     row = panel.locator('.fl-cart-row[aria-label^="Phone: tea "]')
     row.press("Enter")
     assert row.get_attribute("aria-pressed") == "true"
@@ -54,11 +54,11 @@ def test_an_item_is_chosen_with_the_keys_and_its_quantity_is_set(notebook_page):
     for n in ("7", "7", "2"):
         act_and_wait(panel, lambda n=n: quantity.select_option(n))
         assert f"Phone: tea ×{n}" in summary(panel) and quantity.input_value() == "", "ready for the next one"
-    assert "3 of 24 steps" in panel.locator(".fl-actions").inner_text() and not notebook_page.complaints
+    assert "3 of 24 steps" in panel.locator(".fl-actions").inner_text() and not stage.complaints
 
 
-def test_the_customer_settles_a_conflict_on_one_device_and_the_other_hears_of_it(notebook_page):
-    panel = opened(notebook_page, "cart_panel", "merge='every', steps=both_set()")
+def test_the_customer_settles_a_conflict_on_one_device_and_the_other_hears_of_it(stage):
+    panel = opened(stage, "cart_panel", "merge='every', steps=both_set()")
     answer = press(panel, "Tablet: set the quantity of milk to 3")
     assert answer.count() == 0, "that they ask is the answer to the bet"
     panel.locator('[data-action="show"]').click()
@@ -68,14 +68,12 @@ def test_the_customer_settles_a_conflict_on_one_device_and_the_other_hears_of_it
     assert "Phone: milk ×3" in summary(panel) and "Unresolved conflicts: 0" in summary(panel)
     do(panel, "Undo")
     do(panel, "Phone: set the quantity of milk to 0")
-    assert "Phone: empty" in summary(panel) and not notebook_page.complaints
+    assert "Phone: empty" in summary(panel) and not stage.complaints
 
 
 @pytest.mark.thorough
 @pytest.mark.parametrize("language", ["en", "ru"])
-def test_many_changes_fit(notebook_page, language):
+def test_many_changes_fit(stage, language):
     steps = "[offline('phone'), *[add('phone', item, 3) for item in ITEMS * 7]]"
-    panel = opened(
-        notebook_page, "cart_panel", f"reveal=True, merge='every', skew=-20, steps={steps}", language=language
-    )
-    assert flaws(panel) == [] and not notebook_page.complaints
+    panel = opened(stage, "cart_panel", f"reveal=True, merge='every', skew=-20, steps={steps}", language=language)
+    assert flaws(panel) == [] and not stage.complaints

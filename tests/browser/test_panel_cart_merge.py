@@ -1,4 +1,4 @@
-"""The cart in two regions in real JupyterLab: a cut, changes on both sides, the merge three times, and its diagram."""
+"""The cart in two regions: a cut, changes on both sides, the merge three times, and its diagram."""
 
 from __future__ import annotations
 
@@ -20,8 +20,8 @@ def card(panel, merge: str) -> str:
     return " ".join(panel.locator(f"g:has(> .fl-cm-card):has-text('{merge}') text").all_text_contents())
 
 
-def test_both_sides_change_a_cut_cart_and_the_link_is_healed(notebook_page):
-    panel = opened(notebook_page, "cart_merge_panel", "reveal=True, steps=[start('ABC')]")
+def test_both_sides_change_a_cut_cart_and_the_link_is_healed(stage):
+    panel = opened(stage, "cart_merge_panel", "reveal=True, steps=[start('ABC')]")
     do(panel, "Disconnect")
     do(panel, "US-East: D")
     do(panel, "EU-West: B")
@@ -35,11 +35,11 @@ def test_both_sides_change_a_cut_cart_and_the_link_is_healed(notebook_page):
     do(panel, "EU-West: B")
     assert panel.locator(".fl-cm-back").count() == 0
     do(panel, "Resend messages")
-    assert "Union (Dynamo): A C D. The cart is correct." in summary(panel) and not notebook_page.complaints
+    assert "Union (Dynamo): A C D. The cart is correct." in summary(panel) and not stage.complaints
 
 
-def test_before_the_bet_the_buttons_do_not_tell_what_is_in_the_carts(notebook_page):
-    panel = opened(notebook_page, "cart_merge_panel")
+def test_before_the_bet_the_buttons_do_not_tell_what_is_in_the_carts(stage):
+    panel = opened(stage, "cart_merge_panel")
     items = panel.locator('[data-do^="us"], [data-do^="eu"]').all()
     assert len(items) == 12 and all(one.is_disabled() and one.get_attribute("aria-pressed") == "false" for one in items)
     panel.locator('[data-action="show"]').click()
@@ -47,9 +47,9 @@ def test_before_the_bet_the_buttons_do_not_tell_what_is_in_the_carts(notebook_pa
     assert press(panel, "US-East: F").get_attribute("aria-pressed") == "false"
 
 
-def test_the_versions_of_the_diagram_are_gone_through_with_the_arrow_keys(notebook_page):
+def test_the_versions_of_the_diagram_are_gone_through_with_the_arrow_keys(stage):
     steps = "[start('ABC'), cut(), add('us', 'D'), remove('eu', 'B'), heal()]"
-    panel = opened(notebook_page, "cart_merge_panel", f"reveal=True, steps={steps}")
+    panel = opened(stage, "cart_merge_panel", f"reveal=True, steps={steps}")
     press(panel, "Version 2: Initial cart").press("ArrowDown")
     first = press(panel, "Version 3: US-East, +D")
     assert first.get_attribute("aria-pressed") == "true"
@@ -62,7 +62,7 @@ def test_the_versions_of_the_diagram_are_gone_through_with_the_arrow_keys(notebo
     assert "Version vector: US\xa04, EU\xa01" in card(panel, "Union")
     press(panel, "Version 5: merge").click()
     assert "Back after deletion: B." in card(panel, "Union"), "what the merge made is there again"
-    assert panel.locator(".fl-cm-chosen").count() == 0 and not notebook_page.complaints
+    assert panel.locator(".fl-cm-chosen").count() == 0 and not stage.complaints
 
 
 ROUNDS = """[start('ABC'), cut(), add('us', 'D'), remove('eu', 'B'), heal(), cut(), remove('us', 'B'), add('us', 'E'),
@@ -72,9 +72,9 @@ ROUNDS = """[start('ABC'), cut(), add('us', 'D'), remove('eu', 'B'), heal(), cut
 @pytest.mark.thorough
 @pytest.mark.parametrize("language", ["en", "ru"])
 @pytest.mark.parametrize("end", ["]", ", heal(), again(), add('eu', 'B'), again()]"])
-def test_a_second_cut_fits_too(notebook_page, language, end):
-    panel = opened(notebook_page, "cart_merge_panel", f"reveal=True, skew=-12, steps={ROUNDS}{end}", language=language)
+def test_a_second_cut_fits_too(stage, language, end):
+    panel = opened(stage, "cart_merge_panel", f"reveal=True, skew=-12, steps={ROUNDS}{end}", language=language)
     assert flaws(panel) == []
     panel.locator(".fl-cm-version").first.click()
     assert flaws(panel) == [], "with a version"
-    assert not notebook_page.complaints
+    assert not stage.complaints

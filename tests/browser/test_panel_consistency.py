@@ -1,4 +1,4 @@
-"""The panel of consistency models in real JupyterLab: the history is changed with mouse and keys, the map is read."""
+"""The panel of consistency models: the history is changed with mouse and keys, the map is read."""
 
 from __future__ import annotations
 
@@ -31,8 +31,8 @@ def verdicts(panel) -> dict[str, str]:
     return dict(label.split(": ") for label in labels)
 
 
-def test_every_button_changes_the_chosen_operation(notebook_page):
-    panel = opened(notebook_page, "history_panel", "reveal=True")
+def test_every_button_changes_the_chosen_operation(stage):
+    panel = opened(stage, "history_panel", "reveal=True")
     bar(panel, 3).click()
     for button, expected in (
         ("Write", "A: x=2, from 11 to 13"),
@@ -49,21 +49,21 @@ def test_every_button_changes_the_chosen_operation(notebook_page):
     for _operation in range(2):
         act_and_wait(panel, press(panel, "Remove").click)
     assert len(bars(panel)) == 1 and press(panel, "Remove").is_disabled(), "one must stay"
-    assert not notebook_page.complaints
+    assert not stage.complaints
 
 
-def test_operations_are_added_behind_those_of_a_client(notebook_page):
-    panel = opened(notebook_page, "history_panel", "reveal=True")
+def test_operations_are_added_behind_those_of_a_client(stage):
+    panel = opened(stage, "history_panel", "reveal=True")
     act_and_wait(panel, press(panel, "Add an operation for C").click)
     assert bars(panel)[-1] == "C: x→∅, from 0 to 2"
     act_and_wait(panel, lambda: press(panel, "Add an operation for C").press("Enter"))
     assert bars(panel)[-1] == "C: x→∅, from 3 to 5" and "fl-history-chosen" in bar(panel, 5).get_attribute("class")
     assert press(panel, "Add an operation for A").is_disabled(), "there is no room behind its last one"
-    assert not notebook_page.complaints
+    assert not stage.complaints
 
 
-def test_a_bar_is_moved_and_resized_by_keys_and_does_not_pass_its_neighbours(notebook_page):
-    panel = opened(notebook_page, "history_panel", "reveal=True")
+def test_a_bar_is_moved_and_resized_by_keys_and_does_not_pass_its_neighbours(stage):
+    panel = opened(stage, "history_panel", "reveal=True")
     act_and_wait(panel, lambda: bar(panel, 0).press("ArrowRight"))
     assert bars(panel)[0] == "A: x=1, from 1 to 4"
     act_and_wait(panel, lambda: end(panel).press("ArrowRight"))
@@ -71,11 +71,11 @@ def test_a_bar_is_moved_and_resized_by_keys_and_does_not_pass_its_neighbours(not
     act_and_wait(panel, lambda: bar(panel, 1).press("End"))
     assert bars(panel)[1] == "B: x→1, from 6 to 8", "B has another one behind it"
     act_and_wait(panel, lambda: bar(panel, 1).press("Delete"))
-    assert len(bars(panel)) == 3 and not notebook_page.complaints
+    assert len(bars(panel)) == 3 and not stage.complaints
 
 
-def test_a_bar_is_dragged_by_its_body_and_by_its_end(notebook_page):
-    panel = opened(notebook_page, "history_panel", "reveal=True")
+def test_a_bar_is_dragged_by_its_body_and_by_its_end(stage):
+    panel = opened(stage, "history_panel", "reveal=True")
     mouse = panel.page.mouse
     unit = bar(panel, 0).locator(".fl-history-body").bounding_box()["width"] / 3
 
@@ -92,38 +92,38 @@ def test_a_bar_is_dragged_by_its_body_and_by_its_end(notebook_page):
 
     drag(bar(panel, 0).locator(".fl-history-body"), 3, "from 3 to 6")
     drag(end(panel), 2, "from 3 to 8")
-    assert not notebook_page.complaints
+    assert not stage.complaints
 
 
-def test_moving_a_read_before_the_end_of_the_write_makes_it_linearizable(notebook_page):
-    panel = opened(notebook_page, "history_panel", "reveal=True")
+def test_moving_a_read_before_the_end_of_the_write_makes_it_linearizable(stage):
+    panel = opened(stage, "history_panel", "reveal=True")
     act_and_wait(panel, lambda: panel.locator('[data-preset="stale"]').click())
     assert verdicts(panel)["Linearizability"] == "violated" and verdicts(panel)["Sequential consistency"] == "satisfied"
     for _step in range(3):
         act_and_wait(panel, lambda: bar(panel, 1).press("ArrowLeft"))
-    assert verdicts(panel)["Linearizability"] == "satisfied" and not notebook_page.complaints
+    assert verdicts(panel)["Linearizability"] == "satisfied" and not stage.complaints
 
 
-def test_a_model_is_looked_at_by_mouse_and_by_key_without_asking_python(notebook_page):
-    panel = opened(notebook_page, "history_panel", "reveal=True")
+def test_a_model_is_looked_at_by_mouse_and_by_key_without_asking_python(stage):
+    panel = opened(stage, "history_panel", "reveal=True")
     act_and_wait(panel, lambda: panel.locator('[data-preset="answer"]').click())
-    notebook_page.execute("panel.compute = None")
+    stage.execute("panel.compute = None")
     press(panel, "Causal consistency: violated").click()
     assert "The read C x→∅ found no value, even though the write A x=1 is in its causal past" in told(panel)
     assert panel.locator(".fl-history-blamed").count() == 2
     press(panel, "PRAM: satisfied").press("Enter")
     assert "found no violation" in told(panel)
     assert panel.locator(".fl-history-blamed").count() == 0
-    assert panel.locator(".fl-status").inner_text() == "" and not notebook_page.complaints
+    assert panel.locator(".fl-status").inner_text() == "" and not stage.complaints
 
 
-def test_each_verdict_has_a_shape_of_its_own(notebook_page):
+def test_each_verdict_has_a_shape_of_its_own(stage):
     listed = [("A", "write", 1), ("A", "write", 2), ("B", "read", 2), ("B", "read", 1)]
     operations = [
         {"client": client, "kind": kind, "key": "x", "value": value, "from": 2 * i, "to": 2 * i + 1}
         for i, (client, kind, value) in enumerate(listed)
     ]
-    panel = opened(notebook_page, "history_panel", f"operations={operations!r}, reveal=True")
+    panel = opened(stage, "history_panel", f"operations={operations!r}, reveal=True")
     found = {}
     for status in ("ok", "violated", "unknown"):
         found[status] = panel.locator(f".fl-history-is-{status} .fl-history-box").first.get_attribute("d")
@@ -131,8 +131,8 @@ def test_each_verdict_has_a_shape_of_its_own(notebook_page):
     assert {text[0] for text in panel.locator(".fl-history-model").all_text_contents()} == {"✓", "✗", "?"}
 
 
-def test_an_operation_that_cannot_be_is_refused_in_one_line(notebook_page):
-    panel = opened(notebook_page, "history_panel", "reveal=True")
+def test_an_operation_that_cannot_be_is_refused_in_one_line(stage):
+    panel = opened(stage, "history_panel", "reveal=True")
     scenario = shared_scenario(panel)
     scenario["params"]["operations"] = [{"client": "Z"}]
     panel.locator('[data-action="scenario"]').fill(json.dumps(scenario))

@@ -1,10 +1,11 @@
-"""The panel of convergence in real JupyterLab: writes and a cut that are dragged, and pairs that are compared."""
+"""The panel of convergence: writes and a cut that are dragged, and pairs that are compared."""
 
 from __future__ import annotations
 
 import pytest
 
-from tests.panels import act_and_wait, flaws, opened, picture_of, press, seen
+from tests.panels import act_and_wait, evaluate, flaws, opened, picture_of, press, seen
+from tests.waiting import until
 
 
 def summary(panel) -> str:
@@ -12,15 +13,15 @@ def summary(panel) -> str:
 
 
 def writes(panel) -> list[dict]:
-    return panel.evaluate("(p) => p.faultlab.params.writes")
+    return evaluate(panel, "(p) => p.faultlab.params.writes")
 
 
 def choose(panel, preset: str) -> None:
     act_and_wait(panel, panel.locator(f'[data-preset="{preset}"]').click)
 
 
-def test_a_write_is_made_at_the_cursor(notebook_page):
-    panel = opened(notebook_page, "convergence_panel", "reveal=True, writes=[]")
+def test_a_write_is_made_at_the_cursor(stage):
+    panel = opened(stage, "convergence_panel", "reveal=True, writes=[]")
     time = panel.locator('[data-action="time"]')
     box = time.bounding_box()
     time.click(position={"x": box["width"] / 4, "y": box["height"] / 2})
@@ -29,11 +30,11 @@ def test_a_write_is_made_at_the_cursor(notebook_page):
     assert writes(panel)[0]["s"] == pytest.approx(5, abs=0.3) and "The replicas converged at" in summary(panel)
     act_and_wait(panel, press(panel, "Add a write on replica B").click)
     assert writes(panel)[1]["s"] == writes(panel)[0]["s"] + 0.5, "one beside the other"
-    assert not notebook_page.complaints
+    assert not stage.complaints
 
 
-def test_a_write_is_moved_and_taken_away_with_the_keys(notebook_page):
-    panel = opened(notebook_page, "convergence_panel", "writes=[write('A', 1, 1)]")
+def test_a_write_is_moved_and_taken_away_with_the_keys(stage):
+    panel = opened(stage, "convergence_panel", "writes=[write('A', 1, 1)]")
     act_and_wait(panel, lambda: press(panel, "Add a write on replica C").press("Enter"))
     assert writes(panel)[1] == {"at": "C", "s": 2, "value": 2}, "before the bet there is no cursor: a second later"
     handle = panel.get_by_role("slider", name="Write of 2 on replica C")
@@ -45,38 +46,38 @@ def test_a_write_is_moved_and_taken_away_with_the_keys(notebook_page):
     act_and_wait(panel, press(panel, "Remove").click)
     assert [item["at"] for item in writes(panel)] == ["A"]
     act_and_wait(panel, press(panel, "Clear").click)
-    assert writes(panel) == [] and not notebook_page.complaints
+    assert writes(panel) == [] and not stage.complaints
 
 
-def test_a_write_is_dragged(notebook_page):
-    panel = opened(notebook_page, "convergence_panel", "reveal=True, writes=[write('A', 2, 1)]")
+def test_a_write_is_dragged(stage):
+    panel = opened(stage, "convergence_panel", "reveal=True, writes=[write('A', 2, 1)]")
     box = panel.get_by_role("slider", name="Write of 1 on replica A").bounding_box()
     axis = panel.locator('[data-action="time"]').bounding_box()
-    mouse = notebook_page.page.mouse
+    mouse = stage.page.mouse
     mouse.move(box["x"] + box["width"] / 2, box["y"] + 8)
     mouse.down()
     act_and_wait(panel, lambda: mouse.move(axis["x"] + axis["width"] / 2, box["y"] + 8, steps=4))
     mouse.up()
-    panel.page.wait_for_function("(p) => p.faultlab.view.writes[0].s === 10", arg=panel.element_handle())
-    assert len(writes(panel)) == 1 and not notebook_page.complaints
+    until(panel.page, "(p) => p.faultlab.view.writes[0].s === 10", arg=panel.element_handle())
+    assert len(writes(panel)) == 1 and not stage.complaints
 
 
-def test_the_ends_of_the_cut_are_moved(notebook_page):
-    panel = opened(notebook_page, "convergence_panel", "reveal=True, replicas=4")
+def test_the_ends_of_the_cut_are_moved(stage):
+    panel = opened(stage, "convergence_panel", "reveal=True, replicas=4")
     ends = panel.get_by_role("slider", name="Partition end")
     act_and_wait(panel, lambda: ends.press("End"))
     assert ends.get_attribute("aria-valuenow") == "20" and "A, B | C, D" in picture_of(panel)
     act_and_wait(panel, lambda: panel.get_by_role("slider", name="Partition start").press("PageUp"))
     cut = "(p) => [p.faultlab.params.cut_from, p.faultlab.params.cut_to]"
-    assert panel.evaluate(cut) == [2, 20]
+    assert evaluate(panel, cut) == [2, 20]
     act_and_wait(panel, lambda: ends.press("Home"))
     act_and_wait(panel, lambda: panel.get_by_role("slider", name="Partition start").press("PageUp"))
-    assert panel.evaluate(cut) == [4, 4], "the beginning takes the end along"
-    assert not notebook_page.complaints
+    assert evaluate(panel, cut) == [4, 4], "the beginning takes the end along"
+    assert not stage.complaints
 
 
-def test_a_pair_with_the_same_updates_is_marked_as_equal_or_not(notebook_page):
-    panel = opened(notebook_page, "convergence_panel", "reveal=True")
+def test_a_pair_with_the_same_updates_is_marked_as_equal_or_not(stage):
+    panel = opened(stage, "convergence_panel", "reveal=True")
     choose(panel, "primary")
     assert (
         panel.locator(".fl-convergence-bad circle").count() == 2 and panel.locator(".fl-convergence-bar").count() >= 1
@@ -86,16 +87,16 @@ def test_a_pair_with_the_same_updates_is_marked_as_equal_or_not(notebook_page):
     assert panel.locator(".fl-convergence-good circle").count() == 2
     assert panel.locator(".fl-convergence-bar").count() == 0
     choose(panel, "last")
-    assert "The replicas didn't converge" in summary(panel) and not notebook_page.complaints
+    assert "The replicas didn't converge" in summary(panel) and not stage.complaints
 
 
 @pytest.mark.thorough
 @pytest.mark.parametrize(("language", "width"), [("en", 1280), ("ru", 690)])
-def test_six_replicas_and_many_writes_fit(notebook_page, language, width):
-    with seen(notebook_page, width=width, height=2100):
+def test_six_replicas_and_many_writes_fit(stage, language, width):
+    with seen(stage, width=width, height=2100):
         many = "[write('ABCDEF'[i % 6], i * 1.5, i + 1) for i in range(12)]"
         setup = "replicas=6, rule='primary', topology='all', cut_from=4, cut_to=14, loss=30"
-        panel = opened(notebook_page, "convergence_panel", f"reveal=True, {setup}, writes={many}", language=language)
+        panel = opened(stage, "convergence_panel", f"reveal=True, {setup}, writes={many}", language=language)
         assert flaws(panel) == []
-        notebook_page.screenshot(f"convergence-{language}-many", panel)
-        assert not notebook_page.complaints
+        stage.screenshot(f"convergence-{language}-many", panel)
+        assert not stage.complaints

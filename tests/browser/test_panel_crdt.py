@@ -1,4 +1,4 @@
-"""The CRDT laboratory in real JupyterLab: replicas and messages that are told what to do, and the steps as time."""
+"""The CRDT laboratory: replicas and messages that are told what to do, and the steps as time."""
 
 from __future__ import annotations
 
@@ -29,8 +29,8 @@ def do(panel, *names: str) -> None:
         act_and_wait(panel, press(panel, name).click)
 
 
-def test_every_button_does_what_it_says(notebook_page):
-    panel = opened(notebook_page, "crdt_panel", "reveal=True, steps=[]")
+def test_every_button_does_what_it_says(stage):
+    panel = opened(stage, "crdt_panel", "reveal=True, steps=[]")
     assert values_of(panel) == ["0", "0", "0"]
     do(panel, "A: +5", "B: −1", "C: +1")
     assert values_of(panel) == ["5", "-1", "1"]
@@ -54,11 +54,11 @@ def test_every_button_does_what_it_says(notebook_page):
     do(panel, "Undo")
     assert values_of(panel) == ["5", "4", "1"]
     do(panel, "Clear")
-    assert values_of(panel) == ["0", "0", "0"] and not notebook_page.complaints
+    assert values_of(panel) == ["0", "0", "0"] and not stage.complaints
 
 
-def test_the_steps_are_the_time_and_a_new_one_in_the_past_replaces_the_future(notebook_page):
-    panel = opened(notebook_page, "crdt_panel", "reveal=True")
+def test_the_steps_are_the_time_and_a_new_one_in_the_past_replaces_the_future(stage):
+    panel = opened(stage, "crdt_panel", "reveal=True")
     seq = panel.get_attribute("data-seq")
     show_view(panel, "lattice")
     assert positions(panel) == {"A": "3", "B": "⊔ 8", "C": "0"}
@@ -75,12 +75,12 @@ def test_the_steps_are_the_time_and_a_new_one_in_the_past_replaces_the_future(no
     assert values_of(panel) == ["3", "0", "0"] and panel.get_attribute("data-seq") == seq
     do(panel, "C: +1")
     assert values_of(panel) == ["3", "0", "1"]
-    notebook_page.execute("assert [s['do'] for s in panel.params['steps']] == ['add', 'add']")
-    assert not notebook_page.complaints
+    stage.execute("assert [s['do'] for s in panel.params['steps']] == ['add', 'add']")
+    assert not stage.complaints
 
 
-def test_every_type_is_chosen_and_offers_only_what_it_can_do(notebook_page):
-    panel = opened(notebook_page, "crdt_panel", "'GCounter', reveal=True")
+def test_every_type_is_chosen_and_offers_only_what_it_can_do(stage):
+    panel = opened(stage, "crdt_panel", "'GCounter', reveal=True")
     offers = {}
     select = panel.locator('[data-control="kind"] select')
     for kind in select.locator("option").all():
@@ -92,51 +92,51 @@ def test_every_type_is_chosen_and_offers_only_what_it_can_do(notebook_page):
     assert offers["GCounter"] == ["+1", "+5"] and offers["PNCounter"] == ["+1", "+5", "−1"]
     assert offers["GSet"] == ["+ x", "+ y"] and offers["ORSet"] == ["+ x", "+ y", "− x", "− y"]
     assert offers["MVRegister"] == [":= x", ":= y", ":= z"] == offers["LWWRegister"]
-    assert not notebook_page.complaints
+    assert not stage.complaints
 
 
-def test_the_clock_decides_who_wins_in_the_lww_register(notebook_page):
-    panel = opened(notebook_page, "crdt_panel", "'LWWRegister', skew=2, steps=skewed(), reveal=True")
+def test_the_clock_decides_who_wins_in_the_lww_register(stage):
+    panel = opened(stage, "crdt_panel", "'LWWRegister', skew=2, steps=skewed(), reveal=True")
     assert values_of(panel) == ["y", "y", "y"], "x at 3 s by C's clock, y at 4 s by A's"
     act_and_wait(panel, lambda: panel.locator('[data-control="skew"] input').press("End"))
     assert output_of(panel, "skew") == "10\xa0s" and values_of(panel) == ["x", "x", "x"]
     act_and_wait(panel, lambda: panel.locator('[data-action="reset"]').click())
     assert values_of(panel) == ["y", "y", "y"]
-    assert not notebook_page.complaints
+    assert not stage.complaints
 
 
-def test_that_an_update_changes_nothing_is_not_told_before_the_bet(notebook_page):
-    panel = opened(notebook_page, "crdt_panel", "'LWWRegister', skew=8, steps=skewed()")
+def test_that_an_update_changes_nothing_is_not_told_before_the_bet(stage):
+    panel = opened(stage, "crdt_panel", "'LWWRegister', skew=8, steps=skewed()")
     crosses = panel.locator(".fl-shape-failed[d^='M']")
     assert crosses.count() == 0
     panel.locator('[data-action="show"]').click()
-    assert crosses.count() == 1 and not notebook_page.complaints
+    assert crosses.count() == 1 and not stage.complaints
 
 
-def test_a_merge_that_is_no_join_is_seen_to_run_away(notebook_page):
-    panel = opened(notebook_page, "crdt_panel", "reveal=True")
+def test_a_merge_that_is_no_join_is_seen_to_run_away(stage):
+    panel = opened(stage, "crdt_panel", "reveal=True")
     show_view(panel, "lattice")
     ghosts = panel.locator("g.fl-crdt-ghost")
     assert ghosts.count() == 0
     act_and_wait(panel, lambda: panel.locator('[data-preset="summed"]').click())
     assert ghosts.all_text_contents() == ["14", "17", "20"]
     assert "This merge isn't idempotent" in panel.locator("text.fl-wrong").text_content()
-    assert not notebook_page.complaints
+    assert not stage.complaints
 
 
 @pytest.mark.thorough
 @pytest.mark.parametrize("width", [690, 1280])
 @pytest.mark.parametrize("language", ["en", "ru"])
-def test_many_steps_and_many_waiting_messages_fit(notebook_page, language, width):
-    with seen(notebook_page, width=width, height=2000):
+def test_many_steps_and_many_waiting_messages_fit(stage, language, width):
+    with seen(stage, width=width, height=2000):
         mixed = "[s for i in range(5) for s in (add('ABC'[i % 3], 'xyz'[i % 3], by=40 + i), send('A', 'B'), "
         mixed += "send('B', 'C'), deliver(2 * i + 1), add('C', 'y'))]"
-        panel = opened(notebook_page, "crdt_panel", f"reveal=True, steps={mixed}", language=language)
+        panel = opened(stage, "crdt_panel", f"reveal=True, steps={mixed}", language=language)
         select = panel.locator('[data-control="kind"] select')
         for kind in ("SummedCounter", "ORSetNaive", "MVRegister"):
             act_and_wait(panel, lambda kind=kind: select.select_option(kind))
             for view in ("lattice", "run"):
                 show_view(panel, view)
                 assert flaws(panel) == [], (kind, view)
-                notebook_page.screenshot(f"crdt-many-{language}-{width}-{kind}-{view}", panel)
-        assert not notebook_page.complaints
+                stage.screenshot(f"crdt-many-{language}-{width}-{kind}-{view}", panel)
+        assert not stage.complaints

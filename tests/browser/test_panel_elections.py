@@ -1,8 +1,9 @@
-"""The election-time panel in real JupyterLab: it fills by itself, and its stroke reads the shares."""
+"""The election-time panel: it fills by itself, and its stroke reads the shares."""
 
 from __future__ import annotations
 
-from tests.panels import opened
+from tests.panels import evaluate, opened
+from tests.waiting import until
 
 FULL = "(p) => p.faultlab.view.runs[0] === p.faultlab.view.runs[1]"
 
@@ -10,13 +11,13 @@ FULL = "(p) => p.faultlab.view.runs[0] === p.faultlab.view.runs[1]"
 def filled(notebook, arguments: str = "reveal=True"):
     """The panel when everything has been run."""
     panel = opened(notebook, "elections_panel", arguments)
-    panel.page.wait_for_function(FULL, arg=panel.element_handle(), timeout=60_000)
+    until(panel.page, FULL, arg=panel.element_handle(), timeout=60_000)
     return panel
 
 
-def test_the_curves_fill_by_themselves_and_nothing_moves_meanwhile(notebook_page):
+def test_the_curves_fill_by_themselves_and_nothing_moves_meanwhile(stage):
     call = "from faultlab.widgets import elections_panel\nelections_panel(runs=20, reveal=True, seed=77)"
-    panel = notebook_page.show(call, "panel")  # with the short slices that somebody sees
+    panel = stage.show(call, "panel")  # with the short slices that somebody sees
     heights, counts = panel.evaluate("""async (p) => {
       const seen = new Set(), counts = new Set(), end = performance.now() + 60000;
       while (p.faultlab.view.runs[0] < p.faultlab.view.runs[1] && performance.now() < end) {
@@ -27,14 +28,14 @@ def test_the_curves_fill_by_themselves_and_nothing_moves_meanwhile(notebook_page
       return [[...seen], counts.size];
     }""")
     assert len(heights) == 1 and counts > 5
-    done, total = panel.evaluate("(p) => p.faultlab.view.runs")
+    done, total = evaluate(panel, "(p) => p.faultlab.view.runs")
     assert done == total and panel.locator(".fl-status").inner_text() == ""
-    assert not notebook_page.complaints
+    assert not stage.complaints
 
 
-def test_the_stroke_reads_the_shares_by_keyboard_without_python(notebook_page):
-    panel = filled(notebook_page)
-    notebook_page.execute("panel.compute = None")
+def test_the_stroke_reads_the_shares_by_keyboard_without_python(stage):
+    panel = filled(stage)
+    stage.execute("panel.compute = None")
     knob = panel.get_by_role("slider", name="Time without a leader")
     shares = panel.locator(".fl-el-share")
     before = shares.all_text_contents()
@@ -46,4 +47,4 @@ def test_the_stroke_reads_the_shares_by_keyboard_without_python(notebook_page):
     for _step in range(7):
         knob.press("PageDown")
     assert shares.all_text_contents() != before
-    assert not notebook_page.complaints
+    assert not stage.complaints

@@ -1,4 +1,4 @@
-"""The panel of the Byzantine generals in real JupyterLab: everything that can be clicked is, with mouse and keys."""
+"""The panel of the Byzantine generals: everything that can be clicked is, with mouse and keys."""
 
 from __future__ import annotations
 
@@ -14,8 +14,8 @@ def heard_by(panel) -> list[str]:
     return [t for t in panel.locator(".fl-generals-heard").all_text_contents() if t]
 
 
-def test_generals_become_traitors_and_loyal_again_by_mouse_and_by_key(notebook_page):
-    panel = opened(notebook_page, "generals_panel", "reveal=True")
+def test_generals_become_traitors_and_loyal_again_by_mouse_and_by_key(stage):
+    panel = opened(stage, "generals_panel", "reveal=True")
     act_and_wait(panel, lambda: press(panel, "L3 is a traitor. Make him loyal").click())
     assert panel.locator(".fl-generals-traitor").count() == 0
     node = press(panel, "C is loyal. Make him a traitor")
@@ -25,12 +25,12 @@ def test_generals_become_traitors_and_loyal_again_by_mouse_and_by_key(notebook_p
     assert again.get_attribute("aria-pressed") == "true"
     act_and_wait(panel, lambda: again.press(" "))
     assert panel.locator(".fl-generals-traitor").count() == 0
-    notebook_page.execute("assert panel.params['traitors'] == []")
-    assert not notebook_page.complaints
+    stage.execute("assert panel.params['traitors'] == []")
+    assert not stage.complaints
 
 
-def test_each_lie_is_changed_by_a_click_in_the_camp_or_in_the_tree(notebook_page):
-    panel = opened(notebook_page, "generals_panel", "reveal=True")
+def test_each_lie_is_changed_by_a_click_in_the_camp_or_in_the_tree(stage):
+    panel = opened(stage, "generals_panel", "reveal=True")
     name = "C → L3 → L1: retreat, this is a lie, click to change"
     assert press(panel, name).count() == 2, "once in the camp, once in the tree"
     act_and_wait(panel, lambda: press(panel, name).first.click())
@@ -38,14 +38,14 @@ def test_each_lie_is_changed_by_a_click_in_the_camp_or_in_the_tree(notebook_page
     act_and_wait(panel, lambda: silent.press("Enter"))
     truth = press(panel, "C → L3 → L1: attack, click to change")
     assert truth.count() == 2 and panel.locator(".fl-generals-heard.fl-generals-lie").count() == 0
-    notebook_page.execute("assert {'path': ['C', 'L3'], 'to': 'L1', 'says': ['attack']} in panel.params['lies']")
+    stage.execute("assert {'path': ['C', 'L3'], 'to': 'L1', 'says': ['attack']} in panel.params['lies']")
     # The word of a loyal general is no button.
     assert panel.get_by_role("button", name="C → L2 → L1: attack").count() == 0
-    assert not notebook_page.complaints
+    assert not stage.complaints
 
 
-def test_the_worst_lies_are_shown_and_break_it(notebook_page):
-    panel = opened(notebook_page, "generals_panel")
+def test_the_worst_lies_are_shown_and_break_it(stage):
+    panel = opened(stage, "generals_panel")
     act_and_wait(panel, lambda: panel.locator('[data-preset="six"]').click())
     assert press(panel, "Show worst case").is_disabled(), "it would tell the answer"
     panel.locator('[data-option="yes"]').click()
@@ -57,18 +57,18 @@ def test_the_worst_lies_are_shown_and_break_it(notebook_page):
     assert status_of(panel) == ["✓ Condition IC1 holds", "✓ Condition IC2 holds"]
     act_and_wait(panel, lambda: press(panel, "Always lie").click())
     assert "told 0 lies" not in panel.locator(".fl-summary").inner_text()
-    assert not notebook_page.complaints
+    assert not stage.complaints
 
 
-def test_other_traitors_are_shown_where_these_are_harmless(notebook_page):
-    panel = opened(notebook_page, "generals_panel", "3, 1, ['C'], {}, reveal=True")
+def test_other_traitors_are_shown_where_these_are_harmless(stage):
+    panel = opened(stage, "generals_panel", "3, 1, ['C'], {}, reveal=True")
     press(panel, "Find a violation").click()
     panel.locator('svg.fl-picture text:text-is("✗ Condition IC2 is violated")').wait_for()
     assert panel.locator(".fl-generals-traitor").all_text_contents() != ["C"]
 
 
-def test_a_cell_of_the_table_sets_both_numbers(notebook_page):
-    panel = opened(notebook_page, "generals_panel", "reveal=True")
+def test_a_cell_of_the_table_sets_both_numbers(stage):
+    panel = opened(stage, "generals_panel", "reveal=True")
     show_view(panel, "lies")
     press(panel, "n = 7, m = 2: consensus is guaranteed").click()
     panel.locator('[aria-label^="n = 7, m = 2"][aria-pressed="true"]').wait_for()
@@ -76,12 +76,12 @@ def test_a_cell_of_the_table_sets_both_numbers(notebook_page):
     assert press(panel, "n = 6, m = 2: traitors can break consensus").count() == 1
     show_view(panel, "run")
     assert panel.locator(".fl-generals-heard").count() == 26
-    assert not notebook_page.complaints
+    assert not stage.complaints
 
 
-def test_rounds_are_stepped_through_without_asking_python(notebook_page):
-    panel = opened(notebook_page, "generals_panel", "reveal=True")
-    notebook_page.execute("panel.compute = None")  # any question to Python would now show an error
+def test_rounds_are_stepped_through_without_asking_python(stage):
+    panel = opened(stage, "generals_panel", "reveal=True")
+    stage.execute("panel.compute = None")  # any question to Python would now show an error
     decided = panel.locator(".fl-generals-heard", has_text="→")
     assert decided.first.is_visible()
     press(panel, "Round 1").click()
@@ -93,27 +93,27 @@ def test_rounds_are_stepped_through_without_asking_python(notebook_page):
     assert not panel.locator('svg.fl-picture text:text-is("→")').first.is_visible()
     press(panel, "Decision").click()
     assert decided.first.is_visible()
-    assert panel.locator(".fl-status").inner_text() == "" and not notebook_page.complaints
+    assert panel.locator(".fl-status").inner_text() == "" and not stage.complaints
 
 
-def test_each_lieutenant_has_his_own_tree(notebook_page):
-    panel = opened(notebook_page, "generals_panel", "reveal=True")
-    notebook_page.execute("panel.compute = None")
+def test_each_lieutenant_has_his_own_tree(stage):
+    panel = opened(stage, "generals_panel", "reveal=True")
+    stage.execute("panel.compute = None")
     first = heard_by(panel)
     press(panel, "Recipient L2").click()
     assert heard_by(panel) != first
     assert press(panel, "Recipient L2").get_attribute("aria-pressed") == "true"
     press(panel, "Recipient L1").press("Enter")
     assert heard_by(panel) == first
-    assert panel.locator(".fl-status").inner_text() == "" and not notebook_page.complaints
+    assert panel.locator(".fl-status").inner_text() == "" and not stage.complaints
 
 
-def test_signed_orders_are_shown_and_held_back_by_a_click(notebook_page):
-    panel = opened(notebook_page, "generals_panel", "reveal=True")
+def test_signed_orders_are_shown_and_held_back_by_a_click(stage):
+    panel = opened(stage, "generals_panel", "reveal=True")
     act_and_wait(panel, lambda: panel.locator('[data-preset="signed"]').click())
     assert "Orders seen: attack + retreat" in picture_of(panel)
     row = press(panel, "C → L1: attack, click to change").last
     act_and_wait(panel, lambda: row.click())
     assert press(panel, "C → L1: retreat, this is a lie, click to change").count() >= 1
     assert "Orders seen: retreat" in picture_of(panel)
-    assert not notebook_page.complaints
+    assert not stage.complaints

@@ -1,12 +1,12 @@
-"""RPO and RTO in real JupyterLab: the incident is dragged along its line, and what it costs follows."""
+"""RPO and RTO: the incident is dragged along its line, and what it costs follows."""
 
 from __future__ import annotations
 
 from tests.panels import act_and_wait, drag, opened
 
 
-def test_the_incident_is_dragged_with_the_mouse_and_moved_with_the_keys(notebook_page):
-    panel = opened(notebook_page, "objectives_panel", "reveal=True")
+def test_the_incident_is_dragged_with_the_mouse_and_moved_with_the_keys(stage):
+    panel = opened(stage, "objectives_panel", "reveal=True")
     costs = panel.locator(".fl-view svg .fl-big")
     assert costs.all_text_contents() == ["Data loss: 26 h", "Downtime: 1.5 h"]
     handle = panel.get_by_role("slider", name="Incident", exact=True)
@@ -16,4 +16,4 @@ def test_the_incident_is_dragged_with_the_mouse_and_moved_with_the_keys(notebook
     assert 30 < float(handle.get_attribute("aria-valuenow")) < 48
     act_and_wait(panel, lambda: handle.press("Home"))
     assert handle.get_attribute("aria-valuetext") == "hour 12" and costs.first.text_content() == "Data loss: 12 h"
-    assert not notebook_page.complaints
+    assert not stage.complaints

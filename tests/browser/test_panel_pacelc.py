@@ -1,4 +1,4 @@
-"""The panel of PACELC in real JupyterLab: points that stay, the frontier, the cut."""
+"""The panel of PACELC: points that stay, the frontier, the cut."""
 
 from __future__ import annotations
 
@@ -25,8 +25,8 @@ def tried(panel) -> int:
     return panel.locator(".fl-pacelc-tried").count()
 
 
-def test_what_was_tried_stays_and_the_best_are_joined(notebook_page):
-    panel = opened(notebook_page, "pacelc_panel", "reveal=True")
+def test_what_was_tried_stays_and_the_best_are_joined(stage):
+    panel = opened(stage, "pacelc_panel", "reveal=True")
     assert tried(panel) == 0 and panel.locator(".fl-pacelc-frontier[d^='M']").count() == 0
     for _step in range(3):
         slide(panel, "w", "ArrowRight")
@@ -39,26 +39,24 @@ def test_what_was_tried_stays_and_the_best_are_joined(notebook_page):
     act_and_wait(panel, lambda: panel.locator('[data-preset="at_once"]').click())
     assert tried(panel) == 4
     press(panel, "Clear 5 points").click()
-    assert tried(panel) == 0 and not notebook_page.complaints
+    assert tried(panel) == 0 and not stage.complaints
 
 
-def test_a_pale_point_is_taken_again_with_the_keys(notebook_page):
-    panel = opened(notebook_page, "pacelc_panel", "reveal=True, w=3, r=2")
+def test_a_pale_point_is_taken_again_with_the_keys(stage):
+    panel = opened(stage, "pacelc_panel", "reveal=True, w=3, r=2")
     slide(panel, "w", "Home")
     point = panel.get_by_role("button", name="W=3, R=2", exact=False)
     act_and_wait(panel, lambda: point.press("Enter"))
     panel.locator(".fl-summary", has_text="W=3, R=2.").wait_for()
-    assert (
-        output_of(panel, "w") == "3" and "and 0% of reads are stale" in summary(panel) and not notebook_page.complaints
-    )
+    assert output_of(panel, "w") == "3" and "and 0% of reads are stale" in summary(panel) and not stage.complaints
 
 
-def test_a_cut_shows_where_the_same_design_goes(notebook_page):
-    panel = opened(notebook_page, "pacelc_panel", "reveal=True, route='all', on_cut='answer'")
+def test_a_cut_shows_where_the_same_design_goes(stage):
+    panel = opened(stage, "pacelc_panel", "reveal=True, route='all', on_cut='answer'")
     assert panel.locator("path.fl-pacelc-leads[d^='M']").count() == 0
     select(panel, "cut", "us")
     assert panel.locator("path.fl-pacelc-leads[d^='M']").count() == 1
     assert "us region is partitioned" in summary(panel) and panel.locator(".fl-pacelc-off").count() == 3
     check(panel, "on_cut", "refuse")
     assert panel.locator("text.fl-wrong").count() == 2, "us gets nothing"
-    assert not notebook_page.complaints
+    assert not stage.complaints

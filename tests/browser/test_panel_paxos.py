@@ -1,10 +1,10 @@
-"""The Paxos panel in real JupyterLab: ballots and quorums in the run, phases of messages, rules left out."""
+"""The Paxos panel: ballots and quorums in the run, phases of messages, rules left out."""
 
 from __future__ import annotations
 
 import pytest
 
-from tests.panels import act_and_wait, opened, shared_scenario, show_view
+from tests.panels import act_and_wait, evaluate, opened, shared_scenario, show_view
 
 RAISING = """
 from faultlab.models.paxos import Acceptor
@@ -15,26 +15,26 @@ class Mine(Acceptor):
 
 
 @pytest.fixture
-def paxos(notebook_page):
+def paxos(stage):
     """Show a Paxos panel in the page that all these tests share; afterwards the browser has nothing to complain of."""
-    yield lambda arguments="", before="": opened(notebook_page, "paxos_panel", arguments, before=before)
-    assert not notebook_page.complaints
+    yield lambda arguments="", before="": opened(stage, "paxos_panel", arguments, before=before)
+    assert not stage.complaints
 
 
 def seek(panel, moment: float) -> None:
-    panel.evaluate("(p, t) => p.faultlab.ctx.player.seekPos(t)", moment)
+    evaluate(panel, "(p, t) => p.faultlab.ctx.player.seekPos(t)", moment)
 
 
 def texts(panel) -> str:
     """What is drawn in the view that is open."""
-    return panel.evaluate(
-        "(p) => [...p.querySelectorAll('.fl-view:not([hidden]) svg text')].map((t) => t.textContent).join('\\n')"
+    return evaluate(
+        panel, "(p) => [...p.querySelectorAll('.fl-view:not([hidden]) svg text')].map((t) => t.textContent).join('\\n')"
     )
 
 
 def rows(panel) -> list[str]:
     """The rows, as a screen reader tells them."""
-    return panel.evaluate("(p) => [...p.querySelectorAll('[data-shown=run] [role=img]')].map((g) => g.ariaLabel)")
+    return evaluate(panel, "(p) => [...p.querySelectorAll('[data-shown=run] [role=img]')].map((g) => g.ariaLabel)")
 
 
 def drawn(panel, style: str) -> int:

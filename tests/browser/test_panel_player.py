@@ -1,4 +1,4 @@
-"""The trace player in real JupyterLab, and on a page without a kernel."""
+"""The trace player, with Python and on a page without it."""
 
 from __future__ import annotations
 
@@ -7,7 +7,8 @@ import json
 import pytest
 
 from faultlab.sim.trace import KINDS as KIND_NAMES
-from tests.panels import act_and_wait, shared_scenario, show_view
+from tests.panels import act_and_wait, evaluate, shared_scenario, show_view
+from tests.waiting import until
 
 KINDS = list(KIND_NAMES)
 NODES = """
@@ -65,12 +66,12 @@ clients = [Client("ann", [("read", "x")] * 9, to="A B C D E", pause_s=0.2)]
 
 
 @pytest.fixture
-def player(notebook_page):
+def player(stage):
     """Show a panel with the player in the page that all these tests share."""
 
     def open_(source: str, language: str = "en"):
         cell = NODES.format(language=language) + f"\npanel = {source}\npanel"
-        return notebook_page, notebook_page.show(cell, "player")
+        return stage, stage.show(cell, "player")
 
     return open_
 
@@ -87,14 +88,14 @@ STATE = """(p) => {
 
 def state_of(panel) -> dict:
     """What the player shows: the cursor, the trace and the faults."""
-    return panel.evaluate(STATE.replace("KIND_NAMES", json.dumps(KINDS)))
+    return evaluate(panel, STATE.replace("KIND_NAMES", json.dumps(KINDS)))
 
 
 WORLD = "world_panel(nodes, 4, properties=properties, clients=clients)"
 
 
 def seek(panel, moment: float) -> None:
-    panel.evaluate("(p, t) => p.faultlab.ctx.player.seekPos(t)", moment)
+    evaluate(panel, "(p, t) => p.faultlab.ctx.player.seekPos(t)", moment)
 
 
 def test_a_fault_at_the_cursor_forks_the_future_and_keeps_the_past(player):
@@ -248,8 +249,9 @@ def test_the_cursor_moves_without_python(player):
     assert not notebook.complaints
 
 
-def test_everything_is_reached_with_the_keyboard(player):
-    notebook, panel = player(WORLD)
+def test_in_jupyterlab_everything_is_reached_with_the_keyboard(notebook_page):
+    notebook = notebook_page
+    panel = notebook.show(NODES.format(language="en") + WORLD, "player")
     diagram = panel.get_by_role("slider", name="Space-time diagram")
     diagram.focus()
     diagram.press("ArrowRight")
@@ -286,7 +288,7 @@ def test_everything_is_reached_with_the_keyboard(player):
     notebook.page.keyboard.press("ArrowDown")
     assert state_of(panel)["index"] == before + 2
     assert notebook.page.evaluate("document.activeElement.ariaCurrent") == "step"
-    notebook.page.wait_for_function("() => document.querySelector('.fl-pl-spoken').textContent.length > 5")
+    until(notebook.page, "() => document.querySelector('.fl-pl-spoken').textContent.length > 5")
     cells = notebook.page.evaluate("jupyterapp.shell.currentWidget.content.widgets.length")
     assert cells == 1, "JupyterLab took a key for itself"
     assert not notebook.complaints
@@ -317,7 +319,7 @@ def test_an_event_that_is_clicked_shows_its_causal_past(player):
 def test_it_plays_and_keeps_its_height(player):
     notebook, panel = player("trace_panel(simulate(nodes, 3, faults=faults))")
     panel.locator('[data-action="speed"]').select_option("3")
-    height = panel.evaluate("(p) => Math.round(p.getBoundingClientRect().height)")
+    height = evaluate(panel, "(p) => Math.round(p.getBoundingClientRect().height)")
     panel.locator('[data-action="play"]').click()
     heights = panel.evaluate("""async (p) => {
       const seen = new Set(), {player} = p.faultlab.ctx, end = performance.now() + 10000;
@@ -397,7 +399,7 @@ def test_a_scenario_is_shared_as_json(player):
     shared["params"]["faults"] = [{"at_s": 1, "kind": "crash", "node": "<b>nobody</b>"}]
     panel.locator('[data-action="scenario"]').fill(json.dumps(shared))
     panel.locator('[data-action="apply"]').click()
-    notebook.page.wait_for_function("() => document.querySelector('.fl-status').textContent.includes('nobody')")
+    until(notebook.page, "() => document.querySelector('.fl-status').textContent.includes('nobody')")
     shared["params"]["faults"] = "all"
     panel.locator('[data-action="scenario"]').fill(json.dumps(shared))
     panel.locator('[data-action="apply"]').click()
@@ -406,7 +408,7 @@ def test_a_scenario_is_shared_as_json(player):
 
 
 @pytest.mark.parametrize(("dark", "language"), [(False, "ru"), (True, "en")])
-def test_a_page_without_a_kernel_plays_and_scrubs(browser, screenshots, tmp_path, dark, language):
+def test_a_page_without_a_kernel_plays_and_scrubs(browser, photograph, tmp_path, dark, language):
     namespace: dict = {}
     exec(NODES.format(language="en"), namespace)
     trace = namespace["simulate"](namespace["nodes"], 2, faults=namespace["faults"][:1])
@@ -423,18 +425,18 @@ def test_a_page_without_a_kernel_plays_and_scrubs(browser, screenshots, tmp_path
     at_one = state_of(panel)
     assert at_one["pos"] == 1 and at_one["n"] == len(trace)
     panel.locator('[data-action="play"]').click()
-    page.wait_for_function("() => document.querySelector('.fl-panel').faultlab.ctx.player.pos > 1.02")
+    until(page, "() => document.querySelector('.fl-panel').faultlab.ctx.player.pos > 1.02")
     panel.locator('[data-action="play"]').click()
     panel.locator('[data-action="past"]').click()
     assert state_of(panel)["past"] is not None
     assert not panel.locator(".fl-rail").is_visible()
-    page.screenshot(path=str(screenshots / f"player-page-{language}.png"), full_page=True)
+    photograph(page, f"player-page-{language}", full_page=True)
     assert asked == [path.as_uri()] and not complaints
     context.close()
 
 
-def test_with_reduced_motion_it_goes_from_event_to_event(player, notebook_page):
-    notebook_page.page.emulate_media(reduced_motion="reduce")
+def test_with_reduced_motion_it_goes_from_event_to_event(player, stage):
+    stage.page.emulate_media(reduced_motion="reduce")
     try:
         _notebook, panel = player("trace_panel(simulate(nodes, 1))")
         panel.locator('[data-action="play"]').click()
@@ -446,10 +448,10 @@ def test_with_reduced_motion_it_goes_from_event_to_event(player, notebook_page):
           }
           return [...seen];
         }""")
-        times = panel.evaluate("(p) => [...p.faultlab.ctx.player.trace.at]")
+        times = evaluate(panel, "(p) => [...p.faultlab.ctx.player.trace.at]")
         assert state_of(panel)["index"] >= 2 and set(positions) <= {0, *times}
     finally:
-        notebook_page.page.emulate_media(reduced_motion="no-preference")
+        stage.page.emulate_media(reduced_motion="no-preference")
 
 
 @pytest.mark.thorough
@@ -464,22 +466,22 @@ def test_two_views_of_a_panel_and_a_page_that_is_loaded_again_show_the_same_run(
         seek(first, moment)
         seq = second.get_attribute("data-seq")
         act_and_wait(first, lambda: first.locator(".fl-actions [data-do]").first.click())
-        notebook.page.wait_for_function("([p, seq]) => p.dataset.seq !== seq", arg=[second.element_handle(), seq])
+        until(notebook.page, "([p, seq]) => p.dataset.seq !== seq", arg=[second.element_handle(), seq])
     assert state_of(second)["kinds"] == state_of(first)["kinds"]
     assert state_of(second)["faults"] == state_of(first)["faults"]
     seek(second, 3)
     show_view(first, "schedule")
     show_view(second, "schedule")
     act_and_wait(second, lambda: second.locator('[data-remove="1"]').click())
-    notebook.page.wait_for_function("() => document.querySelectorAll('[data-remove]').length === 2")
+    until(notebook.page, "() => document.querySelectorAll('[data-remove]').length === 2")
     wanted = state_of(second)
     assert state_of(first)["kinds"] == wanted["kinds"]
     notebook.page.evaluate("() => { jupyterapp.commands.execute('docmanager:save') }")
-    notebook.page.wait_for_function("() => !jupyterapp.shell.currentWidget.context.model.dirty")
+    until(notebook.page, "() => !jupyterapp.shell.currentWidget.context.model.dirty")
     notebook.page.reload()
     notebook.wait_until_ready()
     again = notebook.panel("player")
-    notebook.page.wait_for_function("(p) => p.faultlab.ctx.player.trace !== null", arg=again.element_handle())
+    until(notebook.page, "(p) => p.faultlab.ctx.player.trace !== null", arg=again.element_handle())
     assert state_of(again)["kinds"] == wanted["kinds"] and state_of(again)["faults"] == wanted["faults"]
     show_view(again, "schedule")
     act_and_wait(again, lambda: again.locator('[data-remove="0"]').click())

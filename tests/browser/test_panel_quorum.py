@@ -1,4 +1,4 @@
-"""The panel of N, W and R in real JupyterLab: every node and its buttons, and the two sets."""
+"""The panel of N, W and R: every node and its buttons, and the two sets."""
 
 from __future__ import annotations
 
@@ -28,8 +28,8 @@ def summary(panel) -> str:
     return panel.locator(".fl-summary").text_content()
 
 
-def test_nodes_write_read_fail_and_come_back(notebook_page):
-    panel = opened(notebook_page, "quorum_panel", "reveal=True, w=2, r=2, steps=[]")
+def test_nodes_write_read_fail_and_come_back(stage):
+    panel = opened(stage, "quorum_panel", "reveal=True, w=2, r=2, steps=[]")
     for node, action in (
         ("D", "Write value"),
         ("A", "Stop node"),
@@ -46,41 +46,39 @@ def test_nodes_write_read_fail_and_come_back(notebook_page):
         do(panel, "Undo")
     assert panel.locator(".fl-quorum-down[d^='M']").count() == 1, "A is down again"
     do(panel, "Clear")
-    assert "The quorums don't overlap" in summary(panel) and not notebook_page.complaints
+    assert "The quorums don't overlap" in summary(panel) and not stage.complaints
 
 
-def test_a_node_is_chosen_with_the_keys(notebook_page):
-    panel = opened(notebook_page, "quorum_panel", "reveal=True, steps=[]")
+def test_a_node_is_chosen_with_the_keys(stage):
+    panel = opened(stage, "quorum_panel", "reveal=True, steps=[]")
     node = panel.locator('.fl-quorum-pick[aria-label^="Node C:"]')
     node.press("Enter")
     assert node.get_attribute("aria-pressed") == "true" and press(panel, "C: Write value").is_visible()
     act_and_wait(panel, lambda: press(panel, "C: Write value").press("Enter"))
-    assert "C writes 1 (quorum:" in summary(panel) and not notebook_page.complaints
+    assert "C writes 1 (quorum:" in summary(panel) and not stage.complaints
 
 
-def test_who_is_in_both_sets_has_another_shape(notebook_page):
-    panel = opened(notebook_page, "quorum_panel", "reveal=True, w=2, r=2")
+def test_who_is_in_both_sets_has_another_shape(stage):
+    panel = opened(stage, "quorum_panel", "reveal=True, w=2, r=2")
     shared = summary(panel).split("Nodes in both quorums: ")[1].split(".")[0].split(", ")
     assert panel.locator(".fl-quorum-node.fl-quorum-both").count() == len(shared) >= 1
     act_and_wait(panel, lambda: panel.locator('[data-preset="not_linearizable"]').click())
     assert panel.locator(".fl-quorum-node.fl-quorum-both").count() == 0
     assert panel.locator("svg.fl-picture .fl-wrong").text_content() == "✗ History isn't linearizable"
-    assert not notebook_page.complaints
+    assert not stage.complaints
 
 
 @pytest.mark.thorough
-def test_a_checker_that_gave_up_is_not_said_to_have_found_an_error(notebook_page):
+def test_a_checker_that_gave_up_is_not_said_to_have_found_an_error(stage):
     # One step of search is too few for two calls.
-    panel = opened(
-        notebook_page, "quorum_panel", "w=2, r=2, reveal=True, steps=[write('A'), read('B')]", before=GIVES_UP
-    )
+    panel = opened(stage, "quorum_panel", "w=2, r=2, reveal=True, steps=[write('A'), read('B')]", before=GIVES_UP)
     verdict = panel.locator("svg.fl-picture text", has_text="Linearizability unknown")
     assert verdict.count() == 1 and panel.locator("svg.fl-picture").locator(".fl-wrong, .fl-good").count() == 0
-    assert "reached its search limit" in summary(panel) and not notebook_page.complaints
+    assert "reached its search limit" in summary(panel) and not stage.complaints
 
 
 @pytest.mark.parametrize("language", ["en", "ru"])
-def test_many_calls_fit(notebook_page, language):
+def test_many_calls_fit(stage, language):
     many = "n=5, w=5, r=3, steps=[write('A'), read('B')] * 8"
-    panel = opened(notebook_page, "quorum_panel", f"reveal=True, {many}", language=language)
-    assert flaws(panel) == [] and not notebook_page.complaints
+    panel = opened(stage, "quorum_panel", f"reveal=True, {many}", language=language)
+    assert flaws(panel) == [] and not stage.complaints

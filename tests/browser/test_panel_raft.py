@@ -1,10 +1,10 @@
-"""The Raft panel in real JupyterLab: what stands beside the player, and what is added by hand."""
+"""The Raft panel: what stands beside the player, and what is added by hand."""
 
 from __future__ import annotations
 
 import pytest
 
-from tests.panels import act_and_wait, opened, shared_scenario, show_view
+from tests.panels import act_and_wait, evaluate, opened, shared_scenario, show_view
 
 SHOWN = """(p) => {
   const {player} = p.faultlab.ctx, {params} = p.faultlab, rows = [...p.querySelectorAll('.fl-rows-node')];
@@ -18,16 +18,16 @@ SHOWN = """(p) => {
 
 
 def seek(panel, moment: float) -> dict:
-    panel.evaluate("(p, t) => p.faultlab.ctx.player.seekPos(t)", moment)
-    return panel.evaluate(SHOWN)
+    evaluate(panel, "(p, t) => p.faultlab.ctx.player.seekPos(t)", moment)
+    return evaluate(panel, SHOWN)
 
 
 def control(panel, name: str):
     return panel.locator(f'[data-control="{name}"]')
 
 
-def test_the_logs_and_the_promises_follow_the_cursor(notebook_page):
-    panel = opened(notebook_page, "raft_panel", 'preset="figure_8", flaw="5.4.2", reveal=True')
+def test_the_logs_and_the_promises_follow_the_cursor(stage):
+    panel = opened(stage, "raft_panel", 'preset="figure_8", flaw="5.4.2", reveal=True')
     before = seek(panel, 1.05)
     assert before["terms"] == ["1 2", "1 2", "1", "1", "1"] and before["sure"] == [1, 1, 1, 1, 1]
     middle = seek(panel, 2.05)
@@ -42,15 +42,15 @@ def test_the_logs_and_the_promises_follow_the_cursor(notebook_page):
     assert names == {"Leader Completeness", "State Machine Safety", "Durability"}
     assert "index 2" in panel.locator(".fl-raft-broken").inner_text()
     panel.locator('[data-promise="Leader Completeness"]').click()
-    assert panel.evaluate(SHOWN)["pos"] == pytest.approx(2.92)
+    assert evaluate(panel, SHOWN)["pos"] == pytest.approx(2.92)
     violation = panel.locator(".fl-raft-broken").inner_text()
     assert violation.startswith("Leader Completeness violated at 2.920 s: ")
     assert "but E, the leader in term 5" in violation
-    assert not notebook_page.complaints
+    assert not stage.complaints
 
 
-def test_the_chosen_node_is_where_it_stands_in_the_picture_of_the_roles(notebook_page):
-    panel = opened(notebook_page, "raft_panel", 'preset="stale_leader", reveal=True')
+def test_the_chosen_node_is_where_it_stands_in_the_picture_of_the_roles(stage):
+    panel = opened(stage, "raft_panel", 'preset="stale_leader", reveal=True')
     panel.locator(".fl-rows-node").nth(2).click(position={"x": 12, "y": 30})
     assert panel.locator('[data-action="target"]').input_value() == "2"
     panel.locator('[data-action="target"]').select_option("0")
@@ -65,44 +65,44 @@ def test_the_chosen_node_is_where_it_stands_in_the_picture_of_the_roles(notebook
     assert panel.locator(".fl-raft-here").text_content().startswith("Cfollower: C D E")
     panel.locator('[data-action="target"]').select_option("network")
     assert panel.locator(".fl-raft-here .fl-raft-token").text_content() == "C"
-    assert not notebook_page.complaints
+    assert not stage.complaints
 
 
-def test_a_write_by_hand_is_added_shown_and_taken_away(notebook_page):
-    panel = opened(notebook_page, "raft_panel", 'preset="old_term", reveal=True')
+def test_a_write_by_hand_is_added_shown_and_taken_away(stage):
+    panel = opened(stage, "raft_panel", 'preset="old_term", reveal=True')
     seek(panel, 0.7)
     panel.locator('[data-action="target"]').select_option(label="node A")
     ask = panel.locator('[data-do="ask"]')
     assert ask.inner_text() == "Write x = 101"
     act_and_wait(panel, ask.click)
-    shown = panel.evaluate(SHOWN)
+    shown = evaluate(panel, SHOWN)
     assert shown["asks"] == [{"at_s": shown["pos"], "node": "A"}] and shown["pos"] == pytest.approx(0.7, abs=0.01)
     assert ask.inner_text() == "Write x = 102"
     assert seek(panel, 0.75)["terms"][0] == "1 1"
     show_view(panel, "schedule")
     act_and_wait(panel, panel.get_by_role("button", name="write x = 101 to A").last.click)
     show_view(panel, "run")
-    assert panel.evaluate(SHOWN)["asks"] == [] and seek(panel, 0.75)["terms"][0] == "1"
-    assert not notebook_page.complaints
+    assert evaluate(panel, SHOWN)["asks"] == [] and seek(panel, 0.75)["terms"][0] == "1"
+    assert not stage.complaints
 
 
-def test_a_fault_by_hand_forks_the_run_and_the_logs_follow(notebook_page):
-    panel = opened(notebook_page, "raft_panel", 'preset="free", reveal=True, seed=3')
+def test_a_fault_by_hand_forks_the_run_and_the_logs_follow(stage):
+    panel = opened(stage, "raft_panel", 'preset="free", reveal=True, seed=3')
     seek(panel, 1.2)
-    leader = panel.evaluate("(p) => p.faultlab.view.raft.turns.find((t) => t[4] === 'leader')[1]")
+    leader = evaluate(panel, "(p) => p.faultlab.view.raft.turns.find((t) => t[4] === 'leader')[1]")
     panel.locator('[data-action="target"]').select_option(str(leader))
     act_and_wait(panel, panel.locator('[data-do="crash"]').click)
-    assert panel.evaluate("(p) => p.faultlab.view.raft.turns.filter((t) => t[4] === 'leader').length") == 2
+    assert evaluate(panel, "(p) => p.faultlab.view.raft.turns.filter((t) => t[4] === 'leader').length") == 2
     seek(panel, 3)
     assert panel.locator(".fl-rows-node.fl-rows-crashed").count() == 1
     shared = shared_scenario(panel)
     assert shared["panel"] == "raft" and shared["params"]["faults"][0]["kind"] == "crash"
-    assert not notebook_page.complaints
+    assert not stage.complaints
 
 
 @pytest.mark.thorough
-def test_it_plays_and_keeps_its_height(notebook_page):
-    panel = opened(notebook_page, "raft_panel", 'preset="figure_8", flaw="5.4.2", reveal=True')
+def test_it_plays_and_keeps_its_height(stage):
+    panel = opened(stage, "raft_panel", 'preset="figure_8", flaw="5.4.2", reveal=True')
     panel.locator('[data-action="speed"]').select_option("4")
     heights = panel.evaluate("""async (p) => {
       const seen = new Set(), {player} = p.faultlab.ctx, end = performance.now() + 15000;
@@ -115,10 +115,10 @@ def test_it_plays_and_keeps_its_height(notebook_page):
       return [player.pos, [...seen]];
     }""")
     assert heights[0] >= 3.4 and len(heights[1]) == 1
-    assert not notebook_page.complaints
+    assert not stage.complaints
 
 
-def test_a_class_of_the_learners_is_played_also_one_that_raises(notebook_page):
+def test_a_class_of_the_learners_is_played_also_one_that_raises(stage):
     more = """
 from faultlab.models.raft import Raft
 
@@ -129,18 +129,18 @@ class Raises(Raft):
     def receive_vote(self, *args):
         raise RuntimeError("no")
 """
-    panel = opened(notebook_page, "raft_panel", 'Mine, preset="stale_leader", reveal=True', before=more)
+    panel = opened(stage, "raft_panel", 'Mine, preset="stale_leader", reveal=True', before=more)
     assert seek(panel, 2.9)["terms"] == ["1 2"] * 5
     assert control(panel, "flaw").count() == 0
-    panel = opened(notebook_page, "raft_panel", "Raises, reveal=True", before=more)
+    panel = opened(stage, "raft_panel", "Raises, reveal=True", before=more)
     assert "RuntimeError in on_message: no" in panel.locator(".fl-status").inner_text()
     assert seek(panel, 0.5)["terms"] == [""] * 5
     assert panel.locator(".fl-rows-node.fl-rows-crashed").count() >= 2
-    assert not notebook_page.complaints
+    assert not stage.complaints
 
 
-def test_the_logs_are_told_in_words_too(notebook_page):
-    panel = opened(notebook_page, "raft_panel", 'preset="stale_leader", reveal=True')
+def test_the_logs_are_told_in_words_too(stage):
+    panel = opened(stage, "raft_panel", 'preset="stale_leader", reveal=True')
     seek(panel, 1.7)
     told = [row.get_attribute("aria-label") for row in panel.locator(".fl-rows-node").all()]
     assert told[:2] == ["A: leader, term 1; log: 1 1; commit index: 1", "B: leader, term 2; log: 1 2; commit index: 2"]

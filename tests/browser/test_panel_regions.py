@@ -1,17 +1,17 @@
-"""The panel of active-passive and active-active in real JupyterLab: what a region can carry is dragged up and down."""
+"""The panel of active-passive and active-active: what a region can carry is dragged up and down."""
 
 from __future__ import annotations
 
-from tests.panels import drag, opened, wait_for_answers
+from tests.panels import drag, evaluate, opened, wait_for_answers
 
 
-def test_the_room_in_the_region_that_is_left_is_dragged_up_and_down(notebook_page):
-    panel = opened(notebook_page, "regions_panel", "reveal=True")
+def test_the_room_in_the_region_that_is_left_is_dragged_up_and_down(stage):
+    panel = opened(stage, "regions_panel", "reveal=True")
     handles = panel.get_by_role("slider", name=": surviving capacity")
     drag(panel, handles.first, 0, -20)
-    assert panel.evaluate("(p) => p.faultlab.params.ready_percent") > 95
+    assert evaluate(panel, "(p) => p.faultlab.params.ready_percent") > 95
     drag(panel, handles.last, 0, 40)
-    assert panel.evaluate("(p) => p.faultlab.params.ready_percent") < 75
+    assert evaluate(panel, "(p) => p.faultlab.params.ready_percent") < 75
     wait_for_answers(panel)
     assert panel.locator("text", has_text="Capacity: 6").count() == 2
-    assert not notebook_page.complaints
+    assert not stage.complaints

@@ -1,4 +1,4 @@
-"""The panel of three resolutions in real JupyterLab: the dragged moment, and the write that is crossed out."""
+"""The panel of three resolutions: the dragged moment, and the write that is crossed out."""
 
 from __future__ import annotations
 
@@ -9,8 +9,8 @@ def text_of(panel) -> str:
     return panel.locator(".fl-view svg").text_content()
 
 
-def test_the_moment_is_dragged_with_the_mouse_and_moved_with_the_keys(notebook_page):
-    panel = opened(notebook_page, "resolution_panel", "reveal=True")
+def test_the_moment_is_dragged_with_the_mouse_and_moved_with_the_keys(stage):
+    panel = opened(stage, "resolution_panel", "reveal=True")
     assert "are concurrent" in text_of(panel) and "15 instead of 18" in panel.locator(".fl-summary").text_content()
     handle = panel.get_by_role("slider", name="Time when A's write reaches B", exact=True)
     drag(panel, handle, -240)
@@ -18,31 +18,31 @@ def test_the_moment_is_dragged_with_the_mouse_and_moved_with_the_keys(notebook_p
     assert float(handle.get_attribute("aria-valuenow")) < 6
     act_and_wait(panel, lambda: handle.press("End"))
     assert handle.get_attribute("aria-valuetext") == "8.5 s" and "are concurrent" in text_of(panel)
-    assert not notebook_page.complaints
+    assert not stage.complaints
 
 
-def test_no_key_is_lost_while_python_answers(notebook_page):
-    panel = opened(notebook_page, "resolution_panel", "reveal=True")
+def test_no_key_is_lost_while_python_answers(stage):
+    panel = opened(stage, "resolution_panel", "reveal=True")
     handle = panel.locator(".fl-resolution-handle")
     before = float(handle.get_attribute("aria-valuenow"))
     press = "node.dispatchEvent(new KeyboardEvent('keydown', { key: 'ArrowLeft' }));"
     act_and_wait(panel, lambda: handle.evaluate(f"(node) => {{ {press * 3} }}"))
     assert float(handle.get_attribute("aria-valuenow")) == before - 3 * 0.5
-    assert not notebook_page.complaints
+    assert not stage.complaints
 
 
-def test_a_write_that_its_own_replica_does_not_take_is_crossed_out(notebook_page):
-    panel = opened(notebook_page, "resolution_panel", "reveal=True")
+def test_a_write_that_its_own_replica_does_not_take_is_crossed_out(stage):
+    panel = opened(stage, "resolution_panel", "reveal=True")
     crossed = panel.locator(".fl-resolution-gone[d^='M']")
     assert crossed.count() == 0
     act_and_wait(panel, lambda: panel.locator('[data-preset="heard_behind"]').click())
-    assert crossed.count() == 1 and not notebook_page.complaints
+    assert crossed.count() == 1 and not stage.complaints
 
 
-def test_each_row_carries_its_value_at_the_time_cursor(notebook_page):
-    panel = opened(notebook_page, "resolution_panel", "reveal=True")
+def test_each_row_carries_its_value_at_the_time_cursor(stage):
+    panel = opened(stage, "resolution_panel", "reveal=True")
     assert "A: 18" in text_of(panel)
     panel.locator('[data-action="time"]').fill("9.5")
     assert "A: 13 | 15" in text_of(panel) and "A: 15" in text_of(panel)
     panel.locator('[data-action="back"]').click()
-    assert panel.locator(".fl-clock").inner_text() == "9.0\xa0s" and not notebook_page.complaints
+    assert panel.locator(".fl-clock").inner_text() == "9.0\xa0s" and not stage.complaints

@@ -1,9 +1,13 @@
-"""What the shell adds to every panel: feedback on a prediction, plural forms, and menus."""
+"""What the shell adds to every panel: feedback on a prediction, plural forms, and menus.
+
+What JupyterLab could interfere with, such as keys and full screen, is tested there.
+"""
 
 import pytest
 
 from faultlab.i18n import plural_forms, speaking
-from tests.panels import act_and_wait, opened
+from tests.panels import act_and_wait, evaluate, opened
+from tests.waiting import until
 
 
 def pills(panel):
@@ -11,8 +15,8 @@ def pills(panel):
 
 
 @pytest.mark.parametrize("choice", ["most", "none", None])
-def test_the_feedback_tells_the_prediction_from_the_result(notebook_page, choice):
-    panel = opened(notebook_page, "regions_panel")
+def test_the_feedback_tells_the_prediction_from_the_result(stage, choice):
+    panel = opened(stage, "regions_panel")
     most, none = (panel.locator(f'[data-option="{value}"]').inner_text() for value in ("most", "none"))
     panel.locator(f'[data-option="{choice}"]' if choice else '[data-action="show"]').click()
     expected = {
@@ -47,11 +51,11 @@ def test_arrow_keys_open_a_menu_of_commands_instead_of_running_the_first(noteboo
     panel = opened(notebook_page, "bank_panel", "faults=[], reveal=True")
     menu, faults = panel.locator('[data-action="add"]'), "(p) => p.faultlab.params.faults.map((one) => one.kind)"
     menu.press("ArrowDown")
-    assert panel.evaluate(faults) == []
+    assert evaluate(panel, faults) == []
     for _step in range(2):
         panel.page.keyboard.press("ArrowDown")
     act_and_wait(panel, lambda: panel.page.keyboard.press("Enter"))
-    assert panel.evaluate(faults) == [menu.locator("option").nth(2).get_attribute("value")]
+    assert evaluate(panel, faults) == [menu.locator("option").nth(2).get_attribute("value")]
 
 
 @pytest.mark.parametrize(
@@ -61,16 +65,16 @@ def test_arrow_keys_open_a_menu_of_commands_instead_of_running_the_first(noteboo
         ("ru", ["1 год", "1,5 года", "3 года", "11 лет", "21 год"]),
     ],
 )
-def test_a_picture_picks_the_plural_form_for_its_count(notebook_page, language, expected):
-    panel = opened(notebook_page, "regions_panel", language=language)
+def test_a_picture_picks_the_plural_form_for_its_count(stage, language, expected):
+    panel = opened(stage, "regions_panel", language=language)
     with speaking(language):
         forms = plural_forms("{n} year", "{n} years")
     say = "(p, forms) => [1, 1.5, 3, 11, 21].map((n) => p.faultlab.ctx.say(forms, { n }))"
-    assert panel.evaluate(say, forms) == expected
+    assert evaluate(panel, say, forms) == expected
 
 
-def test_a_menu_wraps_a_long_option_instead_of_clipping_it(notebook_page):
-    panel = opened(notebook_page, "stack_panel", language="ru")
+def test_a_menu_wraps_a_long_option_instead_of_clipping_it(stage):
+    panel = opened(stage, "stack_panel", language="ru")
     face = panel.locator('[data-control="order_a"] .fl-menu-face')
     heights = []
     for option in ("retry", "all"):
@@ -87,17 +91,17 @@ def test_full_screen_scales_the_panel_to_fit_and_it_keeps_working(notebook_page)
     page.set_viewport_size({"width": 1920, "height": 1080})
     try:
         toggle.click()
-        page.wait_for_function("document.querySelector('.fl-projected > .fl-panel')?.style.scale > 1.4")
+        until(page, "document.querySelector('.fl-projected > .fl-panel')?.style.scale > 1.4")
         act_and_wait(panel, panel.locator('[data-control="sheds"] input').click)
         box = panel.bounding_box()
         assert min(box["x"], box["y"]) == pytest.approx(0, abs=2)
         assert (box["width"] + 2 * box["x"], box["height"] + 2 * box["y"]) == pytest.approx((1920, 1080), abs=2)
         assert toggle.get_attribute("aria-label") == "Exit full screen"
         toggle.click()
-        page.wait_for_function("!document.querySelector('.fl-projected')")
+        until(page, "!document.querySelector('.fl-projected')")
     finally:
         page.evaluate("document.fullscreenElement && document.exitFullscreen()")
         page.set_viewport_size(window)
-    page.wait_for_function(
-        "([p, width]) => p.getBoundingClientRect().width === width", arg=[panel.element_handle(), before["width"]]
+    until(
+        page, "([p, width]) => p.getBoundingClientRect().width === width", arg=[panel.element_handle(), before["width"]]
     )

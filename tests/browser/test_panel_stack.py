@@ -1,16 +1,16 @@
-"""The panel of the stack in real JupyterLab: what the names say at the time cursor, and the trouble that is dragged."""
+"""The panel of the stack: what the names say at the time cursor, and the trouble that is dragged."""
 
 from __future__ import annotations
 
-from tests.panels import act_and_wait, drag, opened
+from tests.panels import act_and_wait, drag, evaluate, opened
 
 
 def params_of(panel) -> dict:
-    return panel.evaluate("(p) => p.faultlab.params")
+    return evaluate(panel, "(p) => p.faultlab.params")
 
 
-def test_the_names_of_the_rows_follow_the_time_cursor(notebook_page):
-    panel = opened(notebook_page, "stack_panel", "reveal=True")
+def test_the_names_of_the_rows_follow_the_time_cursor(stage):
+    panel = opened(stage, "stack_panel", "reveal=True")
     before = panel.get_attribute("data-seq")
     now = panel.locator(".fl-stack-now")
     panel.locator('[data-action="time"]').fill("10")
@@ -18,11 +18,11 @@ def test_the_names_of_the_rows_follow_the_time_cursor(notebook_page):
     panel.locator('[data-action="time"]').fill("40")
     assert now.all_text_contents() != calm and "Successes 0" in now.all_text_contents()
     assert panel.locator("svg.fl-picture text", has_text="Queue 60").count() == 1
-    assert panel.get_attribute("data-seq") == before and not notebook_page.complaints
+    assert panel.get_attribute("data-seq") == before and not stage.complaints
 
 
-def test_the_trouble_is_dragged_with_the_mouse_and_moved_with_the_keys(notebook_page):
-    panel = opened(notebook_page, "stack_panel", "reveal=True")
+def test_the_trouble_is_dragged_with_the_mouse_and_moved_with_the_keys(stage):
+    panel = opened(stage, "stack_panel", "reveal=True")
     start = panel.get_by_role("slider", name="Fault start")
     drag(panel, start, 100)
     moved = params_of(panel)["start_s"]
@@ -31,4 +31,4 @@ def test_the_trouble_is_dragged_with_the_mouse_and_moved_with_the_keys(notebook_
     end = panel.get_by_role("slider", name="Fault end")
     act_and_wait(panel, lambda: end.press("ArrowRight"))
     assert params_of(panel)["length_s"] == 11
-    assert not notebook_page.complaints
+    assert not stage.complaints

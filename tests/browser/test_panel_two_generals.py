@@ -1,4 +1,4 @@
-"""The panel of the two generals in real JupyterLab: messages, ends and rules are clicked, with mouse and keys."""
+"""The panel of the two generals: messages, ends and rules are clicked, with mouse and keys."""
 
 from __future__ import annotations
 
@@ -9,8 +9,8 @@ def summary_of(panel) -> str:
     return panel.locator(".fl-summary").inner_text()
 
 
-def test_messages_are_lost_and_arrive_again_by_mouse_and_by_key(notebook_page):
-    panel = opened(notebook_page, "two_generals_panel", "3, reveal=True")
+def test_messages_are_lost_and_arrive_again_by_mouse_and_by_key(stage):
+    panel = opened(stage, "two_generals_panel", "3, reveal=True")
     assert "Only A attacks" in summary_of(panel)
     act_and_wait(panel, lambda: press(panel, "Drop message 2").click())
     assert "Message 2 is lost. Neither general attacks." in summary_of(panel)
@@ -21,11 +21,11 @@ def test_messages_are_lost_and_arrive_again_by_mouse_and_by_key(notebook_page):
     assert lost.get_attribute("aria-pressed") == "true"
     act_and_wait(panel, lambda: lost.press(" "))
     assert "No messages are lost. Both generals attack." in summary_of(panel)
-    assert not notebook_page.complaints
+    assert not stage.complaints
 
 
-def test_a_row_shows_that_end(notebook_page):
-    panel = opened(notebook_page, "two_generals_panel", "3, reveal=True")
+def test_a_row_shows_that_end(stage):
+    panel = opened(stage, "two_generals_panel", "3, reveal=True")
     delivered = press(panel, "No messages are lost. Last message received by A: 2; by B: 3. Both generals attack.")
     act_and_wait(panel, delivered.click)
     assert "No messages are lost" in summary_of(panel)
@@ -35,8 +35,8 @@ def test_a_row_shows_that_end(notebook_page):
     assert picture_of(panel).count("can't tell these cases apart") == 3
 
 
-def test_rules_are_changed_and_some_demand_is_always_broken(notebook_page):
-    panel = opened(notebook_page, "two_generals_panel", "reveal=True")
+def test_rules_are_changed_and_some_demand_is_always_broken(stage):
+    panel = opened(stage, "two_generals_panel", "reveal=True")
     assert "Requirements not met: (b)." in summary_of(panel)
     for name, broken in (
         ("A attacks without receiving any message", "(b)"),
@@ -50,4 +50,4 @@ def test_rules_are_changed_and_some_demand_is_always_broken(notebook_page):
     assert "Requirements not met: (b)." in summary_of(panel)
     assert press(panel, "Reset rules").is_disabled()
     assert shared_scenario(panel)["params"]["rules"] == []
-    assert not notebook_page.complaints
+    assert not stage.complaints

@@ -1,4 +1,4 @@
-"""The panel of logical clocks in real JupyterLab: pictures are drawn with mouse and keys, and events are compared."""
+"""The panel of logical clocks: pictures are drawn with mouse and keys, and events are compared."""
 
 from __future__ import annotations
 
@@ -32,8 +32,8 @@ def told(panel) -> str:
     return " ".join(panel.locator("svg.fl-picture [aria-live] text").all_text_contents())
 
 
-def test_an_event_is_added_by_a_click_and_by_a_key_and_removed_again(notebook_page):
-    panel = opened(notebook_page, "vector_clock_panel", "reveal=True")
+def test_an_event_is_added_by_a_click_and_by_a_key_and_removed_again(stage):
+    panel = opened(stage, "vector_clock_panel", "reveal=True")
     act_and_wait(panel, lambda: cell(panel, "A2").click())
     assert "A2, local event, [2,0,0]" in cell(panel, "A2").get_attribute("aria-label")
     cell(panel, "A2").press("ArrowDown")
@@ -47,11 +47,11 @@ def test_an_event_is_added_by_a_click_and_by_a_key_and_removed_again(notebook_pa
     # Whoever sends goes, and what arrived there is a step of its own.
     act_and_wait(panel, lambda: cell(panel, "A3").click())
     assert "local event, [0,2,0]" in cell(panel, "B4").get_attribute("aria-label")
-    assert not notebook_page.complaints
+    assert not stage.complaints
 
 
-def test_a_message_is_sent_by_two_clicks_by_keys_and_by_dragging(notebook_page):
-    panel = opened(notebook_page, "vector_clock_panel", "reveal=True")
+def test_a_message_is_sent_by_two_clicks_by_keys_and_by_dragging(stage):
+    panel = opened(stage, "vector_clock_panel", "reveal=True")
     arrows = panel.locator(".fl-clocks-message")
     before = arrows.count()
     press(panel, "Draw a message").click()
@@ -73,19 +73,19 @@ def test_a_message_is_sent_by_two_clicks_by_keys_and_by_dragging(notebook_page):
     mouse.move(end["x"] + end["width"] / 2, end["y"] + end["height"] / 2)
     mouse.up()
     assert "already sends or receives" in told(panel)
-    assert not panel.locator(".fl-clocks-drawn").get_attribute("d") and not notebook_page.complaints
+    assert not panel.locator(".fl-clocks-drawn").get_attribute("d") and not stage.complaints
 
 
-def test_a_message_is_dragged_to_a_free_place(notebook_page):
-    panel = opened(notebook_page, "vector_clock_panel", "reveal=True")
+def test_a_message_is_dragged_to_a_free_place(stage):
+    panel = opened(stage, "vector_clock_panel", "reveal=True")
     before = panel.locator(".fl-clocks-message").count()
     act_and_wait(panel, lambda: cell(panel, "A8").drag_to(cell(panel, "C9")))
     assert panel.locator(".fl-clocks-message").count() == before + 1
-    assert "receive event" in cell(panel, "C9").get_attribute("aria-label") and not notebook_page.complaints
+    assert "receive event" in cell(panel, "C9").get_attribute("aria-label") and not stage.complaints
 
 
-def test_a_message_that_cannot_be_is_refused_with_a_reason(notebook_page):
-    panel = opened(notebook_page, "vector_clock_panel", "reveal=True")
+def test_a_message_that_cannot_be_is_refused_with_a_reason(stage):
+    panel = opened(stage, "vector_clock_panel", "reveal=True")
     press(panel, "Draw a message").click()
     for first, second, reason in (
         ("A5", "B2", "can't arrive before it's sent"),
@@ -100,12 +100,12 @@ def test_a_message_that_cannot_be_is_refused_with_a_reason(notebook_page):
     cell(panel, "A5").click()
     cell(panel, "A5").click()
     assert "Click where the message is sent" in told(panel)
-    notebook_page.execute("assert len(panel.params['events']) == 12")
-    assert not notebook_page.complaints
+    stage.execute("assert len(panel.params['events']) == 12")
+    assert not stage.complaints
 
 
-def test_two_events_are_chosen_and_each_pair_is_asked_before_it_is_told(notebook_page):
-    panel = opened(notebook_page, "vector_clock_panel")
+def test_two_events_are_chosen_and_each_pair_is_asked_before_it_is_told(stage):
+    panel = opened(stage, "vector_clock_panel")
     assert panel.locator(".fl-clocks-is-before").locator("visible=true").count() == 0
     panel.locator('[data-option="before"]').click()
     assert panel.locator(".fl-finding[data-verdict]").get_attribute("data-verdict") == "wrong"
@@ -121,11 +121,11 @@ def test_two_events_are_chosen_and_each_pair_is_asked_before_it_is_told(notebook
     act_and_wait(panel, lambda: cell(panel, "B9").press("Enter"))
     panel.locator('[data-option="after"]').click()
     assert panel.locator(".fl-finding[data-verdict]").get_attribute("data-verdict") == "right"
-    assert not notebook_page.complaints
+    assert not stage.complaints
 
 
-def test_past_future_and_concurrent_events_have_shapes_of_their_own(notebook_page):
-    panel = opened(notebook_page, "vector_clock_panel", "reveal=True")
+def test_past_future_and_concurrent_events_have_shapes_of_their_own(stage):
+    panel = opened(stage, "vector_clock_panel", "reveal=True")
     act_and_wait(panel, lambda: cell(panel, "B6").click())
     drawn = {}
     for kind in ("before", "after", "concurrent", "focus"):
@@ -136,8 +136,8 @@ def test_past_future_and_concurrent_events_have_shapes_of_their_own(notebook_pag
     assert "Before event 2 (causal past)" in panel.locator(".fl-view svg").text_content()
 
 
-def test_wrong_labels_are_marked_then_counted_then_set_right(notebook_page):
-    panel = opened(notebook_page, "vector_clock_panel")
+def test_wrong_labels_are_marked_then_counted_then_set_right(stage):
+    panel = opened(stage, "vector_clock_panel")
     act_and_wait(panel, lambda: panel.locator('[data-preset="wrong"]').click())
     assert panel.locator(".fl-clocks-wrong").count() == 0
     for place in ("B4", "A7", "A1"):
@@ -151,21 +151,21 @@ def test_wrong_labels_are_marked_then_counted_then_set_right(notebook_page):
     assert "✓ [2,2,0]" in cell(panel, "B4").text_content() and any(text.endswith("✗ [2,3,0]") for text in labels(panel))
     act_and_wait(panel, lambda: press(panel, "Show correct vectors").click())
     assert panel.locator(".fl-clocks-wrong").count() == 0 and not press(panel, "Flag wrong vectors").is_visible()
-    assert not notebook_page.complaints
+    assert not stage.complaints
 
 
-def test_the_learners_class_is_judged_event_by_event(notebook_page):
-    panel = opened(notebook_page, "vector_clock_panel", "Forgetful, reveal=True", before=FORGETFUL)
+def test_the_learners_class_is_judged_event_by_event(stage):
+    panel = opened(stage, "vector_clock_panel", "Forgetful, reveal=True", before=FORGETFUL)
     assert "Your class returned {'B': 2} for event B2" in panel.locator(".fl-status").inner_text()
     assert "✗ Result of your compare(): before." in panel.locator(".fl-view svg").text_content()
     assert sum("✗" in text for text in labels(panel)) == 7
     act_and_wait(panel, lambda: panel.locator('[data-control="whose"] select').select_option("model"))
     assert not any("✗" in text for text in labels(panel)) and panel.locator(".fl-status").inner_text() == ""
-    assert not notebook_page.complaints
+    assert not stage.complaints
 
 
-def test_arrow_keys_walk_over_the_places_and_one_of_them_is_a_tab_stop(notebook_page):
-    panel = opened(notebook_page, "vector_clock_panel", "reveal=True")
+def test_arrow_keys_walk_over_the_places_and_one_of_them_is_a_tab_stop(stage):
+    panel = opened(stage, "vector_clock_panel", "reveal=True")
     assert panel.locator('.fl-clocks-cell[tabindex="0"]').count() == 1
     cell(panel, "A1").focus()
     for key, place in (
@@ -178,12 +178,10 @@ def test_arrow_keys_walk_over_the_places_and_one_of_them_is_a_tab_stop(notebook_
     ):
         panel.page.keyboard.press(key)
         assert cell(panel, place).evaluate("(g) => g === document.activeElement"), place
-    assert panel.locator('.fl-clocks-cell[tabindex="0"]').count() == 1 and not notebook_page.complaints
+    assert panel.locator('.fl-clocks-cell[tabindex="0"]').count() == 1 and not stage.complaints
 
 
-def test_two_events_always_stay(notebook_page):
-    panel = opened(
-        notebook_page, "vector_clock_panel", "events=[{'p': 'A', 'at': 1}, {'p': 'B', 'at': 2}], reveal=True"
-    )
+def test_two_events_always_stay(stage):
+    panel = opened(stage, "vector_clock_panel", "events=[{'p': 'A', 'at': 1}, {'p': 'B', 'at': 2}], reveal=True")
     cell(panel, "A2").press("Delete")
     assert "needs at least two" in told(panel) and len(labels(panel)) == 2

@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+import shutil
 from dataclasses import replace
 
 import pytest
 
-from autograder.reports.pdf import printed
+from autograder.reports.pdf import NAMES, printed
 from faultlab.widgets import balancing_panel, regions_panel
 from faultlab.widgets.kit.page import page, record
+from tests.waiting import until
 
 HOSTILE = "</script><img src=x onerror=\"document.title='taken'\"><script>document.title='taken'</script>"
 
@@ -39,11 +41,11 @@ def test_scenarios_are_chosen_and_time_is_played_without_python(opened):
     panel, other = shown.locator(".fl-panel").all()
     before = panel.locator(".fl-finding").inner_text()
     panel.locator('[data-preset="cached"]').click()
-    shown.wait_for_function("(before) => document.querySelector('.fl-finding').innerText !== before", arg=before)
+    until(shown, "(before) => document.querySelector('.fl-finding').innerText !== before", arg=before)
     assert regions_panel(ready_percent=100, ttl_min=10).view["answers"]["short"]["because"] in panel.inner_text()
     panel.locator('[data-action="time"]').fill("1")
     panel.locator('[data-action="play"]').click()
-    shown.wait_for_function("() => document.querySelector('.fl-panel').faultlab.time > 1.2")
+    until(shown, "() => document.querySelector('.fl-panel').faultlab.time > 1.2")
     panel.locator('[data-view="numbers"]').click()
     assert panel.locator(".fl-numbers-table").is_visible()
     assert not panel.locator("aside :is(input, select), [role=slider]").count()
@@ -73,7 +75,10 @@ def test_on_paper_a_panel_fits_between_the_margins_and_has_no_buttons(opened):
     assert shown.locator("html").get_attribute("data-jp-theme-light") == "true"
 
 
-def test_a_browser_that_is_there_prints_the_page(browser, tmp_path):
+def test_a_browser_that_is_there_prints_the_page(browser, tmp_path, monkeypatch):
+    # The tests prefer Chromium's headless shell, but a learner has a whole browser.
+    if any(map(shutil.which, NAMES)):
+        monkeypatch.delenv("FAULTLAB_CHROMIUM", raising=False)
     path = tmp_path / "page.html"
     path.write_text(page("Paper", [record(regions_panel(reveal=True))]), encoding="utf-8")
     data = printed(path)

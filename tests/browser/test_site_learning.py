@@ -6,6 +6,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.sampling import THOROUGH
+from tests.waiting import until
 
 PATIENCE_MS = 60_000
 PANEL = "document.querySelector('.fl-panel')?.faultlab"
@@ -29,7 +30,7 @@ def test_the_front_page_plays_on_the_first_screen_and_loads_python_only_for_a_fa
     requests = []
     page.on("request", lambda request: requests.append(request.url))
     page.goto(f"{site}/ru/index.html")
-    page.wait_for_function(f"{PANEL}?.player.playing && {PANEL}.timeline.time > 0")
+    until(page, f"{PANEL}?.player.playing && {PANEL}.timeline.time > 0")
     assert page.locator(".hero .fl-picture").first.bounding_box()["y"] < PHONE["height"] - 200
     assert page.locator(".hero .button").get_attribute("href") == "start-here.html"
     # The buttons follow the run while it plays.
@@ -41,7 +42,7 @@ def test_the_front_page_plays_on_the_first_screen_and_loads_python_only_for_a_fa
     page.emulate_media(reduced_motion="reduce")
     page.set_viewport_size({"width": 1280, "height": 720})
     page.reload()
-    page.wait_for_function(f"{PANEL}?.timeline.time > 0")
+    until(page, f"{PANEL}?.timeline.time > 0")
     picture, timeline = (page.locator(part).first.bounding_box() for part in (".fl-picture", ".fl-time"))
     assert picture["y"] < 720 - 250 and picture["y"] + picture["height"] <= timeline["y"]
     assert not page.evaluate(f"{PANEL}.player.playing")
@@ -49,7 +50,7 @@ def test_the_front_page_plays_on_the_first_screen_and_loads_python_only_for_a_fa
     page.get_by_role("button", name="Уронить").tap()
     page.locator('.python:not([data-state="off"])').wait_for(state="attached")
     if THOROUGH:
-        page.wait_for_function(f"{PANEL}.view.seq > 0", timeout=3 * PATIENCE_MS)
+        until(page, f"{PANEL}.view.seq > 0", timeout=3 * PATIENCE_MS)
         assert not page.evaluate(f"{PANEL}.view.error")
 
 
@@ -58,7 +59,7 @@ def test_progress_survives_a_reload_and_a_change_of_language(page, site):
     page.locator(".fl-option").first.click()
     prediction = page.evaluate(f"{PANEL}.prediction")
     page.locator("main h2").nth(2).evaluate("(heading) => heading.scrollIntoView()")
-    page.wait_for_function("localStorage['faultlab/progress/last'] === '3.1-cap#3'")
+    until(page, "localStorage['faultlab/progress/last'] === '3.1-cap#3'")
     page.evaluate("""async () => {
       const { recordCheck } = await import('../assets/progress.js');
       for (const id of ['cp_calls', 'cp_reads', 'unknown']) recordCheck('3.1-cap', `cap_register.${id}`, true);
@@ -87,7 +88,7 @@ def test_progress_survives_a_reload_and_a_change_of_language(page, site):
     }""")
     assert sorted(stored) == sorted(f"faultlab/progress/{fact}" for fact in counted)
     page.locator(".exercise").first.scroll_into_view_if_needed()
-    page.wait_for_function("localStorage['faultlab/progress/read/3.1-cap']")
+    until(page, "localStorage['faultlab/progress/read/3.1-cap']")
     page.goto(f"{site}/en/index.html")
     assert row.locator(".read").is_visible()
     assert page.locator(".hero .button").get_attribute("href").startswith("3.2-resilience.html")

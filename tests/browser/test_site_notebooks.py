@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -13,7 +14,9 @@ import pytest
 from playwright.sync_api import expect
 
 from faultlab.authoring.build import ROOT
+from tests.journeys import PATIENCE_MS, NotebookPage, solve_half_of_the_exercise
 from tests.sampling import THOROUGH
+from tests.waiting import until
 
 # As in JupyterLab (conftest.py), but there is no connection to wait for.
 READY = """() => {
@@ -55,6 +58,9 @@ FILL_STORAGE = """() => {
   IDBObjectStore.prototype.put = () => { throw new DOMException("Full", "QuotaExceededError"); };
 }"""
 ANSWER = ROOT / "autograder/calibration/answers/3.2-resilience/breaker/event_log.py"
+CHART = "from faultlab.plots import chart\nwith chart('From $5 to $9') as ax: ax.plot([5, 9])"
+NAME = "3.2-resilience"
+COPY = f"exercises/en/{NAME}/{NAME} (1).ipynb"
 EXERCISE = "exercises/en/3.2-resilience/3.2-resilience.ipynb"
 
 
@@ -68,7 +74,7 @@ def open_in_site(site, window):
         page.set_default_timeout(120_000)
         pages.append(page)
         page.goto(f"{site}/notebooks/index.html?path={path}")
-        page.wait_for_function(READY, timeout=120_000)
+        until(page, READY, timeout=120_000)
         return page
 
     yield open_
@@ -84,9 +90,7 @@ def test_a_chapter_runs_and_its_panel_answers_and_asks_for_a_rerun_after_a_reloa
     panel.locator("svg").first.wait_for(timeout=60_000)
     before = panel.locator("svg").first.inner_html()
     panel.locator("input[type=range]").first.press("End")
-    page.wait_for_function(
-        "(before) => document.querySelector('.fl-panel svg').innerHTML !== before", arg=before, timeout=60_000
-    )
+    until(page, "(before) => document.querySelector('.fl-panel svg').innerHTML !== before", arg=before, timeout=60_000)
     assert not panel.get_by_text("Error").count()
 
     page.evaluate("jupyterapp.commands.execute('docmanager:save')")
@@ -95,7 +99,7 @@ def test_a_chapter_runs_and_its_panel_answers_and_asks_for_a_rerun_after_a_reloa
     assert "интерактивная панель. Чтобы её увидеть, выполните" in notice
 
     # This path has no language, so the links use the page's.
-    page.wait_for_function(READY)
+    until(page, "() => jupyterapp.shell.currentWidget.context.isReady")
     page.evaluate("""async () => {
       const { currentWidget, currentChanged } = jupyterapp.shell;
       await jupyterapp.serviceManager.contents.rename(currentWidget.context.path, "mine.ipynb");
@@ -105,17 +109,13 @@ def test_a_chapter_runs_and_its_panel_answers_and_asks_for_a_rerun_after_a_reloa
     assert links == ["../ru/index.html", "../ru/work.html"]
 
 
-def write_and_wait_for_autosave(page, source: str) -> None:
+def write_and_wait_for_autosave(page, path: str, source: str) -> None:
     page.evaluate(WRITE, source)
-    wait_until_stored(page, source)
-
-
-def wait_until_stored(page, source: str) -> None:
     for _attempt in range(600):
-        if page.evaluate(STORED, EXERCISE) == source:
+        if page.evaluate(STORED, path) == source:
             return
-        page.wait_for_timeout(100)
-    pytest.fail(f"Storage has {page.evaluate(STORED, EXERCISE)!r}, not {source!r}.")
+        page.wait_for_timeout(200)
+    pytest.fail(f"Storage has {page.evaluate(STORED, path)!r}, not {source!r}.")
 
 
 def download(page, button, folder: Path) -> Path:
@@ -146,41 +146,27 @@ def run_in_terminal(commands: str, clone: Path) -> str:
     return done.stdout + done.stderr
 
 
-def test_an_exercise_survives_a_loop_and_a_reload_and_is_graded_by_following_its_instructions(open_in_site, tmp_path):
-    page = open_in_site(EXERCISE)
+def test_an_exercise_is_solved_downloaded_started_over_and_graded_as_its_instructions_say(
+    visitor, site, tmp_path
+):
+    """One visit, because opening a notebook takes about ten seconds. The function that fails names what broke."""
+    page = visitor
+    page.goto(f"{site}/en/{NAME}.html")
+    page.locator(f'a[href*="exercises/en/{NAME}"]').first.click()
+    notebook = NotebookPage(page)
     commands = page.locator(".jp-RenderedMarkdown pre", has_text="faultlab submit").text_content()
-    links = page.locator("#fl-navigation a, .jp-RenderedMarkdown a:text('Your work')")
-    pages = [address.partition("/faultlab/")[2] for address in links.evaluate_all("all => all.map((a) => a.href)")]
-    assert pages == ["en/index.html", "en/3.2-resilience.html", "en/work.html", "en/work.html"]
-
-    assert page.evaluate(RUN, "import threading") == []
-    page.wait_for_function("!jupyterapp.status.isDirty")
-    assert page.evaluate(STORED, EXERCISE) is None, "running a notebook must not freeze it at this version"
-
-    page.evaluate(WRITE, "while True: print('stuck')")
-    page.evaluate("() => { jupyterapp.commands.execute('notebook:run-cell') }")
-    page.wait_for_function(f"JSON.stringify({TASK}.getOutputs()).includes('too much output')")
-    answer = ANSWER.read_text("utf-8")
-    write_and_wait_for_autosave(page, answer)
-    page.get_by_role("button", name="Interrupt the kernel").click()
-    assert "lose all variables" in page.locator(".jp-Dialog").inner_text()
-    page.get_by_role("button", name="Restart Python").click()
-    page.wait_for_function(READY)
-
-    assert page.evaluate(RUN, 'check("breaker.threshold"') == []
-    assert page.locator(".fl-card").last.inner_text().startswith("✓")
-    assert page.evaluate("localStorage['faultlab/progress/check/3.2-resilience/breaker.threshold']")
-    assert "2 of 20 (not run: 18)" in page.evaluate(RUN_LAST)
-
-    page.reload()
-    page.wait_for_function(READY)
-    assert page.evaluate(f"{TASK}.source") == answer
+    check_that_links_lead_to_the_course(page)
+    check_that_an_answer_survives_an_endless_loop_and_passes(page)
 
     clone = fresh_clone(tmp_path / "clone")
     page.get_by_role("menuitem", name="File").click()
-    notebook = download(page, page.get_by_role("menuitem", name="Download"), clone)
-    assert notebook.name == "3.2-resilience.ipynb"
-    nbformat.validate(nbformat.read(notebook, 4))
+    downloaded = download(page, page.get_by_role("menuitem", name="Download"), clone)
+    assert downloaded.name == f"{NAME}.ipynb"
+    nbformat.validate(nbformat.read(downloaded, 4))
+
+    solve_half_of_the_exercise(notebook)
+    check_that_a_chart_is_drawn_and_an_error_stops_run_all(notebook)
+    check_that_starting_over_keeps_a_copy(notebook)
     check_that_no_version_is_lost_silently(page, tmp_path)
     page.close()
 
@@ -190,22 +176,77 @@ def test_an_exercise_survives_a_loop_and_a_reload_and_is_graded_by_following_its
     assert "Warning" not in output
 
 
+def check_that_links_lead_to_the_course(page) -> None:
+    links = page.locator("#fl-navigation a, .jp-RenderedMarkdown a:text('Your work')")
+    pages = [address.partition("/faultlab/")[2] for address in links.evaluate_all("all => all.map((a) => a.href)")]
+    assert pages == ["en/index.html", "en/3.2-resilience.html", "en/work.html", "en/work.html"]
+
+
+def check_that_an_answer_survives_an_endless_loop_and_passes(page) -> None:
+    until(page, READY)
+    assert page.evaluate(RUN, "import threading") == []
+    until(page, "!jupyterapp.status.isDirty")
+    assert page.evaluate(STORED, EXERCISE) is None, "running a notebook must not freeze it at this version"
+
+    page.evaluate(WRITE, "while True: print('stuck')")
+    page.evaluate("() => { jupyterapp.commands.execute('notebook:run-cell') }")
+    until(page, f"JSON.stringify({TASK}.getOutputs()).includes('too much output')")
+    answer = ANSWER.read_text("utf-8")
+    write_and_wait_for_autosave(page, EXERCISE, answer)
+    page.get_by_role("button", name="Interrupt the kernel").click()
+    assert "lose all variables" in page.locator(".jp-Dialog").inner_text()
+    page.get_by_role("button", name="Restart Python").click()
+    until(page, READY)
+
+    assert page.evaluate(RUN, 'check("breaker.threshold"') == []
+    assert page.locator(".fl-card").last.inner_text().startswith("✓")
+    assert page.evaluate("localStorage['faultlab/progress/check/3.2-resilience/breaker.threshold']")
+    assert "2 of 20 (not run: 18)" in page.evaluate(RUN_LAST)
+
+
+def check_that_a_chart_is_drawn_and_an_error_stops_run_all(notebook: NotebookPage) -> None:
+    scratch = notebook.cell("import threading")
+    notebook.write(scratch, CHART)
+    notebook.click_run()
+    assert scratch.locator("svg.fl-chart text", has_text="From $5 to $9").count() == 1, notebook.output(scratch)
+
+    # As in JupyterLab, an error outside a check or an answer does stop Run All.
+    notebook.write(scratch, "import time; time.sleep(1); 1 / 0")
+    notebook.run_all()
+    assert notebook.panel.locator(".fl-card, .fl-summary").count() == 0
+
+
+def check_that_starting_over_keeps_a_copy(notebook: NotebookPage) -> None:
+    """Ends with the copy open."""
+    page = notebook.page
+    answer = page.evaluate(f"{TASK}.source")
+    page.get_by_role("button", name="Start over").click()
+    page.locator(".jp-Dialog").get_by_role("button", name="Start over").click()
+    expect(notebook.panel.locator(".cm-content", has_text="1 / 0")).to_have_count(0, timeout=PATIENCE_MS)
+    assert "import threading" in notebook.cell("import threading").text_content()
+
+    page.get_by_role("link", name="Your work").first.click()
+    expect(page.locator("#files a")).to_have_text([re.compile(rf"{NAME} \(1\).ipynb"), re.compile(f"{NAME}.ipynb")])
+    page.get_by_role("link", name=f"{NAME} (1).ipynb").click()
+    assert "ZeroDivisionError" in NotebookPage(page).errors.first.text_content()
+    assert page.evaluate(f"{TASK}.source") == answer
+
+
 def check_that_no_version_is_lost_silently(page, folder: Path) -> None:
-    """Continues on an open page, because opening another takes several seconds."""
     notice = page.locator("#fl-notices")
-    page.evaluate(STORE, [EXERCISE, "restored"])
+    page.evaluate(STORE, [COPY, "restored"])
     page.evaluate("dispatchEvent(new Event('focus'))")
-    page.wait_for_function(f"{TASK}.source === 'restored'")
+    until(page, f"{TASK}.source === 'restored'")
 
     for button, kept in (("Load the other version", "theirs"), ("Keep this version", "ours")):
-        write_and_wait_for_autosave(page, "shared")
-        page.evaluate(STORE, [EXERCISE, "theirs"])
+        write_and_wait_for_autosave(page, COPY, "shared")
+        page.evaluate(STORE, [COPY, "theirs"])
         page.evaluate(WRITE, "ours")
         notice.get_by_text("changed in another tab").wait_for()
-        assert page.evaluate(STORED, EXERCISE) == "theirs"
+        assert page.evaluate(STORED, COPY) == "theirs"
         notice.get_by_role("button", name=button).click()
         expect(notice).to_be_empty(timeout=60_000)
-        assert page.evaluate(STORED, EXERCISE) == page.evaluate(f"{TASK}.source") == kept
+        assert page.evaluate(STORED, COPY) == page.evaluate(f"{TASK}.source") == kept
 
     page.evaluate(FILL_STORAGE)
     page.evaluate(WRITE, "only on the screen")

@@ -7,24 +7,29 @@ import re
 import pytest
 
 from tests.journeys import ChapterPage
+from tests.waiting import until
 
 CHAPTER = "3.2-resilience"
-READY = "() => document.querySelector('.python').dataset.state === 'ready'"
 IDLE = "(cell) => document.querySelector(`[data-cell=\"${cell}\"]`).getAttribute('aria-busy') === 'false'"
 PATIENCE_MS = 60_000
+# Ends the chapter after the cells that these tests use. Otherwise, Python would run all the others in the background
+# after each of its starts. `test_journeys.py` has the whole chapter.
+SHORTEN = """document.addEventListener("readystatechange", () => {
+  for (const cell of document.querySelectorAll("[data-cell]")) if (cell.dataset.cell > 9) cell.remove();
+}, { once: true })"""
 
 
 @pytest.fixture
 def reader(browser, site):
-    """Open a page of the site in a browser that reaches nothing else; no script may have failed when it is closed."""
+    """Open a page of the site in a browser of its own; no script may have failed when it is closed."""
     contexts, complaints = [], []
 
     def open_(address: str, **options):
         context = browser.new_context(**{"viewport": {"width": 1100, "height": 900}} | options)
         context.set_default_timeout(PATIENCE_MS)
-        context.route(lambda url: not url.startswith(site), lambda route: route.abort())
         contexts.append(context)
         page = context.new_page()
+        page.add_init_script(SHORTEN)
         page.on("pageerror", lambda error: complaints.append(str(error)))
         page.goto(f"{site}/{address}")
         return page
@@ -43,7 +48,7 @@ def run(page, cell: int, source: str) -> str:
     """What a cell shows once it has run with this source."""
     code(page, cell).locator(".source pre").fill(source)
     code(page, cell).locator(".source pre").press("Shift+Enter")
-    page.wait_for_function(IDLE, arg=cell)
+    until(page, IDLE, arg=cell)
     return code(page, cell).locator(".shown").inner_text()
 
 
@@ -55,7 +60,7 @@ def test_python_answers_what_was_not_recorded_and_what_was_done_to_the_panel_sta
     assert "fl-hidden-answer" not in panel.get_attribute("class")
     told = panel.locator(".fl-finding").inner_text()
     panel.locator('.fl-slider input[type="range"] >> visible=true').first.press("ArrowLeft")
-    page.wait_for_function("() => Number(document.querySelector('.fl-panel').dataset.seq) > 0")
+    until(page, "() => Number(document.querySelector('.fl-panel').dataset.seq) > 0")
     numbers = panel.locator(".fl-finding").inner_text()
     assert numbers != told and re.search(r"\d", numbers)
     assert "fl-hidden-answer" not in panel.get_attribute("class") and not panel.locator(".fl-status").inner_text()
@@ -70,7 +75,7 @@ def test_python_answers_what_was_not_recorded_and_what_was_done_to_the_panel_sta
 
     page.reload()
     assert code(page, 5).locator(".source pre").inner_text().startswith("for i in range(2)")
-    page.wait_for_function("() => document.querySelector('[data-cell=\"5\"] .shown').innerText.trim() === '0\\n10'")
+    until(page, "() => document.querySelector('[data-cell=\"5\"] .shown').innerText.trim() === '0\\n10'")
     assert "before your edit" not in code(page, 5).inner_text()
     # This one failed, so it isn't run again, and the page still has the original code's output.
     assert "before your edit" in code(page, 9).inner_text()
@@ -90,43 +95,34 @@ def test_the_tab_key_walks_past_code_in_which_nobody_writes(reader):
     assert source.inner_text() != before
 
 
-def test_an_endless_loop_is_stopped_and_the_page_goes_on_in_russian(reader):
-    page = reader(f"ru/{CHAPTER}.html")
-    page.wait_for_function(READY)
-    cell = code(page, 5)
-    cell.locator(".source pre").fill("while True: pass")
-    cell.locator(".run").click()
-    page.locator('.python[data-state="working"]').wait_for()
-    cell.locator(".run").click()
-    assert cell.locator(".error").inner_text() == "Остановлено."
-    assert run(page, 9, "1 / 0").endswith("(строка 1: 1 / 0)")
-
-
-def test_run_and_stop_answer_whatever_python_is_doing(window, site, request):
+def test_run_and_stop_answer_in_russian_whatever_python_is_doing(window, site, request):
     # Not `reader`, because a crash of Python is also an uncaught error in the page.
     page = window.new_page()
     request.addfinalizer(page.close)
     page.set_default_timeout(PATIENCE_MS)
-    page.goto(f"{site}/en/{CHAPTER}.html")
+    page.add_init_script(SHORTEN)
+    page.goto(f"{site}/ru/{CHAPTER}.html")
     chapter = ChapterPage(page)
     chapter.read_until_idle()
     first, second = chapter.cell("calls_per_s"), chapter.cell("print_states")
 
     chapter.start(first, "while True: pass")
-    first.get_by_role("button", name="Stop").click()
-    assert chapter.result(first) == "Stopped."
+    page.locator('.python[data-state="working"]').wait_for()
+    first.get_by_role("button", name="Остановить").click()
+    assert chapter.result(first) == "Остановлено."
+    assert chapter.run(second, "1 / 0").endswith("(строка 1: 1 / 0)")
     assert chapter.run(second, "6 * 7") == "42"
 
     # After a restart, the cell runs in the background, and the reader runs a new version of it meanwhile.
     chapter.run(second, "import time; time.sleep(3)")
     chapter.start(first, "while True: pass")
-    first.get_by_role("button", name="Stop").click()
+    first.get_by_role("button", name="Остановить").click()
     assert chapter.run(first, "'again'") == "'again'"
     assert chapter.run(second, "'new'") == "'new'"
 
-    assert "Replace input() with a value" in chapter.run(first, "name = input('Name: ')")
-    assert chapter.run(first, "import os; os.abort()") == "This code crashed Python, so Python has restarted."
-    assert chapter.run(second, "faultlab.language()") == "'en'"
+    assert "Замените input() значением" in chapter.run(first, "name = input('Name: ')")
+    assert chapter.run(first, "import os; os.abort()") == "На этом коде Python упал и был перезапущен."
+    assert chapter.run(second, "faultlab.language()") == "'ru'"
 
 
 def test_a_site_without_python_says_so_and_offers_no_run_buttons(reader):

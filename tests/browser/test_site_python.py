@@ -8,13 +8,16 @@ import pytest
 
 from tests.sampling import sampled
 
-# Starts a page's Python in a worker, as the site does, and runs the source in it.
-START = """([site, source]) => new Promise((resolve, reject) => {
-  const script = `import("${site}/python/start.mjs")
-    .then(async ({ start }) => (await start("page")).runPythonAsync(${JSON.stringify(source)}))
-    .then((value) => postMessage({ value }), (error) => postMessage({ error: error.message }))`;
+# Starts a page's Python in a worker, as the site does, and runs each source in it. An error is that source's result.
+START = """([site, sources]) => new Promise((resolve, reject) => {
+  const script = `import("${site}/python/start.mjs").then(async ({ start }) => {
+    const python = await start("page");
+    const values = [];
+    for (const source of ${JSON.stringify(sources)}) values.push(await python.runPythonAsync(source).catch(String));
+    postMessage({ values });
+  }).catch((error) => postMessage({ error: error.message }))`;
   const worker = new Worker(URL.createObjectURL(new Blob([script], { type: "text/javascript" })), { type: "module" });
-  worker.onmessage = ({ data }) => (data.error ? reject(new Error(data.error)) : resolve(data.value));
+  worker.onmessage = ({ data }) => (data.error ? reject(new Error(data.error)) : resolve(data.values));
 })"""
 STATE = """
 import json, random, sys
@@ -57,29 +60,7 @@ for number in range(6):
     lanes.start(lane, number)
 str(sorted(ended.get(30) for _lane in range(6)))
 """
-
-
-def evaluate(context, site: str, source: str) -> str:
-    with context.new_page() as page:
-        page.goto(f"{site}/python/runtime.json")
-        return page.evaluate(START, [site, source])
-
-
-def test_garbage_is_collected_while_lanes_wait(site, window):
-    assert evaluate(window, site, LANES) == "[0, 1, 2, 3, 4, 5]"
-
-
-def test_visitors_share_a_snapshot_but_not_its_random_state_or_language(browser, site):
-    states = []
-    for options in ({"locale": "en-US"}, {"locale": "ru-RU", "user_agent": IPHONE}):
-        with browser.new_context(**options) as context:
-            states.append(json.loads(evaluate(context, site, STATE)))
-    assert [(state["resumed"], state["language"]) for state in states] == [(True, "en"), (True, "ru")]
-    assert states[0]["random"] != states[1]["random"]
-
-
-def test_the_standard_library_is_downloaded_on_import_and_again_after_a_failure(browser, site):
-    source = """
+LIBRARY = """
 try:
     import colorsys
 except (ImportError, OSError) as error:
@@ -87,9 +68,36 @@ except (ImportError, OSError) as error:
 import colorsys
 f"{first}: {colorsys.rgb_to_hsv(0, 0, 1)[2]}"
 """
-    with browser.new_context() as context:
+
+
+def evaluate(context, site: str, *sources: str) -> list[str]:
+    with context.new_page() as page:
+        page.goto(f"{site}/python/runtime.json")
+        return page.evaluate(START, [site, sources])
+
+
+@pytest.fixture(scope="module")
+def desktop(browser, site) -> dict[str, str]:
+    """The results in one visitor's Python. The first download of the standard library fails."""
+    sources = {"state": STATE, "library": LIBRARY, "lanes": LANES}
+    with browser.new_context(locale="en-US") as context:
         context.route("**/python_stdlib.zip", lambda route: route.abort(), times=1)
-        assert evaluate(context, site, source) == "[Errno 40] Network unreachable: '/lib/python314.zip': 1"
+        return dict(zip(sources, evaluate(context, site, *sources.values()), strict=True))
+
+
+def test_garbage_is_collected_while_lanes_wait(desktop):
+    assert desktop["lanes"] == "[0, 1, 2, 3, 4, 5]"
+
+
+def test_visitors_share_a_snapshot_but_not_its_random_state_or_language(browser, site, desktop):
+    with browser.new_context(locale="ru-RU", user_agent=IPHONE) as context:
+        states = [json.loads(state) for state in (desktop["state"], *evaluate(context, site, STATE))]
+    assert [(state["resumed"], state["language"]) for state in states] == [(True, "en"), (True, "ru")]
+    assert states[0]["random"] != states[1]["random"]
+
+
+def test_the_standard_library_is_downloaded_on_import_and_again_after_a_failure(desktop):
+    assert desktop["library"] == "[Errno 40] Network unreachable: '/lib/python314.zip': 1"
 
 
 def flip_a_bit(route) -> None:
@@ -108,7 +116,7 @@ def not_found(route) -> None:
 def test_python_starts_normally_if_its_snapshot_is_unusable(browser, site, fault):
     with browser.new_context() as context:
         context.route("**/page.snapshot", fault)
-        assert json.loads(evaluate(context, site, STATE))["resumed"] is False
+        assert json.loads(evaluate(context, site, STATE)[0])["resumed"] is False
 
 
 def test_cached_scripts_fail_clearly_once_their_deployment_is_gone(browser, site):

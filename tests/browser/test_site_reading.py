@@ -4,7 +4,10 @@ from __future__ import annotations
 
 import pytest
 
+from tests.waiting import until
+
 PHONE = {"width": 360, "height": 740}
+TEXT_COLOR = "chart => getComputedStyle(chart.querySelector('text')).fill"
 
 
 @pytest.fixture
@@ -27,14 +30,24 @@ def opened(browser, site):
 def test_on_a_telephone_only_pictures_and_code_are_wider_than_the_screen(opened, path):
     page = opened(path, viewport=PHONE, color_scheme="dark")
     if "index" not in path:
-        page.wait_for_function(
-            "document.querySelectorAll('.fl-recording').length === document.querySelectorAll('.fl-panel').length"
+        until(
+            page, "document.querySelectorAll('.fl-recording').length === document.querySelectorAll('.fl-panel').length"
         )
     assert page.evaluate("document.documentElement.scrollWidth") <= PHONE["width"]
     heights = page.evaluate(
         "[...document.querySelectorAll('.bar nav > a, .bar summary, .open-search')].map((one) => one.offsetHeight)"
     )
     assert len(heights) >= 3 and min(heights) >= 40
+
+
+def test_figures_are_in_the_page_without_python_and_follow_its_theme(opened):
+    page = opened("en/3.2-resilience.html", viewport=PHONE)
+    charts = page.locator("[data-figure] svg.fl-chart")
+    assert charts.count() == page.locator("[data-figure]").count() > 1
+    light = charts.first.evaluate(TEXT_COLOR)
+    page.evaluate("document.documentElement.dataset.jpThemeLight = 'false'")
+    assert light and charts.first.evaluate(TEXT_COLOR) != light
+    assert not page.workers
 
 
 def test_without_scripts_a_page_tells_its_panels_in_words_and_leads_on(opened):

@@ -7,6 +7,7 @@ import json
 import sys
 import time
 
+import pyodide_js
 from IPython.core.interactiveshell import InteractiveShell
 from IPython.utils.capture import capture_output
 
@@ -18,6 +19,10 @@ for path in given:  # noqa: F821 - set by run.mjs
         sources = json.load(file)
     shell = InteractiveShell._instance = InteractiveShell()
     for source in sources:
+        # As in a notebook, a wheel is loaded only once a cell imports it.
+        for wheel in ("networkx", "urllib3"):
+            if f"import {wheel}" in source:
+                await pyodide_js.loadPackage(wheel, messageCallback=lambda _message: None)  # noqa: F704
         begun_s = time.perf_counter()
         with capture_output() as output:
             result = shell.run_cell(source)

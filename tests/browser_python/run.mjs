@@ -16,7 +16,6 @@ const python = await starts[how](purpose, { indexURL: folder, ...(isLazy && { st
 python.FS.mkdirTree("/repository");
 python.mountNodeFS("/repository", repository);
 python.globals.set("given", python.toPy(given));
-if (purpose === "notebook") await python.loadPackage(["networkx", "urllib3"], { messageCallback: () => {} });
 try {
   await python.runPythonAsync(readFileSync(script, "utf8"));
 } catch (error) {

@@ -8,7 +8,7 @@ from __future__ import annotations
 import json
 import re
 import subprocess
-from itertools import cycle
+from itertools import cycle, islice
 from pathlib import Path
 from typing import Any
 
@@ -26,8 +26,40 @@ HERE = Path(__file__).parent
 CHAPTERS = sorted(path.stem for path in (build.ROOT / build.CHAPTERS).glob("*.md"))
 # Takes ten seconds there, and its chapter has four others like it.
 SEARCH = 'search_from(figure_8, Raft, "ABCDE"'
+VALUE_CHECKS = [
+    "for name in SUPPORTED: check_supported(name)",
+    "for name in UNSUPPORTED: check_unsupported(name)",
+    "check_names_and_identity()",
+]
+DRILL = "from faultlab.live import kill_leaders\nprint(kill_leaders(dict))"
+NO_POSTGRESQL = "from importlib.util import find_spec\nassert not find_spec('psycopg') and not find_spec('psutil')"
+LOCKED = """
+class Locked(CircuitBreaker):
+    def __init__(self, *given, **named):
+        super().__init__(*given, **named)
+        self.mine = threading.Lock()
+
+    def call(self, request):
+        with self.mine:
+            return super().call(request)
+"""
+ENDLESS = """
+class Endless(CircuitBreaker):
+    def call(self, request):
+        while True:
+            pass
+"""
+OVERLAPPING_CHECKS = [
+    'check("breaker.unlocked", CircuitBreaker)',
+    'check("breaker.races", CircuitBreaker)',
+    'check("retry.s3_server", Retry, s3_retryable, POLICIES)',
+    'check("breaker.unlocked", Locked)',
+    'check("breaker.answers", Endless)',
+]
 
 pytestmark = pytest.mark.slow
+
+Cell = dict[str, Any]
 
 
 @pytest.fixture(scope="session")
@@ -43,8 +75,8 @@ def ran(
     jspi: bool = True,
     purpose: str = "notebook",
     start: str = "resume",
-) -> list[dict[str, Any]]:
-    """The result of each cell."""
+) -> list[Cell]:
+    """The result of each cell. The notebooks run one after another in the same Python."""
     paths = []
     for number, sources in enumerate(notebooks):
         (folder / f"{number}.json").write_text(json.dumps(sources), encoding="utf-8")
@@ -65,13 +97,46 @@ def is_run(cell: Any) -> bool:
     return SEARCH not in cell.source and not is_figure(cell.source)
 
 
-def test_every_chapter_runs_through(python: Path, tmp_path: Path) -> None:
+def ran_together(python: Path, folder: Path, groups: dict[str, list[list[str]]]) -> dict[str, list[Cell]]:
+    """The results of each group of notebooks. They share one Python, because starting it takes several seconds."""
+    cells = ran(python, folder, [notebook for group in groups.values() for notebook in group])
+    counts = {name: sum(map(len, group)) for name, group in groups.items()}
+    assert len(cells) == sum(counts.values())
+    remaining = iter(cells)
+    return {name: list(islice(remaining, count)) for name, count in counts.items()}
+
+
+def solution(name: str) -> list[str]:
+    """The code cells of an exercise's reference solution."""
+    notebook = build.in_language(build.read_source(build.ROOT / build.ASSIGNMENTS / f"{name}.md"), "en")
+    return [cell.source for cell in notebook.cells if cell.cell_type == "code"]
+
+
+@pytest.fixture(scope="module")
+def reading(python: Path, tmp_path_factory: pytest.TempPathFactory) -> dict[str, list[Cell]]:
+    """What runs in a Python in which no check has run."""
     chapters = [
         [cell.source for cell in required(name, language) if is_run(cell)]
-        for name, language in zip(CHAPTERS, ["en", "ru"] * len(CHAPTERS), strict=False)
+        for name, language in zip(CHAPTERS, cycle(["en", "ru"]), strict=False)
     ]
-    cells = ran(python, tmp_path, chapters)
-    assert len(cells) == sum(map(len, chapters))
+    values = [(HERE.parent / "values.py").read_text(encoding="utf-8"), *VALUE_CHECKS]
+    return ran_together(python, tmp_path_factory.mktemp("reading"), {"values": [values], "chapters": chapters})
+
+
+@pytest.fixture(scope="module")
+def checking(python: Path, tmp_path_factory: pytest.TempPathFactory) -> dict[str, list[Cell]]:
+    """What runs once a check has replaced the locks. The drill is first, so that it's imported only after that."""
+    answers = [one for one in solution("3.2-resilience") if not one.startswith("check(") and "_panel" not in one]
+    groups = {
+        "drill": [["from faultlab.sim import lanes\nlanes.use_locks()", DRILL]],
+        "ledger": [[NO_POSTGRESQL, *solution("capstone-ledger")]],
+        "exercise": [[*answers, LOCKED, ENDLESS, *OVERLAPPING_CHECKS]],
+    }
+    return ran_together(python, tmp_path_factory.mktemp("checking"), groups)
+
+
+def test_every_chapter_runs_through(reading: dict[str, list[Cell]]) -> None:
+    cells = reading["chapters"]
     assert not [(cell["source"], cell["error"], cell["warned"]) for cell in cells if cell["error"] or cell["warned"]]
     assert any("from a recorded run" in cell["said"] or "показан сохранённый прогон" in cell["said"] for cell in cells)
 
@@ -104,56 +169,25 @@ def test_the_snapshot_gives_the_same_answers_as_a_normal_start(python: Path, tmp
     assert [cell["source"] for cell, one, other in zip(resumed, *texts, strict=True) if one != other] == []
 
 
-def test_nodes_can_use_the_same_values_as_in_jupyter(python: Path, tmp_path: Path) -> None:
-    table = (HERE.parent / "values.py").read_text(encoding="utf-8")
-    checks = ["for name in SUPPORTED: check_supported(name)", "for name in UNSUPPORTED: check_unsupported(name)"]
-    checks.append("check_names_and_identity()")
-    assert [cell["error"] or None for cell in ran(python, tmp_path, [[table, *checks]])] == [None] * 4
+def test_nodes_can_use_the_same_values_as_in_jupyter(reading: dict[str, list[Cell]]) -> None:
+    assert [cell["error"] or None for cell in reading["values"]] == [None] * 4
 
 
-def test_the_drill_shows_its_recording_after_a_check_has_replaced_the_locks(python: Path, tmp_path: Path) -> None:
-    drill = "from faultlab.live import kill_leaders\nprint(kill_leaders(dict))"
-    cells = ran(python, tmp_path, [["from faultlab.sim import lanes\nlanes.use_locks()", drill]])
+def test_the_drill_shows_its_recording_after_a_check_has_replaced_the_locks(checking: dict[str, list[Cell]]) -> None:
+    cells = checking["drill"]
     assert [cell["error"] for cell in cells] == ["", ""]
     assert "Your code didn't run" in cells[1]["said"]
 
 
-def test_an_exercise_is_checked_with_calls_that_overlap(python: Path, tmp_path: Path) -> None:
+def test_an_exercise_is_checked_with_calls_that_overlap(checking: dict[str, list[Cell]]) -> None:
     """A lock that is held during a request, an endless loop, and a server that a browser cannot start."""
-    answers = build.in_language(build.read_source(build.ROOT / build.ASSIGNMENTS / "3.2-resilience.md"), "en").cells
-    ready = [cell.source for cell in answers if cell.cell_type == "code" and not cell.source.startswith("check(")]
-    locked = """
-class Locked(CircuitBreaker):
-    def __init__(self, *given, **named):
-        super().__init__(*given, **named)
-        self.mine = threading.Lock()
-
-    def call(self, request):
-        with self.mine:
-            return super().call(request)
-"""
-    endless = """
-class Endless(CircuitBreaker):
-    def call(self, request):
-        while True:
-            pass
-"""
-    checks = [
-        'check("breaker.unlocked", CircuitBreaker)',
-        'check("breaker.races", CircuitBreaker)',
-        'check("retry.s3_server", Retry, s3_retryable, POLICIES)',
-        'check("breaker.unlocked", Locked)',
-        'check("breaker.answers", Endless)',
-    ]
-    cells = ran(python, tmp_path, [[*(s for s in ready if "_panel" not in s), locked, endless, *checks]])
-    cards = [cell["shown"][0].splitlines()[0][0] for cell in cells[-len(checks) :]]
-    assert cards == ["✓", "✓", "–", "✗", "✗"], cells[-len(checks) :]
+    cells = checking["exercise"][-len(OVERLAPPING_CHECKS) :]
+    assert [cell["shown"][0][0] for cell in cells] == ["✓", "✓", "–", "✗", "✗"], cells
 
 
 def test_without_jspi_only_checks_with_overlapping_calls_are_skipped(python: Path, tmp_path: Path) -> None:
     """Safari lacks JavaScript Promise Integration."""
-    answers = build.in_language(build.read_source(build.ROOT / build.ASSIGNMENTS / "3.2-resilience.md"), "en").cells
-    sources = [cell.source for cell in answers if cell.cell_type == "code" and "_panel" not in cell.source]
+    sources = [source for source in solution("3.2-resilience") if "_panel" not in source]
     cells = [cell for cell in ran(python, tmp_path, [sources], jspi=False) if cell["source"].startswith("check(")]
     signs = {cell["source"].split('"')[1]: cell["shown"][0][0] for cell in cells}
     assert set(signs.values()) == {"✓", "–"}
@@ -161,13 +195,10 @@ def test_without_jspi_only_checks_with_overlapping_calls_are_skipped(python: Pat
     assert skipped == {f"breaker.{rule}" for rule in ("probes", "unlocked", "races", "probe_race", "late")}
 
 
-def test_each_cell_of_the_ledger_that_needs_postgresql_says_where_to_run_it(python: Path, tmp_path: Path) -> None:
-    answers = build.in_language(build.read_source(build.ROOT / build.ASSIGNMENTS / "capstone-ledger.md"), "en").cells
-    sources = [cell.source for cell in answers if cell.cell_type == "code"]
-    absent = "from importlib.util import find_spec\nassert not find_spec('psycopg') and not find_spec('psutil')"
+def test_each_cell_of_the_ledger_that_needs_postgresql_says_where_to_run_it(checking: dict[str, list[Cell]]) -> None:
     calls = ("scratch_database(", "demo(", "check(", "payment_drill(")
-    cells = ran(python, tmp_path, [[absent, *sources]])
-    assert all(any(call in source for source in sources) for call in calls)
+    cells = checking["ledger"]
+    assert all(any(call in cell["source"] for cell in cells) for call in calls)
     for cell in cells:
         lines = "\n".join([cell["said"], cell["warned"], *cell["shown"]]).strip().splitlines()
         if any(call in cell["source"] for call in calls):
