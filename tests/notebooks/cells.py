@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+from functools import cache
 from typing import Any
 
 from faultlab.authoring import _dollars, build
@@ -11,6 +12,7 @@ FOLDED = "jp-MarkdownHeadingCollapsed"
 LITERATURE = "## Further reading", "## Что почитать"
 
 
+@cache
 def prose(chapter: str, language: str = "en") -> str:
     texts = [_dollars.restore(cell.source) for cell in _cells(chapter, language) if cell.cell_type == "markdown"]
     return " ".join(" ".join(text.split()) for text in texts)
@@ -33,6 +35,7 @@ def required(chapter: str, language: str) -> list[Any]:
     return cells[: next(ends, len(cells))]
 
 
+@cache
 def _cells(chapter: str, language: str) -> list[Any]:
     return build.in_language(build.read_source(build.ROOT / build.CHAPTERS / f"{chapter}.md"), language).cells
 

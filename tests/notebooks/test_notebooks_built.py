@@ -7,6 +7,7 @@ import os
 import re
 import subprocess
 import sys
+from functools import cache
 from itertools import pairwise
 from pathlib import Path
 
@@ -19,6 +20,12 @@ from tests.sampling import sampled
 SOURCES = [build.ROOT / folder for folder in (build.CHAPTERS, build.ASSIGNMENTS)]
 PATHS = [path for folder in SOURCES for path in sorted(folder.glob("*.md"))]
 ASSIGNMENTS = sorted((build.ROOT / build.ASSIGNMENTS).glob("*.md"))
+read_source = cache(build.read_source)
+
+
+@cache
+def cells_of(path: Path, language: str) -> list[nbformat.NotebookNode]:
+    return build.in_language(read_source(path), language).cells
 
 
 def test_the_built_notebooks_are_fresh() -> None:
@@ -28,14 +35,14 @@ def test_the_built_notebooks_are_fresh() -> None:
 
 @pytest.mark.parametrize("path", PATHS, ids=lambda path: path.stem)
 def test_both_languages_say_the_same_in_the_same_order(path: Path) -> None:
-    found = parity.differences(build.read_source(path))
+    found = parity.differences(read_source(path))
     assert not found, "\n" + "\n".join(found)
 
 
 @pytest.mark.parametrize("path", PATHS, ids=lambda path: path.stem)
 def test_no_cell_prints_english_words_of_its_own(path: Path) -> None:
     """Code is written once for both languages. What it says comes from the package, which knows the reader's."""
-    source = build.read_source(path)
+    source = read_source(path)
     printed = [
         part.value
         for cell in source.notebook.cells
@@ -50,9 +57,8 @@ def test_no_cell_prints_english_words_of_its_own(path: Path) -> None:
 
 @pytest.mark.parametrize("path", PATHS, ids=lambda path: path.stem)
 def test_a_notebook_has_one_title_and_no_level_is_skipped(path: Path) -> None:
-    source = build.read_source(path)
     for language in build.LANGUAGES:
-        cells = build.in_language(source, language).cells
+        cells = cells_of(path, language)
         prose = (cell.source for cell in cells if cell.cell_type == "markdown")
         levels = [len(marks) for text in prose for marks in parity.headings(text, language)]
         assert levels[:1] == [1] and levels.count(1) == 1, f"{language}: one title, and it comes first: {levels}"
@@ -61,8 +67,7 @@ def test_a_notebook_has_one_title_and_no_level_is_skipped(path: Path) -> None:
 
 @pytest.mark.parametrize("path", PATHS, ids=lambda path: path.stem)
 def test_a_paragraph_has_one_price_at_most_as_jupyterlab_takes_two_for_a_formula(path: Path) -> None:
-    source = build.read_source(path)
-    cells = (cell for language in build.LANGUAGES for cell in build.in_language(source, language).cells)
+    cells = (cell for language in build.LANGUAGES for cell in cells_of(path, language))
     prose = (cell.source for cell in cells if cell.cell_type == "markdown")
     paragraphs = (part for text in prose for part in re.sub("`[^`]*`", "", text).split("\n\n"))
     assert [part for part in paragraphs if len(re.findall(r"(?<!\\)\$", part)) > 1] == []
@@ -70,12 +75,12 @@ def test_a_paragraph_has_one_price_at_most_as_jupyterlab_takes_two_for_a_formula
 
 @pytest.mark.parametrize("path", PATHS, ids=lambda path: path.stem)
 def test_every_relative_link_and_figure_leads_to_a_file(path: Path) -> None:
-    source = build.read_source(path)
+    source = read_source(path)
     folders = {language: f"course/{language}" for language in build.LANGUAGES}
     if path in ASSIGNMENTS:  # a learner reads the copy that nbgrader fetched
         folders = dict.fromkeys(build.LANGUAGES, f"work/{source.name}")
     for language, folder in folders.items():
-        for cell in build.in_language(source, language).cells:
+        for cell in cells_of(path, language):
             if cell.cell_type != "markdown":
                 continue
             for target in _targets(cell.source):
@@ -96,8 +101,8 @@ def _targets(text: str) -> list[str]:
 @pytest.mark.parametrize("path", sampled(zip(ASSIGNMENTS), ASSIGNMENTS[:1].__contains__, lambda path: path.stem))
 def test_nbgraders_own_command_releases_the_committed_notebooks(path: Path, tmp_path: Path) -> None:
     """The build calls nbgrader's preprocessors itself, for speed; its command must come to the same bytes."""
-    source, language = build.read_source(path), "ru"
-    instructor, learner = build.assignment(source, build.generate_config())[language]
+    source, language = read_source(path), "ru"
+    instructor = build.with_summary(source, language)
     lies = tmp_path / "source" / source.name / f"{source.name}.ipynb"
     lies.parent.mkdir(parents=True)
     lies.write_text(build.as_text(instructor), encoding="utf-8")
@@ -110,7 +115,8 @@ def test_nbgraders_own_command_releases_the_committed_notebooks(path: Path, tmp_
     done = subprocess.run(command, cwd=tmp_path, env=environment, capture_output=True, text=True, timeout=300)
     assert done.returncode == 0, done.stderr[-2000:]
     released = tmp_path / "released" / source.name / f"{source.name}.ipynb"
-    assert released.read_text(encoding="utf-8") == build.as_text(learner)
+    committed = build.ROOT / "exercises" / language / source.name / released.name
+    assert released.read_text(encoding="utf-8") == committed.read_text(encoding="utf-8")
 
 
 @pytest.mark.parametrize("path", PATHS, ids=lambda path: path.stem)

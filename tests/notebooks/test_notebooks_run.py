@@ -7,10 +7,14 @@ answers have full marks is seen where they are graded (`tests/grading/test_exerc
 from __future__ import annotations
 
 import ast
+from collections.abc import Iterator
 from pathlib import Path
 
+import nbformat
 import pytest
 from IPython.core.inputtransformer2 import TransformerManager
+from jupyter_client import BlockingKernelClient
+from jupyter_client.manager import start_new_kernel
 from nbclient import NotebookClient
 from nbformat import NotebookNode
 
@@ -28,10 +32,25 @@ def name(path: Path, language: str) -> str:
     return f"{path.stem}-{language}"
 
 
-def run(notebook: NotebookNode, folder: Path, allow_errors: bool = False) -> list[NotebookNode]:
-    """The notebook's code cells with their outputs."""
-    resources = {"metadata": {"path": str(folder)}}
-    NotebookClient(notebook, timeout=120, resources=resources, allow_errors=allow_errors).execute()
+@pytest.fixture(scope="module")
+def kernel(tmp_path_factory: pytest.TempPathFactory) -> Iterator[BlockingKernelClient]:
+    """One kernel for all the released notebooks, because importing takes longer than running them."""
+    manager, client = start_new_kernel(startup_timeout=120, cwd=str(tmp_path_factory.mktemp("kernel")))
+    yield client
+    client.stop_channels()
+    manager.shutdown_kernel(now=True)
+
+
+def errors_of(source: str, kernel: BlockingKernelClient) -> set[str]:
+    """Run a cell, and return the names of the exceptions that it shows."""
+    messages = []
+    kernel.execute_interactive(source, stop_on_error=False, allow_stdin=False, timeout=120, output_hook=messages.append)
+    return {message["content"]["ename"] for message in messages if message["msg_type"] == "error"}
+
+
+def run(notebook: NotebookNode, folder: Path) -> list[NotebookNode]:
+    """The notebook's code cells with their outputs, from a new kernel."""
+    NotebookClient(notebook, timeout=120, resources={"metadata": {"path": str(folder)}}).execute()
     return [cell for cell in notebook.cells if cell.cell_type == "code"]
 
 
@@ -45,17 +64,21 @@ def assert_quiet(cells: list[NotebookNode]) -> None:
     ("path", "language"),
     sampled(CASES, lambda path, language: language == "en" and path.stem != IN_THE_BROWSER, name),
 )
-def test_a_released_assignment_fails_only_where_an_answer_is_missing(path: Path, language: str, tmp_path: Path) -> None:
-    source = build.read_source(path)
-    released = build.released(build.in_language(source, language), build.generate_config(), source.name)
-    cells = run(released, tmp_path, allow_errors=True)
-    for cell in cells:
+def test_a_released_assignment_fails_only_where_an_answer_is_missing(path: Path, language: str, kernel) -> None:
+    released = nbformat.read(build.ROOT / "exercises" / language / path.stem / f"{path.stem}.ipynb", as_version=4)
+    assert not errors_of("%reset -f", kernel)
+    tests = 0
+    for cell in released.cells:
+        if cell.cell_type != "code":
+            continue
         ast.parse(TransformerManager().transform_cell(cell.source))
-        errors = {output.ename for output in cell.outputs if output.output_type == "error"}
-        if not cell.metadata.get("nbgrader", {}).get("grade"):
+        errors = errors_of(cell.source, kernel)
+        if cell.metadata.get("nbgrader", {}).get("grade"):
+            tests += 1
+            assert errors, f"{cell.source} passes without an answer"
+        else:
             assert errors <= {"NotImplementedError"}, f"{cell.source[:200]}: {errors}"
-    tests = [cell for cell in cells if cell.metadata.get("nbgrader", {}).get("grade")]
-    assert tests and all(any(output.output_type == "error" for output in cell.outputs) for cell in tests)
+    assert tests
 
 
 @pytest.mark.thorough

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import string
-from collections.abc import Iterator
+from functools import cache
 from pathlib import Path
 
 import pytest
@@ -26,6 +26,7 @@ def has_sources(folder: str) -> bool:
     return not Path(folder).name.startswith((".", "__"))
 
 
+@cache
 def marked() -> dict[str, str]:
     """Each message id that the code marks with _() or N_(), and one place where it stands."""
     found: dict[str, str] = {}
@@ -38,11 +39,14 @@ def marked() -> dict[str, str]:
     return found
 
 
-def translated() -> Iterator[tuple[Path, Message]]:
+@cache
+def translated() -> list[tuple[Path, Message]]:
     """Each message of the Russian catalogues, with the catalogue it stands in."""
+    messages = []
     for path in sorted((ROOT / "course" / "faultlab" / "locale" / "ru").glob("*.po")):
         with path.open("rb") as file:
-            yield from ((path, message) for message in read_po(file) if message.id)
+            messages += [(path, message) for message in read_po(file) if message.id]
+    return messages
 
 
 def placeholders(text: str) -> set[tuple[str, str | None, str | None]]:

@@ -30,6 +30,7 @@ from faultlab.live.postgres.recorded import RecordedLab
 from faultlab.live.postgres.server import Server, last_words
 from faultlab.live.postgres.steps import Interleaving, Step, table
 from faultlab.live.programs import POSTGRESQL
+from tests.initdb import initdb_once  # noqa: F401
 from tests.servers import require
 
 # ---------------------------------------------------------------- what is said, and what was recorded

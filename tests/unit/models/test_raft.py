@@ -798,10 +798,8 @@ def test_without_its_disk_a_node_votes_twice():
     assert {ONE_VOTE, TERMS_GROW, ELECTION_SAFETY} <= set(violated(over_time(trace)))
 
 
-def test_in_figure_8_the_commit_rule_keeps_the_entry_from_being_lost():
-    nodes = cluster(count=5)
-    right = searched(nodes, **figure_8(nodes).then(timers=1))
-    assert right.exhausted and right.ok, right
+def test_in_figure_8_the_entry_is_lost_without_the_commit_rule():
+    """`test_consensus_numbers.py` has the exhaustive search with the rule."""
     without = cluster(CommitsOldTerms, 5)
     wrong = searched(without, **figure_8(without).then(timers=1))
     assert status(wrong, LEADER_COMPLETENESS) == VIOLATED

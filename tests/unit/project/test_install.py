@@ -6,6 +6,7 @@ A folder of tiny wheels stands in for the package index. Its `uv` package runs t
 from __future__ import annotations
 
 import base64
+import copy
 import hashlib
 import os
 import re
@@ -100,8 +101,28 @@ def project(tmp_path: Path) -> Project:
     return Project(tmp_path)
 
 
-def test_setup_installs_the_list_and_the_project_and_does_nothing_the_second_time(project: Project) -> None:
+@pytest.fixture(scope="module")
+def first_setup(tmp_path_factory: pytest.TempPathFactory) -> tuple[Project, subprocess.CompletedProcess[str], Path]:
+    """A project, the result of its first setup, and a backup of its files from right after that."""
+    project = Project(tmp_path_factory.mktemp("first"))
     done = project.set_up()
+    backup = tmp_path_factory.mktemp("backup")
+    shutil.copytree(project.root.parent, backup, symlinks=True, dirs_exist_ok=True)
+    return project, done, backup
+
+
+@pytest.fixture
+def ready_project(first_setup) -> Project:
+    """A project that has been set up once. It's restored in place, because an environment can't be moved."""
+    project, _done, backup = first_setup
+    shutil.rmtree(project.root.parent)
+    shutil.copytree(backup, project.root.parent, symlinks=True)
+    return copy.copy(project)
+
+
+def test_setup_installs_the_list_and_the_project_and_does_nothing_the_second_time(first_setup, ready_project) -> None:
+    project = ready_project
+    _project, done, _backup = first_setup
     assert (done.returncode, done.stdout, done.stderr) == (0, STARTED, "")
     assert project.installed() == {"uv", "first", "faultlab"}
     ready = project.root / ".venv" / "ready"
@@ -111,8 +132,8 @@ def test_setup_installs_the_list_and_the_project_and_does_nothing_the_second_tim
     assert ready.stat().st_mtime_ns == before
 
 
-def test_a_changed_list_is_followed_and_what_the_reader_installed_stays(project: Project) -> None:
-    project.set_up()
+def test_a_changed_list_is_followed_and_what_the_reader_installed_stays(ready_project: Project) -> None:
+    project = ready_project
     (own,) = project.root.glob(".venv/lib/*/site-packages")
     (own / "pandas-1.dist-info").mkdir()
     project.ask_for("uv", "second")
@@ -121,8 +142,8 @@ def test_a_changed_list_is_followed_and_what_the_reader_installed_stays(project:
     assert project.installed() == {"uv", "second", "faultlab", "pandas"}
 
 
-def test_the_test_tools_are_added_once_and_then_kept_up_to_date(project: Project) -> None:
-    project.set_up()
+def test_the_test_tools_are_added_once_and_then_kept_up_to_date(ready_project: Project) -> None:
+    project = ready_project
     done = project.set_up("--dev")
     assert (done.returncode, done.stdout, done.stderr) == (0, ADDING, "")
     ready = project.root / ".venv" / "ready"
@@ -135,8 +156,8 @@ def test_the_test_tools_are_added_once_and_then_kept_up_to_date(project: Project
     assert project.installed() == {"uv", "first", "faultlab", "pytest", "second"}
 
 
-def test_the_course_stays_installed_if_the_test_tools_cannot_be_downloaded(project: Project) -> None:
-    project.set_up()
+def test_the_course_stays_installed_if_the_test_tools_cannot_be_downloaded(ready_project: Project) -> None:
+    project = ready_project
     (project.index / "pytest-1-py3-none-any.whl").unlink()
     done = project.set_up("--dev")
     assert done.returncode == 1
@@ -161,8 +182,8 @@ def test_only_the_targets_that_need_the_test_tools_install_them(target: str, fla
     assert re.findall(r"install\.py (.*?);", done.stdout) == [flags]
 
 
-def test_an_interrupted_or_moved_environment_is_made_anew(project: Project) -> None:
-    project.set_up()
+def test_an_interrupted_or_moved_environment_is_made_anew(ready_project: Project) -> None:
+    project = ready_project
     half = project.root / ".venv" / "half"
     half.touch()
     (project.root / ".venv" / "ready").unlink()
@@ -176,8 +197,8 @@ def test_an_interrupted_or_moved_environment_is_made_anew(project: Project) -> N
     assert str(project.root) in (project.root / ".venv" / "bin" / "activate").read_text()
 
 
-def test_an_activated_environment_is_made_anew_by_the_python_that_it_came_from(project: Project) -> None:
-    project.set_up()
+def test_an_activated_environment_is_made_anew_by_the_python_that_it_came_from(ready_project: Project) -> None:
+    project = ready_project
     (project.root / ".venv" / "ready").write_text("of an older release")
     done = project.set_up("--dev", python=str(project.root / ".venv" / "bin" / "python"))
     assert (done.returncode, done.stdout, done.stderr) == (0, STARTED, "")
