@@ -21,6 +21,7 @@ SCENARIO ?=
 TOPIC ?=
 WITH ?=
 MUTANTS ?=
+BENCH ?=
 
 .DEFAULT_GOAL := help
 .PHONY: help lab setup setup-lab setup-test test thorough quick panel gates mutants bench build site reference student-wheel lint lock set-repository clean
@@ -78,11 +79,8 @@ gates: setup-lab ## Verify that the checks reject wrong solutions and accept cor
 mutants: setup-test ## Inject bugs into the code and count how many the tests catch. This takes hours.
 	@$(RUN) tests/mutants.py $(MUTANTS)
 
-bench: setup-test ## Run the benchmarks.
-	@status=0; for script in tests/bench/bench_*.py; do \
-	  [ -e "$$script" ] || { echo 'No benchmarks found in tests/bench.'; exit 0; }; \
-	  echo "== $$script"; FAULTLAB_CHROMIUM=$$($(RUN) tests/chromium.py) $(RUN) "$$script" || status=1; \
-	done; exit $$status
+bench: setup-test ## Run the benchmarks. Set BENCH=simulator to run only one.
+	@FAULTLAB_CHROMIUM=$$($(RUN) tests/chromium.py) $(RUN) tests/bench/run.py $(BENCH)
 
 build: setup-lab ## Generate the notebooks from course/src and solutions.
 	@$(RUN) -m faultlab.authoring.build

@@ -1,10 +1,7 @@
-"""The bank's flow beside SimPy, which plays the same minutes request by request; both in one run.
+"""CPU time to simulate a minute of the capstone's bank, compared with simulating each request in SimPy.
 
-A pool of 160 connections is too small for the peak. SimPy gets a tenth of the load and of the connections, and its time
-is counted ten times: a whole minute would take longer than all the other benches. The share that is served has to agree
-within 0.05, and the flow has to be at least 1,000 times as fast. Processor time, median of 3 rounds.
-
-Run it by `make bench`. It exits with 1 when a statement does not hold.
+The pool of 160 connections is too small for the peak. SimPy gets a tenth of the load and of the connections, and its
+time is multiplied by ten. Each figure is the median of three rounds.
 """
 
 from __future__ import annotations
@@ -16,6 +13,7 @@ from collections.abc import Iterator
 from statistics import median
 from typing import Any
 
+import goals
 import simpy
 
 from faultlab.models.bank.demand import LINES, PATIENCE_S, SERVICES, SLOW_FRAUD, Fault
@@ -71,17 +69,18 @@ def theirs() -> tuple[float, float]:
     return SMALLER * (time.process_time() - begun), count["served"] / count["came"]
 
 
-def main() -> bool:
+def main() -> int:
     rounds = [(*ours(), *theirs()) for _ in range(ROUNDS)]
     ours_s, served, theirs_s, theirs_served = (median(column) for column in zip(*rounds, strict=True))
-    ratio, error = theirs_s / ours_s, abs(served - theirs_served)
-    print(f"a minute of the bank: flow {1000 * ours_s:.1f} ms, SimPy {theirs_s:.0f} s, ratio {ratio:,.0f}")
+    print(f"a minute of the bank: flow {1000 * ours_s:.1f} ms, SimPy {theirs_s:.0f} s")
     print(f"served: flow {served:.3f}, SimPy {theirs_served:.3f}")
     begun = time.process_time()
     play(NAIVE, [Fault(SLOW_FRAUD, 120, 300)])
     print(f"15 minutes with a slow fraud check, and its payments: {1000 * (time.process_time() - begun):.0f} ms")
-    return ratio >= RATIO_MIN and error <= ERROR_MAX
+    goals.at_least("speedup over SimPy", theirs_s / ours_s, RATIO_MIN)
+    goals.at_most("difference from SimPy's success rate", abs(served - theirs_served), ERROR_MAX)
+    return goals.exit_status()
 
 
 if __name__ == "__main__":
-    sys.exit(not main())
+    sys.exit(main())

@@ -1,90 +1,58 @@
-"""CPU time to judge a correct solution in the sandbox, relative to the checks at commit BASELINE.
+"""CPU time to judge a correct solution on every test case, including startup, the sandbox, and PostgreSQL.
 
-The goal is half the time for exercise 3.2, and two thirds for 3.1, 3.5, 3.6, and the capstone. Each version judges its
-own solution twice in one process. Only the second run counts, because a class pays for imports and servers only once.
+There are two peers. The same checks without the sandbox, on threads in one process, show what isolation costs. They
+can't show that the checks themselves got slower, so each exercise also has a budget, as a multiple of what stock
+nbgrader spends on a trivial notebook. The ledger's budget applies to each of its alternative solutions too.
 
-Run it with `make bench`, or name the exercises: `python tests/bench/bench_checks.py 3.2`. Exits with 1 on a miss.
+To run only some, name them: `make bench BENCH="checks 3.2 serializable"`.
 """
 
 from __future__ import annotations
 
-import os
-import subprocess
 import sys
-import tempfile
-import time
-from pathlib import Path
 
-from autograder.judge.confined import ConfinedWorker
-from autograder.judge.job import Job, Settings
-from autograder.judge.runner import Limits
-from autograder.sandbox import watch
-from autograder.workflow.check import cells_of
-from faultlab.authoring import build
+import goals
+import judge_solution
+import stock_nbgrader
+from cost import measure
+from judge_solution import LEDGER, ledger_designs
 
-BASELINE = "2e650e93"
-GOALS = {
-    "3.2-resilience": 1 / 2,
-    "3.1-cap": 2 / 3,
-    "3.5-consensus": 2 / 3,
-    "3.6-consistency": 2 / 3,
-    "capstone-banking": 2 / 3,
+from faultlab.authoring.build import ROOT
+
+BUDGETS = {
+    "3.1-cap": 20,
+    "3.2-resilience": 8,
+    "3.5-consensus": 19,
+    "3.6-consistency": 10,
+    "capstone-banking": 7,
+    LEDGER: 28,
 }
-MEASURE = "--measure"
+SANDBOX_COST_MAX = 2.5
 
 
-def judging_cpu_s(name: str) -> float:
-    """CPU time of the judge and its workers, for the version of the course that this process imported."""
-    workers_s: list[float] = []
-    close = ConfinedWorker.close
-
-    def measure_and_close(worker: ConfinedWorker) -> None:
-        # A killed sandbox's time isn't added to its parent's.
-        workers_s.append(watch.usage(worker._process._popen.pid).cpu_s)
-        close(worker)
-
-    ConfinedWorker.close = measure_and_close
-    notebook = build.in_language(build.read_source(build.ROOT / build.ASSIGNMENTS / f"{name}.md"), "en")
-    job = Job(cells_of(notebook), {}, "en", "", Settings(Limits(), 512, "", False, "", {}))
-    for _run in range(2):
-        workers_s.clear()
-        start_s = time.process_time()
-        verdicts = job.run().judgement.verdicts
-        if failed := [grade_id for grade_id, verdict in verdicts.items() if not verdict]:
-            sys.exit(f"{build.ROOT}: the solution of {name} fails {', '.join(failed)}")
-    return time.process_time() - start_s + sum(workers_s)
-
-
-def measured(root: Path, name: str) -> float:
-    """`judging_cpu_s` in a new process that imports the course from `root`."""
-    environment = {**os.environ, "PYTHONPATH": os.pathsep.join(map(str, (root, root / "course")))}
-    command = [sys.executable, os.path.abspath(__file__), MEASURE, name]
-    done = subprocess.run(command, cwd=root, env=environment, stdout=subprocess.PIPE, text=True)
-    if done.returncode:
-        sys.exit(done.returncode)
-    return float(done.stdout.split()[-1])
+def cpu_s(*arguments: str) -> float:
+    """Each measurement gets a new process, so that none benefits from another's caches."""
+    return measure(ROOT, judge_solution.__file__, *arguments).cpu_s
 
 
 def main(arguments: list[str]) -> int:
-    if arguments[:1] == [MEASURE]:
-        print(judging_cpu_s(arguments[1]))
-        return 0
-    chosen = [name for name in GOALS if name.startswith(tuple(arguments) or "")]
-    if not chosen:
-        sys.exit(f"No exercise matches {' '.join(arguments)}. Choose from {', '.join(GOALS)}.")
-    archive = subprocess.run(["git", "archive", BASELINE], cwd=build.ROOT, capture_output=True)
-    if archive.returncode:
-        sys.exit(f"Can't read commit {BASELINE}. Run this benchmark in a clone with the full history.")
-    missed = False
-    with tempfile.TemporaryDirectory() as baseline:
-        subprocess.run(["tar", "x"], cwd=baseline, input=archive.stdout, check=True)
-        for name in chosen:
-            before_s, now_s = measured(Path(baseline), name), measured(build.ROOT, name)
-            ratio, goal = now_s / before_s, GOALS[name]
-            missed |= ratio > goal
-            times = f"{now_s:.1f} s of CPU vs. {before_s:.1f} s, ratio {ratio:.2f} (goal: {goal:.2f})"
-            print(f"  {'FAIL' if ratio > goal else 'ok  '} {name}: {times}", flush=True)
-    return int(missed)
+    names = [*BUDGETS, *ledger_designs()]
+    if unknown := [word for word in arguments if not any(name.startswith(word) for name in names)]:
+        sys.exit(f"Nothing matches {unknown[0]}. Choose from {', '.join(names)}.")
+    stock_s = stock_nbgrader.cpu_per_notebook_s()
+    for name in names:
+        if arguments and not name.startswith(tuple(arguments)):
+            continue
+        if name in BUDGETS:
+            ours_s, peer_s = cpu_s("sandboxed", name), cpu_s("unsandboxed", name)
+            print(f"{name}: {ours_s:.1f} s of CPU, or {peer_s:.1f} s without the sandbox")
+            goals.at_most(f"{name}, CPU time vs. no sandbox", ours_s / peer_s, SANDBOX_COST_MAX)
+            goals.at_most(f"{name}, CPU time vs. stock nbgrader", ours_s / stock_s, BUDGETS[name])
+        else:
+            ours_s = cpu_s("sandboxed", LEDGER, name)
+            print(f"{LEDGER} with {name}: {ours_s:.1f} s of CPU")
+            goals.at_most(f"{LEDGER} with {name}, CPU time vs. stock nbgrader", ours_s / stock_s, BUDGETS[LEDGER])
+    return goals.exit_status()
 
 
 if __name__ == "__main__":

@@ -1,38 +1,37 @@
-"""How long a class takes to grade: whole commands, sandbox on, each in a course of its own, on a quiet machine.
+"""The whole `faultlab grade` command, with its sandbox and feedback pages, compared with stock `nbgrader autograde`.
 
-1. A correct 3.2 costs at most 4 s of processor time in a class. The start of the command is told beside it.
-2. 60 mixed submissions of 3.2 take at most a sixth of the time of the serial grader (commit SERIAL).
-3. An assignment of ten cells whose tests cost nothing is graded 5 times as quickly as by stock `nbgrader autograde`,
-   with its points. That has no sandbox and makes no feedback.
-4. From 20 to 200 submissions, neither the time for one nor the memory grows by more than a quarter.
+The peer always grades trivial notebooks, without a sandbox or feedback. The benchmark has four parts:
 
-Run it by `make bench`; it exits with 1 when a statement does not hold. The peers take half an hour, so parts can be
-named: `python tests/bench/bench_grading.py 1 4`.
+1. The CPU time for each additional correct submission of exercise 3.2.
+2. The time for a class of mixed submissions of exercise 3.2.
+3. The time for a class of trivial notebooks, which must get the same scores from both graders.
+4. How the time per submission and the memory grow with the class.
+
+To run only some, name them: `make bench BENCH="grading 1 4"`.
 """
 
 from __future__ import annotations
 
 import contextlib
-import os
 import shutil
 import sqlite3
-import subprocess
 import sys
 import tempfile
-import time
+from functools import cache
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import Any
 
+import goals
 import nbformat
-import psutil
-from nbformat.v4 import new_code_cell, new_notebook
-from nbgrader.utils import compute_checksum
+import stock_nbgrader
+from cost import Cost, measure
+from stock_nbgrader import TRIVIAL, trivial_notebook, write
 
-from autograder.sandbox import watch
 from faultlab.authoring.build import ROOT, build_instructors_version
 
-SERIAL = "039cfe6"
-NAME, TEN = "3.2-resilience", "ten"
+NAME = "3.2-resilience"
+CLASS_SIZE = 60
+GROWTH_SIZES = (4, 20, 200)
 SLIPS = [
     (">= self._failure_threshold", "> self._failure_threshold"),
     ("error.status >= 500", "error.status >= 400"),
@@ -42,7 +41,7 @@ SLIPS = [
 ]
 FREE_CHECK = """from faultlab.checks.judging import register
 
-@register("ten.double", title="it doubles", examples=[[2]])
+@register("trivial.double", title="it doubles", examples=[[2]])
 def double(t, schedule):
     t.equal(t.call(t.objects[0], "", 2), 4, "the result")
 """
@@ -50,38 +49,10 @@ POINTS = """SELECT student_id, name, auto_score FROM grade JOIN base_cell ON bas
 JOIN submitted_notebook n ON n.id = grade.notebook_id JOIN submitted_assignment a ON a.id = n.assignment_id"""
 
 
-class Cost(NamedTuple):
-    wall_s: float
-    cpu_s: float
-    memory_mb: float
-
-
-def measured(root: Path, *arguments: str, code: Path = ROOT) -> Cost:
-    """What a module of Python costs in that folder, with all the processes that it starts."""
-    own = {"FAULTLAB_ROOT": str(root), "FAULTLAB_LANGUAGE": "en", "PYTHONPATH": f"{code}:{code / 'course'}"}
-    environment = {k: v for k, v in os.environ.items() if k != "PYTHONDONTWRITEBYTECODE"} | own
-    before_s, begun_s, most = _others_s(), time.monotonic(), 0
-    with (root / "said.txt").open("w") as said:
-        process = subprocess.Popen([sys.executable, *arguments], cwd=root, env=environment, stdout=said, stderr=said)
-        while process.poll() is None:
-            most = max(most, watch.usage(process.pid).memory_bytes)
-            time.sleep(0.1)
-    wall_s = time.monotonic() - begun_s
-    if process.returncode:
-        sys.exit((root / "said.txt").read_text()[-2000:])
-    return Cost(wall_s, _others_s() - before_s, most / 1e6)
-
-
-def _others_s() -> float:
-    """Processor time of the whole machine without this process: that of a killed sandbox is counted for no parent."""
-    spent = psutil.cpu_times()
-    return spent.user + spent.nice + spent.system - time.process_time()
-
-
-def grade(root: Path, name: str, code: Path = ROOT) -> Cost:
-    """`faultlab grade`, in a course whose gradebook knows the assignment, as `faultlab lab` leaves it."""
-    measured(root, "-c", f"from autograder.course import Course; Course().register({name!r})", code=code)
-    return measured(root, "-m", "autograder.cli", "grade", name, code=code)
+def grade(root: Path, name: str) -> Cost:
+    """Run `faultlab grade` in a course whose gradebook already has the assignment, as it does after `faultlab lab`."""
+    measure(root, "-c", f"from autograder.course import Course; Course().register({name!r})")
+    return measure(root, "-m", "autograder.cli", "grade", name)
 
 
 def points(root: Path) -> set[Any]:
@@ -89,13 +60,8 @@ def points(root: Path) -> set[Any]:
         return set(database.execute(POINTS))
 
 
-def write(folder: Path, name: str, notebook: Any) -> None:
-    (folder / name).mkdir(parents=True)
-    nbformat.write(notebook, folder / name / f"{name}.ipynb")
-
-
 def resilience(root: Path, count: int, mixed: bool) -> Path:
-    """Of ten mixed submissions five have a slip, three are correct, one has the first task only, and one is blank."""
+    """Of ten mixed submissions, five have a bug, three are correct, one has only the first task, and one is blank."""
     shutil.copytree(ROOT / "exercises", root / "exercises")
     build_instructors_version(ROOT / "solutions" / f"{NAME}.md", root)
     blank = {cell.id: cell.source for cell in nbformat.read(root / f"exercises/en/{NAME}/{NAME}.ipynb", 4).cells}
@@ -110,96 +76,75 @@ def resilience(root: Path, count: int, mixed: bool) -> Path:
     return root
 
 
-def ten_cells(test: str, wrong: int | None = None) -> Any:
-    cells = []
-    for n in range(5):
-        about = {"schema_version": 3, "task": False}
-        answer = {**about, "grade_id": f"f{n}", "solution": True, "grade": False, "locked": False}
-        tested = {**about, "grade_id": f"f{n}-test", "solution": False, "grade": True, "locked": True, "points": 1}
-        cells.append(new_code_cell(f"def f{n}(x):\n    return {2 + (n == wrong)} * x", metadata={"nbgrader": answer}))
-        cells.append(new_code_cell(test.format(f"f{n}"), metadata={"nbgrader": tested}))
-    for cell in cells:
-        cell.metadata.nbgrader["checksum"] = compute_checksum(cell)
-    kernel = {"name": "python3", "display_name": "Python 3", "language": "python"}
-    return new_notebook(cells=cells, metadata={"kernelspec": kernel})
-
-
-def ours(root: Path, count: int) -> Path:
-    test = 'check("ten.double", {})'
-    write(root / "exercises/en", TEN, ten_cells(test))
+def trivial(root: Path, count: int) -> Path:
+    test = 'check("trivial.double", {})'
+    write(root / "exercises/en", TRIVIAL, trivial_notebook(test))
     (root / "private").mkdir()
-    (root / "private/ten.py").write_text(FREE_CHECK)
+    (root / "private/trivial.py").write_text(FREE_CHECK)
     (root / "nbgrader_config.py").write_text(f"c.JudgeExecute.private_dir = {str(root / 'private')!r}\n")
     for number in range(count):
-        write(root / f"grading/submitted/s{number:03}", TEN, ten_cells(test, number % 10))
+        write(root / f"grading/submitted/s{number:03}", TRIVIAL, trivial_notebook(test, number % 10))
     return root
 
 
-def stock(root: Path, count: int) -> Cost:
-    test = "assert {}(2) == 4"
-    write(root / "source", TEN, ten_cells(test))
-    for number in range(count):
-        write(root / f"submitted/s{number:03}", TEN, ten_cells(test, number % 10))
-    # Without the configuration that the course has put into this environment.
-    main = (
-        "import jupyter_core.paths as p; p.ENV_CONFIG_PATH.clear(); from nbgrader.apps.nbgraderapp import main; main()"
-    )
-    measured(root, "-c", main, "generate_assignment", TEN)
-    return measured(root, "-c", main, "autograde", TEN)
+def show(what: str, cost: Cost) -> None:
+    print(f"{what}: {cost.wall_s:.1f} s, {cost.cpu_s:.1f} s of CPU, {cost.memory_mb:.0f} MB")
 
 
-def one_correct(place: Path) -> bool:
-    alone, few, many = (grade(resilience(place / str(n), n, mixed=False), NAME) for n in (1, 2, 12))
+@cache
+def stock_class() -> tuple[Cost, set[Any]]:
+    """What the peer takes for a class, and the scores that it gives."""
+    with tempfile.TemporaryDirectory() as folder:
+        cost = stock_nbgrader.autograde(Path(folder), CLASS_SIZE)
+        show(f"{CLASS_SIZE} trivial notebooks, stock nbgrader", cost)
+        return cost, points(Path(folder))
+
+
+def one_correct(folder: Path) -> None:
+    alone, few, many = (grade(resilience(folder / str(n), n, mixed=False), NAME) for n in (1, 2, 12))
     each_s = (many.cpu_s - few.cpu_s) / 10
-    print(f"  a correct 3.2: {each_s:.1f} s of processor time in a class, {alone.cpu_s:.1f} s as a command of its own")
-    return each_s <= 4
+    print(f"A correct 3.2 takes {each_s:.1f} s of CPU in a class, or {alone.cpu_s:.1f} s alone.")
+    goals.at_most("a correct 3.2, CPU time vs. stock nbgrader", each_s / stock_nbgrader.cpu_per_notebook_s(), 3)
 
 
-def mixed_class(place: Path) -> bool:
-    (place / "code").mkdir()
-    archive = subprocess.run(["git", "archive", SERIAL], cwd=ROOT, capture_output=True, check=True).stdout
-    subprocess.run(["tar", "x"], cwd=place / "code", input=archive, check=True)
-    now = grade(resilience(place / "ours", 60, mixed=True), NAME)
-    serial = grade(resilience(place / "peer", 60, mixed=True), NAME, place / "code")
-    # That commit charged mistakes differently, so its scores aren't comparable.
-    return compared(place, "60 mixed of 3.2, beside the serial grader", now, serial, same_points=False) >= 6
+def mixed_class(folder: Path) -> None:
+    ours = grade(resilience(folder, CLASS_SIZE, mixed=True), NAME)
+    show(f"{CLASS_SIZE} mixed submissions of 3.2", ours)
+    peer, _scores = stock_class()
+    goals.at_most("a mixed class of 3.2, time vs. stock nbgrader", ours.wall_s / peer.wall_s, 1.5)
 
 
-def free_tests(place: Path) -> bool:
-    now, peer = grade(ours(place / "ours", 60), TEN), stock(place / "peer", 60)
-    return compared(place, "60 of ten cells, beside nbgrader autograde", now, peer) >= 5
+def trivial_class(folder: Path) -> None:
+    ours = grade(trivial(folder, CLASS_SIZE), TRIVIAL)
+    show(f"{CLASS_SIZE} trivial notebooks", ours)
+    peer, scores = stock_class()
+    goals.at_least("a trivial class, speedup over stock nbgrader", peer.wall_s / ours.wall_s, 5)
+    different = sorted(points(folder) ^ scores, key=str)
+    if different:
+        print(f"Only one grader gave these scores: {different[:20]}")
+    goals.require(f"both graders give the same {len(scores)} scores", not different)
 
 
-def compared(place: Path, what: str, now: Cost, peer: Cost, same_points: bool = True) -> float:
-    """How many times as quick; 0 if points differ that should be the same."""
-    ratio, found = peer.wall_s / now.wall_s, points(place / "ours")
-    different = sorted(found ^ points(place / "peer"), key=str)
-    print(f"  {what}: {now.wall_s:.1f} s and {peer.wall_s:.1f} s, {ratio:.1f} times as quick")
-    print(
-        f"  processor {now.cpu_s:.0f} s and {peer.cpu_s:.0f} s, memory {now.memory_mb:.0f} and {peer.memory_mb:.0f} MB"
-    )
-    print(f"  of {len(found)} scores these differ: {different[:20] or 'none'}")
-    return 0 if different and same_points else ratio
+def growth(folder: Path) -> None:
+    smallest, small, large = GROWTH_SIZES
+    costs = {count: grade(trivial(folder / str(count), count), TRIVIAL) for count in GROWTH_SIZES}
+    for count, cost in costs.items():
+        show(f"{count} trivial notebooks", cost)
+    early_s = (costs[small].wall_s - costs[smallest].wall_s) / (small - smallest)
+    late_s = (costs[large].wall_s - costs[small].wall_s) / (large - small)
+    goals.at_most(f"time per notebook, {large} vs. {small}", late_s / early_s, 1.25)
+    goals.at_most(f"memory, {large} notebooks vs. {small}", costs[large].memory_mb / costs[small].memory_mb, 1.25)
 
 
-def growth(place: Path) -> bool:
-    start, few, many = (grade(ours(place / str(n), n), TEN) for n in (4, 20, 200))
-    early_s, late_s = (few.wall_s - start.wall_s) / 16, (many.wall_s - few.wall_s) / 180
-    for count, cost, each_s in ((20, few, early_s), (200, many, late_s)):
-        print(f"  {count} of ten cells: {cost.wall_s:.1f} s, one more {each_s:.2f} s, {cost.memory_mb:.0f} MB")
-    return late_s <= 1.25 * early_s and many.memory_mb <= 1.25 * few.memory_mb
-
-
-def main() -> int:
-    status = 0
-    for number, part in enumerate((one_correct, mixed_class, free_tests, growth), start=1):
-        if str(number) in sys.argv[1:] or not sys.argv[1:]:
-            with tempfile.TemporaryDirectory() as place:
-                held = part(Path(place))
-            print(f"  {'ok  ' if held else 'FAIL'} part {number}", flush=True)
-            status |= not held
-    return status
+def main(arguments: list[str]) -> int:
+    parts = {"1": one_correct, "2": mixed_class, "3": trivial_class, "4": growth}
+    if unknown := [word for word in arguments if word not in parts]:
+        sys.exit(f"There's no part {unknown[0]}. Choose from {', '.join(parts)}.")
+    for number in arguments or parts:
+        with tempfile.TemporaryDirectory() as folder:
+            parts[number](Path(folder))
+    return goals.exit_status()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    sys.exit(main(sys.argv[1:]))

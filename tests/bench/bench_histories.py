@@ -1,41 +1,36 @@
-"""CPU time of `linearizable`, relative to commit BASELINE.
-
-The goal is a third of the time on key-value histories, and no slowdown on etcd logs or on the tiny histories that the
-model checker produces. The two versions take turns, and each one's best time counts.
+"""CPU time of `linearizable`, compared with the textbook algorithm in Python (`textbook_checker.py`).
 
 The histories are the test data of Porcupine (Anish Athalye, https://github.com/anishathalye/porcupine), whose etcd logs
 come from Jepsen runs. Set FAULTLAB_PORCUPINE_DATA to its `test_data` folder. Without it, the benchmark generates
-histories of the same shape. The goal for those is only no slowdown, because a few unlucky keys dominate their time.
-
-Run it with `make bench` or `python tests/bench/bench_histories.py`. Exits with 1 on a miss or a wrong verdict.
+histories of the same shape. The tiny histories, like those that the model checker produces, are always generated.
 """
 
 from __future__ import annotations
 
-import json
 import os
 import random
 import re
-import subprocess
 import sys
-import tempfile
 import time
+from collections.abc import Callable
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
+import goals
+import textbook_checker
+
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.append(str(ROOT))
 
-from faultlab.sim.history import Operation, Register, from_json, linearizable, to_json  # noqa: E402
+from faultlab.sim.history import Operation, Register, linearizable  # noqa: E402
 from tests.histories import KeyValue, key_value_run, register_run, with_lost_write  # noqa: E402
 
-BASELINE = "12aa5a4"
 DATA = "FAULTLAB_PORCUPINE_DATA"
 KEY_VALUE, ETCD, TINY = "key-value histories", "etcd logs", "tiny histories"
-GOALS = {KEY_VALUE: 1 / 3, ETCD: 1.0, TINY: 1.0}
-MEASURE = "--measure"
-TURNS = 3
+# The most CPU time that `linearizable` may take, relative to the peer.
+GOALS = {KEY_VALUE: 2, ETCD: 0.1, TINY: 5}
+GENERATED_GOALS = {KEY_VALUE: 3, ETCD: 0.25, TINY: 5}
 
 Histories = dict[str, list[Operation]]
 Event = tuple[str, str, tuple[Any, ...], Any]  # process, type, call, result
@@ -88,7 +83,7 @@ def published(folder: Path) -> dict[str, Histories]:
 def generated() -> dict[str, Histories]:
     rng = random.Random(0)
     suites: dict[str, Histories] = {KEY_VALUE: {}, ETCD: {}}
-    # Porcupine's largest runs have 50 clients, but neither version can decide generated ones of that size.
+    # Porcupine's largest runs have 50 clients, but neither checker can decide generated ones of that size.
     for n, (clients, operations) in enumerate([(1, 50), (10, 400), (25, 900)] * 4):
         good, bad = key_value_run(rng, operations, clients), key_value_run(rng, operations, clients)
         bad = [replace(one, result=one.result[:-1]) if one.result and rng.random() < 0.1 else one for one in bad]
@@ -104,61 +99,42 @@ def tiny() -> Histories:
     return {f"run {n}": register_run(rng, 1 + n % 6, 2, 1 + n % 5 // 4, pending=n % 2) for n in range(5_000)}
 
 
-def measure(suite: str, path: Path) -> None:
-    """Print the time and the verdicts of the version of the course that this process imported."""
-    histories = {name: from_json(data) for name, data in json.loads(path.read_text()).items()}
+def timed(check: Callable[[list[Operation]], str], histories: Histories) -> tuple[float, dict[str, str]]:
+    """The CPU time and the verdicts. A quick checker repeats its work for a second, and its best time counts."""
+    times_s: list[float] = []
+    while sum(times_s) < 1:
+        start_s = time.process_time()
+        statuses = {name: check(history) for name, history in histories.items()}
+        times_s.append(time.process_time() - start_s)
+    return min(times_s), statuses
+
+
+def compare(suite: str, histories: Histories, goal: float) -> None:
     spec = KeyValue() if suite == KEY_VALUE else Register()
-    start_s = time.process_time()
-    statuses = {name: linearizable(history, spec).status for name, history in histories.items()}
-    print(json.dumps([time.process_time() - start_s, statuses]))
+    ours_s, statuses = timed(lambda history: linearizable(history, spec).status, histories)
+    peer_s, expected = timed(lambda history: textbook_checker.check(history, spec), histories)
+    unknown, peer_unknown = (list(found.values()).count("unknown") for found in (statuses, expected))
+    print(f"{len(histories):,} {suite}: {ours_s:.2f} s of CPU, textbook algorithm {peer_s:.2f} s")
+    if unknown or peer_unknown:
+        print(f"Undecided: {unknown}, textbook algorithm {peer_unknown}")
+    different = [name for name, status in statuses.items() if expected[name] not in (status, "unknown")]
+    if different:
+        print(f"The verdicts differ for {', '.join(different)}.")
+    goals.require(f"{suite}, same verdicts as the textbook algorithm", not different)
+    goals.at_most(f"{suite}, CPU time vs. the textbook algorithm", ours_s / peer_s, goal)
 
 
-def measured(root: Path, suite: str, path: Path) -> tuple[float, dict[str, str]]:
-    """`measure` in a new process that imports the course from `root`."""
-    environment = {**os.environ, "PYTHONPATH": str(root / "course")}
-    command = [sys.executable, os.path.abspath(__file__), MEASURE, suite, str(path)]
-    done = subprocess.run(command, env=environment, stdout=subprocess.PIPE, text=True, check=True)
-    cpu_s, statuses = json.loads(done.stdout)
-    return cpu_s, statuses
-
-
-def compare(baseline: Path, suite: str, histories: Histories, goal: float) -> bool:
-    """Print one line for `suite`, and return whether it met its goal with the same verdicts as the baseline."""
-    path = baseline / "histories.json"
-    path.write_text(json.dumps({name: to_json(history) for name, history in histories.items()}))
-    turns = [(measured(baseline, suite, path), measured(ROOT, suite, path)) for _ in range(TURNS)]
-    before_s, now_s = min(before[0] for before, _ in turns), min(now[0] for _, now in turns)
-    (_, expected), (_, statuses) = turns[0]
-    wrong = [name for name, status in statuses.items() if expected[name] not in (status, "unknown")]
-    ratio = now_s / before_s
-    passed = ratio <= goal and not wrong
-    times = f"{now_s:.2f} s of CPU vs. {before_s:.2f} s, ratio {ratio:.2f} (goal: {goal:.2f})"
-    verdicts = f"; different verdicts for {', '.join(wrong)}" if wrong else ""
-    undecided = [list(found.values()).count("unknown") for found in (statuses, expected)]
-    if any(undecided):
-        verdicts += f"; unknown verdicts: {undecided[0]} vs. {undecided[1]}"
-    print(f"  {'ok  ' if passed else 'FAIL'} {len(histories):,} {suite}: {times}{verdicts}", flush=True)
-    return passed
-
-
-def main(arguments: list[str]) -> int:
-    if arguments[:1] == [MEASURE]:
-        measure(arguments[1], Path(arguments[2]))
-        return 0
+def main() -> int:
     if folder := os.environ.get(DATA):
-        suites, goals = published(Path(folder)), GOALS
+        suites, limits = published(Path(folder)), GOALS
     else:
-        print(f"  {DATA} isn't set to Porcupine's test_data folder, so these histories are generated.")
-        suites, goals = generated(), dict.fromkeys(GOALS, 1.0)
-    archive = subprocess.run(["git", "archive", BASELINE, "course/faultlab"], cwd=ROOT, capture_output=True)
-    if archive.returncode:
-        sys.exit(f"Can't read commit {BASELINE}. Run this benchmark in a clone with the full history.")
-    with tempfile.TemporaryDirectory() as baseline:
-        subprocess.run(["tar", "x"], cwd=baseline, input=archive.stdout, check=True)
-        suites[TINY] = tiny()
-        passed = [compare(Path(baseline), suite, histories, goals[suite]) for suite, histories in suites.items()]
-    return int(not all(passed))
+        goals.skip(f"{DATA} isn't set to Porcupine's test_data folder, so the histories are generated.")
+        suites, limits = generated(), GENERATED_GOALS
+    suites[TINY] = tiny()
+    for suite, histories in suites.items():
+        compare(suite, histories, limits[suite])
+    return goals.exit_status()
 
 
 if __name__ == "__main__":
-    sys.exit(main(sys.argv[1:]))
+    sys.exit(main())

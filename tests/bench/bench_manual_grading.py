@@ -16,6 +16,7 @@ from collections.abc import Callable
 from pathlib import Path
 from types import SimpleNamespace
 
+import goals
 from nbgrader.server_extensions.formgrader.formgrader import FormgradeExtension
 
 from autograder.manual_grading import handlers
@@ -88,8 +89,10 @@ def main() -> int:
             enroll(course, students)
             results.append(compare(course))
             ours, peer = results[-1]
-            print(f"{students.stop} students: {ours:.0f} ms of CPU, Formgrader {peer:.0f} ms ({peer / ours:.0f}x)")
-    return int(any(peer < 5 * ours for ours, peer in results) or results[1][0] > 10 * results[0][0])
+            print(f"{students.stop} students: {ours:.0f} ms of CPU, Formgrader {peer:.0f} ms")
+            goals.at_least(f"{students.stop} students, speedup over Formgrader", peer / ours, 5)
+    goals.at_most("CPU time, 400 students vs. 40", results[1][0] / results[0][0], 10)
+    return goals.exit_status()
 
 
 if __name__ == "__main__":

@@ -8,8 +8,6 @@ adds.
 1. In batches of 256, as the model checker asks, a step over the pipe costs at most a third of a step that is asked for
    alone: the way there and back is paid for once. (Were it not so, batches would not be worth their code.)
 2. Search and world come to the same here and there.
-
-Run it by `make bench`. It exits with 1 when a statement does not hold.
 """
 
 from __future__ import annotations
@@ -18,6 +16,8 @@ import sys
 import time
 from collections.abc import Callable, Sequence
 from typing import Any
+
+import goals
 
 from autograder.judge import confined
 from autograder.judge.runner import GuardedChannel
@@ -107,7 +107,7 @@ def in_batches(stepper: Any, count: int, size: int) -> Callable[[], None]:
     return work
 
 
-def bench_steps(here: Any, local: Remote, remote: Remote) -> bool:
+def bench_steps(here: Any, local: Remote, remote: Remote) -> None:
     """Statement 1."""
     rows = [
         ("host in this process", here, 1),
@@ -126,11 +126,10 @@ def bench_steps(here: Any, local: Remote, remote: Remote) -> bool:
     for (name, size), cost_us in costs_us.items():
         print(f"  {name:26} {size:7} {cost_us:8.1f} {cost_us / costs_us['host in this process', 1]:7.1f}")
     cheaper = costs_us["sandbox", 1] / costs_us["sandbox", 256]
-    print(f"  in batches of 256 a step is {cheaper:.1f} times as cheap (at least {CHEAPER_IN_BATCHES:g} are demanded)")
-    return cheaper >= CHEAPER_IN_BATCHES
+    goals.at_least("a step in the sandbox, speedup from batches of 256", cheaper, CHEAPER_IN_BATCHES)
 
 
-def bench_search(cls: Any, remote: Remote, names: Sequence[str], **how: Any) -> bool:
+def bench_search(cls: Any, remote: Remote, names: Sequence[str], **how: Any) -> None:
     """Statement 2 for the model checker, without the audit."""
     found = {}
 
@@ -147,10 +146,11 @@ def bench_search(cls: Any, remote: Remote, names: Sequence[str], **how: Any) -> 
         print(f"{row} {result.states / times_s[place]:9,.0f}")
     print(f"  over the pipe the search takes {times_s['sandbox'] / times_s['here']:.2f} times as long")
     here, there = found["here"], found["sandbox"]
-    return (here.states, here.generated, here.paths) == (there.states, there.generated, there.paths)
+    same = (here.states, here.generated, here.paths) == (there.states, there.generated, there.paths)
+    goals.require(f"model checking {cls.__name__} gives the same result in the sandbox", same)
 
 
-def bench_world(cls: Any, remote_cls: Any) -> bool:
+def bench_world(cls: Any, remote_cls: Any) -> None:
     """Statement 2 for a world."""
     traces = {}
 
@@ -167,7 +167,8 @@ def bench_world(cls: Any, remote_cls: Any) -> bool:
     for place, time_s in times_s.items():
         print(f"  {place:26} {events:7,} {'':8} {time_s:7.3f} {events / time_s:9,.0f}")
     print(f"  over the pipe a world takes {times_s['sandbox'] / times_s['here']:.1f} times as long")
-    return all(traces["here", seed] == traces["sandbox", seed] for seed in range(20))
+    same = all(traces["here", seed] == traces["sandbox", seed] for seed in range(20))
+    goals.require("simulations give the same traces in the sandbox", same)
 
 
 def main() -> int:
@@ -177,22 +178,17 @@ def main() -> int:
     worker = confined.starter()()
     try:
         if error := worker.run_cell(CELL, 30.0).error:
-            print(f"  the cell does not run in the sandbox: {error}")
-            return 1
+            sys.exit(f"The cell failed in the sandbox: {error}")
         local = Remote(Subject(LocalChannel({"TwoPhase": cls})), named("TwoPhase"))
         subject = Subject(GuardedChannel(worker, time.monotonic() + 3600.0, 10**9, 1 << 40))
         remote = Remote(subject, named("TwoPhase"))
-        holds = [
-            bench_steps(Host(cls), local, remote),
-            bench_search(cls, remote, NAMES, crashes=1, losses=1),
-            bench_search(names["Chat"], Remote(subject, named("Chat")), NAMES, bounds=Bounds(states_max=20_000)),
-            bench_world(cls, remote_factory(subject, named("TwoPhase"))),
-        ]
+        bench_steps(Host(cls), local, remote)
+        bench_search(cls, remote, NAMES, crashes=1, losses=1)
+        bench_search(names["Chat"], Remote(subject, named("Chat")), NAMES, bounds=Bounds(states_max=20_000))
+        bench_world(cls, remote_factory(subject, named("TwoPhase")))
     finally:
         worker.close()
-    for number, held in enumerate(holds, start=1):
-        print(f"  {'ok  ' if held else 'FAIL'} part {number}")
-    return 0 if all(holds) else 1
+    return goals.exit_status()
 
 
 if __name__ == "__main__":

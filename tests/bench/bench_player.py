@@ -1,28 +1,23 @@
-"""The trace player in JupyterLab: how smoothly it plays, and how soon an added fault is on the screen.
+"""The trace player in JupyterLab: how smoothly it plays, and how soon it shows an added fault.
 
-1. 5 nodes, 2,000 events, and 20,000: it plays at 60 frames a second. Measured are the times between animation frames
-   while it plays, at its usual speed, at its highest, and event by event. The median may be a tenth longer than a
-   frame, and 95 of 100 frames may take two (and a millisecond: a browser's frames come in whole ones).
-2. 60 s of five nodes whose leader sends heartbeats every 100 ms (about 10,000 events): from the click that adds a fault
-   to the redrawn picture of the new run, median of 30 at random moments, at most 100 ms; also with two properties that
-   are checked on the new run.
-
-Run it by `make bench`. It exits with 1 when a statement does not hold.
+1. It plays traces of 2,000 and 20,000 events at its usual speed, at its highest, and event by event. The time between
+   animation frames is compared with the same page while the player is paused.
+2. We add a crash at random moments to a 60 s simulation of five nodes. The time from the click to the redrawn chart is
+   compared with just running that simulation in Python, with no kernel or browser.
 """
 
 from __future__ import annotations
 
-import importlib.util
 import random
 import sys
-from pathlib import Path
+import time
 from statistics import median, quantiles
 
+import browser_fixtures
+import goals
 import pytest
 
-ROOT = Path(__file__).resolve().parents[2]
-FRAME_MS = 1000 / 60
-FORK_MS, FORKS = 100.0, 20
+FORKS = 20
 PLAYED_MS = 3000
 
 NODES = """
@@ -63,7 +58,7 @@ properties = [always("one leader", one_leader),
               sometimes("somebody leads", lambda s: any(n.get("role") == "leader" for n in s.up))]
 """
 
-# Plays for some time and returns the times between frames in ms, and how many events went by.
+# Plays for some time and returns the times between frames in ms, the same while paused, and how many events went by.
 PLAY = """async ([mode, speed, ms]) => {
   const panel = document.querySelector('.fl-player'), {player} = panel.faultlab.ctx;
   panel.scrollIntoView();
@@ -72,13 +67,19 @@ PLAY = """async ([mode, speed, ms]) => {
   const select = panel.querySelector('[data-action="speed"]');
   select.value = String(speed);
   select.dispatchEvent(new Event('change'));
-  panel.querySelector('[data-action="play"]').click();
-  const times = [], from = player.index;
   // A page that is not in sight has no frames: then this ends with an error, and not never.
   const frame = () => new Promise((go, fail) => {
     const late = setTimeout(() => fail(new Error('no frame within 5 s')), 5000);
     requestAnimationFrame((now) => { clearTimeout(late); go(now); });
   });
+  const paused = [];
+  for (let last = await frame(); paused.length < 30;) {
+    const now = await frame();
+    paused.push(now - last);
+    last = now;
+  }
+  panel.querySelector('[data-action="play"]').click();
+  const times = [], from = player.index;
   let before = await frame();
   const end = before + ms;
   while (before < end && player.runner.playing) {
@@ -88,7 +89,7 @@ PLAY = """async ([mode, speed, ms]) => {
   }
   const shown = player.index - from;
   player.runner.pause();
-  return {times, shown};
+  return {times, paused, shown};
 }"""
 
 # Adds a crash at a moment by the panel's own button, and takes it away again; the time from the click to the redrawn
@@ -110,15 +111,16 @@ FORK = """async ([moment, who]) => {
   panel.querySelector('[data-do="crash"]').click();
   const time = (await shown) - start;
   if (player.trace.kind[player.index] !== 10) throw new Error('the crash is not at the cursor');
-  const sent = player.trace.n - player.trace.kept, again = answered();
+  const again = answered();
   panel.faultlab.set('faults', []);
   await again;
   if (player.trace.n !== known) throw new Error('without the fault, the run is another one');
   await new Promise((go) => setTimeout(go, 50));
-  return {time, sent};
+  return time;
 }"""
 
-rows: list[tuple[str, float, float, str]] = []
+# What was measured, our milliseconds, the peer's, and the highest ratio that meets the goal.
+rows: list[tuple[str, float, float, float]] = []
 
 
 def show(notebook_page, panel: str) -> None:
@@ -129,16 +131,30 @@ def show(notebook_page, panel: str) -> None:
 
 @pytest.mark.parametrize(("until_s", "events"), [(12, 2_000), (120, 20_000)])
 @pytest.mark.parametrize(
-    ("name", "mode", "speed"), [("usual speed", "scale", 1), ("highest speed", "scale", 4), ("in rows", "rows", 2)]
+    ("name", "mode", "speed", "frames_max"),
+    [("usual speed", "scale", 1, 2), ("highest speed", "scale", 4, 4), ("event by event", "rows", 2, 2)],
 )
-def test_it_plays_at_sixty_frames_a_second(notebook_page, until_s, events, name, mode, speed):
+def test_frame_times(notebook_page, until_s, events, name, mode, speed, frames_max):
     show(notebook_page, f"trace_panel(simulate(nodes, {until_s}))")
     played = notebook_page.page.evaluate("document.querySelector('.fl-player').faultlab.ctx.player.trace.n")
     assert played >= events, played
     result = notebook_page.page.evaluate(PLAY, [mode, speed, PLAYED_MS])
     assert result["shown"] > 0
-    rows.append((f"play, {name}, {played} events: median frame", median(result["times"]), FRAME_MS * 1.1, "ms"))
-    rows.append((f"play, {name}: 95th percentile", quantiles(result["times"], n=20)[-1], FRAME_MS * 2 + 1, "ms"))
+    what, paused_ms = f"{events:,} events, {name}", median(result["paused"])
+    rows.append((f"{what}, median frame vs. paused", median(result["times"]), paused_ms, 1.1))
+    # Frame times are whole multiples of the display's, give or take rounding.
+    rows.append((f"{what}, p95 frame vs. paused", quantiles(result["times"], n=20)[-1], paused_ms, frames_max + 0.1))
+
+
+def simulation_ms(properties: str) -> float:
+    names = {"__name__": __name__}
+    exec(NODES, names)
+    times_ms = []
+    for _ in range(5):
+        start_s = time.perf_counter()
+        exec(f"simulate(nodes, 60{properties})", names)
+        times_ms.append(1000 * (time.perf_counter() - start_s))
+    return median(times_ms)
 
 
 @pytest.mark.parametrize(("name", "properties"), [("no properties", ""), ("2 properties", ", properties=properties")])
@@ -149,27 +165,18 @@ def test_an_added_fault_is_soon_on_the_screen(notebook_page, name, properties):
     for _ in range(FORKS + 2):
         moment = [chance.uniform(1, 59), chance.randrange(5)]
         results.append(notebook_page.page.evaluate(FORK, moment))
-    rows.append((f"added fault, 60 s, {name}: median", median(r["time"] for r in results[2:]), FORK_MS, "ms"))
-    print(f"\nevents sent: median {median(r['sent'] for r in results[2:]):.0f}")
+    ours_ms = median(results[2:])
+    rows.append((f"an added fault with {name}, latency vs. simulation alone", ours_ms, simulation_ms(properties), 3))
 
 
-def report() -> bool:
-    """The table; True if every statement holds."""
-    print(f"\n{'statement':<58}{'measured':>10}{'at most':>10}{'ratio':>8}")
-    good = bool(rows)
-    for statement, measured, limit, unit in rows:
-        good = good and measured <= limit
-        missed = "" if measured <= limit else "  MISSED"
-        print(f"{statement:<58}{measured:>7.1f} {unit}{limit:>7.1f} {unit}{measured / limit:>8.2f}{missed}")
-    return good
+def main() -> int:
+    browser_fixtures.run_tests_of_main()
+    if not rows:
+        goals.skip("Chromium isn't installed.")
+    for what, ours_ms, peer_ms, limit in rows:
+        goals.at_most(f"{what} ({ours_ms:.1f} ms, {peer_ms:.1f} ms)", ours_ms / peer_ms, limit)
+    return goals.exit_status()
 
 
 if __name__ == "__main__":
-    spec = importlib.util.spec_from_file_location("browser_fixtures", ROOT / "tests" / "browser" / "conftest.py")
-    fixtures = importlib.util.module_from_spec(spec)
-    sys.modules[spec.name] = fixtures
-    spec.loader.exec_module(fixtures)
-    here = sys.modules["bench_player"] = sys.modules["__main__"]
-    options = [*sys.argv[1:], "-q", "-s", "-p", "no:cacheprovider", "--import-mode=prepend"]
-    code = pytest.main([str(Path(__file__)), *options], plugins=[fixtures])
-    sys.exit(not report() or int(code))
+    sys.exit(main())

@@ -4,9 +4,6 @@ Both are three-node clusters with their default settings and their data in the s
 writes to the leader over a persistent connection, one write at a time. Measurements alternate between the two in small
 batches, so that other load on the machine affects both alike. Our nodes record a trace, as they do by default.
 etcd is reached through its JSON gateway.
-
-The goal is a median write latency within 10 times etcd's at 1,000 log entries. Run it with `make bench`. It exits with
-1 if the goal is missed, or if the bytes per write grow with the log.
 """
 
 from __future__ import annotations
@@ -21,6 +18,8 @@ import time
 from collections.abc import Callable
 from contextlib import closing, suppress
 from pathlib import Path
+
+import goals
 
 from faultlab.live import EtcdCluster, EtcdError, NodeCluster
 from faultlab.live.etcd_cluster import installed
@@ -160,17 +159,15 @@ def bench_failover() -> None:
 
 
 def main() -> int:
-    flat = bench_disk() < 2
-    print(f"  {'ok  ' if flat else 'FAIL'} bytes per write don't grow with the log")
+    goals.at_most(f"bytes per write, {LENGTHS[-1]:,} log entries vs. {LENGTHS[0]:,}", bench_disk(), 2)
     if not installed():
-        print("  skipped the rest, because etcd isn't available (python -m faultlab.live.programs installs it)")
-        return 0 if flat else 1
+        goals.skip("etcd isn't installed. To compare with it, run `python -m faultlab.live.programs`.")
+        return goals.exit_status()
     with NodeCluster(dict.fromkeys("ABC", Raft)) as nodes, EtcdCluster() as etcd:
         print(f"  etcd {etcd.version}, data in {tempfile.gettempdir()}")
-        fast = bench_latency(nodes, etcd) <= GOAL
+        goals.at_most(f"median write latency at {LENGTHS[0]:,} log entries vs. etcd", bench_latency(nodes, etcd), GOAL)
     bench_failover()
-    print(f"  {'ok  ' if fast else 'FAIL'} within {GOAL:g} times etcd's write latency at {LENGTHS[0]:,} entries")
-    return 0 if flat and fast else 1
+    return goals.exit_status()
 
 
 if __name__ == "__main__":

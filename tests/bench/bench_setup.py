@@ -5,36 +5,27 @@ cells run, a control moved, the picture changed. The peer is `uv pip install` of
 environment, and nothing else. Both begin with empty caches, one after the other in one run; the packages come over the
 network both times.
 
-Run it with `make bench`, or pass the path of another clone to measure that clone's last commit. It exits with 1 if the
-first panel takes more than 45 s or `.venv` is larger than 900 MB. The size is what `du -sm` reports. It's largest with
+To measure another clone's last commit, pass its path. The size of `.venv` is what `du -sm` reports. It's largest with
 PYTHONDONTWRITEBYTECODE=1, which makes the installer compile every module.
 """
 
 from __future__ import annotations
 
-import importlib.util
 import os
 import subprocess
 import sys
 import tempfile
 import time
 from pathlib import Path
-from types import ModuleType
 
+import browser_fixtures
+import goals
 from playwright.sync_api import sync_playwright
 
 ROOT = Path(__file__).resolve().parents[2]
-GOAL_S, GOAL_MB = 45, 900
+RATIO_MAX, SIZE_MAX_MB = 6.5, 900
 NOTEBOOK = "course/en/start-here.ipynb"
 PANEL, CONTROL = ".fl-breaker", '.fl-breaker [data-control="rate"] input'
-
-
-def browser_tests() -> ModuleType:
-    """What the browser tests know of JupyterLab."""
-    spec = importlib.util.spec_from_file_location("browser_fixtures", ROOT / "tests" / "browser" / "conftest.py")
-    module = sys.modules["browser_fixtures"] = importlib.util.module_from_spec(spec)
-    spec.loader.exec_module(module)
-    return module
 
 
 def fresh(folder: Path) -> dict[str, str]:
@@ -52,7 +43,7 @@ def fresh(folder: Path) -> dict[str, str]:
 
 def to_the_first_panel(repository: Path, folder: Path) -> dict[str, float]:
     """The steps of a newcomer, each with the seconds from the very beginning to its end."""
-    tests = browser_tests()
+    tests = browser_fixtures.load()
     port = tests.free_port()
     options = f"--no-browser --ip=127.0.0.1 --port={port} --ServerApp.port_retries=0"
     options += f" --IdentityProvider.token={tests.TOKEN} --expose-app-in-browser"
@@ -126,11 +117,9 @@ def main() -> int:
         print(f"{step:<26}{at_s - before:>7.1f} s, after {at_s:.1f} s")
         before = at_s
     print(f"{'bare installation by uv':<26}{peer_s:>7.1f} s")
-    missed = f", MISSED: at most {GOAL_S} s" if before > GOAL_S else ""
-    print(f"an empty folder to the first panel that moves: {before:.1f} s, ratio {before / peer_s:.2f}{missed}")
-    missed = f", MISSED: at most {GOAL_MB} MB" if size_mb > GOAL_MB else ""
-    print(f"make lab installed {packages} packages in {size_mb} MB{missed}")
-    return before > GOAL_S or size_mb > GOAL_MB
+    goals.at_most("time to the first panel vs. uv's install alone", before / peer_s, RATIO_MAX)
+    goals.require(f"{packages} packages take {size_mb} MB (goal: at most {SIZE_MAX_MB})", size_mb <= SIZE_MAX_MB)
+    return goals.exit_status()
 
 
 if __name__ == "__main__":

@@ -1,13 +1,10 @@
-"""Time from opening a chapter to Python's first answer, compared with the site before pages had a memory snapshot.
-
-    python tests/bench/bench_site.py [--peer SITE] [--site SITE] [--page ru/3.5-consensus.html ...] [--visits 3]
+"""Time from opening a chapter to Python's first answer, compared with stock Pyodide (`stock_pyodide.py`).
 
 Each visit opens the page in a new Chromium profile (cold cache) and then again (warm cache), and changes the first
 panel's seed as soon as it appears. The two sites take turns, and the times are medians. Files come from this machine,
 so the cold time leaves out the network. The download is everything that a cold visit fetches, as stored and as gzipped.
 
-Exits with 1 if a page misses a goal: an answer within 5 s cold and 3 s warm, or else 2.5 times as fast as the peer,
-with at most 20% more to download than the peer. Notebooks are only reported. Run it with nothing else on the machine.
+Notebooks have no peer, so they're only reported. For the options, run `make bench BENCH="site --help"`.
 """
 
 from __future__ import annotations
@@ -15,7 +12,6 @@ from __future__ import annotations
 import argparse
 import gzip
 import os
-import subprocess
 import sys
 import tempfile
 import time
@@ -26,16 +22,18 @@ from statistics import median
 from typing import NamedTuple
 from urllib.parse import urlsplit
 
+import goals
 from playwright.sync_api import BrowserContext, BrowserType, sync_playwright
 
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT))
 
+import stock_pyodide  # noqa: E402
+
 from tests.site import built, served  # noqa: E402
 
-PEER_COMMIT = "3ff50db5"
-GOALS_S = {"cold": 5, "warm": 3}
-GOAL_SPEEDUP, GOAL_GROWTH = 2.5, 1.2
+SITE, PEER = "site", "peer"
+SPEEDUP_MIN, DOWNLOAD_MAX = 1.5, 2
 PAGES = ["en/3.2-resilience.html", "ru/3.5-consensus.html", "notebooks/index.html?path=course/en/3.2-resilience.ipynb"]
 # Later cells draw figures, which would download matplotlib from the internet.
 RUN_TO_FIRST_PANEL = r"""async () => {
@@ -106,6 +104,16 @@ def visit(context: BrowserContext, address: str, linger: bool) -> Visit:
     return Visit(panel_s, answer_s, set(files))
 
 
+def visit_peer(context: BrowserContext, address: str) -> Visit:
+    page = context.new_page()
+    files: set[str] = set()
+    context.on("request", lambda request: files.add(urlsplit(request.url).path))
+    page.goto(address)
+    answer_s = page.evaluate("answered")
+    page.close()
+    return Visit(answer_s, answer_s, set(files))
+
+
 def measure(chromium: BrowserType, addresses: dict[str, str], visits: int) -> dict[tuple[str, str], list[Visit]]:
     """The visits to each address, by the site's name and the state of the cache."""
     found = defaultdict(list)
@@ -116,8 +124,11 @@ def measure(chromium: BrowserType, addresses: dict[str, str], visits: int) -> di
                 with chromium.launch_persistent_context(profile, executable_path=program) as context:
                     # Chromium is still busy starting for a moment.
                     time.sleep(1)
-                    found[name, "cold"].append(visit(context, address, linger=True))
-                    found[name, "warm"].append(visit(context, address, linger=False))
+                    for cache in ("cold", "warm"):
+                        if name == PEER:
+                            found[name, cache].append(visit_peer(context, address))
+                        else:
+                            found[name, cache].append(visit(context, address, linger=cache == "cold"))
     return found
 
 
@@ -126,58 +137,45 @@ def megabytes(site: Path, files: set[str]) -> tuple[float, float]:
     return sum(map(len, contents)) / 1e6, sum(len(gzip.compress(one, 6)) for one in contents) / 1e6
 
 
-def report(found: dict[tuple[str, str], list[Visit]], sites: dict[str, Path]) -> bool:
-    """Print the medians. Returns whether they meet the goals."""
-    met = []
-    for cache, goal_s in GOALS_S.items():
-        panel, peer_panel = (median(one.panel_s for one in found[name, cache]) for name in sites)
-        ours, peer = (median(one.answer_s for one in found[name, cache]) for name in sites)
-        print(f"  {cache}  answer {ours:5.2f} s, peer {peer:5.2f} s, {peer / ours:.1f} times as fast", end="")
-        print(f"  (first panel {panel:.2f} s, peer {peer_panel:.2f} s)")
-        met.append(ours <= goal_s or peer / ours >= GOAL_SPEEDUP)
-    sizes = (megabytes(site, found[name, "cold"][0].files) for name, site in sites.items())
-    for kind, ours, peer in zip(("download", "gzipped"), *sizes, strict=True):
-        print(f"  {kind:12} {ours:5.1f} MB, peer {peer:4.1f} MB, {ours / peer - 1:+.0%}")
-        met.append(ours <= GOAL_GROWTH * peer)
-    return all(met)
-
-
-def build_peer(folder: Path, options: list[str]) -> Path:
-    """The site as PEER_COMMIT builds it, with that commit's own copy of the course."""
-    source = folder / "source"
-    source.mkdir(parents=True)
-    tree = subprocess.run(["git", "archive", PEER_COMMIT], cwd=ROOT, stdout=subprocess.PIPE)
-    if tree.returncode:
-        sys.exit(f"Commit {PEER_COMMIT} isn't in this clone. Fetch the full history, or pass a built site as --peer.")
-    subprocess.run(["tar", "-x", "-C", source], input=tree.stdout, check=True)
-    environment = {**os.environ, "PYTHONPATH": f"{source / 'course'}{os.pathsep}{source}"}
-    command = [sys.executable, "-m", "web", "--into", str(folder / "site"), *options]
-    subprocess.run(command, cwd=source, env=environment, check=True, stdout=subprocess.DEVNULL)
-    return folder / "site"
+def report(page: str, found: dict[tuple[str, str], list[Visit]], sites: dict[str, Path]) -> None:
+    has_peer = (PEER, "cold") in found
+    for cache in ("cold", "warm"):
+        panel_s = median(one.panel_s for one in found[SITE, cache])
+        answer_s = median(one.answer_s for one in found[SITE, cache])
+        print(f"{page}, {cache}: first panel after {panel_s:.1f} s, Python's answer after {answer_s:.1f} s")
+        if has_peer:
+            peer_s = median(one.answer_s for one in found[PEER, cache])
+            print(f"Stock Pyodide answers after {peer_s:.1f} s.")
+            goals.at_least(f"{page}, {cache}, speedup over stock Pyodide", peer_s / answer_s, SPEEDUP_MIN)
+    size, gzipped = megabytes(sites[SITE], found[SITE, "cold"][0].files)
+    print(f"{page} downloads {size:.1f} MB, or {gzipped:.1f} MB gzipped.")
+    if has_peer:
+        peer_size, peer_gzipped = megabytes(sites[PEER], found[PEER, "cold"][0].files)
+        print(f"Stock Pyodide downloads {peer_size:.1f} MB, or {peer_gzipped:.1f} MB gzipped.")
+        goals.at_most(f"{page}, gzipped download vs. stock Pyodide", gzipped / peer_gzipped, DOWNLOAD_MAX)
 
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("--site", type=Path, help="a built site to measure (default: build this checkout)")
-    parser.add_argument("--peer", type=Path, help=f"a built site to compare with (default: build {PEER_COMMIT})")
     parser.add_argument("--page", nargs="+", default=PAGES, help="addresses within the site")
     parser.add_argument("--visits", type=int, default=3)
     options = parser.parse_args()
     only = ["--only", *{Path(page).stem for page in options.page}]
-    met = True
     with ExitStack() as stack:
         folder = Path(stack.enter_context(tempfile.TemporaryDirectory()))
         sites = {
-            "site": (options.site or built(folder / "site", *only)).resolve(),
-            "peer": (options.peer or build_peer(folder / "peer", only)).resolve(),
+            SITE: (options.site or built(folder / SITE, *only)).resolve(),
+            PEER: stock_pyodide.build(folder / PEER),
         }
         roots = {name: f"{stack.enter_context(served(site.parent))}/{site.name}" for name, site in sites.items()}
         chromium = stack.enter_context(sync_playwright()).chromium
         for page in options.page:
-            print(page, flush=True)
-            found = measure(chromium, {name: f"{root}/{page}" for name, root in roots.items()}, options.visits)
-            met &= report(found, sites) or "notebooks/" in page
-    return 0 if met else 1
+            addresses = {SITE: f"{roots[SITE]}/{page}"}
+            if "notebooks/" not in page:
+                addresses[PEER] = f"{roots[PEER]}/{stock_pyodide.add_page(sites[PEER], page)}"
+            report(page, measure(chromium, addresses, options.visits), sites)
+    return goals.exit_status()
 
 
 if __name__ == "__main__":
