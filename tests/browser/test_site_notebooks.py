@@ -146,9 +146,7 @@ def run_in_terminal(commands: str, clone: Path) -> str:
     return done.stdout + done.stderr
 
 
-def test_an_exercise_is_solved_downloaded_started_over_and_graded_as_its_instructions_say(
-    visitor, site, tmp_path
-):
+def test_an_exercise_is_solved_downloaded_started_over_and_graded_as_its_instructions_say(visitor, site, tmp_path):
     """One visit, because opening a notebook takes about ten seconds. The function that fails names what broke."""
     page = visitor
     page.goto(f"{site}/en/{NAME}.html")
