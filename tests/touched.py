@@ -29,6 +29,7 @@ LIMIT_S = 50.0
 READ_BY = {
     "course/faultlab/locale/": ["tests/notebooks/test_translations.py", "tests/notebooks/test_glossary.py"],
     "autograder/calibration/answers/": ["tests/grading/calibration"],
+    "docs/reference/": ["tests/unit/web/test_reference.py"],
     "course/": ["tests/notebooks"],
     "solutions/": ["tests/notebooks"],
     "exercises/": ["tests/notebooks"],

@@ -29,7 +29,7 @@ def errors(project: str) -> dict[str, list[str]]:
     with tempfile.TemporaryDirectory() as folder:
         config = Path(folder, "pyproject.toml")
         config.write_text(project.replace("ignore_errors = true", "ignore_errors = false"), encoding="utf-8")
-        command = [sys.executable, "-m", "mypy", "--config-file", config, "--output", "json", "--num-workers", "2"]
+        command = [sys.executable, "-m", "mypy", "--config-file", config, "--output", "json"]
         done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, encoding="utf-8")
     if done.returncode not in (0, 1):
         sys.exit(done.stderr or done.stdout)
