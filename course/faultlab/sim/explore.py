@@ -19,7 +19,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from faultlab.sim import search
+from faultlab.sim import _arguments, search
 from faultlab.sim._handler_typos import Typo
 from faultlab.sim._property_errors import ERROR
 from faultlab.sim.audit import audit as audit_of
@@ -154,15 +154,16 @@ def explore(
     held to rule 3. For the rest see `Cluster` and `Budget`. "No handler fails" is a property of every exploration.
     A declared symmetry that turns out not to hold is named among the suspicions, and the search is made without it.
     """
-    may_crash = None if crashable is None else frozenset(crashable)
+    _arguments.check_nodes(nodes)
+    may_crash = _arguments.crashable_nodes(crashable, nodes, crashes)
     budget = Budget(losses, duplicates, crashes, timers, empty_disks, restarts, may_crash)
     limits = replace(bounds or Bounds(), **({} if depth_max is None else {"depth_max": depth_max}))
-    every = (*properties, always(NO_FAILURE, lambda s: s.failure or True))
+    every = (*_arguments.listed_properties(properties), always(NO_FAILURE, lambda s: s.failure or True))
     hosts = {factory: Host(factory) for factory in nodes.values()}
     running = {name: (steppers or {}).get(name) or hosts[factory] for name, factory in nodes.items()}
     options = {"budget": budget, "network": network, "clients": tuple(clients), "prefix": prefix, "history": history}
 
-    groups, suspicions = [tuple(group) for group in symmetry], []
+    groups, suspicions = _arguments.symmetry_groups(symmetry, nodes), []
 
     def search_once(dict_order: bool) -> tuple[Cluster, Result]:
         cluster = Cluster(nodes, **options, symmetry=groups, steppers=running, dict_order=dict_order)

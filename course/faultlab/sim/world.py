@@ -29,6 +29,7 @@ from types import MethodType
 from typing import Any
 from warnings import warn_explicit
 
+from faultlab.sim import _arguments
 from faultlab.sim import faults as fault
 from faultlab.sim.faults import Fault, Schedule
 from faultlab.sim.handler_errors import HandlerWarning, warn
@@ -704,6 +705,9 @@ def simulate(
     line, and `trace.errors` has the tracebacks. A `World` records the same errors without a warning.
     A misspelled handler and a mistake in a property get the same kind of warning.
     """
+    _arguments.check_nodes(nodes)
+    _arguments.check_simulation(until_s, network)
+    watched = _arguments.listed_properties(properties)
     scenario = Scenario(until_s, seed=seed, network=network, faults=faults, clients=clients, events_max=events_max)
     world = World(nodes, scenario, states=states).run()
     trace = world.trace(title)
@@ -712,7 +716,7 @@ def simulate(
         world._warn_about_state()
     for typo in _handler_typos(trace):
         warn_explicit(typo.warning, HandlerWarning, typo.file, typo.line)
-    if watched := list(properties):
+    if watched:
         trace = judge(trace, watched)
     # `trace.violated` doesn't list these, so they could pass for success.
     for mistake in trace._mistakes():

@@ -151,6 +151,9 @@ def checked(history: Iterable[Operation]) -> tuple[Operation, ...]:
 
 def in_call_order(operations: Sequence[Operation]) -> list[int]:
     """The indices, sorted by `moments`. Validates the history as `checked` does."""
+    if operations and not hasattr(operations[0], "called_s"):
+        found = type(operations[0]).__name__
+        raise TypeError(f"a history must contain Operation objects, not {found}; for a trace, pass trace.history()")
     times = [moments(operation) for operation in operations]
     order = sorted(range(len(times)), key=times.__getitem__)
     latest: dict[str, int] = {}

@@ -1,0 +1,59 @@
+"""Catches common mistakes in the arguments of `simulate` and `explore`, and says how to fix each one."""
+
+from __future__ import annotations
+
+import warnings
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+from faultlab.sim.node import Node
+from faultlab.sim.properties import Property
+
+
+def check_nodes(nodes: Mapping[str, Any]) -> None:
+    if not hasattr(nodes, "items"):
+        raise TypeError(f"nodes must map names to classes, as in {{'A': MyNode}}; got {type(nodes).__name__}")
+    for name, factory in nodes.items():
+        if isinstance(factory, Node) and not callable(factory):
+            raise TypeError(f"node {name!r}: pass the class {type(factory).__name__}, not an instance of it")
+
+
+def listed_properties(properties: Iterable[Property]) -> list[Property]:
+    if isinstance(properties, Property):
+        raise TypeError("properties must be a list, as in [always(name, predicate)]")
+    return list(properties)
+
+
+def check_simulation(until_s: object, network: object) -> None:
+    if isinstance(until_s, list | tuple | Property):
+        raise TypeError("simulate's second argument is until_s; pass properties as properties=[...]")
+    if network and isinstance(network, str):
+        raise TypeError(f"simulate needs a Network, such as Network(fifo=True); only explore accepts {network!r}")
+
+
+def crashable_nodes(crashable: Iterable[str] | None, nodes: Mapping[str, Any], crashes: int) -> frozenset[str] | None:
+    """The nodes that may crash. A misspelled name would otherwise let a search pass without trying that crash."""
+    if crashable is None:
+        return None
+    if isinstance(crashable, str) and crashable in nodes:
+        return frozenset([crashable])
+    names = frozenset(crashable)
+    unknown = names - set(nodes)
+    if crashes and unknown:
+        given = crashable if isinstance(crashable, str) else min(unknown, key=str)
+        problem = f"crashable: unknown node {given!r}; choose from {', '.join(nodes)}"
+        if unknown == names:
+            raise ValueError(problem)
+        # Not an error, because a program may use one list for clusters of several sizes.
+        warnings.warn(problem, RuntimeWarning, stacklevel=3)
+    return names
+
+
+def symmetry_groups(symmetry: Iterable[Iterable[str]], nodes: Mapping[str, Any]) -> list[tuple[str, ...]]:
+    groups = []
+    for group in symmetry:
+        # A string such as "AB" is a valid group of one-letter names.
+        if isinstance(group, str) and group in nodes and not set(group) <= set(nodes):
+            raise ValueError(f"symmetry must be a list of groups, as in [({group!r}, ...)], not a list of names")
+        groups.append(tuple(group))
+    return groups
