@@ -173,6 +173,8 @@ def test_rewording_a_template_fails_the_translation_tests(wording: str, tmp_path
     shutil.copytree(PACKAGE / "locale", package / "locale")
     source = (PACKAGE / "sim" / "trace.py").read_text("utf-8")
     monkeypatch.setattr(test_translations, "ROOT", tmp_path)
+    for cached in (test_translations.marked, test_translations.translated):
+        monkeypatch.setattr(test_translations, cached.__name__, cached.__wrapped__)
     (package / "trace.py").write_text(source, "utf-8")
     test_translations.test_every_message_has_a_russian_translation()
     (package / "trace.py").write_text(source.replace(wording, f"{wording} at all"), "utf-8")

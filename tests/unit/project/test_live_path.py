@@ -6,6 +6,7 @@ import re
 import subprocess
 import sys
 from pathlib import Path
+from types import ModuleType
 
 import pytest
 
@@ -36,6 +37,7 @@ IMPORT = re.compile(rf"^ *(?:>>> )?(import {MODULE}[\w., ]*|from {MODULE} import
 CODE_BLOCK = re.compile(r"^```.*?^```", re.MULTILINE | re.DOTALL)
 ATTRIBUTE = re.compile(r"(?<![\w.\"'])(\w+)\.(\w+)")
 DOTTED = re.compile(r"(?<![\w./-])(?:faultlab|autograder)(?:\.\w+)+")
+MISSING = object()
 
 
 def live_files():
@@ -77,7 +79,10 @@ def is_old(name):
     """Whether it takes a table in `legacy` to resolve this name."""
     owner, _, attribute = name.rpartition(".")
     if owner in FORWARDED and not attribute.startswith("_"):
-        return attribute not in vars(importlib.import_module(owner)) and not has_file(name)
+        value = vars(importlib.import_module(owner)).get(attribute, MISSING)
+        # Once another test has imported a module under its old name, that name is an attribute of the package.
+        is_alias = isinstance(value, ModuleType) and name in MOVED
+        return (value is MISSING or is_alias) and not has_file(name)
     return is_within(name, MOVED)
 
 
@@ -104,6 +109,11 @@ def test_no_current_file_names_retired_code_or_uses_an_old_name():
 )
 def test_an_old_name_is_noticed(code):
     assert any(map(is_old, names_used("example.py", code)))
+
+
+def test_an_old_name_is_noticed_after_it_has_been_imported():
+    importlib.import_module("faultlab.checks.breaker")
+    assert is_old("faultlab.checks.breaker")
 
 
 def test_an_old_name_in_a_notebook_is_noticed():
