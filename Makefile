@@ -50,7 +50,7 @@ install = for python in "$(PYTHON)" $(VENV)/bin/python; do \
 	echo "Faultlab needs Python 3.11 or newer, but \"$(PYTHON)\" is $$found. Run the command again with PYTHON=/path/to/python." >&2; exit 1
 
 # tests/runner divides the files among the workers. For a debugger, set PYTEST=-n0.
-SIDE_BY_SIDE := -n auto --maxprocesses 4 -q --progress $(if $(SHARD),--shard $(SHARD))
+SIDE_BY_SIDE := -n auto --maxprocesses 4 -q --progress -o console_output_style=classic $(if $(SHARD),--shard $(SHARD))
 
 test: setup-test ## Run the tests. Set TESTS=tests/unit to run a subset.
 	@FAULTLAB_CHROMIUM=$$($(RUN) tests/chromium.py); export FAULTLAB_CHROMIUM; \

@@ -16,7 +16,7 @@ import pytest
 RECORD = Path("tests", "durations.json")
 # Faster tests are left out of the record, which keeps it small. Each counts as their approximate mean.
 SHORTEST_RECORDED_S = 0.25
-UNRECORDED_S = 0.02
+UNRECORDED_S = 0.025
 
 
 class Durations:

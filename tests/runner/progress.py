@@ -70,7 +70,7 @@ class Progress:
     @pytest.hookimpl(wrapper=True)
     def pytest_report_teststatus(self, report: pytest.TestReport):
         category, letter, word = yield
-        if report.passed and self.config.get_verbosity() <= 0:
+        if not report.skipped and self.config.get_verbosity() <= 0:
             return category, "", ""
         return category, letter, word
 
