@@ -6,16 +6,12 @@ import warnings
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from faultlab.sim.node import Node
 from faultlab.sim.properties import Property
 
 
 def check_nodes(nodes: Mapping[str, Any]) -> None:
     if not hasattr(nodes, "items"):
         raise TypeError(f"nodes must map names to classes, as in {{'A': MyNode}}; got {type(nodes).__name__}")
-    for name, factory in nodes.items():
-        if isinstance(factory, Node) and not callable(factory):
-            raise TypeError(f"node {name!r}: pass the class {type(factory).__name__}, not an instance of it")
 
 
 def listed_properties(properties: Iterable[Property]) -> list[Property]:
@@ -29,6 +25,13 @@ def check_simulation(until_s: object, network: object) -> None:
         raise TypeError("simulate's second argument is until_s; pass properties as properties=[...]")
     if network and isinstance(network, str):
         raise TypeError(f"simulate needs a Network, such as Network(fifo=True); only explore accepts {network!r}")
+
+
+def check_crash_options(crashes: int, **options: object) -> None:
+    """Only a warning, because a program may run the same search with and without crashes."""
+    for name, value in options.items():
+        if value and not crashes:
+            warnings.warn(f"{name} has no effect without crashes, such as crashes=1", RuntimeWarning, stacklevel=3)
 
 
 def crashable_nodes(crashable: Iterable[str] | None, nodes: Mapping[str, Any], crashes: int) -> frozenset[str] | None:
@@ -53,7 +56,10 @@ def symmetry_groups(symmetry: Iterable[Iterable[str]], nodes: Mapping[str, Any])
     groups = []
     for group in symmetry:
         # A string such as "AB" is a valid group of one-letter names.
-        if isinstance(group, str) and group in nodes and not set(group) <= set(nodes):
-            raise ValueError(f"symmetry must be a list of groups, as in [({group!r}, ...)], not a list of names")
+        if isinstance(group, str) and group in nodes:
+            problem = f"symmetry must be a list of groups, as in [({group!r}, ...)], not a list of names"
+            if not set(group) <= set(nodes):
+                raise ValueError(problem)
+            warnings.warn(problem, RuntimeWarning, stacklevel=3)
         groups.append(tuple(group))
     return groups

@@ -354,9 +354,11 @@ class Cluster:
                 return
         others = [shown(action) for action, _after in possible]
         first = ", ".join(others[:4]) + ", ..." * (len(others) > 4) if others else "none"
-        raise ValueError(
-            f"prefix, step {len(self.prefix) + 1}: {wanted!r} isn't possible in this state; possible steps: {first}"
-        )
+        problem = f"prefix, step {len(self.prefix) + 1}: {wanted!r} isn't possible in this state"
+        budget = {CRASH: "crashes", LOSE: "losses", AGAIN: "duplicates"}.get(wanted[0]) if wanted else None
+        if budget and sum(step[0] == wanted[0] for step in self.prefix) == getattr(self.budget, budget):
+            raise ValueError(f"{problem}; it needs a larger budget than {budget}={getattr(self.budget, budget)}")
+        raise ValueError(f"{problem}; possible steps: {first}")
 
     def passed(self) -> list[State]:
         return self._on_the_way

@@ -156,6 +156,7 @@ def explore(
     """
     _arguments.check_nodes(nodes)
     may_crash = _arguments.crashable_nodes(crashable, nodes, crashes)
+    _arguments.check_crash_options(crashes, crashable=may_crash, empty_disks=empty_disks)
     budget = Budget(losses, duplicates, crashes, timers, empty_disks, restarts, may_crash)
     limits = replace(bounds or Bounds(), **({} if depth_max is None else {"depth_max": depth_max}))
     every = (*_arguments.listed_properties(properties), always(NO_FAILURE, lambda s: s.failure or True))

@@ -478,8 +478,24 @@ def _finish(
     result.exhausted = exhausted
     if exhausted or not book.enough:
         _find_livelocks(model, book, graph, result)
+    _explain_in_real_states(model, book, graph)
     book.close(result, lambda index: _concrete(model, graph, index)[0])
     return _polished(model, book, result, shorten_paths)
+
+
+def _explain_in_real_states(model: Model, book: _Book, graph: _Graph) -> None:
+    """Under symmetry, a violation is found in a state with swapped names. Its reason must use the trace's names."""
+    for p, _evaluator in book.single:
+        status, _because, index = book.decided.get(p.name, (OPEN, "", None))
+        if status != VIOLATED:
+            continue
+        state = _concrete(model, graph, index)[1]
+        if state == graph.states[index]:
+            continue
+        holds, because = p.look(model.snapshot(state))
+        if holds is not False:
+            raise BrokenSymmetry("a property tells apart two states that the model calls the same")
+        book.decided[p.name] = (VIOLATED, because, index)
 
 
 def _find_livelocks(model: Model, book: _Book, graph: _Graph, result: Result) -> None:

@@ -19,8 +19,6 @@ SERVER_IS_UP = always("the server is up", lambda s: s["server"].up)
     [
         (lambda: explore([Idle]), "nodes must map names to classes"),
         (lambda: simulate([Idle]), "nodes must map names to classes"),
-        (lambda: explore({"A": Idle()}), "node 'A': pass the class Idle"),
-        (lambda: simulate({"A": Idle()}), "node 'A': pass the class Idle"),
         (lambda: explore(NODES, SERVER_IS_UP), "properties must be a list"),
         (lambda: simulate(NODES, properties=SERVER_IS_UP), "properties must be a list"),
         (lambda: simulate(NODES, [SERVER_IS_UP]), "pass properties as properties="),
@@ -28,6 +26,9 @@ SERVER_IS_UP = always("the server is up", lambda s: s["server"].up)
         (lambda: explore(NODES, symmetry=["server", "backup"]), "symmetry must be a list of groups"),
         (lambda: explore(NODES, crashes=1, crashable=["sever"]), "unknown node 'sever'; choose from server, backup"),
         (lambda: explore(NODES, crashes=1, crashable="sever"), "unknown node 'sever'"),
+        (lambda: explore(NODES, prefix=[("crash", "server")]), "needs a larger budget than crashes=0"),
+        (lambda: explore(NODES, crashes=1, prefix=[("crash", "server"), ("crash", "backup")]), "than crashes=1"),
+        (lambda: explore(NODES, crashes=1, prefix=[("crash", "sever")]), "possible steps"),
         (lambda: linearizable(simulate(NODES)), "pass trace.history"),
     ],
 )
@@ -44,4 +45,18 @@ def test_only_crashable_nodes_crash_even_if_one_name_is_given_as_a_string(crasha
 def test_one_unknown_name_among_crashable_nodes_is_a_warning():
     with pytest.warns(RuntimeWarning, match="unknown node 'sever'") as caught:
         assert explore(NODES, [SERVER_IS_UP], crashes=1, crashable=["backup", "sever"])
+    assert caught[0].filename == __file__
+
+
+@pytest.mark.parametrize(
+    ("options", "advice"),
+    [
+        ({"crashable": ["A"]}, "crashable has no effect without crashes"),
+        ({"empty_disks": 1}, "empty_disks has no effect without crashes"),
+        ({"symmetry": ("A", "B")}, "symmetry must be a list of groups"),
+    ],
+)
+def test_an_option_that_has_no_effect_is_a_warning(options, advice):
+    with pytest.warns(RuntimeWarning, match=advice) as caught:
+        assert explore({"A": Idle, "B": Idle}, **options)
     assert caught[0].filename == __file__

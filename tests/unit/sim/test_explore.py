@@ -497,7 +497,8 @@ def test_a_crash_takes_memory_and_leaves_the_disk_and_a_restart_may_find_it_empt
     assert explore(nodes, promises, crashes=1, audit=False).ok
     assert not explore(nodes, promises, crashes=1, restarts=False, audit=False).ok
     forgotten = [eventually("stored", was_there), always("stays", lambda s: not s["A"].get("gone"))]
-    assert explore(nodes, forgotten[:1], empty_disks=1, audit=False).ok
+    with pytest.warns(RuntimeWarning, match="no effect without crashes"):
+        assert explore(nodes, forgotten[:1], empty_disks=1, audit=False).ok
 
     def both(s):
         return s["B"].get("seen", 1) or not s["B"].up or bool(s.flying) or not s["A"].up or "forgotten"
