@@ -64,6 +64,8 @@ def with_site_links(page: Path, repository: str) -> str:
             raise tools.SiteError(f"{page.name} links to {found['path']}, which doesn't exist.")
         if file.parent == SOURCES or file in GUIDES:
             return f"[{text}]({file.name}{fragment})"
+        if file == ROOT:
+            return f"[{text}]({repository})" if repository else text
         path = file.relative_to(ROOT).as_posix()
         if repository:
             return f"[{text}]({repository}/blob/HEAD/{path}{fragment})"

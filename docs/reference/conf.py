@@ -23,7 +23,7 @@ python_use_unqualified_type_names = True
 toc_object_entries_show_parents = "hide"
 
 html_theme = "furo"
-html_title = "Faultlab API reference"
+html_title = f"Faultlab {release} API reference"
 html_favicon = "icon.svg"
 html_static_path = ["_static"]
 html_css_files = ["reference.css"]

@@ -157,6 +157,12 @@ def test_links_lead_to_the_reference_or_else_to_the_repository():
     assert "[Nodes](nodes.rst)" in _reference.with_site_links(api_reference.SOURCES / "index.md", "")
 
 
+def test_the_install_instructions_link_to_the_repository_once_it_is_published():
+    page, address = api_reference.SOURCES / "index.md", "https://example.org/me/lab"
+    assert f"a clone of [the repository]({address})," in _reference.with_site_links(page, address)
+    assert "a clone of the repository," in _reference.with_site_links(page, "")
+
+
 def test_a_link_to_a_missing_file_is_an_error_unless_it_is_code(tmp_path):
     page = tmp_path / "page.md"
     page.write_text("`handlers[0](ctx)`\n\n```python\nhandlers[1](ctx)\n```\n")
