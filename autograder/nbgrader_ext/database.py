@@ -44,8 +44,16 @@ def _create_missing(bind: Any, **options: Any) -> None:
         sqlalchemy.MetaData.create_all(Base.metadata, bind, **options)
 
 
-@lru_cache(maxsize=8)
 def _engine(url: str, **options: Any) -> Any:
+    parsed = sqlalchemy.make_url(url)
+    # A relative path or an in-memory database can mean a different gradebook each time.
+    if parsed.get_backend_name() == "sqlite" and not Path(parsed.database or "").is_absolute():
+        return sqlalchemy.create_engine(url, **options)
+    return _shared_engine(url, **options)
+
+
+@lru_cache(maxsize=8)
+def _shared_engine(url: str, **options: Any) -> Any:
     return sqlalchemy.create_engine(url, **options)
 
 

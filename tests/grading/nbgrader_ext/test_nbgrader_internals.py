@@ -21,7 +21,7 @@ from packaging.requirements import Requirement
 from packaging.version import Version
 from sqlalchemy import MetaData
 
-from autograder.nbgrader_ext import literal_paths, patches, pipeline
+from autograder.nbgrader_ext import database, literal_paths, patches, pipeline
 from autograder.nbgrader_ext.exchange import Collect
 from autograder.workflow import instructor
 from autograder.workflow.course import CourseError
@@ -154,3 +154,16 @@ def test_a_student_id_is_text_in_the_formgraders_html_and_scripts(settings, temp
     )
     assert NAME in BeautifulSoup(text, "html.parser").select_one(".breadcrumb").text
     assert json.loads(re.search(r"var student_id = (.*);", text)[1]) == NAME and "<script>alert" not in text
+
+
+def test_gradebooks_share_an_engine_only_if_their_address_is_absolute(tmp_path, monkeypatch):
+    database.share_engines()
+    for name in ("first", "second"):
+        (tmp_path / name).mkdir()
+        monkeypatch.chdir(tmp_path / name)
+        with nbgrader.api.Gradebook("sqlite:///gradebook.db") as gradebook:
+            gradebook.add_student(name)
+            assert [student.id for student in gradebook.students] == [name]
+    address = f"sqlite:///{tmp_path / 'gradebook.db'}"
+    with nbgrader.api.Gradebook(address) as one, nbgrader.api.Gradebook(address) as other:
+        assert one.engine is other.engine
