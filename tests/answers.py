@@ -3,6 +3,8 @@
 from functools import cache
 
 from autograder.calibration import loading
+from faultlab.checks.exercises import TOPICS
+from tests.touched import ROOT, touches
 
 
 @cache
@@ -21,3 +23,11 @@ def code_of(title: str, name: str) -> str:
     """The code of a mutant or a correct solution. `title` is "<assignment>/<task>"."""
     (code,) = (answer.code for answer in answers(title.partition("/")[2]) if answer.name == name)
     return code
+
+
+@cache
+def has_task_changed(name: str) -> bool:
+    """Whether the change under test includes a task's checks, their helpers, or its exercise."""
+    module = f"course/faultlab/checks/exercises/{TOPICS[name].replace('.', '/')}"
+    helpers = [path.relative_to(ROOT).as_posix() for path in ROOT.glob(f"{module}?*.py")]
+    return touches(f"{module}.py", *helpers, f"{loading.ASSIGNMENTS}/{tasks()[name].assignment}.md")

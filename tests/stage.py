@@ -6,7 +6,10 @@ It has the part of `Notebook`'s interface that tests of panels use, but needs no
 from __future__ import annotations
 
 import ast
+import io
 import linecache
+import warnings
+from contextlib import redirect_stderr
 from typing import Any
 
 from playwright.sync_api import Locator, Page
@@ -34,8 +37,10 @@ class Stage:
         # A panel quotes the line of the learner's code that raised.
         linecache.cache[CELL] = (len(source), None, source.splitlines(keepends=True), CELL)
         *statements, last = ast.parse(source).body
-        exec(compile(ast.Module(statements, []), CELL, "exec"), self.names)
-        key = self.workshop.add(eval(compile(ast.Expression(last.value), CELL, "eval"), self.names))
+        with redirect_stderr(io.StringIO()) as stderr, warnings.catch_warnings(record=True) as warned:
+            exec(compile(ast.Module(statements, []), CELL, "exec"), self.names)
+            key = self.workshop.add(eval(compile(ast.Expression(last.value), CELL, "eval"), self.names))
+        assert not stderr.getvalue() and not warned, "a notebook would show this above the panel"
         self.complaints.clear()
         open_panel(self.page, self.address, key=key, width=WIDTH)
         return self.page.locator(f".fl-{topic}")

@@ -72,8 +72,8 @@ def test_a_press_between_two_nodes_cuts_there_moves_the_cut_and_heals_it(stage):
     assert not stage.complaints
 
 
-def test_the_cut_is_dragged_in_time_and_between_lanes_and_moved_with_keys(stage):
-    panel = opened(stage, "cap_panel", 'preset="majority", reveal=True')
+def test_the_cut_is_dragged_in_time_and_between_lanes_and_moved_with_keys(notebook_page):
+    panel = opened(notebook_page, "cap_panel", 'preset="majority", reveal=True')
     handles = panel.locator(".fl-cap-handle:visible")
     a_second = evaluate(panel, "(p) => { const {x} = p.faultlab.ctx; return x(1) - x(0); }")
     drag(panel, handles.nth(1), -a_second, 0)
@@ -87,7 +87,7 @@ def test_the_cut_is_dragged_in_time_and_between_lanes_and_moved_with_keys(stage)
     shown = evaluate(panel, SHOWN)
     assert shown["cuts"][0][0] == "A | B C D E" and shown["index"] == before, "the player does not step as well"
     assert handles.nth(2).get_attribute("aria-valuetext") == "after node A"
-    assert not stage.complaints
+    assert not notebook_page.complaints
 
 
 def test_a_cut_without_an_end_is_healed_by_dragging_its_end(stage):

@@ -62,8 +62,8 @@ def test_operations_are_added_behind_those_of_a_client(stage):
     assert not stage.complaints
 
 
-def test_a_bar_is_moved_and_resized_by_keys_and_does_not_pass_its_neighbours(stage):
-    panel = opened(stage, "history_panel", "reveal=True")
+def test_a_bar_is_moved_and_resized_by_keys_and_does_not_pass_its_neighbours(notebook_page):
+    panel = opened(notebook_page, "history_panel", "reveal=True")
     act_and_wait(panel, lambda: bar(panel, 0).press("ArrowRight"))
     assert bars(panel)[0] == "A: x=1, from 1 to 4"
     act_and_wait(panel, lambda: end(panel).press("ArrowRight"))
@@ -71,7 +71,7 @@ def test_a_bar_is_moved_and_resized_by_keys_and_does_not_pass_its_neighbours(sta
     act_and_wait(panel, lambda: bar(panel, 1).press("End"))
     assert bars(panel)[1] == "B: x→1, from 6 to 8", "B has another one behind it"
     act_and_wait(panel, lambda: bar(panel, 1).press("Delete"))
-    assert len(bars(panel)) == 3 and not stage.complaints
+    assert len(bars(panel)) == 3 and not notebook_page.complaints
 
 
 def test_a_bar_is_dragged_by_its_body_and_by_its_end(stage):

@@ -21,14 +21,14 @@ def test_the_moment_is_dragged_with_the_mouse_and_moved_with_the_keys(stage):
     assert not stage.complaints
 
 
-def test_no_key_is_lost_while_python_answers(stage):
-    panel = opened(stage, "resolution_panel", "reveal=True")
+def test_no_key_is_lost_while_python_answers(notebook_page):
+    panel = opened(notebook_page, "resolution_panel", "reveal=True")
     handle = panel.locator(".fl-resolution-handle")
     before = float(handle.get_attribute("aria-valuenow"))
     press = "node.dispatchEvent(new KeyboardEvent('keydown', { key: 'ArrowLeft' }));"
     act_and_wait(panel, lambda: handle.evaluate(f"(node) => {{ {press * 3} }}"))
     assert float(handle.get_attribute("aria-valuenow")) == before - 3 * 0.5
-    assert not stage.complaints
+    assert not notebook_page.complaints
 
 
 def test_a_write_that_its_own_replica_does_not_take_is_crossed_out(stage):

@@ -50,8 +50,8 @@ def test_an_event_is_added_by_a_click_and_by_a_key_and_removed_again(stage):
     assert not stage.complaints
 
 
-def test_a_message_is_sent_by_two_clicks_by_keys_and_by_dragging(stage):
-    panel = opened(stage, "vector_clock_panel", "reveal=True")
+def test_a_message_is_sent_by_two_clicks_by_keys_and_by_dragging(notebook_page):
+    panel = opened(notebook_page, "vector_clock_panel", "reveal=True")
     arrows = panel.locator(".fl-clocks-message")
     before = arrows.count()
     press(panel, "Draw a message").click()
@@ -73,7 +73,7 @@ def test_a_message_is_sent_by_two_clicks_by_keys_and_by_dragging(stage):
     mouse.move(end["x"] + end["width"] / 2, end["y"] + end["height"] / 2)
     mouse.up()
     assert "already sends or receives" in told(panel)
-    assert not panel.locator(".fl-clocks-drawn").get_attribute("d") and not stage.complaints
+    assert not panel.locator(".fl-clocks-drawn").get_attribute("d") and not notebook_page.complaints
 
 
 def test_a_message_is_dragged_to_a_free_place(stage):
@@ -164,8 +164,8 @@ def test_the_learners_class_is_judged_event_by_event(stage):
     assert not stage.complaints
 
 
-def test_arrow_keys_walk_over_the_places_and_one_of_them_is_a_tab_stop(stage):
-    panel = opened(stage, "vector_clock_panel", "reveal=True")
+def test_arrow_keys_walk_over_the_places_and_one_of_them_is_a_tab_stop(notebook_page):
+    panel = opened(notebook_page, "vector_clock_panel", "reveal=True")
     assert panel.locator('.fl-clocks-cell[tabindex="0"]').count() == 1
     cell(panel, "A1").focus()
     for key, place in (
@@ -178,7 +178,7 @@ def test_arrow_keys_walk_over_the_places_and_one_of_them_is_a_tab_stop(stage):
     ):
         panel.page.keyboard.press(key)
         assert cell(panel, place).evaluate("(g) => g === document.activeElement"), place
-    assert panel.locator('.fl-clocks-cell[tabindex="0"]').count() == 1 and not stage.complaints
+    assert panel.locator('.fl-clocks-cell[tabindex="0"]').count() == 1 and not notebook_page.complaints
 
 
 def test_two_events_always_stay(stage):

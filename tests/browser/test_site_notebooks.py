@@ -154,7 +154,7 @@ def test_an_exercise_is_solved_downloaded_started_over_and_graded_as_its_instruc
     notebook = NotebookPage(page)
     commands = page.locator(".jp-RenderedMarkdown pre", has_text="faultlab submit").text_content()
     check_that_links_lead_to_the_course(page)
-    check_that_an_answer_survives_an_endless_loop_and_passes(page)
+    check_that_an_answer_survives_an_endless_loop_and_a_reload(page)
 
     clone = fresh_clone(tmp_path / "clone")
     page.get_by_role("menuitem", name="File").click()
@@ -180,7 +180,7 @@ def check_that_links_lead_to_the_course(page) -> None:
     assert pages == ["en/index.html", "en/3.2-resilience.html", "en/work.html", "en/work.html"]
 
 
-def check_that_an_answer_survives_an_endless_loop_and_passes(page) -> None:
+def check_that_an_answer_survives_an_endless_loop_and_a_reload(page) -> None:
     until(page, READY)
     assert page.evaluate(RUN, "import threading") == []
     until(page, "!jupyterapp.status.isDirty")
@@ -200,6 +200,10 @@ def check_that_an_answer_survives_an_endless_loop_and_passes(page) -> None:
     assert page.locator(".fl-card").last.inner_text().startswith("✓")
     assert page.evaluate("localStorage['faultlab/progress/check/3.2-resilience/breaker.threshold']")
     assert "2 of 20 (not run: 18)" in page.evaluate(RUN_LAST)
+
+    page.reload()
+    until(page, READY)
+    assert page.evaluate(f"{TASK}.source") == answer
 
 
 def check_that_a_chart_is_drawn_and_an_error_stops_run_all(notebook: NotebookPage) -> None:

@@ -99,6 +99,8 @@ def test_run_and_stop_answer_in_russian_whatever_python_is_doing(window, site, r
     # Not `reader`, because a crash of Python is also an uncaught error in the page.
     page = window.new_page()
     request.addfinalizer(page.close)
+    errors = []
+    page.on("pageerror", lambda error: errors.append(str(error)))
     page.set_default_timeout(PATIENCE_MS)
     page.add_init_script(SHORTEN)
     page.goto(f"{site}/ru/{CHAPTER}.html")
@@ -121,6 +123,7 @@ def test_run_and_stop_answer_in_russian_whatever_python_is_doing(window, site, r
     assert chapter.run(second, "'new'") == "'new'"
 
     assert "Замените input() значением" in chapter.run(first, "name = input('Name: ')")
+    assert errors == []
     assert chapter.run(first, "import os; os.abort()") == "На этом коде Python упал и был перезапущен."
     assert chapter.run(second, "faultlab.language()") == "'ru'"
 

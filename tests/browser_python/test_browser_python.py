@@ -31,6 +31,11 @@ VALUE_CHECKS = [
     "for name in UNSUPPORTED: check_unsupported(name)",
     "check_names_and_identity()",
 ]
+LOAD_CHECKS = """
+import threading
+import faultlab.checks.judging.cell
+assert threading.Lock is faultlab.sim.lanes._StackLock
+"""
 DRILL = "from faultlab.live import kill_leaders\nprint(kill_leaders(dict))"
 NO_POSTGRESQL = "from importlib.util import find_spec\nassert not find_spec('psycopg') and not find_spec('psutil')"
 LOCKED = """
@@ -128,7 +133,7 @@ def checking(python: Path, tmp_path_factory: pytest.TempPathFactory) -> dict[str
     """What runs once a check has replaced the locks. The drill is first, so that it's imported only after that."""
     answers = [one for one in solution("3.2-resilience") if not one.startswith("check(") and "_panel" not in one]
     groups = {
-        "drill": [["from faultlab.sim import lanes\nlanes.use_locks()", DRILL]],
+        "drill": [[LOAD_CHECKS, DRILL]],
         "ledger": [[NO_POSTGRESQL, *solution("capstone-ledger")]],
         "exercise": [[*answers, LOCKED, ENDLESS, *OVERLAPPING_CHECKS]],
     }

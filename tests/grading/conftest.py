@@ -228,7 +228,7 @@ def fast_sqlite(create_fast_engine):
         yield
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="module")
 def postgres_server():
     from faultlab.live.postgres.lab import FIRST, PostgresLab
 

@@ -5,15 +5,12 @@ on the visible cases, except in `SLOW_TASKS`. After a change, and in `make thoro
 `test_exercise_graded.py` grades the references in full, and `test_ledger_answers.py` has the ledger's solutions.
 """
 
-from functools import cache
-
 import pytest
 
-from autograder.calibration import loading, mutation
-from faultlab.checks.exercises import TOPICS
-from tests.answers import answers, tasks
+from autograder.calibration import mutation
+from tests.answers import answers, has_task_changed, tasks
 from tests.sampling import THOROUGH, sampled
-from tests.touched import ROOT, touches
+from tests.touched import touches
 
 SEEDS = 2
 # Their visible cases take seconds, so only the first alternative runs unless something has changed.
@@ -22,13 +19,6 @@ SLOW_TASKS = ("cap_register", "cap_strategy", "cart", "paxos", "quorum_log", "re
 TASKS = [task for task in tasks().values() if task.name != "ledger"]
 CASES = [(task, answer) for task in TASKS for answer in answers(task.name) if not answer.meant]
 FIRST = {task.name: solution for task, solution in reversed(CASES) if solution.name != "reference"}
-
-
-@cache
-def has_task_changed(name):
-    module = f"course/faultlab/checks/exercises/{TOPICS[name].replace('.', '/')}"
-    helpers = [path.relative_to(ROOT).as_posix() for path in ROOT.glob(f"{module}_*.py")]
-    return touches(f"{module}.py", *helpers, f"{loading.ASSIGNMENTS}/{tasks()[name].assignment}.md")
 
 
 def has_changed(task, solution):

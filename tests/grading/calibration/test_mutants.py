@@ -1,7 +1,8 @@
 """Every mutant fails the check that it targets, and fails a visible case, so a learner sees it before submitting.
 
 A mutant runs only up to its first failure. The first mutant of each check then runs again, to show that the check is
-deterministic, and `make thorough` repeats them all. The ledger's mutants are in `test_ledger_answers.py`.
+deterministic. After a change to their task, and in `make thorough`, they all do. The ledger's mutants are in
+`test_ledger_answers.py`.
 """
 
 from dataclasses import replace
@@ -10,7 +11,7 @@ import pytest
 
 from autograder.calibration import harness, loading
 from faultlab.checks import judging
-from tests.answers import answers, tasks
+from tests.answers import answers, has_task_changed, tasks
 from tests.sampling import THOROUGH, sampled
 
 SEEDS = 2
@@ -34,9 +35,11 @@ def run(bench, check):
     return bench.judge(replace(check, examples=[]), range(seeds))
 
 
-@pytest.mark.parametrize(
-    ("task", "mutant"), sampled(CASES, lambda _task, m: m.name not in SLOW, lambda task, m: f"{task.name}-{m.name}")
-)
+def in_sample(task, mutant):
+    return mutant.name not in SLOW or has_task_changed(task.name)
+
+
+@pytest.mark.parametrize(("task", "mutant"), sampled(CASES, in_sample, lambda task, m: f"{task.name}-{m.name}"))
 def test_a_mutant_fails_its_check_and_a_visible_case(task, mutant):
     bench = harness.Bench(task, mutant)
     targets = task.objects if mutant.meant == loading.EVERY else [mutant.meant]
@@ -48,7 +51,7 @@ def test_a_mutant_fails_its_check_and_a_visible_case(task, mutant):
         others = (bench.judge(judging.find(name), []) for name in task.objects if name not in targets)
         assert any(verdict.status in FAILED for verdict in others), "only hidden cases find this mistake"
 
-    if THOROUGH or mutant is FIRST_MUTANT[mutant.meant]:
+    if THOROUGH or has_task_changed(task.name) or mutant is FIRST_MUTANT[mutant.meant]:
         bench.clear_cache()
         for name, first in verdicts.items():
             second = run(bench, judging.find(name))
