@@ -34,6 +34,7 @@ from pathlib import Path
 from typing import Any
 
 from faultlab.authoring.build import ASSIGNMENTS, BuildError, read_source
+from faultlab.checks.judging import _revisions
 from faultlab.checks.judging.cell import NotATest, parse_test
 from faultlab.workspace.material import ROOT, STAFF_COPY
 
@@ -61,6 +62,8 @@ class Task:
     reference: str
     objects: dict[str, list[str]]
     points: dict[str, float] = field(default_factory=dict)
+    # The contract revisions that the exercise's setup cell declares.
+    _revisions: dict[str, int] = field(default_factory=dict, repr=False)
 
     @property
     def title(self) -> str:
@@ -131,7 +134,8 @@ def _task(assignment: str, name: str, cells: list[Any]) -> Task:
         raise GateError(
             f"{assignment}/{name}: solutions/{assignment}.md needs both a solution cell and a test cell for it"
         )
-    return Task(assignment, name, "\n\n".join(solutions) + "\n", objects, points)
+    revisions = _revisions.declared_in(cell.source for cell in cells if cell.cell_type == "code")
+    return Task(assignment, name, "\n\n".join(solutions) + "\n", objects, points, revisions)
 
 
 def candidates(task: Task, root: Path = ROOT) -> list[Candidate]:

@@ -13,6 +13,7 @@ from io import StringIO
 from autograder.calibration.harness import Bench, stop_threads, submission
 from autograder.calibration.loading import EVERY, Candidate, Task
 from faultlab.checks import judging
+from faultlab.checks.judging import _revisions
 
 
 @dataclass(frozen=True)
@@ -49,10 +50,12 @@ def verify(task: Task, mutant: Candidate, seeds: int, thorough: bool = False) ->
 def _problem(task: Task, mutant: Candidate, verdict: judging.Verdict) -> str:
     if not verdict.snippet:
         return f"the card for {verdict.check} has no snippet"
+    # Without the setup cell's declaration, `check` would skip the rules that earlier copies of the exercise lack.
+    code = f"{_revisions.VARIABLE} = {task._revisions}\n{verdict.snippet}"
     try:
-        if _failure(mutant, verdict.snippet) is None:
+        if _failure(mutant, code) is None:
             return "the snippet passes for the mutant"
-        if (failure := _failure(Candidate("reference", task.reference), verdict.snippet)) is not None:
+        if (failure := _failure(Candidate("reference", task.reference), code)) is not None:
             return f"the snippet fails for the reference ({failure})"
     except Exception as error:
         return f"the snippet raises {type(error).__name__} ({error})"

@@ -14,11 +14,15 @@ from tests.services import postgres  # noqa: F401
 
 CASES = [(task, mutant) for task in tasks().values() for mutant in answers(task.name) if mutant.meant]
 FIRST = {task.title: mutant for task, mutant in reversed(CASES) if mutant.kind != loading.LAZY}
+# It breaks only a rule that was added to its exercise later.
+REVISED = "resets_on_each_vote"
 
 
-@pytest.mark.parametrize(
-    ("task", "mutant"), sampled(CASES, lambda task, m: m == FIRST[task.title], lambda task, m: f"{task.name}-{m.name}")
-)
+def is_sampled(task, mutant):
+    return mutant == FIRST[task.title] or mutant.name == REVISED
+
+
+@pytest.mark.parametrize(("task", "mutant"), sampled(CASES, is_sampled, lambda task, m: f"{task.name}-{m.name}"))
 def test_a_snippet_reproduces_its_failure(task, mutant, request):
     if task.name == "ledger":
         request.getfixturevalue("postgres")
