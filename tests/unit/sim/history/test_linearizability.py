@@ -160,6 +160,18 @@ def test_linearizable_and_sequential_say_what_the_trial_of_all_orders_says(kind)
 
 
 def the_first_to_fail(history: Sequence[Operation], spec: Spec) -> int:
+    """The earliest failure among the objects that fail on their own. If none does, the whole history's."""
+    failures = []
+    for key in {spec.key(one.call) for one in history}:
+        indices = [index for index, one in enumerate(history) if spec.key(one.call) == key]
+        if (index := first_unexplained([history[i] for i in indices], spec)) is not None:
+            failures.append(indices[index])
+    if not failures:
+        return first_unexplained(history, spec)
+    return min(failures, key=lambda index: (history[index].returned_s, history[index].called_s, index))
+
+
+def first_unexplained(history: Sequence[Operation], spec: Spec) -> int | None:
     """By the definition: the operation with whose return there is no order any more of those called by then, in which
     those that have not returned may be missing. Of several that return at one moment, the one called first."""
     returns = sorted((o.returned_s, o.called_s, i) for i, o in enumerate(history) if not o.pending and not o.failed)
@@ -168,7 +180,7 @@ def the_first_to_fail(history: Sequence[Operation], spec: Spec) -> int:
         under_way = [i for i, o in enumerate(history) if not o.failed and o.called_s <= moment_s and i not in answered]
         if not any(explains(history, spec, order) for order in partial_orders(history, answered, under_way)):
             return index
-    raise AssertionError("the history is linearizable")
+    return None
 
 
 def partial_orders(history: Sequence[Operation], answered: list[int], under_way: list[int]) -> Iterator[Sequence[int]]:
