@@ -27,7 +27,7 @@ SAMPLE = ("advisory_locks", "deadlock_retries", "serializable_with_retries")
 MUTANTS = [(answer,) for answer in ANSWERS if answer.meant]
 SINGLE_MISTAKES = [(mutant,) for (mutant,) in MUTANTS if mutant.kind != loading.LAZY]
 LARGE_BACKLOGS = ("statement_has_one_page", "reconciles_the_latest_records")
-PRICED = ("limit_is_exclusive", "checks_status_without_lock")
+PRICED = ("limit_is_exclusive", "checks_status_without_lock", "key_scoped_to_parameters")
 # For mutants that pass several slow examples, the index of one that they fail. It runs first, which only saves time.
 TRY_FIRST = {
     "short_entry_keys": 7,

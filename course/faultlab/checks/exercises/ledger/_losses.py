@@ -60,14 +60,16 @@ def _explanations(before: Model, attempt: Attempt) -> Iterator[Model]:
     calls = list(attempt.calls)
     posted = {index for index, outcome in enumerate(attempt.outcomes) if outcome.value == POSTED}
     posted &= {index for index, call in enumerate(calls) if call.name in ("transfer", "pay_bill")}
-    for index in posted:
-        calls[index] = _as_accepted(before, calls[index])
     # An invalid request, such as one for zero cents, does harm only if it changes a balance.
-    required = {index for index in posted if before._is_valid(_posting(calls[index]))}
+    required = {index for index in posted if before._is_valid(_posting(_as_accepted(before, calls[index])))}
     for count in range(len(calls) + 1):
         for order in itertools.permutations(range(len(calls)), count):
             model = before.copy()
-            responses = {index: model.apply(calls[index], settles=False) for index in order}
+            responses = {}
+            for index in order:
+                # In a race, the other call may have just used this key.
+                call = _as_accepted(model, calls[index]) if index in posted else calls[index]
+                responses[index] = model.apply(call, settles=False)
             if all(responses.get(index) == POSTED for index in required):
                 yield model
 
