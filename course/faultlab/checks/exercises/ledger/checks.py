@@ -152,9 +152,11 @@ def _is_inherited(rule: str, trial: Trial, steps: Sequence[Step], violation: Vio
             suspects |= {"atomic", _CRASH_RULES[step.args[0].name]}
     for other in RULES[: RULES.index(rule)]:
         if other in suspects and _class_name(other) != _class_name(rule):
+            # A reused key that's accepted for the same accounts and amount looks like a duplicate in the ledger.
+            is_reused_key = other == "key_reuse" and violation.cause == "duplicate"
             for index, lines in enumerate(EXAMPLES[other]):
                 earlier = None if themes(parse(lines)) else _example_violation(trial, other, index, rule)
-                if earlier and (earlier._loses_money or earlier.cause == violation.cause):
+                if earlier and (earlier._loses_money or earlier.cause == violation.cause or is_reused_key):
                     return True
     return False
 
