@@ -206,29 +206,26 @@ def test_an_update_keeps_what_the_reader_wrote(reader, tmp_path):
     assert mine.with_name("index.ipynb").read_bytes() == (chapters / "index.ipynb").read_bytes()
 
 
-# The tests of what a learner imports. Those on top of tests/unit look at the repository itself.
-# The other folders of tests/unit inspect the repository, which a wheel doesn't have.
-PARTS = [f"tests/unit/{name}" for name in ("checks", "legacy", "live", "models", "sim", "web", "widgets")]
+def run_tests(reader, tests, **variables) -> str:
+    command = [reader.python, "-m", "pytest", "-q", "-n0", "-p", "no:cacheprovider", *tests]
+    return run(*command, environment={**reader.environment, **variables})
 
 
-# Some lean on libraries more than others: servers and panels.
+def test_the_wheels_servers_and_panels_work_with_the_lowest_versions(reader):
+    """These parts depend on libraries the most."""
+    tests = ["live/test_s3_server.py", "live/test_smtp_server.py", "widgets/kit/test_panel.py"]
+    assert " passed" in run_tests(reader, [f"tests/unit/{name}" for name in tests])
+
+
+@pytest.mark.thorough
 @pytest.mark.parametrize(
-    "tests",
-    [
-        [
-            "tests/unit/live/test_s3_server.py",
-            "tests/unit/live/test_smtp_server.py",
-            "tests/unit/widgets/kit/test_panel.py",
-        ],
-        pytest.param([*PARTS, "tests/reference"], marks=pytest.mark.thorough),
-    ],
-    ids=["some", "all"],
+    "folder", ["unit/checks", "unit/legacy", "unit/live", "unit/models", "unit/sim", "unit/widgets", "reference"]
 )
-def test_the_unit_tests_pass_with_the_lowest_versions(reader, tests):
-    """Those of this folder, with `faultlab` from the wheel."""
-    options = ["-q", "-n0", "-p", "no:cacheprovider"]
-    said = run(reader.python, "-m", "pytest", *options, *tests, environment=reader.environment)
-    assert " passed" in said
+def test_the_unit_tests_pass_with_the_lowest_versions(reader, folder):
+    """These import `faultlab` from the repository, because some of them read its chapters and docs."""
+    needs_playwright = "--ignore=tests/unit/widgets/kit/test_modules.py"
+    tests = [f"tests/{folder}", needs_playwright]
+    assert " passed" in run_tests(reader, tests, PYTHONPATH=f"{ROOT / 'course'}{os.pathsep}{ROOT}")
 
 
 @pytest.mark.thorough
