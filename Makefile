@@ -60,7 +60,7 @@ test: setup-test ## Run the tests. Set TESTS=tests/unit to run a subset.
 	  echo "Skipped the browser tests because Chromium couldn't be found or downloaded. Install it to run them."; \
 	  exit $$status; fi
 
-thorough: ## Run the full test suite before a release. This takes hours.
+thorough: ## Run the full test suite before a release. This takes more than an hour.
 	@FAULTLAB_THOROUGH=1 $(MAKE) --no-print-directory test
 
 quick: setup-test ## Run the fast tests for your changes. Set TOPIC=breaker to test one topic instead.

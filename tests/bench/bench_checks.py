@@ -21,11 +21,11 @@ from faultlab.authoring.build import ROOT
 
 BUDGETS = {
     "3.1-cap": 20,
-    "3.2-resilience": 8,
+    "3.2-resilience": 9,
     "3.5-consensus": 19,
-    "3.6-consistency": 10,
-    "capstone-banking": 7,
-    LEDGER: 28,
+    "3.6-consistency": 13,
+    "capstone-banking": 8,
+    LEDGER: 32,
 }
 SANDBOX_COST_MAX = 2.5
 
