@@ -17,7 +17,7 @@ import pytest
 
 sys.path.append(str(Path(__file__).resolve().parents[2]))
 
-from tests.panels import PANELS, in_page, opened
+from tests.panels import PANELS, SUBJECTS, in_page, opened
 
 SCRIPT = Path(__file__).with_suffix(".js")
 CHANGES = 5
@@ -44,7 +44,9 @@ latencies: dict[bool, list[tuple[float, str]]] = {True: [], False: []}
 pairs: list[tuple[str, float, float]] = []
 
 
-def test_every_control_of_every_panel(notebook_page):
+def test_every_control_of_every_panel(notebook_page, monkeypatch):
+    # The tests give this panel long time slices, to fill it sooner. Measure the ones that a learner gets.
+    monkeypatch.delitem(SUBJECTS, "elections_panel")
     for name in PANELS:
         panel = opened(notebook_page, name)
         if panel.locator('[data-action="show"]').is_visible():

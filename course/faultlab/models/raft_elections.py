@@ -24,7 +24,7 @@ Figure 16.
 from __future__ import annotations
 
 import math
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 
 from faultlab.models.raft import Raft
 from faultlab.sim.faults import crash
@@ -83,6 +83,14 @@ def election_times(
 
 
 def _time_s(timeout_s: tuple[float, float], seed: str, latency: Latency, until_s: float) -> float:
+    steps = _election_steps(timeout_s, seed, latency, until_s)
+    return next(time_s for time_s in steps if time_s is not None)
+
+
+def _election_steps(
+    timeout_s: tuple[float, float], seed: str, latency: Latency, until_s: float
+) -> Iterator[float | None]:
+    """One run that the caller can pause. Yields None after each step without a leader, and finally the run's time."""
     crash_s = stream(seed, "crash").uniform(0, timeout_s[0] / 2)
     elected: list[float] = []
 
@@ -95,8 +103,10 @@ def _time_s(timeout_s: tuple[float, float], seed: str, latency: Latency, until_s
     for look in range(1, math.ceil((crash_s + until_s) / LOOK_EVERY_S) + 1):
         world.run(min(look * LOOK_EVERY_S, crash_s + until_s))
         if elected:
-            return elected[0] - crash_s
-    return math.inf
+            yield elected[0] - crash_s
+            return
+        yield None
+    yield math.inf
 
 
 def share_elected(times_s: Iterable[float], by_s: float) -> float:

@@ -7,7 +7,7 @@ import math
 import pytest
 
 from faultlab import i18n
-from faultlab.models.raft_elections import LEVELS_S, SPREADS_S
+from faultlab.models.raft_elections import LEVELS_S, SPREADS_S, election_times
 from faultlab.widgets import elections, elections_panel
 
 FEW = {"runs": 20}
@@ -34,15 +34,26 @@ def test_a_range_of_the_figure_that_is_the_learners_own_stands_there_once():
     assert names.count("150–300 ms") == 1 and len(names) == len(LEVELS_S)
 
 
-def test_one_answer_computes_for_a_moment_only_and_says_how_far_it_is(monkeypatch):
+def test_a_run_that_livelocks_is_spread_over_many_updates(monkeypatch):
     monkeypatch.setattr(elections, "_TIMES", {})
     panel = elections_panel(slice_s=0.0, **FEW)
-    done = [panel.view["runs"][0]]
-    for seq in range(1, 4):
+    done = []
+    for seq in range(1, 101):
         panel.params = {**panel.params, "seq": seq}
         done.append(panel.view["runs"][0])
-    assert done == [1, 2, 3, 4]
-    assert panel.view["summary"].startswith("The simulation is still running. Runs completed: 4 of ")
+    # The first curve never elects a leader, and an update simulates a quarter of a second of a ten-second run.
+    assert done[::20] == [0, 0, 1, 1, 1]
+    assert panel.view["summary"].startswith("The simulation is still running. Runs completed: 2 of ")
+
+
+def test_two_panels_that_pause_in_the_same_run_record_it_once(monkeypatch):
+    monkeypatch.setattr(elections, "_TIMES", {})
+    panels = [elections_panel(slice_s=0.0, **FEW) for _ in range(2)]
+    for _ in range(100):
+        for panel in panels:
+            panel._run_slice([SPREADS_S[2]], 5, elections.BROADCAST_MS, 1)
+    expected = [election_times(SPREADS_S[2], 1, f"1/{index}")[0] for index in range(5)]
+    assert elections._TIMES[SPREADS_S[2], elections.BROADCAST_MS, 1] == expected
 
 
 def test_the_curves_do_not_depend_on_how_often_one_asks(monkeypatch, whole):
@@ -52,7 +63,7 @@ def test_the_curves_do_not_depend_on_how_often_one_asks(monkeypatch, whole):
 
 
 def test_what_has_been_run_stays(whole, monkeypatch):
-    monkeypatch.setattr(elections, "election_times", None)
+    monkeypatch.setattr(elections, "_election_steps", None)
     assert elections_panel(**FEW).view["graphs"] == whole.view["graphs"]
 
 

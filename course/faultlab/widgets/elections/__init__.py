@@ -26,7 +26,7 @@ from types import MappingProxyType
 from typing import Any, NamedTuple
 
 from faultlab.i18n import _, ngettext, number, plural_forms
-from faultlab.models.raft_elections import LATENCY, LEVELS_S, SPREADS_S, election_times
+from faultlab.models.raft_elections import LATENCY, LEVELS_S, SPREADS_S, _election_steps
 from faultlab.sim.latency import Uniform
 from faultlab.widgets.kit import panel as shell
 from faultlab.widgets.kit.panel import Json, Panel, choice, group, outcome, preset, question, slider
@@ -64,14 +64,26 @@ _TIMES: dict[tuple[Range, int, int], list[float]] = {}
 
 def run_more(range_s: Range, broadcast_ms: int, seed: int) -> list[float]:
     """One more run of a curve, and all of it so far, in the order of running."""
+    for _step in _next_run(range_s, broadcast_ms, seed):
+        pass
+    return _TIMES[range_s, broadcast_ms, seed]
+
+
+def _next_run(range_s: Range, broadcast_ms: int, seed: int) -> Iterator[None]:
+    """Add a run to a curve, yielding after each step. A whole run that livelocks would take many time slices."""
     key = (range_s, broadcast_ms, seed)
     if key not in _TIMES and len(_TIMES) >= KEPT_MAX:
         del _TIMES[next(iter(_TIMES))]
     known = _TIMES.setdefault(key, [])
     # A message takes between a third and two thirds of what it takes together with its answer: as in the model.
     latency = Uniform(broadcast_ms / 3000, broadcast_ms / 1500)
-    known += election_times(range_s, 1, f"{seed}/{len(known)}", latency=latency, until_s=UNTIL_S)
-    return known
+    index = len(known)
+    for time_s in _election_steps(range_s, f"{seed}/{index}/0", latency, UNTIL_S):
+        if len(known) > index:
+            return  # another panel finished this run while it was paused
+        if time_s is not None:
+            known.append(time_s)
+        yield
 
 
 def wanted(range_s: Range, broadcast_ms: int, seed: int, runs: int) -> int:
@@ -112,6 +124,8 @@ class ElectionsPanel(Panel):
 
     def __init__(self, *, slice_s: float = SLICE_S, **params: Any) -> None:
         self._slice_s = slice_s
+        # The run that the last time slice ended in, by its curve.
+        self._paused: dict[tuple[Range, int, int], Iterator[None]] = {}
         super().__init__(**params)
 
     def describe(self) -> dict[str, Json]:
@@ -215,11 +229,7 @@ class ElectionsPanel(Panel):
         runs, broadcast_ms, seed = int(params["runs"]), int(params["broadcast_ms"]), int(params["seed"])
         graphs = ranges(params)
         every = tuple(dict.fromkeys(r for rs in graphs.values() for r in rs))
-        stop_s = time.perf_counter() + self._slice_s
-        for range_s in _turns(every, runs, broadcast_ms, seed):
-            run_more(range_s, broadcast_ms, seed)
-            if time.perf_counter() > stop_s:
-                break
+        self._run_slice(every, runs, broadcast_ms, seed)
         needed = {r: wanted(r, broadcast_ms, seed, runs) for r in every}
         times = {r: sorted(_TIMES.get((r, broadcast_ms, seed), ())[:n]) for r, n in needed.items()}
         done, total = sum(map(len, times.values())), sum(needed.values())
@@ -234,6 +244,16 @@ class ElectionsPanel(Panel):
             "summary": in_words(times, own, done, total),
             "log": [line(r, times[r]) for r in every],
         }
+
+    def _run_slice(self, every: Sequence[Range], runs: int, broadcast_ms: int, seed: int) -> None:
+        stop_s = time.perf_counter() + self._slice_s
+        for range_s in _turns(every, runs, broadcast_ms, seed):
+            key = (range_s, broadcast_ms, seed)
+            run = self._paused.pop(key, None) or _next_run(*key)
+            for _step in run:
+                if time.perf_counter() >= stop_s:
+                    self._paused = {key: run}
+                    return
 
     def view_of(self, values: Mapping[str, Json]) -> dict[str, Json]:
         """With all runs: a page without Python has nobody to ask for more."""
