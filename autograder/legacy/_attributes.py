@@ -10,4 +10,6 @@ FORWARDED = {
     "autograder.judge": ["autograder.judge.runner"],
     "autograder.nbgrader_ext.pipeline": ["autograder.legacy.wrappers"],
     "autograder.nbgrader_ext.recording": ["autograder.legacy.wrappers"],
+    "autograder.sandbox": ["autograder.legacy._notebook_run"],
+    "autograder.sandbox.cells": ["autograder.legacy._notebook_run"],
 }
