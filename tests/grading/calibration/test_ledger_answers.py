@@ -12,6 +12,7 @@ import pytest
 from autograder.calibration import harness, loading, mutation
 from autograder.reports.overview.mistakes import Mistakes
 from faultlab.checks import judging
+from faultlab.checks.exercises.ledger.examples import ALICE, BILL
 from faultlab.checks.judging import _money
 from faultlab.live.postgres import untrusted
 from tests.answers import answers, tasks
@@ -114,6 +115,33 @@ def test_a_mistake_costs_half_of_its_task_if_and_only_if_it_loses_money(mutant):
     if charged:
         assert sum(TASK.points[name] * verdicts[name].fraction for name in own) <= sum(map(TASK.points.get, own)) / 2
     assert all(verdicts[name] is judged[name] for name in judged if _money.TASKS[name] not in charged)
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "is_charged"),
+    [
+        pytest.param("", "", True, id="correct"),
+        pytest.param("if original !=", 'if response == "posted" and original !=', True, id="replays a rejection"),
+        pytest.param(
+            "if original !=",
+            'if response != "posted": return work()\n        if original !=',
+            True,
+            id="forgets a rejection",
+        ),
+        pytest.param('ValueError(f"the key', 'KeyError(f"the key', True, id="raises the wrong error"),
+        pytest.param('raise ValueError(f"the key', 'return (f"the key', True, id="returns the error"),
+        pytest.param('raise ValueError(f"the key', "return work()  # ", False, id="accepts a reused key"),
+    ],
+)
+def test_a_duplicate_bill_is_excused_only_if_the_earlier_task_also_accepts_a_reused_key(old, new, is_charged):
+    # With keys of its own, pay_bill accepts a key that a transfer has already used.
+    code = TASK.reference.replace("self.once, key, request, enqueue", 'self.once, "bill:" + key, request, enqueue')
+    assert old in code
+    bench = harness.Bench(TASK, loading.Candidate("separate_keys", code.replace(old, new), "ledger.outbox"))
+    case = [ALICE, 'transfer("b1", "alice", "processor", 3000)', BILL]
+    verdict = bench.judge(replace(judging.find("ledger.outbox"), examples=[case]), [])
+    assert verdict.status == judging.WRONG
+    assert verdict.loses_money == is_charged, verdict.message
 
 
 @pytest.mark.parametrize("solution", [answer for answer in CORRECT if answer.name in SAMPLE], ids=lambda c: c.name)

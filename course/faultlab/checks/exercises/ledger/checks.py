@@ -21,7 +21,7 @@ from typing import cast
 
 from faultlab.checks.exercises.ledger._edge_cases import BACKLOG, themes
 from faultlab.checks.exercises.ledger.cases import Step, lines_of, parse
-from faultlab.checks.exercises.ledger.examples import EXAMPLES
+from faultlab.checks.exercises.ledger.examples import EXAMPLES, TOO_MUCH
 from faultlab.checks.exercises.ledger.generators import GENERATORS
 from faultlab.checks.exercises.ledger.replay import Violation
 from faultlab.checks.exercises.ledger.responses import RETURN_VALUES
@@ -152,11 +152,15 @@ def _is_inherited(rule: str, trial: Trial, steps: Sequence[Step], violation: Vio
             suspects |= {"atomic", _CRASH_RULES[step.args[0].name]}
     for other in RULES[: RULES.index(rule)]:
         if other in suspects and _class_name(other) != _class_name(rule):
-            # A reused key that's accepted for the same accounts and amount looks like a duplicate in the ledger.
-            is_reused_key = other == "key_reuse" and violation.cause == "duplicate"
             for index, lines in enumerate(EXAMPLES[other]):
                 earlier = None if themes(parse(lines)) else _example_violation(trial, other, index, rule)
-                if earlier and (earlier._loses_money or earlier.cause == violation.cause or is_reused_key):
+                if not earlier:
+                    continue
+                if earlier._loses_money or earlier.cause == violation.cause:
+                    return True
+                # Posting twice under one key looks like a duplicate if the accounts and the amount are the same.
+                posts_twice = other == "key_reuse" and earlier.cause == "decision" and TOO_MUCH not in lines
+                if posts_twice and violation.cause == "duplicate":
                     return True
     return False
 
