@@ -260,6 +260,8 @@ class Copy:
         (place / "sitecustomize.py").write_text(TAKE_MARKS, encoding="utf-8")
         paths = [str(p) for p in (place, self.root / "course", self.root)]
         self.environment = {**os.environ, "PYTHONPATH": os.pathsep.join(paths), "PYTHONDONTWRITEBYTECODE": "1"}
+        # The copy has no Git history, so every sample would otherwise widen beyond what `make test` runs.
+        self.environment["FAULTLAB_IGNORE_CHANGES"] = "1"
         self.seconds: dict[str, float] = defaultdict(float)
         self.failing: list[str] = []
 
@@ -410,6 +412,8 @@ def main() -> int:
     with tempfile.TemporaryDirectory(prefix="mutants-") as place:
         copy = Copy(root, Path(place), options.pytest)
         copy.mark([mutant for _package, part in parts for mutant in part], [*options.suite])
+        for test in copy.failing:
+            print(f"Ignoring {test}, which fails without a mutant.", flush=True)
         for _package_of, part in parts:
             for mutant in part:
                 if (mutant.reached or options.again) and copy.kill(mutant):

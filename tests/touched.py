@@ -72,6 +72,8 @@ def changed(root: Path = ROOT) -> list[str] | None:
 
 @cache
 def change_under_test() -> list[str] | None:
+    if os.environ.get("FAULTLAB_IGNORE_CHANGES"):
+        return []
     return changed()
 
 

@@ -1,10 +1,11 @@
 """Finding the change under test, and the tests that it reaches."""
 
+import shutil
 import subprocess
 
 import pytest
 
-from tests import touched
+from tests import mutants, touched
 
 
 def git(folder, *arguments):
@@ -72,6 +73,17 @@ def test_the_change_is_unknown_if_the_base_commit_is_missing(clone, monkeypatch)
 def test_a_trigger_fires_for_its_own_paths_or_an_unknown_change(files, expected, monkeypatch):
     monkeypatch.setattr(touched, "change_under_test", lambda: files)
     assert touched.touches("README.md", "course/faultlab/widgets/cart") is expected
+
+
+def test_a_mutation_run_widens_no_sample_although_its_copy_has_no_history(tmp_path):
+    source = tmp_path / "source"
+    (source / "tests").mkdir(parents=True)
+    shutil.copy(touched.__file__, source / "tests")
+    (source / "tests" / "test_sample.py").write_text(
+        "import touched\ndef test_sample(): assert not touched.touches('tests')"
+    )
+    status, output = mutants.Copy(source, tmp_path, []).test("tests")
+    assert status == 0, output
 
 
 def test_a_trigger_whose_path_does_not_exist_is_an_error():
