@@ -7,6 +7,7 @@ import pytest
 from click.testing import CliRunner
 
 from autograder.cli import main
+from autograder.workflow.downloaded import newer_download
 
 IN_THE_BROWSER = {"name": "python", "display_name": "Python (Pyodide)", "language": "python"}
 
@@ -80,3 +81,11 @@ def test_a_bad_file_is_told_in_one_line_and_changes_nothing(tiny, tmp_path, text
     output = submit(path, ok=False)
     assert says in output and len(output.splitlines()) == 1
     assert own.read_text() == "mine"
+
+
+def test_a_newer_notebook_with_an_unrelated_name_is_not_a_later_download(tmp_path):
+    first = tmp_path / "counter.ipynb"
+    first.write_text("answers")
+    os.utime(first, (0, 0))
+    (tmp_path / "notes.ipynb").write_text("notes")
+    assert newer_download(first, "counter") is None

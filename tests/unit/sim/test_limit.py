@@ -9,7 +9,7 @@ from functools import partial
 
 import pytest
 
-from faultlab.sim import Node, simulate
+from faultlab.sim import Node, simulate, ticks
 from faultlab.sim import world as world_module
 from faultlab.sim.limit import HandlerTimeout, Watchdog
 
@@ -174,3 +174,9 @@ def test_an_endless_constructor_is_cut_off(monkeypatch):
     monkeypatch.setattr(world_module, "Watchdog", partial(Watchdog, **TINY))
     (error,) = simulate({"A": Endless}, until_s=1).of("error")
     assert "__init__ ran too long" in error.detail
+
+
+def test_a_slower_platform_multiplies_both_limits(monkeypatch):
+    monkeypatch.setattr(ticks, "SLOWER", 4.0)
+    watchdog = Watchdog(lambda: None, work_s=3, wait_s=10)
+    assert (watchdog._work_s, watchdog._wait_s) == (12, 40)

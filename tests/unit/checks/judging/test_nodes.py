@@ -1,7 +1,7 @@
 """Nodes whose handlers are run through the judge's pipe, with the servant in this process."""
 
 import math
-from collections import Counter, defaultdict
+from collections import Counter, defaultdict, deque
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
@@ -561,3 +561,11 @@ class Sneaky(Node):
 def test_a_world_keeps_changes_that_equality_would_miss():
     trace = World({"A": remote_factory(subject_of(X=Sneaky), named("X"))}, Scenario(2.5)).run().trace()
     assert trace.state(len(trace) - 1)["A"]["seen"] == [(0, "bytes"), (1, "bytearray")]
+
+
+def test_nested_objects_count_toward_the_depth_limit():
+    value = deque()
+    for _ in range(PACK_DEPTH_MAX + 1):
+        value = deque([value])
+    with pytest.raises(NotPlain, match="too deep"):
+        pack(value)
