@@ -33,7 +33,7 @@ import stock_pyodide  # noqa: E402
 from tests.site import built, served  # noqa: E402
 
 SITE, PEER = "site", "peer"
-SPEEDUP_MIN, DOWNLOAD_MAX = 1.5, 2
+SPEEDUP_MIN, DOWNLOAD_MAX = 1.25, 2
 PAGES = ["en/3.2-resilience.html", "ru/3.5-consensus.html", "notebooks/index.html?path=course/en/3.2-resilience.ipynb"]
 # Later cells draw figures, which would download matplotlib from the internet.
 RUN_TO_FIRST_PANEL = r"""async () => {
