@@ -232,11 +232,22 @@ def scenarios() -> list[dict[str, Any]]:
             continue
         params = {k: v for k, v in panel.params.items() if k not in ("seq", "have")}
         params |= panel.spec["presets"][-1]["params"] | {"seed": 7}
-        panel.params = {**params, "seq": 1}
-        assert "error" not in panel.view, panel.view["error"]
-        rows = [row["values"] for row in panel.view.get("numbers") or ()]
+        rows = numbers_shown(panel, params)
         found.append({"open": name, "shared": {"panel": panel.topic, "params": params}, "numbers": rows})
     return found
+
+
+def numbers_shown(panel: Any, params: dict[str, Any]) -> list[list[Any]]:
+    """The rows of a panel's table for these parameters."""
+    if panel.topic == "elections":
+        # This panel simulates for a fixed time per answer. Stop it after exactly one run, on a machine of any speed.
+        sys.modules[type(panel).__module__]._TIMES.clear()
+        panel._slice_s = 0
+    panel.params = {**panel.params, **params, "seq": 1}
+    assert "error" not in panel.view, f"{panel.topic}: {panel.view['error']}"
+    while panel.topic == "elections" and panel.view["runs"][0] == 0:
+        panel.params = {**panel.params, "seq": panel.params["seq"] + 1}
+    return [row["values"] for row in panel.view.get("numbers") or ()]
 
 
 class Keeper(Node):

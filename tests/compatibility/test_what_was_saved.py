@@ -16,7 +16,7 @@ from faultlab.sim.scenario import Scenario
 from faultlab.sim.trace import Trace
 from faultlab.sim.world import World
 from tests.compatibility.courses import faultlab, restore_databases, rows_of
-from tests.compatibility.record import EDITED, UNTOUCHED, Keeper
+from tests.compatibility.record import EDITED, UNTOUCHED, Keeper, numbers_shown
 from tests.compatibility.releases import each_saved, read_json
 
 # Traces and scenarios
@@ -75,9 +75,7 @@ def test_a_scenario_that_a_panel_shared_shows_the_same_numbers(saved):
     for scenario in read_json(saved):
         panel = getattr(widgets, scenario["open"])()
         assert panel.topic == scenario["shared"]["panel"]
-        panel.params = {**panel.params, **scenario["shared"]["params"], "seq": 1}
-        assert "error" not in panel.view, f"{panel.topic}: {panel.view['error']}"
-        rows = json.loads(json.dumps([row["values"] for row in panel.view.get("numbers") or ()]))
+        rows = json.loads(json.dumps(numbers_shown(panel, scenario["shared"]["params"])))
         missing = [row for row in scenario["numbers"] if row not in rows]
         expected = [row for recorded in missing for row in as_shown_today(recorded)]
         assert [row for row in expected if row not in rows] == [], panel.topic
