@@ -83,6 +83,16 @@ def test_more_runs_prolong_the_curves_and_change_none(whole):
         assert curves(longer, "levels")[name]["runs"] == 40 and c["runs"] == 20
 
 
+def test_every_slider_changes_the_finished_curves(whole):
+    def times(panel):
+        return [curve["ms"] for curve in panel.view["graphs"]["levels"]]
+
+    others = {"base_ms": 200, "spread_ms": 200, "broadcast_ms": 3, "runs": 40}
+    assert others.keys() == {control["name"] for control in whole.spec["controls"] if not control.get("local")}
+    for name, value in others.items():
+        assert times(elections_panel(**FEW | {name: value}).complete()) != times(whole), name
+
+
 def test_a_curve_without_any_leader_is_given_up():
     panel = elections_panel(runs=60).complete()
     same = curves(panel, "spreads")["150–150 ms"]

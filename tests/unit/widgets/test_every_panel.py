@@ -62,7 +62,8 @@ def shown(panel, values: dict, whole: bool = False) -> str:
     return json.dumps([panel.view | {"seq": 0, "trace": trace and trace.rows}], default=repr)
 
 
-@pytest.mark.parametrize("name", READY)
+# The elections panel's first answer depends on the machine's speed, so test_elections.py compares its finished curves.
+@pytest.mark.parametrize("name", [name for name in READY if name != "elections_panel"])
 def test_every_control_changes_what_is_shown_in_some_scenario(name):
     panel = getattr(widgets, name)()
     controls = [control for control in panel.spec["controls"] if control["kind"] != "list" and not control.get("local")]
