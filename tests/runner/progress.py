@@ -47,7 +47,8 @@ class Progress:
             return
         self.total = len(test_ids)
         self.total_s = self.durations.total_s(test_ids)
-        self.write(f"Tests to run: {self.total:,}. This should take {approximately(self.remaining_s())}.", bold=True)
+        estimate = approximately(self.remaining_s())
+        self.write(f"Tests to run: {self.total:,}. This takes {estimate} on a fast machine.", bold=True)
         if self.remaining_s() > 5 * 60:
             self.write("To test only what you've changed, in under a minute, use `make quick`.")
         self.reported_at = time.monotonic()

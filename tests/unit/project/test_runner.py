@@ -61,7 +61,7 @@ def test_workers_take_the_longest_files_first_and_the_browser_last(parallel_run)
 def test_a_run_starts_with_an_estimate_and_names_a_failure_right_away(parallel_run):
     output, _order, _record = parallel_run
     while_running = output.partition("= FAILURES =")[0]
-    assert "Tests to run: 5. This should take about 10 min." in while_running
+    assert "Tests to run: 5. This takes about 10 min on a fast machine." in while_running
     assert "FAILED tests/test_a.py::test_broken" in while_running
     assert "1 failed, 4 passed" in output
 
