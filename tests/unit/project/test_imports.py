@@ -37,7 +37,7 @@ def imports(path: Path, lazy: bool = True, types: bool = False) -> Iterator[str]
     nodes: list[ast.AST] = [tree(path)]
     while nodes:
         node = nodes.pop()
-        if isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef | ast.Lambda) and not lazy:
+        if isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef) and not lazy:
             continue
         if isinstance(node, ast.If) and ast.unparse(node.test) == "TYPE_CHECKING" and not types:
             continue
@@ -47,7 +47,8 @@ def imports(path: Path, lazy: bool = True, types: bool = False) -> Iterator[str]
             assert not node.level, f"{path}: imports are written in full"
             # `from faultlab import sim` imports a module, `from faultlab.sim import Loop` a name in one.
             yield from (f"{node.module}.{name.name}" for name in node.names)
-        nodes.extend(ast.iter_child_nodes(node))
+        # Most nodes are inside expressions, which can't contain an import.
+        nodes.extend(child for child in ast.iter_child_nodes(node) if not isinstance(child, ast.expr))
 
 
 def modules() -> dict[str, Path]:

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import json
 import re
+from functools import cache
 from html import unescape
 from itertools import pairwise
 from urllib.parse import unquote
@@ -38,6 +39,11 @@ def assets(tmp_path_factory):
     return target
 
 
+@cache
+def anchors(page):
+    return set(map(unescape, ID.findall(page)))
+
+
 def nowhere(site, assets, path, link):
     """Whether a relative link of a page leads to nothing."""
     address, _mark, anchor = unescape(link).partition("#")
@@ -48,7 +54,7 @@ def nowhere(site, assets, path, link):
         return not (ROOT / "docs" / target).with_suffix(".md").exists()
     if target not in site:
         return not (assets / target).exists()
-    return bool(anchor) and unquote(anchor) not in map(unescape, ID.findall(site[target]))
+    return bool(anchor) and unquote(anchor) not in anchors(site[target])
 
 
 def test_every_relative_link_leads_to_a_file_or_a_heading(site, assets):
