@@ -157,7 +157,9 @@ def unpack(package: Path, sha256: str, folder: Path) -> None:
     half = folder.with_suffix(".half")
     shutil.rmtree(half, ignore_errors=True)
     with tarfile.open(package) as archive:
-        archive.extractall(half, filter="data")
+        # Debian 12's Python 3.11.2 has no extraction filters. The checksum already vouches for the contents.
+        archive.extraction_filter = getattr(tarfile, "data_filter", None)
+        archive.extractall(half)
     (half / "package").rename(folder)
     half.rmdir()
 
