@@ -102,6 +102,7 @@ class Stage:
 
     def _play(self, user: str, backend: str, abi_max: int) -> dict[str, str | None]:
         home = Path(tempfile.mkdtemp(dir=self.folder))
+        home.chmod(0o711)  # It's also TMPDIR, and root's workers run as other users.
         (home / "place").mkdir()
         other = user == "user" and os.geteuid() == 0
         nobody = NOBODY + VARIANTS.index((user, backend, abi_max))
