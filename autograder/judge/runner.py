@@ -29,7 +29,7 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Any, Protocol
 
-from autograder.judge import asserts, missing_names, postgres
+from autograder.judge import _progress, asserts, missing_names, postgres
 from autograder.judge.hangs import HangMonitor
 from autograder.judge.private import Private as Private
 from autograder.sandbox.process import deeper_than
@@ -371,6 +371,7 @@ def judge_cells(
             else:
                 progress(cell.grade_id)
                 judgement.verdicts[cell.grade_id] = _judge_test(cell, position, stage, private, hidden)
+                _progress.report(cell.grade_id, judgement.verdicts[cell.grade_id])
     except Exception as error:
         _give_up(cells, judgement, error)
     finally:
