@@ -11,6 +11,7 @@
 from __future__ import annotations
 
 import compileall
+import contextlib
 import importlib.util
 import os
 import shutil
@@ -88,10 +89,12 @@ def build_kit() -> Path:
     without_caches = shutil.ignore_patterns("__pycache__")
     shutil.copytree(HERE / "stub" / "faultlab", kit / "faultlab", ignore=without_caches)
     shutil.copytree(HERE / "kernel", kit / "kernel", ignore=without_caches)
-    shutil.copytree(course / "sim", kit / "faultlab" / "sim", ignore=without_caches)
+    shutil.copytree(course / "sim", kit / "faultlab" / "sim", ignore=without_caches, copy_function=_copy_with_bytecode)
     shutil.copy(course / "errors.py", kit / "faultlab")
     for name in JUDGING_MODULES:
-        shutil.copy(course / "checks" / "judging" / f"{name}.py", kit / "faultlab" / "checks" / "judging")
+        _copy_with_bytecode(
+            course / "checks" / "judging" / f"{name}.py", kit / "faultlab" / "checks" / "judging" / f"{name}.py"
+        )
     for name in ("worker.py", "launch.py"):
         shutil.copy(HERE / name, kit)
     for cache in matplotlib_cache().glob("fontlist-*.json"):
@@ -99,6 +102,15 @@ def build_kit() -> Path:
         shutil.copy(cache, kit / "matplotlib")
     _open_to_all(kit)
     return kit
+
+
+def _copy_with_bytecode(source: str | Path, target: str | Path) -> None:
+    """Compiling takes most of a worker's startup. Python ignores the bytecode if the source has changed since."""
+    shutil.copy2(source, target)
+    cached = Path(target).parent / "__pycache__" / f"{Path(target).stem}.{sys.implementation.cache_tag}.pyc"
+    cached.parent.mkdir(exist_ok=True)
+    with contextlib.suppress(OSError):
+        cached.write_bytes(Path(importlib.util.cache_from_source(source, optimization="")).read_bytes())
 
 
 def build_course_kit() -> Path:
@@ -112,7 +124,7 @@ def build_course_kit() -> Path:
 
 def compile_kit(kit: Path) -> None:
     """Workers cannot write bytecode, and would each compile what they import. This pays from the second one on."""
-    for folder in ("sim", "checks/judging"):
+    for folder in ("sim", "sim/history", "checks/judging"):
         compileall.compile_dir(kit / "faultlab" / folder, maxlevels=0, quiet=2)
     _open_to_all(kit)
 

@@ -294,11 +294,12 @@ def begin() -> tuple[Link, Cells, Any]:
         shutil.copytree(f"{here}/matplotlib", os.environ["MPLCONFIGDIR"], dirs_exist_ok=True)
     # A thread's stack counts as memory of the process: a hundred threads of 8 MiB would take all of it.
     threading.stack_size(1 << 20)
-    # The servant needs two small modules of the laboratory. The package's own imports wait for a cell that wants them.
+    # The servant needs only a few modules of the simulator. The package's own imports wait for a cell that wants them.
     laboratory = sys.modules["faultlab.sim"] = types.ModuleType("faultlab.sim")
     laboratory.__path__ = [f"{here}/faultlab/sim"]
     from faultlab.checks.judging.servant import Servant
 
+    importlib.import_module("faultlab.checks.judging.program")
     del sys.modules["faultlab.sim"]
     load_kernel(f"{here}/kernel")
     find_own_modules_last()
