@@ -470,7 +470,8 @@ class _Simulation:
             for spec in pools
         }
 
-    def run(self, arrivals: Iterable[Arrival]) -> Result:
+    def run(self, arrivals: Iterable[Arrival], *, details: bool = True) -> Result:
+        """Without `details`, the result has only the totals of each class and pool."""
         now_s, pool_of = 0.0, self.pool_of
         for at_s, kind, wait_s in arrivals:
             self._work(now_s, at_s)
@@ -479,7 +480,10 @@ class _Simulation:
         now_s = self._work(now_s, inf)
         for pool in self.pools.values():
             self._give_up(pool, now_s)
-        return self._result()
+        result = self._totals()
+        if details:
+            self._add_details(result)
+        return result
 
     def _work(self, now_s: float, until_s: float) -> float:
         """What happens before the next request comes; the answer is the moment of the last of it."""
@@ -622,33 +626,30 @@ class _Simulation:
         request.outcome, request.ended_s = outcome, now_s
         self.ended.append(request)
 
-    def _result(self) -> Result:
-        requests = [
+    def _totals(self) -> Result:
+        classes, duration_s = {kind.name: ClassResult(kind.name) for kind in self.scenario.classes}, self.duration_s
+        for request in self.ended:
+            own, ended_s = classes[request.kind.name], request.ended_s
+            own.counts[request.outcome] += 1
+            if request.outcome == SERVED:
+                own.latencies_s.append(ended_s - request.arrived_s)
+            if request.slot >= 0 and request.started_s < duration_s:
+                request.pool.result.busy_slot_s += (ended_s if ended_s < duration_s else duration_s) - request.started_s
+        for own in classes.values():
+            own.latencies_s.sort()
+        return Result(duration_s, classes, {name: pool.result for name, pool in self.pools.items()})
+
+    def _add_details(self, result: Result) -> None:
+        result.requests = [
             (r.kind.name, r.arrived_s, r.outcome, r.ended_s - r.arrived_s if r.outcome == SERVED else None)
             for r in self.ended
         ]
-        started = [r for r in self.ended if r.slot >= 0]
-        slots = [(r.pool.spec.name, r.slot, r.started_s, r.ended_s, r.kind.name, r.outcome) for r in started]
-        for request in started:
-            ended_s = request.ended_s
-            in_scenario_s = (ended_s if ended_s < self.duration_s else self.duration_s) - request.started_s
-            if in_scenario_s > 0:
-                request.pool.result.busy_slot_s += in_scenario_s
-        return Result(
-            self.duration_s,
-            {kind.name: _class_result(kind.name, requests) for kind in self.scenario.classes},
-            {name: pool.result for name, pool in self.pools.items()},
-            slots,
-            requests,
-            self.waits,
-        )
-
-
-def _class_result(name: str, requests: list[tuple[str, float, str, float | None]]) -> ClassResult:
-    own = [(outcome, latency_s) for kind, _, outcome, latency_s in requests if kind == name]
-    outcomes = [outcome for outcome, _ in own]
-    counts = {outcome: outcomes.count(outcome) for outcome in OUTCOMES}
-    return ClassResult(name, counts, sorted(latency_s for _, latency_s in own if latency_s is not None))
+        result.slots = [
+            (r.pool.spec.name, r.slot, r.started_s, r.ended_s, r.kind.name, r.outcome)
+            for r in self.ended
+            if r.slot >= 0
+        ]
+        result.waits = self.waits
 
 
 Arrival = tuple[float, RequestClass, float]

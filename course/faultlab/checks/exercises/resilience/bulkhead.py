@@ -38,8 +38,8 @@ from faultlab.models.bulkhead import (
     RequestClass,
     Result,
     Scenario,
+    _Simulation,
     arrivals_of,
-    simulate,
 )
 
 __getattr__ = retired_names(__name__)
@@ -104,17 +104,33 @@ def _arrivals(workload: RequestClass, seed: int) -> list[Arrival]:
     return arrivals_of(Scenario((workload,), DURATION_S), seed)
 
 
-@lru_cache(maxsize=32)  # `budget` and `idle` reuse the runs of `day`
-def _simulate(pools: tuple[PoolSpec, ...], routes: tuple[tuple[str, str], ...], name: str, seed: int) -> Result:
-    design = Design(pools, dict(routes))
-    routed = tuple(workload for workload in SCENARIOS[name].classes if workload.name in design.routes)
-    arrivals = sorted(chain.from_iterable(_arrivals(workload, seed) for workload in routed), key=itemgetter(0))
-    result = simulate(design, replace(SCENARIOS[name], classes=routed), seed, arrivals)
-    return replace(result, slots=[], requests=[], waits=[])  # megabytes that the checks don't need
+def _compartments(design: Design) -> list[tuple[PoolSpec, ...]]:
+    """Groups of pools that can't affect each other."""
+    # Without connections, requests wait until the whole run ends, which depends on the other pools.
+    is_isolated = all(getattr(pool, resource) for pool in design.pools for resource in CAPACITY)
+    return [(pool,) for pool in design.pools] if is_isolated else [design.pools]
 
 
-def _runs(design: Design, name: str, seeds: Schedule) -> list[Result]:
-    return [_simulate(design.pools, tuple(design.routes.items()), name, seed) for seed in seeds or SEEDS[:1]]
+def _simulate(t: Trial, design: Design, name: str, seed: int) -> Result:
+    """Simulate the compartments that a scenario grades. Most get the same traffic in several scenarios."""
+    result = Result(DURATION_S, {}, {})
+    for pools in _compartments(design):
+        routes = {workload: to for workload, to in design.routes.items() if any(pool.name == to for pool in pools)}
+        if routes.keys().isdisjoint(TARGETS[name]):
+            continue
+        routed = tuple(workload for workload in SCENARIOS[name].classes if workload.name in routes)
+        key = (__name__, pools, tuple(routes.items()), routed, seed)
+        if key not in t.subject.memo:
+            arrivals = sorted(chain.from_iterable(_arrivals(workload, seed) for workload in routed), key=itemgetter(0))
+            simulation = _Simulation(Design(pools, routes), replace(SCENARIOS[name], classes=routed))
+            t.subject.memo[key] = simulation.run(arrivals, details=False)
+        result.classes |= t.subject.memo[key].classes
+        result.pools |= t.subject.memo[key].pools
+    return result
+
+
+def _runs(t: Trial, design: Design, name: str, seeds: Schedule) -> list[Result]:
+    return [_simulate(t, design, name, seed) for seed in seeds or SEEDS[:1]]
 
 
 def _fitted(t: Trial) -> Design:
@@ -170,7 +186,7 @@ def _score_scenario(t: Trial, name: str, seeds: Schedule) -> float:
     design = _fitted(t)
     runs = [
         [_workload(design, result, workload, targets) for workload, targets in TARGETS[name].items()]
-        for result in _runs(design, name, seeds)
+        for result in _runs(t, design, name, seeds)
     ]
     return score(t, min(runs, key=credit_for))
 
@@ -207,7 +223,7 @@ def budget(t: Trial, schedule: Schedule) -> float:
                  capacity=number(capacity))  # fmt: skip
         requirements.append(at_most(total, capacity, text, zero_at=NO_CREDIT_ABOVE * capacity))
     design = scaled_to_fit(design)
-    for result in _runs(design, "day", schedule):
+    for result in _runs(t, design, "day", schedule):
         requirements += [_workload(design, result, name, Targets(0.5)) for name in FUNCTIONS]
     return score(t, requirements, weakest=True)
 
@@ -240,7 +256,7 @@ def incident(t: Trial, schedule: Schedule) -> float:
 @_check("bulkhead.idle", N_("Thread utilization is at least 30% under normal traffic"))
 def idle(t: Trial, schedule: Schedule) -> float:
     design = _fitted(t)
-    runs = _runs(design, "day", schedule)
+    runs = _runs(t, design, "day", schedule)
     threads = sum(pool.threads for pool in design.pools)
     busy = sum(pool.busy_slot_s for run in runs for pool in run.pools.values()) / (DURATION_S * len(runs))
     used = busy / max(1, threads)

@@ -12,7 +12,7 @@ from faultlab.checks.exercises.resilience import bulkhead as checks
 from faultlab.checks.exercises.resilience.bulkhead_schema import scaled_to_fit
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from faultlab.i18n import use_language
-from faultlab.models.bulkhead import Design, PoolSpec
+from faultlab.models.bulkhead import Design, PoolSpec, simulate
 from tests.replicated import with_schedule
 
 NAMES = judging.names("bulkhead")
@@ -154,3 +154,13 @@ def test_a_verdict_speaks_the_language_of_the_learner():
     use_language("ru")
     verdict = verdict_on(LEAST, "bulkhead.day")
     assert "(минимум: 99,5%)" in verdict.message and "обычном трафике" in verdict.to_text()
+
+
+@pytest.mark.parametrize("data", [RIGHT, changed(("pools", 1, "connections"), 0), changed(("routes", "admin"), "api")])
+def test_simulating_compartments_separately_changes_no_result(data):
+    design, trial = Design.from_data(data), judging.Trial(Subject(LocalChannel({})), [], 0, False)
+    for name, scenario in checks.SCENARIOS.items():
+        apart, together = checks._simulate(trial, design, name, 1), simulate(design, scenario, 1)
+        for workload in checks.TARGETS[name]:
+            pool = design.routes[workload]
+            assert (apart.classes[workload], apart.pools[pool]) == (together.classes[workload], together.pools[pool])
