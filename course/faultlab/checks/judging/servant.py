@@ -39,6 +39,7 @@ Messages to the servant
     {"op": "program", "id", "lines", "objects", "options"}       runs a whole test case (`program.py`)
     {"op": "world", "id", "target", "steps"}                     steps of a world's nodes: see `world_steps.py`
     {"op": "reply", "ask", "value"} or {..., "error"}            answers a callback
+    {"op": "probe", "lane"}                                      whether that call waits for a lock; done as id -lane
     {"op": "forget"}                                             drops the references of the trial before
 Messages from the servant
     {"ev": "ask", "ask", "id", "handle", "args", "kwargs"}       lane `id` (None: a foreign thread) called a callback
@@ -51,6 +52,7 @@ have answered since the last one, each as [lane, ask, handle, args].
 from __future__ import annotations
 
 import itertools
+import opcode
 import queue
 import sys
 import threading
@@ -86,6 +88,7 @@ from faultlab.sim.codec import Classes
 from faultlab.sim.codec import NotPlain as NotPlain
 from faultlab.sim.codec import pack as pack
 from faultlab.sim.codec import unpack as unpack
+from faultlab.sim.limit import TimeLimit, Watchdog, _place_of
 
 # One answer to steps ends when it has used so much room, or taken so many seconds.
 ANSWER_ROOM, ANSWER_SECONDS = 1_000_000, 0.5
@@ -127,6 +130,15 @@ def bounded(function: Callable[[], Any], lines_max: int) -> Any:
         sys.settrace(before)
 
 
+def _waits_for_lock(thread: threading.Thread) -> bool:
+    """Whether a thread is stopped on its way into `with lock:`. Any other wait goes unnoticed, as does this one in
+    Python 3.14, which has no such instruction."""
+    place = _place_of(thread)
+    while place and place.tb_next:
+        place = place.tb_next
+    return place is not None and place.tb_frame.f_code.co_code[place.tb_lasti] == opcode.opmap.get("BEFORE_WITH")
+
+
 class _TooLate(BaseException):
     """A call does not return."""
 
@@ -154,6 +166,7 @@ class Servant:
         self._asks = itertools.count(1)
         self._waiting: dict[int, Any] = {}
         self._lane = lanes.Local()
+        self._threads: dict[int, threading.Thread] = {}  # by the call that each is running
         self._idle: list[Any] = []
         self._lock = threading.Lock()
 
@@ -171,6 +184,9 @@ class Servant:
                 self._objects = {}
                 self._hosts = {}
                 self._scripts = Scripts()
+            case "probe":
+                thread = self._threads.get(message["lane"])
+                self._send({"ev": "done", "id": -message["lane"], "value": bool(thread and _waits_for_lock(thread))})
             case _ if message.get("alone"):
                 self._send_if_any(self._answer(message))
             case _:
@@ -210,7 +226,9 @@ class Servant:
                         self._idle.remove(jobs)
                         return
                 continue
+            self._threads[message["id"]] = threading.current_thread()
             answer = self._answer(message)
+            self._threads.pop(message["id"], None)
             # Free the lane before answering: the judge's next call may come at once.
             with self._lock:
                 self._idle.append(jobs)
@@ -225,8 +243,6 @@ class Servant:
         while it does."""
         if not lanes.are_stacks():
             return self._carried_out(message)
-        from faultlab.sim.limit import TimeLimit
-
         with suppress(_TooLate):
             return TimeLimit(LIMIT_S, LIMIT_S, _TooLate).run(lambda: self._carried_out(message))
         return None
@@ -290,7 +306,6 @@ class Servant:
         """The outcomes of the first steps, packed: as many as one answer holds, and at least one."""
         # Imported here, because most learners' code has no nodes.
         from faultlab.sim import host as hosts
-        from faultlab.sim.limit import Watchdog
 
         key = str(target)
         if key not in self._hosts:

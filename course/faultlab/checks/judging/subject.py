@@ -31,6 +31,8 @@ ANSWERABLE = (FaultlabError, OSError, ValueError, LookupError, ArithmeticError, 
 NOT_AN_ANSWER = (LookupError, TypeError, ValueError, AttributeError, ArithmeticError, RecursionError)
 # Steps in one message, and about how many characters of them.
 STEPS_MAX, STEPS_ROOM = 256, 1_000_000
+# A call may wait for a lock just briefly, so it has to be seen there several times.
+_PROBES, _PROBE_S = 3, 0.001
 
 
 class SubjectLost(host.Abort):
@@ -404,6 +406,25 @@ class Subject:
             self._take(message)
         return "done" if pending.outcome is not None else "held"
 
+    def _is_locked_out(self, pending: Pending) -> bool:
+        """Whether the servant sees this call waiting for a lock. That's much faster than waiting for silence, and
+        lying gains nothing that staying silent wouldn't. False if it can't tell."""
+        if lanes.are_stacks() or not any(other.held for other in self._pending.values()):
+            return False
+        seen = 0
+        for _try in range(2 * _PROBES):
+            if pending.outcome is not None or pending.held is not None:
+                return False
+            if seen == _PROBES:
+                return True
+            if (message := self._channel.receive(_PROBE_S)) is not None:
+                self._take(message)
+                continue
+            probe = self._pending[-pending.number] = Pending(self, -pending.number, pending.label)
+            self._send({"op": "probe", "lane": pending.number})
+            seen = seen + 1 if self._wait(probe).value is True else 0
+        return False
+
     def _release(self, pending: Pending, value: Any = None, error: Exception | None = None) -> None:
         if pending._ask is None:
             raise RuntimeError(f"{pending.label} is not held")
@@ -435,7 +456,7 @@ class Subject:
             if pending is None:
                 return
             pending.outcome, pending.before = outcome, before
-            if not of_steps:
+            if not of_steps and pending.number > 0:
                 self.watch("done", lane=lane, label=pending.label, outcome=outcome)
         elif asked is not None:
             self._answer(lane, *asked)

@@ -1,6 +1,7 @@
 """The machinery of the checks, shown on a small topic: a counter that must stop at its limit."""
 
 import collections
+import sys
 import threading
 from typing import NamedTuple
 
@@ -312,6 +313,9 @@ def test_a_lane_that_waits_for_another_is_blocked():
             with self.lock:
                 return pause()
 
+        def dawdle(self):
+            finished.wait()
+
     # Longer than a busy machine stands still: a lane that is merely late is not blocked.
     subject = subject_of(Locked, settle_s=1.0)
     locked = subject.call(named("0"))
@@ -320,6 +324,13 @@ def test_a_lane_that_waits_for_another_is_blocked():
     assert first.settle() == "held"  # before the second begins: of two that begin at once either may have the lock
     second = subject.start(locked, "run", gate)
     assert second.settle() == "blocked"
+    assert subject._is_locked_out(second) == (sys.version_info < (3, 14))
+    assert not subject._is_locked_out(first)
+    finished = threading.Event()
+    slow = subject.start(locked, "dawdle")
+    assert not subject._is_locked_out(slow)
+    finished.set()
+    slow.wait()
     assert first.resume(1) == "done" and second.settle() == "held" and second.resume(2) == "done"
     assert (first.outcome, second.outcome) == (Outcome(1), Outcome(2))
 

@@ -86,7 +86,7 @@ class Harness:
 
     def pause(self, call: Pending) -> None:
         # A silent call may only be slow. Round trips through other threads give it a chance to run.
-        for _ping in range(5 if call.settle() == "blocked" else 0):
+        for _ping in range(5 if self.t.subject._is_locked_out(call) or call.settle() == "blocked" else 0):
             self.t.value(self.t.objects[0])
 
     def hold(self, count: int) -> list[Pending]:
@@ -127,11 +127,11 @@ def finish_together(t: Trial, case: Schedule) -> None:
         t.advance(45 if are_probes else 0)
         calls = breaker.hold(count)
         for call in calls:
-            call.resume("ok") if are_probes and call is calls[0] else call.fail(HTTPError(503))
+            call.reply("ok") if are_probes and call is calls[0] else call.reply(error=HTTPError(503))
             breaker.pause(call)
             for _reading in range(reading - 1):
                 if call.held == "clock":
-                    call.resume(t.clock())
+                    call.reply(t.clock())
                     breaker.pause(call)
         breaker.run(calls[::-1] if reverse in (True, "last") else calls)
         sent = breaker.trip(threshold)
