@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import concurrent.futures
 import contextlib
+import gc
 import json
 import math
 import os
@@ -468,18 +469,13 @@ _ENCODER = json.JSONEncoder(ensure_ascii=False, check_circular=False, separators
 
 
 def deeper_than(levels: int, data: Any) -> bool:
-    """Whether lists and objects lie in one another deeper than so many `levels`."""
+    """Whether the lists and objects of JSON data lie in one another deeper than so many `levels`."""
     level: list[Any] = [data]
     for _ in range(levels):
-        level = [
-            child
-            for item in level
-            for child in (item.values() if isinstance(item, dict) else item)
-            if isinstance(child, dict | list)
-        ]
+        level = gc.get_referents(*level)  # the items of all these lists and dicts, without a loop in Python
         if not level:
             return False
-    return True
+    return any(isinstance(item, dict | list) for item in level)
 
 
 class WorkerChannel:

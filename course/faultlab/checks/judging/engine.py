@@ -101,9 +101,10 @@ class Engine:
         self.operations = spec.operations()
         self.examples = {rule: [Original(_lines(text)) for text in texts] for rule, texts in spec.examples.items()}
         self.visible = [case for cases in self.examples.values() for case in cases]
-        # Both are the same for every submission, so a class pays for them once.
+        # These are the same for every submission, so a class pays for them once.
         self.match = lru_cache(maxsize=20_000)(self._match)
         self._generated = lru_cache(maxsize=2_000)(self._generate)
+        self._expanded = lru_cache(maxsize=20_000)(self._expand)
         self.hidden = cache(self._hidden)
 
     # Test cases
@@ -124,6 +125,10 @@ class Engine:
                 _("Can't run the line {line}. Use one of these forms: {forms}", line=line[:80], forms=forms)
             )
         return step
+
+    def _expand(self, line: str) -> tuple[str, ...]:
+        _name, declared, values = self._step(line)
+        return (line, declared.then.render(values)) if declared.then else (line,)
 
     def parse(self, text: str) -> Schedule:
         case = Pasted(_lines(text))
@@ -187,10 +192,7 @@ class Engine:
         return findings.reports[key]
 
     def _run(self, t: Trial, case: Schedule, findings: Findings) -> list[Result]:
-        lines = []
-        for line in case:
-            _name, declared, values = self._step(line)
-            lines += [line, declared.then.render(values)] if declared.then else [line]
+        lines = [part for line in case for part in self._expanded(line)]
         blocked_s = max(BLOCKED_S_MIN, 8 * t.subject.settle_s)
         timeout_s = t.subject.answer_timeout_s
         limit_s = timeout_s * self.spec.time_factor * (0.06 if findings.hangs else 0.6)
@@ -248,7 +250,8 @@ class Engine:
     def judge(self, rule: str, t: Trial, case: Schedule) -> float | None:
         # Earlier releases added fixed steps to every case, so their cases often shrank to an empty list.
         is_bare = not case and not isinstance(case, Pasted | Original)
-        if is_bare or not all(isinstance(line, str) and self.match(line) for line in case):
+        has_run = isinstance(case, Original) and tuple(case) in self._findings(t).reports
+        if is_bare or not (has_run or all(isinstance(line, str) and self.match(line) for line in case)):
             return self._judge_released_format(rule, t, case)
         is_pasted, is_own = isinstance(case, Pasted), case in self.examples[rule]
         if hopeless := self._findings(t).hopeless:

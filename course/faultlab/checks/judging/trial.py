@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import random
 from collections.abc import Iterable, Mapping, Sequence
+from functools import cached_property
 from typing import TYPE_CHECKING, Any, NoReturn
 
 from faultlab.checks.judging.side_by_side import SideBySide
@@ -53,7 +54,6 @@ class Trial:
         self.objects = list(objects)
         self.seed = seed
         self.hidden = hidden
-        self.rng = random.Random(seed)
         self.clock = TrialClock()
         self.story = Story()
         self.trace: Trace | None = None
@@ -67,6 +67,11 @@ class Trial:
         self.cause = ""  # the kind of failure, which shrinking must preserve
         self._loses_money = False  # see `_money.py`
         subject.watch, subject.clock, subject.scripted = self._watch, self.clock, hidden
+
+    @cached_property
+    def rng(self) -> random.Random:
+        """Random numbers from the trial's seed."""
+        return random.Random(self.seed)
 
     # Calls
 

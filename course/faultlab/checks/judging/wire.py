@@ -21,6 +21,7 @@ CASE_FILE = "<test case>"
 _OWN_MODULES = ("wire", "servant", "program", "sql_client", "sql_service")
 _OWN_FILES = (CASE_FILE, *(f"{__file__.removesuffix('wire.py')}{name}.py" for name in _OWN_MODULES))
 Message = dict[str, Any]
+_ATOMS = frozenset({type(None), bool, int, float, str})
 CONTAINERS = (list, tuple, set, frozenset, dict)
 # Classes that make data when they are called; any other that extends a container makes an object.
 DATA = frozenset({*CONTAINERS, Counter, OrderedDict, defaultdict})
@@ -31,6 +32,8 @@ def encode(value: Any, keep: Callable[[Any], int], made: bool = False) -> Any:
     """`value` as JSON data; objects that are not plain data are handed to `keep`, which returns the number of their
     reference. With `made` it is what a class has made: an object, even if the class extends dict."""
     if value is None or type(value) is bool or (type(value) is float and math.isfinite(value)):
+        return value
+    if type(value) is str and len(value) <= TEXT_MAX:
         return value
     budget = [ITEMS_MAX]
 
@@ -77,7 +80,7 @@ def encode(value: Any, keep: Callable[[Any], int], made: bool = False) -> Any:
 def decode(data: Any, reference: Callable[[Message], Any]) -> Any:
     """The value that `data` stands for; a reference or a callback handle is looked up by `reference`."""
     if isinstance(data, list):
-        return [decode(x, reference) for x in data]
+        return [x if type(x) in _ATOMS else decode(x, reference) for x in data] if data else []
     if not isinstance(data, dict):
         return data
     if "$f" in data:
