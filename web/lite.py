@@ -21,7 +21,7 @@ from faultlab.authoring.badge import with_site_links
 from faultlab.authoring.build import LANGUAGES, ROOT
 from faultlab.i18n import _, speaking
 from faultlab.workspace.lab import LABEXTENSIONS
-from web import outline, tools
+from web import _sidebar, outline, tools
 from web.chapters import is_figure
 from web.exercises import exercise
 from web.tools import BUILD
@@ -56,6 +56,7 @@ def build(target: Path) -> None:
     shutil.copyfile(ROOT / "course/faultlab/settings/overrides.json", work / "overrides.json")
     tools.run([sys.executable, "-m", "jupyterlite_core", "build"], work, PYTHONPATH=str(tools.TOOLS))
     shutil.copytree(work / "site", target, dirs_exist_ok=True, ignore=shutil.ignore_patterns(*REPLACED))
+    _sidebar.write_rubrics(target / "extensions" / "faultlab" / "rubrics")
     for app in APPS:
         (target / app / "index.html").write_text(page(work / "site", app), encoding="utf-8", newline="\n")
     (target / "python" / "first.mjs").write_text(kernel_script(work / "site"), encoding="utf-8", newline="\n")
@@ -151,6 +152,7 @@ def settings() -> dict[str, object]:
         "enableMemoryStorage": True,
         **{f"{kind}StorageDrivers": DRIVERS for kind in ("contents", "settings", "workspaces")},
         "words": translated_words(),
+        "faultlabLearner": _sidebar.settings(),
         "chapters": {notebook: name for name in outline.names() for notebook in (name, *outline.exercises(name))},
     }
 

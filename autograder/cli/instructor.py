@@ -272,7 +272,9 @@ def _mention_written_answers(course: Course, assignment: str) -> None:
     """Someone studying alone has no instructor to tell them that the written answers still need a score."""
     rows = grading_state.rows(course) if course.role == "solo" else []
     if any(row["assignment"] == assignment and row["status"] == status.PENDING for row in rows):
-        echo(_(WRITTEN_ANSWERS))
+        is_own = len({row["student_id"] for row in rows}) == 1 and (course.work / assignment).is_dir()
+        own = N_("To score your written answers in {names}, use the Results sidebar in JupyterLab.")
+        echo(_(own if is_own else WRITTEN_ANSWERS, names=assignment))
 
 
 def _announce_wait() -> None:

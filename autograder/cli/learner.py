@@ -10,10 +10,9 @@ from threading import Thread
 
 import click
 
-from autograder import errors
 from autograder.cli.common import assignment_argument, command, describe_error, echo, student_filter
 from autograder.cli.help_pages import TranslatedCommand
-from autograder.workflow import enrolled, learner, releasing
+from autograder.workflow import _lateness, enrolled, learner, releasing
 from autograder.workflow.course import Course, CourseError
 from faultlab import i18n
 from faultlab.console import escape_controls
@@ -157,14 +156,9 @@ def submit(assignment: str, student: str | None, anyway: bool) -> None:
             echo(_(text, other=newer.name, path=shlex.quote(str(newer))), err=True)
         if kept:
             echo(_("Moved your previous copy to {path}.", path=course.shown(kept)))
-    for finding in learner.submit(course, assignment, student, anyway):
+    findings = learner.submit(course, assignment, student, anyway)
+    for finding in [*findings, *_lateness.warnings(course, assignment, student)]:
         echo(_("Warning: {what}", what=finding), err=True)
-    try:
-        if warning := _late_warning(course, assignment, student):
-            echo(_("Warning: {what}", what=warning), err=True)
-    except Exception as error:
-        # The work is already submitted, and a learner may have no access to the gradebook.
-        errors.keep(error, course.log)
     if course.role == "solo":
         text = N_("Submitted {name}. If you're studying on your own, run `faultlab grade {name}` to get your score.")
     elif course.role == "staff":
@@ -172,14 +166,6 @@ def submit(assignment: str, student: str | None, anyway: bool) -> None:
     else:
         text = N_("Submitted {name}. Once your instructor has graded it, `faultlab progress` will show your feedback.")
     echo(_(text, name=assignment))
-
-
-def _late_warning(course: Course, assignment: str, student: str | None) -> str | None:
-    if course.role == "student":
-        return enrolled.late_warning(course, assignment)
-    from autograder.workflow.deadlines import submission_warning
-
-    return submission_warning(course, assignment, student)
 
 
 @command(N_("Show current scores and submission status."))

@@ -8,7 +8,7 @@ the user's own if all of these hold:
 3. This account submitted the same files under that ID. The proof is the copy in nbgrader's cache, which only submitting
    writes to. An import, or a file that was copied into `grading/submitted/` or the exchange, has no such copy.
 
-Every way to start grading goes through `permit`.
+Every way to start grading goes through `permit` or `permit_working_copy`.
 """
 
 from __future__ import annotations
@@ -32,11 +32,22 @@ def permit(settings: Settings, config: Any, folders: Sequence[Path]) -> Settings
 
     Each folder is `<student>/<assignment>`, and `config` is the course's nbgrader configuration. To catch files that
     change in the meantime, call this again after reading a submission."""
-    if settings.unsafe or settings.sandbox or any(backends.probe(name).works for name in (BUBBLEWRAP, LANDLOCK)):
-        return settings
-    if folders and all(is_own(config, folder) for folder in folders):
+    if _needs_exemption(settings) and folders and all(is_own(config, folder) for folder in folders):
         return replace(settings, unsafe=True)
     return settings
+
+
+def permit_working_copy(settings: Settings, config: Any) -> Settings:
+    """Like `permit`, for the copy in `work/` that the user is about to submit as their own."""
+    if _needs_exemption(settings) and _is_studying_alone(config):
+        return replace(settings, unsafe=True)
+    return settings
+
+
+def _needs_exemption(settings: Settings) -> bool:
+    if settings.unsafe or settings.sandbox:
+        return False
+    return not any(backends.probe(name).works for name in (BUBBLEWRAP, LANDLOCK))
 
 
 def notice() -> str:

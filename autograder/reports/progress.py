@@ -1,6 +1,6 @@
 """How far somebody is in the block: exercises, areas, and what to do next.
 
-`faultlab progress` prints it, and the index of the course shows it as tables. Both are asked often, so nothing here
+`faultlab progress` prints it, and the home screen in JupyterLab shows it. Both are asked often, so nothing here
 needs nbgrader, and no code of a learner runs: exercises that are not handed in are told by `last_run.py`.
 """
 
@@ -49,6 +49,7 @@ _MANUAL = (
         N_("Manual grading is needed for {names}. In JupyterLab, open Nbgrader → Grade Written Answers."),
     ),
 )
+_SELF_ASSESS = N_("To score your written answers in {names}, use the Results sidebar in JupyterLab.")
 GREEN = "#009E73"
 CODE = re.compile("`([^`]+)`")
 
@@ -88,7 +89,7 @@ def _summary(course: Course, rows: Sequence[Row], student: str | None) -> str:
 
 
 def where_am_i(language: str | None = None) -> Progress | Sorry:
-    """The same for the course's index: how far the learner at this machine is, in English ("en") or Russian ("ru")."""
+    """The same for a notebook: how far the learner at this machine is, in English ("en") or Russian ("ru")."""
     if language:
         use_language(language)
     if ticks.NEEDED:  # a browser, which has neither commands nor a gradebook
@@ -97,26 +98,29 @@ def where_am_i(language: str | None = None) -> Progress | Sorry:
         )
         return Sorry(_(text, name=FIRST))
     try:
-        course = Course()
-        rows, notes = _rows(course)
-        students = {row["student_id"] for row in rows}
-        user = Spellings(sorted(students)).of(_user())
-        is_staff = course.role == "staff"
-        if len(students) > (0 if is_staff else 1) and user not in students:
-            return Sorry(
-                ngettext(
-                    "This gradebook has {n} student. Run `faultlab progress` in a terminal to see the grades.",
-                    "This gradebook has {n} students. Run `faultlab progress` in a terminal to see the grades.",
-                    len(students),
-                )
-            )
-        theirs = [row for row in rows if len(students) == 1 or row["student_id"] == user]
-        notes += filter(None, [course.self_study_hint()])
-        return replace(of_one(course, theirs, not is_staff), notes=notes)
+        return _own_progress(Course())
     except (CourseError, SyllabusError) as error:
         return Sorry(str(error))
     except Exception as error:  # whatever a course's own configuration does
         return Sorry(errors.of(error, Path("grading/gradebook.db")))
+
+
+def _own_progress(course: Course) -> Progress | Sorry:
+    rows, notes = _rows(course)
+    students = {row["student_id"] for row in rows}
+    user = Spellings(sorted(students)).of(_user())
+    is_staff = course.role == "staff"
+    if len(students) > (0 if is_staff else 1) and user not in students:
+        return Sorry(
+            ngettext(
+                "This gradebook has {n} student. Run `faultlab progress` in a terminal to see the grades.",
+                "This gradebook has {n} students. Run `faultlab progress` in a terminal to see the grades.",
+                len(students),
+            )
+        )
+    theirs = [row for row in rows if len(students) == 1 or row["student_id"] == user]
+    notes += filter(None, [course.self_study_hint()])
+    return replace(of_one(course, theirs, not is_staff), notes=notes)
 
 
 def _user() -> str:
@@ -237,11 +241,10 @@ class Progress:
                 least=number(self.grade.scheme.pass_mark, 2),
             )
         return ngettext(
-            "{n} point so far, {missing} short of the {least} needed to pass.",
-            "{n} points so far, {missing} short of the {least} needed to pass.",
+            "{n} course point so far. The pass mark for the whole course is {least}.",
+            "{n} course points so far. The pass mark for the whole course is {least}.",
             points,
             least=number(self.grade.scheme.pass_mark, 2),
-            missing=number(self.grade.missing, 2),
         )
 
     def steps(self) -> list[str]:
@@ -251,7 +254,10 @@ class Progress:
             if names := self._with_status(FOR_A_PERSON + FOR_THE_GRADER):
                 steps.append(_("Waiting for your instructor to grade {names}.", names=", ".join(names)))
         else:
-            steps += [_(text, names=", ".join(names)) for kinds, text in _MANUAL if (names := self._with_status(kinds))]
+            for kinds, text in _MANUAL:
+                if names := self._with_status(kinds):
+                    is_own = self.is_theirs and grade_status.PENDING in kinds
+                    steps.append(_(_SELF_ASSESS if is_own else text, names=", ".join(names)))
         if self.is_theirs and (step := self.next_step()):
             steps.append(step)
         return [*steps, *self.notes]
@@ -259,8 +265,17 @@ class Progress:
     def _with_status(self, statuses: Sequence[str]) -> list[str]:
         return [one.name for one in self.exercises if one.row and one.row["status"] in statuses]
 
+    def _is_finished(self, one: Exercise) -> bool:
+        """In a class, submitting finishes an exercise. On your own, you need most of its points."""
+        if one.row is None or self.is_student:
+            return one.row is not None
+        if one.due and one.due < datetime.datetime.now(datetime.UTC).replace(tzinfo=None):
+            return True  # resubmitting could lower the score
+        share = min(final_grade.CORE, self.grade.scheme.cores.get(one.name, 1.0))
+        return one.row["score"] is not None and one.row["score"] >= share * one.row["max_score"]
+
     def next_step(self) -> str:
-        """What is handed in comes first, then what is begun, then what is new."""
+        """Ungraded submissions come first, then unfinished exercises, then new ones."""
         if not self.is_student and (names := self._with_status(FOR_THE_GRADER)):
             return _("Next, run `faultlab grade {name}` to grade your submission.", name=names[0])
         left = [one for one in self.exercises if one.row is None and one.is_there]
@@ -272,6 +287,8 @@ class Progress:
         if self.grade.passed:
             return ""
         scheme, handed_in = self.grade.scheme, [one for one in self.exercises if one.row]
+        if left and (names := [one.name for one in handed_in if one.is_there and not self._is_finished(one)]):
+            return _("Next, work on the exercise in `work/{name}`.", name=names[0])
         if left or not (handed_in or self.is_student):
             names = [one.name for one in left or self.exercises]
             is_start = not handed_in and FIRST in names and not self.syllabus.due(names[0])

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import contextlib
 import os
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -18,34 +18,13 @@ from autograder.grades import enrollment
 from autograder.submissions import files as submission_files
 from autograder.submissions import student_ids
 from autograder.workflow import grading_state, teams
+from autograder.workflow._locking import lock as lock
 from autograder.workflow.course import Course, CourseError, run_step
 from autograder.workflow.releasing import prepare_all as prepare_all
 from autograder.workflow.releasing import release as release
 from autograder.workflow.sources import prepare as prepare
 from autograder.workflow.sources import register as register
 from faultlab.i18n import N_, _
-
-
-@contextlib.contextmanager
-def lock(course: Course, wait: Callable[[], None]) -> Iterator[None]:
-    """Hold the grading lock, so two commands never write grades concurrently. Calls `wait` if it's taken."""
-    course.require_staff()
-    try:
-        import fcntl
-    except ImportError:  # Windows
-        yield
-        return
-    course.grading.mkdir(parents=True, exist_ok=True)
-    with (course.grading / ".lock").open("w") as file:
-        try:
-            fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
-        except BlockingIOError:
-            wait()
-            fcntl.flock(file, fcntl.LOCK_EX)
-        except OSError:  # some network file systems have no locks
-            pass
-        yield
-
 
 # Collecting
 

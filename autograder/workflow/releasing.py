@@ -8,7 +8,7 @@ from pathlib import Path
 
 from autograder.grades.syllabus import SyllabusError
 from autograder.nbgrader_ext import publishing
-from autograder.workflow import sources
+from autograder.workflow import _locking, sources
 from autograder.workflow.course import Course, CourseError, run_step
 from faultlab.authoring import assignments
 from faultlab.i18n import LANGUAGES, N_, _, default_language
@@ -91,7 +91,9 @@ def prepare_all(course: Course, on_error: Callable[[Exception], None]) -> None:
 
     def attempt(step: Callable[..., object], *arguments: str) -> bool:
         try:
-            step(course, *arguments)
+            # JupyterLab is already open, so its button may be preparing the same exercise.
+            with _locking.lock(course, wait=lambda: None):
+                step(course, *arguments)
         except Exception as error:
             on_error(error)
             return False

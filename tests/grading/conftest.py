@@ -228,6 +228,18 @@ def fast_sqlite(create_fast_engine):
         yield
 
 
+@pytest.fixture
+def no_sandbox(monkeypatch):
+    from autograder.judge import confined
+    from autograder.sandbox import Probe, backends
+
+    probe = backends.probe
+    monkeypatch.setattr(backends, "probe", lambda name: probe(name) if name == "none" else Probe(False, "needs Linux"))
+    confined._box.cache_clear()
+    yield
+    confined._box.cache_clear()
+
+
 @pytest.fixture(scope="module")
 def postgres_server():
     from faultlab.live.postgres.lab import FIRST, PostgresLab

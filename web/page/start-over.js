@@ -33,5 +33,7 @@ export async function startOver(path) {
   });
   const exercise = EXERCISE.exec(path)?.[1];
   if (exercise) forgetChecks(exercise);
+  // The last grade, which the notebook's results sidebar keeps.
+  if (exercise) localStorage.removeItem(`faultlab-results/${path}`);
   return copy;
 }

@@ -7,9 +7,7 @@ import sys
 import pytest
 from nbgrader.utils import get_username
 
-from autograder.judge import confined
 from autograder.nbgrader_ext import _own_work, pipeline
-from autograder.sandbox import Probe, backends
 from autograder.workflow import instructor
 from tests.commands import faultlab
 
@@ -17,15 +15,6 @@ pytestmark = pytest.mark.slow
 
 ME = get_username()
 NOTICE = "your own code runs without one"
-
-
-@pytest.fixture
-def no_sandbox(monkeypatch):
-    probe = backends.probe
-    monkeypatch.setattr(backends, "probe", lambda name: probe(name) if name == "none" else Probe(False, "needs Linux"))
-    confined._box.cache_clear()
-    yield
-    confined._box.cache_clear()
 
 
 class Home:

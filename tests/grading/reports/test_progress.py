@@ -332,12 +332,10 @@ def test_one_learner_sees_exercises_areas_and_what_is_missing(alone):
     lines = {line.split("  ")[0]: line.split() for line in str(found).splitlines()}
     assert lines["3.1-cap"][1:6] == ["4", "10", "32", "of", "100"]
     assert lines["CAP analysis"][-4:] == ["4", "25", "2.5", "15"]
-    assert "4 points so far, 76 short of the 80 needed to pass." in str(found)
-    assert "Manual grading is needed for 3.1-cap" in str(found)
+    assert "4 course points so far. The pass mark for the whole course is 80." in str(found)
+    assert "To score your written answers in 3.1-cap" in str(found)
     page = found.to_html()
-    assert (
-        page.count("<table") == 2 and '<th scope="row"' in page and "<code>faultlab fetch 3.2-resilience</code>" in page
-    )
+    assert page.count("<table") == 2 and '<th scope="row"' in page and "<code>work/3.1-cap</code>" in page
 
 
 def test_a_last_run_is_reported_once_a_check_has_been_run(alone):
@@ -388,8 +386,8 @@ def test_the_blocks_of_a_class_go_into_a_spreadsheet_in_which_names_stay_text(tm
     ]
 
 
-def test_the_index_of_the_course_has_the_same_table():
-    text = (build.ROOT / "course" / "src" / "index.md").read_text("utf-8")
+def test_the_grading_page_has_the_same_table():
+    text = (build.ROOT / "course" / "src" / "grading.md").read_text("utf-8")
     for area in AREAS:
         row = re.search(rf"^\| {area.title} \|(.*)\|(.*)\|(.*)\|$", text, re.MULTILINE | re.IGNORECASE)
         points, exercises, task = row.groups()

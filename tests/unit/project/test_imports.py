@@ -90,7 +90,7 @@ def test_the_core_runs_wherever_python_runs(folder: str, allowed: set[str]) -> N
 # From the top down. A folder may import only from the layers below it, never from a neighbor in its own layer.
 LAYERS = [
     ["autograder.legacy", "autograder.nbgrader_config", "faultlab.settings"],
-    ["autograder.cli"],
+    ["autograder.cli", "autograder._lab"],
     ["autograder.hub", "autograder.manual_grading"],
     ["autograder.batch", "autograder.lms"],
     ["autograder.reports"],

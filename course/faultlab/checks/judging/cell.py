@@ -128,14 +128,26 @@ def _outdated(objects: Sequence[Any], scope: dict[str, Any]) -> str:
 
 def _run(chosen: Check, objects: Sequence[Any], caller: FrameType, seed: int | None = None) -> Verdict:
     called = _names_of(objects, caller)
+    return _judge(chosen, list(called), called, caller.f_globals, hidden=seed is not None, seeds=[seed or 0])
+
+
+def _judge(
+    chosen: Check,
+    names: Sequence[str],
+    called: dict[str, Any],
+    scope: dict[str, Any],
+    hidden: bool,
+    seeds: list[int] | None = None,
+) -> Verdict:
+    """Run a check in this process. `called` has the object for each of the `names` that the learner has defined."""
     threads = set(threading.enumerate())
     # nbgrader's Validate treats any output on stderr as a failure, even a warning.
     with redirect_stderr(sys.stdout):
         subject = Subject(LocalChannel(called))
-        subject._revisions = _revisions.highest(caller.f_globals.get(_revisions.VARIABLE))
+        subject._revisions = _revisions.highest(scope.get(_revisions.VARIABLE))
         subject.elsewhere = lambda target, steps: _elsewhere(called[target.target[1]], steps)
         try:
-            verdict = judge(chosen, subject, [named(key) for key in called], hidden=seed is not None, seeds=[seed or 0])
+            verdict = judge(chosen, subject, [named(key) for key in names], hidden=hidden, seeds=seeds)
         except KeyboardInterrupt:
             if not _leftover_threads.stop(threads):
                 print(_(_STILL_RUNNING))

@@ -27,6 +27,10 @@ export const plugin = (jupyter) => ({
       recordChecks(context);
     }
     for (const factory of ["Notebook", "Editor"]) app.docRegistry.addWidgetExtension(factory, { createNew });
+    // The Check and grade button runs the checks without their cells.
+    addEventListener("faultlab-graded", ({ detail: { exercise, passed } }) => {
+      for (const [check, hasPassed] of passed) recordCheck(exercise, check, hasPassed);
+    });
     replaceDownload(app);
     addNavigation(app.shell, jupyter);
   },

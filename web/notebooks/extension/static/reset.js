@@ -23,6 +23,8 @@ export async function offerStartOver(context, Dialog) {
     return;
   }
   await context.revert();
+  // The results sidebar listens for this.
+  dispatchEvent(new Event("faultlab-reset"));
   // Otherwise, checks would still pass on the classes that the old version defined.
   await context.sessionContext.restartKernel();
 }

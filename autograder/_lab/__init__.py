@@ -1,0 +1,18 @@
+"""The Jupyter server extension behind the home screen, the *Check and grade* button, and the results sidebar.
+
+The front end is `faultlab/widgets/labextensions/faultlab`.
+"""
+
+from __future__ import annotations
+
+from typing import Any
+
+
+def _jupyter_server_extension_points() -> list[dict[str, str]]:
+    return [{"module": __name__}]
+
+
+def _load_jupyter_server_extension(server: Any) -> None:
+    from autograder._lab import handlers
+
+    handlers.install(server)

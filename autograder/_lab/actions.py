@@ -1,0 +1,83 @@
+"""The requests that are answered right away. Each function blocks, so the handler runs it in a thread."""
+
+from __future__ import annotations
+
+import os
+import threading
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
+
+from autograder._lab import home, labels, markers, results
+from autograder.submissions import files, student_ids
+from autograder.workflow import downloaded, grading_state, learner
+from autograder.workflow.course import Course, CourseError
+from faultlab.i18n import _, language
+
+Json = dict[str, Any]
+_FETCHING = threading.Lock()
+
+
+def fetch(course: Course, name: str, _body: Json) -> Json:
+    """Return the path of the learner's copy of an exercise, after fetching it if there's none."""
+    with _FETCHING:
+        folder, _kept = learner.fetch(course, name, language())
+        # Deleting the notebook is a natural way to start over, but it leaves the folder behind.
+        if not files.notebooks(folder):
+            learner.fetch(course, name, language(), again=True)
+    notebook = files.notebook_named(folder, name) or files.notebooks(folder)[0]
+    return {"path": notebook.relative_to(course.root).as_posix()}
+
+
+def adopt(course: Course, _name: str, body: Json) -> Json:
+    """Make another notebook in the course folder the learner's copy. The previous copy moves to `work/kept/`."""
+    path = Path(os.path.normpath(course.root / str(body.get("path"))))
+    if not path.is_relative_to(course.root):
+        raise CourseError(_("No notebook found at {path}. Check the path and try again.", path=body.get("path")))
+    with _FETCHING:
+        name, _kept = downloaded.take_in(course, path)
+    return fetch(course, name, body)
+
+
+def visit(course: Course, name: str, body: Json) -> Json:
+    """Remember that the learner opened a chapter, or passed the tour's check."""
+    markers.touch(course, markers.TOUR_PASSED if body.get("passed") else markers.opened("chapter", name))
+    return {}
+
+
+def tools(course: Course, _name: str, body: Json) -> Json:
+    """Say whether to show the instructor's tools, after recording the user's choice if the request has one."""
+    if "show" in body:
+        markers.remove(course, markers.TOOLS_HIDDEN if body["show"] else markers.TOOLS_SHOWN)
+        markers.touch(course, markers.TOOLS_SHOWN if body["show"] else markers.TOOLS_HIDDEN)
+    if course.role != "solo" or markers.time_of(course, markers.TOOLS_SHOWN):
+        return {"show": True}
+    return {"show": not markers.time_of(course, markers.TOOLS_HIDDEN) and _is_teaching(course)}
+
+
+def _is_teaching(course: Course) -> bool:
+    """An instructor who imports submissions from an LMS has a private exchange, like someone studying alone."""
+    if (course.root / "course.toml").exists() or course.config.Faultlab.get("unclaimed"):
+        return True
+    students = {row["student_id"] for row in grading_state.rows(course)}
+    students.update(files.students(course.grading / "submitted", "*"))
+    return any(student_ids.key(student) != student_ids.key(results.own_id(course)) for student in students)
+
+
+def assess(course: Course, name: str, body: Json) -> Json:
+    # It imports SQLAlchemy and nbconvert, which would slow down the server's startup.
+    from autograder._lab import assessment
+
+    return assessment.assess(course, name, body)
+
+
+ACTIONS: dict[str, Callable[[Course, str, Json], Json]] = {
+    "labels": lambda _course, _name, _body: labels.translated(),
+    "home": lambda course, _name, _body: home.describe(course),
+    "results": lambda course, name, body: results.describe(course, name, str(body.get("notebook", name))),
+    "fetch": fetch,
+    "adopt": adopt,
+    "visit": visit,
+    "tools": tools,
+    "assess": assess,
+}

@@ -1,0 +1,58 @@
+"""The worker's connection to the server: JSON lines on stdin and stdout.
+
+The end of stdin tells the worker to exit, whether the learner canceled or the server died. It exits only inside
+`interruptible`, so a submission or a grade is never left half written.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import queue
+import signal
+import sys
+import threading
+from collections.abc import Iterator
+from typing import Any
+
+
+class Channel:
+    def __init__(self) -> None:
+        self._output = os.fdopen(os.dup(1), "w", encoding="ascii")
+        os.dup2(2, 1)  # an instructor's checks may print
+        self._requests: queue.SimpleQueue[dict[str, str] | None] = queue.SimpleQueue()
+        self._is_closed = self._is_interruptible = False
+        signal.signal(signal.SIGTERM, lambda _number, _frame: self._close())
+        threading.Thread(target=self._listen, daemon=True).start()
+
+    def requests(self) -> Iterator[dict[str, str]]:
+        while not self._is_closed and (request := self._requests.get()):
+            yield request
+
+    def send(self, **event: Any) -> None:
+        with contextlib.suppress(BrokenPipeError):
+            print(json.dumps(event), file=self._output, flush=True)
+
+    @contextlib.contextmanager
+    def interruptible(self) -> Iterator[None]:
+        self._is_interruptible = True
+        try:
+            if self._is_closed:
+                sys.exit()
+            yield
+        finally:
+            self._is_interruptible = False
+
+    def _close(self) -> None:
+        self._is_closed = True
+        self._requests.put(None)
+        if self._is_interruptible:
+            self._is_interruptible = False  # let the judge stop its sandbox
+            sys.exit()
+
+    def _listen(self) -> None:
+        with os.fdopen(os.dup(0), "rb") as pipe:
+            for line in pipe:
+                self._requests.put(json.loads(line))
+        signal.pthread_kill(threading.main_thread().ident or 0, signal.SIGTERM)

@@ -1,0 +1,101 @@
+"""The HTTP API, at `<base URL>/faultlab/learner/<action>`. Every action is a POST with a JSON body.
+
+A request can't name a student. The server acts as its own account, and only a solo learner's server ever grades.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from pathlib import Path
+from typing import Any
+
+from jupyter_server.auth.decorator import authorized
+from jupyter_server.base.handlers import APIHandler
+from jupyter_server.utils import url_path_join
+from tornado import web
+from traitlets.config import Config
+
+from autograder import errors
+from autograder._lab import actions, markers
+from autograder._lab.jobs import Jobs
+from autograder.grades.enrollment import EnrollmentError
+from autograder.grades.syllabus import SyllabusError
+from autograder.nbgrader_ext import activation, settings
+from autograder.workflow.course import Course, CourseError
+from faultlab.i18n import LANGUAGES, language, speaking
+
+Json = dict[str, Any]
+JOB_ACTIONS = ("prepare", "start", "status", "cancel")
+
+
+def install(server: Any) -> None:
+    """Add the API and switch the front end on. Does nothing unless the server's folder contains a course."""
+    served = Path(server.root_dir).resolve()
+    # A broken configuration file is reported by the first request, where the learner sees it.
+    config = activation.for_command(Path(server.root_dir), Config(), problems=[])
+    if config is None:
+        return
+    root = Path(config.CourseDirectory.root)
+    if not root.resolve().is_relative_to(served):
+        return
+    front_end = {
+        "prefix": "".join(f"{part}/" for part in root.resolve().relative_to(served).parts),
+        "role": settings.role(config),
+        "language": language(),
+    }
+    server.web_app.settings.setdefault("page_config_data", {})["faultlabLearner"] = front_end
+    route = url_path_join(server.base_url, f"faultlab/learner/({'|'.join([*actions.ACTIONS, *JOB_ACTIONS])})")
+    server.web_app.add_handlers(".*$", [(route, LearnerHandler, {"root": root, "jobs": Jobs(root)})])
+
+
+class LearnerHandler(APIHandler):
+    """Jupyter's base class checks the XSRF token of every POST."""
+
+    auth_resource = "contents"
+
+    def initialize(self, root: Path, jobs: Jobs) -> None:
+        self.course, self.jobs = Course(root), jobs
+
+    @web.authenticated
+    @authorized
+    async def post(self, action: str) -> None:
+        body = self.get_json_body() or {}
+        if not isinstance(body, dict):
+            raise web.HTTPError(400, "The body must be a JSON object.")
+        with speaking(body["language"] if body.get("language") in LANGUAGES else None):
+            try:
+                result = await self._respond(action, str(body.get("name", "")), body)
+            except (CourseError, EnrollmentError, SyllabusError, settings.ConfigError) as error:
+                self.set_status(400)
+                result = {"message": str(error)}
+            except web.HTTPError:
+                raise
+            except Exception as error:
+                errors.keep(error, self.course.log)
+                self.set_status(500)
+                result = {"message": errors.of(error, self.course.gradebook)}
+        await self.finish(result)
+
+    async def _respond(self, action: str, name: str, body: Json) -> Json:
+        if action == "cancel":
+            self.jobs.cancel(name)
+        if action in ("status", "cancel"):
+            return self.jobs.status(name, body.get("job"), body.get("seen"))
+        if action != "labels":
+            # Left to itself, `Course` would set FAULTLAB_ROOT for the whole server, which may serve other courses too.
+            self.course.config = await asyncio.to_thread(settings.load, self.course.root)
+        if action in actions.ACTIONS:
+            return await asyncio.to_thread(actions.ACTIONS[action], self.course, name, body)
+        await self._run_job(action, name)
+        return self.jobs.status(name)
+
+    # Grading runs the notebook's code, so it takes the same permission as a kernel.
+    @authorized("execute", "kernels")
+    async def _run_job(self, action: str, name: str) -> None:
+        self.course.released(name)
+        is_solo = self.course.role == "solo"
+        markers.touch(self.course, markers.opened("exercise", name))
+        if action == "start":
+            self.jobs.start("grade" if is_solo else "submit", name)
+        elif is_solo:
+            self.jobs.prepare(name)

@@ -1,0 +1,133 @@
+"""The server's side of grading and submitting: the latest job for each exercise, and the worker that runs them.
+
+A job belongs to the server, so it finishes without the browser or the kernel, and any tab can follow it.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import json
+import os
+import sys
+import uuid
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any
+
+from faultlab.i18n import _, language
+
+Json = dict[str, Any]
+# An idle worker exits to free its memory. The sidebar asks for a new one when the learner is back.
+IDLE_S = 30 * 60
+EVENT_BYTES_MAX = 1 << 27
+
+
+@dataclass
+class Job:
+    """`events` are the worker's messages so far (see `worker.py`). The last one has an `end`."""
+
+    action: str
+    name: str
+    language: str
+    id: str = field(default_factory=lambda: uuid.uuid4().hex)
+    events: list[Json] = field(default_factory=list)
+    is_canceled: bool = False
+
+    @property
+    def has_ended(self) -> bool:
+        return bool(self.events) and "end" in self.events[-1]
+
+
+class Jobs:
+    def __init__(self, root: Path) -> None:
+        self._root = root
+        self._latest: dict[str, Job] = {}
+        self._running: Job | None = None
+        self._turn = asyncio.Lock()
+        self._tasks: set[asyncio.Task[None]] = set()
+        self._worker: Any = None
+        self._prepared: set[str] = set()
+        self._idle_timer: asyncio.TimerHandle | None = None
+
+    def prepare(self, name: str) -> None:
+        """Get a worker ready for this exercise, so that a click doesn't have to wait for its imports."""
+        if name not in self._prepared:
+            self._prepared.add(name)
+            self._enqueue(Job("prepare", name, language()))
+
+    def start(self, action: str, name: str) -> None:
+        """Grade or submit. This supersedes a running job, which may have read an older version of the notebook."""
+        self.cancel(name)
+        self._latest[name] = Job(action, name, language())
+        self._enqueue(self._latest[name])
+
+    def cancel(self, name: str) -> None:
+        """Stop the exercise's job, unless it's already writing its result."""
+        job = self._latest.get(name)
+        if job is None or job.has_ended:
+            return
+        job.is_canceled = True
+        if job is self._running:
+            self._dismiss_worker()
+        else:
+            job.events.append({"end": "canceled"})
+
+    def status(self, name: str, job_id: object = None, seen: object = 0) -> Json:
+        """The exercise's latest job. A client that's following it gets the events after those that it has `seen`."""
+        job = self._latest.get(name)
+        if job is None:
+            return {"job": None, "running": False, "events": []}
+        events = job.events[seen:] if job_id == job.id and isinstance(seen, int) else []
+        return {"job": job.id, "running": not job.has_ended, "events": events}
+
+    def _enqueue(self, job: Job) -> None:
+        task = asyncio.create_task(self._run(job))
+        self._tasks.add(task)  # asyncio holds only a weak reference
+        task.add_done_callback(self._tasks.discard)
+
+    async def _run(self, job: Job) -> None:
+        async with self._turn:
+            if job.is_canceled:
+                return
+            if self._idle_timer:
+                self._idle_timer.cancel()
+            # NotImplementedError comes from Jupyter's event loop on Windows, which can't start processes.
+            with contextlib.suppress(OSError, ValueError, NotImplementedError):
+                await self._relay(job)
+            self._running = None
+            # Every student on a hub would otherwise keep a worker.
+            if job.action == "submit" or not job.has_ended:
+                self._dismiss_worker()
+            if not job.has_ended:
+                crashed = _("The grader stopped unexpectedly. Your notebook is saved, so you can try again.")
+                job.events.append({"end": "canceled"} if job.is_canceled else {"end": "failed", "message": crashed})
+            self._idle_timer = asyncio.get_running_loop().call_later(IDLE_S, self._dismiss_worker)
+
+    async def _relay(self, job: Job) -> None:
+        if self._worker is None or self._worker.returncode is not None:
+            self._worker = await self._start_worker()
+        if job.is_canceled:
+            return
+        worker, self._running = self._worker, job
+        request = {"action": job.action, "name": job.name, "language": job.language}
+        worker.stdin.write(json.dumps(request).encode() + b"\n")
+        while not job.has_ended and (line := await worker.stdout.readline()):
+            job.events.append(json.loads(line))
+
+    async def _start_worker(self) -> Any:
+        return await asyncio.create_subprocess_exec(
+            *(sys.executable, "-P", "-m", "autograder._lab.worker"),
+            cwd=self._root,
+            env={**os.environ, "FAULTLAB_ROOT": str(self._root)},
+            stdin=asyncio.subprocess.PIPE,
+            stdout=asyncio.subprocess.PIPE,
+            limit=EVENT_BYTES_MAX,
+            start_new_session=True,  # so that Ctrl+C in the server's terminal can't interrupt a write
+        )
+
+    def _dismiss_worker(self) -> None:
+        if self._worker is not None:
+            self._worker.stdin.close()
+        self._worker = None
+        self._prepared.clear()

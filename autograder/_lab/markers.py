@@ -1,0 +1,43 @@
+"""What the home screen remembers: an empty file in `work/.home/` for each fact, dated when it last became true.
+
+Losing them changes only where *Continue* leads and which menus show, so a failure to write one is ignored.
+"""
+
+from __future__ import annotations
+
+import contextlib
+from pathlib import Path
+
+from autograder.workflow.course import NAME, Course
+
+TOUR_PASSED = "tour-passed"
+TOOLS_SHOWN, TOOLS_HIDDEN = "tools-shown", "tools-hidden"
+
+
+def opened(kind: str, name: str) -> str:
+    """The marker for opening a chapter or an exercise."""
+    return f"{kind}-{name}"
+
+
+def touch(course: Course, marker: str) -> None:
+    if NAME.fullmatch(marker):
+        with contextlib.suppress(OSError):
+            _folder(course).mkdir(parents=True, exist_ok=True)
+            (_folder(course) / marker).touch()
+
+
+def remove(course: Course, marker: str) -> None:
+    with contextlib.suppress(OSError):
+        (_folder(course) / marker).unlink()
+
+
+def time_of(course: Course, marker: str) -> float:
+    """When the marker was last touched, or 0 if it never was."""
+    try:
+        return (_folder(course) / marker).stat().st_mtime
+    except OSError:
+        return 0.0
+
+
+def _folder(course: Course) -> Path:
+    return course.work / ".home"

@@ -1,0 +1,77 @@
+"""A run of `faultlab grade` that judges the learner's copy before it's submitted.
+
+That way results appear sooner, and canceling leaves the previous grade as it was. The early verdicts are used only if
+the submission makes exactly the same job, so they can't change a grade.
+"""
+
+from __future__ import annotations
+
+import contextlib
+from concurrent.futures import Future
+from dataclasses import dataclass, field
+
+from autograder import sandbox
+from autograder.batch.local import InPlace, Judges
+from autograder.batch.run import Run
+from autograder.judge import postgres
+from autograder.judge.job import Job, Judged, versions
+from autograder.nbgrader_ext import _own_work, pipeline
+from autograder.submissions import files
+from autograder.workflow.course import CourseError
+from faultlab.checks.judging import find
+from faultlab.checks.judging.cell import NotATest, parse_test
+
+
+@dataclass
+class _Remembering(InPlace):
+    results: list[tuple[Job, Judged]] = field(default_factory=list)
+
+    def submit(self, jobs: list[Job]) -> Future[list[Judged]]:
+        future: Future[list[Judged]] = Future()
+        future.set_result([self.run(job) for job in jobs])
+        return future
+
+    def run(self, job: Job) -> Judged:
+        for done, judged in self.results:
+            if done == job:
+                return judged
+        self.results.append((job, job.run()))
+        return self.results[-1][1]
+
+
+@dataclass
+class OwnRun(Run):
+    _judge: _Remembering = field(default_factory=_Remembering)
+
+    def warm_up(self) -> None:
+        """Import the exercise's checks and find the sandbox. This runs none of the learner's code."""
+        _own_work.permit_working_copy(self._settings, self.course.config).starter()
+        versions()
+        for source in self._tests():
+            with contextlib.suppress(NotATest, KeyError):
+                find(parse_test(source)[0])
+
+    def judge_working_copy(self) -> None:
+        """Skips what can't be judged, because submitting or grading it will say why."""
+        if postgres.is_needed(self._tests()) and (problem := postgres.problem()):
+            raise CourseError(problem)
+        settings = _own_work.permit_working_copy(self._settings, self.course.config)
+        for name, trusted in self._trusted.items():
+            if path := files.notebook_named(self.course.work / self.assignment, name):
+                notebook, _beside = pipeline.read_submitted(path, trusted, list(self._trusted))
+                # Submitting replaces each link with the file that it points to.
+                beside = files.beside(path.parent, [f"{one}.ipynb" for one in self._trusted], links=True)
+                if not notebook.metadata.faultlab.doctor.ungradable:
+                    with contextlib.suppress(sandbox.NoSandbox):
+                        self._judge.run(pipeline.job_of(notebook, beside.files, settings))
+
+    def _tests(self) -> list[str]:
+        return [cell.source for cells in self._trusted.values() for cell in cells if cell.is_test]
+
+    def _judges(self, students: list[str]) -> Judges:
+        self._require_sandbox([*map(self._folder, students)], needs_postgres=False)
+        return self._judge
+
+    def _tell(self, student: str, total: int, what: str) -> None:
+        if student in self.failed:
+            raise CourseError(what)

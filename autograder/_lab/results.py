@@ -1,0 +1,127 @@
+"""The recorded state of the user's own work on one exercise: a grade for a solo learner, and a receipt in a class."""
+
+from __future__ import annotations
+
+import datetime
+import json
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any
+
+from autograder.grades import status
+from autograder.grades.text import remarks_of
+from autograder.submissions import files, sanitize
+from autograder.submissions.student_ids import Spellings
+from autograder.workflow import enrolled, grading_state
+from autograder.workflow.course import Course, CourseError
+from faultlab.i18n import _
+
+Json = dict[str, Any]
+
+
+def own_id(course: Course) -> str:
+    """The ID that the button grades under, as the course spells it."""
+    known = files.students(course.grading / "submitted", "*")
+    return Spellings(known).of(grading_state.id_or_username(None))
+
+
+def released_name(course: Course, name: str, notebook: str) -> str | None:
+    """The name under which a notebook in the exercise's folder is graded, or None if it isn't graded."""
+    for expected in course.expected(name):
+        path = files.notebook_named(course.work / name, expected)
+        if path and path.stem == notebook:
+            return expected
+    return None
+
+
+def describe(course: Course, name: str, notebook: str) -> Json:
+    graded_as = released_name(course, name, notebook)
+    if graded_as is None:
+        return {"isOtherCopy": True}
+    if course.role == "solo":
+        return {"grade": _grade(course, name, graded_as), "fullCredit": _full_credit(course, name)}
+    return {"receipt": _receipt(course, name, graded_as), "feedback": _feedback(course, name)}
+
+
+def _full_credit(course: Course, name: str) -> float:
+    """The fraction of the points that counts in full toward the course."""
+    try:
+        return course.syllabus.scheme.cores.get(name, 1.0)
+    except CourseError:
+        return 1.0
+
+
+def _grade(course: Course, name: str, notebook: str) -> Json | None:
+    student = own_id(course)
+    row = next(iter(grading_state.rows(course, (name, student))), None)
+    if row is None or row["score"] is None:
+        return None
+    # Unlike `verdicts.json`, the history has a record for each of an assignment's notebooks.
+    records = (course.grading / "history" / student / name).glob(f"*Z-{notebook}.json")
+    graded = course.grading / "autograded" / student / name
+    record = json.loads(max(records, default=graded / status.RECORD).read_bytes())
+    cards = _cards(files.read_notebook(graded / f"{notebook}.ipynb"))
+    results: dict[str, Json] = {part.name: {"score": part.score, "waits": part.waits} for part in row["parts"]}
+    if row["status"] == status.PENDING:
+        for grade_id in _unreviewed(course, name, student):
+            results[grade_id]["waits"] = True
+    for grade_id, verdict in record["verdicts"].items():
+        shown = {key: verdict.get(key) for key in ("status", "message", "hidden", "cause")}
+        results.setdefault(grade_id, {}).update(shown, title=_(verdict["title"]), card=cards.get(grade_id, ""))
+    submitted = course.grading / "submitted" / student / name
+    is_replaced = status.has_changed(submitted, graded, course.expected(name))
+    return {
+        "time": record["judged_at"],
+        "score": row["score"],
+        "points": row["max_score"],
+        "penalty": row["late_submission_penalty"],
+        "results": results,
+        "sources": [] if is_replaced else _sources(submitted / f"{notebook}.ipynb"),
+    }
+
+
+def _unreviewed(course: Course, name: str, student: str) -> list[str]:
+    """The written answers that need a score, including those that have changed since they got one."""
+    from autograder.manual_grading import questions, scores  # SQLAlchemy is slow to import
+
+    with scores.transaction(course) as connection:
+        entries = {one.name: scores.read(connection, one).get(student) for one in questions.questions_in(course, name)}
+    return [grade_id for grade_id, entry in entries.items() if entry and entry.needs_grade]
+
+
+def _cards(graded: Json) -> dict[str, str]:
+    """The HTML cards that the judge wrote into the test cells. A submission's own outputs never get there."""
+    cards = {}
+    for cell in graded["cells"]:
+        match cell:
+            case {"metadata": {"nbgrader": {"grade_id": grade_id}}, "outputs": [{"data": {"text/html": card}}, *_rest]}:
+                cards[grade_id] = "".join(card)
+    return cards
+
+
+def _sources(path: Path | None) -> list[str]:
+    """The cells that were submitted, so that the sidebar can tell what has changed since."""
+    try:
+        return [cell.source for cell in sanitize.cells_in(sanitize.read(path.read_bytes()))] if path else []
+    except (OSError, sanitize.Ungradable):
+        return []
+
+
+def _receipt(course: Course, name: str, notebook: str) -> Json | None:
+    if not (sent := enrolled.submissions(course, name)):
+        return None
+    folder = sent[-1].path
+    return {
+        "time": sent[-1].time.replace(tzinfo=datetime.UTC).isoformat(timespec="milliseconds"),
+        "files": sorted(path.relative_to(folder).as_posix() for path in files.entries(folder)),
+        "sources": _sources(files.notebook_named(folder, notebook)),
+    }
+
+
+def _feedback(course: Course, name: str) -> Json | None:
+    """The grade that the instructor has released, if any."""
+    row: Mapping[str, Any] = next((row for row in enrolled.rows(course) if row["assignment"] == name), {})
+    if not row.get("feedback"):
+        return None
+    pages = [page.relative_to(course.root).as_posix() for page in row["feedback"] if page.is_relative_to(course.root)]
+    return {"score": row["score"], "points": row["max_score"], "remarks": remarks_of(row), "pages": pages}

@@ -1,0 +1,97 @@
+"""The process that submits and grades for the button. It stays alive between clicks, because its imports take seconds.
+
+nbgrader's steps change the working directory and the logging, so they can't run in the server. A request is answered
+with these events:
+
+    {"phase": "waiting" | "checking" | "recording"}
+    {"check": grade ID, "result": {...}}
+    {"end": "done", "warnings": [...]} or {"end": "failed", "message": ...}
+"""
+
+from __future__ import annotations
+
+import contextlib
+import gc
+from collections.abc import Iterator
+
+from autograder import errors
+from autograder._lab.channel import Channel
+from autograder.grades import enrollment
+from autograder.grades.syllabus import SyllabusError
+from autograder.judge import _progress
+from autograder.judge.job import fewer_collections
+from autograder.submissions.student_ids import key
+from autograder.workflow import _lateness, grading_state, instructor, learner, releasing, terms
+from autograder.workflow.course import Course, CourseError
+from faultlab.checks.judging import Verdict, _sidebar
+from faultlab.i18n import N_, _, use_language
+
+
+def submit(course: Course, name: str, _channel: Channel) -> list[str]:
+    """Do what `faultlab submit` does, and return its warnings."""
+    return [*learner.submit(course, name), *_lateness.warnings(course, name, None)]
+
+
+def prepare(course: Course, name: str, channel: Channel) -> list[str]:
+    from autograder._lab.own_run import OwnRun
+
+    with _gradebook(course, channel):
+        instructor.register(course, name)
+        releasing.release(course, name)
+    OwnRun(course, name, say=lambda _line: None).warm_up()
+    gc.freeze()
+    return []
+
+
+def grade(course: Course, name: str, channel: Channel) -> list[str]:
+    """Do what `faultlab submit` and `faultlab grade --again` do, and return the warnings."""
+    from autograder._lab.own_run import OwnRun
+
+    def report(grade_id: str, verdict: Verdict) -> None:
+        channel.send(check=grade_id, result=_sidebar.describe(verdict))
+
+    with _gradebook(course, channel):
+        instructor.register(course, name)
+        student = grading_state.student_id(course, None)
+        if key(student) in enrollment.dropped(course.grading):
+            text = N_("{student} has been dropped. To bring them back, run `faultlab drop --undo {student}`.")
+            raise CourseError(_(text, student=student))
+        run = OwnRun(course, name, say=lambda _line: None)
+        channel.send(phase="checking")
+        with channel.interruptible(), _progress.reporting(report):
+            run.judge_working_copy()
+        channel.send(phase="recording")
+        warnings = submit(course, name, channel)
+        instructor.collect(course, name)
+        run.grade([student], again=True, whole_class=False)
+    return warnings
+
+
+@contextlib.contextmanager
+def _gradebook(course: Course, channel: Channel) -> Iterator[None]:
+    with contextlib.ExitStack() as stack:
+        with channel.interruptible():
+            stack.enter_context(instructor.lock(course, wait=lambda: channel.send(phase="waiting")))
+        terms.require_finished(course)
+        yield
+
+
+def main() -> None:
+    channel = Channel()
+    actions = {"prepare": prepare, "grade": grade, "submit": submit}
+    for request in channel.requests():
+        use_language(request["language"])
+        # A new `Course` rereads the configuration.
+        course = Course()
+        try:
+            with fewer_collections():
+                channel.send(end="done", warnings=actions[request["action"]](course, request["name"], channel))
+        except (CourseError, enrollment.EnrollmentError, SyllabusError) as error:
+            channel.send(end="failed", message=str(error))
+        except Exception as error:
+            errors.keep(error, course.log)
+            channel.send(end="failed", message=errors.of(error, course.database))
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,52 @@
+// The form for scoring your own written answer against its rubric. Every change is saved.
+
+import { action, h, note } from "./dom.js";
+import { config } from "./host.js";
+
+export function assessmentForm(exercise, { id }) {
+  const { say, grader } = exercise;
+  const form = h("div.fx-rubric");
+  let version;
+  let saving = Promise.resolve();
+
+  function fail(error) {
+    form.replaceChildren(h("div", { role: "alert" }, note("error", say.error(error), action(`${id}/retry`, say("retry"), () => load().catch(fail)))));
+  }
+
+  async function save(earned) {
+    if (config.role === "solo") ({ version } = await grader.assess(id, { earned, version }));
+    else exercise.assessed = { ...exercise.assessed, [id]: earned };
+    await exercise.refresh();
+  }
+
+  async function load() {
+    const rubric = await grader.assess(id);
+    const stored = config.role === "solo" ? rubric.earned : exercise.assessed[id];
+    const fields = rubric.criteria.map((criterion, index) => field(criterion, stored?.[index] ?? 0, `${id}/${index}`, say));
+    version = rubric.version;
+    form.onchange = () => {
+      const earned = fields.map((one) => (one.type === "checkbox" ? one.checked * one.value : Number(one.value)));
+      // Each save needs the version that the previous one returns.
+      saving = saving.then(() => save(earned)).catch(fail);
+    };
+    // The server renders the rubric and the model answer from the course's own files.
+    const rows = rubric.criteria.map(({ topic, html }, index) => [
+      topic !== rubric.criteria[index - 1]?.topic && topic && h("b", {}, topic),
+      h("label", {}, fields[index], h("span", { innerHTML: html })),
+    ]);
+    form.replaceChildren(h("div", {},
+      h("p.fx-muted", {}, say(config.role === "solo" ? "rubricHint" : "rubricHintPractice")), ...rows,
+      rubric.model && h("details", {}, h("summary", {}, say("modelAnswer")), h("div", { innerHTML: rubric.model })),
+      h("p.fx-confirm", {}, action(`${id}/keep`, say("keepScore"), form.onchange))));
+  }
+
+  load().catch(fail);
+  return form;
+}
+
+// A checkbox for a single point, and a list of scores for more.
+function field({ points }, earned, key, say) {
+  if (points <= 1) return h("input", { type: "checkbox", value: points, checked: earned > 0, "data-key": key });
+  const scores = [...new Set([...Array(Math.ceil(points)).keys(), points, earned])].sort((a, b) => a - b);
+  return h("select", { "data-key": key }, scores.map((score) => new Option(say("score", { score, points }), score, false, score === earned)));
+}

@@ -1,0 +1,200 @@
+// An open exercise: its toolbar button, and the state that the sidebar draws.
+
+import { h } from "./dom.js";
+import { config, inCourse, jupyter, post, translator } from "./host.js";
+import { KernelGrader } from "./kernel-grader.js";
+import { openFile } from "./navigation.js";
+import { sourceOf, tasksOf } from "./outline.js";
+import { evaluate } from "./results.js";
+import { saveAssignment } from "./saving.js";
+import { ServerGrader } from "./server-grader.js";
+import { Sidebar } from "./sidebar.js";
+
+// Where there's no gradebook to write to, self-assessments are kept under this key of the notebook's metadata.
+const ASSESSED = "faultlab_self_assessment";
+const REDRAW_MS = 120;
+// Editing reloads the results this often, which also keeps the grader warm.
+const REFRESH_MS = 60_000;
+
+export async function attach(panel) {
+  const path = inCourse(panel.context.path);
+  const { language, source } = panel.model.getMetadata("faultlab") ?? {};
+  const folder = /^(?:work|exercises\/\w+)\/(?!kept\/)([^/]+)\/[^/]+$/.exec(path)?.[1];
+  const name = folder ?? /([^/]+)\.md$/.exec(source ?? "")?.[1];
+  // These are an instructor's notebooks, or other people's work.
+  const isStaffs = /^(build|grading)\//.test(path) || (config.role === "staff" && !path.startsWith("work/"));
+  if (!path || !name || isStaffs) return null;
+  const say = await translator(["en", "ru"].includes(language) ? language : config.language);
+  return panel.isDisposed ? null : new Exercise(panel, name, say);
+}
+
+class Exercise {
+  // What the grader's `load` returned: the `grade`, or a class's `receipt` and `feedback`.
+  recorded = {};
+  // The running job's `phase` and `results`, and the last job's final event.
+  job = null;
+  outcome = {};
+  tasks = [];
+  #ranSince = new WeakSet();
+  #timer = null;
+  #refreshedAt = 0;
+
+  constructor(panel, name, say) {
+    Object.assign(this, { panel, name, say, isClass: ["student", "staff"].includes(config.role) });
+    this.grader = config.role === "site" ? new KernelGrader(panel, name, say) : new ServerGrader(panel, name, say);
+    this.sidebar = new Sidebar(this);
+    this.#addToolbar();
+    panel.addClass("fx-exercise");
+    // The chapter's file has the same name.
+    panel.title.className += " fx-exercise-tab";
+    document.body.style.setProperty("--fx-exercise", JSON.stringify(`${say("exercise")} `));
+    panel.model.contentChanged.connect(() => this.#onChange(), panel);
+    panel.context.pathChanged.connect(() => this.refresh(), panel);
+    jupyter.NotebookActions.executed.connect((_actions, { cell }) => {
+      this.#ranSince.add(cell);
+      this.#drawSoon();
+    }, panel);
+    const listening = new AbortController();
+    for (const event of ["focus", "faultlab-reset"]) addEventListener(event, () => panel.isVisible && this.refresh(), { signal: listening.signal });
+    jupyter.app.shell.currentChanged?.connect((shell) => shell.currentWidget === panel && this.refresh(), panel);
+    panel.disposed.connect(() => listening.abort());
+    this.draw();
+    if (panel.isVisible) this.refresh();
+  }
+
+  #addToolbar() {
+    const keys = /Mac/.test(navigator.platform) ? "⌘⇧↵" : "Ctrl+Shift+Enter";
+    this.button = h("button.fx-primary", { type: "button", title: keys, onclick: () => this.start() }, this.say(this.isClass ? "submit" : "grade"));
+    // The toolbar moves its last items into a popup when it's narrow.
+    this.panel.toolbar.insertItem(0, "faultlab-grade", new jupyter.Widget({ node: h("div.fx-toolbar", {}, this.button) }));
+  }
+
+  get isOtherCopy() {
+    const folder = inCourse(this.panel.context.path).replace(/[^/]*$/, "");
+    return config.role !== "site" && (folder !== `work/${this.name}/` || Boolean(this.recorded.isOtherCopy));
+  }
+
+  // Whether the learner has changed any code or answer since these sources were submitted.
+  differsFrom(sources) {
+    const submitted = new Set(["", ...sources]);
+    return this.panel.content.widgets.some((cell) => (cell.model.type === "code" || cell.model.getMetadata("nbgrader")) && !submitted.has(sourceOf(cell)));
+  }
+
+  get assessed() { return this.panel.model.getMetadata(ASSESSED) ?? {}; }
+
+  set assessed(value) { this.panel.model.setMetadata(ASSESSED, value); }
+
+  #onChange() {
+    if (this.panel.isVisible && Date.now() - this.#refreshedAt > REFRESH_MS) this.refresh();
+    this.#drawSoon();
+  }
+
+  #drawSoon() {
+    this.#timer ??= setTimeout(() => this.draw(), REDRAW_MS);
+  }
+
+  async refresh() {
+    if (this.job) return;
+    this.#refreshedAt = Date.now();
+    try {
+      const isRunning = await this.grader.prepare();
+      if (isRunning && !this.isOtherCopy) await this.#track((onEvent) => this.grader.follow(onEvent));
+      else await this.#load();
+      if (this.outcome.isTransient) this.outcome = {};
+    } catch (error) {
+      this.outcome = { end: "failed", message: this.say.error(error), isTransient: true };
+    }
+    this.draw();
+  }
+
+  async #load() {
+    const recorded = await this.grader.load();
+    const isNew = recorded.grade?.time !== this.recorded.grade?.time;
+    this.recorded = recorded;
+    if (this.isOtherCopy) this.recorded = { isOtherCopy: recorded.isOtherCopy };
+    if (isNew) this.#ranSince = new WeakSet();
+  }
+
+  async start() {
+    if (this.job) return;
+    this.sidebar.show();
+    if (this.isOtherCopy) await this.#adopt();
+    else await this.#track((onEvent) => this.grader.run(onEvent));
+  }
+
+  async #track(run) {
+    if (this.job) return;
+    const job = { phase: "saving", results: {}, sources: this.panel.content.widgets.map(sourceOf) };
+    Object.assign(this, { job, outcome: {} });
+    this.sidebar.resetFolds();
+    this.draw();
+    try {
+      this.outcome = await run(({ phase, check, result }) => {
+        if (check) job.results[check] = result;
+        else job.phase = phase;
+        this.#drawSoon();
+      });
+      await this.#load();
+    } catch (error) {
+      this.outcome = { end: "failed", message: this.say.error(error) };
+    }
+    this.job = null;
+    this.draw();
+  }
+
+  // Only the copy in work/ is submitted, so a download or a duplicate has to take its place first.
+  async #adopt() {
+    const { Dialog, documents } = jupyter;
+    const { say, name, panel } = this;
+    const buttons = [Dialog.cancelButton({ label: say("cancel") }), Dialog.okButton({ label: say("adopt") })];
+    if (!(await jupyter.showDialog({ title: say("adoptTitle"), body: say("adoptBody"), buttons })).button.accept) return;
+    try {
+      await panel.context.save();
+      await saveAssignment(name);
+      const { path } = await post("adopt", { path: inCourse(panel.context.path), language: say.language });
+      await documents.closeFile(config.prefix + path);
+      await openFile(path);
+      panel.close();
+    } catch (error) {
+      this.outcome = { end: "failed", message: say.error(error) };
+      this.draw();
+    }
+  }
+
+  draw() {
+    clearTimeout(this.#timer);
+    this.#timer = null;
+    if (this.panel.isDisposed) return;
+    const outline = tasksOf(this.panel.content.widgets, this.say("exercise"));
+    const assessed = config.role === "solo" ? {} : this.assessed;
+    const isGrading = Boolean(this.job) && !this.isClass;
+    this.tasks = isGrading ? evaluate(outline, this.job, new WeakSet(), assessed) : evaluate(outline, this.recorded.grade, this.#ranSince, assessed);
+    for (const task of this.tasks) {
+      if (isGrading && !task.checks.every(({ isGraded }) => isGraded)) task.state = "checking";
+      if (!isGrading) this.#markCells(task);
+    }
+    this.button.setAttribute("aria-disabled", Boolean(this.job));
+    this.sidebar.draw();
+  }
+
+  // exercise.css uses these marks to shorten the check cells. The notebook's file keeps every output.
+  #markCells({ checks }) {
+    const firstUntouched = checks.find(({ own }) => own?.status === "not attempted");
+    for (const check of checks) {
+      const { own, cell } = check;
+      let output = "whole";
+      if (check.isSuperseded || (own?.status === "not attempted" && check !== firstUntouched)) output = "hidden";
+      else if (check.name && own?.status === "right" && (!own.message || own.message === this.say("examplesPassed"))) output = "line";
+      Object.assign(cell.node.dataset, { fxOutput: output, fxStatus: check.status ?? "" });
+    }
+  }
+
+  async reveal(cell, { edit = false } = {}) {
+    const notebook = this.panel.content;
+    notebook.activeCellIndex = notebook.widgets.indexOf(cell);
+    notebook.deselectAll();
+    await notebook.scrollToCell(cell, "start");
+    if (edit) notebook.mode = "edit";
+    else cell.node.focus({ preventScroll: true });
+  }
+}

@@ -1,0 +1,125 @@
+// The home screen. It opens in place of the course's index notebook, so existing links and bookmarks lead to it.
+
+import { action, h, meter, note, redraw } from "./dom.js";
+import { config, hasTabs, inCourse, jupyter, post, translator } from "./host.js";
+import { CHAPTER, HOME, openChapter, openExercise, openTour, TOUR } from "./navigation.js";
+import { picture } from "./home-picture.js";
+
+const PAGES = ["grading", "troubleshooting", "glossary", "reading-list"];
+
+export function install(restorer) {
+  if (!hasTabs) return;
+  const { app, documents } = jupyter;
+  const tracker = new jupyter.WidgetTracker({ namespace: "faultlab-home" });
+  let tab = null;
+
+  function open(language = config.language) {
+    if (!tab || tab.isDisposed) tab = createTab();
+    tab.language = language;
+    if (!tab.isAttached) app.shell.add(tab, "main");
+    if (!tracker.has(tab)) tracker.add(tab);
+    app.shell.activateById(tab.id);
+    tab.refresh();
+    return tab;
+  }
+
+  app.commands.addCommand(HOME, { execute: ({ language }) => open(language) });
+  restorer?.restore(tracker, { command: HOME, args: ({ language }) => ({ language }), name: () => "home" });
+  const openOrReveal = documents.openOrReveal.bind(documents);
+  // Open With → Notebook names its factory, so it still shows the notebook.
+  documents.openOrReveal = (path, factory = "default", ...rest) => {
+    const [, language, name] = CHAPTER.exec(inCourse(path.replace(/^\//, ""))) ?? [];
+    if (name !== "index" || factory !== "default") return openOrReveal(path, factory, ...rest);
+    app.shell.collapseLeft();
+    return open(language);
+  };
+}
+
+function createTab() {
+  class Home extends jupyter.Widget {
+    onAfterShow() { this.refresh(); }
+
+    onActivateRequest() { this.node.focus(); }
+
+    onCloseRequest() { this.dispose(); }
+
+    async refresh() {
+      const say = await translator(this.language);
+      this.title.label = say("home");
+      this.node.lang = say.language;
+      try {
+        const course = await post("home", { language: say.language });
+        if (say.language === this.language) redraw(this.node, course, () => [page(course, say)]);
+      } catch (error) {
+        const retry = action("retry", say("retry"), () => this.refresh());
+        redraw(this.node, error.message, () => [h("div.fx-page", { role: "alert" }, note("error", say.error(error), retry))]);
+      }
+    }
+  }
+  const tab = new Home({ node: h("div.fx.fx-home", { id: "faultlab-home", tabIndex: -1 }) });
+  Object.assign(tab.title, { label: "Faultlab", icon: jupyter.homeIcon, closable: true });
+  return tab;
+}
+
+function page(course, say) {
+  const links = PAGES.map((name) => action(name, say(name), () => openChapter(name, say)));
+  return h("div.fx-page", {},
+    h("section.fx-hero", {},
+      h("div", {}, h("p.fx-brand", {}, "Faultlab"), h("h1", {}, course.title), h("p.fx-pitch", {}, say("pitch")), nextStep(course.next, say)),
+      picture(say, course.tourPassed)),
+    course.notes.map((text) => note("warning", text)),
+    h("div.fx-heading", {}, h("h2", {}, say("chapters")), course.total && total(course.total, say)),
+    h("ol.fx-chapters", {}, tour(course.tourPassed, say), course.chapters.map((one) => chapter(one, say))),
+    course.syllabus && syllabus(course.syllabus, say),
+    h("nav.fx-pages", { "aria-label": say("pages") }, links));
+}
+
+function nextStep(next, say) {
+  if (!next) return note("success", say("caughtUp"));
+  const open = { tour: () => openTour(say), chapter: () => openChapter(next.name, say), exercise: () => openExercise(next.name, say) };
+  const isNew = next.kind === "tour";
+  return h("div.fx-next", {},
+    h("button.fx-primary", { type: "button", onclick: open[next.kind], "data-key": "next", "aria-describedby": "fx-next" }, say(isNew ? "start" : "continue")),
+    h("p.fx-muted", { id: "fx-next" }, isNew ? say("startHint") : next.title));
+}
+
+function total({ score, points, passMark, passed }, say) {
+  return h("p.fx-total", {},
+    h("b", {}, say("courseTotal", { score, points })), meter(score, points),
+    h("span.fx-muted", {}, passed ? say("coursePassed") : say("passMark", { points: passMark })));
+}
+
+function tour(isPassed, say) {
+  return h("li", {},
+    h("div", {}, h("h3", {}, action(TOUR, say("tour"), () => openTour(say))), h("p", {}, say("tourQuestion"))),
+    isPassed && h("p.fx-done", {}, `✓ ${say("done")}`));
+}
+
+function chapter({ name, title, question, time, exercises }, say) {
+  return h("li", {},
+    h("div", {},
+      h("h3", {}, name ? action(name, title, () => openChapter(name, say)) : title),
+      h("p", {}, question, " ", time && h("span.fx-muted", {}, say("reading", { time })))),
+    h("div.fx-exercises", {}, exercises.map((one) => exercise(one, say, exercises.length > 1))));
+}
+
+function exercise({ name, title, released, started, finished, score, points, status, due, time }, say, hasSibling) {
+  const label = hasSibling ? title.split(": ").at(-1) : say("exercise");
+  const hasScore = score !== null;
+  let state = started ? say("inProgress") : time;
+  if (hasScore) state = say("score", { score, points });
+  else if (finished) state = "";
+  const details = [status, !released && !started && say("notReleased"), due && say("due", { time: due })];
+  const properties = { type: "button", title, disabled: !released, onclick: () => openExercise(name, say), "data-key": `exercise/${name}` };
+  return h("button.fx-exercise-link", properties,
+    h("b", {}, label), h(finished ? "span.fx-done" : "span", {}, finished && "✓ ", state),
+    hasScore && meter(score, points),
+    details.map((text) => text && h("small", {}, text)));
+}
+
+function syllabus({ table: [head, ...rows], rules }, say) {
+  const row = (tag, cells) => h("tr", {}, cells.map((text) => h(tag, {}, text)));
+  return h("section", {},
+    h("h2", {}, say("syllabus")), h("table", {}, row("th", head), rows.map((cells) => row("td", cells))),
+    rules.map((text) => h("p", {}, text)));
+}

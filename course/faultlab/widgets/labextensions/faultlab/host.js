@@ -1,0 +1,44 @@
+// What the extension runs on: a Jupyter server with `autograder._lab`, or the static site, which has no server.
+
+const page = JSON.parse(document.getElementById("jupyter-config-data").textContent);
+
+// `role` is "solo", "student", "staff", or "site". `prefix` is the course folder's path on the server.
+export const config = page.faultlabLearner;
+// Jupyter Notebook loads the same extensions, but it opens each document in a browser tab of its own.
+export const hasTabs = !page.notebookPage;
+// The exports of JupyterLab's packages, plus its `app` and its manager of `documents`. plugin.js fills this in.
+export const jupyter = {};
+
+// A path relative to the course folder, or "" if it's outside.
+export const inCourse = (path) => (path.startsWith(config.prefix) ? path.slice(config.prefix.length) : "");
+
+export class Unreachable extends Error {}
+
+export async function post(action, body = {}) {
+  const settings = jupyter.app.serviceManager.serverSettings;
+  const url = `${settings.baseUrl}faultlab/learner/${action}`;
+  let response, result;
+  try {
+    response = await jupyter.ServerConnection.makeRequest(url, { method: "POST", body: JSON.stringify(body) }, settings);
+    result = await response.json();
+  } catch (error) {
+    throw new Unreachable(error.message);
+  }
+  if (response.ok) return result;
+  // The other statuses come from Jupyter or a hub, when the server has stopped or the login has expired.
+  throw [400, 500].includes(response.status) ? new Error(result.message) : new Unreachable(result.message);
+}
+
+const labels = { ...config?.labels };
+
+// Resolves to a function that fills in a label from `autograder/_lab/labels.py`: say("score", { score: 4, points: 10 }).
+export async function translator(language) {
+  labels[language] ??= await post("labels", { language });
+  const show = (value) => (typeof value === "number" ? value.toLocaleString(language, { maximumFractionDigits: 2 }) : value);
+  const say = (key, values) => labels[language][key].replace(/\{(\w+)\}/g, (_match, name) => show(values[name]));
+  say.language = language;
+  say.number = show;
+  say.time = (time) => new Date(time).toLocaleString(language, { month: "short", day: "numeric", hour: "numeric", minute: "2-digit" });
+  say.error = (error) => (error instanceof Unreachable ? say("unreachable") : error.message);
+  return say;
+}

@@ -1,0 +1,109 @@
+// The button on the site: run the learner's cells, and each check with its hidden cases, in the notebook's own kernel.
+
+import { config, jupyter } from "./host.js";
+import { sourceOf, tasksOf } from "./outline.js";
+
+// As in `checks/judging/_sidebar.py`.
+const RESULT = "application/vnd.faultlab.result";
+const GRADE = "__import__('importlib').import_module('faultlab.checks.judging._sidebar').grade";
+// Otherwise, a cell that no longer runs would be graded on what it defined earlier.
+const FORGET_VARIABLES = "get_ipython().reset(new_session=False)";
+// The exercise's own panels and summary, which no check needs.
+const DISPLAY_ONLY = /^from faultlab\.widgets import \w+\s+\w+\(.*\)$|^faultlab\.checks\.show_summary\(/m;
+const STOP_WAIT_MS = 2000;
+
+export class KernelGrader {
+  #grade = null;
+  #isCanceled = false;
+  #restartTimer = null;
+
+  constructor(panel, name, say) {
+    Object.assign(this, { panel, name, say, key: `faultlab-results/${panel.context.path}` });
+  }
+
+  async load() {
+    try {
+      const stored = JSON.parse(localStorage.getItem(this.key));
+      if (stored?.time !== this.#grade?.time && !this.#grade?.isUnsaved) this.#grade = stored;
+    } catch { /* Storage is blocked, so the results last only as long as the page. */ }
+    return { grade: this.#grade };
+  }
+
+  async assess(question) {
+    const response = await fetch(new URL(`rubrics/${this.say.language}/${this.name}.json`, import.meta.url));
+    return { criteria: (await response.json())[question] };
+  }
+
+  async prepare() { return false; }
+
+  async run(onEvent) {
+    if (config.needsServer === this.name) return { end: "failed", message: this.say("needsServer") };
+    const { sessionContext, context } = this.panel;
+    this.#isCanceled = false;
+    // The site reports a failed save itself, and the checks don't read the file.
+    await context.save().catch(console.warn);
+    onEvent({ phase: "starting" });
+    try {
+      await sessionContext.ready;
+      if (!sessionContext.session?.kernel) await sessionContext.changeKernel({ name: "python" });
+      return await this.#runCells(onEvent);
+    } catch (error) {
+      console.warn(error);
+      return this.#isCanceled ? { end: "canceled" } : { end: "failed", message: this.say("kernelStopped") };
+    } finally {
+      clearTimeout(this.#restartTimer);
+    }
+  }
+
+  async #runCells(onEvent) {
+    const cells = [...this.panel.content.widgets];
+    const checks = tasksOf(cells, "").flatMap((task) => task.checks);
+    const grade = { results: {}, sources: cells.map(sourceOf) };
+    const warnings = [];
+    await this.#execute(FORGET_VARIABLES);
+    onEvent({ phase: "checking" });
+    for (const cell of cells.slice(0, cells.indexOf(checks.at(-1)?.cell) + 1)) {
+      if (this.#isCanceled) return { end: "canceled" };
+      const check = checks.find((one) => one.cell === cell);
+      if (check) {
+        grade.results[check.id] = await this.#execute(`${GRADE}(${JSON.stringify(sourceOf(cell))}, globals())`);
+        onEvent({ check: check.id, result: grade.results[check.id] });
+      } else if (cell.model?.type === "code" && (cell.model.getMetadata("nbgrader") || !DISPLAY_ONLY.test(sourceOf(cell)))) {
+        const { ename, evalue } = (await jupyter.CodeCell.execute(cell, this.panel.sessionContext))?.content ?? {};
+        const isAnswer = cell.model.getMetadata("nbgrader")?.solution;
+        if (isAnswer && ename && !ename.includes("NotImplementedError")) warnings.push(this.say("cellFailed", { n: cells.indexOf(cell) + 1, error: evalue }));
+        // After an error, the kernel drops requests from the same millisecond.
+        if (ename) await new Promise((resolve) => setTimeout(resolve, 20));
+      }
+    }
+    this.#keep({ ...grade, time: new Date().toISOString() }, checks);
+    return { end: "done", warnings };
+  }
+
+  async #execute(code) {
+    let result;
+    const future = this.panel.sessionContext.session.kernel.requestExecute({ code, store_history: false, stop_on_error: false });
+    future.onIOPub = ({ content }) => { result = content.data?.[RESULT] ?? result; };
+    const { content } = await future.done;
+    if (content.status !== "ok") throw new Error(content.evalue);
+    return result && JSON.parse(result);
+  }
+
+  #keep(grade, checks) {
+    this.#grade = grade;
+    try {
+      // Cards can be large enough to fill the storage that the learner's progress needs.
+      localStorage.setItem(this.key, JSON.stringify(grade, (name, value) => (name === "card" ? undefined : value)));
+    } catch {
+      grade.isUnsaved = true;
+    }
+    const passed = checks.map(({ id, name }) => [name, grade.results[id].status === "right"]);
+    dispatchEvent(new CustomEvent("faultlab-graded", { detail: { exercise: this.name, passed } }));
+  }
+
+  // In a browser, only a restart stops running code.
+  cancel() {
+    if (!this.#isCanceled) this.#restartTimer = setTimeout(() => this.panel.sessionContext.restartKernel(), STOP_WAIT_MS);
+    this.#isCanceled = true;
+  }
+}

@@ -1,0 +1,43 @@
+// The learner's JupyterLab plugin. It's the same for a local install, a hub, Binder, and the site.
+
+import { h } from "./dom.js";
+import { config, jupyter } from "./host.js";
+
+const GRADE = "faultlab:check-and-grade";
+
+export function plugins(packages) {
+  if (!config) return [];
+  Object.assign(jupyter, packages);
+  const optional = [jupyter.IMainMenu, jupyter.ICommandPalette, jupyter.ILayoutRestorer];
+  return [{ id: "faultlab:learner", autoStart: true, requires: [jupyter.IDocumentManager, jupyter.INotebookTracker], optional, activate }];
+}
+
+// JupyterLab waits for this before it opens the document in the URL.
+async function activate(app, documents, notebooks, mainMenu, palette, restorer) {
+  Object.assign(jupyter, { app, documents });
+  const addStyle = (name) => document.head.append(h("link", { rel: "stylesheet", href: new URL(name, import.meta.url) }));
+  const forEachNotebook = (adapt) => {
+    const whenReady = (panel) => panel.context.ready.then(() => adapt(panel)).catch(console.warn);
+    notebooks.forEach(whenReady);
+    notebooks.widgetAdded.connect((_tracker, panel) => whenReady(panel));
+  };
+  ["base.css", "exercise.css"].forEach(addStyle);
+
+  const exercises = new WeakMap();
+  forEachNotebook(async (panel) => {
+    if (![...panel.model.cells].some((cell) => cell.getMetadata("nbgrader")?.grade)) return;
+    const { attach } = await import("./exercise.js");
+    exercises.set(panel, await attach(panel));
+  });
+  app.commands.addCommand(GRADE, { execute: () => exercises.get(notebooks.currentWidget)?.start() });
+  app.commands.addKeyBinding({ command: GRADE, keys: ["Accel Shift Enter"], selector: ".fx-exercise" });
+  if (config.role === "site") return;
+
+  addStyle("home.css");
+  const [home, navigation, saving, tools] = await Promise.all(
+    [import("./home.js"), import("./navigation.js"), import("./saving.js"), import("./instructor-tools.js")]);
+  home.install(restorer);
+  saving.install();
+  tools.install(mainMenu, palette).catch(console.warn);
+  forEachNotebook(navigation.adapt);
+}

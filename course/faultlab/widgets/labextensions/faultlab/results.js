@@ -1,0 +1,69 @@
+// Combines the two sources of results, the last grade and the check cells' outputs, into one result for each check.
+
+import { sourceOf } from "./outline.js";
+
+// These are the statuses in `checks/judging/card.py`, by the sign that starts a card's text.
+export const SIGNS = { right: "✓", wrong: "✗", "partly right": "◐", "not attempted": "○", "grader error": "?", "not checked here": "–" };
+const HEADLINE = /^(\S) [^:(\n]+(?:\((\d+)%\))?: (.*)(?:\n {2}(.*))?/;
+const PLACEHOLDER = /raise NotImplementedError\(\)/;
+
+export const sum = (items, key) => items.reduce((total, item) => total + (item[key] ?? 0), 0);
+
+export const hasFailed = ({ status }) => ["wrong", "partly right", "grader error"].includes(status);
+
+// What a check's cell showed the last time it ran.
+function shownIn({ cell, name, id }) {
+  const { outputs, executionCount } = cell.model;
+  const shown = Array.from({ length: outputs?.length ?? 0 }, (_item, index) => outputs.get(index));
+  const card = shown.findLast(({ data }) => data["text/html"]);
+  const [, sign, percent, title, message] = HEADLINE.exec(card?.data["text/plain"] ?? "") ?? [];
+  const status = Object.keys(SIGNS).find((key) => SIGNS[key] === sign);
+  if (status) return { status, title, message, fraction: status === "right" ? 1 : (percent ?? 0) / 100 };
+  const error = shown.find(({ type }) => type === "error")?.toJSON();
+  if (error?.ename === "NotImplementedError") return { status: "not attempted", fraction: 0 };
+  // An error in a `check` cell means that the check never ran, but a cell of assertions has no card.
+  if (name || !executionCount) return null;
+  if (error) return { status: "wrong", title: id, message: `${error.ename}: ${error.evalue}`, fraction: 0 };
+  return { status: "right", title: id, fraction: 1 };
+}
+
+function evaluateCheck(check, graded, hasRunSince, isChanged) {
+  const own = shownIn(check);
+  // A cell runs only the examples, so it can't clear a hidden case's failure until the code changes.
+  const isGradeCurrent = !isChanged && (graded?.hidden || graded?.cause === "halved" || graded?.status === own?.status);
+  const isGraded = Boolean(graded) && (!own || !hasRunSince || isGradeCurrent);
+  const result = isGraded ? graded : own ?? {};
+  const score = result.score ?? Math.round((result.fraction ?? 0) * check.points * 100) / 100;
+  return { ...check, ...result, score, isGraded, own, isSuperseded: Boolean(own) && !hasRunSince && own.status !== result.status };
+}
+
+function evaluateWritten(answer, graded, earned, isChanged) {
+  const isBlank = !sourceOf(answer.cell).replace(/^#.*|YOUR ANSWER HERE/gm, "").trim();
+  if (graded) return { ...answer, isBlank, score: graded.score, isGraded: !isChanged, isScored: !isBlank && !graded.waits && !isChanged };
+  const isScored = !isBlank && Array.isArray(earned);
+  return { ...answer, isBlank, isScored, score: isScored ? earned.reduce((total, points) => total + Number(points), 0) : 0 };
+}
+
+function stateOf({ checks, written, answers }) {
+  if (checks.some(hasFailed)) return "failing";
+  const passed = checks.filter(({ status }) => status === "right");
+  const runnable = checks.filter(({ status }) => status !== "not checked here");
+  if (passed.length === runnable.length && (passed.length || !checks.length) && written.every(({ isScored }) => isScored)) return "done";
+  if (passed.length || written.some(({ isBlank }) => !isBlank)) return "started";
+  const isUntouched = checks.some(({ status }) => status) || answers.every((cell) => PLACEHOLDER.test(sourceOf(cell)));
+  return isUntouched ? "untouched" : "started";
+}
+
+// `ranSince` has the cells that ran after the grade. `assessed` has the self-assessments that are stored in the notebook.
+export function evaluate(tasks, grade, ranSince, assessed) {
+  const sources = new Set(grade?.sources);
+  const hasChanged = (cell) => Boolean(grade) && !sources.has(sourceOf(cell));
+  return tasks.map((task) => {
+    const isChanged = task.answers.some(hasChanged);
+    const checks = task.checks.map((one) => evaluateCheck(one, grade?.results[one.id], ranSince.has(one.cell), isChanged));
+    const written = task.written.map((one) => evaluateWritten(one, grade?.results[one.id], assessed[one.id], hasChanged(one.cell)));
+    const parts = [...checks, ...written];
+    const isStale = isChanged && checks.some(({ isGraded }) => isGraded);
+    return { ...task, checks, written, isStale, state: stateOf({ ...task, checks, written }), score: sum(parts, "score"), points: sum(parts, "points") };
+  });
+}

@@ -1,0 +1,62 @@
+// The button on a server: save, start a job, and follow it. For the events, see `autograder/_lab/worker.py`.
+
+import { post } from "./host.js";
+import { saveAssignment } from "./saving.js";
+
+const POLL_MS = 150;
+
+export class ServerGrader {
+  #isCanceled = false;
+
+  constructor(panel, name, say) {
+    Object.assign(this, { panel, name, say });
+  }
+
+  #post(action, more) {
+    const notebook = this.panel.context.path.split("/").at(-1).replace(/\.ipynb$/, "");
+    return post(action, { name: this.name, notebook, language: this.say.language, ...more });
+  }
+
+  load() { return this.#post("results"); }
+
+  assess(question, change) { return this.#post("assess", { question, ...change }); }
+
+  // Warms up the grader. Resolves to true if a job is running, for example because another tab started it.
+  async prepare() { return (await this.#post("prepare")).running; }
+
+  async run(onEvent) {
+    this.#isCanceled = false;
+    try {
+      // Even a notebook without edits may differ from its file, if another tab has saved since.
+      await this.panel.context.save();
+      await saveAssignment(this.name);
+    } catch (error) {
+      console.warn(error);
+      return { end: "failed", message: this.say("notSaved") };
+    }
+    if (this.#isCanceled) return { end: "canceled" };
+    const { job } = await this.#post("start");
+    return this.follow(onEvent, job);
+  }
+
+  async follow(onEvent, job = null) {
+    let seen = 0;
+    onEvent({ phase: "starting" });
+    while (!this.panel.isDisposed) {
+      const status = await this.#post(this.#isCanceled ? "cancel" : "status", { job, seen });
+      this.#isCanceled = false;
+      if (!status.job) return { end: "failed", message: this.say("serverRestarted") };
+      // Another tab's click supersedes this job.
+      if (status.job !== job) [job, seen] = [status.job, 0];
+      seen += status.events.length;
+      for (const event of status.events) {
+        if (event.end) return event;
+        onEvent(event);
+      }
+      await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+    }
+    return {};
+  }
+
+  cancel() { this.#isCanceled = true; }
+}

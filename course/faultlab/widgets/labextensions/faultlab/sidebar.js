@@ -1,0 +1,125 @@
+// The results sidebar: the score, the job's progress, and what to do next, above the list of tasks.
+//
+// It's part of the notebook's own panel, so it works the same way in JupyterLab, Jupyter Notebook, and JupyterLite.
+
+import { action, h, meter, note, redraw } from "./dom.js";
+import { config, hasTabs } from "./host.js";
+import { openExercise, openFile, openHome } from "./navigation.js";
+import { sum } from "./results.js";
+import { TaskList } from "./task-list.js";
+
+// A narrower panel has the results below the notebook.
+const BESIDE_PX = 860;
+
+export class Sidebar {
+  // Null until the learner chooses, and then the panel's width decides.
+  #isOpen = null;
+
+  constructor(exercise) {
+    const { panel, say } = exercise;
+    Object.assign(this, { exercise, panel, say, list: new TaskList(exercise) });
+    this.toggle = h("button.fx-toggle", { type: "button", onclick: () => this.show(this.body.hidden) }, say("results"));
+    this.score = h("div.fx-score");
+    this.status = h("div.fx-status", { role: "status" });
+    this.progress = h("div.fx-progress");
+    this.body = h("div.fx-body", { tabIndex: -1 }, this.score, this.progress, this.status, this.list.node);
+    this.node = h("aside.fx.fx-results", { lang: say.language, "aria-label": say("results") }, this.toggle, this.body);
+    // Before the cells, so that Tab reaches it from the toolbar.
+    panel.content.node.before(this.node);
+    const observer = new ResizeObserver(() => requestAnimationFrame(() => this.#layOut()));
+    observer.observe(panel.node, { box: "border-box" });
+    panel.disposed.connect(() => observer.disconnect());
+  }
+
+  show(isOpen = true) {
+    this.#isOpen = isOpen;
+    this.#layOut();
+  }
+
+  resetFolds() {
+    this.list.resetFolds();
+    this.body.scrollTop = 0;
+  }
+
+  #layOut() {
+    const { node } = this.panel;
+    if (!node.offsetWidth) return;
+    const isBeside = node.offsetWidth >= BESIDE_PX;
+    const isOpen = this.#isOpen ?? isBeside;
+    const size = isBeside ? Math.min(Math.max(node.offsetWidth * 0.3, 320), 560) : node.offsetHeight * 0.5;
+    node.dataset.fxPlace = isBeside ? "beside" : "below";
+    node.style.setProperty("--fx-size", `${isOpen ? Math.round(size) : 34}px`);
+    this.body.hidden = !isOpen;
+    this.toggle.setAttribute("aria-expanded", isOpen);
+    this.panel.fit();
+  }
+
+  draw() {
+    const { job, tasks } = this.exercise;
+    const headline = this.#headline();
+    redraw(this.score, headline, () => [
+      h("p", {}, h("b", {}, headline.score === null ? "–" : this.say.number(headline.score)), " ", this.say("outOf", headline)),
+      !job && meter(headline.score ?? 0, headline.points),
+      !job && h("p.fx-muted", {}, headline.caption),
+    ]);
+    redraw(this.progress, job?.phase ?? null, () => (job ? this.#progress(job.phase) : []));
+    const done = Object.keys(job?.results ?? {}).length;
+    if (done) Object.assign(this.progress.firstChild, { max: tasks.flatMap((task) => task.checks).length, value: done });
+    const notes = job ? [] : this.#notes(headline).flat().filter(Boolean);
+    redraw(this.status, notes.map((one) => one.textContent), () => notes);
+    this.list.draw();
+  }
+
+  #progress(phase) {
+    const { isClass, grader } = this.exercise;
+    const label = this.say(isClass && phase !== "saving" ? "submitting" : phase);
+    const canCancel = !isClass && phase !== "recording";
+    return [h("progress", { "aria-label": label }), h("span", { role: "status" }, label), canCancel && action("cancel", this.say("cancel"), () => grader.cancel())];
+  }
+
+  // The one score on the screen, and where it comes from.
+  #headline() {
+    const { say, exercise } = this;
+    const { tasks, isClass, recorded: { grade, feedback } } = exercise;
+    const checks = tasks.flatMap((task) => task.checks);
+    const current = { score: sum(tasks.filter(({ state }) => state !== "checking"), "score"), points: sum(tasks, "points") };
+    if (feedback) return { ...feedback, caption: [say("instructorsGrade"), feedback.remarks].filter(Boolean).join(" · ") };
+    if (exercise.job && !isClass) return current;
+    if (!grade && !current.score && !checks.some(({ status }) => status)) return { ...current, score: null, caption: say(isClass ? "introClass" : "intro") };
+    if (!grade || checks.some(({ status, isGraded }) => status && !isGraded)) return { ...current, caption: say(isClass ? "estimateClass" : "estimate") };
+    const caption = say(config.role === "site" ? "gradedInBrowser" : "graded", { time: say.time(grade.time) });
+    return { score: grade.score ?? current.score, points: grade.points ?? current.points, caption, isGrade: true };
+  }
+
+  #notes(headline) {
+    const { say, exercise } = this;
+    const { outcome, recorded: { grade, receipt, feedback } } = exercise;
+    const isEdited = headline.isGrade && exercise.differsFrom(grade.sources);
+    return [
+      outcome.end === "done" && headline.isGrade && h("span.fx-spoken", {}, say("score", headline)),
+      outcome.end === "failed" && note("error", outcome.message),
+      outcome.end === "canceled" && note("info", say("canceled")),
+      exercise.isOtherCopy && note("warning", say("otherCopy"), action("own", say("openOwn"), () => openExercise(exercise.name, say))),
+      receipt && note(outcome.end === "failed" ? "info" : "success", say("received", { time: say.time(receipt.time), files: receipt.files.join(", ") })),
+      receipt && exercise.differsFrom(receipt.sources) && note("warning", say("editedSinceSubmit")),
+      isEdited ? [] : (outcome.warnings ?? []).map((text) => note("warning", text)),
+      grade?.penalty > 0 && note("warning", say("penalty", { points: grade.penalty })),
+      (feedback?.pages ?? []).map((page) => h("p", {}, action(page, say("readFeedback"), () => openFile(page)))),
+      isEdited ? note("info", say("editedSinceGrade")) : this.#nextStep(headline),
+    ];
+  }
+
+  #nextStep({ score, points, isGrade }) {
+    const { say, exercise } = this;
+    const { tasks } = exercise;
+    const left = tasks.filter(({ state, isOptional }) => state !== "done" && !isOptional);
+    const home = hasTabs && config.role !== "site" && action("home", say("backHome"), () => openHome(say.language));
+    if (!left.length) return isGrade ? note("success", say("exerciseDone"), home) : note("success", say("examplesDone"));
+    if (isGrade && score >= points * exercise.recorded.fullCredit) return note("success", say("fullCredit"), home);
+    const finished = tasks.findLast(({ state, isOptional }) => state === "done" && !isOptional);
+    // A failure is its own next step, and the list has it open.
+    if (!finished || left.some(({ state }) => state === "failing")) return null;
+    const next = action("next", say("nextTask", left[0]), () => this.list.goTo(left[0].title));
+    return note("success", say(finished.checks.every(({ isGraded }) => isGraded) ? "taskDone" : "taskExamplesDone", finished), next);
+  }
+}

@@ -1,0 +1,132 @@
+"""What the home screen shows, where Continue leads, and what opening an exercise does."""
+
+import json
+import os
+import re
+import shutil
+
+import pytest
+
+from autograder._lab import actions, home, labels, markers, results
+from autograder.grades import status
+from autograder.reports import progress
+from autograder.workflow import grading_state
+from autograder.workflow.course import Course, CourseError
+from faultlab.authoring.build import ROOT
+from faultlab.i18n import speaking
+from faultlab.workspace.lab import LABEXTENSIONS
+
+NAME = "3.2-resilience"
+
+
+@pytest.fixture
+def course(tmp_path, monkeypatch):
+    monkeypatch.setenv("FAULTLAB_ROOT", str(tmp_path))
+    for folder in ("course/en", "course/ru", "exercises"):
+        shutil.copytree(ROOT / folder, tmp_path / folder)
+    return Course(tmp_path)
+
+
+@pytest.fixture
+def set_scores(monkeypatch):
+    def row(name, score):
+        about = {"assignment": name, "student_id": grading_state.id_or_username(None), "status": status.GRADED}
+        parts = [status.Part("all", score, 100, False)]
+        scores = {"score": score, "raw_score": score, "max_score": 100, "late_submission_penalty": 0, "parts": parts}
+        return about | scores
+
+    return lambda scores: monkeypatch.setattr(progress, "_rows", lambda _: ([*map(row, scores, scores.values())], []))
+
+
+def opened(course, kind, name, at):
+    markers.touch(course, markers.opened(kind, name))
+    os.utime(course.work / ".home" / markers.opened(kind, name), (at, at))
+
+
+def next_step(course):
+    step = home.describe(course)["next"]
+    return step and (step["kind"], step["name"])
+
+
+@pytest.mark.parametrize("language", ["en", "ru"])
+def test_every_chapter_and_exercise_is_listed_with_its_time(course, language):
+    with speaking(language):
+        shown = home.describe(course)
+    exercises = [one for chapter in shown["chapters"] for one in chapter["exercises"]]
+    assert [one["name"] for one in exercises] == course.assignments()
+    assert len(shown["chapters"]) == 9 and shown["total"] is None and shown["notes"] == []
+    for one in (*shown["chapters"], *exercises):
+        assert one["time"][0].isdigit() and one["title"].isascii() == (language == "en")
+
+
+def test_continue_stays_with_an_exercise_until_it_earns_full_credit(course, set_scores):
+    assert next_step(course) == ("tour", "start-here")
+    actions.visit(course, "", {"passed": True})
+    assert next_step(course) == ("chapter", NAME)
+    opened(course, "chapter", "3.4-disaster-recovery", at=1)
+    assert next_step(course) == ("chapter", "3.4-disaster-recovery")
+    for at, name in enumerate(["3.3-backup", NAME], start=2):
+        actions.fetch(course, name, {})
+        opened(course, "exercise", name, at)
+    set_scores({NAME: 79})
+    assert next_step(course) == ("exercise", NAME)
+    set_scores({NAME: 80})
+    assert next_step(course) == ("exercise", "3.3-backup")
+    set_scores({NAME: 80, "3.3-backup": 100})
+    assert next_step(course) == ("chapter", "3.1-cap")
+    assert home.describe(course)["total"]["score"] == 13
+    set_scores(dict.fromkeys(course.assignments(), 100))
+    assert next_step(course) is None
+
+
+def test_the_command_also_continues_the_unfinished_exercise(course, set_scores):
+    set_scores({NAME: 40})
+    assert progress.summary(course).endswith(f"Next, work on the exercise in `work/{NAME}`.")
+
+
+@pytest.mark.parametrize("broken", ["course.toml", "grading/gradebook.db"])
+def test_a_broken_file_is_reported_and_the_exercises_still_open(course, broken):
+    course.grading.mkdir()
+    (course.root / broken).write_text("this is broken " * 100)
+    shown = home.describe(course)
+    assert broken.rpartition("/")[2] in shown["notes"][0] and shown["chapters"][0]["exercises"][0]["released"]
+
+
+def test_opening_fetches_once_and_again_only_if_the_notebook_is_gone(course):
+    with speaking("ru"):
+        path = course.root / actions.fetch(course, NAME, {})["path"]
+    assert json.loads(path.read_bytes())["metadata"]["faultlab"]["language"] == "ru"
+    renamed = path.rename(path.with_name("mine.ipynb"))
+    assert actions.fetch(course, NAME, {}) == {"path": f"work/{NAME}/mine.ipynb"}
+    renamed.rename(path.with_name("notes.txt"))
+    actions.fetch(course, NAME, {})
+    assert path.is_file() and len(list(course.work.glob("kept/*/notes.txt"))) == 1
+
+
+def test_a_duplicate_is_graded_only_after_it_replaces_the_working_copy(course):
+    path = course.root / actions.fetch(course, NAME, {})["path"]
+    original = path.read_bytes()
+    path.with_name("copy.ipynb").write_bytes(original.replace(b"YOUR ANSWER HERE", b"My answer"))
+    assert results.describe(course, NAME, "copy") == {"isOtherCopy": True}
+    actions.adopt(course, NAME, {"path": f"work/{NAME}/copy.ipynb"})
+    assert b"My answer" in path.read_bytes()
+    assert [kept.read_bytes() for kept in course.work.glob("kept/*")] == [original]
+    with pytest.raises(CourseError, match="No notebook found"):
+        actions.adopt(course, NAME, {"path": str(ROOT / f"exercises/en/{NAME}/{NAME}.ipynb")})
+
+
+def test_instructor_tools_show_for_someone_with_students_unless_they_choose_otherwise(course):
+    (course.grading / "submitted" / grading_state.id_or_username(None) / NAME).mkdir(parents=True)
+    assert actions.tools(course, "", {}) == {"show": False}
+    (course.grading / "submitted" / "another-student" / NAME).mkdir(parents=True)
+    assert actions.tools(course, "", {}) == {"show": True}
+    for choice in (False, True):
+        actions.tools(course, "", {"show": choice})
+        assert actions.tools(course, "", {}) == {"show": choice}
+
+
+def test_the_front_end_and_the_labels_agree():
+    scripts = "".join(path.read_text("utf-8") for path in (LABEXTENSIONS / "faultlab").glob("*.js"))
+    assert set(re.findall(r'say\("(\w+)"', scripts)) <= labels.LABELS.keys()
+    # This one is a phase that only the worker names.
+    assert labels.LABELS.keys() - set(re.findall(r'"([\w-]+)"', scripts)) == {"waiting"}

@@ -1,0 +1,40 @@
+"""What the *Check and grade* button and the results sidebar would otherwise ask a Jupyter server for."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+from autograder._lab import labels
+from faultlab.authoring.build import ROOT
+from faultlab.i18n import LANGUAGES, speaking
+from web import outline
+
+
+def settings() -> dict[str, object]:
+    translations = {}
+    for language in LANGUAGES:
+        with speaking(language):
+            translations[language] = labels.translated()
+    return {
+        "role": "site",
+        "prefix": "",
+        "language": "en",
+        "labels": translations,
+        "needsServer": outline.NEEDS_POSTGRES,
+    }
+
+
+def write_rubrics(folder: Path) -> None:
+    """Write `<language>/<exercise>.json`, which has the criteria for each of the exercise's written answers."""
+    from autograder._lab.assessment import criteria
+    from autograder.manual_grading.questions import Question, _is_manual
+
+    for path in (ROOT / "exercises").glob("*/*/*.ipynb"):
+        language, exercise = path.parts[-3:-1]
+        cells = json.loads(path.read_bytes())["cells"]
+        names = [cell["metadata"]["nbgrader"]["grade_id"] for cell in cells if _is_manual(cell)]
+        with speaking(language):
+            rubrics = {name: criteria(Question(exercise, path.stem, name, {language: cells})) for name in names}
+        (folder / language).mkdir(parents=True, exist_ok=True)
+        (folder / language / f"{exercise}.json").write_text(json.dumps(rubrics), encoding="utf-8")
