@@ -43,7 +43,7 @@ setup-lab: ## Install only what a learner needs, without opening the course.
 setup-test:
 	@$(call install,--dev)
 
-install = for python in "$(PYTHON)" $(VENV)/bin/python; do \
+install = export FAULTLAB_LANGUAGE=$(READER); for python in "$(PYTHON)" $(VENV)/bin/python; do \
 	  if "$$python" -c 'import sys; sys.exit(sys.version_info < (3, 11))' 2>/dev/null; then exec "$$python" install.py $1; fi; \
 	done; \
 	found=$$("$(PYTHON)" --version 2>&1) || found='missing or not working'; \

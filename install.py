@@ -27,8 +27,12 @@ import shutil
 import subprocess
 import sys
 import tempfile
+import threading
+import time
 import venv
 from ast import literal_eval
+from collections.abc import Iterator
+from contextlib import contextmanager
 from importlib.util import find_spec
 from pathlib import Path
 
@@ -64,6 +68,22 @@ HANDED_ON = {
     "client_cert": "SSL_CLIENT_CERT",
     "proxy": "ALL_PROXY",
 }
+_PREPARING = "[1/3] Preparing the installer"
+_INSTALLING_PACKAGES = "[2/3] Downloading and installing packages"
+_INSTALLING_COURSE = "[3/3] Installing the course"
+# How often a running step reports its elapsed time.
+_TERMINAL_TICK_S, _LOG_TICK_S = 1, 10
+# The course's translations aren't installed yet. The Makefile passes the reader's language in FAULTLAB_LANGUAGE.
+_RUSSIAN = {
+    "Setting up .venv. The first run takes about 30 seconds.": "Создаём .venv. Первый запуск займёт около 30 секунд.",
+    "Adding the test tools to .venv.": "Добавляем в .venv инструменты для тестов.",
+    "Updating .venv.": "Обновляем .venv.",
+    _PREPARING: "[1/3] Готовим установщик",
+    _INSTALLING_PACKAGES: "[2/3] Скачиваем и устанавливаем пакеты",
+    _INSTALLING_COURSE: "[3/3] Устанавливаем курс",
+    "still working ({} s)": "выполняется ({} с)",
+    FALLING_BACK: "Ошибка uv ({}). Переходим на pip, это займёт несколько минут.",
+}
 
 
 class Failed(Exception):
@@ -90,6 +110,36 @@ def main() -> int:
     except KeyboardInterrupt:
         return 130
     return 0
+
+
+def _say(text: str, *values: object, indent: int = 0, end: str = "\n") -> None:
+    """Print `text` in the reader's language, if the output's encoding allows it."""
+    if os.environ.get("FAULTLAB_LANGUAGE") == "ru" and "я".encode(sys.stdout.encoding, "ignore"):
+        text = _RUSSIAN.get(text, text)
+    print(" " * indent + text.format(*values), end=end, flush=True)
+
+
+@contextmanager
+def _step(title: str) -> Iterator[None]:
+    """Print `title`, then the elapsed time until the block ends: in place on a terminal, or line by line in a log."""
+    terminal = sys.stdout.isatty() and os.environ.get("TERM") != "dumb"
+    started, finished = time.monotonic(), threading.Event()
+
+    def tick() -> None:
+        while not finished.wait(_TERMINAL_TICK_S if terminal else _LOG_TICK_S):
+            # The cursor goes back to the start of the line, so an error from pip overwrites the timer.
+            _say("still working ({} s)", round(time.monotonic() - started), indent=6, end="\r" if terminal else "\n")
+
+    _say(title)
+    timer = threading.Thread(target=tick, daemon=True)
+    timer.start()
+    try:
+        yield
+    finally:
+        finished.set()
+        timer.join()
+        if terminal:
+            print("\r\x1b[K", end="", flush=True)
 
 
 def set_up(dev: bool) -> None:
@@ -121,11 +171,13 @@ def install_hub(folder: Path) -> None:
     os.umask(0o022)
     print(f"Installing the course and JupyterHub in {folder}. This takes a few minutes.", flush=True)
     python = folder / "bin" / "python"
-    if not (folder / "bin" / "pip").exists():
-        venv.create(folder, symlinks=True, with_pip=True)
+    with _step(_PREPARING):
+        if not (folder / "bin" / "pip").exists():
+            venv.create(folder, symlinks=True, with_pip=True)
     # Unlike uv, pip compiles the modules. Students can't write bytecode here, so every import would be slow otherwise.
-    install_by_pip(*LOCKED, str(LIST), "-r", str(HUB_LIST), python=python)
-    with tempfile.TemporaryDirectory() as temporary:
+    with _step(_INSTALLING_PACKAGES):
+        install_by_pip(*LOCKED, str(LIST), "-r", str(HUB_LIST), python=python)
+    with _step(_INSTALLING_COURSE), tempfile.TemporaryDirectory() as temporary:
         wheel = build_wheel(python, HUB_FILES, Path(temporary))
         install_by_pip("--no-deps", "--force-reinstall", str(wheel), python=python)
     print(f"Done. Next, run `{folder}/bin/faultlab setup-hub --staff NAME --students FILE` in {ROOT}.")
@@ -157,26 +209,30 @@ def update(found: tuple[str, str, str], wanted: tuple[str, str, str]) -> None:
     if found[0] != wanted[0]:
         found = ("", "", "")
         make_environment()
-        print("Setting up .venv. The first run takes about 30 seconds.", flush=True)
+        _say("Setting up .venv. The first run takes about 30 seconds.")
+    else:
+        _say("Updating .venv.")
     READY.unlink(missing_ok=True)
     try:
         install_by_uv(found[2], wanted[2])
     except Failed as problem:
-        print(FALLING_BACK.format(problem), flush=True)
+        _say(FALLING_BACK, problem)
         make_environment()
         # Where uv has no wheel, pip would try to build it.
-        install_by_pip(*LOCKED, kept("packages.txt", ENTRY_OF_UV.sub("", wanted[2])))
-        install_by_pip(*PROJECT)
+        with _step(_INSTALLING_PACKAGES):
+            install_by_pip(*LOCKED, kept("packages.txt", ENTRY_OF_UV.sub("", wanted[2])))
+        with _step(_INSTALLING_COURSE):
+            install_by_pip(*PROJECT)
 
 
+@_step("Adding the test tools to .venv.")
 def add_tools() -> None:
     """Install the test tools in an up-to-date learner's environment."""
-    print("Adding the test tools to .venv.", flush=True)
     # Reinstall, because an interrupted attempt may have left a package incomplete.
     try:
         uv(prepare_uv(), "install", "--reinstall", *COMPILED, *LOCKED, str(DEV_LIST))
     except Failed as problem:
-        print(FALLING_BACK.format(problem), flush=True)
+        _say(FALLING_BACK, problem)
         install_by_pip("--force-reinstall", *LOCKED, str(DEV_LIST))
 
 
@@ -236,12 +292,15 @@ def prepare_uv() -> dict[str, str]:
 
 def install_by_uv(old: str, new: str) -> None:
     """Replace the locked packages `old` with `new`, then install the project itself."""
-    environment = prepare_uv()
-    if gone := names(old) - names(new):
-        uv(environment, "uninstall", *sorted(gone))
-    if old != new:
-        uv(environment, "install", *COMPILED, *LOCKED, kept("packages.txt", new))
-    uv(environment, "install", *PROJECT)
+    with _step(_PREPARING):
+        environment = prepare_uv()
+    with _step(_INSTALLING_PACKAGES):
+        if gone := names(old) - names(new):
+            uv(environment, "uninstall", *sorted(gone))
+        if old != new:
+            uv(environment, "install", *COMPILED, *LOCKED, kept("packages.txt", new))
+    with _step(_INSTALLING_COURSE):
+        uv(environment, "install", *PROJECT)
 
 
 def names(packages: str) -> set[str]:

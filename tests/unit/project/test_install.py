@@ -8,16 +8,19 @@ from __future__ import annotations
 import base64
 import copy
 import hashlib
+import io
 import os
 import re
 import shutil
 import subprocess
 import sys
+import time
 import zipfile
 from pathlib import Path
 
 import pytest
 
+import install
 from install import uv_settings
 
 pytestmark = pytest.mark.slow
@@ -25,7 +28,9 @@ pytestmark = pytest.mark.slow
 ROOT = Path(__file__).resolve().parents[3]
 REAL_UV = f'#!/bin/sh\nexec {Path(sys.executable).with_name("uv")} "$@"\n'
 BROKEN_UV = "#!/bin/sh\necho 'this machine is too old' >&2\nexit 1\n"
-STARTED = "Setting up .venv. The first run takes about 30 seconds.\n"
+STEPS = "[1/3] Preparing the installer\n[2/3] Downloading and installing packages\n[3/3] Installing the course\n"
+STARTED = "Setting up .venv. The first run takes about 30 seconds.\n" + STEPS
+UPDATED = "Updating .venv.\n" + STEPS
 ADDING = "Adding the test tools to .venv.\n"
 # Builds the project without hatchling.
 BACKEND = """
@@ -88,9 +93,12 @@ class Project:
     def set_up(self, *flags: str, python: str = sys.executable, **environment: str) -> subprocess.CompletedProcess[str]:
         kept = {name: value for name, value in os.environ.items() if not name.startswith(("PIP_", "UV_", "PYTHON"))}
         kept |= {"PIP_CONFIG_FILE": os.devnull, "PIP_NO_INDEX": "1", "PIP_FIND_LINKS": str(self.index)}
-        kept |= {"UV_CACHE_DIR": str(self.root.parent / "cache"), **environment}
+        kept |= {"UV_CACHE_DIR": str(self.root.parent / "cache"), "FAULTLAB_LANGUAGE": "en", **environment}
         command = [python, "install.py", *flags]
-        return subprocess.run(command, cwd=self.root, env=kept, capture_output=True, text=True, timeout=120)
+        done = subprocess.run(command, cwd=self.root, env=kept, capture_output=True, text=True, timeout=120)
+        # These lines depend on how busy the machine is.
+        done.stdout = re.sub(r" +still working .*\n", "", done.stdout)
+        return done
 
     def installed(self) -> set[str]:
         return {path.name.partition("-")[0] for path in self.root.glob(".venv/lib/*/site-packages/*.dist-info")}
@@ -138,7 +146,7 @@ def test_a_changed_list_is_followed_and_what_the_reader_installed_stays(ready_pr
     (own / "pandas-1.dist-info").mkdir()
     project.ask_for("uv", "second")
     done = project.set_up()
-    assert (done.returncode, done.stdout, done.stderr) == (0, "", "")
+    assert (done.returncode, done.stdout, done.stderr) == (0, UPDATED, "")
     assert project.installed() == {"uv", "second", "faultlab", "pandas"}
 
 
@@ -172,7 +180,7 @@ def test_an_environment_from_the_single_lock_of_older_releases_is_upgraded_in_pl
     project.set_up()
     project.ask_for("uv", "first")
     done = project.set_up()
-    assert (done.returncode, done.stdout, done.stderr) == (0, "", "")
+    assert (done.returncode, done.stdout, done.stderr) == (0, UPDATED, "")
     assert project.installed() == {"uv", "first", "faultlab", "pytest"}
 
 
@@ -235,6 +243,32 @@ def test_a_python_that_is_missing_or_too_old_is_named_with_what_to_do(tmp_path: 
         line = f'Faultlab needs Python 3.11 or newer, but "{python}" is {what}. '
         line += "Run the command again with PYTHON=/path/to/python."
         assert done.stderr.splitlines()[0] == line
+
+
+@pytest.mark.parametrize("terminal", [True, False])
+def test_a_long_step_shows_its_elapsed_time(terminal: bool, monkeypatch: pytest.MonkeyPatch) -> None:
+    output = io.StringIO()
+    output.isatty = lambda: terminal
+    monkeypatch.setattr(sys, "stdout", output)
+    monkeypatch.setenv("TERM", "xterm")
+    monkeypatch.setenv("FAULTLAB_LANGUAGE", "en")
+    monkeypatch.setattr(install, "_TERMINAL_TICK_S" if terminal else "_LOG_TICK_S", 0.01)
+    deadline = time.monotonic() + 10
+    with pytest.raises(install.Failed), install._step("Step"):
+        while output.getvalue().count("still") < 2 and time.monotonic() < deadline:
+            time.sleep(0.01)
+        raise install.Failed
+    end, erase = ("\r", r"\r\x1b\[K") if terminal else ("\n", "")
+    assert re.fullmatch(rf"Step\n( +still working \(\d+ s\){end}){{2,}}{erase}", output.getvalue())
+
+
+@pytest.mark.parametrize(("encoding", "expected"), [("utf-8", "Обновляем .venv."), ("ascii", "Updating .venv.")])
+def test_progress_is_in_russian_if_the_terminal_can_show_it(encoding: str, expected: str, monkeypatch) -> None:
+    output = io.TextIOWrapper(io.BytesIO(), encoding)
+    monkeypatch.setattr(sys, "stdout", output)
+    monkeypatch.setenv("FAULTLAB_LANGUAGE", "ru")
+    install._say("Updating .venv.")
+    assert output.buffer.getvalue().decode().strip() == expected
 
 
 def test_uv_is_told_where_pip_takes_packages_from() -> None:
