@@ -2,6 +2,7 @@
 
 `postBuild` links this file to where Jupyter looks for its user's settings. When a page of the course is opened, the
 assignment list offers the exercises in that page's language, and so do programs that are started from then on.
+JupyterLab's menus follow it too.
 """
 
 from __future__ import annotations
@@ -16,6 +17,7 @@ from jupyterlab_server.handlers import LabHandler
 
 from autograder.workflow.course import Course
 from faultlab.i18n import LANGUAGES, default_language
+from faultlab.workspace._interface_language import follow_course_language
 
 PAGE = re.compile(rf"/tree/course/({'|'.join(LANGUAGES)})/")
 
@@ -40,6 +42,7 @@ def follow_the_reader(handler: type[LabHandler]) -> None:
         page = PAGE.match(tree or "")
         if page and page[1] != default_language():
             offer_in(page[1])
+            follow_course_language()
 
     handler.get = get
 

@@ -289,6 +289,8 @@ def test_the_steps_of_the_dockerfile_work_and_the_badges_address_answers(address
         assert b"JupyterLab" in fetch(f"{address}/{path}")
         index = json.loads(fetch(f"{address}/api/contents/{path.removeprefix('lab/tree/')}"))
         assert index["content"]["metadata"]["faultlab"]["language"] == language
+        menus = json.loads(fetch(f"{address}/lab/api/translations/default"))
+        assert ("jupyterlab" in menus["data"]) == (language == "ru")
     settings = json.loads(fetch(f"{address}/lab/api/settings/@jupyterlab/apputils-extension:notification"))
     assert settings["schema"]["properties"]["fetchNews"]["default"] == "false"
     assert b"nbgrader formgrade" in fetch(f"{address}/formgrader")
@@ -353,6 +355,7 @@ def server(image: Image, command: list[str]) -> Iterator[str]:
     with socket.socket() as probe:
         probe.bind(("127.0.0.1", 0))
         port = probe.getsockname()[1]
+    command = [word.replace("0.0.0.0", "127.0.0.1") for word in command]
     command = [*command, "--no-browser", f"--port={port}", "--ServerApp.port_retries=0"]
     command.append(f"--IdentityProvider.token={TOKEN}")
     log = image.home / "server.log"

@@ -18,16 +18,19 @@ import argparse
 import os
 import subprocess
 import sys
+from contextlib import suppress
 from functools import wraps
 from pathlib import Path
 from typing import Any
 
-from faultlab.i18n import LANGUAGES, default_language
-from faultlab.workspace import layout
+from faultlab.i18n import LANGUAGES, _, default_language, speaking
+from faultlab.workspace import _terminal, layout
+from faultlab.workspace._interface_language import follow_course_language
 from faultlab.workspace.chapters import show_own_copies
 
 ROOT = Path(__file__).resolve().parents[3]
 LABEXTENSIONS = Path(__file__).resolve().parents[1] / "widgets" / "labextensions"
+_SHUTDOWN_TIMEOUT_S = 10
 
 
 def lab_command(language: str, arguments: tuple[str, ...] = (), root: Path = ROOT) -> list[str]:
@@ -52,10 +55,23 @@ def lab_environment(language: str) -> dict[str, str]:
 def open_lab(language: str | None = None, arguments: tuple[str, ...] = (), root: Path = ROOT) -> int:
     """Open the course in JupyterLab and stay until it is closed; returns the exit status."""
     language = language or default_language()
-    try:
-        return subprocess.call(lab_command(language, arguments, root), env=lab_environment(language), cwd=root)
-    except KeyboardInterrupt:
-        return 130
+    environment = lab_environment(language)
+    if not _terminal.wants_jupyter_output(arguments):
+        with speaking(language):
+            print(_("Starting the course..."), flush=True)
+        arguments = (_terminal.QUIET_OPTION, *arguments)
+        environment[_terminal.QUIET_VARIABLE] = "1"
+    # With -y, one Ctrl+C stops the server without a prompt.
+    with subprocess.Popen(lab_command(language, ("-y", *arguments), root), env=environment, cwd=root) as server:
+        try:
+            return server.wait()
+        except KeyboardInterrupt:
+            # The server got the same Ctrl+C. Give it time to shut down its kernels.
+            with suppress(KeyboardInterrupt, subprocess.TimeoutExpired):
+                server.wait(_SHUTDOWN_TIMEOUT_S)
+            return 130
+        finally:
+            server.kill()
 
 
 def send_at_once(handler: type) -> None:
@@ -89,6 +105,8 @@ def _load_jupyter_server_extension(server: Any) -> None:
     from jupyter_server.services.kernels.websocket import KernelWebsocketHandler
 
     send_at_once(KernelWebsocketHandler)
+    _terminal.announce_when_ready(server)
+    follow_course_language()
     show_own_copies(server)
     add_labextensions(server)
 
