@@ -1,6 +1,7 @@
-"""Adapt an exercise's instructions to the site, which has no terminal and no assignment list.
+"""Adapt an exercise's instructions to the site, which has no terminal and no hidden test cases.
 
 The site's text goes into cells of its own, which the grader drops. Anywhere else, it would count as the learner's.
+Released cells stay as they are, so that the grader still recognizes them after a later release rewords them.
 """
 
 from __future__ import annotations
@@ -13,27 +14,21 @@ from faultlab.authoring.badge import site_repository
 from faultlab.i18n import _, speaking
 from web.outline import NEEDS_POSTGRES
 
-SUBMIT = re.compile(r"(\*\*(?:How to submit|Как сдать)\*\*)\n\n.+?(?:\n\n|\Z)", re.DOTALL)
 COMMAND = re.compile(r"(?:`|^)faultlab \w", re.MULTILINE)
 
 
 def exercise(notebook: dict[str, Any], name: str, language: str) -> dict[str, Any]:
-    """The exercise as the site shows it. Code and graded cells are unchanged."""
+    """The exercise as the site shows it. It only gains cells."""
     with speaking(language):
         if name == NEEDS_POSTGRES:
             return notebook | {"cells": [_site_cell("local", _local_only(name)), *notebook["cells"]]}
-        cells = []
-        for number, cell in enumerate(notebook["cells"]):
-            source = "".join(cell["source"])
-            if cell["cell_type"] != "markdown" or "nbgrader" in cell["metadata"]:
-                cells.append(cell)
-            elif found := SUBMIT.search(source):
-                cells.append(cell | {"source": source.replace(found[0], "")})
-                cells.append(_site_cell("submit", f"{found[1]}\n\n{_how_to_submit(name, language)}"))
-            elif COMMAND.search(source):
-                cells += [_site_cell(f"terminal-{number}", _no_terminal(name)), cell]
-            else:
-                cells.append(cell)
+        opening, *rest = notebook["cells"]
+        cells = [opening, _site_cell("submit", _how_to_submit(name, language))]
+        for number, cell in enumerate(rest, start=1):
+            is_text = cell["cell_type"] == "markdown" and "nbgrader" not in cell["metadata"]
+            if is_text and COMMAND.search("".join(cell["source"])):
+                cells.append(_site_cell(f"terminal-{number}", _no_terminal()))
+            cells.append(cell)
     return notebook | {"cells": cells}
 
 
@@ -54,31 +49,29 @@ def _how_to_submit(name: str, language: str) -> str:
         "after a week without a visit), so download a backup from [Your work]({page}).",
         page=f"../{language}/work.html",
     )
+    examples = _("**On this site,** the button runs only the example cases.")
+    title = _("Get a full grade, with hidden cases")
     steps = _(
-        "To submit, choose *File → Download* and send `{name}.ipynb` to your instructor. If you're studying on your "
-        "own, clone {repository}, move the file into the clone, and run these commands there. You need Linux, macOS, "
-        "or WSL, with `make` and Python 3.11 or newer.",
+        "Choose *File → Download*. In a class, send `{name}.ipynb` to your instructor. On your own, clone {repository} "
+        "and run `make lab` in the clone. Drag the file into JupyterLab's file browser, open it, and click *Check and "
+        "grade*. You need Linux, macOS, or WSL, with `make` and Python 3.11 or newer.",
         name=name,
         repository=_repository(),
     )
-    commands = f"make setup-lab\n.venv/bin/faultlab submit {name}.ipynb\n.venv/bin/faultlab grade {name}"
-    return f"{storage}\n\n{steps}\n\n```text\n{commands}\n```"
+    return f"{examples} {storage}\n\n<details><summary>{title}</summary>\n\n{steps}\n\n</details>"
 
 
-def _no_terminal(name: str) -> str:
+def _no_terminal() -> str:
     return "> " + _(
-        "This site has no terminal. To use the `faultlab` commands below, first run the commands at the top of this "
-        "notebook. Then run `make lab` in the same folder, and continue in `work/{name}/{name}.ipynb` in JupyterLab, "
-        "which has a terminal (*File → New → Terminal*).",
-        name=name,
+        "This site has no terminal. To use the `faultlab` commands below, follow the steps for a full grade at the top "
+        "of this notebook. Then open a terminal in JupyterLab (*File → New → Terminal*)."
     )
 
 
 def _local_only(name: str) -> str:
     return "> " + _(
         "**You can read this exercise here, but you can't run it**, because it needs PostgreSQL. To work on it, clone "
-        "{repository} and run `make lab` in the clone. Then open *Nbgrader → Assignment List* and click *Fetch* next "
-        "to `{name}`.",
+        "{repository} and run `make lab` in the clone. Then open `{name}` from the home screen.",
         name=name,
         repository=_repository(),
     )

@@ -53,15 +53,14 @@ def page(language: str, body: str, demo: str, predictions: Mapping[str, Sequence
     title = opening.select("h1")[0].extract()
     introduction = [paragraph.extract() for paragraph in reversed(opening.select("h2")[0].find_previous_siblings("p"))]
     heading, table = (opening.select(name)[0].extract() for name in ("h2", "table"))
-    for other in soup.select("table"):
-        label_cells(other)
     return render(
         "front.html.j2",
         "index",
         language,
         str(title),
         demo=demo,
-        start=outline.names()[1],
+        start=outline.TOUR,
+        first=outline.FIRST_CHAPTER,
         heading=str(heading),
         chapters=list(rows(table, language, predictions)),
         notes=str(opening.extract()),
@@ -91,11 +90,3 @@ def rows(table: Tag, language: str, predictions: Mapping[str, Sequence[str]]) ->
             "predictions": [f"prediction/{name}/{one}" for one in predictions.get(name, ())],
             "checks": [f"check/{exercise}/{check}" for exercise in exercises for check in outline.checks(exercise)],
         }
-
-
-def label_cells(table: Tag) -> None:
-    """Give each cell its column's heading, which front.css shows when it stacks the table on a phone."""
-    headings = [heading.get_text() for heading in table.select("th")]
-    for row in table.select("tbody tr"):
-        for heading, cell in zip(headings, row.select("td"), strict=True):
-            cell["data-label"] = heading

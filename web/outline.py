@@ -9,6 +9,9 @@ from faultlab.authoring.build import CHAPTERS, ROOT
 
 NOTEBOOK = "../notebooks/index.html?path="
 CHAPTER_LINK = re.compile(r"\]\(([\w.-]+)\.ipynb[#)]")
+TOUR = "start-here"
+# The chapter that the tour recommends.
+FIRST_CHAPTER = "3.2-resilience"
 # This exercise can't run on the site.
 NEEDS_POSTGRES = "capstone-ledger"
 CHECK = re.compile(r'check\("([^"]+)"')

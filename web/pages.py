@@ -123,9 +123,11 @@ def page(chapter: Chapter, asked: Mapping[str, Sequence[str]] | None = None) -> 
 
 
 def neighbour(chapter: Chapter, step: int) -> Place | None:
-    """The chapter before this one, or after it."""
+    """The chapter before this one, or after it. The tour leads to the chapter that it recommends."""
     order = names()
     place = order.index(chapter.name) + step
+    if chapter.name == outline.TOUR and step == 1:
+        place = order.index(outline.FIRST_CHAPTER)
     if not 0 <= place < len(order):
         return None
     return Place(f"{order[place]}.html", read(order[place], chapter.language).title)

@@ -76,7 +76,8 @@ class Marker:
     """Marks the terms of one page, cell by cell."""
 
     def __init__(self, chapter: Chapter) -> None:
-        self._terms = [] if chapter.name in ("index", "glossary", "reading-list") else terms(chapter.language)
+        is_reference = chapter.name in ("index", "glossary", "reading-list", "grading", "troubleshooting")
+        self._terms = [] if is_reference else terms(chapter.language)
         self._marked: list[Term] = []
         prose = [cell.source if cell.kind == "markdown" else "" for cell in chapter.cells]
         self._introduced = {term: introduction(term, prose) for term in self._terms if term.chapter == chapter.name}

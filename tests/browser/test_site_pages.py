@@ -83,6 +83,25 @@ def test_python_answers_what_was_not_recorded_and_what_was_done_to_the_panel_sta
     assert "calls_per_s" in code(page, 5).inner_text() and "2000" in code(page, 5).locator(".shown").text_content()
 
 
+def test_a_reader_fixes_the_tours_bug_and_continues_with_the_recommended_chapter(reader, site):
+    page = reader("en/start-here.html", viewport={"width": 360, "height": 740})
+    card, source = page.locator(".fl-tour"), page.locator(".source pre[contenteditable] >> visible=true")
+    assert "$20 charged again" in card.inner_text()
+    page.get_by_text("Solution", exact=True).click()
+    solution = page.locator(".text details pre").inner_text()
+    source.fill(source.inner_text().replace("check_payments(pay)", f"{solution}\ncheck_payments(pay)"))
+    source.press("Shift+Enter")
+    card.get_by_text("You fixed it!").wait_for()
+    assert "charged again" not in card.inner_text() and not page.locator(".shown .error").count()
+
+    for read, following in (("start-here", CHAPTER), (CHAPTER, "3.1-cap")):
+        page.locator(".turn").scroll_into_view_if_needed()
+        until(page, f"localStorage['faultlab/progress/read/{read}']")
+        page.goto(f"{site}/en/index.html")
+        page.get_by_role("link", name="Continue").click()
+        page.wait_for_url(f"**/{following}.html")
+
+
 def test_the_tab_key_walks_past_code_in_which_nobody_writes(reader):
     page = reader("en/start-here.html", viewport={"width": 360, "height": 740})
     source = page.locator(".source pre[contenteditable] >> visible=true").first

@@ -53,7 +53,7 @@ def test_figures_are_in_the_page_without_python_and_follow_its_theme(opened):
 def test_without_scripts_a_page_tells_its_panels_in_words_and_leads_on(opened):
     page = opened("index.html", java_script_enabled=False, viewport=PHONE)
     page.get_by_role("link", name="Русский").click()
-    page.get_by_role("link", name="двухминутное знакомство").click()
+    page.get_by_role("link", name="десятиминутное знакомство").click()
     told = page.locator(".fl-recording").first
     assert len(told.inner_text()) > 30
     assert told.evaluate("(one) => getComputedStyle(one).color") != "rgba(0, 0, 0, 0)"

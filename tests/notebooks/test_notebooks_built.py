@@ -92,6 +92,13 @@ def test_every_relative_link_and_figure_leads_to_a_file(path: Path) -> None:
                 assert lies.exists(), f"{language}: {target} leads nowhere"
 
 
+@pytest.mark.parametrize("path", PATHS, ids=lambda path: path.stem)
+def test_a_learner_never_reads_about_nbgrader(path: Path) -> None:
+    assert not [
+        cell.source for cell in read_source(path).notebook.cells if re.search("(?i)(nb|form)grader", cell.source)
+    ]
+
+
 def _targets(text: str) -> list[str]:
     prose = parity.without_code(text)
     return ["".join(found) for pattern in (parity.LINK, parity.FIGURE) for found in pattern.findall(prose)]

@@ -21,9 +21,14 @@ function showProgress() {
 // The last chapter that the learner opened or, if they finished it, the next one that they haven't.
 function offerToContinue() {
   const last = recall("last")?.split("#")[0];
-  const at = chapters.findIndex(({ dataset }) => dataset.chapter === last);
+  // The chapter that the tour recommends comes first.
+  const { first } = document.querySelector(".map").dataset;
+  const route = [...new Set([chapters.find(({ dataset }) => dataset.chapter === first), ...chapters])];
+  const at = route.findIndex(({ dataset }) => dataset.chapter === last);
   if (at < 0 && !isRead("start-here")) return;
-  const next = chapters.slice(Math.max(at, 0)).find(({ dataset }) => !isRead(dataset.chapter)) ?? chapters[at];
+  // Someone who began with the map's first chapter hasn't skipped the recommended one on purpose.
+  const ahead = route[at] === chapters[0] ? chapters : route.slice(Math.max(at, 0));
+  const next = ahead.find(({ dataset }) => !isRead(dataset.chapter)) ?? route[at];
   if (!next) return;
   const button = document.querySelector("[data-continue]");
   button.textContent = button.dataset.continue;

@@ -102,7 +102,7 @@ if (cells.length && !small && !demo) python.start();
 for (const panel of panels) await panel.mount();
 fitToPaper();
 if (demo) playDemo(demo.querySelector(".fl-panel").faultlab);
-else if (!["index", "glossary", "reading-list"].includes(chapter)) keepBookmark(chapter);
+else if (!["index", "glossary", "reading-list", "grading", "troubleshooting"].includes(chapter)) keepBookmark(chapter);
 if (small) sized().catch(() => {});
 // Run edited cells again, so that they show what they showed before the reload.
 else for (const cell of cells) if (cell.ranBefore) cell.run();

@@ -23,13 +23,13 @@ def test_a_chapter_leads_to_its_exercise_and_asks_for_no_terminal(language: str)
         path = Path("course", language, f"{name}.ipynb")
         notebook = json.loads((ROOT / path).read_text("utf-8"))
         text = ["".join(cell["source"]) for cell in chapter(notebook, name, language)["cells"]]
-        assert not [cell for cell in text if "faultlab fetch" in cell or "where_am_i" in cell]
+        assert not [cell for cell in text if "faultlab fetch" in cell or "../work/" in cell]
         path = Path("exercises", language, name, f"{name}.ipynb")
         assert len([cell for cell in text if f"](../../{path.as_posix()})" in cell]) == (ROOT / path).exists()
 
 
 @pytest.mark.parametrize("language", ["en", "ru"])
-def test_an_exercise_says_how_to_submit_it_and_its_graded_cells_are_untouched(language: str) -> None:
+def test_an_exercise_says_how_to_submit_it_and_its_released_cells_are_untouched(language: str) -> None:
     paths = sorted(Path(ROOT, "exercises", language).glob("*/*.ipynb"))
     assert len(paths) == 9
     for path in paths:
@@ -39,11 +39,10 @@ def test_an_exercise_says_how_to_submit_it_and_its_graded_cells_are_untouched(la
         if path.stem == "capstone-ledger":
             assert "PostgreSQL" in after["cells"][0]["source"] and "`make lab`" in after["cells"][0]["source"]
         else:
-            assert "Assignment List" not in text and f"\n.venv/bin/faultlab submit {path.name}\n" in text
-            assert ("`make lab`" in text) == ("`faultlab " in text)
+            assert f"`{path.name}`" in after["cells"][1]["source"] and "`make lab`" in after["cells"][1]["source"]
+        assert "nbgrader" not in text.lower()
         assert settings()["chapters"][path.stem] in names()
-        graded = [cell for cell in before["cells"] if "nbgrader" in cell["metadata"]]
-        assert graded and [cell for cell in after["cells"] if "nbgrader" in cell["metadata"]] == graded
+        assert [cell for cell in after["cells"] if not cell["id"].startswith("faultlab-site-")] == before["cells"]
 
 
 @pytest.mark.parametrize("language", ["en", "ru"])

@@ -91,13 +91,15 @@ def test_the_course_map_leads_to_every_exercise(site, language):
 
 def test_the_course_map_and_next_follow_the_index(site):
     for language in LANGUAGES:
-        order = ["index"]
+        assert 'rel="next" href="start-here.html"' in site[f"{language}/index.html"]
+        assert 'rel="next" href="3.2-resilience.html"' in site[f"{language}/start-here.html"]
+        order = ["3.1-cap"]
         while following := re.search(r'rel="next" href="(.*?)\.html"', site[f"{language}/{order[-1]}.html"]):
             assert f'rel="prev" href="{order[-1]}.html"' in site[f"{language}/{following[1]}.html"]
             order.append(following[1])
         mapped = re.findall(r'data-chapter="(.*?)"', site[f"{language}/index.html"])
-        assert order == ["index", "start-here", *mapped, "glossary", "reading-list"]
-        assert order[2] == "3.1-cap" and order[order.index("laboratory") + 1] == "3.5-consensus"
+        assert order == [*mapped, "glossary", "reading-list", "grading", "troubleshooting"]
+        assert order[order.index("laboratory") + 1] == "3.5-consensus"
 
 
 def test_each_exercise_is_linked_from_the_section_that_describes_it(site):
@@ -121,12 +123,12 @@ def test_every_page_has_a_description_and_the_front_page_says_what_the_course_is
     assert "Python" in found["ru/index.html"] and found["ru/index.html"] in pages_["root"]
 
 
-@pytest.mark.parametrize(("language", "words"), [("en", "Run the two cells"), ("ru", "Выполните две ячейки")])
+@pytest.mark.parametrize(("language", "words"), [("en", "Run All Cells"), ("ru", "Запустить все ячейки")])
 def test_start_here_has_different_instructions_on_a_page_and_in_a_notebook(site, language, words):
     page, notebook = site[f"{language}/start-here.html"], read("start-here", language).cells[0].source
     notebook = re.sub("<!--.*?-->", "", notebook, flags=re.DOTALL)
-    assert words in notebook and "Python" not in notebook
-    assert words not in page and "<!--" not in page and "Python" in page.partition("<h1")[2].partition("</section")[0]
+    assert words in notebook and not re.search("(Start|Запустить) Python", notebook)
+    assert words not in page and "<!--" not in page and re.search("<em>(Start|Запустить) Python", page)
 
 
 def test_both_languages_give_a_cell_the_same_id():
@@ -136,9 +138,9 @@ def test_both_languages_give_a_cell_the_same_id():
 
 
 def test_what_is_not_true_on_the_site_stands_in_the_notebook_alone(site):
-    left_out = [cell for cell in read("index", "en").cells if cell.installed_only]
-    assert any("where_am_i" in cell.source for cell in left_out)
-    assert "where_am_i" not in site["en/index.html"]
+    left_out = [cell for cell in read("troubleshooting", "en").cells if cell.installed_only]
+    assert any("faultlab fetch" in cell.source for cell in left_out)
+    assert "faultlab fetch" not in site["en/troubleshooting.html"]
 
 
 def test_what_the_text_asks_for_is_covered_until_the_reader_looks():

@@ -1,0 +1,204 @@
+"""The tour's task: stop a retry from charging a customer twice.
+
+1. The first request with a key charges the customer once and returns the bank's receipt.
+2. Any later request with that key charges nothing and returns the same receipt.
+
+The task isn't graded, so it doesn't use `faultlab.checks`, which a page of the site would have to download. The home
+screen counts the tour as passed when an output's text starts with "✓".
+"""
+
+from __future__ import annotations
+
+import inspect
+import reprlib
+import secrets
+import traceback
+from collections.abc import Callable
+from dataclasses import dataclass, field
+from functools import partial
+from html import escape
+from typing import NamedTuple
+
+from faultlab.i18n import N_, _
+from faultlab.sim.limit import HandlerTimeout, TimeLimit
+
+GREEN, RED, GRAY = "#009E73", "#D55E00", "#888"
+CHARGES_SHOWN = 2
+ANN, BOB = N_("Ann"), N_("Bob")
+
+
+class Request(NamedTuple):
+    key: str
+    customer: str
+    amount: int
+    response_lost: bool = False
+
+
+RETRY = [Request("a7", ANN, 20, response_lost=True), Request("a7", ANN, 20)]
+SAME_PURCHASE = [Request("b2", BOB, 5), Request("c9", BOB, 5)]
+LATE_RETRY = [Request("d4", ANN, 30, response_lost=True), Request("e1", ANN, 8), Request("d4", ANN, 30)]
+TWO_RETRIES = [*[Request("f6", BOB, 15, response_lost=True)] * 2, Request("f6", BOB, 15)]
+CASES = [RETRY, SAME_PURCHASE, LATE_RETRY, TWO_RETRIES]
+
+
+class Charge(NamedTuple):
+    customer: str
+    amount: int
+    receipt: str
+
+
+class Bank:
+    def __init__(self) -> None:
+        self._charges: list[Charge] = []
+
+    def charge(self, customer: str, amount: int) -> str:
+        """Take the customer's money and return a receipt."""
+        receipt = f"receipt-{len(self._charges) + 1}"
+        self._charges.append(Charge(customer, amount, receipt))
+        return receipt
+
+
+@dataclass
+class Call:
+    """What the learner's code did with one request. `original` is the call that this one retries."""
+
+    request: Request
+    charges: list[Charge]
+    response: object
+    original: Call | None
+
+    def problem(self) -> str:
+        """The rule that this call broke, in words, or an empty string."""
+        if self.original and self.charges:
+            return _("The retry charged the customer again. It has the same key, so it's the same payment.")
+        charges = (self.original or self).charges
+        if not charges:
+            return _("The customer wasn't charged. A new key is a new payment, so call bank.charge(customer, amount).")
+        if len(charges) > 1:
+            return _("One request charged the customer more than once. Call bank.charge once, and keep its result.")
+        customer, amount, receipt = charges[0]
+        if (customer, amount) != (self.request.customer, self.request.amount):
+            return _("The bank got the wrong customer or amount. Call bank.charge(customer, amount).")
+        if self.response != receipt:
+            return _(
+                "The customer was charged once, but pay returned {actual} instead of their receipt, {expected}.",
+                actual=reprlib.repr(self.response),
+                expected=repr(receipt),
+            )
+        return ""
+
+
+@dataclass
+class Card:
+    """The result, with a sequence diagram of `calls`. In a failure, the last call is the one at fault."""
+
+    message: str
+    calls: list[Call] = field(default_factory=list)
+    passed: bool = False
+
+    @property
+    def headline(self) -> str:
+        return "✓ " + _("You fixed it!") if self.passed else "✗ " + _("Not fixed yet")
+
+    def __repr__(self) -> str:
+        return f"{self.headline}\n{self.message}"
+
+    def _repr_html_(self) -> str:
+        return (
+            '<div class="fl-tour mathjax_ignore" style="max-width:40em;margin:.8em 0;padding:.4em .9em;'
+            f'overflow-wrap:anywhere;border-left:4px solid {GREEN if self.passed else RED}">'
+            f'<div role="status"><b style="font-size:1.15em">{escape(self.headline)}</b>'
+            f'<p style="margin:.3em 0 .7em">{escape(self.message)}</p></div>{_diagram(self.calls)}</div>'
+        )
+
+
+def check_payments(pay: Callable[..., object]) -> None:
+    """Send payments and retries to `pay`, and show what happened. A failure doesn't raise."""
+    from IPython.display import display
+
+    display(judge(pay))
+
+
+def judge(pay: Callable[..., object]) -> Card:
+    try:
+        inspect.signature(pay).bind("bank", "key", "customer", "amount")
+        is_usable = not inspect.iscoroutinefunction(pay)
+    except (TypeError, ValueError):
+        is_usable = False
+    if not is_usable:
+        return Card(_("The check needs a function that starts with: def pay(bank, key, customer, amount)"))
+    try:
+        return TimeLimit().run(partial(_run_cases, pay))
+    except HandlerTimeout:
+        return Card(_("pay didn't return. Look for a loop that never ends."))
+    except (Exception, SystemExit) as error:
+        frames = [frame for frame in traceback.extract_tb(error.__traceback__) if frame.name == "pay"]
+        place = f" ({_('line {line}', line=frames[-1].lineno)}: {frames[-1].line})" if frames else ""
+        return Card(_("pay raised {error}", error=f"{type(error).__name__}: {error}{place}"))
+
+
+def _run_cases(pay: Callable[..., object]) -> Card:
+    # The learner's dict may outlive a run, so every run has new keys. The diagram shows only how they start.
+    suffix = secrets.token_hex(4)
+    bank = Bank()
+    runs: list[list[Call]] = [[] for _case in CASES]
+    for case, calls in zip(CASES, runs, strict=True):
+        for request in case:
+            before = len(bank._charges)
+            response = pay(bank, request.key + suffix, request.customer, request.amount)
+            original = next((call for call in calls if call.request.key == request.key), None)
+            calls.append(Call(request, bank._charges[before:], response, original))
+            if problem := calls[-1].problem():
+                return Card(problem, calls)
+    praise = _("Nice work. The response still gets lost, but the customer pays once and gets their receipt.")
+    return Card(praise, runs[0], passed=True)
+
+
+def _diagram(calls: list[Call]) -> str:
+    """HTML rather than SVG, so that labels wrap on a phone and take the theme's text color."""
+    if not calls:
+        return ""
+    lanes = {"left": _("Customer's app"), "center": _("Your function"), "right": _("Bank")}
+    heads = "".join(f'<b style="flex:1;text-align:{side}">{escape(name)}</b>' for side, name in lanes.items())
+    return (
+        '<div style="font-size:14px;line-height:1.3">'
+        f'<div style="display:flex;overflow-wrap:normal;margin-bottom:4px">{heads}</div>'
+        '<div style="border:solid #8886;border-width:0 2px;'
+        'background:linear-gradient(#8886,#8886) center/2px 100% no-repeat">'
+        f"{''.join(map(_exchange, calls))}</div></div>"
+    )
+
+
+def _exchange(call: Call) -> str:
+    key, customer, amount, response_lost = call.request
+    if call.original:
+        arrows = [_arrow(_("Retry, same key {key}…", key=key))]
+    else:
+        arrows = [_arrow(_("{customer} pays ${amount}, key {key}…", customer=_(customer), amount=amount, key=key))]
+    for number, charge in enumerate(call.charges[:CHARGES_SHOWN]):
+        charged = reprlib.repr(charge.amount)
+        if call.original or number:
+            arrows.append(_arrow(_("${amount} charged again", amount=charged), RED, to_bank=True))
+        else:
+            arrows.append(_arrow(_("${amount} charged", amount=charged), to_bank=True))
+    response = reprlib.repr(call.response)
+    if response_lost and not call.problem():
+        arrows.append(_arrow(_("{response} is lost on the way", response=response), back=True, lost=True))
+    else:
+        arrows.append(_arrow(response, GREEN if call.original and not call.problem() else GRAY, back=True))
+    return f'<div style="padding-bottom:16px">{"".join(arrows)}</div>'
+
+
+def _arrow(label: str, color: str = GRAY, *, to_bank: bool = False, back: bool = False, lost: bool = False) -> str:
+    tip, tail = ("left", "right") if back else ("right", "left")
+    if lost:
+        head = f"left:-14px;bottom:-13px;font:bold 24px/24px sans-serif;color:{RED}"
+    else:
+        head = f"{tip}:-6px;bottom:-6px;border:5px solid transparent;border-{tail}:10px solid {color}"
+    start, width = (50, 50) if to_bank else (8, 42) if lost else (0, 50)
+    emphasis = "" if color == GRAY else f"font-weight:bold;background:{color}22"
+    return (
+        f'<div style="position:relative;box-sizing:border-box;margin:2px 0 0 {start}%;width:{width}%;padding:3px 8px;'
+        f'text-align:center;border-bottom:2px {"dashed" if lost else "solid"} {color};{emphasis}">{escape(label)}'
+        f'<span aria-hidden="true" style="position:absolute;{head}">{"×" if lost else ""}</span></div>'
+    )
