@@ -40,6 +40,23 @@ OLD_SITE_TEXT = re.compile(
     r"^(?:Your work is saved in this browser|Ваше решение хранится в этом браузере)\. .*`faultlab submit \S+`\.$",
     re.MULTILINE,
 )
+_OTHER_VERSION = N_(
+    "This notebook is from a different version of the assignment. Your instructor will see your answers alongside the "
+    "current instructions."
+)
+# Later versions of the site cut this section from the first cell, but kept its ID. The key is the next heading.
+_CUT_BY_SITE = {
+    r"How grading works": (
+        "**How to submit**\n\nSave the notebook, open *Nbgrader → Assignment List*, and click *Submit* next to "
+        "`{name}`. Or run `faultlab submit {name}` in a JupyterLab terminal (*File → New → Terminal*). You can submit "
+        "as often as you like; only your latest submission is graded.\n\n"
+    ),
+    r"Как \w+ оценка": (
+        "**Как сдать**\n\nСохраните блокнот, откройте *Nbgrader → Assignment List* и нажмите *Submit* напротив "
+        "`{name}`. Можно также выполнить `faultlab submit {name}` в терминале JupyterLab (*File → New → Terminal*). "
+        "Сдавать можно сколько угодно раз: оценивается последняя версия.\n\n"
+    ),
+}
 
 
 @dataclass
@@ -120,8 +137,12 @@ class Release:
 
     def is_unedited(self, cell: SubmittedCell) -> bool:
         """Whether the cell is as some release built it: the build derives a cell's id from its text."""
-        content = "\0".join((self._name, cell.type, cell.source)).encode(errors="replace")
-        return (cell.id or "").partition("-")[0] == hashlib.sha256(content).hexdigest()[:12]
+        sources = [cell.source]
+        for heading, section in _CUT_BY_SITE.items():
+            if found := re.search(rf"\*\*{heading}\*\*", cell.source):
+                sources.append(cell.source.replace(found[0], section.format(name=self._name) + found[0], 1))
+        contents = ("\0".join((self._name, cell.type, source)).encode(errors="replace") for source in sources)
+        return (cell.id or "").partition("-")[0] in {hashlib.sha256(content).hexdigest()[:12] for content in contents}
 
 
 def restore(cells: list[SubmittedCell], versions: Sequence[Data], language: str | None) -> Restored:
@@ -145,12 +166,7 @@ def restore(cells: list[SubmittedCell], versions: Sequence[Data], language: str 
             notes[cell] = replace(cell, id=None, source=text, is_note=True)
             edited.append(cell.number)
     if is_outdated:
-        result.findings.append(
-            _(
-                "This notebook is from a different version of the assignment. Your instructor will see your answers "
-                "alongside the current instructions."
-            )
-        )
+        result.findings.append(_(_OTHER_VERSION))
     if edited:
         text = N_(
             "The instructions were edited (cells: {numbers}). Your instructor will see the original text, with your "
