@@ -3,7 +3,9 @@
 Nothing here calls JupyterLab's commands or the page's scripts, and each step waits until the previous one has finished.
 """
 
-from playwright.sync_api import expect
+import re
+
+from playwright.sync_api import Expect
 
 from tests.answers import code_of
 from tests.waiting import until
@@ -20,6 +22,9 @@ IS_IDLE = f"""(
   ![...{IN_FRONT}.querySelectorAll(".jp-InputPrompt")].some((prompt) => prompt.textContent.includes("*"))
   && {IN_FRONT}.querySelector('.jp-Notebook-ExecutionIndicator[data-status="idle"], .jp-KernelStatus-success') !== null
 )"""
+
+expect = Expect()
+expect.set_options(timeout=PATIENCE_MS)
 
 
 def words(text):
@@ -76,7 +81,7 @@ class ChapterPage:
 
 
 class NotebookPage:
-    """The notebook in front, in JupyterLab or on the site. The interface has to be in English."""
+    """The notebook in front, in JupyterLab or on the site."""
 
     def __init__(self, page):
         self.page = page
@@ -129,8 +134,8 @@ class NotebookPage:
         raise AssertionError("Clicking Run never reached the end of the notebook.")
 
     def run_all(self):
-        self.page.get_by_role("menuitem", name="Run", exact=True).click()
-        self.page.get_by_text("Run All Cells", exact=True).click()
+        self.page.get_by_role("menuitem", name=re.compile("^(Run|Выполнить)$")).click()
+        self.page.locator('.lm-Menu [data-command="runmenu:run-all"]').click()
         self.panel.locator(".jp-InputPrompt", has_text="*").first.wait_for(state="attached")
         self.wait_until_idle()
 
@@ -144,6 +149,23 @@ class NotebookPage:
         return words(" ".join(total.locator("th, td").all_text_contents()))
 
 
+class ExercisePage(NotebookPage):
+    """An exercise, with its button and its results sidebar."""
+
+    def __init__(self, page):
+        super().__init__(page)
+        self.button = self.panel.locator(".fx-toolbar button")
+        self.results = self.panel.locator(".fx-results")
+        self.tasks = self.results.locator(".fx-tasks > li")
+
+    def write_text(self, text):
+        self.panel.locator(".jp-RenderedMarkdown p", has_text="YOUR ANSWER HERE").last.dblclick()
+        replace_text(self.panel.locator(".jp-Cell.jp-mod-active .cm-content"), text)
+
+    def expect_score(self, score, caption):
+        expect(self.results.locator(".fx-score")).to_have_text(re.compile(rf"^{score} \D+100{caption}"))
+
+
 def follow_link(page, link, name):
     link.click()
     page.locator(".lm-TabBar-tab.jp-mod-current", has_text=name).wait_for()
@@ -151,7 +173,7 @@ def follow_link(page, link, name):
 
 
 def open_chapter(page, name):
-    return follow_link(page, page.locator(f'.jp-RenderedMarkdown a[href*="{name}.ipynb"]').first, name)
+    return follow_link(page, page.locator(f'.fx-home [data-key="{name}"]'), name)
 
 
 def walk_through_chapter(notebook):
@@ -159,7 +181,9 @@ def walk_through_chapter(notebook):
     assert notebook.errors.all_text_contents() == []
     # A dollar amount that MathJax took for a formula. The course has no real ones.
     assert notebook.panel.locator("mjx-container").count() == 0
-    cell = notebook.cell("use_language")
+    # The tour hides its setup cells.
+    is_tour = notebook.code.filter(has_text="check_payments").count()
+    cell = notebook.cell("check_payments" if is_tour else "use_language")
     notebook.write(cell, EDIT)
     notebook.click_run()
     assert notebook.output(cell) == "edited 42"
@@ -171,3 +195,10 @@ def solve_half_of_the_exercise(notebook):
     assert HALF_RIGHT in notebook.summary()
     failed = notebook.panel.locator(".fl-card", has_text="✗")
     assert failed.count() == 1 and "threshold" in failed.text_content()
+    exercise = ExercisePage(notebook.page)
+    expect(exercise.tasks.first).to_contain_text("Checks passed: 19 of 20")
+    exercise.results.get_by_role("button", name="Show the failure").click()
+    expect(failed).to_be_in_viewport()
+    # The failure isn't repeated as an error, and each untouched task says so once.
+    expect(notebook.panel.locator(".jp-mod-active .jp-OutputArea-child:visible")).to_have_count(1)
+    expect(notebook.panel.locator(".jp-Cell:not([data-fx-output=hidden]) .fl-card", has_text="○")).to_have_count(4)

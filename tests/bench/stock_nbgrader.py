@@ -1,4 +1,4 @@
-"""The grader's peer: stock `nbgrader autograde`, on a trivial notebook whose tests take almost no time."""
+"""The grader's peer: stock nbgrader, usually on a trivial notebook whose tests take almost no time."""
 
 from __future__ import annotations
 
@@ -14,6 +14,26 @@ from nbgrader.utils import compute_checksum
 TRIVIAL = "trivial"
 # Clearing the path leaves out the configuration that the course installs in this environment.
 MAIN = "import jupyter_core.paths as p; p.ENV_CONFIG_PATH.clear(); from nbgrader.apps.nbgraderapp import main; main()"
+TO_FEEDBACK = """
+import sys, time
+from nbgrader.apps import NbGraderAPI
+from nbgrader.utils import get_username
+from traitlets.config import Config
+
+name, student = sys.argv[1], get_username()
+course = {"course_id": "stock", "assignment_id": name}
+api = NbGraderAPI(config=Config(CourseDirectory=course, Exchange={"root": "exchange", "cache": "cache"}))
+assert api.release_assignment(name)["success"]
+with open("seconds.txt", "w") as seconds:
+    for _round in range(3):
+        start = time.monotonic()
+        api.exchange.Submit(coursedir=api.coursedir, authenticator=api.authenticator, parent=api).start()
+        assert api.collect(name)["success"]
+        for step in (api.autograde, api.generate_feedback, api.release_feedback, api.fetch_feedback):
+            assert (result := step(name, student))["success"], result
+        print(time.monotonic() - start, file=seconds)
+assert api.get_submission(name, student)["code_score"] == 90
+"""
 
 
 def trivial_notebook(test: str, wrong: int | None = None) -> NotebookNode:
@@ -44,6 +64,19 @@ def autograde(root: Path, count: int) -> Cost:
         write(root / f"submitted/s{number:03}", TRIVIAL, trivial_notebook(test, number % 10))
     measure(root, "-c", MAIN, "generate_assignment", TRIVIAL)
     return measure(root, "-c", MAIN, "autograde", TRIVIAL)
+
+
+def seconds_to_feedback(root: Path, name: str, source: NotebookNode, answers: dict[str, str]) -> list[float]:
+    """The times of three rounds from submitting to fetching feedback. `answers` has each answer by cell ID."""
+    write(root / "source", name, source)
+    (root / "exchange").mkdir()
+    measure(root, "-c", MAIN, "generate_assignment", name, "--course=stock")
+    solved = nbformat.read(root / "release" / name / f"{name}.ipynb", 4)
+    for cell in solved.cells:
+        cell.source = answers.get(cell.id, cell.source)
+    write(root, name, solved)
+    measure(root, "-c", TO_FEEDBACK, name)
+    return [float(line) for line in (root / "seconds.txt").read_text().split()]
 
 
 def cpu_per_notebook_s() -> float:

@@ -36,8 +36,10 @@ from faultlab.authoring.badge import READMES, ROOT, launch_url, with_links
 from faultlab.live.conda import cache_folder
 from faultlab.live.programs import PACKAGES
 from install import uv_settings
+from tests.answers import code_of
 from tests.browser.conftest import CHROMIUM_OPTIONS, Notebook
 from tests.bytecode import reuse_bytecode
+from tests.journeys import ExercisePage
 from tests.sampling import THOROUGH
 
 # In Binder's base these come first, and the course must live with the versions that are there.
@@ -258,7 +260,7 @@ def address(image: Image, dockerfile: str) -> Iterator[str]:
 
 @pytest.fixture(scope="module")
 def reader(image: Image, address: str) -> Iterator[Notebook]:
-    """Who has pressed the badge of the Russian README, and sees the index."""
+    """Who has pressed the badge of the Russian README, and sees the home screen."""
     from playwright.sync_api import sync_playwright
 
     screenshots = Path(os.environ.get("FAULTLAB_SCREENSHOTS") or ROOT / "build" / "screenshots")
@@ -271,7 +273,7 @@ def reader(image: Image, address: str) -> Iterator[Notebook]:
         page.set_default_timeout(180_000)
         page.goto(f"{address}/{badge_path('ru')}?token={TOKEN}")
         notebook = Notebook(page, screenshots)
-        notebook.wait_until_ready()
+        page.get_by_role("button", name="Начать курс").wait_for()
         yield notebook
         browser.close()
 
@@ -325,6 +327,21 @@ def test_the_assignment_list_fetches_exercises_in_the_language_of_the_badge(imag
     page.locator("#fetched_assignments_list", has_text=ASSIGNMENT).wait_for()
     fetched = json.loads((image.home / "work" / ASSIGNMENT / f"{ASSIGNMENT}.ipynb").read_text(encoding="utf-8"))
     assert fetched["metadata"]["faultlab"]["language"] == "ru"
+
+
+@pytest.mark.slow
+@pytest.mark.browser
+@pytest.mark.thorough
+def test_the_button_grades_in_binders_own_jupyterlab(reader: Notebook) -> None:
+    page = reader.page
+    page.locator(".lm-TabBar-tab", has_text="Главная").click()
+    page.locator(".fx-chapters > li", has_text="3.2").get_by_role("button", name="Упражнение").click()
+    page.locator(".fx-results").wait_for()
+    exercise = ExercisePage(page)
+    exercise.write(exercise.cell("class CircuitBreaker"), code_of("3.2-resilience/breaker", "event_log"))
+    exercise.button.click()
+    exercise.expect_score("40", "Оценено")
+    reader.screenshot("binder-graded")
 
 
 @pytest.mark.slow

@@ -1,4 +1,4 @@
-"""The course and nbgrader's pages in JupyterLab, as `make lab` opens it, for someone who learns and grades alone.
+"""The course and nbgrader's pages in JupyterLab, as `make lab` opens it, with the instructor tools switched on.
 
 One story from a chapter to the feedback: every fixture takes the next step with the browser, every test looks at
 what a step shows. The course is a copy, and so are its `work/` and `grading/`.
@@ -19,7 +19,7 @@ from tests.answers import code_of
 from tests.browser.conftest import SCREENSHOTS, Notebook
 from tests.journeys import NotebookPage, follow_link, open_chapter, walk_through_chapter
 from tests.outputs import assert_chapter_ran, assert_first_draft_is_judged, cards, word
-from tests.waiting import calmed, until
+from tests.waiting import calmed
 
 ROOT = Path(__file__).resolve().parents[2]
 NAME = "3.2-resilience"
@@ -45,7 +45,7 @@ def lab_ru(tmp_path_factory, running_lab):
 
 @pytest.fixture(scope="module")
 def page(lab_ru, browser, token):
-    """The first page of this Lab, with the index and nbgrader's menu."""
+    """The first page of this Lab, which is the home screen."""
     with calmed(browser.new_context(viewport={"width": 1280, "height": 900})) as context:
         opened = context.new_page()
         opened.set_default_timeout(PATIENCE_S * 1000)
@@ -83,6 +83,7 @@ def assignment_list(page):
 @pytest.fixture(scope="module")
 def fetched(page, lab_ru, photograph):
     """The assignment is fetched from the list, and opened from it."""
+    page.evaluate("jupyterapp.commands.execute('faultlab:show-instructor-tools')")
     page.get_by_role("menuitem", name="Nbgrader").click()
     page.get_by_role("menuitem", name="Assignment List").click()
     shown = page.locator("#nbgrader-assignment-list")
@@ -116,6 +117,7 @@ def validated(page, answered, photograph):
         }""",
         WORDS,
     )
+    answered.panel.locator(".fx-toggle").click()  # makes room in the toolbar
     answered.panel.locator(".jp-NotebookPanel-toolbar").get_by_text("Validate", exact=True).click()
     dialog = page.locator(".jp-Dialog", has_text="Validation Results")
     dialog.wait_for()
@@ -218,7 +220,7 @@ def feedback(page, lab_ru, formgrader, graded_by_hand, photograph):
     return page.frame_locator(".jp-HTMLViewer iframe"), asked
 
 
-def test_a_chapter_is_opened_from_the_index_and_runs_cell_by_cell(page, notebook):
+def test_a_chapter_is_opened_from_the_home_screen_and_runs_cell_by_cell(page, notebook):
     chapter = open_chapter(page, NAME)
     assert page.evaluate("jupyterapp.shell.currentWidget.context.path") == f"course/ru/{NAME}.ipynb"
     walk_through_chapter(chapter)
@@ -285,15 +287,6 @@ def test_the_feedback_asks_nothing_of_other_machines(feedback):
     assert feedback[1] == []
 
 
-def test_the_index_counts_the_points_then(page, lab_ru, graded_by_hand):
-    page.evaluate("() => { jupyterapp.commands.execute('docmanager:open', {path: 'course/ru/index.ipynb'}) }")
-    until(
-        page,
-        """() => {
-          const w = jupyterapp.shell.currentWidget, k = w?.sessionContext?.session?.kernel;
-          const open = w?.context?.path === 'course/ru/index.ipynb' && w.context.isReady;
-          return open && k?.connectionStatus === 'connected' && k.status === 'idle';
-        }""",
-    )
-    page.evaluate("() => { jupyterapp.commands.execute('notebook:run-all-cells') }")
-    page.locator(".jp-OutputArea-output", has_text=f"{NAME}  ").filter(has_text=" из 100").wait_for()
+def test_the_home_screen_counts_the_points_then(page, graded_by_hand):
+    page.locator(".lm-TabBar-tab", has_text="Главная").click()
+    page.locator(".fx-chapters > li", has_text="3.2").filter(has_text=" из 100").wait_for()

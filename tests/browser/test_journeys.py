@@ -15,7 +15,6 @@ from tests.journeys import (
     EDIT,
     ChapterPage,
     NotebookPage,
-    follow_link,
     open_chapter,
     solve_half_of_the_exercise,
     walk_through_chapter,
@@ -127,9 +126,6 @@ def test_a_chapter_runs_in_jupyterlab_and_run_all_checks_its_half_right_exercise
     page = jupyterlab
     walk_through_chapter(open_chapter(page, NAME))
 
-    page.get_by_role("menuitem", name="Nbgrader").click()
-    page.get_by_role("menuitem", name="Assignment List").click()
-    page.locator("#released_assignments_list .list_item", has_text=NAME).get_by_text("Fetch").click()
-    fetched = page.locator("#fetched_assignments_list")
-    fetched.locator(".assignment-notebooks-link").click()
-    solve_half_of_the_exercise(follow_link(page, fetched.locator(".nested_list_item a"), NAME))
+    page.locator(f'.jp-RenderedMarkdown a[href*="work/{NAME}"]').first.click()
+    page.locator(".fx-results").wait_for()
+    solve_half_of_the_exercise(NotebookPage(page))

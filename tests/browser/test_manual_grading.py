@@ -66,6 +66,9 @@ def test_grading_by_keyboard_beside_another_grader_and_formgrader(course, lab, d
     assert desk.request.post(api, data={}).status == 403  # logged in, but without the XSRF token
 
     desk.set_viewport_size({"width": 1366, "height": 680})
+    # This page was loaded before the course had any students.
+    desk.get_by_role("menuitem", name="Settings").click()
+    desk.get_by_text("Show Instructor Tools").click()
     desk.locator(".jp-LauncherCard", has_text="Grade Written Answers").click()
     view = desk.locator(".fg")
     answer, status, alert = view.locator(".fg-answer"), view.locator(".fg-status"), view.get_by_role("alert")

@@ -15,11 +15,10 @@ from pathlib import Path
 import pytest
 
 from faultlab.checks.judging import RIGHT
-from faultlab.i18n import LANGUAGES, catalogue
+from faultlab.i18n import LANGUAGES
 from tests.answers import code_of
 from tests.outputs import PATIENCE_S, assert_chapter_ran, assert_first_draft_is_judged, cards, compared, word
 from tests.panels import act_and_wait
-from tests.waiting import until
 
 ROOT = Path(__file__).resolve().parents[2]
 CHAPTERS = [p.stem for p in sorted((ROOT / "course" / "src").glob("*.md")) if "{code-cell}" in p.read_text("utf-8")]
@@ -39,14 +38,6 @@ def in_turn(names: list[str]) -> list:
         cases.append(pytest.param(name, here, dark, id=f"{name}-{here}", marks=marks))
         cases.append(pytest.param(name, there, not dark, id=f"{name}-{there}", marks=pytest.mark.thorough))
     return cases
-
-
-def the_index_says_where_the_learner_is_and_leads_on(notebook, language: str) -> None:
-    said = "Nothing has been graded yet." if language == "en" else catalogue(language)["Nothing has been graded yet."]
-    assert said in notebook.page.locator(".jp-OutputArea-output").first.inner_text()
-    notebook.page.locator('a[href*="start-here.ipynb"]').first.click()
-    path = "() => jupyterapp.shell.currentWidget?.context?.path"
-    until(notebook.page, f"() => ({path})() === 'course/{language}/start-here.ipynb'")
 
 
 # The panels of the laboratory's puzzles, by their place in the notebook.
@@ -103,7 +94,6 @@ def choose(panel, message: str) -> None:
 
 # What is asked of one notebook only.
 MORE = {
-    "index": the_index_says_where_the_learner_is_and_leads_on,
     "laboratory": the_puzzles_of_the_laboratory_are_solved_by_hand,
 }
 

@@ -14,7 +14,7 @@ import pytest
 from playwright.sync_api import expect
 
 from faultlab.authoring.build import ROOT
-from tests.journeys import PATIENCE_MS, NotebookPage, solve_half_of_the_exercise
+from tests.journeys import PATIENCE_MS, ExercisePage, NotebookPage, solve_half_of_the_exercise
 from tests.sampling import THOROUGH
 from tests.waiting import until
 
@@ -60,6 +60,7 @@ FILL_STORAGE = """() => {
 ANSWER = ROOT / "autograder/calibration/answers/3.2-resilience/breaker/event_log.py"
 CHART = "from faultlab.plots import chart\nwith chart('From $5 to $9') as ax: ax.plot([5, 9])"
 NAME = "3.2-resilience"
+COMMANDS = f"make setup-lab\n.venv/bin/faultlab submit {NAME}.ipynb\n.venv/bin/faultlab grade {NAME}"
 COPY = f"exercises/en/{NAME}/{NAME} (1).ipynb"
 EXERCISE = "exercises/en/3.2-resilience/3.2-resilience.ipynb"
 
@@ -152,7 +153,6 @@ def test_an_exercise_is_solved_downloaded_started_over_and_graded_as_its_instruc
     page.goto(f"{site}/en/{NAME}.html")
     page.locator(f'a[href*="exercises/en/{NAME}"]').first.click()
     notebook = NotebookPage(page)
-    commands = page.locator(".jp-RenderedMarkdown pre", has_text="faultlab submit").text_content()
     check_that_links_lead_to_the_course(page)
     check_that_an_answer_survives_an_endless_loop_and_a_reload(page)
 
@@ -162,13 +162,14 @@ def test_an_exercise_is_solved_downloaded_started_over_and_graded_as_its_instruc
     assert downloaded.name == f"{NAME}.ipynb"
     nbformat.validate(nbformat.read(downloaded, 4))
 
+    check_that_the_button_grades_in_the_browser(ExercisePage(page))
     solve_half_of_the_exercise(notebook)
     check_that_a_chart_is_drawn_and_an_error_stops_run_all(notebook)
     check_that_starting_over_keeps_a_copy(notebook)
     check_that_no_version_is_lost_silently(page, tmp_path)
     page.close()
 
-    output = run_in_terminal(commands, clone)
+    output = run_in_terminal(COMMANDS, clone)
     assert " 40 of 100 " in output
     assert "run `.venv/bin/faultlab grade 3.2-resilience`" in output
     assert "Warning" not in output
@@ -206,6 +207,16 @@ def check_that_an_answer_survives_an_endless_loop_and_a_reload(page) -> None:
     assert page.evaluate(f"{TASK}.source") == answer
 
 
+def check_that_the_button_grades_in_the_browser(exercise: ExercisePage) -> None:
+    exercise.write_text("I sized the pools with Little's law.")
+    exercise.button.click()
+    exercise.expect_score("40", "Graded in this browser")
+    expect(exercise.results).to_contain_text("Next: Task 2.")
+    assert exercise.page.evaluate("localStorage['faultlab/progress/check/3.2-resilience/breaker.settings']")
+    exercise.results.get_by_role("combobox").first.select_option("2")
+    exercise.expect_score("42", "Graded in this browser")
+
+
 def check_that_a_chart_is_drawn_and_an_error_stops_run_all(notebook: NotebookPage) -> None:
     scratch = notebook.cell("import threading")
     notebook.write(scratch, CHART)
@@ -226,6 +237,7 @@ def check_that_starting_over_keeps_a_copy(notebook: NotebookPage) -> None:
     page.locator(".jp-Dialog").get_by_role("button", name="Start over").click()
     expect(notebook.panel.locator(".cm-content", has_text="1 / 0")).to_have_count(0, timeout=PATIENCE_MS)
     assert "import threading" in notebook.cell("import threading").text_content()
+    expect(page.locator(".fx-score b")).to_have_text("–", timeout=PATIENCE_MS)
 
     page.get_by_role("link", name="Your work").first.click()
     expect(page.locator("#files a")).to_have_text([re.compile(rf"{NAME} \(1\).ipynb"), re.compile(f"{NAME}.ipynb")])

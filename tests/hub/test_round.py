@@ -4,12 +4,16 @@ from __future__ import annotations
 
 import json
 import os
+import re
+import shutil
 import subprocess
 import sys
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
+from playwright.sync_api import sync_playwright
 
 import install
 from autograder.grades import syllabus
@@ -17,10 +21,12 @@ from autograder.hub import config, places
 from faultlab.live import conda
 from faultlab.workspace import material
 from tests.answers import code_of
+from tests.browser.conftest import CHROMIUM_OPTIONS
 from tests.bytecode import reuse_bytecode
 from tests.hub import machine
 from tests.hub.machine import Machine
 from tests.hub.users import GRADING, URL, User, eventually
+from tests.journeys import PATIENCE_MS, ExercisePage, expect
 
 pytestmark = [pytest.mark.slow, pytest.mark.sandbox]
 
@@ -155,6 +161,49 @@ def test_students_submit_from_the_assignment_list_and_from_a_terminal(server: Ma
     assert sent == {name: int(server.run("id", "-u", name)) for name in ("ann", "bob")}
 
 
+def submit_in_a_browser(user: User) -> None:
+    with sync_playwright() as playwright:
+        chromium = os.environ.get("FAULTLAB_CHROMIUM") or shutil.which("chromium")
+        page = playwright.chromium.launch(executable_path=chromium, args=CHROMIUM_OPTIONS).new_page()
+        page.set_default_timeout(PATIENCE_MS)
+        fields = ("name", "value", "domain", "path")
+        page.context.add_cookies([{key: getattr(cookie, key) for key in fields} for cookie in user.session.cookies])
+        page.goto(URL + user.server)
+        expect(page.get_by_role("button", name="Not released yet")).to_be_disabled()
+        page.locator(".fx-chapters > li", has_text="3.6").get_by_role("button", name="Exercise").click()
+        exercise = ExercisePage(page)
+        exercise.write(exercise.cell("class PNCounter"), "unsaved = (")
+        expect(exercise.results).to_contain_text("Your latest changes aren't submitted yet.")
+        page.get_by_role("button", name="Submit", exact=True).click()
+        expect(exercise.results).to_contain_text("syntax error on line 1")
+        expect(exercise.results.locator(".fx-success")).to_have_text(re.compile(f"received on .+: {NAME}.ipynb"))
+        expect(exercise.results).not_to_contain_text("aren't submitted")
+        expect(page.get_by_role("menuitem", name="Nbgrader")).to_be_visible()
+
+
+@pytest.mark.browser
+def test_the_submit_button_saves_warns_and_confirms(server: Machine, ann: User) -> None:
+    # The browser has to start in the server's network, and this thread may already be running another Playwright.
+    with ThreadPoolExecutor(1) as thread:
+        thread.submit(submit_in_a_browser, ann).result()
+    assert "unsaved = (" in max(server.path(EXCHANGE / "inbound").glob(f"ann+*/{NAME}.ipynb")).read_text()
+
+
+def test_the_buttons_routes_give_a_student_no_verdicts_solutions_or_work_of_others(ann: User, bob: User) -> None:
+    def ask(action: str, **body: object) -> dict:
+        return bob.api("POST", f"faultlab/learner/{action}", name=NAME, student="ann", **body)
+
+    job = ask("start", role="solo")["job"]
+    assert eventually(lambda: ask("status", job=job, seen=0)["events"]) == [{"end": "done", "warnings": []}]
+    results = ask("results")
+    assert results.keys() == {"receipt", "feedback"}
+    assert code_of(f"{NAME}/vector_clock", "sending_is_no_event") in results["receipt"]["sources"]
+    assert ask("assess", question="cart-reasons", earned=[5]).keys() == {"criteria"}
+    assert "hasn't been released" in bob.request("POST", "faultlab/learner/fetch", name=LATER).json()["message"]
+    headers = {"Authorization": f"token {bob.lab['token']}"}
+    assert bob.session.post(f"{URL}{ann.server}faultlab/learner/home", headers=headers).status_code == 403
+
+
 def test_students_cannot_read_the_solutions_or_each_others_work(bob: User) -> None:
     private = [material.STAFF_COPY, STAFF_FOLDER, "/home/ann", EXCHANGE / "inbound", EXCHANGE / "feedback"]
     for path in (*private, places.HUB_STATE, machine.CLONE):
@@ -191,6 +240,9 @@ def test_each_student_gets_their_own_score_and_feedback(ann: User, bob: User) ->
     assert "17 of 100" in ann.shell("faultlab progress")
     assert "17 of 100" in ann.shell("cd && env -u FAULTLAB_ROOT faultlab progress")
     assert "17 of 100" not in bob.shell("faultlab progress")
+    feedback = ann.api("POST", "faultlab/learner/results", name=NAME)["feedback"]
+    assert feedback["score"] == 17 and COMMENT in ann.api("GET", f"api/contents/{feedback['pages'][0]}")["content"]
+    assert ann.api("POST", "faultlab/learner/home")["total"]["score"] > 0
     for user in (ann, bob):
         user.api("POST", "assignments/fetch_feedback", course_id="reliability", assignment_id=NAME)
     search = f"grep -rq '{COMMENT}' work/{NAME}/feedback"

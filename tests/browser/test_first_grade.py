@@ -1,0 +1,150 @@
+"""From `make lab` to a first win and a first grade, using only what's on the screen. The tests run in order."""
+
+import re
+import shutil
+import sys
+
+import pytest
+
+from faultlab.authoring.build import ROOT
+from tests import axe
+from tests.answers import code_of
+from tests.journeys import PATIENCE_MS, ExercisePage, NotebookPage, expect, replace_text
+from tests.waiting import calmed
+
+pytestmark = pytest.mark.sandbox
+NAME = "3.2-resilience"
+WRONG, RIGHT = (code_of(f"{NAME}/breaker", answer) for answer in ("one_too_late", "event_log"))
+
+
+@pytest.fixture(scope="module")
+def course(tmp_path_factory, running_lab):
+    root = tmp_path_factory.mktemp("clone")
+    for folder in ("course/en", f"exercises/en/{NAME}", f"exercises/ru/{NAME}"):
+        shutil.copytree(ROOT / folder, root / folder)
+    (root / "solutions").mkdir()
+    shutil.copy(ROOT / f"solutions/{NAME}.md", root / "solutions")
+    with running_lab([sys.executable, "-m", "autograder.cli", "lab"], root, tmp_path_factory.mktemp("home")) as lab:
+        yield lab
+
+
+@pytest.fixture(scope="module")
+def page(course, browser, token):
+    failures = []
+    with calmed(browser.new_context(viewport={"width": 1366, "height": 800})) as context:
+        context.set_default_timeout(PATIENCE_MS)
+        context.on("weberror", lambda failure: failures.append(str(failure.error)))
+        opened = context.new_page()
+        opened.goto(f"{course.url}/?token={token}")
+        yield opened
+    assert failures == []
+
+
+def submissions(course):
+    return sorted(course.root.glob(f"grading/exchange/*/inbound/*/{NAME}.ipynb"))
+
+
+def go_home(page):
+    page.get_by_role("button", name="Home", exact=True).click()
+    return page.locator(".fx-home")
+
+
+def test_start_shows_the_bug_and_one_edit_fixes_it(page, photograph):
+    page.get_by_role("button", name="Start the course").click()
+    tour = NotebookPage(page)
+    cell = tour.cell("def pay")
+    expect(cell.locator(".jp-OutputArea")).to_contain_text("✗")
+    fix = "    receipt = receipts[key] = receipts[key] if key in receipts else bank.charge(customer, amount)"
+    cell.locator(".cm-line", has_text="bank.charge").click(click_count=3)
+    page.keyboard.insert_text(f"{fix}\n")
+    page.keyboard.press("Shift+Enter")
+    expect(cell.locator(".jp-OutputArea")).to_contain_text("✓")
+    home = go_home(page)
+    expect(home.locator(".fx-next")).to_have_text("Continue3.2 Resilience patterns")
+    assert "Course total" not in home.inner_text()
+    photograph(page, "first-home")
+
+
+def test_two_clicks_lead_from_the_home_screen_to_a_grade_of_unsaved_work(page, course, photograph):
+    page.locator(".fx-chapters > li", has_text="3.2").get_by_role("button", name="Exercise").click()
+    exercise = ExercisePage(page)
+    expect(exercise.tasks.locator("small")).to_have_text(["Not started"] * 5)
+    exercise.write(exercise.cell("class CircuitBreaker"), WRONG)
+    exercise.button.dblclick()
+    exercise.expect_score("37", "Graded")
+    assert len(submissions(course)) == 1
+    expect(exercise.results.locator(".fx-failure")).to_have_text([re.compile("expected 'OPEN', got 'CLOSED'")])
+    assert not re.search("nbgrader|Validate|Create Assignment|Course total", page.inner_text("body"), re.IGNORECASE)
+    page.evaluate(axe.NO_SHADOWS)
+    assert axe.violations(page.main_frame, ".fx-results") == []
+    photograph(page, "first-grade")
+
+
+def test_a_fix_by_keyboard_finishes_the_task_even_if_the_kernel_restarts(page):
+    exercise = ExercisePage(page)
+    exercise.results.get_by_role("button", name="Go to my code").press("Enter")
+    expect(exercise.cell("class CircuitBreaker").locator(".cm-content")).to_be_focused()
+    page.keyboard.press("ControlOrMeta+a")
+    page.keyboard.insert_text(RIGHT)
+    expect(exercise.results).to_contain_text("You've made changes since this grade.")
+    page.keyboard.press("ControlOrMeta+Shift+Enter")
+    page.evaluate("jupyterapp.shell.currentWidget.sessionContext.restartKernel()")
+    exercise.expect_score("40", "Graded")
+    exercise.results.get_by_role("button", name="Next: Task 2.").click()
+    expect(exercise.panel.locator("h2", has_text="Task 2.")).to_be_in_viewport()
+
+
+def test_grading_outlives_the_page_and_a_written_answer_is_assessed_in_the_sidebar(page):
+    exercise = ExercisePage(page)
+    exercise.write_text("I sized the pools with Little's law.")
+    with page.expect_response("**/faultlab/learner/start*"):
+        exercise.button.click()
+    page.reload()
+    exercise.results.get_by_role("combobox").first.select_option("2")
+    exercise.expect_score("42", "Graded")
+    expect(exercise.results.locator(".fx-rubric")).to_contain_text("I partitioned all four.")
+    home = go_home(page)
+    expect(home).to_contain_text("Course total: 4.2 of 100")
+    assert axe.violations(page.main_frame, ".fx-home") == []
+    home.get_by_role("button", name="Continue").click()
+    exercise.expect_score("42", "Graded")
+
+
+def test_canceling_keeps_the_grade(page, course):
+    exercise, before = ExercisePage(page), submissions(course)
+    (course.root / "nbgrader_config.py").write_text("c.JudgeExecute.cell_s = 300.0\n")
+    exercise.write(exercise.cell("use_language"), "import time; time.sleep(300)")
+    exercise.button.click()
+    expect(exercise.results.locator(".fx-progress")).to_contain_text("Running the checks")
+    exercise.results.get_by_role("button", name="Cancel").click()
+    expect(exercise.results).to_contain_text("Canceled.")
+    exercise.expect_score("42", "Graded")
+    assert submissions(course) == before
+
+
+def test_nbgraders_own_submit_is_there_on_request_and_sends_no_stale_file(page, course):
+    replace_text(ExercisePage(page).cell("time.sleep(300)").locator(".cm-content"), "unsaved = True")
+    page.get_by_role("menuitem", name="Settings").click()
+    page.get_by_text("Show Instructor Tools").click()
+    page.get_by_role("menuitem", name="Nbgrader").click()
+    page.get_by_role("menuitem", name="Assignment List").click()
+    submit = page.locator("#fetched_assignments_list").get_by_text("Submit", exact=True)
+
+    # A second tab would take ten seconds to open, so take a lock like this tab's under another tab's name.
+    page.evaluate(
+        """async (exercise) => {
+          const { name } = (await navigator.locks.query()).held.find((lock) => lock.name.includes(exercise));
+          navigator.locks.request(`${name}-other`, () => new Promise((resolve) => { window.saveOtherTab = resolve; }));
+        }""",
+        NAME,
+    )
+    before = submissions(course)
+    submit.click()
+    dialog = page.locator(".jp-Dialog", has_text="unsaved changes in another browser tab")
+    dialog.get_by_role("button", name="Ok").click()
+    assert submissions(course) == before
+
+    page.evaluate("saveOtherTab()")
+    with page.expect_response("**/assignments/submit*"):
+        submit.click()
+    assert "unsaved = True" in submissions(course)[-1].read_text()
