@@ -1,4 +1,4 @@
-"""Adapt an exercise's instructions to the site, which has no terminal and no hidden test cases.
+"""Adapt an exercise's instructions to the site, which has no terminal and no gradebook.
 
 The site's text goes into cells of its own, which the grader drops. Anywhere else, it would count as the learner's.
 Released cells stay as they are, so that the grader still recognizes them after a later release rewords them.
@@ -49,8 +49,8 @@ def _how_to_submit(name: str, language: str) -> str:
         "after a week without a visit), so download a backup from [Your work]({page}).",
         page=f"../{language}/work.html",
     )
-    examples = _("**On this site,** the button runs only the example cases.")
-    title = _("Get a full grade, with hidden cases")
+    limits = _("**On this site,** the button skips any checks that a browser can't run.")
+    title = _("Get a full grade")
     steps = _(
         "Choose *File → Download*. In a class, send `{name}.ipynb` to your instructor. On your own, clone {repository} "
         "and run `make lab` in the clone. Drag the file into JupyterLab's file browser, open it, and click *Check and "
@@ -58,7 +58,7 @@ def _how_to_submit(name: str, language: str) -> str:
         name=name,
         repository=_repository(),
     )
-    return f"{examples} {storage}\n\n<details><summary>{title}</summary>\n\n{steps}\n\n</details>"
+    return f"{limits} {storage}\n\n<details><summary>{title}</summary>\n\n{steps}\n\n</details>"
 
 
 def _no_terminal() -> str:

@@ -67,7 +67,8 @@ def _grade(course: Course, name: str, notebook: str) -> Json | None:
             results[grade_id]["waits"] = True
     for grade_id, verdict in record["verdicts"].items():
         shown = {key: verdict.get(key) for key in ("status", "message", "hidden", "cause")}
-        results.setdefault(grade_id, {}).update(shown, title=_(verdict["title"]), card=cards.get(grade_id, ""))
+        title = verdict["title"]
+        results.setdefault(grade_id, {}).update(shown, title=_(title), card=cards.get(grade_id, ""))
     submitted = course.grading / "submitted" / student / name
     is_replaced = status.has_changed(submitted, graded, course.expected(name))
     return {

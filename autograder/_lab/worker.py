@@ -20,6 +20,7 @@ from autograder.grades import enrollment
 from autograder.grades.syllabus import SyllabusError
 from autograder.judge import _progress
 from autograder.judge.job import fewer_collections
+from autograder.submissions.instructions import _OTHER_VERSION
 from autograder.submissions.student_ids import key
 from autograder.workflow import _lateness, grading_state, instructor, learner, releasing, terms
 from autograder.workflow.course import Course, CourseError
@@ -64,7 +65,8 @@ def grade(course: Course, name: str, channel: Channel) -> list[str]:
         warnings = submit(course, name, channel)
         instructor.collect(course, name)
         run.grade([student], again=True, whole_class=False)
-    return warnings
+    # This one matters only to someone who has an instructor.
+    return [warning for warning in warnings if warning != _(_OTHER_VERSION)]
 
 
 @contextlib.contextmanager
