@@ -87,6 +87,7 @@ LABELS = {
     "failing": N_("Needs a fix"),
     "started": N_("In progress"),
     "untouched": N_("Not started"),
+    "unchecked": N_("Not checked yet"),
     "edited": N_("Edited since the last grade"),
     "checksPassed": N_("Checks passed: {passed} of {n}"),
     "passed": N_("Passed: {n}"),

@@ -123,7 +123,7 @@ def validated(page, answered, photograph):
     dialog.wait_for()
     photograph(page, "grading-validated")
     said = dialog.inner_text()
-    dialog.get_by_text("Ok", exact=True).click()
+    dialog.locator(".jp-mod-accept").click()
     return said
 
 

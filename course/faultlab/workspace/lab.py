@@ -1,6 +1,6 @@
 """JupyterLab for this course: how it is opened, and what it must do differently.
 
-1. Lab opens with the course's index in the reader's language, in the folder of the course.
+1. Lab opens on the home screen in the reader's language, in the folder of the course.
 2. A panel's reply leaves the server at once. Jupyter Server leaves Nagle's algorithm on: a small message then waits for
    the acknowledgement of the one before, which caps a panel at some 20 pictures a second. The server extension in this
    module sets TCP_NODELAY on every kernel connection.
@@ -8,8 +8,8 @@
 4. Installing the project puts three files of `faultlab/settings` into its environment (pyproject.toml, `shared-data`):
    the switch for that extension, Lab's settings (no news popup over the first page), and the loader of the nbgrader
    configuration. There is nothing to run after an installation, and `pip uninstall` takes them away.
-5. The server extension also registers the front-end extensions in `widgets/labextensions`: a prompt to
-   rerun a panel's cell when a notebook is reopened without its kernel, and the view of `autograder.manual_grading`.
+5. The server extension also registers the front-end extensions in `widgets/labextensions`: the learner's
+   home screen, button, and sidebar, and the view of `autograder.manual_grading`.
 """
 
 from __future__ import annotations
@@ -61,8 +61,11 @@ def open_lab(language: str | None = None, arguments: tuple[str, ...] = (), root:
             print(_("Starting the course..."), flush=True)
         arguments = (_terminal.QUIET_OPTION, *arguments)
         environment[_terminal.QUIET_VARIABLE] = "1"
-    # With -y, one Ctrl+C stops the server without a prompt.
-    with subprocess.Popen(lab_command(language, ("-y", *arguments), root), env=environment, cwd=root) as server:
+    # With -y, one Ctrl+C stops the server without a prompt. Without encryption, every kernel prints a warning.
+    arguments = ("-y", *arguments)
+    if not any("transport_encryption" in argument for argument in arguments):
+        arguments = ("--MappingKernelManager.transport_encryption=auto", *arguments)
+    with subprocess.Popen(lab_command(language, arguments, root), env=environment, cwd=root) as server:
         try:
             return server.wait()
         except KeyboardInterrupt:

@@ -138,12 +138,15 @@ def _judge(
     scope: dict[str, Any],
     hidden: bool,
     seeds: list[int] | None = None,
+    memo: dict[Any, Any] | None = None,
 ) -> Verdict:
     """Run a check in this process. `called` has the object for each of the `names` that the learner has defined."""
     threads = set(threading.enumerate())
     # nbgrader's Validate treats any output on stderr as a failure, even a warning.
     with redirect_stderr(sys.stdout):
         subject = Subject(LocalChannel(called))
+        if memo is not None:
+            subject.memo = memo
         subject._revisions = _revisions.highest(scope.get(_revisions.VARIABLE))
         subject.elsewhere = lambda target, steps: _elsewhere(called[target.target[1]], steps)
         try:

@@ -60,15 +60,18 @@ export class KernelGrader {
     const checks = tasksOf(cells, "").flatMap((task) => task.checks);
     const grade = { results: {}, sources: cells.map(sourceOf) };
     const warnings = [];
+    let followsCheck = "False";
     await this.#execute(FORGET_VARIABLES);
     onEvent({ phase: "checking" });
     for (const cell of cells.slice(0, cells.indexOf(checks.at(-1)?.cell) + 1)) {
       if (this.#isCanceled) return { end: "canceled" };
       const check = checks.find((one) => one.cell === cell);
       if (check) {
-        grade.results[check.id] = await this.#execute(`${GRADE}(${JSON.stringify(sourceOf(cell))}, globals())`);
+        grade.results[check.id] = await this.#execute(`${GRADE}(${JSON.stringify(sourceOf(cell))}, globals(), ${followsCheck})`);
+        followsCheck = "True";
         onEvent({ check: check.id, result: grade.results[check.id] });
       } else if (cell.model?.type === "code" && (cell.model.getMetadata("nbgrader") || !DISPLAY_ONLY.test(sourceOf(cell)))) {
+        followsCheck = "False";
         const { ename, evalue } = (await jupyter.CodeCell.execute(cell, this.panel.sessionContext))?.content ?? {};
         const isAnswer = cell.model.getMetadata("nbgrader")?.solution;
         if (isAnswer && ename && !ename.includes("NotImplementedError")) warnings.push(this.say("cellFailed", { n: cells.indexOf(cell) + 1, error: evalue }));

@@ -51,7 +51,7 @@ function stateOf({ checks, written, answers }) {
   if (passed.length === runnable.length && (passed.length || !checks.length) && written.every(({ isScored }) => isScored)) return "done";
   if (passed.length || written.some(({ isBlank }) => !isBlank)) return "started";
   const isUntouched = checks.some(({ status }) => status) || answers.every((cell) => PLACEHOLDER.test(sourceOf(cell)));
-  return isUntouched ? "untouched" : "started";
+  return isUntouched ? "untouched" : "unchecked";
 }
 
 // `ranSince` has the cells that ran after the grade. `assessed` has the self-assessments that are stored in the notebook.

@@ -5,7 +5,7 @@ import { action, h, redraw, withCode } from "./dom.js";
 import { config } from "./host.js";
 import { hasFailed, SIGNS } from "./results.js";
 
-const TASK_SIGNS = { done: "✓", failing: "✗", started: "◐", untouched: "○", checking: "…" };
+const TASK_SIGNS = { done: "✓", failing: "✗", started: "◐", untouched: "○", unchecked: "○", checking: "…" };
 const UNSCORED = [[undefined, "notRun"], ["not attempted", "notAttempted"], ["not checked here", "notHere"]];
 
 const sign = (kind, text, label) => h("span.fx-sign", { "data-kind": kind, role: "img", "aria-label": label }, text);
@@ -72,7 +72,7 @@ export class TaskList {
     const { say } = this;
     const { title, state, checks } = task;
     const passed = checks.filter(({ status }) => status === "right");
-    const hasResults = !["untouched", "checking"].includes(state);
+    const hasResults = !["untouched", "unchecked", "checking"].includes(state);
     let detail = say(state);
     if (task.isStale) detail = say("edited");
     else if (hasResults && checks.some(({ status }) => status)) detail = say("checksPassed", { passed: passed.length, n: checks.length });
