@@ -144,7 +144,7 @@ class System:
 
     def is_ordinary(self, at_s: float) -> bool:
         """Neither during a cut nor close to one."""
-        return not any(cut.from_s - FLIGHT_S <= at_s < cut.to_s + SETTLING_S for cut in self.cuts)
+        return not [cut for cut in self.cuts if cut.from_s - FLIGHT_S <= at_s < cut.to_s + SETTLING_S]
 
 
 @dataclass(frozen=True)
@@ -304,15 +304,15 @@ def _claims(kind: Kind, seed: int) -> Iterable[tuple[float, str, str, int]]:
 
 @dataclass
 class _Round:
-    """Questions from `region` to `targets`; what asked goes on when `wanted` have answered, or after NOTICE_S."""
+    """Questions from `region` to `targets`; what asked goes on when all have answered, or after NOTICE_S."""
 
     region: str
     targets: list[str]
-    wanted: int
     ask: Callable[[str], Any]
     answers: list[Any] = field(default_factory=list)
-    timer: int = 0
-    over: bool = False
+    until_s: float = 0.0
+    last_s: float = 0.0  # when the slowest answer so far is back
+    times_out: bool = False
 
 
 # A client's request is a generator: it yields a round and gets its answers, or seconds to wait.
@@ -323,6 +323,7 @@ class _Run:
     def __init__(self, kind: Kind, strategy: Strategy, seed: int) -> None:
         self.kind, self.system, self.strategy = kind, kind.system, strategy
         self.loop = Loop()
+        self.clock = self.loop.clock
         self.rng = stream(seed, kind.name, "retries")
         self.n = len(strategy.copies)
         self.union = strategy.merge in (COUNTER, SET)
@@ -347,12 +348,13 @@ class _Run:
         for cut in self.system.cuts:
             self.loop.at(cut.from_s, setattr, self, "cut", cut)
             self.loop.at(cut.to_s, setattr, self, "cut", None)
-        for number, (at_s, what, region, key) in enumerate(requests(self.kind, seed)):
-            operation = Operation(number, what, region, key, at_s)
-            self.operations.append(operation)
-            self.loop.at(at_s, self._begin, operation)
         for tick in range(1, int(self.system.duration_s) + 4):
             self.loop.at(tick * BATCH_S, self._batch)
+        # Requests come in order, so they can stay out of the heap.
+        for number, (at_s, what, region, key) in enumerate(requests(self.kind, seed)):
+            self.loop.run(at_s)
+            self.operations.append(Operation(number, what, region, key, at_s))
+            self._begin(self.operations[-1])
         self.loop.run()
         keys = {key for states in self.states.values() for key in states}
         final = {key: self._merged(held.get(key, NOTHING) for held in self.states.values()) for key in keys}
@@ -377,36 +379,41 @@ class _Run:
         if isinstance(wanted, float):
             self.loop.after(wanted, self._go_on, steps, None)
             return
-        wanted.timer = self.loop.after(NOTICE_S, self._over, wanted, steps)
+        now_s, region = self.clock.now_s, wanted.region
+        wanted.until_s = now_s + NOTICE_S
         for target in wanted.targets:
-            self.asked += target != wanted.region
-            if self._linked(wanted.region, target):
-                self.loop.after(self.delays[wanted.region, target], self._arrives, wanted, steps, target)
+            self.asked += target != region
+            there_s, is_linked = now_s + self.delays[region, target], self._linked(region, target)
+            if not is_linked or there_s >= wanted.until_s:
+                self._time_out(wanted, steps)
+            if is_linked:
+                self.loop.at(there_s, self._arrives, wanted, steps, target)
 
     def _linked(self, a: str, b: str) -> bool:
         return self.cut is None or not self.cut.parts(a, b)
 
     def _arrives(self, asked: _Round, steps: Steps, target: str) -> None:
+        """An answer's fate is known when it leaves, so only the end of the round needs an event."""
         answer = asked.ask(target)
-        if self._linked(target, asked.region):
-            self.loop.after(self.delays[target, asked.region], self._answers, asked, steps, answer)
-
-    def _answers(self, asked: _Round, steps: Steps, answer: Any) -> None:
-        if asked.over:
+        back_s = self.clock.now_s + self.delays[target, asked.region]
+        if back_s >= asked.until_s or not self._linked(target, asked.region):
+            self._time_out(asked, steps)
             return
         asked.answers.append(answer)
-        if len(asked.answers) >= asked.wanted:
-            self.loop.cancel(asked.timer)
-            self._over(asked, steps)
+        if back_s > asked.last_s:
+            asked.last_s = back_s
+        if len(asked.answers) == len(asked.targets):
+            self.loop.at(asked.last_s, self._go_on, steps, asked.answers)
 
-    def _over(self, asked: _Round, steps: Steps) -> None:
-        asked.over = True
-        self._go_on(steps, asked.answers)
+    def _time_out(self, asked: _Round, steps: Steps) -> None:
+        if not asked.times_out:
+            asked.times_out = True
+            self.loop.at(asked.until_s, self._go_on, steps, asked.answers)
 
     def _known(self, region: str) -> list[str]:
         """The copies that this region believes it can reach, the nearest first."""
         cut, nearest = self.cut, self.nearest[region]
-        if cut is None or self.loop.now_s < cut.from_s + NOTICE_S:
+        if cut is None or self.clock.now_s < cut.from_s + NOTICE_S:
             return nearest
         return [copy for copy in nearest if not cut.parts(region, copy)]
 
@@ -416,7 +423,7 @@ class _Run:
         best = NOTHING
         for state in states:
             if self.union and best is not NOTHING:  # the union with nothing would only copy the set
-                best = (max(best[0], state[0]), best[1] | state[1])
+                best = (max(best[0], state[0]), best[1] if state[1] <= best[1] else best[1] | state[1])
             elif self.union or state[0] > best[0]:
                 best = state
         return best
@@ -428,7 +435,7 @@ class _Run:
                 return False
             self.promised[copy, key] = state[0]
         old = self.states[copy].get(key, NOTHING)
-        new = self._merged((old, state))
+        new = self._merged((old, state)) if self.union else state if state[0] > old[0] else old
         if new != old:
             self.states[copy][key] = new
             for other in self.strategy.copies if is_news else ():
@@ -448,7 +455,7 @@ class _Run:
             if (keys or self.strategy.stale_s is not None) and self._linked(source, target):
                 states = {key: self.states[source][key] for key in keys}
                 keys.clear()
-                self.loop.after(self.delays[source, target], self._take_in, source, target, states, self.loop.now_s)
+                self.loop.after(self.delays[source, target], self._take_in, source, target, states, self.clock.now_s)
 
     def _take_in(self, source: str, copy: str, states: dict[int, State], sent_s: float) -> None:
         self.heard_s[copy][source] = sent_s
@@ -457,7 +464,7 @@ class _Run:
 
     def _look(self, copy: str, key: int) -> tuple[State, float]:
         """What the copy holds, and since when it may have missed something (rule 5)."""
-        return self.states[copy].get(key, NOTHING), min(self.heard_s[copy].values(), default=self.loop.now_s)
+        return self.states[copy].get(key, NOTHING), min(self.heard_s[copy].values(), default=self.clock.now_s)
 
     # Reads
 
@@ -465,12 +472,12 @@ class _Run:
         s = self.strategy
         if s.cache_s and self._from_cache(op, s.cache_s):
             return
-        while self.loop.now_s - op.start_s < RETRY_S_MAX:
+        while self.clock.now_s - op.start_s < RETRY_S_MAX:
             known = self._known(op.region)
             if len(known) < s.read:
                 break
-            asked_s = self.loop.now_s
-            answers = yield _Round(op.region, known[: s.read], s.read, lambda copy: self._look(copy, op.key))
+            asked_s = self.clock.now_s
+            answers = yield _Round(op.region, known[: s.read], lambda copy: self._look(copy, op.key))
             if len(answers) < s.read:
                 continue
             held = self._merged(state for state, _since_s in answers)
@@ -489,9 +496,9 @@ class _Run:
         if self.strategy.partition_read == REFUSE:
             self._refuse(op)
             return
-        asked_s, answers = self.loop.now_s, []
+        asked_s, answers = self.clock.now_s, []
         if known:
-            answers = yield _Round(op.region, known, len(known), lambda copy: self._look(copy, op.key))
+            answers = yield _Round(op.region, known, lambda copy: self._look(copy, op.key))
         if answers:
             self._told(op, self._merged(state for state, _since_s in answers), asked_s, answers)
         elif not self._from_cache(op, math.inf):
@@ -504,7 +511,7 @@ class _Run:
             return True
         if len(known) < s.write:
             return False
-        oks = yield _Round(op.region, known[: s.write], s.write, lambda copy: self._keep(copy, op.key, held))
+        oks = yield _Round(op.region, known[: s.write], lambda copy: self._keep(copy, op.key, held))
         return oks.count(True) >= s.write
 
     def _told(self, op: Operation, held: State, asked_s: float, answers: list[tuple[State, float]]) -> None:
@@ -516,14 +523,14 @@ class _Run:
         self._answer(op, held, since_s)
 
     def _answer(self, op: Operation, held: State, since_s: float) -> bool:
-        if self.strategy.stale_s is not None and self.loop.now_s - since_s > self.strategy.stale_s:
+        if self.strategy.stale_s is not None and self.clock.now_s - since_s > self.strategy.stale_s:
             return self._refuse(op)
-        op.outcome, op.end_s, op.held = ANSWERED, self.loop.now_s, held
+        op.outcome, op.end_s, op.held = ANSWERED, self.clock.now_s, held
         return True
 
     def _from_cache(self, op: Operation, age_s_max: float) -> bool:
         """Answered from the cache, if that was filled no longer ago?"""
-        now_s, stale_s = self.loop.now_s, self.strategy.stale_s
+        now_s, stale_s = self.clock.now_s, self.strategy.stale_s
         if not self.strategy.cache_s:
             return False
         asked_s, since_s, held, marked = self.cache.get((op.region, op.key), (0.0, 0.0, NOTHING, False))
@@ -533,7 +540,7 @@ class _Run:
         return self._answer(op, held, since_s)
 
     def _refuse(self, op: Operation) -> bool:
-        op.outcome, op.end_s = REFUSED, self.loop.now_s
+        op.outcome, op.end_s = REFUSED, self.clock.now_s
         return False
 
     # Writes
@@ -550,10 +557,10 @@ class _Run:
                 return
             tried = True
             if (yield from self._put(op, known, min(s.write, len(known)))):
-                op.outcome, op.end_s = ANSWERED, self.loop.now_s
+                op.outcome, op.end_s = ANSWERED, self.clock.now_s
                 op.regions = self._standing(op)
                 return
-            if self.loop.now_s - op.start_s > RETRY_S_MAX:
+            if self.clock.now_s - op.start_s > RETRY_S_MAX:
                 return
 
     def _put(self, op: Operation, known: list[str], wanted: int) -> Steps:
@@ -561,22 +568,22 @@ class _Run:
         held = NOTHING
         if not self.union and self.kind.shape != REGISTER:
             first = known[: self.strategy.read]
-            looked = yield _Round(op.region, first, len(first), lambda copy: self._look(copy, op.key))
+            looked = yield _Round(op.region, first, lambda copy: self._look(copy, op.key))
             if len(looked) < len(first):
                 return False
             held = self._merged(state for state, _since_s in looked)
             if self.kind.shape == CLAIM and held[1] - {op.number}:
                 op.won = False
                 return True
-        op.stamp = (self.loop.now_s, op.region)
+        op.stamp = (self.clock.now_s, op.region)
         new = (op.stamp, held[1] | {op.number})
-        done = yield _Round(op.region, known[:wanted], wanted, lambda copy: self._keep(copy, op.key, new))
+        done = yield _Round(op.region, known[:wanted], lambda copy: self._keep(copy, op.key, new))
         return len(done) >= wanted
 
     def _agree(self, op: Operation) -> Steps:
         """Rule 7: the change of a key, by ballots."""
         s, tried = self.strategy, False
-        while self.loop.now_s - op.start_s < RETRY_S_MAX:
+        while self.clock.now_s - op.start_s < RETRY_S_MAX:
             known = self._known(op.region)
             op.provisional = len(known) < max(s.read, s.write)
             if op.provisional and (s.partition_write == REFUSE or not known):
@@ -585,7 +592,7 @@ class _Run:
                 return
             tried = True
             if (yield from self._ballot(op, known[: s.read], known[: s.write])):
-                op.outcome, op.end_s = ANSWERED, self.loop.now_s
+                op.outcome, op.end_s = ANSWERED, self.clock.now_s
                 op.regions = self._standing(op)
                 return
             yield self._pause(op)
@@ -593,7 +600,7 @@ class _Run:
     def _ballot(self, op: Operation, promising: list[str], accepting: list[str]) -> Steps:
         self.ballots[op.key] = self.ballots.get(op.key, 0.0) + 1
         ballot = (self.ballots[op.key], op.region)
-        promises = yield _Round(op.region, promising, len(promising), lambda copy: self._promise(copy, op.key, ballot))
+        promises = yield _Round(op.region, promising, lambda copy: self._promise(copy, op.key, ballot))
         if len(promises) < len(promising):
             return False
         states = [state for _promised, state in promises]
@@ -604,12 +611,12 @@ class _Run:
         if not all(promised for promised, _state in promises):
             return False
         new = (ballot, held[1] | {op.number} if op.won else held[1])
-        oks = yield _Round(op.region, accepting, len(accepting), lambda copy: self._keep(copy, op.key, new))
+        oks = yield _Round(op.region, accepting, lambda copy: self._keep(copy, op.key, new))
         return oks.count(True) >= len(accepting)
 
     def _pause(self, op: Operation) -> float:
         """Two who outbid each other wait for different times, and for longer the longer it has taken."""
-        return self.rng.uniform(0.3, 1.0) * (0.1 + self.loop.now_s - op.start_s)
+        return self.rng.uniform(0.3, 1.0) * (0.1 + self.clock.now_s - op.start_s)
 
     def _standing(self, op: Operation) -> int:
         """In how many regions a write stands now."""
