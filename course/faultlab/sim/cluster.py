@@ -74,7 +74,7 @@ class Budget:
     crashable: frozenset[str] | None = None
 
 
-@dataclass(frozen=True)
+@dataclass(slots=True)
 class _Local:
     """The state of one node: what it keeps, what is on its disk, which timers are set, is it up, why did it fail."""
 
@@ -86,7 +86,7 @@ class _Local:
     failed: str = ""
 
 
-@dataclass(frozen=True)
+@dataclass(slots=True)
 class _Moved:
     """What a step came to: the next local state, the messages sent, the answers given as (kind, request, value), and
     the outcome as the host gave it."""
@@ -175,6 +175,9 @@ class Cluster:
         self._request_inputs: dict[tuple[int, str], int] = {}
         self._told: dict[tuple[int, str, str, str], int] = {}
         self._fingerprints: dict[int, str] = {}
+        self._crashed: dict[int, int] = {}
+        self._next_calls: dict[tuple[int, ...], list[tuple[Client, str, Plain, tuple[int, ...]]]] = {}
+        self._has_failures = False
         self.factories = dict(nodes)
         self.handled = 0
         self.moves: dict[tuple[int, int], _Moved] = {}
@@ -206,6 +209,7 @@ class Cluster:
         number = self._locals.of(local, key)
         if number == len(self._views):
             fields, disk = for_reading((visible(local.fields), local.disk))
+            self._has_failures |= bool(local.failed)
             self._views.append(NodeView(self.names[local.node], fields, disk, local.up))
         return number
 
@@ -307,20 +311,31 @@ class Cluster:
     def _inputs_of(self, state: State) -> Iterable[tuple[int, int]]:
         """What may happen next in single nodes, by local state and input."""
         locals_, flying, left, desks, _answers = state
-        for what in dict.fromkeys(flying):
-            node = self._inputs.items[what][0]
-            if self.local(locals_[node]).up:
-                yield locals_[node], what
+        table, inputs = self._locals.items, self._inputs.items
+        for what in flying:
+            local = locals_[inputs[what][0]]
+            if table[local].up:
+                yield local, what
         for node, local in enumerate(locals_):
-            for timer in self.local(local).timers if left[3] else ():
+            for timer in table[local].timers if left[3] else ():
                 yield local, self._input(node, "timer", timer)
-            if self._may_restart(local):
+            if not table[local].up and self._may_restart(local):
                 yield local, self._input(node, "start", "disk")
-        for client, done in zip(self.clients, desks, strict=True):
-            for name in client.to if _may_call(client, done) else ():
+        for client, request, call, _waiting in self._calls(desks):
+            for name in client.to:
                 node = self._position[name]
-                if self.local(locals_[node]).up:
-                    yield locals_[node], self._request_input(node, *_call(client, done))
+                if table[locals_[node]].up:
+                    yield locals_[node], self._request_input(node, request, call)
+
+    def _calls(self, desks: tuple[int, ...]) -> list[tuple[Client, str, Plain, tuple[int, ...]]]:
+        """Each client that can make a call now, with its request, its call, and the desks after it has asked."""
+        if desks not in self._next_calls:
+            self._next_calls[desks] = [
+                (client, *_call(client, done), (*desks[:i], done + 1, *desks[i + 1 :]))
+                for i, (client, done) in enumerate(zip(self.clients, desks, strict=True))
+                if _may_call(client, done)
+            ]
+        return self._next_calls[desks]
 
     def _may_restart(self, local: int) -> bool:
         now = self.local(local)
@@ -379,15 +394,18 @@ class Cluster:
         links: set[tuple[int, str]] = set()
         for what in dict.fromkeys(flying):
             node, (_kind, source, message) = inputs[what]
-            held_back = fifo and (node, source) in links
-            links.add((node, source))
-            if not held_back and table[locals_[node]].up:
-                after = self._moved(state, what, gone=() if lasting else (what,))
+            if fifo:
+                if (node, source) in links:
+                    continue
+                links.add((node, source))
+            if table[locals_[node]].up:
+                after = self._moved(state, what, not lasting)
                 found.append(((DELIVER, source, self.names[node], message), after))
-        for node, local in enumerate(locals_):
-            if left[3]:
+        if left[3]:
+            spent = _spend(state, 3)
+            for node, local in enumerate(locals_):
                 for timer in table[local].timers:
-                    after = self._moved(_spend(state, 3), self._input(node, "timer", timer))
+                    after = self._moved(spent, self._input(node, "timer", timer))
                     found.append(((FIRE, self.names[node], timer), after))
         if self.clients:
             found += self._requests(state)
@@ -398,7 +416,7 @@ class Cluster:
     def _misfortunes(self, state: State) -> Iterable[tuple[Action, State]]:
         locals_, flying, left, desks, answers = state
         links: set[tuple[int, str]] = set()
-        for what in dict.fromkeys(flying):
+        for what in dict.fromkeys(flying) if left[0] or left[1] else ():
             node, (_kind, source, message) = self._inputs.items[what]
             held_back = self.network == FIFO and (node, source) in links
             links.add((node, source))
@@ -410,8 +428,9 @@ class Cluster:
         for node, local in enumerate(locals_):
             now = self.local(local)
             if now.up and left[2] and (self.budget.crashable is None or self.names[node] in self.budget.crashable):
-                down = self._local_number(_Local(node, False, {}, now.disk, ()))
-                after = (*locals_[:node], down, *locals_[node + 1 :])
+                if local not in self._crashed:
+                    self._crashed[local] = self._local_number(_Local(node, False, {}, now.disk, ()))
+                after = (*locals_[:node], self._crashed[local], *locals_[node + 1 :])
                 yield (CRASH, self.names[node]), (after, flying, _spend(state, 2)[2], desks, answers)
             elif not now.up and not now.failed and self.budget.restarts:
                 yield (RESTART, self.names[node], True), self._moved(state, self._input(node, "start", "disk"))
@@ -430,11 +449,7 @@ class Cluster:
 
     def _requests(self, state: State) -> Iterable[tuple[Action, State]]:
         locals_, flying, left, desks, answers = state
-        for i, (client, done) in enumerate(zip(self.clients, desks, strict=True)):
-            if not _may_call(client, done):
-                continue
-            request, call = _call(client, done)
-            waiting = (*desks[:i], done + 1, *desks[i + 1 :])
+        for client, request, call, waiting in self._calls(desks):
             told = self._tell(answers, ("call", request, call)) if self.history else answers
             for name in client.to:
                 node = self._position[name]
@@ -456,16 +471,19 @@ class Cluster:
             self._told[key] = self._answers.of(told, told)
         return self._told[key]
 
-    def _moved(self, state: State, what: int, gone: tuple[int, ...] = ()) -> State:
-        """The state after an input; `gone` are the messages that are on their way no longer."""
+    def _moved(self, state: State, what: int, consumed: bool = False) -> State:
+        """The state after an input. If it's `consumed`, it's a message that is no longer on its way."""
         locals_, flying, left, desks, answers = state
         node = self._inputs.items[what][0]
         local = locals_[node]
         moved = self.moves.get((local, what)) or self.move(local, what)
         if moved.local != local:
-            locals_ = (*locals_[:node], moved.local, *locals_[node + 1 :])
-        for message in gone:
-            flying = _without(flying, message)
+            changed = list(locals_)
+            changed[node] = moved.local
+            locals_ = tuple(changed)
+        if consumed:
+            place = flying.index(what)
+            flying = flying[:place] + flying[place + 1 :]
         if moved.sends:
             flying = self._with(flying, moved.sends)
         for kind, request, value in moved.answers:
@@ -478,7 +496,7 @@ class Cluster:
         if self.network == FIFO:
             # In the order of sending; the order between different links means nothing, so it is made always the same.
             return tuple(sorted((*flying, *sends), key=self._link))
-        return tuple(sorted((*flying, *sends)))
+        return tuple(sorted(flying + sends))
 
     def _link(self, what: int) -> tuple[int, str]:
         node, event = self._inputs.items[what]
@@ -501,10 +519,10 @@ class Cluster:
             told = for_reading(self._answers.items[answers])
             told = self._tellings[answers] = Responses(told) if self.clients and not self.history else told
         flights = self._flights
-        failed = next((self.local(n) for n in locals_ if self.local(n).failed), None)
+        failed = next((self.local(n) for n in locals_ if self.local(n).failed), None) if self._has_failures else None
         return Snapshot(
-            {name: views[n] for name, n in zip(self.names, locals_, strict=True)},
-            [entry[1:] for entry in told if entry[0] == REPLY],
+            {views[n].name: views[n] for n in locals_},
+            [entry[1:] for entry in told if entry[0] == REPLY] if told else [],
             [flights.get(what) or self._flight(what) for what in flying],
             told,
             joined([self.names[failed.node], failed.failed], ": ") if failed else "",
@@ -661,15 +679,12 @@ def _call(client: Client, done: int) -> tuple[str, Plain]:
 
 def _spend(state: State, which: int) -> State:
     """The state with one less of a budget (a negative one is without end)."""
-    left = state[2]
+    locals_, flying, left, desks, answers = state
     if left[which] < 0:
         return state
-    return (*state[:2], (*left[:which], left[which] - 1, *left[which + 1 :]), *state[3:])
-
-
-def _without(flying: tuple[int, ...], message: int) -> tuple[int, ...]:
-    place = flying.index(message)
-    return (*flying[:place], *flying[place + 1 :])
+    spent = list(left)
+    spent[which] -= 1
+    return locals_, flying, tuple(spent), desks, answers
 
 
 def _chosen(wanted: Action, possible: Sequence[Action]) -> Action | None:

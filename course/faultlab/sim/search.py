@@ -314,7 +314,7 @@ def memory_mib() -> float:
     if not hasattr(resource, "getrusage"):  # JupyterLite has a module of that name with nothing in it
         return 0.0
     try:
-        with open("/proc/self/statm") as pages:
+        with open("/proc/self/statm", "rb", buffering=0) as pages:
             return int(pages.read().split()[1]) * resource.getpagesize() / 2**20
     except (OSError, ValueError, IndexError):
         pass

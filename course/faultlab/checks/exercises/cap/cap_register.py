@@ -614,9 +614,14 @@ STATES_MAX, WALKS, WALK_STEPS_MAX = 5_000, 40, 60
 def _invariant(name: str, model: Callable[[Any], Any], in_real_time: bool) -> Property:
     """The clients' history satisfies this model. Many states share a history, so each one is judged only once."""
     known: dict[bytes | str, bool] = {}
+    by_id: dict[int, tuple[Any, bool]] = {}  # it keeps each history alive, so that no ID is reused
 
     def predicate(s: Snapshot) -> bool:
-        told = list(s.told)
+        if id(s.told) not in by_id:
+            by_id[id(s.told)] = s.told, holds(list(s.told))
+        return by_id[id(s.told)][1]
+
+    def holds(told: list[Any]) -> bool:
         while told and told[-1][0] == "call":  # a call that has only just started can't cause a violation
             told.pop()
         key = exact_key(told if in_real_time else sorted(told, key=lambda entry: entry[1]))

@@ -60,6 +60,7 @@ class Reader:
     def __init__(self, step: str) -> None:
         self.demanded = [field for one in STEPS[: STEPS.index(step) + 1] for field in FIELDS[one]]
         self._known: dict[int, tuple[NodeView, NodeView | str]] = {}
+        self._groups: dict[tuple[NodeView, ...], dict[str, NodeView]] = {}
         self._logs: dict[bytes | str, Formed] = {}
         self._last: tuple[Snapshot, Snapshot | str] | None = None
 
@@ -77,12 +78,16 @@ class Reader:
         return self._last[1]
 
     def _snapshot(self, s: Snapshot) -> Snapshot | str:
-        nodes: dict[str, NodeView] = {}
-        for name, view in s.nodes.items():
-            read = self.read(view)
-            if isinstance(read, str):
-                return read
-            nodes[name] = read
+        views = tuple(s.values())
+        nodes = self._groups.get(views)
+        if nodes is None:
+            nodes = {}
+            for name, view in s.items():
+                read = self.read(view)
+                if isinstance(read, str):
+                    return read
+                nodes[name] = read
+            self._groups[views] = nodes
         return Snapshot(nodes, s.replies, s.flying, s.told, s.failure)
 
     def form(self) -> Property:
@@ -271,7 +276,16 @@ def promises(reader: Reader, *names: str) -> list[Property]:
 
 
 def _promise(reader: Reader, known: Property) -> Property:
+    # Most states differ only in the messages in flight, which no promise reads. Keeping `told` reserves its ID.
+    judged: dict[tuple[Any, ...], tuple[bool | str, Any]] = {}
+
     def kept(s: Snapshot) -> bool | str:
+        key = (id(s.told), len(s.told), len(s.replies), *s.values())
+        if key not in judged:
+            judged[key] = evaluate(s), s.told
+        return judged[key][0]
+
+    def evaluate(s: Snapshot) -> bool | str:
         read = reader.snapshot(s)
         if isinstance(read, str):
             return True  # `Reader.form` reports this
