@@ -174,7 +174,7 @@ def _well_formed(message: Any) -> bool:
     if not isinstance(message, dict) or not isinstance(message.get("scripted", []), list):
         return False
     # What packs the outcomes of steps is looked through when it is unpacked.
-    if deeper_than(MESSAGE_DEPTH_MAX, {k: v for k, v in message.items() if k != "outcomes"}):
+    if deeper_than(MESSAGE_DEPTH_MAX, {**message, "outcomes": None}):
         return False
     lane = message.get("id")
     if message.get("ev") == "ask":

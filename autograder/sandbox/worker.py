@@ -41,12 +41,13 @@ import types
 from typing import Any
 
 # Taken before any code of a learner runs: it may replace the originals, and means no harm.
-_write, _getpid, _exit, _dumps, _loads = os.write, os.getpid, os._exit, json.dumps, json.loads
+_write, _getpid, _exit, _dumps, _decode = os.write, os.getpid, os._exit, json.dumps, json.JSONDecoder().raw_decode
 _encode = json.JSONEncoder(ensure_ascii=False, check_circular=False, separators=(",", ":")).encode
 _str, _type, _len, _isinstance, _BaseException = str, type, len, isinstance, BaseException
 FRAMES_MAX, TRACEBACK_CHARS_MAX, MESSAGE_CHARS_MAX = 12, 4_000, 2_000
 CELL = "<cell "
 BROKEN = 70
+_STEPS = ("steps", "world")
 DEFAULT_TIMEOUT_S = 10.0
 KERNEL = "autograder.sandbox.kernel"
 # Names that IPython brings, a line that it may take for a magic without the sign, and what it carries across cells.
@@ -123,7 +124,7 @@ class Link:
     def receive(self) -> dict[str, Any] | None:
         line = self._reader.readline()
         self.leave_if_forked()
-        return _loads(line) if line.endswith(b"\n") else None
+        return _decode(line.decode("utf-8", "surrogatepass"))[0] if line.endswith(b"\n") else None
 
 
 def take_over(line_bytes: int) -> Link:
@@ -308,12 +309,40 @@ def begin() -> tuple[Link, Cells, Any]:
     return link, cells, Servant(link.send, cells.namespace.__getitem__)
 
 
+def _serve_steps(link: Link, cells: Cells, servant: Any, message: dict[str, Any] | None) -> dict[str, Any] | None:
+    """Run nodes' steps for as long as the judge asks for them, and return the first other message.
+
+    Handing each message to a lane costs more than most handlers. They make no callbacks, so their lane can read the
+    pipe itself. If it fails, the result is an empty message, which breaks the worker.
+    """
+    following: dict[str, Any] | None = {}
+
+    def serve(request: dict[str, Any] | None) -> None:
+        nonlocal following
+        while request is not None and request["op"] in _STEPS:
+            if cells.hang_detector:
+                cells.hang_detector.operation = request["op"]
+            servant.handle({**request, "alone": True})
+            request = link.receive()
+        following = request
+
+    lane = threading.Thread(target=serve, args=(message,), daemon=True, name="servant lane")
+    try:
+        lane.start()
+    except RuntimeError:  # the servant knows how to wait for a free thread
+        return message
+    lane.join()
+    return following
+
+
 def main() -> None:
     link, cells, servant = begin()
     link.send({"ev": "ready"})
     while True:
         try:
             message = link.receive()
+            if message is not None and message["op"] in _STEPS:
+                message = _serve_steps(link, cells, servant, message)
             if message is None:
                 _exit(0)
             if message["op"] == "run_cell":

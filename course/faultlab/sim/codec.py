@@ -177,6 +177,8 @@ def _unpack(data: Any, reader: _Reader, depth: int) -> Any:
     if tag == "l":
         return values
     if tag == "d":
+        if not values:
+            return {}
         return dict(zip(reader.keys(values[::2]), values[1::2], strict=True))
     if tag == "s":
         return set(reader.keys(values))

@@ -50,7 +50,7 @@ class Context(Own):
 
     def __init__(self, name: str, names: Iterable[str]) -> None:
         self.name = name
-        self.peers = tuple(n for n in names if n != name)
+        self.peers = tuple([n for n in names if n != name])
         self.effects: list[Effect] = []
         self._known = {name, *self.peers}
         self._disk: dict[str, Plain] = {}
@@ -173,7 +173,7 @@ Factory = Callable[[], Node]
 
 def demand_end(returned: Any) -> None:
     """TypeError if what a handler returned shows that it has not run: it waits (`async`), or it yields."""
-    if isinstance(returned, Coroutine | Generator | AsyncGenerator):
+    if returned is not None and isinstance(returned, Coroutine | Generator | AsyncGenerator):
         if not isinstance(returned, AsyncGenerator):
             returned.close()
         raise TypeError("a handler can't use `async def` or `yield`; to wait, set a timer and return")

@@ -96,7 +96,7 @@ def copied(value: Plain, depth: int = 0, visited: Visited | None = None) -> Plai
         raise Unsupported(_TOO_DEEP)
     if kind is tuple:
         for item in value:
-            if type(item) not in ATOMS:
+            if type(item) not in ATOMS and not (type(item) is tuple and _is_constant(item, depth + 1)):
                 return tuple(_items(value, depth + 1, visited))
         return value
     if kind is list:
@@ -125,6 +125,16 @@ def copied(value: Plain, depth: int = 0, visited: Visited | None = None) -> Plai
     if kind is Message:
         return value if visited is not None and visited.translatable else english(value)
     return value if kind is bytes else _copied_object(value, depth + 1, visited)
+
+
+def _is_constant(items: tuple[Plain, ...], depth: int) -> bool:
+    """Whether a tuple holds only atoms and other such tuples, like most log entries, and so needs no copy."""
+    for item in items:
+        if type(item) not in ATOMS and not (
+            type(item) is tuple and depth < DEPTH_MAX and _is_constant(item, depth + 1)
+        ):
+            return False
+    return depth <= DEPTH_MAX
 
 
 def _items(values: Iterable[Plain], depth: int, visited: Visited | None) -> list[Plain]:
@@ -288,8 +298,10 @@ def in_order(value: Plain) -> Plain:
     """The same value with every dict filled in the order in which `literal` writes it."""
     kind = type(value)
     if kind is dict:
-        keys = sorted(value, key=literal) if len(value) > 1 else value
+        keys = sorted(value, key=repr if ATOMS.issuperset(map(type, value)) else literal) if len(value) > 1 else value
         return {k: item if type(item := value[k]) in ATOMS else in_order(item) for k in keys}
+    if kind is tuple and _is_constant(value, 0):
+        return value
     if kind is list or kind is tuple:
         return kind([x if type(x) in ATOMS else in_order(x) for x in value])
     return value if kind in ATOMS or kind is set else rebuilt(value, in_order)

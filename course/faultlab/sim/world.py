@@ -255,9 +255,11 @@ class World:
         It ends at the next fault, client request, or timer that could still be canceled. Handlers may add calls in
         between. It's empty unless several nodes run in another process, because only they gain from it.
         """
-        if sum(not slot.watch for slot in self._slots.values()) < 2:
+        if [slot.watch for slot in self._slots.values()].count(False) < 2:
             return
-        for at_s, _serial, act, *args in sorted(self._heap):
+        heap = self._heap[:]
+        while heap:
+            at_s, _serial, act, *args = heappop(heap)
             if act == self._deliver:
                 wire, _number, message = args[:3]
                 slot = wire.target
@@ -542,7 +544,9 @@ class World:
                 return
         if self._rows is not None:
             self._rows.append((self.now_s, "deliver", slot.name, wire.source, number, None))
-        self._handle(slot, slot.node.on_message, wire.source, message if type(message) in ATOMS else copied(message))
+        if slot.watch and type(message) not in ATOMS:  # a node in another process gets its copy there
+            message = copied(message)
+        self._handle(slot, slot.node.on_message, wire.source, message)
 
     def _lose(self, wire: _Wire, number: int, why: str) -> None:
         self._log("lose", wire.target.name, wire.source, number, why)

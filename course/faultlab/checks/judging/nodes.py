@@ -23,10 +23,11 @@ from operator import is_
 from typing import Any
 
 from faultlab.checks.judging.outcomes import outcome_of
+from faultlab.checks.judging.shapes import _pack_step
 from faultlab.checks.judging.subject import NOT_AN_ANSWER, Ref, RemoteError, Subject, SubjectError, SubjectLost
 from faultlab.checks.judging.world_steps import GUESSES_ROOM, restore
 from faultlab.i18n import _
-from faultlab.sim.codec import PACK_ROOM, NotPlain, pack
+from faultlab.sim.codec import PACK_ROOM, NotPlain
 from faultlab.sim.host import HANDLERS, LINE_CHARS_MAX, Abort, Elsewhere, HandlerFailed, Outcome, Step
 from faultlab.sim.messages import Message
 from faultlab.sim.node import Context, Factory
@@ -131,13 +132,13 @@ class RemoteNode(Elsewhere):
         subject, ref = self._behind._subject, self._behind._ref
         self._ahead.clear()
         wanted = [(self, step)]
-        request = [[self._id, ctx.remote_steps, pack(step, [3 * PACK_ROOM])]]
+        request = [[self._id, ctx.remote_steps, _pack_step(step, [3 * PACK_ROOM])]]
         versions, room = {self._id: ctx.remote_steps}, [GUESSES_ROOM]
         with suppress(NotPlain):
             for node, its_ctx, guess in islice(ctx.forecast(), GUESSES_MAX if subject.runs_ahead else 0):
-                if isinstance(node, RemoteNode) and not node._ahead and node._behind._ref == ref:
+                if isinstance(node, RemoteNode) and not node._ahead and node._behind._ref.target == ref.target:
                     version = versions[node._id] = versions.get(node._id, its_ctx.remote_steps - 1) + 1
-                    request.append([node._id, version, pack(guess, room)])
+                    request.append([node._id, version, _pack_step(guess, room)])
                     wanted.append((node, guess))
         answer = subject.world_steps(ref, request, f"{ctx.name}.{HANDLERS[step['event'][0]]}")
         if answer.error is not None:

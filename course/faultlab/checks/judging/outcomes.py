@@ -33,7 +33,7 @@ def outcome_of(data: Any, step: Step) -> Outcome:
     if outcome.keys() != {"fields", "disk", "effects"} or type(outcome["effects"]) is not list:
         raise ValueError("an outcome has fields, disk and effects")
     for name in ("fields", "disk"):
-        if type(outcome[name]) is not dict or not all(type(key) is str for key in outcome[name]):
+        if type(outcome[name]) is not dict or not {str}.issuperset(map(type, outcome[name])):
             return _broken(step, f"every key in {name} must be a string")
     names = set(step["names"])
     if len(outcome["effects"]) > EFFECTS_MAX:

@@ -18,7 +18,7 @@ both, so what a learner sees is what the grader sees:
    callbacks from there.
 5. A call can be bounded in the lines of Python that it goes through: that counts work without a clock, so it says the
    same on a busy machine. Code that means to can defeat it; all that it wins is to be slow.
-6. Steps of a node (`faultlab.sim.host`) arrive in batches, packed by `sim.codec`. Each fails alone; what would be too
+6. Steps of a node (`faultlab.sim.host`) arrive in batches (`shapes._pack_step`). Each fails alone; what would be too
    large for one answer, or takes too long, is left to the next. Values are rebuilt with the learner's classes here,
    and as inert stand-ins in the judge. A world's nodes keep their state here, so only changes cross (`world_steps.py`).
 7. A callback with a script (`scripts.py`) is answered here, and the next message reports the call.
@@ -63,6 +63,7 @@ from contextlib import suppress
 from typing import Any
 
 from faultlab.checks.judging.scripts import Script, Scripts
+from faultlab.checks.judging.shapes import _unpack_step
 from faultlab.checks.judging.transfer import opaque
 from faultlab.checks.judging.wire import CONTAINERS as CONTAINERS
 from faultlab.checks.judging.wire import DATA as DATA
@@ -316,7 +317,7 @@ class Servant:
         with Watchdog(lambda: host.running):
             for data in steps:
                 room = [PACK_ROOM]
-                outcome = hosts.guarded_step(host, unpack(data, host.classes))
+                outcome = hosts.guarded_step(host, _unpack_step(data, host.classes))
                 try:
                     packed.append(pack(hosts.portable(outcome), room))
                 except Exception as error:

@@ -2,16 +2,21 @@
 
 from __future__ import annotations
 
+import binascii
 import gc
 import marshal
 from collections import deque
 from typing import Any
 
+from faultlab.sim.codec import Classes, pack, unpack
 from faultlab.sim.parts import CONTENTS, ENUM, OBJECT, take_apart
 from faultlab.sim.text import fingerprint
 
 _SCALARS = frozenset({type(None), bool, int, float, str, bytes})
 _BUILT_IN = _SCALARS | {list, tuple, set, frozenset, dict}
+_STEP_BYTES_MAX = 10_000
+_IN_STEPS = _BUILT_IN - {frozenset}  # it can't be put in order afterward
+_SET_CODE = marshal.dumps(set(), 2)[:1]
 
 
 def bare(value: Any) -> Any:
@@ -49,6 +54,10 @@ def member_of(value: Any) -> tuple[str, Any] | None:
 
 def marshaled(value: Any) -> bytes | None:
     """The value in `marshal` format, or None if that would lose a type. It's many times faster than the codec."""
+    return _marshaled(value, _BUILT_IN)
+
+
+def _marshaled(value: Any, kinds: frozenset[type]) -> bytes | None:
     try:
         data = marshal.dumps(value, 2)  # version 2 doesn't record which objects are shared
     except ValueError:
@@ -56,7 +65,7 @@ def marshaled(value: Any) -> bytes | None:
     # marshal silently writes anything with a buffer, such as a bytearray, as bytes. It has ruled out cycles.
     level = [value]
     while level:
-        if not _BUILT_IN.issuperset(map(type, level)):
+        if not kinds.issuperset(map(type, level)):
             return None
         level = gc.get_referents(*level)
     return data
@@ -65,3 +74,29 @@ def marshaled(value: Any) -> bytes | None:
 def exact_key(value: Any) -> bytes | str:
     """A cache key for a value. Unlike `==` and `repr`, it sees every type, every attribute, and the order of a dict."""
     return marshaled(value) or fingerprint(value, dict_order=True)
+
+
+def _pack_step(step: Any, room: list[int]) -> Any:
+    """`pack` for a step on its way to the learner's code. Small, built-in data skips the codec."""
+    data = _marshaled(step, _IN_STEPS)
+    if data is None or len(data) > min(room[0], _STEP_BYTES_MAX):
+        return pack(step, room)
+    room[0] -= len(data)
+    return binascii.b2a_base64(data, newline=False).decode()
+
+
+def _unpack_step(data: Any, classes: Classes) -> Any:
+    """The inverse of `_pack_step`. `marshal` trusts its input, so never use this on what a sandbox sends."""
+    if type(data) is not str:
+        return unpack(data, classes)
+    raw = binascii.a2b_base64(data)
+    step = marshal.loads(raw)
+    # A set's order depends on how it was filled, so fill it as the codec does.
+    level = [step] if _SET_CODE in raw else []
+    while level:
+        for one in [item for item in level if type(item) is set and len(item) > 1]:
+            items = sorted(one, key=lambda item: repr(item if type(item) is str else pack(item)))
+            one.clear()
+            one.update(items)
+        level = gc.get_referents(*level)
+    return step

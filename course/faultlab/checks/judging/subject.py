@@ -20,7 +20,8 @@ from dataclasses import dataclass, field
 from typing import Any, Protocol
 
 from faultlab.checks.judging import outcomes
-from faultlab.checks.judging.servant import PACK_ROOM, TEXT_MAX, Message, Servant, decode, encode, pack
+from faultlab.checks.judging.servant import PACK_ROOM, TEXT_MAX, Message, Servant, decode, encode
+from faultlab.checks.judging.shapes import _pack_step
 from faultlab.errors import FaultlabError
 from faultlab.i18n import _
 from faultlab.sim import host, lanes
@@ -445,8 +446,8 @@ class Subject:
             of_steps = waits is not None and waits.of_steps
             outcome = self._outcome(message, of_steps) if kind == "done" else None
             asked = self._asked(message) if kind == "ask" else None
-            scripted = [self._reported(*call) for call in message.get("scripted", ())]
-            before = max(0, int(message.get("before", 0)))
+            scripted = [self._reported(*call) for call in message["scripted"]] if "scripted" in message else []
+            before = max(0, int(message["before"])) if "before" in message else 0
         except NOT_AN_ANSWER as error:
             raise _no_answer() from error
         for call in scripted:
@@ -594,7 +595,7 @@ def _batch(steps: Sequence[host.Step], position: int, most: int) -> list[Any]:
     for step in steps[position : position + most]:
         # What these steps are made of came out of a handler, or from the check: it may need the room of both.
         given = [3 * PACK_ROOM]
-        batch.append(pack(step, given))
+        batch.append(_pack_step(step, given))
         room -= 3 * PACK_ROOM - given[0]
         if room < 0:
             break

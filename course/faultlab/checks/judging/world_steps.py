@@ -18,19 +18,21 @@ from collections.abc import Iterable, Sequence
 from random import Random
 from typing import Any
 
-from faultlab.checks.judging.shapes import exact_key
+from faultlab.checks.judging.shapes import _BUILT_IN, _marshaled, _unpack_step
 from faultlab.sim import host
 from faultlab.sim.codec import PACK_ROOM, pack, unpack
 from faultlab.sim.host import Host, Outcome, Step
 from faultlab.sim.limit import Watchdog
+from faultlab.sim.text import fingerprint
 
 STATE = ("fields", "disk")
 _SMALL = frozenset({type(None), bool, int, float, str})  # cheaper to send than to compare
 # A guess must never be the reason that a response is too large or too late.
 GUESSES_ROOM, GUESSES_S = 100_000, 0.1
+_UNAMBIGUOUS = _BUILT_IN - {bytes}  # marshal writes a bytearray as bytes
 _SET_TAG = marshal.dumps(pack(set())[0], 2)
 
-# The `exact_key` of each field and disk entry that isn't small.
+# The `_key` of each field and disk entry that isn't small.
 Keys = dict[tuple[str, str], bytes | str]
 
 
@@ -76,7 +78,7 @@ class WorldHost:
 
     def _step(self, versions: dict[int, Any], version: int, data: Any, room: list[int]) -> tuple[list[Any], bool]:
         before, random_state, keys = versions[version]
-        given = unpack(data, self._host.classes)
+        given = _unpack_step(data, self._host.classes)
         step, keys = {**before, **given}, {} if "fields" in given else keys
         outcome = host.guarded_step(self._host, step)
         if self._host.used_random or random_state is None:
@@ -109,11 +111,21 @@ def _changes(outcome: Outcome, before: Step, old_keys: Keys) -> tuple[Outcome, l
                 continue
             # `==` would miss a change from 1 to True or in the order of a dict, and a learner's `__eq__` anything.
             old_key = old_keys.get((part, name))
-            key = keys[part, name] = old_key if old_key and value is old[name] else exact_key(value)
+            key = keys[part, name] = old_key if old_key and value is old[name] else _key(value, old_key)
             if key == old_key:
                 new[name] = None
                 unchanged.append([part, name])
     return changes, unchanged, keys
+
+
+def _key(value: Any, old_key: bytes | str | None) -> bytes | str:
+    """Like `shapes.exact_key`, but it doesn't check the types again if the value hasn't changed."""
+    try:
+        if marshal.dumps(value, 2) == old_key:
+            return old_key
+    except ValueError:
+        return fingerprint(value, dict_order=True)
+    return _marshaled(value, _UNAMBIGUOUS) or fingerprint(value, dict_order=True)
 
 
 def restore(outcome: Outcome, unchanged: Iterable[Sequence[str]], before: Step) -> Outcome:

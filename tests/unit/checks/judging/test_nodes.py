@@ -10,6 +10,7 @@ import pytest
 from faultlab.checks import judging
 from faultlab.checks.judging.nodes import Remote, remote_factory
 from faultlab.checks.judging.servant import INT_BITS_MAX, KEYS_MAX, PACK_DEPTH_MAX, PACK_ROOM, NotPlain, pack, unpack
+from faultlab.checks.judging.shapes import _pack_step, _unpack_step
 from faultlab.checks.judging.subject import LocalChannel, Subject, SubjectError, SubjectLost, named
 from faultlab.sim import (
     Client,
@@ -427,6 +428,7 @@ def an_outcome(**parts):
         {"outcomes": []},
         {"outcomes": [an_outcome(), an_outcome()]},
         {"outcomes": ["d"]},
+        {"outcomes": [_pack_step({"fields": {}, "disk": {}, "effects": []}, [PACK_ROOM])]},
         {"outcomes": [[]]},
         {"outcomes": [["d", "fields"]]},
         {"outcomes": [["x", 1]]},
@@ -569,3 +571,13 @@ def test_nested_objects_count_toward_the_depth_limit():
         value = deque([value])
     with pytest.raises(NotPlain, match="too deep"):
         pack(value)
+
+
+@pytest.mark.parametrize(
+    "value",
+    [[1, True, 1.0], {8, 16, 0}, {"x": [{(8,), (16, "a")}]}, frozenset({8, 16}), bytearray(b"x"), "\ud800"],
+    ids=ascii,
+)
+def test_a_step_arrives_the_same_with_or_without_the_codec(value):
+    sent, classes = step("message", "B", value), Host(Node).classes
+    assert repr(_unpack_step(_pack_step(sent, [PACK_ROOM]), classes)) == repr(unpack(pack(sent), classes))
