@@ -53,7 +53,7 @@ class Update:
 @dataclass
 class Known:
     """What the record says of one notebook: digests of the versions that were laid out, each with that of its cells,
-    and the version that was last put beside the reader's own."""
+    and the version that the reader last got, as their copy or beside it."""
 
     versions: dict[str, str] = field(default_factory=dict)
     beside: str = ""
@@ -86,7 +86,7 @@ class Copies:
             self._remember(new)
             for name, data in new.items():
                 self._bring(name, data, done)
-            if done.new:
+            if done.new or done.laid_out:
                 self._write_record()
         return done
 
@@ -101,6 +101,8 @@ class Copies:
                 self._remember({name: data})
                 if not path.exists():
                     _write(path, data, like=self.originals[name])
+                    self._known[name].beside = digest(data)
+                    self._write_record()
         return path
 
     def state(self, name: str, path: Path, new: bytes) -> State:
@@ -133,6 +135,7 @@ class Copies:
             path.unlink()
         else:
             _write(path, new)
+        self._known[name].beside = digest(new)
         done.laid_out.append(name)
 
     def _put_beside(self, name: str, new: bytes) -> str:

@@ -216,3 +216,16 @@ def test_where_originals_are_shown_only_what_was_taken_is_copied(tmp_path):
     (reader.published / NAME).write_bytes(notebook("v2"))
     done = copies.update()
     assert reader.names() == {done.earlier[NAME]}, "the original is seen again"
+
+
+@pytest.mark.parametrize("in_a_clone", [False, True])
+def test_editing_a_copy_announces_no_update_until_there_is_one(tmp_path, in_a_clone):
+    reader = Reader(tmp_path)
+    reader.publish(notebook("first"))
+    if in_a_clone:
+        reader.record.unlink()
+        (reader.place / NAME).unlink()
+        reader.copies(shows_originals=True).take(NAME)
+    reader.write(notebook("mine"))
+    assert reader.copies(shows_originals=in_a_clone).update().new == {} and reader.names() == {NAME}
+    assert NAME in reader.publish(notebook("second")).new
