@@ -143,9 +143,9 @@ class NotebookPage:
         return words(cell.locator(".jp-OutputArea").text_content())
 
     def summary(self):
-        """The last row of the exercise's summary."""
+        """The last row of the exercise's summary, which is hidden beside the sidebar."""
         total = self.panel.locator(".fl-summary tr").last
-        total.scroll_into_view_if_needed()
+        total.wait_for(state="attached")
         return words(" ".join(total.locator("th, td").all_text_contents()))
 
 
@@ -159,11 +159,17 @@ class ExercisePage(NotebookPage):
         self.tasks = self.results.locator(".fx-tasks > li")
 
     def write_text(self, text):
-        self.panel.locator(".jp-RenderedMarkdown p", has_text="YOUR ANSWER HERE").last.dblclick()
-        replace_text(self.panel.locator(".jp-Cell.jp-mod-active .cm-content"), text)
+        self.panel.locator(".jp-RenderedMarkdown p", has_text="YOUR ANSWER HERE").last.click()
+        expect(self.panel.locator(".fx-written.jp-mod-active .cm-content")).to_be_focused()
+        self.page.keyboard.insert_text(text)
+
+    def assess(self, points):
+        self.results.get_by_role("button", name="Score my answer").click()
+        self.results.get_by_role("combobox").first.select_option(points)
+        self.results.get_by_role("button", name="Save my score").click()
 
     def expect_score(self, score, caption):
-        expect(self.results.locator(".fx-score")).to_have_text(re.compile(rf"^{score} \D+100{caption}"))
+        expect(self.results.locator(".fx-score")).to_have_text(re.compile(rf"^{score} \D+100 .*{caption}"))
 
 
 def follow_link(page, link, name):

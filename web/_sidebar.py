@@ -25,9 +25,10 @@ def settings() -> dict[str, object]:
     }
 
 
-def write_rubrics(folder: Path) -> None:
-    """Write `<language>/<exercise>.json`, which has the criteria for each of the exercise's written answers."""
+def write_exercises(folder: Path) -> None:
+    """Write `<language>/<exercise>.json`, which has the exercise's starter code and its rubrics."""
     from autograder._lab.assessment import criteria
+    from autograder._lab.results import starters
     from autograder.manual_grading.questions import Question, _is_manual
 
     for path in (ROOT / "exercises").glob("*/*/*.ipynb"):
@@ -36,5 +37,6 @@ def write_rubrics(folder: Path) -> None:
         names = [cell["metadata"]["nbgrader"]["grade_id"] for cell in cells if _is_manual(cell)]
         with speaking(language):
             rubrics = {name: criteria(Question(exercise, path.stem, name, {language: cells})) for name in names}
+        about = {"starters": starters([{"cells": cells}]), "rubrics": rubrics}
         (folder / language).mkdir(parents=True, exist_ok=True)
-        (folder / language / f"{exercise}.json").write_text(json.dumps(rubrics), encoding="utf-8")
+        (folder / language / f"{exercise}.json").write_text(json.dumps(about), encoding="utf-8")

@@ -56,7 +56,7 @@ def build(target: Path) -> None:
     shutil.copyfile(ROOT / "course/faultlab/settings/overrides.json", work / "overrides.json")
     tools.run([sys.executable, "-m", "jupyterlite_core", "build"], work, PYTHONPATH=str(tools.TOOLS))
     shutil.copytree(work / "site", target, dirs_exist_ok=True, ignore=shutil.ignore_patterns(*REPLACED))
-    _sidebar.write_rubrics(target / "extensions" / "faultlab" / "rubrics")
+    _sidebar.write_exercises(target / "extensions" / "faultlab" / "exercises")
     for app in APPS:
         (target / app / "index.html").write_text(page(work / "site", app), encoding="utf-8", newline="\n")
     (target / "python" / "first.mjs").write_text(kernel_script(work / "site"), encoding="utf-8", newline="\n")

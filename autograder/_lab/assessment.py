@@ -33,10 +33,11 @@ def assess(course: Course, name: str, body: Json) -> Json:
         return _save(course, question, student, body["earned"], str(body.get("version")))
     current = _open(course, question, student)
     grade = current["grade"]
+    whole = None if grade["score"] is None else [grade["score"]]
     return {
         "criteria": criteria(question),
         "model": actions.describe(course, question)["model"],
-        "earned": grade["earned"] if question.criteria() else [grade["score"] or 0],
+        "earned": grade["earned"] if question.criteria() else whole,
         "version": current["version"],
     }
 

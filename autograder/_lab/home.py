@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from autograder._lab import markers
-from autograder.grades.final_grade import POINTS, Points
+from autograder.grades.final_grade import Points
 from autograder.grades.text import remarks_of
 from autograder.reports import progress, syllabus_summary
 from autograder.submissions import files
@@ -135,7 +135,7 @@ def _next(chapters: list[Json], has_passed_tour: bool) -> Json | None:
 
 def _total(own: progress.Progress) -> Json:
     grade = own.grade
-    return {"score": grade.total.earned, "points": POINTS, "passMark": grade.scheme.pass_mark, "passed": grade.passed}
+    return {"score": grade.total.earned, "passMark": grade.scheme.pass_mark, "passed": grade.passed}
 
 
 def _syllabus(own: progress.Progress) -> Json:

@@ -38,9 +38,16 @@ def describe(course: Course, name: str, notebook: str) -> Json:
     graded_as = released_name(course, name, notebook)
     if graded_as is None:
         return {"isOtherCopy": True}
+    given: Json = {"starters": starters(course.released_versions(name, graded_as))}
     if course.role == "solo":
-        return {"grade": _grade(course, name, graded_as), "fullCredit": _full_credit(course, name)}
-    return {"receipt": _receipt(course, name, graded_as), "feedback": _feedback(course, name)}
+        return given | {"grade": _grade(course, name, graded_as), "fullCredit": _full_credit(course, name)}
+    return given | {"receipt": _receipt(course, name, graded_as), "feedback": _feedback(course, name)}
+
+
+def starters(released: list[Json]) -> list[str]:
+    """The answer cells as they were released, so that the sidebar can tell which tasks the learner has touched."""
+    cells = [cell for notebook in released for cell in notebook["cells"]]
+    return sorted({"".join(cell["source"]) for cell in cells if cell["metadata"].get("nbgrader", {}).get("solution")})
 
 
 def _full_credit(course: Course, name: str) -> float:
@@ -52,6 +59,8 @@ def _full_credit(course: Course, name: str) -> float:
 
 
 def _grade(course: Course, name: str, notebook: str) -> Json | None:
+    from faultlab.checks.judging._sidebar import crash_in  # slow to import
+
     student = own_id(course)
     row = next(iter(grading_state.rows(course, (name, student))), None)
     if row is None or row["score"] is None:
@@ -66,7 +75,8 @@ def _grade(course: Course, name: str, notebook: str) -> Json | None:
         for grade_id in _unreviewed(course, name, student):
             results[grade_id]["waits"] = True
     for grade_id, verdict in record["verdicts"].items():
-        shown = {key: verdict.get(key) for key in ("status", "message", "hidden", "cause")}
+        shown = {key: verdict.get(key) for key in ("status", "message", "hidden", "cause", "snippet")}
+        shown["crash"] = crash_in(verdict)
         title = verdict["title"]
         results.setdefault(grade_id, {}).update(shown, title=_(title), card=cards.get(grade_id, ""))
     submitted = course.grading / "submitted" / student / name

@@ -21,6 +21,7 @@ from autograder.grades.syllabus import SyllabusError
 from autograder.judge import _progress
 from autograder.judge.job import fewer_collections
 from autograder.submissions.instructions import _OTHER_VERSION
+from autograder.submissions.preflight import _NO_ANSWERS
 from autograder.submissions.student_ids import key
 from autograder.workflow import _lateness, grading_state, instructor, learner, releasing, terms
 from autograder.workflow.course import Course, CourseError
@@ -65,8 +66,8 @@ def grade(course: Course, name: str, channel: Channel) -> list[str]:
         warnings = submit(course, name, channel)
         instructor.collect(course, name)
         run.grade([student], again=True, whole_class=False)
-    # This one matters only to someone who has an instructor.
-    return [warning for warning in warnings if warning != _(_OTHER_VERSION)]
+    # There's no instructor to see the other version, and the sidebar itself says where to start.
+    return [warning for warning in warnings if warning not in (_(_OTHER_VERSION), _(_NO_ANSWERS))]
 
 
 @contextlib.contextmanager

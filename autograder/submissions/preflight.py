@@ -16,6 +16,7 @@ from autograder.submissions.notebook_cells import Data, SubmittedCell, Trusted
 from faultlab.i18n import N_, _
 
 SYNTAX_ERRORS_MAX = 5
+_NO_ANSWERS = N_("The notebook has no answers yet. If you've written some, save the notebook and try again.")
 # In a one-line cell, IPython accepts a magic without its "%".
 AUTOMAGIC = re.compile(rf"(?!(?:print|{'|'.join(keyword.kwlist)})\b)[a-z_]+ [\w./~-][^()\n]*")
 
@@ -31,9 +32,7 @@ def inspect(path: Path, trusted: list[Trusted], released: Sequence[Data]) -> san
     cells = list(sanitize.cells_in(sanitize.read(data)))
     examined.findings += syntax_errors(cells)
     if sanitize.is_blank(examined, trusted) and not examined.doubtful and not _has_own_code(cells, released):
-        examined.findings.insert(
-            0, _("The notebook has no answers yet. If you've written some, save the notebook and try again.")
-        )
+        examined.findings.insert(0, _(_NO_ANSWERS))
     return examined
 
 

@@ -59,6 +59,8 @@ def test_start_shows_the_bug_and_one_edit_fixes_it(page, photograph):
     page.keyboard.insert_text(f"{fix}\n")
     page.keyboard.press("Shift+Enter")
     expect(cell.locator(".jp-OutputArea")).to_contain_text("✓")
+    expect(cell.locator(".cm-content")).to_be_focused()
+    expect(page.get_by_role("button", name="Try a graded exercise")).to_be_visible()
     home = go_home(page)
     expect(home.locator(".fx-next")).to_have_text("Continue3.2 Resilience patterns")
     assert "Course total" not in home.inner_text()
@@ -68,7 +70,7 @@ def test_start_shows_the_bug_and_one_edit_fixes_it(page, photograph):
 def test_two_clicks_lead_from_the_home_screen_to_a_grade_of_unsaved_work(page, course, photograph):
     page.locator(".fx-chapters > li", has_text="3.2").get_by_role("button", name="Exercise").click()
     exercise = ExercisePage(page)
-    expect(exercise.tasks.locator("small")).to_have_text(["Not started"] * 5)
+    expect(exercise.tasks.locator("b + small")).to_have_text(["Not started"] * 5)
     exercise.write(exercise.cell("class CircuitBreaker"), WRONG)
     exercise.button.dblclick()
     exercise.expect_score("37", "Graded")
@@ -80,13 +82,27 @@ def test_two_clicks_lead_from_the_home_screen_to_a_grade_of_unsaved_work(page, c
     photograph(page, "first-grade")
 
 
+def test_a_typo_is_one_failure_with_its_line_and_printed_output(page):
+    exercise = ExercisePage(page)
+    source = f"{WRONG.rstrip()}\nCircuitBreaker.call = lambda self, request: print('called') or self.typo"
+    exercise.write(exercise.cell("class CircuitBreaker"), source)
+    exercise.button.click()
+    failures = exercise.results.locator(".fx-failure")
+    expect(failures).to_have_text([re.compile(f"line {len(source.splitlines())}AttributeError")])
+    exercise.expect_score("0", "was 37")
+    failures.get_by_role("button", name="print()").click()
+    expect(failures.locator(".fx-printed")).to_contain_text("called")
+
+
 def test_a_fix_by_keyboard_finishes_the_task_even_if_the_kernel_restarts(page):
     exercise = ExercisePage(page)
-    exercise.results.get_by_role("button", name="Go to my code").press("Enter")
-    expect(exercise.cell("class CircuitBreaker").locator(".cm-content")).to_be_focused()
+    exercise.results.get_by_role("button", name="Go to line").press("Enter")
+    expect(page.locator(".cm-focused .cm-activeLine")).to_contain_text("self.typo")
     page.keyboard.press("ControlOrMeta+a")
     page.keyboard.insert_text(RIGHT)
     expect(exercise.results).to_contain_text("You've made changes since this grade.")
+    page.keyboard.press("Shift+Enter")
+    exercise.expect_score("40", "An estimate")
     page.keyboard.press("ControlOrMeta+Shift+Enter")
     page.evaluate("jupyterapp.shell.currentWidget.sessionContext.restartKernel()")
     exercise.expect_score("40", "Graded")
@@ -100,11 +116,11 @@ def test_grading_outlives_the_page_and_a_written_answer_is_assessed_in_the_sideb
     with page.expect_response("**/faultlab/learner/start*"):
         exercise.button.click()
     page.reload()
-    exercise.results.get_by_role("combobox").first.select_option("2")
+    exercise.assess("2")
     exercise.expect_score("42", "Graded")
     expect(exercise.results.locator(".fx-rubric")).to_contain_text("I partitioned all four.")
     home = go_home(page)
-    expect(home).to_contain_text("Course total: 4.2 of 100")
+    expect(home).to_contain_text("Course total: 4.2%")
     assert axe.violations(page.main_frame, ".fx-home") == []
     home.get_by_role("button", name="Continue").click()
     exercise.expect_score("42", "Graded")

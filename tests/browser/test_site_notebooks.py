@@ -211,9 +211,8 @@ def check_that_the_button_grades_in_the_browser(exercise: ExercisePage) -> None:
     exercise.write_text("I sized the pools with Little's law.")
     exercise.button.click()
     exercise.expect_score("40", "Graded in this browser")
-    expect(exercise.results).to_contain_text("Next: Task 2.")
     assert exercise.page.evaluate("localStorage['faultlab/progress/check/3.2-resilience/breaker.settings']")
-    exercise.results.get_by_role("combobox").first.select_option("2")
+    exercise.assess("2")
     exercise.expect_score("42", "Graded in this browser")
 
 

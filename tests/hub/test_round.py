@@ -194,9 +194,10 @@ def test_the_buttons_routes_give_a_student_no_verdicts_solutions_or_work_of_othe
         return bob.api("POST", f"faultlab/learner/{action}", name=NAME, student="ann", **body)
 
     job = ask("start", role="solo")["job"]
-    assert eventually(lambda: ask("status", job=job, seen=0)["events"]) == [{"end": "done", "warnings": []}]
+    events = eventually(lambda: ask("status", job=job, seen=0)["events"], "the submission")
+    assert events == [{"end": "done", "warnings": []}]
     results = ask("results")
-    assert results.keys() == {"receipt", "feedback"}
+    assert results.keys() == {"starters", "receipt", "feedback"}
     assert code_of(f"{NAME}/vector_clock", "sending_is_no_event") in results["receipt"]["sources"]
     assert ask("assess", question="cart-reasons", earned=[5]).keys() == {"criteria"}
     assert "hasn't been released" in bob.request("POST", "faultlab/learner/fetch", name=LATER).json()["message"]

@@ -110,14 +110,22 @@ def test_the_grade_includes_hidden_cases_and_is_what_the_command_gives(client, t
     assert all(by_command[key] == by_button[key] for key in ("verdicts", "sandbox", "submission", "versions"))
 
 
-def test_a_blank_notebook_gets_a_warning_and_a_broken_one_keeps_the_last_grade(client, tiny):
+def test_a_blank_notebook_scores_zero_and_a_broken_one_keeps_the_last_grade(client, tiny):
     assert client.grade(tiny.assignment())["score"] == 0
-    assert "no answers" in client.end()["warnings"][0]
     before = client.grade(tiny.filled(more=["def broken(:"]))
     assert before["score"] == 5 and "syntax error" in client.end()["warnings"][0]
     client.start(b"{not a notebook")
     assert client.end()["message"].startswith("Couldn't submit work/counter/counter.ipynb.")
     assert client.post("results")["grade"] == before
+
+
+@pytest.mark.parametrize(
+    ("code", "error"),
+    [("return (self.n]", "SyntaxError: closing parenthesis"), ("return self.m", "AttributeError: 'Counter' object")],
+)
+def test_a_python_error_comes_with_its_line(client, tiny, code, error):
+    crash = client.grade(tiny.filled(tiny.RIGHT.replace("return self.n", code)))["results"]["limit"]["crash"]
+    assert (crash["line"], crash["code"]) == (7, code) and crash["error"].startswith(error)
 
 
 def test_a_self_assessment_counts_and_needs_another_look_when_the_answer_changes(client, tiny):

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import json
+import re
+from collections.abc import Mapping
 from typing import Any
 
 from faultlab.checks.judging import cell
@@ -10,6 +12,10 @@ from faultlab.checks.judging.card import NOT_HERE, Verdict
 from faultlab.i18n import _
 
 MIME_TYPE = "application/vnd.faultlab.result"
+SYNTAX_ERROR = re.compile(r"(?P<error>(?:Syntax|Indentation|Tab)Error: .+?) \(line (?P<line>\d+): (?P<code>.*?)\)\. ")
+# Exceptions that mean a slip in the code. Others may be what the task asked for, only at the wrong time.
+SLIP = re.compile(r"(?:Attribute|Index|Key|Name|Recursion|Type|UnboundLocal|ZeroDivision)Error: [^;\n]+")
+FRAME = re.compile(r", line (\d+), in .*\n +(.+)")
 # A task's checks share the results of its test cases, as they do in the grader (see `Subject.memo`).
 _memo: dict[Any, Any] = {}
 
@@ -21,8 +27,22 @@ def describe(verdict: Verdict) -> dict[str, Any]:
         "title": _(verdict.title),
         "message": verdict.message,
         "hidden": verdict.hidden,
+        "snippet": verdict.snippet,
+        "crash": crash_in(vars(verdict)),
         "card": verdict.to_html(),
     }
+
+
+def crash_in(verdict: Mapping[str, Any]) -> dict[str, Any] | None:
+    """The Python error behind a failure, with its line's number and code. It often fails every check of a task."""
+    if found := SYNTAX_ERROR.search(verdict["message"]):
+        return {"error": found["error"], "line": int(found["line"]), "code": found["code"], "isSyntax": True}
+    traceback = verdict.get("traceback", "")
+    last_outcome = verdict["log"][-1][1] if verdict.get("log") else ""
+    error, frames = SLIP.search(f"{traceback}\n{last_outcome}\n{verdict['message']}"), FRAME.findall(traceback)
+    if not (error and frames):
+        return None
+    return {"error": error[0], "line": int(frames[-1][0]), "code": frames[-1][1], "isSyntax": False}
 
 
 def grade(source: str, scope: dict[str, Any], follows_check: bool) -> None:

@@ -1,11 +1,13 @@
-// The form for scoring your own written answer against its rubric. Every change is saved.
+// The form for scoring your own written answer against its rubric.
 
 import { action, h, note } from "./dom.js";
 import { config } from "./host.js";
 
 export function assessmentForm(exercise, { id }) {
   const { say, grader } = exercise;
-  const form = h("div.fx-rubric");
+  const form = h("form.fx-rubric");
+  const saved = h("span", { role: "status" });
+  form.onchange = () => saved.replaceChildren();
   let version;
   let saving = Promise.resolve();
 
@@ -17,6 +19,7 @@ export function assessmentForm(exercise, { id }) {
     if (config.role === "solo") ({ version } = await grader.assess(id, { earned, version }));
     else exercise.assessed = { ...exercise.assessed, [id]: earned };
     await exercise.refresh();
+    saved.textContent = `✓ ${say("scoreSaved")}`;
   }
 
   async function load() {
@@ -24,7 +27,8 @@ export function assessmentForm(exercise, { id }) {
     const stored = config.role === "solo" ? rubric.earned : exercise.assessed[id];
     const fields = rubric.criteria.map((criterion, index) => field(criterion, stored?.[index] ?? 0, `${id}/${index}`, say));
     version = rubric.version;
-    form.onchange = () => {
+    form.onsubmit = (event) => {
+      event.preventDefault();
       const earned = fields.map((one) => (one.type === "checkbox" ? one.checked * one.value : Number(one.value)));
       // Each save needs the version that the previous one returns.
       saving = saving.then(() => save(earned)).catch(fail);
@@ -37,7 +41,7 @@ export function assessmentForm(exercise, { id }) {
     form.replaceChildren(h("div", {},
       h("p.fx-muted", {}, say(config.role === "solo" ? "rubricHint" : "rubricHintPractice")), ...rows,
       rubric.model && h("details", {}, h("summary", {}, say("modelAnswer")), h("div", { innerHTML: rubric.model })),
-      h("p.fx-confirm", {}, action(`${id}/keep`, say("keepScore"), form.onchange))));
+      h("p", {}, h("button.fx-primary", { "data-key": `${id}/save` }, say("saveScore")), " ", saved)));
   }
 
   load().catch(fail);

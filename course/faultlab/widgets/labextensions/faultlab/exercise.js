@@ -1,10 +1,12 @@
 // An open exercise: its toolbar button, and the state that the sidebar draws.
 
+import { Cells } from "./cells.js";
 import { h } from "./dom.js";
 import { config, inCourse, jupyter, post, translator } from "./host.js";
 import { KernelGrader } from "./kernel-grader.js";
 import { openFile } from "./navigation.js";
 import { sourceOf, tasksOf } from "./outline.js";
+import { workingLine } from "./places.js";
 import { evaluate } from "./results.js";
 import { saveAssignment } from "./saving.js";
 import { ServerGrader } from "./server-grader.js";
@@ -42,6 +44,7 @@ class Exercise {
   constructor(panel, name, say) {
     Object.assign(this, { panel, name, say, isClass: ["student", "staff"].includes(config.role) });
     this.grader = config.role === "site" ? new KernelGrader(panel, name, say) : new ServerGrader(panel, name, say);
+    this.cells = new Cells(panel, say);
     this.sidebar = new Sidebar(this);
     this.#addToolbar();
     panel.addClass("fx-exercise");
@@ -59,12 +62,40 @@ class Exercise {
     jupyter.app.shell.currentChanged?.connect((shell) => shell.currentWidget === panel && this.refresh(), panel);
     panel.disposed.connect(() => listening.abort());
     this.draw();
-    if (panel.isVisible) this.refresh();
+    panel.content.activeCellChanged.connect(() => this.#drawSoon(), panel);
+    if (panel.isVisible) this.refresh().then(() => this.#resume());
+  }
+
+  // A returning learner goes back to the task that they were on, unless they've already moved.
+  #resume() {
+    if (this.panel.isDisposed || !this.recorded.grade || this.panel.content.activeCellIndex > 0) return;
+    const task = this.tasks.find(({ state }) => ["failing", "started"].includes(state)) ?? this.tasks.find(({ state }) => state !== "done");
+    if (task?.state === "untouched") this.cells.reveal(task.start);
+    else if (task?.answers.length) this.editCode(task.answers[0]);
+  }
+
+  editCode(cell) { this.cells.edit(cell, { line: workingLine(cell, this.recorded.starters ?? []) }); }
+
+  // Runs check cells, which try only the example cases.
+  async runChecks(checks) {
+    for (const { cell } of checks) this.#ranSince.add(cell);
+    await this.cells.run(checks.map(({ cell }) => cell));
+  }
+
+  async runAnswer(cell) {
+    await this.cells.run([cell]);
+    const { checks = [] } = this.tasks.find(({ ownAnswers }) => ownAnswers.includes(cell)) ?? {};
+    // Otherwise, the checks would test what the cell defined the last time that it worked.
+    const hasFailed = cell.model.outputs.toJSON().some(({ ename }) => ename && !ename.includes("NotImplementedError"));
+    if (hasFailed) await this.panel.content.scrollToCell(cell, "end");
+    else await this.runChecks(checks.filter(({ code }) => code === cell));
   }
 
   #addToolbar() {
     const keys = /Mac/.test(navigator.platform) ? "⌘⇧↵" : "Ctrl+Shift+Enter";
     this.button = h("button.fx-primary", { type: "button", title: keys, onclick: () => this.start() }, this.say(this.isClass ? "submit" : "grade"));
+    // A click leaves the cursor in the editor.
+    this.button.onmousedown = (event) => event.preventDefault();
     // The toolbar moves its last items into a popup when it's narrow.
     this.panel.toolbar.insertItem(0, "faultlab-grade", new jupyter.Widget({ node: h("div.fx-toolbar", {}, this.button) }));
   }
@@ -125,8 +156,8 @@ class Exercise {
   async #track(run) {
     if (this.job) return;
     const job = { phase: "saving", results: {}, sources: this.panel.content.widgets.map(sourceOf) };
-    Object.assign(this, { job, outcome: {} });
-    this.sidebar.resetFolds();
+    Object.assign(this, { job, outcome: {}, previousScore: this.recorded.grade?.score });
+    this.sidebar.beginJob();
     this.draw();
     try {
       this.outcome = await run(({ phase, check, result }) => {
@@ -168,33 +199,14 @@ class Exercise {
     const outline = tasksOf(this.panel.content.widgets, this.say("exercise"));
     const assessed = config.role === "solo" ? {} : this.assessed;
     const isGrading = Boolean(this.job) && !this.isClass;
-    this.tasks = isGrading ? evaluate(outline, this.job, new WeakSet(), assessed) : evaluate(outline, this.recorded.grade, this.#ranSince, assessed);
-    for (const task of this.tasks) {
-      if (isGrading && !task.checks.every(({ isGraded }) => isGraded)) task.state = "checking";
-      if (!isGrading) this.#markCells(task);
+    if (isGrading) {
+      this.tasks = evaluate(outline, { ...this.recorded, grade: this.job }, new WeakSet(), assessed);
+      for (const task of this.tasks) if (!task.checks.every(({ isGraded }) => isGraded)) task.state = "checking";
+    } else {
+      this.tasks = evaluate(outline, this.recorded, this.#ranSince, assessed);
+      this.cells.adapt(this.tasks);
     }
     this.button.setAttribute("aria-disabled", Boolean(this.job));
     this.sidebar.draw();
-  }
-
-  // exercise.css uses these marks to shorten the check cells. The notebook's file keeps every output.
-  #markCells({ checks }) {
-    const firstUntouched = checks.find(({ own }) => own?.status === "not attempted");
-    for (const check of checks) {
-      const { own, cell } = check;
-      let output = "whole";
-      if (check.isSuperseded || (own?.status === "not attempted" && check !== firstUntouched)) output = "hidden";
-      else if (check.name && own?.status === "right" && (!own.message || own.message === this.say("examplesPassed"))) output = "line";
-      Object.assign(cell.node.dataset, { fxOutput: output, fxStatus: check.status ?? "" });
-    }
-  }
-
-  async reveal(cell, { edit = false } = {}) {
-    const notebook = this.panel.content;
-    notebook.activeCellIndex = notebook.widgets.indexOf(cell);
-    notebook.deselectAll();
-    await notebook.scrollToCell(cell, "start");
-    if (edit) notebook.mode = "edit";
-    else cell.node.focus({ preventScroll: true });
   }
 }

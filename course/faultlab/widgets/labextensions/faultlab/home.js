@@ -1,8 +1,8 @@
 // The home screen. It opens in place of the course's index notebook, so existing links and bookmarks lead to it.
 
 import { action, h, meter, note, redraw } from "./dom.js";
-import { config, hasTabs, inCourse, jupyter, post, translator } from "./host.js";
-import { CHAPTER, HOME, openChapter, openExercise, openTour, TOUR } from "./navigation.js";
+import { config, hasTabs, inCourse, jupyter, post, requestedPath, translator } from "./host.js";
+import { CHAPTER, FIRST, HOME, openChapter, openExercise, TOUR } from "./navigation.js";
 import { picture } from "./home-picture.js";
 
 const PAGES = ["grading", "troubleshooting", "glossary", "reading-list"];
@@ -25,14 +25,29 @@ export function install(restorer) {
 
   app.commands.addCommand(HOME, { execute: ({ language }) => open(language) });
   restorer?.restore(tracker, { command: HOME, args: ({ language }) => ({ language }), name: () => "home" });
+
+  // JupyterLab opens the URL's document seconds after its layout, which would pull the learner back from their first click.
+  let openedEarly = languageOfIndex(requestedPath);
+  if (openedEarly) {
+    app.restored.then(() => {
+      app.shell.collapseLeft();
+      open(languageOfIndex(requestedPath));
+    });
+  }
   const openOrReveal = documents.openOrReveal.bind(documents);
   // Open With → Notebook names its factory, so it still shows the notebook.
   documents.openOrReveal = (path, factory = "default", ...rest) => {
-    const [, language, name] = CHAPTER.exec(inCourse(path.replace(/^\//, ""))) ?? [];
-    if (name !== "index" || factory !== "default") return openOrReveal(path, factory, ...rest);
-    app.shell.collapseLeft();
-    return open(language);
+    const language = factory === "default" && languageOfIndex(path);
+    if (!language) return openOrReveal(path, factory, ...rest);
+    if (!openedEarly) return open(language);
+    openedEarly = null;
+    return tab;
   };
+}
+
+function languageOfIndex(path) {
+  const [, language, name] = CHAPTER.exec(inCourse(path.replace(/^\//, ""))) ?? [];
+  return name === "index" ? language : null;
 }
 
 function createTab() {
@@ -69,36 +84,36 @@ function page(course, say) {
       picture(say, course.tourPassed)),
     course.notes.map((text) => note("warning", text)),
     h("div.fx-heading", {}, h("h2", {}, say("chapters")), course.total && total(course.total, say)),
-    h("ol.fx-chapters", {}, tour(course.tourPassed, say), course.chapters.map((one) => chapter(one, say))),
+    h("ol.fx-chapters", {}, tour(course.tourPassed, say), course.chapters.map((one) => chapter(one, say, !course.total && !course.syllabus && one.name === FIRST))),
     course.syllabus && syllabus(course.syllabus, say),
     h("nav.fx-pages", { "aria-label": say("pages") }, links));
 }
 
 function nextStep(next, say) {
   if (!next) return note("success", say("caughtUp"));
-  const open = { tour: () => openTour(say), chapter: () => openChapter(next.name, say), exercise: () => openExercise(next.name, say) };
+  const open = () => (next.kind === "exercise" ? openExercise : openChapter)(next.name, say);
   const isNew = next.kind === "tour";
   return h("div.fx-next", {},
-    h("button.fx-primary", { type: "button", onclick: open[next.kind], "data-key": "next", "aria-describedby": "fx-next" }, say(isNew ? "start" : "continue")),
+    h("button.fx-primary", { type: "button", onclick: open, "data-key": "next", "aria-describedby": "fx-next" }, say(isNew ? "start" : "continue")),
     h("p.fx-muted", { id: "fx-next" }, isNew ? say("startHint") : next.title));
 }
 
-function total({ score, points, passMark, passed }, say) {
+function total({ score, passMark, passed }, say) {
   return h("p.fx-total", {},
-    h("b", {}, say("courseTotal", { score, points })), meter(score, points),
+    h("b", {}, say("courseTotal", { score })), meter(score, 100),
     h("span.fx-muted", {}, passed ? say("coursePassed") : say("passMark", { points: passMark })));
 }
 
 function tour(isPassed, say) {
   return h("li", {},
-    h("div", {}, h("h3", {}, action(TOUR, say("tour"), () => openTour(say))), h("p", {}, say("tourQuestion"))),
+    h("div", {}, h("h3", {}, action(TOUR, say("tour"), () => openChapter(TOUR, say))), h("p", {}, say("tourQuestion"))),
     isPassed && h("p.fx-done", {}, `✓ ${say("done")}`));
 }
 
-function chapter({ name, title, question, time, exercises }, say) {
+function chapter({ name, title, question, time, exercises }, say, isRecommended) {
   return h("li", {},
     h("div", {},
-      h("h3", {}, name ? action(name, title, () => openChapter(name, say)) : title),
+      h("h3", {}, name ? action(name, title, () => openChapter(name, say)) : title, isRecommended && h("span.fx-badge", {}, say("recommended"))),
       h("p", {}, question, " ", time && h("span.fx-muted", {}, say("reading", { time })))),
     h("div.fx-exercises", {}, exercises.map((one) => exercise(one, say, exercises.length > 1))));
 }

@@ -6,6 +6,8 @@ const page = JSON.parse(document.getElementById("jupyter-config-data").textConte
 export const config = page.faultlabLearner;
 // Jupyter Notebook loads the same extensions, but it opens each document in a browser tab of its own.
 export const hasTabs = !page.notebookPage;
+// The document in the URL that the page was opened with.
+export const requestedPath = page.treePath ?? "";
 // The exports of JupyterLab's packages, plus its `app` and its manager of `documents`. plugin.js fills this in.
 export const jupyter = {};
 

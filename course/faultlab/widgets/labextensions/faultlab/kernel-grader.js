@@ -13,6 +13,7 @@ const DISPLAY_ONLY = /^from faultlab\.widgets import \w+\s+\w+\(.*\)$|^faultlab\
 const STOP_WAIT_MS = 2000;
 
 export class KernelGrader {
+  #about = null;
   #grade = null;
   #isCanceled = false;
   #restartTimer = null;
@@ -26,13 +27,17 @@ export class KernelGrader {
       const stored = JSON.parse(localStorage.getItem(this.key));
       if (stored?.time !== this.#grade?.time && !this.#grade?.isUnsaved) this.#grade = stored;
     } catch { /* Storage is blocked, so the results last only as long as the page. */ }
-    return { grade: this.#grade };
+    const { starters } = await this.#released().catch(() => ({}));
+    return { grade: this.#grade, starters };
   }
 
-  async assess(question) {
-    const response = await fetch(new URL(`rubrics/${this.say.language}/${this.name}.json`, import.meta.url));
-    return { criteria: (await response.json())[question] };
+  // `web/_sidebar.py` writes this file.
+  async #released() {
+    this.#about ??= await (await fetch(new URL(`exercises/${this.say.language}/${this.name}.json`, import.meta.url))).json();
+    return this.#about;
   }
+
+  async assess(question) { return { criteria: (await this.#released()).rubrics[question] }; }
 
   async prepare() { return false; }
 
@@ -59,7 +64,7 @@ export class KernelGrader {
     const cells = [...this.panel.content.widgets];
     const checks = tasksOf(cells, "").flatMap((task) => task.checks);
     const grade = { results: {}, sources: cells.map(sourceOf) };
-    const warnings = [];
+    const errors = new Map();
     let followsCheck = "False";
     await this.#execute(FORGET_VARIABLES);
     onEvent({ phase: "checking" });
@@ -68,19 +73,27 @@ export class KernelGrader {
       const check = checks.find((one) => one.cell === cell);
       if (check) {
         grade.results[check.id] = await this.#execute(`${GRADE}(${JSON.stringify(sourceOf(cell))}, globals(), ${followsCheck})`);
+        if (grade.results[check.id].status === "not attempted") Object.assign(grade.results[check.id], errors.get(check.code));
         followsCheck = "True";
         onEvent({ check: check.id, result: grade.results[check.id] });
       } else if (cell.model?.type === "code" && (cell.model.getMetadata("nbgrader") || !DISPLAY_ONLY.test(sourceOf(cell)))) {
         followsCheck = "False";
         const { ename, evalue } = (await jupyter.CodeCell.execute(cell, this.panel.sessionContext))?.content ?? {};
-        const isAnswer = cell.model.getMetadata("nbgrader")?.solution;
-        if (isAnswer && ename && !ename.includes("NotImplementedError")) warnings.push(this.say("cellFailed", { n: cells.indexOf(cell) + 1, error: evalue }));
+        if (ename && !ename.includes("NotImplementedError")) errors.set(cell, this.#failure(cell, ename, evalue));
         // After an error, the kernel drops requests from the same millisecond.
         if (ename) await new Promise((resolve) => setTimeout(resolve, 20));
       }
     }
     this.#keep({ ...grade, time: new Date().toISOString() }, checks);
-    return { end: "done", warnings };
+    return { end: "done" };
+  }
+
+  // What a check reports if the cell that should define its objects has failed. `type` looks like "<class 'NameError'>".
+  #failure(cell, type, value) {
+    const [, reason = value, line] = /^(.*) \(.*, line (\d+)\)$/.exec(value) ?? [];
+    const error = `${/(\w+)\W*$/.exec(type)[1]}: ${reason}`;
+    const crash = line && { error, line: Number(line), code: sourceOf(cell).split("\n")[line - 1]?.trim() ?? "", isSyntax: true };
+    return { status: "wrong", card: "", message: this.say("cellFailed", { error }), crash };
   }
 
   async #execute(code) {

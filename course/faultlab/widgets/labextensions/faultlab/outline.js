@@ -2,15 +2,15 @@
 
 const HEADING = /^(#{2,3}) (.+)$/gm;
 const OPTIONAL = /^(Optional|Дополнительно)/;
-const CHECK = /^check\("([^"]+)"(?:,\s*(\w+))?/;
+const CHECK = /^check\("([^"]+)"([\w\s,]*)/;
 
 export const sourceOf = (cell) => cell.model.sharedModel.getSource();
 
-const about = (cell) => cell.model.getMetadata("nbgrader") ?? {};
+export const about = (cell) => cell.model.getMetadata("nbgrader") ?? {};
 
 function newTask(heading, start) {
   const title = heading.replace(/\([^()]*\)\s*$/, "").trim();
-  return { title, start, isOptional: OPTIONAL.test(title), checks: [], written: [], answers: [] };
+  return { title, start, isOptional: OPTIONAL.test(title), checks: [], written: [], answers: [], ownAnswers: [], text: [] };
 }
 
 // The answer cell that a check tests: the last one above it that defines its first argument.
@@ -20,6 +20,7 @@ function codeFor(argument, answers) {
 }
 
 // Each `##` section with graded cells is a task. So is an optional subsection that follows a task's required checks.
+// A task's `answers` are the code cells that its checks depend on, and its `ownAnswers` are those in its own section.
 export function tasksOf(cells, untitled) {
   let section = newTask(untitled, cells[0]);
   const tasks = [section];
@@ -32,6 +33,7 @@ export function tasksOf(cells, untitled) {
         if (level === "##") tasks.push(section = newTask(heading, cell));
         else if (OPTIONAL.test(heading) && section.checks.length) tasks.push(newTask(heading, cell));
       }
+      tasks.at(-1).text.push(cell);
     }
     // Copying a cell copies its ID.
     if (!id || seen.has(id)) continue;
@@ -42,10 +44,12 @@ export function tasksOf(cells, untitled) {
     } else if (solution) {
       answers.push(cell);
       task.answers.push(cell);
+      task.ownAnswers.push(cell);
     } else if (grade) {
-      const [, name, argument] = CHECK.exec(sourceOf(cell)) ?? [];
-      const code = codeFor(argument, answers);
-      task.checks.push({ id, cell, points: Number(points), name, code });
+      const [, name, rest = ""] = CHECK.exec(sourceOf(cell)) ?? [];
+      const objects = rest.match(/\w+/g) ?? [];
+      const code = codeFor(objects[0], answers);
+      task.checks.push({ id, cell, points: Number(points), name, objects, code });
       if (code && !task.answers.includes(code)) task.answers.push(code);
     }
   }

@@ -1,9 +1,10 @@
 // The learner's JupyterLab plugin. It's the same for a local install, a hub, Binder, and the site.
 
 import { h } from "./dom.js";
-import { config, jupyter } from "./host.js";
+import { config, inCourse, jupyter, translator } from "./host.js";
 
 const GRADE = "faultlab:check-and-grade";
+const RUN_IN_PLACE = "faultlab:run-in-place";
 
 export function plugins(packages) {
   if (!config) return [];
@@ -31,13 +32,28 @@ async function activate(app, documents, notebooks, mainMenu, palette, restorer) 
   });
   app.commands.addCommand(GRADE, { execute: () => exercises.get(notebooks.currentWidget)?.start() });
   app.commands.addKeyBinding({ command: GRADE, keys: ["Accel Shift Enter"], selector: ".fx-exercise" });
+  // Shift+Enter normally leaves the editor, and the next keys that a newcomer typed would be taken as commands.
+  app.commands.addCommand(RUN_IN_PLACE, {
+    execute() {
+      const { activeCell, currentWidget } = notebooks;
+      return exercises.get(currentWidget)?.runAnswer(activeCell) ?? jupyter.CodeCell.execute(activeCell, currentWidget.sessionContext);
+    },
+  });
+  for (const cell of [".fx-answer", ".fx-first-task"]) app.commands.addKeyBinding({ command: RUN_IN_PLACE, keys: ["Shift Enter"], selector: `${cell} .cm-content` });
   if (config.role === "site") return;
 
-  addStyle("home.css");
-  const [home, navigation, saving, tools] = await Promise.all(
-    [import("./home.js"), import("./navigation.js"), import("./saving.js"), import("./instructor-tools.js")]);
+  ["home.css", "chapter.css"].forEach(addStyle);
+  const [{ Chapter }, home, navigation, saving, tools] = await Promise.all(
+    [import("./chapter.js"), import("./home.js"), import("./navigation.js"), import("./saving.js"), import("./instructor-tools.js")]);
   home.install(restorer);
   saving.install();
   tools.install(mainMenu, palette).catch(console.warn);
-  forEachNotebook(navigation.adapt);
+  forEachNotebook(async (panel) => {
+    const path = inCourse(panel.context.path);
+    const language = panel.model.getMetadata("faultlab")?.language;
+    if (!language || !/^(course|work)\//.test(path)) return;
+    const say = await translator(language);
+    navigation.addLinks(panel, say);
+    if (navigation.CHAPTER.test(path)) new Chapter(panel, path, say);
+  });
 }

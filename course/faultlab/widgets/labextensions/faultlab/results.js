@@ -5,7 +5,6 @@ import { sourceOf } from "./outline.js";
 // These are the statuses in `checks/judging/card.py`, by the sign that starts a card's text.
 export const SIGNS = { right: "✓", wrong: "✗", "partly right": "◐", "not attempted": "○", "grader error": "?", "not checked here": "–" };
 const HEADLINE = /^(\S) [^:(\n]+(?:\((\d+)%\))?: (.*)(?:\n {2}(.*))?/;
-const PLACEHOLDER = /raise NotImplementedError\(\)/;
 
 export const sum = (items, key) => items.reduce((total, item) => total + (item[key] ?? 0), 0);
 
@@ -44,18 +43,17 @@ function evaluateWritten(answer, graded, earned, isChanged) {
   return { ...answer, isBlank, isScored, score: isScored ? earned.reduce((total, points) => total + Number(points), 0) : 0 };
 }
 
-function stateOf({ checks, written, answers }) {
+function stateOf({ checks, written, ownAnswers }, starters) {
   if (checks.some(hasFailed)) return "failing";
   const passed = checks.filter(({ status }) => status === "right");
   const runnable = checks.filter(({ status }) => status !== "not checked here");
   if (passed.length === runnable.length && (passed.length || !checks.length) && written.every(({ isScored }) => isScored)) return "done";
   if (passed.length || written.some(({ isBlank }) => !isBlank)) return "started";
-  const isUntouched = checks.some(({ status }) => status) || answers.every((cell) => PLACEHOLDER.test(sourceOf(cell)));
-  return isUntouched ? "untouched" : "unchecked";
+  return starters && ownAnswers.some((cell) => !starters.includes(sourceOf(cell))) ? "started" : "untouched";
 }
 
 // `ranSince` has the cells that ran after the grade. `assessed` has the self-assessments that are stored in the notebook.
-export function evaluate(tasks, grade, ranSince, assessed) {
+export function evaluate(tasks, { grade, starters }, ranSince, assessed) {
   const sources = new Set(grade?.sources);
   const hasChanged = (cell) => Boolean(grade) && !sources.has(sourceOf(cell));
   return tasks.map((task) => {
@@ -64,6 +62,7 @@ export function evaluate(tasks, grade, ranSince, assessed) {
     const written = task.written.map((one) => evaluateWritten(one, grade?.results[one.id], assessed[one.id], hasChanged(one.cell)));
     const parts = [...checks, ...written];
     const isStale = isChanged && checks.some(({ isGraded }) => isGraded);
-    return { ...task, checks, written, isStale, state: stateOf({ ...task, checks, written }), score: sum(parts, "score"), points: sum(parts, "points") };
+    const state = stateOf({ ...task, checks, written }, starters);
+    return { ...task, checks, written, isStale, state, score: sum(parts, "score"), points: sum(parts, "points") };
   });
 }

@@ -14,6 +14,8 @@ const BESIDE_PX = 860;
 export class Sidebar {
   // Null until the learner chooses, and then the panel's width decides.
   #isOpen = null;
+  // The tasks that were already finished at the last click, which need no more praise.
+  #doneBefore = [];
 
   constructor(exercise) {
     const { panel, say } = exercise;
@@ -36,7 +38,9 @@ export class Sidebar {
     this.#layOut();
   }
 
-  resetFolds() {
+  beginJob() {
+    const done = this.exercise.tasks.filter(({ state, isStale, checks }) => state === "done" && !isStale && checks.every(({ isGraded }) => isGraded));
+    this.#doneBefore = done.map(({ title }) => title);
     this.list.resetFolds();
     this.body.scrollTop = 0;
   }
@@ -58,7 +62,7 @@ export class Sidebar {
     const { job, tasks } = this.exercise;
     const headline = this.#headline();
     redraw(this.score, headline, () => [
-      h("p", {}, h("b", {}, headline.score === null ? "–" : this.say.number(headline.score)), " ", this.say("outOf", headline)),
+      h("p", {}, h("b", {}, headline.score === null ? "–" : this.say.number(headline.score)), " ", this.say("outOf", headline), " ", h("span.fx-muted", {}, headline.change)),
       !job && meter(headline.score ?? 0, headline.points),
       !job && h("p.fx-muted", {}, headline.caption),
     ]);
@@ -84,16 +88,22 @@ export class Sidebar {
     const checks = tasks.flatMap((task) => task.checks);
     const current = { score: sum(tasks.filter(({ state }) => state !== "checking"), "score"), points: sum(tasks, "points") };
     if (feedback) return { ...feedback, caption: [say("instructorsGrade"), feedback.remarks].filter(Boolean).join(" · ") };
-    if (exercise.job && !isClass) return current;
+    if (exercise.job && !isClass) return { ...current, score: current.score || null };
     if (!grade && !current.score && !checks.some(({ status }) => status)) return { ...current, score: null, caption: say(isClass ? "introClass" : "intro") };
     if (!grade || checks.some(({ status, isGraded }) => status && !isGraded)) return { ...current, caption: say(isClass ? "estimateClass" : "estimate") };
     const caption = say(config.role === "site" ? "gradedInBrowser" : "graded", { time: say.time(grade.time) });
-    return { score: grade.score ?? current.score, points: grade.points ?? current.points, caption, isGrade: true };
+    const { previousScore } = exercise;
+    const change = previousScore > 0 && previousScore !== grade.score && say("was", { score: previousScore });
+    return { score: grade.score ?? current.score, points: grade.points ?? current.points, caption, change, isGrade: true };
   }
 
   #notes(headline) {
     const { say, exercise } = this;
     const { outcome, recorded: { grade, receipt, feedback } } = exercise;
+    const checks = exercise.tasks.flatMap((task) => task.checks);
+    // The list already shows a syntax error that fails a task.
+    const shown = checks.filter(({ crash }) => crash?.isSyntax).map(({ crash }) => `${crash.line} (${crash.error.replace(/^\w+: /, "")})`);
+    const warnings = (outcome.warnings ?? []).filter((text) => !shown.some((error) => text.includes(error)));
     const isEdited = headline.isGrade && exercise.differsFrom(grade.sources);
     return [
       outcome.end === "done" && headline.isGrade && h("span.fx-spoken", {}, say("score", headline)),
@@ -102,9 +112,10 @@ export class Sidebar {
       exercise.isOtherCopy && note("warning", say("otherCopy"), action("own", say("openOwn"), () => openExercise(exercise.name, say))),
       receipt && note(outcome.end === "failed" ? "info" : "success", say("received", { time: say.time(receipt.time), files: receipt.files.join(", ") })),
       receipt && exercise.differsFrom(receipt.sources) && note("warning", say("editedSinceSubmit")),
-      isEdited ? [] : (outcome.warnings ?? []).map((text) => note("warning", text)),
+      isEdited ? [] : warnings.map((text) => note("warning", text)),
       grade?.penalty > 0 && note("warning", say("penalty", { points: grade.penalty })),
       (feedback?.pages ?? []).map((page) => h("p", {}, action(page, say("readFeedback"), () => openFile(page)))),
+      exercise.isClass && h("p", {}, action("run", say("runChecks"), () => exercise.runChecks(exercise.tasks.flatMap((task) => task.checks)))),
       isEdited ? note("info", say("editedSinceGrade")) : this.#nextStep(headline),
     ];
   }
@@ -115,11 +126,14 @@ export class Sidebar {
     const left = tasks.filter(({ state, isOptional }) => state !== "done" && !isOptional);
     const home = hasTabs && config.role !== "site" && action("home", say("backHome"), () => openHome(say.language));
     if (!left.length) return isGrade ? note("success", say("exerciseDone"), home) : note("success", say("examplesDone"));
+    const unscored = tasks.flatMap((task) => task.written).find((one) => !one.isBlank && !one.isScored);
+    if (isGrade && unscored) return note("info", say("readyToScore"), action("assess", say("toRubric"), () => this.list.showRubric(unscored.id)));
+    if (isGrade && tasks.every(({ state }) => state === "untouched")) return note("info", say("nothingYet"), this.#link(left[0]));
     if (isGrade && score >= points * exercise.recorded.fullCredit) return note("success", say("fullCredit"), home);
-    const finished = tasks.findLast(({ state, isOptional }) => state === "done" && !isOptional);
-    // A failure is its own next step, and the list has it open.
-    if (!finished || left.some(({ state }) => state === "failing")) return null;
-    const next = action("next", say("nextTask", left[0]), () => this.list.goTo(left[0].title));
-    return note("success", say(finished.checks.every(({ isGraded }) => isGraded) ? "taskDone" : "taskExamplesDone", finished), next);
+    const finished = tasks.findLast(({ state, title }) => state === "done" && !this.#doneBefore.includes(title));
+    if (!finished) return null;
+    return note("success", say(finished.checks.every(({ isGraded }) => isGraded) ? "taskDone" : "taskExamplesDone", finished), this.#link(left[0]));
   }
+
+  #link(task) { return action("next", this.say("nextTask", task), () => this.list.goTo(task.title)); }
 }

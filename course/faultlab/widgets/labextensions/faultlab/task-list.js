@@ -1,24 +1,24 @@
 // The sidebar's list of tasks. Only the first failure is unfolded.
 
 import { assessmentForm } from "./assessment.js";
+import { instructions, narrowCard } from "./card.js";
 import { action, h, redraw, withCode } from "./dom.js";
 import { config } from "./host.js";
+import { sourceOf } from "./outline.js";
+import { placeOf, stubsIn } from "./places.js";
 import { hasFailed, SIGNS } from "./results.js";
 
-const TASK_SIGNS = { done: "✓", failing: "✗", started: "◐", untouched: "○", unchecked: "○", checking: "…" };
+const TASK_SIGNS = { done: "✓", failing: "✗", started: "◐", untouched: "○", checking: "…" };
 const UNSCORED = [[undefined, "notRun"], ["not attempted", "notAttempted"], ["not checked here", "notHere"]];
 
 const sign = (kind, text, label) => h("span.fx-sign", { "data-kind": kind, role: "img", "aria-label": label }, text);
 
-// A card is the grader's own HTML, with the learner's text escaped. Its call log has two columns, which don't fit here.
-function narrowCard(innerHTML) {
-  const card = h("div.fx-card", { innerHTML });
-  for (const log of card.querySelectorAll("details[open] pre:not([style*='user-select'])")) {
-    const parts = log.textContent.split(/\s{2,}# (.*)\n?/);
-    const outcome = (text) => h(text.startsWith("✗") ? "span.fx-returned.fx-wrong" : "span.fx-returned", {}, text);
-    log.replaceChildren(...parts.map((part, index) => (index % 2 ? outcome(part) : part)));
-  }
-  return card;
+// One Python error or one message can fail many checks. A check that was only halved because of another one comes last.
+function distinctFailures(checks) {
+  const cause = ({ crash, message, id }) => (crash ? `${crash.line} ${crash.code}` : message || id);
+  const rank = (check) => (check.cause === "halved") - Boolean(check.crash);
+  const failed = checks.filter(hasFailed).sort((a, b) => rank(a) - rank(b));
+  return failed.filter((check, index) => failed.findIndex((other) => cause(other) === cause(check)) === index);
 }
 
 export class TaskList {
@@ -26,6 +26,7 @@ export class TaskList {
   // What the learner has folded or unfolded since the last grade.
   #folds = new Map();
   #forms = new Map();
+  #texts = new WeakMap();
   #generation = 0;
 
   constructor(exercise) {
@@ -39,21 +40,46 @@ export class TaskList {
   }
 
   goTo(title) {
-    this.exercise.reveal(this.exercise.tasks.find((task) => task.title === title).start);
+    this.exercise.cells.reveal(this.exercise.tasks.find((task) => task.title === title).start);
+  }
+
+  showRubric(id) {
+    const task = this.exercise.tasks.find(({ written }) => written.some((answer) => answer.id === id));
+    this.#folds.set(task.title, true).set(id, true);
+    this.#generation += 1;
+    this.draw();
+    const head = this.node.querySelector(`[data-key="${CSS.escape(id)}"]`);
+    head.focus({ preventScroll: true });
+    this.node.parentNode.scrollTop = head.offsetTop;
   }
 
   draw() {
-    const { tasks, job } = this.exercise;
-    const current = tasks.find(({ state }) => state === "failing") ?? tasks.find(({ state }) => state === "started");
+    const { tasks, job, panel } = this.exercise;
+    const { activeCell } = panel.content;
+    const withState = (wanted) => tasks.find(({ state }) => state === wanted);
+    const editing = tasks.find(({ state, ownAnswers, start }) => state !== "done" && [start, ...ownAnswers].includes(activeCell));
+    const current = editing ?? withState("failing") ?? withState("started") ?? withState("untouched");
     while (this.node.children.length > tasks.length) this.node.lastChild.remove();
     tasks.forEach((task, index) => {
       const item = this.node.children[index] ?? this.node.appendChild(h("li"));
-      const isOpen = task === current || (task.state === "started" && task.written.some((one) => !one.isBlank && !one.isScored));
+      const isOpen = task === current || task.written.some((one) => !one.isBlank && !one.isScored);
+      const answer = task.ownAnswers.find((cell) => cell === activeCell);
       const checks = task.checks.map((one) => [one.id, one.status, one.message, one.isGraded, one.code?.model.id]);
       const written = task.written.map((one) => [one.id, one.isBlank, one.isScored, one.isGraded, one.score, Boolean(job)]);
+      const stubs = this.#stubs(task).map(({ name }) => name);
+      const inputs = [task.title, task.state, task.score, task.isStale, isOpen, answer?.model.id, checks, written, stubs, this.#generation];
       item.dataset.state = task.state;
-      redraw(item, [task.title, task.state, task.score, task.isStale, isOpen, checks, written, this.#generation], () => [this.#task(task, isOpen)]);
+      redraw(item, inputs, () => [this.#task(task, isOpen, answer)]);
     });
+  }
+
+  // The placeholders that the task's unanswered checks are waiting for.
+  #stubs({ checks }) {
+    const waiting = checks.filter(({ status, code }) => code && (!status || status === "not attempted"));
+    // A cell may also hold the stubs of another task, which this task's checks never name.
+    const isNamed = ({ name }) => waiting.some((check) => check.objects.includes(name.split(".")[0]));
+    const stubs = stubsIn([...new Set(waiting.map(({ code }) => code))]);
+    return stubs.some(isNamed) ? stubs.filter(isNamed) : stubs;
   }
 
   // `build` runs when it's first unfolded, because a card can hold a whole trace player.
@@ -62,63 +88,97 @@ export class TaskList {
     const fill = () => node.open && !content.firstChild && content.append(...build().flat().filter(Boolean));
     const head = h("summary.fx-row", { "data-key": key, onclick: () => this.#folds.set(key, !node.open) }, summary);
     const node = h("details", { open: this.#folds.get(key) ?? isOpenByDefault, ontoggle: fill }, head, content);
-    // Using something inside keeps it open, even if that finishes the task.
-    content.onchange = () => this.#folds.set(key, true);
+    // Saving a score inside keeps it open, even if that finishes the task.
+    content.onsubmit = () => this.#folds.set(key, true);
     fill();
     return node;
   }
 
-  #task(task, isOpen) {
+  #task(task, isOpen, answer) {
     const { say } = this;
     const { title, state, checks } = task;
     const passed = checks.filter(({ status }) => status === "right");
-    const hasResults = !["untouched", "unchecked", "checking"].includes(state);
+    const hasResults = !["untouched", "checking"].includes(state) && (task.score > 0 || checks.some(({ status }) => status));
     let detail = say(state);
     if (task.isStale) detail = say("edited");
-    else if (hasResults && checks.some(({ status }) => status)) detail = say("checksPassed", { passed: passed.length, n: checks.length });
+    else if (hasResults && (passed.length || state === "failing")) detail = say("checksPassed", { passed: passed.length, n: checks.length });
     const summary = [
       sign(state, TASK_SIGNS[state], say(state)),
       h("span", {}, h("b", {}, title), h("small", {}, detail)),
       h("span.fx-points", {}, `${hasResults ? say.number(task.score) : "–"}/${say.number(task.points)}`),
     ];
-    if (!hasResults) return h("button.fx-row", { type: "button", "data-key": title, onclick: () => this.goTo(title) }, summary);
-    // A check that lost points only because of another check's failure comes last.
-    const failed = checks.filter(hasFailed).sort((a, b) => (a.cause === "halved") - (b.cause === "halved"));
+    if (state === "checking") return h("div.fx-row", {}, summary);
+    const [first, ...others] = distinctFailures(checks);
+    const stubs = this.#stubs(task);
+    const code = answer ?? task.ownAnswers[0];
+    const row = (text, label) => [h("span.fx-sign", { "aria-hidden": "true" }, text), h("span", {}, label)];
     return this.#fold(title, isOpen, summary, () => [
-      failed.map((check, index) => this.#failure(check, index === 0, title)),
-      task.written.map((answer) => this.#written(answer)),
+      first && this.#failure(first, true),
+      others.length > 0 && this.#fold(`${title}/others`, false, row("✗", say("otherFailures", { n: others.length })), () => others.map((one) => this.#failure(one))),
+      !first && state !== "done" && h("p.fx-actions", {}, action(`${title}/read`, say("toRules"), () => this.goTo(title))),
+      stubs.length > 0 && h("div.fx-stubs", {},
+        h("p.fx-muted", {}, say(hasResults && !passed.length ? "stubsBlocking" : "stubs")),
+        stubs.map(({ name }, index) => action(`${title}/${index}`, name || say("toCode"), () => this.#editStub(task, index)))),
+      task.written.map((one) => this.#written(one)),
       passed.length > 0 && this.#passed(passed, title),
-      UNSCORED.map(([status, label]) => this.#unscored(checks.filter((check) => check.status === status), label)),
+      hasResults && !stubs.length && UNSCORED.map(([status, label]) => this.#unscored(checks.filter((check) => check.status === status), label)),
+      code && this.#fold(`${title}/text`, Boolean(answer) && !first, row("≡", say("instructions")), () => [this.#instructions(task, code)]),
     ]);
+  }
+
+  // The lines may have moved since the link was drawn.
+  #editStub(task, index) {
+    const { cell, line } = this.#stubs(task)[index];
+    this.exercise.cells.edit(cell, { line });
+  }
+
+  // Reusing the node keeps the sidebar's scroll position, and any hint that the learner has unfolded.
+  #instructions(task, code) {
+    if (!this.#texts.has(code)) this.#texts.set(code, instructions(this.exercise.panel.content, task, code));
+    return this.#texts.get(code);
   }
 
   #passed(checks, key) {
     const tick = () => sign("done", "✓", this.say("done"));
-    const line = ({ id, title, cell }) => h("button.fx-row.fx-line", { type: "button", title, "data-key": id, onclick: () => this.exercise.reveal(cell) }, tick(), h("span", {}, title));
+    const line = ({ id, title, cell }) => h("button.fx-row.fx-line", { type: "button", title, "data-key": id, onclick: () => this.exercise.cells.reveal(cell) }, tick(), h("span", {}, title));
     return this.#fold(`${key}/passed`, false, [tick(), h("span", {}, this.say("passed", { n: checks.length }))], () => checks.map(line));
   }
 
   #unscored(checks, label) {
     if (!checks.length) return null;
     const [{ status, cell, code }] = checks;
-    const onclick = () => this.exercise.reveal(status === "not attempted" ? code ?? cell : cell);
+    const onclick = () => this.exercise.cells.reveal(status === "not attempted" ? code ?? cell : cell);
     return h("button.fx-row", { type: "button", "data-key": label, onclick },
       h("span.fx-sign", { "aria-hidden": "true" }, SIGNS[status] ?? "○"), h("span", {}, this.say(label, { n: checks.length })));
   }
 
-  #failure(check, isFirst, taskTitle) {
+  #failure(check, isFirst = false) {
     const { say, exercise } = this;
-    const summary = [sign("failing", SIGNS[check.status], say("failing")), h("span", {}, check.title)];
-    const node = this.#fold(check.id, isFirst, summary, () => [
+    const { id, crash, card } = check;
+    const summary = [sign("failing", SIGNS[check.status], say("failing")), h("span", {}, crash ? say("crash", crash) : check.title)];
+    // If a cell found the failure, its card is already in the notebook.
+    const details = () => [card ? narrowCard(card) : h("p", {}, withCode(check.message ?? ""))];
+    const printed = h("div.fx-card");
+    const canPrint = check.code && !crash?.isSyntax && sourceOf(check.code).includes("print(");
+    const debug = async () => printed.replaceChildren(h("pre.fx-printed", { tabIndex: 0 }, await exercise.cells.printedBy(check) || say("nothingPrinted")));
+    const node = this.#fold(id, isFirst, summary, () => [
+      crash && h("div.fx-card", {}, h("p", {}, crash.error), h("pre", {}, crash.code)),
       h("p.fx-actions", {},
-        check.code && action(`${check.id}/code`, say("toCode"), () => exercise.reveal(check.code, { edit: true })),
-        action(`${check.id}/rules`, say("toRules"), () => this.goTo(taskTitle)),
-        !check.isGraded && action(`${check.id}/cell`, say("toFailure"), () => exercise.reveal(check.cell))),
-      // If a cell found the failure, its card is already in the notebook.
-      check.card ? narrowCard(check.card) : check.isGraded && h("p", {}, withCode(check.message ?? "")),
+        check.code && action(`${id}/code`, crash ? say("toLine", crash) : say("toCode"), () => this.#editFailure(check)),
+        !check.isGraded && action(`${id}/cell`, say("toFailure"), () => exercise.cells.reveal(check.cell)),
+        canPrint && action(`${id}/debug`, say("debug"), debug)),
+      printed,
+      crash ? !crash.isSyntax && this.#fold(`${id}/details`, false, [h("span"), h("span", {}, check.title)], details) : details(),
     ]);
     node.classList.add("fx-failure");
     return node;
+  }
+
+  #editFailure({ crash, code }) {
+    const { cells } = this.exercise;
+    const place = crash && placeOf(crash, [code, ...cells.runner.cells]);
+    if (place) cells.edit(place.cell, place);
+    else this.exercise.editCode(code);
   }
 
   #written(answer) {
@@ -129,10 +189,10 @@ export class TaskList {
     if (canScore) detail = isScored ? say("selfAssessed", answer) : say("assessNow");
     const state = isScored ? "done" : "untouched";
     const summary = [sign(state, TASK_SIGNS[state], say(state)), h("span", {}, say("written"), !exercise.job && h("small", {}, detail))];
-    if (!canScore) return h("button.fx-row", { type: "button", "data-key": id, onclick: () => exercise.reveal(answer.cell, { edit: true }) }, summary);
+    if (!canScore) return h("button.fx-row", { type: "button", "data-key": id, onclick: () => exercise.cells.edit(answer.cell) }, summary);
     return this.#fold(id, !isScored, summary, () => {
       if (!this.#forms.has(id)) this.#forms.set(id, assessmentForm(exercise, answer));
-      return [h("p", {}, action(`${id}/cell`, say("toAnswer"), () => exercise.reveal(answer.cell))), this.#forms.get(id)];
+      return [h("p", {}, action(`${id}/cell`, say("toAnswer"), () => exercise.cells.reveal(answer.cell))), this.#forms.get(id)];
     });
   }
 }

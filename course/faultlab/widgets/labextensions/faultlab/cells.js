@@ -1,0 +1,108 @@
+// How an exercise's cells look and behave beside the sidebar. None of this changes the notebook's file.
+
+import { about, sourceOf } from "./outline.js";
+import { Runner } from "./runner.js";
+
+const BLANK = "YOUR ANSWER HERE";
+const PRINTED_CHARS_MAX = 5000;
+
+export class Cells {
+  #adapted = new WeakSet();
+
+  constructor(panel, say) {
+    Object.assign(this, { panel, say, runner: new Runner(panel, (cell) => cell && this.#runPrerequisites(cell)) });
+    panel.content.node.addEventListener("click", (event) => this.#editOnClick(event));
+  }
+
+  // Like the button, a check should see the code on the screen, whether or not the learner has run it.
+  #runPrerequisites(cell) {
+    const { widgets } = this.panel.content;
+    const firstSection = widgets.findIndex((one) => one.model.type === "markdown" && /^## /m.test(sourceOf(one)));
+    const isNeeded = (one) => about(one).solution || widgets.indexOf(one) < firstSection;
+    const needed = this.runner.above(cell).filter(isNeeded);
+    const stale = needed.findIndex((one) => !this.runner.isCurrent(one));
+    // The later answers may extend the one that changed.
+    if (stale >= 0) this.runner.run(needed.slice(stale));
+  }
+
+  async run(cells) {
+    await this.runner.connect();
+    await Promise.all(cells.map((cell) => {
+      this.#runPrerequisites(cell);
+      return this.runner.run([cell]);
+    }));
+  }
+
+  // The grader doesn't keep what a check's calls print, so replay the failing case in the kernel.
+  async printedBy({ cell, snippet }) {
+    const kernel = await this.runner.connect();
+    this.#runPrerequisites(cell);
+    let text = "";
+    const future = kernel.requestExecute({ code: snippet || sourceOf(cell), store_history: false, stop_on_error: false });
+    future.onIOPub = ({ content }) => { text = (text + (content.text ?? "")).slice(0, PRINTED_CHARS_MAX); };
+    await future.done;
+    return text;
+  }
+
+  // JupyterLab would take the keys typed after a single click as commands.
+  #editOnClick({ target }) {
+    if (!target.closest(".fx-written .jp-RenderedMarkdown") || target.closest("a")) return;
+    this.edit(this.panel.content.widgets.find((cell) => cell.node.contains(target)), { scroll: false });
+  }
+
+  adapt(tasks) {
+    const { widgets } = this.panel.content;
+    widgets.forEach((cell, index) => {
+      if (this.#adapted.has(cell)) return;
+      this.#adapted.add(cell);
+      if (about(cell).solution && cell.model.type === "code") cell.updateEditorConfig({ lineNumbers: true, highlightActiveLine: true });
+      if (about(cell).solution) cell.addClass(cell.model.type === "code" ? "fx-answer" : "fx-written");
+      // The summary is for editors without the sidebar. Here, it would be a second score.
+      if (/^#.*\nimport faultlab\.checks\s+faultlab\.checks\.show_summary\(/.test(sourceOf(cell))) {
+        cell.addClass("fx-summary");
+        if (index > 0 && /^## .*\n\n.*$/.test(sourceOf(widgets[index - 1]))) widgets[index - 1].addClass("fx-summary");
+      }
+    });
+    for (const { checks } of tasks) this.#markChecks(checks);
+  }
+
+  // exercise.css uses these marks to shorten the check cells.
+  #markChecks(checks) {
+    const firstUntouched = checks.find(({ own }) => own?.status === "not attempted");
+    for (const check of checks) {
+      const { own, cell } = check;
+      let output = "whole";
+      if (check.isSuperseded || (own?.status === "not attempted" && check !== firstUntouched)) output = "hidden";
+      else if (check.name && own?.status === "right" && (!own.message || own.message === this.say("examplesPassed"))) output = "line";
+      if (cell.node.dataset.fxOutput !== output) cell.node.dataset.fxOutput = output;
+      if (cell.node.dataset.fxStatus !== (check.status ?? "")) cell.node.dataset.fxStatus = check.status ?? "";
+    }
+  }
+
+  async reveal(cell, align = "start") {
+    const notebook = this.panel.content;
+    notebook.activeCellIndex = notebook.widgets.indexOf(cell);
+    notebook.deselectAll();
+    await notebook.scrollToCell(cell, align);
+    cell.node.focus({ preventScroll: true });
+  }
+
+  // Opens a cell's editor at `line`, which counts from 0. A placeholder is selected, so that typing replaces it.
+  async edit(cell, { line, scroll = true } = {}) {
+    if (scroll) await this.reveal(cell, "center");
+    await cell.ready;
+    if (cell.model.type === "markdown") cell.rendered = false;
+    await new Promise(requestAnimationFrame);
+    this.panel.content.mode = "edit";
+    const { editor } = cell;
+    const lines = sourceOf(cell).split("\n");
+    line ??= lines.includes(BLANK) ? lines.indexOf(BLANK) : lines.length - 1;
+    const text = lines[line] ?? "";
+    const end = { line, column: text.length };
+    const placeholder = text.search(/raise NotImplementedError\(\)$|^YOUR ANSWER HERE$/);
+    editor.focus();
+    editor.setSelection({ start: placeholder < 0 ? end : { line, column: placeholder }, end });
+    // `editor.editor` is CodeMirror's view. JupyterLab's own methods would leave the line at the window's edge.
+    if (scroll) editor.editor.dispatch({ effects: editor.editor.constructor.scrollIntoView(editor.getOffsetAt(end), { y: "center" }) });
+  }
+}

@@ -1,0 +1,93 @@
+// An open chapter: a Run button on each cell that hasn't run, and the tour's own button.
+
+import { action, h, redraw } from "./dom.js";
+import { config, post } from "./host.js";
+import { CHAPTER, FIRST, onOpen, openChapter, openExercise, openHome, TOUR } from "./navigation.js";
+import { sourceOf } from "./outline.js";
+import { Runner } from "./runner.js";
+
+const visit = (body) => post("visit", body).catch(console.warn);
+
+export class Chapter {
+  #buttons = new WeakMap();
+
+  constructor(panel, path, say) {
+    Object.assign(this, { panel, say, name: CHAPTER.exec(path)[2], runner: new Runner(panel, () => this.#draw()) });
+    this.task = this.name === TOUR && this.runner.cells.find((cell) => sourceOf(cell).includes("check_payments"));
+    if (this.task) this.#adaptTask();
+    const remember = () => visit({ name: this.name });
+    panel.node.addEventListener("focusin", ({ relatedTarget }) => panel.node.contains(relatedTarget) || remember());
+    if (panel.isVisible) remember();
+    this.ready = this.#catchUp().catch(console.warn);
+    onOpen(panel, () => this.#runOpening());
+  }
+
+  // After a reload, the kernel is still running, and repeating a lab's cells could undo the learner's experiment.
+  async #catchUp() {
+    const kernel = await this.runner.connect();
+    const { content } = await kernel.requestExecute({ code: "", silent: true }).done;
+    for (const cell of this.runner.cells) {
+      if (cell.model.executionCount && cell.model.executionCount <= content.execution_count) this.runner.markAsRun(cell);
+    }
+    this.#draw();
+  }
+
+  // Most chapters open with a panel. Later cells wait, because they may answer a prediction or start a server.
+  #runOpening() {
+    const { cells } = this.runner;
+    const last = this.task ? cells.at(-1) : cells[1];
+    if (this.task || (last && /_panel\(/.test(sourceOf(last)))) this.#runThrough(last);
+  }
+
+  async #runThrough(last, { again = false } = {}) {
+    const { runner } = this;
+    await this.ready;
+    await runner.connect();
+    const running = runner.run([...runner.above(last), last].filter((cell) => !runner.hasRun(cell) || (again && cell === last)));
+    this.#draw();
+    await running;
+    this.#draw();
+  }
+
+  #draw() {
+    if (this.panel.isDisposed) return;
+    for (const cell of this.runner.cells.filter((one) => one !== this.task)) {
+      if (!this.#buttons.has(cell)) {
+        const onclick = () => this.#runThrough(cell).then(() => cell.node?.focus({ preventScroll: true }));
+        const button = h("button.fx-tool", { type: "button", title: this.say("runHint"), onclick }, this.say("run"));
+        this.#buttons.set(cell, addFooter(cell, button));
+      }
+      this.#buttons.get(cell).hidden = this.runner.hasRun(cell);
+    }
+  }
+
+  #adaptTask() {
+    const { panel, say, task } = this;
+    panel.addClass("fx-tour");
+    task.addClass("fx-first-task");
+    task.updateEditorConfig({ lineNumbers: true });
+    const footer = addFooter(task);
+    const primary = (label, onclick) => h("button.fx-primary", { type: "button", onclick, "data-key": "primary" }, say(label));
+    const hasPassed = () => task.model.outputs.toJSON().some(({ data }) => String(data?.["text/plain"]).startsWith("✓"));
+    const check = primary("checkFix", () => this.#runThrough(task, { again: true }));
+    // In a class, the instructor decides what comes first.
+    const next = config.role !== "solo" ? [primary("backHome", () => openHome(say.language))] : [
+      primary("firstExercise", () => openExercise(FIRST, say)),
+      action("chapter", say("firstChapter"), () => openChapter(FIRST, say)),
+    ];
+    const draw = () => redraw(footer, hasPassed(), () => (hasPassed() ? next : [check]));
+    draw();
+    task.model.outputs.changed.connect(draw, panel);
+    // The cell's number is the last thing that a run changes, so the notebook stays saved.
+    task.model.stateChanged.connect((_cell, { name, newValue }) => {
+      if (name === "executionCount" && newValue && hasPassed()) visit({ passed: true }).then(() => panel.context.save()).catch(console.warn);
+    }, panel);
+  }
+}
+
+function addFooter(cell, ...children) {
+  // Otherwise, the notebook would take Enter as its own shortcut.
+  const footer = h("div.fx.fx-footer", { "data-lm-suppress-shortcuts": "" }, children);
+  cell.ready.then(() => cell.node.append(footer));
+  return footer;
+}

@@ -1,0 +1,53 @@
+// Tracks which of a notebook's cells have run in its current kernel, so that a learner doesn't have to.
+
+import { jupyter } from "./host.js";
+import { sourceOf } from "./outline.js";
+
+export class Runner {
+  #sources = new WeakMap();
+
+  // `onChange` is called when a cell is about to run, with that cell, and when the kernel restarts.
+  constructor(panel, onChange) {
+    this.panel = panel;
+    const { sessionContext } = panel;
+    const forget = () => {
+      this.#sources = new WeakMap();
+      onChange();
+    };
+    sessionContext.kernelChanged.connect((_session, { oldValue }) => oldValue && forget(), panel);
+    sessionContext.statusChanged.connect((_session, status) => status.endsWith("restarting") && forget(), panel);
+    jupyter.NotebookActions.executionScheduled.connect((_actions, { notebook, cell }) => {
+      if (notebook !== panel.content) return;
+      this.markAsRun(cell);
+      onChange(cell);
+    }, panel);
+  }
+
+  get cells() { return this.panel.content.widgets.filter((cell) => cell.model.type === "code" && sourceOf(cell).trim()); }
+
+  above(cell) { return this.cells.slice(0, Math.max(this.cells.indexOf(cell), 0)); }
+
+  hasRun(cell) { return this.#sources.has(cell); }
+
+  isCurrent(cell) { return this.#sources.get(cell) === sourceOf(cell); }
+
+  markAsRun(cell) { this.#sources.set(cell, sourceOf(cell)); }
+
+  // Resolves once the kernel can run code, after starting one if it was shut down.
+  async connect() {
+    const { sessionContext } = this.panel;
+    await sessionContext.ready;
+    if (!sessionContext.session?.kernel) await sessionContext.startKernel();
+    await sessionContext.session.kernel.info;
+    return sessionContext.session.kernel;
+  }
+
+  // Queues the cells at once. Unlike JupyterLab's commands, this doesn't move the selection or scroll.
+  run(cells) {
+    return Promise.all(cells.map(async (cell) => {
+      this.markAsRun(cell);
+      const reply = await jupyter.CodeCell.execute(cell, this.panel.sessionContext).catch(console.warn);
+      if (reply?.content.status === "aborted") this.#sources.delete(cell);
+    }));
+  }
+}
