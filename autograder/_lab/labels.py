@@ -63,6 +63,7 @@ LABELS = {
     "cancel": N_("Cancel"),
     "canceled": N_("Canceled. Your notebook is saved, and your grade hasn't changed."),
     "received": N_("Submission received on {time}: {files}"),
+    "warnings": N_("Warnings about this notebook: {n}"),
     "otherCopy": N_("This isn't your working copy of the exercise."),
     "openOwn": N_("Open my copy"),
     "adoptTitle": N_("Make this your working copy?"),

@@ -10,6 +10,7 @@ import { TaskList } from "./task-list.js";
 
 // A narrower panel has the results below the notebook.
 const BESIDE_PX = 860;
+const WARNINGS_SHOWN_MAX = 2;
 
 export class Sidebar {
   // Null until the learner chooses, and then the panel's width decides.
@@ -112,12 +113,19 @@ export class Sidebar {
       exercise.isOtherCopy && note("warning", say("otherCopy"), action("own", say("openOwn"), () => openExercise(exercise.name, say))),
       receipt && note(outcome.end === "failed" ? "info" : "success", say("received", { time: say.time(receipt.time), files: receipt.files.join(", ") })),
       receipt && exercise.differsFrom(receipt.sources) && note("warning", say("editedSinceSubmit")),
-      isEdited ? [] : warnings.map((text) => note("warning", text)),
+      isEdited ? [] : this.#warnings(warnings),
       grade?.penalty > 0 && note("warning", say("penalty", { points: grade.penalty })),
       (feedback?.pages ?? []).map((page) => h("p", {}, action(page, say("readFeedback"), () => openFile(page)))),
       exercise.isClass && h("p", {}, action("run", say("runChecks"), () => exercise.runChecks(exercise.tasks.flatMap((task) => task.checks)))),
       isEdited ? note("info", say("editedSinceGrade")) : this.#nextStep(headline),
     ];
+  }
+
+  // A copy from an earlier release can get a warning for every cell that has moved.
+  #warnings(texts) {
+    const notes = texts.map((text) => note("warning", text));
+    if (notes.length <= WARNINGS_SHOWN_MAX) return notes;
+    return h("details", { open: this.exercise.isClass }, h("summary", {}, this.say("warnings", { n: notes.length })), notes);
   }
 
   #nextStep({ score, points, isGrade }) {
@@ -130,9 +138,11 @@ export class Sidebar {
     if (isGrade && unscored) return note("info", say("readyToScore"), action("assess", say("toRubric"), () => this.list.showRubric(unscored.id)));
     if (isGrade && tasks.every(({ state }) => state === "untouched")) return note("info", say("nothingYet"), this.#link(left[0]));
     if (isGrade && score >= points * exercise.recorded.fullCredit) return note("success", say("fullCredit"), home);
-    const finished = tasks.findLast(({ state, title }) => state === "done" && !this.#doneBefore.includes(title));
+    const fresh = tasks.filter(({ state, title }) => state === "done" && !this.#doneBefore.includes(title));
+    const failing = left.find(({ state }) => state === "failing");
+    const finished = fresh.findLast(({ isOptional }) => !isOptional) ?? (!failing && fresh.at(-1));
     if (!finished) return null;
-    return note("success", say(finished.checks.every(({ isGraded }) => isGraded) ? "taskDone" : "taskExamplesDone", finished), this.#link(left[0]));
+    return note("success", say(finished.checks.every(({ isGraded }) => isGraded) ? "taskDone" : "taskExamplesDone", finished), this.#link(failing ?? left[0]));
   }
 
   #link(task) { return action("next", this.say("nextTask", task), () => this.list.goTo(task.title)); }
