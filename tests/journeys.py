@@ -20,7 +20,9 @@ IN_FRONT = 'document.querySelector(".jp-NotebookPanel:not(.lm-mod-hidden)")'
 ACTIVE_CELL = f'{IN_FRONT}.querySelector(".jp-Cell.jp-mod-active")'
 IS_IDLE = f"""(
   ![...{IN_FRONT}.querySelectorAll(".jp-InputPrompt")].some((prompt) => prompt.textContent.includes("*"))
-  && {IN_FRONT}.querySelector('.jp-Notebook-ExecutionIndicator[data-status="idle"], .jp-KernelStatus-success') !== null
+  && ({IN_FRONT}.querySelector('.jp-Notebook-ExecutionIndicator[data-status="idle"], .jp-KernelStatus-success') !== null
+    // Beside the results sidebar, the toolbar may have no room for that indicator.
+    || /[|] (Idle|Простаивает)/.test(document.getElementById("jp-main-statusbar")?.textContent))
 )"""
 
 expect = Expect()
@@ -169,7 +171,8 @@ class ExercisePage(NotebookPage):
         self.results.get_by_role("button", name="Save my score").click()
 
     def expect_score(self, score, caption):
-        expect(self.results.locator(".fx-score")).to_have_text(re.compile(rf"^{score} \D+100 .*{caption}"))
+        headline = self.results.locator(".fx-score b, .fx-caption")
+        expect(headline).to_have_text([score, re.compile(f"^{caption}")])
 
 
 def follow_link(page, link, name):

@@ -71,6 +71,8 @@ LABELS = {
     "adopt": N_("Use this notebook"),
     # The score
     "results": N_("Results"),
+    "sidebar": N_("Sidebar"),
+    "notAGrade": N_("(estimate)"),
     "outOf": N_("out of {points}"),
     "intro": N_("Write some code, then click Check and grade. You can do that as often as you like."),
     "introClass": N_("Run the checks as you work. When you're ready, click Submit."),
@@ -105,7 +107,7 @@ LABELS = {
     "notAttempted": N_("Checks that need more code: {n}"),
     "stubs": N_("Left to write:"),
     "stubsBlocking": N_("The checks can't pass until you also write:"),
-    "otherFailures": N_("Other failures: {n}"),
+    "otherFailures": N_("Other failed checks: {n}"),
     "instructions": N_("Instructions"),
     "crash": N_("Python error on line {line}"),
     "toLine": N_("Go to line {line}"),
@@ -118,6 +120,7 @@ LABELS = {
     "nothingPrinted": N_("Your code printed nothing in this test case."),
     # Written answers
     "written": N_("Written answer"),
+    "writtenHint": N_("You score this answer yourself. Write it, then click Check and grade."),
     "notWritten": N_("Write it, then score it here against the rubric."),
     "gradeFirst": N_("Click Check and grade, then score it here."),
     "assessNow": N_("Ready for you to score"),

@@ -54,9 +54,9 @@ def test_start_shows_the_bug_and_one_edit_fixes_it(page, photograph):
     tour = NotebookPage(page)
     cell = tour.cell("def pay")
     expect(cell.locator(".jp-OutputArea")).to_contain_text("✗")
-    fix = "    receipt = receipts[key] = receipts[key] if key in receipts else bank.charge(customer, amount)"
-    cell.locator(".cm-line", has_text="bank.charge").click(click_count=3)
-    page.keyboard.insert_text(f"{fix}\n")
+    # This replaces the whole cell, including the call that checks it.
+    body = "return receipts.get(key) or receipts.setdefault(key, bank.charge(customer, amount))"
+    tour.write(cell, f"def pay(bank, key, customer, amount):\n    {body}")
     page.keyboard.press("Shift+Enter")
     expect(cell.locator(".jp-OutputArea")).to_contain_text("✓")
     expect(cell.locator(".cm-content")).to_be_focused()
@@ -89,7 +89,7 @@ def test_a_typo_is_one_failure_with_its_line_and_printed_output(page):
     exercise.button.click()
     failures = exercise.results.locator(".fx-failure")
     expect(failures).to_have_text([re.compile(f"line {len(source.splitlines())}AttributeError")])
-    exercise.expect_score("0", "was 37")
+    expect(exercise.results.locator(".fx-score")).to_have_text("0 out of 100 (was 37)")
     failures.get_by_role("button", name="print()").click()
     expect(failures.locator(".fx-printed")).to_contain_text("called")
 
@@ -108,6 +108,13 @@ def test_a_fix_by_keyboard_finishes_the_task_even_if_the_kernel_restarts(page):
     exercise.expect_score("40", "Graded")
     exercise.results.get_by_role("button", name="Next: Task 2.").click()
     expect(exercise.panel.locator("h2", has_text="Task 2.")).to_be_in_viewport()
+    exercise.results.get_by_role("button", name="s3_retryable").click()
+    expect(exercise.results.get_by_role("region", name="Instructions")).to_contain_text("s3_retryable")
+    expect(page.locator(".cm-focused .cm-activeLine")).to_contain_text("raise NotImplementedError")
+    with page.expect_response(lambda response: "return 'autosaved'" in (response.request.post_data or "")):
+        page.keyboard.insert_text("return 'autosaved'")
+    with page.expect_response(lambda response: response.request.method == "PUT" and "/contents/" in response.url):
+        page.keyboard.press("ControlOrMeta+z")
 
 
 def test_grading_outlives_the_page_and_a_written_answer_is_assessed_in_the_sidebar(page):
@@ -139,6 +146,9 @@ def test_canceling_keeps_the_grade(page, course):
 
 
 def test_nbgraders_own_submit_is_there_on_request_and_sends_no_stale_file(page, course):
+    page.get_by_role("menuitem", name="Settings").click()
+    page.get_by_text("Autosave Documents").click()
+    page.wait_for_function("!jupyterapp.commands.isToggled('docmanager:toggle-autosave')")
     replace_text(ExercisePage(page).cell("time.sleep(300)").locator(".cm-content"), "unsaved = True")
     page.get_by_role("menuitem", name="Settings").click()
     page.get_by_text("Show Instructor Tools").click()

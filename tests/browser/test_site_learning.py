@@ -128,7 +128,7 @@ def test_a_definition_opens_by_tap_hover_and_keyboard_even_if_storage_is_blocked
     for open_it in (term.tap, term.hover, lambda: term.press("Enter")):
         page.mouse.move(0, 0)
         open_it()
-        expect(definition).to_contain_text("Обёртка вокруг вызовов")
+        expect(definition).to_contain_text("Уникальный идентификатор")
         expect(definition).to_be_in_viewport(ratio=1)
         page.keyboard.press("Escape")
         expect(definition).to_have_count(0)

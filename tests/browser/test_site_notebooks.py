@@ -177,6 +177,7 @@ def test_an_exercise_is_solved_downloaded_started_over_and_graded_as_its_instruc
 
 def check_that_links_lead_to_the_course(page) -> None:
     links = page.locator("#fl-navigation a, .jp-RenderedMarkdown a:text('Your work')")
+    expect(links).to_have_count(4, timeout=PATIENCE_MS)
     pages = [address.partition("/faultlab/")[2] for address in links.evaluate_all("all => all.map((a) => a.href)")]
     assert pages == ["en/index.html", "en/3.2-resilience.html", "en/work.html", "en/work.html"]
 

@@ -73,7 +73,7 @@ class Call:
             return _("The retry charged the customer again. It has the same key, so it's the same payment.")
         charges = (self.original or self).charges
         if not charges:
-            return _("The customer wasn't charged. A new key is a new payment, so call bank.charge(customer, amount).")
+            return _("The last request below wasn't charged. A new key is a new payment, so call bank.charge.")
         if len(charges) > 1:
             return _("One request charged the customer more than once. Call bank.charge once, and keep its result.")
         customer, amount, receipt = charges[0]

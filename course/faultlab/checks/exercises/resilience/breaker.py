@@ -208,8 +208,8 @@ class Breaker(Spec):
             rules.append("threshold")
         if len(set(recent)) >= threshold + 7 and rules == ["window"]:
             rules = [EVERY_RULE]
-        why = _("Failures in the last {window}: {n} (at t = {times}); failure_threshold: {limit}.", n=len(recent),
-                window=seconds(window_s), times=show(recent), limit=threshold)  # fmt: skip
+        why = _("Failures that count in the last {window}: {n} (at t = {times}); failure_threshold: {limit}.",
+                n=len(recent), window=seconds(window_s), times=show(recent), limit=threshold)  # fmt: skip
         return OPEN if failed and len(recent) >= threshold else CLOSED, rules, why
 
     def suspects(self) -> list[str]:

@@ -1,5 +1,6 @@
 // How an exercise's cells look and behave beside the sidebar. None of this changes the notebook's file.
 
+import { config } from "./host.js";
 import { about, sourceOf } from "./outline.js";
 import { Runner } from "./runner.js";
 
@@ -57,6 +58,7 @@ export class Cells {
       this.#adapted.add(cell);
       if (about(cell).solution && cell.model.type === "code") cell.updateEditorConfig({ lineNumbers: true, highlightActiveLine: true });
       if (about(cell).solution) cell.addClass(cell.model.type === "code" ? "fx-answer" : "fx-written");
+      if (cell.hasClass("fx-written") && config.role === "solo") cell.node.dataset.fxHint = this.say("writtenHint");
       // The summary is for editors without the sidebar. Here, it would be a second score.
       if (/^#.*\nimport faultlab\.checks\s+faultlab\.checks\.show_summary\(/.test(sourceOf(cell))) {
         cell.addClass("fx-summary");
@@ -89,7 +91,8 @@ export class Cells {
 
   // Opens a cell's editor at `line`, which counts from 0. A placeholder is selected, so that typing replaces it.
   async edit(cell, { line, scroll = true } = {}) {
-    if (scroll) await this.reveal(cell, "center");
+    const isActive = cell === this.panel.content.activeCell && cell.inViewport;
+    if (scroll && !isActive) await this.reveal(cell, "center");
     await cell.ready;
     if (cell.model.type === "markdown") cell.rendered = false;
     await new Promise(requestAnimationFrame);
@@ -97,12 +100,13 @@ export class Cells {
     const { editor } = cell;
     const lines = sourceOf(cell).split("\n");
     line ??= lines.includes(BLANK) ? lines.indexOf(BLANK) : lines.length - 1;
-    const text = lines[line] ?? "";
+    line = Math.min(line, lines.length - 1);
+    const text = lines[line];
     const end = { line, column: text.length };
     const placeholder = text.search(/raise NotImplementedError\(\)$|^YOUR ANSWER HERE$/);
     editor.focus();
     editor.setSelection({ start: placeholder < 0 ? end : { line, column: placeholder }, end });
     // `editor.editor` is CodeMirror's view. JupyterLab's own methods would leave the line at the window's edge.
-    if (scroll) editor.editor.dispatch({ effects: editor.editor.constructor.scrollIntoView(editor.getOffsetAt(end), { y: "center" }) });
+    if (scroll) editor.editor.dispatch({ effects: editor.editor.constructor.scrollIntoView(editor.getOffsetAt(end), isActive ? { y: "nearest", yMargin: 120 } : { y: "center" }) });
   }
 }

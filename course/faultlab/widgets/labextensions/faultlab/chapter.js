@@ -13,7 +13,7 @@ export class Chapter {
 
   constructor(panel, path, say) {
     Object.assign(this, { panel, say, name: CHAPTER.exec(path)[2], runner: new Runner(panel, () => this.#draw()) });
-    this.task = this.name === TOUR && this.runner.cells.find((cell) => sourceOf(cell).includes("check_payments"));
+    this.task = this.name === TOUR && this.runner.cells.find((cell) => /check_payments|def pay\(/.test(sourceOf(cell)));
     if (this.task) this.#adaptTask();
     const remember = () => visit({ name: this.name });
     panel.node.addEventListener("focusin", ({ relatedTarget }) => panel.node.contains(relatedTarget) || remember());
@@ -61,6 +61,16 @@ export class Chapter {
     }
   }
 
+  // People often paste just their function over the tour's cell, so put back what it needs.
+  runAnswer() {
+    const { sharedModel } = this.task.model;
+    const has = (pattern) => pattern.test(sharedModel.getSource());
+    if (!has(/^check_payments\(/m)) sharedModel.updateSource(sharedModel.source.length, sharedModel.source.length, "\n\n\ncheck_payments(pay)");
+    if (has(/\breceipts\b/) && !has(/^\s*receipts\b[^[\n.]*=/m)) sharedModel.updateSource(0, 0, "receipts = {}\n\n\n");
+    if (!has(/import check_payments/)) sharedModel.updateSource(0, 0, "from faultlab.widgets._tour import check_payments\n\n");
+    return this.#runThrough(this.task, { again: true });
+  }
+
   #adaptTask() {
     const { panel, say, task } = this;
     panel.addClass("fx-tour");
@@ -69,7 +79,7 @@ export class Chapter {
     const footer = addFooter(task);
     const primary = (label, onclick) => h("button.fx-primary", { type: "button", onclick, "data-key": "primary" }, say(label));
     const hasPassed = () => task.model.outputs.toJSON().some(({ data }) => String(data?.["text/plain"]).startsWith("✓"));
-    const check = primary("checkFix", () => this.#runThrough(task, { again: true }));
+    const check = primary("checkFix", () => this.runAnswer());
     // In a class, the instructor decides what comes first.
     const next = config.role !== "solo" ? [primary("backHome", () => openHome(say.language))] : [
       primary("firstExercise", () => openExercise(FIRST, say)),

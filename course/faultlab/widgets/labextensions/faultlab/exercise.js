@@ -1,5 +1,6 @@
 // An open exercise: its toolbar button, and the state that the sidebar draws.
 
+import { lastEdit, watchEdits } from "./bookmark.js";
 import { Cells } from "./cells.js";
 import { h } from "./dom.js";
 import { config, inCourse, jupyter, post, translator } from "./host.js";
@@ -40,6 +41,7 @@ class Exercise {
   #ranSince = new WeakSet();
   #timer = null;
   #refreshedAt = 0;
+  #hasResumed = false;
 
   constructor(panel, name, say) {
     Object.assign(this, { panel, name, say, isClass: ["student", "staff"].includes(config.role) });
@@ -63,15 +65,26 @@ class Exercise {
     panel.disposed.connect(() => listening.abort());
     this.draw();
     panel.content.activeCellChanged.connect(() => this.#drawSoon(), panel);
-    if (panel.isVisible) this.refresh().then(() => this.#resume());
+    // The site has its own autosave.
+    if (config.role !== "site") watchEdits(panel, () => Boolean(this.job));
+    if (panel.isVisible) this.refresh();
   }
 
-  // A returning learner goes back to the task that they were on, unless they've already moved.
+  // The task that the active cell is in.
+  get currentTask() {
+    const { widgets, activeCellIndex } = this.panel.content;
+    return this.tasks.findLast(({ start }) => widgets.indexOf(start) <= activeCellIndex);
+  }
+
+  // A returning learner goes back to where they were, unless they've finished that task or have already moved.
   #resume() {
-    if (this.panel.isDisposed || !this.recorded.grade || this.panel.content.activeCellIndex > 0) return;
-    const task = this.tasks.find(({ state }) => ["failing", "started"].includes(state)) ?? this.tasks.find(({ state }) => state !== "done");
-    if (task?.state === "untouched") this.cells.reveal(task.start);
-    else if (task?.answers.length) this.editCode(task.answers[0]);
+    if (this.#hasResumed || !this.panel.isVisible) return;
+    this.#hasResumed = true;
+    if (config.role === "site" || this.panel.content.activeCellIndex > 0 || this.tasks.every(({ state }) => state === "untouched")) return;
+    const left = this.tasks.filter(({ state }) => state !== "done");
+    const { cell, line } = lastEdit(this.panel);
+    if (left.some((task) => task.ownAnswers.includes(cell) || task.written.some((one) => one.cell === cell))) this.cells.edit(cell, { line });
+    else if (left.length) this.cells.reveal(left[0].start);
   }
 
   editCode(cell) { this.cells.edit(cell, { line: workingLine(cell, this.recorded.starters ?? []) }); }
@@ -83,6 +96,7 @@ class Exercise {
   }
 
   async runAnswer(cell) {
+    this.sidebar.show();
     await this.cells.run([cell]);
     const { checks = [] } = this.tasks.find(({ ownAnswers }) => ownAnswers.includes(cell)) ?? {};
     // Otherwise, the checks would test what the cell defined the last time that it worked.
@@ -136,6 +150,7 @@ class Exercise {
       this.outcome = { end: "failed", message: this.say.error(error), isTransient: true };
     }
     this.draw();
+    this.#resume();
   }
 
   async #load() {

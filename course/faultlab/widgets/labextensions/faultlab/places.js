@@ -20,11 +20,11 @@ export function stubsIn(cells) {
   return stubs;
 }
 
-// Where the learner's cursor was or, failing that, the first line that they wrote or have yet to write.
+// The first line that the learner wrote or has yet to write.
 export function workingLine(cell, starters) {
   const given = new Set(starters.flatMap((source) => source.split("\n")));
   const own = linesOf(cell).findIndex((text) => !given.has(text));
-  return cell.editor?.getCursorPosition().line || (own < 0 ? stubsIn([cell])[0]?.line ?? 0 : own);
+  return own < 0 ? stubsIn([cell])[0]?.line ?? 0 : own;
 }
 
 // The grader numbers the cells in its own way, so a crash is found by the text of its line.

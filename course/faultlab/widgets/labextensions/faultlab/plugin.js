@@ -24,21 +24,16 @@ async function activate(app, documents, notebooks, mainMenu, palette, restorer) 
   };
   ["base.css", "exercise.css"].forEach(addStyle);
 
-  const exercises = new WeakMap();
+  const controllers = new WeakMap();
   forEachNotebook(async (panel) => {
     if (![...panel.model.cells].some((cell) => cell.getMetadata("nbgrader")?.grade)) return;
     const { attach } = await import("./exercise.js");
-    exercises.set(panel, await attach(panel));
+    controllers.set(panel, await attach(panel));
   });
-  app.commands.addCommand(GRADE, { execute: () => exercises.get(notebooks.currentWidget)?.start() });
+  app.commands.addCommand(GRADE, { execute: () => controllers.get(notebooks.currentWidget)?.start() });
   app.commands.addKeyBinding({ command: GRADE, keys: ["Accel Shift Enter"], selector: ".fx-exercise" });
   // Shift+Enter normally leaves the editor, and the next keys that a newcomer typed would be taken as commands.
-  app.commands.addCommand(RUN_IN_PLACE, {
-    execute() {
-      const { activeCell, currentWidget } = notebooks;
-      return exercises.get(currentWidget)?.runAnswer(activeCell) ?? jupyter.CodeCell.execute(activeCell, currentWidget.sessionContext);
-    },
-  });
+  app.commands.addCommand(RUN_IN_PLACE, { execute: () => controllers.get(notebooks.currentWidget)?.runAnswer(notebooks.activeCell) });
   for (const cell of [".fx-answer", ".fx-first-task"]) app.commands.addKeyBinding({ command: RUN_IN_PLACE, keys: ["Shift Enter"], selector: `${cell} .cm-content` });
   if (config.role === "site") return;
 
@@ -54,6 +49,6 @@ async function activate(app, documents, notebooks, mainMenu, palette, restorer) 
     if (!language || !/^(course|work)\//.test(path)) return;
     const say = await translator(language);
     navigation.addLinks(panel, say);
-    if (navigation.CHAPTER.test(path)) new Chapter(panel, path, say);
+    if (navigation.CHAPTER.test(path)) controllers.set(panel, new Chapter(panel, path, say));
   });
 }

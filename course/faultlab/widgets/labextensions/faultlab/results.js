@@ -17,7 +17,9 @@ function shownIn({ cell, name, id }) {
   const card = shown.findLast(({ data }) => data["text/html"]);
   const [, sign, percent, title, message] = HEADLINE.exec(card?.data["text/plain"] ?? "") ?? [];
   const status = Object.keys(SIGNS).find((key) => SIGNS[key] === sign);
-  if (status) return { status, title, message, fraction: status === "right" ? 1 : (percent ?? 0) / 100 };
+  // An output that came with the file could hold any HTML.
+  const cellCard = card?.trusted && card.data["text/html"];
+  if (status) return { status, title, message, cellCard, fraction: status === "right" ? 1 : (percent ?? 0) / 100 };
   const error = shown.find(({ type }) => type === "error")?.toJSON();
   if (error?.ename === "NotImplementedError") return { status: "not attempted", fraction: 0 };
   // An error in a `check` cell means that the check never ran, but a cell of assertions has no card.

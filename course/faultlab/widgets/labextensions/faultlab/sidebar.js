@@ -2,6 +2,7 @@
 //
 // It's part of the notebook's own panel, so it works the same way in JupyterLab, Jupyter Notebook, and JupyterLite.
 
+import { instructions } from "./card.js";
 import { action, h, meter, note, redraw } from "./dom.js";
 import { config, hasTabs } from "./host.js";
 import { openExercise, openFile, openHome } from "./navigation.js";
@@ -10,23 +11,28 @@ import { TaskList } from "./task-list.js";
 
 // A narrower panel has the results below the notebook.
 const BESIDE_PX = 860;
+const VIEWS = ["results", "instructions"];
 const WARNINGS_SHOWN_MAX = 2;
 
 export class Sidebar {
   // Null until the learner chooses, and then the panel's width decides.
   #isOpen = null;
+  #view = "results";
   // The tasks that were already finished at the last click, which need no more praise.
   #doneBefore = [];
 
   constructor(exercise) {
     const { panel, say } = exercise;
     Object.assign(this, { exercise, panel, say, list: new TaskList(exercise) });
-    this.toggle = h("button.fx-toggle", { type: "button", onclick: () => this.show(this.body.hidden) }, say("results"));
+    this.toggle = h("button.fx-toggle", { type: "button", "aria-label": say("sidebar"), onclick: () => this.show(this.#view, this.toggle.ariaExpanded !== "true") });
+    this.tabs = VIEWS.map((view) => h("button.fx-tab", { type: "button", onclick: () => this.show(view) }, say(view)));
+    this.text = h("div.fx-body.fx-text", { tabIndex: 0, role: "region", "aria-label": say("instructions") });
     this.score = h("div.fx-score");
+    this.caption = h("p.fx-caption.fx-muted");
     this.status = h("div.fx-status", { role: "status" });
     this.progress = h("div.fx-progress");
-    this.body = h("div.fx-body", { tabIndex: -1 }, this.score, this.progress, this.status, this.list.node);
-    this.node = h("aside.fx.fx-results", { lang: say.language, "aria-label": say("results") }, this.toggle, this.body);
+    this.body = h("div.fx-body", { tabIndex: -1 }, this.score, this.caption, this.progress, this.status, this.list.node);
+    this.node = h("aside.fx.fx-results", { lang: say.language, "aria-label": say("results") }, h("div.fx-head", {}, this.tabs, this.toggle), this.body, this.text);
     // Before the cells, so that Tab reaches it from the toolbar.
     panel.content.node.before(this.node);
     const observer = new ResizeObserver(() => requestAnimationFrame(() => this.#layOut()));
@@ -34,12 +40,27 @@ export class Sidebar {
     panel.disposed.connect(() => observer.disconnect());
   }
 
-  show(isOpen = true) {
+  show(view = "results", isOpen = true) {
+    this.#view = view;
     this.#isOpen = isOpen;
     this.#layOut();
+    this.#drawInstructions();
+  }
+
+  // They follow the answer cell that the learner is in or has just passed, or the first one of the task that they're reading.
+  #drawInstructions() {
+    if (this.text.hidden) return;
+    const notebook = this.panel.content;
+    const isReached = (cell) => notebook.widgets.indexOf(cell) <= notebook.activeCellIndex;
+    const task = this.exercise.currentTask ?? this.exercise.tasks[0];
+    if (!task) return;
+    const answers = [...task.ownAnswers, ...task.written.map(({ cell }) => cell)];
+    const answer = answers.findLast(isReached) ?? answers[0] ?? task.checks[0].cell;
+    redraw(this.text, answer.model.id, () => [h("h3", {}, task.title), instructions(notebook, task, answer)]);
   }
 
   beginJob() {
+    this.show();
     const done = this.exercise.tasks.filter(({ state, isStale, checks }) => state === "done" && !isStale && checks.every(({ isGraded }) => isGraded));
     this.#doneBefore = done.map(({ title }) => title);
     this.list.resetFolds();
@@ -54,7 +75,10 @@ export class Sidebar {
     const size = isBeside ? Math.min(Math.max(node.offsetWidth * 0.3, 320), 560) : node.offsetHeight * 0.5;
     node.dataset.fxPlace = isBeside ? "beside" : "below";
     node.style.setProperty("--fx-size", `${isOpen ? Math.round(size) : 34}px`);
-    this.body.hidden = !isOpen;
+    [this.body, this.text].forEach((view, index) => {
+      view.hidden = !isOpen || this.#view !== VIEWS[index];
+      this.tabs[index].setAttribute("aria-pressed", !view.hidden);
+    });
     this.toggle.setAttribute("aria-expanded", isOpen);
     this.panel.fit();
   }
@@ -65,14 +89,15 @@ export class Sidebar {
     redraw(this.score, headline, () => [
       h("p", {}, h("b", {}, headline.score === null ? "–" : this.say.number(headline.score)), " ", this.say("outOf", headline), " ", h("span.fx-muted", {}, headline.change)),
       !job && meter(headline.score ?? 0, headline.points),
-      !job && h("p.fx-muted", {}, headline.caption),
     ]);
+    this.caption.textContent = job ? "" : headline.caption;
     redraw(this.progress, job?.phase ?? null, () => (job ? this.#progress(job.phase) : []));
     const done = Object.keys(job?.results ?? {}).length;
     if (done) Object.assign(this.progress.firstChild, { max: tasks.flatMap((task) => task.checks).length, value: done });
     const notes = job ? [] : this.#notes(headline).flat().filter(Boolean);
     redraw(this.status, notes.map((one) => one.textContent), () => notes);
     this.list.draw();
+    this.#drawInstructions();
   }
 
   #progress(phase) {
@@ -91,7 +116,9 @@ export class Sidebar {
     if (feedback) return { ...feedback, caption: [say("instructorsGrade"), feedback.remarks].filter(Boolean).join(" · ") };
     if (exercise.job && !isClass) return { ...current, score: current.score || null };
     if (!grade && !current.score && !checks.some(({ status }) => status)) return { ...current, score: null, caption: say(isClass ? "introClass" : "intro") };
-    if (!grade || checks.some(({ status, isGraded }) => status && !isGraded)) return { ...current, caption: say(isClass ? "estimateClass" : "estimate") };
+    if (!grade || checks.some(({ status, isGraded }) => status && !isGraded)) {
+      return { ...current, change: say("notAGrade"), caption: say(isClass ? "estimateClass" : "estimate") };
+    }
     const caption = say(config.role === "site" ? "gradedInBrowser" : "graded", { time: say.time(grade.time) });
     const { previousScore } = exercise;
     const change = previousScore > 0 && previousScore !== grade.score && say("was", { score: previousScore });
@@ -141,7 +168,8 @@ export class Sidebar {
     const fresh = tasks.filter(({ state, title }) => state === "done" && !this.#doneBefore.includes(title));
     const failing = left.find(({ state }) => state === "failing");
     const finished = fresh.findLast(({ isOptional }) => !isOptional) ?? (!failing && fresh.at(-1));
-    if (!finished) return null;
+    const isBetweenTasks = tasks.some(({ state }) => state === "done") && left[0].state === "untouched" && !failing;
+    if (!finished) return isBetweenTasks && h("p", {}, this.#link(left[0]));
     return note("success", say(finished.checks.every(({ isGraded }) => isGraded) ? "taskDone" : "taskExamplesDone", finished), this.#link(failing ?? left[0]));
   }
 

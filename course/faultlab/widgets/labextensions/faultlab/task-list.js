@@ -1,7 +1,7 @@
 // The sidebar's list of tasks. Only the first failure is unfolded.
 
 import { assessmentForm } from "./assessment.js";
-import { instructions, narrowCard } from "./card.js";
+import { narrowCard } from "./card.js";
 import { action, h, redraw, withCode } from "./dom.js";
 import { config } from "./host.js";
 import { sourceOf } from "./outline.js";
@@ -15,7 +15,8 @@ const sign = (kind, text, label) => h("span.fx-sign", { "data-kind": kind, role:
 
 // One Python error or one message can fail many checks. A check that was only halved because of another one comes last.
 function distinctFailures(checks) {
-  const cause = ({ crash, message, id }) => (crash ? `${crash.line} ${crash.code}` : message || id);
+  const isShared = checks.every(({ message }) => message === checks[0].message);
+  const cause = ({ crash, id }) => (crash ? `${crash.line} ${crash.code}` : isShared || id);
   const rank = (check) => (check.cause === "halved") - Boolean(check.crash);
   const failed = checks.filter(hasFailed).sort((a, b) => rank(a) - rank(b));
   return failed.filter((check, index) => failed.findIndex((other) => cause(other) === cause(check)) === index);
@@ -26,7 +27,6 @@ export class TaskList {
   // What the learner has folded or unfolded since the last grade.
   #folds = new Map();
   #forms = new Map();
-  #texts = new WeakMap();
   #generation = 0;
 
   constructor(exercise) {
@@ -50,26 +50,26 @@ export class TaskList {
     this.draw();
     const head = this.node.querySelector(`[data-key="${CSS.escape(id)}"]`);
     head.focus({ preventScroll: true });
-    this.node.parentNode.scrollTop = head.offsetTop;
+    this.node.parentNode.scrollTop = head.offsetTop - this.exercise.sidebar.score.offsetHeight;
   }
 
   draw() {
     const { tasks, job, panel } = this.exercise;
     const { activeCell } = panel.content;
     const withState = (wanted) => tasks.find(({ state }) => state === wanted);
-    const editing = tasks.find(({ state, ownAnswers, start }) => state !== "done" && [start, ...ownAnswers].includes(activeCell));
+    const editing = tasks.find(({ state, ownAnswers, start, written }) => state !== "done" && [start, ...ownAnswers, ...written.map(({ cell }) => cell)].includes(activeCell));
     const current = editing ?? withState("failing") ?? withState("started") ?? withState("untouched");
     while (this.node.children.length > tasks.length) this.node.lastChild.remove();
     tasks.forEach((task, index) => {
       const item = this.node.children[index] ?? this.node.appendChild(h("li"));
       const isOpen = task === current || task.written.some((one) => !one.isBlank && !one.isScored);
-      const answer = task.ownAnswers.find((cell) => cell === activeCell);
+      const isEditing = task.ownAnswers.includes(activeCell);
       const checks = task.checks.map((one) => [one.id, one.status, one.message, one.isGraded, one.code?.model.id]);
       const written = task.written.map((one) => [one.id, one.isBlank, one.isScored, one.isGraded, one.score, Boolean(job)]);
       const stubs = this.#stubs(task).map(({ name }) => name);
-      const inputs = [task.title, task.state, task.score, task.isStale, isOpen, answer?.model.id, checks, written, stubs, this.#generation];
+      const inputs = [task.title, task.state, task.score, task.isStale, isOpen, isEditing && task.checks.some((one) => one.cellCard), checks, written, stubs, this.#generation];
       item.dataset.state = task.state;
-      redraw(item, inputs, () => [this.#task(task, isOpen, answer)]);
+      redraw(item, inputs, () => [this.#task(task, isOpen, isEditing)]);
     });
   }
 
@@ -94,7 +94,7 @@ export class TaskList {
     return node;
   }
 
-  #task(task, isOpen, answer) {
+  #task(task, isOpen, isEditing) {
     const { say } = this;
     const { title, state, checks } = task;
     const passed = checks.filter(({ status }) => status === "right");
@@ -108,13 +108,13 @@ export class TaskList {
       h("span.fx-points", {}, `${hasResults ? say.number(task.score) : "–"}/${say.number(task.points)}`),
     ];
     if (state === "checking") return h("div.fx-row", {}, summary);
-    const [first, ...others] = distinctFailures(checks);
+    // A cell's card is repeated here only while the learner is in their code, where they can't see it.
+    const [first, ...others] = distinctFailures(checks).map((one) => ({ ...one, card: one.card ?? (isEditing && one.cellCard) }));
     const stubs = this.#stubs(task);
-    const code = answer ?? task.ownAnswers[0];
     const row = (text, label) => [h("span.fx-sign", { "aria-hidden": "true" }, text), h("span", {}, label)];
     return this.#fold(title, isOpen, summary, () => [
       first && this.#failure(first, true),
-      others.length > 0 && this.#fold(`${title}/others`, false, row("✗", say("otherFailures", { n: others.length })), () => others.map((one) => this.#failure(one))),
+      others.length > 0 && this.#fold(`${title}/others`, false, row("✗", say("otherFailures", { n: checks.filter(hasFailed).length - 1 })), () => others.map((one) => this.#failure(one))),
       !first && state !== "done" && h("p.fx-actions", {}, action(`${title}/read`, say("toRules"), () => this.goTo(title))),
       stubs.length > 0 && h("div.fx-stubs", {},
         h("p.fx-muted", {}, say(hasResults && !passed.length ? "stubsBlocking" : "stubs")),
@@ -122,7 +122,6 @@ export class TaskList {
       task.written.map((one) => this.#written(one)),
       passed.length > 0 && this.#passed(passed, title),
       hasResults && !stubs.length && UNSCORED.map(([status, label]) => this.#unscored(checks.filter((check) => check.status === status), label)),
-      code && this.#fold(`${title}/text`, Boolean(answer) && !first, row("≡", say("instructions")), () => [this.#instructions(task, code)]),
     ]);
   }
 
@@ -130,12 +129,7 @@ export class TaskList {
   #editStub(task, index) {
     const { cell, line } = this.#stubs(task)[index];
     this.exercise.cells.edit(cell, { line });
-  }
-
-  // Reusing the node keeps the sidebar's scroll position, and any hint that the learner has unfolded.
-  #instructions(task, code) {
-    if (!this.#texts.has(code)) this.#texts.set(code, instructions(this.exercise.panel.content, task, code));
-    return this.#texts.get(code);
+    this.exercise.sidebar.show("instructions");
   }
 
   #passed(checks, key) {
@@ -156,7 +150,6 @@ export class TaskList {
     const { say, exercise } = this;
     const { id, crash, card } = check;
     const summary = [sign("failing", SIGNS[check.status], say("failing")), h("span", {}, crash ? say("crash", crash) : check.title)];
-    // If a cell found the failure, its card is already in the notebook.
     const details = () => [card ? narrowCard(card) : h("p", {}, withCode(check.message ?? ""))];
     const printed = h("div.fx-card");
     const canPrint = check.code && !crash?.isSyntax && sourceOf(check.code).includes("print(");
@@ -192,7 +185,7 @@ export class TaskList {
     if (!canScore) return h("button.fx-row", { type: "button", "data-key": id, onclick: () => exercise.cells.edit(answer.cell) }, summary);
     return this.#fold(id, !isScored, summary, () => {
       if (!this.#forms.has(id)) this.#forms.set(id, assessmentForm(exercise, answer));
-      return [h("p", {}, action(`${id}/cell`, say("toAnswer"), () => exercise.cells.reveal(answer.cell))), this.#forms.get(id)];
+      return [h("p", {}, action(`${id}/cell`, say("toAnswer"), () => exercise.cells.edit(answer.cell))), this.#forms.get(id)];
     });
   }
 }

@@ -1,0 +1,43 @@
+// Lets a learner leave an exercise at any moment: edits are saved promptly, and the last edited line is remembered.
+
+import { jupyter } from "./host.js";
+import { about, sourceOf } from "./outline.js";
+
+const PAUSE_MS = 2000;
+
+const keyOf = (panel) => `faultlab-place ${jupyter.app.serviceManager.serverSettings.baseUrl}${panel.context.path}`;
+
+// Saving waits while `isBusy()`, because the grader would otherwise submit a half-typed line.
+export function watchEdits(panel, isBusy) {
+  const text = () => panel.content.widgets.map(sourceOf).join("\n");
+  let seen = text();
+  let timer;
+
+  function save() {
+    if (panel.isDisposed) return;
+    if (isBusy()) timer = setTimeout(save, PAUSE_MS);
+    else if (jupyter.documents.autosave && panel.model.dirty) panel.context.save().catch(console.warn);
+  }
+
+  panel.model.contentChanged.connect(() => {
+    const before = seen;
+    seen = text();
+    if (seen === before) return;
+    clearTimeout(timer);
+    timer = setTimeout(save, PAUSE_MS);
+    const cell = panel.content.activeCell;
+    if (!cell?.model || !about(cell).solution) return;
+    try {
+      localStorage.setItem(keyOf(panel), JSON.stringify({ id: cell.model.id, line: cell.editor?.getCursorPosition().line }));
+    } catch { /* Without storage, the exercise opens at its top. */ }
+  }, panel);
+}
+
+export function lastEdit(panel) {
+  try {
+    const { id, line } = JSON.parse(localStorage.getItem(keyOf(panel)));
+    return { cell: panel.content.widgets.find((one) => one.model.id === id), line };
+  } catch {
+    return {};
+  }
+}
