@@ -252,7 +252,7 @@ class World:
     def forecast(self) -> Iterator[tuple[Node, WorldContext, Step]]:
         """The handler calls that will probably come next, in order, with the "event" and "now_s" of each step.
 
-        It ends at the next fault, client request, or timer that could still be canceled. Handlers may add calls in
+        It ends at the next fault or retry, or at a request or timer that isn't due yet. Handlers may add calls in
         between. It's empty unless several nodes run in another process, because only they gain from it.
         """
         if [slot.watch for slot in self._slots.values()].count(False) < 2:
@@ -272,6 +272,16 @@ class World:
                     if at_s > self.now_s:
                         return
                     yield slot.node, slot.ctx, {"event": ("timer", timer), "now_s": slot.ctx.now_s}
+            elif act == self._next_call:
+                desk = args[0]
+                client, position = desk.client, desk.position + 1
+                if position < len(client.calls):
+                    slot = self._slots[client.to[desk.turn % len(client.to)]]
+                    if at_s > self.now_s:
+                        return
+                    if slot.status == UP:
+                        call = ("request", f"{client.name}.{position + 1}", client.calls[position])
+                        yield slot.node, slot.ctx, {"event": call, "now_s": slot.ctx.now_s}
             elif act not in (self._lose, self._expire):
                 return
 

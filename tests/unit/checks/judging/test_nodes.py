@@ -283,6 +283,25 @@ def test_running_ahead_saves_round_trips_and_changes_nothing(seed):
     assert there.trace() == here.trace() and next(subject._ids) < 0.75 * there.handled
 
 
+class Clerk(Node):
+    def on_start(self, ctx):
+        self.seen = []
+
+    def on_request(self, ctx, request, call):
+        self.seen.append((request, call, ctx.now_s, ctx.random.random()))
+        ctx.reply(request, len(self.seen))
+
+
+def test_simultaneous_requests_share_a_round_trip():
+    clients = [Client(f"c{i}", [("add", i), ("add", -i)], node, 0.5) for i, node in enumerate("ABCABCAB")]
+    plan = Scenario(3.0, clients=clients, faults=[crash("C", 0.5), skew("B", 0.1, 1.0, 1.5)])
+    subject = subject_of(Clerk=Clerk)
+    subject.runs_ahead = True
+    behind = remote_factory(subject, named("Clerk"))
+    here, there = (World(dict.fromkeys("ABC", node), plan).run() for node in (Clerk, behind))
+    assert there.trace() == here.trace() and next(subject._ids) < 0.5 * there.handled
+
+
 @pytest.mark.parametrize("unchanged", [None, [["fields", "x"]], [["effects", 0]], [["fields"]], [[[], []]]])
 def test_a_world_rejects_an_invalid_list_of_unchanged_values(unchanged):
     answer = [[an_outcome(fields={"x": None}, effects=[("note", "n")]), unchanged]]
