@@ -26,7 +26,7 @@ from typing import Any
 from faultlab._compat import retired_names
 from faultlab.models.raft import Raft
 from faultlab.models.raft_properties import safety
-from faultlab.sim.cluster import Budget, Cluster
+from faultlab.sim.cluster import Budget, Cluster, _reached
 from faultlab.sim.explore import Exploration, explore
 from faultlab.sim.faults import crash, heal, partition, restart
 from faultlab.sim.latency import Constant
@@ -121,10 +121,10 @@ class _Play:
 
     def take(self, fits: Callable[[Action], bool]) -> bool:
         """Take the first action that fits, if there is one."""
-        for action, after in self.cluster.successors(self.state):
+        for action, after in self.cluster._choices(self.state):
             if fits(action):
                 self.actions.append(action)
-                self.state = after
+                self.state = _reached(after)
                 return True
         return False
 

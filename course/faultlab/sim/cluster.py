@@ -22,10 +22,11 @@ Source: stateright and DSLabs for handlers that are searched as they are run; TL
 from __future__ import annotations
 
 import marshal
-from collections.abc import Hashable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
+from functools import lru_cache, partial
 from itertools import chain, permutations
-from typing import Any, Protocol
+from typing import Any, Protocol, TypeVar
 
 from faultlab.sim._handler_typos import Typo, handler_typos
 from faultlab.sim._property_errors import Vocabulary
@@ -45,6 +46,9 @@ NETWORKS = (UNORDERED, FIFO, LASTING)
 DELIVER, AGAIN, LOSE, FIRE, CRASH, RESTART, REQUEST = "deliver", "again", "lose", "timer", "crash", "restart", "request"
 MUST = frozenset((DELIVER, FIRE, REQUEST))
 NO_FAILURE = "no handler fails"
+_CACHED_BYTES_MAX = 2_000
+
+_After = TypeVar("_After")
 
 
 class Stepper(Protocol):
@@ -114,13 +118,21 @@ class _Numbers:
             data = b""
         number = self._by_bytes.get(data)
         if number is None:
-            text = fingerprint(key, self._dict_order)
+            text = _fingerprint_of(data, self._dict_order) if 0 < len(data) <= _CACHED_BYTES_MAX else None
+            text = text or fingerprint(key, self._dict_order)
             number = self._known.setdefault(text, len(self.items))
             if number == len(self.items):
                 self.items.append(item)
             if data and MARK not in text:  # marshal writes bytes and bytearray alike
                 self._by_bytes[data] = number
         return number
+
+
+@lru_cache(maxsize=4_096)
+def _fingerprint_of(data: bytes, dict_order: bool) -> str | None:
+    """The fingerprint of a marshaled value, unless it may have lost a type. Searches keep meeting the same values."""
+    text = fingerprint(marshal.loads(data), dict_order)
+    return None if MARK in text else text
 
 
 # A state of the whole, in numbers: the local states, the messages on their way, the budgets that are left, how far each
@@ -168,6 +180,7 @@ class Cluster:
             (steppers or {}).get(name) or hosts.setdefault(factory, Host(factory)) for name, factory in nodes.items()
         ]
         self._ask_ahead = any(hasattr(stepper, "each") for stepper in self.steppers)
+        self._on_demand = all(getattr(stepper, "_on_demand", False) for stepper in self.steppers)
         self._fetched: dict[tuple[int, int], Outcome] = {}
         self._prepared: frozenset[State] = frozenset()
         self._starts_and_timers: dict[tuple[int, tuple[Plain, ...]], int] = {}
@@ -359,13 +372,13 @@ class Cluster:
         return state
 
     def _stage(self, wanted: Action) -> None:
-        possible = self.successors(self.begun)
+        possible = self._choices(self.begun)
         chosen = _chosen(wanted, [action for action, _after in possible])
         for action, after in possible:
             if action is chosen:
                 self.prefix.append(action)
                 self._on_the_way.append(self.begun)
-                self.begun = after
+                self.begun = _reached(after)
                 return
         others = [shown(action) for action, _after in possible]
         first = ", ".join(others[:4]) + ", ..." * (len(others) > 4) if others else "none"
@@ -387,7 +400,21 @@ class Cluster:
     def successors(self, state: State) -> list[tuple[Action, State]]:
         if self._ask_ahead and state not in self._prepared:
             self.prepare((state,))
-        found: list[tuple[Action, State]] = []
+        return self._steps(state, self._moved)
+
+    def _choices(self, state: State) -> Sequence[tuple[Action, State | Callable[[], State]]]:
+        """`successors` for a caller that follows only one of them, and gets its state from `_reached`.
+
+        If the steppers set `_on_demand`, only that step's handler runs. It's optional because messages are ordered by
+        when a handler first produced them, so it would change where a random or bounded search goes afterward.
+        """
+        if self._on_demand:
+            return self._steps(state, lambda *move: partial(self._moved, *move))
+        return self.successors(state)
+
+    def _steps(self, state: State, moved: Callable[..., _After]) -> list[tuple[Action, State | _After]]:
+        """The possible steps. For those that need a handler, `moved` is called with the arguments of `_moved`."""
+        found: list[tuple[Action, State | _After]] = []
         locals_, flying, left, _desks, _answers = state
         table, inputs = self._locals.items, self._inputs.items
         lasting, fifo = self.network == LASTING, self.network == FIFO
@@ -399,21 +426,21 @@ class Cluster:
                     continue
                 links.add((node, source))
             if table[locals_[node]].up:
-                after = self._moved(state, what, not lasting)
+                after = moved(state, what, not lasting)
                 found.append(((DELIVER, source, self.names[node], message), after))
         if left[3]:
             spent = _spend(state, 3)
             for node, local in enumerate(locals_):
                 for timer in table[local].timers:
-                    after = self._moved(spent, self._input(node, "timer", timer))
+                    after = moved(spent, self._input(node, "timer", timer))
                     found.append(((FIRE, self.names[node], timer), after))
         if self.clients:
-            found += self._requests(state)
+            found += self._requests(state, moved)
         if any(left[:3]) or self.budget.crashes:
-            found += self._misfortunes(state)
+            found += self._misfortunes(state, moved)
         return found
 
-    def _misfortunes(self, state: State) -> Iterable[tuple[Action, State]]:
+    def _misfortunes(self, state: State, moved: Callable[..., _After]) -> Iterable[tuple[Action, State | _After]]:
         locals_, flying, left, desks, answers = state
         links: set[tuple[int, str]] = set()
         for what in dict.fromkeys(flying) if left[0] or left[1] else ():
@@ -421,7 +448,7 @@ class Cluster:
             held_back = self.network == FIFO and (node, source) in links
             links.add((node, source))
             if left[1] and self.local(locals_[node]).up and not held_back:
-                yield (AGAIN, source, self.names[node], message), self._moved(_spend(state, 1), what)
+                yield (AGAIN, source, self.names[node], message), moved(_spend(state, 1), what)
             for nth, rest in self._losses(flying, what) if left[0] else ():
                 action = (LOSE, source, self.names[node], message, *([nth] if nth > 1 else []))
                 yield action, (locals_, rest, _spend(state, 0)[2], desks, answers)
@@ -433,9 +460,9 @@ class Cluster:
                 after = (*locals_[:node], self._crashed[local], *locals_[node + 1 :])
                 yield (CRASH, self.names[node]), (after, flying, _spend(state, 2)[2], desks, answers)
             elif not now.up and not now.failed and self.budget.restarts:
-                yield (RESTART, self.names[node], True), self._moved(state, self._input(node, "start", "disk"))
+                yield (RESTART, self.names[node], True), moved(state, self._input(node, "start", "disk"))
                 if left[4]:
-                    lost = self._moved(_spend(state, 4), self._input(node, "start", "empty"))
+                    lost = moved(_spend(state, 4), self._input(node, "start", "empty"))
                     yield (RESTART, self.names[node], False), lost
 
     def _losses(self, flying: tuple[int, ...], what: int) -> Iterable[tuple[int, tuple[int, ...]]]:
@@ -447,7 +474,7 @@ class Cluster:
                 seen.add(rest)
                 yield nth, rest
 
-    def _requests(self, state: State) -> Iterable[tuple[Action, State]]:
+    def _requests(self, state: State, moved: Callable[..., _After]) -> Iterable[tuple[Action, State | _After]]:
         locals_, flying, left, desks, answers = state
         for client, request, call, waiting in self._calls(desks):
             told = self._tell(answers, ("call", request, call)) if self.history else answers
@@ -455,7 +482,7 @@ class Cluster:
                 node = self._position[name]
                 if self.local(locals_[node]).up:
                     asked = (locals_, flying, left, waiting, told)
-                    yield (REQUEST, client.name, name), self._moved(asked, self._request_input(node, request, call))
+                    yield (REQUEST, client.name, name), moved(asked, self._request_input(node, request, call))
 
     def _tell(self, answers: int, entry: tuple[Plain, ...]) -> int:
         kind, request, value = entry
@@ -618,10 +645,11 @@ class Cluster:
 
     def find(self, state: State, action: Action) -> tuple[Action, State] | None:
         """The successor for a step that isn't shortened, or None if the step isn't possible."""
-        possible = self.successors(state)
+        possible = self._choices(state)
         # Messages of different classes may be equal, like any two named tuples, and some classes have no `__eq__`.
         exact = (pair for pair in possible if same(action, pair[0]))
-        return next(exact, None) or next((pair for pair in possible if pair[0] == action), None)
+        found = next(exact, None) or next((pair for pair in possible if pair[0] == action), None)
+        return None if found is None else (found[0], _reached(found[1]))
 
     def replays_in_order(self, actions: Iterable[Action]) -> bool:
         """Whether each handler on a schedule does the same when its dicts have their real insertion order."""
@@ -658,6 +686,11 @@ class Cluster:
         """A trace that ends with one round of a loop between two notes, and the index of the loop's first event."""
         recorder = _Recorder(self)
         return recorder.record([*self.prefix, *actions], title, loop), recorder.loop_start
+
+
+def _reached(after: State | Callable[[], State]) -> State:
+    """The state after one of `Cluster._choices`."""
+    return after() if callable(after) else after
 
 
 def _summary(outcome: Outcome) -> Plain:

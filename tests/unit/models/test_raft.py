@@ -63,6 +63,7 @@ from faultlab.models.raft_stages import (
 from faultlab.sim.explore import explore
 from faultlab.sim.faults import crash, partition, random_faults, restart
 from faultlab.sim.history import linearizable
+from faultlab.sim.host import Host
 from faultlab.sim.latency import Uniform
 from faultlab.sim.node import Context
 from faultlab.sim.properties import OK, VIOLATED, always, judge, sometimes
@@ -1137,3 +1138,21 @@ ALSO = (
 @pytest.mark.parametrize("check", ALSO)
 def test_the_rules_as_they_are_pass_what_the_mistakes_fail(check):
     assert CHECKS[check](Raft) == []
+
+
+class OnDemand(Host):
+    _on_demand = True
+
+
+@pytest.mark.parametrize("stage", [busy_leader, old_votes, rejoin, stale_leader])
+def test_a_script_reaches_the_same_states_without_running_the_steps_it_skips(stage):
+    def searched(host):
+        how = {"nodes": dict.fromkeys("ABC", Raft), "steppers": dict.fromkeys("ABC", host)}
+        result = explore(**how, **stage(**how).then(), audit=False)
+        cluster = result.cluster
+        assert result.exhausted
+        return result.states, [cluster.local(number) for number in cluster.begun[0]], len(cluster.trace([]))
+
+    eager, on_demand = Host(Raft), OnDemand(Raft)
+    assert searched(on_demand) == searched(eager)
+    assert on_demand._steps < eager._steps

@@ -42,7 +42,7 @@ from faultlab.checks.exercises.consensus.raft_view import (
     role_in,
 )
 from faultlab.checks.exercises.consensus.raft_view import HANDLED as HANDLED  # re-exported for compatibility
-from faultlab.checks.exercises.consensus.searching import memo, remote, search
+from faultlab.checks.exercises.consensus.searching import _OnDemand, memo, remote, search
 from faultlab.checks.judging import Failed, Schedule, Trial, _revisions, register, runs
 from faultlab.checks.judging.nodes import Remote, RemoteNode
 from faultlab.checks.judging.shapes import bare
@@ -95,7 +95,7 @@ def explored(
     nodes = dict.fromkeys(names, t.objects[0])
     how = {"bounds": BOUNDS, **(_staged(t, situation, nodes) if chosen.stage else chosen.how)}
     try:
-        search(t, nodes, properties, words or {}, **how)
+        search(t, nodes, properties, words or {}, _stepper=_OnDemand, **how)
     except Failed:
         if t.trace is None:  # something never happens, so there's no counterexample
             budget = Budget(losses=stages.PLENTY, crashes=stages.PLENTY, timers=how["timers"])
@@ -104,12 +104,17 @@ def explored(
         raise
 
 
+def _scripted(t: Trial, names: Iterable[str]) -> dict[str, Any]:
+    """The arguments for playing a script on the learner's nodes."""
+    return remote(t, dict.fromkeys(names, t.objects[0]), _stepper=_OnDemand)
+
+
 def _staged(t: Trial, name: str, nodes: runs.Nodes) -> dict[str, Any]:
     situation = SITUATIONS[name]
     known, key = memo(t, "stages", t.objects[0]), (situation.stage, *nodes)
     if key not in known:
         try:
-            known[key] = situation.stage(**remote(t, nodes))
+            known[key] = situation.stage(**_scripted(t, nodes))
         except stages.Stuck as stuck:
             _not_led(t, stuck)
     return known[key].then(**situation.how)
@@ -150,7 +155,7 @@ def told(t: Trial, step: str, name: str, order: str) -> tuple[Trace, Trace]:
     script, clients = STORIES[name]
     names = [name for name in order if name in NAMES[:3]]
     try:
-        trace = stages.story(script=script, clients=clients, **remote(t, dict.fromkeys(names, t.objects[0])))
+        trace = stages.story(script=script, clients=clients, **_scripted(t, names))
     except stages.Stuck as stuck:
         _not_led(t, stuck)
     return trace, in_form(t, Reader(step), runs.sound(t, trace))
@@ -164,7 +169,7 @@ def decided(t: Trial, step: str, case: raft_decisions.Case) -> None:
 def _play_case(t: Trial, step: str, case: raft_decisions.Case) -> tuple[Trace, Trace]:
     names, clients = case.nodes.split(), stages.asking(*(word[1] for word in case.script if word[0] == "ask"))
     try:
-        trace = stages.story(script=case.script, clients=clients, **remote(t, dict.fromkeys(names, t.objects[0])))
+        trace = stages.story(script=case.script, clients=clients, **_scripted(t, names))
     except stages.Stuck as stuck:
         trace = stuck.trace
     return trace, in_form(t, Reader(step), runs.sound(t, trace))

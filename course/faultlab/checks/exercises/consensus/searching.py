@@ -41,25 +41,39 @@ class CachedRemote:
             yield outcome
 
 
+class _OnDemand(CachedRemote):
+    """A `CachedRemote` whose scripts and prefixes skip the handlers of steps they don't take (`Cluster._choices`)."""
+
+    _on_demand = True
+
+
 def memo(t: Trial, what: str, *refs: Ref | None) -> dict[Any, Any]:
     """A cache for these classes of the learner's that lasts until their code changes."""
     cache: dict[Any, Any] = t.subject.memo.setdefault((__name__, what, *(ref and ref.target for ref in refs)), {})
     return cache
 
 
-def remote(t: Trial, nodes: runs.Nodes) -> dict[str, Any]:
+def remote(t: Trial, nodes: runs.Nodes, *, _stepper: type[CachedRemote] = CachedRemote) -> dict[str, Any]:
     """The `nodes` and `steppers` arguments of `explore`, `Cluster`, or a script. A `Ref` is a learner's class."""
-    behind = {ref: CachedRemote(t, ref) for ref in nodes.values() if isinstance(ref, Ref)}
+    behind = {ref: _stepper(t, ref) for ref in nodes.values() if isinstance(ref, Ref)}
     return {
         "nodes": {name: Node if isinstance(node, Ref) else node for name, node in nodes.items()},
         "steppers": {name: behind[node] for name, node in nodes.items() if isinstance(node, Ref)},
     }
 
 
-def search(t: Trial, nodes: runs.Nodes, properties: Iterable[Property], words: Mapping[str, str], **how: Any) -> None:
+def search(
+    t: Trial,
+    nodes: runs.Nodes,
+    properties: Iterable[Property],
+    words: Mapping[str, str],
+    *,
+    _stepper: type[CachedRemote] = CachedRemote,
+    **how: Any,
+) -> None:
     """Like `runs.search`, but with the cache."""
     try:
-        result = explore(properties=properties, audit=False, **remote(t, nodes), **how)
+        result = explore(properties=properties, audit=False, **remote(t, nodes, _stepper=_stepper), **how)
     except ValueError:
         if how.get("prefix") and runs.PREFIX in words:
             t.fail(words[runs.PREFIX])
