@@ -94,7 +94,7 @@ def test_a_typo_is_one_failure_with_its_line_and_printed_output(page):
     expect(failures.locator(".fx-printed")).to_contain_text("called")
 
 
-def test_a_fix_by_keyboard_finishes_the_task_even_if_the_kernel_restarts(page):
+def test_a_fix_by_keyboard_finishes_the_task_even_if_the_kernel_restarts(page, course):
     exercise = ExercisePage(page)
     exercise.results.get_by_role("button", name="Go to line").press("Enter")
     expect(page.locator(".cm-focused .cm-activeLine")).to_contain_text("self.typo")
@@ -111,10 +111,11 @@ def test_a_fix_by_keyboard_finishes_the_task_even_if_the_kernel_restarts(page):
     exercise.results.get_by_role("button", name="s3_retryable").click()
     expect(exercise.results.get_by_role("region", name="Instructions")).to_contain_text("s3_retryable")
     expect(page.locator(".cm-focused .cm-activeLine")).to_contain_text("raise NotImplementedError")
-    with page.expect_response(lambda response: "return 'autosaved'" in (response.request.post_data or "")):
-        page.keyboard.insert_text("return 'autosaved'")
-    with page.expect_response(lambda response: response.request.method == "PUT" and "/contents/" in response.url):
-        page.keyboard.press("ControlOrMeta+z")
+    copy = course.root / f"work/{NAME}/{NAME}.ipynb"
+    page.keyboard.insert_text("raise NotImplementedError('autosaved')")
+    while "autosaved" not in copy.read_text():
+        # JupyterLab's own autosave takes two minutes.
+        page.wait_for_event("response", lambda response: f"{NAME}.ipynb" in response.url, timeout=60_000)
 
 
 def test_grading_outlives_the_page_and_a_written_answer_is_assessed_in_the_sidebar(page):

@@ -7,16 +7,24 @@ const PAUSE_MS = 2000;
 
 const keyOf = (panel) => `faultlab-place ${jupyter.app.serviceManager.serverSettings.baseUrl}${panel.context.path}`;
 
+// If two saves overlap, JupyterLab takes the first one for someone else's change to the file.
+function queueSaves(context) {
+  const save = context.save.bind(context);
+  let last = Promise.resolve();
+  context.save = () => (last = last.then(save, save));
+}
+
 // Saving waits while `isBusy()`, because the grader would otherwise submit a half-typed line.
 export function watchEdits(panel, isBusy) {
   const text = () => panel.content.widgets.map(sourceOf).join("\n");
   let seen = text();
   let timer;
+  queueSaves(panel.context);
 
   function save() {
     if (panel.isDisposed) return;
     if (isBusy()) timer = setTimeout(save, PAUSE_MS);
-    else if (jupyter.documents.autosave && panel.model.dirty) panel.context.save().catch(console.warn);
+    else if (jupyter.documents.autosave) panel.context.save().catch(console.warn);
   }
 
   panel.model.contentChanged.connect(() => {
