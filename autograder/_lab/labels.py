@@ -19,6 +19,7 @@ LABELS = {
     "tourQuestion": N_("How can a retry charge a customer twice, and how do you stop it?"),
     "reading": N_("Reading: {time}"),
     "exercise": N_("Exercise"),
+    "chapter": N_("Chapter"),
     "inProgress": N_("In progress"),
     "notReleased": N_("Not released yet"),
     "due": N_("Due {time}"),
@@ -120,7 +121,10 @@ LABELS = {
     "nothingPrinted": N_("Your code printed nothing in this test case."),
     # Written answers
     "written": N_("Written answer"),
-    "writtenHint": N_("You score this answer yourself. Write it, then click Check and grade."),
+    "writtenHint": N_(
+        "Without an instructor, you're the grader. Write your answer, then click Check and grade to score it."
+    ),
+    "editedSinceScore": N_("Edited since you gave it {score} of {points}."),
     "notWritten": N_("Write it, then score it here against the rubric."),
     "gradeFirst": N_("Click Check and grade, then score it here."),
     "assessNow": N_("Ready for you to score"),
@@ -133,7 +137,7 @@ LABELS = {
     "modelAnswer": N_("Model answer"),
     "saveScore": N_("Save my score"),
     "scoreSaved": N_("Score saved"),
-    "readyToScore": N_("Your written answer is ready. You score that part yourself."),
+    "readyToScore": N_("Your written answer needs your score."),
     "toRubric": N_("Score my answer"),
     # Errors
     "retry": N_("Try again"),

@@ -49,7 +49,10 @@ class OwnRun(Run):
         versions()
         for source in self._tests():
             with contextlib.suppress(NotATest, KeyError):
-                find(parse_test(source)[0])
+                check = find(parse_test(source)[0])
+                # Specifications cache the test cases that their checks share.
+                for seed in range(check.hidden if check.pool else 0):
+                    list(check.hidden_cases(seed))
 
     def judge_working_copy(self) -> None:
         """Skips what can't be judged, because submitting or grading it will say why."""

@@ -71,6 +71,7 @@ def test_two_clicks_lead_from_the_home_screen_to_a_grade_of_unsaved_work(page, c
     page.locator(".fx-chapters > li", has_text="3.2").get_by_role("button", name="Exercise").click()
     exercise = ExercisePage(page)
     expect(exercise.tasks.locator("b + small")).to_have_text(["Not started"] * 5)
+    expect(exercise.code.filter(has_text='check("').filter(visible=True)).to_have_count(0)
     exercise.write(exercise.cell("class CircuitBreaker"), WRONG)
     exercise.button.dblclick()
     exercise.expect_score("37", "Graded")
@@ -137,7 +138,7 @@ def test_grading_outlives_the_page_and_a_written_answer_is_assessed_in_the_sideb
 def test_canceling_keeps_the_grade(page, course):
     exercise, before = ExercisePage(page), submissions(course)
     (course.root / "nbgrader_config.py").write_text("c.JudgeExecute.cell_s = 300.0\n")
-    exercise.write(exercise.cell("use_language"), "import time; time.sleep(300)")
+    exercise.write(exercise.cell("breaker_panel"), "import time; time.sleep(300)")
     exercise.button.click()
     expect(exercise.results.locator(".fx-progress")).to_contain_text("Running the checks")
     exercise.results.get_by_role("button", name="Cancel").click()

@@ -1,4 +1,4 @@
-// What the sidebar shows inside a fold: a failure's card, or a task's instructions.
+// The sidebar's longer texts: a failure's card, or a task's instructions.
 
 import { h } from "./dom.js";
 import { sourceOf } from "./outline.js";
@@ -21,6 +21,6 @@ export function instructions(notebook, task, answer) {
   const previous = task.checks.findLast(({ cell }) => position(cell) < position(answer))?.cell;
   const source = above.filter((cell) => position(cell) > position(previous)).map(sourceOf).join("\n\n").replace(/^## .*/, "");
   const renderer = notebook.rendermime.createRenderer("text/markdown");
-  renderer.renderModel(notebook.rendermime.createModel({ data: { "text/markdown": source } })).catch(console.warn);
-  return renderer.node;
+  const rendered = renderer.renderModel(notebook.rendermime.createModel({ data: { "text/markdown": source } })).catch(console.warn);
+  return { node: renderer.node, rendered };
 }

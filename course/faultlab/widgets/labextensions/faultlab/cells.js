@@ -5,6 +5,7 @@ import { about, sourceOf } from "./outline.js";
 import { Runner } from "./runner.js";
 
 const BLANK = "YOUR ANSWER HERE";
+const SETUP = /^(import faultlab\nfrom faultlab\.checks import [\w, ]+|faultlab\.use_language\("\w+"\))$/;
 const PRINTED_CHARS_MAX = 5000;
 
 export class Cells {
@@ -59,6 +60,7 @@ export class Cells {
       if (about(cell).solution && cell.model.type === "code") cell.updateEditorConfig({ lineNumbers: true, highlightActiveLine: true });
       if (about(cell).solution) cell.addClass(cell.model.type === "code" ? "fx-answer" : "fx-written");
       if (cell.hasClass("fx-written") && config.role === "solo") cell.node.dataset.fxHint = this.say("writtenHint");
+      if (SETUP.test(sourceOf(cell))) cell.addClass("fx-folded");
       // The summary is for editors without the sidebar. Here, it would be a second score.
       if (/^#.*\nimport faultlab\.checks\s+faultlab\.checks\.show_summary\(/.test(sourceOf(cell))) {
         cell.addClass("fx-summary");
@@ -76,6 +78,9 @@ export class Cells {
       let output = "whole";
       if (check.isSuperseded || (own?.status === "not attempted" && check !== firstUntouched)) output = "hidden";
       else if (check.name && own?.status === "right" && (!own.message || own.message === this.say("examplesPassed"))) output = "line";
+      // Assertions are worth reading, but a call to `check` says nothing that the sidebar doesn't.
+      const isQuiet = output !== "whole" || own?.status === "not attempted" || !cell.model.outputs?.length;
+      cell.toggleClass("fx-folded", Boolean(check.name) && isQuiet);
       if (cell.node.dataset.fxOutput !== output) cell.node.dataset.fxOutput = output;
       if (cell.node.dataset.fxStatus !== (check.status ?? "")) cell.node.dataset.fxStatus = check.status ?? "";
     }

@@ -65,6 +65,7 @@ class Exercise {
     panel.disposed.connect(() => listening.abort());
     this.draw();
     panel.content.activeCellChanged.connect(() => this.#drawSoon(), panel);
+    panel.sessionContext.statusChanged.connect(() => this.#drawSoon(), panel);
     // The site has its own autosave.
     if (config.role !== "site") watchEdits(panel, () => Boolean(this.job));
     if (panel.isVisible) this.refresh();
@@ -93,6 +94,7 @@ class Exercise {
   async runChecks(checks) {
     for (const { cell } of checks) this.#ranSince.add(cell);
     await this.cells.run(checks.map(({ cell }) => cell));
+    this.draw();
   }
 
   async runAnswer(cell) {
@@ -178,7 +180,8 @@ class Exercise {
       this.outcome = await run(({ phase, check, result }) => {
         if (check) job.results[check] = result;
         else job.phase = phase;
-        this.#drawSoon();
+        if (check && this.tasks.some(({ checks }) => checks.at(-1)?.id === check)) this.draw();
+        else this.#drawSoon();
       });
       await this.#load();
     } catch (error) {

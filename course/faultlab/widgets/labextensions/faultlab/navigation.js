@@ -51,7 +51,12 @@ export function addLinks(panel, say) {
   const tool = (label, onclick) => h("button.fx-tool", { type: "button", onclick }, say(label));
   const name = CHAPTER.exec(inCourse(panel.context.path))?.[2];
   const hasExercise = panel.content.widgets.some((cell) => sourceOf(cell).includes(`/work/${name}/`));
-  const node = h("div", {}, tool("home", () => openHome(say.language)), hasExercise && tool("exercise", () => openExercise(name, say)));
+  // The numbered exercises have chapters of the same name.
+  const chapter = /^work\/(3\.[1-7]-[\w-]+)\//.exec(inCourse(panel.context.path))?.[1];
+  const node = h("div", {},
+    tool("home", () => openHome(say.language)),
+    hasExercise && tool("exercise", () => openExercise(name, say)),
+    chapter && tool("chapter", () => openChapter(chapter, say)));
   panel.toolbar.insertItem(0, "faultlab-home", new jupyter.Widget({ node }));
 }
 

@@ -35,7 +35,8 @@ function evaluateCheck(check, graded, hasRunSince, isChanged) {
   const isGraded = Boolean(graded) && (!own || !hasRunSince || isGradeCurrent);
   const result = isGraded ? graded : own ?? {};
   const score = result.score ?? Math.round((result.fraction ?? 0) * check.points * 100) / 100;
-  return { ...check, ...result, score, isGraded, own, isSuperseded: Boolean(own) && !hasRunSince && own.status !== result.status };
+  const isRunning = hasRunSince && check.cell.model.executionState === "running";
+  return { ...check, ...result, score, isGraded, isRunning, own, isSuperseded: Boolean(own) && !hasRunSince && own.status !== result.status };
 }
 
 function evaluateWritten(answer, graded, earned, isChanged) {
@@ -46,6 +47,7 @@ function evaluateWritten(answer, graded, earned, isChanged) {
 }
 
 function stateOf({ checks, written, ownAnswers }, starters) {
+  if (checks.some(({ isRunning }) => isRunning)) return "checking";
   if (checks.some(hasFailed)) return "failing";
   const passed = checks.filter(({ status }) => status === "right");
   const runnable = checks.filter(({ status }) => status !== "not checked here");

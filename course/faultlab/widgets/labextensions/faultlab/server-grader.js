@@ -3,7 +3,7 @@
 import { post } from "./host.js";
 import { saveAssignment } from "./saving.js";
 
-const POLL_MS = 150;
+const POLL_MS = 60;
 
 export class ServerGrader {
   #isCanceled = false;

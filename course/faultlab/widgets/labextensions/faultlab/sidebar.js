@@ -18,6 +18,7 @@ export class Sidebar {
   // Null until the learner chooses, and then the panel's width decides.
   #isOpen = null;
   #view = "results";
+  #rendered = null;
   // The tasks that were already finished at the last click, which need no more praise.
   #doneBefore = [];
 
@@ -56,7 +57,22 @@ export class Sidebar {
     if (!task) return;
     const answers = [...task.ownAnswers, ...task.written.map(({ cell }) => cell)];
     const answer = answers.findLast(isReached) ?? answers[0] ?? task.checks[0].cell;
-    redraw(this.text, answer.model.id, () => [h("h3", {}, task.title), instructions(notebook, task, answer)]);
+    redraw(this.text, answer.model.id, () => {
+      const { node, rendered } = instructions(notebook, task, answer);
+      this.#rendered = rendered;
+      return [h("h3", {}, task.title), node];
+    });
+  }
+
+  // Shows the instructions at the first step or rule that mentions a function.
+  async explain(name) {
+    this.show("instructions");
+    await this.#rendered;
+    const mentions = [...this.text.querySelectorAll("code")].filter((code) => code.textContent.split("(")[0] === name && code.offsetParent);
+    const passage = (mentions.find((code) => code.closest("li")) ?? mentions[0])?.closest("li, p, tr");
+    this.text.querySelector(".fx-relevant")?.classList.remove("fx-relevant");
+    passage?.classList.add("fx-relevant");
+    this.text.scrollTop += passage ? passage.getBoundingClientRect().top - this.text.getBoundingClientRect().top - 48 : 0;
   }
 
   beginJob() {
@@ -80,6 +96,7 @@ export class Sidebar {
       this.tabs[index].setAttribute("aria-pressed", !view.hidden);
     });
     this.toggle.setAttribute("aria-expanded", isOpen);
+    this.panel.toggleClass("fx-with-sidebar", isOpen);
     this.panel.fit();
   }
 
@@ -115,6 +132,8 @@ export class Sidebar {
     const current = { score: sum(tasks.filter(({ state }) => state !== "checking"), "score"), points: sum(tasks, "points") };
     if (feedback) return { ...feedback, caption: [say("instructorsGrade"), feedback.remarks].filter(Boolean).join(" · ") };
     if (exercise.job && !isClass) return { ...current, score: current.score || null };
+    if (tasks.some(({ state }) => state === "checking")) return { ...current, score: null, caption: say("checking") };
+    if (tasks.every(({ state }) => state === "untouched") && !grade?.score && grade) return { ...current, caption: "", isGrade: true };
     if (!grade && !current.score && !checks.some(({ status }) => status)) return { ...current, score: null, caption: say(isClass ? "introClass" : "intro") };
     if (!grade || checks.some(({ status, isGraded }) => status && !isGraded)) {
       return { ...current, change: say("notAGrade"), caption: say(isClass ? "estimateClass" : "estimate") };
@@ -140,7 +159,7 @@ export class Sidebar {
       exercise.isOtherCopy && note("warning", say("otherCopy"), action("own", say("openOwn"), () => openExercise(exercise.name, say))),
       receipt && note(outcome.end === "failed" ? "info" : "success", say("received", { time: say.time(receipt.time), files: receipt.files.join(", ") })),
       receipt && exercise.differsFrom(receipt.sources) && note("warning", say("editedSinceSubmit")),
-      isEdited ? [] : this.#warnings(warnings),
+      grade && exercise.differsFrom(grade.sources) ? [] : this.#warnings(warnings),
       grade?.penalty > 0 && note("warning", say("penalty", { points: grade.penalty })),
       (feedback?.pages ?? []).map((page) => h("p", {}, action(page, say("readFeedback"), () => openFile(page)))),
       exercise.isClass && h("p", {}, action("run", say("runChecks"), () => exercise.runChecks(exercise.tasks.flatMap((task) => task.checks)))),

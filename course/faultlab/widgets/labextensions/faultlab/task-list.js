@@ -86,7 +86,11 @@ export class TaskList {
   #fold(key, isOpenByDefault, summary, build) {
     const content = h("div.fx-content");
     const fill = () => node.open && !content.firstChild && content.append(...build().flat().filter(Boolean));
-    const head = h("summary.fx-row", { "data-key": key, onclick: () => this.#folds.set(key, !node.open) }, summary);
+    const onclick = () => {
+      this.#folds.set(key, !node.open);
+      if (!node.open) setTimeout(() => node.scrollIntoView({ block: "nearest" }), 50);
+    };
+    const head = h("summary.fx-row", { "data-key": key, onclick }, summary);
     const node = h("details", { open: this.#folds.get(key) ?? isOpenByDefault, ontoggle: fill }, head, content);
     // Saving a score inside keeps it open, even if that finishes the task.
     content.onsubmit = () => this.#folds.set(key, true);
@@ -100,7 +104,7 @@ export class TaskList {
     const passed = checks.filter(({ status }) => status === "right");
     const hasResults = !["untouched", "checking"].includes(state) && (task.score > 0 || checks.some(({ status }) => status));
     let detail = say(state);
-    if (task.isStale) detail = say("edited");
+    if (task.isStale && state !== "checking") detail = say("edited");
     else if (hasResults && (passed.length || state === "failing")) detail = say("checksPassed", { passed: passed.length, n: checks.length });
     const summary = [
       sign(state, TASK_SIGNS[state], say(state)),
@@ -115,7 +119,9 @@ export class TaskList {
     return this.#fold(title, isOpen, summary, () => [
       first && this.#failure(first, true),
       others.length > 0 && this.#fold(`${title}/others`, false, row("✗", say("otherFailures", { n: checks.filter(hasFailed).length - 1 })), () => others.map((one) => this.#failure(one))),
-      !first && state !== "done" && h("p.fx-actions", {}, action(`${title}/read`, say("toRules"), () => this.goTo(title))),
+      !first && h("p.fx-actions", {},
+        action(`${title}/read`, say("toRules"), () => this.goTo(title)),
+        !stubs.length && task.answers[0] && action(`${title}/code`, say("toCode"), () => this.exercise.editCode(task.answers[0]))),
       stubs.length > 0 && h("div.fx-stubs", {},
         h("p.fx-muted", {}, say(hasResults && !passed.length ? "stubsBlocking" : "stubs")),
         stubs.map(({ name }, index) => action(`${title}/${index}`, name || say("toCode"), () => this.#editStub(task, index)))),
@@ -127,9 +133,9 @@ export class TaskList {
 
   // The lines may have moved since the link was drawn.
   #editStub(task, index) {
-    const { cell, line } = this.#stubs(task)[index];
+    const { cell, line, name } = this.#stubs(task)[index];
     this.exercise.cells.edit(cell, { line });
-    this.exercise.sidebar.show("instructions");
+    this.exercise.sidebar.explain(name.split(".").at(-1));
   }
 
   #passed(checks, key) {
@@ -180,6 +186,7 @@ export class TaskList {
     const canScore = !isBlank && (config.role !== "solo" || answer.isGraded);
     let detail = say(isBlank ? "notWritten" : "gradeFirst");
     if (canScore) detail = isScored ? say("selfAssessed", answer) : say("assessNow");
+    if (!isScored && answer.score > 0) detail = `${say("editedSinceScore", answer)} ${detail}`;
     const state = isScored ? "done" : "untouched";
     const summary = [sign(state, TASK_SIGNS[state], say(state)), h("span", {}, say("written"), !exercise.job && h("small", {}, detail))];
     if (!canScore) return h("button.fx-row", { type: "button", "data-key": id, onclick: () => exercise.cells.edit(answer.cell) }, summary);
