@@ -595,7 +595,6 @@ def test_nested_objects_count_toward_the_depth_limit():
 @pytest.mark.parametrize(
     "value",
     [[1, True, 1.0], {8, 16, 0}, {"x": [{(8,), (16, "a")}]}, frozenset({8, 16}), bytearray(b"x"), "\ud800"],
-    ids=ascii,
 )
 def test_a_step_arrives_the_same_with_or_without_the_codec(value):
     sent, classes = step("message", "B", value), Host(Node).classes
