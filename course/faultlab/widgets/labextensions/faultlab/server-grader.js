@@ -43,8 +43,10 @@ export class ServerGrader {
     let seen = 0;
     onEvent({ phase: "starting" });
     while (!this.panel.isDisposed) {
-      const status = await this.#post(this.#isCanceled ? "cancel" : "status", { job, seen });
+      const action = this.#isCanceled ? "cancel" : "status";
+      // Clear this before the request, so that a click during it isn't lost.
       this.#isCanceled = false;
+      const status = await this.#post(action, { job, seen });
       if (!status.job) return { end: "failed", message: this.say("serverRestarted") };
       // Another tab's click supersedes this job.
       if (status.job !== job) [job, seen] = [status.job, 0];
