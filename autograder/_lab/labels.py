@@ -91,6 +91,8 @@ LABELS = {
     "editedSinceSubmit": N_("Your latest changes aren't submitted yet."),
     "taskDone": N_("Nice work! You've finished “{title}.”"),
     "taskExamplesDone": N_("Nice work! “{title}” passes its example cases."),
+    "stepDone": N_("Step {n} of {total} is done: “{title}.”"),
+    "runningExamples": N_("Running the example cases…"),
     "nextTask": N_("Next: {title}"),
     "examplesDone": N_("Well done! Every required task passes its example cases."),
     "exerciseDone": N_("Well done! You've finished this exercise."),

@@ -61,6 +61,9 @@ def test_start_shows_the_bug_and_one_edit_fixes_it(page, photograph):
     expect(cell.locator(".jp-OutputArea")).to_contain_text("✓")
     expect(cell.locator(".cm-content")).to_be_focused()
     expect(page.get_by_role("button", name="Try a graded exercise")).to_be_visible()
+    page.keyboard.insert_text(" ")
+    page.get_by_role("button", name="Check my fix").click()
+    expect(page.get_by_role("button", name="Try a graded exercise")).to_be_visible()
     home = go_home(page)
     expect(home.locator(".fx-next")).to_have_text("Continue3.2 Resilience patterns")
     assert "Course total" not in home.inner_text()
@@ -75,7 +78,7 @@ def test_two_clicks_lead_from_the_home_screen_to_a_grade_of_unsaved_work(page, c
     exercise.write(exercise.cell("class CircuitBreaker"), WRONG)
     exercise.button.dblclick()
     exercise.expect_score("37", "Graded")
-    assert len(submissions(course)) == 1
+    assert len(submissions(course)) == 1 and "is done" not in exercise.results.inner_text()
     expect(exercise.results.locator(".fx-failure")).to_have_text([re.compile("expected 'OPEN', got 'CLOSED'")])
     assert not re.search("nbgrader|Validate|Create Assignment|Course total", page.inner_text("body"), re.IGNORECASE)
     page.evaluate(axe.NO_SHADOWS)
@@ -93,12 +96,26 @@ def test_a_typo_is_one_failure_with_its_line_and_printed_output(page):
     expect(exercise.results.locator(".fx-score")).to_have_text("0 out of 100 (was 37)")
     failures.get_by_role("button", name="print()").click()
     expect(failures.locator(".fx-printed")).to_contain_text("called")
+    failures.get_by_role("button", name="Go to line").click()
+    expect(page.locator(".cm-focused .cm-activeLine")).to_contain_text("self.typo")
+
+
+def test_finishing_a_suggested_step_says_so_and_leads_to_the_next(page):
+    exercise = ExercisePage(page)
+    first_step = WRONG.replace("> self._failure_threshold", ">= self._failure_threshold")
+    source = f"{first_step}\nCircuitBreaker._let_through = lambda self: None"
+    exercise.write(exercise.cell("class CircuitBreaker"), source)
+    exercise.button.click()
+    expect(exercise.results).to_contain_text("Step 1 of 3 is done")
+    exercise.results.get_by_role("button", name="Next: Reject calls").click()
+    expect(exercise.results.locator(".fx-relevant")).to_contain_text("raise CircuitOpenError")
+    exercise.results.get_by_role("button", name="Results", exact=True).click()
 
 
 def test_a_fix_by_keyboard_finishes_the_task_even_if_the_kernel_restarts(page, course):
     exercise = ExercisePage(page)
-    exercise.results.get_by_role("button", name="Go to line").press("Enter")
-    expect(page.locator(".cm-focused .cm-activeLine")).to_contain_text("self.typo")
+    exercise.results.get_by_role("button", name="Go to my code").first.press("Enter")
+    expect(page.locator(".fx-answer.jp-mod-active .cm-content")).to_be_focused()
     page.keyboard.press("ControlOrMeta+a")
     page.keyboard.insert_text(RIGHT)
     expect(exercise.results).to_contain_text("You've made changes since this grade.")
@@ -141,7 +158,12 @@ def test_canceling_keeps_the_grade(page, course):
     exercise.write(exercise.cell("breaker_panel"), "import time; time.sleep(300)")
     exercise.button.click()
     expect(exercise.results.locator(".fx-progress")).to_contain_text("Running the checks")
-    exercise.results.get_by_role("button", name="Cancel").click()
+
+    def cancel_during_a_poll(route):
+        exercise.results.get_by_role("button", name="Cancel").click()
+        route.continue_()
+
+    page.route("**/faultlab/learner/status*", cancel_during_a_poll, times=1)
     expect(exercise.results).to_contain_text("Canceled.")
     exercise.expect_score("42", "Graded")
     assert submissions(course) == before

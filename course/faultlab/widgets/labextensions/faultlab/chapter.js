@@ -85,9 +85,12 @@ export class Chapter {
       primary("firstExercise", () => openExercise(FIRST, say)),
       action("chapter", say("firstChapter"), () => openChapter(FIRST, say)),
     ];
-    const draw = () => redraw(footer, hasPassed(), () => (hasPassed() ? next : [check]));
+    const draw = () => {
+      const isFixed = hasPassed() && !task.model.isDirty;
+      redraw(footer, isFixed, () => (isFixed ? next : [check]));
+    };
     draw();
-    task.model.outputs.changed.connect(draw, panel);
+    for (const signal of [task.model.outputs.changed, task.model.stateChanged]) signal.connect(draw, panel);
     // The cell's number is the last thing that a run changes, so the notebook stays saved.
     task.model.stateChanged.connect((_cell, { name, newValue }) => {
       if (name === "executionCount" && newValue && hasPassed()) visit({ passed: true }).then(() => panel.context.save()).catch(console.warn);

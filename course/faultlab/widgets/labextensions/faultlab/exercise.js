@@ -25,7 +25,7 @@ export async function attach(panel) {
   const folder = /^(?:work|exercises\/\w+)\/(?!kept\/)([^/]+)\/[^/]+$/.exec(path)?.[1];
   const name = folder ?? /([^/]+)\.md$/.exec(source ?? "")?.[1];
   // These are an instructor's notebooks, or other people's work.
-  const isStaffs = /^(build|grading)\//.test(path) || (config.role === "staff" && !path.startsWith("work/"));
+  const isStaffs = /^(build|grading|solutions|source)\//.test(path) || (config.role === "staff" && !path.startsWith("work/"));
   if (!path || !name || isStaffs) return null;
   const say = await translator(["en", "ru"].includes(language) ? language : config.language);
   return panel.isDisposed ? null : new Exercise(panel, name, say);

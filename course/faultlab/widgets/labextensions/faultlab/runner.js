@@ -42,7 +42,7 @@ export class Runner {
     return sessionContext.session.kernel;
   }
 
-  // Queues the cells at once. Unlike JupyterLab's commands, this doesn't move the selection or scroll.
+  // Queues the cells immediately. Unlike JupyterLab's commands, this doesn't move the selection or scroll.
   run(cells) {
     return Promise.all(cells.map(async (cell) => {
       this.markAsRun(cell);

@@ -7,6 +7,7 @@ import { action, h, meter, note, redraw } from "./dom.js";
 import { config, hasTabs } from "./host.js";
 import { openExercise, openFile, openHome } from "./navigation.js";
 import { sum } from "./results.js";
+import { stepsOf } from "./steps.js";
 import { TaskList } from "./task-list.js";
 
 // A narrower panel has the results below the notebook.
@@ -64,11 +65,11 @@ export class Sidebar {
     });
   }
 
-  // Shows the instructions at the first step or rule that mentions a function.
+  // Shows the instructions at the first item that has a function's name or a step's title.
   async explain(name) {
     this.show("instructions");
     await this.#rendered;
-    const mentions = [...this.text.querySelectorAll("code")].filter((code) => code.textContent.split("(")[0] === name && code.offsetParent);
+    const mentions = [...this.text.querySelectorAll("code, strong")].filter((code) => code.textContent.split("(")[0].trim() === name && code.offsetParent);
     const passage = (mentions.find((code) => code.closest("li")) ?? mentions[0])?.closest("li, p, tr");
     this.text.querySelector(".fx-relevant")?.classList.remove("fx-relevant");
     passage?.classList.add("fx-relevant");
@@ -129,10 +130,10 @@ export class Sidebar {
     const { say, exercise } = this;
     const { tasks, isClass, recorded: { grade, feedback } } = exercise;
     const checks = tasks.flatMap((task) => task.checks);
-    const current = { score: sum(tasks.filter(({ state }) => state !== "checking"), "score"), points: sum(tasks, "points") };
+    const current = { score: sum(tasks, "score"), points: sum(tasks, "points") };
     if (feedback) return { ...feedback, caption: [say("instructorsGrade"), feedback.remarks].filter(Boolean).join(" · ") };
-    if (exercise.job && !isClass) return { ...current, score: current.score || null };
-    if (tasks.some(({ state }) => state === "checking")) return { ...current, score: null, caption: say("checking") };
+    if (exercise.job && !isClass) return { ...current, score: grade?.score || null };
+    if (tasks.some(({ state }) => state === "checking")) return { ...current, score: grade?.score ?? null, caption: say("runningExamples") };
     if (tasks.every(({ state }) => state === "untouched") && !grade?.score && grade) return { ...current, caption: "", isGrade: true };
     if (!grade && !current.score && !checks.some(({ status }) => status)) return { ...current, score: null, caption: say(isClass ? "introClass" : "intro") };
     if (!grade || checks.some(({ status, isGraded }) => status && !isGraded)) {
@@ -187,9 +188,21 @@ export class Sidebar {
     const fresh = tasks.filter(({ state, title }) => state === "done" && !this.#doneBefore.includes(title));
     const failing = left.find(({ state }) => state === "failing");
     const finished = fresh.findLast(({ isOptional }) => !isOptional) ?? (!failing && fresh.at(-1));
-    const isBetweenTasks = tasks.some(({ state }) => state === "done") && left[0].state === "untouched" && !failing;
+    const isBetweenTasks = tasks.some(({ state }) => state === "done") && left[0].state === "untouched";
+    if (!finished && failing) return this.#stepDone(failing);
     if (!finished) return isBetweenTasks && h("p", {}, this.#link(left[0]));
     return note("success", say(finished.checks.every(({ isGraded }) => isGraded) ? "taskDone" : "taskExamplesDone", finished), this.#link(failing ?? left[0]));
+  }
+
+  #stepDone(task) {
+    const steps = stepsOf(task);
+    const [done, next] = [steps.findLast(({ isDone }) => isDone), steps.find(({ isDone }) => !isDone)];
+    if (!done || !next) return null;
+    const open = () => {
+      this.exercise.editCode(task.answers[0]);
+      this.explain(next.title);
+    };
+    return note("success", this.say("stepDone", { ...done, total: steps.length }), action("step", this.say("nextTask", next), open));
   }
 
   #link(task) { return action("next", this.say("nextTask", task), () => this.list.goTo(task.title)); }
