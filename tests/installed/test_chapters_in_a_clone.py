@@ -163,10 +163,10 @@ def test_deleting_starts_a_chapter_afresh_and_never_removes_the_course_s(clone):
 
 
 def test_a_new_version_replaces_what_was_only_run_and_keeps_it(clone):
-    clone.run_and_save("course/en/index.ipynb", "an old output")
-    clone.publish("course/en/index.ipynb", "a new map")
-    assert first_cell(clone.open("course/en/index.ipynb")) == "a new map"
-    (kept,) = (clone.root / "work/course/earlier/en").glob("index-*.ipynb")
+    clone.run_and_save("course/en/laboratory.ipynb", "an old output")
+    clone.publish("course/en/laboratory.ipynb", "a new tutorial")
+    assert first_cell(clone.open("course/en/laboratory.ipynb")) == "a new tutorial"
+    (kept,) = (clone.root / "work/course/earlier/en").glob("laboratory-*.ipynb")
     assert "an old output" in kept.read_text(encoding="utf-8")
 
 
