@@ -1,4 +1,4 @@
-"""The requests that are answered right away. Each function blocks, so the handler runs it in a thread."""
+"""The actions that don't need the worker. Each function blocks, so the handler runs it in a thread."""
 
 from __future__ import annotations
 

@@ -62,7 +62,7 @@ class OwnRun(Run):
         for name, trusted in self._trusted.items():
             if path := files.notebook_named(self.course.work / self.assignment, name):
                 notebook, _beside = pipeline.read_submitted(path, trusted, list(self._trusted))
-                # Submitting replaces each link with the file that it points to.
+                # Submitting replaces each symlink with its target.
                 beside = files.beside(path.parent, [f"{one}.ipynb" for one in self._trusted], links=True)
                 if not notebook.metadata.faultlab.doctor.ungradable:
                     with contextlib.suppress(sandbox.NoSandbox):

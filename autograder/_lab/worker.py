@@ -1,6 +1,6 @@
 """The process that submits and grades for the button. It stays alive between clicks, because its imports take seconds.
 
-nbgrader's steps change the working directory and the logging, so they can't run in the server. A request is answered
+nbgrader's steps change the working directory and the logging, so they can't run in the server. The worker responds
 with these events:
 
     {"phase": "waiting" | "checking" | "recording"}

@@ -469,7 +469,7 @@ _ENCODER = json.JSONEncoder(ensure_ascii=False, check_circular=False, separators
 
 
 def deeper_than(levels: int, data: Any) -> bool:
-    """Whether the lists and objects of JSON data lie in one another deeper than so many `levels`."""
+    """Whether JSON data is nested more than `levels` deep."""
     level: list[Any] = [data]
     for _ in range(levels):
         level = gc.get_referents(*level)  # the items of all these lists and dicts, without a loop in Python

@@ -304,7 +304,7 @@ def _claims(kind: Kind, seed: int) -> Iterable[tuple[float, str, str, int]]:
 
 @dataclass
 class _Round:
-    """Questions from `region` to `targets`; what asked goes on when all have answered, or after NOTICE_S."""
+    """Requests from `region` to `targets`. The caller resumes once all have responded, or after NOTICE_S."""
 
     region: str
     targets: list[str]

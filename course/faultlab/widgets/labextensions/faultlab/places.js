@@ -4,7 +4,7 @@ import { sourceOf } from "./outline.js";
 
 const linesOf = (cell) => sourceOf(cell).split("\n");
 
-// The placeholders left in these cells, each with the name of the function or the variable that it belongs to.
+// The placeholders left in these cells, each with the name of its function or variable.
 export function stubsIn(cells) {
   const stubs = [];
   for (const cell of cells) {
