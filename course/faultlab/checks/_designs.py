@@ -1,0 +1,51 @@
+"""Opens the design workbench on a plan task."""
+
+from __future__ import annotations
+
+import sys
+from importlib import import_module
+from typing import TYPE_CHECKING
+
+from faultlab.i18n import _
+
+if TYPE_CHECKING:
+    from faultlab.widgets._workbench.panel import Workbench
+    from faultlab.widgets._workbench.view import Design
+
+# The module that has each plan's `Design`, under the plan's own name.
+MODULES = {
+    "CAP_STRATEGY": "cap._design",
+    "BULKHEAD": "resilience._design",
+    "BACKUP_PLAN": "backup._design",
+    "DR_PLAN": "disaster_recovery._design",
+    "CAP": "bank._design.partitions",
+    "BULKHEADS": "bank._design.bulkheads",
+    "STORES": "bank._design.stores",
+    "RECOVERY": "bank._design.failover",
+    "FAILBACK": "bank._design.failover",
+    "CONSISTENCY": "bank._design.reads",
+}
+
+
+def design_of(variable: str) -> Design:
+    if not isinstance(variable, str) or variable not in MODULES:
+        raise ValueError(_("Pass the name of a plan, in quotes: {names}.", names=", ".join(MODULES)))
+    design: Design = getattr(import_module(f"faultlab.checks.exercises.{MODULES[variable]}"), variable)
+    return design
+
+
+def design_panel(variable: str, scenario: str | None = None) -> Workbench:
+    """Tune a plan in a panel that shows its architecture, cost, and requirements.
+
+    `variable` is the plan's name, such as ``"DR_PLAN"``. The panel opens on `scenario` and offers the ones that the
+    exercise introduces before it. By default, it offers them all. In JupyterLab and on the course site, each change
+    is written to the answer cell. Other editors get code to copy.
+    """
+    from faultlab.widgets._workbench.panel import Workbench
+
+    design, namespace = design_of(variable), sys._getframe(1).f_globals
+    if scenario is not None and scenario not in design.scenarios:
+        raise ValueError(_("Unknown scenario. Choose one of these: {names}.", names=", ".join(design.scenarios)))
+    if variable not in namespace:
+        raise NameError(_("Run the cell that defines {name} first.", name=variable))
+    return Workbench(design, variable, namespace[variable], scenario or list(design.scenarios)[-1])
