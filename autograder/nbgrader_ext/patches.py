@@ -32,6 +32,7 @@ from autograder.nbgrader_ext.stale_edits import rejecting_stale
 from autograder.submissions import files as submission_files
 from autograder.submissions import sanitize
 from faultlab.atomic import atomic_write
+from faultlab.authoring import _markers
 from faultlab.i18n import N_, _, speaking
 
 
@@ -39,6 +40,7 @@ from faultlab.i18n import N_, _, speaking
 def apply() -> None:
     """Patch nbgrader, once per process."""
     take_names_literally()
+    _markers.support_no_stub()
     replace(base, "find_all_files", supporting_files)
     replace(base, "FilesWriter", AtomicFilesWriter)
     # Each of nbgrader's commands logs under its class name, and its Python API logs under "traitlets".

@@ -19,7 +19,7 @@ from pathlib import Path
 from typing import Any
 
 from faultlab.atomic import atomic_write
-from faultlab.authoring import edits, notebooks, supporting
+from faultlab.authoring import _markers, edits, notebooks, supporting
 from faultlab.authoring.edits import Version, source_folder
 from faultlab.authoring.markdown import ASSIGNMENTS, LANGUAGES, BuildError, nbgrader_problems, read_source, relative
 from faultlab.i18n import N_, _
@@ -100,6 +100,7 @@ def _graded(version: Version) -> list[Any]:
     """What the gradebook stores, which leaves out solutions."""
     from nbgrader.preprocessors import ClearSolutions
 
+    _markers.support_no_stub()
     found = []
     for file, notebook in version.items():
         for cell in filter(edits.role_of, notebook.cells):

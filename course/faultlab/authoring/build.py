@@ -10,7 +10,7 @@ A chapter is one MyST Markdown file in `course/src` that holds both languages si
 3. The preprocessors of nbgrader's own generate step, in nbgrader's order and with the project's configuration, turn
    that into `exercises/<language>/<name>/<name>.ipynb`, the learner's version.
 4. The same sources always give the same bytes: no outputs, no times, and cell ids made from what a cell says.
-5. Every cell that nbgrader knows is the same, byte for byte, in both languages: one gradebook takes either.
+5. nbgrader's cells differ between languages only in the wording of answers (`_markers.py`): one gradebook takes either.
 6. What breaks a rule is refused with one line that names the file, the line and the cell.
 7. An instructor's notebook that was edited by hand takes the place of its source (`assignments.py`).
 

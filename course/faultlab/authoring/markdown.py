@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import re
 from copy import deepcopy
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import lru_cache
 from itertools import pairwise
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from faultlab.authoring import plain_tests
+from faultlab.authoring import _markers, plain_tests
 
 if TYPE_CHECKING:
     from nbformat import NotebookNode
@@ -23,7 +23,7 @@ ASSIGNMENTS = "solutions"
 
 # Tags with a meaning for us or for Jupyter; any other is a slip of the pen ("rus", "raise-exception").
 # `installed-only` is what the site's pages leave out, because it is not true there.
-KNOWN_TAGS = {*LANGUAGES, "hide-input", "installed-only", "raises-exception"}
+KNOWN_TAGS = {*LANGUAGES, "hide-input", "installed-only", "no-stub", "raises-exception"}
 
 # Of use to text editors only: a built notebook gets its metadata from here.
 FRONT_MATTER = re.compile(r"\A---\n.*?^---\n", re.DOTALL | re.MULTILINE)
@@ -46,6 +46,8 @@ class Source:
     notebook: NotebookNode
     lines: list[int]
     root: Path = ROOT
+    # By cell index. `notebook` has the English text of these cells, without the markers.
+    _russian: dict[int, str] = field(default_factory=dict, init=False)
 
     @property
     def name(self) -> str:
@@ -82,8 +84,27 @@ def read_source(path: Path, root: Path = ROOT) -> Source:
     source = Source(path, notebook, lines, root)
     if source.is_custom:
         _share_untranslated(notebook.cells)
+    _split_languages(source, text.split("\n"))
     lint(source)
     return source
+
+
+def _split_languages(source: Source, lines: list[str]) -> None:
+    for index, cell in enumerate(source.notebook.cells):
+        about = cell.metadata.get("nbgrader")
+        try:
+            if cell.cell_type == "code":
+                english, russian = _markers.split_code(cell.source)
+            else:
+                english, russian = _markers.split_answer(cell.source, isinstance(about, dict) and "solution" in about)
+        except _markers.MisplacedMarker as error:
+            row, message = error.args
+            # The cell's text starts below its header.
+            text, start = cell.source.split("\n")[row].strip(), source.lines[index] + row
+            line = next((n for n, line in enumerate(lines, 1) if n >= start and line.strip() == text), start)
+            raise BuildError(f"{source.label}:{line}: {message}") from error
+        if english != cell.source:
+            cell.source, source._russian[index] = english, russian
 
 
 @lru_cache(maxsize=64)

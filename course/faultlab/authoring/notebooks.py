@@ -7,7 +7,7 @@ import hashlib
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from faultlab.authoring import _dollars
+from faultlab.authoring import _dollars, _markers
 from faultlab.authoring.markdown import CYRILLIC, LANGUAGES, ROOT, BuildError, Source, language_of
 from faultlab.i18n import _, speaking
 
@@ -23,7 +23,10 @@ def in_language(source: Source, language: str) -> NotebookNode:
     from nbformat.v4 import new_notebook
 
     others = {tag for tag in LANGUAGES if tag != language}
-    cells = [copy.deepcopy(cell) for cell in source.notebook.cells if others.isdisjoint(cell.metadata.get("tags", ()))]
+    cells = copy.deepcopy(source.notebook.cells)
+    for index, text in source._russian.items() if language == "ru" else ():
+        cells[index].source = text
+    cells = [cell for cell in cells if others.isdisjoint(cell.metadata.get("tags", ()))]
     seen: dict[str, int] = {}
     for cell in cells:
         _tidy_metadata(cell)
@@ -138,6 +141,7 @@ def released(instructor: NotebookNode, config: Any, name: str) -> NotebookNode:
     from nbconvert.exporters import NotebookExporter
     from nbgrader.converters import GenerateAssignment
 
+    _markers.support_no_stub()
     exporter = NotebookExporter(config=config)
     for preprocessor in GenerateAssignment(config=config).preprocessors:
         exporter.register_preprocessor(preprocessor)
@@ -172,13 +176,14 @@ def release_all(
 
 
 def _same_graded_cells(label: str, first: NotebookNode, second: NotebookNode) -> None:
-    """One gradebook takes either language only if nbgrader's cells are the same, in the same order."""
+    """One gradebook takes either language only if nbgrader's cells match in order. Starters may be translated."""
     ours, theirs = (
         [cell for cell in notebook.cells if cell.metadata.get("nbgrader", {}).get("checksum")]
         for notebook in (first, second)
     )
     for one, other in zip(ours, theirs, strict=False):
-        if any(one.metadata.nbgrader.get(key) != other.metadata.nbgrader.get(key) for key in ("checksum", "points")):
+        keys = ("grade_id", "cell_type", "grade", "solution") if one.metadata.nbgrader.solution else ("checksum",)
+        if any(one.metadata.nbgrader.get(key) != other.metadata.nbgrader.get(key) for key in (*keys, "points")):
             ids = sorted({cell.metadata.nbgrader.grade_id for cell in (one, other)})
             raise BuildError(f"{label}: cell {' / '.join(ids)} differs between the released languages")
     if len(ours) != len(theirs):

@@ -1,0 +1,115 @@
+"""Markers inside a source's cells: translations, and solutions that leave no placeholder.
+
+1. A run of `# ru:` lines translates the comment block or docstring directly above it.
+2. `# seconds  # ru: ...` translates one comment.
+3. `<!-- ru -->` separates an English model answer from the Russian one, in a whole cell or in one solution region.
+4. In a cell tagged `no-stub`, an unindented solution region leaves nothing behind in the learner's version.
+
+Only comments and docstrings are ever replaced, so both languages run the same code.
+"""
+
+from __future__ import annotations
+
+import io
+import re
+import textwrap
+import tokenize
+from functools import cache
+from itertools import groupby
+from typing import Any
+
+SOLUTION_MARKER = re.compile(r"^.*(?:BEGIN|END) SOLUTION.*\n?", re.MULTILINE)
+UNINDENTED_SOLUTION = re.compile(r"^#.*BEGIN SOLUTION.*\n(?:(?!.*BEGIN SOLUTION).*\n)*?.*END SOLUTION.*\n?", re.M)
+COMMENT = re.compile(r"\s*# ru:")
+SEPARATOR = "<!-- ru -->"
+
+
+class MisplacedMarker(Exception):
+    """The arguments are the line's index in its cell, and the message."""
+
+
+def split_code(code: str) -> tuple[str, str]:
+    """Return a code cell in English and in Russian (rules 1 and 2)."""
+    if "# ru:" not in code:
+        return code, code
+    lines = code.split("\n")
+    comments, docstrings = _comments_and_docstrings(code)
+    english, russian = dict(enumerate(lines)), dict(enumerate(lines))
+    untranslated = set()
+    for row, column in comments.items():
+        before, (own, *translation) = lines[row][:column], COMMENT.split(lines[row][column:], maxsplit=1)
+        is_prose = own and not SOLUTION_MARKER.match(own)
+        if translation and is_prose:
+            english[row], russian[row] = before + own, f"{before}#{translation[0]}"
+        elif translation and (own or before.strip()):
+            raise MisplacedMarker(row, "put an English comment before `# ru:` on this line")
+        elif is_prose and not before.strip():
+            untranslated.add(row)
+    runs = groupby(range(len(lines)), key=lambda row: bool(COMMENT.match(lines[row])))
+    for rows in (list(run) for is_russian, run in runs if is_russian):
+        start = docstrings.get(rows[0] - 1, rows[0])
+        is_docstring = start < rows[0]
+        while not is_docstring and start - 1 in untranslated:
+            start -= 1
+        if start == rows[0]:
+            raise MisplacedMarker(start, "put `# ru:` directly below the comment or docstring that it translates")
+        texts = [COMMENT.sub("", english.pop(row), count=1).removeprefix(" ") for row in rows]
+        text = _docstring(texts) if is_docstring else "\n".join(f"# {text}".rstrip() for text in texts)
+        russian[start] = textwrap.indent(text, lines[start].removesuffix(lines[start].lstrip()))
+        for row in range(start + 1, rows[-1] + 1):
+            del russian[row]
+    return "\n".join(english.values()), "\n".join(russian.values())
+
+
+def _comments_and_docstrings(code: str) -> tuple[dict[int, int], dict[int, int]]:
+    """Each comment's column by its row, and each docstring's first row by its last."""
+    try:
+        tokens = list(tokenize.generate_tokens(io.StringIO(code).readline))
+    except (tokenize.TokenError, SyntaxError) as error:
+        raise MisplacedMarker(0, f"a cell with `# ru:` must be valid Python: {error.args[0]}") from error
+    comments = {token.start[0] - 1: token.start[1] for token in tokens if token.type == tokenize.COMMENT}
+    words = (t for t in tokens if t.type not in (tokenize.COMMENT, tokenize.NL, tokenize.INDENT, tokenize.DEDENT))
+    statements = (list(run) for _is_end, run in groupby(words, key=lambda token: token.type == tokenize.NEWLINE))
+    return comments, {t.end[0] - 1: t.start[0] - 1 for t, *more in statements if t.type == tokenize.STRING and not more}
+
+
+def _docstring(lines: list[str]) -> str:
+    text = "\n".join(lines) + "\n" * (len(lines) > 1)
+    return '"""' + re.sub(r'\\|"(?=""|"?\Z)', r"\\\g<0>", text) + '"""'
+
+
+def split_answer(text: str, is_answer: bool) -> tuple[str, str]:
+    """Return a Markdown cell in English and in Russian (rule 3)."""
+    lines = text.split("\n")
+    english, russian = dict(enumerate(lines)), dict(enumerate(lines))
+    edges = [row for row, line in enumerate(lines) if SOLUTION_MARKER.match(line)]
+    regions = [range(begin + 1, end) for begin, end in zip(edges[::2], edges[1::2], strict=False)]
+    rows = [row for row, line in enumerate(lines) if SEPARATOR in line and f"`{SEPARATOR}`" not in line]
+    for row in rows:
+        scope = next((region for region in regions if row in region), range(len(lines)))
+        halves = ["\n".join(half).strip("\n") for half in (lines[scope.start : row], lines[row + 1 : scope.stop])]
+        if not (is_answer and all(halves)) or lines[row].strip() != SEPARATOR or sum(r in scope for r in rows) > 1:
+            raise MisplacedMarker(row, f"put one {SEPARATOR} on its own line, between a model answer's two languages")
+        if len({len(SOLUTION_MARKER.findall(half)) for half in halves}) > 1:
+            raise MisplacedMarker(row, f"put {SEPARATOR} inside each solution region, or repeat the regions below it")
+        english[scope.start], russian[scope.start] = halves
+        for other in scope[1:]:
+            del english[other], russian[other]
+    return "\n".join(english.values()), "\n".join(russian.values())
+
+
+@cache
+def support_no_stub() -> None:
+    """Teach nbgrader rule 4. A preprocessor of our own would be lost in a course that configures the list of them."""
+    from nbgrader.preprocessors import ClearSolutions
+
+    replace_regions = ClearSolutions._replace_solution_region
+
+    def remove_or_replace(self: Any, cell: Any, language: str) -> bool:
+        removed = 0
+        if "no-stub" in cell.metadata.get("tags", ()):
+            source, removed = UNINDENTED_SOLUTION.subn("", cell.source)
+            cell.source = source.strip("\n")
+        return replace_regions(self, cell, language) or removed > 0
+
+    ClearSolutions._replace_solution_region = remove_or_replace
