@@ -1,0 +1,269 @@
+"""`DR_PLAN` in the design workbench."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Sequence
+from dataclasses import replace
+from typing import Any
+
+from faultlab.checks.exercises.disaster_recovery import plan_report as report
+from faultlab.checks.exercises.disaster_recovery.plan_report import MISTAKE_MIN, minutes
+from faultlab.checks.exercises.disaster_recovery.plan_schema import Read, plan_in
+from faultlab.checks.judging import schema
+from faultlab.checks.judging.quantities import DAY_S, MINUTE_S, spoken
+from faultlab.checks.judging.recovery_targets import Recovery
+from faultlab.i18n import N_, _, number, percent
+from faultlab.models import dr_plan as model
+from faultlab.models.dr_plan import PLATFORM, STEP_NAMES, STRATEGY_NAMES, Plan
+from faultlab.models.failover import critical_path
+from faultlab.models.region_loss import ACTIVE, BACKUP, PILOT, WARM
+from faultlab.widgets._workbench import view as ui
+
+SCENARIOS = {"drill": N_("Drill"), "outage": N_("Region outage"), "deletion": N_("Deletion"), "review": N_("Sign-off")}
+LABELS = {
+    BACKUP: N_("Backup and restore"),
+    PILOT: N_("Pilot light"),
+    WARM: N_("Warm standby"),
+    ACTIVE: N_("Active-active"),
+}
+STATES: dict[str, ui.State] = {BACKUP: "absent", PILOT: "standby", WARM: "standby", ACTIVE: "up"}
+OLD_KEYS = {"strategy": "way", "backups": "copies", "capacity": "ready", "testing": "practice", "drills": "failover",
+            "restore_tests": "restore", "owner": "who"}  # fmt: skip
+TESTS = ("1 year", "180 days", "90 days", "30 days", "7 days")
+BACKUPS = ("1 day", "12 h", "4 h", "1 h", "15 min", "5 min")
+OBJECTIVES = ("1 min", "15 min", "30 min", "1 h", "4 h", "1 day")
+PEOPLE = ("Ana", "Ben", "Chen")
+
+
+def _seconds(text: str) -> float:
+    return schema.duration()(text, "")
+
+
+def _durations(values: Sequence[str]) -> list[ui.Option]:
+    return [ui.Option(value, spoken(_seconds(value))) for value in values]
+
+
+def _usd(amount: float) -> str:
+    return f"${number(round(amount))}"
+
+
+def _time(seconds: float) -> str:
+    return "∞" if math.isinf(seconds) else spoken(seconds)
+
+
+def _as_typed(data: Any, path: ui.Path) -> ui.Path:
+    """Follow the old key names where the plan uses them, so that an edit doesn't add the same key twice."""
+    if not path or not data:
+        return path
+    key = path[0]
+    if isinstance(key, str) and OLD_KEYS.get(key) in data:
+        key = OLD_KEYS[key]
+    return (key, *_as_typed(data[key] if isinstance(key, int) else data.get(key), path[1:]))
+
+
+def _price(plan: Plan, name: str, **changes: Any) -> str:
+    choice = replace(plan.choices.get(name, model.Choice(BACKUP, math.inf, math.inf, math.inf)), **changes)
+    return _("{usd} a month in total", usd=_usd(model.cost_usd_month(replace(plan, choices={name: choice}))[name]))
+
+
+def _strategies(plan: Plan) -> ui.Group:
+    def options(name: str) -> list[ui.Option]:
+        return [ui.Option(STRATEGY_NAMES[way], _(label), _price(plan, name, way=way)) for way, label in LABELS.items()]
+
+    return ui.Group(_("DR strategies"), [ui.Choice(("components", n, "strategy"), n, options(n)) for n in PLATFORM])
+
+
+def _backups(plan: Plan) -> ui.Group:
+    choices = [ui.Choice(("testing", "restore_tests"), _("Restore test interval"), _durations(TESTS))]
+    for name in model.mistake(plan):
+        options = [
+            replace(o, note=_price(plan, name, copies_min=_seconds(o.value) / MINUTE_S)) for o in _durations(BACKUPS)
+        ]
+        choices.insert(-1, ui.Choice(("components", name, "backups"), name, options))
+    return ui.Group(_("Backup intervals"), choices)
+
+
+def _readiness(plan: Plan, scenario: str) -> ui.Group:
+    sizes = [ui.Option(f"{size}%", percent(size / 100)) for size in (0, 10, 25, 50, 75, 100)]
+    choices = [
+        ui.Choice(("region", "capacity"), _("Capacity in west"), sizes, "slider", default="0%"),
+        ui.Choice(("region", "ttl"), _("DNS TTL"), _durations(("1 h", "15 min", "5 min", "1 min")), default="1 h"),
+        ui.Choice(("testing", "drills"), _("Drill interval"), _durations(TESTS)),
+    ]
+    if scenario == "drill":
+        return ui.Group(_("DNS and drills"), choices[1:])
+    return ui.Group(_("Capacity and DNS"), choices[:2], f"{percent(plan.ready)}, TTL {minutes(plan.ttl_min)}")
+
+
+def _runbook(plan: Plan, typed: Any) -> list[ui.Group]:
+    after = {step.name: step.after for step in plan.runbook}
+
+    def needs(step: str, other: str) -> bool:
+        return step == other or any(needs(before, other) for before in after[step])
+
+    groups, owners = [], [entry.get("owner", entry.get("who")) for entry in typed]
+    people = [ui.Option(name, name) for name in dict.fromkeys([*PEOPLE, *owners]) if name and name.strip()]
+    for index, step in enumerate(plan.runbook):
+        # A step that already waits for this one isn't offered, because it would close a cycle.
+        options = [ui.Option(STEP_NAMES[name], STEP_NAMES[name]) for name in after if not needs(name, step.name)]
+        choices = [
+            ui.Choice(("runbook", index, "owner"), _("Step owner"), people),
+            ui.Choice(("runbook", index, "after"), _("Waits for"), options, "many", default=[]),
+        ]
+        if step.name not in model.ALONE:
+            note = _("{owner}, after {steps}", owner=owners[index], steps=", ".join(STEP_NAMES[n] for n in step.after))
+            groups.append(ui.Group(STEP_NAMES[step.name], choices, note if step.after else owners[index]))
+    missing = [name for step, name in STEP_NAMES.items() if step not in after]
+    actions = [ui.Action(("runbook",), f"+ {name}", [*typed, {"step": name, "owner": PEOPLE[0]}]) for name in missing]
+    return [*groups, ui.Group(_("Missing steps"), [], actions=actions)] if missing else groups
+
+
+def _objectives(plan: Plan, typed: Any) -> list[ui.Group]:
+    groups, outcomes = [], model.lose_region(plan)
+    for key, results in (
+        ("rto", {name: got.down_min for name, got in outcomes.items()}),
+        ("rpo", {name: got.loss_min for name, got in outcomes.items() if PLATFORM[name].rpo_min_max < math.inf}),
+    ):
+        choices, filled = [], dict(typed)
+        for name, result_min in results.items():
+            choices.append(ui.Choice(("components", name, key), name, _durations(OBJECTIVES)))
+            if fits := [value for value in OBJECTIVES if _seconds(value) >= result_min * MINUTE_S]:
+                filled[name] = {**typed[name], key: fits[0]}
+        action = ui.Action(("components",), _("Use the results, rounded up"), filled)
+        groups.append(ui.Group(_("Committed {objective}", objective=key.upper()), choices, actions=[action]))
+    return groups
+
+
+def _regions(plan: Plan, scenario: str) -> list[ui.Zone]:
+    is_deletion, is_down = scenario == "deletion", scenario == "outage"
+    outcomes = model.mistake(plan) if is_deletion else model.lose_region(plan)
+    east, west, group = [], [], _("Backup intervals") if is_deletion else _("DR strategies")
+    for name, got in outcomes.items():
+        way, back_s = plan.choices[name].way, got.down_min * MINUTE_S
+        primary, copy = ui.Box(name, state="down" if is_down else "up"), ui.Box(name, _(LABELS[way]), STATES[way])
+        if is_deletion:
+            primary, copy = (
+                box if box.state == "absent" else _until(box, "down", back_s, box.state) for box in (primary, copy)
+            )
+        east.append(replace(primary, group=group))
+        west.append(replace(_until(copy, copy.state, back_s, "up") if is_down else copy, group=group))
+    ways = {choice.way for name, choice in plan.choices.items() if PLATFORM[name].data_gb}
+    links = [ui.Link(_("replication"), "both" if ACTIVE in ways else "right", is_down)] if ways - {BACKUP} else []
+    links += [ui.Link(_("backups"), is_cut=is_down)] if BACKUP in ways else []
+    clients = _("Clients (DNS TTL {ttl})", ttl=minutes(plan.ttl_min))
+    is_serving = is_down or any(choice.way == ACTIVE for choice in plan.choices.values())
+    return [
+        ui.Zone("east", east, links, "" if is_down else clients, is_down),
+        ui.Zone(f"west, {percent(plan.ready)}", west, traffic=clients if is_serving else ""),
+    ]
+
+
+def _until(box: ui.Box, state: ui.State, at_s: float, then: ui.State) -> ui.Box:
+    return replace(box, state=state, changes=[(at_s, then)] if at_s < math.inf else [])
+
+
+def _spans(start_min: float, ends_min: dict[str, float]) -> list[ui.Span]:
+    periods = zip(ends_min, [start_min, *ends_min.values()], ends_min.values(), strict=False)
+    return [ui.Span(label, start * MINUTE_S, end * MINUTE_S) for label, start, end in periods if end > start]
+
+
+def _lane(plan: Plan, name: str, got: Recovery, scenario: str) -> ui.Lane:
+    way, down_min = plan.choices[name].way, got.downtime_s / MINUTE_S
+    ends = {_("Restore and verify"): down_min}
+    if scenario != "deletion":
+        switch_min = model.ACTIVE_MIN if way == ACTIVE else model.run_book(plan).switched_min
+        last = _("Build and restore") if way == BACKUP else _("Server startup")
+        ends = {_("Failover"): switch_min, _("DNS TTL"): switch_min + plan.ttl_min, last: down_min}
+    spans = _spans(0, ends) if down_min < math.inf else [ui.Span(_("Never recovers"), 0, math.inf, "down")]
+    return ui.Lane(name, spans, got.rto_s, got.loss_s, got.rpo_s if got.rpo_s < math.inf else None)
+
+
+def _drill(plan: Plan, typed: Any) -> ui.View:
+    run, (fencing, order, speed, drills) = model.run_book(plan), report.runbook_requirements(plan)
+    total_min, limit_min = run.switched_min + plan.ttl_min, report.RUNBOOK_MIN
+    path, lanes = critical_path(run.timed, model.REDIRECT) if model.REDIRECT in run.timed else [], []
+    for name, one in run.timed.items():
+        ends = {_("Critical path") if name in path else _("Other steps"): one.end}
+        ends |= {_("Ordering penalties"): run.switched_min, _("DNS TTL"): total_min} if name == model.REDIRECT else {}
+        lanes.append(
+            ui.Lane(STEP_NAMES[name], _spans(one.begin, ends), limit_min * MINUTE_S if len(ends) > 1 else None)
+        )
+
+    def box(label: str, state: ui.State, step: str, then: ui.State) -> ui.Box:
+        at_s = run.timed[step].end * MINUTE_S if step in run.timed else math.inf
+        return _until(ui.Box(label, f"{STEP_NAMES[step]}: {_time(at_s)}", group=STEP_NAMES[step]), state, at_s, then)
+
+    east = [box("app", "up", model.REDIRECT, "standby"), box("database", "up", model.FENCE, "down")]
+    west = [box("app", "standby", model.START, "up"), box("database", "standby", model.PROMOTE, "up")]
+    zones = [ui.Zone("east", east, [ui.Link(_("replication"), is_cut=True)]), ui.Zone("west", west)]
+    requirements = [
+        ui.Requirement(_("Primaries at once"), "1" if fencing.met else "2", "1", fencing.met),
+        ui.Requirement(_("Ordering penalties"), str(len(run.trouble)), "0", order.met),
+        ui.Requirement(
+            _("Failover time"), _time(total_min * MINUTE_S), f"≤ {minutes(limit_min)}", speed.met, total_min / limit_min
+        ),
+        ui.Requirement(
+            _("Drill interval"), _time(plan.drill_d * DAY_S), f"≤ {_time(model.DRILL_D_MAX * DAY_S)}", drills.met
+        ),
+    ]
+    story = next((one.text for one in (fencing, order, drills) if not one.met), speed.text)
+    return ui.View(story, [_readiness(plan, "drill"), *_runbook(plan, typed)], zones, requirements, lanes)
+
+
+def _disaster(read: Read, scenario: str) -> ui.View:
+    plan, requirements, lanes, misses = read.plan, [], [], []
+    for name in MISTAKE_MIN if scenario == "deletion" else PLATFORM:
+        if name in read.blank:
+            requirements.append(ui.Requirement(name, _("not set"), "", False))
+            misses.append(read.problems[name])
+            continue
+        got, why = (report.deletion if scenario == "deletion" else report.region_outage)(plan, name)
+        key, actual_s, most_s = ("RTO", got.downtime_s, got.rto_s)
+        if got.meets_rto and (scenario == "deletion" or not got.meets_rpo):
+            key, actual_s, most_s = ("RPO", got.loss_s, got.rpo_s)
+        requirements.append(ui.Requirement(f"{name}: {key}", _time(actual_s), f"≤ {_time(most_s)}", got.met))
+        lanes.append(_lane(plan, name, got, scenario))
+        misses += [] if got.met else [f"{name}: {why}"]
+    groups = (
+        [_backups(plan)] if scenario == "deletion" else [_strategies(plan), _readiness(plan, scenario), _backups(plan)]
+    )
+    story = misses[0] if misses else _("Every component recovers within its limits.")
+    # Analytics can take hours, which would squeeze the minutes that matter into a few pixels.
+    return ui.View(story, groups, _regions(plan, scenario), requirements, lanes, end_s=75 * MINUTE_S)
+
+
+def _review(read: Read, typed: Any, budget: ui.Requirement) -> ui.View:
+    plan, cost, outage = read.plan, report.cost(read), _disaster(read, "outage")
+    objectives = [report.objectives(plan, name) for name in plan.choices]
+    results = {
+        _("Objectives committed"): [one.met for one in objectives] + [False] * len(read.blank),
+        _("Recover from the outage"): [one.is_met for one in outage.requirements],
+        _("Recover from the deletion"): [one.is_met for one in _disaster(read, "deletion").requirements],
+    }
+    counts = [ui.Requirement(label, str(sum(met)), str(len(met)), all(met)) for label, met in results.items()]
+    story = next((one.text for one in (cost, *objectives) if not one.met), cost.text)
+    return replace(outage, story=story if counts[1].is_met else outage.story, zones=_regions(plan, "review"),
+                   groups=[*outage.groups, *_objectives(plan, typed)], requirements=[budget, *counts])  # fmt: skip
+
+
+def _view(data: Any, scenario: str) -> ui.View:
+    blank = {name: _("{name} has no recovery strategy yet.", name=name) for name in PLATFORM}
+    read = plan_in(data) or Read(Plan({}), blank, tuple(PLATFORM))
+    if invalid := [problem for name, problem in read.problems.items() if name not in read.blank]:
+        raise ValueError(invalid[0])
+    usd, most = sum(model.cost_usd_month(read.plan).values()) + report.downtime_usd_month(read), report.BUDGET_USD_MONTH
+    budget = ui.Requirement(
+        _("Monthly cost with downtime"), _usd(usd), f"≤ {_usd(most)}", report.cost(read).met, usd / most
+    )
+    if scenario == "drill":
+        view = _drill(read.plan, data.get("runbook") or [])
+    else:
+        view = (
+            _review(read, data.get("components") or {}, budget) if scenario == "review" else _disaster(read, scenario)
+        )
+    groups = [replace(g, choices=[replace(c, path=_as_typed(data, c.path)) for c in g.choices]) for g in view.groups]
+    return replace(view, groups=groups, budget=budget if scenario == "review" else None)
+
+
+DR_PLAN = ui.Design(SCENARIOS, _view)

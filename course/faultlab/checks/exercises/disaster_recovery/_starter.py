@@ -1,0 +1,27 @@
+"""The plan that the learner inherits. It earns no points, and counts as not attempted until it's changed."""
+
+from typing import Any
+
+STARTER: dict[str, Any] = {
+    "components": {
+        "app": {"strategy": "pilot_light"},
+        "database": {"strategy": "warm_standby", "backups": "1 day"},
+        "payment": {"strategy": "backup_restore", "backups": "1 day"},
+        "sessions": {"strategy": "warm_standby", "backups": "1 day"},
+        "files": {"strategy": "backup_restore", "backups": "1 day"},
+        "notification": {"strategy": "warm_standby", "backups": "1 day"},
+        "analytics": {"strategy": "warm_standby", "backups": "5 min"},
+    },
+    "region": {"capacity": "10%", "ttl": "1 h"},
+    "runbook": [
+        {"step": "detect"},
+        {"step": "decide", "owner": "Ana", "after": ["detect"]},
+        {"step": "notify", "owner": "Ben", "after": ["decide"]},
+        {"step": "scale_up", "owner": "Ben", "after": ["decide"]},
+        {"step": "fence", "owner": "Ben", "after": ["decide"]},
+        {"step": "promote", "owner": "Ana", "after": ["decide"]},
+        {"step": "redirect", "owner": "Ben", "after": ["promote", "scale_up"]},
+        {"step": "verify", "owner": "Ana", "after": ["redirect"]},
+    ],
+    "testing": {"drills": "1 year", "restore_tests": "1 year"},
+}
