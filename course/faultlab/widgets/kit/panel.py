@@ -178,6 +178,11 @@ def uncollected() -> Iterator[None]:
             gc.enable()
 
 
+def _placeholder(title: str) -> str:
+    # `widgets/labextensions` recognizes this wording and shows the line when the panel's kernel is gone.
+    return _("{title}: an interactive panel. Run the cells above, then run this cell to see it.", title=title)
+
+
 class Panel(anywidget.AnyWidget):
     """Base class. A topic sets `topic` and writes `describe()` and `compute(params)`; the module says the rest.
 
@@ -281,11 +286,7 @@ class Panel(anywidget.AnyWidget):
         if not bundle:
             return bundle
         data = bundle[0] if isinstance(bundle, tuple) else bundle
-        # `widgets/labextensions` recognizes this wording and shows the line when the panel's kernel is gone.
-        data["text/plain"] = _(
-            "{title}: an interactive panel. Run the cells above, then run this cell to see it.",
-            title=self.spec["title"],
-        )
+        data["text/plain"] = _placeholder(self.spec["title"])
         return bundle
 
 

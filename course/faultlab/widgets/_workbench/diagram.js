@@ -1,0 +1,34 @@
+// The architecture at the timeline's cursor, and the results against their targets.
+
+import { el, percent } from "./dom.js";
+
+const SIGNS = { up: "●", standby: "◐", degraded: "▲", down: "✕", absent: "○" };
+
+function box({ label, note, state, changes, group }, bench) {
+  const [, now] = changes.findLast(([at]) => at <= bench.timeline.cursor) ?? [0, state];
+  const index = bench.view.groups.findIndex((one) => one.label === group);
+  const attributes = { "data-state": now, title: bench.labels[now], onclick: index < 0 ? null : () => bench.open(index) };
+  const sign = el("i", { role: "img", "aria-label": bench.labels[now] }, SIGNS[now]);
+  return el(index < 0 ? "div.box" : "button.box", attributes, el("span", {}, sign, label), note && el("small", {}, note));
+}
+
+const arrow = ({ label, direction, is_cut }) => el("div.link", { "data-direction": direction, "data-cut": is_cut }, el("small", {}, label), el("i", {}, is_cut && "✕"));
+
+export function diagram(bench) {
+  const { zones } = bench.view;
+  const hasTraffic = zones.some(({ traffic }) => traffic);
+  return el("div.diagram", {}, zones.map(({ label, boxes, links, traffic, is_down }, index) => [
+    el("div.column", {},
+      hasTraffic && el("small", {}, traffic ? `↓ ${traffic}` : "\u00a0"),
+      el("div.zone", { "data-down": is_down }, el("b", {}, label), boxes.map((one) => box(one, bench)))),
+    index < zones.length - 1 && el("div.links", {}, links.map(arrow)),
+  ]));
+}
+
+// The target is two-thirds of the way along the bar.
+export function requirement({ label, actual, target, is_met, ratio }) {
+  return el("div.requirement", { "data-met": String(is_met) },
+    el("span", {}, el("i", {}, is_met ? "✓" : "✗"), label),
+    el("span", {}, el("b", {}, actual), " ", target && el("small", {}, `(${target})`)),
+    ratio !== null && el("div.meter", { style: `--share: ${percent(ratio / 1.5)}` }));
+}

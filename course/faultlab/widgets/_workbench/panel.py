@@ -1,0 +1,114 @@
+"""The workbench's Python side. It keeps no state, because the answer cell's text is the plan.
+
+A request has that text (`cell`), the `edits` to make, and a `scenario`. The reply has the new text and what to draw.
+If the cell is out of reach or computes its plan, the edits go to a `draft` that the learner can copy.
+"""
+
+from __future__ import annotations
+
+import math
+from dataclasses import is_dataclass
+from pathlib import Path
+from typing import Any
+
+import anywidget
+import traitlets
+
+from faultlab.i18n import _, language
+from faultlab.widgets._workbench import source
+from faultlab.widgets._workbench.view import Design
+from faultlab.widgets.kit import modules
+from faultlab.widgets.kit.learner import explain
+from faultlab.widgets.kit.panel import _placeholder, shell_labels, style, uncollected
+
+Json = dict[str, Any]
+SCRIPT = Path(__file__).with_name("workbench.js")
+# JSON has no infinity. timeline.js has the same constant.
+FOREVER_S = 1e15
+
+
+def _labels(variable: str) -> dict[str, str]:
+    return shell_labels() | {
+        "linked": _("Changes are written to {name} in your answer.", name=variable),
+        "detached": _("Changes stay in this panel. To keep them, copy this code into your answer."),
+        "unset": _("Not set"),
+        "met": _("Requirements met: {n} of {total}"),
+        "earlier": _("Move up"),
+        "later": _("Move down"),
+        "lost": _("Data lost"),
+        "deadline": _("Target"),
+        "replay": _("▶ Replay"),
+        "up": _("running"),
+        "standby": _("on standby"),
+        "degraded": _("degraded"),
+        "down": _("unavailable"),
+        "absent": _("not deployed"),
+        "ms": _("{ms} ms"),
+        "s": _("{n} s"),
+        "min": _("{n} min"),
+        "h": _("{n} h"),
+        "d": _("{n} d"),
+    }
+
+
+class Workbench(anywidget.AnyWidget):
+    _esm = modules.joined([SCRIPT], "export default { render };\n")
+    _css = style(SCRIPT)
+
+    params = traitlets.Dict().tag(sync=True, echo_update=False)
+    view = traitlets.Dict().tag(sync=True)
+    spec = traitlets.Dict().tag(sync=True)
+
+    def __init__(self, design: Design, variable: str, plan: Any, scenario: str) -> None:
+        self._design, self._variable = design, variable
+        names = list(design.scenarios)
+        spec = {
+            "title": _("Design workbench"),
+            "language": language(),
+            "labels": _labels(variable),
+            "variable": variable,
+            "scenarios": [[name, _(design.scenarios[name])] for name in names[: names.index(scenario) + 1]],
+            "draft": f"{variable} = {source.literal(plan, '')}",
+        }
+        super().__init__(spec=spec)
+        self.observe(lambda change: self.set_trait("view", self._reply(change["new"])), names="params")
+
+    def _reply(self, request: Json) -> Json:
+        reply = {"seq": request.get("seq", 0)}
+        try:
+            with uncollected():
+                return reply | self._simulate(request)
+        except Exception as error:
+            # Without a reply, the panel would wait forever.
+            return reply | {"error": str(error) if isinstance(error, ValueError) else explain(error)}
+
+    def _simulate(self, request: Json) -> Json:
+        text, is_linked = request["cell"], True
+        try:
+            plan = source.read(text, self._variable)
+        except source.ComputedPlan:
+            text, is_linked = request["draft"], False
+            plan = source.read(text, self._variable)
+        for path, value in request["edits"]:
+            plan = source.changed(plan, path, value)
+        view = _as_json(self._design.view(plan, request["scenario"]))
+        for group in view["groups"]:
+            for choice in group["choices"]:
+                value = source.value_at(plan, choice["path"])
+                choice["value"] = choice["default"] if value is None else _as_json(value)
+        return {**view, "source": source.write(text, self._variable, plan), "is_linked": is_linked}
+
+    def __repr__(self) -> str:
+        return _placeholder(self.spec["title"])
+
+
+def _as_json(value: Any) -> Any:
+    if is_dataclass(value):
+        value = vars(value)
+    if isinstance(value, dict):
+        return {key: _as_json(item) for key, item in value.items()}
+    if isinstance(value, list | tuple | set):
+        return [_as_json(item) for item in value]
+    if isinstance(value, float) and not math.isfinite(value):
+        return FOREVER_S
+    return value

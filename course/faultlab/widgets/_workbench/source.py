@@ -1,0 +1,172 @@
+"""Reads a plan from an answer cell's text, and edits it there, keeping the learner's layout and comments.
+
+The text is never executed, so this works only for a plan that's written as a literal.
+"""
+
+from __future__ import annotations
+
+import ast
+import json
+import re
+from collections.abc import Sequence
+from typing import Any
+
+from faultlab.i18n import _
+
+LINE_CHARS_MAX = 76
+SOURCE_CHARS_MAX = 50_000
+# Each patch changes one item. The limit only guards against a layout that patching can't fix.
+PATCHES_MAX = 500
+
+
+class ComputedPlan(ValueError):
+    """The cell builds the plan with code."""
+
+
+def read(source: str, variable: str) -> Any:
+    try:
+        return ast.literal_eval(_find(source, variable))
+    except SyntaxError as error:
+        text = _("Line {line} of your answer has a syntax error: {reason}", line=error.lineno or 1, reason=error.msg)
+        raise ValueError(text) from error
+    except (ValueError, TypeError, RecursionError, MemoryError) as error:
+        raise ComputedPlan(_("{name} must contain only dicts, lists, and plain values.", name=variable)) from error
+
+
+def _find(source: str, variable: str) -> ast.expr:
+    """The value that's assigned by the last statement to mention `variable`."""
+    statements = ast.parse(source).body if len(source) <= SOURCE_CHARS_MAX else []
+    for statement in reversed(statements):
+        match statement:
+            case ast.Assign([ast.Name(name)], value) if name == variable:
+                return value
+            case ast.Expr(ast.Name() | ast.Call(ast.Name("print"))):
+                continue
+        if any(isinstance(node, ast.Name) and node.id == variable for node in ast.walk(statement)):
+            break
+    raise ComputedPlan
+
+
+def value_at(plan: Any, path: Sequence[Any]) -> Any:
+    try:
+        for key in path:
+            plan = plan[key]
+    except (LookupError, TypeError):
+        return None
+    return plan
+
+
+def changed(plan: Any, path: Sequence[Any], value: Any) -> Any:
+    """A copy of `plan` with `value` at `path`. None removes the item."""
+    if not path:
+        return value
+    key = path[0]
+    item = changed(value_at(plan, [key]), path[1:], value)
+    if isinstance(key, int):
+        items = list(plan or [])
+        items[key : key + 1] = [] if item is None else [item]
+        return items
+    entries = {**(plan or {}), key: item}
+    if item is None:
+        del entries[key]
+    return entries
+
+
+def literal(value: Any, indent: str | None = None) -> str:
+    """Python for `value`, in the notebooks' style. With an `indent`, a long value takes several lines."""
+    if isinstance(value, str):
+        return json.dumps(value, ensure_ascii=False)
+    if not isinstance(value, dict | list | tuple):
+        return repr(value)
+    is_long = indent is not None and len(indent + literal(value)) > LINE_CHARS_MAX
+    inner = f"{indent}    " if is_long else None
+    if isinstance(value, dict):
+        brackets, items = "{}", [f"{literal(key)}: {literal(item, inner)}" for key, item in value.items()]
+    else:
+        brackets, items = "[]", [literal(item, inner) for item in value]
+    body = "".join(f"\n{inner}{item}," for item in items) + f"\n{indent}" if is_long else ", ".join(items)
+    return brackets[0] + body + brackets[1]
+
+
+def write(source: str, variable: str, plan: Any) -> str:
+    """Make `variable` equal `plan`, touching only the items that differ."""
+    for _patch in range(PATCHES_MAX):
+        try:
+            patched = _Text(source).patch(_find(source, variable), plan)
+        except (SyntaxError, ValueError):
+            break
+        if patched is None:
+            return source
+        source = patched
+    raise ValueError(_("Couldn't write this change without rearranging your code. Type it in the answer cell."))
+
+
+class _Text:
+    def __init__(self, source: str) -> None:
+        self.source = source
+        self.lines = source.encode().splitlines(keepends=True)
+
+    def patch(self, node: ast.expr, wanted: Any) -> str | None:
+        """The source with the first difference fixed, or None if there isn't one."""
+        actual = ast.literal_eval(node)
+        if literal(actual) == literal(wanted):
+            return None
+        if isinstance(node, ast.Dict) and isinstance(wanted, dict) and actual:
+            return self._patch_dict(node, wanted)
+        if isinstance(node, ast.List) and isinstance(wanted, list) and actual:
+            return self._patch_list(node.elts, wanted)
+        start, end = self._span(node)
+        comments = "" if actual or not isinstance(actual, dict | list) else self.source[start + 1 : end - 1]
+        text = literal(wanted, self._indent(start))
+        if "#" in comments and isinstance(wanted, dict | list):
+            text = text[0] + comments + text[1:]
+        return self.source[:start] + text + self.source[end:]
+
+    def _patch_dict(self, node: ast.Dict, wanted: dict[Any, Any]) -> str | None:
+        pairs = list(zip(filter(None, node.keys), node.values, strict=True))
+        entries = {ast.literal_eval(key): (key, value) for key, value in pairs}
+        for name, (key, value) in entries.items():
+            if name not in wanted:
+                return self._remove(key, value)
+            if patched := self.patch(value, wanted[name]):
+                return patched
+        for name, item in wanted.items():
+            if name not in entries:
+                return self._append(*pairs[-1], f"{literal(name)}: {literal(item)}")
+        return None
+
+    def _patch_list(self, items: list[ast.expr], wanted: list[Any]) -> str | None:
+        for item, value in zip(items, wanted, strict=False):
+            if patched := self.patch(item, value):
+                return self._remove(item, item) if len(items) > len(wanted) else patched
+        if len(items) < len(wanted):
+            return self._append(items[-1], items[-1], literal(wanted[len(items)]))
+        return self._remove(items[-1], items[-1]) if len(items) > len(wanted) else None
+
+    def _remove(self, first: ast.expr, last: ast.expr) -> str:
+        before = self.source[: self._span(first)[0]]
+        after, has_comma = re.subn(r"\A\s*, *", "", self.source[self._span(last)[1] :])
+        if not has_comma:
+            before = before.removesuffix(", ")
+        if after.startswith("\n"):
+            before = before.rstrip(" ").removesuffix("\n")
+        return before + after
+
+    def _append(self, first: ast.expr, last: ast.expr, text: str) -> str:
+        """Add an item after the one that runs from `first` to `last`, on a new line if that one ends its line."""
+        start, end = self._span(first)[0], self._span(last)[1]
+        before, after = self.source[:end], self.source[end:]
+        if rest := re.match(r",?( *(?:#.*)?\n)", after):
+            return f"{before},{rest[1]}{self._indent(start)}{text},\n{after[rest.end() :]}"
+        return f"{before}, {text}{after}"
+
+    def _indent(self, offset: int) -> str:
+        line = self.source[:offset].rpartition("\n")[2]
+        return line.removesuffix(line.lstrip())
+
+    def _span(self, node: ast.expr) -> tuple[int, int]:
+        return self._offset(node.lineno, node.col_offset), self._offset(node.end_lineno or 1, node.end_col_offset or 0)
+
+    def _offset(self, line: int, column: int) -> int:
+        # ast counts columns in bytes.
+        return len((b"".join(self.lines[: line - 1]) + self.lines[line - 1][:column]).decode())

@@ -1,0 +1,107 @@
+// Where the time and the lost data went, with a cursor that replays the recovery.
+
+import { fill } from "../kit/drawing.js";
+import { el, percent } from "./dom.js";
+
+// As in panel.py.
+const FOREVER_S = 1e15;
+const REPLAY_MS = 5000;
+const UNITS = [[2 * 86400, 86400, "d"], [7200, 3600, "h"], [120, 60, "min"], [1, 1, "s"], [1e-9, 0.001, "ms"], [-Infinity, 1, "s"]];
+const COLORS = { up: "var(--fl-fill-green)", degraded: "var(--fl-fill-orange)", down: "var(--fl-fill-vermillion)" };
+const WORK_COLORS = ["var(--fl-fill-blue)", "var(--fl-fill-sky)", "var(--fl-fill-purple)", "#b8a500", "#7b61c9", "#8a8a8a", "#8c564b", "#17808a"];
+
+export class Timeline {
+  // How far along the axis the cursor is, from 0 to 1.
+  position = 1;
+  #frame = null;
+  #work = [];
+
+  constructor(bench) {
+    this.bench = bench;
+    this.format = new Intl.NumberFormat(bench.spec.language, { maximumFractionDigits: 1 });
+  }
+
+  get end() {
+    const { lanes, end_s } = this.bench.view;
+    const times = lanes.flatMap(({ spans, target_s }) => [target_s, ...spans.flatMap((span) => [span.start_s, span.end_s])]);
+    return end_s || Math.max(0, ...times.filter((time) => time < FOREVER_S)) || 1;
+  }
+
+  // At rest, the diagram shows how things end up, even if that's past the end of the axis.
+  get cursor() { return this.position < 1 ? this.position * this.end : FOREVER_S - 1; }
+
+  stop() { cancelAnimationFrame(this.#frame); }
+
+  #seek(position) {
+    this.stop();
+    this.position = Math.min(position, 1);
+    this.bench.draw();
+  }
+
+  #replay(start = performance.now()) {
+    this.#seek((performance.now() - start) / REPLAY_MS);
+    if (this.position < 1) this.#frame = requestAnimationFrame(() => this.#replay(start));
+  }
+
+  #duration(seconds) {
+    if (seconds >= FOREVER_S / 2) return "∞";
+    const [, size, unit] = UNITS.find(([least]) => seconds >= least);
+    const n = this.format.format(seconds / size);
+    return fill(this.bench.labels[unit], { n, ms: n });
+  }
+
+  // A phase keeps its color when another one comes or goes.
+  #color({ kind, label }) {
+    if (kind === "work" && !this.#work.includes(label)) this.#work.push(label);
+    return COLORS[kind] ?? WORK_COLORS[this.#work.indexOf(label) % WORK_COLORS.length];
+  }
+
+  #describe({ label, kind, start_s, end_s }) { return kind === "up" ? label : `${label} ${this.#duration(end_s - start_s)}`; }
+
+  // Losses range from seconds to weeks, so each is drawn against its own limit.
+  #loss({ lost_s, lost_target_s }) {
+    const isMet = lost_target_s === null || lost_s <= lost_target_s;
+    const share = lost_target_s ? lost_s / lost_target_s : Number(!isMet);
+    return el("div.loss", { "data-met": String(isMet), style: `--share: ${percent(share)}` }, lost_s !== null && this.#duration(lost_s));
+  }
+
+  #track({ spans, target_s }) {
+    const { end } = this;
+    const bars = spans.map((span) => el("i", {
+      title: this.#describe(span),
+      "data-kind": span.kind,
+      style: `left: ${percent(span.start_s / end)}; right: ${percent(1 - span.end_s / end)}; background: ${this.#color(span)}`,
+    }));
+    const last = Math.max(...spans.filter(({ kind }) => kind !== "up").map(({ end_s }) => end_s));
+    return el("div.track", { role: "img", "aria-label": spans.map((span) => this.#describe(span)).join(", ") || "–" }, bars,
+      target_s !== null && target_s <= end && el("b", { title: `${this.bench.labels.deadline} ${this.#duration(target_s)}`, style: `left: ${percent(target_s / end)}` }),
+      last > end * 1.001 && el("small", {}, `${this.#duration(last)} ›`));
+  }
+
+  // A phase that takes equally long in every lane is listed with its duration.
+  #legend(lanes) {
+    const spans = lanes.flatMap((lane) => lane.spans.filter(({ label, start_s, end_s }) => label && end_s > start_s));
+    const items = [...new Set(spans.map(({ label }) => label))].map((label) => {
+      const alike = spans.filter((span) => span.label === label);
+      const texts = new Set(alike.map((span) => this.#describe(span)));
+      return el("small", {}, el("i", { "data-kind": alike[0].kind, style: `background: ${this.#color(alike[0])}` }), texts.size === 1 ? [...texts] : label);
+    });
+    const hasTarget = lanes.some(({ target_s }) => target_s !== null && target_s <= this.end);
+    return el("div.legend", {}, items, hasTarget && el("small", {}, el("b", {}, "┃"), this.bench.labels.deadline));
+  }
+
+  draw() {
+    const { view: { lanes }, labels } = this.bench;
+    if (!lanes.length) return null;
+    const hasLoss = lanes.some(({ lost_s }) => lost_s !== null);
+    const now = this.#duration(this.position * this.end);
+    const oninput = ({ target }) => this.#seek(target.value / 100);
+    const scrubber = el("input", { type: "range", value: Math.round(this.position * 100), "aria-label": labels.time, "aria-valuetext": now, oninput });
+    return el("div.timeline", { "data-loss": hasLoss, style: `--fl-share: ${percent(this.position)}` },
+      el("button", { class: "fl-button", onclick: () => this.#replay() }, labels.replay),
+      hasLoss && el("small", {}, labels.lost),
+      el("div.axis", {}, el("small", {}, "0"), el("small", {}, now), scrubber),
+      lanes.map((lane) => [el("span", {}, lane.label), hasLoss && this.#loss(lane), this.#track(lane)]),
+      this.#legend(lanes));
+  }
+}

@@ -1,0 +1,189 @@
+// The workbench's state, and how it keeps in step with the answer cell. panel.py describes the requests.
+
+import { fill, OWN_KEYS } from "../kit/drawing.js";
+import { makeLink } from "../kit/link.js";
+import { choices } from "./choices.js";
+import { diagram, requirement } from "./diagram.js";
+import { el, merge } from "./dom.js";
+import { Timeline } from "./timeline.js";
+
+// How often to look for typing in the answer cell, and to recheck the other scenarios.
+const POLL_MS = 300;
+
+const resultsOf = ({ requirements, budget }) => [...requirements, budget].filter(Boolean);
+
+class Workbench {
+  view = null;
+  group = 0;
+  // The [path, value] pairs that haven't reached the answer cell yet.
+  edits = [];
+  #request = null;
+  // By scenario: the `text` that was last simulated, and whether it `passes`.
+  #verdicts = {};
+  #history = [];
+  #problem = "";
+  #editedAt = 0;
+
+  constructor(model, host) {
+    this.spec = model.get("spec");
+    this.labels = this.spec.labels;
+    this.draft = this.spec.draft;
+    this.scenario = this.spec.scenarios.at(-1)[0];
+    this.timeline = new Timeline(this);
+    this.root = el("section", { class: "fl-panel fl-workbench", ...OWN_KEYS, "aria-label": this.spec.title, lang: this.spec.language });
+    host.replaceChildren(this.root);
+    this.link = makeLink(model, {
+      onView: (reply) => this.#receive(reply),
+      onSlow: () => this.#report(this.labels.waiting),
+      onLost: () => this.#report(this.labels.no_kernel),
+    });
+    this.timer = setInterval(() => this.#poll(), POLL_MS);
+    requestAnimationFrame(() => this.#poll());
+  }
+
+  // The course's JupyterLab extension answers this event (answer-link.js). In other editors, nothing does.
+  get #cell() {
+    const detail = { variable: this.spec.variable, text: "" };
+    this.root.dispatchEvent(new CustomEvent("faultlab-answer", { bubbles: true, detail }));
+    return detail;
+  }
+
+  get #text() { return this.#cell.text + this.draft; }
+
+  #poll() {
+    if (!this.root.offsetParent || getComputedStyle(this.root).visibility === "hidden") return;
+    const names = [this.scenario, ...this.spec.scenarios.map(([name]) => name)];
+    const text = this.#text;
+    const stale = names.find((name) => this.#verdicts[name]?.text !== text);
+    if (stale && performance.now() - this.#editedAt > POLL_MS) this.#ask(stale);
+  }
+
+  #ask(scenario) {
+    if (this.#request) return;
+    this.#request = { scenario, cell: this.#cell.text, draft: this.draft, edits: [...this.edits] };
+    this.link.ask(this.#request);
+  }
+
+  #receive(reply) {
+    if (!this.#request || this.link.busy) return;
+    const { scenario, cell, draft, edits } = this.#request;
+    this.#request = null;
+    // The learner typed in the meantime, so the edits have to be made to the new text.
+    if (cell + draft !== this.#text) return this.#ask(this.scenario);
+    this.edits.splice(0, edits.length);
+    if (edits.length && !reply.error) this.#save(reply, reply.is_linked ? cell : draft, String(edits[0][0]));
+    // An edit that was rejected leaves the plan as it was.
+    if (!reply.error || !edits.length) {
+      this.#verdicts[scenario] = { text: this.#text, isInvalid: Boolean(reply.error), passes: !reply.error && resultsOf(reply).every(({ is_met }) => is_met) };
+    }
+    if (scenario === this.scenario && !reply.error) this.#show({ ...reply, scenario });
+    if (scenario === this.scenario || !this.#verdicts[this.scenario]?.isInvalid) this.#problem = reply.error ?? "";
+    this.draw();
+    return this.edits.length ? this.#ask(this.scenario) : this.#poll();
+  }
+
+  #show(view) {
+    const before = this.view?.groups.map(({ label }) => label);
+    const after = view.groups.map(({ label }) => label);
+    if (view.scenario !== this.view?.scenario) this.group = 0;
+    else if (after.length > before.length) this.group = after.findIndex((label) => !before.includes(label));
+    else if (after.includes(before[this.group]) && after[this.group] !== before[this.group]) this.group = after.indexOf(before[this.group]);
+    this.view = view;
+  }
+
+  #save({ source, is_linked }, before, path) {
+    const last = this.#history.at(-1);
+    // Dragging a slider is one change.
+    const isSameDrag = last?.after === before && last.path === path && document.activeElement.type === "range";
+    if (isSameDrag) last.after = source;
+    else this.#history.push({ before, after: source, path });
+    this.#write(source, is_linked);
+  }
+
+  #write(source, isLinked) {
+    if (isLinked) this.#cell.write(source);
+    else this.draft = source;
+  }
+
+  // Undo must not discard anything that the learner typed after the change.
+  get #canUndo() { return this.#history.at(-1)?.after === (this.view.is_linked ? this.#cell.text : this.draft); }
+
+  #undo() {
+    if (this.#canUndo) this.#write(this.#history.pop().before, this.view.is_linked);
+    this.#ask(this.scenario);
+  }
+
+  edit(path, value) {
+    this.#editedAt = performance.now();
+    this.edits.push([path, value]);
+    this.#ask(this.scenario);
+    this.draw();
+  }
+
+  // Until the reply arrives, a second click on Remove would hit the next item.
+  act({ path, value }) {
+    if (!this.edits.length) this.edit(path, value);
+  }
+
+  open(group) {
+    this.group = group;
+    this.draw();
+    this.root.querySelectorAll(".wb-group")[group]?.scrollIntoView({ block: "nearest" });
+  }
+
+  #choose(scenario) {
+    this.scenario = scenario;
+    this.#verdicts[scenario] = { ...this.#verdicts[scenario], text: null };
+    this.#ask(scenario);
+    this.draw();
+  }
+
+  #report(problem) {
+    this.#problem = problem;
+    this.draw();
+  }
+
+  #tab([name, label]) {
+    const passes = this.#verdicts[name]?.passes;
+    const attributes = { class: "fl-button", "aria-pressed": String(name === this.scenario), "data-met": String(passes), onclick: () => this.#choose(name) };
+    return el("button", attributes, el("i", {}, { true: "✓", false: "✗" }[passes] ?? "…"), label);
+  }
+
+  #body() {
+    const { view, labels } = this;
+    const results = resultsOf(view);
+    const count = { n: results.filter(({ is_met }) => is_met).length, total: results.length };
+    const inert = Boolean(this.#verdicts[this.scenario]?.isInvalid);
+    return [
+      el("div.body", { inert },
+        el("div.rail", {}, view.budget && requirement(view.budget), el("div.groups", {}, choices(this))),
+        el("div.stage", {}, el("p.story", {}, view.story), diagram(this), this.timeline.draw())),
+      el("div.results", { inert }, view.requirements.map(requirement)),
+      el("div.foot", {},
+        el("b", { role: "status", "data-met": String(count.n === count.total) }, !inert && fill(labels.met, count)),
+        el("small", {}, view.is_linked ? labels.linked : labels.detached),
+        el("button", { class: "fl-button", "aria-disabled": String(!this.#canUndo), onclick: () => this.#undo() }, labels.undo)),
+      !view.is_linked && el("textarea", { readonly: true, rows: 3, "aria-label": this.spec.variable, value: this.draft, onclick: ({ target }) => target.select() }),
+    ];
+  }
+
+  draw() {
+    merge(this.root, [
+      el("div.chips", { role: "group", "aria-label": this.labels.presets }, this.spec.scenarios.map((one) => this.#tab(one))),
+      el("p.problem", { role: "alert" }, this.#problem),
+      this.view && this.#body(),
+    ]);
+    this.root.dataset.seq = this.view?.seq ?? 0;
+  }
+
+  close() {
+    clearInterval(this.timer);
+    this.timeline.stop();
+    this.link.close();
+  }
+}
+
+export function render({ model, el: host }) {
+  const bench = new Workbench(model, host);
+  return () => bench.close();
+}
