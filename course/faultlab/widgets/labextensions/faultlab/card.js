@@ -1,5 +1,6 @@
 // The sidebar's longer texts: a failure's card, a task's instructions, and its reference solution.
 
+import { isOrdinary, planOf } from "./demos.js";
 import { h } from "./dom.js";
 import { jupyter } from "./host.js";
 import { about, sourceOf } from "./outline.js";
@@ -50,6 +51,24 @@ export function instructions(notebook, task, answer) {
   const previous = task.checks.findLast(({ cell }) => position(cell) < position(answer))?.cell;
   const source = above.filter((cell) => position(cell) > position(previous)).map(sourceOf).join("\n\n").replace(/^## .*/, "");
   return render(notebook, source);
+}
+
+// A page's rules are the text after its demo. The task's introduction and its earlier steps are folded below them.
+export function pageInstructions(notebook, page, gate) {
+  const textOf = (cells) => cells.filter((cell) => page.section.text.includes(cell)).map(sourceOf).join("\n\n").replace(/^#+ .*/, "");
+  const fold = (title, cells) => `<details><summary><b>${title}</b></summary>\n\n${textOf(cells)}\n\n</details>`;
+  const { cells, section, task, n } = page;
+  const first = cells.find((cell) => cell.model.type === "code");
+  const hasRules = first && isOrdinary(first) && !planOf(first) && page.answers.length > 0;
+  const own = gate ? cells.slice(0, cells.indexOf(gate)) : cells.slice(hasRules ? cells.indexOf(first) : 0);
+  const earlier = n ? [fold(section.title, section.cells.slice(0, section.cells.indexOf(task.steps[0].start))), ...task.steps.slice(0, n - 1).map((step) => fold(step.title, step.cells))] : [];
+  return render(notebook, [textOf(own) || textOf(cells), ...earlier].join("\n\n"));
+}
+
+// A numbered rule from a step's text, to show beside its failure.
+export function ruleText(notebook, step, rule) {
+  const line = step.text.flatMap((cell) => sourceOf(cell).split("\n")).find((text) => text.startsWith(`${rule}. `));
+  return line && h("div.fx-rule", {}, render(notebook, line).node);
 }
 
 // Skips the starter code above the first function that differs.

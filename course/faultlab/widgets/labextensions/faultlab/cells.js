@@ -1,8 +1,9 @@
 // How an exercise's cells look and behave beside the sidebar. None of this changes the notebook's file.
 
+import { definitionsIn, isOrdinary, planOf, prerequisites, skip } from "./demos.js";
 import { action, addFooter, h, holdAtTop } from "./dom.js";
 import { jupyter } from "./host.js";
-import { about, sourceOf } from "./outline.js";
+import { about, defines, sourceOf } from "./outline.js";
 import { Runner } from "./runner.js";
 
 const BLANK = "YOUR ANSWER HERE";
@@ -13,8 +14,8 @@ export class Cells {
   #adapted = new WeakSet();
   #starters = {};
 
-  constructor(panel, say, onAssess) {
-    Object.assign(this, { panel, say, onAssess, runner: new Runner(panel, (cell) => cell && this.#runPrerequisites(cell)) });
+  constructor(panel, say, { onAssess, onReveal }) {
+    Object.assign(this, { panel, say, onAssess, onReveal, runner: new Runner(panel, (cell) => cell && this.#runPrerequisites(cell)) });
     panel.content.node.addEventListener("click", (event) => this.#editOnClick(event));
   }
 
@@ -23,10 +24,13 @@ export class Cells {
     const { widgets } = this.panel.content;
     const firstSection = widgets.findIndex((one) => one.model.type === "markdown" && /^## /m.test(sourceOf(one)));
     const isNeeded = (one) => about(one).solution || widgets.indexOf(one) < firstSection;
-    const needed = this.runner.above(cell).filter(isNeeded);
+    const needed = prerequisites(cell, this.runner.above(cell), isNeeded);
     const stale = needed.findIndex((one) => !this.runner.isCurrent(one));
     // The later answers may extend the one that changed.
-    if (stale >= 0) this.runner.run(needed.slice(stale));
+    for (const one of stale < 0 ? [] : needed.slice(stale)) {
+      if (isNeeded(one)) this.runner.run([one]);
+      else this.runner.runQuietly(one, definitionsIn(one));
+    }
   }
 
   // Resolves to false if the kernel stopped before it replied.
@@ -39,10 +43,13 @@ export class Cells {
     return replies.flat().every(Boolean);
   }
 
-  // A panel is about as tall as the window.
-  async runPanel(cell) {
+  // A panel is about as tall as the window, so it goes to the top.
+  async runDemo(cell) {
     await this.run([cell]);
-    cell.node?.scrollIntoView({ block: "start" });
+    if (cell.isDisposed) return;
+    this.onReveal();
+    if (/_panel\(/.test(sourceOf(cell))) holdAtTop(this.panel.content, () => cell.node);
+    else cell.outputArea.node.scrollIntoView({ block: "nearest" });
   }
 
   // The grader doesn't keep what a check's calls print, so replay the failing case in the kernel.
@@ -72,21 +79,30 @@ export class Cells {
       if (about(cell).solution) cell.addClass(cell.model.type === "code" ? "fx-answer" : "fx-written");
       if (cell.hasClass("fx-answer")) addFooter(cell, action("reset", this.say("reset"), () => this.#reset(cell)));
       if (cell.hasClass("fx-written") && about(cell).grade) this.#addScoring(cell);
-      if (cell.model.type === "code" && !about(cell).grade_id && /^\w+_panel\(/m.test(sourceOf(cell))) {
-        cell.addClass("fx-demo");
-        addFooter(cell, h("button.fx-tool", { type: "button", onclick: () => this.runPanel(cell) }, this.say("run")));
-      }
       if (SETUP.test(sourceOf(cell))) cell.addClass("fx-folded");
       // The summary is for editors without the sidebar. Here, it would be a second score.
       if (/^#.*\nimport faultlab\.checks\s+faultlab\.checks\.show_summary\(/.test(sourceOf(cell))) {
         cell.addClass("fx-summary");
         if (index > 0 && /^## .*\n\n.*$/.test(sourceOf(widgets[index - 1]))) widgets[index - 1].addClass("fx-summary");
-      }
+      } else if (isOrdinary(cell) && !cell.hasClass("fx-folded")) this.#addRun(cell);
     });
     for (const { checks, ownAnswers, isStale } of tasks) {
       this.#markChecks(checks);
       for (const cell of ownAnswers) cell.toggleClass("fx-crashed", !isStale && checks.some(({ crash, code }) => crash?.isSyntax && code === cell));
     }
+  }
+
+  #addRun(cell) {
+    const plan = planOf(cell);
+    cell.addClass("fx-demo");
+    cell.toggleClass("fx-design", Boolean(plan));
+    if (plan) this.runner.cells.find((one) => about(one).solution && defines(sourceOf(one), plan))?.addClass("fx-plan");
+    const onSkip = () => {
+      skip(cell);
+      this.onReveal();
+    };
+    const run = h("button.fx-tool", { type: "button", onclick: () => this.runDemo(cell) }, this.say(plan ? "openWorkbench" : "run"));
+    addFooter(cell, run, action("skip", this.say("skip"), onSkip));
   }
 
   async #reset(cell) {
@@ -150,6 +166,7 @@ export class Cells {
   async edit(cell, { line, scroll = true } = {}) {
     const isActive = cell === this.panel.content.activeCell && cell.inViewport;
     if (scroll && !isActive) await this.reveal(cell, "center");
+    this.panel.content.activeCellIndex = this.panel.content.widgets.indexOf(cell);
     await cell.ready;
     if (cell.model.type === "markdown") cell.rendered = false;
     await new Promise(requestAnimationFrame);

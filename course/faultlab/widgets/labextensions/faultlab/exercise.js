@@ -1,5 +1,6 @@
 // An open exercise: its toolbar button, and the state that the sidebar draws.
 
+import { linkAnswers } from "./answer-link.js";
 import { lastEdit, watchEdits } from "./bookmark.js";
 import { Cells } from "./cells.js";
 import { h } from "./dom.js";
@@ -13,7 +14,7 @@ import { evaluate } from "./results.js";
 import { saveAssignment } from "./saving.js";
 import { ServerGrader } from "./server-grader.js";
 import { Sidebar } from "./sidebar.js";
-import { currentStep, unfoldStep } from "./steps.js";
+import { currentStep } from "./steps.js";
 
 // Where there's no gradebook to write to, self-assessments are kept under this key of the notebook's metadata.
 const ASSESSED = "faultlab_self_assessment";
@@ -50,10 +51,11 @@ class Exercise {
   constructor(panel, name, say) {
     Object.assign(this, { panel, name, say, isClass: ["student", "staff"].includes(config.role) });
     this.grader = config.role === "site" ? new KernelGrader(panel, name, say) : new ServerGrader(panel, name, say);
-    this.cells = new Cells(panel, say, (cell) => this.assess(cell));
+    this.cells = new Cells(panel, say, { onAssess: (cell) => this.assess(cell), onReveal: () => this.draw() });
     this.sidebar = new Sidebar(this);
     this.focus = new Focus(this);
     this.#addToolbar();
+    linkAnswers(panel);
     panel.addClass("fx-exercise");
     // The chapter's file has the same name.
     panel.title.className += " fx-exercise-tab";
@@ -75,6 +77,9 @@ class Exercise {
       this.#drawSoon();
     }, panel);
     panel.sessionContext.statusChanged.connect(() => this.#drawSoon(), panel);
+    panel.content.node.addEventListener("click", ({ target }) => {
+      if (target.closest(".fx-answer .cm-content") && this.focus.page?.state === "untouched") this.sidebar.switchTo("instructions");
+    });
     // The site has its own autosave.
     if (config.role !== "site") watchEdits(panel, () => Boolean(this.job));
     if (panel.isVisible) this.refresh();
@@ -93,8 +98,6 @@ class Exercise {
     if (this.#hasResumed || !this.panel.isVisible) return;
     this.#hasResumed = true;
     const isNew = this.tasks.every(({ state }) => state === "untouched");
-    const hasNews = this.outcome.end || this.recorded.receipt || this.isOtherCopy;
-    if (isNew && !hasNews && this.tasks[0]?.steps.length) this.sidebar.switchTo("instructions");
     if (config.role === "site" || this.panel.content.activeCellIndex > 0 || isNew) return;
     const left = this.tasks.filter(({ state }) => state !== "done");
     const { cell, line } = lastEdit(this.panel);
@@ -104,21 +107,22 @@ class Exercise {
 
   openTask(title) {
     const task = this.tasks.find((one) => one.title === title);
-    const step = currentStep(task);
-    if (step) return this.editStep(task, step);
+    if (this.focus.page) return this.focus.open(currentStep(task) ?? task.steps[0] ?? task);
     this.sidebar.show();
     return this.cells.reveal(task.start);
   }
 
   editCode(cell, step, rule) {
+    if (step) this.focus.turnTo(step);
     const line = (step && lineOfStep(cell, step.n, rule)) ?? workingLine(cell, this.recorded.starters ?? {});
     this.cells.edit(cell, { line });
   }
 
-  editStep(task, step) {
-    for (const { node } of task.text) unfoldStep(node, step.title);
-    this.editCode(task.answers.find((cell) => lineOfStep(cell, step.n) !== null) ?? step.checks[0]?.code ?? task.answers[0], step);
-    this.sidebar.explain(step.title);
+  // Moves the cursor to the current page's gap, and puts its rules beside it.
+  writeCode() {
+    const { page } = this.focus;
+    this.editCode(page.answers[0], page);
+    this.sidebar.show("instructions");
   }
 
   // Opens a written answer's rubric. A solo learner's score goes in the gradebook, so the answer has to get there first.
@@ -141,7 +145,7 @@ class Exercise {
 
   // Shift+Enter does what the button does, unless that would submit to a class or tie up the site's only kernel.
   async runAnswer(cell, { examplesOnly }) {
-    if (cell.hasClass("fx-demo")) await this.cells.runPanel(cell);
+    if (cell.hasClass("fx-demo")) await this.cells.runDemo(cell);
     else if (examplesOnly || config.role !== "solo" || this.isOtherCopy) await this.#runExamples(cell);
     else await Promise.all([this.start(), this.cells.run([cell])]);
   }
@@ -150,11 +154,11 @@ class Exercise {
     this.sidebar.show();
     // After a restart, the checks would rerun the endless loop that the learner has just stopped.
     if (!(await this.cells.run([cell]))) return;
-    const { checks = [] } = this.tasks.find(({ ownAnswers }) => ownAnswers.includes(cell)) ?? {};
+    const owners = this.tasks.filter((task) => task === this.focus.task || task.ownAnswers.includes(cell));
     // Otherwise, the checks would test what the cell defined the last time that it worked.
     const hasFailed = cell.model.outputs.toJSON().some(({ ename }) => ename && !ename.includes("NotImplementedError"));
     if (hasFailed) await this.panel.content.scrollToCell(cell, "end");
-    else await this.runChecks(checks.filter(({ code }) => code === cell));
+    else await this.runChecks(owners.flatMap(({ checks }) => checks).filter(({ code }) => code === cell));
   }
 
   #addToolbar() {

@@ -1,46 +1,122 @@
-// Shows an exercise with steps one task at a time. The others fold to their headings, and the steps move to the sidebar.
+// Shows an exercise with steps one page at a time. A page is a step, or a section that has no steps.
 
-import { sourceOf } from "./outline.js";
-import { hasSteps } from "./steps.js";
+import { pendingDemo, skip } from "./demos.js";
+import { action, h, primary, redraw, sign } from "./dom.js";
+import { sectionsOf } from "./outline.js";
+import { currentStep } from "./steps.js";
 
 export class Focus {
-  // The first cells of the unfolded tasks.
-  #unfolded = [];
+  pages = [];
+  // The first cell of the page on the screen.
+  #start = null;
+  #activeCell = null;
+  #bars = Object.fromEntries(["steps", "write", "next"].map((name) => [name, h(`div.fx.fx-footer.fx-bar.fx-bar-${name}`, { "data-lm-suppress-shortcuts": "" })]));
 
   constructor(exercise) {
     this.exercise = exercise;
-    // The notebook would select the cell on this event, which moves the heading before the click ends.
+    // The notebook would select the cell on this event, which moves things before the click ends.
     exercise.panel.node.addEventListener("mousedown", (event) => {
       const heading = event.target.closest('.fx-with-sidebar [data-fx-focus="folded"]');
-      if (!heading) return;
+      if (!heading && !event.target.closest(".fx-bar, .fx-demo > .fx-footer")) return;
       event.preventDefault();
       event.stopPropagation();
-      exercise.openTask(exercise.tasks.find(({ start }) => start.node === heading).title);
+      if (heading) this.open(this.#bestOf(this.pages.filter(({ section }) => section.start.node === heading)));
     }, { capture: true });
   }
 
-  // The task on the screen, which stays the same while the learner looks at the exercise's introduction or summary.
-  get task() {
-    const { currentTask, tasks } = this.exercise;
-    return currentTask ?? tasks.find(({ start }) => this.#unfolded.includes(start)) ?? tasks[0];
+  get page() { return this.pages.find(({ start }) => start === this.#start) ?? this.pages[0]; }
+
+  get task() { return this.page?.task ?? this.exercise.currentTask ?? this.exercise.tasks[0]; }
+
+  // The demo that has to run, or be skipped, before the rest of the page appears.
+  get gate() {
+    const { page } = this;
+    return page && !["failing", "done"].includes(page.state) ? pendingDemo(page.cells) : undefined;
+  }
+
+  #bestOf(pages) { return currentStep({ steps: pages }) ?? pages[0]; }
+
+  turnTo({ start }) {
+    this.#start = start;
+    this.draw();
+  }
+
+  async open(page) {
+    const { cells, sidebar } = this.exercise;
+    this.turnTo(page);
+    sidebar.show();
+    const { n, start, section, stubs = [] } = this.page;
+    await cells.reveal(n === 1 ? section.start : start);
+    if (stubs.length && !this.gate) await cells.edit(stubs[0].cell, { line: stubs[0].line, scroll: false });
+    this.exercise.draw();
+  }
+
+  #paginate() {
+    const { tasks, panel } = this.exercise;
+    if (!tasks.some(({ steps }) => steps.length)) return [];
+    const sections = sectionsOf(panel.content.widgets, "").filter(({ start }) => !start.hasClass("fx-summary"));
+    return sections.slice(sections.findLastIndex(({ start }) => start === tasks[0].start)).flatMap((section) => {
+      const task = tasks.find(({ start }) => start === section.start);
+      const parts = task?.steps.length ? task.steps : [task ?? section];
+      const introduction = section.cells.slice(0, Math.max(section.cells.indexOf(parts[0].start), 0));
+      return parts.map((part) => ({ ...part, task, section, shown: new Set([...introduction, ...part.cells, ...part.answers]) }));
+    });
+  }
+
+  // Search, the table of contents, and the keyboard can all select a hidden cell.
+  #follow({ activeCell, widgets }) {
+    if (activeCell === this.#activeCell) return;
+    this.#activeCell = activeCell;
+    if (!this.page.shown.has(activeCell)) {
+      const owners = this.pages.filter(({ shown, section }) => shown.has(activeCell) && section.cells.includes(activeCell));
+      this.#start = this.#bestOf(owners)?.start ?? this.#start;
+    }
+    while (this.gate && this.page.shown.has(activeCell) && widgets.indexOf(activeCell) > widgets.indexOf(this.gate)) skip(this.gate);
   }
 
   draw() {
-    const { tasks, panel } = this.exercise;
-    if (!tasks[0]?.steps.length) return;
-    const current = this.task;
-    if (!this.#unfolded.includes(current.start)) {
-      // An optional task extends an earlier task's code.
-      const needed = tasks.filter((task) => task === current || task.ownAnswers.some((cell) => current.answers.includes(cell)));
-      this.#unfolded = needed.map(({ start }) => start);
-    }
-    let start = null;
-    for (const cell of panel.content.widgets) {
-      if (tasks.some((task) => task.start === cell)) start = cell;
+    const notebook = this.exercise.panel.content;
+    this.pages = this.#paginate();
+    if (this.page) this.#follow(notebook);
+    const { page, gate } = this;
+    const paged = new Set(this.pages.flatMap(({ section }) => section.cells));
+    let visible = notebook.widgets.filter((cell) => page?.shown.has(cell));
+    if (gate) visible = visible.slice(0, visible.indexOf(gate) + 1);
+    for (const cell of notebook.widgets) {
       let focus = "";
-      if (start && !this.#unfolded.includes(start)) focus = cell === start ? "folded" : "hidden";
-      else if (hasSteps(sourceOf(cell))) focus = "steps";
+      if (paged.has(cell) && !visible.includes(cell)) focus = this.pages.some(({ section }) => section.start === cell) ? "folded" : "hidden";
       if (cell.node.dataset.fxFocus !== focus) cell.node.dataset.fxFocus = focus;
+      cell.toggleClass("fx-gate", cell === gate);
     }
+    if (page) this.#drawBars(page, gate ? [] : visible.filter((cell) => !cell.hasClass("fx-folded")));
+  }
+
+  #drawBars(page, visible) {
+    const { exercise } = this;
+    const { say } = exercise;
+    const steps = page.task?.steps ?? [];
+    this.#place("steps", steps.length > 1 && page.start, steps.map(({ state }) => state), () => steps.map((step) => (
+      h("button", { type: "button", title: step.title, "aria-current": step.n === page.n, onclick: () => this.open(step) }, sign(step.state, say), say("step", step)))));
+
+    // The gap can be far down a long cell, or in an earlier one.
+    const isFar = page.stubs?.[0]?.line > 12 || (page.answers.length > 0 && !page.section.cells.includes(page.answers[0]));
+    const rules = visible.findLast((cell) => cell.model.type === "markdown" && visible.indexOf(cell) < visible.indexOf(page.answers[0]));
+    this.#place("write", isFar && (rules ?? visible.at(-1)), [], () => [primary("write", say("writeCode"), () => exercise.writeCode())]);
+
+    const next = this.pages[this.pages.indexOf(page) + 1];
+    const needsCheck = page.checks.length > 0 && page.state !== "done";
+    const check = () => exercise.runAnswer(this.page.checks[0].code, {});
+    this.#place("next", visible.at(-1), needsCheck, () => [
+      needsCheck && primary("check", say("checkStep"), check),
+      next && (needsCheck ? action : primary)("next", say("nextTask", next.section === page.section ? next : next.section), () => this.open(next)),
+    ]);
+  }
+
+  #place(name, cell, inputs, build) {
+    const bar = this.#bars[name];
+    redraw(bar, [this.page.start.model.id, inputs], build);
+    bar.cell = cell;
+    if (!cell) bar.remove();
+    else if (bar.parentNode !== cell.node) cell.ready.then(() => bar.cell === cell && cell.node.append(bar));
   }
 }

@@ -1,5 +1,6 @@
 // The button on the site: run the learner's cells, and each check with its hidden cases, in the notebook's own kernel.
 
+import { definitionsIn } from "./demos.js";
 import { config, jupyter } from "./host.js";
 import { sourceOf, tasksOf } from "./outline.js";
 
@@ -8,9 +9,10 @@ const RESULT = "application/vnd.faultlab.result";
 const GRADE = "__import__('importlib').import_module('faultlab.checks.judging._sidebar').grade";
 // Otherwise, a cell that no longer runs would be graded on what it defined earlier.
 const FORGET_VARIABLES = "get_ipython().reset(new_session=False)";
-// The exercise's own panels and summary, which no check needs.
-const DISPLAY_ONLY = /^from faultlab\.widgets import \w+\s+\w+\(.*\)$|^faultlab\.checks\.show_summary\(/m;
 const STOP_WAIT_MS = 2000;
+
+// After an error, the kernel drops requests from the same millisecond.
+const afterError = () => new Promise((resolve) => setTimeout(resolve, 20));
 
 export class KernelGrader {
   #about = null;
@@ -78,12 +80,15 @@ export class KernelGrader {
         if (grade.results[check.id].status === "not attempted") Object.assign(grade.results[check.id], errors.get(check.code));
         followsCheck = "True";
         onEvent({ check: check.id, result: grade.results[check.id] });
-      } else if (cell.model?.type === "code" && (cell.model.getMetadata("nbgrader") || !DISPLAY_ONLY.test(sourceOf(cell)))) {
+      } else if (cell.hasClass("fx-demo")) {
+        // It may define something that an answer uses, but its output would give away a prediction.
+        followsCheck = "False";
+        await this.#execute(definitionsIn(cell)).catch(afterError);
+      } else if (cell.model?.type === "code" && !cell.hasClass("fx-summary")) {
         followsCheck = "False";
         const { ename, evalue } = (await jupyter.CodeCell.execute(cell, this.panel.sessionContext))?.content ?? {};
         if (ename && !ename.includes("NotImplementedError")) errors.set(cell, this.#failure(cell, ename, evalue));
-        // After an error, the kernel drops requests from the same millisecond.
-        if (ename) await new Promise((resolve) => setTimeout(resolve, 20));
+        if (ename) await afterError();
       }
     }
     this.#keep({ ...grade, time: new Date().toISOString() }, checks);

@@ -2,6 +2,7 @@
 
 const HEADING = /^(#{2,3}) (.+)$/gm;
 const OPTIONAL = /^(Optional|Дополнительно)/;
+const STEP = /^### ((?:Step|Шаг) \d+\. .*) \([^()]*(?:min|мин)[^()]*\)/;
 const CHECK = /^check\("([^"]+)"([\w\s,]*)/;
 
 export const sourceOf = (cell) => cell.model.sharedModel.getSource();
@@ -10,9 +11,12 @@ export const about = (cell) => cell.model.getMetadata("nbgrader") ?? {};
 
 export const defines = (source, name) => new RegExp(`^(class |def )?${name}\\b`, "m").test(source);
 
+// The title of the step that this cell starts, from a heading like "### Step 2. Reject calls (10 min)".
+export const stepTitle = (cell) => cell.model.type === "markdown" && !about(cell).solution && STEP.exec(sourceOf(cell))?.[1];
+
 function newTask(heading, start) {
   const title = heading.replace(/\([^()]*\)\s*$/, "").trim();
-  return { title, start, isOptional: OPTIONAL.test(title), checks: [], written: [], answers: [], ownAnswers: [], text: [] };
+  return { title, start, isOptional: OPTIONAL.test(title), checks: [], written: [], answers: [], ownAnswers: [], text: [], cells: [] };
 }
 
 // The answer cell that a check tests: the last one above it that defines its first argument.
@@ -22,8 +26,11 @@ function codeFor(argument, answers) {
 
 // Each `##` section with graded cells is a task. So is an optional subsection that follows a task's required checks.
 // A task's `answers` are the code cells that its checks depend on, and its `ownAnswers` are those in its own section.
-export function tasksOf(cells, untitled) {
+export const tasksOf = (cells, untitled) => sectionsOf(cells, untitled).filter((task) => task.checks.length || task.written.length);
+
+export function sectionsOf(cells, untitled) {
   let section = newTask(untitled, cells[0]);
+  let task = section;
   const tasks = [section];
   const answers = [];
   const seen = new Set();
@@ -31,15 +38,16 @@ export function tasksOf(cells, untitled) {
     const { grade_id: id, grade, solution, task: isTaskCell, points } = about(cell);
     if (cell.model.type === "markdown" && !solution) {
       for (const [, level, heading] of sourceOf(cell).matchAll(HEADING)) {
-        if (level === "##") tasks.push(section = newTask(heading, cell));
-        else if (OPTIONAL.test(heading) && section.checks.length) tasks.push(newTask(heading, cell));
+        if (level === "##") tasks.push(task = section = newTask(heading, cell));
+        else if (OPTIONAL.test(heading) && section.checks.length) tasks.push(task = newTask(heading, cell));
       }
-      tasks.at(-1).text.push(cell);
+      if (stepTitle(cell)) task = section;
+      task.text.push(cell);
     }
+    task.cells.push(cell);
     // Copying a cell copies its ID.
     if (!id || seen.has(id)) continue;
     seen.add(id);
-    const task = tasks.at(-1);
     if (isTaskCell || (grade && solution)) {
       section.written.push({ id, cell, points: Number(points) });
     } else if (solution) {
@@ -54,5 +62,5 @@ export function tasksOf(cells, untitled) {
       if (code && !task.answers.includes(code)) task.answers.push(code);
     }
   }
-  return tasks.filter((task) => task.checks.length || task.written.length);
+  return tasks;
 }

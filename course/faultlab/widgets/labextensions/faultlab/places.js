@@ -2,6 +2,8 @@
 
 import { sourceOf } from "./outline.js";
 
+const STEP = /# (?:Step|Шаг) (\d+):/;
+
 const linesOf = (cell) => sourceOf(cell).split("\n");
 
 // The placeholders left in a cell, each with the name of its function or variable.
@@ -16,7 +18,7 @@ export function stubsInSource(source) {
     if (defined && !indent) owner = name = defined;
     else if (defined) name = `${owner}.${defined}`;
     if (/^\s*raise NotImplementedError\(\)/.test(text)) stubs.push({ line, name, step });
-    if (/^\s*(#|$)/.test(text)) step ||= Number(/# Step (\d+):/.exec(text)?.[1] ?? 0);
+    if (/^\s*(#|$)/.test(text)) step ||= Number(STEP.exec(text)?.[1] ?? 0);
     else step = 0;
   });
   return stubs;
@@ -47,8 +49,8 @@ export function workingLine(cell, starters) {
 // A step can have several, so prefer the one that names `rule`, as in "(rules 7, 8)".
 export function lineOfStep(cell, n, rule) {
   const lines = linesOf(cell);
-  const forRule = lines.findIndex((text) => /#.*\(rules? ([\d, ]+)\)/.exec(text)?.[1].split(", ").includes(rule));
-  const comment = forRule >= 0 ? forRule : lines.findIndex((text) => text.includes(`# Step ${n}:`));
+  const forRule = lines.findIndex((text) => /#.*\((?:rules?|правил[оа]) ([\d, ]+)\)/.exec(text)?.[1].split(", ").includes(rule));
+  const comment = forRule >= 0 ? forRule : lines.findIndex((text) => Number(STEP.exec(text)?.[1]) === n);
   const code = lines.findIndex((text, line) => line > comment && /^\s*[^#\s]/.test(text));
   if (comment < 0) return null;
   const isInSameBlock = lines[code]?.search(/\S/) >= lines[comment].search(/\S/);

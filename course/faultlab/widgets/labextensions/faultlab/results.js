@@ -69,7 +69,7 @@ export function evaluate(tasks, { grade, starters }, ranSince, assessed) {
     const parts = [...checks, ...written];
     const isStale = isChanged && checks.some(({ isGraded }) => isGraded);
     const hasNewerError = isStale && task.ownAnswers.some(({ model }) => model.outputs?.toJSON().some(({ ename }) => ename));
-    const steps = stepsOf(task, checks, [...sources]);
+    const steps = stepsOf({ ...task, written }, checks, [...sources]);
     const state = stateOf({ ...task, checks, written, steps }, starters);
     return { ...task, checks, written, steps, isStale, hasNewerError, state, score: sum(parts, "score"), points: sum(parts, "points") };
   });

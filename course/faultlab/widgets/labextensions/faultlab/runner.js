@@ -42,6 +42,11 @@ export class Runner {
     return sessionContext.session.kernel;
   }
 
+  // Runs `code` in place of a cell, whose output would answer a prediction that the learner hasn't made.
+  runQuietly(cell, code) {
+    if (this.panel.sessionContext.session?.kernel?.requestExecute({ code, store_history: false, stop_on_error: false })) this.markAsRun(cell);
+  }
+
   // Queues the cells immediately. Unlike JupyterLab's commands, this doesn't move the selection or scroll.
   run(cells) {
     return Promise.all(cells.map(async (cell) => {

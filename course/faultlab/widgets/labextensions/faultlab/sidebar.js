@@ -2,13 +2,12 @@
 //
 // It's part of the notebook's own panel, so it works the same way in JupyterLab, Jupyter Notebook, and JupyterLite.
 
-import { instructions } from "./card.js";
+import { instructions, pageInstructions } from "./card.js";
 import { action, h, meter, note, primary, redraw } from "./dom.js";
 import { config, hasTabs } from "./host.js";
 import { backgroundOf, openChapter, openExercise, openFile, openHome } from "./navigation.js";
 import { leftoverStub } from "./places.js";
 import { sum } from "./results.js";
-import { currentStep, unfoldStep } from "./steps.js";
 import { TaskList } from "./task-list.js";
 import { TestList } from "./test-list.js";
 
@@ -29,7 +28,7 @@ export class Sidebar {
     const { panel, say } = exercise;
     Object.assign(this, { exercise, panel, say, list: new TaskList(exercise), tests: new TestList(exercise) });
     this.toggle = h("button.fx-toggle", { type: "button", "aria-label": say("sidebar"), onclick: () => this.show(this.#view, this.toggle.ariaExpanded !== "true") });
-    this.tabs = VIEWS.map((view) => h("button.fx-tab", { type: "button", onclick: () => this.#chooseTab(view) }, say(view)));
+    this.tabs = VIEWS.map((view) => h("button.fx-tab", { type: "button", onclick: () => this.show(view) }, say(view)));
     this.text = h("div.fx-body.fx-text", { tabIndex: 0, role: "region", "aria-label": say("instructions") });
     this.score = h("div.fx-score");
     this.caption = h("p.fx-caption.fx-muted");
@@ -57,43 +56,33 @@ export class Sidebar {
     if (view !== this.#view) this.show(view, this.#isOpen);
   }
 
-  #chooseTab(view) {
-    const task = this.exercise.currentTask;
-    // A Python error fails every step, so it doesn't say which one the learner is on.
-    const step = view === "instructions" && task?.checks.every(({ crash }) => !crash) && currentStep(task);
-    if (step) this.explain(step.title);
-    else this.show(view);
-  }
-
-  // They follow the answer cell that the learner is in or has just passed, or the first one of the task that they're reading.
+  // Without steps, they follow the answer cell that the learner is in or has just passed, or the first one of the task that they're reading.
   #drawInstructions() {
     if (this.text.hidden) return;
     const notebook = this.panel.content;
     const isReached = (cell) => notebook.widgets.indexOf(cell) <= notebook.activeCellIndex;
-    const { task } = this.exercise.focus;
+    const { task, page, gate } = this.exercise.focus;
     if (!task) return;
     const answers = [...task.ownAnswers, ...task.written.map(({ cell }) => cell)];
     const answer = answers.findLast(isReached) ?? answers[0] ?? task.checks[0].cell;
-    redraw(this.text, answer.model.id, () => {
-      const { node, rendered } = instructions(notebook, task, answer);
+    redraw(this.text, [(page?.start ?? answer).model.id, gate?.model.id], () => {
+      const { node, rendered } = page ? pageInstructions(notebook, page, gate) : instructions(notebook, task, answer);
       this.#rendered = rendered;
-      return [h("h3", {}, task.title), this.#background(task), node];
+      this.text.scrollTop = 0;
+      return [h("h3", {}, (page ?? task).title), this.#background(task), node];
     });
   }
 
-  // Shows the instructions at the first item that has a function's name or a step's title, and highlights the step's `rule`.
-  async explain(name, rule) {
+  // Highlights a numbered `rule` in the instructions, or else the first item that has a function's `name`.
+  async explain({ name, rule }) {
     this.show("instructions");
     await this.#rendered;
-    const step = unfoldStep(this.text, name);
     const mentions = [...this.text.querySelectorAll("code")].filter((code) => code.textContent.split("(")[0].trim() === name && code.offsetParent);
-    const list = step?.querySelector("ol");
-    const passage = list?.children[rule - list.start] ?? step ?? (mentions.find((code) => code.closest("li")) ?? mentions[0])?.closest("li, p, tr");
+    const numbered = [...this.text.querySelectorAll(".jp-RenderedMarkdown > ol")].map((list) => list.children[rule - list.start]).find(Boolean);
+    const passage = numbered ?? (mentions.find((code) => code.closest("li")) ?? mentions[0])?.closest("li, p, tr");
     this.text.querySelector(".fx-relevant")?.classList.remove("fx-relevant");
-    if (passage !== step) passage?.classList.add("fx-relevant");
-    // Whoever starts the first step hasn't read the task's introduction yet.
-    if (step && passage === step && step === this.text.querySelector("details")) this.text.scrollTop = 0;
-    else this.text.scrollTop += passage ? passage.getBoundingClientRect().top - this.text.getBoundingClientRect().top - (passage === step ? 8 : 48) : 0;
+    passage?.classList.add("fx-relevant");
+    this.text.scrollTop += passage ? passage.getBoundingClientRect().top - this.text.getBoundingClientRect().top - 48 : 0;
   }
 
   beginJob() {
@@ -235,13 +224,13 @@ export class Sidebar {
 
   #stepDone(task) {
     const { steps } = task;
-    const done = steps.findLast(({ state }) => state === "done");
     const next = steps.find(({ state }) => state !== "done");
-    const open = () => this.exercise.editStep(task, next);
-    return next && note("success", this.say("stepDone", { ...done, total: steps.length }), primary("step", this.say("nextTask", next), open));
+    const done = steps[next?.n - 2] ?? steps.findLast(({ state }) => state === "done");
+    const open = () => this.exercise.focus.open(next);
+    return next && next.start !== this.exercise.focus.page?.start && note("success", this.say("stepDone", { ...done, total: steps.length }), primary("step", this.say("nextTask", next), open));
   }
 
-  #link(task) { return task !== this.exercise.currentTask && primary("next", this.say("nextTask", task), () => this.exercise.openTask(task.title)); }
+  #link(task) { return task !== (this.exercise.focus.page?.task ?? this.exercise.currentTask) && primary("next", this.say("nextTask", task), () => this.exercise.openTask(task.title)); }
 
   #background(task) {
     const section = config.role !== "site" && backgroundOf([task.start]);

@@ -1,25 +1,35 @@
-// A task's steps. Each is a <details> whose summary is like "<b>Step 2. Reject calls</b>".
+// A task's steps. Each runs from its heading to the next one.
 //
-// A step owns the checks of the rules and functions in its text, and the placeholders under
-// a "# Step 2:" comment. The last step also owns the checks that are left over.
+// A step owns the checks that its text names, and the placeholders under a "# Step 2:" comment.
+// A check that no step names belongs to the step that it's in.
 
-import { defines, sourceOf } from "./outline.js";
-import { stubsIn, stubsInSource } from "./places.js";
-
-const SUMMARY = /<summary><b>(?=(?:Step|Шаг) \d)/;
-
-export const hasSteps = (text) => SUMMARY.test(text);
+import { isOrdinary, planOf, wasSeen } from "./demos.js";
+import { defines, sourceOf, stepTitle } from "./outline.js";
+import { lineOfStep, stubsIn, stubsInSource } from "./places.js";
 
 export const ruleOf = ({ title }) => /^(?:Rules?|Правил[оа]) (\d+)/.exec(title ?? "")?.[1];
 
-function covers(text, { title, objects }) {
-  const rule = ruleOf({ title });
-  return rule ? text.includes(`\n${rule}. `) : text.includes(`\`${objects[0]}(`);
+function split(task) {
+  const steps = [];
+  for (const cell of task.cells) {
+    if (stepTitle(cell)) steps.push({ n: steps.length + 1, title: stepTitle(cell), start: cell, cells: [], text: [] });
+    steps.at(-1)?.cells.push(cell);
+    if (task.text.includes(cell)) steps.at(-1)?.text.push(cell);
+  }
+  return steps;
 }
 
-function stateOf(checks, wasUnwritten) {
+function ownerOf({ name, cell }, steps) {
+  const naming = steps.find(({ text }) => text.some((one) => sourceOf(one).includes(`\`${name}\``)));
+  return naming ?? steps.find(({ cells }) => cells.includes(cell)) ?? steps[0];
+}
+
+function stateOf({ checks, written, cells }, wasUnwritten) {
   const runnable = checks.filter(({ status }) => status !== "not checked here");
-  if (runnable.length && runnable.every(({ status }) => status === "right")) return "done";
+  const parts = [...runnable.map(({ status }) => status === "right"), ...written.map(({ isScored }) => isScored)];
+  // A step with nothing to grade is an experiment.
+  if (!checks.length && !written.length) parts.push(cells.filter(isOrdinary).every(wasSeen));
+  if (parts.length && parts.every(Boolean)) return "done";
   // Code that isn't written yet is expected to fail.
   return !wasUnwritten && checks.some(({ hasFailed }) => hasFailed) ? "failing" : "untouched";
 }
@@ -33,26 +43,28 @@ function stubsWhenChecked(task, checks, gradedSources) {
   return gradedSources.filter((source) => checks.some(({ objects }) => defines(source, objects[0]))).flatMap(stubsInSource);
 }
 
+// A plan is expected to fail in a disaster that the learner hasn't met yet.
+function isAhead(step, task) {
+  const panel = step.cells.find(planOf);
+  const panels = panel ? task.cells.filter((cell) => planOf(cell) === planOf(panel)) : [];
+  return panels.indexOf(panel) > 0 && !panels.slice(panels.indexOf(panel)).some(wasSeen);
+}
+
 export function stepsOf(task, allChecks, gradedSources) {
-  const texts = task.text.map(sourceOf).join("\n").split(SUMMARY).slice(1);
-  const ownerOf = (check) => texts.find((text) => covers(text, check)) ?? texts.at(-1);
+  const steps = split(task);
   const unwritten = stubsWhenChecked(task, allChecks, gradedSources).map(({ step }) => step).filter(Boolean);
-  return texts.map((text, index) => {
-    const n = index + 1;
-    let checks = allChecks.filter((check) => ownerOf(check) === text);
+  return steps.map((step) => {
+    const { n } = step;
+    let checks = allChecks.filter((check) => ownerOf(check, steps) === step);
     if (unwritten.length && Math.min(...unwritten) > n) checks = checks.map(failIfStubReached);
-    const stubs = stubsIn(task.ownAnswers).filter(({ step }) => step === n);
-    const wasUnwritten = stubsWhenChecked(task, checks, gradedSources).some(({ step }) => step === n);
-    return { n, title: text.split("</b>")[0], checks, stubs, state: stateOf(checks, wasUnwritten) };
+    const cells = [...step.cells.filter((cell) => !allChecks.some((check) => check.cell === cell)), ...checks.map(({ cell }) => cell)];
+    const written = task.written.filter(({ cell }) => cells.includes(cell));
+    let answers = task.ownAnswers.filter((cell) => cells.includes(cell) || lineOfStep(cell, n) !== null);
+    if (!answers.length) answers = task.answers.filter((cell) => checks.some(({ code }) => code === cell));
+    const stubs = stubsIn(task.ownAnswers).filter((stub) => stub.step === n);
+    const wasUnwritten = isAhead(step, task) || stubsWhenChecked(task, checks, gradedSources).some((stub) => stub.step === n);
+    return { ...step, cells, checks, written, answers, stubs, state: stateOf({ checks, written, cells }, wasUnwritten) };
   });
 }
 
 export const currentStep = ({ steps }) => steps.find(({ state }) => state === "failing") ?? steps.find(({ state }) => state !== "done");
-
-// Unfolds only this step in a rendering of the task's text, and returns its element.
-export function unfoldStep(node, title) {
-  const heads = [...node.querySelectorAll("summary > b")];
-  const head = heads.find(({ textContent }) => textContent === title);
-  if (head) for (const one of heads) one.closest("details").open = one === head;
-  return head?.closest("details");
-}

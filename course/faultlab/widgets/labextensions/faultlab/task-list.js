@@ -1,8 +1,8 @@
 // The sidebar's list of tasks. Only the first failure is unfolded.
 
 import { assessmentForm } from "./assessment.js";
-import { narrowCard, placeholderCard, showSolution } from "./card.js";
-import { action, h, primary, redraw, sign, withCode } from "./dom.js";
+import { narrowCard, placeholderCard, ruleText, showSolution } from "./card.js";
+import { action, h, redraw, sign, withCode } from "./dom.js";
 import { config } from "./host.js";
 import { sourceOf } from "./outline.js";
 import { placeOf, stubsIn } from "./places.js";
@@ -48,21 +48,22 @@ export class TaskList {
   }
 
   draw() {
-    const { tasks, job, panel } = this.exercise;
+    const { tasks, job, panel, focus } = this.exercise;
     const { activeCell } = panel.content;
     const withState = (wanted) => tasks.find(({ state }) => state === wanted);
     const editing = tasks.find(({ ownAnswers, start, written }) => [start, ...ownAnswers, ...written.map(({ cell }) => cell)].includes(activeCell));
-    const current = editing ?? withState("failing") ?? withState("started") ?? withState("untouched");
+    const current = focus.page?.task ?? editing ?? withState("failing") ?? withState("started") ?? withState("untouched");
     while (this.node.children.length > tasks.length) this.node.lastChild.remove();
     tasks.forEach((task, index) => {
       const item = this.node.children[index] ?? this.node.appendChild(h("li"));
       const isOpen = task === current || task.written.some((one) => !one.isBlank && !one.isScored);
-      const isEditing = task.ownAnswers.includes(activeCell);
+      const isEditing = task.ownAnswers.includes(activeCell) || task === focus.page?.task;
       const checks = task.checks.map((one) => [one.id, one.status, one.message, one.isGraded, one.code?.model.id]);
       const written = task.written.map((one) => [one.id, one.isBlank, one.isScored, one.isGraded, one.score, Boolean(job)]);
       const stubs = stubsIn(tasks.flatMap(({ ownAnswers }) => ownAnswers)).map(({ name, step }) => [name, step]);
       const inputs = [task.title, task.state, task.score, task.isStale, task.hasNewerError, isOpen, isEditing && task.checks.some((one) => one.cellCard), checks, written, stubs, this.#generation];
       if (task.checks.some(({ crash }) => crash)) inputs.push(this.exercise.hasLostPoints);
+      inputs.push(task.steps.map(({ state, start }) => [state, start === focus.page?.start]));
       item.dataset.state = task.state;
       redraw(item, inputs, () => [this.#task(task, isOpen, isEditing)]);
     });
@@ -114,7 +115,7 @@ export class TaskList {
     const canCompare = state === "done" && config.role === "solo" && task.answers.length > 0;
     return this.#fold(title, isOpen, summary, () => [
       ...(steps.length ? this.#steps(task, failuresIn) : this.#checks(task, failuresIn(checks), hasResults)),
-      task.written.map((one) => this.#written(one)),
+      task.written.filter((one) => !steps.some((step) => step.written.includes(one) && !step.checks.length)).map((one) => this.#written(one)),
       canCompare && h("p.fx-actions", {}, action(`${title}/solution`, say("compare"), () => showSolution(this.exercise, task))),
     ]);
   }
@@ -138,9 +139,11 @@ export class TaskList {
     const { say, exercise } = this;
     const crash = failuresIn(task.checks).find((one) => one.crash);
     if (crash?.crash.isSyntax) return [!task.hasNewerError && this.#failure(crash, true)];
-    const current = currentStep(task);
+    const shown = task.steps.find(({ start }) => start === exercise.focus.page?.start);
+    const current = shown?.state === "failing" ? shown : currentStep(task);
     const rows = task.steps.flatMap((step) => {
       const { n, title, state, checks } = step;
+      if (step.written.length && !checks.length) return step.written.map((one) => this.#written(one, step));
       // One Python error can break every step, and then their other results mean little.
       const isBlocked = crash && state === "failing" && checks.some((one) => one.crash);
       const key = `${task.title}/${n}`;
@@ -148,19 +151,19 @@ export class TaskList {
       const remark = isBlocked ? say("blocked") : state === "untouched" && score > 0 && say("headStart");
       const summary = [
         sign(state, say),
-        h("span", {}, title, remark && h("small", {}, remark)),
-        task.score > 0 && h("span.fx-points", {}, `${say.number(score)}/${say.number(sum(checks, "points"))}`),
+        h(step === shown ? "b" : "span", {}, title, remark && h("small", {}, remark)),
+        task.score > 0 && checks.length > 0 && h("span.fx-points", {}, `${say.number(score)}/${say.number(sum(checks, "points"))}`),
       ];
       if (state === "untouched" || isBlocked) {
-        const row = h("button.fx-row.fx-step", { type: "button", "data-key": key, onclick: () => exercise.editStep(task, step) }, summary);
-        return [row, step === current && !crash && this.#missing(task, step)];
+        const row = h("button.fx-row.fx-step", { type: "button", "data-key": key, onclick: () => exercise.focus.open(step) }, summary);
+        return [row, step === shown && !crash && !exercise.focus.gate && this.#missing(task, step)];
       }
       return this.#fold(key, step === current && !crash, summary, () => [
         this.#failures(failuresIn(checks).map((one) => ({ ...one, step })), key),
         state === "done" ? this.#passedLines(checks) : this.#passed(checks, key),
+        step !== shown && h("p.fx-actions", {}, action(`${key}/open`, say("openStep"), () => exercise.focus.open(step))),
       ]);
     });
-    if (task.state === "untouched") return [rows, h("p.fx-actions", {}, primary(`${task.title}/start`, say("startStep"), () => exercise.editStep(task, current)))];
     const skipped = task.checks.filter(({ status }) => status === "not checked here");
     return [crash && this.#failure({ ...crash, step: current }, true), rows, this.#unscored(skipped, "notHere")];
   }
@@ -188,7 +191,7 @@ export class TaskList {
   #stubLinks(key, label, find, step) {
     const edit = ({ cell, line, name }) => {
       this.exercise.cells.edit(cell, { line });
-      this.exercise.sidebar.explain(step?.title ?? name.split(".").at(-1));
+      this.exercise.sidebar.explain({ name: name.split(".").at(-1) });
     };
     const links = find().map(({ name }, index) => action(`${key}/stub/${index}`, name || this.say("toCode"), () => edit(find()[index])));
     return links.length > 0 && h("div.fx-stubs", {}, h("p.fx-muted", {}, this.say(label, step)), links);
@@ -226,16 +229,22 @@ export class TaskList {
     const debug = async () => printed.replaceChildren(h("pre.fx-printed", { tabIndex: 0 }, await exercise.cells.printedBy(check) || say("nothingPrinted")));
     const actions = h("p.fx-actions", {},
       check.code && action(`${id}/code`, crash ? say("toLine", crash) : say("toCode"), () => this.#editFailure(check)),
-      check.step && action(`${id}/rules`, say("toHint"), () => exercise.sidebar.explain(check.step.title, ruleOf(check))),
+      check.step && action(`${id}/rules`, say("toHint"), () => this.#showRule(check)),
       !check.isGraded && action(`${id}/cell`, say("toFailure"), () => exercise.cells.reveal(check.cell)),
       canPrint && action(`${id}/debug`, say("debug"), debug));
+    const rule = () => check.step && ruleText(exercise.panel.content, check.step, ruleOf(check));
     const crashed = () => [
       h("div.fx-card", {}, h("p", {}, crash.error ?? say("hangHint")), h("pre", {}, crash.code), exercise.hasLostPoints && h("p.fx-muted", {}, say("pointsReturn"))), actions, printed,
       !crash.isSyntax && this.#fold(`${id}/details`, false, [h("span"), h("span", {}, say("failingCase"))], details),
     ];
-    const node = this.#fold(id, isFirst, summary, crash ? crashed : () => details(actions, printed));
+    const node = this.#fold(id, isFirst, summary, crash ? crashed : () => details(rule() || "", actions, printed));
     node.classList.add("fx-failure");
     return node;
+  }
+
+  #showRule(check) {
+    if (check.step.start !== this.exercise.focus.page.start) this.#editFailure(check);
+    this.exercise.sidebar.explain({ rule: ruleOf(check) });
   }
 
   #editFailure({ crash, code, step, title }) {
@@ -245,7 +254,7 @@ export class TaskList {
     else this.exercise.editCode(code, step, ruleOf({ title }));
   }
 
-  #written(answer) {
+  #written(answer, step) {
     const { say, exercise } = this;
     const { id, isBlank, isScored } = answer;
     const canScore = !isBlank && (config.role !== "solo" || answer.isGraded);
@@ -253,8 +262,9 @@ export class TaskList {
     if (isScored) detail = say("selfAssessed", answer);
     if (!isScored && answer.score > 0) detail = `${say("editedSinceScore", answer)} ${detail}`;
     const state = isScored ? "done" : "untouched";
-    const summary = [sign(state, say), h("span", {}, say("written"), !exercise.job && h("small", {}, detail))];
-    if (!canScore) return h("button.fx-row.fx-step", { type: "button", "data-key": id, onclick: () => exercise.assess(answer.cell) }, summary);
+    const summary = [sign(state, say), h("span", {}, step?.title ?? say("written"), !exercise.job && h("small", {}, detail))];
+    const onclick = () => (step && isBlank ? exercise.focus.open(step) : exercise.assess(answer.cell));
+    if (!canScore) return h("button.fx-row.fx-step", { type: "button", "data-key": id, onclick }, summary);
     return this.#fold(id, !isScored, summary, () => {
       if (!this.#forms.has(id)) this.#forms.set(id, assessmentForm(exercise, answer));
       return [h("p", {}, action(`${id}/cell`, say("toAnswer"), () => exercise.cells.edit(answer.cell))), this.#forms.get(id)];

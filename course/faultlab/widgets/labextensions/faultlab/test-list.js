@@ -36,7 +36,7 @@ export class TestList {
   #task(task) {
     const checks = task.checks.map((check) => ({ ...check, ...this.#examples[check.name] }));
     const steps = stepsOf(task, checks, []);
-    const groups = steps.length ? steps : [{ checks }];
+    const groups = steps.length ? steps.filter((step) => step.checks.length) : [{ checks }];
     const legend = LEGEND.exec(task.text.map(sourceOf).join("\n"))?.[0];
     return [
       h("h3", {}, task.title),

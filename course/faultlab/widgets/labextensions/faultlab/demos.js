@@ -1,0 +1,41 @@
+// An exercise's ungraded code cells: naive versions, experiments, and panels.
+
+import { about, sourceOf } from "./outline.js";
+
+const PREDICTION = /\*\*(Predict|Прогноз|Предска|Сделайте прогноз)/;
+const DEFINITION = /^(?:(?:class|def) (\w+)|([\w, ]+) = |(?:from \S+ )?import (.+))/gm;
+const skipped = new WeakSet();
+
+const wordsIn = (text) => text.match(/\w+/g) ?? [];
+const namesIn = (cell) => [...sourceOf(cell).matchAll(DEFINITION)].flatMap((match) => wordsIn(match.slice(1).join(" ")));
+
+export const isOrdinary = (cell) => cell.model.type === "code" && !about(cell).grade_id;
+
+// The name of the plan that this cell opens in the workbench.
+export const planOf = (cell) => isOrdinary(cell) && /^design_panel\("(\w+)"/m.exec(sourceOf(cell))?.[1];
+
+export const skip = (cell) => skipped.add(cell);
+
+export const wasSeen = (cell) => skipped.has(cell) || Boolean(cell.model.executionCount);
+
+// The first cell that will answer a prediction. What follows it would give the answer away.
+export function pendingDemo(cells) {
+  return cells.find((cell, index) => index > 0 && isOrdinary(cell) && !wasSeen(cell) && PREDICTION.test(sourceOf(cells[index - 1])));
+}
+
+// A cell's code without the calls that only display something.
+export const definitionsIn = (cell) => sourceOf(cell).replace(/^(demo|\w+_panel)\(.*\)$/gm, "");
+
+// The cells in `above` that `isRequired` accepts, and those that define a name that they or `cell` use.
+export function prerequisites(cell, above, isRequired) {
+  const wanted = new Set();
+  const needed = [];
+  for (const one of [cell, ...above.toReversed()]) {
+    const names = namesIn(one);
+    if (one !== cell && !isRequired(one) && !names.some((name) => wanted.has(name))) continue;
+    for (const word of wordsIn(sourceOf(one).replace(/#.*/g, ""))) wanted.add(word);
+    for (const name of names) wanted.delete(name);
+    if (one !== cell) needed.unshift(one);
+  }
+  return needed;
+}
