@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import os
-import re
 import subprocess
 import sys
 import threading
@@ -16,11 +15,11 @@ from autograder._lab import home, labels, markers, results
 from autograder.submissions import files, student_ids
 from autograder.workflow import downloaded, grading_state, learner, sources
 from autograder.workflow.course import Course, CourseError
+from faultlab.authoring._markers import SOLUTION_MARKER
 from faultlab.i18n import _, language
 
 Json = dict[str, Any]
 _FETCHING = threading.Lock()
-_SOLUTION_MARKER = re.compile(r"^ *### (?:BEGIN|END) SOLUTION\n?", re.MULTILINE)
 
 
 def fetch(course: Course, name: str, _body: Json) -> Json:
@@ -85,7 +84,7 @@ def solution(course: Course, name: str, _body: Json) -> Json:
     for cell in notebook["cells"]:
         about = cell["metadata"].get("nbgrader", {})
         if about.get("solution") and cell["cell_type"] == "code":
-            found[about["grade_id"]] = _SOLUTION_MARKER.sub("", "".join(cell["source"]))
+            found[about["grade_id"]] = SOLUTION_MARKER.sub("", "".join(cell["source"]))
     return found
 
 

@@ -18,7 +18,7 @@ from faultlab.i18n import _, language
 Json = dict[str, Any]
 TOUR = "start-here"
 TITLE = re.compile(r"^# (.+)", re.MULTILINE)
-SECTION = re.compile(r"^###? (.+)", re.MULTILINE)
+SECTION = re.compile(r"^(###?) (.+)", re.MULTILINE)
 # A row of the index's table: the link, the question, the chapter's time, and the exercises' times.
 CHAPTER = re.compile(r"^\| *\[([^|\n]+)\]\(([\w.-]+)\.ipynb\) *\|([^|\n]*)\|([^|\n]*)\|([^|\n]*)\|", re.MULTILINE)
 
@@ -90,11 +90,12 @@ def _exercise(course: Course, one: progress.Exercise, own: progress.Progress | N
 
 
 def _required_cells(notebook: Json) -> Iterator[Json]:
-    is_optional = False
+    is_optional = is_task_optional = False
     for cell in notebook["cells"]:
-        for heading in SECTION.findall(_markdown({"cells": [cell]})):
+        for level, heading in SECTION.findall(_markdown({"cells": [cell]})):
             is_optional = heading.startswith(("Optional", "Дополнительно"))
-        if not is_optional:
+            is_task_optional = is_optional if level == "##" else is_task_optional
+        if not (is_optional or is_task_optional):
             yield cell
 
 

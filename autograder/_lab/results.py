@@ -10,7 +10,7 @@ from typing import Any
 
 from autograder.grades import status
 from autograder.grades.text import remarks_of
-from autograder.submissions import files, sanitize
+from autograder.submissions import _untouched, files, sanitize
 from autograder.submissions.student_ids import Spellings
 from autograder.workflow import enrolled, grading_state
 from autograder.workflow.course import Course, CourseError
@@ -38,7 +38,8 @@ def describe(course: Course, name: str, notebook: str) -> Json:
     graded_as = released_name(course, name, notebook)
     if graded_as is None:
         return {"isOtherCopy": True}
-    given: Json = {"starters": starters(course.released_versions(name, graded_as))}
+    released = course.released_versions(name, graded_as)
+    given: Json = {"starters": _own_starters(course.work / name / f"{notebook}.ipynb", released)}
     if course.role == "solo":
         return given | {"grade": _grade(course, name, graded_as), "fullCredit": _full_credit(course, name)}
     return given | {"receipt": _receipt(course, name, graded_as), "feedback": _feedback(course, name)}
@@ -52,6 +53,20 @@ def starters(released: list[Json]) -> dict[str, list[str]]:
             about = cell["metadata"].get("nbgrader", {})
             if about.get("solution"):
                 found.setdefault(about["grade_id"], []).append("".join(cell["source"]))
+    return found
+
+
+def _own_starters(path: Path, released: list[Json]) -> dict[str, list[str]]:
+    """Reset uses the first version, so that one is in the copy's language. An older copy adds its own starters."""
+    try:
+        own = sanitize.read(path.read_bytes())
+    except (OSError, sanitize.Ungradable):
+        return starters(released)
+    found = starters(sorted(released, key=lambda version: sanitize.language_of(version) != sanitize.language_of(own)))
+    for cell in sanitize.cells_in(own):
+        versions = found.get(cell.claim or "", [])
+        if cell.source not in versions and _untouched.is_starter(cell.type, cell.source, cell.about):
+            versions.append(cell.source)
     return found
 
 

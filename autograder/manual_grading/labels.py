@@ -24,7 +24,7 @@ def translated() -> dict[str, str]:
         "release": _("Release feedback"),
         "running": _("Running `faultlab {command}`…"),
         "dismiss": _("Dismiss"),
-        "nearby": _("Other cells that the student added"),
+        "nearby": _("Other cells in this submission"),
         "code": _("The student's code or plan"),
         "model": _("Model answer"),
         "noModel": _("This question has no model answer."),

@@ -11,7 +11,9 @@ from typing import Any
 
 from autograder.manual_grading import rubric
 from autograder.submissions import files as submission_files
+from autograder.submissions._untouched import is_untouched
 from autograder.workflow.course import Course, CourseError
+from faultlab.authoring._markers import SOLUTION_MARKER, STEP_NUMBER
 from faultlab.i18n import _, language
 
 Cell = dict[str, Any]
@@ -38,8 +40,13 @@ class Question:
 
     @property
     def title(self) -> str:
-        text = "\n".join(_source(cell) for cell in self.prompt() if cell["cell_type"] == "markdown")
-        return [self.name, *HEADING.findall(text)][-1]
+        cells = self.released()
+        # A step's heading may be several cells up, with subheadings below it.
+        above = _until_graded(reversed(cells[: _position(cells, self.name)]))
+        for cell in (cell for cell in (*self.prompt(), *above) if cell["cell_type"] == "markdown"):
+            if headings := HEADING.findall(_source(cell)):
+                return STEP_NUMBER.sub("", next(filter(STEP_NUMBER.match, headings), headings[-1]))
+        return self.name
 
     def prompt(self, in_language: str | None = None) -> list[Cell]:
         """A task cell states its own question. For an answer cell, that's the Markdown cell above it."""
@@ -109,6 +116,7 @@ def read_answer(course: Course, question: Question, student: str) -> Answer | No
         return Answer([], [], [], notes, about.get("language"))
     released = {_source(cell).strip() for version in question.versions.values() for cell in version}
     added = [cell for cell in cells if _may_be_students(cell) and _source(cell).strip() not in released]
+    added = [cell for cell in added if not is_untouched(cell, question.notebook)]
     around = [*_until_graded(reversed(cells[:at])), *_until_graded(cells[at + 1 :])]
     nearby = [cell for cell in added if cell in around]
     if question.name in report.get("doubtful", ()) and not nearby:
@@ -121,8 +129,7 @@ def model_answer(question: Question, instructor_cells: list[Cell]) -> list[Cell]
     at = _position(instructor_cells, question.name)
     if at < 0 or not _about(cell := instructor_cells[at]).get("solution"):
         return []
-    markers = re.compile(r"^.*(?:BEGIN|END) SOLUTION.*\n?", re.MULTILINE)
-    return [{**cell, "source": markers.sub("", _source(cell)), "outputs": []}]
+    return [{**cell, "source": SOLUTION_MARKER.sub("", _source(cell)), "outputs": []}]
 
 
 def _explained_code(above: list[Cell], name: str) -> list[Cell]:

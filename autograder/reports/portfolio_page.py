@@ -25,8 +25,10 @@ from urllib.parse import unquote
 from autograder.reports import portfolio_texts
 from autograder.reports.portfolio_plans import PLANS
 from autograder.reports.portfolio_tables import UNSET, Table
+from autograder.submissions._untouched import is_untouched
 from autograder.submissions.notebook_cells import without_snippets
 from autograder.workflow.check import Checked
+from faultlab.authoring._markers import STEP_NUMBER
 from faultlab.checks.judging import NOT_ATTEMPTED, PARTLY, RIGHT, WRONG, Verdict
 from faultlab.i18n import N_, _, language, ngettext
 from faultlab.widgets.kit import theme
@@ -101,7 +103,7 @@ def sections(
         is_code = cell["cell_type"] == "code"
         position += is_code
         about = cell["metadata"].get("nbgrader", {})
-        name, heading = cell_name(cell), " · ".join(above)
+        name, heading = cell_name(cell), _heading(above, is_code)
         if name in PLANS:
             heading = " · ".join(_(plan.title) for plan in PLANS[name])
         if is_code and about.get("solution"):
@@ -138,6 +140,12 @@ def sections(
     )
 
 
+def _heading(above: list[str], is_code: bool) -> str:
+    """A written answer has a step of its own. Code that several steps share needs only its task's title."""
+    steps = [STEP_NUMBER.sub("", words) for words in above if STEP_NUMBER.match(words)]
+    return "" if is_code and len(steps) > 1 else " · ".join(steps[-1:] or above)
+
+
 def cell_name(cell: Mapping[str, Any]) -> str:
     """An assignment's cell keeps its grade_id even if an editor gives it a new id."""
     return str(cell["metadata"].get("nbgrader", {}).get("grade_id", cell["id"]))
@@ -152,7 +160,7 @@ def unnumbered(title: str) -> str:
 
 def _is_learners(cell: Mapping[str, Any], released: set[str]) -> bool:
     about = cell["metadata"].get("nbgrader", {})
-    if not without_snippets(cell["source"]).strip() or cell["source"].strip() in released:
+    if not without_snippets(cell["source"]).strip() or cell["source"].strip() in released or is_untouched(cell):
         return False
     return bool(about.get("solution") or about.get("task")) if about else not COURSES_OWN.fullmatch(cell["id"])
 

@@ -65,7 +65,7 @@ def _choose_test(
 
 
 def _choose_answer(copies: list[SubmittedCell], original: Trusted, first_test: float) -> SubmittedCell:
-    edited = [cell for cell in copies if cell.source.strip() not in ("", original.source.strip())]
+    edited = [c for c in copies if not c._is_starter and c.source.strip() not in ("", original.source.strip())]
     if original.is_written or (edited and edited[0].number > first_test):
         return (edited or copies)[-1]
     return ([cell for cell in copies if cell.number < first_test] or copies)[-1]

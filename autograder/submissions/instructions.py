@@ -20,6 +20,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import PurePosixPath
 
+from autograder.submissions import _untouched
 from autograder.submissions.cell_copies import defined_names
 from autograder.submissions.notebook_cells import Data, SubmittedCell, without_snippets
 from faultlab.i18n import N_, _
@@ -141,8 +142,7 @@ class Release:
         for heading, section in _CUT_BY_SITE.items():
             if found := re.search(rf"\*\*{heading}\*\*", cell.source):
                 sources.append(cell.source.replace(found[0], section.format(name=self._name) + found[0], 1))
-        contents = ("\0".join((self._name, cell.type, source)).encode(errors="replace") for source in sources)
-        return (cell.id or "").partition("-")[0] in {hashlib.sha256(content).hexdigest()[:12] for content in contents}
+        return any(_untouched.has_built_id(self._name, cell.type, source, cell.id) for source in sources)
 
 
 def restore(cells: list[SubmittedCell], versions: Sequence[Data], language: str | None) -> Restored:
@@ -160,6 +160,7 @@ def restore(cells: list[SubmittedCell], versions: Sequence[Data], language: str 
             is_outdated = True
             if following and following.is_assignment and following.is_assignment.is_written:
                 notes[cell] = replace(cell, id=None, is_note=True)
+                notes[cell]._is_old_question = True
         elif positions[cell] is None:
             notes[cell] = replace(cell, is_note=True)
         else:
@@ -234,7 +235,7 @@ def _find_misplaced(cells: list[SubmittedCell], release: Release, result: Restor
     for cell, original in assigned:
         if not (original.is_written and original.solution):
             continue
-        is_blank = _normalized(cell.source) in ("", _normalized(original.source))
+        is_blank = cell._is_starter or _normalized(cell.source) in ("", _normalized(original.source))
         if not (texts := nearby[cell] or (essays if is_blank else {})):
             continue
         result.nearby[original.grade_id] = hashlib.sha256(json.dumps([*texts.values()]).encode()).hexdigest()[:16]
@@ -251,7 +252,14 @@ def _find_misplaced(cells: list[SubmittedCell], release: Release, result: Restor
 
 def quoted(markdown: str) -> str:
     """The learner's text as a labeled block quote. Every line is prefixed, so nothing in it can end the quote."""
-    label = _("Student's text (not part of the assignment):")
+    return _labeled(_("Student's text (not part of the assignment):"), markdown)
+
+
+def _quoted_question(markdown: str) -> str:
+    return _labeled(_("The submitted notebook words this question differently:"), markdown)
+
+
+def _labeled(label: str, markdown: str) -> str:
     lines = [f"**{label}**", "", *markdown.splitlines()]
     return "\n".join(f"> {line}" for line in lines)
 

@@ -70,3 +70,6 @@ class SubmittedCell:
     # Set by `instructions.py`: text from the released notebook, or the learner's text outside an answer cell.
     is_released: bool = False
     is_note: bool = False
+    _is_old_question: bool = field(default=False, init=False)
+    # An untouched answer. The gradebook's starter may be in the other language, or from another release.
+    _is_starter: bool = field(default=False, init=False)

@@ -9,8 +9,8 @@ import warnings
 from collections.abc import Sequence
 from pathlib import Path
 
+from autograder.submissions import _untouched, instructions, sanitize
 from autograder.submissions import files as submission_files
-from autograder.submissions import sanitize
 from autograder.submissions.cell_copies import defined_names
 from autograder.submissions.notebook_cells import Data, SubmittedCell, Trusted
 from faultlab.i18n import N_, _
@@ -39,6 +39,9 @@ def inspect(path: Path, trusted: list[Trusted], released: Sequence[Data]) -> san
 def _has_own_code(cells: list[SubmittedCell], released: Sequence[Data]) -> bool:
     """Whether the learner defined anything outside the answer cells."""
     given = {"".join(cell["source"]).strip() for notebook in released for cell in notebook["cells"]}
+    if released:
+        release = instructions.Release(released, cells, None)
+        cells = [c for c in cells if not (release.is_unedited(c) or _untouched.is_starter(c.type, c.source, c.about))]
     return any(c.type == "code" and c.source.strip() not in given and defined_names(c.source) for c in cells)
 
 

@@ -25,7 +25,7 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 
-from autograder.submissions import cell_copies, images, instructions
+from autograder.submissions import _untouched, cell_copies, images, instructions
 from autograder.submissions.images import ATTACHMENT_CHARS_MAX as ATTACHMENT_CHARS_MAX  # released under these names
 from autograder.submissions.images import ATTACHMENT_NAME as ATTACHMENT_NAME
 from autograder.submissions.images import IMAGE_TYPES as IMAGE_TYPES
@@ -78,6 +78,7 @@ def examine(
         if not cells:
             raise Ungradable(_("The notebook has no cells. Submit the notebook that contains your answers."))
         findings: list[str] = []
+        _mark_starters(cells, released)
         _recognise(cells, trusted, findings)
         if trusted and not any(c.is_assignment for c in cells):
             raise Ungradable(
@@ -110,7 +111,9 @@ def is_blank(examined: Examined, trusted: list[Trusted]) -> bool:
     """Whether every answer is still as the assignment came."""
     given = {t.grade_id: t.source for t in trusted if t.solution}
     answers = [c for c in examined.notebook["cells"] if c["metadata"].get("nbgrader", {}).get("grade_id") in given]
-    return all(c["source"] == given[c["metadata"]["nbgrader"]["grade_id"]] for c in answers)
+    return all(
+        c["source"] == given[c["metadata"]["nbgrader"]["grade_id"]] or _untouched.is_untouched(c) for c in answers
+    )
 
 
 # Reading
@@ -234,6 +237,14 @@ def cells_in(raw: Data) -> Iterable[SubmittedCell]:
 
 
 # Which cell is which
+
+
+def _mark_starters(cells: list[SubmittedCell], released: Sequence[Data]) -> None:
+    # The checksum isn't enough: an editor may drop it, and Reset puts the current starter in an older copy.
+    given = {(c.claim, c.source) for version in released for c in cells_in(version) if c.about.get("solution")}
+    for cell in cells:
+        is_given = (cell.claim or cell.id, cell.source) in given
+        cell._is_starter = is_given or _untouched.is_starter(cell.type, cell.source, cell.about)
 
 
 def _recognise(cells: list[SubmittedCell], trusted: list[Trusted], findings: list[str]) -> None:
@@ -387,6 +398,9 @@ def _written(cell: SubmittedCell, index: int, seen: set[str]) -> Data:
     seen.add(own)
     source = cell.source[:SOURCE_CHARS_MAX]
     metadata = {"nbgrader": cell.is_assignment.metadata()} if cell.is_assignment else {}
+    if cell._is_starter and cell.is_assignment and cell.is_assignment.solution:
+        # This is how nbgrader recognizes a blank answer.
+        metadata["nbgrader"]["checksum"] = _untouched.checksum(cell.type, source, metadata["nbgrader"])
     if cell.type == "code":
         return {
             "cell_type": "code",
@@ -402,7 +416,7 @@ def _written(cell: SubmittedCell, index: int, seen: set[str]) -> Data:
         # A page shows a raw cell as it is, so it becomes text.
         source = "\n".join("    " + line for line in re.split("[\r\n]", source))
     if cell.is_note:
-        source = instructions.quoted(source)
+        source = (instructions._quoted_question if cell._is_old_question else instructions.quoted)(source)
     written: Data = {"cell_type": "markdown", "id": own, "metadata": metadata, "source": source}
     if cell.attachments:
         written["attachments"] = cell.attachments

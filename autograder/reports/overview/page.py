@@ -17,12 +17,13 @@ from autograder.reports.overview import copies, similarity
 from autograder.reports.overview.mistakes import Mistakes
 from autograder.reports.progress import score_of
 from autograder.submissions import files as submission_files
+from autograder.submissions._untouched import is_untouched
 from autograder.workflow import grading_state, sources
 from autograder.workflow.course import Course, CourseError
 from faultlab.atomic import atomic_write
 from faultlab.checks.judging import NOT_ATTEMPTED, PARTLY, STATUS_NAMES, WRONG
 from faultlab.checks.judging.tasks import tasks_in
-from faultlab.i18n import _, language, ngettext, number
+from faultlab.i18n import LANGUAGES, _, language, ngettext, number
 
 TEMPLATES = Path(__file__).parents[1] / "templates" / "overview"
 BINS = 10
@@ -53,7 +54,7 @@ class Overview:
             for title, cells in tasks_in(submission_files.read_notebook(self._released)["cells"]).items()
         }
         self.checks = {check.id: check for checks in self.tasks.values() for check in checks}
-        self._solution = sources.instructor_notebook(course, assignment, language())
+        self._solutions = [sources.instructor_notebook(course, assignment, one) for one in LANGUAGES]
         self.mistakes = Mistakes(assignment)
         self.learners: list[dict[str, Any]] = []
         self.others: dict[str, list[str]] = {}
@@ -118,7 +119,9 @@ class Overview:
 
     def _answers(self, student: str, kind: str) -> dict[str, list[str]]:
         folder = self._graded(student)
-        answers = copies.answers_in(submission_files.read_notebook(folder / self._released.name)["cells"], kind)
+        cells = submission_files.read_notebook(folder / self._released.name)["cells"]
+        # Copies of an earlier release share cells that the current one doesn't have.
+        answers = copies.answers_in((cell for cell in cells if not is_untouched(cell, self._released.stem)), kind)
         for path in submission_files.entries(folder) if kind == "code" else ():
             is_provided = (self._released.parent / path.relative_to(folder)).exists()
             if path.suffix == ".py" and path.is_file() and not is_provided:
@@ -127,7 +130,7 @@ class Overview:
 
     def _published(self, kind: str) -> dict[str, list[str]]:
         """The reference answers and the alternative solutions, by the name to show."""
-        cells = self._solution["cells"] if self._solution else []
+        cells = [cell for solution in self._solutions if solution for cell in solution["cells"]]
         published = {_("reference solution"): [t for texts in copies.answers_in(cells, kind).values() for t in texts]}
         for task in loading.tasks_of(self.assignment, on_error=lambda _error: None) if kind == "code" else ():
             published |= {f"{task.name}/{one.name}.py": [one.code] for one in loading.alternatives(task)}

@@ -21,6 +21,7 @@ from typing import Any
 SOLUTION_MARKER = re.compile(r"^.*(?:BEGIN|END) SOLUTION.*\n?", re.MULTILINE)
 UNINDENTED_SOLUTION = re.compile(r"^#.*BEGIN SOLUTION.*\n(?:(?!.*BEGIN SOLUTION).*\n)*?.*END SOLUTION.*\n?", re.M)
 COMMENT = re.compile(r"\s*# ru:")
+STEP_NUMBER = re.compile(r"^(?:Step|Шаг) \d+\. ")
 SEPARATOR = "<!-- ru -->"
 
 

@@ -7,8 +7,6 @@
 
 from __future__ import annotations
 
-import contextlib
-import copy
 import datetime
 import hashlib
 import shutil
@@ -19,7 +17,7 @@ from pathlib import Path
 from typing import Any
 
 from faultlab.atomic import atomic_write
-from faultlab.authoring import _markers, edits, notebooks, supporting
+from faultlab.authoring import edits, notebooks, supporting
 from faultlab.authoring.edits import Version, source_folder
 from faultlab.authoring.markdown import ASSIGNMENTS, LANGUAGES, BuildError, nbgrader_problems, read_source, relative
 from faultlab.i18n import N_, _
@@ -97,19 +95,12 @@ def _lint(folder: str, version: Version) -> None:
 
 
 def _graded(version: Version) -> list[Any]:
-    """What the gradebook stores, which leaves out solutions."""
-    from nbgrader.preprocessors import ClearSolutions
-
-    _markers.support_no_stub()
-    found = []
-    for file, notebook in version.items():
-        for cell in filter(edits.role_of, notebook.cells):
-            stub = copy.deepcopy(cell)
-            if cell.metadata.nbgrader.get("solution"):
-                with contextlib.suppress(RuntimeError):  # generating the release reports unbalanced markers
-                    ClearSolutions().preprocess_cell(stub, {"language": "python"}, 0)
-            found.append((file, cell.cell_type, edits.role_of(cell), stub.source))
-    return found
+    """What decides a grade. Starters and the order of tasks don't, and they vary by language and by release."""
+    return sorted(
+        (file, cell.cell_type, edits.role_of(cell), "" if cell.metadata.nbgrader.get("solution") else cell.source)
+        for file, notebook in version.items()
+        for cell in filter(edits.role_of, notebook.cells)
+    )
 
 
 def plan(root: Path, name: str, config: Any) -> Plan:

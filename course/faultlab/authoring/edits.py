@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import hashlib
 import json
+import re
 from collections.abc import Mapping
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -22,6 +23,7 @@ if TYPE_CHECKING:
 # An assignment in one language: its notebooks by file name.
 Version = dict[str, "NotebookNode"]
 SAME_BUILD_S = 60
+_WORDING = re.compile(r'\s*(?:#.*|"""(?s:.*?)""")')
 
 
 def source_folder(name: str, language: str) -> str:
@@ -121,8 +123,11 @@ def _has_generated_ids(name: str, version: Version) -> bool:
 
 
 def _shared(version: Version) -> str:
-    """What both languages of a generated notebook have in common."""
+    """What both languages of a generated notebook have in common. Comments and docstrings are translated."""
     cells = [cell for notebook in version.values() for cell in notebook.cells if cell.source.strip()]
     return json.dumps(
-        [(c.cell_type, role_of(c), c.source if role_of(c) and c.cell_type == "code" else "") for c in cells]
+        [
+            (c.cell_type, role_of(c), _WORDING.sub("", c.source) if role_of(c) and c.cell_type == "code" else "")
+            for c in cells
+        ]
     )

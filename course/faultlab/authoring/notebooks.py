@@ -176,11 +176,13 @@ def release_all(
 
 
 def _same_graded_cells(label: str, first: NotebookNode, second: NotebookNode) -> None:
-    """One gradebook takes either language only if nbgrader's cells match in order. Starters may be translated."""
+    """One gradebook takes either language only if nbgrader's cells match. Starters may be translated."""
     ours, theirs = (
         [cell for cell in notebook.cells if cell.metadata.get("nbgrader", {}).get("checksum")]
         for notebook in (first, second)
     )
+    for cells in (ours, theirs):
+        cells.sort(key=lambda cell: cell.metadata.nbgrader.grade_id)
     for one, other in zip(ours, theirs, strict=False):
         keys = ("grade_id", "cell_type", "grade", "solution") if one.metadata.nbgrader.solution else ("checksum",)
         if any(one.metadata.nbgrader.get(key) != other.metadata.nbgrader.get(key) for key in (*keys, "points")):

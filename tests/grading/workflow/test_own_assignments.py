@@ -12,13 +12,19 @@ import nbformat
 import pytest
 from click.testing import CliRunner
 
+from autograder._lab import home, results
 from autograder.cli import main
+from autograder.judge.runner import Limits
+from autograder.manual_grading import actions, questions
 from autograder.nbgrader_ext.recording import answers_in
-from autograder.workflow import sources
+from autograder.reports import portfolio
+from autograder.workflow import learner, sources
+from autograder.workflow.check import run_notebook
 from autograder.workflow.course import Course, CourseError
 from faultlab.authoring import build
 from faultlab.checks import judging
 from faultlab.checks.judging import custom, summary
+from faultlab.i18n import speaking
 from faultlab.workspace import builds, layout, material
 
 EXAMPLE = build.ROOT / "docs" / "example"
@@ -411,3 +417,101 @@ def test_an_install_without_solutions_registers_the_release(root, monkeypatch):
     sources.prepare(Course(root), BUILT_IN)
     assert points(root, BUILT_IN) == 100 and sources.instructor_notebook(Course(root), BUILT_IN, "en") is None
     assert "isn't installed" in faultlab("edit", BUILT_IN, status=1)
+
+
+BILINGUAL = """+++ {"tags": ["en"]}
+
+## Optional: Plan
+
++++ {"tags": ["ru"]}
+
+## Дополнительно: план
+
+```{code-cell} ipython3
+NAIVE = "first"
+```
+
+```{code-cell} ipython3
+:nbgrader: {"grade_id": "plan", "solution": true}
+:tags: [no-stub]
+
+PLAN = "first"  # inherited  # ru: по наследству
+### BEGIN SOLUTION
+PLAN = "safe"
+### END SOLUTION
+```
+
+```{code-cell} ipython3
+:nbgrader: {"grade_id": "plan-safe", "grade": true, "points": 1}
+
+assert PLAN == "safe"
+```
+
++++
+
+### Step 2. Defend it (15 min)
+
+#### Rubric
+
+The first wording.
+
++++ {"nbgrader": {"grade_id": "plan-why", "grade": true, "solution": true, "points": 2}}
+
+#### The first reason
+<!-- BEGIN SOLUTION -->
+It's safe.
+<!-- END SOLUTION -->
+<!-- ru -->
+#### Причина first
+<!-- BEGIN SOLUTION -->
+Так надёжнее.
+<!-- END SOLUTION -->
+"""
+
+
+@pytest.fixture
+def bilingual(root):
+    (root / "solutions").mkdir()
+    (root / "solutions/plan.md").write_text(BILINGUAL, encoding="utf-8")
+    faultlab("release", "plan")
+    return Course(root)
+
+
+@pytest.mark.slow
+@pytest.mark.sandbox
+def test_a_russian_copy_stays_blank_in_an_english_gradebook_and_after_an_update(root, bilingual):
+    learner.fetch(bilingual, "plan", "ru")
+    for student in ("before", "after"):
+        assert "no answers yet" in learner.submit(bilingual, "plan", student)[0]
+        faultlab("grade", "plan")
+        with bilingual.api.gradebook as gradebook:
+            graded = gradebook.find_submission_notebook("plan", "plan", student)
+            assert (graded.score, graded.needs_manual_grade) == (0, False)
+            assert [one.comment for one in graded.comments] == ["No response."] * 2
+        (root / "solutions/plan.md").write_text(BILINGUAL.replace("first", "second"), encoding="utf-8")
+        faultlab("release", "plan")
+    reset, _english, own = results.describe(bilingual, "plan", "plan")["starters"]["plan"]
+    assert (reset, own) == ('PLAN = "second"  # по наследству', 'PLAN = "first"  # по наследству')
+    (question,) = questions.questions_in(bilingual, "plan")
+    (old_question,) = questions.read_answer(bilingual, question, "after").nearby
+    assert "сформулирован иначе" in old_question["source"][0]
+    with speaking("ru"):
+        assert "Так надёжнее" in actions.describe(bilingual, question)["model"]
+    checked = run_notebook(bilingual, notebook_in(root, "work", "plan"))
+    assert not portfolio._work(bilingual, "plan", checked, Limits()).started
+
+
+def test_a_step_gives_its_question_a_title_and_stays_optional(bilingual):
+    assert [one.title for one in questions.questions_in(bilingual, "plan")] == ["Defend it"]
+    assert "plan-why" not in [cell["id"] for cell in home._required_cells(bilingual.released_notebook("plan"))]
+
+
+@pytest.mark.slow
+def test_an_edited_notebook_keeps_its_translation_after_starters_change(root, bilingual):
+    sources.prepare(bilingual, "plan")
+    replace(notebook_in(root, "build/source/en", "plan"), "wording", "edit")
+    replace(root / "solutions/plan.md", "first", "second")
+    assert bilingual.api.generate_assignment("plan")["success"]
+    english, russian = (notebook_in(root, f"exercises/{one}", "plan").read_text("utf-8") for one in ("en", "ru"))
+    assert "The first edit" in english and "по наследству" in russian
+    assert "NotImplementedError" not in english + russian and "надёжнее" not in russian
