@@ -1,0 +1,75 @@
+"""Each example in exercise 3.6 shows the failure that its text describes, and each step can be finished alone."""
+
+import re
+from functools import cache
+
+import pytest
+
+from faultlab.authoring import build
+from faultlab.checks import judging
+from faultlab.checks.judging.subject import LocalChannel, Subject, named
+from tests.answers import tasks
+
+
+@cache
+def cells():
+    return build.in_language(build.read_source(build.ROOT / build.ASSIGNMENTS / "3.6-consistency.md"), "en").cells
+
+
+def example(title):
+    return next(cells()[i + 1].source for i, cell in enumerate(cells()) if title in cell.source.partition("\n")[0])
+
+
+def failing(topic, code, step):
+    """Which of the checks that this step lists fail on `code`."""
+    text = "\n".join(cell.source for cell in cells() if cell.cell_type == "markdown")
+    parts = [part for part in text.split("\n##") if part.startswith(f"# Step {step}.")]
+    checks = re.findall(rf"`({topic}\.\w+)`", "".join(parts))
+    assert checks
+    names = {}
+    exec(code, names)
+    subject, objects = Subject(LocalChannel(names)), tasks()[topic].objects
+    return [name for name in checks if not judging.judge(judging.find(name), subject, [*map(named, objects[name])])]
+
+
+OUTPUTS = {
+    "Stamp each edit": """(2, ['gate 4711', "don't ring"]) tuesday = (2, ["don't ring", 'thanks'])""",
+    "Compare two stamps": "can_discard(ann, bob) = True can_discard(bob, ann) = False",
+    "Pick a winner": "phone: gate 4711 tablet: don't ring phone: don't ring tablet: gate 4711",
+    "Keep concurrent edits": """[({'A': 3}, "don't ring")]""",
+    "Sync two replicas": """ring") (('A', 2), 'gate 4711') (('A', 3), "don't ring")""",
+    "Earn and spend": "-> 13",
+    "Merge the totals": "tablet: 9 laptop -> tablet: 5",
+    "Star and unstar": "add('tea') -> []",
+    "Sync the removals": "{} delayed -> tablet: {('phone', 1): 'tea'}",
+    "A year of orders": "53, favorites = ['milk'] shortcut = True, len(dots) = 1, favorites = []",
+    "Add and remove": "milk = 1",
+    "Sync the carts": "milk = 5 tablet: added = 5, removed = 0, milk = 5",
+    "Type a quantity": "milk = 2",
+}
+STEPS = {"vector_clock": 2, "resolution": 4, "pn_counter": 2, "or_set": 3, "cart": 3}
+GAP = re.compile(r"# Step (\d):.*?### BEGIN SOLUTION\n(?: {4,}[^#\s][^\n]*\n| +# [^\n]*\n)+", re.DOTALL)
+
+
+@pytest.mark.parametrize("title", OUTPUTS)
+def test_an_example_shows_its_failure_without_any_answer(title, capsys):
+    exec(example(title), {})
+    assert " ".join(capsys.readouterr().out.split()).endswith(OUTPUTS[title])
+
+
+@pytest.mark.parametrize(("topic", "step"), [(topic, i + 1) for topic, count in STEPS.items() for i in range(count)])
+def test_a_step_turns_its_checks_green_while_later_gaps_are_blank(topic, step):
+    def solved(steps):
+        code = GAP.sub(lambda gap: gap[0] if int(gap[1]) <= steps else "raise NotImplementedError()\n", reference)
+        # The OR-Set's third step adds a line to the first step's gap.
+        return code.replace("self.remove(item)  #", "#") if steps < 3 else code
+
+    reference = tasks()[topic].reference
+    assert failing(topic, solved(step - 1), step)
+    assert not failing(topic, solved(step), step)
+
+
+def test_the_finished_classes_converge_on_a_bad_network(capsys):
+    exec("\n".join([*(tasks()[topic].reference for topic in STEPS), example("Run it on a bad network")]), {})
+    expected = [["don't ring", "gate 4711"], -5, ["tea"], {"milk": 6}]
+    assert re.findall("-> (.*)", capsys.readouterr().out) == [str(value) for value in expected for _device in range(3)]
