@@ -103,10 +103,19 @@ class NotebookPage:
         return self.panel.locator(f'.jp-CodeCell[data-windowed-list-index="{index}"]')
 
     def unfold(self, cell):
-        """Click the heading of the cell's task, if the exercise is showing another one."""
-        if cell.get_attribute("data-fx-focus") == "hidden" and not cell.is_visible():
-            cell.locator("xpath=preceding-sibling::*[@data-fx-focus='folded'][1]//h2").click()
-            expect(cell).not_to_have_attribute("data-fx-focus", "hidden")
+        """Click through the cell's task until the exercise shows the cell, skipping any predictions."""
+        if cell.get_attribute("data-fx-focus") != "hidden" or cell.is_visible():
+            return
+        cell.locator("xpath=preceding-sibling::*[.//h2][1]//h2").click()
+        for step in [None, *self.panel.locator(".fx-bar-steps button").all()]:
+            if step:
+                step.click()
+            skip = self.panel.locator(".fx-gate [data-key=skip]")
+            while cell.get_attribute("data-fx-focus") == "hidden" and skip.count():
+                skip.click()
+            if cell.get_attribute("data-fx-focus") != "hidden":
+                return
+        raise AssertionError("No step shows this cell.")
 
     def write(self, cell, source):
         self.unfold(cell)

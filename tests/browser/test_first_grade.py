@@ -129,8 +129,8 @@ def test_steps_lead_from_gap_to_gap_and_unwritten_ones_never_fail(page):
     exercise.button.click()
 
     def fill_in(link, rule, code):
-        exercise.results.get_by_role("button", name=link).click()
-        expect(exercise.results.locator(".fx-text details[open]")).to_contain_text(rule)
+        exercise.panel.get_by_role("button", name=link).click()
+        expect(exercise.results.locator(".fx-text")).to_contain_text(rule)
         page.wait_for_function("getSelection().toString() === 'raise NotImplementedError()'")
         page.keyboard.insert_text(code)
         page.keyboard.press("Shift+Enter")
@@ -138,15 +138,22 @@ def test_steps_lead_from_gap_to_gap_and_unwritten_ones_never_fail(page):
     classify = "return error.status >= 500 if type(error) is HTTPError else isinstance(error, {})"
     count = "self._failures = [t for t in [*self._failures, now_s] if now_s - t < self._window_s]"
     trip = "len(self._failures) >= self._failure_threshold and self._change('OPEN', now_s)"
-    fill_in("Start step 1", "Failure threshold", f"{count}; {trip}")
+    expect(exercise.results).to_contain_text("nothing to grade yet")
+    fill_in("Write the code", "Failure threshold", f"{count}; {trip}")
     fill_in("CircuitBreaker._is_failure", "Failure threshold", classify.format("ConnectionError | TimeoutError"))
     reject = "raise CircuitOpenError(self._opened_at_s + self._recovery_time_s - self._clock())"
-    fill_in("Next: Step 2.", "retry_after_s", "raise NotImplementedError()\n            pass")
+    exercise.results.get_by_role("button", name="Next: Step 2.").click()
+    rule = exercise.panel.locator(".jp-Cell li", has_text="retry_after_s")
+    expect(rule).to_be_hidden()
+    exercise.panel.get_by_role("button", name="▶ Run").click()
+    expect(rule).to_be_in_viewport()
+    fill_in("Write the code", "retry_after_s", "raise NotImplementedError()\n            pass")
     exercise.results.locator(".fx-warning", has_text="never runs").get_by_role("button").click()
     page.wait_for_function("getSelection().toString() === 'raise NotImplementedError()'")
     page.keyboard.press("Delete")
     page.keyboard.press("Shift+Enter")
     expect(exercise.results.locator(".fx-failure").first).to_contain_text("expected CircuitOpenError")
+    expect(exercise.results.locator(".fx-rule")).to_contain_text("While the breaker is OPEN")
     exercise.results.get_by_role("button", name="Rules and hint").click()
     expect(exercise.results.locator(".fx-relevant")).to_contain_text("While the breaker is OPEN")
     exercise.results.get_by_role("button", name="Tests").click()
@@ -173,6 +180,8 @@ def test_steps_lead_from_gap_to_gap_and_unwritten_ones_never_fail(page):
 def test_a_fix_by_keyboard_finishes_the_task_even_if_the_kernel_restarts(page, course):
     exercise = ExercisePage(page)
     exercise.results.get_by_role("button", name="Next: Step 3.").press("Enter")
+    exercise.panel.get_by_role("button", name="Skip prediction").press("Enter")
+    exercise.panel.get_by_role("button", name="Write the code").press("Enter")
     expect(page.locator(".fx-answer.jp-mod-active .cm-content")).to_be_focused()
     page.keyboard.press("ControlOrMeta+a")
     page.keyboard.insert_text(RIGHT)
@@ -189,7 +198,7 @@ def test_a_fix_by_keyboard_finishes_the_task_even_if_the_kernel_restarts(page, c
     expect(exercise.cell("def redis_retryable")).to_be_in_viewport()
     exercise.results.get_by_role("button", name="Results").click()
     exercise.results.get_by_role("button", name="Step 2. S3").click()
-    expect(exercise.results.locator(".fx-text details[open]")).to_contain_text("s3_retryable")
+    expect(exercise.panel.get_by_role("heading", name="Step 2. S3")).to_be_in_viewport()
     expect(page.locator(".cm-focused .cm-activeLine")).to_contain_text("raise NotImplementedError")
     copy = course.root / f"work/{NAME}/{NAME}.ipynb"
     page.keyboard.insert_text("raise NotImplementedError('autosaved')")

@@ -43,13 +43,13 @@ export class Cells {
     return replies.flat().every(Boolean);
   }
 
-  // A panel is about as tall as the window, so it goes to the top.
+  // A panel is about as tall as the window, so it goes to the top. Other output leaves room for some of its code.
   async runDemo(cell) {
     await this.run([cell]);
     if (cell.isDisposed) return;
     this.onReveal();
-    if (/_panel\(/.test(sourceOf(cell))) holdAtTop(this.panel.content, () => cell.node);
-    else cell.outputArea.node.scrollIntoView({ block: "nearest" });
+    cell.outputArea.node.style.scrollMarginTop = /_panel\(/.test(sourceOf(cell)) ? "4px" : "160px";
+    holdAtTop(this.panel.content, () => cell.outputArea?.node);
   }
 
   // The grader doesn't keep what a check's calls print, so replay the failing case in the kernel.
