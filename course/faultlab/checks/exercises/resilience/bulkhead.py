@@ -17,6 +17,7 @@ from operator import itemgetter
 from typing import Any
 
 from faultlab._compat import retired_names
+from faultlab.checks.exercises.resilience._starter import STARTER
 from faultlab.checks.exercises.resilience.bulkhead_schema import ADMIN as ADMIN
 from faultlab.checks.exercises.resilience.bulkhead_schema import API as API
 from faultlab.checks.exercises.resilience.bulkhead_schema import CAPACITY, parse, reserved, scaled_to_fit
@@ -133,8 +134,16 @@ def _runs(t: Trial, design: Design, name: str, seeds: Schedule) -> list[Result]:
     return [_simulate(t, design, name, seed) for seed in seeds or SEEDS[:1]]
 
 
+def _parse_attempt(data: Any) -> Design | None:
+    return None if data == STARTER else parse(data)
+
+
+def _busy_threads(runs: list[Result]) -> float:
+    return sum(pool.busy_slot_s for run in runs for pool in run.pools.values()) / (DURATION_S * len(runs))
+
+
 def _fitted(t: Trial) -> Design:
-    design = parse_plan(t, parse, lenient=True)
+    design = parse_plan(t, _parse_attempt, lenient=True)
     fitted = scaled_to_fit(design)
     for resource in (resource for resource in CAPACITY if reserved(design, resource) > CAPACITY[resource]):
         pools = [pool for pool in fitted.pools if getattr(pool, resource) is not None]
@@ -215,7 +224,7 @@ def _check(name: str, title: str) -> Callable[[Run], Run]:
     examples=[SEEDS[:1]],
 )
 def budget(t: Trial, schedule: Schedule) -> float:
-    design = parse_plan(t, parse)
+    design = parse_plan(t, _parse_attempt)
     requirements = []
     for resource, capacity in CAPACITY.items():
         total = reserved(design, resource)
@@ -258,7 +267,7 @@ def idle(t: Trial, schedule: Schedule) -> float:
     design = _fitted(t)
     runs = _runs(t, design, "day", schedule)
     threads = sum(pool.threads for pool in design.pools)
-    busy = sum(pool.busy_slot_s for run in runs for pool in run.pools.values()) / (DURATION_S * len(runs))
+    busy = _busy_threads(runs)
     used = busy / max(1, threads)
     text = _("Thread utilization: {actual} (minimum: {goal}). Threads: {threads}; busy on average: {busy}.",
              actual=percent_down(used), goal=percent(USED_SHARE_MIN), threads=threads,
