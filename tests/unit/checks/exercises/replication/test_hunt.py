@@ -4,13 +4,11 @@ import inspect
 
 import pytest
 
-from faultlab.authoring import build
 from faultlab.checks import judging
 from faultlab.checks.exercises.replication.cases import CASES, HOLDS
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
-from tests.answers import code_of
+from tests.answers import code_of, tasks
 
-SOURCE = (build.ROOT / build.ASSIGNMENTS / "3.7-controller-responder.md").read_text(encoding="utf-8")
 NAMES = list(CASES)
 SCHEDULES = {
     "tasks": [("submit", "a"), ("submit", "b"), ("submit", "c")],
@@ -29,7 +27,7 @@ def judged(name, *values):
 
 @pytest.mark.parametrize("name", NAMES)
 def test_the_notebook_shows_the_class_against_which_a_schedule_is_played(name):
-    assert inspect.getsource(CASES[name].given).rstrip() in SOURCE
+    assert inspect.getsource(CASES[name].given).rstrip() in tasks()["hunt"].reference
 
 
 @pytest.mark.parametrize("name", NAMES)

@@ -1,0 +1,116 @@
+"""Each example in exercise 3.7 shows the failure that its text describes, and each step can be finished alone."""
+
+from functools import cache
+
+import pytest
+
+from autograder.calibration.loading import alternatives, substitute
+from faultlab.authoring import build
+from faultlab.checks import judging
+from faultlab.checks.judging.subject import LocalChannel, Subject, named
+from tests.answers import tasks
+
+
+@cache
+def cells():
+    path = build.ROOT / build.ASSIGNMENTS / "3.7-controller-responder.md"
+    return build.in_language(build.read_source(path), "en").cells
+
+
+def example(title):
+    return next(cells()[i + 1].source for i, cell in enumerate(cells()) if title in cell.source.partition("\n")[0])
+
+
+@pytest.fixture
+def run(capsys):
+    names = {"__name__": "__main__"}
+
+    def output(*sources):
+        exec("\n".join(sources), names)
+        return " ".join(capsys.readouterr().out.split())
+
+    output(example("Copy the log"), example("Replace it"))  # these define the other examples' helpers
+    return output
+
+
+OUTPUTS = {
+    "Ann reloads": "1 primary ['contract.pdf'] 2 replica [] 3 replica [] 4 replica [] 5 replica ['contract.pdf']",
+    "Ann checks the progress": "B 100% C 33%",
+    "A slow worker": "{'A': 0, 'B': 0, 'C': 597}",
+    "A broken worker": "'C': 90",
+    "Copy the log": "B ['$900', '$500'] C ['$500', '$900']",
+    "A network blip": "B ['$900', '$500'] C ['$900']",
+    "A restart": "acks: [1, 1]",
+    "When to say": "acks: [2] A ['$900', '$500'] B ['$900', '$500'] C [] D [] E []",
+    "Watch the primary": "minutes = 5",
+    "Replace it": "acks: ['draft', 'signed'] A replica ['draft'] B primary ['draft'] C replica ['draft']",
+    "A late response": "acks: ['signed'] A primary ['draft 1', 'draft 2'] B primary ['draft 1', 'draft 2']",
+    "The controller restarts": "A -> ('leading', 1) A -> ('leading', 1) acks: []",
+}
+# Each task's steps, last to first: the step's checks, and the edits that take its work out of the reference.
+STEPS = {
+    "session": [
+        (
+            "no_way_back",
+            {"read(self, position):\n        self": "read(self, position):\n        raise NotImplementedError #"},
+        ),
+        ("own_writes spares_primary", {}),
+    ],
+    "balancer": [("failures", {"if not ok:": "if False:"}), ("fewest turns", {})],
+    "quorum_log": [
+        (
+            "majority",
+            {
+                "self.waiting[len(self.log)] = request": "ctx.reply(request, len(self.log))",
+                'ctx.send(sender, ("stored", len(self.log)))': "pass",
+            },
+        ),
+        ("remembers", {'ctx.disk.get("log", [])': ""}),
+        ("catches_up", {'ctx.set_timer("again", 0.2)': "pass"}),
+        ("copies", {}),
+    ],
+    "takeover": [
+        ("restarts", {'ctx.disk.get("epoch", 1)': "1", 'ctx.disk.get("primary", "A")': '"A"'}),
+        ("late", {"message[1] != self.epoch": "False", "elif self.primary is None": "else"}),
+        ("replaces most_advanced", {"ctx.disk.update(epoch=self.epoch, primary=None)": "raise NotImplementedError"}),
+        ("watches", {}),
+    ],
+}
+
+
+@pytest.mark.parametrize("title", OUTPUTS)
+def test_an_example_shows_its_failure_without_any_answer(title, run):
+    assert OUTPUTS[title] in run(example(title))
+
+
+@pytest.mark.parametrize("topic", STEPS)
+def test_a_step_turns_its_checks_green_without_the_later_steps(topic):
+    def verdicts(code, rules):
+        names = {"__name__": "__main__"}
+        exec(code, names)
+        for name in (f"{topic}.{rule}" for rule in rules.split()):
+            objects = [*map(named, tasks()[topic].objects[name])]
+            yield judging.judge(judging.find(name), Subject(LocalChannel(names)), objects, shorten=False)
+
+    code = tasks()[topic].reference
+    for rules, undo in STEPS[topic]:
+        for verdict in verdicts(code, rules):
+            assert verdict, verdict.to_text()
+        if undo:
+            code = substitute(code, undo.items(), rules)
+            assert not any(verdicts(code, rules)), rules
+
+
+def test_the_finished_log_acknowledges_only_after_the_partition_heals(run):
+    output = run(tasks()["quorum_log"].reference, example("the same partition"))
+    assert output.startswith("acks: []") and "acks: [1, 2]" in output
+
+
+def test_the_contract_is_translated_with_every_correct_controller(run):
+    run(*(tasks()[topic].reference for topic in ("session", "balancer", "hunt")))
+    task = tasks()["takeover"]
+    for code in [task.reference, *(answer.code for answer in alternatives(task))]:
+        output = run(code, example("end to end"))
+        assert "Session: {'A': (1, 1)," in output
+        assert (output.count("-> broken"), output.count("-> w")) == (1, 4)
+        assert output.endswith("BOB PAYS $500.")
