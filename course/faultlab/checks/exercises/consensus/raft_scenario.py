@@ -1,4 +1,4 @@
-"""Checks predictions about a failing Raft cluster (exercise 3.5, task 3).
+"""Checks predictions about a failing Raft cluster (exercise 3.5, task 2).
 
 The scenario (`faultlab.models.raft_story`) fixes every time, so each check has one short answer: a number or a set of
 nodes. A wrong answer gets a hint and the trace up to the moment before the outcome is decided.
