@@ -57,7 +57,7 @@ def test_a_solved_exercise_loads_without_running_its_checks_or_panels(language, 
 
 
 @pytest.mark.parametrize(
-    ("steps", "method"), [((), "begin_election"), (["raft-1"], "is_up_to_date"), (["raft-1", "raft-2"], "apply")]
+    ("steps", "method"), [((), "begin_election"), (["raft-1"], "merge"), (["raft-1", "raft-2"], "apply")]
 )
 def test_an_unsolved_exercise_names_the_first_stub(steps, method, tmp_path):
     with pytest.raises(
