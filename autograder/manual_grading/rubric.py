@@ -2,6 +2,10 @@
 
 The earned points are stored as the last lines of nbgrader's comment, such as "✓ 3/3 How you sized the pools". That way
 they're saved in the same transaction as the score, move with the gradebook, and appear in the student's feedback.
+
+Every copy is scored against the current release's table, and saved points are matched by position. So a criterion that
+replaces another keeps its place and points, and says what earlier copies asked for in `<!-- rubric: ... -->`. The
+notebook hides that note, but the checkbox and the feedback show it.
 """
 
 from __future__ import annotations
@@ -14,6 +18,7 @@ from dataclasses import dataclass
 TABLE = re.compile(r"^ *\|?(?: *:?-+:? *\|)+(?: *:?-+:? *)?\n((?:.*\|.*(?:\n|$))+)", re.MULTILINE)
 NUMBER = re.compile(r"\d+(?:[.,]\d+)?")
 TOPIC = re.compile(r"\*\*(.+?):\*\* *(.+)")
+_NOTE = re.compile(r"<!-- rubric: (.+?) -->")
 EARNED = re.compile(r"[✓◐✗] (\d+(?:\.\d+)?)/(\d+(?:\.\d+)?) (.+)")
 
 
@@ -33,7 +38,7 @@ class Criterion:
 
 def parse(question: str, points: float) -> list[Criterion]:
     """Return the criteria in the last table that adds up to `points`, or an empty list if no table does."""
-    for table in reversed(TABLE.findall(question)):
+    for table in reversed(TABLE.findall(_NOTE.sub(r"(\1)", question))):
         criteria = [criterion for row, line in enumerate(table.splitlines()) for criterion in _criteria(line, row)]
         if math.isclose(sum(criterion.points for criterion in criteria), points):
             return criteria

@@ -142,6 +142,8 @@ def _regions(plan: Plan, scenario: str) -> list[ui.Zone]:
     for name, got in outcomes.items():
         way, back_s = plan.choices[name].way, got.down_min * MINUTE_S
         primary, copy = ui.Box(name, state="down" if is_down else "up"), ui.Box(name, _(LABELS[way]), STATES[way])
+        if scenario == "review":
+            copy = replace(copy, label=f"{name} {_usd(model.cost_usd_month(plan)[name])}")
         if is_deletion:
             primary, copy = (
                 box if box.state == "absent" else _until(box, "down", back_s, box.state) for box in (primary, copy)
@@ -233,8 +235,10 @@ def _disaster(read: Read, scenario: str) -> ui.View:
     return ui.View(story, groups, _regions(plan, scenario), requirements, lanes, end_s=75 * MINUTE_S)
 
 
-def _review(read: Read, typed: Any, budget: ui.Requirement) -> ui.View:
+def _review(read: Read, typed: Any) -> ui.View:
     plan, cost, outage = read.plan, report.cost(read), _disaster(read, "outage")
+    usd, most = sum(model.cost_usd_month(plan).values()) + report.downtime_usd_month(read), report.BUDGET_USD_MONTH
+    budget = ui.Requirement(_("Monthly cost with downtime"), _usd(usd), f"≤ {_usd(most)}", cost.met, usd / most)
     objectives = [report.objectives(plan, name) for name in plan.choices]
     results = {
         _("Objectives committed"): [one.met for one in objectives] + [False] * len(read.blank),
@@ -244,7 +248,7 @@ def _review(read: Read, typed: Any, budget: ui.Requirement) -> ui.View:
     counts = [ui.Requirement(label, str(sum(met)), str(len(met)), all(met)) for label, met in results.items()]
     story = next((one.text for one in (cost, *objectives) if not one.met), cost.text)
     return replace(outage, story=story if counts[1].is_met else outage.story, zones=_regions(plan, "review"),
-                   groups=[*outage.groups, *_objectives(plan, typed)], requirements=[budget, *counts])  # fmt: skip
+                   groups=[*outage.groups[:2], *_objectives(plan, typed)], requirements=[budget, *counts])  # fmt: skip
 
 
 def _view(data: Any, scenario: str) -> ui.View:
@@ -252,18 +256,12 @@ def _view(data: Any, scenario: str) -> ui.View:
     read = plan_in(data) or Read(Plan({}), blank, tuple(PLATFORM))
     if invalid := [problem for name, problem in read.problems.items() if name not in read.blank]:
         raise ValueError(invalid[0])
-    usd, most = sum(model.cost_usd_month(read.plan).values()) + report.downtime_usd_month(read), report.BUDGET_USD_MONTH
-    budget = ui.Requirement(
-        _("Monthly cost with downtime"), _usd(usd), f"≤ {_usd(most)}", report.cost(read).met, usd / most
-    )
     if scenario == "drill":
         view = _drill(read.plan, data.get("runbook") or [])
     else:
-        view = (
-            _review(read, data.get("components") or {}, budget) if scenario == "review" else _disaster(read, scenario)
-        )
+        view = _review(read, data.get("components") or {}) if scenario == "review" else _disaster(read, scenario)
     groups = [replace(g, choices=[replace(c, path=_as_typed(data, c.path)) for c in g.choices]) for g in view.groups]
-    return replace(view, groups=groups, budget=budget if scenario == "review" else None)
+    return replace(view, groups=groups)
 
 
 DR_PLAN = ui.Design(SCENARIOS, _view)

@@ -11,6 +11,7 @@ from collections.abc import Callable
 
 from faultlab._compat import retired_names
 from faultlab.checks.exercises.disaster_recovery import plan_report
+from faultlab.checks.exercises.disaster_recovery._starter import STARTER
 from faultlab.checks.exercises.disaster_recovery.plan_report import MISTAKE_MIN, dr_report
 from faultlab.checks.exercises.disaster_recovery.plan_schema import Read, plan_in
 from faultlab.checks.exercises.disaster_recovery.runbooks import System, contradictions
@@ -29,6 +30,10 @@ __getattr__ = retired_names(__name__)
 CRITICAL = (DATABASE, "payment", FILES)
 
 
+def _attempted(data: object) -> Read | None:
+    return None if data == STARTER else plan_in(data)
+
+
 def _recovers(
     read: Read, name: str, simulate: Callable[[Plan, str], tuple[Recovery, str]], rpo_min_max: float
 ) -> Requirement:
@@ -45,7 +50,7 @@ def _recovers(
     examples=[list(PLATFORM)],
 )
 def promises(t: Trial, schedule: Schedule) -> float:
-    read = parse_plan(t, plan_in)
+    read = parse_plan(t, _attempted)
     for name, problem in read.problems.items():
         t.expect(name in read.blank, problem)
     listed = (target(False, read.problems[n]) if n in read.blank else plan_report.objectives(read.plan, n)
@@ -55,13 +60,13 @@ def promises(t: Trial, schedule: Schedule) -> float:
 
 @register("dr_plan.region", title=N_("Meets every RTO and RPO in a region outage"), examples=[list(PLATFORM)])
 def region(t: Trial, schedule: Schedule) -> float:
-    read = parse_plan(t, plan_in, lenient=True)
+    read = parse_plan(t, _attempted, lenient=True)
     return score(t, (_recovers(read, n, plan_report.region_outage, PLATFORM[n].rpo_min_max) for n in schedule))
 
 
 @register("dr_plan.mistake", title=N_("Recovers from an accidental deletion"), examples=[list(MISTAKE_MIN)])
 def deleted(t: Trial, schedule: Schedule) -> float:
-    read = parse_plan(t, plan_in, lenient=True)
+    read = parse_plan(t, _attempted, lenient=True)
     return score(t, (_recovers(read, name, plan_report.deletion, MISTAKE_MIN[name][1]) for name in schedule))
 
 
@@ -72,12 +77,12 @@ def runbook(t: Trial, schedule: Schedule) -> float:
 
 
 def _with_runbook(data: object) -> Plan | None:
-    read = plan_in(data)
+    read = _attempted(data)
     return read.plan if read and read.plan.runbook else None
 
 
 @register("dr_plan.money", title=N_("The plan costs at most $15,000 a month, including downtime"), examples=[[]])
 def money(t: Trial, schedule: Schedule) -> float:
-    read = parse_plan(t, plan_in, lenient=True)
+    read = parse_plan(t, _attempted, lenient=True)
     # A component without a valid plan can't be priced, so it earns no share of the points.
     return score(t, [*(target(False, problem) for problem in read.problems.values()), plan_report.cost(read)])

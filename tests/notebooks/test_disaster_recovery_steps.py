@@ -1,0 +1,200 @@
+"""Exercise 3.4 as a learner meets it: each demo fails as described, and each step can be finished on its own."""
+
+import copy
+import json
+
+import pytest
+
+from autograder.manual_grading import rubric
+from faultlab.authoring.build import ROOT
+from faultlab.checks import judging
+from faultlab.checks.exercises.disaster_recovery._design import DR_PLAN
+from faultlab.checks.exercises.disaster_recovery._starter import STARTER
+from faultlab.checks.exercises.disaster_recovery.plan_schema import plan_in
+from faultlab.checks.judging.subject import LocalChannel, Subject, named
+from faultlab.models import dr_plan as model
+
+NAME = "3.4-disaster-recovery"
+STUB = "raise NotImplementedError()"
+POINTS = {"runbook": 8, "region": 12, "mistake": 5, "money": 7, "promises": 4}
+CHECKS = {"drill": {"runbook"}, "outage": {"region"}, "deletion": {"mistake"}, "review": set(POINTS) - {"runbook"}}
+FIXES = {
+    "drill": {
+        ("runbook", 5, "after"): ["decide", "fence"],
+        ("runbook", 4, "owner"): "Ana",
+        ("runbook", 2, "owner"): "Chen",
+        ("region", "ttl"): "1 min",
+        ("testing", "drills"): "90 days",
+    },
+    "outage": {
+        ("region", "capacity"): "50%",
+        **{("components", name, "strategy"): "warm_standby" for name in ("app", "payment", "files")},
+    },
+    "deletion": {
+        ("testing", "restore_tests"): "30 days",
+        **{("components", name, "backups"): "1 h" for name in list(model.PLATFORM)[1:]},
+    },
+    "review": {("components", "analytics", "strategy"): "pilot_light"},
+}
+OLD_PLAN = {
+    "components": {"app": {}, "database": {"way": "warm", "copies": "1 h"}},
+    "region": {"ready": "50%"},
+    "runbook": [{"do": "notice"}, {"do": "start", "who": "Me", "after": ["notice"]}],
+    "practice": {"failover": "1 week", "restore": "1 week"},
+}
+
+
+def cell(text, language="en"):
+    notebook = json.loads((ROOT / "exercises" / language / NAME / f"{NAME}.ipynb").read_bytes())
+    return next(source for one in notebook["cells"] if text in (source := "".join(one["source"])))
+
+
+def run(*sources, **names):
+    for source in sources:
+        exec(source, names)
+    return names
+
+
+def verdict(check, answer):
+    return judging.judge(judging.find(check), Subject(LocalChannel({"it": answer})), [named("it")], shorten=False)
+
+
+def passed(topic, answer):
+    return {name.partition(".")[2] for name in judging.names(topic) if verdict(name, answer).status == "right"}
+
+
+def edited(plan, path, value):
+    plan = place = copy.deepcopy(plan)
+    for key in path[:-1]:
+        place = place[key] if isinstance(key, int) else place.setdefault(key, {})
+    place[path[-1]] = value
+    return plan
+
+
+def edits(plan, scenario):
+    """Every change that one click can make."""
+    for group in DR_PLAN.view(plan, scenario).groups:
+        yield from ((action.path, action.value) for action in group.actions)
+        for choice in group.choices:
+            for value in (option.value for option in choice.options):
+                is_list = choice.kind == "many"
+                yield choice.path, sorted({*plan["runbook"][choice.path[1]]["after"]} ^ {value}) if is_list else value
+
+
+def fixed(*scenarios):
+    plan = STARTER
+    for scenario in scenarios:
+        for edit in FIXES[scenario].items():
+            assert edit in edits(plan, scenario)
+            plan = edited(plan, *edit)
+    return plan
+
+
+def signed_off():
+    plan = fixed(*FIXES)
+    for index in (-2, -1):
+        (action,) = DR_PLAN.view(plan, "review").groups[index].actions
+        plan = edited(plan, action.path, action.value)
+    return plan
+
+
+def test_the_runbook_demos_print_what_the_text_says(capsys):
+    run(cell("stages = "), cell("def outage"), cell("needs = "))
+    assert capsys.readouterr().out == (
+        "Postmortem: 19 min\nMonitoring: 15 min\n"
+        "scale_up saves 0 min\npromote saves 3 min\nfence saves 3 min\n"
+        "Finished. Steps run: ['detect', 'decide']\n"
+    )
+
+
+def test_each_draft_fails_for_the_reason_given():
+    shown = []
+    drafts = (cell(f"class {name}") for name in ("Watchdog", "Scripted", "Forgiving"))
+    run(*drafts, demo=lambda *arguments: shown.append(verdict(*arguments).message))
+    for message, cause in zip(
+        shown, ("count was 2", "before it received ('off', 'east')", "a late ('pong',)"), strict=True
+    ):
+        assert cause in message
+
+
+def test_each_critical_path_step_passes_only_its_own_check():
+    walk = "names, at = [], ends\n    while at: names.insert(0, max(at, key=ends.get)); at = steps[names[0]]['after']"
+    code, expected = cell("def critical_path"), set()
+    for check, old, new in (
+        ("length", STUB, "ends[name] = step['minutes'] + max(map(ends.get, step['after']), default=0)"),
+        ("path", "names = []", walk),
+        ("circle", "# Step 3", "if len(ends) < len(steps): raise ValueError  #"),
+    ):
+        code, expected = code.replace(old, new), expected | {check}
+        assert passed("critical", run(code)["critical_path"]) == expected
+
+
+def test_each_controller_step_passes_only_its_own_checks_and_the_replay_succeeds():
+    template = cell("class FailoverController").replace(STUB, "{}")
+    tick = "self.fail_over(ctx) if self.missed == 3 else ctx.send('east', ('ping',)); self.missed += 1"
+    chain = (
+        "if sender == 'power': ctx.send('west', ('promote',))\n"
+        "            if sender == 'west': ctx.send('router', ('use', 'west'))"
+    )
+    first = template.format(tick, STUB, "self.missed = 0", STUB)
+    second = template.format(tick, "ctx.send('power', ('cut', 'east'))", "self.missed = 0", chain)
+    third = second.replace("            self.watching = True\n", "")
+    expected = set()
+    for code, checks in ((first, {"watches"}), (second, {"takes_over", "fences", "order"}), (third, {"slow"})):
+        expected |= checks
+        assert passed("failover", run(code)["FailoverController"]) - {"again"} == expected
+    replay = run(third, cell("freeze = "))["replay"]
+    assert replay.at(3.5 + 5)["router"]["target"] == "west"
+
+
+def test_the_inherited_plan_is_unattempted_and_one_click_earns_little():
+    assert run(cell("DR_PLAN = "))["DR_PLAN"] == STARTER
+    assert {verdict(f"dr_plan.{name}", STARTER).status for name in POINTS} == {"not attempted"}
+    plans = [edited(STARTER, *edit) for scenario in FIXES for edit in edits(STARTER, scenario)]
+    assert max(sum(verdict(f"dr_plan.{n}", plan).fraction * p for n, p in POINTS.items()) for plan in plans) == 2
+
+
+def test_the_controls_solve_one_plan_step_at_a_time():
+    for count in range(1, len(FIXES) + 1):
+        assert passed("dr_plan", fixed(*list(FIXES)[:count])) == set(list(POINTS)[:count])
+    assert passed("dr_plan", signed_off()) == set(POINTS)
+
+
+@pytest.mark.parametrize("scenario", DR_PLAN.scenarios)
+def test_every_control_keeps_the_plan_valid_and_the_panel_agrees_with_the_checks(scenario):
+    for start in ({}, OLD_PLAN, signed_off()):
+        for plan in (edited(start, *edit) for edit in edits(start, scenario)):
+            view = DR_PLAN.view(plan, scenario)
+            is_green = all(one.is_met for one in view.requirements)
+            assert is_green == all(verdict(f"dr_plan.{name}", plan).status == "right" for name in CHECKS[scenario])
+
+
+def test_the_answers_to_the_plan_predictions():
+    timed = model.run_book(plan_in(STARTER).plan).timed
+    assert timed["fence"].end - timed["promote"].end == 27
+    outage = model.lose_region(plan_in(fixed("drill")).plan)
+    assert outage["app"].down_min == outage["database"].down_min
+    assert model.mistake(plan_in(fixed("drill", "outage")).plan)["database"] == model.NOTHING
+    plan = plan_in(fixed("drill", "outage", "deletion")).plan
+    assert model.mistake(plan)["database"].down_min == 43
+    costs = model.cost_usd_month(plan)
+    assert costs["analytics"] == max(*costs.values(), model.expected_usd_month(plan) - sum(costs.values()))
+
+
+@pytest.mark.parametrize(
+    ("language", "earlier"),
+    [
+        (
+            "en",
+            "to fence;fails;promote;verify;escalate;measure;too high;skipped;Which;writes;rejoins;can't;should;next",
+        ),
+        ("ru", "оградить;вышло;повысить;проверить;кому;измерить;велико;нельзя;Какой;записями;строй;Чего;им;ждать"),
+    ],
+    ids=["en", "ru"],
+)
+def test_every_criterion_of_the_earlier_rubric_keeps_its_checkbox_and_its_saved_score(language, earlier):
+    criteria, words = rubric.parse(cell("<!-- rubric:", language), 14), earlier.split(";")
+    assert all(word in one.text and "<!--" not in one.text for word, one in zip(words, criteria, strict=True))
+    earned = [1, 0] * 7
+    saved = rubric.join_comment("Good.", earned, [rubric.Criterion(word, 1, "", 0) for word in words])
+    assert rubric.split_comment(saved, criteria) == ("Good.", earned)
