@@ -10,6 +10,7 @@ import math
 from collections.abc import Callable, Sequence
 
 from faultlab._compat import retired_names
+from faultlab.checks.exercises.backup._starter import STARTER as _STARTER
 from faultlab.checks.exercises.backup.plan_report import (
     BUDGET_USD_MONTH,
     DISASTER_NAMES,
@@ -31,6 +32,13 @@ __getattr__ = retired_names(__name__)
 ORDINARY = ["zone", "region", "mistake", "damage"]
 
 
+def _require_a_change(t: Trial, plan: Plan, names: Sequence[str] = tuple(BANK)) -> None:
+    # The datasets share the first actions, so changing those doesn't count as an attempt at any one of them.
+    starter = plan_in(_STARTER, names)
+    if starter and (plan.copies, plan.practice_d) == (starter.copies, starter.practice_d):
+        t.not_attempted()
+
+
 def _recovers(plan: Plan, name: str, disaster: str) -> Requirement:
     recovery, why = simulate(plan, name, disaster)
     text = recovery.describe(f"{public_name(name)}, {_(DISASTER_NAMES[disaster])}")
@@ -40,6 +48,7 @@ def _recovers(plan: Plan, name: str, disaster: str) -> Requirement:
 def _score_datasets(t: Trial, names: Sequence[str], requirement: Callable[[Plan, str], Requirement]) -> float:
     """Give each dataset an equal share of the points. An invalid dataset loses only its own share."""
     parsed = parse_plan(t, parse, lenient=True)
+    _require_a_change(t, parsed.plan)
     errors = parsed.errors
     return score(t, [target(False, str(errors[n])) if n in errors else requirement(parsed.plan, n) for n in names])
 
@@ -48,6 +57,7 @@ def _register_dataset(name: str, title: str) -> None:
     @register(f"backup_plan.{name}", title=title, examples=[ORDINARY])
     def run(t: Trial, disasters: Schedule) -> float:
         plan = parse_plan(t, lambda data: plan_in(data, [name]), lenient=True)
+        _require_a_change(t, plan, [name])
         return score(t, [_recovers(plan, name, disaster) for disaster in disasters])
 
 
@@ -69,6 +79,7 @@ def years(t: Trial, schedule: Schedule) -> float:
 @register("backup_plan.budget", title=N_("The plan is valid and costs at most $10,000 a month"), examples=[[]])
 def budget(t: Trial, schedule: Schedule) -> float:
     plan = parse_plan(t, plan_in)
+    _require_a_change(t, plan)
     usd, text = total_usd_month(plan), total_cost(plan)
     if usd > BUDGET_USD_MONTH:
         items = [f"{public_name(name)} ({public_name(copy.kind)}, {LOCATIONS[copy.place]}) ${number(cost)}"

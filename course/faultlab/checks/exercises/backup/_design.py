@@ -1,0 +1,139 @@
+"""`BACKUP_PLAN` in the design workbench: the scenarios, and what a plan looks like in each one."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterator, Sequence
+from itertools import accumulate
+from typing import Any, NamedTuple
+
+from faultlab.checks.exercises.backup import plan_report as report
+from faultlab.checks.exercises.backup._controls import LABELS, PLACES, entry_label, groups, price
+from faultlab.checks.exercises.backup.backup_plan import ORDINARY
+from faultlab.checks.exercises.backup.plan_schema import plan_in
+from faultlab.checks.judging.quantities import DAY_S, HOUR_S, spoken
+from faultlab.checks.judging.recovery_targets import Recovery
+from faultlab.i18n import N_, _, years
+from faultlab.models import backup_plan as model
+from faultlab.widgets._workbench.view import Box, Design, Lane, Link, Requirement, Span, State, View, Zone
+
+EVERYTHING, TUNING = list(model.BANK), "kind place every keep store"
+# Each scenario's label, datasets, disasters, and the keys that it has controls for.
+SCENARIOS = {
+    "deletion": (N_("Deletion"), ["transactions"], ["mistake"], "every"),
+    "outage": (N_("Outage"), ["transactions"], ["region", "zone"], "place every synchronous"),
+    "corruption": (N_("Corruption"), ["transactions"], ["damage"], "every keep"),
+    "documents": (N_("Documents"), ["documents"], ORDINARY[1:], TUNING),
+    "drill": (N_("Game day"), ["profiles", "journal"], ORDINARY, TUNING),
+    "retention": (N_("Seven years"), EVERYTHING, ORDINARY, TUNING),
+    "ransomware": (N_("Ransomware"), EVERYTHING, ["ransom"], "locked every keep store"),
+    "unreadable": (N_("Bad backup"), EVERYTHING, ["unreadable"], TUNING),
+    "stalled": (N_("Stalled jobs"), EVERYTHING, ["stopped"], "every keep"),
+}
+
+
+class Case(NamedTuple):
+    label: str
+    name: str
+    disaster: model.Disaster
+    outcome: model.Outcome
+    recovery: Recovery
+
+
+def _case(plan: model.Plan, name: str, key: str, label: str) -> Case:
+    needs = report.needs_of(name, key)
+    outcome = model.suffer(plan, model.BANK[name], model.DISASTERS[key], needs)
+    return Case(label, name, model.DISASTERS[key], outcome, report.recovery_of(outcome, needs))
+
+
+def _objectives(case: Case) -> Iterator[Requirement]:
+    r = case.recovery
+    limits = [(_("downtime"), r.meets_rto, r.downtime_s / r.rto_s), (_("loss"), r.meets_rpo, r.loss_s / r.rpo_s)]
+    for (objective, is_met, ratio), cell in zip(limits, r.cells(), strict=True):
+        actual, limit = cell.split(" / ")
+        yield Requirement(f"{case.label}: {objective}", actual, f"≤ {limit}", is_met, ratio)
+
+
+def _tightest(case: Case) -> Requirement:
+    return max(_objectives(case), key=lambda objective: objective.ratio or 0)
+
+
+def _retention(plan: model.Plan, name: str) -> Requirement:
+    kept = spoken(model.kept_years(plan, model.BANK[name]) * model.YEAR_D * DAY_S)
+    label = _("{name}: history", name=_(LABELS[name]))
+    return Requirement(label, kept, f"≥ {years(report.YEARS)}", report.retention(plan, name)[0])
+
+
+def _lane(case: Case) -> Lane:
+    steps = zip(case.outcome.steps, accumulate(hours for _step, hours in case.outcome.steps), strict=True)
+    spans = [Span(_(report.STEPS[step]), (end - hours) * HOUR_S, end * HOUR_S) for (step, hours), end in steps]
+    never = [Span(_("no recovery"), 0, math.inf, "down")] if case.outcome.reason else []
+    return Lane(case.label, spans or never, case.recovery.rto_s, case.recovery.loss_s, case.recovery.rpo_s)
+
+
+def _story(case: Case) -> str:
+    outcome = case.outcome
+    if outcome.reason or outcome.remark:
+        why = _(report.REASONS[outcome.reason] if outcome.reason else report.REMARKS[outcome.remark])
+    elif not case.recovery.meets_rto:
+        step, hours = max(outcome.steps, key=lambda step: step[1])
+        why = _("Longest stage: {step} ({time}).", step=_(report.STEPS[step]), time=spoken(hours * HOUR_S))
+    elif not case.recovery.meets_rpo:
+        why = _("No usable backup or log has the last {time} of writes.", time=spoken(case.recovery.loss_s))
+    else:
+        why = _("Back in service after {time}.", time=spoken(case.recovery.downtime_s))
+    return f"{_(LABELS[case.name])}: {_(report.DISASTER_NAMES[case.disaster.name])}. {why}"
+
+
+def _is_destroyed(copy: model.Copy, disaster: model.Disaster) -> bool:
+    is_replicated = copy.kind == model.STANDBY and disaster.since_h > 0
+    return copy.place in disaster.lost or is_replicated or (disaster.intruder and not copy.locked)
+
+
+def _zone(plan: model.Plan, place: str, cases: Sequence[Case]) -> Zone:
+    """`cases` has one disaster for each dataset. With several datasets, each one's backups share a box."""
+    disaster, back_s = cases[0].disaster, max(case.recovery.downtime_s for case in cases)
+    failure: list[tuple[float, State]] = [(0, "down")]
+    is_restored = not disaster.lost and back_s < math.inf
+    primary = Box(_("Live data"), changes=[*failure, (back_s, "up")] if is_restored else failure, group=_("Runbook"))
+    boxes = [primary] if place == model.HERE else []
+    for case in cases:
+        here = {i: copy for i, copy in enumerate(plan.copies.get(case.name, ())) if copy.place == place}
+        for part in filter(None, [here] if len(cases) > 1 else [{i: copy} for i, copy in here.items()]):
+            i, copies = max(part), part.values()
+            changes = failure if case.outcome.reason or all(_is_destroyed(copy, disaster) for copy in copies) else []
+            if case.outcome.copy in copies:
+                changes = [(case.recovery.downtime_s, "up")]
+            usd = sum(model.cost_usd_month(model.BANK[case.name], copy) for copy in copies)
+            label = _(LABELS[case.name if len(cases) > 1 else part[i].kind])
+            boxes.append(Box(label, price(usd), "standby", changes, entry_label(plan, case.name, i, len(cases) > 1)))
+    used = {copy.place for case in cases for copy in plan.copies.get(case.name, ())}
+    links = [Link(is_cut=place in disaster.lost)] if used & set(model.PLACES[model.PLACES.index(place) + 1 :]) else []
+    return Zone(_(PLACES[place]), boxes, links, is_down=place in disaster.lost)
+
+
+def view(data: Any, scenario: str) -> View:
+    _label, names, disasters, keys = SCENARIOS[scenario]
+    plan = plan_in(data) or model.Plan({})
+
+    def label(name: str, key: str) -> str:
+        parts = [key] if len(names) == 1 else [name] if len(disasters) == 1 else [name, key]
+        return ", ".join(_(LABELS[part]) for part in parts).capitalize()
+
+    cases = [_case(plan, name, key, label(name, key)) for name in names for key in disasters]
+    focus = min(cases, key=lambda case: case.recovery.met)
+    zones = [_zone(plan, place, [case for case in cases if case.disaster == focus.disaster]) for place in PLACES]
+    story, usd = _story(focus), model.total_usd_month(plan)
+    rows = [row for case in cases for row in _objectives(case)] if len(cases) <= 4 else list(map(_tightest, cases))
+    if scenario == "retention":
+        # Cheaper storage can break an earlier fix, so each dataset's closest call stays in view.
+        cases = [max((c for c in cases if c.name == name), key=lambda c: _tightest(c).ratio or 0) for name in names]
+        rows = [*(_retention(plan, name) for name in names), *map(_tightest, cases)]
+        illegal = [why for is_legal, why in (report.retention(plan, name) for name in names) if not is_legal]
+        story = next(iter(illegal), report.total_cost(plan)) if focus.recovery.met else story
+    limit = report.BUDGET_USD_MONTH
+    budget = Requirement(_("Cost per month"), price(usd), f"≤ {price(limit)}", usd <= limit, usd / limit)
+    return View(story, groups(data, plan, names, disasters, keys.split()), zones, rows, list(map(_lane, cases)), budget)
+
+
+BACKUP_PLAN = Design({name: scenario[0] for name, scenario in SCENARIOS.items()}, view)

@@ -1,0 +1,178 @@
+"""Each step of exercise 3.3 shows the failure that its text describes, and can be finished without the later ones."""
+
+import re
+from pathlib import Path
+
+import nbformat
+import pytest
+
+from autograder.calibration import mutation
+from faultlab.authoring import build
+from faultlab.checks import judging
+from faultlab.checks.exercises.backup._design import SCENARIOS, view
+from faultlab.checks.exercises.backup._starter import STARTER
+from faultlab.checks.exercises.backup.plan_schema import plan_in
+from faultlab.models import backup_plan as model
+from faultlab.widgets._workbench import source
+from tests.answers import answers, tasks
+from tests.compatibility.api.plans import reference_plans
+
+OLD_PLAN = reference_plans(Path(__file__).parents[1] / "compatibility" / "12aa5a4")["BACKUP_PLAN"]
+# Each move is "group/button" or "group/control/option".
+MOVES = {
+    "deletion": ["Runbook/Deletion/Restore a backup", "Add protection/+ Log archive", "Log archive/Interval/15 min"],
+    "outage": ["Standby/Location/Second region", "Standby/Synchronous/No"],
+    "corruption": ["Full backup/Retention/9 d", "Log archive/Retention/9 d"],
+    "documents": ["Full backup/Storage class/instant", "Full backup/Kind/Incremental", "Incremental/Interval/3 h"],
+    "drill": [
+        "Restore tests/Profiles/90 d", "Restore tests/Audit log/90 d",
+        "Profiles: full backup/Location/Second region", "Profiles: full backup/Interval/3 h",
+        "Profiles: full backup/Retention/35 d",
+        "Audit log: incremental/Location/Second region", "Audit log: incremental/Interval/12 h",
+    ],
+    "retention": [
+        "Transactions: full backup/Kind/Incremental", "Profiles: full backup/Kind/Incremental",
+        *(f"{name}: incremental/{move}" for name in ("Transactions", "Profiles", "Documents", "Audit log")
+          for move in ("Retention/7 years", "Storage class/instant")),
+        "Audit log: incremental/Storage class/deep",
+    ],
+    "ransomware": [f"{n}: incremental/Immutable/Yes" for n in ("Transactions", "Profiles", "Documents", "Audit log")],
+    "unreadable": [f"Add protection/+ {name}" for name in ("Transactions", "Profiles", "Documents", "Audit log")],
+    "stalled": [f"Alert thresholds/{name}/1 d" for name in ("Transactions", "Profiles", "Documents", "Audit log")],
+}  # fmt: skip
+
+
+def code_cells(language="en"):
+    notebook = nbformat.read(build.ROOT / f"exercises/{language}/3.3-backup/3.3-backup.ipynb", 4)
+    return [cell.source for cell in notebook.cells if cell.cell_type == "code"]
+
+
+def scores(topic, code):
+    bench = mutation.Bench(tasks()[topic], mutation.Candidate("answer", code))
+    return {name.partition(".")[2]: bench.judge(judging.find(name), []).fraction for name in tasks()[topic].objects}
+
+
+def plan_scores(plan):
+    return scores("backup_plan", f"BACKUP_PLAN = {plan!r}")
+
+
+def offered(plan, scenario):
+    edits = {}
+    for group in view(plan, scenario).groups:
+        edits |= {f"{group.label}/{action.label}": (action.path, action.value) for action in group.actions}
+        edits |= {f"{group.label}/{c.label}/{o.label}": (c.path, o.value) for c in group.choices for o in c.options}
+    return edits
+
+
+def play(plan, scenario, moves):
+    for move in moves:
+        plan = source.changed(plan, *offered(plan, scenario)[move])
+    return plan
+
+
+def before(scenario):
+    plan = STARTER
+    for name in list(MOVES)[: list(MOVES).index(scenario)]:
+        plan = play(plan, name, MOVES[name])
+    return plan
+
+
+def met(plan, *scenarios):
+    return [row.is_met for scenario in scenarios for row in view(plan, scenario).requirements]
+
+
+@pytest.mark.parametrize(
+    ("marker", "output"),
+    [
+        ("snapshots", r"hour 48: \[47, 48\]"),
+        ("balances", "= 360"),
+        ("segments", "promises hour 46\nReplay reaches hour 30\n"),
+        ("every_h=2,", r"6.9 h lost.*\n.*5.0 h lost"),
+        ("weekly", r"(?s)0.2 h lost, 1.7 h down.*0.2 h lost, 8.4 h down"),
+    ],
+)
+def test_a_demo_shows_its_failure(marker, output, capsys):
+    exec(next(cell for cell in code_cells() if marker in cell), {})
+    assert re.search(output, capsys.readouterr().out)
+
+
+@pytest.mark.parametrize(
+    ("topic", "steps", "passing"),
+    [
+        ("restore", 1, {"newest", "nothing"}),
+        ("restore", 2, {"newest", "chain", "damaged", "nothing"}),
+        ("objectives", 1, {"loss", "log"}),
+    ],
+)
+def test_a_code_step_passes_its_own_checks_and_no_later_ones(topic, steps, passing):
+    code = tasks()[topic].reference
+    for region in re.findall(r"(?s)### BEGIN SOLUTION.*?### END SOLUTION", code)[steps:]:
+        code = code.replace(region, "")
+    assert {name for name, score in scores(topic, code).items() if score == 1} == passing
+
+
+@pytest.mark.parametrize("language", build.LANGUAGES)
+def test_the_notebook_starts_with_the_inherited_plan(language):
+    assert source.read(next(c for c in code_cells(language) if c.startswith("BACKUP_PLAN")), "BACKUP_PLAN") == STARTER
+
+
+def test_the_inherited_plan_earns_nothing_and_a_trivial_edit_earns_little():
+    assert not any(plan_scores(STARTER).values())
+    assert not any(all(met(STARTER, scenario)) for scenario in SCENARIOS)
+    edited = plan_scores(play(STARTER, "deletion", ["Full backup/Interval/12 h"]))
+    assert {name: score for name, score in edited.items() if score} == {"budget": 0.5}
+
+
+def test_each_step_fails_until_it_is_tuned_and_the_controls_reach_full_marks():
+    plan, names = STARTER, list(SCENARIOS)
+    for count, scenario in enumerate(names, start=1):
+        assert not all(met(plan, scenario))
+        plan = play(plan, scenario, MOVES[scenario])
+        assert all(met(plan, *names[:count])) and view(plan, scenario).budget.is_met
+    assert set(plan_scores(plan).values()) == {1}
+
+
+@pytest.mark.parametrize(
+    "plan",
+    [STARTER, OLD_PLAN, {}, {"backups": None}],
+    ids=["starter", "old keys", "empty", "blank part"],
+)
+def test_no_control_makes_the_plan_invalid(plan):
+    for edit in {repr(edit): edit for name in SCENARIOS for edit in offered(plan, name).values()}.values():
+        plan_in(source.changed(plan, *edit))
+
+
+def test_the_panel_agrees_with_the_checks():
+    for answer in (answer for answer in answers("backup_plan") if answer.name != "misspelled_key"):
+        exec(answer.code, names := {})
+        plan, score = names["BACKUP_PLAN"], scores("backup_plan", answer.code)
+        shown = {
+            "transactions": met(plan, "deletion", "outage", "corruption"), "documents": met(plan, "documents"),
+            "profiles": met(plan, "drill")[:4], "journal": met(plan, "drill")[4:], "years": met(plan, "retention")[:4],
+            "ransom": met(plan, "ransomware"), "unreadable": met(plan, "unreadable"), "stopped": met(plan, "stalled"),
+        }  # fmt: skip
+        assert {name: all(rows) for name, rows in shown.items()} == {name: score[name] == 1 for name in shown}
+        assert all(met(plan, "retention")[4:]) == all(score[name] == 1 for name in model.BANK)
+        if all(met(plan, "retention")):
+            assert view(plan, "retention").budget.is_met == (score["budget"] == 1)
+
+
+def test_the_predictions_come_out_as_the_text_says():
+    assert "futile failover (1 h)" in view(STARTER, "deletion").story
+    moves = ["Full backup/Location/Second region", "Log archive/Location/Second region", "Log archive/Interval/10 s"]
+    assert met(play(before("outage"), "outage", [*moves, "Full backup/Interval/1 h"]), "outage")[:2] == [False, True]
+    for entry in ("Full backup", "Log archive"):
+        assert not all(met(play(before("documents"), "corruption", [f"{entry}/Retention/8 d"]), "corruption"))
+    assert view(STARTER, "documents").requirements[0].actual == "2 d 20 h"
+    assert met(play(STARTER, "drill", MOVES["drill"][:2]), "drill") == [False] * 8
+
+
+def test_the_prices_are_as_the_text_says():
+    def documents_usd(plan):
+        return model.cost_usd_month(model.DOCUMENTS, plan_in(plan).copies["documents"][0])
+
+    assert documents_usd(play(STARTER, "documents", ["Full backup/Location/Second zone"])) < documents_usd(STARTER) / 4
+    assert documents_usd(before("drill")) < 400
+    assert model.total_usd_month(plan_in(before("ransomware"))) < 3000
+    full = model.cost_usd_month(model.TRANSACTIONS, model.Copy(model.FULL, model.ZONE, 24, 2555))
+    assert round(full / model.cost_usd_month(model.DOCUMENTS, model.Copy(model.CHANGES, model.REGION, 3, 2555))) == 4
