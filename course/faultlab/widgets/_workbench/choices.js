@@ -3,6 +3,8 @@
 import { same } from "../kit/drawing.js";
 import { el, percent } from "./dom.js";
 
+const UNFOLDED_ROWS_MAX = 8;
+
 const listOf = (value) => [value ?? []].flat();
 
 function menu({ options, label, value }, set, labels) {
@@ -65,10 +67,13 @@ function control(saved, bench) {
 }
 
 export function choices(bench) {
-  return bench.view.groups.map(({ label, note, choices: all, actions }, index) => {
-    const isOpen = index === bench.group;
+  const { groups } = bench.view;
+  const isShort = groups.flatMap((group) => [group, ...group.choices]).length <= UNFOLDED_ROWS_MAX;
+  return groups.map(({ label, note, choices: all, actions }, index) => {
+    const isOpen = isShort || index === bench.group;
     const buttons = actions.map((action) => el("button", { class: "fl-button", onclick: () => bench.act(action) }, action.label));
-    const head = el("button.heading", { "aria-expanded": String(isOpen), onclick: () => bench.open(isOpen ? -1 : index) }, el("b", {}, label), el("small", {}, note));
+    const title = [el("b", {}, label), el("small", {}, note)];
+    const head = isShort ? el("p.heading", {}, title) : el("button.heading", { "aria-expanded": String(isOpen), onclick: () => bench.open(isOpen ? -1 : index) }, title);
     return el("div.group", {}, head, isOpen && [all.map((one) => control(one, bench)), buttons.length && el("div.chips", {}, buttons)]);
   });
 }

@@ -26,9 +26,10 @@ export function diagram(bench) {
 }
 
 // The target is two-thirds of the way along the bar.
-export function requirement({ label, actual, target, is_met, ratio }) {
+export function requirement({ label, actual, target, is_met, ratio }, labels) {
+  const goal = /^[≤≥<>]/.test(target) ? target : `${labels.deadline.toLowerCase()}: ${target}`;
   return el("div.requirement", { "data-met": String(is_met) },
     el("span", {}, el("i", {}, is_met ? "✓" : "✗"), label),
-    el("span", {}, el("b", {}, actual), " ", target && el("small", {}, `(${target})`)),
+    el("span", {}, el("b", {}, actual), " ", target && el("small", {}, `(${goal})`)),
     ratio !== null && el("div.meter", { style: `--share: ${percent(ratio / 1.5)}` }));
 }

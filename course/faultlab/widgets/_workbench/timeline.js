@@ -6,7 +6,7 @@ import { el, percent } from "./dom.js";
 // As in panel.py.
 const FOREVER_S = 1e15;
 const REPLAY_MS = 5000;
-const UNITS = [[2 * 86400, 86400, "d"], [7200, 3600, "h"], [120, 60, "min"], [1, 1, "s"], [1e-9, 0.001, "ms"], [-Infinity, 1, "s"]];
+const UNITS = [[86400, "d"], [3600, "h"], [60, "min"], [1, "s"]];
 const COLORS = { up: "var(--fl-fill-green)", degraded: "var(--fl-fill-orange)", down: "var(--fl-fill-vermillion)" };
 const WORK_COLORS = ["var(--fl-fill-blue)", "var(--fl-fill-sky)", "var(--fl-fill-purple)", "#b8a500", "#7b61c9", "#8a8a8a", "#8c564b", "#17808a"];
 
@@ -45,9 +45,13 @@ export class Timeline {
 
   #duration(seconds) {
     if (seconds >= FOREVER_S / 2) return "∞";
-    const [, size, unit] = UNITS.find(([least]) => seconds >= least);
-    const n = this.format.format(seconds / size);
-    return fill(this.bench.labels[unit], { n, ms: n });
+    const say = (unit, n) => fill(this.bench.labels[unit], { n: this.format.format(n), ms: Math.round(n) });
+    if (seconds > 0 && seconds < 1) return say("ms", seconds * 1000);
+    if (seconds < 60) return say("s", seconds);
+    // At most two units, as in the checks' messages.
+    const [[size, unit], [smallSize, smallUnit]] = UNITS.filter(([least]) => seconds >= least);
+    const rounded = Math.round(seconds / smallSize) * smallSize;
+    return say(unit, Math.floor(rounded / size)) + (rounded % size ? ` ${say(smallUnit, (rounded % size) / smallSize)}` : "");
   }
 
   // A phase keeps its color when another one comes or goes.
@@ -56,7 +60,7 @@ export class Timeline {
     return COLORS[kind] ?? WORK_COLORS[this.#work.indexOf(label) % WORK_COLORS.length];
   }
 
-  #describe({ label, kind, start_s, end_s }) { return kind === "up" ? label : `${label} ${this.#duration(end_s - start_s)}`; }
+  #describe({ label, kind, start_s, end_s }) { return kind === "up" || end_s >= FOREVER_S ? label : `${label} ${this.#duration(end_s - start_s)}`; }
 
   // Losses range from seconds to weeks, so each is drawn against its own limit.
   #loss({ lost_s, lost_target_s }) {
@@ -97,7 +101,7 @@ export class Timeline {
     const now = this.#duration(this.position * this.end);
     const oninput = ({ target }) => this.#seek(target.value / 100);
     const scrubber = el("input", { type: "range", value: Math.round(this.position * 100), "aria-label": labels.time, "aria-valuetext": now, oninput });
-    return el("div.timeline", { "data-loss": hasLoss, style: `--fl-share: ${percent(this.position)}` },
+    return el("div.timeline", { "data-loss": hasLoss, style: `--fl-share: ${percent(this.position)}; --lanes: ${lanes.length}` },
       el("button", { class: "fl-button", onclick: () => this.#replay() }, labels.replay),
       hasLoss && el("small", {}, labels.lost),
       el("div.axis", {}, el("small", {}, "0"), el("small", {}, now), scrubber),

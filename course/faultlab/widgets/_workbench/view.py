@@ -47,7 +47,7 @@ class Action:
 
 @dataclass(frozen=True)
 class Group:
-    """Related choices. One group is open at a time, starting with the first, and `note` is always visible."""
+    """Related choices. If they don't all fit, one group is open at a time. `note` is always visible."""
 
     label: str
     choices: Sequence[Choice]
@@ -123,7 +123,10 @@ class Requirement:
 
 @dataclass(frozen=True)
 class View:
-    """A plan in one scenario. `story` says what happened and why, and `end_s` cuts off longer lanes."""
+    """A plan in one scenario. `story` says what happened and why, and `end_s` cuts off longer lanes.
+
+    With `defers_budget`, the budget is shown, but meeting it is left to a later scenario.
+    """
 
     story: str
     groups: Sequence[Group]
@@ -132,6 +135,7 @@ class View:
     lanes: Sequence[Lane] = ()
     budget: Requirement | None = None
     end_s: float | None = None
+    defers_budget: bool = False
 
 
 @dataclass(frozen=True)

@@ -10,7 +10,7 @@ import { Timeline } from "./timeline.js";
 // How often to look for typing in the answer cell, and to recheck the other scenarios.
 const POLL_MS = 300;
 
-const resultsOf = ({ requirements, budget }) => [...requirements, budget].filter(Boolean);
+const resultsOf = ({ requirements, budget, defers_budget }) => [...requirements, !defers_budget && budget].filter(Boolean);
 
 class Workbench {
   view = null;
@@ -156,9 +156,9 @@ class Workbench {
     const inert = Boolean(this.#verdicts[this.scenario]?.isInvalid);
     return [
       el("div.body", { inert },
-        el("div.rail", {}, view.budget && requirement(view.budget), el("div.groups", {}, choices(this))),
+        el("div.rail", {}, view.budget && requirement(view.budget, labels), el("div.groups", {}, choices(this))),
         el("div.stage", {}, el("p.story", {}, view.story), diagram(this), this.timeline.draw())),
-      el("div.results", { inert }, view.requirements.map(requirement)),
+      el("div.results", { inert }, view.requirements.map((one) => requirement(one, labels))),
       el("div.foot", {},
         el("b", { role: "status", "data-met": String(count.n === count.total) }, !inert && fill(labels.met, count)),
         el("small", {}, view.is_linked ? labels.linked : labels.detached),
