@@ -36,7 +36,7 @@ def my_bank(
     balances = _read(lambda: choice_in(cap, BALANCES), cap)
     route = _read(lambda: route_in(consistency, "displayed balance"), consistency)
     return Design(
-        desk=partial(YourDesk, breaker) if breaker and _is_written(lambda: breaker(Store())) else NAIVE.desk,
+        desk=partial(YourDesk, breaker) if breaker and _is_written(lambda: breaker(Store()).tick(0.0)) else NAIVE.desk,
         retry=(lambda *asked: wait_in(retry(*asked)))
         if retry and _is_written(lambda: retry(False, CONNECTION, 1, 0.5))
         else NAIVE.retry,

@@ -218,6 +218,8 @@ def recovery_in(data: Any, only: str | None = None) -> recovery.Recovery | None:
 
 READS = ("withdrawal", "credit limit", "displayed balance", "profile", "offers", "statistics")
 OLD_READS = {"balance shown": "displayed balance"}
+_OLD_KEYS = POOL_KEYS | OLD_TAKEOVER_KEYS | OLD_READS | {"changes": "writes", "answers": "stale_reads"}
+_OLD_KEYS |= {"without": "fallback", "copies": "backup_interval", "log": "wal_archive", "confirmed": "sync_standby"}
 
 
 def route_in(data: Any, name: str) -> str | None:

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from functools import lru_cache
 from typing import Any
 
 from faultlab._compat import retired_names
+from faultlab.checks.exercises.bank._inherited import skip_if_untouched
 from faultlab.checks.exercises.bank.bank_plans import choice_in
 from faultlab.checks.exercises.bank.requirements import combined, percent_down, sheet_of, weakest
 from faultlab.checks.judging import Schedule, Trial, register
@@ -26,16 +28,21 @@ TITLES = {
 }
 
 
-def partition_requirements(kind: str, policy: Choice) -> list[Requirement]:
+@lru_cache
+def _worst_outcome(kind: str, policy: Choice) -> Outcome:
     """Simulate the partition with each seed, and take the worst value of each measurement."""
     runs = [cut(kind, policy, seed) for seed in SEEDS]
-    result = Outcome(
+    return Outcome(
         min(run.served for run in runs),
         min(run.answered for run in runs),
         max(run.missing for run in runs),
         max(run.overdrawn_usd for run in runs),
         max(run.incomplete for run in runs),
     )
+
+
+def partition_requirements(kind: str, policy: Choice) -> list[Requirement]:
+    result = _worst_outcome(kind, policy)
     intact, missing = not result.missing, number(result.missing)
     writes = _("Writes accepted in us-west-2: {actual} (required: 100%).", actual=percent_down(result.served))
     reads = _("Reads served in us-west-2: {actual} (required: 100%).", actual=percent_down(result.answered))
@@ -69,6 +76,7 @@ def _withdrawals(result: Outcome) -> Requirement:
 def _register(kind: str) -> None:
     @register(f"cap.{kind}", title=TITLES[kind], examples=[[]])
     def run(t: Trial, schedule: Schedule) -> float:
+        skip_if_untouched(t, "CAP", kind)
         return score(t, partition_requirements(kind, parse_plan(t, lambda data: choice_in(data, kind))))
 
 

@@ -7,6 +7,7 @@ from functools import cache
 from typing import Any, NamedTuple
 
 from faultlab._compat import retired_names
+from faultlab.checks.exercises.bank._inherited import skip_if_untouched
 from faultlab.checks.exercises.bank.bank_plans import route_in
 from faultlab.checks.exercises.bank.profile_merge import ProfileMerge
 from faultlab.checks.exercises.bank.requirements import percent_up, sheet_of, weakest
@@ -89,6 +90,7 @@ def _routes(data: Any) -> dict[str, Requirement] | None:
 @register("consistency.reads", title=N_("Each read is fresh enough without overloading the primary"), examples=[[]])
 def reads(t: Trial, schedule: Schedule) -> float:
     """`schedule` can limit the check to some kinds of reads."""
+    skip_if_untouched(t, "CONSISTENCY")
     results = parse_plan(t, _routes)
     names = schedule or list(NEEDS)
     penalty = sum(MONEY_PENALTY if NEEDS[name] is MONEY else OTHER_PENALTY for name in names if not results[name].met)

@@ -9,6 +9,7 @@ from math import ceil, inf
 from typing import Any
 
 from faultlab._compat import retired_names
+from faultlab.checks.exercises.bank._inherited import skip_if_untouched
 from faultlab.checks.exercises.bank.bank_plans import keeping_in, model_choice, recovery_in, store_in
 from faultlab.checks.exercises.bank.requirements import sheet_of, weakest
 from faultlab.checks.judging import Schedule, Trial, register
@@ -71,6 +72,7 @@ def _is_durable(name: str) -> bool:
 @register("recovery.stores", title=N_("Every store meets its RTO and RPO"), examples=[[]])
 def kept(t: Trial, schedule: Schedule) -> float:
     """`schedule` can limit the check to some of the stores."""
+    skip_if_untouched(t, "STORES")
     data = t.value(t.objects[0])
     requirements = []
     for name in schedule or stores.STORES:
@@ -95,6 +97,7 @@ def _budget(keepings: dict[str, stores.Keeping]) -> Requirement:
 
 @register("recovery.money", title=N_("Backups and standbys stay within the monthly budget"), examples=[[]])
 def money(t: Trial, schedule: Schedule) -> float:
+    skip_if_untouched(t, "STORES")
     keepings = parse_plan(t, keeping_in, lenient=True)
     for name in stores.STORES:
         keeping = keepings.get(name, stores.Keeping())
@@ -180,6 +183,7 @@ def region_requirements(recovery: Recovery) -> list[Requirement]:
 
 @register("recovery.server", title=N_("The bank fails over after a crash, but not after a brief stall"), examples=[[]])
 def server(t: Trial, schedule: Schedule) -> float:
+    skip_if_untouched(t, "RECOVERY", "server")
     return score(t, server_requirements(parse_plan(t, lambda data: recovery_in(data, "server"))))
 
 
@@ -187,6 +191,7 @@ def server(t: Trial, schedule: Schedule) -> float:
     "recovery.region", title=N_("The bank fails over in a regional outage, but not in a partition"), examples=[[]]
 )
 def region(t: Trial, schedule: Schedule) -> float:
+    skip_if_untouched(t, "RECOVERY", "region")
     return score(t, region_requirements(parse_plan(t, lambda data: recovery_in(data, "region"))))
 
 
@@ -237,7 +242,18 @@ def order_in(data: Any) -> list[str] | None:
     "recovery.failback", title=N_("The failback loses no payments and takes the bank down only briefly"), examples=[[]]
 )
 def failback(t: Trial, schedule: Schedule) -> float:
-    order = parse_plan(t, order_in)
+    skip_if_untouched(t, "FAILBACK")
+    return score(t, _failback_requirements(parse_plan(t, order_in)))
+
+
+def _cutover_s(order: list[str]) -> tuple[float, float]:
+    """When the outage starts and ends. An early redirect doesn't end it, and may even start it."""
+    cutover = [order.index(step) for step in (STOP, PROMOTE, SEND)]
+    lengths_s = [MINUTE_S * MINUTES[step] for step in order]
+    return sum(lengths_s[: min(cutover)]), sum(lengths_s[: max(cutover) + 1])
+
+
+def _failback_requirements(order: list[str]) -> list[Requirement]:
     result = fail_back(order)
     violations = {
         _('"resync" runs before "export", so it erases the payments that only us-east-1 had.'): result.unsaved,
@@ -250,11 +266,9 @@ def failback(t: Trial, schedule: Schedule) -> float:
         ready = _('"redirect" runs before "promote", so customers reach a region that isn\'t ready.')
     else:
         ready = _("Customers are redirected only after us-east-1 is ready.")
-    # An early redirect doesn't end the outage, and may even start it.
-    cutover = [order.index(step) for step in (STOP, PROMOTE, SEND)]
-    down_s = MINUTE_S * sum(MINUTES[step] for step in order[min(cutover) : max(cutover) + 1])
+    start_s, end_s = _cutover_s(order)
     unsafe = [safety(False, text) for text, violated in violations.items() if violated]
-    return score(t, [*unsafe, target(not result.nobody, ready), _downtime(down_s, RTO_S)])
+    return [*unsafe, target(not result.nobody, ready), _downtime(end_s - start_s, RTO_S)]
 
 
 # Drill schedule

@@ -12,6 +12,7 @@ from dataclasses import replace
 from typing import Any
 
 from faultlab._compat import retired_names
+from faultlab.checks.exercises.bank._inherited import skip_if_untouched
 from faultlab.checks.exercises.bank.bank_design import my_bank
 from faultlab.checks.exercises.bank.bank_plans import bulkheads_in, pool_key
 from faultlab.checks.exercises.bank.bank_run import TheirDesk, delay_of, demand_right
@@ -371,11 +372,13 @@ def _bulkhead_sheets(bulkheads: Bulkheads) -> list[Sheet]:
 
 @register("resilience.cascade", title=N_("A slow dependency doesn't cause a cascading failure"), examples=[[]])
 def cascade(t: Trial, schedule: Schedule) -> float:
+    skip_if_untouched(t, "BULKHEADS")
     return score(t, cascade_requirements(parse_plan(t, bulkheads_in)))
 
 
 @register("resilience.channels", title=N_("A traffic surge in one workload doesn't affect the others"), examples=[[]])
 def channels(t: Trial, schedule: Schedule) -> float:
+    skip_if_untouched(t, "BULKHEADS")
     return score(t, surge_requirements(parse_plan(t, bulkheads_in, lenient=True)), weakest=True)
 
 
@@ -386,6 +389,7 @@ def channels(t: Trial, schedule: Schedule) -> float:
     "resilience.bank", title=N_("The whole bank survives a series of failures without losing money"), examples=[[]]
 )
 def bank(t: Trial, schedule: Schedule) -> float:
+    skip_if_untouched(t, "BULKHEADS")
     retry, pools = t.objects[1], t.objects[2]
     payments: set[str] = set()
     design = replace(

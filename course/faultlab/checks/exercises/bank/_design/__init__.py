@@ -1,0 +1,1 @@
+"""The bank's plans in the design workbench."""

@@ -1,0 +1,81 @@
+"""`CAP` in the design workbench."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from faultlab.checks.exercises.bank._design.common import design, limit, rate, switch, usd
+from faultlab.checks.exercises.bank.bank_plans import choice_in
+from faultlab.checks.exercises.bank.cap import OVERDRAWN_USD_MAX, SERVED, _worst_outcome
+from faultlab.i18n import N_, _
+from faultlab.models.bank import cut
+from faultlab.widgets._workbench.view import Box, Choice, Group, Link, Option, Requirement, State, View, Zone
+
+KINDS = {"records": (cut.HISTORY, cut.PREFERENCES), "cash": (cut.BALANCES,), "theft": (cut.FRAUD, cut.AUDIT)}
+DAMAGE = {
+    cut.HISTORY: N_("Transactions lost"),
+    cut.PREFERENCES: N_("Wrong preferences"),
+    cut.BALANCES: N_("Wrong balances"),
+    cut.FRAUD: N_("Stolen cards missed"),
+    cut.AUDIT: N_("Audit entries lost"),
+}
+MERGES = {
+    cut.LAST: N_("Where both regions changed {kind}, the merge discarded one region's version."),
+    cut.ADD: N_("Where both regions changed {kind}, the merge added their values into one."),
+    cut.ALL: N_("Where both regions changed {kind}, the merge left two values instead of one."),
+}
+
+
+def _group(kind: str) -> Group:
+    limits = [
+        Option(f"${n}", usd(n), _("Offline limit per account")) for n in range(25, 501, 25) if kind == cut.BALANCES
+    ]
+    writes = [Option("reject", _("Reject all")), *limits, Option("accept", _("Accept all"))]
+    merges = [
+        Option("last_write_wins", "last_write_wins", _("Keeps the newer version")),
+        Option("sum", "sum", _("Adds up both regions' changes")),
+        Option("union", "union", _("Keeps both regions' entries")),
+    ]
+    choices = [
+        Choice((kind, "writes"), _("Writes in the west"), writes, "slider" if limits else "select"),
+        switch((kind, "stale_reads"), _("Serve stale reads")),
+        Choice((kind, "merge"), _("Merge rule"), merges, default="last_write_wins"),
+    ]
+    return Group(kind, choices)
+
+
+def _requirements(kind: str, result: cut.Outcome) -> list[Requirement]:
+    writes = rate(_("{kind}: writes accepted", kind=kind), result.served, SERVED if kind == cut.BALANCES else 1)
+    reads = rate(_("{kind}: reads served", kind=kind), result.answered)
+    if kind == cut.AUDIT:
+        reads = limit(_("Incomplete logs given to auditors"), result.incomplete)
+    return [writes, reads, limit(_(DAMAGE[kind]), result.missing)]
+
+
+def _view(plan: Any, scenario: str) -> View:
+    kinds, budget = KINDS[scenario], None
+    causes, west, requirements = [], [], []
+    for kind in kinds:
+        policy = choice_in(plan, kind) or cut.Choice()
+        result = _worst_outcome(kind, policy)
+        writes, reads, damage = _requirements(kind, result)
+        requirements += [writes, reads, damage]
+        state: State = "up" if result.served == result.answered == 1 else "degraded" if result.served else "down"
+        west.append(Box(kind, _("{share} of writes", share=writes.actual), state, group=kind))
+        if result.missing:
+            causes.append(_(MERGES[policy.merge], kind=kind))
+        elif result.incomplete:
+            causes.append(_("An auditor read the west's log, which lacked the east's latest entries."))
+        elif not (writes.is_met and reads.is_met):
+            causes.append(_("The west turned away too many requests for {kind}.", kind=kind))
+        if kind == cut.BALANCES:
+            budget = limit(_("Total overdrafts"), result.overdrawn_usd, OVERDRAWN_USD_MAX, usd)
+            causes += [_("Customers withdrew the same money in both regions.")] * (not budget.is_met)
+    east = Zone("us-east-1", [Box(kind, _("primary"), group=kind) for kind in kinds], [Link(is_cut=True)])
+    story = " ".join(causes) or _("The west kept working through the partition, and the merge lost nothing.")
+    return View(story, list(map(_group, kinds)), [east, Zone("us-west-2", west)], requirements, budget=budget)
+
+
+CAP = design(
+    "CAP", {"records": N_("Customer records"), "cash": N_("Cash withdrawals"), "theft": N_("Stolen cards")}, _view
+)
