@@ -6,6 +6,7 @@ from collections.abc import Callable
 from functools import partial
 from typing import Any, TypeVar
 
+from faultlab.checks.exercises.bank._inherited import PLANS
 from faultlab.checks.exercises.bank.bank_plans import (
     actions_in,
     bulkheads_in,
@@ -66,7 +67,7 @@ class YourDesk:
 
 def _read(reader: Callable[[], Part | None], data: Any) -> Part | None:
     try:
-        return reader() if data else None
+        return reader() if data and data not in PLANS.values() else None
     except ValidationError:
         return None
 

@@ -1,0 +1,168 @@
+"""The banking capstone's incidents happen as its text says, and its steps can be solved in order."""
+
+import re
+from functools import cache
+from itertools import product
+
+import nbformat
+import pytest
+
+from faultlab.authoring import build
+from faultlab.checks._designs import design_of
+from faultlab.checks.exercises.bank import _inherited
+from faultlab.checks.exercises.bank._inherited import PLANS
+from faultlab.checks.exercises.bank.bank_design import my_bank
+from faultlab.models.bank.demand import Fault
+from faultlab.models.bank.play import NAIVE, play
+from faultlab.widgets._workbench.source import changed, value_at
+from tests.compatibility.api.plans import reference_plans
+from tests.unit.checks.exercises.bank.plans import verdict_on
+
+NAME = "capstone-banking"
+CHECKS = {
+    "CAP": ["cap.history", "cap.preferences", "cap.balances", "cap.fraud", "cap.audit"],
+    "BULKHEADS": ["resilience.channels", "resilience.cascade"],
+    "STORES": ["recovery.stores", "recovery.money"],
+    "RECOVERY": ["recovery.server", "recovery.region"],
+    "FAILBACK": ["recovery.failback"],
+    "CONSISTENCY": ["consistency.reads"],
+}
+
+
+@cache
+def cells(is_solved):
+    if is_solved:
+        return build.in_language(build.read_source(build.ROOT / f"solutions/{NAME}.md"), "en").cells
+    return nbformat.read(build.ROOT / f"exercises/en/{NAME}/{NAME}.ipynb", 4).cells
+
+
+def code(containing, is_solved=False):
+    return next(cell.source for cell in cells(is_solved) if cell.cell_type == "code" and containing in cell.source)
+
+
+def run(source, **names):
+    exec(source, names)
+    return names
+
+
+def answer(name, is_solved=True):
+    return run(code(f"{name} = " if name.isupper() else f" {name}", is_solved))[name]
+
+
+def is_met(name, plan, scenario):
+    view = design_of(name).view(plan, scenario)
+    return all(one.is_met for one in [*view.requirements, view.budget] if one)
+
+
+def choices(name, plan):
+    design = design_of(name)
+    groups = [group for scenario in design.scenarios for group in design.view(plan, scenario).groups]
+    return {choice.path: choice for group in groups for choice in group.choices}.values()
+
+
+def values(choice):
+    offered = [option.value for option in choice.options]
+    if choice.kind == "order":
+        return [[*offered[:i], offered[i + 1], offered[i], *offered[i + 2 :]] for i in range(len(offered) - 1)]
+    return offered[::13] if choice.path[0] == "pools" else offered
+
+
+@pytest.mark.parametrize("name", PLANS)
+def test_an_inherited_plan_is_unattempted_and_would_score_zero_anyway(name, monkeypatch):
+    plan = answer(name, is_solved=False)
+    assert plan == PLANS[name]
+    assert not any(is_met(name, plan, scenario) for scenario in design_of(name).scenarios)
+    assert all(verdict_on(check, plan).status == verdict_on(check, type(plan)()).status for check in CHECKS[name])
+    monkeypatch.setitem(_inherited.PLANS, name, answer(name))
+    assert not any(verdict_on(check, plan).fraction for check in CHECKS[name])
+
+
+@pytest.mark.parametrize("name", PLANS)
+def test_the_controls_reach_full_marks(name):
+    plan, reference = PLANS[name], answer(name)
+    for choice in choices(name, plan):
+        value = value_at(reference, choice.path) or choice.default
+        assert choice.kind == "order" or value in [option.value for option in choice.options]
+        plan = changed(plan, choice.path, value)
+    assert all(verdict_on(check, plan).fraction == 1 for check in CHECKS[name])
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", PLANS)
+def test_the_panel_agrees_with_the_checks_after_any_one_change(name):
+    reference = answer(name)
+    for choice in choices(name, reference):
+        for plan in (changed(reference, choice.path, value) for value in values(choice)):
+            shown = all(is_met(name, plan, scenario) for scenario in design_of(name).scenarios)
+            assert shown == all(verdict_on(check, plan).fraction == 1 for check in CHECKS[name]), plan
+
+
+@pytest.mark.parametrize("name", PLANS)
+def test_blank_plans_and_old_keys_stay_editable(name):
+    design, plan = design_of(name), reference_plans(build.ROOT / "tests/compatibility/12aa5a4")[name]
+    for choice in choices(name, plan):
+        plan = changed(plan, choice.path, values(choice)[-1])
+    for scenario in design.scenarios:
+        assert design.view(plan, scenario).groups[0].choices
+        group = design.view(type(plan)(), scenario).groups[0]
+        assert group.choices or group.actions[0].value == PLANS[name]
+
+
+@pytest.mark.parametrize(
+    ("naive", "failure"),
+    [("ThreeAttempts", "never made"), ("AskAfterTimeout", "paid twice"), ("SaveThenSend", "paid twice")],
+)
+def test_each_naive_sender_mishandles_a_payment(naive, failure):
+    verdicts = []
+    run(code(f"class {naive}"), demo=lambda *args: verdicts.append(verdict_on(*args)))
+    assert failure in verdicts[-1].message
+
+
+@pytest.mark.parametrize(
+    ("containing", "printed"),
+    [
+        ("streak", r"t=0.6 .* OPEN\nt=1.0 .* CLOSED"),
+        ("polite_retry", r"twice: [1-9]"),
+        ("kept_days", r"38%"),
+        ("for note in", r"4111 1111 1111 1111\n.*\d{16}\n.*\nadmin"),
+        ("last_edit", r"'value': 500"),
+    ],
+)
+def test_each_demo_prints_its_failure(containing, printed, capsys):
+    run(code(containing))
+    assert re.search(printed, capsys.readouterr().out)
+
+
+def test_each_breaker_step_passes_its_own_checks_and_no_later_ones():
+    first = code("class PaymentBreaker")
+    for line in ['if answer != "paid": self.waiting[payment] = "send"', "return self.start(list(self.waiting)[:5])"]:
+        first = first.replace("raise NotImplementedError()", line, 1)
+    solved = code("class PaymentBreaker", is_solved=True)
+    later = [re.sub(rf"(?s)# Step [{step + 1}-9].*?END SOLUTION", "", solved) for step in (2, 3, 4)]
+    steps = {"loses_nothing": 1, "doubles_nothing": 2, "restarts": 3, "opens": 4, "recovers": 4}
+    for (done, source), (check, step) in product(enumerate([first, *later], 1), steps.items()):
+        verdict = verdict_on(f"resilience.{check}", run(source)["PaymentBreaker"])
+        assert (verdict.fraction == 1) == (step <= done), (done, check)
+
+
+def test_the_tempting_fixes_fail_as_predicted():
+    cap, merged = design_of("CAP"), changed(PLANS["CAP"], ("balances", "merge"), "sum")
+    assert cap.view(merged, "cash").budget == cap.view(PLANS["CAP"], "cash").budget
+    assert not is_met("BULKHEADS", changed(answer("BULKHEADS"), ("services", "fraud", "breaker"), False), "slow")
+    assert not is_met("STORES", changed(answer("STORES"), ("analytics", "backup_interval"), "1 day"), "deletion")
+    eager = changed(PLANS["RECOVERY"], ("region", "trigger"), "automatic") | {"sync_standby": "region"}
+    assert not any(one.is_met for one in design_of("RECOVERY").view(eager, "region").requirements[-2:])
+
+
+def test_only_the_intervals_decide_whether_the_provided_dates_pass():
+    drills = answer("drills")
+    for restore, failover, disaster in product((1, 2), range(1, 5), range(1, 13)):
+        calendar = drills("restore", restore) + drills("failover", failover) + drills("disaster", disaster)
+        assert (verdict_on("recovery.calendar", calendar).fraction == 1) == (restore == 1 and failover <= 3)
+
+
+def test_only_the_finished_bank_survives_the_last_night():
+    parts = ("PaymentBreaker", "database_retry", "BULKHEADS", "RECOVERY", "CAP", "CONSISTENCY")
+    blank, solved = (my_bank(*(answer(name, is_solved) for name in parts)) for is_solved in (False, True))
+    night = run(re.search("night = .*", code("night = "))[0], Fault=Fault)["night"]
+    assert blank == NAIVE and not play(blank, night) and play(solved, night)
