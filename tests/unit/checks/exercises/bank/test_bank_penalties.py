@@ -103,7 +103,7 @@ def test_a_missed_target_keeps_credit_in_proportion(check, plan, least):
         ("recovery.calendar", RESTORES[:1], 0),
         ("cap.balances", balances("reject"), 0.2),
         ("consistency.reads", dict.fromkeys(CONSISTENCY, "primary"), 0),
-        ("consistency.reads", dict.fromkeys(CONSISTENCY, "any"), 0),
+        ("consistency.reads", dict.fromkeys(CONSISTENCY, "any") | {"offers": "session"}, 0),
         ("consistency.reads", dict.fromkeys(CONSISTENCY, "session"), 0.25),
     ],
 )

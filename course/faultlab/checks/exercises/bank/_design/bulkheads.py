@@ -56,9 +56,7 @@ def _view(plan: Any, scenario: str) -> View:
     story = _("The surge can fill only the mobile pool.")
     if not is_surge:
         groups[:0] = map(_service, SERVICES)
-        story = _(
-            "The fraud check slows down, then the bureau. A request holds its connection while it waits for them."
-        )
+        story = _("Both services slow down, and a request holds its connection while it waits for one.")
         requirements += [
             limit(_("Unchecked requests"), sum(second.unchecked for second in run.seconds)),
             limit(_("Busiest pool under normal load"), max(busy.values()), resilience.FULL, percent_up),
@@ -73,9 +71,8 @@ def _view(plan: Any, scenario: str) -> View:
         Zone(_("Other pools"), boxes[4:], [Link()]),
         Zone(_("Services"), services),
     ]
-    return View(
-        story, groups, zones, requirements, lanes, limit(_("Connections"), sum(bulkheads.pools.values()), CONNECTIONS)
-    )
+    budget = limit(_("Connections"), sum(bulkheads.pools.values()), CONNECTIONS)
+    return View(story, groups, zones, requirements, lanes, budget)
 
 
 BULKHEADS = design("BULKHEADS", {"surge": N_("Mobile traffic surge"), "slow": N_("Slow dependencies")}, _view)

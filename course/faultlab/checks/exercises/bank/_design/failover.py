@@ -59,9 +59,7 @@ def _failover(plan: Any, part: str) -> View:
     _downtime, fenced, _loss, *others = verdicts
     roles = model.roles(recovery, [Fault(DATABASE if is_server else REGION, 0)])
     down_s, lost_s = roles.down[0].to_s, sum(span.to_s - span.from_s for span in roles.forgotten + roles.astray)
-    labels = (
-        [_("Rides out a stall")] if is_server else [_("Partition: only one primary"), _("Partition: payments continue")]
-    )
+    labels = [_("Rides out a stall")] if is_server else [_("Partition: one primary"), _("Partition: payments work")]
     requirements = [
         limit(_("Downtime"), down_s, RTO_S, spoken),
         limit(_("Data loss"), lost_s, RPO_S, spoken),
@@ -82,9 +80,7 @@ def _failover(plan: Any, part: str) -> View:
     if recovery.witness:
         zones.append(Zone(_("Third site"), [Box(_("Witness"), group=_("Failover"))]))
     story = " ".join([one.text for one in verdicts if not one.met][:2])
-    return View(
-        story or _("The standby takes over in time, as the only primary."), _groups(part), zones, requirements, lanes
-    )
+    return View(story or _("The standby takes over safely and in time."), _groups(part), zones, requirements, lanes)
 
 
 def _failback(plan: Any, scenario: str) -> View:
@@ -117,6 +113,6 @@ def _failback(plan: Any, scenario: str) -> View:
 
 
 RECOVERY = design(
-    "RECOVERY", {"server": N_("Primary crash and stall"), "region": N_("Regional outage and partition")}, _failover
+    "RECOVERY", {"server": N_("Server failure"), "region": N_("Regional outage and partition")}, _failover
 )
 FAILBACK = design("FAILBACK", {"failback": N_("Failback")}, _failback)

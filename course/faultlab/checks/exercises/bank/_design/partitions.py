@@ -19,6 +19,14 @@ DAMAGE = {
     cut.FRAUD: N_("Stolen cards missed"),
     cut.AUDIT: N_("Audit entries lost"),
 }
+# One customer's data for the diagram: its format, a write in the east, and a later one in the west.
+EXAMPLES = {
+    cut.HISTORY: ("${}", 900, 4),
+    cut.PREFERENCES: ("ZIP {}", 10001, 97201),
+    cut.BALANCES: ("-${}", 100, 20),
+    cut.FRAUD: ("+{}", 4, 4),
+    cut.AUDIT: ("#{}", 17, 52),
+}
 MERGES = {
     cut.LAST: N_("Where both regions changed {kind}, the merge discarded one region's version."),
     cut.ADD: N_("Where both regions changed {kind}, the merge added their values into one."),
@@ -52,16 +60,24 @@ def _requirements(kind: str, result: cut.Outcome) -> list[Requirement]:
     return [writes, reads, limit(_(DAMAGE[kind]), result.missing)]
 
 
+def _example(kind: str, policy: cut.Choice, result: cut.Outcome) -> list[Box]:
+    form, first, second = EXAMPLES[kind]
+    east, west = [(0.0, float(first))], [(1.0, float(second))] * bool(result.served)
+    versions = (east, west, cut.merge(east, west, policy.merge))
+    notes = [", ".join(form.format(int(value)) for _at_s, value in version) for version in versions]
+    states: list[State] = ["up", "up" if west else "down", "degraded" if result.missing else "up"]
+    return [Box(kind, note, state, group=kind) for note, state in zip(notes, states, strict=True)]
+
+
 def _view(plan: Any, scenario: str) -> View:
     kinds, budget = KINDS[scenario], None
-    causes, west, requirements = [], [], []
+    causes, rows, requirements = [], [], []
     for kind in kinds:
         policy = choice_in(plan, kind) or cut.Choice()
         result = _worst_outcome(kind, policy)
         writes, reads, damage = _requirements(kind, result)
         requirements += [writes, reads, damage]
-        state: State = "up" if result.served == result.answered == 1 else "degraded" if result.served else "down"
-        west.append(Box(kind, _("{share} of writes", share=writes.actual), state, group=kind))
+        rows.append(_example(kind, policy, result))
         if result.missing:
             causes.append(_(MERGES[policy.merge], kind=kind))
         elif result.incomplete:
@@ -71,11 +87,10 @@ def _view(plan: Any, scenario: str) -> View:
         if kind == cut.BALANCES:
             budget = limit(_("Total overdrafts"), result.overdrawn_usd, OVERDRAWN_USD_MAX, usd)
             causes += [_("Customers withdrew the same money in both regions.")] * (not budget.is_met)
-    east = Zone("us-east-1", [Box(kind, _("primary"), group=kind) for kind in kinds], [Link(is_cut=True)])
+    east, west, merged = zip(*rows, strict=True)
+    zones = [Zone("us-east-1", east, [Link(is_cut=True)]), Zone("us-west-2", west), Zone(_("After the merge"), merged)]
     story = " ".join(causes) or _("The west kept working through the partition, and the merge lost nothing.")
-    return View(story, list(map(_group, kinds)), [east, Zone("us-west-2", west)], requirements, budget=budget)
+    return View(story, list(map(_group, kinds)), zones, requirements, budget=budget)
 
 
-CAP = design(
-    "CAP", {"records": N_("Customer records"), "cash": N_("Cash withdrawals"), "theft": N_("Stolen cards")}, _view
-)
+CAP = design("CAP", {"records": N_("Customer data"), "cash": N_("ATMs"), "theft": N_("Stolen cards")}, _view)

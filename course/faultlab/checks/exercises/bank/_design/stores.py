@@ -46,9 +46,8 @@ def _view(plan: Any, scenario: str) -> View:
         if down_s == inf:
             span = Span(_("Unrecoverable"), 0, inf, "down")
         actual = span.label if down_s == inf else f"{spoken(down_s)} / {spoken(lost_s)}"
-        requirements.append(
-            Requirement(f"{name}: RTO / RPO", actual, f"≤ {spoken(rto_s)} / {spoken(rpo_s)}", verdict.met)
-        )
+        target = f"≤ {spoken(rto_s)} / {spoken(rpo_s)}"
+        requirements.append(Requirement(f"{name}: RTO / RPO", actual, target, verdict.met))
         lanes.append(Lane(name, [span], rto_s, lost_s, rpo_s))
         groups.append(_group(name, keeping))
         standbys.append(Box(name, "", "absent" if not keeping.standby else "down" if is_deletion else "up", group=name))
@@ -61,7 +60,8 @@ def _view(plan: Any, scenario: str) -> View:
     ]
     budget = limit(_("Monthly cost"), stores.cost_usd_month(keepings), stores.BUDGET_USD_MONTH, usd)
     story = missed[0] if missed else _("Every store recovers within its objectives.")
-    return View(story, groups, zones, requirements, lanes, None if is_deletion else budget)
+    end_s = 1.2 * sorted(lane.target_s or 0 for lane in lanes)[-2]  # the longest RTO would dwarf the others
+    return View(story, groups, zones, requirements, lanes, None if is_deletion else budget, end_s)
 
 
 STORES = design("STORES", {"deletion": N_("Accidental deletion"), "server": N_("Server failure")}, _view)
