@@ -1,7 +1,5 @@
 """The plans that the notebook starts with. Each one fails on its merits, so treating it as blank costs no points."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from faultlab.checks.exercises.bank.bank_plans import READS

@@ -1,7 +1,5 @@
 """`BULKHEADS` in the design workbench."""
 
-from __future__ import annotations
-
 from itertools import groupby
 from typing import Any, Literal
 
@@ -13,8 +11,6 @@ from faultlab.i18n import N_, _
 from faultlab.models.bank.demand import CONNECTIONS, LINES, SERVICES
 from faultlab.models.bank.play import NAIVE, Run
 from faultlab.widgets._workbench.view import Box, Choice, Group, Lane, Link, Option, Span, View, Zone
-
-HEALTH: dict[Literal["up", "down"], str] = {"up": N_("Requests succeed"), "down": N_("Requests fail")}
 
 
 def _service(name: str) -> Group:
@@ -37,7 +33,7 @@ def _workload(run: Run, name: str, utilization: float) -> tuple[Box, Lane]:
     for is_up, seconds in groupby(second.served[name] >= resilience.GOOD for second in run.seconds):
         state: Literal["up", "down"] = "up" if is_up else "down"
         start_s, end_s = end_s, end_s + len(list(seconds))
-        spans.append(Span(_(HEALTH[state]), start_s, end_s, state))
+        spans.append(Span(_("Requests succeed") if is_up else _("Requests fail"), start_s, end_s, state))
         changes.append((start_s, state))
     note = _("normally {share} busy", share=percent_up(utilization))
     return Box(pool_key(name), note, changes[0][1], changes, _("Pool sizes")), Lane(pool_key(name), spans)

@@ -1,7 +1,5 @@
 """Controls and results that the bank's plans share, and support for notebooks from earlier releases."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from copy import deepcopy
 from dataclasses import replace

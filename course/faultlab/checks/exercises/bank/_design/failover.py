@@ -1,7 +1,5 @@
 """`RECOVERY` and `FAILBACK` in the design workbench."""
 
-from __future__ import annotations
-
 from itertools import accumulate, pairwise
 from typing import Any
 

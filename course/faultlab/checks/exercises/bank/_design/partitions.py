@@ -1,7 +1,5 @@
 """`CAP` in the design workbench."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from faultlab.checks.exercises.bank._design.common import design, limit, rate, switch, usd

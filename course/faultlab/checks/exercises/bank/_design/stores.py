@@ -1,7 +1,5 @@
 """`STORES` in the design workbench."""
 
-from __future__ import annotations
-
 from math import inf
 from typing import Any
 
