@@ -196,6 +196,24 @@ class ExercisePage(NotebookPage):
         expect(headline).to_have_text([score, re.compile(f"^{caption}")])
 
 
+def tune_the_bulkheads(exercise):
+    """The workbench and the answer cell follow each other. This leaves the plan as it was, with a comment."""
+    plan = exercise.cell("BULKHEAD = ")
+    exercise.unfold(plan)
+    exercise.panel.locator(".fx-bar-steps button").first.click()
+    exercise.panel.get_by_role("button", name="Open the workbench").click()
+    exercise.wait_until_idle()
+    threads = exercise.panel.get_by_role("slider", name="Threads")
+    threads.press("ArrowRight")
+    expect(plan).to_contain_text('"threads": 9,')
+    plan.locator(".cm-line").first.click()
+    typed = "\n".join(plan.locator(".cm-line").all_text_contents()).replace(": 9,", ": 7,")
+    exercise.write(plan, f"{typed}  # mine")
+    expect(threads).to_have_attribute("aria-valuetext", "7")
+    threads.press("ArrowRight")
+    expect(plan).to_contain_text(re.compile('"threads": 8,.*# mine'))
+
+
 def follow_link(page, link, name):
     link.click()
     page.locator(".lm-TabBar-tab.jp-mod-current", has_text=name).wait_for()

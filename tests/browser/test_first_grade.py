@@ -9,7 +9,7 @@ import pytest
 from faultlab.authoring.build import ROOT
 from tests import axe
 from tests.answers import code_of
-from tests.journeys import PATIENCE_MS, ExercisePage, NotebookPage, expect, replace_text
+from tests.journeys import PATIENCE_MS, ExercisePage, NotebookPage, expect, replace_text, tune_the_bulkheads
 from tests.waiting import calmed
 
 pytestmark = pytest.mark.sandbox
@@ -213,6 +213,10 @@ def test_the_chapter_opens_at_the_section_for_the_current_task(page):
     expect(page.get_by_role("heading", name="3. Retries")).to_be_in_viewport()
     page.get_by_role("button", name="Exercise", exact=True).click()
     expect(page.locator(".fx-results")).to_be_visible()
+
+
+def test_the_workbench_edits_the_answer_cell(page):
+    tune_the_bulkheads(ExercisePage(page))
 
 
 def test_grading_outlives_the_page_and_a_written_answer_is_assessed_in_the_sidebar(page):

@@ -1,6 +1,6 @@
 // Lets the design workbench read and edit the answer cell that defines its plan.
 
-import { about, defines, sourceOf } from "./outline.js";
+import { about, sourceOf } from "./outline.js";
 
 // Replacing only what differs keeps the editor's cursor and undo history.
 function write(cell, text) {
@@ -15,7 +15,8 @@ function write(cell, text) {
 
 export function linkAnswers(panel) {
   panel.node.addEventListener("faultlab-answer", ({ detail }) => {
-    const isPlan = (cell) => cell.model.type === "code" && defines(sourceOf(cell), `${detail.variable}(?=[^\\n]*[=(])`);
+    const assignment = new RegExp(`^\\s*${detail.variable}\\b.*[=(]`, "m");
+    const isPlan = (cell) => cell.model.type === "code" && assignment.test(sourceOf(cell));
     const [cell, other] = panel.content.widgets.filter(isPlan);
     // If another cell changes the plan too, the answer cell's text isn't what gets graded.
     if (cell && about(cell).solution && !other) Object.assign(detail, { text: sourceOf(cell), write: (text) => write(cell, text) });

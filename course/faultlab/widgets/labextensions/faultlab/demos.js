@@ -2,7 +2,7 @@
 
 import { about, sourceOf } from "./outline.js";
 
-const PREDICTION = /\*\*(Predict|Прогноз|Предска|Сделайте прогноз)/;
+const PREDICTION = /\*\*(Predict|Прогноз)/;
 const DEFINITION = /^(?:(?:class|def) (\w+)|([\w, ]+) = |(?:from \S+ )?import (.+))/gm;
 const skipped = new WeakSet();
 
