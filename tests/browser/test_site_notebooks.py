@@ -14,7 +14,7 @@ import pytest
 from playwright.sync_api import expect
 
 from faultlab.authoring.build import ROOT
-from tests.journeys import PATIENCE_MS, ExercisePage, NotebookPage, solve_half_of_the_exercise
+from tests.journeys import PATIENCE_MS, ExercisePage, NotebookPage, solve_half_of_the_exercise, tune_the_bulkheads
 from tests.sampling import THOROUGH
 from tests.waiting import until
 
@@ -165,6 +165,7 @@ def test_an_exercise_is_solved_downloaded_started_over_and_graded_as_its_instruc
     nbformat.validate(nbformat.read(downloaded, 4))
 
     check_that_the_button_grades_in_the_browser(ExercisePage(page))
+    tune_the_bulkheads(ExercisePage(page))
     solve_half_of_the_exercise(notebook)
     check_that_a_chart_is_drawn_and_an_error_stops_run_all(notebook)
     check_that_starting_over_keeps_a_copy(notebook)
