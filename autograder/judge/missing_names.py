@@ -10,6 +10,8 @@ import re
 import sys
 from collections.abc import Mapping
 
+from autograder.submissions.cell_copies import defined_names
+
 # What can define a name that does not stand in the cell.
 UNSEEN = re.compile(r"import \*|\bexec\(|\bglobals\(|^\s*%?(run|pylab)\b(?!\s*[(=])", re.MULTILINE)
 MISSING = re.compile(r"NameError(?: in \w+)?: name '(\w+)' is not defined")
@@ -23,7 +25,7 @@ def undefined_in(message: str) -> str:
 
 
 def failed_cell(name: str, failures: Mapping[int, str], sources: Mapping[int, str]) -> int | None:
-    """The position of the first failed cell that mentions `name`, or of the cell that made that one fail in turn.
+    """The position of the first failed cell that defines or else mentions `name`, or of the cell that made it fail.
 
     `failures` and `sources` are keyed by position. Returns None if no failed cell could have defined the name."""
     if not name:
@@ -34,10 +36,13 @@ def failed_cell(name: str, failures: Mapping[int, str], sources: Mapping[int, st
     while name and name not in asked:
         asked.add(name)
         word = re.compile(rf"\b{re.escape(name)}\b")
-        found = next((position for position in in_order if word.search(sources[position])), None)
+        mentions = (position for position in in_order if word.search(sources[position]))
+        # A demo above an answer may mention it too.
+        found = min(mentions, key=lambda position: name not in defined_names(sources[position]), default=None)
         if found is None:
             break
         blamed, name = found, undefined_in(failures[found])
+        in_order = [position for position in in_order if position <= found]
     return blamed
 
 

@@ -67,8 +67,8 @@ from autograder.nbgrader_ext.feedback import GetScores as GetScores  # likewise
 from autograder.nbgrader_ext.recording import SaveVerdicts as SaveVerdicts  # as Collect
 from autograder.nbgrader_ext.recording import answers_in
 from autograder.sandbox import backends, watch
+from autograder.submissions import _untouched, sanitize, timestamps
 from autograder.submissions import files as submission_files
-from autograder.submissions import sanitize, timestamps
 from autograder.submissions.files import settle_names as settle_names
 from faultlab import i18n
 from faultlab._compat import retired_names
@@ -351,6 +351,7 @@ class JudgeExecute(NbGraderPreprocessor):
                 judged, seeds = Judged(self._refuse(nb, state["ungradable"]), "none", versions()), {}
             else:
                 judged, seeds = self._judge(nb, self._files(resources))
+                _clear_demos(nb, resources["nbgrader"]["notebook"], judged.judgement)
             self._write(nb, judged.judgement, state)
             record = self._record(nb, judged, resources, seeds)
         resources["faultlab"] = {"record": record}
@@ -458,6 +459,13 @@ class JudgeExecute(NbGraderPreprocessor):
                 for grade_id, v in judgement.verdicts.items()
             },
         }
+
+
+def _clear_demos(nb: Any, name: str, judgement: Judgement) -> None:
+    """Some of our demos need models that the sandbox lacks. Their tracebacks would look like the learner's mistakes."""
+    for position, cell in enumerate(c for c in nb.cells if c.cell_type == "code"):
+        if position in judgement.errors and _untouched.has_built_id(name, "code", cell.source, cell.get("id")):
+            cell.outputs = []
 
 
 def _is_test(cell: Any) -> bool:

@@ -429,6 +429,8 @@ BILINGUAL = """+++ {"tags": ["en"]}
 
 ```{code-cell} ipython3
 NAIVE = "first"
+import faultlab.models
+print(PLAN)
 ```
 
 ```{code-cell} ipython3
@@ -490,6 +492,7 @@ def test_a_russian_copy_stays_blank_in_an_english_gradebook_and_after_an_update(
             assert [one.comment for one in graded.comments] == ["No response."] * 2
         (root / "solutions/plan.md").write_text(BILINGUAL.replace("first", "second"), encoding="utf-8")
         faultlab("release", "plan")
+    assert "ImportError" not in notebook_in(root, "grading/autograded/after", "plan").read_text("utf-8")
     reset, _english, own = results.describe(bilingual, "plan", "plan")["starters"]["plan"]
     assert (reset, own) == ('PLAN = "second"  # по наследству', 'PLAN = "first"  # по наследству')
     (question,) = questions.questions_in(bilingual, "plan")
@@ -499,6 +502,13 @@ def test_a_russian_copy_stays_blank_in_an_english_gradebook_and_after_an_update(
         assert "Так надёжнее" in actions.describe(bilingual, question)["model"]
     checked = run_notebook(bilingual, notebook_in(root, "work", "plan"))
     assert not portfolio._work(bilingual, "plan", checked, Limits()).started
+
+
+@pytest.mark.slow
+def test_a_broken_answer_is_blamed_rather_than_the_demo_above_it(root, bilingual):
+    learner.fetch(bilingual, "plan", "en")
+    replace(path := notebook_in(root, "work", "plan"), "# inherited", "+")
+    assert "SyntaxError" in run_notebook(bilingual, path).judgement.verdicts["plan-safe"].message
 
 
 def test_a_step_gives_its_question_a_title_and_stays_optional(bilingual):
