@@ -76,6 +76,7 @@ def breaches(files: Iterator[Path] | list[Path], allowed: set[str], lazy: bool =
     ("folder", "allowed"),
     [
         ("errors.py", set()),
+        ("widgets/_workbench/view.py", set()),
         ("sim", {"networkx", "faultlab.sim"}),
         ("models", {"networkx", "faultlab.sim", "faultlab.errors", "faultlab.models", "faultlab._compat"}),
         *((f"checks/judging/{name}.py", IN_SANDBOX) for name in JUDGING_MODULES if name != "sql_client"),
@@ -101,6 +102,7 @@ LAYERS = [
     ["autograder.errors", "autograder.logs"],
     ["faultlab.legacy", "faultlab.authoring"],
     [f"faultlab.checks.{path.stem}" for path in PACKAGE.glob("checks/[a-z]*.py")],
+    ["faultlab.checks._designs"],
     [f"faultlab.checks.exercises.{path.parent.name}" for path in PACKAGE.glob("checks/exercises/*/__init__.py")],
     ["faultlab.checks.judging", "faultlab.plots", "faultlab.workspace"],
     ["faultlab.widgets"],
@@ -142,6 +144,7 @@ def test_checks_need_no_pictures_until_one_is_shown() -> None:
         for path in sorted((PACKAGE / "checks").rglob("*.py"))
         for module in imports(path, lazy=False)
         if module.startswith(("faultlab.widgets", "matplotlib", "ipywidgets", "anywidget"))
+        if not module.startswith("faultlab.widgets._workbench.view")
     ]
     assert not found
 
