@@ -1,6 +1,6 @@
 // How an exercise's cells look and behave beside the sidebar. None of this changes the notebook's file.
 
-import { definitionsIn, isOrdinary, planOf, prerequisites, skip } from "./demos.js";
+import { definitionsIn, isOrdinary, planOf, prerequisites, markSeen } from "./demos.js";
 import { action, addFooter, h, holdAtTop } from "./dom.js";
 import { jupyter } from "./host.js";
 import { about, defines, sourceOf } from "./outline.js";
@@ -98,7 +98,7 @@ export class Cells {
     cell.toggleClass("fx-design", Boolean(plan));
     if (plan) this.runner.cells.find((one) => about(one).solution && defines(sourceOf(one), plan))?.addClass("fx-plan");
     const onSkip = () => {
-      skip(cell);
+      markSeen(cell);
       this.onReveal();
     };
     const run = h("button.fx-tool", { type: "button", onclick: () => this.runDemo(cell) }, this.say(plan ? "openWorkbench" : "run"));

@@ -4,7 +4,7 @@ import { about, sourceOf } from "./outline.js";
 
 const PREDICTION = /\*\*(Predict|Прогноз)/;
 const DEFINITION = /^(?:(?:class|def) (\w+)|([\w, ]+) = |(?:from \S+ )?import (.+))/gm;
-const skipped = new WeakSet();
+const seen = new WeakSet();
 
 const wordsIn = (text) => text.match(/\w+/g) ?? [];
 const namesIn = (cell) => [...sourceOf(cell).matchAll(DEFINITION)].flatMap((match) => wordsIn(match.slice(1).join(" ")));
@@ -14,9 +14,11 @@ export const isOrdinary = (cell) => cell.model.type === "code" && !about(cell).g
 // The name of the plan that this cell opens in the workbench.
 export const planOf = (cell) => isOrdinary(cell) && /^design_panel\("(\w+)"/m.exec(sourceOf(cell))?.[1];
 
-export const skip = (cell) => skipped.add(cell);
+export const markSeen = (cell) => seen.add(cell);
 
-export const wasSeen = (cell) => skipped.has(cell) || Boolean(cell.model.executionCount);
+export const wasSeen = (cell) => seen.has(cell) || Boolean(cell.model.executionCount);
+
+export const wasRead = ({ start, cells }) => wasSeen(start) || cells.filter(isOrdinary).some(wasSeen);
 
 // The first cell that will answer a prediction. What follows it would give the answer away.
 export function pendingDemo(cells) {

@@ -1,6 +1,6 @@
 // Shows an exercise with steps one page at a time. A page is a step, or a section that has no steps.
 
-import { pendingDemo, skip } from "./demos.js";
+import { pendingDemo, markSeen } from "./demos.js";
 import { action, h, primary, redraw, sign } from "./dom.js";
 import { sectionsOf } from "./outline.js";
 import { currentStep } from "./steps.js";
@@ -71,7 +71,7 @@ export class Focus {
       const owners = this.pages.filter(({ shown, section }) => shown.has(activeCell) && section.cells.includes(activeCell));
       this.#start = this.#bestOf(owners)?.start ?? this.#start;
     }
-    while (this.gate && this.page.shown.has(activeCell) && widgets.indexOf(activeCell) > widgets.indexOf(this.gate)) skip(this.gate);
+    while (this.gate && this.page.shown.has(activeCell) && widgets.indexOf(activeCell) > widgets.indexOf(this.gate)) markSeen(this.gate);
   }
 
   draw() {
@@ -82,6 +82,7 @@ export class Focus {
     const paged = new Set(this.pages.flatMap(({ section }) => section.cells));
     let visible = notebook.widgets.filter((cell) => page?.shown.has(cell));
     if (gate) visible = visible.slice(0, visible.indexOf(gate) + 1);
+    else if (page) markSeen(page.start);
     for (const cell of notebook.widgets) {
       let focus = "";
       if (paged.has(cell) && !visible.includes(cell)) focus = this.pages.some(({ section }) => section.start === cell) ? "folded" : "hidden";

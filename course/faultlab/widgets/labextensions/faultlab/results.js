@@ -1,6 +1,7 @@
 // Combines the two sources of results, the last grade and the check cells' outputs, into one result for each check.
 
-import { sourceOf } from "./outline.js";
+import { wasRead } from "./demos.js";
+import { sourceOf, stepTitle } from "./outline.js";
 import { stepsOf } from "./steps.js";
 
 // These are the statuses in `checks/judging/card.py`, by the sign that starts a card's text.
@@ -62,6 +63,7 @@ function stateOf({ checks, written, ownAnswers, steps }, starters) {
 export function evaluate(tasks, { grade, starters }, ranSince, assessed) {
   const sources = new Set(grade?.sources);
   const hasChanged = (cell) => Boolean(grade) && !sources.has(sourceOf(cell));
+  const hasSteps = tasks.some(({ cells }) => cells.some(stepTitle));
   return tasks.map((task) => {
     const isChanged = task.answers.some(hasChanged);
     const checks = task.checks.map((one) => evaluateCheck(one, grade?.results[one.id], ranSince.has(one.cell), isChanged));
@@ -69,8 +71,10 @@ export function evaluate(tasks, { grade, starters }, ranSince, assessed) {
     const parts = [...checks, ...written];
     const isStale = isChanged && checks.some(({ isGraded }) => isGraded);
     const hasNewerError = isStale && task.ownAnswers.some(({ model }) => model.outputs?.toJSON().some(({ ename }) => ename));
-    const steps = stepsOf({ ...task, written }, checks, [...sources]);
-    const state = stateOf({ ...task, checks, written, steps }, starters);
+    const steps = stepsOf({ ...task, written }, checks, [...sources], starters);
+    let state = stateOf({ ...task, checks, written, steps }, starters);
+    // An optional task that extends required code fails by default.
+    if (state === "failing" && hasSteps && task.isOptional && !task.ownAnswers.length && !wasRead(task)) state = "untouched";
     return { ...task, checks, written, steps, isStale, hasNewerError, state, score: sum(parts, "score"), points: sum(parts, "points") };
   });
 }

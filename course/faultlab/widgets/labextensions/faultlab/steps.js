@@ -3,8 +3,8 @@
 // A step owns the checks that its text names, and the placeholders under a "# Step 2:" comment.
 // A check that no step names belongs to the step that it's in.
 
-import { isOrdinary, planOf, wasSeen } from "./demos.js";
-import { defines, sourceOf, stepTitle } from "./outline.js";
+import { isOrdinary, wasRead, wasSeen } from "./demos.js";
+import { about, defines, sourceOf, stepTitle } from "./outline.js";
 import { lineOfStep, stubsIn, stubsInSource } from "./places.js";
 
 export const ruleOf = ({ title }) => /^(?:Rules?|Правил[оа]) (\d+)/.exec(title ?? "")?.[1];
@@ -43,14 +43,13 @@ function stubsWhenChecked(task, checks, gradedSources) {
   return gradedSources.filter((source) => checks.some(({ objects }) => defines(source, objects[0]))).flatMap(stubsInSource);
 }
 
-// A plan is expected to fail in a disaster that the learner hasn't met yet.
-function isAhead(step, task) {
-  const panel = step.cells.find(planOf);
-  const panels = panel ? task.cells.filter((cell) => planOf(cell) === planOf(panel)) : [];
-  return panels.indexOf(panel) > 0 && !panels.slice(panels.indexOf(panel)).some(wasSeen);
+// A step that revises an earlier answer has no placeholder to show that it's unwritten, so it can't fail until it's been read.
+function isAhead({ n }, steps, answers, starters) {
+  const given = answers.flatMap((cell) => starters?.[about(cell).grade_id] ?? []).flatMap(stubsInSource);
+  return n > 1 && !given.some(({ step }) => step === n) && !steps.slice(n - 1).some(wasRead);
 }
 
-export function stepsOf(task, allChecks, gradedSources) {
+export function stepsOf(task, allChecks, gradedSources, starters) {
   const steps = split(task);
   const unwritten = stubsWhenChecked(task, allChecks, gradedSources).map(({ step }) => step).filter(Boolean);
   return steps.map((step) => {
@@ -62,7 +61,7 @@ export function stepsOf(task, allChecks, gradedSources) {
     let answers = task.ownAnswers.filter((cell) => cells.includes(cell) || lineOfStep(cell, n) !== null);
     if (!answers.length) answers = task.answers.filter((cell) => checks.some(({ code }) => code === cell));
     const stubs = stubsIn(task.ownAnswers).filter((stub) => stub.step === n);
-    const wasUnwritten = isAhead(step, task) || stubsWhenChecked(task, checks, gradedSources).some((stub) => stub.step === n);
+    const wasUnwritten = isAhead(step, steps, answers, starters) || stubsWhenChecked(task, checks, gradedSources).some((stub) => stub.step === n);
     return { ...step, cells, checks, written, answers, stubs, state: stateOf({ checks, written, cells }, wasUnwritten) };
   });
 }

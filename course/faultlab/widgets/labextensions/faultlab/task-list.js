@@ -114,7 +114,7 @@ export class TaskList {
     const failuresIn = (some) => distinctFailures(some).map((one) => ({ ...one, card: one.card ?? (isEditing && one.cellCard) }));
     const canCompare = state === "done" && config.role === "solo" && task.answers.length > 0;
     return this.#fold(title, isOpen, summary, () => [
-      ...(steps.length ? this.#steps(task, failuresIn) : this.#checks(task, failuresIn(checks), hasResults)),
+      ...(steps.length ? this.#steps(task, failuresIn) : this.#checks(task, state === "untouched" ? [] : failuresIn(checks), hasResults)),
       task.written.filter((one) => !steps.some((step) => step.written.includes(one) && !step.checks.length)).map((one) => this.#written(one)),
       canCompare && h("p.fx-actions", {}, action(`${title}/solution`, say("compare"), () => showSolution(this.exercise, task))),
     ]);
