@@ -1,4 +1,4 @@
-"""The checks of the linearizable (CP) and the always-available (AP) register (exercise 3.1, task 1).
+"""The checks of the linearizable (CP) and the always-available (AP) register (exercise 3.1, tasks 2 and 3).
 
 The message format is the learner's choice, so a verdict depends only on what clients see: which node got which call,
 what it replied, and when. Once a check has failed, `register_trace.py` looks inside the nodes for the cause.
@@ -433,7 +433,7 @@ STEPS_WITH_CRASHES = {
 
 
 def _stepped(steps: str) -> tuple[list[Ask], list[Fault | Faults]]:
-    """Calls and faults. A step lasts as long as `TwoRounds` waits before it asks again. A write that stays half done
+    """Calls and faults. A step lasts as long as the starter code waits before a retry. A write that stays half done
     begins in the second half of its step, so that it is always repeated while the links are cut."""
     asks: list[Ask] = [write(0.1, "A", "first", "y")]
     faults: list[Fault | Faults] = []

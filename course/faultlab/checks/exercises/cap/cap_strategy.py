@@ -1,4 +1,4 @@
-"""Checks for the replication strategies (exercise 3.1, task 2).
+"""Checks for the replication strategies (exercise 3.1, task 1).
 
 Each kind of data has its own check, which reads only its own entry. A test case is a list of seeds for
 `faultlab.models.cap_strategy`, and the worst run counts. Within a run, the largest miss decides, because even a single
@@ -10,6 +10,7 @@ from __future__ import annotations
 import random
 
 from faultlab._compat import retired_names
+from faultlab.checks.exercises.cap import _starter
 from faultlab.checks.exercises.cap.strategies import strategy_in
 from faultlab.checks.exercises.cap.strategy_report import strategy_report as strategy_report
 from faultlab.checks.exercises.cap.strategy_requirements import graded, requirement
@@ -30,6 +31,8 @@ HIDDEN = 1
 def score_kind(t: Trial, name: str, seeds: Schedule) -> float:
     kind = KINDS[name]
     strategy = parse_plan(t, lambda data: strategy_in(data, kind))
+    if strategy == strategy_in(_starter.STARTER, kind):
+        t.not_attempted()
     runs = []
     for seed in seeds or SEEDS[:1]:
         result = simulate(kind, strategy, seed)

@@ -1,4 +1,4 @@
-"""The schema of `CAP_STRATEGY` (exercise 3.1, task 2)."""
+"""The schema of `CAP_STRATEGY` (exercise 3.1, task 1)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Shows one simulated run of each strategy (exercise 3.1, task 2): every requirement next to its measured result.
+"""Shows one simulated run of each strategy (exercise 3.1, task 1): every requirement next to its measured result.
 
 The chart has two rows per region, reads and writes, and a column per interval of time. A solid bar is a request that
 reached its quorum, a hollow bar one that was provisional or marked, and a cross one that failed. A gray band shows when

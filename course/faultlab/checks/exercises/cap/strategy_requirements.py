@@ -1,4 +1,4 @@
-"""Turns what the simulator measured into scored requirements, for the checks and the report of exercise 3.1, task 2."""
+"""Turns what the simulator measured into scored requirements, for the checks and the report of exercise 3.1, task 1."""
 
 from __future__ import annotations
 

@@ -1,0 +1,179 @@
+"""Shows `CAP_STRATEGY` in the design workbench, with one scenario for each kind of data."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterator
+from functools import lru_cache
+from itertools import groupby
+from typing import Any, Literal
+
+from faultlab.checks.exercises.cap.cap_strategy import MORE_SEEDS, SEEDS
+from faultlab.checks.exercises.cap.strategies import CHOICES, FIELDS, OLD_KEYS, strategy_in
+from faultlab.checks.exercises.cap.strategy_requirements import SAFETY, SUCCESS_RATES, describe, graded
+from faultlab.checks.judging.quantities import percent_down, seconds_up
+from faultlab.i18n import N_, _, number
+from faultlab.models import cap_strategy as model
+from faultlab.models.cap_strategy import KINDS, Finding, Kind, Operation, Result, Strategy
+from faultlab.widgets._workbench import view as ui
+
+SETTINGS = {
+    "read_quorum": N_("Read quorum (R)"),
+    "write_quorum": N_("Write quorum (W)"),
+    "merge": N_("Conflicting writes"),
+    "partition_read": N_("Read without a quorum"),
+    "partition_write": N_("Write without a quorum"),
+    "cache_ttl_s": N_("Cache lifetime (TTL)"),
+    "max_staleness_s": N_("Staleness limit"),
+}
+OFFERED = {
+    "position": list(SETTINGS)[:2],
+    **dict.fromkeys(("score", "trade"), list(SETTINGS)[:3]),
+    **dict.fromkeys(("results", "allergies", "dispensing"), list(SETTINGS)[:5]),
+    **dict.fromkeys(("files", "pages"), ("partition_read", "cache_ttl_s")),
+    "takedowns": ("merge", "partition_read", "cache_ttl_s", "max_staleness_s"),
+}
+NOTES = {
+    "reject": N_("The client gets an error"),
+    "serve_stale": N_("Uses what's reachable, with no warning"),
+    "mark_stale": N_("Uses what's reachable, with a warning"),
+    "accept": N_("Provisional: stored, but not acknowledged"),
+    "last_write_wins": N_("The later write replaces the whole value"),
+    "counter": N_("Adds up every replica's increments"),
+    "set": N_("Keeps every replica's entries"),
+    "consensus": N_("Agrees on one order, in two rounds or more"),
+}
+NEEDS = {
+    "read_s_max": N_("Read latency, p95"),
+    "write_s_max": N_("Write latency, p95"),
+    "stale_s_max": N_("Staleness, p95"),
+    "asked_max": N_("Remote calls per 100 requests"),
+    "reads_answered_in": N_("Reads served in a partition"),
+    "writes_answered_in": N_("Writes taken in a partition"),
+    **dict.fromkeys(("reads_whole", "writes_whole"), N_("Quorum on the connected side")),
+    "age_s_max": N_("Stalest read"),
+    "fresh": N_("Unmarked stale reads"),
+    "one_order": N_("Conflicting outcomes"),
+    "settled_s": N_("Stale reads after recovery"),
+    "none_lost": N_("Accepted writes lost"),
+    "regions_min": N_("Replicas per acknowledged write"),
+}
+OUTCOMES = {"up": N_("Request served"), "degraded": N_("Served without a quorum"), "down": N_("Request failed")}
+REQUESTS = {model.READ: N_("reads"), model.WRITE: N_("writes")}
+DURATIONS_S = (5, 10, 20, 30, 45, 55, 90, 120, 600)
+
+
+def _view(plan: Any, name: str) -> ui.View:
+    kind = KINDS[name]
+    strategy = strategy_in(plan, kind)
+    entry = plan.get(name, {})
+    actions = list(_placements(kind, entry, strategy.copies if strategy else ()))
+    if strategy is None:
+        story = _("{kind}: no strategy yet", kind=name)
+        zones = [ui.Zone(region, [ui.Box(_("Replica"), state="absent")]) for region in kind.system.regions]
+        missing = ui.Requirement(_("Replicas"), "0", "≥ 1", False)
+        return ui.View(story, [ui.Group(name, [], actions=actions)], zones, [missing])
+    result, found = _run(kind, strategy)
+    keys = [key for key in SETTINGS if key in OFFERED[name] or key in entry or FIELDS[key] in entry]
+    group = ui.Group(name, [_choice(kind, strategy, entry, key) for key in keys], ", ".join(strategy.copies), actions)
+    rows: dict[str, Finding] = {}
+    for finding in found:  # two success rates share a row, which shows the lower one
+        rows[NEEDS[finding.need]] = min(finding, rows.get(NEEDS[finding.need], finding), key=lambda one: one.got)
+    regions = [_region(result, region) for region in kind.system.regions]
+    zones, lanes = [zone for zone, _lanes in regions], [lane for _zone, lanes in regions for lane in lanes]
+    requirements = [_requirement(finding) for finding in rows.values()]
+    return ui.View(_story(result, found), [group], zones, requirements, lanes, end_s=kind.system.duration_s)
+
+
+@lru_cache(maxsize=32)
+def _run(kind: Kind, strategy: Strategy) -> tuple[Result, list[Finding]]:
+    """The first of the check's visible runs that misses a requirement, or else the last."""
+    for seed in SEEDS + MORE_SEEDS.get(kind.name, []):
+        result = model.simulate(kind, strategy, seed)
+        if not all(found := graded(result)):
+            break
+    return result, found
+
+
+def _placements(kind: Kind, entry: dict[str, Any], held: tuple[str, ...]) -> Iterator[ui.Action]:
+    """Buttons rather than checkboxes, because removing a replica may have to shrink the quorums too."""
+    entry = {OLD_KEYS.get(key, key): value for key, value in entry.items()}
+    for region in kind.system.regions:
+        if replicas := [other for other in kind.system.regions if (other in held) != (other == region)]:
+            quorums = {key: min(value, len(replicas)) for key, value in entry.items() if key.endswith("_quorum")}
+            label = N_("− {region} replica") if region in held else N_("+ {region} replica")
+            yield ui.Action((kind.name,), _(label, region=region), {**entry, "replicas": replicas, **quorums})
+
+
+def _choice(kind: Kind, strategy: Strategy, entry: dict[str, Any], key: str) -> ui.Choice:
+    path, label = (kind.name, FIELDS[key] if FIELDS[key] in entry else key), _(SETTINGS[key])
+    if key in CHOICES:
+        names = [name for name, value in CHOICES[key].items() if key != "merge" or value in model.MERGES[kind.shape]]
+        return ui.Choice(path, label, [ui.Option(name, name, _(NOTES[name])) for name in names], default=names[0])
+    if key.endswith("_quorum"):
+        system, options = kind.system, []
+        for n in range(len(strategy.copies)):
+            one_way_s = max(sorted(system.delay_s(a, b) for b in strategy.copies)[n] for a in system.regions)
+            options.append(ui.Option(n + 1, str(n + 1), _("Round trip: up to {time}", time=seconds_up(2 * one_way_s))))
+        return ui.Choice(path, label, options, default=1)
+    return ui.Choice(path, label, [ui.Option(None, _("Not set")), *(ui.Option(s, seconds_up(s)) for s in DURATIONS_S)])
+
+
+def _outcome(op: Operation) -> Literal["up", "degraded", "down"]:
+    return "up" if op.is_whole else "degraded" if op.outcome == model.ANSWERED else "down"
+
+
+def _region(result: Result, region: str) -> tuple[ui.Zone, list[ui.Lane]]:
+    system, lanes = result.kind.system, []
+    cuts: list[tuple[float, ui.State]] = []
+    for cut in system.cuts:
+        cuts += [(cut.from_s, "down"), (cut.to_s, "up")] if region in cut.away else []
+    state: ui.State = "up" if region in result.strategy.copies else "absent"
+    boxes = [ui.Box(_("Network"), changes=cuts), ui.Box(_("Replica"), state=state)]
+    for what, label in REQUESTS.items():
+        if ops := [op for op in result.operations if op.region == region and op.kind == what]:
+            changes = [(next(run).start_s, outcome) for outcome, run in groupby(ops, _outcome)]
+            edges = [0.0, *(at_s for at_s, _state in changes[1:]), system.duration_s]
+            spans = [ui.Span(_(OUTCOMES[how]), edges[i], edges[i + 1], how) for i, (_at_s, how) in enumerate(changes)]
+            lanes.append(ui.Lane(f"{region}: {_(label)}", spans))
+            p95_s = model.percentile((op.latency_s for op in ops if system.is_ordinary(op.start_s)), 95)
+            boxes.append(ui.Box(_(label).capitalize(), seconds_up(p95_s), changes=changes))
+    return ui.Zone(region, boxes), lanes
+
+
+def _requirement(finding: Finding) -> ui.Requirement:
+    label, got, wanted = _(NEEDS[finding.need]), finding.got, finding.wanted
+    if finding.need in SUCCESS_RATES:
+        return ui.Requirement(label, percent_down(got), f"≥ {percent_down(wanted)}", finding.met)
+    if finding.need == "regions_min":
+        return ui.Requirement(label, number(got), f"≥ {number(wanted)}", finding.met)
+    if finding.need == "asked_max":
+        return ui.Requirement(label, number(got, 1), f"≤ {number(wanted)}", finding.met, got / wanted)
+    if finding.need.endswith("_s_max"):
+        ratio = got / wanted if math.isfinite(got) else None
+        return ui.Requirement(label, seconds_up(got), f"≤ {seconds_up(wanted)}", finding.met, ratio)
+    return ui.Requirement(label, number(finding.faults), "0", finding.met)
+
+
+def _story(result: Result, found: list[Finding]) -> str:
+    """Explains one miss, safety first."""
+    miss = min((one for one in found if not one), key=lambda one: one.need not in SAFETY, default=None)
+    if miss is None:
+        return _("Every requirement holds. The timeline shows what clients in each region saw.")
+    if result.kind.shape == model.CLAIM and (twice := [ops for ops in result.writes.values() if len(ops) > 1]):
+        a, b = twice[0][:2]
+        return _("At {at} s, clients in {a} and {b} claimed the same item. Neither saw the other's write, so both "
+                 "got it.", at=number(b.start_s, 1), a=a.region, b=b.region)  # fmt: skip
+    op = miss.first
+    values = {"region": op.region, "at": number(op.start_s, 1)} if op else {"region": miss.region}
+    if miss.need == "none_lost":
+        return _("At {at} s, {region} accepted a write. Another write that hadn't seen it replaced it.", **values)
+    if miss.need == "fresh":
+        return _("At {at} s, a read in {region} missed an acknowledged entry and showed no warning.", **values)
+    if miss.need in ("read_s_max", "write_s_max") and math.isfinite(miss.got):
+        return _("Even on a healthy network, clients in {region} wait {time} for remote replicas.",
+                 time=seconds_up(miss.got), **values)  # fmt: skip
+    return describe(result.kind, miss)
+
+
+CAP_STRATEGY = ui.Design({name: name for name in KINDS}, _view)
