@@ -12,8 +12,8 @@ from faultlab.models.cap_strategy import CDN, CLINIC, EXAMPLE, GAME, KINDS, Kind
 
 LANGUAGES = ("en", "ru")
 HEADINGS = {
-    "en": ("### Online game", "### Hospital network", "### Video service"),
-    "ru": ("### Онлайн-игра", "### Сеть клиник", "### Видеосервис"),
+    "en": ("### Step 1. The game", "### Step 4. A clinic", "### Step 7."),
+    "ru": ("### Шаг 1. Игра", "### Шаг 4. Клиника", "### Шаг 7."),
 }
 SYSTEMS = (GAME, CLINIC, CDN)
 # Needs that are demanded in a number of their own; the others are said in words.
@@ -48,15 +48,9 @@ def demanded(kind: Kind) -> set[float]:
 def test_the_needs_of_a_kind_of_data_have_the_numbers_of_the_model(
     cells: dict[str, list[str]], language: str, kind: Kind
 ) -> None:
-    text = text_of(cells, language, HEADINGS[language][SYSTEMS.index(kind.system)])
-    if kind.name == "takedowns":  # the optional task: a list instead of a row
-        said = amounts("".join(re.findall(r"^- .*", text, re.MULTILINE)))
-        assert said == demanded(kind) | {cut.to_s - cut.from_s for cut in CDN.cuts if cut.to_s - cut.from_s < 30}
-        return
-    (row,) = re.findall(rf"^\| `{kind.name}` \|.*\|(.*)\|$", text, re.MULTILINE)
-    missing = {1.0} if kind.name == "allergies" else set()  # "1 clinic is enough"
-    inherited = {KINDS["results"].needs.settled_s} if kind.name == "allergies" else set()  # "as for results"
-    assert amounts(row) | inherited == demanded(kind) | missing
+    (goal,) = re.findall(rf"(?s)\*\*(?:Goal for|Цель для) `{kind.name}`.*?\n\n", "\n\n".join(cells[language]))
+    lengths = {cut.to_s - cut.from_s for cut in kind.system.cuts}
+    assert amounts(goal) == demanded(kind) | {length for length in lengths if length <= (kind.needs.cut_s_max or 0)}
 
 
 def test_no_need_of_the_model_is_without_words() -> None:

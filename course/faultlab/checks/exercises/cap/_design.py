@@ -58,7 +58,8 @@ NEEDS = {
     "none_lost": N_("Accepted writes lost"),
     "regions_min": N_("Replicas per acknowledged write"),
 }
-OUTCOMES = {"up": N_("Request served"), "degraded": N_("Served without a quorum"), "down": N_("Request failed")}
+OUTCOMES = {"up": N_("Request served"), "degraded": N_("Served without a quorum"), "down": N_("Request failed"),
+            "work": N_("Served while isolated")}  # fmt: skip
 REQUESTS = {model.READ: N_("reads"), model.WRITE: N_("writes")}
 DURATIONS_S = (5, 10, 20, 30, 45, 55, 90, 120, 600)
 
@@ -119,7 +120,9 @@ def _choice(kind: Kind, strategy: Strategy, entry: dict[str, Any], key: str) -> 
     return ui.Choice(path, label, [ui.Option(None, _("Not set")), *(ui.Option(s, seconds_up(s)) for s in DURATIONS_S)])
 
 
-def _outcome(op: Operation) -> Literal["up", "degraded", "down"]:
+def _outcome(op: Operation, system: model.System) -> Literal["work", "up", "degraded", "down"]:
+    if op.is_whole and any(op.region in cut.away and cut.from_s <= op.start_s < cut.to_s for cut in system.cuts):
+        return "work"  # a color of its own, or a partition that fails no requests would be invisible
     return "up" if op.is_whole else "degraded" if op.outcome == model.ANSWERED else "down"
 
 
@@ -132,12 +135,15 @@ def _region(result: Result, region: str) -> tuple[ui.Zone, list[ui.Lane]]:
     boxes = [ui.Box(_("Network"), changes=cuts), ui.Box(_("Replica"), state=state)]
     for what, label in REQUESTS.items():
         if ops := [op for op in result.operations if op.region == region and op.kind == what]:
-            changes = [(next(run).start_s, outcome) for outcome, run in groupby(ops, _outcome)]
+            changes = [(next(run).start_s, outcome) for outcome, run in groupby(ops, lambda op: _outcome(op, system))]
             edges = [0.0, *(at_s for at_s, _state in changes[1:]), system.duration_s]
             spans = [ui.Span(_(OUTCOMES[how]), edges[i], edges[i + 1], how) for i, (_at_s, how) in enumerate(changes)]
             lanes.append(ui.Lane(f"{region}: {_(label)}", spans))
             p95_s = model.percentile((op.latency_s for op in ops if system.is_ordinary(op.start_s)), 95)
-            boxes.append(ui.Box(_(label).capitalize(), seconds_up(p95_s), changes=changes))
+            is_slow = p95_s > (getattr(result.kind.needs, f"{what}_s_max") or math.inf)
+            state = "degraded" if is_slow else "up"
+            states: list[tuple[float, ui.State]] = [(s, state if how in ("up", "work") else how) for s, how in changes]
+            boxes.append(ui.Box(_(label).capitalize(), seconds_up(p95_s), state, states))
     return ui.Zone(region, boxes), lanes
 
 
@@ -167,12 +173,14 @@ def _story(result: Result, found: list[Finding]) -> str:
     op = miss.first
     values = {"region": op.region, "at": number(op.start_s, 1)} if op else {"region": miss.region}
     if miss.need == "none_lost":
-        return _("At {at} s, {region} accepted a write. Another write that hadn't seen it replaced it.", **values)
+        return _("At {at} s, {region} accepted a write. A concurrent write erased it.", **values)
     if miss.need == "fresh":
         return _("At {at} s, a read in {region} missed an acknowledged entry and showed no warning.", **values)
     if miss.need in ("read_s_max", "write_s_max") and math.isfinite(miss.got):
         return _("Even on a healthy network, clients in {region} wait {time} for remote replicas.",
                  time=seconds_up(miss.got), **values)  # fmt: skip
+    if miss.need == "stale_s_max":
+        return _("Clients in {region} keep getting a cached response after the data has changed.", **values)
     return describe(result.kind, miss)
 
 

@@ -1,7 +1,5 @@
 """The strategies that the learner inherits. Each would earn nothing even if it were graded."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from faultlab.models.cap_strategy import CLINIC, GAME

@@ -1,0 +1,178 @@
+"""Each step of exercise 3.1 shows the failure that its text describes, and can be finished without the later ones."""
+
+import ast
+import re
+from functools import cache
+
+import nbformat
+import pytest
+
+from autograder.calibration.loading import tasks_of
+from faultlab.authoring import build
+from faultlab.checks import judging
+from faultlab.checks.exercises.cap import _starter
+from faultlab.checks.exercises.cap._design import CAP_STRATEGY as DESIGN
+from faultlab.checks.exercises.cap._starter import STARTER
+from faultlab.checks.exercises.cap.strategies import strategy_in
+from faultlab.checks.judging.subject import LocalChannel, Subject, named
+from faultlab.models.cap_strategy import KINDS
+from faultlab.sim import Client, simulate
+from faultlab.widgets.cap import STORIES
+
+
+@cache
+def cell(text):
+    cells = nbformat.read(build.ROOT / "exercises/en/3.1-cap/3.1-cap.ipynb", 4).cells
+    return next(one.source for one in cells if one.cell_type == "code" and text in one.source)
+
+
+def run(source):
+    names = {"__name__": "__main__", "demo": lambda *args: print(verdict(*args).message)}
+    exec(source, names)
+    return names
+
+
+@cache
+def reference():
+    return run("\n".join(task.reference for task in tasks_of("3.1-cap")))
+
+
+def verdict(check, answer):
+    subject = Subject(LocalChannel({"answer": answer}), answer_timeout_s=30)
+    return judging.judge(judging.find(check), subject, [named("answer")])
+
+
+def passes(checks, answer):
+    return all(verdict(f"cap_register.{check}", answer) for check in checks.split())
+
+
+@pytest.mark.parametrize(
+    ("demo", "shown", "times"),
+    [
+        ("skew_s", "read() -> 1", 3),
+        ("class Broadcaster", "ann read tower\nbob read cave", 1),
+        ("class Resender", "B → A → C", 1),
+        ("change =", "-> new", 1),
+        ("for split", "AB | CD -> ['AB', 'CD']", 1),
+        ("for first", "✗", 2),
+        ("class Rollback", "✗\nlogin ('read', 'password') -> new", 1),
+        ("for restarted", "restarted='A'  stale=['ADE']", 1),
+    ],
+)
+def test_a_demo_shows_its_failure(demo, shown, times, capsys):
+    run(cell(demo))
+    assert capsys.readouterr().out.count(shown) == times
+
+
+def test_each_ap_step_fixes_what_the_previous_one_left():
+    stub = r"# YOUR CODE HERE\n +raise NotImplementedError\(\)"
+    serve = """(number, _name), value = self.store.get(call[1], NOTHING)
+        if call[0] == "read":
+            return ctx.reply(request, value)
+        self.store[call[1]] = (number + 1, ctx.name), call[2]
+        ctx.reply(request)  # send"""
+    merge = "self.store |= {key: max(new, self.store.get(key, NOTHING)) for key, new in message.items()}"
+    source = cell("class APRegister")
+    for checks, edits in {
+        "ap_at_once": {stub: serve},
+        "ap_spreads ap_orders": {stub: merge, "# send": "; ctx.broadcast(self.store)"},
+        "ap_last_writer ap_heals ap_relay": {"# Step 3.*": "ctx.broadcast(self.store)"},
+    }.items():
+        assert not passes(checks, run(source)["APRegister"])
+        for gap, code in edits.items():
+            source = re.sub(gap, code, source, count=1)
+        assert passes(checks, run(source)["APRegister"]), checks
+
+
+def test_each_cp_step_fixes_what_the_previous_one_left():
+    register = run(cell("class Decisions"))["CPRegister"]
+    for checks, methods in {
+        "cp_calls cp_retry cp_cost": ["choose", "keep"],
+        "cp_majority cp_refusal": ["is_majority"],
+        "cp_begun": ["may_refuse"],
+        "cp_reads cp_orders": ["needs_second_round"],
+    }.items():
+        assert not passes(checks, register)
+        register = type("CPRegister", (register,), {name: vars(reference()["Decisions"])[name] for name in methods})
+        assert passes(checks, register), checks
+
+
+@pytest.mark.parametrize(("register", "rejected", "final"), [("APRegister", [], 2), ("CPRegister", ["E"], 3)])
+def test_the_closing_comparison(register, rejected, final):
+    writes = [("A", 1, 0.5), ("E", 2, 2.0), ("B", 3, 2.8)]
+    clients = [Client(f"at{node}", [("write", "x", value)], node, at_s, timeout_s=5) for node, value, at_s in writes]
+    clients.append(Client("reader", [("read", "x")], "B", 6.5))
+    nodes = dict.fromkeys("ABCDE", reference()[register])
+    history = simulate(nodes, clients=clients, faults=STORIES["ap_heal"].faults).history()
+    assert [op.client[-1] for op in history if op.failed] == rejected
+    assert history[-1].result == final
+
+
+def test_the_checks_know_the_starter():
+    assert ast.literal_eval(cell("CAP_STRATEGY = ").partition("= ")[2]) == STARTER
+
+
+@pytest.mark.parametrize("name", KINDS)
+def test_the_starter_is_unattempted_and_would_earn_nothing_anyway(name, monkeypatch):
+    assert verdict(f"cap_strategy.{name}", STARTER).status == judging.NOT_ATTEMPTED
+    monkeypatch.setattr(_starter, "STARTER", {})
+    assert verdict(f"cap_strategy.{name}", STARTER).status == judging.WRONG
+
+
+def down(name, at_s):
+    spans = [(lane.label, span) for lane in DESIGN.view(STARTER, name).lanes for span in lane.spans]
+    return {label for label, s in spans if s.kind in ("degraded", "down") and s.start_s <= at_s < s.end_s}
+
+
+def test_the_panels_answer_the_predictions():
+    assert all(float(zone.boxes[2].note.split()[0]) > 30 for zone in DESIGN.view(STARTER, "position").zones)
+    assert DESIGN.view(STARTER, "score").story.startswith("At 4.2 s")
+    assert len(down("trade", 55)) == 8
+    assert down("results", 40) == {"north: reads", "north: writes"}
+    assert not any(down("allergies", at_s) for at_s in (25, 40, 59))
+    assert "north and city claimed the same item" in DESIGN.view(STARTER, "dispensing").story
+    assert (down("pages", 118), down("pages", 125)) == (set(), {"asia: reads"})
+    assert len(down("takedowns", 150)) == 4
+
+
+def edits(name, entry):
+    """What each button and option would make of this entry."""
+    (group,) = DESIGN.view({name: entry}, name).groups
+    found = {action.label.removesuffix(" replica"): action.value for action in group.actions}
+    for choice in group.choices:
+        for option in choice.options:
+            changed = {**entry, choice.path[1]: option.value}
+            found[f"{choice.path[1]}={option.value}"] = {key: v for key, v in changed.items() if v is not None}
+    return found
+
+
+CLICKS = {
+    "position": "+ oce, read_quorum=1, write_quorum=1",
+    "score": "read_quorum=1, write_quorum=1, merge=counter",
+    "trade": "merge=consensus, + asia",
+    "results": "+ west, + north, merge=set, write_quorum=2",
+    "allergies": "read_quorum=2, write_quorum=3, partition_write=accept",
+    "dispensing": "partition_write=reject, partition_read=mark_stale",
+    "files": "cache_ttl_s=600",
+    "pages": "partition_read=serve_stale, cache_ttl_s=30",
+    "takedowns": "− us, − asia, − oce, merge=set, partition_read=serve_stale, cache_ttl_s=20, max_staleness_s=55",
+}
+
+
+@pytest.mark.parametrize("name", KINDS)
+def test_the_controls_reach_full_marks_and_agree_with_the_check(name):
+    entry = STARTER[name]
+    for click in CLICKS[name].split(", "):
+        offered = edits(name, entry)
+        assert all(strategy_in({name: other}, KINDS[name]) for other in offered.values())
+        entry = offered[click]
+        rows = DESIGN.view({name: entry}, name).requirements
+        assert len(rows) <= 8
+        assert all(row.is_met for row in rows) == bool(verdict(f"cap_strategy.{name}", {name: entry}))
+    assert all(row.is_met for row in rows)
+
+
+@pytest.mark.parametrize("entry", [{}, {"copies": ["eu", "us"], "read": 2, "merge": "none", "stale_s": None}])
+def test_blank_entries_and_old_keys_can_be_edited(entry):
+    for changed in edits("trade", entry).values():
+        assert DESIGN.view({"trade": changed}, "trade").requirements
