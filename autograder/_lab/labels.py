@@ -120,7 +120,7 @@ LABELS = {
     "stepsDone": N_("Steps done: {done} of {n}"),
     "step": N_("Step {n}"),
     "openStep": N_("Open this step"),
-    "checkStep": N_("Check my work"),
+    "checkStep": N_("Check the examples"),
     "writeCode": N_("Write the code"),
     "openWorkbench": N_("▶ Open the workbench"),
     "skip": N_("Skip prediction"),

@@ -49,7 +49,7 @@ RETITLED = {
     **dict.fromkeys(("Written answers", "Письменные ответы"), N_("Design rationale")),
     **dict.fromkeys(("Written explanation", "Письменное объяснение"), N_("Design rationale")),
 }
-UNANSWERED = re.compile(r"^YOUR ANSWER HERE$", re.MULTILINE)
+UNANSWERED = re.compile(r"^(?:YOUR ANSWER HERE|ВАШ ОТВЕТ)$", re.MULTILINE)
 IMAGES = {
     ".png": "image/png",
     ".jpg": "image/jpeg",

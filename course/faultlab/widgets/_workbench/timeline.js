@@ -8,13 +8,15 @@ const FOREVER_S = 1e15;
 const REPLAY_MS = 5000;
 const UNITS = [[86400, "d"], [3600, "h"], [60, "min"], [1, "s"]];
 const COLORS = { up: "var(--fl-fill-green)", degraded: "var(--fl-fill-orange)", down: "var(--fl-fill-vermillion)" };
-const WORK_COLORS = ["var(--fl-fill-blue)", "var(--fl-fill-sky)", "var(--fl-fill-purple)", "#b8a500", "#7b61c9", "#8a8a8a", "#8c564b", "#17808a"];
+const WORK_COLORS = ["var(--fl-fill-blue)", "var(--fl-fill-sky)", "var(--fl-fill-purple)", "#b8a500", "#7b61c9", "#8a8a8a", "#8c564b", "#17808a", "#a3206e", "#6b7d2a", "#c9a27e", "#44517a"];
+
+// Each panel has its own copy of this module, so only the page can keep a phase's color the same in all of them.
+const phases = (globalThis.faultlabPhases ??= {});
 
 export class Timeline {
   // How far along the axis the cursor is, from 0 to 1.
   position = 1;
   #frame = null;
-  #work = [];
 
   constructor(bench) {
     this.bench = bench;
@@ -54,10 +56,10 @@ export class Timeline {
     return say(unit, Math.floor(rounded / size)) + (rounded % size ? ` ${say(smallUnit, (rounded % size) / smallSize)}` : "");
   }
 
-  // A phase keeps its color when another one comes or goes.
   #color({ kind, label }) {
-    if (kind === "work" && !this.#work.includes(label)) this.#work.push(label);
-    return COLORS[kind] ?? WORK_COLORS[this.#work.indexOf(label) % WORK_COLORS.length];
+    const known = (phases[this.bench.spec.variable] ??= []);
+    if (kind === "work" && !known.includes(label)) known.push(label);
+    return COLORS[kind] ?? WORK_COLORS[known.indexOf(label) % WORK_COLORS.length];
   }
 
   #describe({ label, kind, start_s, end_s }) { return kind === "up" || end_s >= FOREVER_S ? label : `${label} ${this.#duration(end_s - start_s)}`; }
@@ -99,12 +101,13 @@ export class Timeline {
     if (!lanes.length) return null;
     const hasLoss = lanes.some(({ lost_s }) => lost_s !== null);
     const now = this.#duration(this.position * this.end);
+    const middle = this.position < 1 ? el("b", {}, now) : el("small", {}, this.#duration(this.end / 2));
     const oninput = ({ target }) => this.#seek(target.value / 100);
     const scrubber = el("input", { type: "range", value: Math.round(this.position * 100), "aria-label": labels.time, "aria-valuetext": now, oninput });
     return el("div.timeline", { "data-loss": hasLoss, style: `--fl-share: ${percent(this.position)}; --lanes: ${lanes.length}` },
       el("button", { class: "fl-button", onclick: () => this.#replay() }, labels.replay),
       hasLoss && el("small", {}, labels.lost),
-      el("div.axis", {}, el("small", {}, "0"), el("small", {}, now), scrubber),
+      el("div.axis", {}, el("small", {}, "0"), middle, el("small", {}, this.#duration(this.end)), scrubber),
       lanes.map((lane) => [el("span", {}, lane.label), hasLoss && this.#loss(lane), this.#track(lane)]),
       this.#legend(lanes));
   }

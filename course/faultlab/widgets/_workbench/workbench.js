@@ -173,6 +173,7 @@ class Workbench {
       el("p.problem", { role: "alert" }, this.#problem),
       this.view && this.#body(),
     ]);
+    this.root.classList.toggle("wb-linked", Boolean(this.view?.is_linked) && !this.#problem);
     this.root.dataset.seq = this.view?.seq ?? 0;
   }
 

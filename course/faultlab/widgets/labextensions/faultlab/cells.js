@@ -3,11 +3,10 @@
 import { definitionsIn, isOrdinary, planOf, prerequisites, markSeen } from "./demos.js";
 import { action, addFooter, h, holdAtTop } from "./dom.js";
 import { jupyter } from "./host.js";
-import { about, defines, sourceOf } from "./outline.js";
+import { about, BLANK, defines, sourceOf } from "./outline.js";
 import { Runner } from "./runner.js";
 
-const BLANK = "YOUR ANSWER HERE";
-const SETUP = /^(import faultlab\nfrom faultlab\.checks import [\w, ]+|faultlab\.use_language\("\w+"\))$/;
+const SETUP = /^(import faultlab\nfrom faultlab\.checks import [\w, ]+(\n+(#|_CONTRACT_REVISIONS).*)*|faultlab\.use_language\("\w+"\))$/;
 const PRINTED_CHARS_MAX = 5000;
 
 export class Cells {
@@ -119,7 +118,7 @@ export class Cells {
 
   #addScoring(cell) {
     const words = h("span.fx-muted");
-    const count = () => { words.textContent = this.say("words", { n: sourceOf(cell).replace(BLANK, "").match(/[\p{L}\d]\S*/gu)?.length ?? 0 }); };
+    const count = () => { words.textContent = this.say("words", { n: sourceOf(cell).split(BLANK).join("").match(/[\p{L}\d]\S*/gu)?.length ?? 0 }); };
     count();
     cell.model.contentChanged.connect(count, cell);
     const button = h("button.fx-tool", { type: "button", onclick: () => this.onAssess(cell) }, this.say("toRubric"));
@@ -173,11 +172,11 @@ export class Cells {
     this.panel.content.mode = "edit";
     const { editor } = cell;
     const lines = sourceOf(cell).split("\n");
-    line ??= lines.includes(BLANK) ? lines.indexOf(BLANK) : lines.length - 1;
+    line ??= BLANK.test(sourceOf(cell)) ? lines.findIndex((text) => BLANK.test(text)) : lines.length - 1;
     line = Math.min(line, lines.length - 1);
     const text = lines[line];
     const end = { line, column: text.length };
-    const placeholder = text.search(/raise NotImplementedError\(\)$|^YOUR ANSWER HERE$/);
+    const placeholder = BLANK.test(text) ? 0 : text.search(/raise NotImplementedError\(\)$/);
     editor.focus();
     editor.setSelection({ start: placeholder < 0 ? end : { line, column: placeholder }, end });
     // `editor.editor` is CodeMirror's view. JupyterLab's own methods would leave the line at the window's edge.

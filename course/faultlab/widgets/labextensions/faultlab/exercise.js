@@ -141,6 +141,7 @@ class Exercise {
     for (const { cell } of checks) this.#ranSince.add(cell);
     await this.cells.run(checks.map(({ cell }) => cell));
     this.draw();
+    this.sidebar.showFailure();
   }
 
   // Shift+Enter does what the button does, unless that would submit to a class or tie up the site's only kernel.
@@ -251,6 +252,7 @@ class Exercise {
     }
     this.job = null;
     this.draw();
+    this.sidebar.showFailure();
     if (job.needsRerun && this.outcome.end === "done") await this.start();
   }
 

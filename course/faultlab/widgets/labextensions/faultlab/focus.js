@@ -2,6 +2,7 @@
 
 import { pendingDemo, markSeen } from "./demos.js";
 import { action, h, primary, redraw, sign } from "./dom.js";
+import { config } from "./host.js";
 import { sectionsOf } from "./outline.js";
 import { currentStep } from "./steps.js";
 
@@ -105,10 +106,10 @@ export class Focus {
     this.#place("write", isFar && (rules ?? visible.at(-1)), [], () => [primary("write", say("writeCode"), () => exercise.writeCode())]);
 
     const next = this.pages[this.pages.indexOf(page) + 1];
-    const needsCheck = page.checks.length > 0 && page.state !== "done";
+    const needsCheck = page.checks.length > 0 && (page.state !== "done" || page.task.isStale);
     const check = () => exercise.runAnswer(this.page.checks[0].code, {});
     this.#place("next", visible.at(-1), needsCheck, () => [
-      needsCheck && primary("check", say("checkStep"), check),
+      needsCheck && primary("check", say(config.role === "solo" ? "grade" : "checkStep"), check),
       next && (needsCheck ? action : primary)("next", say("nextTask", next.section === page.section ? next : next.section), () => this.open(next)),
     ]);
   }

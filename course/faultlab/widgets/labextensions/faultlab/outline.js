@@ -5,6 +5,8 @@ const OPTIONAL = /^(Optional|Дополнительно)/;
 const STEP = /^### ((?:Step|Шаг) \d+\. .*) \([^()]*(?:min|мин)[^()]*\)/;
 const CHECK = /^check\("([^"]+)"([\w\s,]*)/;
 
+export const BLANK = /^(?:YOUR ANSWER HERE|ВАШ ОТВЕТ)$/m;
+
 export const sourceOf = (cell) => cell.model.sharedModel.getSource();
 
 export const about = (cell) => cell.model.getMetadata("nbgrader") ?? {};

@@ -1,7 +1,7 @@
 // Combines the two sources of results, the last grade and the check cells' outputs, into one result for each check.
 
 import { wasRead } from "./demos.js";
-import { sourceOf, stepTitle } from "./outline.js";
+import { BLANK, sourceOf, stepTitle } from "./outline.js";
 import { stepsOf } from "./steps.js";
 
 // These are the statuses in `checks/judging/card.py`, by the sign that starts a card's text.
@@ -42,7 +42,7 @@ function evaluateCheck(check, graded, hasRunSince, isChanged) {
 }
 
 function evaluateWritten(answer, graded, earned, isChanged) {
-  const isBlank = !sourceOf(answer.cell).replace(/^#.*|YOUR ANSWER HERE/gm, "").trim();
+  const isBlank = !sourceOf(answer.cell).split(BLANK).join("").replace(/^#.*/gm, "").trim();
   if (graded) return { ...answer, isBlank, score: graded.score, isGraded: !isChanged, isScored: !isBlank && !graded.waits && !isChanged };
   const isScored = !isBlank && Array.isArray(earned);
   return { ...answer, isBlank, isScored, score: isScored ? earned.reduce((total, points) => total + Number(points), 0) : 0 };

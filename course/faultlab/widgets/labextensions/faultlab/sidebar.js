@@ -93,6 +93,12 @@ export class Sidebar {
     this.body.scrollTop = 0;
   }
 
+  // In a long exercise, the first failure can be far down the list.
+  showFailure() {
+    const top = this.body.querySelector(".fx-failure[open]")?.offsetTop;
+    if (top > this.body.clientHeight * 0.6 && !this.status.querySelector(".fx-note")) this.body.scrollTop = top - 140;
+  }
+
   #layOut() {
     const { node } = this.panel;
     if (!node.offsetWidth) return;

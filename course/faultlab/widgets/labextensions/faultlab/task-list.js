@@ -154,7 +154,7 @@ export class TaskList {
         h(step === shown ? "b" : "span", {}, title, remark && h("small", {}, remark)),
         task.score > 0 && checks.length > 0 && h("span.fx-points", {}, `${say.number(score)}/${say.number(sum(checks, "points"))}`),
       ];
-      if (state === "untouched" || isBlocked) {
+      if (state === "untouched" || isBlocked || (state === "done" && step !== shown)) {
         const row = h("button.fx-row.fx-step", { type: "button", "data-key": key, onclick: () => exercise.focus.open(step) }, summary);
         return [row, step === shown && !crash && !exercise.focus.gate && this.#missing(task, step)];
       }
