@@ -86,8 +86,8 @@ def met(plan, *scenarios):
     [
         ("snapshots", r"hour 48: \[47, 48\]"),
         ("balances", "= 360"),
-        ("segments", "promises hour 46\nReplay reaches hour 30\n"),
-        ("every_h=2,", r"6.9 h lost.*\n.*5.0 h lost"),
+        ("segments", "promises hour 46\nReplay reaches hour 30.0\n"),
+        ("Failure at hour", r"6.9 h lost.*\n.*5.0 h lost"),
         ("weekly", r"(?s)0.2 h lost, 1.7 h down.*0.2 h lost, 8.4 h down"),
     ],
 )
