@@ -18,7 +18,7 @@ from dataclasses import dataclass
 TABLE = re.compile(r"^ *\|?(?: *:?-+:? *\|)+(?: *:?-+:? *)?\n((?:.*\|.*(?:\n|$))+)", re.MULTILINE)
 NUMBER = re.compile(r"\d+(?:[.,]\d+)?")
 TOPIC = re.compile(r"\*\*(.+?):\*\* *(.+)")
-_NOTE = re.compile(r"<!-- rubric: (.+?) -->")
+_NOTE = re.compile(r" ?<!-- rubric: (.+?) -->")
 EARNED = re.compile(r"[✓◐✗] (\d+(?:\.\d+)?)/(\d+(?:\.\d+)?) (.+)")
 
 
@@ -38,7 +38,7 @@ class Criterion:
 
 def parse(question: str, points: float) -> list[Criterion]:
     """Return the criteria in the last table that adds up to `points`, or an empty list if no table does."""
-    for table in reversed(TABLE.findall(_NOTE.sub(r"(\1)", question))):
+    for table in reversed(TABLE.findall(_NOTE.sub(r" (\1)", question))):
         criteria = [criterion for row, line in enumerate(table.splitlines()) for criterion in _criteria(line, row)]
         if math.isclose(sum(criterion.points for criterion in criteria), points):
             return criteria

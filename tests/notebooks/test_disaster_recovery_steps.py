@@ -16,7 +16,7 @@ from faultlab.models import dr_plan as model
 
 NAME = "3.4-disaster-recovery"
 STUB = "raise NotImplementedError()"
-POINTS = {"runbook": 8, "region": 12, "mistake": 5, "money": 7, "promises": 4}
+POINTS = {"runbook": 8, "mistake": 5, "region": 12, "money": 7, "promises": 4}
 CHECKS = {"drill": {"runbook"}, "outage": {"region"}, "deletion": {"mistake"}, "review": set(POINTS) - {"runbook"}}
 FIXES = {
     "drill": {
@@ -24,15 +24,15 @@ FIXES = {
         ("runbook", 4, "owner"): "Ana",
         ("runbook", 2, "owner"): "Chen",
         ("region", "ttl"): "1 min",
-        ("testing", "drills"): "90 days",
-    },
-    "outage": {
-        ("region", "capacity"): "50%",
-        **{("components", name, "strategy"): "warm_standby" for name in ("app", "payment", "files")},
+        ("testing", "drills"): "92 days",
     },
     "deletion": {
         ("testing", "restore_tests"): "30 days",
         **{("components", name, "backups"): "1 h" for name in list(model.PLATFORM)[1:]},
+    },
+    "outage": {
+        ("region", "capacity"): "50%",
+        **{("components", name, "strategy"): "warm_standby" for name in ("app", "payment", "files")},
     },
     "review": {("components", "analytics", "strategy"): "pilot_light"},
 }
@@ -92,29 +92,38 @@ def fixed(*scenarios):
 
 def signed_off():
     plan = fixed(*FIXES)
-    for index in (-2, -1):
+    for index in (-3, -2):
         (action,) = DR_PLAN.view(plan, "review").groups[index].actions
         plan = edited(plan, action.path, action.value)
     return plan
 
 
 def test_the_runbook_demos_print_what_the_text_says(capsys):
-    run(cell("stages = "), cell("def outage"), cell("needs = "))
+    run(cell("def by_stages"), cell("faster = "), cell("with_vault = "))
     assert capsys.readouterr().out == (
-        "Postmortem: 19 min\nMonitoring: 15 min\n"
+        "Postmortem: 19 min\nSimulation: 15 min\n"
         "scale_up saves 0 min\npromote saves 3 min\nfence saves 3 min\n"
-        "Finished. Steps run: ['detect', 'decide']\n"
+        "With the vault: 11 min\n"
     )
 
 
-def test_each_draft_fails_for_the_reason_given():
+def test_each_draft_fails_for_the_reason_given(capsys):
     shown = []
-    drafts = (cell(f"class {name}") for name in ("Watchdog", "Scripted", "Forgiving"))
-    run(*drafts, demo=lambda *arguments: shown.append(verdict(*arguments).message))
-    for message, cause in zip(
-        shown, ("count was 2", "before it received ('off', 'east')", "a late ('pong',)"), strict=True
-    ):
-        assert cause in message
+    drafts = (cell(f"class {name}") for name in ("Watchdog", "Scripted", "Forgiving", "Shop"))
+    names = run(*drafts, demo=lambda *arguments: shown.append(verdict(*arguments).message))
+    assert "count was 2" in shown[0]
+    lines = [line.partition(": ")[2] for line in capsys.readouterr().out.splitlines()]
+    assert lines[:12] == ["east"] * 4 + ["east + west"] * 2 + ["east"] * 3 + ["nobody"] * 3
+    assert lines[-2:] == [f"{name} | orders: {{'east': 150, 'west': 30}}" for name in ("east", "west")]
+    assert "didn't send ('promote',)" in verdict("failover.slow", names["Forgiving"]).message
+
+
+@pytest.mark.parametrize(("revision", "fraction"), [(1, 1), (2, 0)])
+def test_fencing_first_by_luck_costs_points_only_in_copies_that_forbid_it(revision, fraction):
+    plan = edited(fixed("drill"), ("runbook", 5), {"step": "promote", "owner": "Chen", "after": ["decide"]})
+    subject = Subject(LocalChannel({"it": plan}))
+    subject._revisions = {"dr_plan": revision}
+    assert judging.judge(judging.find("dr_plan.runbook"), subject, [named("it")]).fraction == fraction
 
 
 def test_each_critical_path_step_passes_only_its_own_check():
@@ -143,8 +152,9 @@ def test_each_controller_step_passes_only_its_own_checks_and_the_replay_succeeds
     for code, checks in ((first, {"watches"}), (second, {"takes_over", "fences", "order"}), (third, {"slow"})):
         expected |= checks
         assert passed("failover", run(code)["FailoverController"]) - {"again"} == expected
-    replay = run(third, cell("freeze = "))["replay"]
-    assert replay.at(3.5 + 5)["router"]["target"] == "west"
+    drafts = cell("class Watchdog"), cell("class Scripted")
+    names = run(*drafts, third, cell("freeze = "), demo=print, critical_path=lambda steps: (0, steps))
+    assert names["path"]["controller"]["minutes"] == 5 / 60
 
 
 def test_the_inherited_plan_is_unattempted_and_one_click_earns_little():
@@ -156,7 +166,8 @@ def test_the_inherited_plan_is_unattempted_and_one_click_earns_little():
 
 def test_the_controls_solve_one_plan_step_at_a_time():
     for count in range(1, len(FIXES) + 1):
-        assert passed("dr_plan", fixed(*list(FIXES)[:count])) == set(list(POINTS)[:count])
+        cheap = {"money"} if count == 2 else set()  # surviving the outage then breaks the budget
+        assert passed("dr_plan", fixed(*list(FIXES)[:count])) == set(list(POINTS)[:count]) | cheap
     assert passed("dr_plan", signed_off()) == set(POINTS)
 
 
@@ -165,8 +176,12 @@ def test_every_control_keeps_the_plan_valid_and_the_panel_agrees_with_the_checks
     for start in ({}, OLD_PLAN, signed_off()):
         for plan in (edited(start, *edit) for edit in edits(start, scenario)):
             view = DR_PLAN.view(plan, scenario)
-            is_green = all(one.is_met for one in view.requirements)
+            is_green = all(one.is_met for one in view.requirements) and (view.defers_budget or view.budget.is_met)
             assert is_green == all(verdict(f"dr_plan.{name}", plan).status == "right" for name in CHECKS[scenario])
+
+
+def test_an_invalid_value_is_reported_before_its_symptom():
+    assert verdict("dr_plan.runbook", edited(fixed("drill"), ("region", "ttl"), 60)).message.startswith("DR_PLAN")
 
 
 def test_the_answers_to_the_plan_predictions():
@@ -177,8 +192,8 @@ def test_the_answers_to_the_plan_predictions():
     assert model.mistake(plan_in(fixed("drill", "outage")).plan)["database"] == model.NOTHING
     plan = plan_in(fixed("drill", "outage", "deletion")).plan
     assert model.mistake(plan)["database"].down_min == 43
-    costs = model.cost_usd_month(plan)
-    assert costs["analytics"] == max(*costs.values(), model.expected_usd_month(plan) - sum(costs.values()))
+    active = plan_in(edited(fixed(*list(FIXES)[:3]), ("components", "database", "strategy"), "active_active")).plan
+    assert model.loss_usd(model.lose_region(active)) == pytest.approx(model.loss_usd(model.lose_region(plan)))
 
 
 @pytest.mark.parametrize(

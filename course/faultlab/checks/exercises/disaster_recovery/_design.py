@@ -20,19 +20,15 @@ from faultlab.models.failover import critical_path
 from faultlab.models.region_loss import ACTIVE, BACKUP, PILOT, WARM
 from faultlab.widgets._workbench import view as ui
 
-SCENARIOS = {"drill": N_("Drill"), "outage": N_("Region outage"), "deletion": N_("Deletion"), "review": N_("Sign-off")}
-LABELS = {
-    BACKUP: N_("Backup and restore"),
-    PILOT: N_("Pilot light"),
-    WARM: N_("Warm standby"),
-    ACTIVE: N_("Active-active"),
-}
+SCENARIOS = {"drill": N_("Drill"), "deletion": N_("Deletion"), "outage": N_("Region outage"), "review": N_("Sign-off")}
+LABELS = {BACKUP: N_("Backup only"), PILOT: N_("Pilot light"), WARM: N_("Warm standby"), ACTIVE: N_("Active-active")}
 STATES: dict[str, ui.State] = {BACKUP: "absent", PILOT: "standby", WARM: "standby", ACTIVE: "up"}
 OLD_KEYS = {"strategy": "way", "backups": "copies", "capacity": "ready", "testing": "practice", "drills": "failover",
             "restore_tests": "restore", "owner": "who"}  # fmt: skip
-TESTS = ("1 year", "180 days", "90 days", "30 days", "7 days")
+TESTS = ("1 year", "180 days", "92 days", "30 days", "7 days")
 BACKUPS = ("1 day", "12 h", "4 h", "1 h", "15 min", "5 min")
 OBJECTIVES = ("1 min", "15 min", "30 min", "1 h", "4 h", "1 day")
+LATE, LOST = N_("The plan doesn't bring {name} back in time."), N_("Too much data is lost from {name}.")
 PEOPLE = ("Ana", "Ben", "Chen")
 
 
@@ -64,7 +60,11 @@ def _as_typed(data: Any, path: ui.Path) -> ui.Path:
 
 def _price(plan: Plan, name: str, **changes: Any) -> str:
     choice = replace(plan.choices.get(name, model.Choice(BACKUP, math.inf, math.inf, math.inf)), **changes)
-    return _("{usd} a month in total", usd=_usd(model.cost_usd_month(replace(plan, choices={name: choice}))[name]))
+    alone = replace(plan, choices={name: choice})
+    usd, time = _usd(model.cost_usd_month(alone)[name]), _time(model.lose_region(alone)[name].down_min * MINUTE_S)
+    if "way" in changes:
+        return _("{usd} a month, down for {time}", usd=usd, time=time)
+    return _("{usd} a month in total", usd=usd)
 
 
 def _strategies(plan: Plan) -> ui.Group:
@@ -127,7 +127,9 @@ def _objectives(plan: Plan, typed: Any) -> list[ui.Group]:
     ):
         choices, filled = [], dict(typed)
         for name, result_min in results.items():
-            choices.append(ui.Choice(("components", name, key), name, _durations(OBJECTIVES)))
+            most = minutes(getattr(PLATFORM[name], f"{key}_min_max"))
+            note = _("gets {result}; the business allows {most}", result=_time(result_min * MINUTE_S), most=most)
+            choices.append(ui.Choice(("components", name, key), name, _durations(OBJECTIVES), note=note))
             if fits := [value for value in OBJECTIVES if _seconds(value) >= result_min * MINUTE_S]:
                 filled[name] = {**typed[name], key: fits[0]}
         action = ui.Action(("components",), _("Use the results, rounded up"), filled)
@@ -142,14 +144,14 @@ def _regions(plan: Plan, scenario: str) -> list[ui.Zone]:
     for name, got in outcomes.items():
         way, back_s = plan.choices[name].way, got.down_min * MINUTE_S
         primary, copy = ui.Box(name, state="down" if is_down else "up"), ui.Box(name, _(LABELS[way]), STATES[way])
-        if scenario == "review":
-            copy = replace(copy, label=f"{name} {_usd(model.cost_usd_month(plan)[name])}")
         if is_deletion:
             primary, copy = (
                 box if box.state == "absent" else _until(box, "down", back_s, box.state) for box in (primary, copy)
             )
+        elif is_down:
+            copy = _until(copy, copy.state, back_s, "up" if report.region_outage(plan, name)[0].met else "degraded")
         east.append(replace(primary, group=group))
-        west.append(replace(_until(copy, copy.state, back_s, "up") if is_down else copy, group=group))
+        west.append(replace(copy, group=group))
     ways = {choice.way for name, choice in plan.choices.items() if PLATFORM[name].data_gb}
     links = [ui.Link(_("replication"), "both" if ACTIVE in ways else "right", is_down)] if ways - {BACKUP} else []
     links += [ui.Link(_("backups"), is_cut=is_down)] if BACKUP in ways else []
@@ -201,7 +203,7 @@ def _drill(plan: Plan, typed: Any) -> ui.View:
     zones = [ui.Zone("east", east, [ui.Link(_("replication"), is_cut=True)]), ui.Zone("west", west)]
     requirements = [
         ui.Requirement(_("Primaries at once"), "1" if fencing.met else "2", "1", fencing.met),
-        ui.Requirement(_("Ordering penalties"), str(len(run.trouble)), "0", order.met),
+        ui.Requirement(_("Other steps out of order"), str(len(run.trouble)), "0", order.met),
         ui.Requirement(
             _("Failover time"), _time(total_min * MINUTE_S), f"≤ {minutes(limit_min)}", speed.met, total_min / limit_min
         ),
@@ -209,7 +211,12 @@ def _drill(plan: Plan, typed: Any) -> ui.View:
             _("Drill interval"), _time(plan.drill_d * DAY_S), f"≤ {_time(model.DRILL_D_MAX * DAY_S)}", drills.met
         ),
     ]
-    story = next((one.text for one in (fencing, order, drills) if not one.met), speed.text)
+    chain = " → ".join(STEP_NAMES[name] for name in path)
+    story = _("Clients reach west in {time}. The critical path is {path}, and the DNS TTL adds {ttl}.",
+              time=requirements[2].actual, path=chain, ttl=minutes(plan.ttl_min))  # fmt: skip
+    if not drills.met:
+        story = _("The team drills too rarely, so manual steps take three times as long.")
+    story = next((one.text for one in (fencing, order) if not one.met), story if path else speed.text)
     return ui.View(story, [_readiness(plan, "drill"), *_runbook(plan, typed)], zones, requirements, lanes)
 
 
@@ -221,24 +228,20 @@ def _disaster(read: Read, scenario: str) -> ui.View:
             misses.append(read.problems[name])
             continue
         got, why = (report.deletion if scenario == "deletion" else report.region_outage)(plan, name)
-        key, actual_s, most_s = ("RTO", got.downtime_s, got.rto_s)
-        if got.meets_rto and (scenario == "deletion" or not got.meets_rpo):
-            key, actual_s, most_s = ("RPO", got.loss_s, got.rpo_s)
-        requirements.append(ui.Requirement(f"{name}: {key}", _time(actual_s), f"≤ {_time(most_s)}", got.met))
+        actual, most = _time(got.downtime_s), f"RTO {_time(got.rto_s)}"
+        if got.rpo_s < math.inf:
+            actual, most = f"{actual}, {_time(got.loss_s)}", f"{most}, RPO {_time(got.rpo_s)}"
+        requirements.append(ui.Requirement(name, actual, most, got.met))
         lanes.append(_lane(plan, name, got, scenario))
-        misses += [] if got.met else [f"{name}: {why}"]
-    groups = (
-        [_backups(plan)] if scenario == "deletion" else [_strategies(plan), _readiness(plan, scenario), _backups(plan)]
-    )
+        misses += [] if got.met else [f"{_(LOST if got.meets_rto else LATE, name=name)} {why}"]
+    groups = [_backups(plan)] if scenario == "deletion" else [_strategies(plan), _readiness(plan, scenario)]
     story = misses[0] if misses else _("Every component recovers within its limits.")
     # Analytics can take hours, which would squeeze the minutes that matter into a few pixels.
-    return ui.View(story, groups, _regions(plan, scenario), requirements, lanes, end_s=75 * MINUTE_S)
+    return ui.View(story, groups, _regions(plan, scenario), requirements, lanes, end_s=80 * MINUTE_S)
 
 
 def _review(read: Read, typed: Any) -> ui.View:
     plan, cost, outage = read.plan, report.cost(read), _disaster(read, "outage")
-    usd, most = sum(model.cost_usd_month(plan).values()) + report.downtime_usd_month(read), report.BUDGET_USD_MONTH
-    budget = ui.Requirement(_("Monthly cost with downtime"), _usd(usd), f"≤ {_usd(most)}", cost.met, usd / most)
     objectives = [report.objectives(plan, name) for name in plan.choices]
     results = {
         _("Objectives committed"): [one.met for one in objectives] + [False] * len(read.blank),
@@ -246,9 +249,9 @@ def _review(read: Read, typed: Any) -> ui.View:
         _("Recover from the deletion"): [one.is_met for one in _disaster(read, "deletion").requirements],
     }
     counts = [ui.Requirement(label, str(sum(met)), str(len(met)), all(met)) for label, met in results.items()]
-    story = next((one.text for one in (cost, *objectives) if not one.met), cost.text)
-    return replace(outage, story=story if counts[1].is_met else outage.story, zones=_regions(plan, "review"),
-                   groups=[*outage.groups[:2], *_objectives(plan, typed)], requirements=[budget, *counts])  # fmt: skip
+    groups = [*outage.groups, *_objectives(plan, typed), _backups(plan)]
+    story = cost.text if counts[1].is_met else f"{cost.text} {outage.story}"
+    return replace(outage, story=story, zones=_regions(plan, "review"), groups=groups, requirements=counts)
 
 
 def _view(data: Any, scenario: str) -> ui.View:
@@ -261,7 +264,10 @@ def _view(data: Any, scenario: str) -> ui.View:
     else:
         view = _review(read, data.get("components") or {}) if scenario == "review" else _disaster(read, scenario)
     groups = [replace(g, choices=[replace(c, path=_as_typed(data, c.path)) for c in g.choices]) for g in view.groups]
-    return replace(view, groups=groups)
+    is_met = report.cost(read).met
+    usd, most = sum(model.cost_usd_month(read.plan).values()) + report.downtime_usd_month(read), report.BUDGET_USD_MONTH
+    budget = ui.Requirement(_("Monthly cost with downtime"), _usd(usd), f"≤ {_usd(most)}", is_met, usd / most)
+    return replace(view, groups=groups, budget=budget, defers_budget=scenario != "review")
 
 
 DR_PLAN = ui.Design(SCENARIOS, _view)

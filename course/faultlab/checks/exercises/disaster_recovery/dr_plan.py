@@ -7,7 +7,8 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
+from dataclasses import replace
 
 from faultlab._compat import retired_names
 from faultlab.checks.exercises.disaster_recovery import plan_report
@@ -16,9 +17,10 @@ from faultlab.checks.exercises.disaster_recovery.plan_report import MISTAKE_MIN,
 from faultlab.checks.exercises.disaster_recovery.plan_schema import Read, plan_in
 from faultlab.checks.exercises.disaster_recovery.runbooks import System, contradictions
 from faultlab.checks.judging import Schedule, Trial, register
+from faultlab.checks.judging._revisions import advise, applies
 from faultlab.checks.judging.quantities import MINUTE_S
 from faultlab.checks.judging.recovery_targets import Recovery
-from faultlab.checks.judging.schema import parse_plan
+from faultlab.checks.judging.schema import ValidationError, parse_plan
 from faultlab.checks.judging.scoring import Requirement, safety, score, target
 from faultlab.i18n import N_
 from faultlab.models.dr_plan import DATABASE, FILES, PLATFORM, Plan
@@ -32,6 +34,17 @@ CRITICAL = (DATABASE, "payment", FILES)
 
 def _attempted(data: object) -> Read | None:
     return None if data == STARTER else plan_in(data)
+
+
+def _score(t: Trial, requirements: Iterable[Requirement]) -> float:
+    """An invalid value counts as missing, so the worst miss names it before the symptom."""
+    listed = list(requirements)
+    try:
+        plan_in(t.value(t.objects[0]))
+    except ValidationError as error:
+        worst = min((r for r in listed if not r.met), key=lambda r: (not r.is_safety, r.credit), default=None)
+        listed = [replace(r, text=f"{error} {r.text}") if r is worst else r for r in listed]
+    return score(t, listed)
 
 
 def _recovers(
@@ -61,19 +74,23 @@ def promises(t: Trial, schedule: Schedule) -> float:
 @register("dr_plan.region", title=N_("Meets every RTO and RPO in a region outage"), examples=[list(PLATFORM)])
 def region(t: Trial, schedule: Schedule) -> float:
     read = parse_plan(t, _attempted, lenient=True)
-    return score(t, (_recovers(read, n, plan_report.region_outage, PLATFORM[n].rpo_min_max) for n in schedule))
+    return _score(t, (_recovers(read, n, plan_report.region_outage, PLATFORM[n].rpo_min_max) for n in schedule))
 
 
 @register("dr_plan.mistake", title=N_("Recovers from an accidental deletion"), examples=[list(MISTAKE_MIN)])
 def deleted(t: Trial, schedule: Schedule) -> float:
     read = parse_plan(t, _attempted, lenient=True)
-    return score(t, (_recovers(read, name, plan_report.deletion, MISTAKE_MIN[name][1]) for name in schedule))
+    return _score(t, (_recovers(read, name, plan_report.deletion, MISTAKE_MIN[name][1]) for name in schedule))
 
 
 @register("dr_plan.runbook", title=N_("The runbook fails over safely within 15 minutes"), examples=[[]])
 def runbook(t: Trial, schedule: Schedule) -> float:
     plan = parse_plan(t, _with_runbook, lenient=True)
-    return score(t, plan_report.runbook_requirements(plan))
+    allows_race = not applies(t, "dr_plan", 2)
+    fencing, *others = plan_report.runbook_requirements(plan, allows_race=allows_race)
+    if fencing.met and (race := plan_report.fencing_race(plan)):
+        advise(t, race)
+    return _score(t, [fencing, *others])
 
 
 def _with_runbook(data: object) -> Plan | None:
@@ -85,4 +102,4 @@ def _with_runbook(data: object) -> Plan | None:
 def money(t: Trial, schedule: Schedule) -> float:
     read = parse_plan(t, _attempted, lenient=True)
     # A component without a valid plan can't be priced, so it earns no share of the points.
-    return score(t, [*(target(False, problem) for problem in read.problems.values()), plan_report.cost(read)])
+    return _score(t, [*(target(False, problem) for problem in read.problems.values()), plan_report.cost(read)])

@@ -97,7 +97,7 @@ class Run:
         if not any(p.at_s <= by_s for p in self.commands):
             return self._misspelled(steps[0]) or self._undetected(by_s)
         previous: Packet | None = None
-        for step in steps:
+        for step in sorted(steps, key=STEPS.index):
             sends = [p for p in self.sends(step) if p.at_s <= by_s]
             acks = [p for p in self.acks(step) if p.at_s <= by_s]
             if previous and (not sends or sends[0].at_s > previous.at_s + 0.1):

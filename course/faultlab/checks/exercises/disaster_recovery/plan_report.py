@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import math
+from dataclasses import replace
 from typing import Any
 
 from faultlab.checks.exercises.disaster_recovery.plan_schema import Read, plan_in
@@ -83,7 +84,7 @@ def region_outage(plan: Plan, name: str) -> tuple[Recovery, str]:
 def _downtime(plan: Plan, name: str, outcome: Outcome) -> str:
     strategy, failover_min = plan.choices[name].way, model.run_book(plan).switched_min + plan.ttl_min
     if strategy == ACTIVE:
-        return _("Downtime = detection {detection} + DNS TTL {ttl}.", detection=minutes(model.ACTIVE_MIN),
+        return _("Detection takes {detection}, and the DNS TTL adds {ttl}.", detection=minutes(model.ACTIVE_MIN),
                  ttl=minutes(plan.ttl_min))  # fmt: skip
     if strategy == BACKUP and plan.restore_d > model.RESTORE_D_MAX:
         return _(UNTESTED)
@@ -91,11 +92,11 @@ def _downtime(plan: Plan, name: str, outcome: Outcome) -> str:
         return _("The runbook has no redirect step, so clients never reach the second region.")
     values = {"failover": minutes(failover_min), "rest": minutes(outcome.down_min - failover_min)}
     if strategy == BACKUP:
-        return _("Downtime = failover {failover} + provisioning and restore {rest}.", **values)
+        return _("The failover takes {failover}, and rebuilding from a backup takes another {rest}.", **values)
     if strategy == PILOT:
-        return _("Downtime = failover {failover} + starting the pilot light's servers {rest}.", **values)
+        return _("The failover takes {failover}, and starting its servers takes another {rest}.", **values)
     if plan.ready < model.READY_MIN:
-        return _("Downtime = failover {failover} + starting more servers {rest}, because the second region's capacity "
+        return _("The failover takes {failover}, and adding servers takes another {rest}, because the capacity "
                  "is {capacity} and a warm standby needs {needed}.", capacity=percent(plan.ready, 2),
                  needed=percent(model.READY_MIN), **values)  # fmt: skip
     return _("The failover itself takes {failover}.", failover=values["failover"])
@@ -113,11 +114,22 @@ def deletion(plan: Plan, name: str) -> tuple[Recovery, str]:
     return recovery, _(UNTESTED) if math.isinf(recovery.downtime_s) else _interval(plan, name)
 
 
-def runbook_requirements(plan: Plan) -> list[Requirement]:
+def fencing_race(plan: Plan) -> str:
+    """Name a step whose delay would cause split-brain, if there is one."""
+    for late in plan.runbook:
+        steps = tuple(replace(s, minutes=s.minutes + DAY_S / MINUTE_S) if s is late else s for s in plan.runbook)
+        if model.run_book(replace(plan, runbook=steps)).two_primaries:
+            return _("Nothing makes promote wait for fence. If {step} runs late, both regions accept writes.",
+                     step=STEP_NAMES[late.name])  # fmt: skip
+    return ""
+
+
+def runbook_requirements(plan: Plan, *, allows_race: bool = False) -> list[Requirement]:
     """Fencing is a safety requirement. Half of the points are for speed, a quarter each for order and drills."""
     failover = model.run_book(plan)
     if FENCE in failover.timed and not failover.two_primaries:
-        fencing = safety(True, _("The old primary is fenced before the standby is promoted."))
+        race = "" if allows_race else fencing_race(plan)
+        fencing = safety(not race, race or _("The old primary is fenced before the standby is promoted."))
     else:
         fencing = safety(False, _out_of_order(failover, [(FENCE, PROMOTE)]) + " " +
                          _("Both regions can accept writes (split-brain)."))  # fmt: skip
