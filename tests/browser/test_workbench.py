@@ -75,4 +75,4 @@ def test_the_diagram_follows_the_timeline_and_earlier_disasters_are_rechecked(be
     expect(running.first).to_be_visible()
     panel.get_by_role("slider", name="Time", exact=True).press("Home")
     expect(running).to_have_count(0)
-    expect(panel.get_by_role("group", name="Scenario").locator("[data-met=false]")).to_have_count(2)
+    expect(panel.get_by_role("group", name="Scenario").locator("[data-met=false]")).to_have_count(3)

@@ -46,7 +46,7 @@ def test_no_cell_prints_english_words_of_its_own(path: Path) -> None:
     printed = [
         part.value
         for cell in source.notebook.cells
-        if cell.cell_type == "code" and "print(" in cell.source
+        if cell.cell_type == "code" and "print(" in cell.source and "en" not in cell.metadata.get("tags", ())
         for call in ast.walk(ast.parse(cell.source))
         if isinstance(call, ast.Call) and getattr(call.func, "id", "") == "print"
         for part in ast.walk(call)

@@ -30,10 +30,12 @@ class Notebook:
     def __init__(self, name=NAME, language="en", summary=False):
         texts = {one: (EXERCISES / one / name / f"{name}.ipynb").read_text(encoding="utf-8") for one in ("en", "ru")}
         self.released = [json.loads(text) for text in texts.values()]
-        self.trusted = trusted_in(self.released[0])
         self.data = json.loads(texts[language])
         for version in () if summary else (self.data, *self.released):
             version["cells"] = [cell for cell in version["cells"] if not is_summary_cell("".join(cell["source"]))]
+            if name == NAME:
+                del version["cells"][[cell["id"] for cell in version["cells"]].index(WRITTEN) + 1 :]
+        self.trusted = trusted_in(self.released[0])
         self.cells = self.data["cells"]
         for cell in self.cells:
             cell["source"] = "".join(cell["source"])
@@ -175,7 +177,9 @@ def test_a_draft_at_the_end_with_a_copy_of_one_test_affects_only_that_test(noteb
     notebook.add(99, test.source, "code", like=test.grade_id)
     examined = notebook.examine()
     code = [cell["source"] for cell in examined.notebook["cells"] if cell["cell_type"] == "code"]
-    assert code[-2:] == [DRAFT, test.source] and "Cell 41 is a later copy" in examined.findings[0]
+    assert (
+        code[-2:] == [DRAFT, test.source] and f"Cell {notebook.at(WRITTEN) + 2} is a later copy" in examined.findings[0]
+    )
 
 
 # Misplaced written answers
@@ -364,7 +368,7 @@ def test_an_image_over_the_limit_becomes_a_note_and_the_text_after_it_stays(note
 @pytest.mark.parametrize("bundle", [None, {}, {"image/tiff": PNG}, {"image/png": '" onerror="x'}, {"image/png": 5}])
 def test_an_unusable_image_becomes_a_note_and_a_warning(notebook, bundle):
     page, (finding,) = rendered(notebook, "![](attachment:a.png)", {"a.png": bundle})
-    assert "Image not shown" in page.text and "Your instructor won't see an image in cell 40" in finding
+    assert "Image not shown" in page.text and f"won't see an image in cell {notebook.at(WRITTEN) + 1}" in finding
 
 
 def test_a_remote_image_becomes_a_link_and_a_disguised_script_link_becomes_text(notebook):
@@ -402,6 +406,6 @@ def test_random_markup_always_renders_without_raw_html(notebook):
 def test_syntax_errors_are_reported_with_their_line_and_magics_are_not(notebook, source, line):
     notebook["restore"]["source"] = source
     found = preflight.syntax_errors(list(sanitize.cells_in(notebook.data)))
-    assert [f"Cell 5 won't run because of a syntax error on line {line} " in one for one in found] == (
-        [True] if line else []
-    )
+    assert [
+        f"Cell {notebook.at('restore') + 1} won't run because of a syntax error on line {line} " in one for one in found
+    ] == ([True] if line else [])

@@ -1,6 +1,6 @@
 // Shows an exercise with steps one page at a time. A page is a step, or a section that has no steps.
 
-import { pendingDemo, markSeen } from "./demos.js";
+import { markSeen, pendingDemo, planOf } from "./demos.js";
 import { action, h, primary, redraw, sign } from "./dom.js";
 import { config } from "./host.js";
 import { sectionsOf } from "./outline.js";
@@ -101,8 +101,8 @@ export class Focus {
       h("button", { type: "button", title: step.title, "aria-current": step.n === page.n, onclick: () => this.open(step) }, sign(step.state, say), say("step", step)))));
 
     // The gap can be far down a long cell, or in an earlier one.
-    const isFar = page.stubs?.[0]?.line > 12 || (page.answers.length > 0 && !page.section.cells.includes(page.answers[0]));
-    const rules = visible.findLast((cell) => cell.model.type === "markdown" && visible.indexOf(cell) < visible.indexOf(page.answers[0]));
+    const isFar = page.stubs?.[0]?.line > 12 || (page.answers.length > 0 && visible.indexOf(page.answers[0]) < visible.indexOf(page.start) && !page.cells.some(planOf));
+    const rules = visible.findLast((cell) => page.text.includes(cell) && visible.indexOf(cell) < visible.indexOf(page.answers[0]));
     this.#place("write", isFar && (rules ?? visible.at(-1)), [], () => [primary("write", say("writeCode"), () => exercise.writeCode())]);
 
     const next = this.pages[this.pages.indexOf(page) + 1];

@@ -3,9 +3,12 @@
 // A step owns the checks that its text names, and the placeholders under a "# Step 2:" comment.
 // A check that no step names belongs to the step that it's in.
 
-import { isOrdinary, wasRead, wasSeen } from "./demos.js";
+import { isOrdinary, planOf, wasRead, wasSeen } from "./demos.js";
 import { about, defines, sourceOf, stepTitle } from "./outline.js";
 import { lineOfStep, stubsIn, stubsInSource } from "./places.js";
+
+// The last tab of a workbench is the scenario that its step introduces.
+const UNMET = '.fl-workbench > .wb-chips > :last-child:not([data-met="true"])';
 
 export const ruleOf = ({ title }) => /^(?:Rules?|Правил[оа]) (\d+)/.exec(title ?? "")?.[1];
 
@@ -28,7 +31,7 @@ function stateOf({ checks, written, cells }, wasUnwritten) {
   const runnable = checks.filter(({ status }) => status !== "not checked here");
   const parts = [...runnable.map(({ status }) => status === "right"), ...written.map(({ isScored }) => isScored)];
   // A step with nothing to grade is an experiment.
-  if (!checks.length && !written.length) parts.push(cells.filter(isOrdinary).every(wasSeen));
+  if (!checks.length && !written.length) parts.push(wasRead({ start: cells[0], cells }), cells.filter(isOrdinary).every((cell) => wasSeen(cell) && !cell.node.querySelector(UNMET)));
   if (parts.length && parts.every(Boolean)) return "done";
   // Code that isn't written yet is expected to fail.
   return !wasUnwritten && checks.some(({ hasFailed }) => hasFailed) ? "failing" : "untouched";
@@ -60,6 +63,7 @@ export function stepsOf(task, allChecks, gradedSources, starters) {
     const written = task.written.filter(({ cell }) => cells.includes(cell));
     let answers = task.ownAnswers.filter((cell) => cells.includes(cell) || lineOfStep(cell, n) !== null);
     if (!answers.length) answers = task.answers.filter((cell) => checks.some(({ code }) => code === cell));
+    if (!answers.length) answers = task.ownAnswers.filter((cell) => cells.some((one) => planOf(one) && defines(sourceOf(cell), planOf(one))));
     const stubs = stubsIn(task.ownAnswers).filter((stub) => stub.step === n);
     const wasUnwritten = isAhead(step, steps, answers, starters) || stubsWhenChecked(task, checks, gradedSources).some((stub) => stub.step === n);
     return { ...step, cells, checks, written, answers, stubs, state: stateOf({ checks, written, cells }, wasUnwritten) };
