@@ -29,33 +29,25 @@ def run(capsys):
         exec("\n".join(sources), names)
         return " ".join(capsys.readouterr().out.split())
 
-    output(example("Copy the log"), example("Replace it"))  # these define the other examples' helpers
+    output(*map(example, ["own writes", "A slow", "Copy the log", "Replace it"]))  # these define shared helpers
     return output
 
 
 OUTPUTS = {
-    "Ann reloads": "1 primary ['contract.pdf'] 2 replica [] 3 replica [] 4 replica [] 5 replica ['contract.pdf']",
-    "Ann checks the progress": "B 100% C 33%",
-    "A slow worker": "{'A': 0, 'B': 0, 'C': 597}",
-    "A broken worker": "'C': 90",
+    "Read your own writes": "2 B 33% 3 C 404 4 B 67% 5 C 33%",
+    "A slow worker": "C: pages=200 max_wait_s=597",
+    "A broken worker": "C: pages=90 ",
     "Copy the log": "B ['$900', '$500'] C ['$500', '$900']",
     "A network blip": "B ['$900', '$500'] C ['$900']",
     "A restart": "acks: [1, 1]",
     "When to say": "acks: [2] A ['$900', '$500'] B ['$900', '$500'] C [] D [] E []",
-    "Watch the primary": "minutes = 5",
+    "Watch the primary": "self.sent = 300,",
     "Replace it": "acks: ['draft', 'signed'] A replica ['draft'] B primary ['draft'] C replica ['draft']",
     "A late response": "acks: ['signed'] A primary ['draft 1', 'draft 2'] B primary ['draft 1', 'draft 2']",
     "The controller restarts": "A -> ('leading', 1) A -> ('leading', 1) acks: []",
 }
 # Each task's steps, last to first: the step's checks, and the edits that take its work out of the reference.
 STEPS = {
-    "session": [
-        (
-            "no_way_back",
-            {"read(self, position):\n        self": "read(self, position):\n        raise NotImplementedError #"},
-        ),
-        ("own_writes spares_primary", {}),
-    ],
     "balancer": [("failures", {"if not ok:": "if False:"}), ("fewest turns", {})],
     "quorum_log": [
         (
@@ -99,6 +91,13 @@ def test_a_step_turns_its_checks_green_without_the_later_steps(topic):
         if undo:
             code = substitute(code, undo.items(), rules)
             assert not any(verdicts(code, rules)), rules
+
+
+def test_the_finished_session_and_balancer_fix_their_examples(run):
+    output = run(tasks()["session"].reference, example("Give Ann your session"))
+    assert output.split()[2::3] == ["0%", "0%", "33%", *["67%"] * 5]
+    output = run(tasks()["balancer"].reference, example("Run both loads"))
+    assert output.count("max_wait_s=0") == 6 and "C: pages=10 " in output
 
 
 def test_the_finished_log_acknowledges_only_after_the_partition_heals(run):

@@ -13,6 +13,7 @@ from collections.abc import Iterable, Sequence
 from itertools import pairwise
 
 from faultlab.checks.judging import Schedule, Trial, register
+from faultlab.checks.judging._revisions import applies
 from faultlab.checks.judging.calls import READ, WRITE, Op, operations
 from faultlab.checks.judging.evidence import Cause, event_at, seconds, sent_by, trigger
 from faultlab.checks.judging.quantities import brief
@@ -228,7 +229,7 @@ def _make_counts(rng: random.Random) -> Schedule:
     hidden=4,
 )
 def copies(t: Trial, schedule: Schedule) -> None:
-    """The schedule: for each run how many nodes there are, and a seed. Nothing fails."""
+    """The schedule: for each run how many nodes there are, and a seed."""
     for count, seed in schedule or [[3, 1]]:
         names, rng = NAMES[:count], random.Random(seed)
         asks = [write(0.5 + 0.3 * i, value) for i, value in enumerate(VALUES)]
@@ -254,6 +255,18 @@ def copies(t: Trial, schedule: Schedule) -> None:
         for op in last:
             holds(t, trace, op, wanted)
         in_place(t, trace, here, last[0].value)
+    if not t.hidden and applies(t, "quorum_log", 2):
+        _never_shrinks(t, 2.5)
+
+
+def _never_shrinks(t: Trial, from_s: float, faults: Faults = ()) -> None:
+    """An early message reaches B after A has died, so no retry can cover up what B does with it."""
+    asks = [write(0.1, "a"), write(0.3, "b"), read(0.9, PRIMARY), read(from_s, "B"), read(5.0, "B")]
+    for nth in (1, 2, 3):
+        late = [delay(PRIMARY, "B", nth, 3.0), crash(PRIMARY, 1.0), faults]
+        trace, (*_others, before, after) = played(t, 3, asks, 5.1, late)
+        if len(after.value) < len(before.value):
+            holds(t, trace, after, before.value)
 
 
 def _make_minorities(rng: random.Random) -> Schedule:
@@ -389,21 +402,15 @@ def _make_troubles(rng: random.Random) -> Schedule:
 @register(
     "quorum_log.catches_up",
     title=N_("Rules 3 and 4: Replicas catch up within 1 s after the network recovers"),
-    examples=[
-        [[3, "down", 1]],
-        [[4, "lost", 2]],
-        [[5, "cut", 3]],
-        [[3, "long", 1]],
-        [[3, "busy", 1]],
-        [[3, "late", 1]],
-    ],
+    # Crashes come last, so that a missing retry isn't reported as a problem with the disk.
+    examples=[[[3, what, 1]] for what in STAGED] + [[[4, "lost", 2]], [[5, "cut", 3]], [[3, "down", 1]]],
     generate=_make_troubles,
     hidden=5,
 )
 def catches_up(t: Trial, schedule: Schedule) -> None:
     """The schedule: for each run how many nodes there are, what befalls them from 0.5 s to 4 s or a little later, and a
     seed. Those of `STAGED` have their own times."""
-    for count, what, seed in schedule or [[3, "down", 1]]:
+    for count, what, seed in schedule or [[3, "long", 1]]:
         if what in STAGED:
             STAGED[what](t, count)
             continue
@@ -465,6 +472,8 @@ def remembers(t: Trial, schedule: Schedule) -> None:
     if not t.hidden:
         _fails_while_others_lack_something(t)
         _fail_twice(t)
+        if applies(t, "quorum_log", 2):
+            _never_shrinks(t, 4.5, [crash("B", 4.6), restart("B", 4.7)])
 
 
 def _fail_twice(t: Trial) -> None:

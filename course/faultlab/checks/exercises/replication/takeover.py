@@ -4,7 +4,8 @@ The learner's node decides. The servers come from `faultlab.models.replication`,
 the three have it. A controller may send more messages than it needs to.
 
 Each mistake is charged to one check. `replaces` judges when a primary counts as dead and whether a second failover
-works, and `most_advanced` judges which server is promoted. The other checks leave out whatever depends on those.
+works, and `most_advanced` judges which server is promoted. The other checks leave out whatever depends on those,
+except that `watches` also requires the detector to fire, from revision 2 on.
 """
 
 from __future__ import annotations
@@ -16,10 +17,11 @@ from typing import Any, NoReturn
 
 from faultlab.checks.exercises.replication.takeover_trace import Run
 from faultlab.checks.judging import Schedule, Trial, register
+from faultlab.checks.judging._revisions import applies
 from faultlab.checks.judging.evidence import Cause, event_at, received_by, seconds, shared, times
 from faultlab.checks.judging.quantities import brief
 from faultlab.checks.judging.runs import Nodes, explain, sound, wrong
-from faultlab.checks.judging.subject import Ref
+from faultlab.checks.judging.subject import Ref, SubjectError
 from faultlab.i18n import N_, _
 from faultlab.models.replication import FIRST, PRIMARY, SERVERS, Position
 from faultlab.models.takeover import CONTROLLER, lost, newest_primary, servers
@@ -259,7 +261,7 @@ def _fails_over_twice(t: Trial) -> bool:
 
 @register(
     "takeover.watches",
-    title=N_("Rules 1 and 2: A healthy primary is checked once a second and isn't replaced"),
+    title=N_("Rules 1 and 2: Health checks run once a second and tell a live primary from a dead one"),
     examples=[[[]], [[2, 3]], [[1, 2, 4, 6]]],
     generate=lambda rng: [[n := rng.randint(1, 5), n + 1, n + 3, n + 4, n + 6]],
     hidden=HIDDEN,
@@ -290,6 +292,12 @@ def watches(t: Trial, schedule: Schedule) -> None:
                 times=times(asked),
             )
             wrong(t, trace, text, event_at(trace, min(off_s)))
+    if not t.hidden and applies(t, "takeover", 2):
+        try:
+            _never_answers(t, responsive=())
+        except SubjectError as stopped:  # reaching the next step's placeholder means that the detector fired
+            if not stopped.error.is_a("NotImplementedError"):
+                raise
 
 
 def _begins_with_a(t: Trial) -> None:
@@ -335,11 +343,11 @@ def replaces(t: Trial, schedule: Schedule) -> None:
         _never_answers(t)
 
 
-def _never_answers(t: Trial) -> None:
+def _never_answers(t: Trial, responsive: Iterable[str] = SERVERS) -> None:
     """No primary ever responds. The message that promotes a successor may or may not count as a health check."""
-    trace = _with_silent_servers(t, dict.fromkeys(SERVERS, (1, 0)), 9.0)
+    trace = _with_silent_servers(t, dict.fromkeys(responsive, (1, 0)), 9.0)
     leads = orders(trace, "lead")
-    for epoch in list(dict.fromkeys(e.detail[1] for e in leads))[:2]:
+    for epoch in list(dict.fromkeys(e.detail[1] for e in leads))[: 2 if responsive else 1]:
         asked = list({e.at_s: e for e in leads if e.detail[1] == epoch}.values())
         allowed = (3,) if epoch == 1 else (3, 4)
         if len(asked) not in allowed:
