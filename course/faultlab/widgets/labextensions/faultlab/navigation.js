@@ -65,8 +65,8 @@ export function addLinks(panel, say) {
   const tool = (label, onclick) => h("button.fx-tool", { type: "button", onclick }, say(label));
   const name = CHAPTER.exec(inCourse(panel.context.path))?.[2];
   const hasExercise = panel.content.widgets.some((cell) => sourceOf(cell).includes(`/work/${name}/`));
-  // The numbered exercises have chapters of the same name.
-  const chapter = /^work\/(3\.[1-7]-[\w-]+)\//.exec(inCourse(panel.context.path))?.[1];
+  // An exercise has a chapter of the same name, except that the capstone's halves share one.
+  const chapter = /^work\/(3\.[1-7]-[\w-]+|capstone-(?:banking|ledger))\//.exec(inCourse(panel.context.path))?.[1].replace("ledger", "banking");
   const node = h("div", {},
     tool("home", () => openHome(say.language)),
     hasExercise && tool("exercise", () => openExercise(name, say)),

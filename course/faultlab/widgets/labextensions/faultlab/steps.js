@@ -29,7 +29,7 @@ function ownerOf({ name, cell }, steps) {
 
 function stateOf({ checks, written, cells }, wasUnwritten) {
   const runnable = checks.filter(({ status }) => status !== "not checked here");
-  const parts = [...runnable.map(({ status }) => status === "right"), ...written.map(({ isScored }) => isScored)];
+  const parts = [...runnable.map(({ status, cause }) => status === "right" || cause === "halved"), ...written.map(({ isScored }) => isScored)];
   // A step with nothing to grade is an experiment.
   if (!checks.length && !written.length) parts.push(wasRead({ start: cells[0], cells }), cells.filter(isOrdinary).every((cell) => wasSeen(cell) && !cell.node.querySelector(UNMET)));
   if (parts.length && parts.every(Boolean)) return "done";
