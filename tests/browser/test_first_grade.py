@@ -173,7 +173,7 @@ def test_steps_lead_from_gap_to_gap_and_unwritten_ones_never_fail(page):
     expect(exercise.button).to_have_attribute("aria-disabled", "false")
     page.route("**/faultlab/learner/status*", fix_during_a_poll, times=1)
     exercise.button.click()
-    expect(exercise.results).to_contain_text("Step 2 of 3 is done")
+    expect(exercise.results).to_contain_text("Step 2 of 4 is done")
     assert "✗" not in exercise.results.inner_text()
 
 

@@ -33,12 +33,14 @@ def run(code):
     [
         ("def send_receipt", r"(\w+ +\['receipt.pdf'\]\n){3}after_data \['receipt.pdf', 'receipt.pdf'\]"),
         ("def old_breaker", "A: CLOSED\nB: OPEN"),
-        ("def old_rejections", r"(every_s=40.*OK\n){3}\n(every_s=20.*CircuitOpenError\n){6}"),
-        ("admitted = []", "=254\n"),
-        ("def old_retry", "3 x TimeoutError -> RuntimeError.*\n3 x PermissionError"),
-        ("accepted = Counter", ": 0 /.*\n.*: 400 /.*\n.*: 400 /"),
+        ("def old_rejections", r"Night\n(.*OK\n){3}Day\n(.*CircuitOpenError\n){6}"),
+        ("in_flight, failures", " 254 +5\n"),
+        ("class TeammatesBreaker", "B 200  CLOSED\nC 503  CLOSED"),
+        ("def old_retry", "300 x TimeoutError -> RuntimeError.*CLOSED"),
+        ("class Storage", ".*\n.*".join(f" {n} /" for n in (0, 0, 400, 0, 400, 200))),
+        ("class BusyServer", "17 s  503.*\n21 s  The caller"),
         ("suggested = ", "success rate is 22.6%"),
-        ("def retrying", "=2700\n"),
+        ("def retrying", " 2700\n"),
         ("patient = ", "success rate is 0%"),
     ],
 )
@@ -47,25 +49,49 @@ def test_a_demo_shows_its_failure_without_any_answers(demo, output, capsys):
     assert re.search(output, capsys.readouterr().out)
 
 
-def test_the_breaker_trades_a_few_customers_for_much_less_load(capsys):
-    run("\n".join(map(source, ["class CircuitBreaker", "class Retry:", "def sale"])))
-    output = capsys.readouterr().out
-    plain, retries, both = map(int, re.findall(r"served=(\d+)", output))
-    assert plain < retries - 10 < both < retries
-    assert re.findall(r"wasted=(\d+)", output) == ["60", "180", "18"]
+def run_solved(*cells):
+    run("\n".join(map(source, ["def s3_retryable", "class CircuitBreaker", "class Retry:", "BULKHEAD = {", *cells])))
+
+
+def test_only_a_breaker_inside_the_retries_saves_the_catalog(capsys):
+    run_solved("def sale")
+    rates = [int(rate) for rate in re.findall(r"(\d+)%", capsys.readouterr().out)]
+    catalog, payments, admin = rates[::3], rates[1::3], rates[2::3]
+    assert catalog[2] == catalog[3] < catalog[1] < catalog[0] < catalog[4]
+    assert max(payments[1], payments[4]) < payments[2]
+    assert admin[0] < min(admin[1:]) == 100
+
+
+def test_jitter_and_a_budget_cure_their_demos(capsys):
+    run_solved("class Storage", "def your_client", "def budgeted")
+    short, long, queries = map(int, re.findall(r": +(\d+)", capsys.readouterr().out)[-3:])
+    assert min(short, long) > 900
+    assert queries < 200
+
+
+NO_GUARD = {"period != self._period": "False", "self._period += 1": "pass"}
+NO_LIMITS = {"self._clock() + wait_s > ends_s": "False", '"retry_after_s"': '"unused"', ", 60)": ", 9999)"}
 
 
 @pytest.mark.parametrize(
-    ("name", "gaps", "first_check"),
-    [("CircuitBreaker", 2, "breaker.answers"), ("CircuitBreaker", 3, "breaker.open"), ("Retry", 2, "retry.answers")],
+    ("name", "gaps", "unwritten", "first_check", "next_check"),
+    [
+        ("CircuitBreaker", 4, NO_GUARD, "breaker.answers", "breaker.open"),
+        ("CircuitBreaker", 5, NO_GUARD, "breaker.open", "breaker.probes"),
+        ("CircuitBreaker", 7, NO_GUARD, "breaker.recovery", "breaker.late"),
+        ("Retry", 2, NO_LIMITS | {"self._wait_after(attempt, error)": "0"}, "retry.answers", "retry.backoff"),
+        ("Retry", 3, NO_LIMITS, "retry.jitter", "retry.long"),
+    ],
 )
-def test_a_step_passes_with_later_placeholders_in_place(name, gaps, first_check):
+def test_a_step_passes_before_the_next_is_written(name, gaps, unwritten, first_check, next_check):
     code = source(f"class {name}:")
     for block in SOLUTION_BLOCK.findall(code)[gaps:]:
         code = code.replace(block, block.partition("#")[0] + "raise NotImplementedError()\n")
-    code = code.replace("self._wait_after(attempt, error)", "0").replace("self._clock() + wait_s > ends_s", "False")
-    for check in re.findall(r"\| `([\w.]+)`", source(f"`{first_check}`")):
-        assert judge(check, run(code)[name], hidden=True), check
+    for old, new in unwritten.items():
+        code = code.replace(old, new)
+    answer, checks = run(code)[name], re.findall(r"\| `([\w.]+)`", source(f"`{first_check}`"))
+    assert [check for check in checks if not judge(check, answer, hidden=True)] == []
+    assert not judge(next_check, answer)
 
 
 def test_the_starter_design_earns_nothing():
@@ -84,8 +110,9 @@ def passes(plan, scenario):
 
 def test_each_disaster_breaks_the_last_fix_and_the_controls_reach_full_marks():
     steps = {
-        "day": [(0, "threads", 20), (0, "memory_mb", 8192)],
-        "reports_hang": ["split", (1, "threads", 8)],
+        "day": [(0, "threads", 18), (0, "memory_mb", 8192)],
+        "reports_hang": ["split", (1, "connections", 6)],
+        "report_storm": [(1, "threads", 8)],
         "api_surge": [(0, "queue", 24), "split", (2, "threads", 2)],
         "incident": [(2, "connections", 2)],
     }
@@ -115,6 +142,13 @@ def test_extreme_settings_are_valid_and_agree_with_the_checks():
 
 def test_a_blank_design_offers_the_starter():
     assert BULKHEAD.view({"pools": [], "routes": {}}, "day").groups[0].actions[0].value == STARTER
+
+
+def test_a_dead_pool_doesnt_count_as_containing_the_hang():
+    plan = STARTER | {"pools": [{"name": "main", "threads": 20, "queue": 1000, "memory_mb": 16384}]}
+    view = BULKHEAD.view(BULKHEAD.view(plan, "reports_hang").groups[0].actions[0].value, "reports_hang")
+    assert not view.requirements[-1].is_met
+    assert "reserved all of it" in view.story
 
 
 def test_more_threads_dont_survive_hung_reports():

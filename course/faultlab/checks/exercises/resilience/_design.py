@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator
 from functools import lru_cache
-from itertools import chain, count, groupby
+from itertools import chain, count, groupby, takewhile
 from operator import itemgetter
 from typing import Any
 
@@ -17,7 +17,7 @@ from faultlab.i18n import N_, _, number, percent
 from faultlab.models import bulkhead as model
 from faultlab.widgets._workbench import view as ui
 
-SCENARIOS = {"day": N_("Normal traffic"), "report_storm": N_("Report spike"), "reports_hang": N_("Hung reports"),
+SCENARIOS = {"day": N_("Normal traffic"), "reports_hang": N_("Hung reports"), "report_storm": N_("Report spike"),
              "api_surge": N_("API spike"), "incident": N_("Two hung databases")}  # fmt: skip
 SETTINGS: dict[str, tuple[str, list[Any]]] = {
     "threads": (N_("Threads"), [*range(1, checks.THREADS_MAX + 1)]),
@@ -26,7 +26,7 @@ SETTINGS: dict[str, tuple[str, list[Any]]] = {
     "connections": (N_("Connections"), [None, *range(1, MACHINE.connections + 1)]),
     "cpu_share": (N_("CPU share"), [None, *(n / 100 for n in range(1, 101))]),
 }
-OK, FAILING = N_("Healthy"), N_("Requests failing")
+OK, FAILING, HUNG = N_("Healthy"), N_("Requests failing"), N_("Waiting for a hung database")
 # By pool or workload: its condition in each second of a run.
 History = dict[str, list[str]]
 
@@ -46,7 +46,7 @@ def _bottleneck(pool: model._Pool, now_s: float) -> str:
 @lru_cache(maxsize=128)
 def _run(
     pools: tuple[model.PoolSpec, ...], routes: tuple[tuple[str, str], ...], scenario: str, seed: int
-) -> tuple[model.Result, History, History]:
+) -> tuple[model.Result, History, History, float]:
     simulation = model._Simulation(model.Design(pools, dict(routes)), checks.SCENARIOS[scenario])
     arrivals = chain.from_iterable(checks._arrivals(kind, seed) for kind in simulation.scenario.classes)
     bottlenecks: History = {pool.name: [] for pool in pools}
@@ -58,11 +58,16 @@ def _run(
                 bottlenecks[name].append(_bottleneck(pool, second + 1))
 
     result = simulation.run(sampled(), details=False)
-    workloads = {name: [OK] * int(checks.DURATION_S) for name in checks.FUNCTIONS}
+    workloads = {
+        kind.name: [HUNG if any(a <= at_s < b for a, b in kind.hangs) else OK for at_s in range(int(checks.DURATION_S))]
+        for kind in simulation.scenario.classes
+    }
     for request in simulation.ended:
         if request.outcome != model.SERVED:
             workloads[request.kind.name][int(request.arrived_s)] = FAILING
-    return result, workloads, bottlenecks
+    before_trouble = takewhile(lambda request: request.ended_s < checks.TROUBLE_S[0], simulation.ended)
+    reports = [request.outcome for request in before_trouble if request.kind.name == checks.REPORTS]
+    return result, workloads, bottlenecks, reports.count(model.SERVED) / max(1, len(reports))
 
 
 def _minimum(label: str, rate: float, goal: float) -> ui.Requirement:
@@ -91,7 +96,9 @@ def _groups(plan: Any, design: model.Design, scenario: str) -> Iterator[ui.Group
         choices, actions = [], []
         for key, (label, values) in SETTINGS.items():
             if scenario != "day" or len(taken) > 1 or key not in ("connections", "cpu_share"):
-                options = [ui.Option(n, _("Shared") if n is None else number(n, 2)) for n in values]
+                left = _("Unreserved: {n}", n=number(max(0, CAPACITY.get(key, 0) - reserved(design, key)), 2))
+                # These are shown as they're typed in the dict. Localizing hundreds of numbers would slow each redraw.
+                options = [ui.Option(n, _("Shared"), left) if n is None else ui.Option(n, str(n)) for n in values]
                 choices.append(ui.Choice(("pools", index, key), _(label), options, "slider", default=values[0]))
         served = [workload for workload, to in design.routes.items() if to == pool.name]
         for workload in served[1:] if scenario != "day" else ():
@@ -129,7 +136,9 @@ def _view(plan: Any, scenario: str) -> ui.View:
 
     runs = [_run(design.pools, tuple(design.routes.items()), scenario, seed) for seed in checks.SEEDS]
     results = [run[0] for run in runs]
-    worst, workloads, pools = min(runs, key=lambda r: (-len(missed(r[0])), r[0].classes["api"].share(model.SERVED)))
+    worst, workloads, pools, early_success = min(
+        runs, key=lambda run: (-len(missed(run[0])), run[0].classes[checks.API].share(model.SERVED))
+    )
     requirements = list(_requirements(scenario, results))
     story = _("Every workload meets its targets.")
     if scenario == "day":
@@ -137,11 +146,21 @@ def _view(plan: Any, scenario: str) -> ui.View:
         requirements.append(_minimum(_("Thread utilization"), used, checks.USED_SHARE_MIN))
         if not requirements[-1].is_met:
             story = _("Too many threads sit idle.")
-    if failing := missed(worst):
+    failing = missed(worst)
+    if checks.REPORTS not in targets:  # a pool that's already dead holds nothing, which isn't isolation
+        requirements.append(_minimum(_("reports: before the hang"), early_success, 0.5))
+        failing += [] if requirements[-1].is_met else [checks.REPORTS]
+    if failing:
         story = _("Missed targets: {workloads}.", workloads=", ".join(failing))
-        if causes := [state for state in pools[design.routes[failing[0]]] if state != OK]:
+        pool = design.pool_of(failing[0])
+        is_crowded_out = checks.API not in failing and pool == design.pool_of(checks.API)
+        if starved := checks._starved(design, pool):
+            story += " " + starved[0]
+        elif is_crowded_out and scenario == "api_surge" and not worst.pools[pool.name].kills:
+            story += " " + _("API requests fill the threads and the queue that {name} also needs.", name=failing[0])
+        elif causes := [state for state in pools[pool.name] if state != OK]:
             cause = _(max(causes, key=causes.count))
-            story += " " + _("Bottleneck in pool {name}: {cause}.", name=design.routes[failing[0]], cause=cause)
+            story += " " + _("Bottleneck in pool {name}: {cause}.", name=pool.name, cause=cause)
     lanes, clients, servers = [], [], []
     for name, got in worst.classes.items():
         lanes.append(_lane(name, workloads[name]))
@@ -150,7 +169,8 @@ def _view(plan: Any, scenario: str) -> ui.View:
     for name in dict.fromkeys(design.routes.values()):
         lanes.append(_lane(_("Pool {name}", name=name), pools[name]))
         note = _("longest queue: {n}", n=number(worst.pools[name].queue_longest))
-        servers.append(_box(lanes[-1], note, all(design.routes[workload] != name for workload in failing)))
+        is_healthy = not worst.pools[name].kills and all(design.routes[workload] != name for workload in failing)
+        servers.append(_box(lanes[-1], note, is_healthy))
     zones = [ui.Zone(_("Workloads"), clients, [ui.Link()]), ui.Zone(_("Pools"), servers)]
     scarcest = max(CAPACITY, key=lambda key: reserved(typed, key) / CAPACITY[key])
     label = _("{resource}, total", resource=_(SETTINGS[scarcest][0]))
