@@ -1,6 +1,8 @@
 """The banking capstone's incidents happen as its text says, and its steps can be solved in order."""
 
 import re
+from contextlib import nullcontext
+from dataclasses import replace
 from functools import cache
 from itertools import product
 
@@ -12,8 +14,10 @@ from faultlab.checks._designs import design_of
 from faultlab.checks.exercises.bank import _inherited
 from faultlab.checks.exercises.bank._inherited import PLANS
 from faultlab.checks.exercises.bank.bank_design import my_bank
+from faultlab.checks.judging.cell import CheckFailed
 from faultlab.models.bank.demand import Fault
 from faultlab.models.bank.play import NAIVE, play
+from faultlab.widgets import bank_panel
 from faultlab.widgets._workbench.source import changed, value_at
 from tests.compatibility.api.plans import reference_plans
 from tests.unit.checks.exercises.bank.plans import verdict_on
@@ -110,7 +114,12 @@ def test_blank_plans_and_old_keys_stay_editable(name):
 
 @pytest.mark.parametrize(
     ("naive", "failure"),
-    [("ThreeAttempts", "never made"), ("AskAfterTimeout", "paid twice"), ("SaveThenSend", "paid twice")],
+    [
+        ("ThreeAttempts", "never made"),
+        ("AskAfterTimeout", "paid twice"),
+        ("SaveThenSend", "paid twice"),
+        ("FiveInARow", "Rule 2: Expected no requests"),
+    ],
 )
 def test_each_naive_sender_mishandles_a_payment(naive, failure):
     verdicts = []
@@ -121,8 +130,7 @@ def test_each_naive_sender_mishandles_a_payment(naive, failure):
 @pytest.mark.parametrize(
     ("containing", "printed"),
     [
-        ("streak", r"t=0.6 .* OPEN\nt=1.0 .* CLOSED"),
-        ("polite_retry", r"twice: [1-9]"),
+        ("polite_retry", r"twice: [1-9].*\n.*times out\n.*DEBIT\n.*DEBIT"),
         ("kept_days", r"38%"),
         ("for note in", r"4111 1111 1111 1111\n.*\d{16}\n.*\nadmin"),
         ("last_edit", r"'value': 500"),
@@ -166,3 +174,32 @@ def test_only_the_finished_bank_survives_the_last_night():
     blank, solved = (my_bank(*(answer(name, is_solved) for name in parts)) for is_solved in (False, True))
     night = run(re.search("night = .*", code("night = "))[0], Fault=Fault)["night"]
     assert blank == NAIVE and not play(blank, night) and play(solved, night)
+
+
+def test_friday_needs_each_component_for_the_reason_given():
+    bank = my_bank(*map(answer, ("PaymentBreaker", "database_retry", "BULKHEADS")))
+    friday = run(re.search("friday = .*", code("friday = "))[0], Fault=Fault)["friday"]
+    whole = play(bank, friday)
+    desk, retry, pools = (
+        play(replace(bank, **{part: getattr(NAIVE, part)}), friday) for part in ("desk", "retry", "bulkheads")
+    )
+    assert whole and desk.down_s() == whole.down_s() and desk.money.wrong("lost") and desk.money.wrong("twice")
+    assert retry.down_s() == len(retry.seconds) - friday[-1].at_s > pools.down_s() and retry.money.wrong("twice")
+    assert round(pools.down_s(["web"]) / 60) == 5 and pools.money
+    never_opens = run(code("class PaymentBreaker", is_solved=True).replace("== 5", "< 0"))["PaymentBreaker"]
+    sent = play(replace(bank, desk=never_opens), friday).sent
+    assert whole.sent[240] - whole.sent[60] == pytest.approx(25, abs=2) and sent[240] - sent[60] > 900
+    assert bank_panel(bank, faults=friday).spec["question"] is None
+
+
+def test_a_tight_timeout_can_replace_the_fraud_breaker():
+    guard = {"timeout": "50 ms", "breaker": False, "fallback": "defer"}
+    assert is_met("BULKHEADS", changed(answer("BULKHEADS"), ("services", "fraud"), guard), "slow")
+
+
+@pytest.mark.parametrize("revision", [1, 2])
+def test_only_new_copies_must_break_ties(revision):
+    source = code("def merge", is_solved=True).replace(', repr(entry["value"])', "")
+    source += "\nfrom faultlab.checks import check\ncheck('consistency.devices', merge)"
+    with pytest.raises(CheckFailed, match="converge") if revision == 2 else nullcontext():
+        run(source, _CONTRACT_REVISIONS={"consistency": revision})

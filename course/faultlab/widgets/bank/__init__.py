@@ -105,13 +105,14 @@ class BankPanel(Panel):
         self.design = design or SOUND
         # A learner's own parts are at work from the start.
         self.at_work = replaced_in(design) if design else set()
+        self._has_own_faults = "faults" in params  # the scenarios' questions would describe another incident
         self.play = lru_cache(maxsize=8)(self._play)
         super().__init__(**params)
 
     def describe(self) -> Json:
         return {
             "title": _("An online bank at peak load"),
-            "question": how_long(),
+            "question": None if self._has_own_faults else how_long(),
             "controls": [
                 *group(
                     _("Your components") if self.at_work else _("Upgrades"),
@@ -119,7 +120,7 @@ class BankPanel(Panel):
                 ),
                 hidden_list("faults", [fails(DATABASE)]),
             ],
-            "presets": presets(),
+            "presets": [] if self._has_own_faults else presets(),
             "reading": _(
                 "The workloads on the left send 10,000 requests per second, and each request needs a "
                 "database connection."

@@ -8,5 +8,6 @@ RANKS = ["system", "user", "admin"]
 
 
 def merge(one, other):
-    entries = sorted([*one.items(), *other.items()], key=lambda item: (RANKS.index(item[1]["by"]), item[1]["at_s"]))
+    entries = sorted([*one.items(), *other.items()], key=repr)
+    entries.sort(key=lambda item: (RANKS.index(item[1]["by"]), item[1]["at_s"]))
     return dict(entries)  # of two entries for a field, the last one counts

@@ -3,15 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from functools import cache
+from dataclasses import replace
+from functools import cache, wraps
 from typing import Any, NamedTuple
 
 from faultlab._compat import retired_names
 from faultlab.checks.exercises.bank._inherited import skip_if_untouched
 from faultlab.checks.exercises.bank.bank_plans import route_in
-from faultlab.checks.exercises.bank.profile_merge import ProfileMerge
+from faultlab.checks.exercises.bank.profile_merge import _TIE, ProfileMerge, _check_ties
 from faultlab.checks.exercises.bank.requirements import percent_up, sheet_of, weakest
 from faultlab.checks.judging import Schedule, Trial, register, register_spec
+from faultlab.checks.judging.registry import CHECKS
 from faultlab.checks.judging.schema import ValidationError, parse_plan
 from faultlab.checks.judging.scoring import Requirement, at_most, score, target
 from faultlab.checks.judging.sheet import Report, report_of
@@ -103,5 +105,17 @@ def reads_report(data: Any) -> Report:
 
 
 register_spec(ProfileMerge)
+_DEVICES = CHECKS["consistency.devices"]
+
+
+@wraps(_DEVICES.run)
+def _devices(t: Trial, case: Schedule) -> float | None:
+    credit = _DEVICES.run(t, case)
+    if case == _TIE.splitlines():
+        _check_ties(t)
+    return credit
+
+
+CHECKS[_DEVICES.name] = replace(_DEVICES, run=_devices)
 
 __getattr__ = retired_names(__name__)

@@ -123,7 +123,9 @@ class Processor:
         self.desks += 1
         self.out, self.rules = {}, Rules()
         self.t.log.append(["breaker = PaymentBreaker(store)", ""])
-        return self.t.new(Served("Store", {"load": self.store.load, "save": self.save}, self.t.objects[0]))
+        desk = self.t.new(Served("Store", {"load": self.store.load, "save": self.save}, self.t.objects[0]))
+        self.t.log[-1][0] = f"breaker = {desk.type}(store)"
+        return desk
 
     def save(self, data: Any) -> None:
         self.store.save(data)
@@ -250,7 +252,7 @@ class Processor:
         log, arguments = self.t.log, (round(self.now_s, 4), *args)
         log.append([f"breaker.{method}({', '.join(map(repr, arguments))})", ""])
         if len(log) > LOG_LINES_MAX:
-            log[1:3] = [["# ...", ""]]
+            log[1 : 2 - LOG_LINES_MAX] = [["# ...", ""]]
         got = self.t.quietly(self.desk, method, *arguments)
         log[-1][1] = brief(got)
         if method == "tick" and got in ([], None):
@@ -294,5 +296,6 @@ class Processor:
                     self.t.fail(
                         _("{payment} was paid twice: an earlier send had already gone through.", payment=payment)
                     )
+                self.tell(_("The processor pays {payment}.", payment=payment))
             return PAID if self.state == WORKS else SILENCE
         return SILENCE if self.state == SILENT else PAID if self.paid[payment] else UNPAID

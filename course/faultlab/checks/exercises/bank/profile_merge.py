@@ -6,7 +6,7 @@ import random
 from collections.abc import Iterator
 from typing import Any, ClassVar
 
-from faultlab.checks.judging import EVERY_RULE, Result, Spec, operation
+from faultlab.checks.judging import EVERY_RULE, Result, Spec, Trial, _revisions, operation
 from faultlab.checks.judging.spec import show
 from faultlab.i18n import N_, _
 
@@ -35,6 +35,28 @@ def _priority(entry: dict[str, Any]) -> tuple[int, float]:
     return RANKS.index(entry["by"]), entry["at_s"]
 
 
+_TIE = _both_ways(_profile(language=("ru", "user", 5.0)), _profile(language=("en", "user", 5.0)))
+
+
+def _check_ties(t: Trial) -> None:
+    """Rule 4, from revision 2. Earlier copies only repeat the calls in `_TIE`, so they can't fail in a new way."""
+    is_required = _revisions.applies(t, "consistency", 2)
+    ties = [("language", "ru", "en"), ("phone", None, "+1 555 0100"), ("phone", "", None), ("limit", 0, 500)]
+    for field, *values in ties if is_required else ties[:1]:
+        t.log.clear()
+        results = []
+        for order in (values, values[::-1]):
+            one, other = (_profile(**{field: (value, "user", 5.0)}) for value in order)
+            t.log.append([f"merge({one}, {other})", ""])
+            results.append(t.quietly(t.objects[0], "", one, other))
+            t.log[-1][1] = show(results[-1])
+        if results[0] != results[1]:
+            message = _("On a tie, your result depends on the argument order, so the two regions never converge.")
+            if is_required:
+                t.fail(message)
+            _revisions.advise(t, message)
+
+
 class ProfileMerge(Spec):
     topic = "consistency"
     objects = ("merge",)
@@ -50,7 +72,7 @@ class ProfileMerge(Spec):
                 _profile(limit=(500, "user", 0.0), phone=(None, "user", 3.0)),
                 _profile(limit=(0, "user", 2.0), phone=("+1 555 0100", "user", 1.0)),
             ),
-            _both_ways(_profile(language=("ru", "user", 5.0)), _profile(language=("en", "user", 5.0))),
+            _TIE,
             _both_ways({}, _profile(language=("ru", "user", 5.0))),
         ],
         "ranks": [

@@ -244,6 +244,8 @@ def retry_limits(t: Trial, schedule: Schedule) -> None:
                     else ngettext('A read that fails with "{error}" gets {n} attempt.',
                                   'A read that fails with "{error}" gets {n} attempts.', limit, error=error)
                 )  # fmt: skip
+                if write and error == TIMEOUT:
+                    rule += " " + _("It may already have been applied, so a retry could debit the customer twice.")
                 if got is None:
                     t.fail(rule + " " + _("After attempt {n}, expected a delay, got None.", n=attempt))
                 t.fail(rule + " " + _("After attempt {n}, expected None, got {got}.", n=attempt, got=repr(got)))

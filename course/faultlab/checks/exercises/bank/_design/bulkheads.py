@@ -14,7 +14,7 @@ from faultlab.widgets._workbench.view import Box, Choice, Group, Lane, Link, Opt
 
 
 def _service(name: str) -> Group:
-    timeouts = durations("20 ms", "100 ms", "250 ms", "500 ms", "1 s", "2 s", "5 s", "30 s")
+    timeouts = durations("20 ms", "50 ms", "100 ms", "250 ms", "500 ms", "1 s", "2 s", "5 s", "30 s")
     fallbacks = [
         Option("reject", "reject", _("Fails the request")),
         Option("skip", "skip", _("Lets it through unchecked")),

@@ -63,8 +63,10 @@ def _example(kind: str, policy: cut.Choice, result: cut.Outcome) -> list[Box]:
     east, west = [(0.0, float(first))], [(1.0, float(second))] * bool(result.served)
     versions = (east, west, cut.merge(east, west, policy.merge))
     notes = [", ".join(form.format(int(value)) for _at_s, value in version) for version in versions]
-    states: list[State] = ["up", "up" if west else "down", "degraded" if result.missing else "up"]
-    return [Box(kind, note, state, group=kind) for note, state in zip(notes, states, strict=True)]
+    is_damaged = result.missing or result.overdrawn_usd > OVERDRAWN_USD_MAX
+    label = _("Balance change") if kind == cut.BALANCES else kind
+    states: list[State] = ["up", "up" if west else "down", "degraded" if is_damaged else "up"]
+    return [Box(label, note, state, group=kind) for note, state in zip(notes, states, strict=True)]
 
 
 def _view(plan: Any, scenario: str) -> View:

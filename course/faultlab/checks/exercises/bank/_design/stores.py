@@ -58,7 +58,9 @@ def _view(plan: Any, scenario: str) -> View:
     ]
     budget = limit(_("Monthly cost"), stores.cost_usd_month(keepings), stores.BUDGET_USD_MONTH, usd)
     story = missed[0] if missed else _("Every store recovers within its objectives.")
-    end_s = 1.2 * sorted(lane.target_s or 0 for lane in lanes)[-2]  # the longest RTO would dwarf the others
+    # The longest RTO would dwarf the others, so the axis reaches it only once they're met.
+    others_met = all(one.is_met for one in requirements[:-1])
+    end_s = 1.2 * sorted(lane.target_s or 0 for lane in lanes)[-1 if others_met else -2]
     return View(story, groups, zones, requirements, lanes, None if is_deletion else budget, end_s)
 
 
