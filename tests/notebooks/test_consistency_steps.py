@@ -35,38 +35,58 @@ def failing(topic, code, step):
 OUTPUTS = {
     "Stamp each edit": """(2, ['gate 4711', "don't ring"]) tuesday = (2, ["don't ring", 'thanks'])""",
     "Compare two stamps": "can_discard(ann, bob) = True can_discard(bob, ann) = False",
-    "Pick a winner": "phone: gate 4711 tablet: don't ring phone: don't ring tablet: gate 4711",
+    "Pick a winner": "4711 tablet: gate 4711 skew_s = -3 phone: gate 9020 tablet: gate 4711 "
+    "phone: gate 4711 tablet: gate 9020 phone: gate 9020 tablet: gate 4711",
     "Keep concurrent edits": """[({'A': 3}, "don't ring")]""",
-    "Sync two replicas": """ring") (('A', 2), 'gate 4711') (('A', 3), "don't ring")""",
-    "Earn and spend": "-> 13",
-    "Merge the totals": "tablet: 9 laptop -> tablet: 5",
-    "Star and unstar": "add('tea') -> []",
-    "Sync the removals": "{} delayed -> tablet: {('phone', 1): 'tea'}",
-    "A year of orders": "53, favorites = ['milk'] shortcut = True, len(dots) = 1, favorites = []",
-    "Add and remove": "milk = 1",
-    "Sync the carts": "milk = 5 tablet: added = 5, removed = 0, milk = 5",
-    "Type a quantity": "milk = 2",
+    "Sync two replicas": """A: ["gate 4711, don't ring", "don't ring", 'gate 4711']""",
+    "its own subtotal": "-> 13",
+    "Star and unstar": "#2 -> tablet: [] #1 -> tablet: ['tea']",
+    "A year of orders": "52, favorites = ['milk'] ShortcutSet: tags = 1, favorites = []",
+    "Add and sync": "-> {'milk': 5} tablet: {'milk': 3} -> {'milk': 5}",
+    "Remove an item": "-> {'milk': 1}",
+    "Type a quantity": "-> {'milk': 2}",
 }
-STEPS = {"vector_clock": 2, "resolution": 4, "pn_counter": 2, "or_set": 3, "cart": 3}
+STEPS = {"vector_clock": 2, "resolution": 4, "pn_counter": 0, "or_set": 2, "cart": 3}
 GAP = re.compile(r"# Step (\d):.*?### BEGIN SOLUTION\n(?: {4,}[^#\s][^\n]*\n| +# [^\n]*\n)+", re.DOTALL)
 
 
-@pytest.mark.parametrize("title", OUTPUTS)
-def test_an_example_shows_its_failure_without_any_answer(title, capsys):
-    exec(example(title), {})
-    assert " ".join(capsys.readouterr().out.split()).endswith(OUTPUTS[title])
+def solved(topic, steps):
+    reference = tasks()[topic].reference
+    code = GAP.sub(lambda gap: gap[0] if int(gap[1]) <= steps else "raise NotImplementedError()\n", reference)
+    # The OR-Set's second step adds a line to the first step's gap.
+    return code.replace("self.remove(item)  #", "#") if steps < 2 else code
+
+
+def test_each_example_shows_its_failure_without_any_answer(capsys):
+    names = {}
+    for title, ending in OUTPUTS.items():
+        exec(example(title), names)
+        assert " ".join(capsys.readouterr().out.split()).endswith(ending), title
+
+
+@pytest.mark.parametrize(
+    ("topic", "step", "old", "new"),
+    [
+        ("or_set", 1, "self._seen[self._replica] = number", "pass"),
+        ("cart", 1, "max(mine[count], theirs[count])", "mine[count] + theirs[count]"),
+        ("cart", 1, 'self._device)["added"]', '"shared")["added"]'),
+        (
+            "cart",
+            2,
+            'for entry in self._lines.get(item, {}).values():\n            entry["removed"] = entry["added"]',
+            "for entry in [self._entry(item, self._device)]:\n"
+            '            entry["removed"] += self.items().get(item, 0)',
+        ),
+    ],
+)
+def test_a_step_catches_the_mistake_that_it_warns_about(topic, step, old, new):
+    assert failing(topic, solved(topic, step).replace(old, new), step)
 
 
 @pytest.mark.parametrize(("topic", "step"), [(topic, i + 1) for topic, count in STEPS.items() for i in range(count)])
 def test_a_step_turns_its_checks_green_while_later_gaps_are_blank(topic, step):
-    def solved(steps):
-        code = GAP.sub(lambda gap: gap[0] if int(gap[1]) <= steps else "raise NotImplementedError()\n", reference)
-        # The OR-Set's third step adds a line to the first step's gap.
-        return code.replace("self.remove(item)  #", "#") if steps < 3 else code
-
-    reference = tasks()[topic].reference
-    assert failing(topic, solved(step - 1), step)
-    assert not failing(topic, solved(step), step)
+    assert failing(topic, solved(topic, step - 1), step)
+    assert not failing(topic, solved(topic, step), step)
 
 
 def test_the_finished_classes_converge_on_a_bad_network(capsys):
