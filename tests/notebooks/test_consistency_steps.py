@@ -5,6 +5,7 @@ from functools import cache
 
 import pytest
 
+from autograder.calibration.loading import mutants
 from faultlab.authoring import build
 from faultlab.checks import judging
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
@@ -20,7 +21,7 @@ def example(title):
     return next(cells()[i + 1].source for i, cell in enumerate(cells()) if title in cell.source.partition("\n")[0])
 
 
-def failing(topic, code, step):
+def failing(topic, code, step, revisions=None):
     """Which of the checks that this step lists fail on `code`."""
     text = "\n".join(cell.source for cell in cells() if cell.cell_type == "markdown")
     parts = [part for part in text.split("\n##") if part.startswith(f"# Step {step}.")]
@@ -29,6 +30,7 @@ def failing(topic, code, step):
     names = {}
     exec(code, names)
     subject, objects = Subject(LocalChannel(names)), tasks()[topic].objects
+    subject._revisions = revisions
     return [name for name in checks if not judging.judge(judging.find(name), subject, [*map(named, objects[name])])]
 
 
@@ -70,13 +72,6 @@ def test_each_example_shows_its_failure_without_any_answer(capsys):
         ("or_set", 1, "self._seen[self._replica] = number", "pass"),
         ("cart", 1, "max(mine[count], theirs[count])", "mine[count] + theirs[count]"),
         ("cart", 1, 'self._device)["added"]', '"shared")["added"]'),
-        (
-            "cart",
-            2,
-            'for entry in self._lines.get(item, {}).values():\n            entry["removed"] = entry["added"]',
-            "for entry in [self._entry(item, self._device)]:\n"
-            '            entry["removed"] += self.items().get(item, 0)',
-        ),
     ],
 )
 def test_a_step_catches_the_mistake_that_it_warns_about(topic, step, old, new):
@@ -93,3 +88,10 @@ def test_the_finished_classes_converge_on_a_bad_network(capsys):
     exec("\n".join([*(tasks()[topic].reference for topic in STEPS), example("Run it on a bad network")]), {})
     expected = [["don't ring", "gate 4711"], -5, ["tea"], {"milk": 6}]
     assert re.findall("-> (.*)", capsys.readouterr().out) == [str(value) for value in expected for _device in range(3)]
+
+
+def test_only_new_copies_get_the_example_of_a_double_removal():
+    code = next(mutant.code for mutant in mutants(tasks()["cart"]) if mutant.name == "subtracts_twice")
+    code = GAP.sub(lambda gap: gap[0] if int(gap[1]) <= 2 else "raise NotImplementedError()\n", code)
+    assert failing("cart", code, 2, {"cart": 2}) == ["cart.removal"]
+    assert failing("cart", code, 2, {}) == []

@@ -18,6 +18,7 @@ from dataclasses import dataclass, field
 from functools import cache, lru_cache, partial
 from typing import Any, TypeVar
 
+from faultlab.checks.judging._revisions import applies
 from faultlab.checks.judging.card import Schedule
 from faultlab.checks.judging.registry import CHECKS, Check
 from faultlab.checks.judging.spec import EVERY_RULE, Call, Operation, Result, Spec, StopCase, Violation, seconds
@@ -103,6 +104,7 @@ class Engine:
         self.operations = spec.operations()
         self.examples = {rule: [Original(_lines(text)) for text in texts] for rule, texts in spec.examples.items()}
         self.visible = [case for cases in self.examples.values() for case in cases]
+        self._added_in = {tuple(self.examples[rule][i]): revision for (rule, i), revision in spec._added_in.items()}
         # These are the same for every submission, so a class pays for them once.
         self.match = lru_cache(maxsize=20_000)(self._match)
         self._generated = lru_cache(maxsize=2_000)(self._generate)
@@ -175,6 +177,8 @@ class Engine:
     def report(self, t: Trial, case: Schedule, *, required: bool = False) -> Report:
         """Run a case, unless it has run already. One that isn't `required` is skipped if it can't run or may hang."""
         findings, key = self._findings(t), tuple(case)
+        if key in self._added_in and not applies(t, self.spec.topic, self._added_in[key]):
+            return Report()
         if key not in findings.reports:
             if not required and findings.hangs >= (HANGS_MAX if t.hidden else 1):
                 return Report()

@@ -140,6 +140,7 @@ class Spec:
     objects: ClassVar[Sequence[str]]  # what test cases call the objects that the test cell passes to `check`
     rules: ClassVar[Mapping[str, str]]  # each check's name within the topic, and its title; the most basic comes first
     examples: ClassVar[Mapping[str, Sequence[str]]]  # the visible test cases of each rule
+    _added_in: ClassVar[Mapping[tuple[str, int], int]] = {}  # an example's (rule, index) -> its contract revision
     prelude: ClassVar[str] = ""  # Python that defines helpers for the test cases
     waits: ClassVar[Sequence[float]] = ()  # how far a generated case may advance the clock, besides to a boundary
     length: ClassVar[int] = 20  # operations in a generated case, after the first

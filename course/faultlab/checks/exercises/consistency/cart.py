@@ -60,6 +60,7 @@ class Cart(Replicated):
         "40 times tablet.add('tea') & restart tablet & tablet -> phone & phone.remove('tea')",
         "150 times phone.remove('item {i}') & tablet.add('item {i}', 0)",
     )
+    _added_in: ClassVar = {("removal", 0): 2}
     scenarios: ClassVar = {
         "local": [
             "phone.remove('tea'); phone.add('tea', 2); phone.add('tea'); phone.remove('tea'); phone.add('tea')",
@@ -75,6 +76,7 @@ class Cart(Replicated):
         "refuses": ["phone.add('tea'); phone.add('tea', 0); phone.add('tea', -1); phone.set_quantity('tea', -1)"],
         "sums": ["phone.add('milk', 2); tablet.add('milk', 3); tablet.add('tea'); tablet -> phone"],
         "removal": [
+            f"{SHARED}; phone.remove('milk'); tablet.remove('milk'); phone.add('milk', 3); tablet -> phone",
             f"{SHARED}; tablet.remove('milk'); phone.add('milk', 3); tablet -> phone; phone -> tablet",
             f"{SHARED}; tablet.set_quantity('milk', 2); phone.remove('milk'); phone -> tablet",
             "phone.add('milk', 2); tablet.remove('milk'); phone -> tablet; tablet.set_quantity('milk', 5)",
@@ -210,6 +212,7 @@ class LargeCart(Cart):
         f"within({LINES_ONE}, d1, 'add', 'd0 item 0', 5); within({LINES_ONE}, d1, 'remove', 'd1 item 0')",
         f"within({LINES_EACH * LARGE_ITEMS}, d1, 'items')",
     )
+    _added_in: ClassVar = {}
     scenarios: ClassVar = {"large": ["; ".join(steps)]}
     prelude = f"""{PRELUDE}
 copy = transmit  # these states are too large for the call log
