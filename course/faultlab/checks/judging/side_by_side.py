@@ -123,7 +123,7 @@ def side_by_side_html(view: SideBySide) -> str:
     setup = f'<p style="margin:.4em 0">{html.escape(view["setup"])}</p>' if view["setup"] else ""
     values = [_values(cells, index == 0, index in view["wrong"]) for index, cells in enumerate(view["table"])]
     steps = _table(body, f"width:100%;min-width:{16 * count}em;max-width:76em;table-layout:fixed")
-    return setup + steps + _table(values, "table-layout:auto;white-space:nowrap")
+    return setup + steps + _table(values, "table-layout:auto;font-size:.9em")
 
 
 def _table(rows: Sequence[str], style: str) -> str:
@@ -142,8 +142,9 @@ def _cell(row: Row, span: int) -> str:
 
 
 def _values(cells: Sequence[str], is_header: bool, is_wrong: bool) -> str:
-    tag = "th" if is_header else "td"
-    style = f"padding:.15em .6em;border-bottom:1px solid {BORDER};background:{RED if is_wrong else 'none'}"
+    # JupyterLab lets cells wrap, whatever their table says, which would part a minus sign from its amount.
+    tag, text = ("th", "font-weight:400;overflow-wrap:normal") if is_header else ("td", "white-space:nowrap")
+    style = f"{text};padding:.15em .35em;border-bottom:1px solid {BORDER};background:{RED if is_wrong else 'none'}"
     return "".join(
         f'<{tag} style="{style};text-align:{"right" if index else "left"}">{html.escape(cell)}</{tag}>'
         for index, cell in enumerate([*cells, "✗" if is_wrong else ""])

@@ -24,7 +24,7 @@ pytestmark = pytest.mark.slow
 thorough = pytest.mark.thorough
 LONG_S = 600.0
 CLASS_CELLS = [
-    cell.source
+    re.sub(r"^demo\(.*", "", cell.source, flags=re.MULTILINE)
     for cell in read_source(ROOT / "solutions" / "capstone-ledger.md").notebook.cells
     if cell.cell_type == "code" and re.search("^class ", cell.source, re.MULTILINE)
 ]

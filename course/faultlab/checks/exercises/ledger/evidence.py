@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
+from itertools import groupby
 from typing import NamedTuple
 
 from faultlab.checks.exercises.ledger.audit import LedgerState, dollars, expected_balances
@@ -78,7 +80,7 @@ def _rows(action: Action) -> Iterator[Row]:
     elif not action.in_full:
         yield Row(column=None, kind="call", text=str(step), outcome=events[-1].outcome)
     else:
-        for event in events:
+        for event, repeats in groupby(events):
             column = event.lane if step.name == "race" else None
             kind = "fault" if event.failed else KINDS.get(event.kind, "step")
             text = str(step.calls[column or 0]) if event.kind == "call" else event.text
@@ -91,6 +93,8 @@ def _rows(action: Action) -> Iterator[Row]:
                 yield Row(column=column, kind=kind, text=text, outcome="")
             else:
                 outcome = {"SELECT 0": _("no rows"), text: ""}.get(event.outcome, event.outcome)
+                if (count := len(list(repeats))) > 1:
+                    outcome += f" (×{count})"
                 yield Row(column=column, kind=kind, text=text, outcome=outcome)
 
 
@@ -137,7 +141,10 @@ def balances(before: Model, valid: Sequence[Model], ledger: LedgerState) -> Tabl
     totals = {name: sum(entry.amount for entry in ledger.entries if entry.account == name) for name in ledger.balances}
     expected = {_("Expected"): first} if first == last else {_("If rolled back"): first, _("If completed"): last}
     actual = {_("Actual"): ledger.balances} | ({} if totals == ledger.balances else {_("Sum of entries"): totals})
-    columns = {_("Before"): {name: before.balance(name) for name in totals}, **expected, **actual}
+    start = {name: before.balance(name) for name in totals}
+    # To fit the sidebar, the table omits a column that repeats "If rolled back", and cents that are all zero.
+    columns = ({} if start == first != last else {_("Before"): start}) | expected | actual
+    has_cents = any(amount % 100 for column in columns.values() for amount in column.values())
     closest = min(first, last, key=lambda state: sum(state[name] != total for name, total in totals.items()))
     table = Table([[_("Account"), *columns]], [])
     for name in sorted(totals, key=lambda name: (name == "cash", name == "processor")):
@@ -145,5 +152,6 @@ def balances(before: Model, valid: Sequence[Model], ledger: LedgerState) -> Tabl
             if any(column[name] != closest[name] for column in actual.values()):
                 table.wrong.append(len(table.rows))
             label = name if name.isalnum() and len(name) < 20 else literal(name)
-            table.rows.append([label, *(dollars(column[name]) for column in columns.values())])
+            amounts = [dollars(column[name]) for column in columns.values()]
+            table.rows.append([label, *(text if has_cents else re.sub(r"[.,]00\b", "", text) for text in amounts)])
     return table if len(table.rows) > 1 else Table([], [])
