@@ -6,9 +6,12 @@ import pytest
 
 from faultlab.authoring import build
 from faultlab.checks import demo
+from faultlab.checks.judging._revisions import declared_in
 from faultlab.checks.judging.cell import parse_test
 
 CELLS = build.in_language(build.read_source(build.ROOT / build.ASSIGNMENTS / "3.5-consensus.md"), "en").cells
+# The checks read the revisions from the globals of their caller.
+_CONTRACT_REVISIONS = declared_in(cell.source for cell in CELLS)
 GAP = re.compile(r"(# Step (\d):.*?\n)( *)### BEGIN SOLUTION.*?END SOLUTION", re.DOTALL)
 ANSWERS = {
     "Task 1": ["raft-1", "raft-2", "raft-3"],
@@ -22,14 +25,14 @@ ANSWERS = {
     [
         ("NaiveTerms", r"C follower term=2 voted_for=A .* B follower term=3 voted_for=B C candidate"),
         ("NaiveVotes", r"A leader term=2 .* C leader term=2"),
-        ("NaiveDisk", r"C follower term=0 voted_for=A .* A leader term=1 voted_for=A B leader term=1"),
-        ("NaiveMerge", r"A → ann: OK A → bob: OK .* B leader log=\[ann@1\]"),
+        ("NaiveDisk", r"C follower term=0 voted_for=A .* A leader term=1 voted_for=A ← two .* B leader term=1"),
+        ("NaiveMerge", r"A → ann: OK A → bob: OK .* B leader log=\[ann@1\] ← an ack"),
         ("NaiveVoter", r"B candidate term=3 .* A candidate term=4"),
         ("NaiveCommit", r"A → ann: OK .* C follower term=4 log=\[bob@2\]"),
-        ("holder = None", r"ann: acquired=False, holder='ann' bob: acquired=False"),
-        ("cleared =", r"east: 2/3 .* west: 2/3"),
-        ("last_accepted =", r"last_accepted=\(1, 'east'\)$"),
-        ("popular =", r"'west'\): 3/5 accept\(3, 'east'\)"),
+        ("NaiveLock", r"holder=ann ann ← False bob ← False"),
+        ("NaiveRead", r"★ east .* ★ east .* -+ .* ★ east .* ★ west"),
+        ("NaiveAccept", r"★ west .* ★ east"),
+        ("pick=mode", r"^[^★]*★ west .* ★ east"),
     ],
 )
 def test_each_demo_shows_its_failure_without_any_answers(marker, pattern, capsys):
@@ -38,7 +41,38 @@ def test_each_demo_shows_its_failure_without_any_answers(marker, pattern, capsys
     assert re.search(pattern, " ".join(capsys.readouterr().out.split()))
 
 
-def verdicts(task, solved_through, checks, monkeypatch):
+def test_the_reference_survives_the_incidents(capsys):
+    names = {"__name__": "__main__"}
+    for cell in CELLS:
+        if cell.id in ANSWERS["Task 1"] + ANSWERS["Task 3"]:
+            exec(cell.source, names)
+
+    def output(marker, *edit):
+        (source,) = (cell.source for cell in CELLS if marker in cell.source)
+        exec(source.replace(*edit) if edit else source, names)
+        return " ".join(capsys.readouterr().out.split())
+
+    assert "ann: OK" not in output("    Raft,") and output("    Raft,").endswith("log=[bob@2]")
+    rescued = output("    Raft,", "talk A C; silence", "talk A C; ask cid A; talk A C; silence")
+    assert re.search("ann: OK A → cid: OK .* C → B: vote term=4 granted=False", rescued)
+    assert re.findall(r"★ (\w+)", output("    Acceptor,")) == ["west", "west"]
+
+
+@pytest.mark.parametrize(
+    ("step", "check", "bug", "blamed"),
+    [
+        (1, "candidate", ("self.term, self.voted_for = term, None", "self.term = term"), "Decision 5"),
+        (4, "log_matching", ("index > len(self.log) or self.term_at(index) != entry[0]", "True"), "Decision 8"),
+        (5, "up_to_date", ("eligible = (", "eligible = last_log_index >= len(self.log) and ("), "Decisions 2 and 7"),
+        (6, "figure_8", ("self.term_at(index) == self.term and ", ""), "Decision 9"),
+    ],
+)
+def test_a_step_blames_the_bug_in_its_demo_and_not_a_later_placeholder(step, check, bug, blamed, monkeypatch):
+    (card,) = cards_of("Task 1", step, [f"raft.{check}"], monkeypatch, bug)
+    assert card.status == "wrong" and card.message.startswith(blamed)
+
+
+def cards_of(task, solved_through, checks, monkeypatch, bug=("", "")):
     def fill(gap):
         return gap[0] if int(gap[2]) <= solved_through else gap[1] + (gap[3] and f"{gap[3]}raise NotImplementedError()")
 
@@ -46,14 +80,14 @@ def verdicts(task, solved_through, checks, monkeypatch):
     monkeypatch.setattr("IPython.display.display", cards.append)
     for cell in CELLS:
         if cell.id in ANSWERS[task]:
-            exec(GAP.sub(fill, cell.source), names)
+            exec(GAP.sub(fill, cell.source).replace(*bug), names)
         elif cell.id == "paxos-acceptor":
             exec(cell.source, names)
         elif cell.source.startswith("check("):
             name, objects = parse_test(cell.source)
             if name in checks:
                 demo(name, *(names[one] for one in objects))
-    return {card.status for card in cards}
+    return cards
 
 
 @pytest.mark.slow
@@ -65,5 +99,7 @@ def test_a_steps_checks_pass_once_it_is_solved_and_not_before(task, step, monkey
     text = "\n".join(cell.source for cell in CELLS if cell.cell_type == "markdown")
     own = text.split(f"\n## {task}")[1].split("\n### ")[step]
     checks = re.findall(r"`((?:raft|paxos)\.\w+)`", own)
-    assert verdicts(task, step, checks, monkeypatch) == {"right"}
-    assert "right" not in verdicts(task, step - 1, checks, monkeypatch)
+    assert {card.status for card in cards_of(task, step, checks, monkeypatch)} == {"right"}
+    # Step 1 of the proposer already keeps to the message budget, which only a retry can exceed.
+    new = set(checks) - {"paxos.budget"}
+    assert "right" not in {card.status for card in cards_of(task, step - 1, new, monkeypatch)}

@@ -14,7 +14,7 @@ from faultlab.workspace.material import ROOT
 from tests.answers import code_of
 
 NAME = "3.5-consensus"
-LINE = '_CONTRACT_REVISIONS = {"raft": 2}'
+LINE = '_CONTRACT_REVISIONS = {"raft": 3}'
 
 
 def released(language="en"):
@@ -35,14 +35,14 @@ def sanitized(notebook):
 
 @pytest.mark.parametrize("language", ["en", "ru"])
 def test_the_released_notebook_declares_its_revision_even_without_metadata(language):
-    assert sanitized(released(language)) == ({"raft": 2}, [])
-    assert sanitized({**released(language), "metadata": {}}) == ({"raft": 2}, [])
+    assert sanitized(released(language)) == ({"raft": 3}, [])
+    assert sanitized({**released(language), "metadata": {}}) == ({"raft": 3}, [])
 
 
 @pytest.mark.parametrize("line", ["", f"# {LINE}", LINE.replace("2", "1"), LINE.replace("2", "2 +")])
 def test_an_edited_declaration_is_restored(line):
     declared, (finding,) = sanitized(edited(released(), LINE, line))
-    assert declared == {"raft": 2} and "_CONTRACT_REVISIONS" in finding
+    assert declared == {"raft": 3} and "_CONTRACT_REVISIONS" in finding
 
 
 @pytest.mark.parametrize("value", [None, 2, ["raft"], {"raft": "2"}, {"raft": True}, {"a}\nb": 2}, {"raft": 10**30}])

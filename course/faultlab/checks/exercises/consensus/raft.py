@@ -184,8 +184,13 @@ def _play_case(t: Trial, step: str, case: raft_decisions.Case) -> tuple[Trace, T
     return trace, in_form(t, Reader(step), runs.sound(t, trace))
 
 
-def _check_timers(t: Trial, step: str, case: raft_decisions.Case) -> None:
-    if _revisions.applies(t, "raft", _raft_timers.REVISION):
+# The cases that a revision of the contract added, each with that revision.
+_REVISED = {name: (case, _raft_timers.REVISION) for name, case in _raft_timers.CASES.items()}
+_REVISED["a candidate steps down"] = CASES["a candidate is two terms behind"], 3
+
+
+def _check_revised(t: Trial, step: str, case: raft_decisions.Case, revision: int) -> None:
+    if _revisions.applies(t, "raft", revision):
         decided(t, step, case)
         return
     # Earlier copies weren't graded on this case, so no failure in it may cost them points.
@@ -386,18 +391,24 @@ def seeded(name: str) -> Callable[[random.Random], Schedule]:
     return lambda rng: [[name, rng.randrange(10**6)]]
 
 
-def _by_step(step: str) -> Callable[[Callable[[Trial, str, Any], None]], Callable[[Trial, Schedule], None]]:
-    """A check whose steps are judged one by one. A schedule without any asks for the least: a leader."""
+def _by_step(
+    step: str, *unwritten: raft_decisions.Rule
+) -> Callable[[Callable[[Trial, str, Any], None]], Callable[[Trial, Schedule], None]]:
+    """A check whose steps are judged one by one. A schedule without any asks for the least: a leader.
+
+    The `unwritten` rules belong to later steps of the exercise, so their placeholders are never blamed."""
 
     def check_of(play: Callable[[Trial, str, Any], None]) -> Callable[[Trial, Schedule], None]:
         def run(t: Trial, schedule: Schedule) -> None:
             passed = memo(t, "passed", t.objects[0])
             try:
-                if not schedule:
+                if not schedule and raft_decisions.wins in unwritten:
+                    play(t, "start", NAMES)  # no node can win yet
+                elif not schedule:
                     explored(t, "one timeout", NAMES, *_united(step))
                 for name, value in schedule:
-                    if name in _raft_timers.CASES:
-                        _check_timers(t, step, _raft_timers.CASES[name])
+                    if name in _REVISED:
+                        _check_revised(t, step, *_REVISED[name])
                         continue
                     if (key := (play, name, _variant(name, value))) in passed:
                         continue
@@ -409,7 +420,7 @@ def _by_step(step: str) -> Callable[[Callable[[Trial, str, Any], None]], Callabl
             except Failed as failure:
                 if _majority_is_none(t):
                     t.fail(_("Decision 3: `is_majority` returned None. It must return True or False."))
-                _blame_first_violation(t, step, str(failure))
+                _blame_first_violation(t, step, str(failure), unwritten)
                 raise
 
         return run
@@ -425,7 +436,7 @@ def _variant(name: str, value: Any) -> Any:
     return "".join(node for node in value if node in used)
 
 
-def _blame_first_violation(t: Trial, step: str, symptom: str) -> None:
+def _blame_first_violation(t: Trial, step: str, symptom: str, unwritten: Sequence[raft_decisions.Rule]) -> None:
     """Fail with the first rule violation that leads up to the symptom. Returns if the trace has none."""
     if t.trace is None:
         return
@@ -433,7 +444,7 @@ def _blame_first_violation(t: Trial, step: str, symptom: str) -> None:
     found = []
     # An exception here would count as a grader error and give the points back, so settle for the symptom.
     with suppress(Exception):
-        found = [(at, text) for at, text in raft_diagnosis.violations(t.trace, step) if at <= end]
+        found = [(at, text) for at, text in raft_diagnosis.violations(t.trace, step, unwritten) if at <= end]
     if found:
         at, cause = found[0]
         blame(t, t.trace, at, cause, "" if any(text == symptom for _at, text in found) else symptom)
@@ -485,12 +496,12 @@ def _all_hold_entries(count: int) -> Reached:
 
 @register(
     "raft.candidate",
-    title=N_("Decision 1: A node becomes a candidate when its election timer fires"),
-    examples=shown("start", "a voter stands twice"),
+    title=N_("Decisions 1 and 5: A node starts a new term, or adopts a higher one"),
+    examples=shown("start", "a voter stands twice", "a candidate steps down"),
     generate=lambda rng: orders(rng, "start"),
     hidden=1,
 )
-@_by_step(ELECTION)
+@_by_step(ELECTION, raft_decisions.votes, raft_decisions.wins)
 def candidate(t: Trial, situation: str, order: str) -> None:
     reader = Reader(ELECTION)
 
@@ -823,7 +834,7 @@ MATCHING = {"two calls": 2, "stale leader": 2, "third leader": 3, "the first ent
     generate=lambda rng: orders(rng, *rng.sample([*MATCHING], 3)),
     hidden=1,
 )
-@_by_step(REPLICATION)
+@_by_step(REPLICATION, raft_decisions.votes, raft_decisions.commits)
 def log_matching(t: Trial, situation: str, order: str) -> None:
     reached = _all_hold_entries(MATCHING[situation])
     _searched(t, REPLICATION, situation, order, promised.LOG_MATCHING, reached)
@@ -851,7 +862,7 @@ UP_TO_DATE = {"stale leader": 2, "rejoin": 1, "a leader": 1}
     generate=lambda rng: orders(rng, rng.choice(["stale leader", "rejoin"]), rng.choice([*ELECTABLE])),
     hidden=1,
 )
-@_by_step(REPLICATION)
+@_by_step(REPLICATION, raft_decisions.commits)
 def up_to_date(t: Trial, situation: str, order: str) -> None:
     if situation in ELECTABLE:
         properties, words = _united(REPLICATION, nodes=2)
@@ -891,7 +902,7 @@ def durability(t: Trial, situation: str, order: str) -> None:
 @register(
     "raft.figure_8",
     title=N_("Decision 9: Entries from earlier terms aren't committed by counting replicas"),
-    examples=shown("Figure 8", "an old entry", "an old entry before a new one"),
+    examples=shown("an old entry before a new one", "Figure 8", "an old entry"),
     generate=lambda rng: orders(rng, "Figure 8", "an old entry"),
     hidden=1,
 )
@@ -910,7 +921,7 @@ def figure_8(t: Trial, situation: str, order: str) -> None:
     generate=lambda rng: [*orders(rng, "a leader is refused"), ["faults", rng.randrange(10**6)]],
     hidden=1,
 )
-@_by_step(REPLICATION)
+@_by_step(REPLICATION, raft_decisions.votes, raft_decisions.commits)
 def append_only(t: Trial, name: str, value: Any) -> None:
     if name in STORIES:
         trace, formed = told(t, REPLICATION, name, value)

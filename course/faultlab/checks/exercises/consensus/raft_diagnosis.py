@@ -8,7 +8,7 @@ earlier copy of the exercise wrote themselves. No rule may flag a correct implem
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 from typing import Any
@@ -37,7 +37,7 @@ OPTIONAL_FIELDS = ("votes", "registers")
 TALLIES = (set, frozenset, list, tuple)
 
 
-def violations(trace: Trace, step: str) -> list[tuple[int, str]]:
+def violations(trace: Trace, step: str, _skip: Sequence[Rule] = ()) -> list[tuple[int, str]]:
     """Every rule violation as (event, message), earliest first. `step` names the class, such as `ELECTION`."""
     formed, malformed = normalized(Reader(step), trace)
     end = next((at for at, row in enumerate(formed.rows) if _is_unreadable(row[1], row[5])), None)
@@ -67,6 +67,7 @@ def violations(trace: Trace, step: str) -> list[tuple[int, str]]:
         _announces,
         _sets_timers,
     ]
+    rules = [rule for rule in rules if getattr(rule, "func", rule) not in _skip]
     found = [violation for rule in rules for violation in rule(formed)]
     return sorted([*found, *([malformed] if malformed and end is None else [])], key=lambda violation: violation[0])
 

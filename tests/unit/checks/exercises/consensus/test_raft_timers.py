@@ -84,6 +84,14 @@ def test_an_exception_in_a_new_case_costs_an_earlier_copy_nothing():
     assert timer_verdict("raft.stable", Raises, {})
 
 
+@pytest.mark.parametrize(("revision", "status"), [(2, judging.RIGHT), (3, judging.WRONG)])
+def test_stepping_down_counts_toward_the_first_check_from_revision_3(revision, status):
+    subject = Subject(LocalChannel({"Mine": class_of("steps_down_with_its_own_vote", "raft.candidate")}))
+    subject._revisions = {"raft": revision}
+    schedule = [["a candidate steps down", "ABCDE"]]
+    assert play.play_once(judging.find("raft.candidate"), subject, [named("Mine")], schedule, 0, False).status == status
+
+
 def run_with_extra_reset(cells):
     """Run a notebook's cells up to `raft.stable`, skipping the other checks."""
     names = {"__name__": "__main__"}
