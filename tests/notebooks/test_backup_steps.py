@@ -12,6 +12,7 @@ from faultlab.checks import judging
 from faultlab.checks.exercises.backup._design import SCENARIOS, view
 from faultlab.checks.exercises.backup._starter import STARTER
 from faultlab.checks.exercises.backup.plan_schema import plan_in
+from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from faultlab.models import backup_plan as model
 from faultlab.widgets._workbench import source
 from tests.answers import answers, tasks
@@ -21,22 +22,24 @@ OLD_PLAN = reference_plans(Path(__file__).parents[1] / "compatibility" / "12aa5a
 # Each move is "group/button" or "group/control/option".
 MOVES = {
     "deletion": ["Runbook/Deletion/Restore a backup", "Add protection/+ Log archive", "Log archive/Interval/15 min"],
-    "outage": ["Standby/Location/Second region", "Standby/Synchronous/No"],
-    "corruption": ["Full backup/Retention/9 d", "Log archive/Retention/9 d"],
-    "documents": ["Full backup/Storage class/instant", "Full backup/Kind/Incremental", "Incremental/Interval/3 h"],
+    "outage": ["Standby/Location/Second region", "Standby/Synchronous/No", "Backup/Location/Second region",
+                "Log archive/Location/Second region"],
+    "corruption": ["Backup/Retention/9 d", "Log archive/Retention/9 d", "Runbook/Corruption/Restore a backup"],
+    "documents": ["Backup/Storage class/instant", "Backup/Kind/Incremental", "Backup/Interval/3 h"],
     "drill": [
         "Restore tests/Profiles/90 d", "Restore tests/Audit log/90 d",
-        "Profiles: full backup/Location/Second region", "Profiles: full backup/Interval/3 h",
-        "Profiles: full backup/Retention/35 d",
-        "Audit log: incremental/Location/Second region", "Audit log: incremental/Interval/12 h",
+        "Profiles: backup/Location/Second region", "Profiles: backup/Interval/3 h",
+        "Profiles: backup/Retention/35 d",
+        "Audit log: backup/Location/Second region", "Audit log: backup/Interval/12 h",
     ],
     "retention": [
-        "Transactions: full backup/Kind/Incremental", "Profiles: full backup/Kind/Incremental",
-        *(f"{name}: incremental/{move}" for name in ("Transactions", "Profiles", "Documents", "Audit log")
+        "Transactions: backup/Kind/Incremental", "Profiles: backup/Kind/Incremental",
+        *(f"{name}: backup/{move}" for name in ("Transactions", "Profiles", "Documents", "Audit log")
           for move in ("Retention/7 years", "Storage class/instant")),
-        "Audit log: incremental/Storage class/deep",
+        "Audit log: backup/Storage class/deep", "Documents: backup/Retention/35 d", "Add protection/+ Documents",
+        "Documents: backup 2/Retention/7 years", "Documents: backup 2/Storage class/deep",
     ],
-    "ransomware": [f"{n}: incremental/Immutable/Yes" for n in ("Transactions", "Profiles", "Documents", "Audit log")],
+    "ransomware": [f"{n}: backup/Immutable/Yes" for n in ("Transactions", "Profiles", "Documents", "Audit log")],
     "unreadable": [f"Add protection/+ {name}" for name in ("Transactions", "Profiles", "Documents", "Audit log")],
     "stalled": [f"Alert thresholds/{name}/1 d" for name in ("Transactions", "Profiles", "Documents", "Audit log")],
 }  # fmt: skip
@@ -88,6 +91,7 @@ def met(plan, *scenarios):
         ("balances", "= 360"),
         ("segments", "promises hour 46\nReplay reaches hour 30.0\n"),
         ("Failure at hour", r"6.9 h lost.*\n.*5.0 h lost"),
+        ("checksum", "empty: True\nChecksum matches: True\nCan't restore"),
         ("weekly", r"(?s)0.2 h lost, 1.7 h down.*0.2 h lost, 8.4 h down"),
     ],
 )
@@ -119,7 +123,7 @@ def test_the_notebook_starts_with_the_inherited_plan(language):
 def test_the_inherited_plan_earns_nothing_and_a_trivial_edit_earns_little():
     assert not any(plan_scores(STARTER).values())
     assert not any(all(met(STARTER, scenario)) for scenario in SCENARIOS)
-    edited = plan_scores(play(STARTER, "deletion", ["Full backup/Interval/12 h"]))
+    edited = plan_scores(play(STARTER, "deletion", ["Backup/Interval/12 h"]))
     assert {name: score for name, score in edited.items() if score} == {"budget": 0.5}
 
 
@@ -152,16 +156,16 @@ def test_the_panel_agrees_with_the_checks():
             "ransom": met(plan, "ransomware"), "unreadable": met(plan, "unreadable"), "stopped": met(plan, "stalled"),
         }  # fmt: skip
         assert {name: all(rows) for name, rows in shown.items()} == {name: score[name] == 1 for name in shown}
-        assert all(met(plan, "retention")[4:]) == all(score[name] == 1 for name in model.BANK)
-        if all(met(plan, "retention")):
-            assert view(plan, "retention").budget.is_met == (score["budget"] == 1)
+        assert met(plan, "retention")[4] or not all(score[name] == 1 for name in model.BANK)
+        if all(met(plan, "retention")[:5]):
+            assert (view(plan, "retention").budget.is_met and met(plan, "retention")[5]) == (score["budget"] == 1)
 
 
 def test_the_predictions_come_out_as_the_text_says():
-    assert "futile failover (1 h)" in view(STARTER, "deletion").story
-    moves = ["Full backup/Location/Second region", "Log archive/Location/Second region", "Log archive/Interval/10 s"]
-    assert met(play(before("outage"), "outage", [*moves, "Full backup/Interval/1 h"]), "outage")[:2] == [False, True]
-    for entry in ("Full backup", "Log archive"):
+    assert "loses an hour" in view(STARTER, "deletion").story
+    moves = ["Backup/Location/Second region", "Log archive/Location/Second region", "Log archive/Interval/10 s"]
+    assert met(play(before("outage"), "outage", moves), "outage")[:2] == [False, True]
+    for entry in ("Backup", "Log archive"):
         assert not all(met(play(before("documents"), "corruption", [f"{entry}/Retention/8 d"]), "corruption"))
     assert view(STARTER, "documents").requirements[0].actual == "2 d 20 h"
     assert met(play(STARTER, "drill", MOVES["drill"][:2]), "drill") == [False] * 8
@@ -171,8 +175,51 @@ def test_the_prices_are_as_the_text_says():
     def documents_usd(plan):
         return model.cost_usd_month(model.DOCUMENTS, plan_in(plan).copies["documents"][0])
 
-    assert documents_usd(play(STARTER, "documents", ["Full backup/Location/Second zone"])) < documents_usd(STARTER) / 4
+    assert documents_usd(play(STARTER, "documents", ["Backup/Location/Second zone"])) < documents_usd(STARTER) / 4
     assert documents_usd(before("drill")) < 400
-    assert model.total_usd_month(plan_in(before("ransomware"))) < 3000
+    one_backup_each = play(before("retention"), "retention", MOVES["retention"][:-4])
+    assert met(one_backup_each, "retention") == [True] * 5 + [False]
     full = model.cost_usd_month(model.TRANSACTIONS, model.Copy(model.FULL, model.ZONE, 24, 2555))
     assert round(full / model.cost_usd_month(model.DOCUMENTS, model.Copy(model.CHANGES, model.REGION, 3, 2555))) == 4
+
+
+@pytest.mark.parametrize(
+    ("merge", "rows", "sign"), [("restored", 46, "✗"), ("live | restored", 51, "✗"), ("restored | live", 51, "✓")]
+)
+def test_the_restored_payments_verify_only_if_live_rows_win(merge, rows, sign, capsys):
+    cell = next(cell for cell in code_cells() if "def restore_payments" in cell)
+    exec(tasks()["restore"].reference + "\n" + cell.replace("production = restored", f"production = {merge}"), {})
+    assert re.search(f"(?s)Payments: {rows} of 51.*{sign}", capsys.readouterr().out)
+
+
+def score_in_revision(revision, check, plan):
+    subject = Subject(LocalChannel({"it": plan}))
+    subject._revisions = {"backup_plan": revision}
+    return judging.judge(judging.find(f"backup_plan.{check}"), subject, [named("it")]).fraction
+
+
+def test_an_old_copy_keeps_its_points_for_a_plan_that_equals_the_starter():
+    assert [score_in_revision(revision, "budget", STARTER) for revision in (1, 2)] == [0.5, 0]
+
+
+@pytest.mark.parametrize(
+    ("check", "scenario", "move"),
+    [
+        ("transactions", "outage", "Standby/Synchronous/Yes"),
+        ("transactions", "outage", "Backup/Location/Primary zone"),
+        ("transactions", "corruption", "Runbook/Corruption/Fail over"),
+        ("budget", "retention", "Documents: backup 2/Storage class/instant"),
+    ],
+)
+def test_the_added_rules_cost_points_only_in_copies_that_state_them(check, scenario, move):
+    plan = play(before("ransomware"), scenario, [move])
+    assert score_in_revision(2, check, plan) < score_in_revision(1, check, plan) == 1
+
+
+def test_group_labels_are_unique_and_survive_a_change_of_kind():
+    def labels(*moves):
+        return [group.label for group in view(play(STARTER, "documents", moves), "documents").groups]
+
+    added = labels("Add protection/+ Backup")
+    assert [label for label in added if label not in labels()] == ["Backup 2"]
+    assert labels("Add protection/+ Backup", "Backup/Kind/Incremental") == added

@@ -31,9 +31,16 @@ BACKUP_PLAN = {
         "documents": [
             {
                 "kind": "incremental",
+                "location": "other_zone",
+                "interval": "30 days",
+                "retention": "7 years",
+                "storage_class": "deep",
+            },
+            {
+                "kind": "incremental",
                 "location": "other_region",
                 "interval": "2 h",
-                "retention": "7 years",
+                "retention": "90 days",
                 "storage_class": "instant",
                 "immutable": True,
             },

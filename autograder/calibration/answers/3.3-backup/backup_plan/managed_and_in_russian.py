@@ -47,9 +47,16 @@ BACKUP_PLAN = {
         "documents": [
             {
                 "kind": "incremental",
+                "location": "other_zone",
+                "interval": "30 дней",
+                "retention": "7 лет",
+                "storage_class": "deep",
+            },
+            {
+                "kind": "incremental",
                 "location": "other_region",
                 "interval": "1 ч",
-                "retention": "7 лет",
+                "retention": "90 дней",
                 "storage_class": "instant",
                 "immutable": True,
             },

@@ -22,6 +22,7 @@ LABELS = {
     "damage": N_("Corruption"), "ransom": N_("Ransomware"), "kind": N_("Kind"), "place": N_("Location"),
     "every": N_("Interval"), "keep": N_("Retention"), "store": N_("Storage class"), "locked": N_("Immutable"),
     "synchronous": N_("Synchronous"), "switch": N_("Fail over"), "restore": N_("Restore a backup"),
+    "backup": N_("Backup"),
 }  # fmt: skip
 DURATIONS = {
     "every": ["1 h", "3 h", "4 h", "12 h", "1 day", "7 days", "30 days"],
@@ -31,7 +32,7 @@ DURATIONS = {
     "alarm": ["15 min", "1 h", "3 h", "6 h", "12 h", "1 day", "2 days", "7 days"],
 }
 NEW_ENTRIES = {
-    "changes": {"kind": "incremental", "location": "other_zone", "interval": "1 day", "retention": "3 days"},
+    "backup": {"kind": "incremental", "location": "other_region", "interval": "1 day", "retention": "3 days"},
     "log": {"kind": "log", "location": "other_zone", "interval": "1 h", "retention": "3 days"},
     "standby": {"kind": "standby", "location": "other_zone"},
 }
@@ -43,7 +44,8 @@ def price(usd: float) -> str:
 
 
 def entry_label(plan: model.Plan, name: str, index: int, with_dataset: bool) -> str:
-    kinds = [copy.kind for copy in plan.copies[name][: index + 1]]
+    # Full and incremental backups share a label, so that changing the kind doesn't rename any group.
+    kinds = [copy.kind if copy.kind in NEW_ENTRIES else "backup" for copy in plan.copies[name][: index + 1]]
     label = _(LABELS[kinds[-1]]) + (f" {count}" if (count := kinds.count(kinds[-1])) > 1 else "")
     return f"{_(LABELS[name])}: {label.lower()}" if with_dataset else label
 
@@ -78,7 +80,7 @@ def _options(dataset: model.Component, copy: model.Copy, key: str, typed: Any, _
             "kind": _("Each run takes {time}", time=spoken(changed.takes_h(dataset) * HOUR_S)),
             "keep": _("{size} GB billed", size=number(model.stored_gb(dataset, changed))),
             "store": _("{cost}, first byte in {time}", cost=usd, time=spoken(changed.store.wait_s)),
-        }.get(key, _("{usd} a month", usd=usd) if key == "place" else "")
+        }.get(key, "")
         if changed.kind != model.FULL or changed.takes_h(dataset) <= changed.every_h:
             offered.append(Option(typed if changed == copy and typed is not None else option.value, option.label, note))
     return offered
@@ -91,18 +93,24 @@ def _entry(label: str, name: str, copy: model.Copy, path: Path, entry: Any, keys
         at, typed = _find(entry, key)
         options = _options(model.BANK[name], copy, key, typed, language())
         choice = Choice((*path, *at), _(LABELS[key]), options, default=options[0].value)
-        choices.append(replace(choice, kind="slider") if key in UNITS else choice)
-    note = price(model.cost_usd_month(model.BANK[name], copy))
+        # Sliders are taller than menus, so a long form has no room for them.
+        choices.append(replace(choice, kind="slider") if key in UNITS and len(keys) <= 3 else choice)
+    kept = "" if copy.kind == model.STANDBY else f"{spoken(copy.keep_d * DAY_S)} · "
+    note = kept + price(model.cost_usd_month(model.BANK[name], copy))
     return Group(label, choices, note, [Action(path, _("Remove"))] if choices else [])
 
 
 def groups(data: Any, plan: model.Plan, names: list[str], disasters: list[str], keys: list[str]) -> list[Group]:
     entries, additions, tests, alerts = [], [], [], []
+    # With every dataset on screen, what an earlier tab settled is left out so that the controls fit.
+    is_crowded = len(names) == len(model.BANK) and "locked" not in keys
     for name in names:
         path, typed = _find(data, "copies", name)
         for i, copy in sorted(enumerate(plan.copies.get(name, ())), key=lambda item: item[1].kind == model.STANDBY):
+            if is_crowded and copy.kind in (model.STANDBY, model.LOG):
+                continue
             entries.append(_entry(entry_label(plan, name, i, len(names) > 1), name, copy, (*path, i), typed[i], keys))
-        for kind in ["changes"] + ["log"] * (names == ["transactions"]) + ["standby"] * ("synchronous" in keys):
+        for kind in ["backup"] + ["log"] * (names == ["transactions"]) + ["standby"] * ("synchronous" in keys):
             label, new = f"+ {_(LABELS[name if len(names) > 1 else kind])}", NEW_ENTRIES[kind]
             additions.append(Action((*path, len(typed)), label, new) if typed else Action(path, label, [new]))
         never, title = Option(None, _("never")), _(LABELS[name])
@@ -110,12 +118,12 @@ def groups(data: Any, plan: model.Plan, names: list[str], disasters: list[str], 
         alerts.append(Choice(_find(data, "alarm", name)[0], title, [*_durations("alarm"), never]))
     ways = [Option(public_name(way), _(LABELS[way])) for way in model.WAYS]
     first = [Choice(_find(data, "first", key)[0], _(LABELS[key]), ways) for key in disasters if key in model.PLANNED]
-    is_tested = plan.practice_d.get(names[0], model.YEAR_D) <= model.PRACTICE_D_MAX
+    is_tested = all(plan.practice_d.get(name, model.YEAR_D) <= model.PRACTICE_D_MAX for name in names)
     result = [
         Group(_("Alert thresholds"), alerts if disasters == ["stopped"] else []),
         *entries,
         Group(_("Add protection"), [], actions=additions),
-        Group(_("Runbook"), first, _("first action")),
-        Group(_("Restore tests"), [] if len(names) == 1 and is_tested else tests),
+        Group(_("Runbook"), [] if is_crowded else first, _("first action")),
+        Group(_("Restore tests"), [] if is_tested and names != ["profiles", "journal"] else tests),
     ]
     return [group for group in result if group.choices or group.actions]

@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from itertools import accumulate
 from typing import Any, NamedTuple
 
+from faultlab.checks.exercises.backup import _rules
 from faultlab.checks.exercises.backup import plan_report as report
 from faultlab.checks.exercises.backup._controls import LABELS, PLACES, entry_label, groups, price
 from faultlab.checks.exercises.backup.backup_plan import ORDINARY
@@ -25,11 +26,22 @@ SCENARIOS = {
     "corruption": (N_("Corruption"), ["transactions"], ["damage"], "every keep"),
     "documents": (N_("Documents"), ["documents"], ORDINARY[1:], TUNING),
     "drill": (N_("Game day"), ["profiles", "journal"], ORDINARY, TUNING),
-    "retention": (N_("Seven years"), EVERYTHING, ORDINARY, TUNING),
-    "ransomware": (N_("Ransomware"), EVERYTHING, ["ransom"], "locked every keep store"),
-    "unreadable": (N_("Bad backup"), EVERYTHING, ["unreadable"], TUNING),
+    "retention": (N_("Seven years"), EVERYTHING, ORDINARY, "kind every keep store"),
+    "ransomware": (N_("Ransomware"), EVERYTHING, ["ransom"], "locked keep"),
+    "unreadable": (N_("Bad backup"), EVERYTHING, ["unreadable"], "kind every keep store"),
     "stalled": (N_("Stalled jobs"), EVERYTHING, ["stopped"], "every keep"),
 }
+OPENINGS = {
+    "zone": N_("The primary zone goes down, along with {data}."),
+    "region": N_("The whole region goes down, along with {data}."),
+    "mistake": N_("Someone deletes {data}."),
+    "damage": N_("A bug has been corrupting {data} for a week."),
+    "ransom": N_("Ransomware has encrypted {data}."),
+    "unreadable": N_("Someone deletes {data}, and the best backup won't load."),
+    "stopped": N_("Someone deletes {data} while backups are stalled."),
+}
+NOUNS = {"transactions": N_("the transactions"), "profiles": N_("the profiles"), "documents": N_("the documents"),
+         "journal": N_("the audit log")}  # fmt: skip
 
 
 class Case(NamedTuple):
@@ -77,12 +89,16 @@ def _story(case: Case) -> str:
         why = _(report.REASONS[outcome.reason] if outcome.reason else report.REMARKS[outcome.remark])
     elif not case.recovery.meets_rto:
         step, hours = max(outcome.steps, key=lambda step: step[1])
-        why = _("Longest stage: {step} ({time}).", step=_(report.STEPS[step]), time=spoken(hours * HOUR_S))
+        why = _("The team spends {time} on {step} alone.", step=_(report.STEPS[step]), time=spoken(hours * HOUR_S))
+        if step == "try the standby":
+            why = _("The team loses an hour trying a standby that was hit too.")
     elif not case.recovery.meets_rpo:
         why = _("No usable backup or log has the last {time} of writes.", time=spoken(case.recovery.loss_s))
     else:
-        why = _("Back in service after {time}.", time=spoken(case.recovery.downtime_s))
-    return f"{_(LABELS[case.name])}: {_(report.DISASTER_NAMES[case.disaster.name])}. {why}"
+        why = _("Service is back after {time}.", time=spoken(case.recovery.downtime_s))
+        if since_s := case.disaster.since_h * HOUR_S:
+            why += " " + _("The last {time} of writes still have to be reconciled.", time=spoken(since_s))
+    return f"{_(OPENINGS[case.disaster.name], data=_(NOUNS[case.name]))} {why}"
 
 
 def _is_destroyed(copy: model.Copy, disaster: model.Disaster) -> bool:
@@ -123,17 +139,30 @@ def view(data: Any, scenario: str) -> View:
     cases = [_case(plan, name, key, label(name, key)) for name in names for key in disasters]
     focus = min(cases, key=lambda case: case.recovery.met)
     zones = [_zone(plan, place, [case for case in cases if case.disaster == focus.disaster]) for place in PLACES]
-    story, usd = _story(focus), model.total_usd_month(plan)
+    usd, limit = model.total_usd_month(plan), report.BUDGET_USD_MONTH
     rows = [row for case in cases for row in _objectives(case)] if len(cases) <= 4 else list(map(_tightest, cases))
+    remarks = []
+    for key, rule, is_met, why in _rules.transaction_rules(plan) if names == ["transactions"] else []:
+        if key in disasters:
+            rows.append(Requirement(rule, _("Yes") if is_met else _("No"), "", is_met))
+            remarks += [] if is_met else [why]
     if scenario == "retention":
+        (cost, why), cap = _rules.archive_cost(plan), _rules.ARCHIVE_USD_MONTH
+        count = sum(case.recovery.met for case in cases)
+        rows = [_retention(plan, name) for name in names]
+        remarks = [_("The auditor asks for {data} from seven years ago, but no backup qualifies.", data=_(NOUNS[name]))
+                   for name, row in zip(names, rows, strict=True) if not row.is_met] + [why]  # fmt: skip
+        rows.append(Requirement(_("Recoveries on target"), str(count), str(len(cases)), focus.recovery.met))
+        rows.append(Requirement(_("Long-term backups"), price(cost), f"≤ {price(cap)}", cost <= cap, cost / cap))
         # Cheaper storage can break an earlier fix, so each dataset's closest call stays in view.
         cases = [max((c for c in cases if c.name == name), key=lambda c: _tightest(c).ratio or 0) for name in names]
-        rows = [*(_retention(plan, name) for name in names), *map(_tightest, cases)]
-        illegal = [why for is_legal, why in (report.retention(plan, name) for name in names) if not is_legal]
-        story = next(iter(illegal), report.total_cost(plan)) if focus.recovery.met else story
-    limit = report.BUDGET_USD_MONTH
+    lanes = list(map(_lane, cases))
+    if scenario in ("corruption", "ransomware"):
+        lanes.append(Lane(_("Rolled back"), [], lost_s=focus.disaster.since_h * HOUR_S, lost_target_s=0))
+    story = remarks[0] if remarks and focus.recovery.met else _story(focus)
     budget = Requirement(_("Cost per month"), price(usd), f"≤ {price(limit)}", usd <= limit, usd / limit)
-    return View(story, groups(data, plan, names, disasters, keys.split()), zones, rows, list(map(_lane, cases)), budget)
+    controls = groups(data, plan, names, disasters, keys.split())
+    return View(story, controls, zones, rows, lanes, budget, defers_budget=names != EVERYTHING)
 
 
 BACKUP_PLAN = Design({name: scenario[0] for name, scenario in SCENARIOS.items()}, view)

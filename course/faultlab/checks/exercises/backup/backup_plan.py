@@ -10,6 +10,7 @@ import math
 from collections.abc import Callable, Sequence
 
 from faultlab._compat import retired_names
+from faultlab.checks.exercises.backup import _rules
 from faultlab.checks.exercises.backup._starter import STARTER as _STARTER
 from faultlab.checks.exercises.backup.plan_report import (
     BUDGET_USD_MONTH,
@@ -20,7 +21,7 @@ from faultlab.checks.exercises.backup.plan_report import (
     total_cost,
 )
 from faultlab.checks.exercises.backup.plan_schema import LOCATIONS, parse, plan_in, public_name
-from faultlab.checks.judging import Schedule, Trial, register
+from faultlab.checks.judging import Schedule, Trial, _revisions, register
 from faultlab.checks.judging.schema import parse_plan
 from faultlab.checks.judging.scoring import Requirement, at_most, safety, score, target
 from faultlab.i18n import N_, _, number
@@ -34,9 +35,17 @@ ORDINARY = ["zone", "region", "mistake", "damage"]
 
 def _require_a_change(t: Trial, plan: Plan, names: Sequence[str] = tuple(BANK)) -> None:
     # The datasets share the first actions, so changing those doesn't count as an attempt at any one of them.
-    starter = plan_in(_STARTER, names)
+    starter = plan_in(_STARTER, names) if _revisions.applies(t, "backup_plan", 2) else None
     if starter and (plan.copies, plan.practice_d) == (starter.copies, starter.practice_d):
         t.not_attempted()
+
+
+def _missed_since_revision_2(t: Trial, rules: Sequence[Requirement]) -> list[Requirement]:
+    missed = [rule for rule in rules if not rule.met]
+    if missed and not _revisions.applies(t, "backup_plan", 2):
+        _revisions.advise(t, missed[0].text)
+        return []
+    return missed
 
 
 def _recovers(plan: Plan, name: str, disaster: str) -> Requirement:
@@ -58,7 +67,9 @@ def _register_dataset(name: str, title: str) -> None:
     def run(t: Trial, disasters: Schedule) -> float:
         plan = parse_plan(t, lambda data: plan_in(data, [name]), lenient=True)
         _require_a_change(t, plan, [name])
-        return score(t, [_recovers(plan, name, disaster) for disaster in disasters])
+        rules = _rules.transaction_rules(plan) if name == "transactions" else []
+        missed = _missed_since_revision_2(t, [target(met, why) for key, _label, met, why in rules if key in disasters])
+        return score(t, [*(_recovers(plan, name, disaster) for disaster in disasters), *missed])
 
 
 _register_dataset("transactions", N_("Transactions meet their RTO and RPO in all four disasters"))
@@ -76,7 +87,7 @@ def years(t: Trial, schedule: Schedule) -> float:
     return _score_datasets(t, schedule, complies)
 
 
-@register("backup_plan.budget", title=N_("The plan is valid and costs at most $10,000 a month"), examples=[[]])
+@register("backup_plan.budget", title=N_("The plan is valid and stays within budget"), examples=[[]])
 def budget(t: Trial, schedule: Schedule) -> float:
     plan = parse_plan(t, plan_in)
     _require_a_change(t, plan)
@@ -87,9 +98,13 @@ def budget(t: Trial, schedule: Schedule) -> float:
         text += " " + _("Largest items: {items}.", items="; ".join(items))
     # Protecting nothing is free, so the budget earns points only for the datasets that the plan protects.
     unprotected = [name for name in BANK if not _is_protected(plan, name)]
-    missed = [target(False, _("{name} can't be recovered after any disaster, so it earns no share of these points.",
+    missed = [target(False, _("{name} is lost in every disaster that hits it, so it earns no share of these points.",
                               name=public_name(name))) for name in unprotected]  # fmt: skip
-    return score(t, [*missed, at_most(usd, BUDGET_USD_MONTH, text, weight=len(BANK) - len(unprotected))])
+    archive_usd, why = _rules.archive_cost(plan)
+    weight = len(BANK) - len(unprotected)
+    over = _missed_since_revision_2(t, [at_most(archive_usd, _rules.ARCHIVE_USD_MONTH, why, weight=weight)])
+    limits = [at_most(usd, BUDGET_USD_MONTH, text, weight=weight), *over]
+    return score(t, [*missed, min(limits, key=lambda limit: limit.credit)])
 
 
 def _is_protected(plan: Plan, name: str) -> bool:

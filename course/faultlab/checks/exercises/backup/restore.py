@@ -30,11 +30,11 @@ class Restore(Spec):
     topic = "restore"
     objects = ("plan_restore",)
     rules: ClassVar = {
-        "newest": N_("Rule 3: The plan uses the newest backup at or before the target"),
-        "chain": N_("Rule 1: The plan lists the whole restore chain in order"),
-        "damaged": N_("Rule 2: A backup with a corrupt or missing link is skipped"),
-        "nothing": N_("Rules 2 and 3: The result is None exactly when no backup qualifies"),
-        "log": N_("Rules 4 and 5: WAL replay stops at the target or at the first gap"),
+        "newest": N_("The plan uses the newest backup at or before the target"),
+        "chain": N_("The plan lists the whole restore chain in order"),
+        "damaged": N_("A backup with a corrupt or missing link is skipped"),
+        "nothing": N_("The result is None exactly when no backup qualifies"),
+        "log": N_("WAL replay stops at the target or at the first gap"),
         "together": N_("All rules: WAL replay also works with incremental backups and broken chains"),
     }
     examples: ClassVar = {
