@@ -2,15 +2,15 @@
 
 import ast
 import re
+import tomllib
 from functools import cache
 
 import nbformat
 import pytest
 
-from autograder.calibration.loading import tasks_of
+from autograder.calibration.loading import ANSWERS, tasks_of
 from faultlab.authoring import build
 from faultlab.checks import judging
-from faultlab.checks.exercises.cap import _starter
 from faultlab.checks.exercises.cap._design import CAP_STRATEGY as DESIGN
 from faultlab.checks.exercises.cap._starter import STARTER
 from faultlab.checks.exercises.cap.strategies import strategy_in
@@ -37,8 +37,9 @@ def reference():
     return run("\n".join(task.reference for task in tasks_of("3.1-cap")))
 
 
-def verdict(check, answer):
+def verdict(check, answer, revisions=None):
     subject = Subject(LocalChannel({"answer": answer}), answer_timeout_s=30)
+    subject._revisions = revisions
     return judging.judge(judging.find(check), subject, [named("answer")])
 
 
@@ -49,18 +50,21 @@ def passes(checks, answer):
 @pytest.mark.parametrize(
     ("demo", "shown", "times"),
     [
-        ("skew_s", "read() -> 1", 3),
+        ("class WallClock", "x = 1", 3),
         ("class Broadcaster", "ann read tower\nbob read cave", 1),
         ("class Resender", "B → A → C", 1),
-        ("change =", "-> new", 1),
-        ("for split", "AB | CD -> ['AB', 'CD']", 1),
-        ("for first", "✗", 2),
+        ("class OneRound", "A=stolen@2A  B=stolen@2A  C=new@1C\nC read -> stolen", 1),
+        ("for nodes, split", "D read -> stolen", 1),
+        ("B read", "B read -> new", 1),
+        ("B read", "B read -> stolen", 1),
         ("class Rollback", "✗\nlogin ('read', 'password') -> new", 1),
-        ("for restarted", "restarted='A'  stale=['ADE']", 1),
+        ("for restarted", "D read -> stolen", 2),
     ],
 )
 def test_a_demo_shows_its_failure(demo, shown, times, capsys):
-    run(cell(demo))
+    names = run(cell("class OneRound"))
+    capsys.readouterr()
+    exec(cell(demo), names)
     assert capsys.readouterr().out.count(shown) == times
 
 
@@ -87,10 +91,10 @@ def test_each_ap_step_fixes_what_the_previous_one_left():
 def test_each_cp_step_fixes_what_the_previous_one_left():
     register = run(cell("class Decisions"))["CPRegister"]
     for checks, methods in {
-        "cp_calls cp_retry cp_cost": ["choose", "keep"],
+        "cp_calls cp_retry": ["choose", "keep"],
         "cp_majority cp_refusal": ["is_majority"],
         "cp_begun": ["may_refuse"],
-        "cp_reads cp_orders": ["needs_second_round"],
+        "cp_reads cp_orders cp_cost": ["needs_second_round"],
     }.items():
         assert not passes(checks, register)
         register = type("CPRegister", (register,), {name: vars(reference()["Decisions"])[name] for name in methods})
@@ -113,10 +117,27 @@ def test_the_checks_know_the_starter():
 
 
 @pytest.mark.parametrize("name", KINDS)
-def test_the_starter_is_unattempted_and_would_earn_nothing_anyway(name, monkeypatch):
-    assert verdict(f"cap_strategy.{name}", STARTER).status == judging.NOT_ATTEMPTED
-    monkeypatch.setattr(_starter, "STARTER", {})
-    assert verdict(f"cap_strategy.{name}", STARTER).status == judging.WRONG
+def test_the_starter_is_unattempted_only_in_new_copies(name):
+    assert verdict(f"cap_strategy.{name}", STARTER, {"cap_strategy": 2}).status == judging.NOT_ATTEMPTED
+    assert verdict(f"cap_strategy.{name}", STARTER, {}).status == judging.WRONG
+
+
+@pytest.mark.parametrize(
+    ("name", "answer"),
+    [
+        ("pages_replicated_everywhere", "CAP_STRATEGY"),
+        ("constant_stamp", "APRegister"),
+        ("ties_are_ignored", "APRegister"),
+        ("always_writes_back", "CPRegister"),
+    ],
+)
+def test_a_new_rule_applies_only_to_new_copies(name, answer):
+    task = next(task for task in tasks_of("3.1-cap") if answer in task.reference)
+    mutants = tomllib.loads((ANSWERS / "3.1-cap" / task.name / "mutants.toml").read_text())["mutant"]
+    mutant = next(one for one in mutants if one["name"] == name)
+    wrong = run(task.reference.replace(*mutant["replace"][0].values()))[answer]
+    assert verdict(mutant["check"], wrong, {})
+    assert not verdict(mutant["check"], wrong, {task.name: 2})
 
 
 def down(name, at_s):
@@ -126,11 +147,11 @@ def down(name, at_s):
 
 def test_the_panels_answer_the_predictions():
     assert all(float(zone.boxes[2].note.split()[0]) > 30 for zone in DESIGN.view(STARTER, "position").zones)
-    assert DESIGN.view(STARTER, "score").story.startswith("At 4.2 s")
+    assert float(DESIGN.view(STARTER, "score").story.split("–")[0]) < KINDS["score"].system.cuts[0].from_s
     assert len(down("trade", 55)) == 8
-    assert down("results", 40) == {"north: reads", "north: writes"}
+    assert "north reads the list from north, with no warning" in DESIGN.view(STARTER, "allergies").story
     assert not any(down("allergies", at_s) for at_s in (25, 40, 59))
-    assert "north and city claimed the same item" in DESIGN.view(STARTER, "dispensing").story
+    assert re.search("north reads.*city reads.*same item", DESIGN.view(STARTER, "dispensing").story)
     assert (down("pages", 118), down("pages", 125)) == (set(), {"asia: reads"})
     assert len(down("takedowns", 150)) == 4
 

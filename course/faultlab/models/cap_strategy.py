@@ -46,7 +46,7 @@ R. Howard et al., "Flexible Paxos", OPODIS 2016; D. Rystsov, "CASPaxos", 2018; R
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Generator, Iterable, Mapping
+from collections.abc import Callable, Generator, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property, lru_cache
 from itertools import permutations
@@ -231,6 +231,9 @@ class Operation:
     stamp: Stamp = CUT_OFF
     regions: int = 0
     won: bool = True
+    # For explaining a run: the replicas that the last attempt could reach, nearest first, and the count a write read.
+    _reachable: Sequence[str] = field(default=(), init=False, repr=False, compare=False)
+    _count: int = field(default=0, init=False, repr=False, compare=False)
 
     @property
     def latency_s(self) -> float:
@@ -485,7 +488,7 @@ class _Run:
     def _read(self, op: Operation) -> Steps:
         s = self.strategy
         while self.clock.now_s - op.start_s < RETRY_S_MAX:
-            known = self._known(op.region)
+            known = op._reachable = self._known(op.region)
             if len(known) < s.read:
                 break
             asked_s = self.clock.now_s
@@ -561,7 +564,7 @@ class _Run:
         s = self.strategy
         tried = False
         while True:
-            known = self._known(op.region)
+            known = op._reachable = self._known(op.region)
             op.provisional = len(known) < s.write
             if op.provisional and (s.partition_write == REFUSE or not known):
                 if not tried:  # what was tried may stand somewhere
@@ -587,7 +590,7 @@ class _Run:
             if self.kind.shape == CLAIM and held[1] - {op.number}:
                 op.won = False
                 return True
-        op.stamp = (self.clock.now_s, op.region)
+        op.stamp, op._count = (self.clock.now_s, op.region), len(held[1] - {op.number})
         new = (op.stamp, held[1] | {op.number})
         done = yield _Round(op.region, known[:wanted], lambda copy: self._keep(copy, op.key, new))
         return len(done) >= wanted
@@ -596,7 +599,7 @@ class _Run:
         """Rule 7: the change of a key, by ballots."""
         s, tried = self.strategy, False
         while self.clock.now_s - op.start_s < RETRY_S_MAX:
-            known = self._known(op.region)
+            known = op._reachable = self._known(op.region)
             op.provisional = len(known) < max(s.read, s.write)
             if op.provisional and (s.partition_write == REFUSE or not known):
                 if not tried:

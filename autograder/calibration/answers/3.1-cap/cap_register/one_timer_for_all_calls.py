@@ -56,8 +56,9 @@ class CPRegister(Node):
                 return
 
     def advance(self, ctx, op):
-        if op["phase"] == "keep":
-            ctx.reply(op["request"], None if op["new"] else op["value"][2])
+        own = op["answers"][ctx.name]
+        if op["phase"] == "keep" or (not op["new"] and all(value == own for value in op["answers"].values())):
+            ctx.reply(op["request"], None if op["new"] else own[2])
             self.open.remove(op)
             if not self.open:
                 ctx.cancel_timer("tick")

@@ -51,8 +51,9 @@ class CPRegister(Node):
     def step(self, ctx, name):
         op = self.calls[name]
         word, key = op["call"][:2]
-        if op["message"][0] == "put":
-            ctx.reply(op["request"], op["message"][3][1] if word == "read" else None)
+        first, *others = op["got"].values()
+        if op["message"][0] == "put" or (word == "read" and all(pair == first for pair in others)):
+            ctx.reply(op["request"], first[1] if word == "read" else None)
             ctx.cancel_timer(name)
             del self.calls[name]
             return

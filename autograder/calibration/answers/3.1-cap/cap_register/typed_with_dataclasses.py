@@ -44,6 +44,7 @@ class Call:
     round: Round = Round.QUERY
     version: Version = Version()
     heard: frozenset = frozenset()
+    stamps: frozenset = frozenset()
     timeouts: int = 0
 
 
@@ -94,12 +95,13 @@ class CPRegister(Replica):
                 pending.heard |= {sender}
                 if round is Round.QUERY:
                     pending.version = max(pending.version, version)
+                    pending.stamps |= {version.stamp}
                 if 2 * (len(pending.heard) + 1) > len(ctx.peers) + 1:
                     self.advance(ctx, call_id, pending)
 
     def advance(self, ctx, call_id, pending):
         verb, key, *value = pending.call
-        if pending.round is Round.UPDATE:
+        if pending.round is Round.UPDATE or (verb == "read" and pending.stamps == {self.store[key].stamp}):
             ctx.reply(self.calls.pop(call_id).request, pending.version.value if verb == "read" else None)
             ctx.cancel_timer(call_id)
             return

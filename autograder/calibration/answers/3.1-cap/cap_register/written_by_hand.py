@@ -68,6 +68,10 @@ class CPRegister(Node):
         if not self.is_majority(ctx, call["heard"]):
             return
         name, key, *new = call["call"]
+        if not new and all(pair == (tag, value) for pair in call["heard"].values()):
+            ctx.cancel_timer(number)
+            ctx.reply(self.calls.pop(number)["request"], value)
+            return
         call["tag"], call["value"] = max(call["heard"].values(), key=lambda pair: pair[0])
         if name == "write":
             highest = max(call["tag"], self.kept(key)[0])

@@ -18,7 +18,7 @@ CAP_STRATEGY = {
     },
     "results": STRICT | {"copies": [*NORTH, "west"], "write": 2, "partition_write": "accept", "merge": "set"},
     "dispensing": STRICT | {"copies": NORTH, "read": 2, "write": 2, "partition_read": "mark", "merge": "none"},
-    "files": STRICT | {"copies": GAME, "read": 1, "write": 4},
+    "files": STRICT | {"copies": ["eu"], "read": 1, "write": 1, "cache_s": 600},
     "pages": {"copies": ["eu"], "partition_read": "mark", "merge": "none", "cache_s": 55},
     "takedowns": {"copies": ["eu"], "partition_read": "mark", "merge": "none", "cache_s": 35, "stale_s": 60},
 }

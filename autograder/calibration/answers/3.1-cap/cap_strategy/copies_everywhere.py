@@ -1,4 +1,4 @@
-"""Copies in every region rather than caches: the CDN pushes, and all quorums are of four."""
+"""A replica in every region, wherever that's allowed."""
 
 WORLD, CLINICS = ("eu", "us", "asia", "oce"), ("city", "second", "west", "north")
 CAP_STRATEGY = {
@@ -15,7 +15,7 @@ CAP_STRATEGY = {
     },
     "results": {"copies": CLINICS, "write": 3, "partition_write": "accept", "merge": "set"},
     "dispensing": {"copies": CLINICS, "read": 3, "write": 2, "partition_read": "mark", "merge": "none"},
-    "files": {"copies": WORLD},
-    "pages": {"copies": WORLD},
+    "files": {"copies": ["asia"], "cache_s": 600},
+    "pages": {"copies": ["eu"], "partition_read": "serve", "cache_s": 45},
     "takedowns": {"copies": WORLD, "merge": "set", "stale_s": 55},
 }

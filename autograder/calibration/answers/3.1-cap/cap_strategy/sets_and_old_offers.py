@@ -10,7 +10,7 @@ CAP_STRATEGY = {
     "allergies": {"copies": CLINICS, **AGREED, "merge": "set", "partition_read": "mark", "partition_write": "accept"},
     "results": {"copies": CLINICS, "write": 2, "merge": "set", "partition_write": "accept"},
     "dispensing": {"copies": CLINICS, **AGREED, "partition_read": "mark"},
-    "files": {"copies": GAME},
-    "pages": {"copies": GAME},
+    "files": {"copies": ["asia"], "cache_s": 600},
+    "pages": {"copies": ["eu"], "partition_read": "serve", "cache_s": 45},
     "takedowns": {"copies": GAME, "merge": "set", "stale_s": 45},
 }

@@ -16,7 +16,7 @@ CAP_STRATEGY = {
     "allergies": {**three("city", "west", "north"), **local("city", "west", "north", merge="set")},
     "results": local("city", "second", "west", "north", write=2, merge="set", cache_s=1),
     "dispensing": three("second", "west", "north", merge="none", partition_read="mark", stale_s=120),
-    "files": local("us", "eu", write=2, cache_s=10**7),
-    "pages": local("eu", "us", write=2, cache_s=20),
+    "files": local("us", write=1, cache_s=10**7),
+    "pages": local("us", write=1, cache_s=20),
     "takedowns": local("us", merge="set", cache_s=15, stale_s=50),
 }

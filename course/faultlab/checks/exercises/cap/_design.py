@@ -4,19 +4,21 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator
+from dataclasses import replace
 from functools import lru_cache
 from itertools import groupby
 from typing import Any, Literal
 
-from faultlab.checks.exercises.cap.cap_strategy import MORE_SEEDS, SEEDS
+from faultlab.checks.exercises.cap.cap_strategy import _SINGLE_ORIGIN, _TOO_MANY, MORE_SEEDS, SEEDS
 from faultlab.checks.exercises.cap.strategies import CHOICES, FIELDS, OLD_KEYS, strategy_in
 from faultlab.checks.exercises.cap.strategy_requirements import SAFETY, SUCCESS_RATES, describe, graded
 from faultlab.checks.judging.quantities import percent_down, seconds_up
-from faultlab.i18n import N_, _, number
+from faultlab.i18n import N_, _, language, number
 from faultlab.models import cap_strategy as model
 from faultlab.models.cap_strategy import KINDS, Finding, Kind, Operation, Result, Strategy
 from faultlab.widgets._workbench import view as ui
 
+Changes = list[tuple[float, ui.State]]
 SETTINGS = {
     "read_quorum": N_("Read quorum (R)"),
     "write_quorum": N_("Write quorum (W)"),
@@ -48,8 +50,8 @@ NEEDS = {
     "write_s_max": N_("Write latency, p95"),
     "stale_s_max": N_("Staleness, p95"),
     "asked_max": N_("Remote calls per 100 requests"),
-    "reads_answered_in": N_("Reads served in a partition"),
-    "writes_answered_in": N_("Writes taken in a partition"),
+    "reads_answered_in": N_("Reads, all partitions"),
+    "writes_answered_in": N_("Writes, all partitions"),
     **dict.fromkeys(("reads_whole", "writes_whole"), N_("Quorum on the connected side")),
     "age_s_max": N_("Stalest read"),
     "fresh": N_("Unmarked stale reads"),
@@ -58,8 +60,6 @@ NEEDS = {
     "none_lost": N_("Accepted writes lost"),
     "regions_min": N_("Replicas per acknowledged write"),
 }
-OUTCOMES = {"up": N_("Request served"), "degraded": N_("Served without a quorum"), "down": N_("Request failed"),
-            "work": N_("Served while isolated")}  # fmt: skip
 REQUESTS = {model.READ: N_("reads"), model.WRITE: N_("writes")}
 DURATIONS_S = (5, 10, 20, 30, 45, 55, 90, 120, 600)
 
@@ -68,32 +68,34 @@ def _view(plan: Any, name: str) -> ui.View:
     kind = KINDS[name]
     strategy = strategy_in(plan, kind)
     entry = plan.get(name, {})
-    actions = list(_placements(kind, entry, strategy.copies if strategy else ()))
+    held = strategy.copies if strategy else ()
+    actions = [] if held and name in _SINGLE_ORIGIN else list(_placements(kind, entry, held))
     if strategy is None:
         story = _("{kind}: no strategy yet", kind=name)
         zones = [ui.Zone(region, [ui.Box(_("Replica"), state="absent")]) for region in kind.system.regions]
         missing = ui.Requirement(_("Replicas"), "0", "≥ 1", False)
         return ui.View(story, [ui.Group(name, [], actions=actions)], zones, [missing])
-    result, found = _run(kind, strategy)
+    if name in _SINGLE_ORIGIN and len(strategy.copies) > 1:
+        raise ValueError(_(_TOO_MANY, kind=name, n=len(strategy.copies)))
     keys = [key for key in SETTINGS if key in OFFERED[name] or key in entry or FIELDS[key] in entry]
     group = ui.Group(name, [_choice(kind, strategy, entry, key) for key in keys], ", ".join(strategy.copies), actions)
+    return replace(_simulated(kind, strategy, language()), groups=[group])
+
+
+@lru_cache(maxsize=32)
+def _simulated(kind: Kind, strategy: Strategy, _language: str) -> ui.View:
+    # A redraw has time for one run. Cached runs are cheaper and depend more on luck, so they get every visible seed.
+    for seed in SEEDS + MORE_SEEDS.get(kind.name, []) if strategy.cache_s else SEEDS[:1]:
+        result = model.simulate(kind, strategy, seed)
+        if not all(found := graded(result)):
+            break
     rows: dict[str, Finding] = {}
     for finding in found:  # two success rates share a row, which shows the lower one
         rows[NEEDS[finding.need]] = min(finding, rows.get(NEEDS[finding.need], finding), key=lambda one: one.got)
     regions = [_region(result, region) for region in kind.system.regions]
     zones, lanes = [zone for zone, _lanes in regions], [lane for _zone, lanes in regions for lane in lanes]
     requirements = [_requirement(finding) for finding in rows.values()]
-    return ui.View(_story(result, found), [group], zones, requirements, lanes, end_s=kind.system.duration_s)
-
-
-@lru_cache(maxsize=32)
-def _run(kind: Kind, strategy: Strategy) -> tuple[Result, list[Finding]]:
-    """The first of the check's visible runs that misses a requirement, or else the last."""
-    for seed in SEEDS + MORE_SEEDS.get(kind.name, []):
-        result = model.simulate(kind, strategy, seed)
-        if not all(found := graded(result)):
-            break
-    return result, found
+    return ui.View(_story(result, found), [], zones, requirements, lanes, end_s=kind.system.duration_s)
 
 
 def _placements(kind: Kind, entry: dict[str, Any], held: tuple[str, ...]) -> Iterator[ui.Action]:
@@ -120,29 +122,49 @@ def _choice(kind: Kind, strategy: Strategy, entry: dict[str, Any], key: str) -> 
     return ui.Choice(path, label, [ui.Option(None, _("Not set")), *(ui.Option(s, seconds_up(s)) for s in DURATIONS_S)])
 
 
-def _outcome(op: Operation, system: model.System) -> Literal["work", "up", "degraded", "down"]:
-    if op.is_whole and any(op.region in cut.away and cut.from_s <= op.start_s < cut.to_s for cut in system.cuts):
-        return "work"  # a color of its own, or a partition that fails no requests would be invisible
-    return "up" if op.is_whole else "degraded" if op.outcome == model.ANSWERED else "down"
+def _is_isolated(op: Operation, system: model.System) -> bool:
+    return any(op.region in cut.away and cut.from_s <= op.start_s < cut.to_s for cut in system.cuts)
+
+
+def _missed(result: Result, read: Operation) -> Iterator[Operation]:
+    """The acknowledged writes that an unmarked response lacks."""
+    is_unmarked = (read.kind, read.outcome, read.marked) == (model.READ, model.ANSWERED, False)
+    writes = result.writes.get(read.key, ()) if is_unmarked else ()
+    return (op for op in writes if op.end_s < read.start_s and not op.provisional and op.number not in read.held[1])
+
+
+def _outcome(result: Result, op: Operation) -> tuple[str, Literal["work", "up", "degraded", "down"]]:
+    if op.outcome != model.ANSWERED:
+        return N_("Request failed"), "down"
+    needs = result.kind.needs
+    if needs.fresh and any(_missed(result, op)):
+        return N_("Stale, with no warning"), "work"
+    if needs.none_lost and op.kind == model.WRITE and op.won and result.lacks(result.final[op.key], op):
+        return N_("Accepted, then lost"), "work"
+    if not op.is_whole:
+        return N_("Served without a quorum"), "degraded"
+    if _is_isolated(op, result.kind.system):  # or a partition that fails no requests would be invisible
+        return N_("Served while isolated"), "work"
+    return N_("Request served"), "up"
 
 
 def _region(result: Result, region: str) -> tuple[ui.Zone, list[ui.Lane]]:
     system, lanes = result.kind.system, []
-    cuts: list[tuple[float, ui.State]] = []
+    cuts: Changes = []
     for cut in system.cuts:
         cuts += [(cut.from_s, "down"), (cut.to_s, "up")] if region in cut.away else []
     state: ui.State = "up" if region in result.strategy.copies else "absent"
     boxes = [ui.Box(_("Network"), changes=cuts), ui.Box(_("Replica"), state=state)]
     for what, label in REQUESTS.items():
         if ops := [op for op in result.operations if op.region == region and op.kind == what]:
-            changes = [(next(run).start_s, outcome) for outcome, run in groupby(ops, lambda op: _outcome(op, system))]
-            edges = [0.0, *(at_s for at_s, _state in changes[1:]), system.duration_s]
-            spans = [ui.Span(_(OUTCOMES[how]), edges[i], edges[i + 1], how) for i, (_at_s, how) in enumerate(changes)]
+            changes = [(next(run).start_s, *outcome) for outcome, run in groupby(ops, lambda op: _outcome(result, op))]
+            edges = [0.0, *(change[0] for change in changes[1:]), system.duration_s]
+            spans = [ui.Span(_(text), edges[i], edges[i + 1], how) for i, (_at_s, text, how) in enumerate(changes)]
             lanes.append(ui.Lane(f"{region}: {_(label)}", spans))
             p95_s = model.percentile((op.latency_s for op in ops if system.is_ordinary(op.start_s)), 95)
             is_slow = p95_s > (getattr(result.kind.needs, f"{what}_s_max") or math.inf)
             state = "degraded" if is_slow else "up"
-            states: list[tuple[float, ui.State]] = [(s, state if how in ("up", "work") else how) for s, how in changes]
+            states: Changes = [(s, state if how in ("up", "work") else how) for s, _text, how in changes]
             boxes.append(ui.Box(_(label).capitalize(), seconds_up(p95_s), state, states))
     return ui.Zone(region, boxes), lanes
 
@@ -150,6 +172,7 @@ def _region(result: Result, region: str) -> tuple[ui.Zone, list[ui.Lane]]:
 def _requirement(finding: Finding) -> ui.Requirement:
     label, got, wanted = _(NEEDS[finding.need]), finding.got, finding.wanted
     if finding.need in SUCCESS_RATES:
+        label += f" ({finding.region})" if got < 1 else ""
         return ui.Requirement(label, percent_down(got), f"≥ {percent_down(wanted)}", finding.met)
     if finding.need == "regions_min":
         return ui.Requirement(label, number(got), f"≥ {number(wanted)}", finding.met)
@@ -161,26 +184,38 @@ def _requirement(finding: Finding) -> ui.Requirement:
     return ui.Requirement(label, number(finding.faults), "0", finding.met)
 
 
+def _client(result: Result, op: Operation, text: str, **values: int) -> str:
+    """One client's part in an anomaly, with the replicas that it contacted."""
+    read, wrote = ("+".join(op._reachable[:n]) or _("its cache") for n in (result.strategy.read, result.strategy.write))
+    at = "–".join(dict.fromkeys(number(at_s, 2) for at_s in (op.start_s, op.end_s)))
+    return _(text, at=at, region=op.region, read=read, wrote=wrote, **values) + " "
+
+
 def _story(result: Result, found: list[Finding]) -> str:
     """Explains one miss, safety first."""
     miss = min((one for one in found if not one), key=lambda one: one.need not in SAFETY, default=None)
     if miss is None:
         return _("Every requirement holds. The timeline shows what clients in each region saw.")
     if result.kind.shape == model.CLAIM and (twice := [ops for ops in result.writes.values() if len(ops) > 1]):
-        a, b = twice[0][:2]
-        return _("At {at} s, clients in {a} and {b} claimed the same item. Neither saw the other's write, so both "
-                 "got it.", at=number(b.start_s, 1), a=a.region, b=b.region)  # fmt: skip
-    op = miss.first
-    values = {"region": op.region, "at": number(op.start_s, 1)} if op else {"region": miss.region}
-    if miss.need == "none_lost":
-        return _("At {at} s, {region} accepted a write. A concurrent write erased it.", **values)
+        text = N_("{at} s: {region} reads “unclaimed” from {read} and writes “mine” to {wrote}.")
+        return "".join(_client(result, op, text) for op in twice[0][:2]) + _("Both clients get the same item.")
+    if miss.need == "none_lost" and (lost := miss.first) and result.strategy.merge == model.LAST_WRITER:
+        text = N_("{at} s: {region} reads a count of {old} from {read} and writes {new} to {wrote}.")
+        if len(race := [op for op in result.writes[lost.key] if op._count == lost._count][:2]) == 2:
+            both = "".join(_client(result, op, text, old=op._count, new=op._count + 1) for op in race)
+            return both + _("One addition overwrites the other.")
     if miss.need == "fresh":
-        return _("At {at} s, a read in {region} missed an acknowledged entry and showed no warning.", **values)
+        stale = (op for op in result.operations if any(_missed(result, op)))
+        read = max(stale, key=lambda op: (_is_isolated(op, result.kind.system), op.start_s))
+        missed = list(_missed(result, read))
+        text = N_("{at} s: {region} reads the list from {read}, with no warning. Entries missing: {n}.")
+        added = _client(result, missed[-1], N_("{at} s: {region} adds an allergy, acknowledged by {wrote}."))
+        return added + _client(result, read, text, n=len(missed))
     if miss.need in ("read_s_max", "write_s_max") and math.isfinite(miss.got):
         return _("Even on a healthy network, clients in {region} wait {time} for remote replicas.",
-                 time=seconds_up(miss.got), **values)  # fmt: skip
+                 time=seconds_up(miss.got), region=miss.region)  # fmt: skip
     if miss.need == "stale_s_max":
-        return _("Clients in {region} keep getting a cached response after the data has changed.", **values)
+        return _("Clients in {region} keep getting a cached response after the data has changed.", region=miss.region)
     return describe(result.kind, miss)
 
 

@@ -2,6 +2,7 @@
 
 The message format is the learner's choice, so a verdict depends only on what clients see: which node got which call,
 what it replied, and when. Once a check has failed, `register_trace.py` looks inside the nodes for the cause.
+The exception is `ap_at_once`, which reads the stamps in `self.store`, because a lone node's replies don't reveal them.
 
 1. Each call comes from its own client, so calls to one node can overlap.
 2. Scenarios are timed: with a latency of 10 ms, it's known what has arrived when a partition starts. Where that depends
@@ -21,6 +22,7 @@ from typing import Any, NoReturn
 from faultlab._compat import retired_names
 from faultlab.checks.exercises.cap.register_trace import Replicas, out_of_touch, stopped_sending
 from faultlab.checks.judging import Schedule, Trial, register
+from faultlab.checks.judging._revisions import applies
 from faultlab.checks.judging.calls import READ, WRITE, Op, operations, same
 from faultlab.checks.judging.evidence import Cause, event_at, seconds
 from faultlab.checks.judging.quantities import brief
@@ -513,7 +515,7 @@ def _stories(story: str, names: str, rng: random.Random) -> tuple[list[Ask], lis
 
 @register(
     "cap_register.cp_retry",
-    title=N_("Progress: Calls complete despite lost messages"),
+    title=N_("Lost and resent messages neither stall a call nor undo a write"),
     examples=[[[3, 0, 0.4]], [[5, 15, 0.4]], [[4, 25, 0.05]]],
     generate=lambda rng: [[rng.randint(3, 5), rng.randint(0, 40), round(rng.uniform(0.02, 0.45), 2)]],
     hidden=4,
@@ -696,7 +698,7 @@ def cp_orders(t: Trial, schedule: Schedule) -> None:
 
 @register(
     "cap_register.cp_cost",
-    title=N_("When nothing fails, a call uses at most 4(n − 1) messages on n nodes"),
+    title=N_("When nothing fails, calls stay within the message budget"),
     examples=[[[3, 1]], [[5, 2]]],
     generate=_make_calls,
     hidden=2,
@@ -712,8 +714,14 @@ def cp_cost(t: Trial, schedule: Schedule) -> None:
         trace, ops = _cp_run(t, names, asks, 8.0, network=QUICK, seed=seed)
         answered(t, trace, ops)
         one_register(t, trace, ops)
+        quick_reads = ops[1::2] if applies(t, "cap_register", 2) else []
+        for op in quick_reads:
+            rows = trace.rows[op.asked : op.index]
+            if sum(row[1] == "send" and row[2] == op.node != row[3] for row in rows) >= count:
+                text = _("Every replica already had the same entry, so this read needed only one round of messages.")
+                wrong(t, trace, f"{_received(op)} {text}", op.index)
         sent = sum(event.node != event.other for event in trace.of("send"))
-        most = 4 * (count - 1) * len(ops)
+        most = (count - 1) * (4 * len(ops) - 2 * len(quick_reads))
         if sent > most:
             text = _(
                 "Expected at most {most} messages for {calls} calls on {count} nodes with no failures, but the total "
@@ -841,7 +849,7 @@ def _make_cuts(rng: random.Random) -> Schedule:
 
 @register(
     "cap_register.ap_at_once",
-    title=N_("Rule 1: Every request gets an immediate reply, even during a partition"),
+    title=N_("Rules 1 and 2: A node replies immediately and stamps its writes"),
     examples=[[[3, "A", 1]], [[5, "BD", 2]], [[2, "A", 3]]],
     generate=_make_cuts,
     hidden=4,
@@ -862,11 +870,18 @@ def ap_at_once(t: Trial, schedule: Schedule) -> None:
         always_answered(t, trace, ops)
         for name, op in zip(names, [op for op in ops if op.at_s > 4.29 and op.call[0] == READ], strict=True):
             says(t, trace, op, f"own {name}")
+    if not t.hidden and applies(t, "cap_register", 2):
+        trace, ops = played(t, "AB", [write(0.1 * n, "B", f"v{n}") for n in (1, 2, 3)], 0.4, partition("A | B", 0.0))
+        replicas = Replicas(trace, ops, "x")
+        for n, update in enumerate(replicas.updates if replicas.field == "store" else (), 1):
+            if update.after.stamp != (n, "B"):
+                text = _("B stored write {n} as {entry}. Expected the stamp ({n}, 'B').", n=n, entry=update.after)
+                wrong(t, trace, text, update.event)
 
 
 @register(
     "cap_register.ap_spreads",
-    title=N_("Rule 4: Every write reaches all nodes immediately on a healthy network"),
+    title=N_("Every write reaches all nodes immediately on a healthy network"),
     examples=[[[3, 1]], [[5, 2]], [[2, 3]]],
     generate=lambda rng: [[rng.randint(2, 5), rng.randint(1, 10**6)]],
     hidden=4,
@@ -1072,7 +1087,7 @@ def ap_memory(t: Trial, schedule: Schedule) -> None:
 
 @register(
     "cap_register.ap_orders",
-    title=N_("Rules 2 and 3: Reordered messages don't bring back an overwritten value"),
+    title=N_("Rules 2 and 3: The order of messages doesn't decide which write wins"),
     examples=[[1], [2]],
     generate=lambda rng: [rng.randint(1, 10**6)],
     hidden=2,
@@ -1096,6 +1111,11 @@ def ap_orders(t: Trial, schedule: Schedule) -> None:
             ops = [_in_form(op) for op in operations(found)]
             text = _("No single order of the writes explains these responses: {responses}.", responses=_responses(ops))
             _ap_failure(t, found, text, max(ops, key=lambda op: op.index))
+    if not t.hidden and applies(t, "cap_register", 2):
+        asks = [write(0.1, "A", "tower"), write(0.1, "B", "cave"), read(2.1, "A"), read(2.1, "B")]
+        trace, ops = played(t, "AB", asks, 2.2, any_form=True)
+        for op in ops[2:]:
+            says(t, trace, op, "cave", _("Both writes have the number 1, so the node's name breaks the tie."))
 
 
 @register(

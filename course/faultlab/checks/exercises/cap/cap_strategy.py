@@ -15,6 +15,7 @@ from faultlab.checks.exercises.cap.strategies import strategy_in
 from faultlab.checks.exercises.cap.strategy_report import strategy_report as strategy_report
 from faultlab.checks.exercises.cap.strategy_requirements import graded, requirement
 from faultlab.checks.judging import Schedule, Trial, register
+from faultlab.checks.judging._revisions import applies
 from faultlab.checks.judging.schema import parse_plan
 from faultlab.checks.judging.scoring import credit_for, score
 from faultlab.i18n import N_, _
@@ -26,13 +27,18 @@ SEEDS = [1, 2, 3]
 # With this seed a read follows a write so closely that a cache of 0.1 s misses it.
 MORE_SEEDS = {"allergies": [5]}
 HIDDEN = 1
+_SINGLE_ORIGIN = ("files", "pages")
+_TOO_MANY = N_("{kind}: the customer pays for only one replica, but this strategy has {n}.")
 
 
 def score_kind(t: Trial, name: str, seeds: Schedule) -> float:
     kind = KINDS[name]
     strategy = parse_plan(t, lambda data: strategy_in(data, kind))
-    if strategy == strategy_in(_starter.STARTER, kind):
-        t.not_attempted()
+    if applies(t, "cap_strategy", 2):
+        if strategy == strategy_in(_starter.STARTER, kind):
+            t.not_attempted()
+        if name in _SINGLE_ORIGIN and len(strategy.copies) > 1:
+            t.fail(_(_TOO_MANY, kind=name, n=len(strategy.copies)))
     runs = []
     for seed in seeds or SEEDS[:1]:
         result = simulate(kind, strategy, seed)

@@ -1,7 +1,7 @@
 """Finds the step at which a register first went wrong, to explain a failure that clients have already seen.
 
 It reads the replicas from the trace: any field that maps keys to `(stamp, value)`, as `self.store` does in the starter
-code. A class that stores its data differently gets no explanation. Nothing here decides whether a check passes.
+code. A class that stores its data differently gets no explanation.
 """
 
 from __future__ import annotations

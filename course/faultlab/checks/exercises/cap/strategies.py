@@ -60,6 +60,8 @@ def strategy_in(data: Any, kind: Kind) -> Strategy | None:
         schema.map_of(schema.anything, KINDS)(others, "CAP_STRATEGY")
         return None
     path = schema.at("CAP_STRATEGY", kind.name)
+    if data[kind.name] is None:
+        raise schema.invalid(path, None, _("a dict"))
     fields: dict[str, Any] = dict.fromkeys(FIELDS, optional(schema.anything))
     fields["replicas"] = lambda value, path: _replicas(kind, value, path)
     # A quorum's upper bound is the number of replicas, so those are parsed first.

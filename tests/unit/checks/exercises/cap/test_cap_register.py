@@ -71,9 +71,10 @@ def object_of(name):
     return "CPRegister" if name.startswith("cap_register.cp_") else "APRegister"
 
 
-def verdict_on(name, given=None, check=None, **options):
+def verdict_on(name, given=None, check=None, revisions=None, **options):
     classes = {object_of(name): given or RIGHT[object_of(name)]}
     subject = Subject(LocalChannel(classes), answer_timeout_s=5.0)
+    subject._revisions = revisions
     return judging.judge(check or judging.find(name), subject, [named(object_of(name))], **options)
 
 
@@ -142,7 +143,8 @@ def test_who_tells_the_others_every_30_ms_is_not_taken_for_one_that_never_rests(
 @pytest.mark.parametrize("name", NAMES)
 def test_the_registers_of_the_course_pass_an_empty_schedule(name):
     given = getattr(model, object_of(name))
-    assert verdict_on(name, given, with_schedule(name, [])).status == judging.RIGHT
+    revisions = {} if name == "cap_register.cp_cost" else None  # the chapter's register always writes back
+    assert verdict_on(name, given, with_schedule(name, []), revisions).status == judging.RIGHT
 
 
 @pytest.mark.parametrize("name", NAMES)
