@@ -182,7 +182,7 @@ class ExercisePage(NotebookPage):
 
     def write_text(self, text):
         self.unfold(self.panel.locator(".fx-written").last)
-        self.panel.locator(".jp-RenderedMarkdown p", has_text="YOUR ANSWER HERE").last.click()
+        self.panel.locator(".fx-written .jp-RenderedMarkdown p").last.click()
         expect(self.panel.locator(".fx-written.jp-mod-active .cm-content")).to_be_focused()
         self.page.keyboard.insert_text(text)
 

@@ -16,6 +16,7 @@ from nbgrader.preprocessors import GetGrades
 from autograder.grades import score_summary
 from autograder.nbgrader_ext.markdown_html import markdown_to_html
 from autograder.nbgrader_ext.recording import NO_RESPONSE, entries
+from faultlab.checks.judging._money import HALVED
 from faultlab.checks.judging.summary import is_summary_cell
 from faultlab.checks.judging.tasks import tasks_in
 from faultlab.i18n import LANGUAGES, _, language, ngettext, number, speaking
@@ -54,6 +55,7 @@ def summary(nb: Any) -> list[dict[str, Any]]:
         task |= {key: sum(about[key] for about in scores) for key in ("score", "points")}
         task["failed"] = [cell for cell in cells if _has_failed(cell) and not _is_blank(cell)]
         checks = [cell for cell in task["failed"] if cell.cell_type == "code" and not cell.metadata.nbgrader.solution]
+        checks.sort(key=lambda cell: cell.metadata.get("faultlab", {}).get("cause") == HALVED)
         task["fix_first"] = checks[0].metadata.nbgrader.grade_id if len(checks) > 1 else None
         task["blank"] = [cell for cell in cells if _has_failed(cell) and _is_blank(cell)]
         task["waiting"] = [cell for cell in cells if cell.metadata.nbgrader.get("waits")]

@@ -40,7 +40,7 @@ from faultlab.i18n import N_, _, speaking
 def apply() -> None:
     """Patch nbgrader, once per process."""
     take_names_literally()
-    _markers.support_no_stub()
+    _markers.extend_nbgrader()
     replace(base, "find_all_files", supporting_files)
     replace(base, "FilesWriter", AtomicFilesWriter)
     # Each of nbgrader's commands logs under its class name, and its Python API logs under "traitlets".

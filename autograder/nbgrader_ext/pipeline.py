@@ -412,6 +412,7 @@ class JudgeExecute(NbGraderPreprocessor):
             card = {"text/html": verdict.to_html(), "text/plain": verdict.to_text()}
             cell.outputs = [nbformat.v4.new_output("display_data", card)]
             cell.metadata["faultlab"] = {"title": f"{SIGNS[verdict.status]} {_(verdict.title)}", "why": verdict.message}
+            cell.metadata["faultlab"]["cause"] = verdict.cause
             if verdict.status != GRADER_ERROR:
                 score = {"text/plain": repr(score_of(verdict, float(about.points)))}
                 cell.outputs.append(nbformat.v4.new_output("execute_result", score, execution_count=count))

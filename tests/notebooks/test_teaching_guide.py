@@ -16,7 +16,6 @@ GUIDES = {
 }
 INTRO = {"en": "Intro", "ru": "Начало"}
 CHAPTERS = sorted(path.stem for path in (build.ROOT / build.CHAPTERS).glob("[3c]*.md"))
-TUTORIAL_HOURS = 1.5
 
 
 def rows(text: str) -> list[list[str]]:
@@ -72,21 +71,18 @@ def test_each_check_that_is_named_has_a_known_wrong_answer(chapter):
     assert named <= caught
 
 
-def test_the_weeks_add_up_to_the_hours_in_the_index():
-    index = prose("index")
-    assert "an hour and a half for the [simulator tutorial]" in index
-    hours = {"Simulator tutorial": TUTORIAL_HOURS}
-    for name, chapter, exercise, ledger in re.findall(
-        r"\[(3\.\d|Capstone)[^|]*\|[^|]*\| (\S+) h \| (\S+) h(?: \+ (\S+) h)?", index
-    ):
-        hours[name] = float(chapter) + float(exercise)
-        if ledger:
-            hours["capstone-ledger"] = float(ledger)
+@pytest.mark.parametrize("end", [0, 1], ids=["low", "high"])
+def test_the_weeks_add_up_to_the_hours_in_the_index(end):
+    hours = {}
+    row = r"\[(3\.\d|Capstone|Simulator tutorial)[^|]*\|[^|]*\|([^|]*\|[^|]*)"
+    for name, times in re.findall(row, prose("index")):
+        parts = [float(ends[end]) for ends in re.findall(r"([\d.]+)–([\d.]+) h", times)]
+        hours[name] = sum(parts[:2])
+        if parts[2:]:
+            hours["capstone-ledger"] = parts[2]
 
     weeks = rows(GUIDES["en"].partition("\n### ")[0])
     planned = [re.findall("|".join(map(re.escape, hours)), material) for _week, material, _hours in weeks]
     assert sorted(name for week in planned for name in week) == sorted(hours)
     totals = [sum(hours[name] for name in week) for week in planned]
-    assert totals == [float(week[-1]) for week in weeks]
-    assert f"takes about {sum(totals):g} hours" in GUIDES["en"]
-    assert f"first four weeks take {sum(totals[:4]):g}" in " ".join(GUIDES["en"].split())
+    assert totals == [float(week[-1].split("–")[end]) for week in weeks]

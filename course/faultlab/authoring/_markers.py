@@ -4,6 +4,7 @@
 2. `# seconds  # ru: ...` translates one comment.
 3. `<!-- ru -->` separates an English model answer from the Russian one, in a whole cell or in one solution region.
 4. In a cell tagged `no-stub`, an unindented solution region leaves nothing behind in the learner's version.
+5. In a Russian notebook, nbgrader's placeholders are in Russian.
 
 Only comments and docstrings are ever replaced, so both languages run the same code.
 """
@@ -100,11 +101,11 @@ def split_answer(text: str, is_answer: bool) -> tuple[str, str]:
 
 
 @cache
-def support_no_stub() -> None:
-    """Teach nbgrader rule 4. A preprocessor of our own would be lost in a course that configures the list of them."""
+def extend_nbgrader() -> None:
+    """Apply rules 4 and 5. A preprocessor of our own would be lost in a course that configures the list of them."""
     from nbgrader.preprocessors import ClearSolutions
 
-    replace_regions = ClearSolutions._replace_solution_region
+    replace_regions, clear = ClearSolutions._replace_solution_region, ClearSolutions.preprocess
 
     def remove_or_replace(self: Any, cell: Any, language: str) -> bool:
         removed = 0
@@ -113,4 +114,11 @@ def support_no_stub() -> None:
             cell.source = source.strip("\n")
         return replace_regions(self, cell, language) or removed > 0
 
-    ClearSolutions._replace_solution_region = remove_or_replace
+    def clear_and_translate(self: Any, notebook: Any, resources: Any) -> Any:
+        notebook, resources = clear(self, notebook, resources)
+        for cell in notebook.cells if notebook.metadata.get("faultlab", {}).get("language") == "ru" else ():
+            if cell.metadata.get("nbgrader", {}).get("solution"):
+                cell.source = cell.source.replace("YOUR CODE HERE", "ВАШ КОД").replace("YOUR ANSWER HERE", "ВАШ ОТВЕТ")
+        return notebook, resources
+
+    ClearSolutions._replace_solution_region, ClearSolutions.preprocess = remove_or_replace, clear_and_translate

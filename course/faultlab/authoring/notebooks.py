@@ -141,7 +141,7 @@ def released(instructor: NotebookNode, config: Any, name: str) -> NotebookNode:
     from nbconvert.exporters import NotebookExporter
     from nbgrader.converters import GenerateAssignment
 
-    _markers.support_no_stub()
+    _markers.extend_nbgrader()
     exporter = NotebookExporter(config=config)
     for preprocessor in GenerateAssignment(config=config).preprocessors:
         exporter.register_preprocessor(preprocessor)

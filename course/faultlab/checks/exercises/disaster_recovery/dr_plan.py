@@ -32,8 +32,9 @@ __getattr__ = retired_names(__name__)
 CRITICAL = (DATABASE, "payment", FILES)
 
 
-def _attempted(data: object) -> Read | None:
-    return None if data == STARTER else plan_in(data)
+def _skip_starter(t: Trial) -> None:
+    if applies(t, "dr_plan", 2) and t.value(t.objects[0]) == STARTER:
+        t.not_attempted()
 
 
 def _score(t: Trial, requirements: Iterable[Requirement]) -> float:
@@ -63,7 +64,8 @@ def _recovers(
     examples=[list(PLATFORM)],
 )
 def promises(t: Trial, schedule: Schedule) -> float:
-    read = parse_plan(t, _attempted)
+    _skip_starter(t)
+    read = parse_plan(t, plan_in)
     for name, problem in read.problems.items():
         t.expect(name in read.blank, problem)
     listed = (target(False, read.problems[n]) if n in read.blank else plan_report.objectives(read.plan, n)
@@ -73,18 +75,21 @@ def promises(t: Trial, schedule: Schedule) -> float:
 
 @register("dr_plan.region", title=N_("Meets every RTO and RPO in a region outage"), examples=[list(PLATFORM)])
 def region(t: Trial, schedule: Schedule) -> float:
-    read = parse_plan(t, _attempted, lenient=True)
+    _skip_starter(t)
+    read = parse_plan(t, plan_in, lenient=True)
     return _score(t, (_recovers(read, n, plan_report.region_outage, PLATFORM[n].rpo_min_max) for n in schedule))
 
 
 @register("dr_plan.mistake", title=N_("Recovers from an accidental deletion"), examples=[list(MISTAKE_MIN)])
 def deleted(t: Trial, schedule: Schedule) -> float:
-    read = parse_plan(t, _attempted, lenient=True)
+    _skip_starter(t)
+    read = parse_plan(t, plan_in, lenient=True)
     return _score(t, (_recovers(read, name, plan_report.deletion, MISTAKE_MIN[name][1]) for name in schedule))
 
 
 @register("dr_plan.runbook", title=N_("The runbook fails over safely within 15 minutes"), examples=[[]])
 def runbook(t: Trial, schedule: Schedule) -> float:
+    _skip_starter(t)
     plan = parse_plan(t, _with_runbook, lenient=True)
     allows_race = not applies(t, "dr_plan", 2)
     fencing, *others = plan_report.runbook_requirements(plan, allows_race=allows_race)
@@ -94,12 +99,13 @@ def runbook(t: Trial, schedule: Schedule) -> float:
 
 
 def _with_runbook(data: object) -> Plan | None:
-    read = _attempted(data)
+    read = plan_in(data)
     return read.plan if read and read.plan.runbook else None
 
 
 @register("dr_plan.money", title=N_("The plan costs at most $15,000 a month, including downtime"), examples=[[]])
 def money(t: Trial, schedule: Schedule) -> float:
-    read = parse_plan(t, _attempted, lenient=True)
+    _skip_starter(t)
+    read = parse_plan(t, plan_in, lenient=True)
     # A component without a valid plan can't be priced, so it earns no share of the points.
     return _score(t, [*(target(False, problem) for problem in read.problems.values()), plan_report.cost(read)])

@@ -26,6 +26,7 @@ from faultlab.checks.exercises.resilience.bulkhead_schema import MACHINE as MACH
 from faultlab.checks.exercises.resilience.bulkhead_schema import REPORTS as REPORTS
 from faultlab.checks.exercises.resilience.bulkhead_schema import THREADS_MAX as THREADS_MAX
 from faultlab.checks.judging import Schedule, Trial, register, registry
+from faultlab.checks.judging._revisions import applies
 from faultlab.checks.judging.quantities import percent_down, seconds_up
 from faultlab.checks.judging.schema import parse_plan, shown
 from faultlab.checks.judging.scoring import Requirement, all_of, at_least, at_most, credit_for, score, target
@@ -134,8 +135,10 @@ def _runs(t: Trial, design: Design, name: str, seeds: Schedule) -> list[Result]:
     return [_simulate(t, design, name, seed) for seed in seeds or SEEDS[:1]]
 
 
-def _parse_attempt(data: Any) -> Design | None:
-    return None if data == STARTER else parse(data)
+def _attempt(t: Trial, lenient: bool = False) -> Design:
+    if applies(t, "bulkhead", 2) and t.value(t.objects[0]) == STARTER:
+        t.not_attempted()
+    return parse_plan(t, parse, lenient=lenient)
 
 
 def _busy_threads(runs: list[Result]) -> float:
@@ -143,7 +146,7 @@ def _busy_threads(runs: list[Result]) -> float:
 
 
 def _fitted(t: Trial) -> Design:
-    design = parse_plan(t, _parse_attempt, lenient=True)
+    design = _attempt(t, lenient=True)
     fitted = scaled_to_fit(design)
     for resource in (resource for resource in CAPACITY if reserved(design, resource) > CAPACITY[resource]):
         pools = [pool for pool in fitted.pools if getattr(pool, resource) is not None]
@@ -224,7 +227,7 @@ def _check(name: str, title: str) -> Callable[[Run], Run]:
     examples=[SEEDS[:1]],
 )
 def budget(t: Trial, schedule: Schedule) -> float:
-    design = parse_plan(t, _parse_attempt)
+    design = _attempt(t)
     requirements = []
     for resource, capacity in CAPACITY.items():
         total = reserved(design, resource)
