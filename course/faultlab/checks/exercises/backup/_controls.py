@@ -8,7 +8,8 @@ from functools import lru_cache
 from typing import Any
 
 from faultlab.checks.exercises.backup.plan_schema import BACKUP_FIELDS, LOCATIONS, public_name
-from faultlab.checks.judging.quantities import DAY_S, HOUR_S, duration_s, spoken
+from faultlab.checks.judging._design_parts import durations, price
+from faultlab.checks.judging.quantities import DAY_S, HOUR_S, spoken
 from faultlab.i18n import N_, _, language, number
 from faultlab.models import backup_plan as model
 from faultlab.models.prices import CLASSES
@@ -39,10 +40,6 @@ NEW_ENTRIES = {
 UNITS = {"every": ("every_h", HOUR_S), "keep": ("keep_d", DAY_S)}
 
 
-def price(usd: float) -> str:
-    return f"${number(usd)}"
-
-
 def entry_label(plan: model.Plan, name: str, index: int, with_dataset: bool) -> str:
     # Full and incremental backups share a label, so that changing the kind doesn't rename any group.
     kinds = [copy.kind if copy.kind in NEW_ENTRIES else "backup" for copy in plan.copies[name][: index + 1]]
@@ -59,10 +56,6 @@ def _find(data: Any, *keys: str) -> tuple[Path, Any]:
     return path, data
 
 
-def _durations(key: str) -> list[Option]:
-    return [Option(text, spoken(duration_s(text))) for text in DURATIONS[key]]
-
-
 @lru_cache(maxsize=512)
 def _options(dataset: model.Component, copy: model.Copy, key: str, typed: Any, _language: str) -> list[Option]:
     field: Any = BACKUP_FIELDS[key]
@@ -72,7 +65,9 @@ def _options(dataset: model.Component, copy: model.Copy, key: str, typed: Any, _
         "place": [Option(LOCATIONS[place], _(label)) for place, label in PLACES.items()],
         "store": [Option(name, name) for name in CLASSES],
     }.get(key, [Option(False, _("No")), Option(True, _("Yes"))])
-    for option in _durations("log" if (key, copy.kind) == ("every", model.LOG) else key) if key in UNITS else options:
+    if key in UNITS:
+        options = durations(*DURATIONS["log" if (key, copy.kind) == ("every", model.LOG) else key])
+    for option in options:
         value = getattr(field, "parse", field)(option.value, key)
         changed = replace(copy, **({UNITS[key][0]: value / UNITS[key][1]} if key in UNITS else {key: value}))
         usd = price(model.cost_usd_month(dataset, changed))
@@ -114,8 +109,8 @@ def groups(data: Any, plan: model.Plan, names: list[str], disasters: list[str], 
             label, new = f"+ {_(LABELS[name if len(names) > 1 else kind])}", NEW_ENTRIES[kind]
             additions.append(Action((*path, len(typed)), label, new) if typed else Action(path, label, [new]))
         never, title = Option(None, _("never")), _(LABELS[name])
-        tests.append(Choice(_find(data, "practice", name)[0], title, [*_durations("practice"), never]))
-        alerts.append(Choice(_find(data, "alarm", name)[0], title, [*_durations("alarm"), never]))
+        tests.append(Choice(_find(data, "practice", name)[0], title, [*durations(*DURATIONS["practice"]), never]))
+        alerts.append(Choice(_find(data, "alarm", name)[0], title, [*durations(*DURATIONS["alarm"]), never]))
     ways = [Option(public_name(way), _(LABELS[way])) for way in model.WAYS]
     first = [Choice(_find(data, "first", key)[0], _(LABELS[key]), ways) for key in disasters if key in model.PLANNED]
     is_tested = all(plan.practice_d.get(name, model.YEAR_D) <= model.PRACTICE_D_MAX for name in names)

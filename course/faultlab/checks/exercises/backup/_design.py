@@ -9,9 +9,10 @@ from typing import Any, NamedTuple
 
 from faultlab.checks.exercises.backup import _rules
 from faultlab.checks.exercises.backup import plan_report as report
-from faultlab.checks.exercises.backup._controls import LABELS, PLACES, entry_label, groups, price
+from faultlab.checks.exercises.backup._controls import LABELS, PLACES, entry_label, groups
 from faultlab.checks.exercises.backup.backup_plan import ORDINARY
 from faultlab.checks.exercises.backup.plan_schema import plan_in
+from faultlab.checks.judging._design_parts import limit, price
 from faultlab.checks.judging.quantities import DAY_S, HOUR_S, spoken
 from faultlab.checks.judging.recovery_targets import Recovery
 from faultlab.i18n import N_, _, years
@@ -62,8 +63,8 @@ def _objectives(case: Case) -> Iterator[Requirement]:
     r = case.recovery
     limits = [(_("downtime"), r.meets_rto, r.downtime_s / r.rto_s), (_("loss"), r.meets_rpo, r.loss_s / r.rpo_s)]
     for (objective, is_met, ratio), cell in zip(limits, r.cells(), strict=True):
-        actual, limit = cell.split(" / ")
-        yield Requirement(f"{case.label}: {objective}", actual, f"≤ {limit}", is_met, ratio)
+        actual, target = cell.split(" / ")
+        yield Requirement(f"{case.label}: {objective}", actual, f"≤ {target}", is_met, ratio)
 
 
 def _tightest(case: Case) -> Requirement:
@@ -139,7 +140,6 @@ def view(data: Any, scenario: str) -> View:
     cases = [_case(plan, name, key, label(name, key)) for name in names for key in disasters]
     focus = min(cases, key=lambda case: case.recovery.met)
     zones = [_zone(plan, place, [case for case in cases if case.disaster == focus.disaster]) for place in PLACES]
-    usd, limit = model.total_usd_month(plan), report.BUDGET_USD_MONTH
     rows = [row for case in cases for row in _objectives(case)] if len(cases) <= 4 else list(map(_tightest, cases))
     remarks = []
     for key, rule, is_met, why in _rules.transaction_rules(plan) if names == ["transactions"] else []:
@@ -153,14 +153,14 @@ def view(data: Any, scenario: str) -> View:
         remarks = [_("The auditor asks for {data} from seven years ago, but no backup qualifies.", data=_(NOUNS[name]))
                    for name, row in zip(names, rows, strict=True) if not row.is_met] + [why]  # fmt: skip
         rows.append(Requirement(_("Recoveries on target"), str(count), str(len(cases)), focus.recovery.met))
-        rows.append(Requirement(_("Long-term backups"), price(cost), f"≤ {price(cap)}", cost <= cap, cost / cap))
+        rows.append(limit(_("Long-term backups"), cost, cap, price))
         # Cheaper storage can break an earlier fix, so each dataset's closest call stays in view.
         cases = [max((c for c in cases if c.name == name), key=lambda c: _tightest(c).ratio or 0) for name in names]
     lanes = list(map(_lane, cases))
     if scenario in ("corruption", "ransomware"):
         lanes.append(Lane(_("Rolled back"), [], lost_s=focus.disaster.since_h * HOUR_S, lost_target_s=0))
     story = remarks[0] if remarks and focus.recovery.met else _story(focus)
-    budget = Requirement(_("Cost per month"), price(usd), f"≤ {price(limit)}", usd <= limit, usd / limit)
+    budget = limit(_("Cost per month"), model.total_usd_month(plan), report.BUDGET_USD_MONTH, price)
     controls = groups(data, plan, names, disasters, keys.split())
     return View(story, controls, zones, rows, lanes, budget, defers_budget=names != EVERYTHING)
 

@@ -3,17 +3,16 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any
 
 from faultlab.checks.exercises.disaster_recovery import plan_report as report
 from faultlab.checks.exercises.disaster_recovery.plan_report import MISTAKE_MIN, minutes
 from faultlab.checks.exercises.disaster_recovery.plan_schema import Read, plan_in
-from faultlab.checks.judging import schema
-from faultlab.checks.judging.quantities import DAY_S, MINUTE_S, spoken
+from faultlab.checks.judging._design_parts import as_typed, durations, price
+from faultlab.checks.judging.quantities import DAY_S, MINUTE_S, duration_s, spoken
 from faultlab.checks.judging.recovery_targets import Recovery
-from faultlab.i18n import N_, _, number, percent
+from faultlab.i18n import N_, _, percent
 from faultlab.models import dr_plan as model
 from faultlab.models.dr_plan import PLATFORM, STEP_NAMES, STRATEGY_NAMES, Plan
 from faultlab.models.failover import critical_path
@@ -23,8 +22,8 @@ from faultlab.widgets._workbench import view as ui
 SCENARIOS = {"drill": N_("Drill"), "deletion": N_("Deletion"), "outage": N_("Region outage"), "review": N_("Sign-off")}
 LABELS = {BACKUP: N_("Backup only"), PILOT: N_("Pilot light"), WARM: N_("Warm standby"), ACTIVE: N_("Active-active")}
 STATES: dict[str, ui.State] = {BACKUP: "absent", PILOT: "standby", WARM: "standby", ACTIVE: "up"}
-OLD_KEYS = {"strategy": "way", "backups": "copies", "capacity": "ready", "testing": "practice", "drills": "failover",
-            "restore_tests": "restore", "owner": "who"}  # fmt: skip
+OLD_KEYS = {"way": "strategy", "copies": "backups", "ready": "capacity", "practice": "testing", "failover": "drills",
+            "restore": "restore_tests", "who": "owner"}  # fmt: skip
 TESTS = ("1 year", "180 days", "92 days", "30 days", "7 days")
 BACKUPS = ("1 day", "12 h", "4 h", "1 h", "15 min", "5 min")
 OBJECTIVES = ("1 min", "15 min", "30 min", "1 h", "4 h", "1 day")
@@ -32,36 +31,14 @@ LATE, LOST = N_("The plan doesn't bring {name} back in time."), N_("Too much dat
 PEOPLE = ("Ana", "Ben", "Chen")
 
 
-def _seconds(text: str) -> float:
-    return schema.duration()(text, "")
-
-
-def _durations(values: Sequence[str]) -> list[ui.Option]:
-    return [ui.Option(value, spoken(_seconds(value))) for value in values]
-
-
-def _usd(amount: float) -> str:
-    return f"${number(round(amount))}"
-
-
 def _time(seconds: float) -> str:
     return "∞" if math.isinf(seconds) else spoken(seconds)
 
 
-def _as_typed(data: Any, path: ui.Path) -> ui.Path:
-    """Follow the old key names where the plan uses them, so that an edit doesn't add the same key twice."""
-    if not path or not data:
-        return path
-    key = path[0]
-    if isinstance(key, str) and OLD_KEYS.get(key) in data:
-        key = OLD_KEYS[key]
-    return (key, *_as_typed(data[key] if isinstance(key, int) else data.get(key), path[1:]))
-
-
-def _price(plan: Plan, name: str, **changes: Any) -> str:
+def _cost(plan: Plan, name: str, **changes: Any) -> str:
     choice = replace(plan.choices.get(name, model.Choice(BACKUP, math.inf, math.inf, math.inf)), **changes)
     alone = replace(plan, choices={name: choice})
-    usd, time = _usd(model.cost_usd_month(alone)[name]), _time(model.lose_region(alone)[name].down_min * MINUTE_S)
+    usd, time = price(model.cost_usd_month(alone)[name]), _time(model.lose_region(alone)[name].down_min * MINUTE_S)
     if "way" in changes:
         return _("{usd} a month, down for {time}", usd=usd, time=time)
     return _("{usd} a month in total", usd=usd)
@@ -69,16 +46,16 @@ def _price(plan: Plan, name: str, **changes: Any) -> str:
 
 def _strategies(plan: Plan) -> ui.Group:
     def options(name: str) -> list[ui.Option]:
-        return [ui.Option(STRATEGY_NAMES[way], _(label), _price(plan, name, way=way)) for way, label in LABELS.items()]
+        return [ui.Option(STRATEGY_NAMES[way], _(label), _cost(plan, name, way=way)) for way, label in LABELS.items()]
 
     return ui.Group(_("DR strategies"), [ui.Choice(("components", n, "strategy"), n, options(n)) for n in PLATFORM])
 
 
 def _backups(plan: Plan) -> ui.Group:
-    choices = [ui.Choice(("testing", "restore_tests"), _("Restore test interval"), _durations(TESTS))]
+    choices = [ui.Choice(("testing", "restore_tests"), _("Restore test interval"), durations(*TESTS))]
     for name in model.mistake(plan):
         options = [
-            replace(o, note=_price(plan, name, copies_min=_seconds(o.value) / MINUTE_S)) for o in _durations(BACKUPS)
+            replace(o, note=_cost(plan, name, copies_min=duration_s(o.value) / MINUTE_S)) for o in durations(*BACKUPS)
         ]
         choices.insert(-1, ui.Choice(("components", name, "backups"), name, options))
     return ui.Group(_("Backup intervals"), choices)
@@ -88,8 +65,8 @@ def _readiness(plan: Plan, scenario: str) -> ui.Group:
     sizes = [ui.Option(f"{size}%", percent(size / 100)) for size in (0, 10, 25, 50, 75, 100)]
     choices = [
         ui.Choice(("region", "capacity"), _("Capacity in west"), sizes, "slider", default="0%"),
-        ui.Choice(("region", "ttl"), _("DNS TTL"), _durations(("1 h", "15 min", "5 min", "1 min")), default="1 h"),
-        ui.Choice(("testing", "drills"), _("Drill interval"), _durations(TESTS)),
+        ui.Choice(("region", "ttl"), _("DNS TTL"), durations("1 h", "15 min", "5 min", "1 min"), default="1 h"),
+        ui.Choice(("testing", "drills"), _("Drill interval"), durations(*TESTS)),
     ]
     if scenario == "drill":
         return ui.Group(_("DNS and drills"), choices[1:])
@@ -129,8 +106,8 @@ def _objectives(plan: Plan, typed: Any) -> list[ui.Group]:
         for name, result_min in results.items():
             most = minutes(getattr(PLATFORM[name], f"{key}_min_max"))
             note = _("gets {result}; the business allows {most}", result=_time(result_min * MINUTE_S), most=most)
-            choices.append(ui.Choice(("components", name, key), name, _durations(OBJECTIVES), note=note))
-            if fits := [value for value in OBJECTIVES if _seconds(value) >= result_min * MINUTE_S]:
+            choices.append(ui.Choice(("components", name, key), name, durations(*OBJECTIVES), note=note))
+            if fits := [value for value in OBJECTIVES if duration_s(value) >= result_min * MINUTE_S]:
                 filled[name] = {**typed[name], key: fits[0]}
         action = ui.Action(("components",), _("Use the results, rounded up"), filled)
         groups.append(ui.Group(_("Committed {objective}", objective=key.upper()), choices, actions=[action]))
@@ -263,11 +240,10 @@ def _view(data: Any, scenario: str) -> ui.View:
         view = _drill(read.plan, data.get("runbook") or [])
     else:
         view = _review(read, data.get("components") or {}) if scenario == "review" else _disaster(read, scenario)
-    groups = [replace(g, choices=[replace(c, path=_as_typed(data, c.path)) for c in g.choices]) for g in view.groups]
     is_met = report.cost(read).met
     usd, most = sum(model.cost_usd_month(read.plan).values()) + report.downtime_usd_month(read), report.BUDGET_USD_MONTH
-    budget = ui.Requirement(_("Monthly cost with downtime"), _usd(usd), f"≤ {_usd(most)}", is_met, usd / most)
-    return replace(view, groups=groups, budget=budget, defers_budget=scenario != "review")
+    budget = ui.Requirement(_("Monthly cost with downtime"), price(usd), f"≤ {price(most)}", is_met, usd / most)
+    return replace(as_typed(view, data, OLD_KEYS), budget=budget, defers_budget=scenario != "review")
 
 
 DR_PLAN = ui.Design(SCENARIOS, _view)

@@ -12,7 +12,8 @@ from typing import Any
 from faultlab.checks.exercises.resilience import bulkhead as checks
 from faultlab.checks.exercises.resilience._starter import STARTER
 from faultlab.checks.exercises.resilience.bulkhead_schema import CAPACITY, MACHINE, parse, reserved, scaled_to_fit
-from faultlab.checks.judging.quantities import percent_down, seconds_up
+from faultlab.checks.judging._design_parts import rate
+from faultlab.checks.judging.quantities import seconds_up
 from faultlab.i18n import N_, _, number, percent
 from faultlab.models import bulkhead as model
 from faultlab.widgets._workbench import view as ui
@@ -70,15 +71,11 @@ def _run(
     return result, workloads, bottlenecks, reports.count(model.SERVED) / max(1, len(reports))
 
 
-def _minimum(label: str, rate: float, goal: float) -> ui.Requirement:
-    return ui.Requirement(label, percent_down(rate), f"≥ {percent(goal, 1)}", rate >= goal)
-
-
 def _requirements(scenario: str, runs: list[model.Result]) -> Iterator[ui.Requirement]:
     for name, goal in checks.TARGETS[scenario].items():
         own = [run.classes[name] for run in runs]
         served = min(one.share(model.SERVED) for one in own)
-        yield _minimum(_("{workload}: success rate", workload=name), served, goal.success_rate)
+        yield rate(_("{workload}: success rate", workload=name), served, goal.success_rate)
         if math.isfinite(goal.p95_s):
             p95_s = max(one.percentile_s(95) or math.inf for one in own)
             yield ui.Requirement(f"{name}: p95", seconds_up(p95_s), f"≤ {seconds_up(goal.p95_s)}", p95_s <= goal.p95_s)
@@ -143,12 +140,12 @@ def _view(plan: Any, scenario: str) -> ui.View:
     story = _("Every workload meets its targets.")
     if scenario == "day":
         used = checks._busy_threads(results) / reserved(design, "threads")
-        requirements.append(_minimum(_("Thread utilization"), used, checks.USED_SHARE_MIN))
+        requirements.append(rate(_("Thread utilization"), used, checks.USED_SHARE_MIN))
         if not requirements[-1].is_met:
             story = _("Too many threads sit idle.")
     failing = missed(worst)
     if checks.REPORTS not in targets:  # a pool that's already dead holds nothing, which isn't isolation
-        requirements.append(_minimum(_("reports: before the hang"), early_success, 0.5))
+        requirements.append(rate(_("reports: before the hang"), early_success, 0.5))
         failing += [] if requirements[-1].is_met else [checks.REPORTS]
     if failing:
         story = _("Missed targets: {workloads}.", workloads=", ".join(failing))

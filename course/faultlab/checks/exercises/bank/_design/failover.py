@@ -4,8 +4,9 @@ from itertools import accumulate, pairwise
 from typing import Any
 
 from faultlab.checks.exercises.bank import recovery as checks
-from faultlab.checks.exercises.bank._design.common import design, durations, holds, limit, switch
+from faultlab.checks.exercises.bank._design.common import design, holds, switch
 from faultlab.checks.exercises.bank.bank_plans import REDIRECTS, recovery_in
+from faultlab.checks.judging._design_parts import durations, limit
 from faultlab.checks.judging.quantities import MINUTE_S, spoken
 from faultlab.i18n import N_, _
 from faultlab.models.bank import recovery as model

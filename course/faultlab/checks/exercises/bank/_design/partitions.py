@@ -2,9 +2,10 @@
 
 from typing import Any
 
-from faultlab.checks.exercises.bank._design.common import design, limit, rate, switch, usd
+from faultlab.checks.exercises.bank._design.common import design, switch, usd
 from faultlab.checks.exercises.bank.bank_plans import choice_in
 from faultlab.checks.exercises.bank.cap import OVERDRAWN_USD_MAX, SERVED, _worst_outcome
+from faultlab.checks.judging._design_parts import limit, rate
 from faultlab.i18n import N_, _
 from faultlab.models.bank import cut
 from faultlab.widgets._workbench.view import Box, Choice, Group, Link, Option, Requirement, State, View, Zone

@@ -3,9 +3,10 @@
 from math import inf
 from typing import Any
 
-from faultlab.checks.exercises.bank._design.common import design, durations, limit, switch, usd
+from faultlab.checks.exercises.bank._design.common import design, switch, usd
 from faultlab.checks.exercises.bank.bank_plans import keeping_in
 from faultlab.checks.exercises.bank.recovery import store_requirements
+from faultlab.checks.judging._design_parts import durations, limit
 from faultlab.checks.judging.quantities import MINUTE_S, spoken
 from faultlab.i18n import N_, _
 from faultlab.models.bank import stores
