@@ -143,7 +143,7 @@ def test_steps_lead_from_gap_to_gap_and_unwritten_ones_never_fail(page):
     fill_in("CircuitBreaker._is_failure", "Failure threshold", classify.format("ConnectionError | TimeoutError"))
     reject = "raise CircuitOpenError(self._opened_at_s + self._recovery_time_s - self._clock())"
     exercise.results.get_by_role("button", name="Next: Step 2.").click()
-    rule = exercise.panel.locator(".jp-Cell li", has_text="retry_after_s")
+    rule = exercise.panel.locator(".jp-Cell li", has_text="Open. While the breaker is")
     expect(rule).to_be_hidden()
     exercise.panel.get_by_role("button", name="▶ Run").click()
     expect(rule).to_be_in_viewport()

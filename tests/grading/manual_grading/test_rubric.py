@@ -11,6 +11,20 @@ from faultlab.i18n import LANGUAGES
 
 TABLE = "Explain.\n\n| What | Points |\n|---|---|\n| Why | 3 |\n| **Cost:** money; time | 2 |"
 CRITERIA = rubric.parse(TABLE, 5)
+# As released in 9a5f952. Saved scores are matched to criteria by position, so these can't change.
+POINTS = {
+    "cap_strategy-reasons": [5] * 3,
+    "bulkhead-reasons": [3, 3, 2, 2],
+    "backup_plan-reasons": [1] * 12,
+    "dr_plan-texts": [1] * 14,
+    "raft_scenario-reasons": [3, 3, 2, 2],
+    "cart-reasons": [2, 2, 1],
+    "cap-reasons": [5, 3, 1, 1],
+    "recovery-scenarios": [1] * 5,
+    "consistency-reasons": [1] * 5,
+    "documents-resilience": [1] * 10,
+    "bonus-text": [1] * 10,
+}
 
 
 def test_every_released_rubric_adds_up_to_its_points_in_both_languages(monkeypatch):
@@ -21,7 +35,7 @@ def test_every_released_rubric_adds_up_to_its_points_in_both_languages(monkeypat
     for question in found:
         english, russian = (question.criteria(language) for language in LANGUAGES)
         assert sum(criterion.points for criterion in english) == question.points, question.name
-        assert [c.points for c in english] == [c.points for c in russian]
+        assert [c.points for c in english] == [c.points for c in russian] == POINTS[question.name]
         assert all(one.text != other.text for one, other in zip(english, russian, strict=True)), question.name
 
 
