@@ -5,7 +5,6 @@ from __future__ import annotations
 import math
 from collections.abc import Iterable
 
-from faultlab.checks.judging.quantities import percent_down as percent_down
 from faultlab.checks.judging.scoring import Requirement, all_of
 from faultlab.checks.judging.sheet import Report, Row, Sheet
 from faultlab.i18n import percent
@@ -31,6 +30,10 @@ def combined(reports: Iterable[Report]) -> Report:
 
 
 # Both round away from the target, so a near miss never looks like the target itself.
+
+
+def percent_down(share: float) -> str:
+    return percent(math.floor(round(share * 1000, 6)) / 1000, 1)
 
 
 def percent_up(share: float) -> str:
