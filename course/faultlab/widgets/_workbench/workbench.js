@@ -74,11 +74,9 @@ class Workbench {
     if (cell + draft !== this.#text) return this.#ask(this.scenario);
     this.edits.splice(0, edits.length);
     if (edits.length && !reply.error) this.#save(reply, reply.is_linked ? cell : draft, String(edits[0][0]));
-    // Going over the budget doesn't undo the recovery from an earlier disaster.
-    const results = () => (scenario === this.spec.scenarios.at(-1)[0] ? resultsOf(reply) : reply.requirements);
     // An edit that was rejected leaves the plan as it was.
     if (!reply.error || !edits.length) {
-      this.#verdicts[scenario] = { text: this.#text, isInvalid: Boolean(reply.error), passes: !reply.error && results().every(({ is_met }) => is_met) };
+      this.#verdicts[scenario] = { text: this.#text, isInvalid: Boolean(reply.error), passes: !reply.error && resultsOf(reply).every(({ is_met }) => is_met) };
     }
     if (scenario === this.scenario && !reply.error) this.#show({ ...reply, scenario });
     if (scenario === this.scenario || !this.#verdicts[this.scenario]?.isInvalid) this.#problem = reply.error ?? "";

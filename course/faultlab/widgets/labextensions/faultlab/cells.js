@@ -101,7 +101,9 @@ export class Cells {
       this.onReveal();
     };
     const run = h("button.fx-tool", { type: "button", onclick: () => this.runDemo(cell) }, this.say(plan ? "openWorkbench" : "run"));
-    addFooter(cell, run, action("skip", this.say("skip"), onSkip));
+    // Writing a prediction down makes the learner commit to it. It stays beside the output.
+    const onkeydown = ({ key }) => key === "Enter" && this.runDemo(cell);
+    addFooter(cell, h("input.fx-guess", { placeholder: this.say("guess"), "aria-label": this.say("guess"), onkeydown }), run, action("skip", this.say("skip"), onSkip));
   }
 
   async #reset(cell) {

@@ -18,6 +18,8 @@ import { currentStep } from "./steps.js";
 
 // Where there's no gradebook to write to, self-assessments are kept under this key of the notebook's metadata.
 const ASSESSED = "faultlab_self_assessment";
+// In a narrower panel, the file browser leaves too little room for a step beside its results.
+const ROOMY_PX = 1100;
 const REDRAW_MS = 120;
 // Editing reloads the results this often, which also keeps the grader warm.
 const REFRESH_MS = 60_000;
@@ -97,6 +99,7 @@ class Exercise {
   #resume() {
     if (this.#hasResumed || !this.panel.isVisible) return;
     this.#hasResumed = true;
+    if (this.focus.page && this.panel.node.offsetWidth < ROOMY_PX) jupyter.app.shell.collapseLeft?.();
     const isNew = this.tasks.every(({ state }) => state === "untouched");
     if (config.role === "site" || this.panel.content.activeCellIndex > 0 || isNew) return;
     const left = this.tasks.filter(({ state }) => state !== "done");

@@ -19,7 +19,7 @@ export class Focus {
     exercise.panel.node.addEventListener("mousedown", (event) => {
       const heading = event.target.closest('.fx-with-sidebar [data-fx-focus="folded"]');
       if (!heading && !event.target.closest(".fx-bar, .fx-demo > .fx-footer")) return;
-      event.preventDefault();
+      if (!event.target.matches("input")) event.preventDefault();
       event.stopPropagation();
       if (heading) this.open(this.#bestOf(this.pages.filter(({ section }) => section.start.node === heading)));
     }, { capture: true });
@@ -50,6 +50,7 @@ export class Focus {
     await cells.reveal(n === 1 ? section.start : start);
     if (stubs.length && !this.gate) await cells.edit(stubs[0].cell, { line: stubs[0].line, scroll: false });
     this.exercise.draw();
+    sidebar.list.showTask(this.page.task);
   }
 
   #paginate() {

@@ -37,6 +37,14 @@ export class TaskList {
     this.#generation += 1;
   }
 
+  // Folds the other tasks, and scrolls to this one.
+  showTask(task) {
+    this.#folds.clear();
+    this.#generation += 1;
+    this.draw();
+    this.node.children[this.exercise.tasks.indexOf(task)]?.querySelector("summary")?.scrollIntoView({ block: "nearest" });
+  }
+
   showRubric(id) {
     const task = this.exercise.tasks.find(({ written }) => written.some((answer) => answer.id === id));
     this.#folds.set(task.title, true).set(id, true);
@@ -56,7 +64,7 @@ export class TaskList {
     while (this.node.children.length > tasks.length) this.node.lastChild.remove();
     tasks.forEach((task, index) => {
       const item = this.node.children[index] ?? this.node.appendChild(h("li"));
-      const isOpen = task === current || task.written.some((one) => !one.isBlank && !one.isScored);
+      const isOpen = task === current || (!focus.page && task.written.some((one) => !one.isBlank && !one.isScored));
       const isEditing = task.ownAnswers.includes(activeCell) || task === focus.page?.task;
       const checks = task.checks.map((one) => [one.id, one.status, one.message, one.isGraded, one.code?.model.id]);
       const written = task.written.map((one) => [one.id, one.isBlank, one.isScored, one.isGraded, one.score, Boolean(job)]);
@@ -148,7 +156,7 @@ export class TaskList {
       const isBlocked = crash && state === "failing" && checks.some((one) => one.crash);
       const key = `${task.title}/${n}`;
       const score = sum(checks, "score");
-      const remark = isBlocked ? say("blocked") : state === "untouched" && score > 0 && say("headStart");
+      const remark = isBlocked ? say("blocked") : state === "failing" && task.isStale && say("edited");
       const summary = [
         sign(state, say),
         h(step === shown ? "b" : "span", {}, title, remark && h("small", {}, remark)),
