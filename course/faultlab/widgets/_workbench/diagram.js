@@ -25,11 +25,11 @@ export function diagram(bench) {
   ]));
 }
 
-// The target is two-thirds of the way along the bar.
+// The target is two-thirds of the way along the bar. `is_met` is null for a target that a later step deals with.
 export function requirement({ label, actual, target, is_met, ratio }, labels) {
   const goal = /^[≤≥<>]/.test(target) ? target : `${labels.deadline.toLowerCase()}: ${target}`;
   return el("div.requirement", { "data-met": String(is_met) },
-    el("span", {}, el("i", {}, is_met ? "✓" : "✗"), label),
+    el("span", {}, el("i", {}, { true: "✓", false: "✗" }[is_met]), label),
     el("span", {}, el("b", {}, actual), " ", target && el("small", {}, `(${goal})`)),
     ratio !== null && el("div.meter", { style: `--share: ${percent(ratio / 1.5)}` }));
 }

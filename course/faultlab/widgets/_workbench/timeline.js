@@ -8,7 +8,7 @@ const FOREVER_S = 1e15;
 const REPLAY_MS = 5000;
 const UNITS = [[86400, "d"], [3600, "h"], [60, "min"], [1, "s"]];
 const COLORS = { up: "var(--fl-fill-green)", degraded: "var(--fl-fill-orange)", down: "var(--fl-fill-vermillion)" };
-const WORK_COLORS = ["var(--fl-fill-blue)", "var(--fl-fill-sky)", "var(--fl-fill-purple)", "#b8a500", "#7b61c9", "#8a8a8a", "#8c564b", "#17808a", "#a3206e", "#6b7d2a", "#c9a27e", "#44517a"];
+const WORK_COLORS = ["var(--fl-fill-blue)", "var(--fl-fill-purple)", "#b8a500", "var(--fl-fill-sky)", "#7b61c9", "#8a8a8a", "#8c564b", "#17808a", "#a3206e", "#6b7d2a", "#c9a27e", "#44517a"];
 
 // Each panel has its own copy of this module, so only the page can keep a phase's color the same in all of them.
 const phases = (globalThis.faultlabPhases ??= {});

@@ -158,7 +158,7 @@ class Workbench {
     const inert = Boolean(this.#verdicts[this.scenario]?.isInvalid);
     return [
       el("div.body", { inert },
-        el("div.rail", {}, view.budget && requirement(view.budget, labels), el("div.groups", {}, choices(this))),
+        el("div.rail", {}, view.budget && requirement({ ...view.budget, is_met: view.budget.is_met || (view.defers_budget ? null : false) }, labels), el("div.groups", {}, choices(this))),
         el("div.stage", {}, el("p.story", {}, view.story), diagram(this), this.timeline.draw())),
       el("div.results", { inert }, view.requirements.map((one) => requirement(one, labels))),
       el("div.foot", {},

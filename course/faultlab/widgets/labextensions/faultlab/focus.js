@@ -18,14 +18,18 @@ export class Focus {
     // The notebook would select the cell on this event, which moves things before the click ends.
     exercise.panel.node.addEventListener("mousedown", (event) => {
       const heading = event.target.closest('.fx-with-sidebar [data-fx-focus="folded"]');
-      if (!heading && !event.target.closest(".fx-bar, .fx-demo > .fx-footer")) return;
-      if (!event.target.matches("input")) event.preventDefault();
+      if (!heading && !event.target.closest(".fx-bar, .fx-demo > .fx-footer > button")) return;
+      event.preventDefault();
       event.stopPropagation();
       if (heading) this.open(this.#bestOf(this.pages.filter(({ section }) => section.start.node === heading)));
     }, { capture: true });
+    // Otherwise, focusing a control would add its cell to the selection.
+    exercise.panel.node.addEventListener("focusin", ({ target }) => target.closest(".fx-footer, .fl-workbench") && exercise.panel.content.deselectAll());
   }
 
   get page() { return this.pages.find(({ start }) => start === this.#start) ?? this.pages[0]; }
+
+  get next() { return this.pages[this.pages.indexOf(this.page) + 1]; }
 
   get task() { return this.page?.task ?? this.exercise.currentTask ?? this.exercise.tasks[0]; }
 
@@ -84,7 +88,8 @@ export class Focus {
     const paged = new Set(this.pages.flatMap(({ section }) => section.cells));
     let visible = notebook.widgets.filter((cell) => page?.shown.has(cell));
     if (gate) visible = visible.slice(0, visible.indexOf(gate) + 1);
-    else if (page) markSeen(page.start);
+    // A step that has passed can fail from then on, even if the learner never opened it.
+    for (const one of this.pages) if (one.state === "done" || (one === page && !gate)) markSeen(one.start);
     for (const cell of notebook.widgets) {
       let focus = "";
       if (paged.has(cell) && !visible.includes(cell)) focus = this.pages.some(({ section }) => section.start === cell) ? "folded" : "hidden";
@@ -106,12 +111,12 @@ export class Focus {
     const rules = visible.findLast((cell) => page.text.includes(cell) && visible.indexOf(cell) < visible.indexOf(page.answers[0]));
     this.#place("write", isFar && (rules ?? visible.at(-1)), [], () => [primary("write", say("writeCode"), () => exercise.writeCode())]);
 
-    const next = this.pages[this.pages.indexOf(page) + 1];
+    const { next } = this;
     const needsCheck = page.checks.length > 0 && (page.state !== "done" || page.task.isStale);
     const check = () => exercise.runAnswer(this.page.checks[0].code, {});
-    this.#place("next", visible.at(-1), needsCheck, () => [
+    this.#place("next", visible.at(-1), [needsCheck, page.state], () => [
       needsCheck && primary("check", say(config.role === "solo" ? "grade" : "checkStep"), check),
-      next && (needsCheck ? action : primary)("next", say("nextTask", next.section === page.section ? next : next.section), () => this.open(next)),
+      next && (needsCheck || page.state === "untouched" ? action : primary)("next", say("nextTask", next.section === page.section ? next : next.section), () => this.open(next)),
     ]);
   }
 

@@ -208,7 +208,7 @@ export class Sidebar {
     const { tasks } = exercise;
     const left = tasks.filter(({ state, isOptional }) => state !== "done" && !isOptional);
     const home = hasTabs && config.role !== "site" && action("home", say("backHome"), () => openHome(say.language));
-    if (!left.length) return isGrade ? note("success", say("exerciseDone"), home) : note("success", say("examplesDone"));
+    if (!left.length) return note("success", say(isGrade ? "exerciseDone" : "examplesDone"), this.#experiment(), isGrade && home);
     const unscored = tasks.flatMap((task) => task.written).find((one) => !one.isBlank && !one.isScored);
     if (isGrade && unscored) return note("info", say("readyToScore"), action("assess", say("toRubric"), () => this.list.showRubric(unscored.id)));
     if (isGrade && tasks.every(({ state }) => state === "untouched")) return note("info", say("nothingYet"));
@@ -223,7 +223,7 @@ export class Sidebar {
     if (!finished && underway) return this.#stepDone(underway);
     if (!finished) return isBetweenTasks && h("p", {}, this.#link(left[0]));
     const isGraded = finished.checks.every((check) => check.isGraded);
-    const praise = note("success", say(isGraded ? "taskDone" : "taskExamplesDone", finished), this.#link(failing ?? left[0]));
+    const praise = note("success", say(isGraded ? "taskDone" : "taskExamplesDone", finished), this.#experiment() || this.#link(failing ?? left[0]));
     if (isGraded) praise.prepend(h("b.fx-win", {}, `✓ ${say("taskScore", finished)}`));
     return praise;
   }
@@ -234,6 +234,13 @@ export class Sidebar {
     const done = steps[next?.n - 2] ?? steps.findLast(({ state }) => state === "done");
     const open = () => this.exercise.focus.open(next);
     return next && next.start !== this.exercise.focus.page?.start && note("success", this.say("stepDone", { ...done, total: steps.length }), primary("step", this.say("nextTask", next), open));
+  }
+
+  // A page with nothing to grade would otherwise be skipped.
+  #experiment() {
+    const { focus } = this.exercise;
+    const { next } = focus;
+    return next && !next.checks.length && !next.written.length && primary("next", this.say("nextTask", next), () => focus.open(next));
   }
 
   #link(task) { return task !== (this.exercise.focus.page?.task ?? this.exercise.currentTask) && primary("next", this.say("nextTask", task), () => this.exercise.openTask(task.title)); }

@@ -47,9 +47,9 @@ function stubsWhenChecked(task, checks, gradedSources) {
 }
 
 // A step that revises an earlier answer has no placeholder to show that it's unwritten, so it can't fail until it's been read.
-function isAhead({ n }, steps, answers, starters) {
+function isAhead(step, answers, starters) {
   const given = answers.flatMap((cell) => starters?.[about(cell).grade_id] ?? []).flatMap(stubsInSource);
-  return n > 1 && !given.some(({ step }) => step === n) && !steps.slice(n - 1).some(wasRead);
+  return step.n > 1 && !given.some((stub) => stub.step === step.n) && !wasRead(step);
 }
 
 export function stepsOf(task, allChecks, gradedSources, starters) {
@@ -65,7 +65,7 @@ export function stepsOf(task, allChecks, gradedSources, starters) {
     if (!answers.length) answers = task.answers.filter((cell) => checks.some(({ code }) => code === cell));
     if (!answers.length) answers = task.ownAnswers.filter((cell) => cells.some((one) => planOf(one) && defines(sourceOf(cell), planOf(one))));
     const stubs = stubsIn(task.ownAnswers).filter((stub) => stub.step === n);
-    const wasUnwritten = isAhead(step, steps, answers, starters) || stubsWhenChecked(task, checks, gradedSources).some((stub) => stub.step === n);
+    const wasUnwritten = isAhead(step, answers, starters) || stubsWhenChecked(task, checks, gradedSources).some((stub) => stub.step === n);
     return { ...step, cells, checks, written, answers, stubs, state: stateOf({ checks, written, cells }, wasUnwritten) };
   });
 }
