@@ -102,7 +102,7 @@ export class Cells {
     };
     const run = h("button.fx-tool", { type: "button", onclick: () => this.runDemo(cell) }, this.say(plan ? "openWorkbench" : "run"));
     // Writing a prediction down makes the learner commit to it. It stays beside the output.
-    const onkeydown = ({ key }) => key === "Enter" && this.runDemo(cell);
+    const onkeydown = ({ key }) => { if (key === "Enter") this.runDemo(cell); };
     addFooter(cell, h("input.fx-guess", { placeholder: this.say("guess"), "aria-label": this.say("guess"), onkeydown }), run, action("skip", this.say("skip"), onSkip));
   }
 
