@@ -56,9 +56,9 @@ CAPTIONS = {
     ),
     "documents-steps": N_("What the on-call engineer does when the main region, us-east-1, goes down."),
     "documents-plan": N_("The tests that the author proposes for a real deployment. They weren't run for this report."),
-    "hunt-a": N_(
-        "The course provided these classes with a bug in each. The list above a class is a sequence of events that "
-        "reproduces its bug."
+    **dict.fromkeys(
+        ("hunt-a", "hunt-b", "hunt-c", "hunt-d", "hunt-e"),
+        N_("The course provided this class with a bug. The list above it is a sequence of events that reproduces it."),
     ),
     "ledger-postings": N_(
         "Every transfer is two entries that add up to zero, written in one transaction. Entries are never changed."

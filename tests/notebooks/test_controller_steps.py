@@ -29,22 +29,23 @@ def run(capsys):
         exec("\n".join(sources), names)
         return " ".join(capsys.readouterr().out.split())
 
-    output(*map(example, ["own writes", "A slow", "Copy the log", "Replace it"]))  # these define shared helpers
+    output(*map(example, ["own writes", "A slow", "Copy the log", "When to say", "Replace it"]))  # shared helpers
     return output
 
 
 OUTPUTS = {
-    "Read your own writes": "2 B 33% 3 C 404 4 B 67% 5 C 33%",
-    "A slow worker": "C: pages=200 max_wait_s=597",
-    "A broken worker": "C: pages=90 ",
-    "Copy the log": "B ['$900', '$500'] C ['$500', '$900']",
-    "A network blip": "B ['$900', '$500'] C ['$900']",
-    "A restart": "acks: [1, 1]",
-    "When to say": "acks: [2] A ['$900', '$500'] B ['$900', '$500'] C [] D [] E []",
-    "Watch the primary": "self.sent = 300,",
-    "Replace it": "acks: ['draft', 'signed'] A replica ['draft'] B primary ['draft'] C replica ['draft']",
-    "A late response": "acks: ['signed'] A primary ['draft 1', 'draft 2'] B primary ['draft 1', 'draft 2']",
-    "The controller restarts": "A -> ('leading', 1) A -> ('leading', 1) acks: []",
+    "Copy the log": "C.log = ['$500', '$900'] ✗",
+    "A network blip": "✗ A → C: '$500' never arrives",
+    "A restart": "saved '$500' at 1",
+    "When to say": "B → A: 'ok' 2.53 s B → A: 'ok' 2.53 s ✗ A → Ann: saved '$500'",
+    "Watch the primary": "after 300 checks",
+    "Replace it": "saved 'signed' at (1, 2) 4.00 s all links are back 4.02 s A.log = ['draft'] ✗",
+    "A late response": "B.log = ['draft 1', 'draft 2'] ✗",
+    "The controller restarts": "('leading', 1) 7.00 s A.log = ['signed'] 8.00 s ✗ Ann's write times out",
+    "Read your own writes": "404 ✗ went backward 4 s B shows 67% 5 s C shows 33% ✗",
+    "A slow worker": "C 200 0 597 s",
+    "A broken worker": "C 90 90 ",
+    "two choices": "4.1 s Compare 2: mean wait 1.9 s Compare 20: mean wait 8.5 s",
 }
 # Each task's steps, last to first: the step's checks, and the edits that take its work out of the reference.
 STEPS = {
@@ -95,21 +96,23 @@ def test_a_step_turns_its_checks_green_without_the_later_steps(topic):
 
 def test_the_finished_session_and_balancer_fix_their_examples(run):
     output = run(tasks()["session"].reference, example("Give Ann your session"))
-    assert output.split()[2::3] == ["0%", "0%", "33%", *["67%"] * 5]
+    assert output.count("primary") == 1 and "✗" not in output
     output = run(tasks()["balancer"].reference, example("Run both loads"))
-    assert output.count("max_wait_s=0") == 6 and "C: pages=10 " in output
+    assert output.count(" 0 s") == 6 and "C 10 10 " in output
 
 
 def test_the_finished_log_acknowledges_only_after_the_partition_heals(run):
     output = run(tasks()["quorum_log"].reference, example("the same partition"))
-    assert output.startswith("acks: []") and "acks: [1, 2]" in output
+    assert [part.count("saved") for part in output.split("all links are back")] == [0, 2]
 
 
 def test_the_contract_is_translated_with_every_correct_controller(run):
-    run(*(tasks()[topic].reference for topic in ("session", "balancer", "hunt")))
+    run(*(tasks()[topic].reference for topic in ("session", "balancer", "hunt", "quorum_log")))
     task = tasks()["takeover"]
     for code in [task.reference, *(answer.code for answer in alternatives(task))]:
         output = run(code, example("end to end"))
-        assert "Session: {'A': (1, 1)," in output
-        assert (output.count("-> broken"), output.count("-> w")) == (1, 4)
-        assert output.endswith("BOB PAYS $500.")
+        assert "positions {'A': (1, 1)," in output
+        assert (output.count("rejects"), output.count("translates")) == (1, 4)
+        assert output.endswith("saved 'BOB PAYS $500.' at 1")
+        output = run(example("Let your controller"))
+        assert "saved 'paid'" in output and "✗" not in output

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable
 
-from faultlab.models.replication import SERVERS
+from faultlab.i18n import _
 from faultlab.models.takeover import CONTROLLER, servers
-from faultlab.sim import Client, Constant, Context, Network, Node, Trace, simulate
+from faultlab.sim import Client, Constant, Network, Trace, simulate
 from faultlab.sim.faults import Schedule
 from faultlab.sim.node import Factory
 from faultlab.sim.plain import Plain
@@ -18,23 +18,31 @@ def run_cluster(controller: Factory, clients: Iterable[Client], faults: Schedule
     return simulate(nodes, 20, network=Network(Constant(0.01)), clients=clients, faults=faults)
 
 
-def by_hand(commands: Mapping[float, tuple[str, Plain]], writes: Iterable[Plain], faults: Schedule = ()) -> None:
-    """Send `commands` ({at_s: (server, message)}) and `writes` ((at_s, server, text)), and print the outcome."""
-
-    class Operator(Node):
-        def on_start(self, ctx: Context) -> None:
-            for at_s in commands:
-                ctx.set_timer(str(at_s), at_s)
-
-        def on_timer(self, ctx: Context, timer: str) -> None:
-            ctx.send(*commands[float(timer)])
-
-        def on_message(self, ctx: Context, sender: str, message: Plain) -> None:
-            print(sender, "->", message)
-
-    clients = [Client(f"c{i}", [("write", text)], to, at_s) for i, (at_s, to, text) in enumerate(writes)]
-    trace = run_cluster(Operator, clients, faults)
-    print("acks:", [event.detail[1][2] for event in trace.of("reply")])
-    state = trace.state(len(trace) - 1)
-    for name in SERVERS:
-        print(name, state[name]["role"], state[name]["log"])
+def show_timeline(trace: Trace, watch: str = "", mark: str = "") -> None:
+    """Print faults, replies, changes to logs, and the messages to `watch`. Events of the kind `mark` get a cross."""
+    sent = {event.number: event.detail for event in trace.of("send")}
+    calls = dict(event.detail for event in trace.of("request"))
+    last_cut = {event.at_s: event.detail for event in trace.of("cut")}
+    logs: dict[str, list[Plain]] = {name: [] for name in trace.nodes if name != CONTROLLER}
+    saved: list[Plain] = []
+    for index, (at_s, kind, node, other, number, detail) in enumerate(trace):
+        start = _("{at:5.2f} s", at=at_s) + (" ✗" if kind == mark else "  ")
+        if kind == "cut" and detail == last_cut[at_s]:
+            links = " ".join(map("→".join, detail))
+            print(start, _("links down: {links}", links=links) if links else _("all links are back"))
+        elif kind == "crash" or (kind, detail) == ("start", "again"):
+            print(start, _("{node} goes down", node=node) if kind == "crash" else _("{node} is up again", node=node))
+        elif kind in ("deliver", "lose") and node == watch:
+            print(start, f"{other} → {node}: {sent.get(number)!r}", _("never arrives") if kind == "lose" else "")
+        elif kind == mark == "give up":
+            print(start, _("Ann's write times out"))
+        elif kind == "reply":
+            saved.append(calls[detail[0]][1])
+            place = detail[1][:2] if isinstance(detail[1], tuple) else detail[1]
+            print(start, _("{node} → Ann: saved {value} at {place}", node=node, value=repr(saved[-1]), place=place))
+        if node in logs and (log := trace.changes.get(index, {}).get("log", logs[node])) != logs[node]:
+            lost = any(value in logs[node] and value not in log for value in saved)
+            reordered = bool(saved and log) and log[0] != saved[0]
+            note = _("✗ contradicts what Ann was told") if lost or reordered else ""
+            print(start, f"{node}.log = {log}", note)
+            logs[node] = log

@@ -1,4 +1,4 @@
-"""Checks for the load balancers (exercise 3.7, task 2)."""
+"""Checks for the load balancers (exercise 3.7, task 4)."""
 
 import math
 import random

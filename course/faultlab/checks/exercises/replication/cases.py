@@ -1,4 +1,4 @@
-"""The guarantees of the five classes in the bug hunt (exercise 3.7, task 3).
+"""The guarantees of the five classes in the bug hunt (exercise 3.7).
 
 Each `play_` function runs a schedule on a class and returns how it violated its guarantee, or "". An event that can't
 happen raises `Impossible`, or is skipped if `lenient`, since a repaired class may behave differently from the original.

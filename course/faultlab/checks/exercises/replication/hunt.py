@@ -1,4 +1,4 @@
-"""Checks for the bug hunt (exercise 3.7, task 3): the learner's schedule exposes a bug, and their class fixes it.
+"""Checks for the bug hunt (exercise 3.7): the learner's schedule exposes a bug, and their class fixes it.
 
 These aren't built on `Spec`. The same schedule has to run on both the original and the repaired class, and it's the
 learner's data, so it must never become code that the grader runs.
@@ -68,7 +68,8 @@ def _event(case: Case, number: int, event: Any) -> Event:
         names = ", ".join(case.events)
         raise ValidationError(_("Event {n}, {event}, must start with one of: {names}.", names=names, **where))
     if len(values) != len(case.events[name]) or not all(map(isinstance, values, case.events[name])):
-        raise ValidationError(_("Event {n}, {event}, has the wrong arguments. See the table of events.", **where))
+        form = ", ".join([repr(name), *(getattr(kind, "__name__", str(kind)) for kind in case.events[name])])
+        raise ValidationError(_("Event {n}, {event}, has the wrong arguments. Expected ({form}).", form=form, **where))
     return (name, *values)
 
 

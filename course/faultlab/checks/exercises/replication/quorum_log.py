@@ -1,4 +1,4 @@
-"""The checks of the log that waits for a quorum (exercise 3.7, task 4).
+"""The checks of the log that waits for a quorum (exercise 3.7, task 1).
 
 The message format is the learner's choice, so the checks judge only what clients see: the logs that nodes return, and
 when writes are acknowledged. To find out which disks had a write when it was acknowledged, a check repeats the run,

@@ -1,4 +1,4 @@
-"""Checks for read routing with session guarantees (exercise 3.7, task 1)."""
+"""Checks for read routing with session guarantees (exercise 3.7, task 3)."""
 
 import random
 from collections.abc import Iterator

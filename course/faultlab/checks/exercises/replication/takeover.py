@@ -1,4 +1,4 @@
-"""The checks of the controller that replaces a primary without losing an acknowledged write (exercise 3.7, task 5).
+"""The checks of the controller that replaces a primary without losing an acknowledged write (exercise 3.7, task 2).
 
 The learner's node decides. The servers come from `faultlab.models.replication`, and acknowledge a write once two of
 the three have it. A controller may send more messages than it needs to.

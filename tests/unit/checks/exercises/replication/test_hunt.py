@@ -59,7 +59,7 @@ def test_a_redelivery_is_judged_the_same_under_its_old_name(event):
         ("tasks", "submit a", "The schedule must be a list of events, not 'submit a'."),
         ("tasks", [("submit", "a")] * 11, "The schedule is too long: the limit is 10 events, and it has 11."),
         ("tasks", [("begin", "a")], "Event 1, ('begin', 'a'), must start with one of: submit, finished, died."),
-        ("tasks", [("submit", 1)], "Event 1, ('submit', 1), has the wrong arguments. See the table of events."),
+        ("tasks", [("submit", 1)], "Event 1, ('submit', 1), has the wrong arguments. Expected ('submit', str)."),
         ("tasks", [("finished", "A")], "Event 1, ('finished', 'A'), can't happen: that worker isn't running a task."),
         (
             "replica",
