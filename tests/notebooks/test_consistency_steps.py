@@ -2,6 +2,7 @@
 
 import re
 from functools import cache
+from itertools import pairwise
 
 import pytest
 
@@ -35,21 +36,22 @@ def failing(topic, code, step, revisions=None):
 
 
 OUTPUTS = {
-    "Stamp each edit": """(2, ['gate 4711', "don't ring"]) tuesday = (2, ["don't ring", 'thanks'])""",
+    "Stamp each edit": """#2 ['hi', "don't ring"] ✗""",
     "Compare two stamps": "can_discard(ann, bob) = True can_discard(bob, ann) = False",
-    "Pick a winner": "4711 tablet: gate 4711 skew_s = -3 phone: gate 9020 tablet: gate 4711 "
-    "phone: gate 4711 tablet: gate 9020 phone: gate 9020 tablet: gate 4711",
-    "Keep concurrent edits": """[({'A': 3}, "don't ring")]""",
-    "Sync two replicas": """A: ["gate 4711, don't ring", "don't ring", 'gate 4711']""",
-    "its own subtotal": "-> 13",
-    "Star and unstar": "#2 -> tablet: [] #1 -> tablet: ['tea']",
-    "A year of orders": "52, favorites = ['milk'] ShortcutSet: tags = 1, favorites = []",
-    "Add and sync": "-> {'milk': 5} tablet: {'milk': 3} -> {'milk': 5}",
-    "Remove an item": "-> {'milk': 1}",
-    "Type a quantity": "-> {'milk': 2}",
+    "Pick a winner": "✗ edit lost Bob corrects 4711 to 9020. His clock is 3 s slow. "
+    "sync 1 phone: gate 9020 tablet: gate 4711 ✗ diverged sync 2 phone: gate 4711 tablet: gate 9020 ✗",
+    "Keep concurrent edits": """["don't ring"] ✗""",
+    "Sync two replicas": "bell, gate, joint ✗",
+    "its own subtotal": "13 13 ✗",
+    "Star and unstar": "[] ['tea'] ✗",
+    "A year of orders": "[] [] ✗",
+    "Add and sync": "{'milk': 5} {'milk': 5} ✗",
+    "Remove an item": "{'milk': 1} ✗",
+    "Type a quantity": "{'milk': 2} ✗",
+    "Two people type": "{'milk': 12} ✗",
 }
 STEPS = {"vector_clock": 2, "resolution": 4, "pn_counter": 0, "or_set": 2, "cart": 3}
-GAP = re.compile(r"# Step (\d):.*?### BEGIN SOLUTION\n(?: {4,}[^#\s][^\n]*\n| +# [^\n]*\n)+", re.DOTALL)
+GAP = re.compile(r"# Step (\d):(?:.*\n +#)+?## BEGIN SOLUTION\n(?: {4,}[^#\s][^\n]*\n| +# [^\n]*\n)+")
 
 
 def solved(topic, steps):
@@ -61,9 +63,9 @@ def solved(topic, steps):
 
 def test_each_example_shows_its_failure_without_any_answer(capsys):
     names = {}
-    for title, ending in OUTPUTS.items():
+    for title, failure in OUTPUTS.items():
         exec(example(title), names)
-        assert " ".join(capsys.readouterr().out.split()).endswith(ending), title
+        assert failure in " ".join(capsys.readouterr().out.split()), title
 
 
 @pytest.mark.parametrize(
@@ -72,6 +74,7 @@ def test_each_example_shows_its_failure_without_any_answer(capsys):
         ("or_set", 1, "self._seen[self._replica] = number", "pass"),
         ("cart", 1, "max(mine[count], theirs[count])", "mine[count] + theirs[count]"),
         ("cart", 1, 'self._device)["added"]', '"shared")["added"]'),
+        ("cart", 2, 'entry["removed"] = entry["added"]', 'entry["added"] = 0'),
     ],
 )
 def test_a_step_catches_the_mistake_that_it_warns_about(topic, step, old, new):
@@ -86,8 +89,32 @@ def test_a_step_turns_its_checks_green_while_later_gaps_are_blank(topic, step):
 
 def test_the_finished_classes_converge_on_a_bad_network(capsys):
     exec("\n".join([*(tasks()[topic].reference for topic in STEPS), example("Run it on a bad network")]), {})
-    expected = [["don't ring", "gate 4711"], -5, ["tea"], {"milk": 6}]
-    assert re.findall("-> (.*)", capsys.readouterr().out) == [str(value) for value in expected for _device in range(3)]
+    expected = (
+        """note ["don't ring", 'gate 4711'], points -5 """
+        "favorites ['tea'], cart {'milk': 5}, conflicts {'milk': [3, 5]}"
+    )
+    assert " ".join(capsys.readouterr().out.split()).count(expected) == 3
+
+
+def test_the_finished_classes_survive_every_script(capsys):
+    names = {}
+    exec("\n".join([*map(example, OUTPUTS), *(tasks()[topic].reference for topic in STEPS)]), names)
+    capsys.readouterr()
+    for text, code in pairwise(cells()):
+        if text.source.startswith("**Try yours.**"):
+            exec(code.source, names)
+    assert re.findall("before|concurrent|[✓✗]", capsys.readouterr().out) == ["before", "concurrent", *"✓" * 9]
+
+
+def test_a_cart_needs_no_assignments_until_step_4():
+    code = solved("cart", 3).replace('entry["sets"] += 1', "self.add(item, quantity)")
+    assert [step for step in (1, 2, 3, 4) if failing("cart", code, step)] == [4]
+
+
+def test_only_new_copies_must_copy_their_stamps():
+    code = solved("vector_clock", 1).replace("return self.vector()", "return self._entries")
+    assert failing("vector_clock", code, 1, {"vector_clock": 2}) == ["vector_clock.tick"]
+    assert failing("vector_clock", code, 1, {}) == []
 
 
 def test_only_new_copies_get_the_example_of_a_double_removal():
@@ -95,3 +122,8 @@ def test_only_new_copies_get_the_example_of_a_double_removal():
     code = GAP.sub(lambda gap: gap[0] if int(gap[1]) <= 2 else "raise NotImplementedError()\n", code)
     assert failing("cart", code, 2, {"cart": 2}) == ["cart.removal"]
     assert failing("cart", code, 2, {}) == []
+
+
+def test_the_removal_check_catches_an_old_quantity_that_comes_back():
+    code = solved("cart", 4).replace('theirs["sets"] > mine["sets"]', 'theirs["wanted"] > mine["wanted"]')
+    assert failing("cart", code, 2) == ["cart.removal"]

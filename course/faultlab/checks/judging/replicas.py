@@ -231,10 +231,10 @@ class Replicated(Spec):
     def explain(self, replica: str, item: Any) -> str:
         lines = [update.line for update in self.live(replica, item) if update.kind != "remove"]
         if item is not None and not lines:
-            return _("No addition of {item} is in effect on `{replica}`.", item=show(item), replica=replica)
+            return _("`{replica}` has seen no uncanceled addition of {item}.", item=show(item), replica=replica)
         if not 0 < len(lines) <= 5:
             return ""
-        return _("Updates in effect on `{replica}`: {updates}.", replica=replica, updates=", ".join(lines))
+        return _("`{replica}` should reflect these calls: {updates}.", replica=replica, updates=", ".join(lines))
 
     def describe(self, result: Result) -> str:
         passed = [_("passed {data}", data=copied(call)) for call in result.calls]

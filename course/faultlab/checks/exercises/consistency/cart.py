@@ -1,7 +1,7 @@
 """Checks for the shopping cart (exercise 3.6, task 5). `cart_tests` has the checks of the learner's own tests.
 
 The model treats `set_quantity` as an assignment (rule 6). A cart that adds units instead (rule 2) shows the same
-quantities unless two assignments are both in effect, so only the optional checks judge that situation.
+quantities unless two assignments are both in effect, so only rule 6's checks judge that situation.
 """
 
 from __future__ import annotations

@@ -9,7 +9,7 @@ from typing import ClassVar
 from faultlab._compat import retired_names
 from faultlab.checks.judging import Code, Result, Spec, operation, register_spec
 from faultlab.checks.judging.replicas import PRELUDE, when
-from faultlab.i18n import N_
+from faultlab.i18n import N_, _
 
 __getattr__ = retired_names(__name__)
 
@@ -43,12 +43,12 @@ class Clock(Spec):
     rules: ClassVar = {
         "tick": N_("Rule 2: An event increments the process's own entry"),
         "send": N_("Rule 3: Sending a message is an event"),
-        "receive": N_("Rule 4: Receiving takes the larger count for each entry, then counts as an event"),
+        "receive": N_("Rule 4: Receiving keeps what either side had seen, then counts as an event"),
         "unknown": N_("Rules 1 and 4: A message can mention processes that the clock hasn't seen"),
         "causality": N_("Rules 2–5: A process passes on everything it has seen"),
     }
     examples: ClassVar = {
-        "tick": [NEW + "a.tick()\na.tick()\nnode = VectorClock('node 7')\nnode.tick()"],
+        "tick": [NEW + "a.tick()\na.tick()\nnode = VectorClock('node 7')\nnode.tick()", NEW + "[a.tick(), a.tick()]"],
         "send": [NEW + "a.tick()\na.send()\na.send()"],
         "receive": [
             NEW + "a.tick()\na.receive({'A': 1})\na.receive({'A': 5})\na.tick()",
@@ -58,6 +58,7 @@ class Clock(Spec):
         "unknown": [NEW + "a.tick()\na.receive({'P': 3})\na.receive({'Q': 0})\na.receive({})"],
         "causality": [NEW + "a.receive({'B': 2})\na.tick()\na.send()"],
     }
+    _added_in: ClassVar = {("tick", 1): 2}
     length = 12
     cases_per_seed = 3
     dry_run = True
@@ -91,6 +92,12 @@ class Clock(Spec):
     @operation("{clock}.tick()", then=VECTOR, clock=any_clock)
     def tick(self, result: Result, clock: str) -> None:
         self.event([*when(self.has_heard(clock), "causality"), "tick"], result, clock, {})
+
+    @operation("[{clock}.tick(), {clock}.tick()]")
+    def keep_stamp(self, result: Result, clock: str) -> None:
+        first, second = self.value_of("tick", result)
+        message = _("Two events have the same stamp. Does tick() return a copy of the updated vector?")
+        self.require("tick", first != second, message)
 
     @operation("{clock}.send()", then=VECTOR, clock=any_clock)
     def send(self, result: Result, clock: str) -> None:

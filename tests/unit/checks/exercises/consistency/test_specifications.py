@@ -99,7 +99,7 @@ def test_the_call_log_shows_the_state_that_was_passed():
     verdict = verdict_on(carts.GreaterQuantity, "cart.sums")
     assert verdict.message == (
         "phone.items(): expected {'milk': 5}, got {'milk': 3}. "
-        "Updates in effect on `phone`: phone.add('milk', 2), tablet.add('milk', 3)."
+        "`phone` should reflect these calls: phone.add('milk', 2), tablet.add('milk', 3)."
     )
     assert verdict.log[-1] == [
         "phone.merge(copy(tablet.state()))",
