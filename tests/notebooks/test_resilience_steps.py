@@ -18,8 +18,9 @@ def source(text):
     return next(one for one in CELLS if text in one)
 
 
-def judge(name, answer, hidden=False):
-    return cell._judge(cell._find(name), ["answer"], {"answer": answer}, {}, hidden)
+def judge(name, answer, hidden=False, revision=2):
+    scope = {"_CONTRACT_REVISIONS": {"bulkhead": revision}}
+    return cell._judge(cell._find(name), ["answer"], {"answer": answer}, scope, hidden)
 
 
 def run(code):
@@ -34,12 +35,13 @@ def run(code):
         ("def send_receipt", r"(\w+ +\['receipt.pdf'\]\n){3}after_data \['receipt.pdf', 'receipt.pdf'\]"),
         ("def old_breaker", "A: CLOSED\nB: OPEN"),
         ("def old_rejections", r"Night\n(.*OK\n){3}Day\n(.*CircuitOpenError\n){6}"),
-        ("in_flight, failures", " 254 +5\n"),
-        ("class TeammatesBreaker", "B 200  CLOSED\nC 503  CLOSED"),
+        ("just_closed = ", " 254 +5  OPEN"),
+        ("class TeammatesBreaker", "B gets 200  CLOSED.*trusts.*\n.*C gets 503  CLOSED.*ignores"),
         ("def old_retry", "300 x TimeoutError -> RuntimeError.*CLOSED"),
         ("class Storage", ".*\n.*".join(f" {n} /" for n in (0, 0, 400, 0, 400, 200))),
-        ("class BusyServer", "17 s  503.*\n21 s  The caller"),
+        ("class BusyServer", "17-21 s  wait.*deadline\n +21 s  The caller"),
         ("suggested = ", "success rate is 22.6%"),
+        ("roomy = ", "api · p95 latency"),
         ("def retrying", " 2700\n"),
         ("patient = ", "success rate is 0%"),
     ],
@@ -50,16 +52,38 @@ def test_a_demo_shows_its_failure_without_any_answers(demo, output, capsys):
 
 
 def run_solved(*cells):
-    run("\n".join(map(source, ["def s3_retryable", "class CircuitBreaker", "class Retry:", "BULKHEAD = {", *cells])))
+    answers = ["def s3_retryable", "class CircuitBreaker", "class Retry:", "BULKHEAD = {"]
+    return run("\n".join(map(source, [*answers, *cells])))
 
 
-def test_only_a_breaker_inside_the_retries_saves_the_catalog(capsys):
-    run_solved("def sale")
+def test_neither_pattern_survives_the_sale_alone(capsys):
+    run_solved("def sale", "No protection")
     rates = [int(rate) for rate in re.findall(r"(\d+)%", capsys.readouterr().out)]
-    catalog, payments, admin = rates[::3], rates[1::3], rates[2::3]
-    assert catalog[2] == catalog[3] < catalog[1] < catalog[0] < catalog[4]
-    assert max(payments[1], payments[4]) < payments[2]
-    assert admin[0] < min(admin[1:]) == 100
+    catalog, payments = rates[::2], rates[1::2]
+    assert catalog[1] < catalog[0] < catalog[2]
+    assert payments[2] < payments[0] < payments[1]
+
+
+@pytest.mark.parametrize("threads", [16, 20])
+@pytest.mark.parametrize(
+    ("client", "threshold"),
+    [
+        (lambda status, retry, breaker: breaker.call(lambda: retry.call(status)), 5),
+        (lambda status, retry, breaker: retry.call(lambda: breaker.call(status)), 20),
+    ],
+)
+def test_either_order_survives_the_sale_with_a_pool_for_payments(client, threshold, threads, capsys):
+    scope = run_solved("def sale")
+    scope["BULKHEAD"]["pools"][0]["threads"] = threads
+    for payment_threads in (0, 2, 6):
+        scope["sale"]("", client, payment_threads, failure_threshold=threshold)
+        output = capsys.readouterr().out
+        assert (output.count("✓") == 3) == (payment_threads == 6), output
+        assert bool(re.search("breaker open.*#", output)) == (payment_threads != 2), output
+
+
+def test_the_teammates_design_contains_the_hang():
+    assert judge("bulkhead.reports_hang", run(source("roomy = "))["roomy"])
 
 
 def test_jitter_and_a_budget_cure_their_demos(capsys):
@@ -99,6 +123,7 @@ def test_the_starter_design_earns_nothing():
     assert plan == STARTER
     for name in ("budget", "idle", *BULKHEAD.scenarios):
         assert judge(f"bulkhead.{name}", plan).status == "not attempted"
+        assert judge(f"bulkhead.{name}", plan, revision=1).status != "not attempted"
 
 
 def passes(plan, scenario):
@@ -125,7 +150,7 @@ def test_each_disaster_breaks_the_last_fix_and_the_controls_reach_full_marks():
                 plan = groups[0].actions[0].value
                 continue
             pool, key, value = edit
-            choice = next(one for one in groups[pool].choices if one.path[-1] == key)
+            choice = next(one for group in groups for one in group.choices if one.path == ("pools", pool, key))
             assert value in [option.value for option in choice.options]
             plan = changed(plan, choice.path, value)
         assert passes(plan, scenario)
@@ -135,7 +160,7 @@ def test_each_disaster_breaks_the_last_fix_and_the_controls_reach_full_marks():
 
 def test_extreme_settings_are_valid_and_agree_with_the_checks():
     plan = run(source("BULKHEAD = {"))["BULKHEAD"]
-    for choice in BULKHEAD.view(plan, "report_storm").groups[1].choices:
+    for choice in BULKHEAD.view(plan, "report_storm").groups[0].choices:
         for option in (*choice.options[:2], choice.options[-1]):
             passes(changed(plan, choice.path, option.value), "report_storm")
 

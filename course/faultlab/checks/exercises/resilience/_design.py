@@ -28,6 +28,7 @@ SETTINGS: dict[str, tuple[str, list[Any]]] = {
     "cpu_share": (N_("CPU share"), [None, *(n / 100 for n in range(1, 101))]),
 }
 OK, FAILING, HUNG = N_("Healthy"), N_("Requests failing"), N_("Waiting for a hung database")
+SPAN_KINDS: dict[str, Any] = {OK: "up", FAILING: "down", "Out of memory": "degraded"}
 # By pool or workload: its condition in each second of a run.
 History = dict[str, list[str]]
 
@@ -89,7 +90,8 @@ def _requirements(scenario: str, runs: list[model.Result]) -> Iterator[ui.Requir
 
 def _groups(plan: Any, design: model.Design, scenario: str) -> Iterator[ui.Group]:
     taken = {pool.name for pool in design.pools}
-    for index, pool in enumerate(design.pools):
+    first = design.routes.get({"report_storm": checks.REPORTS, "incident": checks.ADMIN}.get(scenario, checks.API))
+    for index, pool in sorted(enumerate(design.pools), key=lambda item: item[1].name != first):
         choices, actions = [], []
         for key, (label, values) in SETTINGS.items():
             if scenario != "day" or len(taken) > 1 or key not in ("connections", "cpu_share"):
@@ -103,14 +105,15 @@ def _groups(plan: Any, design: model.Design, scenario: str) -> Iterator[ui.Group
             pools = [*plan["pools"], {"name": name, "threads": 16, "queue": pool.queue}]
             split = {"pools": pools, "routes": {**design.routes, workload: name}}
             actions.append(ui.Action((), _("New pool for {workload}", workload=workload), split))
-        yield ui.Group(_("Pool {name}", name=pool.name), choices, ", ".join(served), actions)
+        note = "" if served == [pool.name] else ", ".join(served)
+        yield ui.Group(_("Pool {name}", name=pool.name), choices, note, actions)
 
 
 def _lane(label: str, history: list[str]) -> ui.Lane:
     spans, start = [], 0
     for state, seconds in groupby(history):
         end = start + len(list(seconds))
-        spans.append(ui.Span(_(state), start, end, "up" if state == OK else "down" if state == FAILING else "work"))
+        spans.append(ui.Span(_(state), start, end, SPAN_KINDS.get(state, "work")))
         start = end
     return ui.Lane(label, spans)
 
@@ -141,8 +144,8 @@ def _view(plan: Any, scenario: str) -> ui.View:
     if scenario == "day":
         used = checks._busy_threads(results) / reserved(design, "threads")
         requirements.append(rate(_("Thread utilization"), used, checks.USED_SHARE_MIN))
-        if not requirements[-1].is_met:
-            story = _("Too many threads sit idle.")
+        if used < 0.35:
+            story = _("Too many threads sit idle. Aim for 35% utilization, because grading also uses quieter traffic.")
     failing = missed(worst)
     if checks.REPORTS not in targets:  # a pool that's already dead holds nothing, which isn't isolation
         requirements.append(rate(_("reports: before the hang"), early_success, 0.5))
