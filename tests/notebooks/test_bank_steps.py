@@ -118,7 +118,6 @@ def test_blank_plans_and_old_keys_stay_editable(name):
         ("ThreeAttempts", "never made"),
         ("AskAfterTimeout", "paid twice"),
         ("SaveThenSend", "paid twice"),
-        ("FiveInARow", "Rule 2: Expected no requests"),
     ],
 )
 def test_each_naive_sender_mishandles_a_payment(naive, failure):
@@ -131,8 +130,9 @@ def test_each_naive_sender_mishandles_a_payment(naive, failure):
     ("containing", "printed"),
     [
         ("polite_retry", r"twice: [1-9].*\n.*times out\n.*DEBIT\n.*DEBIT"),
-        ("kept_days", r"38%"),
-        ("for note in", r"4111 1111 1111 1111\n.*\d{16}\n.*\nadmin"),
+        ("FiveInARow", r"t=0.6 .* OPEN\nt=1.0 .* closed"),
+        ("for paid in", r"(?s)(?=.*another bank +recovered).*within the bank +✗ LOST"),
+        ("for note in", r"(?s)\*{4}.*\d{16}.*→ admin"),
         ("last_edit", r"'value': 500"),
     ],
 )
@@ -203,3 +203,33 @@ def test_only_new_copies_must_break_ties(revision):
     source += "\nfrom faultlab.checks import check\ncheck('consistency.devices', merge)"
     with pytest.raises(CheckFailed, match="converge") if revision == 2 else nullcontext():
         run(source, _CONTRACT_REVISIONS={"consistency": revision})
+
+
+@pytest.mark.parametrize("revision", [1, 2])
+def test_a_near_miss_costs_half_only_in_new_copies(revision, monkeypatch):
+    monkeypatch.setattr("faultlab.checks.judging._revisions.applies", lambda t, task, since: revision >= since)
+    daily = changed(answer("STORES"), ("analytics", "backup_interval"), "1 day")
+    assert verdict_on("recovery.stores", daily).fraction == pytest.approx(0.99 / revision, abs=0.01)
+
+
+@pytest.mark.parametrize("name", ["ARCHITECTURE", "RUNBOOK", "TESTS"])
+def test_a_draft_is_unattempted_until_its_todo_is_replaced(name):
+    check, draft = f"documents.{name.lower()}", code(f"{name} = ")
+    assert verdict_on(check, run(draft)[name]).status == verdict_on(check, {}).status
+    reviewed = draft.replace("TODO", "Decided.").replace('"ledger": "corrections"', '"payments": "corrections"')
+    assert verdict_on(check, run(reviewed)[name]).fraction == 1
+
+
+@pytest.mark.parametrize("fixed", [(), (0,), (1,), (2,), (0, 1, 2)])
+def test_each_symptom_of_the_last_incident_has_its_own_fix(fixed, capsys):
+    fixes = [
+        ("payments=120, credit=30, reports=100", "payments=220, credit=30, reports=80"),
+        ("failure_threshold=2", "failure_threshold=3"),
+        ('else "error"', 'else "timeout"'),
+    ]
+    release = code("class Tolerant")
+    for n in fixed:
+        release = release.replace(*fixes[n])
+    parts = ("PaymentBreaker", "database_retry", "BULKHEADS", "RECOVERY", "CAP", "CONSISTENCY", "dashboard")
+    run(release, **{name: answer(name) for name in parts})
+    assert re.findall("[✓✗]", capsys.readouterr().out) == ["✓" if n in (*fixed, 3) else "✗" for n in range(4)]

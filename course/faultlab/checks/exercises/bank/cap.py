@@ -7,11 +7,12 @@ from typing import Any
 
 from faultlab._compat import retired_names
 from faultlab.checks.exercises.bank._inherited import skip_if_untouched
+from faultlab.checks.exercises.bank._scoring import score
 from faultlab.checks.exercises.bank.bank_plans import choice_in
 from faultlab.checks.exercises.bank.requirements import combined, percent_down, sheet_of, weakest
 from faultlab.checks.judging import Schedule, Trial, register
 from faultlab.checks.judging.schema import parse_plan
-from faultlab.checks.judging.scoring import Requirement, at_least, at_most, safety, score, target
+from faultlab.checks.judging.scoring import Requirement, at_least, at_most, safety, target
 from faultlab.checks.judging.sheet import Report, report_of
 from faultlab.i18n import N_, _, number
 from faultlab.models.bank.cut import AUDIT, BALANCES, FRAUD, HISTORY, KINDS, PREFERENCES, Choice, Outcome, cut

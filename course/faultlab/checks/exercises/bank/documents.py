@@ -17,7 +17,10 @@ __all__ = ["draw_architecture", "show_runbook", "show_tests"]
 
 def complete(t: Trial, read_in: Callable[[Any], Document | None]) -> None:
     """Fail with the first gap, and list the rest below it."""
-    gaps = parse_plan(t, read_in).gaps
+    document = parse_plan(t, read_in)
+    if "'TODO'" in repr(document):  # the notebook's draft, not yet reviewed
+        t.not_attempted()
+    gaps = document.gaps
     for gap in gaps:
         t.note(f"✗ {gap}")
     if gaps:

@@ -61,7 +61,7 @@ class ProfileMerge(Spec):
     topic = "consistency"
     objects = ("merge",)
     rules: ClassVar = {
-        "devices": N_("Rules 1 and 3: Every field is kept, and the later edit wins"),
+        "devices": N_("Every field is kept, and the later edit wins"),
         "ranks": N_("Rule 2: A higher-ranked source wins, even if its edit is older"),
     }
     examples: ClassVar = {

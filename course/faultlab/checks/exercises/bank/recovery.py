@@ -10,12 +10,13 @@ from typing import Any
 
 from faultlab._compat import retired_names
 from faultlab.checks.exercises.bank._inherited import skip_if_untouched
+from faultlab.checks.exercises.bank._scoring import score
 from faultlab.checks.exercises.bank.bank_plans import keeping_in, model_choice, recovery_in, store_in
 from faultlab.checks.exercises.bank.requirements import sheet_of, weakest
 from faultlab.checks.judging import Schedule, Trial, register
 from faultlab.checks.judging.quantities import MINUTE_S, against, spoken
 from faultlab.checks.judging.schema import ValidationError, at, invalid, list_of, parse_plan
-from faultlab.checks.judging.scoring import Requirement, at_most, safety, score, target
+from faultlab.checks.judging.scoring import Requirement, at_most, safety, target
 from faultlab.checks.judging.sheet import Report, Row, Sheet, report_of
 from faultlab.i18n import N_, _, ngettext, number
 from faultlab.models.bank import stores

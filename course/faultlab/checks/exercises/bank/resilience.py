@@ -13,6 +13,7 @@ from typing import Any
 
 from faultlab._compat import retired_names
 from faultlab.checks.exercises.bank._inherited import skip_if_untouched
+from faultlab.checks.exercises.bank._scoring import score
 from faultlab.checks.exercises.bank.bank_design import my_bank
 from faultlab.checks.exercises.bank.bank_plans import bulkheads_in, pool_key
 from faultlab.checks.exercises.bank.bank_run import TheirDesk, delay_of, demand_right
@@ -21,7 +22,7 @@ from faultlab.checks.exercises.bank.requirements import percent_down, percent_up
 from faultlab.checks.judging import Schedule, Trial, register
 from faultlab.checks.judging.quantities import brief, spoken
 from faultlab.checks.judging.schema import parse_plan
-from faultlab.checks.judging.scoring import Requirement, at_least, at_most, safety, score, target
+from faultlab.checks.judging.scoring import Requirement, at_least, at_most, safety, target
 from faultlab.checks.judging.sheet import Report, Sheet, report_of
 from faultlab.i18n import N_, _, ngettext, number
 from faultlab.models.bank.demand import (

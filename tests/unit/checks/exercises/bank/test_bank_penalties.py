@@ -16,6 +16,11 @@ FAILOVERS = [("failover", f"2027-{day}") for day in ("01-19", "04-20", "07-20", 
 CALENDAR = [*RESTORES, *FAILOVERS, ("disaster", "2027-06-08")]
 
 
+@pytest.fixture
+def first_revision(monkeypatch):
+    monkeypatch.setattr("faultlab.checks.judging._revisions.applies", lambda *_: False)
+
+
 def credit(check, *answers):
     verdict = verdict_on(check, *answers)
     assert verdict.status in ("right", "partly right", "wrong"), verdict.message
@@ -86,6 +91,7 @@ def test_a_safety_violation_forfeits_the_check(check, plan):
         ("consistency.reads", CONSISTENCY | {"offers": "primary", "profile": "any"}, 0.5),
     ],
 )
+@pytest.mark.usefixtures("first_revision")
 def test_a_missed_target_keeps_credit_in_proportion(check, plan, least):
     earned = credit(check, plan)
     assert earned == 1 if least == 1 else least <= earned < 1
@@ -107,6 +113,7 @@ def test_a_missed_target_keeps_credit_in_proportion(check, plan, least):
         ("consistency.reads", dict.fromkeys(CONSISTENCY, "session"), 0.25),
     ],
 )
+@pytest.mark.usefixtures("first_revision")
 def test_a_thoughtless_plan_earns_little_or_nothing(check, plan, most):
     assert credit(check, plan) == pytest.approx(most)
 

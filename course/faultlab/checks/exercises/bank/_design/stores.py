@@ -62,7 +62,7 @@ def _view(plan: Any, scenario: str) -> View:
     # The longest RTO would dwarf the others, so the axis reaches it only once they're met.
     others_met = all(one.is_met for one in requirements[:-1])
     end_s = 1.2 * sorted(lane.target_s or 0 for lane in lanes)[-1 if others_met else -2]
-    return View(story, groups, zones, requirements, lanes, None if is_deletion else budget, end_s)
+    return View(story, [groups[-1], *groups[:-1]], zones, requirements, lanes, budget, end_s)
 
 
-STORES = design("STORES", {"deletion": N_("Accidental deletion"), "server": N_("Server failure")}, _view)
+STORES = design("STORES", {"server": N_("Server failure"), "deletion": N_("Accidental deletion")}, _view)
