@@ -8,6 +8,7 @@ from faultlab.authoring import build
 from faultlab.checks import demo
 from faultlab.checks.judging._revisions import declared_in
 from faultlab.checks.judging.cell import parse_test
+from faultlab.models import raft_story
 
 CELLS = build.in_language(build.read_source(build.ROOT / build.ASSIGNMENTS / "3.5-consensus.md"), "en").cells
 # The checks read the revisions from the globals of their caller.
@@ -27,10 +28,11 @@ ANSWERS = {
         ("NaiveVotes", r"A leader term=2 .* C leader term=2"),
         ("NaiveDisk", r"C follower term=0 voted_for=A .* A leader term=1 voted_for=A ← two .* B leader term=1"),
         ("NaiveMerge", r"A → ann: OK A → bob: OK .* B leader log=\[ann@1\] ← an ack"),
-        ("NaiveVoter", r"B candidate term=3 .* A candidate term=4"),
-        ("NaiveCommit", r"A → ann: OK .* C follower term=4 log=\[bob@2\]"),
-        ("NaiveLock", r"holder=ann ann ← False bob ← False"),
-        ("NaiveRead", r"★ east .* ★ east .* -+ .* ★ east .* ★ west"),
+        ("NaiveVoter", r"B candidate term=3 .* A candidate term=4 .* ← still no leader"),
+        ("NaiveCommit", r"term 1 is over .* C lacks A's entry 1.* A → ann: OK .* C follower term=4 log=\[bob@2\]"),
+        ("NaiveLock", r"holder=ann store → ann: acquired=False store → bob: acquired=False"),
+        ("NaiveRead", r"★ east .*wanted west.* ★ east is chosen -+ .* ★ east .* ★ west is chosen ← two"),
+        ("FastReads(", r"reader: x=bob A leader"),
         ("NaiveAccept", r"★ west .* ★ east"),
         ("pick=mode", r"^[^★]*★ west .* ★ east"),
     ],
@@ -38,7 +40,7 @@ ANSWERS = {
 def test_each_demo_shows_its_failure_without_any_answers(marker, pattern, capsys):
     (source,) = (cell.source for cell in CELLS if marker in cell.source)
     exec(source, {"__name__": "__main__"})
-    assert re.search(pattern, " ".join(capsys.readouterr().out.split()))
+    assert re.search(pattern, " ".join(capsys.readouterr().out.replace("│", "").split()))
 
 
 def test_the_reference_survives_the_incidents(capsys):
@@ -47,29 +49,54 @@ def test_the_reference_survives_the_incidents(capsys):
         if cell.id in ANSWERS["Task 1"] + ANSWERS["Task 3"]:
             exec(cell.source, names)
 
-    def output(marker, *edit):
+    def output(marker, *edit, node="FastReads"):
         (source,) = (cell.source for cell in CELLS if marker in cell.source)
+        source = source.replace("replay(FastReads", f"replay({node}")
         exec(source.replace(*edit) if edit else source, names)
-        return " ".join(capsys.readouterr().out.split())
+        return " ".join(capsys.readouterr().out.replace("│", "").split())
 
-    assert "ann: OK" not in output("    Raft,") and output("    Raft,").endswith("log=[bob@2]")
-    rescued = output("    Raft,", "talk A C; silence", "talk A C; ask cid A; talk A C; silence")
-    assert re.search("ann: OK A → cid: OK .* C → B: vote term=4 granted=False", rescued)
+    assert "ann: OK" not in output("replay(Raft,") and output("replay(Raft,").endswith("log=[bob@2]")
+    rescued = output("replay(Raft,", "talk A C; silence", "talk A C; ask cid A; talk A C; silence")
+    assert re.search("ann: OK A → cid: OK .* C denies B its vote for term 4", rescued)
+    deposed = "ask bob A; talk A B C", "timeout B; talk B C; ask bob B; talk B C"
+    assert "x=ann ← stale read" in output("FastReads(", *deposed)
+    assert "x=" not in output("FastReads(", *deposed, node="Raft")
+    slow, halved, too_short = map(int, re.findall(r"(\d+)%", output("Timeouts of")))
+    assert halved < slow < too_short
     assert re.findall(r"★ (\w+)", output("    Acceptor,")) == ["west", "west"]
 
 
 @pytest.mark.parametrize(
     ("step", "check", "bug", "blamed"),
     [
-        (1, "candidate", ("self.term, self.voted_for = term, None", "self.term = term"), "Decision 5"),
-        (4, "log_matching", ("index > len(self.log) or self.term_at(index) != entry[0]", "True"), "Decision 8"),
-        (5, "up_to_date", ("eligible = (", "eligible = last_log_index >= len(self.log) and ("), "Decisions 2 and 7"),
-        (6, "figure_8", ("self.term_at(index) == self.term and ", ""), "Decision 9"),
+        (1, "candidate", ("self.term, self.voted_for = term, None", "self.term = term"), "Step-down"),
+        (4, "log_matching", ("index > len(self.log) or self.term_at(index) != entry[0]", "True"), "Log repair"),
+        (5, "up_to_date", ("eligible = (", "eligible = last_log_index >= len(self.log) and ("), "Log comparison"),
+        (6, "figure_8", ("self.term_at(index) == self.term and ", ""), "Commit"),
     ],
 )
 def test_a_step_blames_the_bug_in_its_demo_and_not_a_later_placeholder(step, check, bug, blamed, monkeypatch):
     (card,) = cards_of("Task 1", step, [f"raft.{check}"], monkeypatch, bug)
     assert card.status == "wrong" and card.message.startswith(blamed)
+
+
+@pytest.mark.parametrize("message", ['("accept", self.value)', '("accept", self.round)', '("accept", None, 1, 2)'])
+def test_a_malformed_message_is_blamed_on_its_sender(message, monkeypatch):
+    bug = '("accept", self.ballot, self.value)', message
+    cards = cards_of("Optional", 2, ["paxos.budget", "paxos.orders", "paxos.storm"], monkeypatch, bug)
+    assert [card.status for card in cards] == ["wrong"] * 3
+    assert all("message format" in card.message for card in cards)
+
+
+def test_the_failover_steps_start_from_the_simulated_state():
+    trace, due_s = raft_story.story(), {}
+    for at, timers in sorted(trace.timers.items()):
+        if trace[at].at_s <= 16 and "election" in timers:
+            due_s[trace[at].node] = timers["election"]
+    rows = "\n".join(f"| {name} | {raft_story.after(16)[name]['term']} | {due_s[name]:.0f} |" for name in "ADE")
+    assert any(rows in cell.source for cell in CELLS)
+    assert raft_story.leaders(25) > raft_story.leaders(24)
+    assert all(event.at_s < 25 for event in trace.of("timer") if event.detail == "election")
 
 
 def cards_of(task, solved_through, checks, monkeypatch, bug=("", "")):

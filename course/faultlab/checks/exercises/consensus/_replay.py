@@ -7,17 +7,19 @@ from collections.abc import Callable
 from types import SimpleNamespace
 from typing import Any
 
-from faultlab.checks.exercises.consensus.paxos_rules import handled
+from faultlab.checks.exercises.consensus.paxos_rules import Handled, handled
 from faultlab.i18n import _
 from faultlab.models import paxos, raft
-from faultlab.models.raft_stages import asking, story
+from faultlab.models.raft_stages import story
 from faultlab.sim.node import Context, Factory
+from faultlab.sim.scenario import Client
 
 
 class Correct(raft.Raft):
     """The chapter's Raft, with the exercise's signatures for the methods that the demos override."""
 
     on_vote = raft.Raft.receive_vote
+    registers = property(lambda self: self.machine["registers"])
 
     def receive_vote(self, ctx: Context, voter: str, term: int, granted: bool) -> None:
         self.on_vote(ctx, voter, term, granted)
@@ -36,15 +38,17 @@ class CorrectAcceptor(paxos.Acceptor):
     prepare, accept = paxos.Acceptor.phase_1b, paxos.Acceptor.phase_2b
 
 
-def replay(node: Factory, fields: str, *scenes: str) -> None:
+def replay(node: Factory, fields: str, scenes: dict[str, str]) -> None:
     """Run each scene on nodes A, B, and C, and print the messages that matter and the nodes' fields.
 
-    A scene is a list of `raft_stages` commands separated by semicolons. `newest A B` delivers A's last message to B.
+    `scenes` maps captions to `raft_stages` commands, joined by `;`. `newest A B` delivers A's last message to B.
     """
-    nodes, clients = dict.fromkeys("ABC", node), asking("ann", "bob", "cid")
+    calls = {name: ("write", "x", name) for name in ("ann", "bob", "cid")} | {"reader": ("read", "x")}
+    nodes, clients = dict.fromkeys("ABC", node), [Client(name, [call], to="A B C") for name, call in calls.items()]
+    acknowledged: list[str] = []
     script: list[tuple[Any, ...]] = []
     shown = 0
-    for number, scene in enumerate(scenes, 1):
+    for number, (caption, scene) in enumerate(scenes.items(), 1):
         for verb, *names in map(str.split, scene.split(";")):
             if verb == "newest":
                 sent = [event for event in story(nodes, script, clients).of("send") if list(event[2:4]) == names]
@@ -52,35 +56,51 @@ def replay(node: Factory, fields: str, *scenes: str) -> None:
             else:
                 script.append((verb, " ".join(names)) if verb == "talk" else (verb, *names))
         trace = story(nodes, script, clients)
-        print(f"{number}. {scene}")
-        for step in handled(trace):
-            if step.at >= shown and step.kind == "deliver" and (text := _describe(step.given)):
-                print(f"   {step.other} → {step.node}: {text}")
-        for _at_s, kind, leader, client, *_rest in trace.rows[shown:]:
-            if kind == "reply":
-                print(f"   {leader} → {client}: OK")
+        print(f"{number}. {caption}")
+        for step in (step for step in handled(trace) if step.at >= shown):
+            if text := _describe(step):
+                print(f"   {step.node} {text}")
+            for at, _request, value in step.answers:
+                if (client := trace[at].other) == "reader":
+                    stale = step.kind == "request" and value in [None, *acknowledged][:-1]
+                    print(f"   {step.node} → reader: x={value}", _("← stale read") if stale else "")
+                elif client not in acknowledged:
+                    acknowledged.append(client)
+                    print(f"   {step.node} → {client}: OK")
+        for error in trace.of("error"):
+            raise RuntimeError(f"{error.node}: {error.detail}")  # or a bug would look like a scripted crash
         shown = len(trace)
         states = trace.state(shown - 1)
         terms = [state["term"] for state in states.values() if state.get("role") == raft.LEADER]
         for name, state in states.items():
+            role = state.get("role") or _("(crashed)")
             keys = [key for key in fields.split() if key in state]
             values = [f"{key}={_log(state[key]) if key == 'log' else state[key]}" for key in keys]
-            if state.get("role") == raft.LEADER and state["term"] == max(terms):
+            if role == raft.LEADER and state["term"] == max(terms):
                 if terms.count(state["term"]) > 1:
                     values.append(_("← two leaders in one term"))
-                elif any(reply.other not in _log(state["log"]) for reply in trace.of("reply")):
+                elif any(client not in _log(state["log"]) for client in acknowledged):
                     values.append(_("← an acknowledged write is missing"))
-            print(f"     {name}  {state.get('role', '✗'):9}  {'  '.join(values)}".rstrip())
+            elif role == raft.CANDIDATE and not terms and number == len(scenes):
+                values.append(_("← still no leader"))
+            print(f"     │ {name}  {role:9}  {'  '.join(values)}".rstrip())
 
 
-def _describe(message: Any) -> str:
-    match message:
-        case ("vote", term, granted):
-            return f"vote {term=} {granted=}"
-        case ("append_entries", _, prev_log_index, _, entries, _) if entries:
-            return f"append_entries {_log(entries)} {prev_log_index=}"
-        case ("appended", term, False, _):
-            return f"appended {term=} success=False"
+def _describe(step: Handled) -> str:
+    other = step.other
+    match step.given, step.sends[-1][2] if step.sends else None:
+        case ("request_vote", term, *_), ("vote", _, granted) if granted:
+            return _("grants {other} its vote for term {term}", other=other, term=term)
+        case ("request_vote", term, *_), _:
+            return _("denies {other} its vote for term {term}", other=other, term=term)
+        case ("vote", term, True), ("append_entries", *_):
+            return _("wins with {other}'s vote from term {term}", other=other, term=term)
+        case ("append_entries", term, *_), ("appended", current, *_) if term < current:
+            return _("rejects {other}'s AppendEntries: term {term} is over", other=other, term=term)
+        case ("append_entries", _, index, *_), ("appended", _, False, _):
+            return _("lacks {other}'s entry {index}, so {other} backs up", other=other, index=index)
+        case ("append_entries", _, index, _, entries, _), _ if entries:
+            return _("gets {log} from {other}, starting at index {at}", log=_log(entries), other=other, at=index + 1)
     return ""
 
 
@@ -99,18 +119,26 @@ def ballots(acceptor: Any, *scenes: str, size: int = 3, pick: Callable[[Any], An
     for name, node in nodes.items():
         node.on_start(contexts[name])
     responses: dict[tuple[str, str], dict[str, Any]] = defaultdict(dict)
+    chosen = set()
     for kind, number, *names in map(str.split, scenes):
-        proposer = f"p{number}"
+        proposer, note = f"p{number}", ""
         message: tuple[Any, ...] = (kind, (int(number), proposer))
         if kind == "accept":
             wish = names.pop(0)
             reports = [report for report in responses["promise", proposer].values() if report[1] is not None]
             message += (pick(reports)[1] if reports else wish,)
-        print(f"{proposer}: {message}")
+            if message[2] != wish:
+                note = _("(wanted {wish}, but adopts a reported value)", wish=wish)
+        print(f"{proposer}: {kind} {number}", *message[2:], note)
         for name in names:
-            getattr(nodes[name], kind)(contexts[name], proposer, *message[1:])
+            node = nodes[name]
+            getattr(node, kind)(contexts[name], proposer, *message[1:])
             if response := inbox.pop(proposer, None):
                 responses[response[0], proposer][name] = response[2:]
-            print(f"   {name} → {response or '✗'}")
+            action = _("responds") if response else _("ignores it")
+            accepted = "-" if node.accepted_value is None else f"{node.accepted_value}@{node.accepted_ballot[0]}"
+            print(f"   {name} {action:10} │ promised={node.promised[0]}  accepted={accepted}")
         if kind == "accept" and 2 * len(responses["accepted", proposer]) > size:
-            print("   " + _("★ {value} is chosen", value=message[2]))
+            chosen.add(message[2])
+            note = _("← two different values are chosen") if len(chosen) > 1 else ""
+            print("  ", _("★ {value} is chosen", value=message[2]), note)

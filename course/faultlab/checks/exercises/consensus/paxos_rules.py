@@ -182,6 +182,8 @@ class AcceptorWatch(_Watch):
     def see(self, step: Handled) -> Iterator[Breach]:
         said = [s for s in step.sends if _name(s[2]) in LENGTHS]
         match step.given if step.kind == "deliver" else None:
+            case ("prepare" | "accept", *_) if not well_formed(step.given):
+                return  # the sender is at fault, and the message may have no ballot to compare
             case ("prepare" | "accept", ballot, *_) if ballot < self.promised:
                 yield from self._lower(ballot, said or [s for s in step.sends if s[1] == step.other])
             case ("prepare", ballot):
@@ -224,7 +226,7 @@ class AcceptorWatch(_Watch):
         self.promised = ballot
         for at, to, message in said:
             if (to, message) != (step.other, promise):
-                reports = to == step.other and message[:2] == promise[:2]
+                reports = to == step.other and tuple(message)[:2] == promise[:2]
                 text = N_("Rule 1: Expected {node} to send {expected} to {who}, but it sent {sent} to {to}.")
                 values = {"who": step.other, "expected": repr(promise), "sent": repr(message), "to": to}
                 yield self.breach(REPORT if reports else SILENT, at, text, **values)

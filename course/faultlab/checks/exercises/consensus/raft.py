@@ -419,7 +419,7 @@ def _by_step(
                     passed[key] = True
             except Failed as failure:
                 if _majority_is_none(t):
-                    t.fail(_("Decision 3: `is_majority` returned None. It must return True or False."))
+                    t.fail(_("Quorum: `is_majority` returned None. It must return True or False."))
                 _blame_first_violation(t, step, str(failure), unwritten)
                 raise
 
@@ -496,7 +496,7 @@ def _all_hold_entries(count: int) -> Reached:
 
 @register(
     "raft.candidate",
-    title=N_("Decisions 1 and 5: A node starts a new term, or adopts a higher one"),
+    title=N_("A node starts a new term, or adopts a higher one"),
     examples=shown("start", "a voter stands twice", "a candidate steps down"),
     generate=lambda rng: orders(rng, "start"),
     hidden=1,
@@ -551,7 +551,7 @@ def _as_it_should(s: Snapshot) -> bool | str:
 
 @register(
     "raft.elected",
-    title=N_("Decisions 2–4: One node is elected, and the others follow it"),
+    title=N_("One node is elected, and the others follow it"),
     examples=[
         *shown("late questions", "a no before the yeses", "votes for a follower", "one timeout"),
         [["two are down", 1]],
@@ -573,7 +573,7 @@ SAFE_ELECTIONS = ("two timeouts", "rivals", "four nodes", "old votes", "votes of
 
 @register(
     "raft.election_safety",
-    title=N_("Decisions 1–5: There's at most one leader per term"),
+    title=N_("There's at most one leader per term"),
     examples=shown(*SAFE_ELECTIONS),
     generate=lambda rng: orders(rng, *SAFE_ELECTIONS),
     hidden=1,
@@ -585,7 +585,7 @@ def election_safety(t: Trial, situation: str, order: str) -> None:
 
 @register(
     "raft.vote_kept",
-    title=N_("Decision 6: A node doesn't vote twice in a term, even after a crash"),
+    title=N_("A node doesn't vote twice in a term, even after a crash"),
     examples=shown("a candidate restarts", "a term without a vote", "a leader restarts", "rivals and a crash"),
     generate=lambda rng: orders(rng, "a leader restarts", "rivals and a crash"),
     hidden=1,
@@ -604,7 +604,7 @@ OF_TERMS = (promised.ONE_VOTE, promised.TERMS_GROW, promised.TERMS_EXCHANGED)
 
 @register(
     "raft.terms",
-    title=N_("Decisions 5 and 6: Nodes adopt higher terms, and a node's term never decreases"),
+    title=N_("Nodes adopt higher terms, and a node's term never decreases"),
     examples=shown("a candidate is two terms behind", "an old question", "an old leader"),
     generate=lambda rng: [*orders(rng, "an old question", "an old leader"), ["faults", rng.randrange(10**6)]],
     hidden=1,
@@ -633,7 +633,7 @@ def _sent(trace: Trace) -> dict[int, Any]:
 
 @register(
     "raft.split_vote",
-    title=N_("Decisions 1, 2, and 5: A new election resolves a split vote"),
+    title=N_("A new election resolves a split vote"),
     examples=[*shown("rivals", "tie"), [["asked twice", 1]]],
     generate=lambda rng: [*orders(rng, "rivals", "tie"), ["asked twice", rng.randrange(10**6)]],
     hidden=1,
@@ -677,7 +677,7 @@ def _asked_twice(t: Trial, seed: int) -> None:
 
 @register(
     "raft.stable",
-    title=N_("Decision 5: A healthy leader isn't deposed, and a failed one is replaced"),
+    title=N_("A healthy leader isn't deposed, and a failed one is replaced"),
     examples=[*shown("deposed"), [["calm", 1]], *shown(*_raft_timers.ELECTION_CASES)],
     generate=lambda rng: [*orders(rng, "deposed"), ["calm", rng.randrange(10**6)]],
     hidden=1,
@@ -784,7 +784,7 @@ def _draws(t: Trial, trace: Trace, formed: Trace) -> None:
 
 @register(
     "raft.replicated",
-    title=N_("Decisions 8 and 9: An entry is replicated to every node and committed"),
+    title=N_("An entry is replicated to every node and committed"),
     examples=shown(
         "followers hold different parts", "a call on its way", "two entries at once", "two of five are down", "a leader"
     ),
@@ -829,7 +829,7 @@ MATCHING = {"two calls": 2, "stale leader": 2, "third leader": 3, "the first ent
 
 @register(
     "raft.log_matching",
-    title=N_("Decision 8: Two logs that share an entry are identical up to that entry"),
+    title=N_("Two logs that share an entry are identical up to that entry"),
     examples=shown("old messages", "a longer tail differs", "an older entry wins", *MATCHING),
     generate=lambda rng: orders(rng, *rng.sample([*MATCHING], 3)),
     hidden=1,
@@ -855,7 +855,7 @@ UP_TO_DATE = {"stale leader": 2, "rejoin": 1, "a leader": 1}
 
 @register(
     "raft.up_to_date",
-    title=N_("Decision 7: A node that's missing committed entries can't be elected, but an up-to-date node can"),
+    title=N_("A node that's missing committed entries can't be elected, but an up-to-date node can"),
     examples=shown(
         "the second candidate is better", "older and longer", *UP_TO_DATE, *ELECTABLE, *_raft_timers.REPLICATION_CASES
     ),
@@ -889,7 +889,7 @@ DURABLE = {
 
 @register(
     "raft.durability",
-    title=N_("Decisions 6, 8, and 9: Committed entries are on disk on a quorum of nodes"),
+    title=N_("Committed entries are on disk on a quorum of nodes"),
     examples=shown("a log is replaced by one as long", *DURABLE),
     generate=lambda rng: orders(rng, *rng.sample([*DURABLE], 3)),
     hidden=1,
@@ -901,7 +901,7 @@ def durability(t: Trial, situation: str, order: str) -> None:
 
 @register(
     "raft.figure_8",
-    title=N_("Decision 9: Entries from earlier terms aren't committed by counting replicas"),
+    title=N_("Entries from earlier terms aren't committed by counting replicas"),
     examples=shown("an old entry before a new one", "Figure 8", "an old entry"),
     generate=lambda rng: orders(rng, "Figure 8", "an old entry"),
     hidden=1,
@@ -916,7 +916,7 @@ def figure_8(t: Trial, situation: str, order: str) -> None:
 
 @register(
     "raft.append_only",
-    title=N_("Decisions 7 and 8: A leader never deletes or changes its own entries"),
+    title=N_("A leader never deletes or changes its own entries"),
     examples=shown("a leader is refused"),
     generate=lambda rng: [*orders(rng, "a leader is refused"), ["faults", rng.randrange(10**6)]],
     hidden=1,
@@ -946,7 +946,7 @@ def _torn(t: Trial, seed: int) -> None:
 
 @register(
     "raft.catch_up",
-    title=N_("Decisions 8 and 9: A follower that has fallen behind catches up"),
+    title=N_("A follower that has fallen behind catches up"),
     examples=[[["cut off", 1]], [["empty disk", 1]]],
     generate=lambda rng: [[rng.choice(["cut off", "empty disk"]), rng.randrange(10**6)]],
     hidden=1,
@@ -1230,7 +1230,7 @@ AGAIN = ("impatient", "answers are lost", "the leader is lost", "too late", "an 
 
 @register(
     "raft.sessions",
-    title=N_("Decision 10: A retried request is executed once, and every retry gets its result"),
+    title=N_("A retried request is executed once, and every retry gets its result"),
     examples=[*shown("a number is skipped"), *([[name, 1]] for name in (*AGAIN, "a third time"))],
     generate=lambda rng: [[name, rng.randrange(10**6)] for name in AGAIN],
     hidden=1,

@@ -62,11 +62,11 @@ def terms_of(log: Any) -> list[int]:
 
 
 def stands(trace: Trace) -> Breaches:
-    """Decision 1."""
+    """Candidacy."""
     for step, before, after in transitions(trace):
         if (step.kind, step.given) == ("timer", "election") and before["role"] != LEADER:
             context = _(
-                "Decision 1: {node}'s election timer fired in term {term}, so it must start the next term and vote for "
+                "Candidacy: {node}'s election timer fired in term {term}, so it must start the next term and vote for "
                 "itself.",
                 node=step.node,
                 term=before["term"],
@@ -75,7 +75,7 @@ def stands(trace: Trace) -> Breaches:
 
 
 def votes(trace: Trace, compares_logs: bool = True) -> Breaches:
-    """Decision 2, and decision 7 if the class `compares_logs`."""
+    """Voting, and log comparison if the class `compares_logs`."""
     for step, before, after in received(trace, "request_vote"):
         _name, term, last_index, last_term = step.given
         log, vote = before["log"], None if term > before["term"] else before["voted_for"]
@@ -87,49 +87,49 @@ def votes(trace: Trace, compares_logs: bool = True) -> Breaches:
         shown = {"node": step.node, "candidate": step.other, "term": term}
         if granted == due:
             context = (
-                _("Decision 2: {node} voted for {candidate} in term {term}.", **shown)
+                _("Voting: {node} voted for {candidate} in term {term}.", **shown)
                 if granted
-                else _("Decision 2: {node} rejected {candidate}'s vote request for term {term}.", **shown)
+                else _("Voting: {node} rejected {candidate}'s vote request for term {term}.", **shown)
             )
             yield from expect(step, after, context, voted_for=step.other if due else vote)
             continue
         if term < before["term"]:
             text = N_(
-                "Decision 2: {node} is in term {current}, but it granted {candidate}'s vote request for term {term}. "
+                "Voting: {node} is in term {current}, but it granted {candidate}'s vote request for term {term}. "
                 "It must reject a candidate whose term is lower than its own."
             )
         elif vote not in (None, step.other):
             text = N_(
-                "Decision 2: {node} voted for {candidate} in term {term}, but it had already voted for {vote}. A node "
+                "Voting: {node} voted for {candidate} in term {term}, but it had already voted for {vote}. A node "
                 "can vote for only one candidate per term."
             )
         elif granted:
             text = N_(
-                "Decisions 2 and 7: {node} voted for {candidate} in term {term}. It must reject a candidate whose log "
+                "Log comparison: {node} voted for {candidate} in term {term}. It must reject a candidate whose log "
                 "is less up to date than its own. The last entry's (term, index) is {theirs} for {candidate} and {own} "
                 "for {node}."
             )
         elif vote is not None:
             text = N_(
-                "Decision 2: {node} had voted for {candidate} in term {term}, but it didn't grant the vote again when "
+                "Voting: {node} had voted for {candidate} in term {term}, but it didn't grant the vote again when "
                 "{candidate} repeated its request. It must, because the first response may have been lost."
             )
         elif compares_logs:
             text = N_(
-                "Decisions 2 and 7: {node} didn't vote for {candidate} in term {term}. It must, because it hasn't "
+                "Log comparison: {node} didn't vote for {candidate} in term {term}. It must, because it hasn't "
                 "voted in that term and the candidate's log is at least as up to date as its own. The last entry's "
                 "(term, index) is {theirs} for {candidate} and {own} for {node}."
             )
         else:
             text = N_(
-                "Decision 2: {node} didn't vote for {candidate} in term {term}. It must, because it hasn't voted in "
+                "Voting: {node} didn't vote for {candidate} in term {term}. It must, because it hasn't voted in "
                 "that term."
             )
         yield step.at, _(text, current=before["term"], vote=vote, theirs=theirs, own=own, **shown)
 
 
 def wins(trace: Trace) -> Breaches:
-    """Decisions 3 and 4."""
+    """Quorum."""
     given: dict[tuple[str, int], set[str]] = {}
     for step, before, after in received(trace, "vote"):
         _name, term, granted = step.given
@@ -138,7 +138,7 @@ def wins(trace: Trace) -> Breaches:
         if before["role"] != CANDIDATE or term < before["term"] or not granted:
             if after["role"] != before["role"] or step.named("append_entries"):
                 text = _(
-                    "Decision 4: {node} counted {sent} from {voter} while its role was {role} in term {term}. Only "
+                    "Counting: {node} counted {sent} from {voter} while its role was {role} in term {term}. Only "
                     "a candidate counts votes, and only those granted in its current term.",
                     node=step.node,
                     sent=repr(step.given),
@@ -152,7 +152,7 @@ def wins(trace: Trace) -> Breaches:
         voters.add(step.other)
         quorum = len(trace.nodes) // 2 + 1
         context = _(
-            "Decisions 3 and 4: In term {term}, candidate {node} has votes from {voters}. That's {n} of {nodes}, and a "
+            "Quorum: In term {term}, candidate {node} has votes from {voters}. That's {n} of {nodes}, and a "
             "quorum is {quorum}.",
             node=step.node,
             term=term,
@@ -166,7 +166,7 @@ def wins(trace: Trace) -> Breaches:
 
 def saw_higher_term(step: Handled, before: Fields) -> str:
     return _(
-        "Decision 5: {node} was in term {current} when it received a message from {other} in term {term}. It must move "
+        "Step-down: {node} was in term {current} when it received a message from {other} in term {term}. It must move "
         "to that term as a follower, with no known leader and no vote cast.",
         node=step.node,
         current=before["term"],
@@ -176,7 +176,7 @@ def saw_higher_term(step: Handled, before: Fields) -> str:
 
 
 def adopts(trace: Trace) -> Breaches:
-    """Decision 5."""
+    """Step-down."""
     for step, before, after in transitions(trace):
         if step.kind == "deliver" and step.given[1] > before["term"]:
             context = saw_higher_term(step, before)
@@ -186,7 +186,7 @@ def adopts(trace: Trace) -> Breaches:
 
 
 def forgets_leader(trace: Trace) -> Breaches:
-    """Decision 5: only AppendEntries can tell a node the leader of its new term."""
+    """Step-down: only AppendEntries can tell a node the leader of its new term."""
     for step, before, after in transitions(trace):
         if step.kind == "deliver" and step.given[1] > before["term"] and step.given[0] != "append_entries":
             yield from expect(step, after, saw_higher_term(step, before), leader=None)
@@ -194,14 +194,14 @@ def forgets_leader(trace: Trace) -> Breaches:
 
 def restarted(node: str) -> str:
     return _(
-        "Decision 6: {node} crashed and restarted with its disk intact. It must come back as a follower that doesn't "
+        "Persistence: {node} crashed and restarted with its disk intact. It must come back as a follower that doesn't "
         "contradict anything it told other nodes.",
         node=node,
     )
 
 
 def remembers(*fields: str) -> Rule:
-    """Decision 6, for scripts in which a node has told others of these fields before it crashes."""
+    """Persistence, for scripts in which a node has told others of these fields before it crashes."""
 
     def rule(trace: Trace) -> Breaches:
         for step, before, after in transitions(trace):
@@ -213,7 +213,7 @@ def remembers(*fields: str) -> Rule:
 
 
 def merges(trace: Trace) -> Breaches:
-    """Decision 8."""
+    """Log repair."""
     for step, before, after in received(trace, "append_entries"):
         log = before["log"]
         if not any(message[2] for _at, _to, message in step.named("appended")):
@@ -223,7 +223,7 @@ def merges(trace: Trace) -> Breaches:
                 due = log if terms_of(log[prev : prev + len(entries)]) == terms_of(entries) else log[:prev] + entries
                 if terms_of(after["log"]) != terms_of(due):
                     text = _(
-                        "Decision 8: {node}'s log had the terms {before} when it received entries with the terms "
+                        "Log repair: {node}'s log had the terms {before} when it received entries with the terms "
                         "{entries} and prev_log_index={index}. It must add the entries it lacks and truncate only "
                         "at a conflict. Expected the log's terms to be {expected}, but they're {actual}.",
                         node=step.node,
@@ -237,7 +237,7 @@ def merges(trace: Trace) -> Breaches:
 
 
 def commits(trace: Trace) -> Breaches:
-    """Decision 9. It stops when a node loses its disk, because the leader may or may not lower its match index."""
+    """Commit. It stops when a node loses its disk, because the leader may or may not lower its match index."""
     known: dict[tuple[str, int], dict[str, int]] = {}
     end = next((at for at, row in enumerate(trace.rows) if row[1::4] == ("start", "without its disk")), len(trace))
     for step, before, after in received(trace.head(end), "appended"):
@@ -250,7 +250,7 @@ def commits(trace: Trace) -> Breaches:
         most = sorted(held.values(), reverse=True)[len(held) // 2]
         due = max(before["commit_index"], most if terms[:most][-1:] == [term] else 0)
         context = _(
-            "Decision 9: {node} is the leader in term {term}, and its log has the terms {terms}. The highest "
+            "Commit: {node} is the leader in term {term}, and its log has the terms {terms}. The highest "
             "index known to be stored on each node is {held}. It must commit the highest entry from its own term "
             "that's stored on a quorum, and nothing beyond that.",
             node=step.node,

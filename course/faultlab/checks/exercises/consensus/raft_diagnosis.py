@@ -96,7 +96,7 @@ def _last_term(log: Any) -> int:
 
 
 def _restarts(trace: Trace) -> Breaches:
-    """Decision 6. A node may lose changes that it hasn't told anyone about yet."""
+    """Persistence. A node may lose changes that it hasn't told anyone about yet."""
     since_last_send: dict[str, list[tuple[Any, ...]]] = {}
     for step, before, after in transitions(trace):
         allowed = since_last_send.setdefault(step.node, [(before["term"], before["voted_for"])])
@@ -108,7 +108,7 @@ def _restarts(trace: Trace) -> Breaches:
 
 
 def _terms_and_votes(trace: Trace) -> Breaches:
-    """Decision 5, for the steps that `decisions.adopts` doesn't cover."""
+    """Step-down, for the steps that `decisions.adopts` doesn't cover."""
     for step, before, after in transitions(trace):
         if step.kind != "deliver":
             continue
@@ -125,7 +125,7 @@ def _terms_and_votes(trace: Trace) -> Breaches:
 
 
 def _tallies(trace: Trace) -> Breaches:
-    """Decisions 1 and 4: a candidate's `votes` holds only nodes that voted for it in this term."""
+    """Counting: a candidate's `votes` holds only nodes that voted for it in this term."""
     granted: dict[tuple[str, int], set[str]] = {}
     for step, before, after in transitions(trace):
         voters = granted.setdefault((step.node, after["term"]), {step.node})
@@ -142,7 +142,7 @@ def _tallies(trace: Trace) -> Breaches:
             yield (
                 step.at,
                 _(
-                    "Decision 1: {node} started term {term}, in which only its own vote counts so far. Expected "
+                    "Candidacy: {node} started term {term}, in which only its own vote counts so far. Expected "
                     "`votes` to be {expected}, but it's {actual}.",
                     **shown,
                 ),
@@ -151,7 +151,7 @@ def _tallies(trace: Trace) -> Breaches:
             yield (
                 step.at,
                 _(
-                    "Decision 4: {node} counted {sent} from {voter}, which isn't a vote granted in its current "
+                    "Counting: {node} counted {sent} from {voter}, which isn't a vote granted in its current "
                     "term, {term}. Expected `votes` to be {expected}, but it's {actual}.",
                     sent=repr(step.given),
                     voter=step.other,
@@ -245,7 +245,7 @@ def _follows(trace: Trace) -> Breaches:
 
 
 def _keeps_log(trace: Trace) -> Breaches:
-    """Decision 6 for the log, and the steps in which a log may change at all."""
+    """Persistence for the log, and the steps in which a log may change at all."""
     for step, before, after in transitions(trace):
         if step.kind == "start" or before["log"] == after["log"]:
             continue
@@ -261,7 +261,7 @@ def _keeps_log(trace: Trace) -> Breaches:
             yield (
                 step.at,
                 _(
-                    "Decision 6: {node} told another node about its log without persisting entry {index}. Expected "
+                    "Persistence: {node} told another node about its log without persisting entry {index}. Expected "
                     '`ctx.disk["log"]` to hold {after}, but it holds {saved}.',
                     node=step.node,
                     index=agreed(saved, after["log"]) + 1,
@@ -291,7 +291,7 @@ def _commits_only_when_told(trace: Trace) -> Breaches:
 
 
 class _Machine:
-    """The state machine that decision 10 describes, after applying a log's first entries."""
+    """The state machine that the contract describes, after applying a log's first entries."""
 
     def __init__(self, log: Any) -> None:
         self.registers: dict[str, Any] = {}
@@ -328,7 +328,7 @@ def _registers(fields: Fields) -> dict[Any, Any] | None:
 
 
 def _applies(trace: Trace) -> Breaches:
-    """Decision 10, as far as `registers` shows it."""
+    """Retries, as far as `registers` shows it."""
     for step, before, after in transitions(trace):
         first, last = 0 if step.kind == "start" else before["last_applied"], after["last_applied"]
         if last < after["commit_index"] <= len(after["log"]):
@@ -340,7 +340,7 @@ def _applies(trace: Trace) -> Breaches:
         if _registers(before) != earlier.registers or _registers(after) in (None, machine.registers):
             continue
         text = _(
-            "Decision 10: {node} applied {requests}. It must execute each new request once and skip any request whose "
+            "Retries: {node} applied {requests}. It must execute each new request once and skip any request whose "
             "number isn't higher than the client's last one.",
             node=step.node,
             requests=", ".join(f"{command[0]} {command[1]}" for _term, command in after["log"][first:last] if command),
@@ -372,7 +372,7 @@ def _responds(trace: Trace) -> Breaches:
                     yield (
                         step.at,
                         _(
-                            "Decision 10: {node} responded to request {request} with {actual}. Expected {expected}, "
+                            "Retries: {node} responded to request {request} with {actual}. Expected {expected}, "
                             "the result of executing that request the first time it appears in the log.",
                             actual=repr(result),
                             expected=repr(expected),
