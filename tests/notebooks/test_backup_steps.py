@@ -1,5 +1,6 @@
 """Each step of exercise 3.3 shows the failure that its text describes, and can be finished without the later ones."""
 
+import random
 import re
 from pathlib import Path
 
@@ -40,7 +41,8 @@ MOVES = {
         "Documents: backup 2/Retention/7 years", "Documents: backup 2/Storage class/deep",
     ],
     "ransomware": [f"{n}: backup/Immutable/Yes" for n in ("Transactions", "Profiles", "Documents", "Audit log")],
-    "unreadable": [f"Add protection/+ {name}" for name in ("Transactions", "Profiles", "Documents", "Audit log")],
+    "unreadable": [*(f"Add protection/+ {name}" for name in ("Transactions", "Profiles", "Documents", "Audit log")),
+                   "Documents: backup 3/Storage class/instant"],
     "stalled": [f"Alert thresholds/{name}/1 d" for name in ("Transactions", "Profiles", "Documents", "Audit log")],
 }  # fmt: skip
 
@@ -84,15 +86,39 @@ def met(plan, *scenarios):
     return [row.is_met for scenario in scenarios for row in view(plan, scenario).requirements]
 
 
+def passes(plan, scenarios):
+    views = (view(plan, scenario) for scenario in scenarios)
+    return all(all(row.is_met for row in v.requirements) and (v.defers_budget or v.budget.is_met) for v in views)
+
+
+@pytest.mark.parametrize("language", build.LANGUAGES)
+def test_every_scenario_has_its_workbench_in_the_step_that_sets_its_goal(language):
+    cells = nbformat.read(build.ROOT / f"exercises/{language}/3.3-backup/3.3-backup.ipynb", 4).cells
+    after_goals = [cells[i + 1].source for i, cell in enumerate(cells) if re.search(r"\*(Goal|Цель):", cell.source)]
+    assert after_goals == [f'design_panel("BACKUP_PLAN", "{scenario}")' for scenario in SCENARIOS]
+
+
+@pytest.mark.parametrize(("last", "exempt"), [("retention", {"ransom", "unreadable", "stopped"}), ("stalled", set())])
+def test_a_plan_passes_every_tab_exactly_when_it_passes_every_check(last, exempt):
+    tabs = list(SCENARIOS)[: list(SCENARIOS).index(last) + 1]
+    plan, rng, verdicts = play(before(last), last, MOVES[last]), random.Random(0), set()
+    for _ in range(20):
+        edited = source.changed(plan, *rng.choice(list(offered(plan, rng.choice(tabs)).values())))
+        verdicts.add(is_green := passes(edited, tabs))
+        assert is_green == all(score == 1 for name, score in plan_scores(edited).items() if name not in exempt)
+        plan = edited if is_green else plan
+    assert verdicts == {True, False}
+
+
 @pytest.mark.parametrize(
     ("marker", "output"),
     [
-        ("snapshots", r"hour 48: \[47, 48\]"),
-        ("balances", "= 360"),
-        ("segments", "promises hour 46\nReplay reaches hour 30.0\n"),
-        ("Failure at hour", r"6.9 h lost.*\n.*5.0 h lost"),
+        ("snapshots", "hour 48\n✗ Deleted payments recovered: 0"),
+        ("balances", "total 360 ✗"),
+        ("segments", "(?s)promises hour 46.*48: ✗ rejected, database at hour 30\n"),
+        ("uploading", "backup-2: 6.9 h lost"),
         ("checksum", "empty: True\nChecksum matches: True\nCan't restore"),
-        ("weekly", r"(?s)0.2 h lost, 1.7 h down.*0.2 h lost, 8.4 h down"),
+        ("weekly", r"(?s)0.2 h  1.7 h.*0.2 h  8.4 h"),
     ],
 )
 def test_a_demo_shows_its_failure(marker, output, capsys):
@@ -120,11 +146,11 @@ def test_the_notebook_starts_with_the_inherited_plan(language):
     assert source.read(next(c for c in code_cells(language) if c.startswith("BACKUP_PLAN")), "BACKUP_PLAN") == STARTER
 
 
-def test_the_inherited_plan_earns_nothing_and_a_trivial_edit_earns_little():
+def test_the_inherited_plan_earns_nothing_even_after_a_trivial_edit():
     assert not any(plan_scores(STARTER).values())
     assert not any(all(met(STARTER, scenario)) for scenario in SCENARIOS)
     edited = plan_scores(play(STARTER, "deletion", ["Backup/Interval/12 h"]))
-    assert {name: score for name, score in edited.items() if score} == {"budget": 0.5}
+    assert not any(edited.values())
 
 
 def test_each_step_fails_until_it_is_tuned_and_the_controls_reach_full_marks():
@@ -132,7 +158,7 @@ def test_each_step_fails_until_it_is_tuned_and_the_controls_reach_full_marks():
     for count, scenario in enumerate(names, start=1):
         assert not all(met(plan, scenario))
         plan = play(plan, scenario, MOVES[scenario])
-        assert all(met(plan, *names[:count])) and view(plan, scenario).budget.is_met
+        assert passes(plan, names[:count])
     assert set(plan_scores(plan).values()) == {1}
 
 
@@ -157,8 +183,8 @@ def test_the_panel_agrees_with_the_checks():
         }  # fmt: skip
         assert {name: all(rows) for name, rows in shown.items()} == {name: score[name] == 1 for name in shown}
         assert met(plan, "retention")[4] or not all(score[name] == 1 for name in model.BANK)
-        if all(met(plan, "retention")[:5]):
-            assert (view(plan, "retention").budget.is_met and met(plan, "retention")[5]) == (score["budget"] == 1)
+        if all(met(plan, "retention")):
+            assert view(plan, "retention").budget.is_met == (score["budget"] == 1)
 
 
 def test_the_predictions_come_out_as_the_text_says():
@@ -177,19 +203,26 @@ def test_the_prices_are_as_the_text_says():
 
     assert documents_usd(play(STARTER, "documents", ["Backup/Location/Second zone"])) < documents_usd(STARTER) / 4
     assert documents_usd(before("drill")) < 400
-    one_backup_each = play(before("retention"), "retention", MOVES["retention"][:-4])
-    assert met(one_backup_each, "retention") == [True] * 5 + [False]
+    all_instant = play(before("retention"), "retention", MOVES["retention"][:-5])
+    assert all(met(all_instant, "retention")) and not passes(all_instant, ["retention"])
+    assert round(model.total_usd_month(plan_in(STARTER)), -2) == 6200
     full = model.cost_usd_month(model.TRANSACTIONS, model.Copy(model.FULL, model.ZONE, 24, 2555))
     assert round(full / model.cost_usd_month(model.DOCUMENTS, model.Copy(model.CHANGES, model.REGION, 3, 2555))) == 4
 
 
-@pytest.mark.parametrize(
-    ("merge", "rows", "sign"), [("restored", 46, "✗"), ("live | restored", 51, "✗"), ("restored | live", 51, "✓")]
-)
-def test_the_restored_payments_verify_only_if_live_rows_win(merge, rows, sign, capsys):
-    cell = next(cell for cell in code_cells() if "def restore_payments" in cell)
-    exec(tasks()["restore"].reference + "\n" + cell.replace("production = restored", f"production = {merge}"), {})
-    assert re.search(f"(?s)Payments: {rows} of 51.*{sign}", capsys.readouterr().out)
+@pytest.mark.parametrize("language", build.LANGUAGES)
+def test_only_a_repair_that_isolates_the_damage_matches_the_statement(language, capsys):
+    cell = next(cell for cell in code_cells(language) if "def drill" in cell)
+    exec(tasks()["restore"].reference + "\n" + cell, names := {})
+    assert re.findall("✗.*id (.*)", capsys.readouterr().out) == ["[47, 48, 49, 50]", "[43]", "[7]", "[43]"]
+
+    def repair(live):
+        clean, damaged = (names["rows"](names["restore"](hour)) for hour in (46, 46.5))
+        live.executemany("INSERT OR IGNORE INTO payments VALUES (?, ?)", clean.items() - damaged.items())
+        return live
+
+    names["drill"](repair)
+    assert capsys.readouterr().out.count("✓") == 3
 
 
 def score_in_revision(revision, check, plan):
@@ -208,12 +241,18 @@ def test_an_old_copy_keeps_its_points_for_a_plan_that_equals_the_starter():
         ("transactions", "outage", "Standby/Synchronous/Yes"),
         ("transactions", "outage", "Backup/Location/Primary zone"),
         ("transactions", "corruption", "Runbook/Corruption/Fail over"),
-        ("budget", "retention", "Documents: backup 2/Storage class/instant"),
+        ("budget", "retention", "Documents: backup 2/Storage class/infrequent"),
     ],
 )
 def test_the_added_rules_cost_points_only_in_copies_that_state_them(check, scenario, move):
     plan = play(before("ransomware"), scenario, [move])
     assert score_in_revision(2, check, plan) < score_in_revision(1, check, plan) == 1
+
+
+def test_a_near_miss_earns_half_credit_only_in_copies_that_say_so():
+    plan = play(before("ransomware"), "drill", ["Profiles: backup/Interval/4 h"])
+    assert score_in_revision(1, "profiles", plan) > 0.98
+    assert score_in_revision(2, "profiles", plan) == (3 * 0.5 + 1) / 4
 
 
 def test_group_labels_are_unique_and_survive_a_change_of_kind():

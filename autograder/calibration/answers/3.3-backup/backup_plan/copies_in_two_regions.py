@@ -4,9 +4,8 @@ NAMES = ["transactions", "profiles", "documents", "audit_log"]
 BACKUP_PLAN = {
     "backups": {
         "transactions": [
-            {"kind": "standby", "location": "other_zone", "synchronous": True},
             {"kind": "standby", "location": "other_region"},
-            {"kind": "full", "location": "other_region", "interval": "12 h", "retention": "21 days", "immutable": True},
+            {"kind": "full", "location": "other_region", "interval": "2 d", "retention": "21 days", "immutable": True},
             {"kind": "log", "location": "other_region", "interval": "5 min", "retention": "21 days", "immutable": True},
             {
                 "kind": "incremental",
@@ -18,7 +17,8 @@ BACKUP_PLAN = {
             },
         ],
         "profiles": [
-            {"kind": "full", "location": "other_region", "interval": "3 h", "retention": "16 days", "immutable": True},
+            {"kind": "full", "location": "other_region", "interval": "1 d", "retention": "16 days", "immutable": True},
+            {"kind": "log", "location": "other_region", "interval": "3 h", "retention": "16 days"},
             {
                 "kind": "full",
                 "location": "other_region",

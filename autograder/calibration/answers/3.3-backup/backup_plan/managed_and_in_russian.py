@@ -4,7 +4,6 @@ NAMES = ["transactions", "profiles", "documents", "audit_log"]
 BACKUP_PLAN = {
     "backups": {
         "transactions": [
-            {"kind": "standby", "location": "other_zone", "synchronous": True},
             {"kind": "standby", "location": "other_region"},
             {
                 "kind": "incremental",
@@ -40,7 +39,7 @@ BACKUP_PLAN = {
                 "location": "other_region",
                 "interval": "1 сут",
                 "retention": "7 лет",
-                "storage_class": "instant",
+                "storage_class": "deep",
                 "immutable": True,
             },
         ],
@@ -74,7 +73,7 @@ BACKUP_PLAN = {
                 "location": "other_region",
                 "interval": "6 ч",
                 "retention": "7 лет",
-                "storage_class": "instant",
+                "storage_class": "deep",
                 "immutable": True,
             },
             {

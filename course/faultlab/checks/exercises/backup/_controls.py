@@ -87,9 +87,7 @@ def _entry(label: str, name: str, copy: model.Copy, path: Path, entry: Any, keys
     for key in (key for key in keys if key not in unused.split()):
         at, typed = _find(entry, key)
         options = _options(model.BANK[name], copy, key, typed, language())
-        choice = Choice((*path, *at), _(LABELS[key]), options, default=options[0].value)
-        # Sliders are taller than menus, so a long form has no room for them.
-        choices.append(replace(choice, kind="slider") if key in UNITS and len(keys) <= 3 else choice)
+        choices.append(Choice((*path, *at), _(LABELS[key]), options, default=options[0].value))
     kept = "" if copy.kind == model.STANDBY else f"{spoken(copy.keep_d * DAY_S)} · "
     note = kept + price(model.cost_usd_month(model.BANK[name], copy))
     return Group(label, choices, note, [Action(path, _("Remove"))] if choices else [])

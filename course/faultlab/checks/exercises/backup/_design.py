@@ -60,8 +60,8 @@ def _case(plan: model.Plan, name: str, key: str, label: str) -> Case:
 
 
 def _objectives(case: Case) -> Iterator[Requirement]:
-    r = case.recovery
-    limits = [(_("downtime"), r.meets_rto, r.downtime_s / r.rto_s), (_("loss"), r.meets_rpo, r.loss_s / r.rpo_s)]
+    r, loss = case.recovery, _("prior writes lost") if case.disaster.since_h else _("loss")
+    limits = [(_("downtime"), r.meets_rto, r.downtime_s / r.rto_s), (loss, r.meets_rpo, r.loss_s / r.rpo_s)]
     for (objective, is_met, ratio), cell in zip(limits, r.cells(), strict=True):
         actual, target = cell.split(" / ")
         yield Requirement(f"{case.label}: {objective}", actual, f"≤ {target}", is_met, ratio)
@@ -85,7 +85,7 @@ def _lane(case: Case) -> Lane:
 
 
 def _story(case: Case) -> str:
-    outcome = case.outcome
+    outcome, loss_s, since_s = case.outcome, case.recovery.loss_s, case.disaster.since_h * HOUR_S
     if outcome.reason or outcome.remark:
         why = _(report.REASONS[outcome.reason] if outcome.reason else report.REMARKS[outcome.remark])
     elif not case.recovery.meets_rto:
@@ -94,10 +94,13 @@ def _story(case: Case) -> str:
         if step == "try the standby":
             why = _("The team loses an hour trying a standby that was hit too.")
     elif not case.recovery.meets_rpo:
-        why = _("No usable backup or log has the last {time} of writes.", time=spoken(case.recovery.loss_s))
+        why = _("No usable backup or log has the last {time} of writes.", time=spoken(loss_s))
+        if since_s and "replay the log" in dict(outcome.steps):
+            why = _("The archive lags by about {lag}, but keeps running for another {since}, so you lose {loss}.",
+                    lag=spoken(loss_s + since_s), since=spoken(since_s), loss=spoken(loss_s))  # fmt: skip
     else:
         why = _("Service is back after {time}.", time=spoken(case.recovery.downtime_s))
-        if since_s := case.disaster.since_h * HOUR_S:
+        if since_s:
             why += " " + _("The last {time} of writes still have to be reconciled.", time=spoken(since_s))
     return f"{_(OPENINGS[case.disaster.name], data=_(NOUNS[case.name]))} {why}"
 
@@ -147,20 +150,20 @@ def view(data: Any, scenario: str) -> View:
             rows.append(Requirement(rule, _("Yes") if is_met else _("No"), "", is_met))
             remarks += [] if is_met else [why]
     if scenario == "retention":
-        (cost, why), cap = _rules.archive_cost(plan), _rules.ARCHIVE_USD_MONTH
         count = sum(case.recovery.met for case in cases)
         rows = [_retention(plan, name) for name in names]
         remarks = [_("The auditor asks for {data} from seven years ago, but no backup qualifies.", data=_(NOUNS[name]))
-                   for name, row in zip(names, rows, strict=True) if not row.is_met] + [why]  # fmt: skip
+                   for name, row in zip(names, rows, strict=True) if not row.is_met]  # fmt: skip
         rows.append(Requirement(_("Recoveries on target"), str(count), str(len(cases)), focus.recovery.met))
-        rows.append(limit(_("Long-term backups"), cost, cap, price))
         # Cheaper storage can break an earlier fix, so each dataset's closest call stays in view.
         cases = [max((c for c in cases if c.name == name), key=lambda c: _tightest(c).ratio or 0) for name in names]
     lanes = list(map(_lane, cases))
     if scenario in ("corruption", "ransomware"):
-        lanes.append(Lane(_("Rolled back"), [], lost_s=focus.disaster.since_h * HOUR_S, lost_target_s=0))
+        lanes.append(Lane(_("To redo"), [], lost_s=focus.disaster.since_h * HOUR_S, lost_target_s=0))
+    budget = limit(_("Cost per month"), model.total_usd_month(plan), _rules.BUDGET_USD_MONTH, price)
+    if names == EVERYTHING and not budget.is_met:
+        remarks.append(_("Everything recovers, but the plan is over budget."))
     story = remarks[0] if remarks and focus.recovery.met else _story(focus)
-    budget = limit(_("Cost per month"), model.total_usd_month(plan), report.BUDGET_USD_MONTH, price)
     controls = groups(data, plan, names, disasters, keys.split())
     return View(story, controls, zones, rows, lanes, budget, defers_budget=names != EVERYTHING)
 

@@ -1,9 +1,10 @@
 """The rules that revision 2 added to the backup plan, shared by the checks and the workbench."""
 
-from faultlab.i18n import _, number
+from faultlab.i18n import _
 from faultlab.models import backup_plan as model
 
-ARCHIVE_USD_MONTH = 1_800
+BUDGET_USD_MONTH = 3_000
+MISS_CREDIT_MAX = 0.5
 
 
 def transaction_rules(plan: model.Plan) -> list[tuple[str, str, bool, str]]:
@@ -15,12 +16,6 @@ def transaction_rules(plan: model.Plan) -> list[tuple[str, str, bool, str]]:
          _("Every payment now waits for a round trip to the second region, even on a good day.")),
         ("region", _("History survives"), model.LOG in kinds and bool(kinds & {model.FULL, model.CHANGES}),
          _("A region outage takes the backup or the log with it, so you can no longer undo a mistake.")),
-        ("damage", _("No futile failover"), plan.first.get("damage") != model.SWITCH,
+        ("damage", _("Restore comes first"), plan.first.get("damage") != model.SWITCH,
          _("After corruption, the runbook sends the team to a standby that has the same bad data.")),
     ]  # fmt: skip
-
-
-def archive_cost(plan: model.Plan) -> tuple[float, str]:
-    usd = sum(cost for _name, c, cost in model.bill(plan) if c.kind != model.LOG and c.keep_d > model.YEAR_D)
-    return usd, _("Backups that are kept for over a year cost ${usd} a month, and their limit is ${limit}.",
-                  usd=number(usd), limit=number(ARCHIVE_USD_MONTH))  # fmt: skip

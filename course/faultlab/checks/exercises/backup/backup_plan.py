@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable, Sequence
+from dataclasses import replace
 
 from faultlab._compat import retired_names
 from faultlab.checks.exercises.backup import _rules
@@ -18,7 +19,6 @@ from faultlab.checks.exercises.backup.plan_report import (
     backup_report,
     retention,
     simulate,
-    total_cost,
 )
 from faultlab.checks.exercises.backup.plan_schema import LOCATIONS, parse, plan_in, public_name
 from faultlab.checks.judging import Schedule, Trial, _revisions, register
@@ -48,6 +48,11 @@ def _missed_since_revision_2(t: Trial, rules: Sequence[Requirement]) -> list[Req
     return missed
 
 
+def _score(t: Trial, rules: Sequence[Requirement]) -> float:
+    most = _rules.MISS_CREDIT_MAX if _revisions.applies(t, "backup_plan", 2) else 1
+    return score(t, [rule if rule.met else replace(rule, credit=min(rule.credit, most)) for rule in rules])
+
+
 def _recovers(plan: Plan, name: str, disaster: str) -> Requirement:
     recovery, why = simulate(plan, name, disaster)
     text = recovery.describe(f"{public_name(name)}, {_(DISASTER_NAMES[disaster])}")
@@ -59,7 +64,7 @@ def _score_datasets(t: Trial, names: Sequence[str], requirement: Callable[[Plan,
     parsed = parse_plan(t, parse, lenient=True)
     _require_a_change(t, parsed.plan)
     errors = parsed.errors
-    return score(t, [target(False, str(errors[n])) if n in errors else requirement(parsed.plan, n) for n in names])
+    return _score(t, [target(False, str(errors[n])) if n in errors else requirement(parsed.plan, n) for n in names])
 
 
 def _register_dataset(name: str, title: str) -> None:
@@ -69,7 +74,7 @@ def _register_dataset(name: str, title: str) -> None:
         _require_a_change(t, plan, [name])
         rules = _rules.transaction_rules(plan) if name == "transactions" else []
         missed = _missed_since_revision_2(t, [target(met, why) for key, _label, met, why in rules if key in disasters])
-        return score(t, [*(_recovers(plan, name, disaster) for disaster in disasters), *missed])
+        return _score(t, [*(_recovers(plan, name, disaster) for disaster in disasters), *missed])
 
 
 _register_dataset("transactions", N_("Transactions meet their RTO and RPO in all four disasters"))
@@ -91,8 +96,10 @@ def years(t: Trial, schedule: Schedule) -> float:
 def budget(t: Trial, schedule: Schedule) -> float:
     plan = parse_plan(t, plan_in)
     _require_a_change(t, plan)
-    usd, text = total_usd_month(plan), total_cost(plan)
-    if usd > BUDGET_USD_MONTH:
+    usd = total_usd_month(plan)
+    most = _rules.BUDGET_USD_MONTH if _revisions.applies(t, "backup_plan", 2) else BUDGET_USD_MONTH
+    text = _("The plan costs ${usd} a month, and the budget is ${budget}.", usd=number(usd), budget=number(most))
+    if usd > most:
         items = [f"{public_name(name)} ({public_name(copy.kind)}, {LOCATIONS[copy.place]}) ${number(cost)}"
                  for name, copy, cost in bill(plan)[:3]]  # fmt: skip
         text += " " + _("Largest items: {items}.", items="; ".join(items))
@@ -100,11 +107,7 @@ def budget(t: Trial, schedule: Schedule) -> float:
     unprotected = [name for name in BANK if not _is_protected(plan, name)]
     missed = [target(False, _("{name} is lost in every disaster that hits it, so it earns no share of these points.",
                               name=public_name(name))) for name in unprotected]  # fmt: skip
-    archive_usd, why = _rules.archive_cost(plan)
-    weight = len(BANK) - len(unprotected)
-    over = _missed_since_revision_2(t, [at_most(archive_usd, _rules.ARCHIVE_USD_MONTH, why, weight=weight)])
-    limits = [at_most(usd, BUDGET_USD_MONTH, text, weight=weight), *over]
-    return score(t, [*missed, min(limits, key=lambda limit: limit.credit)])
+    return _score(t, [*missed, at_most(usd, most, text, weight=len(BANK) - len(unprotected))])
 
 
 def _is_protected(plan: Plan, name: str) -> bool:

@@ -84,7 +84,9 @@ class Objectives(Spec):
                 message = _("Expected two numbers, (loss, downtime), but your code {did}.", did=result)
                 self.require(rules[::-1], False, message, keep_going=not archive_h)
                 return
-        self.expect(rules[0], loss, archive_h or age_h, what="loss", tolerance=TOLERANCE_H, keep_going=True)
+        unfinished = _("At the worst moment, a backup is about to finish, so you depend on the one before it.")
+        why = _("Only the segment that hasn't been archived yet is lost.") if archive_h else unfinished
+        self.expect(rules[0], loss, archive_h or age_h, why, what="loss", tolerance=TOLERANCE_H, keep_going=True)
         allowed = [restore_h + age_h * replay_share]
         if not archive_h and 0 < loss < 1e9 and abs(downtime) < 1e9:
             self.carried[repr(policy)] = (loss, downtime)
@@ -92,7 +94,10 @@ class Objectives(Spec):
             # A mistake that shows without archiving carries over into this result, so it isn't charged again.
             allowed += [own[1] + age * replay_share for age in (age_h, own[0])]
         expected_h = next((h for h in allowed if equal(downtime, h, TOLERANCE_H)), round(allowed[0], 4))
-        self.expect(rules[1], downtime, expected_h, what="downtime", tolerance=TOLERANCE_H, keep_going=True)
+        why = _("The team's steps take {team:g} h, loading takes {load:g} h, and replay takes {replay:g} h.",
+                team=team_h, load=round(restore_h - team_h, 2), replay=round(age_h * replay_share, 2))  # fmt: skip
+        why += f" {unfinished}" if replay_share else ""
+        self.expect(rules[1], downtime, expected_h, why, what="downtime", tolerance=TOLERANCE_H, keep_going=True)
 
     def generate(self, rng: random.Random) -> Iterator[str]:
         policy = {key: rng.choice(values) for key, values in VALUE_RANGES.items() if key != "archive_interval"}

@@ -92,6 +92,10 @@ class Restore(Spec):
         self.expect(rules, names, chains[best], why, what="names")
         is_combined = involved and (reached != states[best] or reached != point)
         why = _("Backup {name} restores the database to {state}.", name=repr(best), state=states[best])
+        if isinstance(point, int | float) and point > reached:
+            why += " " + (_("Replay must stop at the target.") if reached == target else _("Replay can't cross a gap."))
+        elif isinstance(point, int | float) and (unused := [log for log in logs if log[0] <= point < log[1]]):
+            why += " " + _("Segment {segment} continues from where you stopped.", segment=unused[0])
         self.expect(["together", "log"] if is_combined else "log", point, reached, why, what="recovery_point")
 
     def generate(self, rng: random.Random) -> Iterator[str]:
