@@ -27,7 +27,7 @@ def cell(text):
 
 
 def run(source):
-    names = {"__name__": "__main__", "demo": lambda *args: print(verdict(*args).message)}
+    names = {"__name__": "__main__"}
     exec(source, names)
     return names
 
@@ -48,24 +48,23 @@ def passes(checks, answer):
 
 
 @pytest.mark.parametrize(
-    ("demo", "shown", "times"),
+    ("demo", "failure"),
     [
-        ("class WallClock", "x = 1", 3),
-        ("class Broadcaster", "ann read tower\nbob read cave", 1),
-        ("class Resender", "B → A → C", 1),
-        ("class OneRound", "A=stolen@2A  B=stolen@2A  C=new@1C\nC read -> stolen", 1),
-        ("for nodes, split", "D read -> stolen", 1),
-        ("B read", "B read -> new", 1),
-        ("B read", "B read -> stolen", 1),
-        ("class Rollback", "✗\nlogin ('read', 'password') -> new", 1),
-        ("for restarted", "D read -> stolen", 2),
+        ("class WallClock", "B read: cave"),
+        ("class Broadcaster", "B read: cave"),
+        ("class Resender", "C read: cave"),
+        ("class WriteAll", "C read: stolen"),
+        ("class OneRound", "C read: stolen"),
+        ("class Rollback", "B read: new"),
+        ('(7, "B read")', "B read: stolen"),
+        ("class ThreeOfFive", "D read: stolen"),
     ],
 )
-def test_a_demo_shows_its_failure(demo, shown, times, capsys):
-    names = run(cell("class OneRound"))
+def test_a_demo_marks_its_failure(demo, failure, capsys):
+    names = run(cell("def play") + "\n" + cell("class OneRound"))
     capsys.readouterr()
     exec(cell(demo), names)
-    assert capsys.readouterr().out.count(shown) == times
+    assert re.findall(r"(\w \w+: \w+).*\n +✗", capsys.readouterr().out) == [failure]
 
 
 def test_each_ap_step_fixes_what_the_previous_one_left():
@@ -88,17 +87,70 @@ def test_each_ap_step_fixes_what_the_previous_one_left():
         assert passes(checks, run(source)["APRegister"]), checks
 
 
+ONE_ROUND = (
+    'self.ask(ctx, request, call, ("put", call[1], ((self.store.get(call[1], NOTHING)[0][0] + 1, ctx.name), call[2])))',
+    "self.store[message[1]] = max(message[2], self.store.get(message[1], NOTHING))",
+    """if message[0] == "put":
+            return ctx.reply(request, message[2][1] if call[0] == "read" else None)
+        stamp, value = max(answers.values())
+        ctx.reply(request, value)""",
+)
+
+
+def cp_steps():
+    """The checks of each step, and a learner's code after it."""
+    source, reply = cell("class Protocol"), "ctx.reply(request, value)"
+    put = 'if {}:\n            return self.ask(ctx, request, call, ("put", call[1], ({})))\n        ' + reply
+    for code in ONE_ROUND:
+        source = re.sub(r"# YOUR CODE HERE\n +raise NotImplementedError\(\)", code, source, count=1)
+    yield "cp_calls cp_retry", source
+    source = source.replace(ONE_ROUND[0], 'self.ask(ctx, request, call, ("query", call[1]))')
+    source = source.replace(reply, put.format('call[0] == "write"', "(stamp[0] + 1, ctx.name), call[2]"))
+    source = source.replace("all(peer in names for peer in ctx.peers)", "2 * len(names) > len(ctx.peers) + 1")
+    yield "cp_majority cp_refusal", source
+    source = source.replace("return True", 'return message[0] == "query"')
+    yield "cp_begun", source
+    source = source.replace(reply, put.format("min(answers.values())[0] < stamp", "stamp, value"))
+    yield "cp_reads cp_orders cp_cost", source
+
+
 def test_each_cp_step_fixes_what_the_previous_one_left():
-    register = run(cell("class Decisions"))["CPRegister"]
-    for checks, methods in {
-        "cp_calls cp_retry": ["choose", "keep"],
-        "cp_majority cp_refusal": ["is_majority"],
-        "cp_begun": ["may_refuse"],
-        "cp_reads cp_orders cp_cost": ["needs_second_round"],
-    }.items():
+    register, so_far = run(cell("class Protocol"))["CPRegister"], ""
+    for checks, source in cp_steps():
         assert not passes(checks, register)
-        register = type("CPRegister", (register,), {name: vars(reference()["Decisions"])[name] for name in methods})
-        assert passes(checks, register), checks
+        register, so_far = run(source)["CPRegister"], f"{so_far} {checks}"
+        assert passes(so_far, register), checks
+
+
+@pytest.mark.parametrize(
+    "mistake",
+    [
+        (ONE_ROUND[0], ONE_ROUND[0] + "; ctx.reply(request)"),
+        (ONE_ROUND[1], "self.store[message[1]] = message[2]"),
+        ("max(answers.values())", "answers[ctx.name]"),
+    ],
+)
+def test_the_first_cp_step_catches_its_own_mistakes_in_new_copies(mistake):
+    register = run(next(cp_steps())[1].replace(*mistake))["CPRegister"]
+    assert verdict("cap_register.cp_retry", register, {})
+    assert not verdict("cap_register.cp_retry", register, {"cap_register": 2})
+
+
+def test_a_write_that_was_never_stored_is_named():
+    source = next(cp_steps())[1].replace(ONE_ROUND[1], "pass")
+    assert "no replica had stored it" in verdict("cap_register.cp_calls", run(source)["CPRegister"]).message
+
+
+@pytest.mark.parametrize(
+    ("change", "cause"),
+    [
+        ({"merge": "last_write_wins"}, "overwrite each other"),
+        ({"partition_read": "mark_stale"}, "skips the quorum"),
+        ({"partition_write": "reject", "read_quorum": 2, "write_quorum": 2}, "R + W"),
+    ],
+)
+def test_a_safety_violation_names_its_cause(change, cause):
+    assert cause in verdict("cap_strategy.dispensing", {"dispensing": STARTER["dispensing"] | change}).message
 
 
 @pytest.mark.parametrize(("register", "rejected", "final"), [("APRegister", [], 2), ("CPRegister", ["E"], 3)])

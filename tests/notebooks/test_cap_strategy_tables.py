@@ -12,8 +12,8 @@ from faultlab.models.cap_strategy import CDN, CLINIC, EXAMPLE, GAME, KINDS, Kind
 
 LANGUAGES = ("en", "ru")
 HEADINGS = {
-    "en": ("### Step 1. The game", "### Step 4. A clinic", "### Step 6."),
-    "ru": ("### Шаг 1. Игра", "### Шаг 4. Клиника", "### Шаг 6."),
+    "en": ("### Step 1. The game", "### Step 5. A clinic", "### Step 4. One"),
+    "ru": ("### Шаг 1. Игра", "### Шаг 5. Клиника", "### Шаг 4. Один"),
 }
 SYSTEMS = (GAME, CLINIC, CDN)
 # Needs that are demanded in a number of their own; the others are said in words.

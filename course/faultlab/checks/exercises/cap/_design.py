@@ -31,8 +31,8 @@ SETTINGS = {
 OFFERED = {
     "position": list(SETTINGS)[:2],
     **dict.fromkeys(("score", "trade"), list(SETTINGS)[:3]),
-    **dict.fromkeys(("results", "allergies", "dispensing"), list(SETTINGS)[:5]),
     **dict.fromkeys(("files", "pages"), ("partition_read", "cache_ttl_s")),
+    **dict.fromkeys(("allergies", "results", "dispensing"), list(SETTINGS)[:5]),
     "takedowns": ("merge", "partition_read", "cache_ttl_s", "max_staleness_s"),
 }
 NOTES = {
@@ -56,7 +56,7 @@ NEEDS = {
     "age_s_max": N_("Stalest read"),
     "fresh": N_("Unmarked stale reads"),
     "one_order": N_("Conflicting outcomes"),
-    "settled_s": N_("Stale reads after recovery"),
+    "settled_s": N_("Incomplete reads after recovery"),
     "none_lost": N_("Accepted writes lost"),
     "regions_min": N_("Replicas per acknowledged write"),
 }
@@ -117,7 +117,7 @@ def _choice(kind: Kind, strategy: Strategy, entry: dict[str, Any], key: str) -> 
         system, options = kind.system, []
         for n in range(len(strategy.copies)):
             one_way_s = max(sorted(system.delay_s(a, b) for b in strategy.copies)[n] for a in system.regions)
-            options.append(ui.Option(n + 1, str(n + 1), _("Round trip: up to {time}", time=seconds_up(2 * one_way_s))))
+            options.append(ui.Option(n + 1, str(n + 1), _("Each round: up to {time}", time=seconds_up(2 * one_way_s))))
         return ui.Choice(path, label, options, default=1)
     return ui.Choice(path, label, [ui.Option(None, _("Not set")), *(ui.Option(s, seconds_up(s)) for s in DURATIONS_S)])
 
@@ -219,4 +219,4 @@ def _story(result: Result, found: list[Finding]) -> str:
     return describe(result.kind, miss)
 
 
-CAP_STRATEGY = ui.Design({name: name for name in KINDS}, _view)
+CAP_STRATEGY = ui.Design({name: name for name in OFFERED}, _view)

@@ -534,6 +534,13 @@ def cp_retry(t: Trial, schedule: Schedule) -> None:
         # Asked again in time, and the two rounds of 20 ms each.
         answered(t, trace, ops, after_ms / 1000 + off_s + RETRY_MAX_S + 2 * SLACK_S)
         one_register(t, trace, ops)
+    if applies(t, "cap_register", 2):
+        # A's write is resent at 1.2 s, after it has been read and overwritten.
+        asks = [write(1.0, "A", "old"), read(1.02, "A"), read(1.07, "C"), write(1.12, "C", "new"), read(2.0, "B")]
+        trace, ops = _cp_run(t, "ABC", asks, 4.0, partition("A | B C", 0.9, 1.015))
+        one_register(t, trace, ops)
+        for cause in Replicas(trace, ops, "x")._hasty_replies():
+            wrong(t, trace, cause.text, cause.event)
 
 
 def _make_memory(rng: random.Random) -> Schedule:

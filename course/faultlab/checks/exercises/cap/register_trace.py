@@ -77,7 +77,7 @@ class Replicas:
 
     def cp_cause(self, until: int, *, durable: bool) -> Cause | None:
         """The first mistake of a `CPRegister` up to that event. Without `durable`, a restart may lose data."""
-        return _first(until, self.without_quorum(), self._regressions(durable), self._cp_stamps(), self._unreplicated())
+        return _first(until, self._hasty_replies(), self._regressions(durable), self._cp_stamps(), self._unreplicated())
 
     def ap_cause(self, until: int) -> Cause | None:
         """The first mistake of an `APRegister` up to that event."""
@@ -119,6 +119,10 @@ class Replicas:
                     nodes=", ".join(heard),
                 )
                 yield Cause(event, f"{what} {count}")
+
+    def _hasty_replies(self) -> Iterator[Cause]:
+        """Only replies, because storing a value early is no mistake in a register that waits for every node."""
+        return (cause for cause in self.without_quorum() if any(op.index == cause.event for op in self.ops))
 
     def rejected_too_late(self, write: Op) -> Cause | None:
         """The rejection of a write, if a replica had already stored its value."""
@@ -198,10 +202,16 @@ class Replicas:
     def _unreplicated(self) -> Iterator[Cause]:
         for op in self.ops:
             entry = self._entry_of(op) if op.kind == "reply" else None
+            is_dropped = entry is None and not any(op.asked <= u.event <= op.index for u in self.updates)
+            is_acked = (op.kind, op.call[0]) == ("reply", WRITE)
+            if is_dropped and is_acked and (self.field or self.trace.state(op.index)[op.node].get("store") == {}):
+                text = _("{node} acknowledged {call}, but no replica had stored it.", node=op.node, call=op.call)
+                yield Cause(op.index, text)
             if entry is None or entry.value is None:
                 continue
             having = sorted({u.node for u in self.updates if u.event <= op.index and u.after.stamp >= entry.stamp})
-            if len(having) < self.quorum:
+            read_all = op.call[0] == READ and len(self._heard(op, op.index)) == len(self.trace.nodes)
+            if len(having) < self.quorum and not read_all:
                 text = _(
                     "{node} replied to {call} when {entry} had reached only {n} of {count} nodes ({nodes}). A quorum "
                     "is {quorum}.",

@@ -8,6 +8,7 @@ from dataclasses import replace
 from faultlab.checks.judging.quantities import percent_down, seconds_up
 from faultlab.checks.judging.scoring import Requirement, at_least, at_most, safety, target
 from faultlab.i18n import _, ngettext, number
+from faultlab.models import cap_strategy as model
 from faultlab.models.cap_strategy import ANSWERED, READ, Finding, Kind, Result, findings, staleness_s
 
 SAFETY = ("none_lost", "one_order", "fresh", "age_s_max")
@@ -29,7 +30,7 @@ def graded(result: Result) -> list[Finding]:
 def requirement(result: Result, finding: Finding) -> Requirement:
     text = describe(result.kind, finding)
     if finding.need in SAFETY:
-        return safety(finding.met, text)
+        return safety(finding.met, text if finding.met else f"{text} {_cause(result, finding.need)}".rstrip())
     if finding.met or finding.need == "regions_min":
         return target(finding.met, text)
     if finding.need in SUCCESS_RATES:
@@ -39,6 +40,17 @@ def requirement(result: Result, finding: Finding) -> Requirement:
         last = _("Reads were still stale {time} after a partition healed.", time=seconds_up(took_s))
         return at_most(took_s, finding.wanted, f"{text} {last}")
     return at_most(finding.got, finding.wanted, text)
+
+
+def _cause(result: Result, need: str) -> str:
+    strategy = result.strategy
+    if need != "age_s_max" and strategy.merge == model.LAST_WRITER:
+        return _("With last_write_wins, two clients can read the same state and overwrite each other.")
+    if result.kind.shape == model.CLAIM and strategy.partition_write == model.ACCEPT:
+        return _("A provisional write skips the quorum, so both sides of a partition can hand out the same item.")
+    if need in ("fresh", "one_order") and strategy.read + strategy.write <= len(strategy.copies):
+        return _("R + W doesn't exceed the number of replicas, so a read can miss every replica that has a write.")
+    return ""
 
 
 def _convergence_s(result: Result) -> float:
