@@ -8,16 +8,18 @@ import pytest
 from autograder.manual_grading import rubric
 from faultlab.authoring.build import ROOT
 from faultlab.checks import judging
+from faultlab.checks.exercises.disaster_recovery._delays import at_night
 from faultlab.checks.exercises.disaster_recovery._design import DR_PLAN
 from faultlab.checks.exercises.disaster_recovery._starter import STARTER
 from faultlab.checks.exercises.disaster_recovery.plan_schema import plan_in
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from faultlab.models import dr_plan as model
+from faultlab.models.fencing import FencingController
 
 NAME = "3.4-disaster-recovery"
 STUB = "raise NotImplementedError()"
 POINTS = {"runbook": 8, "mistake": 5, "region": 12, "money": 7, "promises": 4}
-CHECKS = {"drill": {"runbook"}, "outage": {"region"}, "deletion": {"mistake"}, "review": set(POINTS) - {"runbook"}}
+CHECKS = {"drill": {"runbook"}, "outage": {"region", "money"}, "deletion": {"mistake"}, "review": {"promises", "money"}}
 FIXES = {
     "drill": {
         ("runbook", 5, "after"): ["decide", "fence"],
@@ -33,8 +35,9 @@ FIXES = {
     "outage": {
         ("region", "capacity"): "50%",
         **{("components", name, "strategy"): "warm_standby" for name in ("app", "payment", "files")},
+        ("components", "analytics", "strategy"): "pilot_light",
     },
-    "review": {("components", "analytics", "strategy"): "pilot_light"},
+    "review": {("runbook", 3, "after"): ["detect"]},
 }
 OLD_PLAN = {
     "components": {"app": {}, "database": {"way": "warm", "copies": "1 h"}},
@@ -55,8 +58,21 @@ def run(*sources, **names):
     return names
 
 
-def verdict(check, answer):
-    return judging.judge(judging.find(check), Subject(LocalChannel({"it": answer})), [named("it")], shorten=False)
+def verdict(check, answer, revision=2):
+    subject = Subject(LocalChannel({"it": answer}))
+    subject._revisions = {"dr_plan": revision}
+    return judging.judge(judging.find(check), subject, [named("it")], shorten=False)
+
+
+def drafts(*sources, **names):
+    return run(cell("class Watchdog"), cell("class Scripted"), *sources, **{"demo": print, **names})
+
+
+def solved(start, end):
+    """An ungraded cell, with the solution that follows it in the notebook pasted in above `end`."""
+    source = (ROOT / "solutions" / f"{NAME}.md").read_text("utf-8")
+    solution = start + source.split(f"```python\n{start}")[1].partition("```")[0]
+    return cell(start).replace(end, solution + end)
 
 
 def passed(topic, answer):
@@ -85,14 +101,14 @@ def fixed(*scenarios):
     plan = STARTER
     for scenario in scenarios:
         for edit in FIXES[scenario].items():
-            assert edit in edits(plan, scenario)
+            assert edit in edits(plan, scenario) or edit in edits(edited(plan, edit[0], []), scenario)
             plan = edited(plan, *edit)
     return plan
 
 
 def signed_off():
     plan = fixed(*FIXES)
-    for index in (-3, -2):
+    for index in (-2, -1):
         (action,) = DR_PLAN.view(plan, "review").groups[index].actions
         plan = edited(plan, action.path, action.value)
     return plan
@@ -109,21 +125,58 @@ def test_the_runbook_demos_print_what_the_text_says(capsys):
 
 def test_each_draft_fails_for_the_reason_given(capsys):
     shown = []
-    drafts = (cell(f"class {name}") for name in ("Watchdog", "Scripted", "Forgiving", "Shop"))
-    names = run(*drafts, demo=lambda *arguments: shown.append(verdict(*arguments).message))
+    names = drafts(cell("class Shop"), cell("def rescue"), demo=lambda *given: shown.append(verdict(*given).message))
     assert "count was 2" in shown[0]
-    lines = [line.partition(": ")[2] for line in capsys.readouterr().out.splitlines()]
-    assert lines[:12] == ["east"] * 4 + ["east + west"] * 2 + ["east"] * 3 + ["nobody"] * 3
-    assert lines[-2:] == [f"{name} | orders: {{'east': 150, 'west': 30}}" for name in ("east", "west")]
-    assert "didn't send ('promote',)" in verdict("failover.slow", names["Forgiving"]).message
+    partitioned, frozen, _, orders = capsys.readouterr().out.split("\n\n")
+    assert "✗ split-brain" in partitioned and "✗ no primary" in frozen
+    assert "lost: 120 ✗" in orders and "missing: 50\nPayments duplicated: 10" in orders
+    assert "didn't send ('promote',)" in verdict("failover.slow", names["Scripted"]).message
+
+
+def test_the_lease_needs_both_durations_right(capsys):
+    names, lease = drafts(FailoverController=FencingController), solved("class Leased", "for title")
+    for code, failures in (
+        (cell("Rack fire"), [True]),
+        (cell("class Leased"), [False, True, True]),
+        (lease.replace('"lease", 3.5', '"lease", 2.5'), [True, False, False]),
+        (lease.replace('"expired", 4', '"expired", 1'), [False, False, True]),
+        (lease, [False, False, False]),
+    ):
+        capsys.readouterr()
+        run(code, **names)
+        runs = capsys.readouterr().out.strip().split("\n\n")
+        assert ["✗" in one or ("Two pings" in one and "nobody" in one) for one in runs] == failures
+
+
+def test_the_solutions_bound_the_loss_and_rescue_the_orders(capsys):
+    solutions = solved("class Guarded", "sell("), solved("def rescue", "since = ")
+    drafts(cell("class Shop"), *solutions, FailoverController=FencingController)
+    out = capsys.readouterr().out
+    assert "Confirmed: 90, rejected: 60, lost: 60" in out and out.count(": 0\n") == 3
+
+
+@pytest.mark.parametrize("revision", [1, 2])
+def test_the_starter_plan_is_unattempted_only_under_revision_2(revision):
+    for name in POINTS:
+        assert (verdict(f"dr_plan.{name}", STARTER, revision).status == "not attempted") == (revision == 2)
+
+
+@pytest.mark.parametrize(
+    ("check", "path", "value"),
+    [
+        ("dr_plan.promises", ("runbook", 3, "after"), ["decide"]),
+        ("dr_plan.region", ("components", "app"), {"strategy": "active_active", "rto": "2 min"}),
+    ],
+)
+def test_a_slow_decision_and_waiting_for_the_database_count_only_under_revision_2(check, path, value):
+    plan = edited(signed_off(), path, value)
+    assert verdict(check, plan, 2).fraction < verdict(check, plan, 1).fraction == 1
 
 
 @pytest.mark.parametrize(("revision", "fraction"), [(1, 1), (2, 0)])
 def test_fencing_first_by_luck_costs_points_only_in_copies_that_forbid_it(revision, fraction):
     plan = edited(fixed("drill"), ("runbook", 5), {"step": "promote", "owner": "Chen", "after": ["decide"]})
-    subject = Subject(LocalChannel({"it": plan}))
-    subject._revisions = {"dr_plan": revision}
-    assert judging.judge(judging.find("dr_plan.runbook"), subject, [named("it")]).fraction == fraction
+    assert verdict("dr_plan.runbook", plan, revision).fraction == fraction
 
 
 def test_each_critical_path_step_passes_only_its_own_check():
@@ -138,23 +191,24 @@ def test_each_critical_path_step_passes_only_its_own_check():
         assert passed("critical", run(code)["critical_path"]) == expected
 
 
-def test_each_controller_step_passes_only_its_own_checks_and_the_replay_succeeds():
+def test_each_controller_step_passes_only_its_own_checks_and_the_replay_succeeds(capsys):
     template = cell("class FailoverController").replace(STUB, "{}")
     tick = "self.fail_over(ctx) if self.missed == 3 else ctx.send('east', ('ping',)); self.missed += 1"
     chain = (
         "if sender == 'power': ctx.send('west', ('promote',))\n"
         "            if sender == 'west': ctx.send('router', ('use', 'west'))"
     )
-    first = template.format(tick, STUB, "self.missed = 0", STUB)
-    second = template.format(tick, "ctx.send('power', ('cut', 'east'))", "self.missed = 0", chain)
-    third = second.replace("            self.watching = True\n", "")
+    watch = "self.missed = 0; self.on_timer(ctx, 'tick')", f"ctx.set_timer('tick', 1); {tick}"
+    first = template.format(*watch, STUB, "self.missed = 0", STUB)
+    fence = "ctx.cancel_timer('tick'); ctx.send('power', ('cut', 'east'))"
+    second = template.format(*watch, fence, "self.missed = 0", chain)
     expected = set()
-    for code, checks in ((first, {"watches"}), (second, {"takes_over", "fences", "order"}), (third, {"slow"})):
+    for code, checks in ((first, {"watches"}), (second, {"takes_over", "fences", "order", "slow"})):
         expected |= checks
         assert passed("failover", run(code)["FailoverController"]) - {"again"} == expected
-    drafts = cell("class Watchdog"), cell("class Scripted")
-    names = run(*drafts, third, cell("freeze = "), demo=print, critical_path=lambda steps: (0, steps))
-    assert names["path"]["controller"]["minutes"] == 5 / 60
+    simulated = run(cell("def by_stages"))["simulated"]
+    drafts(second, cell("def time_plan"), DR_PLAN=signed_off(), critical_path=lambda steps: (simulated(steps), []))
+    assert "Your plan: 10 min, DNS TTL\nWith your controller: 8 min" in capsys.readouterr().out
 
 
 def test_the_inherited_plan_is_unattempted_and_one_click_earns_little():
@@ -166,7 +220,7 @@ def test_the_inherited_plan_is_unattempted_and_one_click_earns_little():
 
 def test_the_controls_solve_one_plan_step_at_a_time():
     for count in range(1, len(FIXES) + 1):
-        cheap = {"money"} if count == 2 else set()  # surviving the outage then breaks the budget
+        cheap = {"money"} if count >= 2 else set()
         assert passed("dr_plan", fixed(*list(FIXES)[:count])) == set(list(POINTS)[:count]) | cheap
     assert passed("dr_plan", signed_off()) == set(POINTS)
 
@@ -192,8 +246,7 @@ def test_the_answers_to_the_plan_predictions():
     assert model.mistake(plan_in(fixed("drill", "outage")).plan)["database"] == model.NOTHING
     plan = plan_in(fixed("drill", "outage", "deletion")).plan
     assert model.mistake(plan)["database"].down_min == 43
-    active = plan_in(edited(fixed(*list(FIXES)[:3]), ("components", "database", "strategy"), "active_active")).plan
-    assert model.loss_usd(model.lose_region(active)) == pytest.approx(model.loss_usd(model.lose_region(plan)))
+    assert [model.lose_region(one)["app"].down_min for one in (plan, at_night(plan))] == [13, 16]
 
 
 @pytest.mark.parametrize(

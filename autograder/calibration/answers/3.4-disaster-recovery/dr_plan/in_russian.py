@@ -2,7 +2,7 @@
 
 DR_PLAN = {
     "components": {
-        "app": {"strategy": "active_active", "rto": "12 мин"},
+        "app": {"strategy": "active_active", "rto": "13 мин"},
         "database": {"strategy": "warm_standby", "rto": "15 минут", "rpo": "10 с", "backups": "30 мин"},
         "payment": {"strategy": "warm_standby", "rto": "15 минут", "rpo": "10 с", "backups": "30 мин"},
         "sessions": {"strategy": "warm_standby", "rto": "полчаса", "backups": "1 ч"},

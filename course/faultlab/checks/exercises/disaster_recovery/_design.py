@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import math
 from dataclasses import replace
+from functools import partial
 from typing import Any
 
 from faultlab.checks.exercises.disaster_recovery import plan_report as report
+from faultlab.checks.exercises.disaster_recovery._delays import at_night
 from faultlab.checks.exercises.disaster_recovery.plan_report import MISTAKE_MIN, minutes
 from faultlab.checks.exercises.disaster_recovery.plan_schema import Read, plan_in
 from faultlab.checks.judging._design_parts import as_typed, durations, price
@@ -29,6 +31,7 @@ BACKUPS = ("1 day", "12 h", "4 h", "1 h", "15 min", "5 min")
 OBJECTIVES = ("1 min", "15 min", "30 min", "1 h", "4 h", "1 day")
 LATE, LOST = N_("The plan doesn't bring {name} back in time."), N_("Too much data is lost from {name}.")
 PEOPLE = ("Ana", "Ben", "Chen")
+_outage = partial(report.region_outage, app_waits=True)
 
 
 def _time(seconds: float) -> str:
@@ -99,7 +102,7 @@ def _runbook(plan: Plan, typed: Any) -> list[ui.Group]:
 def _objectives(plan: Plan, typed: Any) -> list[ui.Group]:
     groups, outcomes = [], model.lose_region(plan)
     for key, results in (
-        ("rto", {name: got.down_min for name, got in outcomes.items()}),
+        ("rto", {name: _outage(plan, name)[0].downtime_s / MINUTE_S for name in outcomes}),
         ("rpo", {name: got.loss_min for name, got in outcomes.items() if PLATFORM[name].rpo_min_max < math.inf}),
     ):
         choices, filled = [], dict(typed)
@@ -115,7 +118,7 @@ def _objectives(plan: Plan, typed: Any) -> list[ui.Group]:
 
 
 def _regions(plan: Plan, scenario: str) -> list[ui.Zone]:
-    is_deletion, is_down = scenario == "deletion", scenario == "outage"
+    is_deletion, is_down = scenario == "deletion", scenario != "deletion"
     outcomes = model.mistake(plan) if is_deletion else model.lose_region(plan)
     east, west, group = [], [], _("Backup intervals") if is_deletion else _("DR strategies")
     for name, got in outcomes.items():
@@ -125,8 +128,9 @@ def _regions(plan: Plan, scenario: str) -> list[ui.Zone]:
             primary, copy = (
                 box if box.state == "absent" else _until(box, "down", back_s, box.state) for box in (primary, copy)
             )
-        elif is_down:
-            copy = _until(copy, copy.state, back_s, "up" if report.region_outage(plan, name)[0].met else "degraded")
+        else:
+            recovery = _outage(plan, name)[0]
+            copy = _until(copy, copy.state, recovery.downtime_s, "up" if recovery.met else "degraded")
         east.append(replace(primary, group=group))
         west.append(replace(copy, group=group))
     ways = {choice.way for name, choice in plan.choices.items() if PLATFORM[name].data_gb}
@@ -146,7 +150,7 @@ def _until(box: ui.Box, state: ui.State, at_s: float, then: ui.State) -> ui.Box:
 
 def _spans(start_min: float, ends_min: dict[str, float]) -> list[ui.Span]:
     periods = zip(ends_min, [start_min, *ends_min.values()], ends_min.values(), strict=False)
-    return [ui.Span(label, start * MINUTE_S, end * MINUTE_S) for label, start, end in periods if end > start]
+    return [ui.Span(label, start * MINUTE_S, end * MINUTE_S) for label, start, end in periods if end > start + 1e-9]
 
 
 def _lane(plan: Plan, name: str, got: Recovery, scenario: str) -> ui.Lane:
@@ -155,7 +159,8 @@ def _lane(plan: Plan, name: str, got: Recovery, scenario: str) -> ui.Lane:
     if scenario != "deletion":
         switch_min = model.ACTIVE_MIN if way == ACTIVE else model.run_book(plan).switched_min
         last = _("Build and restore") if way == BACKUP else _("Server startup")
-        ends = {_("Failover"): switch_min, _("DNS TTL"): switch_min + plan.ttl_min, last: down_min}
+        ends = {_("Failover"): switch_min, _("DNS TTL"): switch_min + plan.ttl_min}
+        ends |= {last: model.lose_region(plan)[name].down_min, _("Waiting for database"): down_min}
     spans = _spans(0, ends) if down_min < math.inf else [ui.Span(_("Never recovers"), 0, math.inf, "down")]
     return ui.Lane(name, spans, got.rto_s, got.loss_s, got.rpo_s if got.rpo_s < math.inf else None)
 
@@ -204,31 +209,30 @@ def _disaster(read: Read, scenario: str) -> ui.View:
             requirements.append(ui.Requirement(name, _("not set"), "", False))
             misses.append(read.problems[name])
             continue
-        got, why = (report.deletion if scenario == "deletion" else report.region_outage)(plan, name)
-        actual, most = _time(got.downtime_s), f"RTO {_time(got.rto_s)}"
-        if got.rpo_s < math.inf:
-            actual, most = f"{actual}, {_time(got.loss_s)}", f"{most}, RPO {_time(got.rpo_s)}"
+        got, why = (report.deletion if scenario == "deletion" else _outage)(plan, name)
+        actual, most = _("down {time}", time=_time(got.downtime_s)), f"RTO {_time(got.rto_s)}"
+        if got.meets_rto and not got.meets_rpo:
+            actual, most = _("loses {time}", time=_time(got.loss_s)), f"RPO {_time(got.rpo_s)}"
         requirements.append(ui.Requirement(name, actual, most, got.met))
         lanes.append(_lane(plan, name, got, scenario))
         misses += [] if got.met else [f"{_(LOST if got.meets_rto else LATE, name=name)} {why}"]
-    groups = [_backups(plan)] if scenario == "deletion" else [_strategies(plan), _readiness(plan, scenario)]
+    groups = [] if scenario == "deletion" else [_strategies(plan), _readiness(plan, scenario)]
+    groups.append(_backups(plan))
     story = misses[0] if misses else _("Every component recovers within its limits.")
+    if scenario == "outage" and not misses:
+        story += " " + report.cost(read).text
     # Analytics can take hours, which would squeeze the minutes that matter into a few pixels.
     return ui.View(story, groups, _regions(plan, scenario), requirements, lanes, end_s=80 * MINUTE_S)
 
 
 def _review(read: Read, typed: Any) -> ui.View:
-    plan, cost, outage = read.plan, report.cost(read), _disaster(read, "outage")
-    objectives = [report.objectives(plan, name) for name in plan.choices]
-    results = {
-        _("Objectives committed"): [one.met for one in objectives] + [False] * len(read.blank),
-        _("Recover from the outage"): [one.is_met for one in outage.requirements],
-        _("Recover from the deletion"): [one.is_met for one in _disaster(read, "deletion").requirements],
-    }
-    counts = [ui.Requirement(label, str(sum(met)), str(len(met)), all(met)) for label, met in results.items()]
-    groups = [*outage.groups, *_objectives(plan, typed), _backups(plan)]
-    story = cost.text if counts[1].is_met else f"{cost.text} {outage.story}"
-    return replace(outage, story=story, zones=_regions(plan, "review"), groups=groups, requirements=counts)
+    plan = at_night(read.plan)
+    night = _disaster(replace(read, plan=plan), "review")
+    stated = sum(report.objectives(plan, name).met for name in plan.choices)
+    count = ui.Requirement(_("Objectives committed"), str(stated), str(len(PLATFORM)), stated == len(PLATFORM))
+    groups = [*_drill(plan, typed.get("runbook") or []).groups, *_objectives(plan, typed.get("components") or {})]
+    story = _("At night, decide takes twice as long.") + " " + night.story
+    return replace(night, story=story, groups=groups, requirements=[count, *night.requirements])
 
 
 def _view(data: Any, scenario: str) -> ui.View:
@@ -239,11 +243,11 @@ def _view(data: Any, scenario: str) -> ui.View:
     if scenario == "drill":
         view = _drill(read.plan, data.get("runbook") or [])
     else:
-        view = _review(read, data.get("components") or {}) if scenario == "review" else _disaster(read, scenario)
+        view = _review(read, data) if scenario == "review" else _disaster(read, scenario)
     is_met = report.cost(read).met
     usd, most = sum(model.cost_usd_month(read.plan).values()) + report.downtime_usd_month(read), report.BUDGET_USD_MONTH
     budget = ui.Requirement(_("Monthly cost with downtime"), price(usd), f"≤ {price(most)}", is_met, usd / most)
-    return replace(as_typed(view, data, OLD_KEYS), budget=budget, defers_budget=scenario != "review")
+    return replace(as_typed(view, data, OLD_KEYS), budget=budget, defers_budget=scenario in ("drill", "deletion"))
 
 
 DR_PLAN = ui.Design(SCENARIOS, _view)

@@ -9,9 +9,11 @@ from __future__ import annotations
 import math
 from collections.abc import Callable, Iterable
 from dataclasses import replace
+from functools import partial
 
 from faultlab._compat import retired_names
 from faultlab.checks.exercises.disaster_recovery import plan_report
+from faultlab.checks.exercises.disaster_recovery._delays import at_night
 from faultlab.checks.exercises.disaster_recovery._starter import STARTER
 from faultlab.checks.exercises.disaster_recovery.plan_report import MISTAKE_MIN, dr_report
 from faultlab.checks.exercises.disaster_recovery.plan_schema import Read, plan_in
@@ -22,7 +24,7 @@ from faultlab.checks.judging.quantities import MINUTE_S
 from faultlab.checks.judging.recovery_targets import Recovery
 from faultlab.checks.judging.schema import ValidationError, parse_plan
 from faultlab.checks.judging.scoring import Requirement, safety, score, target
-from faultlab.i18n import N_
+from faultlab.i18n import N_, _
 from faultlab.models.dr_plan import DATABASE, FILES, PLATFORM, Plan
 
 __all__ = ["System", "contradictions", "dr_report"]
@@ -68,16 +70,24 @@ def promises(t: Trial, schedule: Schedule) -> float:
     read = parse_plan(t, plan_in)
     for name, problem in read.problems.items():
         t.expect(name in read.blank, problem)
-    listed = (target(False, read.problems[n]) if n in read.blank else plan_report.objectives(read.plan, n)
-              for n in schedule)  # fmt: skip
+    listed = (target(False, read.problems[n]) if n in read.blank else _commitment(t, read.plan, n) for n in schedule)
     return score(t, listed)
+
+
+def _commitment(t: Trial, plan: Plan, name: str) -> Requirement:
+    stated = plan_report.objectives(plan, name)
+    if not stated.met or not applies(t, "dr_plan", 2):
+        return stated
+    got, why = plan_report.region_outage(at_night(plan), name, app_waits=True)
+    return got.requirement(" ".join([_("At night, decide takes twice as long."), got.describe(name), why]), math.inf)
 
 
 @register("dr_plan.region", title=N_("Meets every RTO and RPO in a region outage"), examples=[list(PLATFORM)])
 def region(t: Trial, schedule: Schedule) -> float:
     _skip_starter(t)
     read = parse_plan(t, plan_in, lenient=True)
-    return _score(t, (_recovers(read, n, plan_report.region_outage, PLATFORM[n].rpo_min_max) for n in schedule))
+    outage = partial(plan_report.region_outage, app_waits=applies(t, "dr_plan", 2))
+    return _score(t, (_recovers(read, n, outage, PLATFORM[n].rpo_min_max) for n in schedule))
 
 
 @register("dr_plan.mistake", title=N_("Recovers from an accidental deletion"), examples=[list(MISTAKE_MIN)])
@@ -93,8 +103,8 @@ def runbook(t: Trial, schedule: Schedule) -> float:
     plan = parse_plan(t, _with_runbook, lenient=True)
     allows_race = not applies(t, "dr_plan", 2)
     fencing, *others = plan_report.runbook_requirements(plan, allows_race=allows_race)
-    if fencing.met and (race := plan_report.fencing_race(plan)):
-        advise(t, race)
+    if fencing.met and not (strict := plan_report.runbook_requirements(plan)[0]).met:
+        advise(t, strict.text)
     return _score(t, [fencing, *others])
 
 

@@ -6,6 +6,7 @@ import math
 from dataclasses import replace
 from typing import Any
 
+from faultlab.checks.exercises.disaster_recovery._delays import delayed
 from faultlab.checks.exercises.disaster_recovery.plan_schema import Read, plan_in
 from faultlab.checks.judging.quantities import DAY_S, MINUTE_S, against, spoken
 from faultlab.checks.judging.recovery_targets import Recovery, limit
@@ -68,10 +69,13 @@ def objectives(plan: Plan, name: str) -> Requirement:
     return all_of((at_most(own, most, text) for own, most in pairs if own > most), text)
 
 
-def region_outage(plan: Plan, name: str) -> tuple[Recovery, str]:
+def region_outage(plan: Plan, name: str, *, app_waits: bool = False) -> tuple[Recovery, str]:
     """How a component fares in a region outage, and why."""
     choice, component, outcome = plan.choices[name], PLATFORM[name], model.lose_region(plan)[name]
     rto_min, rpo_min = min(choice.rto_min, component.rto_min_max), min(choice.rpo_min, component.rpo_min_max)
+    database = model.lose_region(plan).get(model.DATABASE, outcome) if app_waits and name == "app" else outcome
+    if database.down_min > outcome.down_min:
+        return recovery_of(replace(outcome, down_min=database.down_min), rto_min, rpo_min), _("It waits for database.")
     recovery = recovery_of(outcome, rto_min, rpo_min)
     why = [] if recovery.meets_rto and not recovery.meets_rpo else [_downtime(plan, name, outcome)]
     if not recovery.meets_rpo and choice.way != BACKUP and outcome.loss_min > model.LAG_MIN:
@@ -114,11 +118,10 @@ def deletion(plan: Plan, name: str) -> tuple[Recovery, str]:
     return recovery, _(UNTESTED) if math.isinf(recovery.downtime_s) else _interval(plan, name)
 
 
-def fencing_race(plan: Plan) -> str:
+def _fencing_race(plan: Plan) -> str:
     """Name a step whose delay would cause split-brain, if there is one."""
     for late in plan.runbook:
-        steps = tuple(replace(s, minutes=s.minutes + DAY_S / MINUTE_S) if s is late else s for s in plan.runbook)
-        if model.run_book(replace(plan, runbook=steps)).two_primaries:
+        if model.run_book(delayed(plan, late.name, DAY_S / MINUTE_S)).two_primaries:
             return _("Nothing makes promote wait for fence. If {step} runs late, both regions accept writes.",
                      step=STEP_NAMES[late.name])  # fmt: skip
     return ""
@@ -128,7 +131,7 @@ def runbook_requirements(plan: Plan, *, allows_race: bool = False) -> list[Requi
     """Fencing is a safety requirement. Half of the points are for speed, a quarter each for order and drills."""
     failover = model.run_book(plan)
     if FENCE in failover.timed and not failover.two_primaries:
-        race = "" if allows_race else fencing_race(plan)
+        race = "" if allows_race else _fencing_race(plan)
         fencing = safety(not race, race or _("The old primary is fenced before the standby is promoted."))
     else:
         fencing = safety(False, _out_of_order(failover, [(FENCE, PROMOTE)]) + " " +

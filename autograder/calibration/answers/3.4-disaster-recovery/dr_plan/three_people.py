@@ -1,4 +1,4 @@
-"""Nothing is started before the decision, and three people are enough."""
+"""Three people are enough, and the tightest RTOs are met exactly."""
 
 DR_PLAN = {
     "components": {
@@ -14,7 +14,7 @@ DR_PLAN = {
     "runbook": [
         {"step": "detect"},
         {"step": "decide", "owner": "lead", "after": ["detect"]},
-        {"step": "scale_up", "owner": "ops", "after": ["decide"]},
+        {"step": "scale_up", "owner": "ops", "after": ["detect"]},
         {"step": "fence", "owner": "dba", "after": ["decide"]},
         {"step": "promote", "owner": "dba", "after": ["fence"]},
         {"step": "redirect", "owner": "lead", "after": ["promote", "scale_up"]},
