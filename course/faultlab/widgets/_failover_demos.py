@@ -1,4 +1,7 @@
-"""The failover examples of exercise 3.7. They're here because a notebook can't import a model while it's graded."""
+"""The failover examples of exercise 3.7. They're here because a notebook can't import a model while it's graded.
+
+Learners' copies import this module, so keep its names.
+"""
 
 from __future__ import annotations
 

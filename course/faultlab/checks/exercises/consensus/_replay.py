@@ -1,4 +1,4 @@
-"""Scripted incidents for the demos in exercise 3.5."""
+"""Scripted incidents for the demos in exercise 3.5. Learners' copies import this module, so keep its names."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ class Correct(raft.Raft):
                 override(self, prev_log_index, entries)
                 self.save(ctx)
 
-            cls.merge = merge  # type: ignore[method-assign]
+            cls.merge = merge  # type: ignore[method-assign, assignment]
 
 
 class CorrectAcceptor(paxos.Acceptor):

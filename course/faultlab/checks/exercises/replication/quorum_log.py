@@ -263,7 +263,7 @@ def _never_shrinks(t: Trial, from_s: float, faults: Faults = ()) -> None:
     """An early message reaches B after A has died, so no retry can cover up what B does with it."""
     asks = [write(0.1, "a"), write(0.3, "b"), read(0.9, PRIMARY), read(from_s, "B"), read(5.0, "B")]
     for nth in (1, 2, 3):
-        late = [delay(PRIMARY, "B", nth, 3.0), crash(PRIMARY, 1.0), faults]
+        late: list[Fault | Faults] = [delay(PRIMARY, "B", nth, 3.0), crash(PRIMARY, 1.0), faults]
         trace, (*_others, before, after) = played(t, 3, asks, 5.1, late)
         if len(after.value) < len(before.value):
             holds(t, trace, after, before.value)
