@@ -8,14 +8,16 @@ from faultlab.widgets._workbench import source
 from faultlab.widgets._workbench.panel import Workbench
 
 MOUNT = """async ([script, spec, text]) => {
-  const state = { spec, view: {} };
-  let onView;
+  let onMessage;
   const model = {
-    get: (key) => state[key],
-    set: (key, value) => { state[key] = value; },
-    on: (_event, listener) => { onView = listener; },
-    off() {},
-    save_changes: async () => { state.view = JSON.parse(await reply(JSON.stringify(state.params))); onView(); },
+    get: () => spec,
+    on: (_event, listener) => { onMessage = listener; },
+    off() { onMessage = null; },
+    async send(request) {
+      const message = JSON.parse(await reply(JSON.stringify(request)));
+      if (window.repliesToLose) repliesToLose -= 1;
+      else onMessage?.(message);
+    },
   };
   window.answer = text;
   window.link ??= ({ detail }) => Object.assign(detail, { text: answer, write: (next) => { answer = next; } });
@@ -43,8 +45,7 @@ class WorkbenchPage:
         page.expose_function("reply", self._reply)
 
     def _reply(self, request):
-        self.widget.params = json.loads(request)
-        return json.dumps(self.widget.view, allow_nan=False)
+        return json.dumps(self.widget._reply(json.loads(request)), allow_nan=False)
 
     def show(self, variable, scenario, text=None):
         starter = starter_of(variable)

@@ -53,6 +53,11 @@ def test_typing_during_a_change_is_kept_and_undo_never_discards_it(bench):
     expect(undo).to_be_disabled()
 
 
+def test_a_lost_reply_is_requested_again(bench):
+    bench.page.evaluate("window.repliesToLose = 1")
+    expect(bench.show("BULKHEAD", "day").get_by_role("slider", name="Threads")).to_be_visible()
+
+
 def test_a_typo_is_one_line_of_text_until_it_is_fixed(bench):
     panel = bench.show("BULKHEAD", "day", STARTER.replace('"queue"', '"<b>queue"'))
     expect(panel.get_by_role("alert")).to_contain_text('unknown key "<b>queue"')

@@ -55,8 +55,6 @@ class Workbench(anywidget.AnyWidget):
     _esm = modules.joined([SCRIPT], "export default { render };\n")
     _css = style(SCRIPT)
 
-    params = traitlets.Dict().tag(sync=True, echo_update=False)
-    view = traitlets.Dict().tag(sync=True)
     spec = traitlets.Dict().tag(sync=True)
 
     def __init__(self, design: Design, variable: str, plan: Any, scenario: str) -> None:
@@ -71,7 +69,7 @@ class Workbench(anywidget.AnyWidget):
             "draft": f"{variable} = {source.literal(plan, '')}",
         }
         super().__init__(spec=spec)
-        self.observe(lambda change: self.set_trait("view", self._reply(change["new"])), names="params")
+        self.on_msg(lambda _widget, request, _buffers: self.send(self._reply(request)))
 
     def _reply(self, request: Json) -> Json:
         reply = {"seq": request.get("seq", 0)}

@@ -89,8 +89,9 @@ export class Timeline {
     const spans = lanes.flatMap((lane) => lane.spans.filter(({ label, start_s, end_s }) => label && end_s > start_s));
     const items = [...new Set(spans.map(({ label }) => label))].map((label) => {
       const alike = spans.filter((span) => span.label === label);
+      const occursOnce = lanes.every((lane) => lane.spans.filter((span) => span.label === label).length <= 1);
       const texts = new Set(alike.map((span) => this.#describe(span)));
-      return el("small", {}, el("i", { "data-kind": alike[0].kind, style: `background: ${this.#color(alike[0])}` }), texts.size === 1 ? [...texts] : label);
+      return el("small", {}, el("i", { "data-kind": alike[0].kind, style: `background: ${this.#color(alike[0])}` }), texts.size === 1 && occursOnce ? [...texts] : label);
     });
     const hasTarget = lanes.some(({ target_s }) => target_s !== null && target_s <= this.end);
     return el("div.legend", {}, items, hasTarget && el("small", {}, el("b", {}, "┃"), this.bench.labels.deadline));

@@ -1,7 +1,6 @@
 // The workbench's state, and how it keeps in step with the answer cell. panel.py describes the requests.
 
 import { fill, OWN_KEYS } from "../kit/drawing.js";
-import { makeLink } from "../kit/link.js";
 import { choices } from "./choices.js";
 import { diagram, requirement } from "./diagram.js";
 import { el, merge } from "./dom.js";
@@ -9,6 +8,9 @@ import { Timeline } from "./timeline.js";
 
 // How often to look for typing in the answer cell, and to recheck the other scenarios.
 const POLL_MS = 300;
+// Python keeps no state, so it's safe to repeat a request that got no reply.
+const RETRY_MS = 3000;
+const RETRIES_MAX = 4;
 
 const resultsOf = ({ requirements, budget, defers_budget }) => [...requirements, !defers_budget && budget].filter(Boolean);
 
@@ -23,6 +25,8 @@ class Workbench {
   #history;
   #problem = "";
   #editedAt = 0;
+  #retry = null;
+  #onMessage = (reply) => reply.seq === this.#request?.seq && this.#receive(reply);
 
   constructor(model, host) {
     this.spec = model.get("spec");
@@ -34,11 +38,8 @@ class Workbench {
     this.timeline = new Timeline(this);
     this.root = el("section", { class: "fl-panel fl-workbench", ...OWN_KEYS, "aria-label": this.spec.title, lang: this.spec.language });
     host.replaceChildren(this.root);
-    this.link = makeLink(model, {
-      onView: (reply) => this.#receive(reply),
-      onSlow: () => this.#report(this.labels.waiting),
-      onLost: () => this.#report(this.labels.no_kernel),
-    });
+    this.model = model;
+    model.on("msg:custom", this.#onMessage);
     this.timer = setInterval(() => this.#poll(), POLL_MS);
     requestAnimationFrame(() => this.#poll());
   }
@@ -62,12 +63,18 @@ class Workbench {
 
   #ask(scenario) {
     if (this.#request) return;
-    this.#request = { scenario, cell: this.#cell.text, draft: this.draft, edits: [...this.edits] };
-    this.link.ask(this.#request);
+    this.#request = { seq: Math.random(), scenario, cell: this.#cell.text, draft: this.draft, edits: [...this.edits] };
+    this.#send(0);
+  }
+
+  #send(retries) {
+    if (retries) this.#report(retries < RETRIES_MAX ? this.labels.waiting : this.labels.no_kernel);
+    if (retries < RETRIES_MAX) this.#retry = setTimeout(() => this.#send(retries + 1), RETRY_MS);
+    this.model.send(this.#request);
   }
 
   #receive(reply) {
-    if (!this.#request || this.link.busy) return;
+    clearTimeout(this.#retry);
     const { scenario, cell, draft, edits } = this.#request;
     this.#request = null;
     // The learner typed in the meantime, so the edits have to be made to the new text.
@@ -182,7 +189,8 @@ class Workbench {
   close() {
     clearInterval(this.timer);
     this.timeline.stop();
-    this.link.close();
+    clearTimeout(this.#retry);
+    this.model.off("msg:custom", this.#onMessage);
   }
 }
 

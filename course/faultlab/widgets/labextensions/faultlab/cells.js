@@ -46,7 +46,7 @@ export class Cells {
   async runDemo(cell) {
     await this.run([cell]);
     if (cell.isDisposed) return;
-    this.onReveal();
+    this.onReveal(cell);
     cell.outputArea.node.style.scrollMarginTop = /_panel\(/.test(sourceOf(cell)) ? "4px" : "160px";
     holdAtTop(this.panel.content, () => cell.outputArea?.node);
   }
@@ -78,7 +78,8 @@ export class Cells {
       if (about(cell).solution) cell.addClass(cell.model.type === "code" ? "fx-answer" : "fx-written");
       if (cell.hasClass("fx-answer")) addFooter(cell, action("reset", this.say("reset"), () => this.#reset(cell)));
       if (cell.hasClass("fx-written") && about(cell).grade) this.#addScoring(cell);
-      if (SETUP.test(sourceOf(cell))) cell.addClass("fx-folded");
+      const isHelper = cell.inputHidden && index < widgets.indexOf(tasks[0]?.start);
+      if (isHelper || SETUP.test(sourceOf(cell))) cell.addClass("fx-folded");
       // The summary is for editors without the sidebar. Here, it would be a second score.
       if (/^#.*\nimport faultlab\.checks\s+faultlab\.checks\.show_summary\(/.test(sourceOf(cell))) {
         cell.addClass("fx-summary");

@@ -53,7 +53,7 @@ class Exercise {
   constructor(panel, name, say) {
     Object.assign(this, { panel, name, say, isClass: ["student", "staff"].includes(config.role) });
     this.grader = config.role === "site" ? new KernelGrader(panel, name, say) : new ServerGrader(panel, name, say);
-    this.cells = new Cells(panel, say, { onAssess: (cell) => this.assess(cell), onReveal: () => this.draw() });
+    this.cells = new Cells(panel, say, { onAssess: (cell) => this.assess(cell), onReveal: (cell) => this.#onReveal(cell) });
     this.sidebar = new Sidebar(this);
     this.focus = new Focus(this);
     this.#addToolbar();
@@ -119,6 +119,12 @@ class Exercise {
     if (step) this.focus.turnTo(step);
     const line = (step && lineOfStep(cell, step.n, rule)) ?? workingLine(cell, this.recorded.starters ?? {});
     this.cells.edit(cell, { line });
+  }
+
+  // The workbench takes the whole window, so its step's goal moves beside it.
+  #onReveal(cell) {
+    this.draw();
+    if (cell?.hasClass("fx-design")) this.sidebar.switchTo("instructions");
   }
 
   // Moves the cursor to the current page's gap, and puts its rules beside it.
