@@ -39,7 +39,7 @@ OUTPUTS = {
     "A restart": "saved '$500' at 1",
     "When to say": "B → A: 'ok' 2.53 s B → A: 'ok' 2.53 s ✗ A → Ann: saved '$500'",
     "Watch the primary": "after 300 checks",
-    "Replace it": "saved 'signed' at (1, 2) 4.00 s all links are back 4.02 s A.log = ['draft'] ✗",
+    "Replace it": "4.02 s A.log = ['draft'] ✗",
     "A late response": "B.log = ['draft 1', 'draft 2'] ✗",
     "The controller restarts": "('leading', 1) 7.00 s A.log = ['signed'] 8.00 s ✗ Ann's write times out",
     "Read your own writes": "404 ✗ went backward 4 s B shows 67% 5 s C shows 33% ✗",
@@ -94,6 +94,12 @@ def test_a_step_turns_its_checks_green_without_the_later_steps(topic):
             assert not any(verdicts(code, rules)), rules
 
 
+def test_a_second_seal_keeps_the_old_primary_from_acknowledging(run):
+    assert "saved 'signed'" in run(example("Replace it"))
+    output = run(example("Replace it").replace("by_hand({", 'by_hand({2.5: ("C", ("seal", 2)), '))
+    assert "C → A: ('refused', 2)" in output and "saved 'signed'" not in output
+
+
 def test_the_finished_session_and_balancer_fix_their_examples(run):
     output = run(tasks()["session"].reference, example("Give Ann your session"))
     assert output.count("primary") == 1 and "✗" not in output
@@ -107,12 +113,12 @@ def test_the_finished_log_acknowledges_only_after_the_partition_heals(run):
 
 
 def test_the_contract_is_translated_with_every_correct_controller(run):
-    run(*(tasks()[topic].reference for topic in ("session", "balancer", "hunt", "quorum_log")))
+    run(*(tasks()[topic].reference for topic in ("session", "balancer", "hunt")))
     task = tasks()["takeover"]
     for code in [task.reference, *(answer.code for answer in alternatives(task))]:
         output = run(code, example("end to end"))
         assert "positions {'A': (1, 1)," in output
         assert (output.count("rejects"), output.count("translates")) == (1, 4)
-        assert output.endswith("saved 'BOB PAYS $500.' at 1")
+        assert output.endswith("Ann gets: BOB PAYS $500.")
         output = run(example("Let your controller"))
         assert "saved 'paid'" in output and "✗" not in output

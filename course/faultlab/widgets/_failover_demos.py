@@ -15,14 +15,14 @@ from faultlab.sim.node import Factory
 from faultlab.sim.plain import Plain
 
 
-def run_cluster(controller: Factory, clients: Iterable[Client], faults: Schedule) -> Trace:
-    """Run a controller and the three servers for 20 s."""
+def run_cluster(controller: Factory, clients: Iterable[Client], faults: Schedule, until_s: float = 20) -> Trace:
+    """Run a controller and the three servers."""
     nodes = {CONTROLLER: controller, **servers()}
-    return simulate(nodes, 20, network=Network(Constant(0.01)), clients=clients, faults=faults)
+    return simulate(nodes, until_s, network=Network(Constant(0.01)), clients=clients, faults=faults)
 
 
 def show_timeline(trace: Trace, watch: str = "", mark: str = "") -> None:
-    """Print faults, replies, changes to logs, and the messages to `watch`. Events of the kind `mark` get a cross."""
+    """Print faults, replies, changes to logs, and the traffic of `watch`. Events of the kind `mark` get a cross."""
     sent = {event.number: event.detail for event in trace.of("send")}
     calls = dict(event.detail for event in trace.of("request"))
     last_cut = {event.at_s: event.detail for event in trace.of("cut")}
@@ -30,13 +30,16 @@ def show_timeline(trace: Trace, watch: str = "", mark: str = "") -> None:
     saved: list[Plain] = []
     for index, (at_s, kind, node, other, number, detail) in enumerate(trace):
         start = _("{at:5.2f} s", at=at_s) + (" ✗" if kind == mark else "  ")
+        fenced = kind == "deliver" and watch == CONTROLLER and sent[number][0] == "refused"
         if kind == "cut" and detail == last_cut[at_s]:
             links = " ".join(map("→".join, detail))
             print(start, _("links down: {links}", links=links) if links else _("all links are back"))
         elif kind == "crash" or (kind, detail) == ("start", "again"):
             print(start, _("{node} goes down", node=node) if kind == "crash" else _("{node} is up again", node=node))
-        elif kind in ("deliver", "lose") and node == watch:
+        elif fenced or (kind in ("deliver", "lose") and node == watch):
             print(start, f"{other} → {node}: {sent.get(number)!r}", _("never arrives") if kind == "lose" else "")
+        elif kind == "send" and node == watch == CONTROLLER:
+            print(start, f"{node} → {other}: {detail!r}")
         elif kind == mark == "give up":
             print(start, _("Ann's write times out"))
         elif kind == "reply":
