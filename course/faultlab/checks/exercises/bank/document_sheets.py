@@ -16,7 +16,7 @@ TITLES = {
     "unit": N_("Unit tests"),
     "integration": N_("Integration tests"),
     "chaos": N_("Chaos experiments"),
-    "performance": N_("Performance tests with one component down"),
+    "performance": N_("Performance tests"),
 }
 TO = {"staff": N_("Staff"), "customers": N_("Customers"), "regulator": N_("Regulator")}
 

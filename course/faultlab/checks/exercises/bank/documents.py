@@ -28,16 +28,16 @@ def complete(t: Trial, read_in: Callable[[Any], Document | None]) -> None:
         t.fail(f"{gaps[0]} {more}" if gaps[1:] else gaps[0])
 
 
-@register("documents.architecture", title=N_("The architecture description is complete"), examples=[[]])
+@register("documents.architecture", title=N_("The architecture is filled in (structure only)"), examples=[[]])
 def architecture(t: Trial, schedule: Schedule) -> None:
     complete(t, architecture_in)
 
 
-@register("documents.runbook", title=N_("The runbook is complete"), examples=[[]])
+@register("documents.runbook", title=N_("The runbook is filled in (structure only)"), examples=[[]])
 def runbook(t: Trial, schedule: Schedule) -> None:
     complete(t, runbook_in)
 
 
-@register("documents.tests", title=N_("The test plan is complete"), examples=[[]])
+@register("documents.tests", title=N_("The test plan is filled in (structure only)"), examples=[[]])
 def tests(t: Trial, schedule: Schedule) -> None:
     complete(t, tests_in)

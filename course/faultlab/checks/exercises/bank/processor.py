@@ -293,6 +293,7 @@ class Processor:
             if self.state == WORKS or self.silent_ones % 2:
                 self.paid[payment] += 1
                 if self.paid[payment] > 1 and not self.strict:  # rule 5 has checks of its own
+                    self.tell(_("✗ The processor pays {payment} again.", payment=payment))
                     self.t.fail(
                         _("{payment} was paid twice: an earlier send had already gone through.", payment=payment)
                     )

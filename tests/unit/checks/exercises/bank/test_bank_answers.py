@@ -109,7 +109,8 @@ def test_a_request_in_a_run_of_idle_ticks_is_judged_at_its_own_tick():
 
     verdict = verdict_on("resilience.loses_nothing", desk(tick=tick))
     assert verdict.message.startswith("p1 was paid twice")
-    assert verdict.log[-1] == ["breaker.tick(140.0)", "[('send', 'p1')]"]
+    assert verdict.log[-2] == ["breaker.tick(140.0)", "[('send', 'p1')]"]
+    assert verdict.log[-1] == ["# ✗ The processor pays p1 again.", ""]
 
 
 def test_an_exception_in_a_run_of_idle_ticks_names_its_tick():

@@ -22,7 +22,7 @@ DAMAGE = {
 EXAMPLES = {
     cut.HISTORY: ("${}", 900, 4),
     cut.PREFERENCES: ("ZIP {}", 10001, 97201),
-    cut.BALANCES: ("-${}", 500, 500),
+    cut.BALANCES: ("${}", 500, 500),
     cut.FRAUD: ("+{}", 4, 4),
     cut.AUDIT: ("#{}", 17, 52),
 }
@@ -65,7 +65,7 @@ def _example(kind: str, policy: cut.Choice, result: cut.Outcome) -> list[Box]:
     versions = (east, west, cut.merge(east, west, policy.merge))
     notes = [", ".join(form.format(int(value)) for _at_s, value in version) for version in versions]
     is_damaged = result.missing or result.overdrawn_usd > OVERDRAWN_USD_MAX
-    label = _("$500 account") if kind == cut.BALANCES else kind
+    label = _("Taken from $500") if kind == cut.BALANCES else kind
     states: list[State] = ["up", "up" if west else "down", "degraded" if is_damaged else "up"]
     return [Box(label, note, state, group=kind) for note, state in zip(notes, states, strict=True)]
 
