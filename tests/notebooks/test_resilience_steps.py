@@ -40,10 +40,10 @@ def run(code):
         ("def old_retry", "300 x TimeoutError -> RuntimeError.*CLOSED"),
         ("class Storage", ".*\n.*".join(f" {n} /" for n in (0, 0, 400, 0, 400, 200))),
         ("class BusyServer", "17-21 s  wait.*deadline\n +21 s  The caller"),
-        ("suggested = ", "success rate is 22.6%"),
+        ("suggested = ", r"16-20 s  lost +2\d\d #+\n20-24 s  saved +1\d\d"),
         ("roomy = ", "api · p95 latency"),
         ("def retrying", " 2700\n"),
-        ("patient = ", "success rate is 0%"),
+        ("patient = ", "255.5 s  attempt 10: 451"),
     ],
 )
 def test_a_demo_shows_its_failure_without_any_answers(demo, output, capsys):
@@ -62,6 +62,12 @@ def test_neither_pattern_survives_the_sale_alone(capsys):
     catalog, payments = rates[::2], rates[1::2]
     assert catalog[1] < catalog[0] < catalog[2]
     assert payments[2] < payments[0] < payments[1]
+    assert catalog[3] < catalog[2] == 100
+
+
+def test_a_tuned_breaker_still_needs_retries(capsys):
+    run_solved("def sale")["sale"]("", lambda status, retry, breaker: breaker.call(status), 8, failure_threshold=20)
+    assert re.search("reached customers +✗", capsys.readouterr().out)
 
 
 @pytest.mark.parametrize("threads", [16, 20])
@@ -78,7 +84,7 @@ def test_either_order_survives_the_sale_with_a_pool_for_payments(client, thresho
     for payment_threads in (0, 2, 6):
         scope["sale"]("", client, payment_threads, failure_threshold=threshold)
         output = capsys.readouterr().out
-        assert (output.count("✓") == 3) == (payment_threads == 6), output
+        assert (output.count("✓") == 4) == (payment_threads == 6), output
         assert bool(re.search("breaker open.*#", output)) == (payment_threads != 2), output
 
 
@@ -88,9 +94,10 @@ def test_the_teammates_design_contains_the_hang():
 
 def test_jitter_and_a_budget_cure_their_demos(capsys):
     run_solved("class Storage", "def your_client", "def budgeted")
-    short, long, queries = map(int, re.findall(r": +(\d+)", capsys.readouterr().out)[-3:])
+    short, long, *in_waves, queries = map(int, re.findall(r": +(\d+)", capsys.readouterr().out)[-5:])
     assert min(short, long) > 900
-    assert queries < 200
+    assert all(570 < uploaded < 750 for uploaded in in_waves)
+    assert queries == 163
 
 
 NO_GUARD = {"period != self._period": "False", "self._period += 1": "pass"}
