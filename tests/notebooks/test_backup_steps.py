@@ -39,10 +39,10 @@ MOVES = {
           for move in ("Retention/7 years", "Storage class/instant")),
         "Audit log: backup/Storage class/deep", "Documents: backup/Retention/35 d", "Add protection/+ Documents",
         "Documents: backup 2/Retention/7 years", "Documents: backup 2/Storage class/deep",
+        *(f"Add protection/+ {name}" for name in ("Transactions", "Profiles", "Audit log")),
     ],
     "ransomware": [f"{n}: backup/Immutable/Yes" for n in ("Transactions", "Profiles", "Documents", "Audit log")],
-    "unreadable": [*(f"Add protection/+ {name}" for name in ("Transactions", "Profiles", "Documents", "Audit log")),
-                   "Documents: backup 3/Storage class/instant"],
+    "unreadable": ["Add protection/+ Documents", "Documents: backup 3/Storage class/instant"],
     "stalled": [f"Alert thresholds/{name}/1 d" for name in ("Transactions", "Profiles", "Documents", "Audit log")],
 }  # fmt: skip
 
@@ -178,7 +178,8 @@ def test_the_panel_agrees_with_the_checks():
         plan, score = names["BACKUP_PLAN"], scores("backup_plan", answer.code)
         shown = {
             "transactions": met(plan, "deletion", "outage", "corruption"), "documents": met(plan, "documents"),
-            "profiles": met(plan, "drill")[:4], "journal": met(plan, "drill")[4:], "years": met(plan, "retention")[:4],
+            "profiles": met(plan, "drill")[:4], "journal": met(plan, "drill")[4:],
+            "years": met(plan, "retention")[:4] + met(plan, "retention")[5:],
             "ransom": met(plan, "ransomware"), "unreadable": met(plan, "unreadable"), "stopped": met(plan, "stalled"),
         }  # fmt: skip
         assert {name: all(rows) for name, rows in shown.items()} == {name: score[name] == 1 for name in shown}
@@ -194,6 +195,7 @@ def test_the_predictions_come_out_as_the_text_says():
     for entry in ("Backup", "Log archive"):
         assert not all(met(play(before("documents"), "corruption", [f"{entry}/Retention/8 d"]), "corruption"))
     assert view(STARTER, "documents").requirements[0].actual == "2 d 20 h"
+    assert met(before("unreadable"), "unreadable")[4:6] == [False, True]
     assert met(play(STARTER, "drill", MOVES["drill"][:2]), "drill") == [False] * 8
 
 
@@ -203,8 +205,8 @@ def test_the_prices_are_as_the_text_says():
 
     assert documents_usd(play(STARTER, "documents", ["Backup/Location/Second zone"])) < documents_usd(STARTER) / 4
     assert documents_usd(before("drill")) < 400
-    all_instant = play(before("retention"), "retention", MOVES["retention"][:-5])
-    assert all(met(all_instant, "retention")) and not passes(all_instant, ["retention"])
+    all_instant = play(before("retention"), "retention", MOVES["retention"][:-8])
+    assert met(all_instant, "retention") == [True] * 5 + [False] and not view(all_instant, "retention").budget.is_met
     assert round(model.total_usd_month(plan_in(STARTER)), -2) == 6200
     full = model.cost_usd_month(model.TRANSACTIONS, model.Copy(model.FULL, model.ZONE, 24, 2555))
     assert round(full / model.cost_usd_month(model.DOCUMENTS, model.Copy(model.CHANGES, model.REGION, 3, 2555))) == 4
@@ -223,6 +225,8 @@ def test_only_a_repair_that_isolates_the_damage_matches_the_statement(language, 
 
     names["drill"](repair)
     assert capsys.readouterr().out.count("✓") == 3
+    names["drill"](lambda live: None)
+    assert "return live" in capsys.readouterr().out
 
 
 def score_in_revision(revision, check, plan):
@@ -241,11 +245,12 @@ def test_an_old_copy_keeps_its_points_for_a_plan_that_equals_the_starter():
         ("transactions", "outage", "Standby/Synchronous/Yes"),
         ("transactions", "outage", "Backup/Location/Primary zone"),
         ("transactions", "corruption", "Runbook/Corruption/Fail over"),
+        ("years", "retention", "Profiles: backup 2/Remove"),
         ("budget", "retention", "Documents: backup 2/Storage class/infrequent"),
     ],
 )
 def test_the_added_rules_cost_points_only_in_copies_that_state_them(check, scenario, move):
-    plan = play(before("ransomware"), scenario, [move])
+    plan = play(before("documents" if check == "transactions" else "ransomware"), scenario, [move])
     assert score_in_revision(2, check, plan) < score_in_revision(1, check, plan) == 1
 
 

@@ -155,6 +155,9 @@ def view(data: Any, scenario: str) -> View:
         remarks = [_("The auditor asks for {data} from seven years ago, but no backup qualifies.", data=_(NOUNS[name]))
                    for name, row in zip(names, rows, strict=True) if not row.is_met]  # fmt: skip
         rows.append(Requirement(_("Recoveries on target"), str(count), str(len(cases)), focus.recovery.met))
+        fragile = [why for name in names if (why := _rules.missing_fallback(plan, name))]
+        rows.append(Requirement(_("Datasets with no fallback"), str(len(fragile)), "0", not fragile))
+        remarks += fragile
         # Cheaper storage can break an earlier fix, so each dataset's closest call stays in view.
         cases = [max((c for c in cases if c.name == name), key=lambda c: _tightest(c).ratio or 0) for name in names]
     lanes = list(map(_lane, cases))

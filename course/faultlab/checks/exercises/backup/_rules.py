@@ -1,5 +1,8 @@
 """The rules that revision 2 added to the backup plan, shared by the checks and the workbench."""
 
+from dataclasses import replace
+
+from faultlab.checks.exercises.backup.plan_schema import public_name
 from faultlab.i18n import _
 from faultlab.models import backup_plan as model
 
@@ -19,3 +22,10 @@ def transaction_rules(plan: model.Plan) -> list[tuple[str, str, bool, str]]:
         ("damage", _("Restore comes first"), plan.first.get("damage") != model.SWITCH,
          _("After corruption, the runbook sends the team to a standby that has the same bad data.")),
     ]  # fmt: skip
+
+
+def missing_fallback(plan: model.Plan, name: str) -> str:
+    """A warning if one unreadable backup would lose the dataset. Missing restore tests are charged elsewhere."""
+    outcome = model.suffer(replace(plan, practice_d={name: 1}), model.BANK[name], model.UNREADABLE)
+    text = _("{name}: one unreadable base copy would leave nothing to restore.", name=public_name(name))
+    return text if outcome.reason else ""

@@ -87,6 +87,8 @@ _register_dataset("journal", N_("The audit log meets its RTO and RPO in all four
 def years(t: Trial, schedule: Schedule) -> float:
     def complies(plan: Plan, name: str) -> Requirement:
         is_legal, evidence = retention(plan, name)
+        if is_legal and (why := _rules.missing_fallback(plan, name)):
+            return next(iter(_missed_since_revision_2(t, [target(False, why)])), target(True, evidence))
         return target(True, evidence) if is_legal else safety(False, evidence)
 
     return _score_datasets(t, schedule, complies)
