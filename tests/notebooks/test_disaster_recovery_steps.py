@@ -65,14 +65,15 @@ def verdict(check, answer, revision=2):
 
 
 def drafts(*sources, **names):
-    return run(cell("class Watchdog"), cell("class Scripted"), *sources, **{"demo": print, **names})
+    return run(
+        cell("def rehearse"), cell("class Watchdog"), cell("class Scripted"), *sources, **{"demo": print, **names}
+    )
 
 
-def solved(start, end):
-    """An ungraded cell, with the solution that follows it in the notebook pasted in above `end`."""
-    source = (ROOT / "solutions" / f"{NAME}.md").read_text("utf-8")
-    solution = start + source.split(f"```python\n{start}")[1].partition("```")[0]
-    return cell(start).replace(end, solution + end)
+def solved(start, language):
+    """An ungraded cell, with the printed solution pasted in above the line that tries it."""
+    solution = cell(f"```python\n{start}", language).split("```python")[1].partition("```")[0]
+    return cell(start, language).replace("\ntry_", solution + "try_")
 
 
 def passed(topic, answer):
@@ -129,30 +130,66 @@ def test_each_draft_fails_for_the_reason_given(capsys):
     assert "count was 2" in shown[0]
     partitioned, frozen, _, orders = capsys.readouterr().out.split("\n\n")
     assert "✗ split-brain" in partitioned and "✗ no primary" in frozen
-    assert "lost: 120 ✗" in orders and "missing: 50\nPayments duplicated: 10" in orders
+    assert "lost: 120 ✗" in orders and "missing 50, duplicated 10" in orders
     assert "didn't send ('promote',)" in verdict("failover.slow", names["Scripted"]).message
 
 
-def test_the_lease_needs_both_durations_right(capsys):
-    names, lease = drafts(FailoverController=FencingController), solved("class Leased", "for title")
-    for code, failures in (
-        (cell("Rack fire"), [True]),
-        (cell("class Leased"), [False, True, True]),
-        (lease.replace('"lease", 3.5', '"lease", 2.5'), [True, False, False]),
-        (lease.replace('"expired", 4', '"expired", 1'), [False, False, True]),
-        (lease, [False, False, False]),
-    ):
+@pytest.mark.parametrize("language", ["en", "ru"])
+@pytest.mark.parametrize(
+    ("start", "starter", "mistakes"),
+    [
+        (
+            "class Leased",
+            "✓✗✗✗✗✗✗",
+            [
+                ('"lease", 3.5', '"lease", 1.5', "✗✓✓✓✓✓✓"),
+                ('"expired", 6', '"expired", 1', "✓✓✓✗✗✓✓"),
+                ('"expired", 6', '"expired", 4', "✓✓✓✓✗✓✓"),
+                ('ctx):\n        self.role = "off"', 'ctx): self.role = "primary"', "✓✓✗✓✓✗✓"),
+                ("if not self.waiting", "if True", "✓✗✗✗✗✗✓"),
+                ('"lease", 3.5', "typo", "✗✗✓✗✗✗✗"),
+            ],
+        ),
+        (
+            "class Guarded",
+            "✓✗✗✗✓",
+            [
+                ("self.resend(ctx)", "pass", "✓✓✗✗✗"),
+                ("self.resend(ctx)\n        super", "super", "✓✓✗✗✗"),
+                ("self.resend(ctx)\n\n", "pass\n\n", "✓✓✗✗✓"),
+                ("< 60", "<= 60", "✓✗✓✓✓"),
+            ],
+        ),
+        (
+            "def rescue",
+            "✗✓✓✗",
+            [
+                ("known.add(payment)", "pass", "✓✓✓✗"),
+                ("max([*east, *merged])", "max(merged)", "✓✗✓✓"),
+                ("max([*east, *merged])", "len(merged)", "✓✓✗✓"),
+            ],
+        ),
+    ],
+    ids=["lease", "lag", "rescue"],
+)
+def test_only_the_printed_solution_passes_every_ungraded_case(capsys, language, start, starter, mistakes):
+    names = drafts(cell("def rehearse", language), cell("class Shop", language), FailoverController=FencingController)
+
+    def marks(code):
         capsys.readouterr()
         run(code, **names)
-        runs = capsys.readouterr().out.strip().split("\n\n")
-        assert ["✗" in one or ("Two pings" in one and "nobody" in one) for one in runs] == failures
+        return "".join(line[0] for line in capsys.readouterr().out.splitlines() if line.startswith(("✓", "✗")))
+
+    solution = solved(start, language)
+    assert marks(cell(start, language)) == starter
+    assert marks(solution) == "✓" * len(starter)
+    for old, new, expected in mistakes:
+        assert marks(solution.replace(old, new)) == expected, new
 
 
-def test_the_solutions_bound_the_loss_and_rescue_the_orders(capsys):
-    solutions = solved("class Guarded", "sell("), solved("def rescue", "since = ")
-    drafts(cell("class Shop"), *solutions, FailoverController=FencingController)
-    out = capsys.readouterr().out
-    assert "Confirmed: 90, rejected: 60, lost: 60" in out and out.count(": 0\n") == 3
+def test_a_dead_power_switch_leaves_no_primary(capsys):
+    run(cell("def rehearse"), cell("Rack fire"), FailoverController=FencingController)
+    assert "✗ no primary" in capsys.readouterr().out
 
 
 @pytest.mark.parametrize("revision", [1, 2])

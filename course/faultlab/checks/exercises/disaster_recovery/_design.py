@@ -60,7 +60,7 @@ def _backups(plan: Plan) -> ui.Group:
         options = [
             replace(o, note=_cost(plan, name, copies_min=duration_s(o.value) / MINUTE_S)) for o in durations(*BACKUPS)
         ]
-        choices.insert(-1, ui.Choice(("components", name, "backups"), name, options))
+        choices.append(ui.Choice(("components", name, "backups"), name, options))
     return ui.Group(_("Backup intervals"), choices)
 
 

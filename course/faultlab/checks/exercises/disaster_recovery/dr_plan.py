@@ -62,7 +62,7 @@ def _recovers(
 
 @register(
     "dr_plan.promises",
-    title=N_("The plan is valid, and every RTO and RPO is within its maximum"),
+    title=N_("The plan is valid, and you can commit to every RTO and RPO"),
     examples=[list(PLATFORM)],
 )
 def promises(t: Trial, schedule: Schedule) -> float:
