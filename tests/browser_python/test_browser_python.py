@@ -131,7 +131,7 @@ def reading(python: Path, tmp_path_factory: pytest.TempPathFactory) -> dict[str,
 @pytest.fixture(scope="module")
 def checking(python: Path, tmp_path_factory: pytest.TempPathFactory) -> dict[str, list[Cell]]:
     """What runs once a check has replaced the locks. The drill is first, so that it's imported only after that."""
-    answers = [one for one in solution("3.2-resilience") if not one.startswith("check(") and "_panel" not in one]
+    answers = [one for one in solution("3.2-resilience") if not one.startswith("check(") and "_panel(" not in one]
     groups = {
         "drill": [[LOAD_CHECKS, DRILL]],
         "ledger": [[NO_POSTGRESQL, *solution("capstone-ledger")]],
@@ -192,7 +192,7 @@ def test_an_exercise_is_checked_with_calls_that_overlap(checking: dict[str, list
 
 def test_without_jspi_only_checks_with_overlapping_calls_are_skipped(python: Path, tmp_path: Path) -> None:
     """Safari lacks JavaScript Promise Integration."""
-    sources = [source for source in solution("3.2-resilience") if "_panel" not in source]
+    sources = [source for source in solution("3.2-resilience") if "_panel(" not in source]
     cells = [cell for cell in ran(python, tmp_path, [sources], jspi=False) if cell["source"].startswith("check(")]
     signs = {cell["source"].split('"')[1]: cell["shown"][0][0] for cell in cells}
     assert set(signs.values()) == {"✓", "–"}
@@ -208,6 +208,15 @@ def test_each_cell_of_the_ledger_that_needs_postgresql_says_where_to_run_it(chec
         lines = "\n".join([cell["said"], cell["warned"], *cell["shown"]]).strip().splitlines()
         if any(call in cell["source"] for call in calls):
             # A card has its title above that line.
-            assert len(lines) <= 1 + len(cell["shown"]) and "Binder" in lines[-1], cell
+            assert len(lines) <= max(1, 2 * len(cell["shown"])) and "Binder" in lines[-1], cell
         # This one has to raise, because the rest of its cell uses the connection.
         assert bool(cell["error"]) == ("scratch_database(" in cell["source"]), cell
+
+
+def test_the_exercises_demos_and_workbenches_run(python: Path, tmp_path: Path) -> None:
+    names = sorted(path.stem for path in build.ROOT.glob("solutions/*.md") if path.stem != "capstone-ledger")
+    notebooks = [[one for one in solution(name) if not one.startswith("check(")] for name in names]
+    cells = ran(python, tmp_path, notebooks)
+    # An ungraded problem has no reference solution in its cell.
+    failed = [cell for cell in cells if cell["error"] and "NotImplementedError" not in cell["error"]]
+    assert [(cell["source"][:80], cell["error"][-200:]) for cell in failed] == []

@@ -307,11 +307,11 @@ def test_the_feedback_begins_with_the_task_that_failed_and_its_sum(resilience):
     head = resilience.page("begun").read_text(encoding="utf-8").partition("<main>")[0]
     found = resilience.verdicts("begun")
     score = sum(v["score"] for name, v in found.items() if name.startswith("breaker"))
-    first, warm_up, second, _third = head.split('<tr class="task">')[1:]
+    first, warm_up, second, *_others = head.split('<tr class="task">')[1:]
     assert f"{score:g} из 40" in first and found["breaker-threshold"]["message"][:100] in html.unescape(first)
     assert "#breaker-window" not in first
     assert "Разминка" in warm_up and "3 ячейки без ответа" in warm_up
-    assert "0 из 32" in second and "26 ячеек без ответа" in second
+    assert "0 из 22" in second and "17 ячеек без ответа" in second
 
 
 def test_the_page_of_the_class_names_the_mistake_and_who_has_the_published_solution(resilience):
