@@ -142,12 +142,12 @@ def test_each_draft_fails_for_the_reason_given(capsys):
             "class Leased",
             "✓✗✗✗✗✗✗",
             [
-                ('"lease", 3.5', '"lease", 1.5', "✗✓✓✓✓✓✓"),
-                ('"expired", 6', '"expired", 1', "✓✓✓✗✗✓✓"),
-                ('"expired", 6', '"expired", 4', "✓✓✓✓✗✓✓"),
+                ('"lease", 5.5', '"lease", 1.5', "✗✓✓✓✓✓✓"),
+                ('"expired", 8', '"expired", 3', "✓✓✓✗✗✓✓"),
+                ('"expired", 8', '"expired", 6', "✓✓✓✓✗✓✓"),
                 ('ctx):\n        self.role = "off"', 'ctx): self.role = "primary"', "✓✓✗✓✓✗✓"),
                 ("if not self.waiting", "if True", "✓✗✗✗✗✗✓"),
-                ('"lease", 3.5', "typo", "✗✗✓✗✗✗✗"),
+                ('"lease", 5.5', "typo", "✗✗✓✗✗✗✗"),
             ],
         ),
         (
@@ -245,7 +245,7 @@ def test_each_controller_step_passes_only_its_own_checks_and_the_replay_succeeds
         assert passed("failover", run(code)["FailoverController"]) - {"again"} == expected
     simulated = run(cell("def by_stages"))["simulated"]
     drafts(second, cell("def time_plan"), DR_PLAN=signed_off(), critical_path=lambda steps: (simulated(steps), []))
-    assert "Your plan: 10 min, DNS TTL\nWith your controller: 8 min" in capsys.readouterr().out
+    assert "Your plan: 10 min, TTL\nWith your controller: 8 min" in capsys.readouterr().out
 
 
 def test_the_inherited_plan_is_unattempted_and_one_click_earns_little():
