@@ -226,7 +226,7 @@ def test_only_a_repair_that_isolates_the_damage_matches_the_statement(language, 
     names["drill"](repair)
     assert capsys.readouterr().out.count("✓") == 3
     names["drill"](lambda live: None)
-    assert "return live" in capsys.readouterr().out
+    assert "live`" in capsys.readouterr().out
     for hour in range(12, 53):
         exec(cell.replace("restore(46)", f"restore({hour})"), names)
         assert "✗" in capsys.readouterr().out.split("copy_missing:")[1], hour

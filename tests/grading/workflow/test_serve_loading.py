@@ -52,6 +52,8 @@ def test_a_solved_exercise_loads_without_running_its_checks_or_panels(language, 
     assert [base.__name__ for base in loaded.node_class.__mro__[:4]] == ["Raft", "Replication", "Election", "Node"]
     assert loaded.origin.endswith(f"mine.ipynb, cell {notebook['cells'].index(cell_with_id(notebook, 'raft-3')) + 1}")
     names = {name for name in loaded.node_class.commit.__globals__ if not name.startswith("__")}
+    # A demo imports these in the same statement as Node.
+    names -= {"Client", "Scenario", "World"}
     assert names == {"Node", "FOLLOWER", "CANDIDATE", "LEADER", "Election", "Replication", "Raft", "execute"}
     assert capsys.readouterr() == ("", "")
 

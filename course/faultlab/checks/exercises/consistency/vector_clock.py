@@ -94,7 +94,7 @@ class Clock(Spec):
         self.event([*when(self.has_heard(clock), "causality"), "tick"], result, clock, {})
 
     @operation("[{clock}.tick(), {clock}.tick()]")
-    def keep_stamp(self, result: Result, clock: str) -> None:
+    def _keep_stamp(self, result: Result, clock: str) -> None:
         first, second = self.value_of("tick", result)
         message = _("Two events have the same stamp. Does tick() return a copy of the updated vector?")
         self.require("tick", first != second, message)
