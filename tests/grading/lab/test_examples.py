@@ -28,7 +28,7 @@ def judge(code, rule, hidden=False):
 
 def breaker_with(gaps_filled):
     code = tasks()["breaker"].reference
-    for block in SOLUTION_BLOCK.findall(code)[gaps_filled:]:
+    for block in SOLUTION_BLOCK.findall(code.partition("def _count_failure")[2])[gaps_filled:]:
         code = code.replace(block, block.partition("#")[0] + "raise NotImplementedError()\n")
     return code
 

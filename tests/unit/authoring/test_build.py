@@ -170,7 +170,7 @@ def test_the_learners_version_has_no_answer_and_the_instructors_has(project: Pat
     assert "YOUR CODE HERE" in learner
 
 
-def test_released_graded_cells_are_the_same_in_both_languages(project: Path) -> None:
+def test_released_graded_cells_match_in_both_languages_apart_from_placeholders(project: Path) -> None:
     build.build_all(project)
     english, russian = (
         [
@@ -180,8 +180,9 @@ def test_released_graded_cells_are_the_same_in_both_languages(project: Path) -> 
         ]
         for language in ("en", "ru")
     )
-    assert [cell["id"] for cell in english] == ["answer", "answer-right", "why"]
-    assert english == russian
+    assert [cell["id"] for cell in english] == ["answer", "answer-right", "why"] == [cell["id"] for cell in russian]
+    assert english[1] == russian[1]
+    assert (english[2]["source"], russian[2]["source"]) == (["YOUR ANSWER HERE"], ["ВАШ ОТВЕТ"])
 
 
 def test_a_test_cell_cannot_be_edited_and_an_answer_can(project: Path) -> None:

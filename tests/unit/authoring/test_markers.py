@@ -11,7 +11,7 @@ CODE = '```{code-cell} ipython3\n:nbgrader: {"grade_id": "a", "solution": true}\
 ANSWER = '+++ {"nbgrader": {"grade_id": "a", "grade": true, "solution": true, "points": 1}}\n\n%s\n'
 REGION = "#### %s\n\n<!-- BEGIN SOLUTION -->\n%s\n<!-- END SOLUTION -->"
 BOTH = "Yes.\n\n<!-- ru -->\n\nДа."
-BLANK = "YOUR ANSWER HERE"
+BLANK, BLANK_RU = "YOUR ANSWER HERE", "ВАШ ОТВЕТ"
 
 
 @pytest.fixture
@@ -33,9 +33,9 @@ def built(tmp_path):
 
 def test_no_stub_removes_only_unindented_solutions(built):
     gap = "def f():\n    # Step 1\n    # ru: Шаг 1\n    ### BEGIN SOLUTION\n    return 1\n    ### END SOLUTION"
-    starter = "def f():\n    # %s 1\n    # YOUR CODE HERE\n    raise NotImplementedError()"
+    starter = "def f():\n    # %s 1\n    # %s\n    raise NotImplementedError()"
     cells = built(CODE % f"{gap}\n\n### BEGIN SOLUTION\nx = 2\n### END SOLUTION")
-    assert cells[1::2] == [starter % "Step", starter % "Шаг"]
+    assert cells[1::2] == [starter % ("Step", "YOUR CODE HERE"), starter % ("Шаг", "ВАШ КОД")]
 
 
 def test_no_stub_keeps_a_starter_that_has_no_gaps(built):
@@ -44,7 +44,7 @@ def test_no_stub_keeps_a_starter_that_has_no_gaps(built):
 
 
 def test_a_model_answer_is_split(built):
-    assert built(ANSWER % BOTH) == ["Yes.", BLANK, "Да.", BLANK]
+    assert built(ANSWER % BOTH) == ["Yes.", BLANK, "Да.", BLANK_RU]
 
 
 def test_each_region_is_split(built):
@@ -52,13 +52,13 @@ def test_each_region_is_split(built):
         return f"{REGION % ('A', text)}\n\n{REGION % ('B', text)}"
 
     starter = f"#### A\n\n{BLANK}\n\n#### B\n\n{BLANK}"
-    assert built(ANSWER % cell(BOTH)) == [cell("Yes."), starter, cell("Да."), starter]
+    assert built(ANSWER % cell(BOTH)) == [cell("Yes."), starter, cell("Да."), starter.replace(BLANK, BLANK_RU)]
 
 
 def test_given_headings_can_be_translated(built):
     english, russian = REGION % ("Why", "Yes."), REGION % ("Почему", "Да.")
     cells = built(ANSWER % f"{english}\n\n<!-- ru -->\n\n{russian}")
-    assert cells == [english, f"#### Why\n\n{BLANK}", russian, f"#### Почему\n\n{BLANK}"]
+    assert cells == [english, f"#### Why\n\n{BLANK}", russian, f"#### Почему\n\n{BLANK_RU}"]
 
 
 @pytest.mark.parametrize(

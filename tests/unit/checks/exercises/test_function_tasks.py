@@ -81,7 +81,7 @@ def test_worst_case_may_round_to_two_places():
 
 def test_the_card_states_the_tolerance():
     (verdict,) = changed("objectives", " + replay", "").values()
-    assert verdict.message == "downtime: expected 4.6167 ± 0.01, got 3.75."
+    assert verdict.message.startswith("downtime: expected 4.6167 ± 0.01, got 3.75. ")
 
 
 def test_mishandling_zero_minutes_earns_partial_credit_with_a_card():
