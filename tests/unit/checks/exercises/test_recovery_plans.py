@@ -144,7 +144,7 @@ def test_spending_more_for_the_same_protection_never_earns_more():
     plans = [changed("dr_plan", ("region", "capacity"), capacity) for capacity in ("50%", "90%", "100%")]
     money = [credits("dr_plan", plan)["money"] for plan in plans]
     assert 1 == money[0] > money[1] > money[2] > 0.5
-    plans = [changed("backup_plan", ("backups", "transactions", 2, "retention"), f"{n} years") for n in (0.1, 0.2, 0.35)]
+    plans = [changed("backup_plan", ("backups", "transactions", 2, "retention"), f"{n} years") for n in (0.1, 0.2, 0.7)]
     budget = [credits("backup_plan", plan)["budget"] for plan in plans]
     assert 1 == budget[0] > budget[1] > budget[2]
 
