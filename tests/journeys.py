@@ -242,7 +242,7 @@ def solve_half_of_the_exercise(notebook):
     notebook.write(notebook.cell("class CircuitBreaker"), code_of("3.2-resilience/breaker", "one_too_late"))
     notebook.run_all()
     assert HALF_RIGHT in notebook.summary()
-    failed = notebook.panel.locator(".fl-card", has_text="✗")
+    failed = notebook.panel.locator("[data-fx-output] .fl-card", has_text="✗")
     assert failed.count() == 1 and "threshold" in failed.text_content()
     exercise = ExercisePage(notebook.page)
     expect(exercise.tasks.nth(1)).to_contain_text("37/40")
@@ -250,4 +250,4 @@ def solve_half_of_the_exercise(notebook):
     expect(failed).to_be_in_viewport()
     # The failure isn't repeated as an error, and each untouched task says so once.
     expect(notebook.panel.locator(".jp-mod-active .jp-OutputArea-child:visible")).to_have_count(1)
-    expect(notebook.panel.locator(".jp-Cell:not([data-fx-output=hidden]) .fl-card", has_text="○")).to_have_count(5)
+    expect(notebook.panel.locator("[data-fx-output]:not([data-fx-output=hidden]) .fl-card", has_text="○")).to_have_count(5)

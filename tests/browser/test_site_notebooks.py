@@ -232,7 +232,8 @@ def check_that_a_chart_is_drawn_and_an_error_stops_run_all(notebook: NotebookPag
     # As in JupyterLab, an error outside a check or an answer does stop Run All.
     notebook.write(scratch, "import time; time.sleep(1); 1 / 0")
     notebook.run_all()
-    assert notebook.panel.locator(".fl-card, .fl-summary").count() == 3, "only the warm-up's checks are above it"
+    results = notebook.panel.locator("[data-fx-output] .fl-card, .fl-summary")
+    assert results.count() == 3, "only the warm-up's checks are above it"
 
 
 def check_that_starting_over_keeps_a_copy(notebook: NotebookPage) -> None:

@@ -46,10 +46,12 @@ function stubsWhenChecked(task, checks, gradedSources) {
   return gradedSources.filter((source) => checks.some(({ objects }) => defines(source, objects[0]))).flatMap(stubsInSource);
 }
 
-// A step that revises an earlier answer has no placeholder to show that it's unwritten, so it can't fail until it's been read.
+// A step that revises an earlier answer has no placeholder to show that it's unwritten.
+// So it can't fail until it's been read, and the steps before it are written.
 function isAhead(step, answers, starters) {
   const given = answers.flatMap((cell) => starters?.[about(cell).grade_id] ?? []).flatMap(stubsInSource);
-  return step.n > 1 && !given.some((stub) => stub.step === step.n) && !wasRead(step);
+  const isReady = wasRead(step) && !stubsIn(answers).some((stub) => stub.step && stub.step < step.n);
+  return step.n > 1 && !given.some((stub) => stub.step === step.n) && !isReady;
 }
 
 export function stepsOf(task, allChecks, gradedSources, starters) {
