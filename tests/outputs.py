@@ -51,7 +51,10 @@ def assert_panels_are_drawn(notebook) -> None:
              .filter((c) => c.model.type === 'code').map((c) => c.model.sharedModel.source)"""
     )
     asked = [name for source in sources for name in re.findall(r"^(\w+)_panel\(", source, re.MULTILINE)]
-    for topic, count in Counter(TOPICS.get(name, name) for name in asked).items():
+    # A workbench draws nothing while its step is hidden.
+    for index in range(asked.count("design")):
+        notebook.page.locator(".fl-workbench").nth(index).wait_for(state="attached", timeout=PATIENCE_S * 1000)
+    for topic, count in Counter(TOPICS.get(name, name) for name in asked if name != "design").items():
         for index in range(count):
             panel = notebook.page.locator(f".fl-panel.fl-{topic}").nth(index)
             panel.locator("svg.fl-picture > *").first.wait_for(state="attached", timeout=PATIENCE_S * 1000)
@@ -86,7 +89,6 @@ def compared(notebook) -> list[tuple[str, str]]:
     panel = notebook.panel("breaker")
     panel.scroll_into_view_if_needed()
     act_and_wait(panel, panel.locator('[data-preset="flapping"]').click)
-    panel.locator('[data-action="show"]').click()
     rows = panel.locator(".fl-numbers-table tbody tr").all()
     assert rows and "CircuitBreaker" in panel.inner_text()
     return [tuple(row.locator("td").all_inner_texts()[-2:]) for row in rows]
@@ -101,6 +103,9 @@ def assert_first_draft_is_judged(notebook, language: str) -> None:
     assert breaker["breaker-reopens"] == word(WRONG, language)
     assert breaker["breaker-threshold"] == word(RIGHT, language)
     assert_panels_are_drawn(notebook)
+    # Without the sidebar, the notebook shows every step.
+    for toggle in notebook.page.locator(".fx-toggle[aria-expanded=true]:visible").all():
+        toggle.click()
     notebook.whole_page(f"exercise-{language}")
     assert any(reference != learners for reference, learners in compared(notebook))
     a_story_is_scrubbed_alone(notebook, language)
