@@ -119,6 +119,8 @@ def test_nbgraders_own_command_releases_the_committed_notebooks(path: Path, tmp_
     command += [f"--CourseDirectory.db_url=sqlite:///{tmp_path}/gradebook.db"]
     path_of_programs = os.pathsep.join((str(Path(sys.executable).parent), os.environ["PATH"]))
     environment = {**os.environ, "FAULTLAB_LANGUAGE": language, "PATH": path_of_programs}
+    # `no-stub` and the Russian placeholders apply only inside a course folder.
+    environment["FAULTLAB_ROOT"] = str(tmp_path)
     done = subprocess.run(command, cwd=tmp_path, env=environment, capture_output=True, text=True, timeout=300)
     assert done.returncode == 0, done.stderr[-2000:]
     released = tmp_path / "released" / source.name / f"{source.name}.ipynb"

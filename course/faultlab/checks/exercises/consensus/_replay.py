@@ -55,7 +55,11 @@ def replay(node: Factory, fields: str, scenes: dict[str, str]) -> None:
                 script.append(("deliver", *names, sent[-1].detail))
             else:
                 script.append((verb, " ".join(names)) if verb == "talk" else (verb, *names))
-        trace = story(nodes, script, clients)
+            trace = story(nodes, script, clients)
+            # Otherwise, a bug or a placeholder would look like a scripted crash, and the next command would get stuck.
+            for error in trace.of("error"):
+                kind = NotImplementedError if "NotImplementedError" in str(error.detail) else RuntimeError
+                raise kind(f"{error.node}: {error.detail}")
         print(f"{number}. {caption}")
         for step in (step for step in handled(trace) if step.at >= shown):
             if text := _describe(step):
@@ -67,8 +71,6 @@ def replay(node: Factory, fields: str, scenes: dict[str, str]) -> None:
                 elif client not in acknowledged:
                     acknowledged.append(client)
                     print(f"   {step.node} → {client}: OK")
-        for error in trace.of("error"):
-            raise RuntimeError(f"{error.node}: {error.detail}")  # or a bug would look like a scripted crash
         shown = len(trace)
         states = trace.state(shown - 1)
         terms = [state["term"] for state in states.values() if state.get("role") == raft.LEADER]
