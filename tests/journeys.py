@@ -250,4 +250,5 @@ def solve_half_of_the_exercise(notebook):
     expect(failed).to_be_in_viewport()
     # The failure isn't repeated as an error, and each untouched task says so once.
     expect(notebook.panel.locator(".jp-mod-active .jp-OutputArea-child:visible")).to_have_count(1)
-    expect(notebook.panel.locator("[data-fx-output]:not([data-fx-output=hidden]) .fl-card", has_text="○")).to_have_count(5)
+    shown = notebook.panel.locator("[data-fx-output]:not([data-fx-output=hidden])")
+    expect(shown.locator(".fl-card", has_text="○")).to_have_count(5)

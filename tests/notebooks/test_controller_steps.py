@@ -101,7 +101,7 @@ def test_a_second_seal_keeps_the_old_primary_from_acknowledging(run):
 
 
 def test_the_finished_session_and_balancer_fix_their_examples(run):
-    output = run(tasks()["session"].reference, example("Give Ann your session"))
+    output = run(tasks()["session"].reference, example("Give Ann your"))
     assert output.count("primary") == 1 and "✗" not in output
     output = run(tasks()["balancer"].reference, example("Run both loads"))
     assert output.count(" 0 s") == 6 and "C 10 10 " in output
