@@ -46,7 +46,6 @@ peer_ms: list[float] = []
 def open_workbench(notebook_page, variable, scenario, before=""):
     call = f"from faultlab.checks import design_panel\ndesign_panel({variable!r}, {scenario!r})"
     panel = notebook_page.show(f"{before}{starter_of(variable)}\n{call}", "workbench")
-    panel.locator(".wb-body").wait_for()
     panel.locator("[data-met=undefined]").first.wait_for(state="detached")
     return panel
 

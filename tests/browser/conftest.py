@@ -307,7 +307,7 @@ class Notebook:
     def panel(self, topic: str, index: int = 0):
         """The panel of a topic, once it is drawn."""
         locator = self.page.locator(f".fl-{topic}").nth(index)
-        locator.locator("svg.fl-picture > *").first.wait_for(state="attached")
+        locator.locator("svg.fl-picture > *, .wb-body").first.wait_for(state="attached")
         return locator
 
     def whole_page(self, name: str, parts_max: int = 60) -> None:

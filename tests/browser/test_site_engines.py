@@ -101,6 +101,8 @@ def solve_a_task(visitor, site):
     visitor.until(FOCUS_TASK)
     keys = ActionChains(visitor.driver).send_keys("while 1: pass")
     keys.key_down(Keys.CONTROL).send_keys(Keys.ENTER).key_up(Keys.CONTROL).perform()
+    # The cells above run first, and Interrupt has nothing to stop between two of them.
+    visitor.until("() => jupyterapp.shell.currentWidget.model.sharedModel.cells.some((c) => c.execution_count >= 3)")
     visitor.until("() => jupyterapp.shell.currentWidget.sessionContext.session.kernel.status === 'busy'")
     visitor.wait.until(lambda _driver: visitor.call(STORED, EXERCISE) == "while 1: pass")
     visitor.find("[data-command='notebook:interrupt-kernel']").click()
