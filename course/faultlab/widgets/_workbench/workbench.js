@@ -8,7 +8,7 @@ import { Timeline } from "./timeline.js";
 
 // How often to look for typing in the answer cell, and to recheck the other scenarios.
 const POLL_MS = 300;
-// Python keeps no state, so it's safe to repeat a request that got no reply.
+// Python keeps no state, so it's safe to retry a request that got no reply.
 const RETRY_MS = 3000;
 const RETRIES_MAX = 4;
 

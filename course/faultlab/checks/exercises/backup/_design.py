@@ -20,7 +20,7 @@ from faultlab.models import backup_plan as model
 from faultlab.widgets._workbench.view import Box, Design, Lane, Link, Requirement, Span, State, View, Zone
 
 EVERYTHING, TUNING = list(model.BANK), "kind place every keep store"
-# Each scenario's label, datasets, disasters, and the keys that it has controls for.
+# Each scenario's label, datasets, disasters, and its keys controls for.
 SCENARIOS = {
     "deletion": (N_("Deletion"), ["transactions"], ["mistake"], "every"),
     "outage": (N_("Outage"), ["transactions"], ["region", "zone"], "place every synchronous"),
