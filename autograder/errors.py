@@ -50,16 +50,14 @@ GRADEBOOK = (
         N_("Can't write to the gradebook {path} because the disk is full. Free up some space and try again."),
     ),
 )
+_DISK_FULL = N_("Can't write to {path} because the disk is full. Free up some space and try again.")
 
 
 def of(error: BaseException, gradebook: Path) -> str:
     """One line on an exception."""
     if isinstance(error, OSError) and error.strerror:
         if error.errno == errno.ENOSPC:
-            return _(
-                "Can't write to {path} because the disk is full. Free up some space and try again.",
-                path=error.filename or gradebook.parent,
-            )
+            return _(_DISK_FULL, path=error.filename or gradebook.parent)
         return f"{error.filename}: {error.strerror}" if error.filename else error.strerror
     return of_text(f"{type(error).__name__}: {error}", gradebook)
 
@@ -70,9 +68,7 @@ def of_text(text: str, gradebook: Path) -> str:
         if any(w in text for w in words):
             return _(meaning, path=gradebook)
     if "No space left on device" in text:
-        return _(
-            "Can't write to {path} because the disk is full. Free up some space and try again.", path=gradebook.parent
-        )
+        return _(_DISK_FULL, path=gradebook.parent)
     if "Traceback (most recent call last)" in text:
         raised = RAISED.findall(text.rpartition("Traceback (most recent call last)")[2])
         text = raised[0] if raised else text.splitlines()[-1]

@@ -23,6 +23,7 @@ from typing import Any
 from autograder.grades import enrollment, final_grade, status, syllabus_dates
 from autograder.grades.final_grade import Scheme
 from autograder.lms import case_variants
+from autograder.lms.feedback_zip import UNFINISHED
 from autograder.lms.people import Person
 from autograder.lms.records import COLUMNS, Records
 from autograder.reports import progress
@@ -248,11 +249,7 @@ def _for_lms(course: Course, rows: Rows, target: str, whole: bool, remarks: list
         if not matched:
             raise CourseError(remarks[-1])
     if grades.waiting:
-        text = N_(
-            "Skipped students whose grades aren't final yet: {names}. Run `faultlab progress` to see what still "
-            "needs grading."
-        )
-        remarks.append(_(text, names=", ".join(sorted(grades.waiting))))
+        remarks.append(_(UNFINISHED, names=", ".join(sorted(grades.waiting))))
     return table
 
 

@@ -26,7 +26,7 @@ from autograder.lms.placing import Outcome, place, state_of, version_of
 from autograder.lms.roster import read_roster
 from autograder.submissions.files import finish_swaps
 from autograder.workflow import instructor, terms
-from autograder.workflow.course import NAME, Course, CourseError
+from autograder.workflow.course import _INVALID_ID, NAME, Course, CourseError
 from faultlab.i18n import N_, _, ngettext
 
 NAMES_MAX = 30
@@ -156,13 +156,7 @@ def _files(course: Course, source: Path, scratch: Path, report: Report) -> list[
 def _all_of(student: str, people: People, parcels: list[Parcel], files: list[File]) -> Parcel:
     """Everything as one learner's."""
     if student not in people.known and not (NAME.fullmatch(student) and len(student) <= VALUE_CHARS_MAX):
-        raise CourseError(
-            _(
-                "Invalid student ID {name!r}. Start with a letter or digit, and use only ASCII letters, "
-                "digits, and the characters . _ @ -",
-                name=student,
-            )
-        )
+        raise CourseError(_(_INVALID_ID, name=student))
     of_lms = [parcel for parcel in parcels if parcel.from_lms]
     if len(of_lms) > 1:
         raise CourseError(

@@ -26,6 +26,7 @@ NAMESAKES = N_(
     "More than one student has this name. Pass --roster with their email addresses (in Moodle, use this "
     "assignment's grading worksheet), or import this submission separately with --student."
 )
+_TAKEN = N_("This ID or email address already belongs to {student}. Check the roster for duplicates.")
 
 
 class Unclear(CourseError):
@@ -129,12 +130,7 @@ class People:
         found = self._of_label(sender) if is_label else self._one(self._keyed(sender))
         if found and sender.canvas and not found.listed and not names.agree(found.name, sender.name):
             # ann_2026_101_work.ipynb only looks like Canvas's.
-            raise Unclear(
-                _(
-                    "This ID or email address already belongs to {student}. Check the roster for duplicates.",
-                    student=found.id,
-                )
-            )
+            raise Unclear(_(_TAKEN, student=found.id))
         found = found or self._of_name(sender, assignments)
         if found is None and only_known:
             raise Unclear(
@@ -161,12 +157,7 @@ class People:
             # The rosters of two groups may both count from 1.
             is_same = same - {"given"} or (names.agree(row.name, found.name) and not row.contradicts(found))
             if found.id in taken or not is_same:
-                raise Unclear(
-                    _(
-                        "This ID or email address already belongs to {student}. Check the roster for duplicates.",
-                        student=found.id,
-                    )
-                )
+                raise Unclear(_(_TAKEN, student=found.id))
             return found
         named = self._named(row)
         fitting = {one for one in named if one not in taken and not row.contradicts(self.known[one])}

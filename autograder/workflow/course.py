@@ -20,6 +20,10 @@ from faultlab.i18n import LANGUAGES, N_, _, default_language
 from faultlab.workspace import layout, material
 
 NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._@-]*")
+_INVALID_ID = N_(
+    "Invalid student ID {name!r}. Start with a letter or digit, and use only ASCII letters, digits, and the "
+    "characters . _ @ -"
+)
 
 
 class CourseError(Exception):

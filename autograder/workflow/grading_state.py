@@ -12,7 +12,7 @@ from autograder import errors
 from autograder.grades import enrollment
 from autograder.submissions import files as submission_files
 from autograder.submissions import student_ids
-from autograder.workflow.course import NAME, Course, CourseError
+from autograder.workflow.course import _INVALID_ID, NAME, Course, CourseError
 from faultlab.i18n import N_, _
 
 
@@ -32,13 +32,7 @@ def id_or_username(student: str | None) -> str:
     from nbgrader.utils import get_username
 
     if student is not None and not NAME.fullmatch(student):
-        raise CourseError(
-            _(
-                "Invalid student ID {name!r}. Start with a letter or digit, and use only ASCII "
-                "letters, digits, and the characters . _ @ -",
-                name=student,
-            )
-        )
+        raise CourseError(_(_INVALID_ID, name=student))
     try:
         return student or get_username()
     except KeyError as error:
