@@ -6,9 +6,9 @@ import builtins
 import math
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
-from functools import cache
 from typing import Any
 
+from faultlab.checks.exercises.resilience.breaker_live import _server
 from faultlab.checks.judging import Failed, Schedule, Trial
 from faultlab.checks.judging.subject import Outcome, Pending, Ref, SubjectError, SubjectLost
 from faultlab.errors import CircuitOpenError, HTTPError, S3Error
@@ -926,13 +926,3 @@ def _get(t: Trial, server: Any, step: Any) -> Callable[[], int]:
         return server.operation("/balance", timeout_s=HANG_S if step == "hang" else None)
 
     return get
-
-
-@cache
-def _server() -> Any:
-    """One server for all trials of this process; it ends with it."""
-    from faultlab.live.http_server import HTTPServer
-
-    server = HTTPServer()
-    server.start()
-    return server

@@ -10,7 +10,7 @@ from faultlab.checks.exercises.resilience.bulkhead_schema import ADMIN, API, MAC
 from faultlab.checks.judging import Trial
 from faultlab.checks.judging.schema import parse_plan
 from faultlab.i18n import N_, _, number, percent
-from faultlab.models.bulkhead import LOST, REJECTED, SERVED, TIMED_OUT, ClassResult, Design, Result
+from faultlab.models.bulkhead import _LIMITS, LOST, REJECTED, SERVED, TIMED_OUT, ClassResult, Design, Result
 
 DAY_PERCENT_MIN = {API: 99.5, REPORTS: 95, ADMIN: 99}
 SLIP_FRACTION = 0.75
@@ -18,13 +18,7 @@ SLIP_EXCESS_MAX = 1 / 16  # one connection
 SLIP_SERVED_MIN = 0.75  # on an ordinary day; pools of equal size, chosen without a thought, serve less
 SAME_SHARE, SAME_TIME = 0.01, 1.1  # served less by this much, or slower by this factor, is no worse
 
-KEYS = {
-    "threads": (1, True, False),  # the least value, whether it is a whole number, whether it may be left out
-    "queue": (0, True, True),
-    "connections": (0, True, True),
-    "cpu_share": (0.001, False, True),
-    "memory_mb": (1, False, True),
-}
+KEYS = dict(_LIMITS)
 MOST = {"threads": 10_000, "queue": 1_000_000_000, "connections": 10_000, "cpu_share": 1.0, "memory_mb": 1e9}
 
 
