@@ -18,7 +18,6 @@ server.
 from __future__ import annotations
 
 import re
-import socket
 import subprocess
 import threading
 from pathlib import Path
@@ -26,6 +25,7 @@ from typing import Any
 
 from faultlab.errors import RedisError
 from faultlab.i18n import _
+from faultlab.live.keeper import free_ports
 from faultlab.live.programs import _fallback, find_redis
 from faultlab.live.progress import ProgressLine
 from faultlab.live.server import HOST, PATIENCE_S, Service, caused_by
@@ -50,12 +50,6 @@ REPLIES = {
 def error_reply(prefix: str) -> tuple[str, str]:
     """The step of a fault proxy's plan that answers with this Redis error; KeyError if `prefix` is unknown."""
     return ("answer", f"-{REPLIES[prefix]}\r\n")
-
-
-def _free_port() -> int:
-    with socket.socket() as sock:
-        sock.bind((HOST, 0))
-        return sock.getsockname()[1]
 
 
 class RedisServer(Service):
@@ -103,7 +97,7 @@ class RedisServer(Service):
 
     def _start_real(self, program: Path) -> None:
         for _attempt in range(PORTS_TRIED):
-            self.port = _free_port()
+            self.port = free_ports(1)[0]
             options = ["--port", str(self.port), "--bind", HOST, "--save", "", "--appendonly", "no", "--databases", "1"]
             server = subprocess.Popen(
                 ["sh", "-c", KEEPER, str(program), *options],
