@@ -56,7 +56,7 @@ def customized(root: Path) -> set[str]:
 
 @contextlib.contextmanager
 def lock(root: Path) -> Iterator[None]:
-    """Make other builds in this folder wait, where the file system supports that."""
+    """Make other builds and updates in this folder wait, where the file system supports that."""
     with contextlib.ExitStack() as stack:
         with contextlib.suppress(ImportError, OSError):
             import fcntl

@@ -25,6 +25,7 @@ from enum import Enum, auto
 from pathlib import Path, PurePosixPath
 
 from faultlab.atomic import atomic_path
+from faultlab.workspace import builds
 
 VERSION = 1
 
@@ -194,18 +195,8 @@ class Copies:
     def _alone(self) -> Iterator[None]:
         """Let other updates of this folder wait. Where there are no locks, whole files have to be enough."""
         self.record.parent.mkdir(parents=True, exist_ok=True)
-        try:
-            import fcntl
-        except ImportError:  # Windows
+        with builds.lock(self.record.parent):
             yield
-            return
-        folder = os.open(self.record.parent, os.O_RDONLY)
-        try:
-            with contextlib.suppress(OSError):  # some network file systems have none
-                fcntl.flock(folder, fcntl.LOCK_EX)
-            yield
-        finally:
-            os.close(folder)
 
 
 def digest(data: bytes) -> str:
