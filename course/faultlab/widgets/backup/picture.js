@@ -1,7 +1,7 @@
 // Three weeks of copies under each other, on one axis. A copy is a bar as high as it is large; an arc leads to the copy on which it
 // builds. When the disk dies, what is restored lights up, and under it stands how far the log leads on and what is lost.
 
-import { axisX, clamp, cover, draggable, hatch, makePressable, mark, marks, round, scale, SHAPES, widthOf } from "../kit/drawing.js";
+import { axisX, cover, draggableMoment, hatch, makePressable, mark, marks, round, scale, SHAPES, widthOf } from "../kit/drawing.js";
 
 const DAY_H = 24;
 const WEEK_H = 7 * DAY_H;
@@ -112,26 +112,15 @@ function drawLog(view, { x, ctx }) {
   });
 }
 
-// The moment at which the disk dies, through all rows. It follows the pointer, however long Python takes.
+// The moment at which the disk dies, through all rows.
 function drawMoment(ctx, x) {
   const { words } = ctx;
   const { at } = ctx.params;
-  const control = ctx.spec.controls.find((one) => one.name === "at");
   const here = round(x(at));
   const group = mark(ctx.svg, "g", "moment");
   mark(mark(ctx.svg, "g", "under"), "line", "line", { x1: here, x2: here, y1: 24, y2: logTop(ctx) + 18, class: "fl-backup-moment" });
   const text = momentOf(at, ctx);
-  const label = `${words.dies}: ${text}`;
-  const half = widthOf(label, 600) / 2;
-  mark(group, "text", "label", { x: round(clamp(here, half, ctx.width - half)), y: 11, "text-anchor": "middle", class: "fl-strong" }, label);
-  const handle = mark(group, "g", "handle", { transform: `translate(${here} 24)` });
-  handle.flClass = "fl-handle";
-  mark(handle, "rect", "target", { x: -14, y: -10, width: 28, height: 24, class: "fl-target" });
-  mark(handle, "path", "grip", { d: "M-8 -6h16v6l-8 8l-8 -8z", class: "fl-grip" });
-  draggable(handle, {
-    label: words.dies, value: at, min: control.min, max: control.max, step: control.step, text,
-    at: (px) => x.invert(px), set: (value) => { ctx.set("at", value); ctx.redraw(); },
-  });
+  draggableMoment(ctx, group, "at", { x, y: 24, label: words.dies, text });
 }
 
 export const picture = {

@@ -375,6 +375,24 @@ export function grip(parent, key, x, y, height = 34) {
   return node;
 }
 
+// A labeled pin above a time axis that sets the control `name`. It follows the pointer, however long Python takes.
+export function draggableMoment(ctx, parent, name, { x, y, label, text }) {
+  const { min, max, step } = ctx.spec.controls.find((control) => control.name === name);
+  const value = ctx.params[name];
+  const here = round(x(value));
+  const caption = `${label}: ${text}`;
+  const half = widthOf(caption, 600) / 2;
+  mark(parent, "text", "label", { x: round(clamp(here, half, ctx.width - half)), y: y - 13, "text-anchor": "middle", class: "fl-strong" }, caption);
+  const handle = mark(parent, "g", "handle", { transform: `translate(${here} ${y})` });
+  handle.flClass = "fl-handle";
+  mark(handle, "rect", "target", { x: -14, y: -10, width: 28, height: 24, class: "fl-target" });
+  mark(handle, "path", "grip", { d: "M-8 -6h16v6l-8 8l-8 -8z", class: "fl-grip" });
+  draggable(handle, {
+    label, value, min, max, step, text,
+    at: (px) => x.invert(px), set: (wanted) => { ctx.set(name, wanted); ctx.redraw(); },
+  });
+}
+
 // A stretch of time between two grips. `from` and `length` name its controls, `labels` its two ends; `text(seconds)` is what they
 // say. The grips of a short one stand apart, so that each can be taken. They follow the pointer, however long Python takes.
 export function draggableStretch(ctx, key, { from, length, y, height, labels, text }) {

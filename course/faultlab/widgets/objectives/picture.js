@@ -2,7 +2,7 @@
 // incident. Below, what it costs, enlarged: lost work to the left of the incident, the downtime with its parts to the right. A solid
 // bar is this incident, a dashed one the worst, the bracket above them what was promised.
 
-import { axisX, clamp, cover, draggable, hatch, line, mark, marks, round, scale, SHAPES, widthOf } from "../kit/drawing.js";
+import { axisX, cover, draggableMoment, hatch, line, mark, marks, round, scale, SHAPES, widthOf } from "../kit/drawing.js";
 
 const NAMES = 72;
 const LINE = { handle: 24, copies: 48, lane: 17, log: 88, cost: 108, axis: 132 };
@@ -35,25 +35,14 @@ function drawLog(view, ctx, x) {
   mark(group, "path", "dense", { d: dense, class: "fl-objectives-dense" });
 }
 
-// Where the incident lies. It follows the pointer, however long Python takes.
+// Where the incident lies.
 function drawIncident(ctx, x) {
   const { words, say, params: { at } } = ctx;
-  const control = ctx.spec.controls.find((one) => one.name === "at");
   const group = mark(ctx.svg, "g", "incident");
   const text = say(words.hour, { n: ctx.number(at, 1) });
   const here = round(x(at));
   mark(group, "line", "line", { x1: here, x2: here, y1: LINE.handle, y2: LINE.axis, class: "fl-objectives-incident" });
-  const label = `${words.incident}: ${text}`;
-  const half = widthOf(label, 600) / 2;
-  mark(group, "text", "label", { x: round(clamp(here, half, ctx.width - half)), y: 11, "text-anchor": "middle", class: "fl-strong" }, label);
-  const handle = mark(group, "g", "handle", { transform: `translate(${here} ${LINE.handle})` });
-  handle.flClass = "fl-handle";
-  mark(handle, "rect", "target", { x: -14, y: -10, width: 28, height: 24, class: "fl-target" });
-  mark(handle, "path", "grip", { d: "M-8 -6h16v6l-8 8l-8 -8z", class: "fl-grip" });
-  draggable(handle, {
-    label: words.incident, value: at, min: control.min, max: control.max, step: control.step, text,
-    at: (px) => x.invert(px), set: (value) => { ctx.set("at", value); ctx.redraw(); },
-  });
+  draggableMoment(ctx, group, "at", { x, y: LINE.handle, label: words.incident, text });
 }
 
 // ---- what it costs; `way` is -1 to the left of the incident and 1 to its right
