@@ -2,10 +2,10 @@
 // them what holds up to the cursor. With `spec.plain` the nodes stand on two coasts, and nothing is said of majorities and tags.
 
 import { clipped, fill, html, inLines, makePressable, mark, marks } from "../kit/drawing.js";
-import { nowOf } from "../kit/player/faults.js";
+import { addAtCursor, nowOf } from "../kit/player/faults.js";
 import { playerPicture } from "../kit/player/player.js";
 import { makeRows } from "../kit/player/rows.js";
-import { cutsAt, indexAt, momentAfter, statusAt } from "../kit/player/trace.js";
+import { cutsAt, indexAt, statusAt } from "../kit/player/trace.js";
 import { sign } from "../kit/player/signs.js";
 import { drawCalls, drawSample } from "./calls.js";
 import { drawCutLines, nameCuts, showLink } from "./cut.js";
@@ -135,12 +135,7 @@ function calls(_view, ctx) {
   const node = player.trace.nodes.includes(player.cap.chosen) ? player.cap.chosen : player.trace.nodes[0];
   const value = nextValue(params.ops);
   const t = ctx.number(nowOf(player), 2, true);
-  function add(op) {
-    const at_s = momentAfter(player.trace, player.index, nowOf(player));
-    player.runner.pause();
-    player.forkAt = at_s;
-    ctx.set("ops", [...params.ops, { at_s, node, ...op }]);
-  }
+  const add = (op) => addAtCursor(player, "ops", { node, ...op });
   const disabled = params.ops.length >= words.ops_max;
   // Where nothing else can be done to a node, it is chosen here.
   const choice = { key: "node", label: words.ask, options: player.trace.nodes.map((name, i) => [String(i), name]), value: String(player.trace.nodes.indexOf(node)), choose: player.selectNode.bind(player) };

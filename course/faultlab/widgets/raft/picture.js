@@ -1,11 +1,10 @@
 // Raft in the trace player: the run with its leaders and logs first, then the messages, the promises of Figure 3 and the roles.
 
 import { fill, mark, shapes } from "../kit/drawing.js";
-import { nowOf } from "../kit/player/faults.js";
+import { addAtCursor } from "../kit/player/faults.js";
 import { playerPicture } from "../kit/player/player.js";
 import { fillSigns, sign } from "../kit/player/signs.js";
 import { textWidth } from "../kit/player/space.js";
-import { momentAfter } from "../kit/player/trace.js";
 import { chosenNode, hueOf, rebuildLogs } from "./nodes.js";
 import { makePromises } from "./promises.js";
 import { makeRoles } from "./roles.js";
@@ -44,12 +43,7 @@ function writes(_view, ctx) {
   if (ctx.spec.logs === false) return [];
   const { player, words, params } = ctx;
   const node = player.trace.nodes[chosenNode(player)];
-  function act() {
-    const at_s = momentAfter(player.trace, player.index, nowOf(player));
-    player.runner.pause();
-    player.forkAt = at_s;
-    ctx.set("asks", [...params.asks, { at_s, node }]);
-  }
+  const act = () => addAtCursor(player, "asks", { node });
   const text = fill(words.ask, { node, value: VALUE_FIRST + params.asks.length + 1 });
   return [{ key: "ask", buttons: [{ key: "ask", text, disabled: params.asks.length >= words.asks_max, act }] }];
 }

@@ -39,14 +39,15 @@ export function faultState({ spec, trace, target, index }) {
   return `${target} ${trace.nodes[target] ? statusAt(trace, Number(target), index) : cutsAt(trace, index).length}`;
 }
 
-function add(player, fault) {
+// Adds an entry at the cursor to the list control `name`. The run forks there.
+export function addAtCursor(player, name, entry) {
   const at_s = momentAfter(player.trace, player.index, nowOf(player));
   player.runner.pause();
   player.forkAt = at_s;
-  player.panel.set("faults", [...player.panel.params.faults, { at_s, ...fault }]);
+  player.panel.set(name, [...player.panel.params[name], { at_s, ...entry }]);
 }
 
-const act = (player, key, fault, disabled = false) => ({ key, text: player.words[`do_${key}`], disabled, act: () => add(player, fault()) });
+const act = (player, key, fault, disabled = false) => ({ key, text: player.words[`do_${key}`], disabled, act: () => addAtCursor(player, "faults", fault()) });
 
 function toNode(player) {
   const node = player.trace.nodes[player.target];
