@@ -120,6 +120,7 @@ class Disaster:
     intruder: bool = False
     unreadable: bool = False
     stopped_h: float = 0.0
+    _destroys_unarchived_log: bool = False
 
 
 ZONE_LOST = Disaster("zone", (HERE,))
@@ -255,7 +256,8 @@ def _restored(
     """One copy, restored, and brought forward by the log where there is one."""
     loss_h, replayed_h = age_h, 0.0
     if log is not None:
-        loss_h = min(age_h, max(0.0, max(log.age_h(component), stopped_h) - disaster.since_h))
+        unarchived_h = log.every_h if disaster._destroys_unarchived_log else 0.0
+        loss_h = min(age_h, max(unarchived_h, max(log.age_h(component), stopped_h) - disaster.since_h))
         replayed_h = (age_h - loss_h) * component.log_gb_day / DAY_H / REPLAY_GB_H
     wait_s = max(copy.store.wait_s, log.store.wait_s if log else 0)
     waiting = "wait for the archived log" if wait_s > copy.store.wait_s else "wait for the archive"

@@ -46,9 +46,11 @@ def verdict(source, check):
 
 def test_the_old_reference_plan_means_the_same_as_the_current_one():
     current = run(TASKS["backup_plan"].reference, "BACKUP_PLAN")
-    # The old budget had room to keep seven years of documents in fast storage.
-    recent, _archive, spare = current["backups"]["documents"]
-    current["backups"]["documents"] = [recent | {"retention": "7 years"}, spare]
+    # Revision 2 lowered the budget and requires a second seven-year chain.
+    backups = current["backups"]
+    backups["documents"] = [backups["documents"][0] | {"retention": "7 years"}, backups["documents"][2]]
+    backups["transactions"][2] |= {"interval": "1 day", "storage_class": "standard"}
+    backups["audit_log"][1] |= {"interval": "12 h", "retention": "35 days", "storage_class": "instant"}
     assert not set(current) & set(OLD_PLAN)
     assert plan_in(OLD_PLAN) == plan_in(current)
     assert str(backup_report(OLD_PLAN)) == str(backup_report(current))

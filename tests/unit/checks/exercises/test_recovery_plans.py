@@ -57,7 +57,7 @@ def credits(topic, plan):
     [
         # Safety violations forfeit a check.
         ("dr_plan", ("components", "database", "backups"), "1 day", {"mistake": 0}),
-        ("backup_plan", ("backups", "documents", 1, "retention"), "6 years", {"years": 0}),
+        ("backup_plan", ("backups", "profiles", 1, "retention"), "6 years", {"years": 0}),
         # Misses cost in proportion, and leave the budget's points alone.
         ("dr_plan", ("components", "database", "backups"), "66 min", {"mistake": 1 - 0.1 / 6}),
         ("dr_plan", ("components", "sessions", "backups"), "1 day", {"mistake": 5 / 6}),
@@ -144,7 +144,7 @@ def test_spending_more_for_the_same_protection_never_earns_more():
     plans = [changed("dr_plan", ("region", "capacity"), capacity) for capacity in ("50%", "90%", "100%")]
     money = [credits("dr_plan", plan)["money"] for plan in plans]
     assert 1 == money[0] > money[1] > money[2] > 0.5
-    plans = [changed("backup_plan", ("backups", "transactions", 2, "retention"), f"{n} years") for n in (0.1, 0.2, 0.7)]
+    plans = [changed("backup_plan", ("backups", "transactions", 2, "retention"), f"{n} years") for n in (0.1, 1, 7)]
     budget = [credits("backup_plan", plan)["budget"] for plan in plans]
     assert 1 == budget[0] > budget[1] > budget[2]
 
@@ -156,8 +156,8 @@ def test_the_card_and_the_report_name_a_lack_of_capacity():
 
 
 def test_the_report_shows_a_broken_retention_law():
-    plan = changed("backup_plan", ("backups", "documents", 1, "retention"), "6 years")
-    assert "✗ documents: monthly backups are retained for 6 years." in str(backup_report(plan))
+    plan = changed("backup_plan", ("backups", "profiles", 1, "retention"), "6 years")
+    assert "✗ profiles: monthly backups are retained for 6 years." in str(backup_report(plan))
 
 
 @pytest.mark.parametrize(

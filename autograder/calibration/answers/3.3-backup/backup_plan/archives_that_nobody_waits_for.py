@@ -11,7 +11,10 @@ AT_HAND = {
 }
 ARCHIVE = {**AT_HAND, "interval": "1 h", "retention": "7 years", "storage_class": "deep"}
 LOG = {**AT_HAND, "kind": "log", "interval": "1 min"}
-COPIES = {name: [AT_HAND, {**AT_HAND, "location": "other_zone"}, ARCHIVE] for name in NAMES}
+COPIES = {
+    name: [AT_HAND, {**AT_HAND, "location": "other_zone"}, ARCHIVE, {**ARCHIVE, "location": "other_zone"}]
+    for name in NAMES
+}
 COPIES["transactions"] += [{"kind": "standby", "location": "other_region"}, LOG]
 COPIES["profiles"] += [{**LOG, "storage_class": "deep"}]
 BACKUP_PLAN = {
@@ -23,6 +26,6 @@ BACKUP_PLAN = {
         "corruption": "restore",
         "ransomware": "restore",
     },
-    "restore_tests": dict.fromkeys(NAMES, "1 month"),
+    "restore_tests": dict.fromkeys(NAMES, "1 week"),
     "alerts": dict.fromkeys(NAMES, "6 h"),
 }

@@ -95,6 +95,9 @@ BACKUP_PLAN = {
         "corruption": "restore",
         "ransomware": "restore",
     },
-    "restore_tests": dict.fromkeys(NAMES, "quarterly"),
+    "restore_tests": dict.fromkeys(NAMES, "1 week"),
     "alerts": {"transactions": "1 h", "profiles": "1.5 days", "documents": "12 h", "audit_log": "1 day"},
 }
+SECOND_CHAIN = {"kind": "incremental", "location": "other_zone", "interval": "30 days", "retention": "7 years"}
+for name in NAMES:
+    BACKUP_PLAN["backups"][name].append(SECOND_CHAIN | {"storage_class": "deep"})

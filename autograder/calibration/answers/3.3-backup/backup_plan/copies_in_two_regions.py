@@ -12,7 +12,7 @@ BACKUP_PLAN = {
                 "location": "other_region",
                 "interval": "1 month",
                 "retention": "7 years",
-                "storage_class": "flexible",
+                "storage_class": "deep",
                 "immutable": True,
             },
         ],
@@ -78,6 +78,9 @@ BACKUP_PLAN = {
         "corruption": "restore",
         "ransomware": "restore",
     },
-    "restore_tests": dict.fromkeys(NAMES, "1 month"),
+    "restore_tests": dict.fromkeys(NAMES, "1 week"),
     "alerts": {"transactions": "30 min", "profiles": "12 h", "documents": "12 h", "audit_log": "1 day"},
 }
+SECOND_CHAIN = {"kind": "incremental", "location": "other_zone", "interval": "30 days", "retention": "7 years"}
+for name in ("transactions", "documents"):
+    BACKUP_PLAN["backups"][name].append(SECOND_CHAIN | {"storage_class": "deep"})

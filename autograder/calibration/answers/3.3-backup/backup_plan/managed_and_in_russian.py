@@ -1,4 +1,4 @@
-"""Written in Russian, with standbys also for the profiles."""
+"""Written in Russian, with a log archive also for the profiles."""
 
 NAMES = ["transactions", "profiles", "documents", "audit_log"]
 BACKUP_PLAN = {
@@ -9,7 +9,7 @@ BACKUP_PLAN = {
                 "kind": "incremental",
                 "location": "other_region",
                 "interval": "раз в сутки",
-                "retention": "полгода",
+                "retention": "35 дней",
                 "immutable": True,
             },
             {
@@ -31,9 +31,8 @@ BACKUP_PLAN = {
             },
         ],
         "profiles": [
-            {"kind": "standby", "location": "other_region"},
             {"kind": "log", "location": "other_region", "interval": "15 мин", "retention": "35 дней"},
-            {"kind": "full", "location": "other_region", "interval": "24 ч", "retention": "35 дней", "immutable": True},
+            {"kind": "full", "location": "other_region", "interval": "24 ч", "retention": "16 дней", "immutable": True},
             {
                 "kind": "incremental",
                 "location": "other_region",
@@ -93,6 +92,9 @@ BACKUP_PLAN = {
         "corruption": "restore",
         "ransomware": "restore",
     },
-    "restore_tests": dict.fromkeys(NAMES, "раз в месяц"),
+    "restore_tests": dict.fromkeys(NAMES, "1 неделя"),
     "alerts": {"transactions": "10 мин", "profiles": "1 час", "documents": "3 ч", "audit_log": "12 ч"},
 }
+SECOND_CHAIN = {"kind": "incremental", "location": "other_zone", "interval": "30 days", "retention": "7 years"}
+for name in NAMES[1:]:
+    BACKUP_PLAN["backups"][name].append(SECOND_CHAIN | {"storage_class": "deep"})

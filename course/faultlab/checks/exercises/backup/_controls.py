@@ -84,7 +84,7 @@ def _options(dataset: model.Component, copy: model.Copy, key: str, typed: Any, _
 def _entry(label: str, name: str, copy: model.Copy, path: Path, entry: Any, keys: Sequence[str]) -> Group:
     unused = {"standby": "kind every keep store locked", "log": "kind synchronous"}.get(copy.kind, "synchronous")
     choices = []
-    for key in (key for key in keys if key not in unused.split()):
+    for key in (key for key in keys if key in BACKUP_FIELDS and key not in unused.split()):
         at, typed = _find(entry, key)
         options = _options(model.BANK[name], copy, key, typed, language())
         choices.append(Choice((*path, *at), _(LABELS[key]), options, default=options[0].value))
@@ -117,6 +117,6 @@ def groups(data: Any, plan: model.Plan, names: list[str], disasters: list[str], 
         *entries,
         Group(_("Add protection"), [], actions=additions),
         Group(_("Runbook"), [] if is_crowded else first, _("first action")),
-        Group(_("Restore tests"), [] if is_tested and names != ["profiles", "journal"] else tests),
+        Group(_("Restore tests"), [] if is_tested and "practice" not in keys else tests),
     ]
     return [group for group in result if group.choices or group.actions]

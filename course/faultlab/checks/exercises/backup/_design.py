@@ -26,7 +26,7 @@ SCENARIOS = {
     "outage": (N_("Outage"), ["transactions"], ["region", "zone"], "place every synchronous"),
     "corruption": (N_("Corruption"), ["transactions"], ["damage"], "every keep"),
     "documents": (N_("Documents"), ["documents"], ORDINARY[1:], TUNING),
-    "drill": (N_("Game day"), ["profiles", "journal"], ORDINARY, TUNING),
+    "drill": (N_("Game day"), ["profiles", "journal"], ORDINARY, f"{TUNING} practice"),
     "retention": (N_("Seven years"), EVERYTHING, ORDINARY, "kind every keep store"),
     "ransomware": (N_("Ransomware"), EVERYTHING, ["ransom"], "locked keep"),
     "unreadable": (N_("Bad backup"), EVERYTHING, ["unreadable"], "kind every keep store"),
@@ -54,8 +54,7 @@ class Case(NamedTuple):
 
 
 def _case(plan: model.Plan, name: str, key: str, label: str) -> Case:
-    needs = report.needs_of(name, key)
-    outcome = model.suffer(plan, model.BANK[name], model.DISASTERS[key], needs)
+    needs, outcome = report.needs_of(name, key), _rules.outcome(plan, name, key)
     return Case(label, name, model.DISASTERS[key], outcome, report.recovery_of(outcome, needs))
 
 
@@ -95,9 +94,8 @@ def _story(case: Case) -> str:
             why = _("The team loses an hour trying a standby that was hit too.")
     elif not case.recovery.meets_rpo:
         why = _("No usable backup or log has the last {time} of writes.", time=spoken(loss_s))
-        if since_s and "replay the log" in dict(outcome.steps):
-            why = _("The archive lags by about {lag}, but keeps running for another {since}, so you lose {loss}.",
-                    lag=spoken(loss_s + since_s), since=spoken(since_s), loss=spoken(loss_s))  # fmt: skip
+        if "replay the log" in dict(outcome.steps):
+            why = _("The last {time} of the log hadn't been archived yet.", time=spoken(loss_s))
     else:
         why = _("Service is back after {time}.", time=spoken(case.recovery.downtime_s))
         if since_s:
@@ -156,10 +154,15 @@ def view(data: Any, scenario: str) -> View:
                    for name, row in zip(names, rows, strict=True) if not row.is_met]  # fmt: skip
         rows.append(Requirement(_("Recoveries on target"), str(count), str(len(cases)), focus.recovery.met))
         fragile = [why for name in names if (why := _rules.missing_fallback(plan, name))]
-        rows.append(Requirement(_("Datasets with no fallback"), str(len(fragile)), "0", not fragile))
+        rows.append(Requirement(_("Histories on one chain"), str(len(fragile)), "0", not fragile))
         remarks += fragile
         # Cheaper storage can break an earlier fix, so each dataset's closest call stays in view.
         cases = [max((c for c in cases if c.name == name), key=lambda c: _tightest(c).ratio or 0) for name in names]
+    late = [why for name in names if "damage" in disasters and (why := _rules.late_test(plan, name))]
+    if late and focus.recovery.met:
+        rows.append(Requirement(_("Tested before expiry"), _("No"), "", False))
+        remarks += late
+        keys += " practice"
     lanes = list(map(_lane, cases))
     if scenario in ("corruption", "ransomware"):
         lanes.append(Lane(_("To redo"), [], lost_s=focus.disaster.since_h * HOUR_S, lost_target_s=0))

@@ -2,12 +2,18 @@
 
 from dataclasses import replace
 
+from faultlab.checks.exercises.backup.plan_report import NEEDS, YEARS, needs_of, recovery_of
 from faultlab.checks.exercises.backup.plan_schema import public_name
 from faultlab.i18n import _
 from faultlab.models import backup_plan as model
 
 BUDGET_USD_MONTH = 3_000
 MISS_CREDIT_MAX = 0.5
+DISASTERS = model.DISASTERS | {"mistake": replace(model.MISTAKE, _destroys_unarchived_log=True)}
+
+
+def outcome(plan: model.Plan, name: str, disaster: str) -> model.Outcome:
+    return model.suffer(plan, model.BANK[name], DISASTERS[disaster], needs_of(name, disaster))
 
 
 def transaction_rules(plan: model.Plan) -> list[tuple[str, str, bool, str]]:
@@ -25,7 +31,29 @@ def transaction_rules(plan: model.Plan) -> list[tuple[str, str, bool, str]]:
 
 
 def missing_fallback(plan: model.Plan, name: str) -> str:
-    """A warning if one unreadable backup would lose the dataset. Missing restore tests are charged elsewhere."""
-    outcome = model.suffer(replace(plan, practice_d={name: 1}), model.BANK[name], model.UNREADABLE)
-    text = _("{name}: one unreadable base copy would leave nothing to restore.", name=public_name(name))
-    return text if outcome.reason else ""
+    """A warning if one unreadable base copy would lose the dataset's long-term history."""
+    archives = [copy for copy in plan.copies.get(name, ())
+                if model.kept_years(model.Plan({name: (copy,)}), model.BANK[name]) >= YEARS]  # fmt: skip
+    text = _("{name}: all seven years depend on the base copy of a single chain.", name=public_name(name))
+    return text if [copy.kind for copy in archives] == [model.CHANGES] else ""
+
+
+def late_test(plan: model.Plan, name: str) -> str:
+    """A warning if a recovery depends on a backup or log that expires between two restore tests."""
+    test_d = plan.practice_d.get(name, 0)
+    lasting = [copy for copy in plan.copies.get(name, ()) if copy.kind == model.STANDBY or copy.keep_d > test_d]
+    for disaster, needs in NEEDS[name].items():
+        without = outcome(replace(plan, copies={name: tuple(lasting)}), name, disaster)
+        if not recovery_of(without, needs).met and without != outcome(plan, name, disaster):
+            return _("{name}: the last good backup can expire before the next restore test.", name=public_name(name))
+    return ""
+
+
+def with_units(data: object, unit: str = "") -> object:
+    """Give each bare number its likeliest unit, so that a missing unit fails only the strict check."""
+    if isinstance(data, dict):
+        units = {"interval": "min" if data.get("kind") == model.LOG else "h", "retention": "d", "restore_tests": "d"}
+        return {key: with_units(value, units.get(key, unit)) for key, value in data.items()}
+    if isinstance(data, list):
+        return [with_units(item) for item in data]
+    return f"{data} {unit}" if unit and str(data).replace(".", "").isdigit() else data

@@ -12,6 +12,6 @@ STARTER = {
         "audit_log": [{"kind": "incremental", "location": "other_zone", "interval": "1 day", "retention": "35 days"}],
     },
     "first_action": dict.fromkeys(("zone", "region", "deletion", "corruption", "ransomware"), "failover"),
-    "restore_tests": {"transactions": "30 days", "profiles": "1 year", "documents": "90 days", "audit_log": "1 year"},
+    "restore_tests": {"transactions": "7 days", "profiles": "1 year", "documents": "7 days", "audit_log": "1 year"},
     "alerts": {},
 }  # fmt: skip

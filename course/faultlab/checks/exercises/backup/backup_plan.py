@@ -11,15 +11,9 @@ from collections.abc import Callable, Sequence
 from dataclasses import replace
 
 from faultlab._compat import retired_names
-from faultlab.checks.exercises.backup import _rules
+from faultlab.checks.exercises.backup import _rules, plan_report
 from faultlab.checks.exercises.backup._starter import STARTER as _STARTER
-from faultlab.checks.exercises.backup.plan_report import (
-    BUDGET_USD_MONTH,
-    DISASTER_NAMES,
-    backup_report,
-    retention,
-    simulate,
-)
+from faultlab.checks.exercises.backup.plan_report import DISASTER_NAMES, backup_report, retention, simulate
 from faultlab.checks.exercises.backup.plan_schema import LOCATIONS, parse, plan_in, public_name
 from faultlab.checks.judging import Schedule, Trial, _revisions, register
 from faultlab.checks.judging.schema import parse_plan
@@ -53,15 +47,20 @@ def _score(t: Trial, rules: Sequence[Requirement]) -> float:
     return score(t, [rule if rule.met else replace(rule, credit=min(rule.credit, most)) for rule in rules])
 
 
-def _recovers(plan: Plan, name: str, disaster: str) -> Requirement:
-    recovery, why = simulate(plan, name, disaster)
+def _readable(t: Trial, data: object) -> object:
+    return _rules.with_units(data) if _revisions.applies(t, "backup_plan", 2) else data
+
+
+def _recovers(t: Trial, plan: Plan, name: str, disaster: str) -> Requirement:
+    revised = _rules.outcome(plan, name, disaster) if _revisions.applies(t, "backup_plan", 2) else None
+    recovery, why = simulate(plan, name, disaster, revised)
     text = recovery.describe(f"{public_name(name)}, {_(DISASTER_NAMES[disaster])}")
     return recovery.requirement(text if recovery.met else f"{text} {why}", critical_rpo_s=recovery.rpo_s)
 
 
 def _score_datasets(t: Trial, names: Sequence[str], requirement: Callable[[Plan, str], Requirement]) -> float:
     """Give each dataset an equal share of the points. An invalid dataset loses only its own share."""
-    parsed = parse_plan(t, parse, lenient=True)
+    parsed = parse_plan(t, lambda data: parse(_readable(t, data)), lenient=True)
     _require_a_change(t, parsed.plan)
     errors = parsed.errors
     return _score(t, [target(False, str(errors[n])) if n in errors else requirement(parsed.plan, n) for n in names])
@@ -70,11 +69,12 @@ def _score_datasets(t: Trial, names: Sequence[str], requirement: Callable[[Plan,
 def _register_dataset(name: str, title: str) -> None:
     @register(f"backup_plan.{name}", title=title, examples=[ORDINARY])
     def run(t: Trial, disasters: Schedule) -> float:
-        plan = parse_plan(t, lambda data: plan_in(data, [name]), lenient=True)
+        plan = parse_plan(t, lambda data: plan_in(_readable(t, data), [name]), lenient=True)
         _require_a_change(t, plan, [name])
         rules = _rules.transaction_rules(plan) if name == "transactions" else []
         missed = _missed_since_revision_2(t, [target(met, why) for key, _label, met, why in rules if key in disasters])
-        return _score(t, [*(_recovers(plan, name, disaster) for disaster in disasters), *missed])
+        missed += _missed_since_revision_2(t, [target(False, late)] if (late := _rules.late_test(plan, name)) else [])
+        return _score(t, [*(_recovers(t, plan, name, disaster) for disaster in disasters), *missed])
 
 
 _register_dataset("transactions", N_("Transactions meet their RTO and RPO in all four disasters"))
@@ -99,7 +99,7 @@ def budget(t: Trial, schedule: Schedule) -> float:
     plan = parse_plan(t, plan_in)
     _require_a_change(t, plan)
     usd = total_usd_month(plan)
-    most = _rules.BUDGET_USD_MONTH if _revisions.applies(t, "backup_plan", 2) else BUDGET_USD_MONTH
+    most = _rules.BUDGET_USD_MONTH if _revisions.applies(t, "backup_plan", 2) else plan_report.BUDGET_USD_MONTH
     text = _("The plan costs ${usd} a month, and the budget is ${budget}.", usd=number(usd), budget=number(most))
     if usd > most:
         items = [f"{public_name(name)} ({public_name(copy.kind)}, {LOCATIONS[copy.place]}) ${number(cost)}"
@@ -120,7 +120,7 @@ def _is_protected(plan: Plan, name: str) -> bool:
 def _register_disaster(disaster: str, title: str) -> None:
     @register(f"backup_plan.{disaster}", title=title, examples=[list(BANK)])
     def run(t: Trial, names: Schedule) -> float:
-        return _score_datasets(t, names, lambda plan, name: _recovers(plan, name, disaster))
+        return _score_datasets(t, names, lambda plan, name: _recovers(t, plan, name, disaster))
 
 
 _register_disaster("ransom", N_("Every dataset recovers from a ransomware attack"))

@@ -75,13 +75,12 @@ def recovery_of(outcome: Outcome, needs: tuple[float, float]) -> Recovery:
     return Recovery(*(hours * HOUR_S for hours in (outcome.downtime_h, outcome.loss_h, *needs)))
 
 
-def simulate(plan: Plan, name: str, disaster: str) -> tuple[Recovery, str]:
+def simulate(plan: Plan, name: str, disaster: str, _outcome: Outcome | None = None) -> tuple[Recovery, str]:
     """How a dataset fares in a disaster, and why."""
     needs = needs_of(name, disaster)
-    outcome = suffer(plan, BANK[name], DISASTERS[disaster], needs)
+    outcome = _outcome or suffer(plan, BANK[name], DISASTERS[disaster], needs)
     why = explain(outcome)
-    if outcome.way == RESTORE and outcome.copy is not None:
-        copy = outcome.copy
+    if outcome.way == RESTORE and (copy := outcome.copy):
         why = _("Restored from the {kind} backup in {location} (interval: {interval}).", kind=public_name(copy.kind),
                 location=LOCATIONS[copy.place], interval=spoken(copy.every_h * HOUR_S)) + f" {why}"  # fmt: skip
     return recovery_of(outcome, needs), why
@@ -108,8 +107,7 @@ def retention(plan: Plan, name: str) -> tuple[bool, str]:
 
 
 def total_cost(plan: Plan) -> str:
-    return _("The plan costs ${usd} a month, and the budget is ${budget}.", usd=number(total_usd_month(plan)),
-             budget=number(BUDGET_USD_MONTH))  # fmt: skip
+    return _("The plan costs ${usd} a month.", usd=number(total_usd_month(plan)))
 
 
 def backup_report(data: Any) -> Report:
@@ -147,5 +145,4 @@ def _cost_sheet(plan: Plan) -> Sheet:
                  "" if copy.kind == STANDBY else copy.store.name, f"${number(cost)}"))
             for name, copy, cost in bill(plan)]  # fmt: skip
     columns = (_("dataset"), _("kind"), _("location"), _("storage class"), "$")
-    sign = "✓" if total_usd_month(plan) <= BUDGET_USD_MONTH else "✗"
-    return Sheet(_("Cost per month"), columns, rows, f"{sign} {total_cost(plan)}")
+    return Sheet(_("Cost per month"), columns, rows, total_cost(plan))
