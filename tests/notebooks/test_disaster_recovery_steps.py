@@ -11,10 +11,10 @@ from faultlab.checks import judging
 from faultlab.checks.exercises.disaster_recovery._delays import at_night
 from faultlab.checks.exercises.disaster_recovery._design import DR_PLAN
 from faultlab.checks.exercises.disaster_recovery._starter import STARTER
+from faultlab.checks.exercises.disaster_recovery.plan_report import dr_report
 from faultlab.checks.exercises.disaster_recovery.plan_schema import plan_in
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from faultlab.models import dr_plan as model
-from faultlab.models.fencing import FencingController
 
 NAME = "3.4-disaster-recovery"
 STUB = "raise NotImplementedError()"
@@ -76,6 +76,19 @@ def solved(start, language):
     return cell(start, language).replace("\ntry_", solution + "try_")
 
 
+def marks(output):
+    return "".join(line[0] for line in output.splitlines() if line.startswith(("✓", "✗")))
+
+
+def finished(language):
+    """The notebook's variables once every step is solved."""
+    source = (ROOT / "solutions" / f"{NAME}.md").read_text("utf-8")
+    answers = [part.partition("### END")[0] for part in source.split("### BEGIN SOLUTION")[1:4]]
+    ungraded = [solved(start, language) for start in ("LEASE_S =", "class LagGuard", "def rescue", "NETWORK =")]
+    harness = [cell(text, language) for text in ("def rehearse", "def time_plan")]
+    return run(*harness, *answers, *ungraded, _CONTRACT_REVISIONS={"dr_plan": 2})
+
+
 def passed(topic, answer):
     return {name.partition(".")[2] for name in judging.names(topic) if verdict(name, answer).status == "right"}
 
@@ -116,80 +129,108 @@ def signed_off():
 
 
 def test_the_runbook_demos_print_what_the_text_says(capsys):
-    run(cell("def by_stages"), cell("faster = "), cell("with_vault = "))
+    run(cell("def by_stages"), cell("faster = "))
     assert capsys.readouterr().out == (
-        "Postmortem: 19 min\nSimulation: 15 min\n"
-        "scale_up saves 0 min\npromote saves 3 min\nfence saves 3 min\n"
-        "With the vault: 11 min\n"
+        "Postmortem: 19 min\nSimulation: 15 min\nscale_up saves 0 min\npromote saves 3 min\nfence saves 3 min\n"
     )
 
 
 def test_each_draft_fails_for_the_reason_given(capsys):
     shown = []
-    names = drafts(cell("class Shop"), cell("def rescue"), demo=lambda *given: shown.append(verdict(*given).message))
+    names = drafts(
+        *map(cell, ("class NaiveLease", "class NaiveGuard", "on_east =")),
+        demo=lambda *given: shown.append(verdict(*given).message),
+    )
     assert "count was 2" in shown[0]
-    partitioned, frozen, _, orders = capsys.readouterr().out.split("\n\n")
+    partitioned, frozen, rest = capsys.readouterr().out.split("\n\n")
     assert "✗ split-brain" in partitioned and "✗ no primary" in frozen
-    assert "lost: 120 ✗" in orders and "missing 50, duplicated 10" in orders
+    assert marks(rest) == "✓✓✗✓✗✗" and "{1: 'ann', 2: 'eve', 3: 'dan', 4: 'dan'}" in rest
     assert "didn't send ('promote',)" in verdict("failover.slow", names["Scripted"]).message
 
 
 @pytest.mark.parametrize("language", ["en", "ru"])
 @pytest.mark.parametrize(
-    ("start", "starter", "mistakes"),
+    ("start", "mistakes"),
     [
         (
-            "class Leased",
-            "✓✗✗✗✗✗✗",
+            "LEASE_S =",
             [
-                ('"lease", 5.5', '"lease", 1.5', "✗✓✓✓✓✓✓"),
-                ('"expired", 8', '"expired", 3', "✓✓✓✗✗✓✓"),
-                ('"expired", 8', '"expired", 6', "✓✓✓✓✗✓✓"),
-                ('ctx):\n        self.role = "off"', 'ctx): self.role = "primary"', "✓✓✗✓✓✗✓"),
-                ("if not self.waiting", "if True", "✓✗✗✗✗✗✓"),
-                ('"lease", 5.5', "typo", "✗✗✓✗✗✗✗"),
+                ("LEASE_S = 5.5", "LEASE_S = 4.5", "✓✓✓✓✓✗✓"),
+                ("WAIT_S = 8", "WAIT_S = 6", "✓✓✓✗✓✓✓"),
+                ("WAIT_S = 8", "WAIT_S = 9", "✗✗✗✗✗✓✓"),
+                ("sent + ", "now + ", "✓✓✗✓✓✓✓"),
+                ('"-inf"', '"inf"', "✗✗✗✗✗✓✓"),
+                ("max(self.expires, ", "(", "✓✓✓✓✓✓✗"),
+                ("now < self.expires", "False", "✗✗✗✗✗✗✗"),
             ],
         ),
         (
-            "class Guarded",
-            "✓✗✗✗✓",
+            "class LagGuard",
             [
-                ("self.resend(ctx)", "pass", "✓✓✗✗✗"),
-                ("self.resend(ctx)\n        super", "super", "✓✓✗✗✗"),
-                ("self.resend(ctx)\n\n", "pass\n\n", "✓✓✗✗✓"),
-                ("< 60", "<= 60", "✓✗✓✓✓"),
+                ("n > number", "n != number", "✓✓✓✗✗"),
+                ("min(", "max(", "✗✗✓✗✓"),
+                ("now - min(self.pending.values(), default=now)", "len(self.pending)", "✓✗✓✗✓"),
+                (", default=now", "", "✗"),
             ],
         ),
         (
             "def rescue",
-            "✗✓✓✗",
             [
                 ("known.add(payment)", "pass", "✓✓✓✗"),
-                ("max([*east, *merged])", "max(merged)", "✓✗✓✓"),
-                ("max([*east, *merged])", "len(merged)", "✓✓✗✓"),
+                ("max([*east, *merged])", "len(merged)", "✗✓✗✓"),
+                ("return merged", "pass", "✗"),
+            ],
+        ),
+        (
+            "NETWORK =",
+            [
+                *((f'"{tool}"', '"wiki"', "✗✓✓✓") for tool in ("bastion", "dns", "vault")),
+                ('"dns"', '"dns", "ci"', "✗✓✓✓"),
+                ('"own"', '"database"', "✗✓✓✓"),
+                ('"vpn"', '"peering"', "✓✗✓✓"),
+                ('"mutual_tls"', '"tls"', "✓✓✗✓"),
+                ("30,", "0,", "✓✓✓✗"),
             ],
         ),
     ],
-    ids=["lease", "lag", "rescue"],
+    ids=["lease", "lag", "rescue", "network"],
 )
-def test_only_the_printed_solution_passes_every_ungraded_case(capsys, language, start, starter, mistakes):
-    names = drafts(cell("def rehearse", language), cell("class Shop", language), FailoverController=FencingController)
+def test_each_ungraded_mistake_fails_its_own_cases_and_the_game_day(capsys, language, start, mistakes):
+    names, solution = finished(language), solved(start, language)
 
-    def marks(code):
+    def output(code):
         capsys.readouterr()
-        run(code, **names)
-        return "".join(line[0] for line in capsys.readouterr().out.splitlines() if line.startswith(("✓", "✗")))
+        exec(code, names)
+        return capsys.readouterr().out
 
-    solution = solved(start, language)
-    assert marks(cell(start, language)) == starter
-    assert marks(solution) == "✓" * len(starter)
+    assert set(marks(output(solution))) == {"✓"}
+    assert marks(output(cell("def game_day", language))) == "✓" * 7
+    assert set(marks(output(cell(start, language)))) == {"✗"}
+    assert not names["game_day"]()
     for old, new, expected in mistakes:
-        assert marks(solution.replace(old, new)) == expected, new
+        assert marks(output(solution.replace(old, new))) == expected, new
+    assert not names["game_day"]()
 
 
-def test_a_dead_power_switch_leaves_no_primary(capsys):
-    run(cell("def rehearse"), cell("Rack fire"), FailoverController=FencingController)
-    assert "✗ no primary" in capsys.readouterr().out
+@pytest.mark.parametrize("starter", ["def critical_path", "class FailoverController", "DR_PLAN = "])
+def test_the_game_day_needs_every_graded_answer(capsys, starter):
+    names = finished("en")
+    exec(cell("def game_day"), names)
+    output = capsys.readouterr().out
+    assert "by hand: 10 min" in output and "controller: 8 min" in output and "Game day passed" in output
+    exec(cell(starter), names)
+    assert not names["game_day"]()
+
+
+def test_a_malformed_answer_is_named_in_the_feedback():
+    code = cell("class Watchdog").replace('("ping",)', '"ping"')
+    assert "only the tuple ('ping',)" in verdict("failover.watches", run(code, demo=print)["Watchdog"]).message
+    assert "a dict" in verdict("dr_plan.region", {"components": []}).message
+
+
+def test_the_panel_shows_the_prices_of_the_ttl_and_drills():
+    ttl, drills = DR_PLAN.view(STARTER, "drill").groups[0].choices
+    assert (ttl.options[3].note, drills.options[3].note) == ("$300 a month", "$2,400 a month")
 
 
 @pytest.mark.parametrize("revision", [1, 2])
@@ -203,11 +244,16 @@ def test_the_starter_plan_is_unattempted_only_under_revision_2(revision):
     [
         ("dr_plan.promises", ("runbook", 3, "after"), ["decide"]),
         ("dr_plan.region", ("components", "app"), {"strategy": "active_active", "rto": "2 min"}),
+        ("dr_plan.money", ("region", "ttl"), "0 s"),
+        ("dr_plan.money", ("testing", "drills"), "1 day"),
     ],
 )
-def test_a_slow_decision_and_waiting_for_the_database_count_only_under_revision_2(check, path, value):
+def test_the_checks_and_the_report_apply_a_new_rule_only_under_revision_2(check, path, value):
     plan = edited(signed_off(), path, value)
     assert verdict(check, plan, 2).fraction < verdict(check, plan, 1).fraction == 1
+    for revision in (1, 2):
+        names = run("it = report(plan)", report=dr_report, plan=plan, _CONTRACT_REVISIONS={"dr_plan": revision})
+        assert ("✗" in str(names["it"])) == (revision == 2)
 
 
 @pytest.mark.parametrize(("revision", "fraction"), [(1, 1), (2, 0)])
@@ -222,13 +268,13 @@ def test_each_critical_path_step_passes_only_its_own_check():
     for check, old, new in (
         ("length", STUB, "ends[name] = step['minutes'] + max(map(ends.get, step['after']), default=0)"),
         ("path", "names = []", walk),
-        ("circle", "# Step 3", "if len(ends) < len(steps): raise ValueError  #"),
+        ("circle", "# Step 2: reject", "if len(ends) < len(steps): raise ValueError  #"),
     ):
         code, expected = code.replace(old, new), expected | {check}
         assert passed("critical", run(code)["critical_path"]) == expected
 
 
-def test_each_controller_step_passes_only_its_own_checks_and_the_replay_succeeds(capsys):
+def test_each_controller_step_passes_only_its_own_checks_and_the_result_works_with_a_lease():
     template = cell("class FailoverController").replace(STUB, "{}")
     tick = "self.fail_over(ctx) if self.missed == 3 else ctx.send('east', ('ping',)); self.missed += 1"
     chain = (
@@ -243,9 +289,8 @@ def test_each_controller_step_passes_only_its_own_checks_and_the_replay_succeeds
     for code, checks in ((first, {"watches"}), (second, {"takes_over", "fences", "order", "slow"})):
         expected |= checks
         assert passed("failover", run(code)["FailoverController"]) - {"again"} == expected
-    simulated = run(cell("def by_stages"))["simulated"]
-    drafts(second, cell("def time_plan"), DR_PLAN=signed_off(), critical_path=lambda steps: (simulated(steps), []))
-    assert "Your plan: 10 min, TTL\nWith your controller: 8 min" in capsys.readouterr().out
+    names = finished("en")
+    assert names["try_lease"](run(second)["FailoverController"], names["Lease"], names["WAIT_S"])
 
 
 def test_the_inherited_plan_is_unattempted_and_one_click_earns_little():

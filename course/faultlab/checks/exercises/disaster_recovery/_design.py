@@ -27,6 +27,7 @@ STATES: dict[str, ui.State] = {BACKUP: "absent", PILOT: "standby", WARM: "standb
 OLD_KEYS = {"way": "strategy", "copies": "backups", "ready": "capacity", "practice": "testing", "failover": "drills",
             "restore": "restore_tests", "who": "owner"}  # fmt: skip
 TESTS = ("1 year", "180 days", "92 days", "30 days", "7 days")
+TTLS = ("1 h", "15 min", "5 min", "1 min", "5 s")
 BACKUPS = ("1 day", "12 h", "4 h", "1 h", "15 min", "5 min")
 OBJECTIVES = ("1 min", "15 min", "30 min", "1 h", "4 h", "1 day")
 LATE, LOST = N_("The plan doesn't bring {name} back in time."), N_("Too much data is lost from {name}.")
@@ -47,6 +48,14 @@ def _cost(plan: Plan, name: str, **changes: Any) -> str:
     return _("{usd} a month in total", usd=usd)
 
 
+def _priced(field: str, unit_s: float, values: tuple[str, ...]) -> list[ui.Option]:
+    def note(value: str) -> str:
+        alone: dict[str, Any] = {"ttl_min": math.inf, field: duration_s(value) / unit_s}
+        return _("{usd} a month", usd=price(report._upkeep_usd_month(Plan({}, **alone))))
+
+    return [replace(option, note=note(option.value)) for option in durations(*values)]
+
+
 def _strategies(plan: Plan) -> ui.Group:
     def options(name: str) -> list[ui.Option]:
         return [ui.Option(STRATEGY_NAMES[way], _(label), _cost(plan, name, way=way)) for way, label in LABELS.items()]
@@ -55,7 +64,7 @@ def _strategies(plan: Plan) -> ui.Group:
 
 
 def _backups(plan: Plan) -> ui.Group:
-    choices = [ui.Choice(("testing", "restore_tests"), _("Restore test interval"), durations(*TESTS))]
+    choices = [ui.Choice(("testing", "restore_tests"), _("Restore test interval"), _priced("restore_d", DAY_S, TESTS))]
     for name in model.mistake(plan):
         options = [
             replace(o, note=_cost(plan, name, copies_min=duration_s(o.value) / MINUTE_S)) for o in durations(*BACKUPS)
@@ -68,8 +77,8 @@ def _readiness(plan: Plan, scenario: str) -> ui.Group:
     sizes = [ui.Option(f"{size}%", percent(size / 100)) for size in (0, 10, 25, 50, 75, 100)]
     choices = [
         ui.Choice(("region", "capacity"), _("Capacity in west"), sizes, "slider", default="0%"),
-        ui.Choice(("region", "ttl"), _("DNS TTL"), durations("1 h", "15 min", "5 min", "1 min"), default="1 h"),
-        ui.Choice(("testing", "drills"), _("Drill interval"), durations(*TESTS)),
+        ui.Choice(("region", "ttl"), _("DNS TTL"), _priced("ttl_min", MINUTE_S, TTLS), default="1 h"),
+        ui.Choice(("testing", "drills"), _("Drill interval"), _priced("drill_d", DAY_S, TESTS)),
     ]
     if scenario == "drill":
         return ui.Group(_("DNS and drills"), choices[1:])
@@ -246,6 +255,7 @@ def _view(data: Any, scenario: str) -> ui.View:
         view = _review(read, data) if scenario == "review" else _disaster(read, scenario)
     is_met = report.cost(read).met
     usd, most = sum(model.cost_usd_month(read.plan).values()) + report.downtime_usd_month(read), report.BUDGET_USD_MONTH
+    usd += report._upkeep_usd_month(read.plan)
     budget = ui.Requirement(_("Monthly cost with downtime"), price(usd), f"≤ {price(most)}", is_met, usd / most)
     return replace(as_typed(view, data, OLD_KEYS), budget=budget, defers_budget=scenario in ("drill", "deletion"))
 

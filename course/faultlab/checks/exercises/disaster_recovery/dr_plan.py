@@ -117,5 +117,6 @@ def _with_runbook(data: object) -> Plan | None:
 def money(t: Trial, schedule: Schedule) -> float:
     _skip_starter(t)
     read = parse_plan(t, plan_in, lenient=True)
+    cost = plan_report.cost(read, has_upkeep=applies(t, "dr_plan", 2))
     # A component without a valid plan can't be priced, so it earns no share of the points.
-    return _score(t, [*(target(False, problem) for problem in read.problems.values()), plan_report.cost(read)])
+    return _score(t, [*(target(False, problem) for problem in read.problems.values()), cost])

@@ -193,6 +193,8 @@ def watches(t: Trial, schedule: Schedule) -> None:
 
 def _check_pings(t: Trial, run: Run, *, may_resend: bool) -> None:
     """With `may_resend`, pings may be closer together, because rule 6 can be read as covering lost pings."""
+    if not run.pings and (cause := run._misspelled(Step(EAST, ("ping",), ("pong",)))):
+        _fail(t, run, cause)
     trace, pings = sound(t, run.trace), run.pings
     if run.commands:
         _fail(t, run, run.false_alarm())

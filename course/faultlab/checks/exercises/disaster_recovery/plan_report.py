@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import math
+import sys
 from dataclasses import replace
 from typing import Any
 
-from faultlab.checks.exercises.disaster_recovery._delays import delayed
+from faultlab.checks.exercises.disaster_recovery._delays import at_night, delayed
 from faultlab.checks.exercises.disaster_recovery.plan_schema import Read, plan_in
+from faultlab.checks.judging import _revisions
 from faultlab.checks.judging.quantities import DAY_S, MINUTE_S, against, spoken
 from faultlab.checks.judging.recovery_targets import Recovery, limit
 from faultlab.checks.judging.scoring import Requirement, all_of, at_most, safety, target
@@ -34,6 +36,7 @@ from faultlab.models.failover import critical_path
 from faultlab.models.region_loss import ACTIVE, BACKUP, PILOT
 
 BUDGET_USD_MONTH = 15_000
+_DRILL_USD, _RESTORE_TEST_USD, _DNS_USD_AT_1_MIN = 2400, 100, 300
 RUNBOOK_MIN = model.FAILOVER_MIN_MAX
 # The RTO and RPO after an accidental deletion, in minutes.
 MISTAKE_MIN = {name: (240.0, 60.0) for name, component in PLATFORM.items() if component.data_gb}
@@ -184,30 +187,42 @@ def downtime_usd_month(read: Read) -> float:
     return model.REGIONS_LOST_YEAR * model.loss_usd(outcomes) / model.MONTHS
 
 
-def cost(read: Read) -> Requirement:
-    region_usd, downtime_usd = sum(model.cost_usd_month(read.plan).values()), downtime_usd_month(read)
+def _upkeep_usd_month(plan: Plan) -> float:
+    """DNS queries, drills, and restore tests. A TTL below a second is priced as one second."""
+    dns_usd = _DNS_USD_AT_1_MIN / max(plan.ttl_min, 1 / MINUTE_S)
+    return dns_usd + 30 * (_DRILL_USD / plan.drill_d + _RESTORE_TEST_USD / plan.restore_d)
+
+
+def cost(read: Read, *, has_upkeep: bool = True) -> Requirement:
+    upkeep_usd = _upkeep_usd_month(read.plan) if has_upkeep else 0
+    region_usd, downtime_usd = sum(model.cost_usd_month(read.plan).values()) + upkeep_usd, downtime_usd_month(read)
     text = _("The plan costs ${usd} a month (${region} for the second region, ${downtime} for expected downtime), and "
              "the budget is ${budget}.", usd=number(region_usd + downtime_usd), region=number(region_usd),
              downtime=number(downtime_usd), budget=number(BUDGET_USD_MONTH))  # fmt: skip
+    if has_upkeep:
+        text += " " + _("The total includes ${usd} for DNS queries, drills, and restore tests.", usd=number(upkeep_usd))
     return at_most(region_usd + downtime_usd, BUDGET_USD_MONTH, text, weight=len(read.plan.choices))
 
 
 def dr_report(data: Any) -> Report:
     """Show how each component recovers, how the failover runs, and what the plan costs."""
-    return report_of(data, plan_in, _sheets)
+    declared = _revisions.highest(sys._getframe(1).f_globals.get(_revisions.VARIABLE))
+    return report_of(data, plan_in, lambda read: _sheets(read, declared.get("dr_plan", 1) >= 2))
 
 
-def _sheets(read: Read) -> list[Sheet]:
+def _sheets(read: Read, is_revised: bool) -> list[Sheet]:
     plan = read.plan
     too_lax = [one.text for one in (objectives(plan, name) for name in plan.choices) if not one.met]
     problems = [Sheet(f"✗ {text}", ()) for text in (*read.problems.values(), *too_lax)]
-    return [*problems, _recoveries(plan), _timeline(plan), _runbook(plan), _costs(read)]
+    return [*problems, _recoveries(plan, is_revised), _timeline(plan), _runbook(plan), _costs(read, is_revised)]
 
 
-def _recoveries(plan: Plan) -> Sheet:
+def _recoveries(plan: Plan, is_revised: bool) -> Sheet:
     rows = []
     for name in plan.choices:
-        results = {_("region outage"): region_outage(plan, name)}
+        results = {_("region outage"): region_outage(plan, name, app_waits=is_revised)}
+        if is_revised:
+            results[_("region outage at night")] = region_outage(at_night(plan), name, app_waits=True)
         if name in MISTAKE_MIN:
             results[_("accidental data deletion")] = deletion(plan, name)
         rows += [Row((name, disaster, *got.cells()), got.met, why) for disaster, (got, why) in results.items()]
@@ -230,8 +245,8 @@ def _runbook(plan: Plan) -> Sheet:
     return Sheet(_("Runbook requirements"), ("",), [Row((one.text,), one.met) for one in runbook_requirements(plan)])
 
 
-def _costs(read: Read) -> Sheet:
+def _costs(read: Read, has_upkeep: bool) -> Sheet:
     rows = [Row((name, f"${number(usd)}")) for name, usd in model.cost_usd_month(read.plan).items()]
     rows.append(Row((_("expected downtime"), f"${number(downtime_usd_month(read))}")))
-    total = cost(read)
+    total = cost(read, has_upkeep=has_upkeep)
     return Sheet(_("Cost per month"), (_("component"), "$"), rows, f"{'✓' if total.met else '✗'} {total.text}")

@@ -132,6 +132,8 @@ def plan_in(data: Any) -> Read | None:
     parts = PLAN(data, "DR_PLAN")
     components, region, testing = parts["components"], parts["region"], parts["testing"]
     if not parts["runbook"] and not any(components.values()):
+        if data and data.get("components") == []:
+            raise schema.invalid('DR_PLAN["components"]', [], _("a dict"))
         return None
     choices = {name: choice for name, choice in components.items() if isinstance(choice, Choice)}
     problems = {
