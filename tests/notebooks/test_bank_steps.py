@@ -14,9 +14,10 @@ from faultlab.checks._designs import design_of
 from faultlab.checks.exercises.bank import _inherited
 from faultlab.checks.exercises.bank._inherited import PLANS
 from faultlab.checks.exercises.bank.bank_design import my_bank
+from faultlab.checks.exercises.bank.resilience import CASCADE
 from faultlab.checks.judging.cell import CheckFailed
 from faultlab.models.bank.demand import Fault
-from faultlab.models.bank.play import NAIVE, play
+from faultlab.models.bank.play import NAIVE, SOUND, play
 from faultlab.widgets import bank_panel
 from faultlab.widgets._workbench.source import changed, value_at
 from tests.compatibility.api.plans import reference_plans
@@ -51,6 +52,11 @@ def run(source, **names):
 
 def answer(name, is_solved=True):
     return run(code(f"{name} = " if name.isupper() else f" {name}", is_solved))[name]
+
+
+def model(name):
+    text = next(cell.source for cell in cells(False) if f"```python\ndef {name}" in cell.source)
+    return re.search(r"(?s)```python\n(.*?)```", text)[1]
 
 
 def is_met(name, plan, scenario):
@@ -132,7 +138,9 @@ def test_each_naive_sender_mishandles_a_payment(naive, failure):
         ("polite_retry", r"twice: [1-9].*\n.*times out\n.*DEBIT\n.*DEBIT"),
         ("FiveInARow", r"t=0.6 .* OPEN\nt=1.0 .* closed"),
         ("for paid in", r"(?s)(?=.*another bank +recovered).*within the bank +✗ LOST"),
-        ("for note in", r"(?s)\*{4}.*\d{16}.*→ admin"),
+        ("east -= 900", r"(Bob gets \$100.*\n){4}.*wins: \$600"),
+        ("for dies in", r"rerun: \[\('t1', 'ann', -300\)\]"),
+        ("nightly = ", r"passes: True\n.*once: [1-9]"),
         ("last_edit", r"'value': 500"),
     ],
 )
@@ -169,10 +177,10 @@ def test_only_the_intervals_decide_whether_the_provided_dates_pass():
         assert (verdict_on("recovery.calendar", calendar).fraction == 1) == (restore == 1 and failover <= 3)
 
 
-def test_only_the_finished_bank_survives_the_last_night():
+def test_only_the_finished_bank_survives_a_slowdown_and_an_outage():
     parts = ("PaymentBreaker", "database_retry", "BULKHEADS", "RECOVERY", "CAP", "CONSISTENCY")
     blank, solved = (my_bank(*(answer(name, is_solved) for name in parts)) for is_solved in (False, True))
-    night = run(re.search("night = .*", code("night = "))[0], Fault=Fault)["night"]
+    night = [Fault("slow fraud", 60, 120), Fault("region", 240)]
     assert blank == NAIVE and not play(blank, night) and play(solved, night)
 
 
@@ -199,7 +207,7 @@ def test_a_tight_timeout_can_replace_the_fraud_breaker():
 
 @pytest.mark.parametrize("revision", [1, 2])
 def test_only_new_copies_must_break_ties(revision):
-    source = code("def merge", is_solved=True).replace(', repr(entry["value"])', "")
+    source = code("def merge(", is_solved=True).replace(', repr(entry["value"])', "")
     source += "\nfrom faultlab.checks import check\ncheck('consistency.devices', merge)"
     with pytest.raises(CheckFailed, match="converge") if revision == 2 else nullcontext():
         run(source, _CONTRACT_REVISIONS={"consistency": revision})
@@ -216,7 +224,7 @@ def test_a_near_miss_costs_half_only_in_new_copies(revision, monkeypatch):
 def test_a_draft_is_unattempted_until_its_todo_is_replaced(name):
     check, draft = f"documents.{name.lower()}", code(f"{name} = ")
     assert verdict_on(check, run(draft)[name]).status == verdict_on(check, {}).status
-    reviewed = draft.replace("TODO", "Decided.").replace('"ledger": "corrections"', '"payments": "corrections"')
+    reviewed = draft.replace("TODO", "30 s").replace('{"ledger": ', '{"payments": ')
     assert verdict_on(check, run(reviewed)[name]).fraction == 1
 
 
@@ -230,6 +238,75 @@ def test_each_symptom_of_the_last_incident_has_its_own_fix(fixed, capsys):
     release = code("class Tolerant")
     for n in fixed:
         release = release.replace(*fixes[n])
-    parts = ("PaymentBreaker", "database_retry", "BULKHEADS", "RECOVERY", "CAP", "CONSISTENCY", "dashboard")
-    run(release, **{name: answer(name) for name in parts})
+    parts = ("PaymentBreaker", "database_retry", "BULKHEADS", "RECOVERY", "CAP", "CONSISTENCY")
+    source = "\n".join([code("def facts"), model("is_correct"), code("def dashboard"), release])
+    run(source, **{name: answer(name) for name in parts})
     assert re.findall("[✓✗]", capsys.readouterr().out) == ["✓" if n in (*fixed, 3) else "✗" for n in range(4)]
+
+
+MISTAKES = {
+    ("approve", "try_atm"): [
+        ("amount <= west and ", ""),
+        ("amount <= west", "amount <= before"),
+        ("<= limit", "< limit"),
+        ("return before +", "return east if east == west else before +"),
+        ("before + (east - before) + (west - before)", "max(0, east + west - before)"),
+    ],
+    ("repost", "try_repost"): [
+        ("posted.add(entry)", "pass"),
+        ("set(ledger)", "set()"),
+        ("amount)]:", "amount)][::-1]:"),
+        ("entry not in posted", "entry[1:] not in [old[1:] for old in posted]"),
+    ],
+    ("is_correct", "try_invariant"): [
+        ("(0, 1)", "(0,)"),
+        ("(1,)", "(0, 1)"),
+        ("(1,)", "range(1, 99)"),
+        ("payouts ==", "payouts <="),
+        ("payouts ==", "payouts >="),
+    ],
+    ("may_take_over", "rehearse"): [("70", "65"), ("70", "121"), ("min", "max"), ("min(west_s, ", "(")],
+}
+
+
+@pytest.mark.parametrize(("name", "harness"), MISTAKES)
+def test_ungraded_code_passes_only_when_it_is_right(name, harness, capsys):
+    def marks(attempt):
+        source = "\n".join([code(f"def {harness}"), attempt, call])
+        run(source, replace=replace, Fault=Fault, NAIVE=NAIVE, SOUND=SOUND, play=play)
+        return set(re.findall("[✓✗]", capsys.readouterr().out))
+
+    starter, call = code(f"def {name}").rsplit("\n", 1)
+    assert marks(model(name)) == {"✓"}
+    for attempt in [starter, *(model(name).replace(*mistake) for mistake in MISTAKES[name, harness])]:
+        assert "✗" in marks(attempt), attempt
+
+
+def test_a_majority_fails_only_when_the_east_is_isolated(capsys):
+    run(code("def rehearse") + "\n" + code("rehearse(lambda"))
+    assert re.findall("[✓✗]", capsys.readouterr().out) == list("✓✓✓✗")
+
+
+def test_deferring_leaves_a_backlog_that_a_breaker_bounds():
+    plan = answer("BULKHEADS")
+    tight = changed(plan, ("services", "fraud"), {"timeout": "50 ms", "breaker": False, "fallback": "defer"})
+    bounded, growing = (
+        [second.later for second in play(my_bank(None, SOUND.retry, one), CASCADE).seconds] for one in (plan, tight)
+    )
+    assert "348,000" in design_of("BULKHEADS").view(plan, "slow").story
+    assert round(sum(map(bool, bounded)) / 60) == 8 and growing[330] > growing[329] > max(bounded)
+
+
+@pytest.mark.parametrize("revision", [1, 2])
+def test_only_new_copies_must_mask_a_card_that_wraps_after_a_space(revision):
+    source = code("def audit_line", is_solved=True).replace("[ -]*", "[ -]?")
+    source += "\nfrom faultlab.checks import check\ncheck('audit.cards', audit_line)"
+    with pytest.raises(CheckFailed) if revision == 2 else nullcontext():
+        run(source, _CONTRACT_REVISIONS={"audit": revision})
+
+
+@pytest.mark.parametrize("revision", [1, 2])
+def test_only_new_copies_must_retry_in_the_whole_bank(revision, monkeypatch):
+    monkeypatch.setattr("faultlab.checks.judging._revisions.applies", lambda t, task, since: revision >= since)
+    verdict = verdict_on("resilience.bank", answer("PaymentBreaker"), lambda *_: None, answer("BULKHEADS"))
+    assert verdict.fraction == (revision == 1)

@@ -11,7 +11,7 @@ def hidden(text):
     found, at = "", 0
     while at < len(text):
         end, digits = at, 0
-        while end < len(text) and (text[end].isdigit() or (text[end] in " -" and text[end + 1 : end + 2].isdigit())):
+        while end < len(text) and text[end:].lstrip(" -")[:1].isdigit():
             digits += text[end].isdigit()
             end += 1
         if 13 <= digits <= 19:

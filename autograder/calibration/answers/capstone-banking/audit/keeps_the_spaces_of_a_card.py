@@ -3,7 +3,7 @@
 import re
 
 LINE_BREAK = re.compile(r"[\n\r\v\f\x1c-\x1e\x85\u2028\u2029]+")
-CARD = re.compile(r"(?:\d[ -]?){9,}(?=\d(?:[ -]?\d){3}(?![ -]?\d))")
+CARD = re.compile(r"(?:\d[ -]*){9,}(?=\d(?:[ -]*\d){3}(?![ -]*\d))")
 
 
 def audit_line(event):

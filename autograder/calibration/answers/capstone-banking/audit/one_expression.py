@@ -11,4 +11,4 @@ def hide_card(match):
 def audit_line(event):
     line = " | ".join(event[key] for key in ("when", "who", "what", "object", "result", "from", "note"))
     line = " ".join(line.splitlines())
-    return re.sub(r"\d(?:[ -]?\d){12,18}", hide_card, line)
+    return re.sub(r"\d(?:[ -]*\d){12,18}", hide_card, line)

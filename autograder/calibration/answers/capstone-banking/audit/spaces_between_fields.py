@@ -8,4 +8,4 @@ def hidden(match):
 
 
 def audit_line(event):
-    return " ".join(re.sub(r"\d(?:[ -]?\d){12,18}", hidden, " ".join(text.splitlines())) for text in event.values())
+    return " ".join(re.sub(r"\d(?:[ -]*\d){12,18}", hidden, " ".join(text.splitlines())) for text in event.values())

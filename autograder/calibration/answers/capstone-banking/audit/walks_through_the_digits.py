@@ -13,7 +13,7 @@ def without_cards(text):
     for place, sign in enumerate(text + "."):
         if sign.isdecimal():
             group.append(place)
-        elif not (sign in " -" and text[place - 1 : place].isdecimal()):
+        elif sign not in " -":
             if len(group) >= 13:
                 for hidden in group[:-4]:
                     shown[hidden] = "#"

@@ -14,7 +14,7 @@ __getattr__ = retired_names(__name__)
 USUAL = {"when": "2027-03-01T09:30:00Z", "who": "ann", "what": "read", "object": "account 8812", "result": "done",
          "from": "10.0.4.7", "note": ""}  # fmt: skip
 BREAKS = ("\r\n", *"\n\r\v\f\x1c\x1d\x1e\x85\u2028\u2029")
-CARD = re.compile(rf"\d(?:(?:[ -]|{'|'.join(BREAKS)})?\d){{12,18}}")
+CARD = re.compile(rf"\d(?:[- {''.join(BREAKS)}]*\d){{12,18}}")
 TEXTS = ('Zoë said "it\'s  <50%"; a|b, c=d', "order 123456789012, о. петров", "C:\\2027.03.01.093000.csv", "no, " * 70)
 FORMATS = (*TEXTS, "first{0}second{0}{0}third", "{1}", "lost {1} today{0}call", "PAN{1}exp", "{1}, {2}, or {3}")
 
@@ -39,9 +39,11 @@ class AuditLine(Spec):
             "\n".join(call(**{field: "4929317560428853"}) for field in USUAL),
             call(who="PAN6304000000000000123exp", note="use 5555 5555 5555 4444, not 3782-822463-10005"),
             call(note="2200 1234\r\n56789"),
+            call(note="4111 1111 \n1111 1111"),
         ],
         "lines": ["\n".join(call(**{field: "first\nsecond\rthird\u2028fourth"}) for field in USUAL)],
     }
+    _added_in: ClassVar = {("cards", 4): 2}
 
     @operation("audit_line({event})")
     def audit_line(self, result: Result, event: dict[str, str]) -> None:

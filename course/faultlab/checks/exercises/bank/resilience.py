@@ -19,7 +19,7 @@ from faultlab.checks.exercises.bank.bank_plans import bulkheads_in, pool_key
 from faultlab.checks.exercises.bank.bank_run import TheirDesk, delay_of, demand_right
 from faultlab.checks.exercises.bank.processor import BURST, PAY, REFUSES, RESTART, SILENT, WAIT, WORKS, Processor
 from faultlab.checks.exercises.bank.requirements import percent_down, percent_up, sheet_of, weakest
-from faultlab.checks.judging import Schedule, Trial, register
+from faultlab.checks.judging import Schedule, Trial, _revisions, register
 from faultlab.checks.judging.quantities import brief, spoken
 from faultlab.checks.judging.schema import parse_plan
 from faultlab.checks.judging.scoring import Requirement, at_least, at_most, safety, target
@@ -38,6 +38,7 @@ from faultlab.models.bank.demand import (
     Fault,
 )
 from faultlab.models.bank.flow import CONNECTION, DEADLOCK, REFUSED, TIMEOUT, Bulkheads
+from faultlab.models.bank.money import NOT_ENTERED
 from faultlab.models.bank.play import ATTEMPTS, NAIVE, SOUND, Run, database_retry, play
 
 __all__ = ["bulkhead_report", "my_bank"]
@@ -404,6 +405,10 @@ def bank(t: Trial, schedule: Schedule) -> float:
     faults = [Fault(SLOW_FRAUD, 20, 150), Fault(SILENCE, 40, 60), Fault(STUTTER, 120, 12), Fault(DATABASE, 180)]
     run = play(design, faults, UNTIL_S)
     demand_right(t, run.money)
+    abandoned = sum([event.what for event in payment.story] == [NOT_ENTERED] for payment in run.money.payments)
+    if abandoned and _revisions.applies(t, "bank_plans", 2):
+        t.fail(_("Sampled payments abandoned after a single failure to connect, which is safe to retry: "
+                 "{n} (allowed: 0).", n=number(abandoned)))  # fmt: skip
     return score(t, success_rates(run, LINES, 0.5), weakest=True)
 
 

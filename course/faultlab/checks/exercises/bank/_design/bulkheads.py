@@ -8,7 +8,7 @@ from faultlab.checks.exercises.bank._design.common import design, holds, switch
 from faultlab.checks.exercises.bank.bank_plans import bulkheads_in, pool_key
 from faultlab.checks.exercises.bank.requirements import percent_up
 from faultlab.checks.judging._design_parts import durations, limit, rate
-from faultlab.i18n import N_, _
+from faultlab.i18n import N_, _, number
 from faultlab.models.bank.demand import CONNECTIONS, LINES, SERVICES
 from faultlab.models.bank.play import NAIVE, Run
 from faultlab.widgets._workbench.view import Box, Choice, Group, Lane, Link, Option, Span, View, Zone
@@ -54,6 +54,8 @@ def _view(plan: Any, scenario: str) -> View:
     if not is_surge:
         groups[:0] = map(_service, SERVICES)
         story = _("Both services slow down, and a request holds its connection while it waits for one.")
+        if on_hold := max(second.later for second in run.seconds):
+            story += " " + _("Payments on hold for a fraud verdict: up to {n}.", n=number(on_hold))
         requirements += [
             limit(_("Unchecked requests"), sum(second.unchecked for second in run.seconds)),
             limit(_("Busiest pool under normal load"), max(busy.values()), resilience.FULL, percent_up),
