@@ -16,7 +16,7 @@ import os
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
-from functools import cache
+from functools import cache, lru_cache
 from pathlib import Path
 from typing import Any, ParamSpec, TypeVar
 
@@ -161,10 +161,15 @@ def ngettext(singular: str, plural: str, count: float, /, **values: object) -> s
 
 def number(value: float, digits: int = 0) -> str:
     """`value` as the language writes it, with at most `digits` decimals: 2,430.5 in English, 2 430,5 in Russian."""
+    return _formatted(str(round(value, digits)), digits, language())
+
+
+@lru_cache(maxsize=4096)  # a panel formats the same hundreds of numbers on every redraw
+def _formatted(decimal: str, digits: int, locale: str) -> str:
     from babel.numbers import format_decimal
 
     pattern = "#,##0" + ("." + "#" * digits if digits else "")
-    return format_decimal(round(value, digits), format=pattern, locale=language())
+    return format_decimal(decimal, format=pattern, locale=locale)
 
 
 def percent(share: float, digits: int = 0) -> str:
