@@ -1,6 +1,6 @@
 // How an exercise's cells look and behave beside the sidebar. None of this changes the notebook's file.
 
-import { definitionsIn, isOrdinary, planOf, prerequisites, markSeen } from "./demos.js";
+import { definitionsIn, isOrdinary, isPractice, planOf, prerequisites, markSeen } from "./demos.js";
 import { action, addFooter, h, holdAtTop } from "./dom.js";
 import { jupyter } from "./host.js";
 import { about, BLANK, defines, sourceOf } from "./outline.js";
@@ -74,7 +74,7 @@ export class Cells {
     widgets.forEach((cell, index) => {
       if (this.#adapted.has(cell)) return;
       this.#adapted.add(cell);
-      if (about(cell).solution && cell.model.type === "code") cell.updateEditorConfig({ lineNumbers: true, highlightActiveLine: true });
+      if ((about(cell).solution || isPractice(cell)) && cell.model.type === "code") cell.updateEditorConfig({ lineNumbers: true, highlightActiveLine: true });
       if (about(cell).solution) cell.addClass(cell.model.type === "code" ? "fx-answer" : "fx-written");
       if (cell.hasClass("fx-answer")) addFooter(cell, action("reset", this.say("reset"), () => this.#reset(cell)));
       if (cell.hasClass("fx-written") && about(cell).grade) this.#addScoring(cell);

@@ -14,6 +14,11 @@ export const isOrdinary = (cell) => cell.model.type === "code" && !about(cell).g
 // The name of the plan that this cell opens in the workbench.
 export const planOf = (cell) => isOrdinary(cell) && /^design_panel\("(\w+)"/m.exec(sourceOf(cell))?.[1];
 
+// Ungraded work that checks itself, and prints a ✗ for each goal that it misses.
+export const isPractice = (cell) => Boolean(cell.model.getMetadata("tags")?.includes("practice"));
+
+export const isUnsolved = (cell) => isPractice(cell) && cell.model.outputs.toJSON().some(({ ename, text }) => ename || String(text).includes("✗"));
+
 export const markSeen = (cell) => seen.add(cell);
 
 export const wasSeen = (cell) => seen.has(cell) || Boolean(cell.model.executionCount);
