@@ -23,7 +23,7 @@ ASSIGNMENTS = "solutions"
 
 # Tags with a meaning for us or for Jupyter; any other is a slip of the pen ("rus", "raise-exception").
 # `installed-only` is what the site's pages leave out, because it is not true there.
-KNOWN_TAGS = {*LANGUAGES, "hide-input", "installed-only", "no-stub", "practice", "raises-exception"}
+KNOWN_TAGS = {*LANGUAGES, "helper", "hide-input", "installed-only", "no-stub", "practice", "raises-exception"}
 
 # Of use to text editors only: a built notebook gets its metadata from here.
 FRONT_MATTER = re.compile(r"\A---\n.*?^---\n", re.DOTALL | re.MULTILINE)

@@ -1,6 +1,6 @@
 // How an exercise's cells look and behave beside the sidebar. None of this changes the notebook's file.
 
-import { definitionsIn, isOrdinary, isPractice, planOf, prerequisites, markSeen } from "./demos.js";
+import { definitionsIn, isHelper, isOrdinary, isPractice, planOf, prerequisites, markSeen } from "./demos.js";
 import { action, addFooter, h, holdAtTop } from "./dom.js";
 import { jupyter } from "./host.js";
 import { about, BLANK, defines, sourceOf } from "./outline.js";
@@ -78,8 +78,8 @@ export class Cells {
       if (about(cell).solution) cell.addClass(cell.model.type === "code" ? "fx-answer" : "fx-written");
       if (cell.hasClass("fx-answer")) addFooter(cell, action("reset", this.say("reset"), () => this.#reset(cell)));
       if (cell.hasClass("fx-written") && about(cell).grade) this.#addScoring(cell);
-      const isHelper = cell.inputHidden && index < widgets.indexOf(tasks[0]?.start);
-      if (isHelper || SETUP.test(sourceOf(cell))) cell.addClass("fx-folded");
+      const isPreamble = cell.inputHidden && index < widgets.indexOf(tasks[0]?.start);
+      if (isPreamble || isHelper(cell) || SETUP.test(sourceOf(cell))) cell.addClass("fx-folded");
       // The summary is for editors without the sidebar. Here, it would be a second score.
       if (/^#.*\nimport faultlab\.checks\s+faultlab\.checks\.show_summary\(/.test(sourceOf(cell))) {
         cell.addClass("fx-summary");

@@ -6,6 +6,7 @@ const PREDICTION = /\*\*(Predict|Прогноз)/;
 const DEFINITION = /^(?:(?:class|def) (\w+)|([\w, ]+) = |(?:from \S+ )?import (.+))/gm;
 const seen = new WeakSet();
 
+const hasTag = (cell, tag) => Boolean(cell.model.getMetadata("tags")?.includes(tag));
 const wordsIn = (text) => text.match(/\w+/g) ?? [];
 const namesIn = (cell) => [...sourceOf(cell).matchAll(DEFINITION)].flatMap((match) => wordsIn(match.slice(1).join(" ")));
 
@@ -14,8 +15,11 @@ export const isOrdinary = (cell) => cell.model.type === "code" && !about(cell).g
 // The name of the plan that this cell opens in the workbench.
 export const planOf = (cell) => isOrdinary(cell) && /^design_panel\("(\w+)"/m.exec(sourceOf(cell))?.[1];
 
+// Definitions that stay out of sight, and run when another cell needs them.
+export const isHelper = (cell) => hasTag(cell, "helper");
+
 // Ungraded work that checks itself, and prints a ✗ for each goal that it misses.
-export const isPractice = (cell) => Boolean(cell.model.getMetadata("tags")?.includes("practice"));
+export const isPractice = (cell) => hasTag(cell, "practice");
 
 export const isUnsolved = (cell) => isPractice(cell) && cell.model.outputs.toJSON().some(({ ename, text }) => ename || String(text).includes("✗"));
 

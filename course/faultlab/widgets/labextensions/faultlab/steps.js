@@ -3,7 +3,7 @@
 // A step owns the checks that its text names, and the placeholders under a "# Step 2:" comment.
 // A check that no step names belongs to the step that it's in.
 
-import { isOrdinary, isUnsolved, planOf, wasRead, wasSeen } from "./demos.js";
+import { isHelper, isOrdinary, isUnsolved, planOf, wasRead, wasSeen } from "./demos.js";
 import { about, defines, sourceOf, stepTitle } from "./outline.js";
 import { lineOfStep, stubsIn, stubsInSource } from "./places.js";
 
@@ -31,7 +31,8 @@ function stateOf({ checks, written, cells }, wasUnwritten) {
   const runnable = checks.filter(({ status }) => status !== "not checked here");
   const parts = [...runnable.map(({ status, cause }) => status === "right" || cause === "halved"), ...written.map(({ isScored }) => isScored)];
   // A step with nothing to grade is an experiment.
-  if (!checks.length && !written.length) parts.push(wasRead({ start: cells[0], cells }), cells.filter(isOrdinary).every((cell) => wasSeen(cell) && !cell.node.querySelector(UNMET)));
+  const demos = cells.filter((cell) => isOrdinary(cell) && !isHelper(cell));
+  if (!checks.length && !written.length) parts.push(wasRead({ start: cells[0], cells }), demos.every((cell) => wasSeen(cell) && !cell.node.querySelector(UNMET)));
   if (parts.length && parts.every(Boolean) && !cells.some(isUnsolved)) return "done";
   // Code that isn't written yet is expected to fail.
   return !wasUnwritten && checks.some(({ hasFailed }) => hasFailed) ? "failing" : "untouched";
