@@ -15,6 +15,7 @@ from tests.waiting import calmed
 pytestmark = pytest.mark.sandbox
 NAME = "3.2-resilience"
 WRONG, RIGHT = (code_of(f"{NAME}/breaker", answer) for answer in ("one_too_late", "event_log"))
+TWO_STEPS = code_of(f"{NAME}/breaker", "unlimited_probes").replace("ticket != self._period", "False")
 
 
 @pytest.fixture(scope="module")
@@ -136,12 +137,22 @@ def test_steps_lead_from_gap_to_gap_and_unwritten_ones_never_fail(page):
         page.keyboard.press("Shift+Enter")
 
     classify = "return error.status >= 500 if type(error) is HTTPError else isinstance(error, {})"
-    count = "self._failures = [t for t in [*self._failures, now_s] if now_s - t < self._window_s]"
-    trip = "len(self._failures) >= self._failure_threshold and self._change('OPEN', now_s)"
+    count = "self.times = [t for t in getattr(self, 'times', []) + [now_s] * failed if now_s - t < self._window_s]"
+    trip = "if self._should_open(failed, self._clock()): self._state = 'OPEN'"
     expect(exercise.results).to_contain_text("nothing to grade yet")
-    fill_in("Write the code", "Failure threshold", f"{count}; {trip}")
-    fill_in("CircuitBreaker._is_failure", "Failure threshold", classify.format("ConnectionError | TimeoutError"))
-    reject = "raise CircuitOpenError(self._opened_at_s + self._recovery_time_s - self._clock())"
+    # The later steps passed earlier in this tab, so they'd count as read and could fail.
+    page.reload()
+    expect(exercise.tasks).to_have_count(6)
+    exercise.panel.locator("h2", has_text="Task 1.").click()
+    fill_in("Write the code", "Failure threshold", trip)
+    decide = f"{count}; return len(self.times) >= self._failure_threshold"
+    fill_in("CircuitBreaker._should_open", "Failure threshold", decide)
+    unreachable = "raise NotImplementedError()\n        " + classify.format("ConnectionError | TimeoutError")
+    fill_in("CircuitBreaker._is_failure", "Failure threshold", unreachable)
+    exercise.results.locator(".fx-warning", has_text="never runs").get_by_role("button").click()
+    page.wait_for_function("getSelection().toString() === 'raise NotImplementedError()'")
+    page.keyboard.press("Delete")
+    page.keyboard.press("Shift+Enter")
     exercise.results.get_by_role("button", name="Next: Step 2.").click()
     rule = exercise.panel.locator(".jp-Cell li", has_text="Open. While the breaker is")
     expect(rule).to_be_hidden()
@@ -149,12 +160,8 @@ def test_steps_lead_from_gap_to_gap_and_unwritten_ones_never_fail(page):
     page.keyboard.type("a mix of both\n")
     expect(exercise.panel.get_by_role("textbox", name="Your prediction")).to_have_value("a mix of both")
     expect(rule).to_be_in_viewport()
-    fill_in("Write the code", "retry_after_s", "raise NotImplementedError()\n            pass")
-    exercise.results.locator(".fx-warning", has_text="never runs").get_by_role("button").click()
-    page.wait_for_function("getSelection().toString() === 'raise NotImplementedError()'")
-    page.keyboard.press("Delete")
-    page.keyboard.press("Shift+Enter")
-    expect(exercise.results.locator(".fx-failure").first).to_contain_text("expected CircuitOpenError")
+    exercise.results.get_by_role("button", name="Results").click()
+    expect(exercise.results.locator(".fx-failure").first).to_contain_text("Expected the call to be rejected")
     expect(exercise.results.locator(".fx-rule")).to_contain_text("While the breaker is OPEN")
     exercise.results.get_by_role("button", name="Rules and hint").click()
     expect(exercise.results.locator(".fx-relevant")).to_contain_text("While the breaker is OPEN")
@@ -164,11 +171,12 @@ def test_steps_lead_from_gap_to_gap_and_unwritten_ones_never_fail(page):
     assert axe.violations(page.main_frame, ".fx-results") == []
     exercise.results.get_by_role("button", name="Results").click()
     exercise.results.get_by_role("button", name="Go to my code").click()
-    expect(page.locator(".cm-focused .cm-activeLine")).to_have_text("pass")
+    expect(cell.locator(".cm-content")).to_be_focused()
 
     # A fix that arrives during grading is graded right afterward.
     def fix_during_a_poll(route):
-        page.keyboard.insert_text(f"; {reject}")
+        page.keyboard.press("ControlOrMeta+a")
+        page.keyboard.insert_text(TWO_STEPS)
         page.keyboard.press("Shift+Enter")
         route.continue_()
 
@@ -183,7 +191,7 @@ def test_a_fix_by_keyboard_finishes_the_task_even_if_the_kernel_restarts(page, c
     exercise = ExercisePage(page)
     exercise.results.get_by_role("button", name="Next: Step 3.").press("Enter")
     exercise.panel.get_by_role("button", name="Skip prediction").press("Enter")
-    exercise.panel.get_by_role("button", name="Write the code").press("Enter")
+    exercise.cell("class CircuitBreaker").locator(".cm-content").click()
     expect(page.locator(".fx-answer.jp-mod-active .cm-content")).to_be_focused()
     page.keyboard.press("ControlOrMeta+a")
     page.keyboard.insert_text(RIGHT)

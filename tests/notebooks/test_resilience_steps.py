@@ -1,6 +1,7 @@
 """Exercise 3.2's demos show what its text says, and each step can be finished on its own."""
 
 import re
+from itertools import product
 
 import pytest
 
@@ -35,11 +36,11 @@ def run(code):
         ("def send_receipt", r"(\w+ +\['receipt.pdf'\]\n){3}after_data \['receipt.pdf', 'receipt.pdf'\]"),
         ("def old_breaker", "A: CLOSED\nB: OPEN"),
         ("def old_rejections", r"Night\n(.*OK\n){3}Day\n(.*CircuitOpenError\n){6}"),
-        ("just_closed = ", " 254 +5  OPEN"),
+        ("def try_to_probe", r"probes: 1\n(.*probes: 2\n){4}.*probes: 1"),
         ("class TeammatesBreaker", "B gets 200  CLOSED.*trusts.*\n.*C gets 503  CLOSED.*ignores"),
         ("def old_retry", "300 x TimeoutError -> RuntimeError.*CLOSED"),
         ("class Storage", ".*\n.*".join(f" {n} /" for n in (0, 0, 400, 0, 400, 200))),
-        ("class BusyServer", "17-21 s  wait.*deadline\n +21 s  The caller"),
+        ("class BusyServer", "8-12 s  attempt.*deadline\n.*\n.*\n20-24 s  wait.*\n +24 s  The caller"),
         ("suggested = ", r"16-20 s  lost +2\d\d #+\n20-24 s  saved +1\d\d"),
         ("roomy = ", "api · p95 latency"),
         ("def retrying", " 2700\n"),
@@ -56,36 +57,80 @@ def run_solved(*cells):
     return run("\n".join(map(source, [*answers, *cells])))
 
 
-def test_neither_pattern_survives_the_sale_alone(capsys):
-    run_solved("def sale", "No protection")
-    rates = [int(rate) for rate in re.findall(r"(\d+)%", capsys.readouterr().out)]
-    catalog, payments = rates[::2], rates[1::2]
-    assert catalog[1] < catalog[0] < catalog[2]
-    assert payments[2] < payments[0] < payments[1]
-    assert catalog[3] < catalog[2] == 100
+RATE_BREAKER = re.search(r"```python\n(.*?)```", source("deque(maxlen=10)"), re.S)[1]
+CLIENTS = {
+    "neither": lambda status, retry, breaker: status(),
+    "retry": lambda status, retry, breaker: retry.call(status),
+    "breaker": lambda status, retry, breaker: breaker.call(status),
+    "outside": lambda status, retry, breaker: breaker.call(lambda: retry.call(status)),
+    "inside": lambda status, retry, breaker: retry.call(lambda: breaker.call(status)),
+}
 
 
-def test_a_tuned_breaker_still_needs_retries(capsys):
-    run_solved("def sale")["sale"]("", lambda status, retry, breaker: breaker.call(status), 8, failure_threshold=20)
-    assert re.search("reached customers +✗", capsys.readouterr().out)
+def marks(capsys):
+    return "".join(re.findall("[✓✗]", capsys.readouterr().out))
 
 
-@pytest.mark.parametrize("threads", [16, 20])
+def test_the_counting_breaker_and_the_starters_fail(capsys):
+    run_solved("def replay", "replay(CircuitBreaker)", "replay(RateBreaker)", "def sale", "def check_payment")
+    assert marks(capsys) == "✗✓✗✗✓✓" + "✓✗✗✗✓✓" + "✗✗✓✗"
+
+
 @pytest.mark.parametrize(
-    ("client", "threshold"),
+    ("old", "new", "expected"),
     [
-        (lambda status, retry, breaker: breaker.call(lambda: retry.call(status)), 5),
-        (lambda status, retry, breaker: retry.call(lambda: breaker.call(status)), 20),
+        ("", "", "✓✓✓✓✓✓"),
+        ("10", "20", "✓✓✓✓✓✓"),
+        ("0.5", "0.2", "✗✓✓✓✓✓"),
+        ("0.5", "1", "✓✓✓✗✓✓"),
+        ("len(self._outcomes) < 10 or sum(self._outcomes) / 10", "sum(self._outcomes) / len(self._outcomes)", "✓✓✓✓✗✗"),
+        ("self._outcomes.clear()", "pass", "✓✓✓✓✓✗"),
     ],
 )
-def test_either_order_survives_the_sale_with_a_pool_for_payments(client, threshold, threads, capsys):
+def test_the_replay_names_each_mistake_in_a_rate_breaker(old, new, expected, capsys):
+    exec(RATE_BREAKER.replace(old, new) + "replay(RateBreaker)", run_solved("def replay"))
+    assert marks(capsys) == expected
+
+
+def sale(capsys, client, payment_threads, api_threads=20, window=10):
     scope = run_solved("def sale")
-    scope["BULKHEAD"]["pools"][0]["threads"] = threads
-    for payment_threads in (0, 2, 6):
-        scope["sale"]("", client, payment_threads, failure_threshold=threshold)
-        output = capsys.readouterr().out
-        assert (output.count("✓") == 4) == (payment_threads == 6), output
-        assert bool(re.search("breaker open.*#", output)) == (payment_threads != 2), output
+    exec(RATE_BREAKER.replace("10", str(window)), scope)
+    scope["BULKHEAD"]["pools"][0]["threads"] = api_threads
+    scope["sale"]("", CLIENTS[client], payment_threads)
+    return marks(capsys)
+
+
+@pytest.mark.parametrize(("api_threads", "window"), [(14, 10), (20, 10), (20, 20)])
+def test_the_sale_needs_the_breaker_inside_the_retries(api_threads, window, capsys):
+    assert sale(capsys, "inside", 6, api_threads, window) == "✓✓✓✓"
+    assert sale(capsys, "outside", 6, api_threads, window)[0] == "✗"
+
+
+def test_no_design_survives_the_sale_without_a_bulkhead(capsys):
+    for client, api_threads, window in product(("inside", "outside"), (12, 20, 32, 64), (2, 4, 10)):
+        assert "✗" in sale(capsys, client, 0, api_threads, window), (client, api_threads, window)
+
+
+@pytest.mark.parametrize("client", ["neither", "retry", "breaker"])
+def test_no_bulkhead_makes_up_for_a_missing_pattern(client, capsys):
+    for payment_threads in (0, 1, 2, 3, 4, 6, 9, 13):
+        assert "✗" in sale(capsys, client, payment_threads), payment_threads
+
+
+@pytest.mark.parametrize(("deadline_s", "ends_s"), [(10, 12), (6, 4)])
+def test_the_last_attempt_can_overrun_the_deadline(deadline_s, ends_s):
+    scope = run_solved("class BusyServer")
+    server = scope["BusyServer"]()
+    policy = {"attempts_max": 9, "base_s": 0, "cap_s": 0, "deadline_s": deadline_s, "is_retryable": bool}
+    retry = scope["Retry"](**policy, clock=lambda: server.now_s, sleep=lambda s: server.spend(s, ""), uniform=max)
+    with pytest.raises(scope["HTTPError"]):
+        retry.call(server.upload)
+    assert server.now_s == ends_s
+
+
+def test_a_server_that_spreads_retry_after_saves_every_upload(capsys):
+    exec(source("def your_client").replace("return 10", "return random.uniform(10, 12)"), run_solved("class Storage"))
+    assert re.findall(r"Retry-After.*: +(\d+)", capsys.readouterr().out) == ["1000", "1000"]
 
 
 def test_the_teammates_design_contains_the_hang():
@@ -100,16 +145,18 @@ def test_jitter_and_a_budget_cure_their_demos(capsys):
     assert queries == 163
 
 
-NO_GUARD = {"period != self._period": "False", "self._period += 1": "pass"}
+NO_GUARD = {"ticket != self._period": "False"}
+ONE_THREAD = NO_GUARD | {"with self._lock": "if True", "self._probes_running >= self._probes_max": "False"}
+ADMITS_ALL = ONE_THREAD | {"self._admit_or_reject()": "pass"}
 NO_LIMITS = {"self._clock() + wait_s > ends_s": "False", '"retry_after_s"': '"unused"', ", 60)": ", 9999)"}
 
 
 @pytest.mark.parametrize(
     ("name", "gaps", "unwritten", "first_check", "next_check"),
     [
-        ("CircuitBreaker", 4, NO_GUARD, "breaker.answers", "breaker.open"),
-        ("CircuitBreaker", 5, NO_GUARD, "breaker.open", "breaker.probes"),
-        ("CircuitBreaker", 7, NO_GUARD, "breaker.recovery", "breaker.late"),
+        ("CircuitBreaker", 6, ADMITS_ALL, "breaker.answers", "breaker.open"),
+        ("CircuitBreaker", 6, ONE_THREAD, "breaker.open", "breaker.probes"),
+        ("CircuitBreaker", 6, NO_GUARD, "breaker.probes", "breaker.late"),
         ("Retry", 2, NO_LIMITS | {"self._wait_after(attempt, error)": "0"}, "retry.answers", "retry.backoff"),
         ("Retry", 3, NO_LIMITS, "retry.jitter", "retry.long"),
     ],

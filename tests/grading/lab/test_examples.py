@@ -5,7 +5,6 @@ import re
 import pytest
 
 from autograder._lab import examples
-from autograder.calibration.loading import SOLUTION_BLOCK
 from faultlab.authoring.build import ROOT, read_source
 from faultlab.checks.judging import _sidebar, cell
 from tests.answers import tasks
@@ -27,9 +26,11 @@ def judge(code, rule, hidden=False):
 
 
 def breaker_with(gaps_filled):
+    """A copy with a placeholder for each part of the breaker, as earlier releases have."""
     code = tasks()["breaker"].reference
-    for block in SOLUTION_BLOCK.findall(code.partition("def _count_failure")[2])[gaps_filled:]:
-        code = code.replace(block, block.partition("#")[0] + "raise NotImplementedError()\n")
+    gaps = ["if not failed", "if isinstance", "wait_s =", "if self._probes_running", 'self._change("OPEN" if']
+    for start in gaps[gaps_filled:]:
+        code = re.sub(rf"\n +(?={re.escape(start)})", r"\g<0>raise NotImplementedError()\g<0>", code)
     return code
 
 

@@ -101,7 +101,7 @@ def test_a_test_case_from_a_saved_verdict_still_replays():
 
 
 def test_a_breaker_that_always_hangs_runs_only_once():
-    subject = subject_of("reference", "            self._let_through()", "            while True: pass")
+    subject = subject_of("reference", "self._admit_or_reject()", "while True: pass")
     subject.answer_timeout_s = 1.0
     assert len(failures(subject)) == len(SPECIFIED)
     (findings,) = subject.memo.values()
