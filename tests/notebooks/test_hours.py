@@ -46,7 +46,7 @@ def exercise_text(name):
     return (build.ROOT / "solutions" / f"{name}.md").read_text("utf-8")
 
 
-def step_hours(name, tasks="Warm-up|Task"):
+def step_hours(name, tasks="(?!Optional)"):
     total, is_counted = 0, False
     for level, title in re.findall(r"^(###?) ([A-Z][a-z].*)", exercise_text(name), re.M):
         if level == "##":
