@@ -191,7 +191,7 @@ def test_a_fix_by_keyboard_finishes_the_task_even_if_the_kernel_restarts(page, c
     exercise = ExercisePage(page)
     exercise.results.get_by_role("button", name="Next: Step 3.").press("Enter")
     exercise.panel.get_by_role("button", name="Skip prediction").press("Enter")
-    exercise.cell("class CircuitBreaker").locator(".cm-content").click()
+    exercise.panel.get_by_role("button", name="Write the code").press("Enter")
     expect(page.locator(".fx-answer.jp-mod-active .cm-content")).to_be_focused()
     page.keyboard.press("ControlOrMeta+a")
     page.keyboard.insert_text(RIGHT)

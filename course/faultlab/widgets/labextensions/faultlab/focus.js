@@ -3,7 +3,7 @@
 import { markSeen, pendingDemo, planOf } from "./demos.js";
 import { action, h, primary, redraw, sign } from "./dom.js";
 import { config } from "./host.js";
-import { sectionsOf } from "./outline.js";
+import { sectionsOf, sourceOf } from "./outline.js";
 import { currentStep } from "./steps.js";
 
 export class Focus {
@@ -106,9 +106,11 @@ export class Focus {
     this.#place("steps", steps.length > 1 && page.start, steps.map(({ state }) => state), () => steps.map((step) => (
       h("button", { type: "button", title: step.title, "aria-current": step.n === page.n, onclick: () => this.open(step) }, sign(step.state, say), say("step", step)))));
 
-    // The gap can be far down a long cell, or in an earlier one.
-    const isFar = page.stubs?.[0]?.line > 12 || (page.answers.length > 0 && visible.indexOf(page.answers[0]) < visible.indexOf(page.start) && !page.cells.some(planOf));
-    const rules = visible.findLast((cell) => page.text.includes(cell) && visible.indexOf(cell) < visible.indexOf(page.answers[0]));
+    // The code to write can be far down a long cell, or in an earlier one.
+    const [answer] = page.cells.some(planOf) ? [] : page.answers;
+    const line = answer && (page.stubs?.[0]?.line ?? sourceOf(answer).split("\n").length);
+    const isFar = Boolean(answer) && (line > 12 || visible.indexOf(answer) < visible.indexOf(page.start));
+    const rules = visible.findLast((cell) => page.text.includes(cell) && visible.indexOf(cell) < visible.indexOf(answer));
     this.#place("write", isFar && (rules ?? visible.at(-1)), [], () => [primary("write", say("writeCode"), () => exercise.writeCode())]);
 
     const { next } = this;
