@@ -12,6 +12,7 @@ from faultlab.authoring import build
 from faultlab.checks import judging
 from faultlab.checks.exercises.backup._design import SCENARIOS, view
 from faultlab.checks.exercises.backup._starter import STARTER
+from faultlab.checks.exercises.backup.plan_report import backup_report
 from faultlab.checks.exercises.backup.plan_schema import plan_in
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from faultlab.models import backup_plan as model
@@ -122,7 +123,7 @@ def test_a_plan_passes_every_tab_exactly_when_it_passes_every_check(last, exempt
         ("snapshots", "hour 48\n✗ Deleted payments recovered: 0"),
         ("balances", "total 360 ✗"),
         ("segments", "(?s)promises hour 46.*48: ✗ rejected, database at hour 30\n"),
-        ("uploading", "backup-2: 6.9 h lost"),
+        ("upgrades", "(?s)6.9 h lost.*5.9 h lost.*4.4 h lost"),
         ("weekly", r"(?s)0.2 h  1.7 h.*0.2 h  8.4 h"),
     ],
 )
@@ -215,7 +216,7 @@ def test_the_prices_are_as_the_text_says():
     assert documents_usd(before("drill")) < 400
     all_instant = play(before("retention"), "retention", MOVES["retention"][:10])
     assert met(all_instant, "retention") == [True] * 5 + [False] and not view(all_instant, "retention").budget.is_met
-    assert round(model.total_usd_month(plan_in(STARTER)), -2) == 6200
+    assert round(model.total_usd_month(plan_in(STARTER)), -2) == 6300
     full = model.cost_usd_month(model.TRANSACTIONS, model.Copy(model.FULL, model.ZONE, 24, 2555))
     assert round(full / model.cost_usd_month(model.DOCUMENTS, model.Copy(model.CHANGES, model.REGION, 3, 2555))) == 4
 
@@ -234,18 +235,22 @@ def restore_test(dump, count, total):
     except sqlite3.Error:
         return False
 
-def recover(night):
+def reopen(night):
     for backup in reversed(night.backups):
         backup["ok"] = restore_test(*night.dump(backup))
         if backup["ok"]:
             break
-    live = night.restore(night.now)
-    good, bad = night.now - 168, night.now
-    while bad - good > 1:
-        middle = (good + bad) // 2
-        good, bad = (middle, bad) if 12 in rows(night.restore(middle)) else (good, middle)
-    return repair(live, night.restore, bad)
+    return night.restore(night.now)
+
+def find_deletion(restore, good, bad):
+    for stride in (24, 1):
+        while 12 in rows(restore(good + stride)):
+            good += stride
+    return good + 1
 """
+REPAIR, DUMPS = "try_repair(repair)", "try_dumps(restore_test)"
+REOPEN, DRILL = "try_reopen(reopen)", "drill(find_deletion)"
+in_english = pytest.mark.parametrize("run", ["en"], indirect=True)
 
 
 @pytest.fixture(params=build.LANGUAGES)
@@ -254,7 +259,7 @@ def run(request, capsys):
     names = {}
     cells = [cell for cell in code_cells(request.param) if re.search(r"try_\w+\(|drill\(", cell)]
     for code in [tasks()[topic].reference for topic in ("restore", "objectives", "backup_plan")] + cells:
-        exec(code, names)
+        exec(re.sub(r"(?m)^(try_\w+|drill)\(.*", "", code), names)
 
     def printed(code):
         capsys.readouterr()
@@ -266,45 +271,109 @@ def run(request, capsys):
 
 def test_only_a_repair_that_isolates_the_damage_matches_the_statement(run):
     output = run("try_repair(switch_over); try_repair(copy_missing)")
-    assert re.findall("✗.*id (.*)", output) == ["[47, 48, 49, 50]", "[43]", "[7]", "[43]"]
-    assert "live`" in run("try_repair(lambda *args: None)")
+    assert re.findall("✗.*id (.*)", output) == ["47–50", "43", "7", "43"]
     for hour in range(11, 54):
         assert "✗" in run(f"try_repair(lambda live, restore, hour: copy_missing(live, restore, {hour}))")
 
 
 def test_ungraded_starters_fail_and_their_solutions_pass(run):
-    calls = {"try_repair(repair)": 3, "try_dumps(restore_test)": 7, "drill(recover)": 5}
+    calls = {REPAIR: 2, DUMPS: 9, REOPEN: 3, DRILL: 6}
     assert all("✗" in run(call) for call in calls)
-    assert {call: run(SOLVED + call).count("✓") for call in calls} == calls
-    assert re.search(r" 108\.\d .* 60\.2,", run("drill(recover)"))
+    for call, count in calls.items():
+        assert re.findall("[✓✗]", run(SOLVED + call)) == ["✓"] * count
+    assert re.search(r" 108\.\d .* 60\.2:", run(REOPEN))
 
 
-def test_the_longest_intervals_are_the_ones_that_the_panel_allows(run):
-    assert [run(f"try_intervals({n}, {n})").count("✓") for n in (4, 5, 6)] == [0, 2, 0]
-    for n in (5, 6):
-        plan = source.changed(before("outage"), ("backups", "transactions"), [
-            {"kind": kind, "location": "other_zone", "interval": f"{n} {unit}", "retention": "35 d"}
-            for kind, unit in (("full", "d"), ("log", "min"))])  # fmt: skip
-        assert met(plan, "deletion") == [n == 5] * 2
+@in_english
+@pytest.mark.parametrize(
+    ("call", "old", "new", "complaint"),
+    [
+        (REPAIR, "hour - 0.5", "hour - 1", "Outdated amount: id 20"),
+        (REPAIR, "restore(hour)", "restore(hour + 2)", "Canceled"),
+        (REPAIR, "hour - 0.5", "46", "Missing: id 1–6, 8–22"),
+        (REPAIR, "OR IGNORE", "OR REPLACE", "Outdated amount: id 7"),
+        (REPAIR, "return live", "return", "Return a database"),
+        (REPAIR, "hour - 0.5", "hour - 1e-6", None),
+        (DUMPS, "== (count, total)", ">= (count, total)", "too high"),
+        (DUMPS, "== (count, total)", "<= (count, total)", "too low"),
+        (DUMPS, " == (count, total)", "[1] == total", "refund"),
+        (DUMPS, "total(amount)", "sum(amount)", "empty table"),
+        (DUMPS, "return False", "return", "True or False"),
+        (DUMPS, "total(amount)", "coalesce(sum(amount), 0)", None),
+        (REOPEN, "restore_test(*night.dump(backup))", "backup is not night.backups[-1]", "is intact"),
+        (REOPEN, "restore_test(*night.dump(backup))", "backup is night.backups[0]", "is intact"),
+        (REOPEN, "reversed(night.backups)", "night.backups", "Missing"),
+        (REOPEN, "break", "pass", "stayed closed"),
+        (REOPEN, "dump(backup)", "dump(backup['name'])", "Pass an entry"),
+        (REOPEN, "(night.now)", "(night.now - 0.25)", "Loss.*broken"),
+        (REOPEN, "def reopen", "worst_case = lambda policy: (1, 0)\ndef reopen", "Downtime.*broken"),
+        (REOPEN, "break", "break\n        night.backups.pop()", None),
+        (DRILL, "(24, 1)", "(3, 1)", "limits"),
+        (DRILL, "good + 1", "good", "Too early"),
+        (DRILL, "good + 1", "bad", "Too late"),
+        (DRILL, "good + 1", "good + 0.7", "whole hour"),
+        (DRILL, "good + 1", "None", "whole hour"),
+        (DRILL, "good += stride", "pass", "loop end"),
+        (DRILL, ", lost)", ", [])", "fix repair"),
+        (DRILL, "restore_test(*night.dump(backup))", "True", "Fix reopen"),
+        (DRILL, "(24, 1)", "(36, 6, 1)", None),
+    ],
+)
+def test_a_wrong_answer_is_explained_and_another_right_one_passes(run, call, old, new, complaint):
+    assert old in SOLVED
+    output = run(SOLVED.replace(old, new) + call)
+    assert re.search(f"✗.*{complaint}", output) if complaint else "✗" not in output
 
 
-def test_the_drill_needs_every_piece_of_the_learners_work(run):
-    for old, new in [
-        ("restore_test(*night.dump(backup))", "True"),
-        ("(good + bad) // 2", "good + 1"),
-        ("return repair(", "return copy_missing("),
-        ("return repair(live", "return repair(night.restore(night.now - 160) and night.restore(night.now)"),
-    ]:
-        assert "✗" in run(SOLVED.replace(old, new) + "drill(recover)"), new
-    run(SOLVED)
+def test_replay_time_limits_the_inherited_backup_to_five_days():
+    for days in (5, 6):
+        plan = play(before("outage"), "deletion", [f"Backup/Interval/{days} d"])
+        assert met(plan, "deletion") == [days == 5, True]
+
+
+@in_english
+@pytest.mark.parametrize("kind", ["Full backup", "Incremental"])
+@pytest.mark.parametrize(("interval", "kept"), [("1 h", "8 d"), ("1 d", "9 d"), ("5 d", "14 d")])
+def test_the_drill_comes_out_as_the_text_says_with_any_passing_plan(run, kind, interval, kept):
+    moves = [f"Backup/Interval/{interval}", f"Backup/Retention/{kept}", f"Log archive/Retention/{kept}"]
+    plan = play(play(before("documents"), "corruption", moves), "retention", [f"Transactions: backup/Kind/{kind}"])
+    run(f"BACKUP_PLAN = {plan!r}; bisect = find_deletion" + SOLVED)
+    assert float(re.search(r"✗ Search: (\S+) h", run("drill(bisect)"))[1]) > 4
+    output = run(f"{REOPEN}; {DRILL}")
+    assert "✗" not in output and re.findall(r"(\w+): .*broken", output) == ["Downtime"] * 2
+
+
+@in_english
+def test_the_drill_sends_an_unfinished_plan_back_to_task_3(run):
     for plan in (STARTER, before("corruption"), play(before("documents"), "deletion", ["Log archive/Interval/15 min"])):
-        assert "✗" in run(f"BACKUP_PLAN = {plan!r}; drill(recover)")
-    for kind in ("Full backup", "Incremental"):
-        for interval in ("1 h", "12 h", "1 d"):
-            moves = [f"Transactions: backup/Kind/{kind}", f"Transactions: backup/Interval/{interval}"]
-            plan = play(before("documents"), "retention", moves)
-            assert run(f"BACKUP_PLAN = {plan!r}; drill(recover)").count("✓") == 5
-    assert "✗" in run("worst_case = lambda policy: (0, 0); drill(recover)")
+        assert re.search("✗.*task 3", run(f"{SOLVED}BACKUP_PLAN = {plan!r}; {REOPEN}"))
+
+
+def test_both_plans_in_the_comparison_pass_at_the_stated_prices():
+    exec(tasks()["backup_plan"].reference, names := {})
+    chain = {"kind": "incremental", "location": "other_region", "interval": "12 h", "retention": "7 years",
+             "storage_class": "deep"}  # fmt: skip
+    nearby, path = chain | {"location": "other_zone"}, ("backups", "audit_log")
+    a = play(source.changed(names["BACKUP_PLAN"], path, [chain, nearby]), "outage", ["Standby/Remove"])
+    monthly = nearby | {"kind": "full", "interval": "30 d"}
+    b = source.changed(names["BACKUP_PLAN"], path, [chain | {"retention": "35 d"}, monthly])
+    b = play(b, "drill", ["Restore tests/Audit log/30 d"])
+    for plan, usd in ((a, 570), (b, 330)):
+        assert passes(plan, list(SCENARIOS)[:6])
+        assert round(sum(cost for name, _, cost in model.bill(plan_in(plan)) if name == "journal"), -1) == usd
+    assert round(model.cost_usd_month(model.TRANSACTIONS, model.Copy(model.STANDBY, model.ZONE)), -1) == 390
+    assert "intact: 5,110" in repr(view(a, "retention").groups)
+
+
+def report_in_revision(revision, plan):
+    names = {"report": backup_report, "plan": plan, "_CONTRACT_REVISIONS": {"backup_plan": revision}}
+    return str(eval("report(plan)", names))
+
+
+def test_the_report_uses_the_original_budget_unless_the_notebook_declares_a_revision():
+    assert str(backup_report(STARTER)) == report_in_revision(1, STARTER)
+    assert re.search(r"✓ The plan costs .* budget is \$10,000", report_in_revision(1, STARTER))
+    assert re.search(r"✗ The plan costs .* budget is \$3,000", report_in_revision(2, STARTER))
 
 
 def test_a_missing_unit_fails_only_the_budget_check_in_copies_that_say_so():
@@ -342,6 +411,8 @@ def test_the_added_rules_cost_points_only_in_copies_that_state_them(check, scena
         assert "expire" in view(plan, scenario).story
         assert passes(play(plan, scenario, ["Restore tests/Documents/7 d"]), [scenario])
     assert score_in_revision(2, check, plan) < score_in_revision(1, check, plan) == 1
+    added = set(report_in_revision(2, plan).splitlines()) - set(report_in_revision(1, plan).splitlines())
+    assert any("✗" in line and ("budget" in line) == (check == "budget") for line in added)
 
 
 def test_a_near_miss_earns_half_credit_only_in_copies_that_say_so():

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import lru_cache
@@ -26,7 +27,7 @@ LABELS = {
     "backup": N_("Backup"),
 }  # fmt: skip
 DURATIONS = {
-    "every": ["1 h", "3 h", "4 h", "12 h", "1 day", "7 days", "30 days"],
+    "every": ["1 h", "3 h", "4 h", "12 h", "1 day", "4 days", "5 days", "6 days", "7 days", "30 days"],
     "log": ["10 s", "1 min", "5 min", "15 min", "30 min", "1 h"],
     "keep": ["3 days", "7 days", "8 days", "9 days", "14 days", "35 days", "90 days", "1 year", "7 years"],
     "practice": ["7 days", "30 days", "90 days", "1 year"],
@@ -34,7 +35,7 @@ DURATIONS = {
 }
 NEW_ENTRIES = {
     "backup": {"kind": "incremental", "location": "other_region", "interval": "1 day", "retention": "3 days"},
-    "log": {"kind": "log", "location": "other_zone", "interval": "1 h", "retention": "3 days"},
+    "log": {"kind": "log", "location": "other_zone", "interval": "1 h", "retention": "7 days"},
     "standby": {"kind": "standby", "location": "other_zone"},
 }
 UNITS = {"every": ("every_h", HOUR_S), "keep": ("keep_d", DAY_S)}
@@ -76,6 +77,9 @@ def _options(dataset: model.Component, copy: model.Copy, key: str, typed: Any, _
             "keep": _("{size} GB billed", size=number(model.stored_gb(dataset, changed))),
             "store": _("{cost}, first byte in {time}", cost=usd, time=spoken(changed.store.wait_s)),
         }.get(key, "")
+        if (key, changed.kind) == ("keep", model.CHANGES):
+            links = math.ceil(changed.keep_d * model.DAY_H / changed.every_h)
+            note = _("Links that must all be intact: {count}", count=number(links))
         if changed.kind != model.FULL or changed.takes_h(dataset) <= changed.every_h:
             offered.append(Option(typed if changed == copy and typed is not None else option.value, option.label, note))
     return offered

@@ -49,6 +49,12 @@ def late_test(plan: model.Plan, name: str) -> str:
     return ""
 
 
+def violations(plan: model.Plan, name: str) -> list[str]:
+    rules = transaction_rules(plan) if name == "transactions" else []
+    broken = [why for _disaster, _label, is_met, why in rules if not is_met]
+    return [why for why in (*broken, late_test(plan, name), missing_fallback(plan, name)) if why]
+
+
 def with_units(data: object, unit: str = "") -> object:
     """Give each bare number its likeliest unit, so that a missing unit fails only the strict check."""
     if isinstance(data, dict):

@@ -4,7 +4,7 @@ STARTER = {
     "backups": {
         "transactions": [
             {"kind": "standby", "location": "other_zone", "synchronous": True},
-            {"kind": "full", "location": "other_zone", "interval": "1 day", "retention": "3 days"},
+            {"kind": "full", "location": "other_zone", "interval": "1 day", "retention": "7 days"},
         ],
         "profiles": [{"kind": "full", "location": "same_zone", "interval": "4 h", "retention": "3 days"}],
         "documents": [{"kind": "full", "location": "other_region", "interval": "7 days", "retention": "35 days",

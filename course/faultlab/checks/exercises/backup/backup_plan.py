@@ -100,7 +100,7 @@ def budget(t: Trial, schedule: Schedule) -> float:
     _require_a_change(t, plan)
     usd = total_usd_month(plan)
     most = _rules.BUDGET_USD_MONTH if _revisions.applies(t, "backup_plan", 2) else plan_report.BUDGET_USD_MONTH
-    text = _("The plan costs ${usd} a month, and the budget is ${budget}.", usd=number(usd), budget=number(most))
+    text = plan_report.total_cost(plan, most)
     if usd > most:
         items = [f"{public_name(name)} ({public_name(copy.kind)}, {LOCATIONS[copy.place]}) ${number(cost)}"
                  for name, copy, cost in bill(plan)[:3]]  # fmt: skip

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import sys
 from typing import Any
 
 from faultlab.checks.exercises.backup.plan_schema import LOCATIONS, parse, public_name
+from faultlab.checks.judging import _revisions
 from faultlab.checks.judging.quantities import HOUR_S, lost, spoken
 from faultlab.checks.judging.recovery_targets import Recovery
 from faultlab.checks.judging.schema import ValidationError
@@ -106,12 +108,16 @@ def retention(plan: Plan, name: str) -> tuple[bool, str]:
                             kept=spoken(kept * 365 * DAY_H * HOUR_S), **values)  # fmt: skip
 
 
-def total_cost(plan: Plan) -> str:
-    return _("The plan costs ${usd} a month.", usd=number(total_usd_month(plan)))
+def total_cost(plan: Plan, _budget: int = BUDGET_USD_MONTH) -> str:
+    usd = total_usd_month(plan)
+    return _("The plan costs ${usd} a month, and the budget is ${budget}.", usd=number(usd), budget=number(_budget))
 
 
 def backup_report(data: Any) -> Report:
     """Show how each dataset fares in each disaster, and what the plan costs."""
+    from faultlab.checks.exercises.backup import _rules  # It imports this module.
+
+    is_revised = _revisions.highest(sys._getframe(1).f_globals.get(_revisions.VARIABLE)).get("backup_plan", 1) >= 2
     try:
         parsed = parse(data)
     except ValidationError as error:
@@ -121,16 +127,20 @@ def backup_report(data: Any) -> Report:
     sheets = []
     for name in BANK:
         if plan.copies.get(name):
-            sheets.append(_dataset_sheet(plan, name))
+            outcomes = {key: _rules.outcome(plan, name, key) for key in DISASTERS} if is_revised else {}
+            sheets.append(_dataset_sheet(plan, name, outcomes))
+            if is_revised:
+                sheets += [Sheet(f"✗ {why}", ()) for why in _rules.violations(plan, name)]
         else:
             sheets.append(Sheet(f"✗ {errors[name]}" if name in errors else f"○ {public_name(name)}: {blank}", ()))
-    return Report([*sheets, _cost_sheet(plan)] if parsed and not errors else sheets)
+    budget = _rules.BUDGET_USD_MONTH if is_revised else BUDGET_USD_MONTH
+    return Report([*sheets, _cost_sheet(plan, budget)] if parsed and not errors else sheets)
 
 
-def _dataset_sheet(plan: Plan, name: str) -> Sheet:
+def _dataset_sheet(plan: Plan, name: str, outcomes: dict[str, Outcome]) -> Sheet:
     rows = []
     for key, disaster in DISASTERS.items():
-        recovery, why = simulate(plan, name, key)
+        recovery, why = simulate(plan, name, key, outcomes.get(key))
         downtime, loss = recovery.cells()
         # A restore also rolls back everything written since the incident began, which the RPO doesn't cover.
         total_loss = lost(disaster.since_h * HOUR_S + recovery.loss_s)
@@ -140,9 +150,10 @@ def _dataset_sheet(plan: Plan, name: str) -> Sheet:
     return Sheet(public_name(name), columns, rows, f"{'✓' if is_legal else '✗'} {evidence}")
 
 
-def _cost_sheet(plan: Plan) -> Sheet:
+def _cost_sheet(plan: Plan, budget: int) -> Sheet:
     rows = [Row((public_name(name), public_name(copy.kind), LOCATIONS[copy.place],
                  "" if copy.kind == STANDBY else copy.store.name, f"${number(cost)}"))
             for name, copy, cost in bill(plan)]  # fmt: skip
     columns = (_("dataset"), _("kind"), _("location"), _("storage class"), "$")
-    return Sheet(_("Cost per month"), columns, rows, total_cost(plan))
+    sign = "✓" if total_usd_month(plan) <= budget else "✗"
+    return Sheet(_("Cost per month"), columns, rows, f"{sign} {total_cost(plan, budget)}")

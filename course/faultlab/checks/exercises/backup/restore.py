@@ -81,8 +81,10 @@ class Restore(Spec):
             why = _("No restorable backup is at or before the target.")
         elif chosen is None:
             rules = ["log"] * bool(logs and result.error) + involved + ["nothing"] * (not result.error) + ["newest"]
+        elif chosen == best and names != chains[best]:
+            rules, why = ["chain"], _("List the full backup first, then each link up to {name}.", name=repr(best))
         else:
-            rules = ["chain"] if chosen == best and names != chains[best] else [*involved, "newest"]
+            rules = [*involved, "newest"]
         if best is None:
             self.expect(rules, result, None, why)
             return
