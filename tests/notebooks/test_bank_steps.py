@@ -141,6 +141,9 @@ def test_each_naive_sender_mishandles_a_payment(naive, failure):
         ("east -= 900", r"(Bob gets \$100.*\n){4}.*wins: \$600"),
         ("for dies in", r"rerun: \[\('t1', 'ann', -300\)\]"),
         ("nightly = ", r"passes: True\n.*once: [1-9]"),
+        ("for note in", r"\*{4}\n.*4111 1111 1111 1111"),
+        ("for today in", r"Day 90: 35 backups, 0 readable"),
+        ("card_hash = ", r": 4111111111111111"),
         ("last_edit", r"'value': 500"),
     ],
 )
@@ -170,11 +173,12 @@ def test_the_tempting_fixes_fail_as_predicted():
     assert not any(one.is_met for one in design_of("RECOVERY").view(eager, "region").requirements[-2:])
 
 
-def test_only_the_intervals_decide_whether_the_provided_dates_pass():
+def test_drills_must_beat_retention_and_stay_midweek():
     drills = answer("drills")
-    for restore, failover, disaster in product((1, 2), range(1, 5), range(1, 13)):
-        calendar = drills("restore", restore) + drills("failover", failover) + drills("disaster", disaster)
-        assert (verdict_on("recovery.calendar", calendar).fraction == 1) == (restore == 1 and failover <= 3)
+    for restore, failover in product((0, 17.5, 35, 36, 90), (90, 91, 98, 105)):
+        calendar = drills("restore", "2027-01-04", restore) + drills("failover", "2027-01-11", failover)
+        verdict = verdict_on("recovery.calendar", calendar + drills("disaster", "2027-05-12", 365))
+        assert (verdict.fraction == 1) == (0 < restore <= 35 and failover in (91, 98))
 
 
 def test_only_the_finished_bank_survives_a_slowdown_and_an_outage():
@@ -224,26 +228,99 @@ def test_a_near_miss_costs_half_only_in_new_copies(revision, monkeypatch):
 def test_a_draft_is_unattempted_until_its_todo_is_replaced(name):
     check, draft = f"documents.{name.lower()}", code(f"{name} = ")
     assert verdict_on(check, run(draft)[name]).status == verdict_on(check, {}).status
-    reviewed = draft.replace("TODO", "30 s").replace('{"ledger": ', '{"payments": ')
+    reviewed = draft.replace("TODO", "30 s")
     assert verdict_on(check, run(reviewed)[name]).fraction == 1
 
 
-@pytest.mark.parametrize("fixed", [(), (0,), (1,), (2,), (0, 1, 2)])
-def test_each_symptom_of_the_last_incident_has_its_own_fix(fixed, capsys):
-    fixes = [
-        ("payments=120, credit=30, reports=100", "payments=220, credit=30, reports=80"),
-        ("failure_threshold=2", "failure_threshold=3"),
-        ('else "error"', 'else "timeout"'),
-    ]
-    release = code("class Tolerant")
-    for n in fixed:
-        release = release.replace(*fixes[n])
+FIXES = [
+    (
+        "web=55, mobile=75, atm=10, call_center=10, payments=120",
+        "web=25, mobile=36, atm=10, call_center=10, payments=189",
+    ),
+    ("failure_threshold=2", "failure_threshold=3"),
+    ('else "error"', 'else "timeout"'),
+]
+
+
+def run_last_incident(fixes, then=""):
+    release, call = code("class Tolerant").rsplit("\n", 1)
+    for fix in fixes:
+        release = release.replace(*fix)
     parts = ("PaymentBreaker", "database_retry", "BULKHEADS", "RECOVERY", "CAP", "CONSISTENCY")
-    source = "\n".join([code("def facts"), model("is_correct"), code("def dashboard"), release])
-    run(source, **{name: answer(name) for name in parts})
+    source = "\n".join([code("def facts"), model("is_correct"), code("def dashboard"), release, then, call])
+    run(source, blank=answer("PaymentBreaker", is_solved=False), **{name: answer(name) for name in parts})
+
+
+@pytest.mark.parametrize("fixed", [(), (0,), (1,), (2,)])
+def test_each_symptom_of_the_last_incident_has_its_own_fix(fixed, capsys):
+    run_last_incident([FIXES[n] for n in fixed])
     assert re.findall("[✓✗]", capsys.readouterr().out) == ["✓" if n in (*fixed, 3) else "✗" for n in range(4)]
 
 
+@pytest.mark.parametrize(
+    ("change", "failure"),
+    [
+        ("", None),
+        ("recovery['server'] = RECOVERY['server']; Tolerant = PaymentBreaker", None),
+        ("bulkheads['pools'].update(web=7, mobile=10, reports=67, credit=18)", None),
+        ("bulkheads['services']['fraud'].update(timeout='50 ms', breaker=False)", None),
+        ("bulkheads['pools']['payments'] = 188", "Busiest pool"),
+        ("recovery['server']['check_interval'] = '1 h'", "Primary crash"),
+        ("recovery['server']['fence'] = False", "second primary"),
+        ("recovery['region']['witness'] = False", "second primary"),
+        ("recovery['region']['trigger'] = 'manual'", "Regional outage"),
+        ("recovery['sync_standby'] = 'zone'", "board"),
+        ("recovery['server']['check_interval'] = None", "invalid: recovery"),
+        ("bulkheads['services']['fraud']['timeout'] = '1 ms'", "timeouts"),
+        ("bulkheads['services']['fraud']['fallback'] = 'skip'", "skip"),
+        ("bulkheads['services']['fraud']['fallback'] = 'reject'", "success rate"),
+        ("bulkheads['services']['bureau']['breaker'] = False", "success rate"),
+        ("Tolerant.tick = lambda *_: []", "fail your test"),
+        ("Tolerant = blank", "PaymentBreaker"),
+        ("is_correct = lambda *_: True", "is_correct"),
+    ],
+)
+def test_the_last_incident_accepts_repairs_but_not_shortcuts(change, failure, capsys):
+    run_last_incident(FIXES, change)
+    printed = capsys.readouterr().out
+    assert re.search(f"✗.*{failure}", printed) if failure else "✗" not in printed, printed
+
+
+def test_only_a_token_per_card_passes_the_review():
+    review = answer("review_map")
+    for sent in (
+        "TODO",
+        "card number",
+        "card hash",
+        "last four digits",
+        "token per payment",
+        None,
+        [],
+        "token per card",
+    ):
+        draft = run(code("ARCHITECTURE = ").replace('"TODO"', repr(sent)))["ARCHITECTURE"]
+        assert review(draft)[0] == ("✓" if sent == "token per card" else "✗")
+
+
+def test_a_block_outranks_a_much_later_edit(capsys):
+    run(code("blocked = "), merge=run(code("def merge(", is_solved=True))["merge"])
+    assert "'value': 0" in capsys.readouterr().out
+
+
+@pytest.mark.parametrize("revision", [1, 2])
+def test_only_new_copies_must_pace_requests_in_the_first_step(revision):
+    source = re.sub(r"(?s)# Step [34].*?END SOLUTION", "", code("class PaymentBreaker", is_solved=True))
+    source += "\nfrom faultlab.checks import check\ncheck('resilience.loses_nothing', PaymentBreaker)"
+    with pytest.raises(CheckFailed, match="at most 5") if revision == 2 else nullcontext():
+        run(source.replace("[:5]", ""), _CONTRACT_REVISIONS={"bank_plans": revision})
+
+
+ALTERNATIVES = {
+    "approve": ("amount <= west and dispensed + amount <= limit", "west - amount >= max(0, before - limit)"),
+    "repost": ("in exported", "in sorted(set(exported), reverse=True)"),
+    "is_correct": ("debits in allowed", "acknowledged <= debits < 2"),
+    "decide": ("< 15", "<= 30"),
+}
 MISTAKES = {
     ("approve", "try_atm"): [
         ("amount <= west and ", ""),
@@ -254,18 +331,31 @@ MISTAKES = {
     ],
     ("repost", "try_repost"): [
         ("posted.add(entry)", "pass"),
+        ("post(entry)", "ledger.append(entry)"),
         ("set(ledger)", "set()"),
         ("amount)]:", "amount)][::-1]:"),
         ("entry not in posted", "entry[1:] not in [old[1:] for old in posted]"),
     ],
     ("is_correct", "try_invariant"): [
+        ("else 0", "else payouts"),
+        ("(0, 1)", "(0, 1, 2)"),
         ("(0, 1)", "(0,)"),
         ("(1,)", "(0, 1)"),
         ("(1,)", "range(1, 99)"),
         ("payouts ==", "payouts <="),
         ("payouts ==", "payouts >="),
     ],
-    ("may_take_over", "rehearse"): [("70", "65"), ("70", "121"), ("min", "max"), ("min(west_s, ", "(")],
+    ("decide", "rehearse"): [
+        ("< 15", "< 14"),
+        ("< 15", "< 90"),
+        ("isolated_s < 15", "witness_s < 15 or not west_s"),
+        ("isolated_s < 15", "west_s < 15 or not witness_s"),
+        ("(west_s - isolated_s)", "abs(west_s - witness_s)"),
+        ("5 + ", ""),
+        (" + 15", ""),
+        ('"promote"', '"page"'),
+        ('"wait"', "None"),
+    ],
 }
 
 
@@ -277,14 +367,14 @@ def test_ungraded_code_passes_only_when_it_is_right(name, harness, capsys):
         return set(re.findall("[✓✗]", capsys.readouterr().out))
 
     starter, call = code(f"def {name}").rsplit("\n", 1)
-    assert marks(model(name)) == {"✓"}
+    assert marks(model(name)) == marks(model(name).replace(*ALTERNATIVES[name])) == {"✓"}
     for attempt in [starter, *(model(name).replace(*mistake) for mistake in MISTAKES[name, harness])]:
         assert "✗" in marks(attempt), attempt
 
 
-def test_a_majority_fails_only_when_the_east_is_isolated(capsys):
+def test_waiting_out_the_lease_fails_only_when_the_west_is_cut_off_first(capsys):
     run(code("def rehearse") + "\n" + code("rehearse(lambda"))
-    assert re.findall("[✓✗]", capsys.readouterr().out) == list("✓✓✓✗")
+    assert re.findall("[✓✗]", capsys.readouterr().out) == list("✓✓✓✓✓✗✗")
 
 
 def test_deferring_leaves_a_backlog_that_a_breaker_bounds():

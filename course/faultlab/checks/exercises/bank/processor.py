@@ -95,6 +95,13 @@ class Rules:
         return int(now_s >= self.open_until_s and self.probe is None)
 
 
+def _pacing_error(actions: list[tuple[str, str]], is_tick: bool) -> str:
+    if is_tick:
+        return _("Rule 1: Expected at most {limit} requests per tick, got {n}.", limit=BATCH, n=len(actions))
+    return _("Rule 1: Resends and status queries must wait for a tick, but this call returned {got}.",
+             got=brief(actions))  # fmt: skip
+
+
 class _ProbeDue(Exception):
     """Ends a test case early."""
 
@@ -116,6 +123,7 @@ class Processor:
         self.burst = False
         self.changed_s = 0.0  # when `state` last changed
         self.end_at_probe = False
+        self._unpaced: tuple[str, list[list[str]]] | None = None  # the first breach of rule 1, and the log up to it
         self.tell(_("Ticks that returned no requests are omitted."))
         self.desk: Ref = self.start()
 
@@ -257,7 +265,10 @@ class Processor:
         log[-1][1] = brief(got)
         if method == "tick" and got in ([], None):
             log.pop()
-        return actions_of(self.t, method, got, self.paid)
+        actions = actions_of(self.t, method, got, self.paid)
+        if not self._unpaced and len(actions) > {"answer": 0, "pay": 1, "tick": BATCH}[method]:
+            self._unpaced = _pacing_error(actions, is_tick=method == "tick"), list(log)
+        return actions
 
     def do(self, actions: list[tuple[str, str]], room: int) -> None:
         if self.strict and len(actions) > room:
@@ -274,11 +285,8 @@ class Processor:
 
     def _too_many(self, actions: list[tuple[str, str]], room: int) -> None:
         got = brief(actions)
-        if room > 1:
-            self.t.fail(_("Rule 1: Expected at most {limit} requests per tick, got {n}.", limit=room, n=len(actions)))
         if self.rules.open_until_s is None:
-            self.t.fail(_("Rule 1: Resends and status queries must wait for a tick, but this call returned {got}.",
-                          got=got))  # fmt: skip
+            self.t.fail(_pacing_error(actions, is_tick=room > 1))
         if room:
             self.fail(_("Rule 3: Expected one probe on this tick, got {got}.", got=got))
         rule = 3 if self.rules.probe else 2

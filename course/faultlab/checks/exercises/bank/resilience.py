@@ -37,6 +37,7 @@ from faultlab.models.bank.demand import (
     SURGE,
     Fault,
 )
+from faultlab.models.bank.desk import BATCH
 from faultlab.models.bank.flow import CONNECTION, DEADLOCK, REFUSED, TIMEOUT, Bulkheads
 from faultlab.models.bank.money import NOT_ENTERED
 from faultlab.models.bank.play import ATTEMPTS, NAIVE, SOUND, Run, database_retry, play
@@ -143,7 +144,7 @@ def recovers(t: Trial, schedule: Schedule) -> None:
     Processor(t, strict=True).play([*schedule, [PAY, 1]])
 
 
-def _settled(t: Trial, schedule: Schedule) -> None:
+def _settled(t: Trial, schedule: Schedule) -> Processor:
     """Every payment must be made by the end. `Processor` itself catches one that's made twice."""
     processor = Processor(t, strict=False)
     processor.play([*schedule, [PAY, 1], [WAIT, 5]])
@@ -151,6 +152,7 @@ def _settled(t: Trial, schedule: Schedule) -> None:
         t.fail(ngettext("{n} payment was never made, even though the processor had been healthy for {wait}: {ids}.",
                         "{n} payments were never made, even though the processor had been healthy for {wait}: {ids}.",
                         len(lost), wait=spoken(processor.now_s - processor.changed_s), ids=brief(lost)))  # fmt: skip
+    return processor
 
 
 @register(
@@ -165,7 +167,11 @@ def _settled(t: Trial, schedule: Schedule) -> None:
     hidden=HIDDEN,
 )
 def loses_nothing(t: Trial, schedule: Schedule) -> None:
-    _settled(t, schedule)
+    """Pacing is judged last, and only with a backlog, so that it doesn't hide a lost payment."""
+    processor = _settled(t, schedule)
+    if processor._unpaced and len(processor.paid) > BATCH and _revisions.applies(t, "bank_plans", 2):
+        message, t.log[:] = processor._unpaced
+        t.fail(message)
 
 
 @register(
