@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from faultlab.models.dr_plan import ACTIONS, DECIDE, Plan
+from faultlab.models.dr_plan import ACTIONS, DECIDE, REDIRECT, Plan, run_book
 
 
 def delayed(plan: Plan, name: str, by_min: float) -> Plan:
@@ -12,3 +12,9 @@ def delayed(plan: Plan, name: str, by_min: float) -> Plan:
 
 def at_night(plan: Plan) -> Plan:
     return delayed(plan, DECIDE, ACTIONS[DECIDE])
+
+
+def delays_redirect(plan: Plan, name: str) -> bool:
+    """Whether a step has no slack, which is true on both branches of a tie."""
+    on_time, late = run_book(plan).timed, run_book(delayed(plan, name, 0.01)).timed
+    return REDIRECT in on_time and late[REDIRECT].end > on_time[REDIRECT].end

@@ -8,7 +8,7 @@ from functools import partial
 from typing import Any
 
 from faultlab.checks.exercises.disaster_recovery import plan_report as report
-from faultlab.checks.exercises.disaster_recovery._delays import at_night
+from faultlab.checks.exercises.disaster_recovery._delays import at_night, delays_redirect
 from faultlab.checks.exercises.disaster_recovery.plan_report import MISTAKE_MIN, minutes
 from faultlab.checks.exercises.disaster_recovery.plan_schema import Read, plan_in
 from faultlab.checks.judging._design_parts import as_typed, durations, price
@@ -179,7 +179,7 @@ def _drill(plan: Plan, typed: Any) -> ui.View:
     total_min, limit_min = run.switched_min + plan.ttl_min, report.RUNBOOK_MIN
     path, lanes = critical_path(run.timed, model.REDIRECT) if model.REDIRECT in run.timed else [], []
     for name, one in run.timed.items():
-        ends = {_("Critical path") if name in path else _("Other steps"): one.end}
+        ends = {_("Critical path") if name in path or delays_redirect(plan, name) else _("Other steps"): one.end}
         ends |= {_("Ordering penalties"): run.switched_min, _("DNS TTL"): total_min} if name == model.REDIRECT else {}
         lanes.append(
             ui.Lane(STEP_NAMES[name], _spans(one.begin, ends), limit_min * MINUTE_S if len(ends) > 1 else None)
