@@ -45,6 +45,80 @@ OLD_PLAN = {
     "runbook": [{"do": "notice"}, {"do": "start", "who": "Me", "after": ["notice"]}],
     "practice": {"failover": "1 week", "restore": "1 week"},
 }
+# For each ungraded step: an edit to its solution, and what the feedback must say.
+MISTAKES = {
+    "LEASE_S =": [
+        ("LEASE_S = 5.5", "LEASE_S = 4.97", "healthy east rejected"),
+        ("5.5\nWAIT_S = 8", "5\nWAIT_S = 5.95", "behind: split-brain"),
+        ("WAIT_S = 8", "WAIT_S = 9", "within 12 s"),
+        ("WAIT_S = 8", "WAIT_S = '8 s'", "must be a number"),
+        ("sent + ", "now + ", "late: split-brain"),
+        ('"-inf"', '"inf"', "failover: split-brain"),
+        ("max(self.expires, ", "(", "✗ G"),
+        ("now < self.expires", "None", "True or False"),
+    ],
+    "def may_send": [
+        ('("cut", "east")', '("promote",)', "after cut"),
+        ('message != ("ping",) or ', "", "never finished"),
+        ('"fenced" not in disk', "True", "split-brain"),
+        ('"fenced" not in disk', "False", "first ping"),
+        ('"fenced" not in disk', 'not disk["fenced"]', "may_send, line"),
+        ("message, disk)", "message, _, disk={})", "disk alone"),
+        ("return ", "", "True or False"),
+    ],
+    "class LagGuard": [
+        ("n > number", "n != number", "rejected an order"),
+        ("min(", "max(", "still selling"),
+        ("< 60", "<= 60", "west 60 s behind"),
+        ("< 60", "< 59", "only 59 s"),
+        ("now - min(self.pending.values(), default=now)", "len(self.pending)", "✗ D"),
+        (", default=now", "", "may_confirm, line"),
+    ],
+    "def rescue": [
+        (" or payment in refunds", "", "not ['cat', 'cat']"),
+        ("(payment, site) in merged.values() or ", "", "refunds should be"),
+        ("site in sold", "False", "sold to both"),
+        ("site in sold", "True", "bob should have one"),
+        ("max([*east, *merged])", "len(merged)", "took number"),
+        ("dict(west)", "dict(east)", "changed"),
+        ("return merged, refunds", "pass", "not None"),
+    ],
+    'parts["a': [
+        ('["app"]', '["payment"]', "✗ Cost"),
+        ('["app"]', '["database"]', "too many"),
+        ('"50%"', '"0%"', "too many"),
+        ('"pilot_light"', '"backup_restore"', "over 15 min late"),
+        ('"pilot_light"', '"none"', "strategy"),
+        ('"30 days"', '"1 year"', "unusable"),
+        ("try_budget(LEAN_PLAN)", "try_budget(None)", "✗ Cost"),
+    ],
+    "ACCESS =": [
+        *((f'"{tool}"', '"wiki"', f"repair_east → {tool}") for tool in ("bastion", "dns", "vault")),
+        ('"dns"', '"dns", "ci"', "at most three"),
+        ('"dns"', '"DNS"', "not 'DNS'"),
+        ('"disk"', '"database"', "cycle"),
+        ('"lease"', '"power_off"', "power_off → fence"),
+        ('"lease"', '"firewall"', "billing job"),
+    ],
+    "LINK =": [
+        ("25", "20", "muted"),
+        ("25", "31", "290 s to react"),
+        ("25", "300", "no warning"),
+        ("25", "'25 s'", "must be a number"),
+        ('3, "extra_peering": 0', '1, "extra_peering": 1', "3 of 10"),
+        ('3, "extra_peering": 0', '4, "extra_peering": -1', "whole number"),
+        ("3,", "4,", "$800"),
+    ],
+}
+ALTERNATIVES = {
+    "LEASE_S =": ("5.5\nWAIT_S = 8", "5\nWAIT_S = 6"),
+    "def may_send": ('== ("cut", "east")', '!= ("ping",)'),
+    "class LagGuard": ("min(self.pending.values(), default=now)", "next(iter(self.pending.values()), now)"),
+    "def rescue": ("+ 1]", "+ 100]"),
+    'parts["a': ('"backup_restore"', '"pilot_light"'),
+    "ACCESS =": ('["bastion", "dns", "vault"]', '{"vault", "dns", "bastion"}'),
+    "LINK =": ("25", "30"),
+}
 
 
 def cell(text, language="en"):
@@ -64,10 +138,9 @@ def verdict(check, answer, revision=2):
     return judging.judge(judging.find(check), subject, [named("it")], shorten=False)
 
 
-def drafts(*sources, **names):
-    return run(
-        cell("def rehearse"), cell("class Watchdog"), cell("class Scripted"), *sources, **{"demo": print, **names}
-    )
+def drafts(*sources, language="en", **names):
+    starts = "def rehearse", "def try_lease", "def sell", "class Watchdog", "class Scripted"
+    return run(*(cell(start, language) for start in starts), *sources, **{"demo": print, **names})
 
 
 def solved(start, language):
@@ -84,9 +157,10 @@ def finished(language):
     """The notebook's variables once every step is solved."""
     source = (ROOT / "solutions" / f"{NAME}.md").read_text("utf-8")
     answers = [part.partition("### END")[0] for part in source.split("### BEGIN SOLUTION")[1:4]]
-    ungraded = [solved(start, language) for start in ("LEASE_S =", "class LagGuard", "def rescue", "NETWORK =")]
-    harness = [cell(text, language) for text in ("def rehearse", "def time_plan")]
-    return run(*harness, *answers, *ungraded, _CONTRACT_REVISIONS={"dr_plan": 2})
+    helpers = "def try_restart", "def try_budget", "def time_plan", "def game_day"
+    demos = "class NaiveLease", "class NaiveGuard", "def send_everything"
+    ungraded = [solved(start, language).partition("\ntry_")[0] for start in MISTAKES]
+    return drafts(*(cell(text, language) for text in helpers + demos), *answers, *ungraded, language=language)
 
 
 def passed(topic, answer):
@@ -144,82 +218,64 @@ def test_each_draft_fails_for_the_reason_given(capsys):
     assert "count was 2" in shown[0]
     partitioned, frozen, rest = capsys.readouterr().out.split("\n\n")
     assert "✗ split-brain" in partitioned and "✗ no primary" in frozen
-    assert marks(rest) == "✓✓✗✓✗✗" and "{1: 'ann', 2: 'eve', 3: 'dan', 4: 'dan'}" in rest
+    assert marks(rest) == "✓✓✗✓✗✗" and [rest.count(f"'{who}'") for who in ("bob", "cat", "dan")] == [0, 0, 2]
     assert "didn't send ('promote',)" in verdict("failover.slow", names["Scripted"]).message
 
 
-@pytest.mark.parametrize("language", ["en", "ru"])
-@pytest.mark.parametrize(
-    ("start", "mistakes"),
-    [
-        (
-            "LEASE_S =",
-            [
-                ("LEASE_S = 5.5", "LEASE_S = 4.5", "✓✓✓✓✓✗✓"),
-                ("WAIT_S = 8", "WAIT_S = 6", "✓✓✓✗✓✓✓"),
-                ("WAIT_S = 8", "WAIT_S = 9", "✗✗✗✗✗✓✓"),
-                ("sent + ", "now + ", "✓✓✗✓✓✓✓"),
-                ('"-inf"', '"inf"', "✗✗✗✗✗✓✓"),
-                ("max(self.expires, ", "(", "✓✓✓✓✓✓✗"),
-                ("now < self.expires", "False", "✗✗✗✗✗✗✗"),
-            ],
-        ),
-        (
-            "class LagGuard",
-            [
-                ("n > number", "n != number", "✓✓✓✗✗"),
-                ("min(", "max(", "✗✗✓✗✓"),
-                ("now - min(self.pending.values(), default=now)", "len(self.pending)", "✓✗✓✗✓"),
-                (", default=now", "", "✗"),
-            ],
-        ),
-        (
-            "def rescue",
-            [
-                ("known.add(payment)", "pass", "✓✓✓✗"),
-                ("max([*east, *merged])", "len(merged)", "✗✓✗✓"),
-                ("return merged", "pass", "✗"),
-            ],
-        ),
-        (
-            "NETWORK =",
-            [
-                *((f'"{tool}"', '"wiki"', "✗✓✓✓") for tool in ("bastion", "dns", "vault")),
-                ('"dns"', '"dns", "ci"', "✗✓✓✓"),
-                ('"own"', '"database"', "✗✓✓✓"),
-                ('"vpn"', '"peering"', "✓✗✓✓"),
-                ('"mutual_tls"', '"tls"', "✓✓✗✓"),
-                ("30,", "0,", "✓✓✓✗"),
-            ],
-        ),
-    ],
-    ids=["lease", "lag", "rescue", "network"],
-)
-def test_each_ungraded_mistake_fails_its_own_cases_and_the_game_day(capsys, language, start, mistakes):
-    names, solution = finished(language), solved(start, language)
-
-    def output(code):
+@pytest.fixture
+def output(capsys):
+    def printed_by(code, names):
         capsys.readouterr()
         exec(code, names)
         return capsys.readouterr().out
 
-    assert set(marks(output(solution))) == {"✓"}
-    assert marks(output(cell("def game_day", language))) == "✓" * 7
-    assert set(marks(output(cell(start, language)))) == {"✗"}
-    assert not names["game_day"]()
-    for old, new, expected in mistakes:
-        assert marks(output(solution.replace(old, new))) == expected, new
-    assert not names["game_day"]()
+    return printed_by
+
+
+@pytest.mark.parametrize("start", MISTAKES)
+def test_each_ungraded_mistake_is_explained_and_another_solution_passes(output, start):
+    names, solution = finished("en"), solved(start, "en")
+    for old, new, expected in MISTAKES[start]:
+        text = output(solution.replace(old, new), names)
+        assert "✗" in text and expected in text, new
+    assert ALTERNATIVES[start][0] in solution
+    assert set(marks(output(solution.replace(*ALTERNATIVES[start]), names))) == {"✓"}
+    assert names["game_day"]()
+
+
+@pytest.mark.parametrize("language", ["en", "ru"])
+def test_each_ungraded_starter_fails_and_the_game_day_needs_all_but_the_counteroffer(output, language):
+    names = finished(language)
+    for start in MISTAKES:
+        assert "✗" in output(cell(start, language), names)
+        assert names["game_day"]() == start.startswith("parts")
+        assert set(marks(output(solved(start, language), names))) == {"✓"}
 
 
 @pytest.mark.parametrize("starter", ["def critical_path", "class FailoverController", "DR_PLAN = "])
-def test_the_game_day_needs_every_graded_answer(capsys, starter):
+def test_the_game_day_needs_every_graded_answer(starter):
     names = finished("en")
-    exec(cell("def game_day"), names)
-    output = capsys.readouterr().out
-    assert "by hand: 10 min" in output and "controller: 8 min" in output and "Game day passed" in output
     exec(cell(starter), names)
     assert not names["game_day"]()
+
+
+def test_the_later_demos_and_the_game_day_print_what_the_text_says(output):
+    names = finished("en")
+    assert "split-brain at 22.0 s" in output(cell("def send_everything"), names)
+    assert ": 25 s to react" in output(cell("try_link({"), names)
+    assert "back: RPO kept, 32 of" in output("try_guard(LagGuard)", names)
+    text = output("game_day()", names)
+    for claim in (" 0 rejected", "37 orders", "36 s today", "controller: 8 min", "hand: 10 min", "a.m.: 13 min"):
+        assert claim in text
+    assert "✗ Data loss" in output("DR_PLAN['components']['database']['rpo'] = '40 s'; game_day()", names)
+    widest_margin = "LEASE_S = 5; try_lease(FailoverController, Lease, 8.4, [('', REPLIES_LOST, {}, -7)])"
+    assert "split-brain" in output(widest_margin, names)
+    assert "LagGuard to pass first (task 2, step 5)" in output("del LagGuard; try_link(LINK)", names)
+
+
+def test_the_drill_marks_both_branches_of_a_tie_as_critical():
+    lanes = DR_PLAN.view(signed_off(), "drill").lanes
+    assert {lane.label for lane in lanes if lane.spans[0].label != "Critical path"} == {"notify", "verify"}
 
 
 def test_a_malformed_answer_is_named_in_the_feedback():
@@ -291,6 +347,7 @@ def test_each_controller_step_passes_only_its_own_checks_and_the_result_works_wi
         assert passed("failover", run(code)["FailoverController"]) - {"again"} == expected
     names = finished("en")
     assert names["try_lease"](run(second)["FailoverController"], names["Lease"], names["WAIT_S"])
+    assert names["try_restart"](run(second)["FailoverController"], names["may_send"])
 
 
 def test_the_inherited_plan_is_unattempted_and_one_click_earns_little():
