@@ -146,6 +146,9 @@ def _view(plan: Any, scenario: str) -> ui.View:
         requirements.append(rate(_("Thread utilization"), used, checks.USED_SHARE_MIN))
         if used < 0.35:
             story = _("Too many threads sit idle. Aim for 35% utilization, because grading also uses quieter traffic.")
+        if len(design.pools) == 1:  # the next steps need memory for more pools
+            held, half = design.pools[0].memory_mb or MACHINE.memory_mb, MACHINE.memory_mb / 2
+            requirements.append(ui.Requirement(_("Memory (MB)"), number(held), f"≤ {number(half)}", held <= half))
     failing = missed(worst)
     if checks.REPORTS not in targets:  # a pool that's already dead holds nothing, which isn't isolation
         requirements.append(rate(_("reports: before the hang"), early_success, 0.5))

@@ -288,7 +288,7 @@ class Breaker(Spec):
 register(
     "breaker.races",
     title=N_("Rule 10: Requests that finish at the same moment in different threads are recorded one at a time"),
-    examples=[[[2, 1, False]], [["probes", 1, False]]],
+    examples=[[[2, 1, False]], [["probes", 1, False]], [["overtaken", 1, False]], [["both fail", 1, False]]],
     generate=lambda rng: [[rng.randint(2, 3), rng.choice([1, 1, 2]), rng.random() < 0.5]],
     hidden=4,  # each wait for a blocked call takes real time
 )(breaker_live.finish_together)

@@ -12,6 +12,8 @@ from functools import cache
 from typing import Any
 
 from faultlab.checks.judging import Schedule, Trial, _warm_up
+from faultlab.checks.judging._revisions import applies
+from faultlab.checks.judging.side_by_side import Row
 from faultlab.checks.judging.subject import Outcome, Pending, SubjectError
 from faultlab.errors import HTTPError
 from faultlab.i18n import _
@@ -116,31 +118,63 @@ def _threshold(t: Trial) -> int:
     return threshold
 
 
+def _show_threads(t: Trial, admitted_max: float) -> None:
+    """Show one column per thread, and mark the admissions that exceed the limit."""
+    texts = {"clock()": _("pauses in clock()"), "request()": _("is admitted")}
+    threads = [event.lane for event in t.story.events if event.text == "call(request)"]
+    rows, admitted = [], 0
+    for event in t.story.events:
+        if event.kind in ("note", "time"):
+            rows.append(Row(column=None, kind="note", text=event.text, outcome=""))
+        elif event.lane in threads and event.kind != "reply":
+            kind, text = "step", texts.get(event.text, event.text)
+            admitted += event.text == "request()"
+            if event.text == "request()" and admitted > admitted_max:
+                kind, text = "fault", _("is admitted too. Are the check and the update under one lock?")
+            elif event.kind == "done":
+                text = _("ends with {outcome}", outcome=text)
+            rows.append(Row(column=threads.index(event.lane), kind=kind, text=text, outcome=""))
+    columns = [_("Thread {n}", n=n + 1) for n in range(len(threads))]
+    t.side_by_side = {"setup": "", "columns": columns, "rows": rows, "table": [], "wrong": []}
+
+
 def finish_together(t: Trial, case: Schedule) -> None:
-    """Each step is [threads or "probes", the clock reading at which each call pauses, whether to resume in reverse]."""
+    """Each step is [threads or "probes", the clock reading at which each call pauses, whether to resume in reverse].
+
+    With "overtaken", a failed probe pauses while a successful one finishes and a new call arrives.
+    "both fail" is the same with two failed probes."""
     threshold = _threshold(t)
     for threads, reading, reverse in case:
-        are_probes = threads == "probes"
+        are_probes, is_overtaken = isinstance(threads, str), threads in ("overtaken", "both fail")
+        if is_overtaken and not applies(t, "breaker", 2):
+            continue
         breaker = Harness(t, pausable=True, **({"probes_max": 2} if are_probes else {}))
         count = 2 if are_probes else min(threads, threshold)
         breaker.trip(TRIES if are_probes else threshold - count)
         t.advance(45 if are_probes else 0)
         calls = breaker.hold(count)
-        for call in calls:
-            call.reply("ok") if are_probes and call is calls[0] else call.reply(error=HTTPError(503))
+        for call in calls[::-1] if is_overtaken else calls:
+            call.reply("ok") if threads in ("probes", "overtaken") and call is calls[0] else call.reply(
+                error=HTTPError(503)
+            )
             breaker.pause(call)
             for _reading in range(reading - 1):
                 if call.held == "clock":
                     call.reply(t.clock())
                     breaker.pause(call)
-        breaker.run(calls[::-1] if reverse in (True, "last") else calls)
+        newcomers = breaker.begin(1) if is_overtaken else []
+        breaker.run(calls[::-1] if reverse in (True, "last") else [calls[0], *newcomers, *calls[1:]])
+        admitted = sum(call.held == "request" for call in newcomers)
+        breaker.release(newcomers)
         sent = breaker.trip(threshold)
-        if not are_probes:
+        _show_threads(t, count if threads == "both fail" else math.inf)
+        if threads == "both fail":
+            t.equal(admitted, 0, _("Calls admitted while two failed probes were being recorded"))
+        elif not are_probes:
             t.equal(sent, 0, _("Requests sent after {n} failures, {m} of them simultaneous", n=threshold, m=count))
-        elif sent:  # either probe may count, but not both
-            t.equal(
-                sent, threshold, _("Failures needed to open after one of two simultaneous probes closed the breaker")
-            )
+        elif sent or admitted:  # either probe may count, but not both
+            what = _("Only one probe may count. Failures needed to reopen after the successful one closed the breaker")
+            t.equal(sent, threshold, what)
 
 
 def begin_together(t: Trial, case: Schedule) -> None:
@@ -154,6 +188,7 @@ def begin_together(t: Trial, case: Schedule) -> None:
         breaker.run(calls[::-1] if reverse in (True, "last") else calls)
         sent = sum(call.held == "request" for call in calls)
         breaker.release(calls)
+        _show_threads(t, probes_max)
         what = _("Requests sent by {n} simultaneous calls, with probes_max={limit}", n=threads, limit=probes_max)
         t.equal(sent, min(threads, probes_max), what)
 

@@ -97,6 +97,7 @@ class Retries(Bucket):
         "deadline_edge": N_("Rule 8: A wait may end exactly at the deadline"),
     }
     examples = retry_examples.RETRY | retry_examples.LONG
+    _added_in: ClassVar = {("attempts", 0): 2}
     dry_run, cases_per_seed, calls_max = False, 5, 1_200
 
     @operation(
@@ -143,6 +144,11 @@ class Retries(Bucket):
             else:
                 self.gave_up(type(outcome).__name__, result)
         self.expect_even_jitter()
+
+    @operation("retry.call(stub('operation', TimeoutError()))", can_raise=True)
+    def _count_attempts(self, result: Result) -> None:
+        """Ignores the waits, so that a loop that stops early isn't blamed on a backoff that's still unwritten."""
+        self.expect("attempts", len(result.calls), self.settings["attempts_max"], what=_("Number of attempts"))
 
     def reason_to_give_up(self, error: str, wait_s: float) -> str:
         reasons = {

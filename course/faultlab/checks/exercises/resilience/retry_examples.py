@@ -26,10 +26,11 @@ def deposit(times: int) -> str:
 NEW, OK, TIMEOUT, PERMANENT, SPEND = new(), "'ok'", "TimeoutError()", "ValueError()", "budget.spend()\n"
 DOWN, RETRY_AFTER = call(TIMEOUT), call("HTTPError(429, 30)", "S3Error(503, 'SlowDown', 5.5)", "HTTPError(503)", OK)
 FLAKY, DEADLINE = call(TIMEOUT, TIMEOUT, TIMEOUT, OK), new(cap_s=1.0, deadline_s=3.5)
+_COUNTED = new(attempts_max=3) + "retry.call(stub('operation', TimeoutError()))"
 
 RETRY = {
     "answers": [NEW + call(TIMEOUT, OK) + call("None"), DEADLINE + call(OK, lasts_s=4)],
-    "attempts": [new(attempts_max=n) + call(TIMEOUT, "HTTPError(503, 1)") * 2 for n in (3, 1)],
+    "attempts": [_COUNTED, *(new(attempts_max=n) + call(TIMEOUT, "HTTPError(503, 1)") * 2 for n in (3, 1))],
     "refused": [new(attempts_max=0) + new(attempts_max=-1) + new(attempts_max=1)],
     "last_error": [NEW + call(TIMEOUT, PERMANENT), new(attempts_max=2) + call(TIMEOUT, "ConnectionResetError()")],
     "retryable": [
