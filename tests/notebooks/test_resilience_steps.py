@@ -20,7 +20,7 @@ def source(text):
 
 
 def judge(name, answer, hidden=False, revision=2):
-    scope = {"_CONTRACT_REVISIONS": {"bulkhead": revision}}
+    scope = {"_CONTRACT_REVISIONS": dict.fromkeys(("breaker", "retry", "bulkhead"), revision)}
     return cell._judge(cell._find(name), ["answer"], {"answer": answer}, scope, hidden)
 
 
@@ -64,11 +64,15 @@ CLIENTS = {
     "breaker": lambda status, retry, breaker: breaker.call(status),
     "outside": lambda status, retry, breaker: breaker.call(lambda: retry.call(status)),
     "inside": lambda status, retry, breaker: retry.call(lambda: breaker.call(status)),
+    "uncalled": lambda status, retry, breaker: retry.call(lambda: breaker.call(lambda: status)),
+    "eager": lambda status, retry, breaker: retry.call(breaker.call(status)),
+    "nothing": lambda status, retry, breaker: None,
 }
 
 
 def marks(capsys):
-    return "".join(re.findall("[✓✗]", capsys.readouterr().out))
+    lines = re.findall("[✓✗].*", capsys.readouterr().out)
+    return "".join("✗" if "✗" in line else "✓" for line in lines)
 
 
 def test_the_counting_breaker_and_the_starters_fail(capsys):
@@ -92,11 +96,11 @@ def test_the_replay_names_each_mistake_in_a_rate_breaker(old, new, expected, cap
     assert marks(capsys) == expected
 
 
-def sale(capsys, client, payment_threads, api_threads=20, window=10):
+def sale(capsys, client, payment_threads, api_threads=20, window=10, recovery_time_s=4, **options):
     scope = run_solved("def sale")
     exec(RATE_BREAKER.replace("10", str(window)), scope)
     scope["BULKHEAD"]["pools"][0]["threads"] = api_threads
-    scope["sale"]("", CLIENTS[client], payment_threads)
+    scope["sale"]("", CLIENTS[client], payment_threads, recovery_time_s, **options)
     return marks(capsys)
 
 
@@ -106,15 +110,38 @@ def test_the_sale_needs_the_breaker_inside_the_retries(api_threads, window, caps
     assert sale(capsys, "outside", 6, api_threads, window)[0] == "✗"
 
 
+@pytest.mark.parametrize(
+    ("recovery_s", "expected"), [(0, "✗✓✓✓"), (2, "✓✓✓✓"), (15, "✓✓✗✓"), (30, "✓✓✗✓"), (None, "✗")]
+)
+def test_the_recovery_time_can_be_too_short_or_too_long(recovery_s, expected, capsys):
+    assert sale(capsys, "inside", 6, recovery_time_s=recovery_s) == expected
+
+
+@pytest.mark.parametrize(
+    ("client", "threads"),
+    [("uncalled", 0), ("eager", 6), ("nothing", 6), ("inside", -1), ("inside", 99), ("inside", "6")],
+)
+def test_a_slip_in_the_sale_gets_one_line(client, threads, capsys):
+    assert sale(capsys, client, threads) == "✗"
+
+
+def test_five_more_seconds_of_hang_cost_another_recovery_time(capsys):
+    exec(RATE_BREAKER + source('"Retry alone"'), run_solved("def sale"))
+    output = capsys.readouterr().out
+    _, lucky_s, unlucky_s = (2.5 * row.count("#") for row in re.findall("payments down.*", output))
+    assert 30 < unlucky_s - lucky_s <= 35
+    assert len(re.findall("catalog, worst.*✗", output)) == 3
+
+
 def test_no_design_survives_the_sale_without_a_bulkhead(capsys):
     for client, api_threads, window in product(("inside", "outside"), (12, 20, 32, 64), (2, 4, 10)):
-        assert "✗" in sale(capsys, client, 0, api_threads, window), (client, api_threads, window)
+        assert "✗" in sale(capsys, client, 0, api_threads, window, hangs_s=[45]), (client, api_threads, window)
 
 
 @pytest.mark.parametrize("client", ["neither", "retry", "breaker"])
 def test_no_bulkhead_makes_up_for_a_missing_pattern(client, capsys):
     for payment_threads in (0, 1, 2, 3, 4, 6, 9, 13):
-        assert "✗" in sale(capsys, client, payment_threads), payment_threads
+        assert "✗" in sale(capsys, client, payment_threads, hangs_s=[45]), payment_threads
 
 
 @pytest.mark.parametrize(("deadline_s", "ends_s"), [(10, 12), (6, 4)])
@@ -128,9 +155,67 @@ def test_the_last_attempt_can_overrun_the_deadline(deadline_s, ends_s):
     assert server.now_s == ends_s
 
 
-def test_a_server_that_spreads_retry_after_saves_every_upload(capsys):
-    exec(source("def your_client").replace("return 10", "return random.uniform(10, 12)"), run_solved("class Storage"))
-    assert re.findall(r"Retry-After.*: +(\d+)", capsys.readouterr().out) == ["1000", "1000"]
+@pytest.mark.parametrize(
+    ("wait", "expected"),
+    [
+        ("10", "✓✗"),
+        ("random.uniform(0, 20)", "✗"),
+        ("random.uniform(9, 11)", "✗✓"),
+        ("random.uniform(10, 10.01)", "✓✗"),
+        ("random.uniform(10, 100)", "✓✗"),
+        ("None", "✗"),
+        ("'10'", "✗"),
+        ("random.uniform(10, 12)", "✓✓"),
+        ("random.randint(10, 20)", "✓✓"),
+    ],
+)
+def test_retry_after_must_be_spread_out_above_10_s(wait, expected, capsys):
+    scope = run_solved("class Storage", "def your_client", "def try_retry_after")
+    exec(source("def retry_after").replace("10", wait), scope)
+    assert marks(capsys).startswith(expected)
+
+
+@pytest.mark.parametrize(
+    ("repairs", "expected"),
+    [
+        ({"queue": 10, "memory_mb": 4096}, "✗✗"),
+        ({"threads": 2, "cpu_share": 0.5, "connections": 1}, "✗✗✗"),
+        ({"threads": None, "cpu_share": 2, "cpu": 0.2, "queue": 0.5, "connections": 0}, "✗✗✗✗✗"),
+        ({"threads": 8}, "✓✗"),
+        ({"threads": 4, "cpu_share": 0.25}, "✓✓"),
+        ({"threads": 12, "cpu_share": 0.15}, "✓✓"),
+    ],
+)
+def test_the_teammates_design_has_two_repairs(repairs, expected, capsys):
+    scope = run_solved("roomy = ", "def problem_with")
+    capsys.readouterr()
+    scope["try_each_repair"](**repairs)
+    assert marks(capsys) == expected
+
+
+@pytest.mark.parametrize(
+    ("memory", "is_met"), [({"memory_mb": 6144}, True), ({"memory_mb": 16384}, False), ({}, False)]
+)
+def test_the_first_pool_leaves_half_of_the_memory(memory, is_met):
+    plan = STARTER | {"pools": [{"name": "main", "threads": 18, "queue": 1000, **memory}]}
+    assert all(one.is_met for one in BULKHEAD.view(plan, "day").requirements) == is_met
+
+
+def test_a_loop_that_stops_early_is_told_so_before_it_has_waits():
+    code = source("class Retry:").replace("self._wait_after(attempt, error)", "0")
+    answer = run(code.replace("attempt >= self", "attempt + 1 >= self"))["Retry"]
+    assert judge("retry.attempts", answer).message == "Number of attempts: expected 3, got 2."
+    assert judge("retry.attempts", answer, revision=1)
+
+
+def test_a_breaker_without_a_lock_is_shown_its_races():
+    code = source("class CircuitBreaker").replace("with self._lock", "if True")
+    code = code.replace("now_s = self._clock()", "state, now_s = self._state, failed and self._clock()")
+    answer = run(re.sub(r'self._state(?= == "HALF_OPEN":\s+self._change)', "state", code))["CircuitBreaker"]
+    rows = judge("breaker.probe_race", answer).side_by_side["rows"]
+    assert [row["column"] for row in rows if row["kind"] == "fault"] == [1]
+    assert not judge("breaker.races", answer)
+    assert judge("breaker.races", answer, hidden=True, revision=1)
 
 
 def test_the_teammates_design_contains_the_hang():
