@@ -212,7 +212,7 @@ def tune_the_bulkheads(exercise):
     expect(threads).to_have_attribute("aria-valuetext", "7")
     threads.press("ArrowRight")
     expect(plan).to_contain_text(re.compile('"threads": 8,.*# mine'))
-    exercise.results.get_by_role("button", name="Results").click()
+    exercise.results.get_by_role("button", name="Results", exact=True).click()
 
 
 def follow_link(page, link, name):

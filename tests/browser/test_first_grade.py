@@ -21,10 +21,12 @@ TWO_STEPS = code_of(f"{NAME}/breaker", "unlimited_probes").replace("ticket != se
 @pytest.fixture(scope="module")
 def course(tmp_path_factory, running_lab):
     root = tmp_path_factory.mktemp("clone")
-    for folder in ("course/en", f"exercises/en/{NAME}", f"exercises/ru/{NAME}"):
-        shutil.copytree(ROOT / folder, root / folder)
+    shutil.copytree(ROOT / "course/en", root / "course/en")
     (root / "solutions").mkdir()
-    shutil.copy(ROOT / f"solutions/{NAME}.md", root / "solutions")
+    for name in (NAME, "3.3-backup"):
+        shutil.copy(ROOT / f"solutions/{name}.md", root / "solutions")
+        for folder in (f"exercises/en/{name}", f"exercises/ru/{name}"):
+            shutil.copytree(ROOT / folder, root / folder)
     with running_lab([sys.executable, "-m", "autograder.cli", "lab"], root, tmp_path_factory.mktemp("home")) as lab:
         yield lab
 
@@ -76,6 +78,7 @@ def test_two_clicks_lead_from_the_home_screen_to_a_grade_of_unsaved_work(page, c
     page.locator(".fx-chapters > li", has_text="3.2").get_by_role("button", name="Exercise").click()
     exercise = ExercisePage(page)
     expect(exercise.tasks.locator("b + small")).to_have_text(["Not started"] * 6)
+    expect(exercise.tasks.nth(3).locator(".fx-ungraded").last).to_contain_text("The next sale")
     expect(exercise.code.filter(has_text='check("').filter(visible=True)).to_have_count(0)
     expect(exercise.code.filter(visible=True)).to_have_text([re.compile("def redis_retryable")])
     expect(exercise.panel.get_by_text("Redis is starting up").filter(visible=True)).to_have_count(1)
@@ -144,6 +147,7 @@ def test_steps_lead_from_gap_to_gap_and_unwritten_ones_never_fail(page):
     page.reload()
     expect(exercise.tasks).to_have_count(6)
     exercise.panel.locator("h2", has_text="Task 1.").click()
+    exercise.panel.get_by_role("button", name="Skip prediction").click()
     fill_in("Write the code", "Failure threshold", trip)
     decide = f"{count}; return len(self.times) >= self._failure_threshold"
     fill_in("CircuitBreaker._should_open", "Failure threshold", decide)
@@ -160,16 +164,16 @@ def test_steps_lead_from_gap_to_gap_and_unwritten_ones_never_fail(page):
     page.keyboard.type("a mix of both\n")
     expect(exercise.panel.get_by_role("textbox", name="Your prediction")).to_have_value("a mix of both")
     expect(rule).to_be_in_viewport()
-    exercise.results.get_by_role("button", name="Results").click()
+    exercise.results.get_by_role("button", name="Results", exact=True).click()
     expect(exercise.results.locator(".fx-failure").first).to_contain_text("Expected the call to be rejected")
     expect(exercise.results.locator(".fx-rule")).to_contain_text("While the breaker is OPEN")
     exercise.results.get_by_role("button", name="Rules and hint").click()
     expect(exercise.results.locator(".fx-relevant")).to_contain_text("While the breaker is OPEN")
     exercise.results.get_by_role("button", name="Tests").click()
     exercise.results.locator(".fx-tests summary", has_text="retry_after_s").click()
-    expect(exercise.results.locator(".fx-tests details[open]")).to_contain_text("raised CircuitOpenError")
+    expect(exercise.results.locator(".fx-tests details[open]").first).to_contain_text("raised CircuitOpenError")
     assert axe.violations(page.main_frame, ".fx-results") == []
-    exercise.results.get_by_role("button", name="Results").click()
+    exercise.results.get_by_role("button", name="Results", exact=True).click()
     exercise.results.get_by_role("button", name="Go to my code").click()
     expect(cell.locator(".cm-content")).to_be_focused()
 
@@ -206,9 +210,10 @@ def test_a_fix_by_keyboard_finishes_the_task_even_if_the_kernel_restarts(page, c
     page.keyboard.press("Escape")
     exercise.results.get_by_role("button", name="Next: Warm-up.").click()
     expect(exercise.cell("def redis_retryable")).to_be_in_viewport()
-    exercise.results.get_by_role("button", name="Results").click()
+    exercise.results.get_by_role("button", name="Results", exact=True).click()
     exercise.results.get_by_role("button", name="Step 2. S3").click()
     expect(exercise.panel.get_by_role("heading", name="Step 2. S3")).to_be_in_viewport()
+    exercise.results.get_by_role("button", name="Step 1. Redis").click()
     expect(page.locator(".cm-focused .cm-activeLine")).to_contain_text("raise NotImplementedError")
     copy = course.root / f"work/{NAME}/{NAME}.ipynb"
     page.keyboard.insert_text("raise NotImplementedError('autosaved')")
@@ -293,3 +298,22 @@ def test_nbgraders_own_submit_is_there_on_request_and_sends_no_stale_file(page, 
     with page.expect_response("**/assignments/submit*"):
         submit.click()
     assert "unsaved = True" in submissions(course)[-1].read_text()
+
+
+def test_a_task_stays_open_until_its_ungraded_work_passes(page):
+    page.locator(".lm-TabBar-tab", has_text=NAME).last.click()
+    go_home(page).locator(".fx-chapters > li", has_text="3.3").get_by_role("button", name="Exercise").click()
+    page.locator(".lm-TabBar-tab.jp-mod-current", has_text="3.3").wait_for()
+    exercise = ExercisePage(page)
+    exercise.write(exercise.cell("def plan_restore"), code_of("3.3-backup/restore", "recursive"))
+    page.keyboard.press("Control+Enter")
+    exercise.results.get_by_role("button", name="Next: Step 4.").click()
+    exercise.panel.get_by_role("button", name="Skip prediction").click()
+    practice = exercise.cell("def repair")
+    practice.get_by_role("button", name="Run").click()
+    # The hidden helper cell has run too.
+    expect(practice).to_contain_text("✗ Missing")
+    expect(exercise.tasks.first).to_have_attribute("data-state", "started")
+    exercise.write(practice, "print('✓')")
+    page.keyboard.press("Shift+Enter")
+    expect(exercise.tasks.first).to_have_attribute("data-state", "done")

@@ -220,7 +220,7 @@ def check_that_the_button_grades_in_the_browser(exercise: ExercisePage) -> None:
     exercise.expect_score("42", "Graded in this browser")
     exercise.results.get_by_role("button", name="Tests").click()
     expect(exercise.results.locator(".fx-tests .fx-row")).to_have_count(7)
-    exercise.results.get_by_role("button", name="Results").click()
+    exercise.results.get_by_role("button", name="Results", exact=True).click()
 
 
 def check_that_a_chart_is_drawn_and_an_error_stops_run_all(notebook: NotebookPage) -> None:

@@ -2,6 +2,7 @@
 
 import { action, h, note } from "./dom.js";
 import { config } from "./host.js";
+import { sourceOf } from "./outline.js";
 
 export function assessmentForm(exercise, { id }) {
   const { say, grader } = exercise;
@@ -36,7 +37,7 @@ export function assessmentForm(exercise, { id }) {
     // The server renders the rubric and the model answer from the course's own files.
     const rows = rubric.criteria.map(({ topic, html }, index) => [
       topic !== rubric.criteria[index - 1]?.topic && topic && h("b", {}, topic),
-      h("label", {}, fields[index], h("span", { innerHTML: html })),
+      h("label", {}, fields[index], wording(html, exercise.panel.content.widgets)),
     ]);
     form.replaceChildren(h("div", {},
       h("p.fx-muted", {}, say(config.role === "solo" ? "rubricHint" : "rubricHintPractice")),
@@ -47,6 +48,14 @@ export function assessmentForm(exercise, { id }) {
 
   load().catch(fail);
   return form;
+}
+
+// A replaced criterion ends with a note for earlier copies. A copy that has the note in its source isn't one of them.
+function wording(html, cells) {
+  const span = h("span", { innerHTML: html });
+  const notes = cells.map(sourceOf).join("\n").matchAll(/<!-- rubric: (.+?) -->/g);
+  for (const [, text] of notes) span.innerHTML = span.innerHTML.replace(` (${text})`, "");
+  return span;
 }
 
 // A checkbox for a single point, and a list of scores for more.

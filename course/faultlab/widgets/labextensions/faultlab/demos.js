@@ -18,10 +18,14 @@ export const planOf = (cell) => isOrdinary(cell) && /^design_panel\("(\w+)"/m.ex
 // Definitions that stay out of sight, and run when another cell needs them.
 export const isHelper = (cell) => hasTag(cell, "helper");
 
-// Ungraded work that checks itself, and prints a ✗ for each goal that it misses.
-export const isPractice = (cell) => hasTag(cell, "practice");
+// Ungraded work that checks itself, and prints a ✓ or a ✗ for each goal.
+export const isPractice = (cell) => isOrdinary(cell) && hasTag(cell, "practice");
 
-export const isUnsolved = (cell) => isPractice(cell) && cell.model.outputs.toJSON().some(({ ename, text }) => ename || String(text).includes("✗"));
+export function isUnsolved(cell) {
+  if (!isPractice(cell)) return false;
+  const printed = cell.model.outputs.toJSON().map(({ ename, text }) => (ename ? "✗" : text)).join("");
+  return printed.includes("✗") || !printed.includes("✓");
+}
 
 export const markSeen = (cell) => seen.add(cell);
 

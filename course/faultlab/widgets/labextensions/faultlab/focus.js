@@ -39,6 +39,12 @@ export class Focus {
     return page && !["failing", "done"].includes(page.state) ? pendingDemo(page.cells) : undefined;
   }
 
+  // The sections with nothing to grade between this task and the next.
+  ungradedAfter({ start }) {
+    const taskBefore = (index) => this.pages.slice(0, index).findLast(({ task }) => task).task;
+    return this.pages.filter(({ task }, index) => !task && taskBefore(index).start === start);
+  }
+
   #bestOf(pages) { return currentStep({ steps: pages }) ?? pages[0]; }
 
   turnTo({ start }) {
@@ -114,7 +120,8 @@ export class Focus {
     this.#place("write", isFar && (rules ?? visible.at(-1)), [], () => [primary("write", say("writeCode"), () => exercise.writeCode())]);
 
     const { next } = this;
-    const needsCheck = page.checks.length > 0 && (page.state !== "done" || page.task.isStale);
+    const isPassing = page.state === "done" || page.checks.every(({ status }) => status === "right");
+    const needsCheck = page.checks.length > 0 && (!isPassing || page.task.isStale);
     const check = () => exercise.runAnswer(this.page.checks[0].code, {});
     this.#place("next", visible.at(-1), [needsCheck, page.state], () => [
       needsCheck && primary("check", say(config.role === "solo" ? "grade" : "checkStep"), check),

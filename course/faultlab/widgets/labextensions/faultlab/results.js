@@ -1,6 +1,6 @@
 // Combines the two sources of results, the last grade and the check cells' outputs, into one result for each check.
 
-import { wasRead } from "./demos.js";
+import { isUnsolved, wasRead } from "./demos.js";
 import { BLANK, sourceOf, stepTitle } from "./outline.js";
 import { stepsOf } from "./steps.js";
 
@@ -48,13 +48,14 @@ function evaluateWritten(answer, graded, earned, isChanged) {
   return { ...answer, isBlank, isScored, score: isScored ? earned.reduce((total, points) => total + Number(points), 0) : 0 };
 }
 
-function stateOf({ checks, written, ownAnswers, steps }, starters) {
+function stateOf({ cells, checks, written, ownAnswers, steps }, starters) {
   if (checks.some(({ isRunning }) => isRunning)) return "checking";
   if (steps.some(({ state }) => state === "failing")) return "failing";
   if (checks.some(({ hasFailed, crash }) => hasFailed && (crash || !steps.length))) return "failing";
   const passed = checks.filter(({ status }) => status === "right");
   const runnable = checks.filter(({ status }) => status !== "not checked here");
-  if (passed.length === runnable.length && (passed.length || !checks.length) && written.every(({ isScored }) => isScored)) return "done";
+  const isPassing = passed.length === runnable.length && (passed.length || !checks.length);
+  if (isPassing && written.every(({ isScored }) => isScored) && !cells.some(isUnsolved)) return "done";
   if (passed.length || written.some(({ isBlank }) => !isBlank)) return "started";
   return starters && ownAnswers.some((cell) => !Object.values(starters).flat().includes(sourceOf(cell))) ? "started" : "untouched";
 }

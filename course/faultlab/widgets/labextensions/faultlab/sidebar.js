@@ -33,9 +33,8 @@ export class Sidebar {
     this.score = h("div.fx-score");
     this.caption = h("p.fx-caption.fx-muted");
     this.status = h("div.fx-status", { role: "status" });
-    this.closing = h("div");
     this.progress = h("div.fx-progress");
-    this.body = h("div.fx-body", { tabIndex: -1 }, this.score, this.caption, this.progress, this.status, this.list.node, this.closing);
+    this.body = h("div.fx-body", { tabIndex: -1 }, this.score, this.caption, this.progress, this.status, this.list.node);
     this.node = h("aside.fx.fx-results", { lang: say.language, "aria-label": say("results") }, h("div.fx-head", {}, this.tabs, this.toggle), this.body, this.text, this.tests.node);
     // Before the cells, so that Tab reaches it from the toolbar.
     panel.content.node.before(this.node);
@@ -131,10 +130,6 @@ export class Sidebar {
     const notes = job ? [] : this.#notes(headline).flat().filter(Boolean);
     redraw(this.status, notes.map((one) => one.textContent), () => notes);
     this.list.draw();
-    const { focus } = this.exercise;
-    const ungraded = focus.pages.filter(({ task }) => !task);
-    redraw(this.closing, ungraded.map(({ start }) => start.model.id), () => ungraded.map((page) => (
-      h("button.fx-row.fx-step", { type: "button", onclick: () => focus.open(page) }, h("span.fx-sign"), h("span", {}, page.title)))));
     this.tests.draw();
     this.#drawInstructions();
   }
@@ -217,7 +212,7 @@ export class Sidebar {
     const unscored = tasks.flatMap((task) => task.written).find((one) => !one.isBlank && !one.isScored);
     if (isGrade && unscored) return note("info", say("readyToScore"), action("assess", say("toRubric"), () => this.list.showRubric(unscored.id)));
     if (isGrade && tasks.every(({ state }) => state === "untouched")) return note("info", say("nothingYet"));
-    if (isGrade && score >= points * exercise.recorded.fullCredit) return note("success", say("fullCredit"), home);
+    if (isGrade && score >= points * exercise.recorded.fullCredit) return note("success", say("fullCredit"), this.#experiment(), home);
     const hasJustRun = exercise.outcome.end || !isGrade;
     const fresh = tasks.filter(({ state, title, isStale }) => hasJustRun && !isStale && state === "done" && !this.#doneBefore.includes(title));
     const failing = left.find(({ state }) => state === "failing");

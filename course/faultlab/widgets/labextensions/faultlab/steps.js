@@ -27,12 +27,16 @@ function ownerOf({ name, cell }, steps) {
   return naming ?? steps.find(({ cells }) => cells.includes(cell)) ?? steps[0];
 }
 
+export function isExplored({ cells }) {
+  const demos = cells.filter((cell) => isOrdinary(cell) && !isHelper(cell));
+  return wasRead({ start: cells[0], cells }) && demos.every((cell) => wasSeen(cell) && !isUnsolved(cell) && !cell.node.querySelector(UNMET));
+}
+
 function stateOf({ checks, written, cells }, wasUnwritten) {
   const runnable = checks.filter(({ status }) => status !== "not checked here");
   const parts = [...runnable.map(({ status, cause }) => status === "right" || cause === "halved"), ...written.map(({ isScored }) => isScored)];
   // A step with nothing to grade is an experiment.
-  const demos = cells.filter((cell) => isOrdinary(cell) && !isHelper(cell));
-  if (!checks.length && !written.length) parts.push(wasRead({ start: cells[0], cells }), demos.every((cell) => wasSeen(cell) && !cell.node.querySelector(UNMET)));
+  if (!checks.length && !written.length) parts.push(isExplored({ cells }));
   if (parts.length && parts.every(Boolean) && !cells.some(isUnsolved)) return "done";
   // Code that isn't written yet is expected to fail.
   return !wasUnwritten && checks.some(({ hasFailed }) => hasFailed) ? "failing" : "untouched";

@@ -7,7 +7,7 @@ import { config } from "./host.js";
 import { sourceOf } from "./outline.js";
 import { placeOf, stubsIn } from "./places.js";
 import { SIGNS, sum } from "./results.js";
-import { currentStep, ruleOf } from "./steps.js";
+import { currentStep, isExplored, ruleOf } from "./steps.js";
 
 const UNSCORED = [[undefined, "notRun"], ["not attempted", "notAttempted"], ["not checked here", "notHere"]];
 
@@ -72,9 +72,16 @@ export class TaskList {
       const inputs = [task.title, task.state, task.score, task.isStale, task.hasNewerError, isOpen, isEditing && task.checks.some((one) => one.cellCard), checks, written, stubs, this.#generation];
       if (task.checks.some(({ crash }) => crash)) inputs.push(this.exercise.hasLostPoints);
       inputs.push(task.steps.map(({ state, start }) => [state, start === focus.page?.start]));
+      const ungraded = focus.ungradedAfter(task);
+      inputs.push(ungraded.map((page) => [page.title, isExplored(page)]));
       item.dataset.state = task.state;
-      redraw(item, inputs, () => [this.#task(task, isOpen, isEditing)]);
+      redraw(item, inputs, () => [this.#task(task, isOpen, isEditing), ...ungraded.map((page) => this.#ungraded(page))]);
     });
+  }
+
+  #ungraded(page) {
+    const onclick = () => this.exercise.focus.open(page);
+    return h("button.fx-row.fx-ungraded", { type: "button", onclick }, sign(isExplored(page) ? "done" : "untouched", this.say), h("b", {}, page.title));
   }
 
   // The placeholders that the task's unanswered checks are waiting for.
