@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from faultlab.checks.exercises.backup.plan_report import NEEDS, YEARS, needs_of, recovery_of
+from faultlab.checks.exercises.backup._targets import NEEDS, YEARS, needs_of, recovery_of
 from faultlab.checks.exercises.backup.plan_schema import public_name
 from faultlab.i18n import _
 from faultlab.models import backup_plan as model

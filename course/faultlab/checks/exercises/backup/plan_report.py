@@ -5,6 +5,8 @@ from __future__ import annotations
 import sys
 from typing import Any
 
+from faultlab.checks.exercises.backup import _rules
+from faultlab.checks.exercises.backup._targets import AFTER, DAY_H, MINUTE_H, NEEDS, YEARS, needs_of, recovery_of  # noqa: F401 (released names)
 from faultlab.checks.exercises.backup.plan_schema import LOCATIONS, parse, public_name
 from faultlab.checks.judging import _revisions
 from faultlab.checks.judging.quantities import HOUR_S, lost, spoken
@@ -26,18 +28,6 @@ from faultlab.models.backup_plan import (
 )
 
 BUDGET_USD_MONTH = 10_000
-YEARS = 7
-MINUTE_H, DAY_H = 1 / 60, 24.0
-
-# The RTO and RPO in hours, by dataset and disaster. Those in AFTER are the same for every dataset.
-NEEDS: dict[str, dict[str, tuple[float, float]]] = {
-    "transactions": {"zone": (5 * MINUTE_H, 0.5 * MINUTE_H), "region": (5 * MINUTE_H, 0.5 * MINUTE_H),
-                     "mistake": (1.5, 5 * MINUTE_H), "damage": (4, 1)},
-    "profiles": {"zone": (2, 4), "region": (2, 4), "mistake": (2, 4), "damage": (4, DAY_H)},
-    "documents": {"zone": (1, 4), "region": (1, 4), "mistake": (1, 4), "damage": (4, DAY_H)},
-    "journal": {"zone": (DAY_H, DAY_H), "region": (DAY_H, DAY_H), "mistake": (DAY_H, DAY_H), "damage": (DAY_H, DAY_H)},
-}  # fmt: skip
-AFTER = {"ransom": (DAY_H, 2 * DAY_H), "unreadable": (DAY_H, 2 * DAY_H), "stopped": (DAY_H, 2 * DAY_H)}
 
 DISASTER_NAMES = {
     "zone": N_("zone outage"),
@@ -66,15 +56,6 @@ REASONS = {
     "too short": N_("The last good backup had expired by the time it was needed."),
     "not locked": N_("The attacker deleted every backup that wasn't immutable."),
 }
-
-
-def needs_of(name: str, disaster: str) -> tuple[float, float]:
-    """A dataset's RTO and RPO in a disaster, in hours."""
-    return AFTER[disaster] if disaster in AFTER else NEEDS[name][disaster]
-
-
-def recovery_of(outcome: Outcome, needs: tuple[float, float]) -> Recovery:
-    return Recovery(*(hours * HOUR_S for hours in (outcome.downtime_h, outcome.loss_h, *needs)))
 
 
 def simulate(plan: Plan, name: str, disaster: str, _outcome: Outcome | None = None) -> tuple[Recovery, str]:
@@ -115,8 +96,6 @@ def total_cost(plan: Plan, _budget: int = BUDGET_USD_MONTH) -> str:
 
 def backup_report(data: Any) -> Report:
     """Show how each dataset fares in each disaster, and what the plan costs."""
-    from faultlab.checks.exercises.backup import _rules  # It imports this module.
-
     is_revised = _revisions.highest(sys._getframe(1).f_globals.get(_revisions.VARIABLE)).get("backup_plan", 1) >= 2
     try:
         parsed = parse(data)

@@ -1,0 +1,27 @@
+"""The recovery and retention targets of a backup plan."""
+
+from faultlab.checks.judging.quantities import HOUR_S
+from faultlab.checks.judging.recovery_targets import Recovery
+from faultlab.models.backup_plan import Outcome
+
+YEARS = 7
+MINUTE_H, DAY_H = 1 / 60, 24.0
+
+# The RTO and RPO in hours, by dataset and disaster. Those in AFTER are the same for every dataset.
+NEEDS: dict[str, dict[str, tuple[float, float]]] = {
+    "transactions": {"zone": (5 * MINUTE_H, 0.5 * MINUTE_H), "region": (5 * MINUTE_H, 0.5 * MINUTE_H),
+                     "mistake": (1.5, 5 * MINUTE_H), "damage": (4, 1)},
+    "profiles": {"zone": (2, 4), "region": (2, 4), "mistake": (2, 4), "damage": (4, DAY_H)},
+    "documents": {"zone": (1, 4), "region": (1, 4), "mistake": (1, 4), "damage": (4, DAY_H)},
+    "journal": {"zone": (DAY_H, DAY_H), "region": (DAY_H, DAY_H), "mistake": (DAY_H, DAY_H), "damage": (DAY_H, DAY_H)},
+}  # fmt: skip
+AFTER = {"ransom": (DAY_H, 2 * DAY_H), "unreadable": (DAY_H, 2 * DAY_H), "stopped": (DAY_H, 2 * DAY_H)}
+
+
+def needs_of(name: str, disaster: str) -> tuple[float, float]:
+    """A dataset's RTO and RPO in a disaster, in hours."""
+    return AFTER[disaster] if disaster in AFTER else NEEDS[name][disaster]
+
+
+def recovery_of(outcome: Outcome, needs: tuple[float, float]) -> Recovery:
+    return Recovery(*(hours * HOUR_S for hours in (outcome.downtime_h, outcome.loss_h, *needs)))
