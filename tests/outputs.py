@@ -113,7 +113,7 @@ def assert_first_draft_is_judged(notebook, language: str) -> None:
 
 def a_story_is_scrubbed_alone(notebook, language: str) -> None:
     """The slider of a card's story dims the steps that are still to come, in its own card only."""
-    story, other = notebook.page.locator(".fl-story").first, notebook.page.locator(".fl-story").nth(1)
+    story, other, *_ = notebook.page.locator(".fl-story:has([data-step])").all()
     steps, slider = story.locator("[data-step]"), story.locator("input[type=range]")
     slider.focus()
     slider.press("Home")

@@ -313,7 +313,10 @@ def test_a_task_stays_open_until_its_ungraded_work_passes(page):
     practice.get_by_role("button", name="Run").click()
     # The hidden helper cell has run too.
     expect(practice).to_contain_text("✗ Missing")
-    expect(exercise.tasks.first).to_have_attribute("data-state", "started")
     exercise.write(practice, "print('✓')")
-    page.keyboard.press("Shift+Enter")
+    page.keyboard.press("Control+Enter")
+    exercise.results.get_by_role("button", name="Next: Step 5.").click()
+    expect(exercise.tasks.first).to_have_attribute("data-state", "started")
+    exercise.write(exercise.cell("def restore_test"), "print('✓')")
+    page.keyboard.press("Control+Enter")
     expect(exercise.tasks.first).to_have_attribute("data-state", "done")

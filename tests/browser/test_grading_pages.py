@@ -83,6 +83,7 @@ def assignment_list(page):
 @pytest.fixture(scope="module")
 def fetched(page, lab_ru, photograph):
     """The assignment is fetched from the list, and opened from it."""
+    page.wait_for_function("jupyterapp.commands.hasCommand('faultlab:show-instructor-tools')")
     page.evaluate("jupyterapp.commands.execute('faultlab:show-instructor-tools')")
     page.get_by_role("menuitem", name="Nbgrader").click()
     page.get_by_role("menuitem", name="Assignment List").click()

@@ -242,7 +242,8 @@ def test_a_refused_source_leaves_every_file_as_it_was(project: Path) -> None:
             '["ru"]',
             '["rus"]',
             "course/src/3.9-toy.md:12: cell 2 ('# Предохранитель'): "
-            "unknown tag 'rus'; use one of: en, hide-input, installed-only, no-stub, raises-exception, ru",
+            "unknown tag 'rus'; use one of: "
+            "en, helper, hide-input, installed-only, no-stub, practice, raises-exception, ru",
         ),
         ('["ru"]', '"ru"', "course/src/3.9-toy.md: 'ru' is not of type 'array'"),
         ('["ru"]', '["ru", "en"]', "cell has both language tags"),

@@ -154,9 +154,10 @@ def finish_together(t: Trial, case: Schedule) -> None:
         t.advance(45 if are_probes else 0)
         calls = breaker.hold(count)
         for call in calls[::-1] if is_overtaken else calls:
-            call.reply("ok") if threads in ("probes", "overtaken") and call is calls[0] else call.reply(
-                error=HTTPError(503)
-            )
+            if threads in ("probes", "overtaken") and call is calls[0]:
+                call.reply("ok")
+            else:
+                call.reply(error=HTTPError(503))
             breaker.pause(call)
             for _reading in range(reading - 1):
                 if call.held == "clock":
