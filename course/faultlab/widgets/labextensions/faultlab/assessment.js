@@ -51,7 +51,7 @@ export function assessmentForm(exercise, { id }) {
 }
 
 // A replaced criterion ends with a note for earlier copies. A copy that has the note in its source isn't one of them.
-function wording(html, cells) {
+export function wording(html, cells) {
   const span = h("span", { innerHTML: html });
   const notes = cells.map(sourceOf).join("\n").matchAll(/<!-- rubric: (.+?) -->/g);
   for (const [, text] of notes) span.innerHTML = span.innerHTML.replace(` (${text})`, "");

@@ -3,7 +3,7 @@
 import { about, sourceOf } from "./outline.js";
 
 const PREDICTION = /\*\*(Predict|Прогноз)/;
-const DEFINITION = /^(?:(?:class|def) (\w+)|([\w, ]+) = |(?:from \S+ )?import (.+))/gm;
+const DEFINITION = /^(?:(?:class|def|async def) +(\w+)|(\w[\w, ]*)(?::[^=\n]+)?=(?!=)|(?:from \S+ )?import (.+))/gm;
 const seen = new WeakSet();
 
 const hasTag = (cell, tag) => Boolean(cell.model.getMetadata("tags")?.includes(tag));

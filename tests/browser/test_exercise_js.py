@@ -1,0 +1,81 @@
+"""How the JupyterLab extension reads an exercise's cells. These run in Chromium, without JupyterLab."""
+
+import symtable
+
+import nbformat
+import pytest
+
+from autograder.manual_grading import rendering, rubric
+from faultlab.authoring.build import ROOT
+
+EXTENSION = ROOT / "course/faultlab/widgets/labextensions/faultlab"
+EXERCISES = sorted(path.stem for path in (ROOT / "solutions").glob("*.md"))
+PAGE = """<script id="jupyter-config-data" type="application/json">{}</script>
+<script>window.cellOf = (source) => ({ model: { sharedModel: { getSource: () => source } } });</script>"""
+PREREQUISITES = """async (sources) => {
+  const { prerequisites } = await import("/demos.js");
+  const cells = sources.map(cellOf);
+  return prerequisites(cells.at(-1), cells.slice(0, -1), () => false).map((cell) => cells.indexOf(cell));
+}"""
+WORDING = """async ([html, source]) => (await import("/assessment.js")).wording(html, [cellOf(source)]).textContent"""
+
+
+def serve(route):
+    name = route.request.url.rpartition("/")[2]
+    if name:
+        route.fulfill(path=EXTENSION / name)
+    else:
+        route.fulfill(body=PAGE, content_type="text/html")
+
+
+@pytest.fixture(scope="module")
+def page(browser):
+    with browser.new_page() as opened:
+        opened.route("**/*", serve)
+        opened.goto("http://extension.invalid/")
+        yield opened
+
+
+def sources_of(name, language, cell_type):
+    notebook = nbformat.read(ROOT / f"exercises/{language}/{name}/{name}.ipynb", 4)
+    return [cell.source for cell in notebook.cells if cell.cell_type == cell_type]
+
+
+def assigned_names(source):
+    symbols = symtable.symtable(source, "cell", "exec").get_symbols()
+    return {one.get_name() for one in symbols if one.is_assigned() or one.is_imported()}
+
+
+def global_names(table):
+    names = {one.get_name() for one in table.get_symbols() if one.is_global()}
+    return names.union(*map(global_names, table.get_children()))
+
+
+@pytest.mark.parametrize(
+    "definition",
+    ["plan = {}", "plan={}", "plan  =\\\n{}", "plan: dict[str, int] = {}", "cost,plan=1,{}", "async def plan(): ..."],
+)
+def test_a_definition_runs_first_however_it_is_formatted(page, definition):
+    lookalikes = ["plan == 1", "def other():\n    plan = 1", "dict(\n    plan=1,\n)"]
+    assert page.evaluate(PREREQUISITES, [definition, *lookalikes, "print(plan)"]) == [0]
+
+
+@pytest.mark.parametrize("name", EXERCISES)
+def test_any_cell_finds_its_definitions_after_a_restart(page, name):
+    sources = sources_of(name, "en", "code")
+    assigned = [assigned_names(source) for source in sources]
+    for index, source in enumerate(sources):
+        available = set().union(*assigned[:index])
+        used = global_names(symtable.symtable(source, "cell", "exec")) - assigned[index]
+        rerun = [assigned[one] for one in page.evaluate(PREREQUISITES, sources[: index + 1])]
+        assert (used & available).difference(*rerun) == set(), source
+
+
+@pytest.mark.parametrize(("language", "note"), [("en", "in copies without"), ("ru", "в копиях без")])
+@pytest.mark.parametrize(("name", "points"), [("3.4-disaster-recovery", [14]), ("capstone-banking", [5, 10])])
+def test_only_an_earlier_copy_sees_the_notes_on_replaced_criteria(page, name, points, language, note):
+    rubrics = [source for source in sources_of(name, language, "markdown") if "<!-- rubric:" in source]
+    for source, total in zip(rubrics, points, strict=True):
+        rows = [rendering.markdown(one.text) for one in rubric.parse(source, total)]
+        assert any(note in page.evaluate(WORDING, [html, "An earlier rubric"]) for html in rows)
+        assert not any(note in page.evaluate(WORDING, [html, source]) for html in rows)
