@@ -114,7 +114,7 @@ def assert_first_draft_is_judged(notebook, language: str) -> None:
 def a_story_is_scrubbed_alone(notebook, language: str) -> None:
     """The slider of a card's story dims the steps that are still to come, in its own card only."""
     stories = notebook.page.locator(".fl-story:has([data-step])")
-    # This answer has only one timeline, so a copy stands in for another card's.
+    # This answer has only one timeline, so a copy plays the part of another card's.
     stories.first.evaluate("story => story.after(story.cloneNode(true))")
     story, other = stories.first, stories.nth(1)
     steps, slider = story.locator("[data-step]"), story.locator("input[type=range]")
