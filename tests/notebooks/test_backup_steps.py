@@ -277,7 +277,7 @@ def test_only_a_repair_that_isolates_the_damage_matches_the_statement(run):
 
 
 def test_ungraded_starters_fail_and_their_solutions_pass(run):
-    calls = {REPAIR: 2, DUMPS: 9, REOPEN: 3, DRILL: 6}
+    calls = {REPAIR: 2, DUMPS: 9, REOPEN: 1, DRILL: 6}
     assert all("✗" in run(call) for call in calls)
     for call, count in calls.items():
         assert re.findall("[✓✗]", run(SOLVED + call)) == ["✓"] * count
@@ -306,7 +306,7 @@ def test_ungraded_starters_fail_and_their_solutions_pass(run):
         (REOPEN, "break", "pass", "stayed closed"),
         (REOPEN, "dump(backup)", "dump(backup['name'])", "Pass an entry"),
         (REOPEN, "(night.now)", "(night.now - 0.25)", "Loss.*broken"),
-        (REOPEN, "def reopen", "worst_case = lambda policy: (1, 0)\ndef reopen", "Downtime.*broken"),
+        (REOPEN, "def reopen", "worst_case = lambda policy: (1 / 60, 0)\ndef reopen", "task 2: downtime"),
         (REOPEN, "break", "break\n        night.backups.pop()", None),
         (DRILL, "(24, 1)", "(3, 1)", "limits"),
         (DRILL, "good + 1", "good", "Too early"),
@@ -325,10 +325,62 @@ def test_a_wrong_answer_is_explained_and_another_right_one_passes(run, call, old
     assert re.search(f"✗.*{complaint}", output) if complaint else "✗" not in output
 
 
+def test_a_late_reopening_gets_no_check_mark(run):
+    assert re.findall("[✓✗⚠]", run(SOLVED + REOPEN)) == ["⚠", "✓", "⚠"]
+
+
+@pytest.mark.parametrize("objectives", ["99, 99", "1 / 60, 99", "99, 1"])
+def test_a_padded_worst_case_fails_every_night(run, objectives):
+    output = run(f"{SOLVED}worst_case = lambda policy: ({objectives})\n{REOPEN}")
+    assert re.findall("([✓✗⚠]).*worst_case", output) == ["✗"] * 3
+
+
+def test_a_late_second_restore_is_told_apart_from_a_plain_copy(run):
+    copied = run("try_repair(copy_missing)").partition("id 43\n")[2]
+    late = run(SOLVED.replace("restore(hour)", "restore(hour + 0.5)") + REPAIR).partition("id 43\n")[2]
+    assert re.findall(r"\d+", copied) == ["43", "43", "47"]
+    assert late.startswith(copied) and "47" in late.removeprefix(copied)
+
+
+def test_an_exception_names_the_learners_line(run):
+    output = run(f"def repair(live, restore, hour):\n    return rows(live)[12]\n{REPAIR}")
+    assert re.search(r"✗ KeyError: 12\n.* repair, \w+ 2:", output)
+
+
+def test_a_replay_pass_that_rests_on_a_wrong_loss_says_it_is_conditional():
+    score = scores("objectives", tasks()["objectives"].reference.replace(' + policy["backup_duration"]', ""))
+    assert score["loss"] < score["replay"] == 1
+    assert "assuming" in judging.find("objectives.replay").title
+
+
+@pytest.mark.parametrize(
+    ("spoiler", "fold"),
+    [
+        ("an asynchronous standby lacks", "Debrief"),
+        ("responds immediately", "Debrief"),
+        ("equaled the RPO", "Debrief"),
+        ("two customers here", "Debrief"),
+        ("the hole stays", "What happened"),
+    ],
+)
+def test_a_spoiler_is_folded_under_a_label_that_warns_of_it(spoiler, fold):
+    above, _ = (build.ROOT / "solutions/3.3-backup.md").read_text("utf-8").split(spoiler)
+    opened = above.rpartition("<summary>")[2]
+    assert opened.startswith(fold) and "</details>" not in opened
+
+
+def test_an_archive_in_one_zone_passes_and_saves_only_the_traffic():
+    remote = before("ransomware")
+    nearby = play(remote, "documents", [f"Backup {n}/Location/Second zone" for n in (2, 3)])
+    assert passes(nearby, ["retention"])
+    saved = model.total_usd_month(plan_in(remote)) - model.total_usd_month(plan_in(nearby))
+    assert saved == pytest.approx(2 * 100 * 30 * 0.02, rel=0.02)
+
+
 def test_replay_time_limits_the_inherited_backup_to_five_days():
-    for days in (5, 6):
+    for days in range(2, 7):
         plan = play(before("outage"), "deletion", [f"Backup/Interval/{days} d"])
-        assert met(plan, "deletion") == [days == 5, True]
+        assert met(plan, "deletion") == [days <= 5, True]
 
 
 @in_english
@@ -346,7 +398,7 @@ def test_the_drill_comes_out_as_the_text_says_with_any_passing_plan(run, kind, i
 @in_english
 def test_the_drill_sends_an_unfinished_plan_back_to_task_3(run):
     for plan in (STARTER, before("corruption"), play(before("documents"), "deletion", ["Log archive/Interval/15 min"])):
-        assert re.search("✗.*task 3", run(f"{SOLVED}BACKUP_PLAN = {plan!r}; {REOPEN}"))
+        assert re.search("✗ Your plan.*task 3", run(f"{SOLVED}BACKUP_PLAN = {plan!r}; {REOPEN}"))
 
 
 def test_both_plans_in_the_comparison_pass_at_the_stated_prices():

@@ -27,7 +27,7 @@ LABELS = {
     "backup": N_("Backup"),
 }  # fmt: skip
 DURATIONS = {
-    "every": ["1 h", "3 h", "4 h", "12 h", "1 day", "4 days", "5 days", "6 days", "7 days", "30 days"],
+    "every": ["1 h", "3 h", "4 h", "12 h", "1 day", *(f"{n} days" for n in range(2, 8)), "30 days"],
     "log": ["10 s", "1 min", "5 min", "15 min", "30 min", "1 h"],
     "keep": ["3 days", "7 days", "8 days", "9 days", "14 days", "35 days", "90 days", "1 year", "7 years"],
     "practice": ["7 days", "30 days", "90 days", "1 year"],

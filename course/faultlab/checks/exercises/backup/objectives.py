@@ -57,7 +57,7 @@ class Objectives(Spec):
         "loss": N_("Rules 1 and 2: Worst-case data loss without WAL archiving"),
         "log": N_("Rule 2: Worst-case data loss with WAL archiving"),
         "downtime": N_("Rule 3: Worst-case downtime without WAL archiving"),
-        "replay": N_("Rules 3 and 4: Worst-case downtime includes WAL replay"),
+        "replay": N_("Rules 3 and 4: Downtime with WAL replay, assuming your results without archiving are correct"),
     }
     examples: ClassVar = {rule: [NIGHTLY] for rule in rules} | {
         "loss": [NIGHTLY, "\n".join(calls(2, backup_interval=2, backup_duration=5))],
