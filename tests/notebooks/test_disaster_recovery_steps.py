@@ -50,6 +50,7 @@ MISTAKES = {
     "LEASE_S =": [
         ("LEASE_S = 5.5", "LEASE_S = 4.97", "healthy east rejected"),
         ("5.5\nWAIT_S = 8", "5\nWAIT_S = 5.95", "behind: split-brain"),
+        ("5.5\nWAIT_S = 8", "5\nWAIT_S = 6.9", "✗ H"),
         ("WAIT_S = 8", "WAIT_S = 9", "within 12 s"),
         ("WAIT_S = 8", "WAIT_S = '8 s'", "must be a number"),
         ("sent + ", "now + ", "late: split-brain"),
@@ -72,7 +73,7 @@ MISTAKES = {
         ("< 60", "<= 60", "west 60 s behind"),
         ("< 60", "< 59", "only 59 s"),
         ("now - min(self.pending.values(), default=now)", "len(self.pending)", "✗ D"),
-        (", default=now", "", "may_confirm, line"),
+        (", default=now", "", "may_commit, line"),
     ],
     "def rescue": [
         (" or payment in refunds", "", "not ['cat', 'cat']"),
@@ -111,7 +112,7 @@ MISTAKES = {
     ],
 }
 ALTERNATIVES = {
-    "LEASE_S =": ("5.5\nWAIT_S = 8", "5\nWAIT_S = 6"),
+    "LEASE_S =": ("5.5\nWAIT_S = 8", "5\nWAIT_S = 7"),
     "def may_send": ('== ("cut", "east")', '!= ("ping",)'),
     "class LagGuard": ("min(self.pending.values(), default=now)", "next(iter(self.pending.values()), now)"),
     "def rescue": ("+ 1]", "+ 100]"),
@@ -267,10 +268,47 @@ def test_the_later_demos_and_the_game_day_print_what_the_text_says(output):
     text = output("game_day()", names)
     for claim in (" 0 rejected", "37 orders", "36 s today", "controller: 8 min", "hand: 10 min", "a.m.: 13 min"):
         assert claim in text
-    assert "✗ Data loss" in output("DR_PLAN['components']['database']['rpo'] = '40 s'; game_day()", names)
+    assert "A column is 5 s" in text
+    outage = names["run_outage"](*map(names.get, ("FailoverController", "Lease", "WAIT_S", "may_send", "LagGuard")))
+    assert round(200 - outage["rejected"][0], -1) == 90
+    assert names["time_plan"](names["ACCESS"], scale_up=10, decide=6).startswith("14 min")
     widest_margin = "LEASE_S = 5; try_lease(FailoverController, Lease, 8.4, [('', REPLIES_LOST, {}, -7)])"
     assert "split-brain" in output(widest_margin, names)
     assert "LagGuard to pass first (task 2, step 5)" in output("del LagGuard; try_link(LINK)", names)
+
+
+@pytest.mark.parametrize("language", ["en", "ru"])
+@pytest.mark.parametrize("component", ["database", "payment"])
+def test_an_rpo_that_needs_a_healthy_link_gets_a_warning_and_keeps_its_points(output, language, component):
+    names, drill = finished(language), cell("try_rpo(DR_PLAN)", language)
+    assert marks(output(drill, names)) == "✓"
+    assert not names["try_rpo"](STARTER)
+    names["DR_PLAN"]["components"][component]["rpo"] = "6 s"
+    assert marks(text := output(drill, names)) == "✗" and component in text
+    assert marks(output("game_day()", names)) == "✓✗"
+    assert passed("dr_plan", names["DR_PLAN"]) == set(POINTS)
+
+
+@pytest.mark.parametrize(("language", "undefined"), [("en", "ACCESS isn't defined"), ("ru", "ACCESS не определено")])
+def test_the_game_day_reports_an_undefined_name(output, language, undefined):
+    names = finished(language)
+    assert "'critical_path' is not defined" in output("del critical_path; game_day()", names)
+    assert undefined in output("del ACCESS; game_day()", names)
+
+
+@pytest.mark.parametrize(
+    ("language", "notice", "result"), [("en", "didn't run", "37 orders"), ("ru", "не начались", "37 заказов")]
+)
+def test_a_game_day_that_cannot_start_gives_no_results_away(output, language, notice, result):
+    text = output("del Lease; game_day()", finished(language))
+    assert notice in text and "▆" not in text
+    assert result in cell(result, language).partition("<details>")[2].partition("</details>")[0]
+
+
+def test_the_timeline_shows_the_failover_time_as_the_runbook_plus_the_ttl():
+    view = DR_PLAN.view(fixed("drill"), "outage")
+    assert "failover takes 13 min" in " ".join(view.story.split())
+    assert [(span.label, span.end_s / 60) for span in view.lanes[0].spans[:2]] == [("Runbook", 12), ("DNS TTL", 13)]
 
 
 def test_the_drill_marks_both_branches_of_a_tie_as_critical():

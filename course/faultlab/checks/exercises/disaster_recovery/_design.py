@@ -168,7 +168,7 @@ def _lane(plan: Plan, name: str, got: Recovery, scenario: str) -> ui.Lane:
     if scenario != "deletion":
         switch_min = model.ACTIVE_MIN if way == ACTIVE else model.run_book(plan).switched_min
         last = _("Build and restore") if way == BACKUP else _("Server startup")
-        ends = {_("Failover"): switch_min, _("DNS TTL"): switch_min + plan.ttl_min}
+        ends = {_("Detection") if way == ACTIVE else _("Runbook"): switch_min, _("DNS TTL"): switch_min + plan.ttl_min}
         ends |= {last: model.lose_region(plan)[name].down_min, _("Waiting for database"): down_min}
     spans = _spans(0, ends) if down_min < math.inf else [ui.Span(_("Never recovers"), 0, math.inf, "down")]
     return ui.Lane(name, spans, got.rto_s, got.loss_s, got.rpo_s if got.rpo_s < math.inf else None)
