@@ -142,7 +142,7 @@ def test_each_naive_sender_mishandles_a_payment(naive, failure):
         ("for dies in", r"rerun: \[\('t1', 'ann', -300\)\]"),
         ("nightly = ", r"passes: True\n.*once: [1-9]"),
         ("for note in", r"\*{4}\n.*4111 1111 1111 1111"),
-        ("for today in", r"Day 90: 35 backups, 0 readable"),
+        ("for today in", r"Day 35: .* 1 readable.*: 35 d\n.* 0 readable\nDay 90: 35 backups, 0 readable"),
         ("card_hash = ", r": 4111111111111111"),
         ("last_edit", r"'value': 500"),
     ],
@@ -270,20 +270,69 @@ def test_each_symptom_of_the_last_incident_has_its_own_fix(fixed, capsys):
         ("recovery['region']['witness'] = False", "second primary"),
         ("recovery['region']['trigger'] = 'manual'", "Regional outage"),
         ("recovery['sync_standby'] = 'zone'", "board"),
-        ("recovery['server']['check_interval'] = None", "invalid: recovery"),
         ("bulkheads['services']['fraud']['timeout'] = '1 ms'", "timeouts"),
         ("bulkheads['services']['fraud']['fallback'] = 'skip'", "skip"),
         ("bulkheads['services']['fraud']['fallback'] = 'reject'", "success rate"),
         ("bulkheads['services']['bureau']['breaker'] = False", "success rate"),
         ("Tolerant.tick = lambda *_: []", "fail your test"),
-        ("Tolerant = blank", "PaymentBreaker"),
-        ("is_correct = lambda *_: True", "is_correct"),
+        ("Tolerant.tick = lambda *_: 5", "tick returned 5"),
+        ("database_retry = lambda *_: 'soon'", "Expected a delay"),
+        ("Tolerant = blank", "PaymentBreaker is unfinished"),
+        ("is_correct = lambda *_: True", "is_correct misjudges acknowledged="),
     ],
 )
 def test_the_last_incident_accepts_repairs_but_not_shortcuts(change, failure, capsys):
     run_last_incident(FIXES, change)
     printed = capsys.readouterr().out
     assert re.search(f"✗.*{failure}", printed) if failure else "✗" not in printed, printed
+
+
+@pytest.mark.parametrize(
+    ("key", "value", "problem"),
+    [
+        ('recovery["server"]["check_interval"]', "9", "unit"),
+        ('recovery["region"]["witness"]', "yes", "True or False"),
+        ('recovery["sync_standby"]', "west", "one of"),
+        ('bulkheads["pools"]["web"]', 0, "at least 1"),
+        ('bulkheads["services"]["bureau"]["timeout"]', "2", "unit"),
+        ('CAP["balances"]["merge"]', "max", "one of"),
+        ('CONSISTENCY["displayed balance"]', "sesion", "Did you mean"),
+        ('CONSISTENCY["displayed balance"]', "any", "wrong route"),
+        ("recovery", {}, "blank"),
+        ("bulkheads", {}, "blank"),
+    ],
+)
+def test_the_last_incident_names_a_bad_key_and_its_problem(key, value, problem, capsys):
+    run_last_incident([], f"{key} = {value!r}")
+    assert re.fullmatch(f"✗ {re.escape(key)}.*{problem}.*\n", capsys.readouterr().out)
+
+
+def test_each_failover_metric_names_its_scenario():
+    plan = changed(answer("RECOVERY"), ("region", "witness"), False)
+    server, region = (design_of("RECOVERY").view(plan, part).requirements for part in ("server", "region"))
+    assert [one.label.split(":")[0] for one in server] == ["Crash"] * 4 + ["Stall"]
+    assert [one.label.split(":")[0] for one in region] == ["Outage"] * 4 + ["Partition"] * 2
+    assert [one.label for one in region if not one.is_met] == ["Partition: one primary"]
+
+
+def test_five_weeks_of_wal_meet_the_rpo_but_not_the_rto():
+    stale = changed(answer("STORES"), ("transactions", "backup_interval"), "35 days")
+    message = verdict_on("recovery.stores", stale).message
+    assert "RTO" in message and "RPO" not in message
+
+
+def test_the_board_sees_the_loss_that_the_lease_causes():
+    is_safe, outcome = answer("rehearse_night")(run(model("decide"))["decide"], 0, 0)
+    table = next(cell.source for cell in cells(False) if "| Promote automatically" in cell.source)
+    assert is_safe and "with 20 s" in outcome and "20 s or more" in table
+
+
+@pytest.mark.parametrize(("interval_s", "has_expired"), [(10, True), (1, False)])
+def test_the_lease_runs_during_detection(interval_s, has_expired):
+    def after_three_checks(*silences_s):
+        return "promote" if min(silences_s) >= 2 * interval_s else "wait"
+
+    assert answer("rehearse_night")(after_three_checks, 0, 0)[0] == has_expired
 
 
 def test_only_a_token_per_card_passes_the_review():

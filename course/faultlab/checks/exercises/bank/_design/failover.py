@@ -1,5 +1,6 @@
 """`RECOVERY` and `FAILBACK` in the design workbench."""
 
+from dataclasses import replace
 from itertools import accumulate, pairwise
 from typing import Any
 
@@ -55,16 +56,19 @@ def _groups(part: str) -> list[Group]:
 def _failover(plan: Any, part: str) -> View:
     recovery, is_server = recovery_in(plan, part) or model.Recovery(), part == "server"
     verdicts = (checks.server_requirements if is_server else checks.region_requirements)(recovery)
-    _downtime, fenced, _loss, *others = verdicts
+    _downtime, fenced, _loss, ledger, *others = verdicts
     roles = model.roles(recovery, [Fault(DATABASE if is_server else REGION, 0)])
     down_s, lost_s = roles.down[0].to_s, sum(span.to_s - span.from_s for span in roles.forgotten + roles.astray)
-    labels = [_("Rides out a stall")] if is_server else [_("Partition: one primary"), _("Partition: payments work")]
+    labels = [_("Stall: no failover")] if is_server else [_("Partition: one primary"), _("Partition: payments work")]
     requirements = [
         limit(_("Downtime"), down_s, RTO_S, spoken),
         limit(_("Data loss"), lost_s, RPO_S, spoken),
         holds(_("Old primary can't write"), fenced.met),
-        *map(holds, [_("Ledger matches the processor"), *labels], [one.met for one in others]),
+        holds(_("Ledger matches the processor"), ledger.met),
     ]
+    scenario = N_("Crash: {metric}") if is_server else N_("Outage: {metric}")
+    requirements = [replace(one, label=_(scenario, metric=one.label.lower())) for one in requirements]
+    requirements += map(holds, labels, [one.met for one in others])
     spans = [Span(_(PHASES[name]), start_s, end_s) for name, start_s, end_s in roles.phases]
     lanes = [Lane(_("Failover"), spans, RTO_S, sum(-span.from_s for span in roles.forgotten), RPO_S)]
     lanes += [Lane(_("Old primary"), [Span(_("Split-brain"), one.from_s, one.to_s, "down")]) for one in roles.astray]
