@@ -229,7 +229,7 @@ def _disaster(read: Read, scenario: str) -> ui.View:
     groups.append(_backups(plan))
     story = misses[0] if misses else _("Every component recovers within its limits.")
     if scenario == "outage" and not misses:
-        story += " " + report.cost(read).text
+        story += " " + report.cost(read, has_upkeep=True).text
     # Analytics can take hours, which would squeeze the minutes that matter into a few pixels.
     return ui.View(story, groups, _regions(plan, scenario), requirements, lanes, end_s=80 * MINUTE_S)
 
@@ -253,7 +253,7 @@ def _view(data: Any, scenario: str) -> ui.View:
         view = _drill(read.plan, data.get("runbook") or [])
     else:
         view = _review(read, data) if scenario == "review" else _disaster(read, scenario)
-    is_met = report.cost(read).met
+    is_met = report.cost(read, has_upkeep=True).met
     usd, most = sum(model.cost_usd_month(read.plan).values()) + report.downtime_usd_month(read), report.BUDGET_USD_MONTH
     usd += report._upkeep_usd_month(read.plan)
     budget = ui.Requirement(_("Monthly cost with downtime"), price(usd), f"≤ {price(most)}", is_met, usd / most)

@@ -193,7 +193,7 @@ def _upkeep_usd_month(plan: Plan) -> float:
     return dns_usd + 30 * (_DRILL_USD / plan.drill_d + _RESTORE_TEST_USD / plan.restore_d)
 
 
-def cost(read: Read, *, has_upkeep: bool = True) -> Requirement:
+def cost(read: Read, *, has_upkeep: bool = False) -> Requirement:
     upkeep_usd = _upkeep_usd_month(read.plan) if has_upkeep else 0
     region_usd, downtime_usd = sum(model.cost_usd_month(read.plan).values()) + upkeep_usd, downtime_usd_month(read)
     text = _("The plan costs ${usd} a month (${region} for the second region, ${downtime} for expected downtime), and "
