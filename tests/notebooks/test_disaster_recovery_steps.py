@@ -11,7 +11,7 @@ from faultlab.checks import judging
 from faultlab.checks.exercises.disaster_recovery._delays import at_night
 from faultlab.checks.exercises.disaster_recovery._design import DR_PLAN
 from faultlab.checks.exercises.disaster_recovery._starter import STARTER
-from faultlab.checks.exercises.disaster_recovery.plan_report import dr_report
+from faultlab.checks.exercises.disaster_recovery.plan_report import cost, dr_report
 from faultlab.checks.exercises.disaster_recovery.plan_schema import plan_in
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from faultlab.models import dr_plan as model
@@ -348,6 +348,12 @@ def test_the_checks_and_the_report_apply_a_new_rule_only_under_revision_2(check,
     for revision in (1, 2):
         names = run("it = report(plan)", report=dr_report, plan=plan, _CONTRACT_REVISIONS={"dr_plan": revision})
         assert ("✗" in str(names["it"])) == (revision == 2)
+
+
+def test_the_released_cost_function_charges_no_upkeep():
+    read = plan_in(edited(signed_off(), ("region", "ttl"), "0 s"))
+    assert cost(read).met
+    assert not cost(read, has_upkeep=True).met
 
 
 @pytest.mark.parametrize(("revision", "fraction"), [(1, 1), (2, 0)])

@@ -2,6 +2,7 @@
 
 import re
 from itertools import product
+from unittest.mock import Mock
 
 import pytest
 
@@ -9,6 +10,7 @@ from autograder.calibration.loading import SOLUTION_BLOCK
 from faultlab.authoring.build import ROOT, read_source
 from faultlab.checks.exercises.resilience._design import BULKHEAD
 from faultlab.checks.exercises.resilience._starter import STARTER
+from faultlab.checks.exercises.resilience.breaker_live import finish_together
 from faultlab.checks.judging import cell
 from faultlab.widgets._workbench.source import changed
 
@@ -216,6 +218,13 @@ def test_a_breaker_without_a_lock_is_shown_its_races():
     assert [row["column"] for row in rows if row["kind"] == "fault"] == [1]
     assert not judge("breaker.races", answer)
     assert judge("breaker.races", answer, hidden=True, revision=1)
+
+
+@pytest.mark.parametrize("race", ["overtaken", "both fail"])
+def test_an_added_race_runs_none_of_an_earlier_copys_code(race):
+    trial = Mock(spec=["subject"], subject=Mock(spec=[], _revisions={}))
+    finish_together(trial, [[race, 1, False]])
+    assert trial.mock_calls == []
 
 
 def test_the_teammates_design_contains_the_hang():

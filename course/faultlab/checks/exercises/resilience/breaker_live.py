@@ -143,11 +143,12 @@ def finish_together(t: Trial, case: Schedule) -> None:
 
     With "overtaken", a failed probe pauses while a successful one finishes and a new call arrives.
     "both fail" is the same with two failed probes."""
+    overtaking = ("overtaken", "both fail")
+    if any(step[0] in overtaking for step in case) and not applies(t, "breaker", 2):
+        return  # even a warm-up call could change the score of an answer that shares state between breakers
     threshold = _threshold(t)
     for threads, reading, reverse in case:
-        are_probes, is_overtaken = isinstance(threads, str), threads in ("overtaken", "both fail")
-        if is_overtaken and not applies(t, "breaker", 2):
-            continue
+        are_probes, is_overtaken = isinstance(threads, str), threads in overtaking
         breaker = Harness(t, pausable=True, **({"probes_max": 2} if are_probes else {}))
         count = 2 if are_probes else min(threads, threshold)
         breaker.trip(TRIES if are_probes else threshold - count)
