@@ -480,3 +480,12 @@ def test_group_labels_are_unique_and_survive_a_change_of_kind():
     added = labels("Add protection/+ Backup")
     assert [label for label in added if label not in labels()] == ["Backup 2"]
     assert labels("Add protection/+ Backup", "Backup/Kind/Incremental") == added
+
+
+@pytest.mark.parametrize(
+    ("name", "task"), [("candidates", 1), ("restore_chain", 1), ("roll_forward", 1), ("worst_case", 2)]
+)
+def test_practice_names_the_unfinished_function_and_its_task(run, name, task):
+    run(f"def {name}(*args): raise NotImplementedError()")
+    call = "try_repair(switch_over)" if task == 1 else REOPEN
+    assert re.search(rf"✗ .* {name} \((task|задача) {task}\)", run(call))

@@ -4,6 +4,7 @@ import re
 from itertools import product
 from unittest.mock import Mock
 
+import nbformat
 import pytest
 
 from autograder.calibration.loading import SOLUTION_BLOCK
@@ -337,3 +338,25 @@ def test_no_queue_serves_more_than_a_long_one(threads):
         return float(BULKHEAD.view(plan, "api_surge").requirements[0].actual.rstrip("%"))
 
     assert served(0) > served(1000) + 10
+
+
+@pytest.mark.parametrize("language", ["en", "ru"])
+@pytest.mark.parametrize(
+    ("call", "answer", "expected"),
+    [
+        ("try_retry_after(lambda: 10)", "def s3_retryable", r"s3_retryable \((warm-up|разминка)\)"),
+        ("try_retry_after(lambda: 10)", "class Retry:", r"Retry\.\w+ \((task|задача) 2\)"),
+        ("replay(CircuitBreaker)", "class CircuitBreaker", r"CircuitBreaker\.\w+ \((task|задача) 1\)"),
+        ("sale('', client)", "def s3_retryable", r"s3_retryable \((warm-up|разминка)\)"),
+        ("sale('', client)", "class CircuitBreaker", r"CircuitBreaker\.\w+ \((task|задача) 1\)"),
+        ("sale('', client)", "class Retry:", r"Retry\.\w+ \((task|задача) 2\)"),
+    ],
+)
+def test_practice_names_the_unfinished_function_and_its_task(language, call, answer, expected, capsys):
+    released = nbformat.read(ROOT / f"exercises/{language}/3.2-resilience/3.2-resilience.ipynb", 4).cells
+    scope = run_solved("class Storage") | {"client": CLIENTS["inside"]}
+    for text in (answer, "def your_client", f"def {call.partition('(')[0]}("):
+        exec(next(one.source for one in released if text in one.source), scope)
+    capsys.readouterr()
+    exec(f"{RATE_BREAKER}\n{call}", scope)
+    assert re.fullmatch(f"✗ .* {expected}.*\n", capsys.readouterr().out)
