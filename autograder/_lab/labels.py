@@ -145,6 +145,7 @@ LABELS = {
     "hang": N_("Your code got stuck near line {line}"),
     "hangHint": N_("It never finished, so it was stopped. Look for an endless loop, or a lock that is never released."),
     "stubReached": N_("Your code reached a later step's placeholder, but this test case shouldn't get that far."),
+    "practiceLeft": N_("An ungraded practice cell is left"),
     "blocked": N_("Affected by the error above"),
     "background": N_("Read about this in the chapter"),
     "expected": N_("reference: {outcome}"),

@@ -23,7 +23,7 @@ def course(tmp_path_factory, running_lab):
     root = tmp_path_factory.mktemp("clone")
     shutil.copytree(ROOT / "course/en", root / "course/en")
     (root / "solutions").mkdir()
-    for name in (NAME, "3.3-backup"):
+    for name in (NAME, "3.3-backup", "3.4-disaster-recovery"):
         shutil.copy(ROOT / f"solutions/{name}.md", root / "solutions")
         for folder in (f"exercises/en/{name}", f"exercises/ru/{name}"):
             shutil.copytree(ROOT / folder, root / folder)
@@ -234,6 +234,12 @@ def test_the_workbench_edits_the_answer_cell(page):
     tune_the_bulkheads(ExercisePage(page))
 
 
+def test_a_kernel_restart_closes_the_workbench(page):
+    page.evaluate("jupyterapp.shell.currentWidget.sessionContext.restartKernel()")
+    expect(page.get_by_role("slider", name="Threads")).to_have_count(0)
+    expect(page.get_by_role("button", name="Open the workbench")).to_be_visible()
+
+
 def test_grading_outlives_the_page_and_a_written_answer_is_assessed_in_the_sidebar(page):
     exercise = ExercisePage(page)
     exercise.write_text("I sized the pools with Little's law.")
@@ -300,8 +306,19 @@ def test_nbgraders_own_submit_is_there_on_request_and_sends_no_stale_file(page, 
     assert "unsaved = True" in submissions(course)[-1].read_text()
 
 
-def test_a_task_stays_open_until_its_ungraded_work_passes(page):
+def test_a_step_with_full_points_leads_to_the_practice_that_is_left(page, photograph):
     page.locator(".lm-TabBar-tab", has_text=NAME).last.click()
+    go_home(page).locator(".fx-chapters > li", has_text="3.2").get_by_role("button", name="Exercise").click()
+    exercise = ExercisePage(page)
+    exercise.write(exercise.cell("class Retry:"), code_of(f"{NAME}/retry", "recursion"))
+    exercise.button.click()
+    step = exercise.results.get_by_role("button", name=re.compile("Step 3.*An ungraded practice cell is left"))
+    step.click()
+    expect(exercise.cell("def retry_after")).to_be_in_viewport()
+    photograph(page, "practice-left")
+
+
+def test_a_task_stays_open_until_its_ungraded_work_passes(page):
     go_home(page).locator(".fx-chapters > li", has_text="3.3").get_by_role("button", name="Exercise").click()
     page.locator(".lm-TabBar-tab.jp-mod-current", has_text="3.3").wait_for()
     exercise = ExercisePage(page)
@@ -320,3 +337,12 @@ def test_a_task_stays_open_until_its_ungraded_work_passes(page):
     exercise.write(exercise.cell("def restore_test"), "print('✓')")
     page.keyboard.press("Control+Enter")
     expect(exercise.tasks.first).to_have_attribute("data-state", "done")
+
+
+def test_typing_replaces_the_placeholder_that_was_clicked(page):
+    go_home(page).locator(".fx-chapters > li", has_text="3.4").get_by_role("button", name="Exercise").click()
+    page.locator(".lm-TabBar-tab.jp-mod-current", has_text="3.4").wait_for()
+    exercise = ExercisePage(page)
+    exercise.write_text("The last section.")
+    answer = exercise.panel.locator(".fx-written.jp-mod-active .cm-content")
+    expect(answer).to_have_text(re.compile(r"(.*YOUR ANSWER HERE){3}.*The last section\.$"))

@@ -122,7 +122,7 @@ def side_by_side_html(view: SideBySide) -> str:
             body.append("".join(_cell(row, 1) if i == row["column"] else empty for i in range(count)))
     setup = f'<p style="margin:.4em 0">{html.escape(view["setup"])}</p>' if view["setup"] else ""
     values = [_values(cells, index == 0, index in view["wrong"]) for index, cells in enumerate(view["table"])]
-    steps = _table(body, f"width:100%;min-width:{16 * count}em;max-width:76em;table-layout:fixed")
+    steps = _table(body, f"width:100%;min-width:{13 * count}em;max-width:76em;table-layout:fixed")
     return setup + steps + _table(values, "table-layout:auto;font-size:.9em")
 
 

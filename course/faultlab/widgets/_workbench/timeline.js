@@ -107,7 +107,7 @@ export class Timeline {
     const scrubber = el("input", { type: "range", value: Math.round(this.position * 100), "aria-label": labels.time, "aria-valuetext": now, oninput });
     return el("div.timeline", { "data-loss": hasLoss, style: `--fl-share: ${percent(this.position)}; --lanes: ${lanes.length}` },
       el("button", { class: "fl-button", onclick: () => this.#replay() }, labels.replay),
-      hasLoss && el("small", {}, labels.lost),
+      hasLoss && el("small", {}, `${labels.lost}\u00a0↓`),
       el("div.axis", {}, el("small", {}, "0"), middle, el("small", {}, this.#duration(this.end)), scrubber),
       lanes.map((lane) => [el("span", {}, lane.label), hasLoss && this.#loss(lane), this.#track(lane)]),
       this.#legend(lanes));

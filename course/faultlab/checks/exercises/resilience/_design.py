@@ -97,7 +97,7 @@ def _groups(plan: Any, design: model.Design, scenario: str) -> Iterator[ui.Group
             if scenario != "day" or len(taken) > 1 or key not in ("connections", "cpu_share"):
                 left = _("Unreserved: {n}", n=number(max(0, CAPACITY.get(key, 0) - reserved(design, key)), 2))
                 # These are shown as they're typed in the dict. Localizing hundreds of numbers would slow each redraw.
-                options = [ui.Option(n, _("Shared"), left) if n is None else ui.Option(n, str(n)) for n in values]
+                options = [ui.Option(n, _("Unreserved"), left) if n is None else ui.Option(n, str(n)) for n in values]
                 choices.append(ui.Choice(("pools", index, key), _(label), options, "slider", default=values[0]))
         served = [workload for workload, to in design.routes.items() if to == pool.name]
         for workload in served[1:] if scenario != "day" else ():
@@ -148,7 +148,7 @@ def _view(plan: Any, scenario: str) -> ui.View:
             story = _("Too many threads sit idle. Aim for 35% utilization, because grading also uses quieter traffic.")
         if len(design.pools) == 1:  # the next steps need memory for more pools
             held, half = design.pools[0].memory_mb or MACHINE.memory_mb, MACHINE.memory_mb / 2
-            requirements.append(ui.Requirement(_("Memory (MB)"), number(held), f"≤ {number(half)}", held <= half))
+            requirements.append(ui.Requirement(_("This pool (MB)"), number(held), f"≤ {number(half)}", held <= half))
     failing = missed(worst)
     if checks.REPORTS not in targets:  # a pool that's already dead holds nothing, which isn't isolation
         requirements.append(rate(_("reports: before the hang"), early_success, 0.5))

@@ -14,8 +14,13 @@ export class Cells {
   #starters = {};
 
   constructor(panel, say, { onAssess, onReveal }) {
-    Object.assign(this, { panel, say, onAssess, onReveal, runner: new Runner(panel, (cell) => cell && this.#runPrerequisites(cell)) });
+    Object.assign(this, { panel, say, onAssess, onReveal, runner: new Runner(panel, (cell) => (cell ? this.#runPrerequisites(cell) : this.#closeWorkbenches())) });
     panel.content.node.addEventListener("click", (event) => this.#editOnClick(event));
+  }
+
+  // After a restart, a workbench would look live but couldn't save a change.
+  #closeWorkbenches() {
+    for (const cell of this.runner.cells.filter(planOf)) cell.model.outputs.clear();
   }
 
   // Like the button, a check should see the code on the screen, whether or not the learner has run it.
@@ -65,7 +70,11 @@ export class Cells {
   // JupyterLab would take the keys typed after a single click as commands.
   #editOnClick({ target }) {
     if (!target.closest(".fx-written .jp-RenderedMarkdown") || target.closest("a")) return;
-    this.edit(this.panel.content.widgets.find((cell) => cell.node.contains(target)), { scroll: false });
+    const cell = this.panel.content.widgets.find(({ node }) => node.contains(target));
+    // An answer with several sections has a placeholder in each.
+    const shown = [...cell.node.querySelectorAll(".jp-RenderedMarkdown p")].filter(({ textContent }) => BLANK.test(textContent));
+    const lines = sourceOf(cell).split("\n").flatMap((text, line) => (BLANK.test(text) ? [line] : []));
+    this.edit(cell, { line: lines[shown.indexOf(target.closest("p"))], scroll: false });
   }
 
   adapt(tasks, starters) {

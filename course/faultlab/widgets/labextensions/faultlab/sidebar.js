@@ -239,7 +239,8 @@ export class Sidebar {
   // A page with nothing to grade would otherwise be skipped.
   #experiment() {
     const { focus } = this.exercise;
-    const { next } = focus;
+    const { next, page } = focus;
+    if (page?.written.some(({ isBlank }) => isBlank)) return null;
     return next && !next.checks.length && !next.written.length && primary("next", this.say("nextTask", next), () => focus.open(next));
   }
 

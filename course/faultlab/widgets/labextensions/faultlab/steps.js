@@ -73,7 +73,8 @@ export function stepsOf(task, allChecks, gradedSources, starters) {
     if (!answers.length) answers = task.ownAnswers.filter((cell) => cells.some((one) => planOf(one) && defines(sourceOf(cell), planOf(one))));
     const stubs = stubsIn(task.ownAnswers).filter((stub) => stub.step === n);
     const wasUnwritten = isAhead(step, answers, starters) || stubsWhenChecked(task, checks, gradedSources).some((stub) => stub.step === n);
-    return { ...step, cells, checks, written, answers, stubs, state: stateOf({ checks, written, cells }, wasUnwritten) };
+    const practiceLeft = checks.length > 0 && checks.every(({ status }) => status === "right") && cells.find(isUnsolved);
+    return { ...step, cells, checks, written, answers, stubs, practiceLeft, state: stateOf({ checks, written, cells }, wasUnwritten) };
   });
 }
 

@@ -163,7 +163,8 @@ export class TaskList {
       const isBlocked = crash && state === "failing" && checks.some((one) => one.crash);
       const key = `${task.title}/${n}`;
       const score = sum(checks, "score");
-      const remark = isBlocked ? say("blocked") : state === "failing" && task.isStale && say("edited");
+      let remark = isBlocked ? say("blocked") : state === "failing" && task.isStale && say("edited");
+      if (step.practiceLeft) remark = say("practiceLeft");
       const summary = [
         sign(state, say),
         h(step === shown ? "b" : "span", {}, title, remark && h("small", {}, remark)),
