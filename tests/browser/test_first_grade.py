@@ -312,8 +312,8 @@ def test_a_step_with_full_points_leads_to_the_practice_that_is_left(page, photog
     exercise = ExercisePage(page)
     exercise.write(exercise.cell("class Retry:"), code_of(f"{NAME}/retry", "recursion"))
     exercise.button.click()
-    step = exercise.results.get_by_role("button", name=re.compile("Step 3.*An ungraded practice cell is left"))
-    step.click()
+    exercise.expect_score("64", "Graded")
+    exercise.results.get_by_role("button", name=re.compile("Step 3.*An ungraded practice cell is left")).click()
     expect(exercise.cell("def retry_after")).to_be_in_viewport()
     photograph(page, "practice-left")
 

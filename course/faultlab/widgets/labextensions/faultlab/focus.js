@@ -57,8 +57,7 @@ export class Focus {
     this.turnTo(page);
     sidebar.show();
     const { n, start, section, stubs = [], practiceLeft } = this.page;
-    await cells.reveal(n === 1 ? section.start : start);
-    if (practiceLeft && !this.gate) await cells.reveal(practiceLeft);
+    await cells.reveal(practiceLeft || (n === 1 ? section.start : start));
     if (stubs.length && !this.gate) await cells.edit(stubs[0].cell, { line: stubs[0].line, scroll: false });
     this.exercise.draw();
     sidebar.list.showTask(this.page.task);

@@ -59,6 +59,12 @@ function isAhead(step, answers, starters) {
   return step.n > 1 && !given.some((stub) => stub.step === step.n) && !isReady;
 }
 
+// The text that introduces the first unsolved practice cell.
+function unsolvedPrompt(cells) {
+  const index = cells.findIndex(isUnsolved);
+  return index > 0 && cells.slice(0, index).findLast(({ model }) => model.type === "markdown");
+}
+
 export function stepsOf(task, allChecks, gradedSources, starters) {
   const steps = split(task);
   const unwritten = stubsWhenChecked(task, allChecks, gradedSources).map(({ step }) => step).filter(Boolean);
@@ -73,7 +79,7 @@ export function stepsOf(task, allChecks, gradedSources, starters) {
     if (!answers.length) answers = task.ownAnswers.filter((cell) => cells.some((one) => planOf(one) && defines(sourceOf(cell), planOf(one))));
     const stubs = stubsIn(task.ownAnswers).filter((stub) => stub.step === n);
     const wasUnwritten = isAhead(step, answers, starters) || stubsWhenChecked(task, checks, gradedSources).some((stub) => stub.step === n);
-    const practiceLeft = checks.length > 0 && checks.every(({ status }) => status === "right") && cells.find(isUnsolved);
+    const practiceLeft = checks.length > 0 && checks.every(({ status }) => status === "right") && unsolvedPrompt(cells);
     return { ...step, cells, checks, written, answers, stubs, practiceLeft, state: stateOf({ checks, written, cells }, wasUnwritten) };
   });
 }
