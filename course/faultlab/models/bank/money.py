@@ -198,12 +198,12 @@ class Till:
             self.after(min(CLIENT_S, silence.end_s - self.now_s), self._unsure, payment, attempt)
             return None
         second = self.seconds[min(int(self.now_s), len(self.seconds) - 1)]
-        took_s = second.latency_s["payments"]
         draw, other = self.chance.random(), self.chance.random()
-        fails_s = self.now_s + max(took_s, 0.5)
-        if self._is_shut(payment) or draw > second.served["payments"]:
+        if draw > second.served["payments"] or self._is_shut(payment):
             self.tell(payment, NOT_ENTERED)
             return self._again(payment, attempt, CONNECTION)
+        took_s = second.latency_s["payments"]
+        fails_s = self.now_s + max(took_s, 0.5)
         crash = any(self.now_s < span.from_s <= fails_s for span in self.roles.down)
         if not crash or other < 0.5:
             self.after(took_s, self._entered, payment, not crash and took_s <= CLIENT_S)
@@ -229,7 +229,7 @@ class Till:
             self.after(wait_s, self._enter, payment, attempt + 1)
 
     def _entered(self, payment: Payment, told: bool) -> None:
-        astray = any(
+        astray = self.roles.astray and any(
             span.has(self.now_s) and (payment.west if span.share == WEST else self.chance.random() < span.share)
             for span in self.roles.astray
         )

@@ -101,12 +101,14 @@ class Workbench(anywidget.AnyWidget):
 
 
 def _as_json(value: Any) -> Any:
+    if isinstance(value, str):
+        return value
+    if isinstance(value, float):
+        return value if math.isfinite(value) else FOREVER_S
     if is_dataclass(value):
         value = vars(value)
     if isinstance(value, dict):
         return {key: _as_json(item) for key, item in value.items()}
     if isinstance(value, list | tuple | set):
         return [_as_json(item) for item in value]
-    if isinstance(value, float) and not math.isfinite(value):
-        return FOREVER_S
     return value

@@ -79,7 +79,7 @@ export class Timeline {
       style: `left: ${percent(span.start_s / end)}; right: ${percent(1 - span.end_s / end)}; background: ${this.#color(span)}`,
     }));
     const last = Math.max(...spans.filter(({ kind }) => kind !== "up").map(({ end_s }) => end_s));
-    return el("div.track", { role: "img", "aria-label": spans.map((span) => this.#describe(span)).join(", ") || "–" }, bars,
+    return el("div.track", { role: "img", "aria-label": bars.map(({ title }) => title).join(", ") || "–" }, bars,
       target_s !== null && target_s <= end && el("b", { title: `${this.bench.labels.deadline} ${this.#duration(target_s)}`, style: `left: ${percent(target_s / end)}` }),
       last > end * 1.001 && el("small", {}, `${this.#duration(last)} ›`));
   }
@@ -90,8 +90,8 @@ export class Timeline {
     const items = [...new Set(spans.map(({ label }) => label))].map((label) => {
       const alike = spans.filter((span) => span.label === label);
       const occursOnce = lanes.every((lane) => lane.spans.filter((span) => span.label === label).length <= 1);
-      const texts = new Set(alike.map((span) => this.#describe(span)));
-      return el("small", {}, el("i", { "data-kind": alike[0].kind, style: `background: ${this.#color(alike[0])}` }), texts.size === 1 && occursOnce ? [...texts] : label);
+      const texts = new Set(occursOnce ? alike.map((span) => this.#describe(span)) : []);
+      return el("small", {}, el("i", { "data-kind": alike[0].kind, style: `background: ${this.#color(alike[0])}` }), texts.size === 1 ? [...texts] : label);
     });
     const hasTarget = lanes.some(({ target_s }) => target_s !== null && target_s <= this.end);
     return el("div.legend", {}, items, hasTarget && el("small", {}, el("b", {}, "┃"), this.bench.labels.deadline));
