@@ -8,7 +8,7 @@ _SHADOWS = (
     f"background:linear-gradient(90deg,{_BACKGROUND} 50%,#0000) left/32px 100% no-repeat local,"
     f"linear-gradient(270deg,{_BACKGROUND} 50%,#0000) right/32px 100% no-repeat local,"
     "linear-gradient(90deg,#8888,#0000) left/12px 100% no-repeat,"
-    "linear-gradient(270deg,#8888,#0000) right/12px 100% no-repeat"
+    f"linear-gradient(270deg,#8888,#0000) right/12px 100% no-repeat {_BACKGROUND}"
 )
 
 
