@@ -161,7 +161,7 @@ def parts(chapter: Chapter) -> Iterator[str]:
             html = (
                 as_entries(text(cell.source)) if chapter.name == "glossary" else terms.mark(text(cell.source), number)
             )
-            yield f'<section class="text"{attributes}>{html}</section>'
+            yield f'<section class="text"{attributes}>{search._anchor_explanations(html, number)}</section>'
         else:
             yield code(number, cell, asked)
         if cell.kind == "markdown":
@@ -207,7 +207,7 @@ def output(one: Output) -> str:
         picture = one.picture.relative_to(WIDGETS).as_posix()
         data = one.to_json().replace("<", "\\u003c")
         return (
-            f'<div class="fl-recording" data-picture="widgets/{picture}">{escape(one.text())}'
+            f'<div class="fl-recording" data-picture="widgets/{picture}">{one._placeholder()}'
             f'<script type="application/json">{data}</script></div>'
         )
     if one.kind != "text":

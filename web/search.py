@@ -7,10 +7,11 @@ import shutil
 from html import escape
 from pathlib import Path
 
+from faultlab.authoring._explanations import END, START
 from web import tools
 
-ANSWERS = ".code, .text details, [data-answer] > :first-child:not(h2):not(h3)"
-CONTROLS = ".anchor-link, .definition, .exercise, .hero > :not(h1), .map"
+ANSWERS = ".code, .text details:not(.fl-explanation), [data-answer] > :first-child:not(h2):not(h3):not(details)"
+CONTROLS = ".anchor-link, .definition, .exercise, .hero > :not(h1), .map, .fl-explanation > summary"
 KEYWORD = re.compile(r"\*\*(.+?)\*\*|`(.+?)`")
 
 
@@ -23,6 +24,15 @@ def answer_attributes(markdown: str, cell: int) -> str:
     keywords = ", ".join(bold or code for bold, code in KEYWORD.findall(markdown.partition("\n\n")[0]))
     indexed = f' data-keywords="{escape(keywords)}" data-pagefind-index-attrs="data-keywords"' if keywords else ""
     return f' id="answer-{cell}" data-answer{indexed}'
+
+
+def _anchor_explanations(html: str, cell: int) -> str:
+    """Put an ID at each end of a folded explanation, so that `page/search.js` can tell which hits are inside."""
+    for number in range(html.count(START)):
+        name = f"explanation-{cell}-{number}"
+        html = html.replace(START, f'{START.removesuffix(">")} id="{name}">', 1)
+        html = html.replace(END, f'<span id="end-{name}"></span></details>', 1)
+    return html
 
 
 def build(site: Path) -> None:

@@ -26,6 +26,13 @@ function unfold() {
 if (location.hash) unfold();
 addEventListener("hashchange", unfold);
 
+// An explanation opens with the result above it: a panel's, or a cell's covered output.
+function explain({ target }) {
+  target.closest(".code")?.nextElementSibling?.querySelector(".fl-explanation")?.setAttribute("open", "");
+}
+addEventListener("faultlab-reveal", explain);
+addEventListener("click", (event) => { if (event.target.matches(".guess > summary")) explain(event); });
+
 let folded = [];
 addEventListener("beforeprint", () => {
   folded = [...document.querySelectorAll("main details:not([open])")];

@@ -32,7 +32,7 @@ function bestSections(page) {
 // If the excerpt could reach the text after a prediction, show how the section starts instead.
 function excerpt(page, section) {
   const start = section.anchor?.location ?? 0;
-  const answer = page.anchors.find(({ id, location }) => id.startsWith("answer-") && location > start)?.location ?? Infinity;
+  const answer = page.anchors.find(({ id, location }) => /^(answer|explanation)-/.test(id) && location > start)?.location ?? Infinity;
   if (Math.max(...section.locations) + EXCERPT_WORDS < answer) {
     // Pagefind escapes the excerpt and adds only <mark>.
     return document.createRange().createContextualFragment(section.excerpt);
@@ -41,9 +41,19 @@ function excerpt(page, section) {
   return `${page.content.split(/\s+/).slice(from, Math.min(from + EXCERPT_WORDS, answer)).join(" ").replace(/[.,:]$/, "")}…`;
 }
 
+// A hit in a folded explanation links to it, which opens it. If the heading matches too, the reader probably wants the section.
+function address(page, section) {
+  const hasHit = (from, to) => section.locations.some((location) => from <= location && location < to);
+  const start = section.anchor?.location ?? 0;
+  if (hasHit(start, start + section.title.split(/\s+/).length)) return section.url;
+  const endOf = (id) => page.anchors.find((anchor) => anchor.id === `end-${id}`)?.location;
+  const explanation = page.anchors.find(({ id, location }) => id.startsWith("explanation-") && hasHit(location, endOf(id)));
+  return explanation ? `${page.url}#${explanation.id}` : section.url;
+}
+
 function result(page, section) {
   const item = dialog.querySelector("template").content.cloneNode(true);
-  item.querySelector("a").href = section.url;
+  item.querySelector("a").href = address(page, section);
   item.querySelector("b").textContent = section.title;
   item.querySelector("small").textContent = section.title === page.meta.title ? "" : page.meta.title;
   item.querySelector("span").append(excerpt(page, section));

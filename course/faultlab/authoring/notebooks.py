@@ -7,7 +7,7 @@ import hashlib
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from faultlab.authoring import _dollars, _markers
+from faultlab.authoring import _dollars, _explanations, _markers
 from faultlab.authoring.markdown import CYRILLIC, LANGUAGES, ROOT, BuildError, Source, language_of
 from faultlab.i18n import _, speaking
 
@@ -32,7 +32,7 @@ def in_language(source: Source, language: str) -> NotebookNode:
         _tidy_metadata(cell)
         # The gradebook has the checksums of nbgrader's cells, so their text has to stay as it was released.
         if cell.cell_type == "markdown" and "nbgrader" not in cell.metadata:
-            cell.source = _dollars.isolate(cell.source)
+            cell.source = _explanations.fold(_dollars.isolate(cell.source), language)
         cell.id = cell_id(source.name, cell, seen)
         if cell.cell_type == "code":
             cell.outputs, cell.execution_count = [], None

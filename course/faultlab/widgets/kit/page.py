@@ -26,7 +26,7 @@ from html import escape
 from pathlib import Path
 
 from faultlab.atomic import output_path
-from faultlab.i18n import language
+from faultlab.i18n import _, language
 from faultlab.widgets.kit import modules, theme
 from faultlab.widgets.kit.panel import HERE, WIDGETS, Json, Panel
 from faultlab.widgets.kit.parts import defaults_of
@@ -69,6 +69,14 @@ class Recording:
             for question, view in told
         ]
         return "\n".join(dict.fromkeys(filter(None, [self.spec.get("title"), *lines])))
+
+    def _placeholder(self) -> str:
+        """The HTML that stands in for the panel until it's drawn. Answers to predictions are folded."""
+        if self.spec.get("reveal") or not self.spec.get("question"):
+            return escape(self.text())
+        title, label = self.spec.get("title") or "", _("Questions and results")
+        results = self.text().removeprefix(title).strip()
+        return f"{escape(title)}<details><summary>{escape(label)}</summary>{escape(results)}</details>"
 
 
 def record(panel: Panel, **held: Json) -> Recording:
@@ -139,7 +147,7 @@ def host(recording: Recording, picture: int) -> str:
     if len(text) > PACKED_FROM_CHARS:
         kind, text = "application/gzip", b64encode(gzip.compress(data.encode(), mtime=0)).decode()
     return (
-        f'<div class="fl-recording" data-picture="{picture}">{escape(recording.text())}'
+        f'<div class="fl-recording" data-picture="{picture}">{recording._placeholder()}'
         f'<script type="{kind}">{text}</script></div>'
     )
 

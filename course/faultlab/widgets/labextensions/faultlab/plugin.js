@@ -1,5 +1,6 @@
 // The learner's JupyterLab plugin. It's the same for a local install, a hub, Binder, and the site.
 
+import { openExplanations } from "./_explanations.js";
 import { h } from "./dom.js";
 import { guard } from "./guard.js";
 import { config, inCourse, jupyter, translator } from "./host.js";
@@ -26,6 +27,7 @@ async function activate(app, documents, notebooks, mainMenu, palette, restorer) 
   ["base.css", "exercise.css"].forEach(addStyle);
 
   forEachNotebook(guard);
+  forEachNotebook(openExplanations);
   const controllers = new WeakMap();
   forEachNotebook(async (panel) => {
     if (![...panel.model.cells].some((cell) => cell.getMetadata("nbgrader")?.grade)) return;
