@@ -7,7 +7,7 @@ from collections import Counter
 
 from faultlab.checks.judging import NOT_ATTEMPTED, RIGHT, STATUS_NAMES, WRONG
 from faultlab.i18n import catalogue
-from tests.panels import act_and_wait
+from tests.panels import choose_scenario
 
 # Panels by the names of the functions that open them, where that is not the panel's topic.
 TOPICS = {"trace": "player", "world": "player", "history": "consistency"}
@@ -88,7 +88,7 @@ def compared(notebook) -> list[tuple[str, str]]:
     """The numbers of the breaker panel when every second call fails: the reference's, and the learner's."""
     panel = notebook.panel("breaker")
     panel.scroll_into_view_if_needed()
-    act_and_wait(panel, panel.locator('[data-preset="flapping"]').click)
+    choose_scenario(panel, "flapping")
     rows = panel.locator(".fl-numbers-table tbody tr").all()
     assert rows and "CircuitBreaker" in panel.inner_text()
     return [tuple(row.locator("td").all_inner_texts()[-2:]) for row in rows]

@@ -87,7 +87,7 @@ function* allFlaws(panel) {
   const speed = panel.querySelector('[data-action="speed"]');
   const { right, top } = speed.getBoundingClientRect();
   for (const { text, box } of placedIn(panel.querySelector(".fl-time-axis"), [])) {
-    if (box.left < right && box.bottom > top + 3) yield `overlap: ${speed.selectedOptions[0].text} / ${text}`;
+    if (seen(speed) && box.left < right && box.bottom > top + 3) yield `overlap: ${speed.selectedOptions[0].text} / ${text}`;
   }
   const takeaway = panel.querySelector(".fl-watch");
   if (takeaway.scrollHeight > takeaway.clientHeight + 2) yield `cut: ${takeaway.textContent}`;
@@ -123,10 +123,11 @@ function widen(panel, width) {
 }
 
 async function choose(panel, { name }) {
-  const button = panel.querySelector(`[data-preset="${name}"]`);
-  if (button.ariaPressed === "true") return;
+  const menu = panel.querySelector('[data-action="preset"]');
+  if (menu.value === name) return;
   const { seq } = panel.dataset;
-  button.click();
+  menu.value = name;
+  menu.dispatchEvent(new Event("change"));
   const late = performance.now() + 120000;
   while (panel.faultlab.link.busy || panel.dataset.seq === seq) {
     if (panel.matches(".fl-stale") || performance.now() > late) throw new Error(`${name}: ${panel.querySelector(".fl-status").textContent}`);
@@ -143,12 +144,12 @@ async function predict(panel, right) {
   options.find((option) => (option.dataset.option === answer) === right).click();
 }
 
-// How many marks of the picture can be seen as late as time goes, apart from what the shell adds: the lid, and the time cursor.
+// The marks of the picture that can be seen as late as time goes, apart from what the shell adds: the lid, and the time cursor.
 function marksIn(panel) {
   const { timeline } = panel.faultlab;
   timeline?.seek(timeline.end);
-  const own = (node) => !node.children.length && !node.closest(".fl-cover, .fl-cursor") && seen(node);
-  return [...panel.querySelectorAll(".fl-view:not([hidden]) svg *")].filter(own).length;
+  const own = (node) => !node.children.length && !node.closest(".fl-cover, .fl-cursor, .fl-veil, .fl-spot") && seen(node);
+  return [...panel.querySelectorAll(".fl-view:not([hidden]) svg *")].filter(own).map((node) => node.textContent).join();
 }
 
 // The panel as HTML for a contact sheet. Each copy gets its own ids, because a pattern in a hidden copy can't be used.
@@ -161,28 +162,46 @@ function snapshot(panel) {
   return copy.outerHTML.replaceAll(panel.faultlab.id(""), `copy-${++copies}-`);
 }
 
-// One scenario in all widths: how high the panel is and what is wrong in it, before the bet, and after it in every view, early and
-// late in the run. `readable` is what could be read before the bet, `kept` whether some of the picture came with the answer,
-// `unknown` the scenarios whose names are still to be guessed.
-async function inspect(panel, { widths, right, snapshots }) {
+// From the top of the question to the bottom of the picture.
+function span(panel) {
+  const top = panel.querySelector(".fl-top").getBoundingClientRect().bottom;
+  return Math.round(panel.querySelector(".fl-views").getBoundingClientRect().bottom - top);
+}
+
+// One scenario at all widths: the panel's height and flaws before the prediction, at its guided steps, and in every view under Explore.
+// `readable` is what could be read before the prediction, and `kept` is whether the prediction uncovered part of the picture.
+async function inspect(panel, { widths, right, snapshots, everyStep }) {
   const shell = panel.faultlab;
   const looks = [];
-  const look = (width, when) => looks.push({ width, when, height: Math.round(panel.getBoundingClientRect().height), flaws: flaws(panel), html: snapshots && snapshot(panel) });
+  const look = (width, when) => looks.push({
+    width, when, simple: shell.simple, span: span(panel), height: Math.round(panel.getBoundingClientRect().height), flaws: flaws(panel), html: snapshots && snapshot(panel),
+  });
   const asks = Boolean(shell.asked) && !shell.startRevealed;
-  const unknown = shell.spec.presets.filter((preset) => !shell.knows(preset)).map((preset) => preset.label);
   let readable = null;
   let kept = null;
   for (const width of widths) {
+    if (asks) shell.askAgain();
     widen(panel, width);
+    if (asks && !readable) {
+      shell.explore(true);
+      readable = texts(panel);
+      look(width, "asked, exploring");
+    }
+    shell.explore(false);
     if (asks) {
-      if (shell.revealed) shell.askAgain();
-      shell.redraw();
-      readable ??= texts(panel);
+      if (width === widths[0]) readable.push(...texts(panel));
       look(width, "asked");
       const marks = marksIn(panel);
       await predict(panel, right);
+      shell.guide.show();
       kept ??= marksIn(panel) !== marks;
     }
+    for (const [i, step] of shell.guide.steps.entries()) {
+      if (!everyStep && !step.final) continue;
+      shell.guide.show(i);
+      look(width, `step ${i + 1}`);
+    }
+    shell.explore(true);
     const tabs = [...panel.querySelectorAll("[data-view]")].filter((tab) => !tab.hidden);
     for (const tab of tabs) {
       tab.click();
@@ -197,18 +216,18 @@ async function inspect(panel, { widths, right, snapshots }) {
   const finding = panel.querySelector(".fl-finding");
   const { verdict, answer } = finding.dataset;
   const { asked: question, params } = shell;
-  return { looks, readable, kept, unknown, verdict, answer, params, question: asks ? question : null, because: shell.outcome().because ?? "" };
+  return { looks, readable, kept, verdict, answer, params, question: asks ? question : null, because: shell.outcome().because ?? "" };
 }
 
 // Inspects every scenario, or the one named `only`, with right and wrong predictions in turn.
-export async function inspectAll(panel, { widths, only = "", snapshots = false }) {
+export async function inspectAll(panel, { widths, only = "", snapshots = false, everyStep = snapshots }) {
   const { presets } = panel.faultlab.spec;
   const found = [];
   for (const preset of presets.length ? presets : [null]) {
     if (only && preset?.name !== only) continue;
     widen(panel, widths[0]);
     if (preset) await choose(panel, preset);
-    found.push({ name: preset?.name ?? "", ...await inspect(panel, { widths, snapshots, right: found.length % 2 === 0 }) });
+    found.push({ name: preset?.name ?? "", ...await inspect(panel, { widths, snapshots, everyStep, right: found.length % 2 === 0 }) });
   }
   return found;
 }
@@ -231,7 +250,7 @@ export function drawn(panel) {
 
 // ------------------------------------------------------------------------------------------------ where the keyboard comes
 
-const REGIONS = [".fl-top", ".fl-ask", ".fl-rail", ".fl-bar", ".fl-views", ".fl-time"];
+const REGIONS = [".fl-top", ".fl-ask", ".fl-rail", ".fl-bar", ".fl-views", ".fl-time", ".fl-guide"];
 const stop = (node) => ({
   region: REGIONS.findIndex((region) => node.closest(region)),
   name: node.ariaLabel || node.labels?.[0]?.textContent || node.textContent || node.className,

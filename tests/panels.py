@@ -29,7 +29,8 @@ SCRIPT = Path(__file__).with_suffix(".js")
 PANELS = [name for name in widgets.__all__ if name.endswith("_panel")]
 # How high one may be, by its width: what a notebook gives it, and half a screen.
 HEIGHTS_MAX = {848: 720, 640: 900}
-# On a phone, a panel may be as tall as it needs.
+# On a phone, the question and the picture that answers it share one screen.
+PHONE_HEIGHT = 740
 WIDTHS = [*HEIGHTS_MAX, 360]
 # What is asked for, and the lines before it, where the defaults are not enough or take long.
 RAFT = """from faultlab.models.raft import Raft
@@ -50,11 +51,25 @@ def call_of(name: str, arguments: str = "") -> tuple[str, str]:
     return call, f"from {getattr(widgets, name).__module__} import *\n{lines}"
 
 
-def opened(notebook, name: str, arguments: str = "", *, language: str = "en", before: str = ""):
-    """The panel of this function, in the notebook's only cell; its code can call it `panel`."""
+def opened(notebook, name: str, arguments: str = "", *, language: str = "en", before: str = "", simple: bool = False):
+    """The panel of this function, in the notebook's only cell; its code can call it `panel`.
+
+    Explore is open unless `simple` is set.
+    """
     call, lines = call_of(name, arguments)
     spoken = f"from faultlab.i18n import use_language\nuse_language('{language}')"
-    return notebook.show("\n".join((spoken, lines, before, f"panel = {call}\npanel")), "panel")
+    panel = notebook.show("\n".join((spoken, lines, before, f"panel = {call}\npanel")), "panel")
+    return panel if simple else explore(panel)
+
+
+def explore(panel):
+    """Open Explore, which has the controls and the other views."""
+    panel.evaluate("(p) => p.querySelector('[data-action=explore][aria-pressed=false]')?.click()")
+    return panel
+
+
+def choose_scenario(panel, name: str) -> None:
+    act_and_wait(panel, lambda: panel.locator('[data-action="preset"]').select_option(name))
 
 
 @cache
@@ -172,13 +187,17 @@ def flaws(panel) -> list[str]:
 def misfits(looks: list[dict]) -> Iterator[tuple[str, str]]:
     """Where and what is wrong in a scenario: flaws, and a wide panel that's too tall or changes its height."""
     for look in looks:
-        yield from ((f"{look['width']} px wide, {look['when']}", flaw) for flaw in look["flaws"])
+        where = f"{look['width']} px wide, {look['when']}"
+        yield from ((where, flaw) for flaw in look["flaws"])
+        if look["height"] > HEIGHTS_MAX.get(look["width"], look["height"]):
+            yield where, f"{look['height']} px high"
+        if look["simple"] and look["span"] > PHONE_HEIGHT:
+            yield where, f"the question and the picture take {look['span']} px"
+    looks = [look for look in looks if not look["simple"]]
     for width in HEIGHTS_MAX.keys() & {look["width"] for look in looks}:
         here = sorted((look for look in looks if look["width"] == width), key=lambda look: look["height"])
         low, high = here[0], here[-1]
         where = f"{width} px wide, {high['when']}"
-        if high["height"] > HEIGHTS_MAX[width]:
-            yield where, f"{high['height']} px high"
         # At 640 px, the result may take one line more than the question did.
         if high["height"] > low["height"] + (1 if width > 800 else 21):
             yield where, f"{high['height']} px high, but {low['height']} px in “{low['when']}”"

@@ -21,6 +21,7 @@ from tests.panels import (
     WIDTHS,
     act_and_wait,
     evaluate,
+    explore,
     flaws,
     in_page,
     misfits,
@@ -72,7 +73,9 @@ def inspect(browser) -> Iterator[Callable]:
 
         def inspect_(name: str, language: str, widths: list[int]):
             workshop.name = name
-            return list(inspected(page, address, workshop, language, widths=widths))
+            return list(
+                inspected(page, address, workshop, language, widths=widths, everyStep=THOROUGH or name in WIDENED)
+            )
 
         yield inspect_
 
@@ -101,9 +104,6 @@ def leaks(spec: dict, scenario: dict, scenarios: list[dict]) -> Iterator[str]:
     """What can be seen or read before the bet, and tells what will come true."""
     if not scenario["kept"]:
         yield "before the bet: the whole picture"
-    # A scenario may bear the name of a control, or of something that the picture shows.
-    page = json.dumps([spec["controls"], spec["words"]], ensure_ascii=False)
-    names = {name for name in scenario["unknown"] if json.dumps(name, ensure_ascii=False) not in page}
     told = [scenario["because"], *(preset["watch"] for preset in spec["presets"])]
     # Words of the question and of the page tell nothing, nor does what stands there whatever comes true.
     given = [
@@ -114,7 +114,7 @@ def leaks(spec: dict, scenario: dict, scenarios: list[dict]) -> Iterator[str]:
     others = [other["readable"] for other in scenarios if other["answer"] != scenario["answer"]]
     outcome = tokens(scenario["because"]) - tokens(json.dumps([given, others], ensure_ascii=False))
     for text in scenario["readable"]:
-        if text in names or any(sentence in text for sentence in told):
+        if any(sentence in text for sentence in told):
             yield f"before the bet: “{text}”"
         elif same := outcome & tokens(text):
             yield f"before the bet: “{text}” has {', '.join(sorted(same))} of “{scenario['because']}”"
@@ -214,7 +214,7 @@ def test_on_a_phone_a_finger_drags_marks_and_time_and_still_scrolls_the_page(bro
     ):
         page = phone.new_page()
         page.goto(f"{address}/?width=360")
-        panel = page.locator(".fl-narrow")
+        panel = explore(page.locator(".fl-narrow"))
         mark = panel.locator(".fl-drag").last
         before = mark.bounding_box()
         y = before["y"] + before["height"] / 2

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.panels import act_and_wait, drag, opened, picture_of, show_view
+from tests.panels import act_and_wait, choose_scenario, drag, opened, picture_of, show_view
 
 DESIGN = (
     '{"pools": [{"name": "front", "threads": 40, "queue": 20}, {"name": "heavy", "threads": 10, "queue": 5}], '
@@ -48,7 +48,7 @@ def test_a_learners_design_is_shown_and_a_broken_one_is_one_line(stage):
     panel = opened(stage, "bulkhead_panel", f"{DESIGN}, reveal=True")
     assert "/40" in picture_of(panel)
     for name in ("surge", "night"):
-        act_and_wait(panel, panel.locator(f'[data-preset="{name}"]').click)
+        choose_scenario(panel, name)
         assert panel.locator(".fl-status").inner_text() == ""
     panel = opened(stage, "bulkhead_panel", "{'pools': []}, reveal=True")
     assert "'pools' and 'routes'" in panel.locator(".fl-status").inner_text()

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 
-from tests.panels import act_and_wait, opened, press, shared_scenario
+from tests.panels import act_and_wait, choose_scenario, opened, press, shared_scenario
 
 
 def bar(panel, index: int):
@@ -97,7 +97,7 @@ def test_a_bar_is_dragged_by_its_body_and_by_its_end(stage):
 
 def test_moving_a_read_before_the_end_of_the_write_makes_it_linearizable(stage):
     panel = opened(stage, "history_panel", "reveal=True")
-    act_and_wait(panel, lambda: panel.locator('[data-preset="stale"]').click())
+    choose_scenario(panel, "stale")
     assert verdicts(panel)["Linearizability"] == "violated" and verdicts(panel)["Sequential consistency"] == "satisfied"
     for _step in range(3):
         act_and_wait(panel, lambda: bar(panel, 1).press("ArrowLeft"))
@@ -106,7 +106,7 @@ def test_moving_a_read_before_the_end_of_the_write_makes_it_linearizable(stage):
 
 def test_a_model_is_looked_at_by_mouse_and_by_key_without_asking_python(stage):
     panel = opened(stage, "history_panel", "reveal=True")
-    act_and_wait(panel, lambda: panel.locator('[data-preset="answer"]').click())
+    choose_scenario(panel, "answer")
     stage.execute("panel.compute = None")
     press(panel, "Causal consistency: violated").click()
     assert "The read C x→∅ found no value, even though the write A x=1 is in its causal past" in told(panel)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.panels import act_and_wait, evaluate, flaws, opened, picture_of, press, seen
+from tests.panels import act_and_wait, choose_scenario, evaluate, flaws, opened, picture_of, press, seen
 from tests.waiting import until
 
 
@@ -17,7 +17,7 @@ def writes(panel) -> list[dict]:
 
 
 def choose(panel, preset: str) -> None:
-    act_and_wait(panel, panel.locator(f'[data-preset="{preset}"]').click)
+    choose_scenario(panel, preset)
 
 
 def test_a_write_is_made_at_the_cursor(stage):

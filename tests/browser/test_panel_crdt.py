@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.panels import act_and_wait, flaws, opened, output_of, press, seen, show_view
+from tests.panels import act_and_wait, choose_scenario, flaws, opened, output_of, press, seen, show_view
 
 
 def values_of(panel) -> list[str]:
@@ -118,7 +118,7 @@ def test_a_merge_that_is_no_join_is_seen_to_run_away(stage):
     show_view(panel, "lattice")
     ghosts = panel.locator("g.fl-crdt-ghost")
     assert ghosts.count() == 0
-    act_and_wait(panel, lambda: panel.locator('[data-preset="summed"]').click())
+    choose_scenario(panel, "summed")
     assert ghosts.all_text_contents() == ["14", "17", "20"]
     assert "This merge isn't idempotent" in panel.locator("text.fl-wrong").text_content()
     assert not stage.complaints

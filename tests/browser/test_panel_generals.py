@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from tests.panels import act_and_wait, opened, output_of, picture_of, press, show_view
+from tests.panels import act_and_wait, choose_scenario, opened, output_of, picture_of, press, show_view
 
 
 def status_of(panel) -> list[str]:
@@ -46,7 +46,7 @@ def test_each_lie_is_changed_by_a_click_in_the_camp_or_in_the_tree(stage):
 
 def test_the_worst_lies_are_shown_and_break_it(stage):
     panel = opened(stage, "generals_panel")
-    act_and_wait(panel, lambda: panel.locator('[data-preset="six"]').click())
+    choose_scenario(panel, "six")
     assert press(panel, "Show worst case").is_disabled(), "it would tell the answer"
     panel.locator('[data-option="yes"]').click()
     assert panel.locator(".fl-finding[data-verdict=right]").count() == 1
@@ -110,7 +110,7 @@ def test_each_lieutenant_has_his_own_tree(stage):
 
 def test_signed_orders_are_shown_and_held_back_by_a_click(stage):
     panel = opened(stage, "generals_panel", "reveal=True")
-    act_and_wait(panel, lambda: panel.locator('[data-preset="signed"]').click())
+    choose_scenario(panel, "signed")
     assert "Orders seen: attack + retreat" in picture_of(panel)
     row = press(panel, "C → L1: attack, click to change").last
     act_and_wait(panel, lambda: row.click())

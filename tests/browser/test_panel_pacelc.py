@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from tests.panels import act_and_wait, opened, output_of, press
+from tests.panels import act_and_wait, choose_scenario, opened, output_of, press
 
 
 def slide(panel, name: str, key: str) -> None:
@@ -32,11 +32,11 @@ def test_what_was_tried_stays_and_the_best_are_joined(stage):
         slide(panel, "w", "ArrowRight")
     assert tried(panel) == 3
     assert panel.locator("path.fl-pacelc-frontier[d^='M']").count() >= 1
-    act_and_wait(panel, lambda: panel.locator('[data-preset="leader"]').click())
+    choose_scenario(panel, "leader")
     assert tried(panel) == 4, "another scenario under the same conditions stands beside them"
-    act_and_wait(panel, lambda: panel.locator('[data-preset="home"]').click())
+    choose_scenario(panel, "home")
     assert tried(panel) == 0, "other clients cannot be compared"
-    act_and_wait(panel, lambda: panel.locator('[data-preset="at_once"]').click())
+    choose_scenario(panel, "at_once")
     assert tried(panel) == 4
     press(panel, "Clear 5 points").click()
     assert tried(panel) == 0 and not stage.complaints

@@ -7,7 +7,7 @@ import json
 import pytest
 
 from faultlab.sim.trace import KINDS as KIND_NAMES
-from tests.panels import act_and_wait, evaluate, shared_scenario, show_view
+from tests.panels import act_and_wait, choose_scenario, evaluate, shared_scenario, show_view
 from tests.waiting import until
 
 KINDS = list(KIND_NAMES)
@@ -367,7 +367,7 @@ def test_the_future_is_hidden_until_the_learner_predicts(player):
 
 def test_a_preset_brings_its_faults_and_reset_takes_back_what_was_added(player):
     notebook, panel = player(ASKED.replace("hide_after_s=0.9", "reveal=True"))
-    act_and_wait(panel, panel.locator('[data-preset="two"]').click)
+    choose_scenario(panel, "two")
     assert [f["node"] for f in state_of(panel)["faults"]] == ["D", "A"]
     assert state_of(panel)["index"] == -1
     assert panel.locator('[data-preset="two"]').get_attribute("aria-pressed") == "true"

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.panels import act_and_wait, flaws, opened, press
+from tests.panels import act_and_wait, choose_scenario, flaws, opened, press
 
 GIVES_UP = """
 from faultlab.widgets import quorum as module
@@ -62,7 +62,7 @@ def test_who_is_in_both_sets_has_another_shape(stage):
     panel = opened(stage, "quorum_panel", "reveal=True, w=2, r=2")
     shared = summary(panel).split("Nodes in both quorums: ")[1].split(".")[0].split(", ")
     assert panel.locator(".fl-quorum-node.fl-quorum-both").count() == len(shared) >= 1
-    act_and_wait(panel, lambda: panel.locator('[data-preset="not_linearizable"]').click())
+    choose_scenario(panel, "not_linearizable")
     assert panel.locator(".fl-quorum-node.fl-quorum-both").count() == 0
     assert panel.locator("svg.fl-picture .fl-wrong").text_content() == "✗ History isn't linearizable"
     assert not stage.complaints

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from tests.panels import act_and_wait, drag, opened
+from tests.panels import act_and_wait, choose_scenario, drag, opened
 
 
 def text_of(panel) -> str:
@@ -35,7 +35,7 @@ def test_a_write_that_its_own_replica_does_not_take_is_crossed_out(stage):
     panel = opened(stage, "resolution_panel", "reveal=True")
     crossed = panel.locator(".fl-resolution-gone[d^='M']")
     assert crossed.count() == 0
-    act_and_wait(panel, lambda: panel.locator('[data-preset="heard_behind"]').click())
+    choose_scenario(panel, "heard_behind")
     assert crossed.count() == 1 and not stage.complaints
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from tests.panels import act_and_wait, opened, press
+from tests.panels import act_and_wait, choose_scenario, opened, press
 
 FORGETFUL = """
 class Forgetful:
@@ -138,7 +138,7 @@ def test_past_future_and_concurrent_events_have_shapes_of_their_own(stage):
 
 def test_wrong_labels_are_marked_then_counted_then_set_right(stage):
     panel = opened(stage, "vector_clock_panel")
-    act_and_wait(panel, lambda: panel.locator('[data-preset="wrong"]').click())
+    choose_scenario(panel, "wrong")
     assert panel.locator(".fl-clocks-wrong").count() == 0
     for place in ("B4", "A7", "A1"):
         cell(panel, place).click()

@@ -21,10 +21,6 @@ export function keepPredictions(host, id) {
     const panel = current();
     if (panel.prediction !== null && isScenario(panel)) remember(fact(panel.preset), panel.prediction);
   });
-  host.addEventListener("click", ({ target }) => { if (target.closest("[data-preset]")) restore(); });
-
-  const panel = current();
-  for (const preset of panel.spec.presets) if (recall(fact(preset)) !== null) panel.answered.add(preset.name);
-  panel.head.update();
+  host.addEventListener("change", ({ target }) => { if (target.dataset.action === "preset") restore(); });
   restore();
 }

@@ -138,7 +138,17 @@ export function makeControls(panel) {
   turn.hidden = !second.childElementCount;
   const node = html("div", { class: "fl-controls-all" }, first, second, turn);
   node.hidden = !shown.length;
-  return { node, show: (params) => made.forEach((one, name) => one.show(params[name])) };
+  // Moves one control out of the rail and into `host`, and puts the previous one back.
+  const place = html("span");
+  function feature(name, host) {
+    const wanted = made.get(name)?.node ?? null;
+    if (wanted === host.firstChild) return;
+    if (host.firstChild) place.replaceWith(host.firstChild);
+    if (!wanted) return;
+    wanted.replaceWith(place);
+    host.append(wanted);
+  }
+  return { node, feature, show: (params) => made.forEach((one, name) => one.show(params[name])) };
 }
 
 // ------------------------------------------------------------------------------------------------ buttons of the picture's own

@@ -1,8 +1,7 @@
 """The base of every panel: what a panel is made of, and how the browser and Python talk.
 
-A panel is a picture with a question. Its parts are always the same and in the same places: the question above; on the
-left what is set, at most seven controls at once; on the right what happens, with its time under it, and tabs for
-further views, numbers and words. It is at most 720 px high, so that cause and effect are seen together.
+A panel opens with a question, one picture, and a caption. Explore adds the controls, at most seven at once, the time
+bar, and tabs for further views, numbers, and words. It's at most 720 px high, so cause and effect are seen together.
 
 1. Three traits, all plain JSON. `spec` says what the panel consists of (built once, in the learner's language).
    `params` holds the values of the controls and is written by the browser. `view` is what Python computed from them
@@ -16,8 +15,7 @@ further views, numbers and words. It is at most 720 px high, so that cause and e
    can still show something puts the line into `view["notice"]` instead, which dims nothing.
 5. The verdict on a prediction comes from the simulation: `compute` returns `answers`, for each question by its name
    the option that came true and a sentence with the numbers. Nothing about the outcome is typed in beforehand.
-6. A bet is a bet: until it is made, a scenario is a number, and what to watch for is not told. What stands there
-   before (question, options, controls, `reading`) must not answer it.
+6. Nothing that's visible before the prediction may answer it: question, options, scenario names, controls, `reading`.
 
 Pages without a kernel are made by `kit/page.py`. Left out: state that survives a restart of the kernel (run the cell
 again).
@@ -79,10 +77,17 @@ def shell_labels() -> dict[str, str]:
         "shown": _("Result: {option}"),
         "now": _("With these settings: {option}"),
         "presets": _("Scenario"),
+        "custom": _("Custom settings"),
+        "explore": _("Explore"),
+        "guide": _("Steps"),
+        "partition": _("partition"),
+        "resume": _("Continue"),
+        "replay": _("Replay"),
+        "play_setup": _("How we got here"),
         "more": _("More controls"),
         "fewer": _("Basic controls"),
         "views": _("Views"),
-        "run": _("Simulation"),
+        "run": _("Diagram"),
         "numbers": _("Metrics"),
         "words": _("Text summary"),
         "signs": _("Legend and shortcuts"),
@@ -226,7 +231,8 @@ class Panel(anywidget.AnyWidget):
     def describe(self) -> dict[str, Json]:
         """`title`, `question`, `controls`, `presets`, `words`, and where they are needed
 
-        `reading`: one sentence on how the picture is read, which stands above it until the bet;
+        `reading`: one sentence on how the picture is read, shown until the prediction;
+        `featured`: the one control to offer after guided playback, which `compute` may override;
         `views`: the names of the picture's views; `time`: `end_s` and `speeds` (seconds a second);
         `parts`: by its name each `part` of the panel that can be opened alone, with `..._panel(part="...")`;
         `chance`: False where nothing is drawn at random, so that no seed is shown.
@@ -236,8 +242,8 @@ class Panel(anywidget.AnyWidget):
     def compute(self, params: Mapping[str, Json]) -> dict[str, Json]:
         """The data of the picture for these values.
 
-        Anything that the topic's `draw` reads, and `answers`, `columns`, `numbers`, `summary`, `log`; with a time bar
-        also `events` (where a step goes) and `rest_s` (where the cursor stands at first).
+        Anything that the topic's `draw` reads, and `answers`, `columns`, `numbers`, `summary`, `log`, `guide` (see
+        `_guide.py`); with a time bar also `events` (where a step goes) and `rest_s` (where the cursor stands at first).
         """
         raise NotImplementedError
 

@@ -1,36 +1,25 @@
-// The head of a panel: its title, its scenarios, the question, and after the bet what came true. Until then a scenario is a
-// number: its name and what to watch for would give the answer away.
+// The head of a panel: its title, its scenarios, Explore, the question, and the verdict on the prediction.
 
-import { html, setText } from "./drawing.js";
+import { html } from "./drawing.js";
 import { button } from "./controls.js";
 
 // An answer is written like a sentence; a single letter is a name.
 const sentence = (text) => text.replace(/^\p{Ll}(?=\s?\p{Ll})/u, (first) => first.toUpperCase());
 
 export function makeHead(panel) {
-  const scenarios = makeScenarios(panel);
+  const { labels, spec: { presets, title } } = panel;
+  const scenarios = html("select", { class: "fl-scenarios", "aria-label": labels.presets, title: labels.presets, "data-action": "preset", hidden: presets.length < 2 },
+    ...presets.map(({ name, label }) => html("option", { value: name }, label)), html("option", { value: "", disabled: true, hidden: true }, labels.custom));
+  scenarios.addEventListener("change", () => panel.choosePreset(presets[scenarios.selectedIndex]));
+  const explore = button(labels.explore, () => panel.explore(panel.simple), { "data-action": "explore" });
   const question = makeQuestion(panel);
   const node = html("header", { class: "fl-head" },
-    html("div", { class: "fl-top" }, html("h4", { class: "fl-title" }, panel.spec.title), scenarios.node, panel.fullScreen.node),
+    html("div", { class: "fl-top" }, html("h4", { class: "fl-title" }, title), scenarios, explore, panel.fullScreen.node),
     question.node);
-  return { node, update() { scenarios.update(); question.update(); } };
-}
-
-function makeScenarios(panel) {
-  const { labels, spec: { presets, tabs } } = panel;
-  const buttons = presets.map((preset) => button("", () => panel.choosePreset(preset), { class: "fl-scenario-number", "data-preset": preset.name }));
-  const node = html("div", { class: "fl-scenarios", role: "group", "aria-label": labels.presets }, html("span", {}, labels.presets), ...buttons);
-  node.hidden = presets.length < (tabs ? 2 : 1);  // in a part there may be nothing to choose from
   function update() {
-    presets.forEach((preset, i) => {
-      const known = panel.knows(preset);
-      const name = known ? `${i + 1}: ${preset.label}` : `${i + 1}`;
-      buttons[i].setAttribute("aria-pressed", String(preset === panel.preset));
-      buttons[i].setAttribute("aria-label", `${labels.presets} ${name}`);
-      buttons[i].title = known ? preset.label : "";
-      buttons[i].classList.toggle("fl-scenario-seen", panel.answered.has(preset.name));
-      setText(buttons[i], panel.spec.recorded && known ? preset.label : `${i + 1}`);
-    });
+    scenarios.value = panel.preset?.name ?? "";
+    explore.ariaPressed = String(!panel.simple);
+    question.update();
   }
   return { node, update };
 }
@@ -52,7 +41,7 @@ function makeQuestion(panel) {
 
   // The pressed button disappears, so the result takes the focus.
   function commit(prediction) {
-    panel.reveal(prediction);
+    panel.predict(prediction);
     finding.focus({ preventScroll: true });
   }
 
@@ -120,5 +109,5 @@ function showFinding(node, panel) {
   const parts = verdict === "right" ? [pill("right", "✓ ", labels.predicted, prediction), html("strong", {}, labels.right)]
     : verdict === "wrong" ? [pill("wrong", "✗ ", labels.predicted, prediction), pill("right", "", labels.correct, answer)]
     : labelOf(answer) ? [pill("plain", "", untouched ? labels.shown : labels.now, answer)] : [];
-  node.replaceChildren(...parts.flatMap((part) => [part, " "]), because);
+  node.replaceChildren(...parts.flatMap((part) => [part, " "]), html("span", { class: "fl-because" }, because));
 }

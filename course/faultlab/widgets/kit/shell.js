@@ -1,4 +1,5 @@
-// The shell of every panel: the question above, what is set on the left, what happens on the right with its time below.
+// The shell of every panel. It opens with the question, the first view, and a caption (_guide.js). Explore replaces the caption
+// with the controls, the other views, and the time bar.
 //
 // A topic's `picture.js` exports `picture`, or a function that makes one where it keeps something for a panel: a notebook may show
 // the same panel twice. It is one view, or has several in `views`; `spec.views` holds their names:
@@ -26,6 +27,8 @@
 //
 // ctx: svg, width, height, params, view, spec, words, revealed, time, reduced, x (the scale of the time axis),
 //   narrow            true below 600 px of room, as on a phone (330 px). The panel then has the class `fl-narrow`.
+//   simple            true until the learner clicks Explore. The panel then has the class `fl-simple`.
+//   step              the current step of guided playback, or null. The last one has `final` set.
 //   grow(bottom)      in a narrow panel, make the drawing at least this tall: for text that wraps. Call it from `draw`.
 //   set(name, value)  change a control     seek(t)  move the time cursor     id(name)  an id unique to this panel
 //   add(step)         one more step in the list that the learner builds      redraw()  after a change that Python need not know
@@ -36,6 +39,7 @@
 import { clamp, fill, html, isNarrow, OWN_KEYS, same } from "./drawing.js";
 import { makeActions, makeControls, button } from "./controls.js";
 import { makeFullScreen } from "./fullscreen.js";
+import { Guide } from "./_guide.js";
 import { makeLink } from "./link.js";
 import { makeFoot, makeSheet } from "./share.js";
 import { makeHead } from "./question.js";
@@ -65,7 +69,7 @@ class FaultlabPanel {
     this.prediction = null;
     this.revealed = Boolean(this.spec.reveal) || !this.spec.question;
     this.revealedFor = this.revealed ? this.scenarioKey() : null;
-    this.answered = new Set();
+    this.simple = true;
     this.preset = this.spec.presets.find((p) => this.isAt(p)) ?? null;
     this.asked = this.preset?.question ?? this.spec.question;
     this.start = { ...this.params };
@@ -85,6 +89,7 @@ class FaultlabPanel {
     else if (this.view.notice) this.status(this.view.notice, true);
     this.time = this.restingTime();
     this.redraw();
+    this.settle();
     if (this.incomplete) this.link.ask(this.params);
   }
 
@@ -108,9 +113,11 @@ class FaultlabPanel {
       get revealed() { return panel.revealed; },
       get time() { return panel.time; },
       get narrow() { return isNarrow(panel.width); },
+      get simple() { return panel.simple; },
+      get step() { return panel.simple ? panel.guide.step : null; },
       get reduced() { return motion.matches; },
       get x() { return panel.timeBar.scaleFor(this.width); },
-      set: (name, value) => panel.set(name, value),
+      set: (name, value, options) => panel.set(name, value, options),
       add: (step) => panel.set("steps", [...panel.params.steps, step]),
       ask: () => { panel.askAgain(); panel.redraw(); },
       redraw: () => panel.redraw(),
@@ -134,9 +141,10 @@ class FaultlabPanel {
   build(el) {
     const { picture, spec } = this;
     this.root = html("section", {
-      class: `fl-panel fl-${spec.topic}${spec.recorded ? " fl-recorded" : ""}`, ...OWN_KEYS, "aria-label": spec.title, lang: spec.language,
+      class: `fl-panel fl-simple fl-${spec.topic}${spec.recorded ? " fl-recorded" : ""}`, ...OWN_KEYS, "aria-label": spec.title, lang: spec.language,
     });
     this.root.faultlab = this;  // for tests, and for the curious at the browser's console
+    this.guide = new Guide(this);
     this.timeline = picture.timeline?.(this) ?? (spec.time ? secondsOf(this) : null);
     this.timeBar = makeTimeBar(this, this.timeline);
     this.fullScreen = makeFullScreen(this, el);
@@ -151,7 +159,7 @@ class FaultlabPanel {
     const signs = picture.signs ? this.makeSigns(sheets) : null;
     this.main = html("div", { class: "fl-main" }, html("div", { class: "fl-bar" }, this.views.tabs, signs), this.note.node, this.views.node, this.timeBar.node, ...sheets);
     this.body = html("div", { class: "fl-body" }, this.rail, this.main);
-    this.root.append(this.head.node, this.body);
+    this.root.append(this.head.node, this.body, this.guide.node);
     el.replaceChildren(this.root);
     this.player = this.timeline ? makePlayer(this, this.timeline) : null;
     picture.build?.(this);
@@ -188,7 +196,7 @@ class FaultlabPanel {
       this.draw();
     }
     // A wide panel never shrinks, so nothing jumps when the rail has less to offer.
-    if (!this.ctx.narrow) this.body.style.minHeight = `${this.body.offsetHeight}px`;
+    if (!this.ctx.narrow && !this.simple) this.body.style.minHeight = `${this.body.offsetHeight}px`;
   }
 
   // In a narrow panel the controls follow the picture, for the keyboard and screen readers too.
@@ -207,9 +215,46 @@ class FaultlabPanel {
 
   // ---- what the learner does
 
-  set(name, value) {
+  explore(on) {
+    this.pause();
+    this.simple = !on;
+    this.root.classList.toggle("fl-simple", this.simple);
+    this.body.style.minHeight = "";
+    this.holdHeights(false);
+    this.views.remeasure();
+    this.width = this.room() || this.width;
+    this.redraw();
+    if (on && this.spec.time) this.seek(this.restingTime());
+    this.settle();
+  }
+
+  pause() {
+    this.guide.stop();
+    this.player?.pause();
+  }
+
+  // Shows the last available step, unless the timeline has placed its cursor itself.
+  settle() {
+    if (!this.simple || !this.drawable) return;
+    if (!this.timeline?.placed) return this.guide.show();
+    this.guide.follow(true);
+    this.draw();
+  }
+
+  // Reveals the result, and plays the steps that lead to it.
+  predict(prediction) {
+    const known = this.guide.steps.length;
+    this.reveal(prediction);
+    if (!this.simple || !this.drawable) return;
+    this.guide.show(known - 1);
+    this.guide.play();
+  }
+
+  // With `fork`, the change takes effect at the cursor, so guided playback continues from there.
+  set(name, value, { fork = false } = {}) {
     if (same(this.params[name], value)) return;
     if (this.spec.recorded) return this.status(this.labels.recorded);
+    this.forked = fork;
     this.holdHeights(true);
     this.params = { ...this.params, [name]: value };
     if (this.preset && !this.isAt(this.preset)) this.preset = null;
@@ -221,6 +266,7 @@ class FaultlabPanel {
 
   showValues() {
     this.controls.show(this.params);
+    this.controls.feature(this.simple && this.revealed ? this.view.featured ?? this.spec.featured : null, this.guide.featured);
     this.actions.update();
     this.rail.hidden = [...this.rail.children].every((one) => one.hidden);
     this.head.update();
@@ -244,7 +290,7 @@ class FaultlabPanel {
   }
 
   choosePreset(preset) {
-    this.player?.pause();
+    this.pause();
     this.replace({ ...this.defaults(), ...preset.params });
     this.preset = preset;
     this.askAgain();
@@ -252,7 +298,7 @@ class FaultlabPanel {
   }
 
   reset() {
-    this.player?.pause();
+    this.pause();
     this.replace(this.start);
     this.askAgain();
     this.redraw();
@@ -270,21 +316,16 @@ class FaultlabPanel {
     this.prediction = prediction;
     this.revealed = true;
     this.revealedFor = this.scenarioKey();
-    if (this.preset) this.answered.add(this.preset.name);
     this.redraw();
     this.picture.revealed?.(this.ctx);
+    this.settle();
     this.root.dispatchEvent(new CustomEvent("faultlab-reveal", { bubbles: true }));
-  }
-
-  // Whether the name of a scenario gives nothing away any more.
-  knows(preset) {
-    return this.startRevealed || this.answered.has(preset.name) || !(preset.question ?? this.spec.question);
   }
 
   seek(time) {
     this.time = clamp(time, 0, this.timeEnd());
     this.timeBar.update();
-    if (!this.view.error && !this.incomplete) this.views.tick();
+    if (this.drawable) this.views.tick();
   }
 
   // ---- what Python answers
@@ -300,11 +341,16 @@ class FaultlabPanel {
     if (this.restart) {
       this.time = this.restingTime();
       this.picture.restart?.(this.ctx);
-      if (this.ctx.narrow) this.views.remeasure();
+      if (this.ctx.narrow || this.simple) this.views.remeasure();
     }
     this.restart = false;
     this.time = Math.min(this.time, this.timeEnd());
     this.redraw();
+    if (this.forked && this.simple) {
+      this.guide.follow(true);
+      if (!this.guide.finished) this.guide.play();
+    } else this.settle();
+    this.forked = false;
     if (view.notice) this.status(view.notice, true);
   }
 
@@ -337,12 +383,15 @@ class FaultlabPanel {
     const wanted = { ...this.defaults(), ...preset.params };
     return Object.entries(wanted).every(([name, value]) => name === "seed" || same(this.params[name], value));
   }
+  get drawable() { return !this.view.error && !this.incomplete; }
   scenarioKey() { return JSON.stringify(this.params); }
   timeEnd() { return this.view.time_end_s ?? this.spec.time?.end_s ?? 0; }
   restingTime() { return this.view.rest_s ?? this.timeEnd(); }
 
   prepare() {
-    if (!this.view.error && !this.incomplete) this.picture.prepare?.(this.view, this.ctx);
+    if (!this.drawable) return;
+    this.picture.prepare?.(this.view, this.ctx);
+    this.guide.load();
   }
 
   redraw() {
@@ -355,15 +404,17 @@ class FaultlabPanel {
 
   draw() {
     this.arrange();
-    if (this.view.error || this.incomplete) return;
+    if (!this.drawable) return;
     this.prepare();
     this.timeBar.draw(this.width);
     this.views.draw(this.width);
+    this.guide.update();
     this.root.dataset.seq = this.view.seq;
   }
 
   close() {
     clearTimeout(this.resting);
+    this.guide.stop();
     this.player?.close();
     this.picture.close?.(this);
     this.fullScreen.close();

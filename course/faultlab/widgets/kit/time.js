@@ -29,6 +29,7 @@ function iconButton(icon, label, onClick, action) {
 //   unit                 optional: what stands after the last tick, in place of “s”; "" for nothing
 //   usual()              optional: which of the speeds to begin with
 //   last                 optional: how far it may be played now, also before the bet
+//   steps(), placed      optional: the steps of guided playback in its own units, and whether it opens where its cursor is
 //   marks()              optional: [[moment, kind], ...], where something happened; theme.css has `.fl-time-<kind>`
 export function secondsOf(panel) {
   const { labels, spec, ctx } = panel;
@@ -121,17 +122,19 @@ export function makeTimeBar(panel, timeline) {
     setAttributes(range, { min: timeline.start, max: Math.max(timeline.end, timeline.start + 1e-6) });
     const [left, right] = margins();
     setAttributes(node, { style: `--fl-left: ${left}px; --fl-right: ${right}px` });
+    node.classList.toggle("fl-time-unused", panel.views.now.view?.cursor === false);
     drawAxis(width);
     update();
   }
   function update() {
     if (!timeline || panel.view.error || panel.incomplete) return;
     const { start, end, time } = timeline;
+    panel.guide.follow();
     range.value = time;
     const text = timeline.clock();
     setText(clock, text);
     // The clock and the speed share a line with the ticks, which give way to them.
-    const taken = panel.ctx.narrow ? -Infinity : widthOf(text.replace(/\d/g, "0"), 600) + widthOf(select.selectedOptions[0]?.text ?? "") + 12;
+    const taken = panel.ctx.narrow || panel.simple ? -Infinity : widthOf(text.replace(/\d/g, "0"), 600) + widthOf(select.selectedOptions[0]?.text ?? "") + 12;
     for (const [label, from] of tickLabels) setAttributes(label, { display: from < taken ? "none" : null });
     range.setAttribute("aria-valuetext", timeline.spoken?.() ?? text);
     range.style.setProperty("--fl-share", `${round(((time - start) / (end - start || 1)) * 100)}%`);
@@ -144,6 +147,9 @@ export function makeTimeBar(panel, timeline) {
     if (!timeline || view.cursor === false) return;
     const at_ = round(scaleFor(panel.ctx.width)(timeline.time));
     const [top, bottom] = view.cursor?.(panel.view, panel.ctx) ?? [0, panel.ctx.height];
+    // Guided playback uncovers the run as it goes.
+    const ahead = panel.ctx.step && !panel.guide.finished && timeline.time < timeline.end;
+    mark(svg, "rect", "time-veil", { x: at_, y: top, width: ahead ? Math.max(0, x.range[1] + 4 - at_) : 0, height: bottom - top, class: "fl-veil fl-answer" });
     mark(svg, "line", "time-cursor", { x1: at_, x2: at_, y1: top, y2: bottom, class: "fl-cursor fl-answer" });
   }
   // Whoever presses the ground of the picture moves the cursor there, and goes on by dragging.
@@ -189,6 +195,7 @@ export function makePlayer(panel, timeline) {
     panel.timeBar.update();
   }
   function pause() {
+    panel.guide.stop();
     if (frame !== null) cancelAnimationFrame(frame);
     frame = null;
     panel.timeBar.update();

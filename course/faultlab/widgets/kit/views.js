@@ -17,7 +17,6 @@ export function makeViews(panel) {
 
   for (const one of all) {
     one.tab = button(spec.views?.[one.name] ?? labels[one.name] ?? one.name, () => show(one), { class: "fl-tab", role: "tab", "data-view": one.name, id: panel.id(`tab-${one.name}`) });
-    setAttributes(one.node, { role: "tabpanel", "aria-labelledby": one.tab.id });
     tabs.append(one.tab);
   }
   tabs.addEventListener("keydown", (event) => {
@@ -38,13 +37,13 @@ export function makeViews(panel) {
   }
   // Before the bet there is only the first view: the others tell what came of it.
   function update() {
-    if (!panel.revealed || now.empty()) now = own[0];
+    if (panel.simple || !panel.revealed || now.empty()) now = own[0];
     for (const one of all) {
       const chosen = one === now;
       setAttributes(one.tab, { "aria-selected": String(chosen), tabindex: chosen ? 0 : -1 });
       one.tab.hidden = one.empty();
       one.tab.disabled = !panel.revealed && one !== own[0];
-      one.node.hidden = !chosen;
+      setAttributes(one.node, { role: panel.simple ? "group" : "tabpanel", "aria-labelledby": one.tab.id, hidden: !chosen });
     }
     for (const one of others) one.update();
   }
@@ -63,7 +62,7 @@ export function makeViews(panel) {
       one.node.style.minHeight = narrow ? `${one.tallest}px` : "";
     });
     measuredAt = width;
-    node.style.height = narrow ? "" : `${Math.max(...own.map((one) => one.tallest))}px`;
+    node.style.height = narrow ? "" : `${Math.max(...(panel.simple ? [now] : own).map((one) => one.tallest))}px`;
     return heights;
   }
   function draw(width) {
@@ -91,6 +90,7 @@ export function makeViews(panel) {
     if (!now.view) return;
     now.view.tick?.(panel.view, panel.ctx);
     panel.timeBar.cursor(now);
+    panel.guide.drawSpots(now.svg);
   }
   return {
     node, tabs, update, draw, grow, tick, first: own[0],
@@ -166,7 +166,7 @@ export function makeNote(panel) {
   let shown = null;
   function update() {
     const { preset } = panel;
-    const told = panel.revealed && preset !== null && panel.knows(preset);
+    const told = panel.revealed && preset !== null;
     // Where nothing can be tried, it says what came of it.
     const about = !told ? "" : spec.recorded ? panel.view.summary ?? "" : preset.watch;
     const now = told ? `${preset.name} ${about}` : "";

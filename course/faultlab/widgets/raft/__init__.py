@@ -369,18 +369,15 @@ STORIES: dict[str, Story] = {
         2.0,
         _how_long_nobody_leads,
         N_("Leader crash"),
-        N_(
-            "The other nodes notice the crash only when a timer expires. The thin bars under B and C show the time "
-            "left."
-        ),
+        N_("The other nodes notice the crash only when a timer expires."),
         N_("The leader, A, crashes and restarts 2.5 s later. How long does the cluster go without a leader?"),
         {"moment": N_("Less than 0.1 s"), "second": N_("About 1–2 s"), "back": N_("Until A restarts")},
     ),
     "split_vote": Story(
         raft_stages.SPLIT_VOTE,
-        0.205,
+        0.2105,
         _who_wins_first,
-        N_("Split vote"),
+        N_("Two candidates"),
         N_("Two candidates split the votes, so neither wins. Whichever times out first wins in the next term."),
         N_(
             "One of five nodes is down. A and B start elections for term 1 at almost the same time. Who wins that term?"
@@ -391,7 +388,7 @@ STORIES: dict[str, Story] = {
         raft_stages.STALE_LEADER,
         1.35,
         _what_becomes_of_bob,
-        N_("Stale leader"),
+        N_("Isolated leader"),
         N_("An isolated leader can append entries to its own log, but it can't commit them without a quorum."),
         N_(
             "A partition isolates the leader, A. Bob sends A a write, and later the partition heals. What happens to "
@@ -407,7 +404,7 @@ STORIES: dict[str, Story] = {
         raft_stages.FIGURE_8,
         2.05,
         _does_a_majority_last,
-        N_("Earlier-term entry"),
+        N_("Earlier-term entry (Figure 8)"),
         N_("A quorum isn't enough to commit an entry from an earlier term. Disable “Own-term commits” to see why."),
         N_(
             "Bob's entry from term 2 is on three of the five nodes when A, the leader in term 4, crashes. Does the "
@@ -696,8 +693,8 @@ class RaftPanel(PlayerPanel):
             "question": next(one["question"] for one in shown if one["name"] == self.first),
             "controls": self._controls(),
             "presets": shown,
-            "views": {"run": _("Simulation"), "promises": _("Safety"), "roles": _("Roles")},
-            "reading": _("Each row is a node's timeline. A solid bar marks a leader, and boxes are log entries."),
+            "views": {"promises": _("Safety"), "roles": _("Roles")},
+            "reading": _("Each circle is a server. If its timer runs out, it starts an election for a new term."),
             "words": raft_words(),
             "parts": {"elections": self._elections()},
         }
@@ -706,12 +703,8 @@ class RaftPanel(PlayerPanel):
         return part(
             ELECTIONS,
             ["pre_vote"],
-            ["run", "schedule", "words"],
+            ["cluster", "run", "schedule", "words"],
             title=_("Raft: leader election"),
-            reading=_(
-                "Each row is a node's timeline, and a solid bar marks the leader. Each election starts a new "
-                "numbered term."
-            ),
             words=election_words(),
             chance=False,
             logs=False,
@@ -798,6 +791,11 @@ class RaftPanel(PlayerPanel):
         shown = [found[name] for name in asked if NEEDS.get(name) not in missing]
         return trace.with_findings(*(Finding(f.name, f.kind, f.status, said(f.because), f.event) for f in shown))
 
+    def _story(self, trace: Trace, view: Mapping[str, Json]) -> dict[str, Json]:
+        from faultlab.widgets.raft._story import raft_story  # it imports this module
+
+        return raft_story(trace, logs=not self.elections) or super()._story(trace, view)
+
     def answers(self, trace: Trace, params: Mapping[str, Json]) -> Mapping[str, Mapping[str, str]]:
         try:
             return {params["story"]: STORIES[params["story"]].answer(trace)}
@@ -807,15 +805,14 @@ class RaftPanel(PlayerPanel):
     def extra(self, trace: Trace, params: Mapping[str, Json]) -> Mapping[str, Json]:
         table = raft.PRE_VOTE_TRANSITIONS if params.get("pre_vote") else raft.TRANSITIONS
         staged = STORIES[params["story"]]
-        at_random = params.get("timeouts", "random") == "random"
         told = {
             "logs": log_changes(trace),
             "turns": turns(trace, table),
             "terms": terms(trace),
             "transitions": [[old, event, new] for (old, event), new in table.items()],
-            "timeout_max_s": RANDOM_TIMEOUT_S[1] if at_random else max(staged.run.timeouts_s.values()),
         }
         view = {"raft": told, "hide_after_s": staged.hide_after_s, "notice": self._notice}
+        view["featured"] = {"one_cable": "pre_vote", "high_term": "pre_vote", "figure_8": "flaw"}.get(params["story"])
         try:
             return view | in_words(trace, logs=not self.elections)
         except (KeyError, TypeError, AttributeError, IndexError, ValueError):
@@ -915,12 +912,6 @@ def raft_words() -> dict[str, Json]:
         },
         "term": _("term {n}"),
         "voted": _("voted for {name}"),
-        "sign_timer": _("time until the node's next timer fires"),
-        "sign_votes": _("a candidate's votes (the tick marks the quorum)"),
-        "timer": _("Time left (ms)"),
-        "committed": _("committed"),
-        "uncommitted": _("not committed"),
-        "matched": _("last acknowledged"),
         "crashed": _("crashed"),
         "paused": _("paused"),
         "last": _("{t} s, {node}: {old} → {new} ({what})"),
@@ -934,7 +925,6 @@ def raft_words() -> dict[str, Json]:
         "asks_max": ASKS_MAX,
         "asked": _("{t} s: write x = {value} to {node}"),
         "row": _("{node}: {role}, term {term}; log: {log}; commit index: {n}"),
-        "entry": _("Index {index}, term {term}: {command}"),
         "empty": _("(empty)"),
     }
 

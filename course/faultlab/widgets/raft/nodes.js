@@ -1,12 +1,11 @@
-// What a Raft node is at the cursor: its role, term, vote, votes and log.
+// What a Raft node is at the cursor: its role, term, vote, and log.
 
+import { hueClass } from "../kit/_cluster/view.js";
 import { statusAt, roleOf } from "../kit/player/trace.js";
-
-const HUES = 5;
 
 const bare = (text) => (text ?? "").replace(/^['"]|['"]$/g, "");
 const plainWord = (text) => { const word = bare(text); return word === "None" ? "" : word; };
-export const hueOf = (term) => (Number.isInteger(term) ? `fl-raft-hue${((term % HUES) + HUES) % HUES}` : "");
+export const hueOf = hueClass;
 const lastUpTo = (items, index) => items.findLast(([event]) => event <= index);
 
 // ------------------------------------------------------------------------------------------------ what a node is at the cursor
@@ -18,17 +17,6 @@ export function rebuildLogs(trace, changes) {
   return logs;
 }
 
-// Names in a set, a list or a mapping as Python writes them; a class of the learner's may count its votes instead.
-function votesOf(text) {
-  const count = Number(text);
-  if (text && Number.isInteger(count)) return count;
-  return new Set([...(text ?? "").matchAll(/'([^']*)'/g)].map((found) => found[1])).size;
-}
-
-function matchesOf(text) {
-  return new Map([...(text ?? "").matchAll(/'([^']*)': (\d+)/g)].map(([, name, index]) => [name, Number(index)]));
-}
-
 export function nodeNow(player, who) {
   const { trace, index, roleField } = player;
   const status = statusAt(trace, who, index);
@@ -37,7 +25,6 @@ export function nodeNow(player, who) {
   return {
     status, role, term, sign: roleOf(role), commit: Number(player.value(who, "commit_index")) || 0,
     voted: plainWord(player.value(who, status === "crashed" ? "disk.voted_for" : "voted_for")),
-    votes: votesOf(player.value(who, "votes")), matches: matchesOf(player.value(who, "match_index")),
     log: lastUpTo(player.raft.logs[who], index)[1],
   };
 }

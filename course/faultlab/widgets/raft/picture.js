@@ -1,9 +1,8 @@
-// Raft in the trace player: the run with its leaders and logs first, then the messages, the promises of Figure 3 and the roles.
+// Raft in the trace player: the cluster, then the timeline, the messages, the promises of Figure 3 and the roles.
 
-import { fill, mark, shapes } from "../kit/drawing.js";
+import { fill } from "../kit/drawing.js";
 import { addAtCursor } from "../kit/player/faults.js";
 import { playerPicture } from "../kit/player/player.js";
-import { fillSigns, sign } from "../kit/player/signs.js";
 import { textWidth } from "../kit/player/space.js";
 import { chosenNode, hueOf, rebuildLogs } from "./nodes.js";
 import { makePromises } from "./promises.js";
@@ -53,22 +52,6 @@ const planned = (ctx) => ctx.params.asks.map(({ at_s, node }, i) => ({
   remove: () => ctx.set("asks", ctx.params.asks.filter((_, k) => k !== i)),
 }));
 
-// Besides those of the player: what stands under a node's role in the first view.
-function signs(host, ctx) {
-  fillSigns(host, ctx);
-  host.querySelector("ul").append(
-    sign(ctx, ctx.words.sign_votes, (svg) => {
-      mark(svg, "path", "full", { d: shapes("dot", [[4, 12], [13, 12]], 3.6), class: "fl-raft-vote" });
-      mark(svg, "path", "free", { d: shapes("dot", [[28, 12]], 3.2), class: "fl-raft-no-vote" });
-      mark(svg, "path", "majority", { d: "M20.5 6v12", class: "fl-raft-majority" });
-    }),
-    sign(ctx, ctx.words.sign_timer, (svg) => {
-      mark(svg, "rect", "room", { x: 2, y: 10, width: 32, height: 4, rx: 2, class: "fl-raft-timer-room" });
-      mark(svg, "rect", "left", { x: 2, y: 10, width: 20, height: 4, rx: 2, class: "fl-raft-timer" });
-    }),
-  );
-}
-
 export function picture() {
   const player = playerPicture({
     first: { run: makeRun() },
@@ -93,5 +76,5 @@ export function picture() {
     },
   });
   delete player.views.findings;  // the promises say more
-  return { ...player, signs, left: 110, right: (_width, ctx) => (ctx.narrow ? 8 : ctx.spec.logs === false ? 16 : 190) };
+  return { ...player, left: 110, right: (_width, ctx) => (ctx.narrow ? 8 : 16) };
 }

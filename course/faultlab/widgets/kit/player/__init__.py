@@ -47,6 +47,7 @@ from faultlab.sim.timeline import Timeline
 from faultlab.sim.trace import GONE, KINDS, Trace
 from faultlab.widgets.kit import modules
 from faultlab.widgets.kit.panel import Json, Panel, assemble_spec, hidden_list, style
+from faultlab.widgets.kit.player._narrator import narrate
 from faultlab.widgets.kit.player.values import as_json
 from faultlab.wording import said
 
@@ -323,6 +324,8 @@ def _fault_words() -> dict[str, str]:
         "f_resume": _("resume {node}"),
         "f_partition": _("partition {groups}"),
         "f_cut": _("cut link {node} → {other}"),
+        "cut_link": _("cut the link {node}–{other}"),
+        "click_hint": _("Click a node to crash it, or a link to cut it."),
         "f_heal": _("heal the network"),
         "f_loss": _("set loss rate to {rate}"),
         "f_skew": _("skew the clock on {node}"),
@@ -410,6 +413,10 @@ class PlayerPanel(Panel):
         """More data for the topic's own part of the picture, and `numbers`, `columns`, `summary` of the shell."""
         return {}
 
+    def _story(self, trace: Trace, view: Mapping[str, Json]) -> dict[str, Json]:
+        """The cluster view and its steps. See `_story.py`."""
+        return narrate(trace, self.first_fields)
+
     def first_faults(self) -> Schedule:
         """The faults that a fresh panel shows as if added by hand: the learner may remove them."""
         return ()
@@ -443,6 +450,7 @@ class PlayerPanel(Panel):
         self.trace = self._judge(trace, kept, setup.properties, last)
         view = {"summary": summary(self.trace), "answers": dict(self.answers(self.trace, params))}
         view |= as_json(dict(self.extra(self.trace, params)))
+        view |= as_json(self._story(self.trace, view))
         return view | {"trace": self._wire.message(self.trace, kept, self._have)}
 
     def _judge(self, trace: Trace, kept: int, properties: Sequence[Property], last: Trace | None) -> Trace:
@@ -547,7 +555,8 @@ class TracePanel(Panel):
 
 def view_names() -> dict[str, str]:
     """The names of the player's tabs."""
-    return {"messages": _("Messages"), "fields": _("Fields"), "findings": _("Properties"), "schedule": _("Faults")}
+    names = {"cluster": _("Cluster"), "run": _("Timeline"), "messages": _("Messages"), "fields": _("State")}
+    return names | {"findings": _("Properties"), "schedule": _("Faults")}
 
 
 def player_spec(
@@ -578,7 +587,7 @@ def still_spec(
 
 def still_view(trace: Trace, answers: Answers | None = None) -> dict[str, Json]:
     told = dict(answers(trace)) if answers else {}
-    return {"summary": summary(trace), "answers": told, "trace": Wire().message(trace)}
+    return {"summary": summary(trace), "answers": told, "trace": Wire().message(trace)} | as_json(narrate(trace))
 
 
 def error_notice(trace: Trace) -> dict[str, Json]:

@@ -44,7 +44,7 @@ export function addAtCursor(player, name, entry) {
   const at_s = momentAfter(player.trace, player.index, nowOf(player));
   player.runner.pause();
   player.forkAt = at_s;
-  player.panel.set(name, [...player.panel.params[name], { at_s, ...entry }]);
+  player.panel.set(name, [...player.panel.params[name], { at_s, ...entry }], { fork: true });
 }
 
 const act = (player, key, fault, disabled = false) => ({ key, text: player.words[`do_${key}`], disabled, act: () => addAtCursor(player, "faults", fault()) });

@@ -3,7 +3,7 @@
 // A topic that runs a protocol makes its picture of this one:
 //
 //   export const picture = () => playerPicture({
-//     first: { run: {...} }            views that stand before the messages; the cursor then rests where the run may be played to
+//     first: { run: {...} }            views between the cluster and the messages; the cursor then rests where the run may be played to
 //     more: { promises: {...} }        views after the fields
 //     receive(view, spec)              what the topic adds to a new trace: `view.trace` is decoded already
 //     prepare(view, ctx)               what its views need of a new trace: `ctx.player` has it
@@ -17,6 +17,7 @@
 
 import { clamp, fill, html } from "../drawing.js";
 import { mountPanel } from "../shell.js";
+import { makeCluster } from "./_cluster.js";
 import { faultActions, faultState, makeSchedule } from "./faults.js";
 import { makeMessages } from "./messages.js";
 import { fillSigns } from "./signs.js";
@@ -63,6 +64,8 @@ class TracePlayer {
       spoken: () => `${player.clock()}, ${fill(player.words.event_of, { i: player.index + 1, n: player.trace?.n ?? 0 })}`,
       tickText: (t) => player.ctx.number(player.mode === "rows" ? t + 1 : t, 4),
       marks: () => player.happened(),
+      get placed() { return !player.rests; },
+      steps: () => player.view.guide.map((step) => (player.mode === "rows" ? { ...step, since: step.events[0] - 1, at: step.events[1] } : step)),
     };
   }
 
@@ -192,7 +195,7 @@ class TracePlayer {
     this.panel.timeBar.update();
     // Rebuilding the buttons on every frame is too slow, so during playback, do it only when other faults become possible.
     const state = faultState(this);
-    if (!this.runner?.playing || state !== this.faultState) this.panel.actions.update();
+    if (!this.panel.simple && (!this.runner?.playing || state !== this.faultState)) this.panel.actions.update();
     this.faultState = state;
   }
 
@@ -273,7 +276,7 @@ const switchedOff = (row) => (row.buttons ? { ...row, buttons: row.buttons.map((
 export function playerPicture({ first = {}, more = {}, receive = (view) => view, prepare = () => {}, actions = () => [], after = () => [], planned = () => [], restart = () => {} } = {}) {
   const rests = Object.keys(first).length > 0;
   return {
-    views: { ...first, messages: makeMessages(), ...more, fields: makeFields(), findings: makeFindings(), schedule: makeSchedule(planned) },
+    views: { cluster: makeCluster(), ...first, messages: makeMessages(), ...more, fields: makeFields(), findings: makeFindings(), schedule: makeSchedule(planned) },
     timeline(panel) {
       panel.ctx.player = new TracePlayer(panel);
       panel.ctx.player.rests = rests;

@@ -1,0 +1,94 @@
+// The geometry of the cluster view: where nodes, barriers, and labels go.
+
+export const between = (a, b, share) => ({ x: a.x + (b.x - a.x) * share, y: a.y + (b.y - a.y) * share });
+export const distance = (a, b) => Math.hypot(b.x - a.x, b.y - a.y);
+const dot = (a, b) => a.x * b.x + a.y * b.y;
+const CLIENT_GAP_PX = 96;
+
+// Returns the nodes by name, each with `x`, `y`, and whether its label goes `above` it.
+export function placeNodes(nodes, { width, height, radius }) {
+  const ring = nodes.filter((node) => !node.place && !node.near);
+  const angles = ring.map((_node, i) => 2 * Math.PI * (i - (ring.length % 2 ? 0 : 0.5)) / ring.length);
+  const levels = angles.map((angle) => -Math.cos(angle));
+  const [top, bottom] = [Math.min(...levels), Math.max(...levels)];
+  const margin = radius + 46;
+  const placed = new Map();
+  for (const node of nodes.filter((one) => !one.near)) {
+    const i = ring.indexOf(node);
+    const level = ring.length > 2 ? (levels[i] - top) / (bottom - top) : 0.5;
+    const x = node.place ? node.place[0] * width : width / 2 + Math.sin(angles[i]) * Math.min(width / 2 - 52, Math.max(width * 0.3, 130), 210);
+    const y = node.place ? node.place[1] * height : margin + level * (height - 2 * margin);
+    placed.set(node.name, { above: y < height / 2 - 1, ...node, x, y });
+  }
+  for (const node of nodes.filter((one) => placed.has(one.near))) {
+    const { x, y, above } = placed.get(node.near);
+    const beside = x + (x > width / 2 + 1 ? CLIENT_GAP_PX : -CLIENT_GAP_PX);
+    const inside = Math.max(20, Math.min(width - 20, beside));
+    const crowded = Math.abs(inside - x) < 68;
+    const shift = above ? 66 : -66;
+    placed.set(node.name, { ...node, x: inside, y: crowded ? y + shift : y - 8, above: crowded ? !above : above });
+  }
+  return placed;
+}
+
+// The groups of nodes that can still reach each other, smallest first.
+function sidesOf(links) {
+  const sides = new Map(links.flatMap(({ a, b }) => [[a, [a]], [b, [b]]]));
+  for (const { a, b } of links.filter((link) => !link.cut)) {
+    const joined = [...new Set([...sides.get(a), ...sides.get(b)])];
+    for (const node of joined) sides.set(node, joined);
+  }
+  return [...new Set(sides.values())].sort((one, other) => one.length - other.length);
+}
+
+// The straight line that leaves the widest gap between two groups of nodes.
+function separate(side, others) {
+  let best = { gap: -Infinity };
+  for (let degrees = 0; degrees < 360; degrees += 6) {
+    const normal = { x: Math.cos(degrees * Math.PI / 180), y: Math.sin(degrees * Math.PI / 180) };
+    const near = Math.max(...side.map((node) => dot(node, normal)));
+    const far = Math.min(...others.map((node) => dot(node, normal)));
+    if (far - near > best.gap) best = { gap: far - near, normal, offset: (near + far) / 2 };
+  }
+  return best;
+}
+
+// Returns the ends of each barrier, and sets `blockedAt` on each cut link. Where one line can separate a side from the rest,
+// it gets one barrier. Any other cut link gets its own.
+export function placeBarriers(links, radius) {
+  const barriers = [];
+  function add(points, normal, overhang) {
+    const along = { x: -normal.y * overhang, y: normal.x * overhang };
+    points.sort((a, b) => dot(a, along) - dot(b, along));
+    barriers.push([{ x: points[0].x - along.x, y: points[0].y - along.y }, { x: points.at(-1).x + along.x, y: points.at(-1).y + along.y }]);
+  }
+  const sides = sidesOf(links);
+  for (const side of sides.slice(0, -1)) {
+    const { gap, normal, offset } = separate(side, sides.filter((other) => other !== side).flat());
+    const crossing = links.filter(({ a, b }) => side.includes(a) !== side.includes(b));
+    if (gap < 2 * radius + 8 || !crossing.length) continue;
+    for (const link of crossing) link.blockedAt = between(link.a, link.b, (offset - dot(link.a, normal)) / (dot(link.b, normal) - dot(link.a, normal)));
+    add(crossing.map((link) => link.blockedAt), normal, radius);
+  }
+  for (const link of links.filter((one) => one.cut && !one.blockedAt)) {
+    const { a, b } = link;
+    link.blockedAt = between(a, b, 0.5);
+    add([link.blockedAt], { x: (b.x - a.x) / distance(a, b), y: (b.y - a.y) / distance(a, b) }, radius * 0.8);
+  }
+  return barriers;
+}
+
+// Claims room for a label near one of `points`, clear of the boxes in `taken`. Returns its box, or null if there's no room.
+export function placeLabel(taken, points, width, area) {
+  const shifts = [[0, 0], [0, -18], [0, 18], [width / 2 + 8, 0], [-width / 2 - 8, 0], [0, -34], [0, 34]];
+  for (const [dx, dy] of shifts) {
+    for (const { x, y } of points) {
+      const box = { x: x + dx, y: y + dy, width, height: 20 };
+      const overlaps = (other) => Math.abs(other.x - box.x) * 2 < other.width + width && Math.abs(other.y - box.y) * 2 < other.height + box.height;
+      if (box.x < width / 2 || box.x > area.width - width / 2 || box.y < 10 || box.y > area.height - 10 || taken.some(overlaps)) continue;
+      taken.push(box);
+      return box;
+    }
+  }
+  return null;
+}

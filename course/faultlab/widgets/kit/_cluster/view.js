@@ -1,0 +1,185 @@
+// The cluster view: nodes, the messages between them, and a table of what each node stores.
+//
+// `clusterView(sceneOf)` makes a view for a picture. On every frame, `sceneOf(view, ctx)` describes the current moment:
+//
+//   nodes      [{ name, shape, text, title, note, hue, lead, down, timer, place, above, near, press }]
+//              `shape` is "server" (the default), "database", or "client". `text` goes inside it, and `title` and `note` beside it.
+//              `timer` is the share of time left. Nodes form a ring, unless they have a `place`, [x, y] from 0 to 1, or stand `near` another.
+//   links      [{ from, to, cut, press }], where `press` is { label, act }
+//   messages   [{ from, to, share, text, hue, lost }], where `share` is how far it has traveled. At 1, it's a plain arrow.
+//   table      optional: { title, legend, rows: [{ name, entries: [{ text, note, hue, open }], text }] }. An `open` entry is dashed.
+//   clock, hint, timer   optional: a line above, a line below, and what the rings around the nodes measure
+//
+// A `hue` is a number, "ok", or "failed". A step can highlight `node-NAME`, `row-NAME`, `entry-NAME-INDEX`, or `column-INDEX` (from 1).
+
+import { clamp, clipped, fitting, line, makePressable, mark, marks, round, setAttributes, SHAPES, widthOf } from "../drawing.js";
+import { between, distance, placeBarriers, placeLabel, placeNodes } from "./layout.js";
+
+const HUES = 5;
+const HINT_PX = 18;
+const TABLE_MARGINS_PX = 44;
+const rowHeight = (ctx) => (ctx.narrow ? 27 : 50);
+export const hueClass = (hue) => `fl-hue-${Number.isInteger(hue) && hue > 0 ? (hue - 1) % HUES + 1 : hue || 0}`;
+const centered = (parent, key, text, x, y, className) => mark(parent, "text", key, { x: round(x), y: round(y), "text-anchor": "middle", class: className }, text);
+const moveTo = ({ x, y }) => `translate(${round(x)} ${round(y)})`;
+
+const OUTLINES = {
+  server: (r) => SHAPES.dot(0, 0, r),
+  database: (r) => `M${-r} ${-0.7 * r}a${r} ${0.3 * r} 0 0 1 ${2 * r} 0v${1.4 * r}a${r} ${0.3 * r} 0 0 1 ${-2 * r} 0zm${2 * r} 0a${r} ${0.3 * r} 0 0 1 ${-2 * r} 0`,
+  client: (r) => `${SHAPES.dot(0, -0.42 * r, 0.3 * r)}M${-0.58 * r} ${0.62 * r}a${0.58 * r} ${0.62 * r} 0 0 1 ${1.16 * r} 0z`,
+};
+
+// Draws a node's shape around the origin of `g`. Any picture can use it.
+export function drawShape(g, { shape = "server", text = "", hue, lead, down }, radius) {
+  const body = mark(g, "g", "body", { class: `fl-node ${hueClass(down ? 0 : hue)}`, "data-lead": Boolean(lead && !down), "data-down": Boolean(down) });
+  mark(body, "path", "outline", { d: OUTLINES[shape](radius), class: "fl-node-shape" });
+  const size = clamp(12 * (2 * radius - 8) / widthOf(text, 600), 12, Math.max(12, radius * 0.7));
+  const label = centered(body, "text", text, 0, size * 0.36 + (shape === "database" ? radius * 0.25 : 0), "fl-strong");
+  setAttributes(label, { style: `font-size: ${Math.floor(size)}px` });
+  mark(body, "path", "cross", { d: down ? SHAPES.cross(radius * 0.72, -radius * 0.72, radius * 0.24) : "", class: "fl-node-cross" });
+}
+
+function drawNode(g, node, area, taken) {
+  const { radius } = area;
+  setAttributes(g, { transform: moveTo(node), "data-spot": `node-${node.name}` });
+  drawShape(g, node, radius);
+  const ring = { r: radius + 6, pathLength: 1, display: node.timer === undefined ? "none" : null };
+  mark(g, "circle", "track", { ...ring, class: "fl-timer-track" });
+  mark(g, "circle", "timer", { ...ring, class: "fl-timer", "stroke-dasharray": `${clamp(node.timer ?? 0, 0, 1).toFixed(3)} 1`, transform: "rotate(-90)" });
+  const lines = [node.title, node.note].filter(Boolean);
+  const reach = node.shape === "client" ? radius * 0.7 : radius + 8;
+  taken.push({ ...node, width: 2 * reach, height: 2 * reach });
+  marks(g, "lines", lines, (_text, i) => i, (row, text, i) => {
+    const width = widthOf(text, i ? 400 : 600, i ? 12 : 13);
+    const x = clamp(node.x, width / 2, area.width - width / 2);
+    const y = node.above ? -reach - 5 - (lines.length - 1 - i) * 16 : reach + 14 + i * 16;
+    centered(row, "text", text, x - node.x, y, i ? "fl-soft fl-halo" : "fl-node-title fl-halo");
+    taken.push({ x, y: node.y + y - 4, width: width + 6, height: 16 });
+  });
+  if (node.press) pressable(g, node.press);
+}
+
+function pressable(g, { label, act }) {
+  mark(g, "title", "tip", {}, label);
+  makePressable(g, "fl-press", label, act);
+}
+
+function zigzag([from, to]) {
+  const length = distance(from, to);
+  const count = Math.round(length / 9);
+  return line(Array.from({ length: count + 1 }, (_, i) => {
+    const { x, y } = between(from, to, i / count);
+    const swing = (i % 2 ? 4 : -4) / length;
+    return [x - (to.y - from.y) * swing, y + (to.x - from.x) * swing];
+  }));
+}
+
+// A message runs from the edge of its sender to the edge of its receiver, or to where it's lost.
+function route(message, nodes, links, radius) {
+  const [a, b] = [nodes.get(message.from), nodes.get(message.to)];
+  const edge = (node, other) => between(node, other, (node.shape === "client" ? radius * 0.7 : radius + 10) / distance(a, b));
+  const link = links.find((one) => [one.a, one.b].includes(a) && [one.a, one.b].includes(b));
+  const start = edge(a, b);
+  let end = edge(b, a);
+  if (message.lost) end = link?.blockedAt ?? between(start, end, b.down ? 0.95 : 0.6);
+  return { ...message, start, end, head: between(start, end, clamp(message.share, 0, 1)), angle: Math.atan2(b.y - a.y, b.x - a.x) * 180 / Math.PI };
+}
+
+function drawMessage(g, { start, head, angle, share, lost, hue }) {
+  setAttributes(g, { class: `fl-flight ${hueClass(hue)}`, "data-lost": Boolean(lost && share >= 1) });
+  mark(g, "path", "trail", { d: line([[start.x, start.y], [head.x, head.y]]), class: "fl-flight-trail" });
+  let d = `${SHAPES.dot(-4, 0, 6)}M4 -4.5l6 4.5l-6 4.5z`;
+  if (share >= 1) d = lost ? SHAPES.cross(-6, 0, 5) : "M-10 -5.5L2 0L-10 5.5z";
+  mark(g, "path", "head", { d, transform: `${moveTo(head)} rotate(${round(angle)})`, class: "fl-flight-head" });
+}
+
+// Messages that say the same thing share a label.
+function drawLabels(ctx, routes, barriers, taken, area) {
+  const wanted = new Map();
+  for (const { text, hue, start, end } of routes.filter((one) => one.text)) {
+    const key = `${hue} ${text}`;
+    if (!wanted.has(key)) wanted.set(key, { text, hue, points: [] });
+    wanted.get(key).points.push(between(start, end, 0.5), between(start, end, 0.3));
+    taken.push({ ...end, width: 24, height: 24 });
+  }
+  for (const ends of barriers) for (const share of [0, 0.25, 0.5, 0.75, 1]) taken.push({ ...between(...ends, share), width: 14, height: 14 });
+  const labels = [...wanted.values()];
+  if (barriers.length) labels.unshift({ text: ctx.spec.labels.partition, hue: "failed", points: barriers.flat() });
+  for (const label of labels) label.box = placeLabel(taken, label.points, widthOf(label.text, 600) + 14, area);
+  marks(ctx.svg, "labels", labels.filter(({ box }) => box), (_label, i) => i, (g, { text, hue, box }) => {
+    setAttributes(g, { transform: moveTo(box), class: `fl-tag ${hueClass(hue)}` });
+    mark(g, "rect", "box", { x: -box.width / 2, y: -10, width: box.width, height: 20, rx: 10 });
+    centered(g, "text", text, 0, 4, "fl-strong");
+  });
+}
+
+// Long logs show their last entries, in the same columns for every node.
+function drawTable(g, { title, legend = "", rows }, ctx, width, pitch) {
+  const left = Math.max(...rows.map(({ name }) => widthOf(name, 600, 13))) + 14;
+  const all = rows.flatMap(({ entries = [] }) => entries);
+  const stacked = pitch >= 44;
+  const textsOf = ({ text, note }) => (stacked ? [text, note] : [[text, note].filter(Boolean).join(" · ")]).filter(Boolean);
+  const cell = Math.min(width - left, Math.max(26, ...all.flatMap(textsOf).map((text) => widthOf(text, 600))) + 16);
+  const longest = Math.max(...rows.map(({ entries = [] }) => entries.length));
+  const first = Math.max(0, longest - Math.floor((width - left) / cell));
+  mark(g, "text", "title", { y: 14, class: "fl-node-title" }, first ? `${title} (${first + 1}–${longest})` : title);
+  marks(g, "rows", rows, (_row, i) => i, (row, { name, entries = [], text = "" }, i) => {
+    setAttributes(row, { transform: moveTo({ x: 0, y: 22 + (i + 0.5) * pitch }) });
+    mark(row, "rect", "track", { x: left - 3, y: 2 - pitch / 2, width: width - left + 3, height: pitch - 4, rx: 8, class: "fl-log-track", "data-spot": `row-${name}` });
+    mark(row, "text", "name", { y: 5, class: "fl-node-title" }, name);
+    const inset = stacked ? 5 : 3;
+    marks(row, "entries", entries.slice(first), (entry, k) => `${first + k} ${entry.text} ${entry.hue}`, (box, entry, k) => {
+      const texts = textsOf(entry);
+      setAttributes(box, { class: `fl-entry ${hueClass(entry.hue)}`, "data-open": Boolean(entry.open), "data-spot": `entry-${name}-${first + k + 1}`, "data-abridged": true });
+      mark(box, "rect", "box", { x: left + k * cell, y: inset - pitch / 2, width: cell - 5, height: pitch - 2 * inset, rx: 6 });
+      marks(box, "texts", texts, (_text, n) => n, (one, words, n) =>
+        centered(one, "text", fitting(words, cell - 8, 600), left + (k + 0.5) * cell - 2.5, 4.5 + 15 * (n - (texts.length - 1) / 2), n ? null : "fl-strong"));
+    });
+    const x = left + Math.max(0, entries.length - first) * cell + 6;
+    const count = stacked && widthOf(text) > width - x - 4 ? 2 : 1;
+    clipped(row, "text", text, { x, y: 12 - 8 * count, width: width - x - 4, count });
+  });
+  marks(g, "columns", Array.from({ length: longest - first }), (_, k) => k, (column, _, k) =>
+    mark(column, "rect", "box", { x: left + k * cell + 2, y: 26, width: cell - 9, height: rows.length * pitch - 8, fill: "none", "data-spot": `column-${first + k + 1}` }));
+  clipped(g, "legend", legend, { x: 0, y: 39 + rows.length * pitch, width, count: ctx.narrow ? 1 : 3, className: "fl-soft" });
+}
+
+export function clusterView(sceneOf, { height = 400, narrowHeight = 300 } = {}) {
+  const tableHeight = (table, pitch) => (table ? table.rows.length * pitch + TABLE_MARGINS_PX : 0);
+  return {
+    cursor: false,
+    height: (_width, view, ctx) => HINT_PX + (ctx.narrow ? narrowHeight + tableHeight(sceneOf(view, ctx).table, rowHeight(ctx)) : height),
+    tick(view, ctx) {
+      const { svg, narrow } = ctx;
+      const { table, clock = "", hint = "", timer = "", ...scene } = sceneOf(view, ctx);
+      const tableWidth = table && !narrow ? Math.min(300, Math.round(ctx.width * 0.33)) : 0;
+      const area = { width: ctx.width - (tableWidth && tableWidth + 16), height: narrow ? narrowHeight : height, radius: narrow || scene.nodes.length > 8 ? 20 : 28 };
+      const nodes = placeNodes(scene.nodes, area);
+      const links = (scene.links ?? []).map((link) => ({ ...link, a: nodes.get(link.from), b: nodes.get(link.to) }));
+      const barriers = placeBarriers(links, area.radius);
+      const routes = (scene.messages ?? []).filter(({ from, to }) => from !== to && nodes.has(from) && nodes.has(to)).map((one) => route(one, nodes, links, area.radius));
+      const taken = [{ x: 0, y: 10, width: 2 * area.width, height: 20 }];
+      marks(svg, "links", links, ({ from, to, press }) => `${from} ${to} ${Boolean(press)}`, (g, { a, b, cut, press }) => {
+        const d = line([[a.x, a.y], [b.x, b.y]]);
+        mark(g, "path", "target", { d, class: "fl-wire-target" });
+        mark(g, "path", "wire", { d, class: "fl-wire", "data-cut": Boolean(cut) });
+        if (press) pressable(g, press);
+      });
+      mark(svg, "path", "barriers", { d: barriers.map(zigzag).join(""), class: "fl-barrier" });
+      marks(svg, "messages", routes, (_route, i) => i, drawMessage);
+      marks(svg, "nodes", [...nodes.values()], ({ name, press }) => `${name} ${Boolean(press)}`, (g, node) => drawNode(g, node, area, taken));
+      drawLabels(ctx, routes, barriers, taken, area);
+      marks(svg, "table", table ? [table] : [], () => "table", (g) => {
+        const pitch = narrow ? rowHeight(ctx) : Math.min(rowHeight(ctx), (height - 2 * TABLE_MARGINS_PX) / table.rows.length);
+        setAttributes(g, { transform: moveTo(narrow ? { x: 0, y: narrowHeight } : { x: ctx.width - tableWidth, y: (height - tableHeight(table, pitch)) / 2 }) });
+        drawTable(g, table, ctx, (tableWidth || ctx.width) - 6, pitch);
+      });
+      mark(svg, "text", "clock", { y: 14, class: "fl-soft" }, clock);
+      marks(svg, "key", timer && scene.nodes.some((node) => node.timer !== undefined) ? [timer] : [], () => "timer", (g) => {
+        mark(g, "path", "ring", { d: `M${round(area.width - widthOf(timer) - 12)} 4a6 6 0 1 1 -6 6`, class: "fl-timer" });
+        mark(g, "text", "name", { x: area.width, y: 14, "text-anchor": "end", class: "fl-soft" }, timer);
+      });
+      mark(svg, "text", "hint", { y: ctx.height - 2, class: "fl-soft" }, hint);
+    },
+  };
+}

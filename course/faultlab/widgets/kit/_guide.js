@@ -1,0 +1,150 @@
+// Guided playback: the caption under the picture, the numbered steps, and the Play button. `_guide.py` describes a step.
+// After the panel's own steps comes a final one, with the result and the scenario's takeaway.
+
+import { button } from "./controls.js";
+import { clamp, html, marks, mark, placeIn, setAttributes, setText } from "./drawing.js";
+
+const SKIP_MS = 1200;
+const TRAVEL_MS = 2200;
+const READING_MS_PER_CHAR = 22;
+const SPOT_MARGIN_PX = 5;
+
+export class Guide {
+  constructor(panel) {
+    Object.assign(this, { panel, steps: [], index: -1, frame: null, skipping: false });
+    this.caption = html("p", { class: "fl-caption", "aria-live": "polite" });
+    this.button = button("", () => (this.playing ? this.stop() : this.play()), { class: "fl-guide-play", "data-action": "guide" });
+    this.numbers = html("div", { class: "fl-guide-steps", role: "group", "aria-label": panel.labels.guide });
+    this.featured = html("div", { class: "fl-featured" });
+    this.node = html("div", { class: "fl-guide" }, this.caption, html("div", { class: "fl-guide-bar" }, this.button, this.numbers, this.featured));
+  }
+
+  get step() { return this.steps[this.index] ?? null; }
+  get playing() { return this.frame !== null; }
+  get arrived() { return !this.step || !this.panel.timeline || this.panel.timeline.time >= this.step.at - 1e-9; }
+  get finished() { return this.index === this.steps.length - 1 && this.arrived; }
+
+  // Reads the steps of the current view. Before the prediction, only those that set the scene are available.
+  load() {
+    const { view, timeline, revealed } = this.panel;
+    const wasFinal = this.step?.final;
+    const own = timeline?.steps?.() ?? view.guide ?? [];
+    this.steps = timeline ? own.map((one) => ({ ...one, at: Math.min(one.at, timeline.end) })).sort((a, b) => a.at - b.at) : [...own];
+    if (revealed) this.steps.push(this.finalStep());
+    else this.steps = this.steps.filter(({ at }) => at <= timeline?.last);
+    this.index = wasFinal ? this.steps.length - 1 : Math.min(this.index, this.steps.length - 1);
+  }
+
+  finalStep() {
+    const { panel } = this;
+    const last = this.steps.at(-1);
+    const text = panel.outcome().because ?? panel.view.conclusion ?? panel.view.summary ?? "";
+    const takeaway = panel.spec.recorded ? "" : panel.preset?.watch;
+    return { ...last, key: false, final: true, text, takeaway, at: last?.at ?? panel.timeline?.last ?? panel.restingTime() };
+  }
+
+  // Jumps to a step, or to the last one.
+  show(index = this.steps.length - 1) {
+    this.stop();
+    this.index = index;
+    if (this.step) this.seek(this.step.at);
+    this.panel.draw();
+  }
+
+  seek(time) {
+    this.seeking = true;
+    this.panel.timeline?.seek(time);
+    this.time = this.panel.timeline?.time;
+    this.seeking = false;
+  }
+
+  // Keeps the caption in step with a cursor that something else has moved.
+  follow(force = false) {
+    const { time, start } = this.panel.timeline;
+    if (this.seeking || (time === this.time && !force)) return;
+    this.time = time;
+    const next = this.steps.findIndex(({ at }) => at >= time - 1e-9);
+    this.index = next < 0 ? this.steps.length - 1 : next;
+    if (time <= start) this.index = -1;
+    this.update();
+  }
+
+  // Plays up to the next key step. With `once` or reduced motion, it plays only one step.
+  play(once = false) {
+    const { timeline, ctx } = this.panel;
+    this.stop();
+    if (this.finished) this.index = -1;
+    if (this.index < 0) this.seek(timeline?.start);
+    if (this.arrived) this.index += 1;
+    if (ctx.reduced || !this.step) return this.show(Math.min(this.index, this.steps.length - 1));
+    const { at, since, text, key, travel_ms = TRAVEL_MS } = this.step;
+    const from = timeline?.time ?? 0;
+    const slowFrom = Math.max(from, since ?? from);
+    const skipMs = slowFrom > from ? SKIP_MS : 0;
+    const travelMs = at > slowFrom ? travel_ms : 0;
+    const halts = once || key || this.index === this.steps.length - 1;
+    const totalMs = halts ? skipMs + travelMs : Math.max(skipMs + travelMs, TRAVEL_MS) + text.length * READING_MS_PER_CHAR;
+    let began = null;
+    const run = (now) => {
+      const passed = now - (began ??= now);
+      this.frame = requestAnimationFrame(run);
+      this.skipping = passed < skipMs;
+      if (this.skipping) this.seek(from + (slowFrom - from) * passed / skipMs);
+      else if (!this.arrived) this.seek(Math.min(at, slowFrom + (at - slowFrom) * (passed - skipMs) / (travelMs || 1)));
+      if (passed < totalMs) return;
+      if (halts) this.stop();
+      else this.play();
+    };
+    this.frame = requestAnimationFrame(run);
+    this.panel.draw();
+  }
+
+  stop() {
+    if (!this.playing) return;
+    cancelAnimationFrame(this.frame);
+    this.frame = null;
+    this.skipping = false;
+    this.update();
+  }
+
+  update() {
+    const { labels, spec, ctx, timeline } = this.panel;
+    const { text = spec.reading ?? "", takeaway, key, final } = this.step ?? {};
+    const lesson = takeaway ? ` ${takeaway}` : "";
+    if (this.caption.textContent !== text + lesson) this.caption.replaceChildren(text, html("strong", {}, lesson));
+    setAttributes(this.node, { "data-key": Boolean(key), "data-final": Boolean(final) });
+    let action = this.index < 0 ? "play" : "resume";
+    if (this.finished) action = ctx.revealed ? "replay" : "play_setup";
+    if (this.playing) action = "pause";
+    setText(this.button, labels[action]);
+    this.button.dataset.state = action;
+    this.button.hidden = this.steps.length < (timeline ? 1 : 2);
+    this.updateNumbers();
+  }
+
+  // A long run shows only the numbers around the current step.
+  updateNumbers() {
+    const { steps, numbers, index } = this;
+    const count = steps.length < 2 ? 0 : Math.min(steps.length, this.panel.ctx.narrow ? 6 : 12);
+    const first = clamp(index - Math.floor(count / 2), 0, steps.length - count);
+    const choose = (wanted) => (wanted === this.index + 1 && this.arrived ? this.play(true) : this.show(wanted));
+    while (numbers.childElementCount > count) numbers.lastChild.remove();
+    while (numbers.childElementCount < count) numbers.append(button("", ({ target }) => choose(Number(target.dataset.step)), { class: null }));
+    [...numbers.children].forEach((node, i) => {
+      setText(node, String(first + i + 1));
+      setAttributes(node, { "data-step": first + i, "aria-current": first + i === index && "step", "data-key": Boolean(steps[first + i].key) });
+    });
+  }
+
+  // Highlights what the caption is about, once it has happened.
+  drawSpots(svg) {
+    const names = (this.arrived && this.panel.ctx.step?.spot?.split(" ")) || [];
+    const targets = names.filter(Boolean).flatMap((name) => [...svg.querySelectorAll(`[data-spot~="${CSS.escape(name)}"]`)]);
+    const boxes = targets.map((node) => node.getBoundingClientRect()).filter((box) => box.width + box.height > 0);
+    marks(svg, "spots", boxes, (_box, i) => `${this.index} ${i}`, (g, box) => {
+      const [x, y] = placeIn(svg, { clientX: box.left - SPOT_MARGIN_PX, clientY: box.top - SPOT_MARGIN_PX });
+      const [right, bottom] = placeIn(svg, { clientX: box.right + SPOT_MARGIN_PX, clientY: box.bottom + SPOT_MARGIN_PX });
+      mark(g, "rect", "spot", { x, y, width: right - x, height: bottom - y, rx: 10, class: "fl-spot" });
+    });
+  }
+}

@@ -1,0 +1,17 @@
+"""The steps of guided playback. A panel's `compute` returns them as `guide`, and `_guide.js` plays them."""
+
+from __future__ import annotations
+
+from typing import Any
+
+Step = dict[str, Any]
+
+
+def step(text: str, at: float | None = None, *, spot: str = "", key: bool = False, **more: Any) -> Step:
+    """A caption for what happens up to the time `at`. In a panel without a timeline, leave `at` out.
+
+    `spot` lists the parts of the picture to highlight, separated by spaces. A picture names its parts with the
+    attribute `data-spot`. Playback pauses at a `key` step. With `since`, it fast-forwards to that time and plays the
+    rest slowly. The picture can read any other values from `ctx.step`.
+    """
+    return {"text": text, "at": at, "spot": spot, "key": key, **more}

@@ -1,0 +1,102 @@
+// The player's opening view: a trace as a cluster. Python's `view.cluster` (see _story.py) says how nodes and messages look.
+
+import { clusterView } from "../_cluster/view.js";
+import { clamp, fill } from "../drawing.js";
+import { addAtCursor, nowOf } from "./faults.js";
+import { below, cutsAt, inFlight, K, statusAt } from "./trace.js";
+
+const MESSAGES_MAX = 40;
+// Without a clock, a message waits this far along its link until it's delivered.
+const WAITING_SHARE = 0.45;
+const valueAt = (history, index) => history.values[below(history.events, index + 1) - 1];
+
+// Each node's looks, log, and timer over time, indexed for binary search.
+function historiesOf({ trace, cluster }) {
+  const history = (first) => ({ events: [-1], values: [first] });
+  const all = trace.nodes.map(() => ({ look: history({}), log: history([]), timer: history(null) }));
+  function record({ events, values }, event, value) {
+    events.push(event);
+    values.push(value);
+  }
+  for (const [event, who, look] of cluster.looks) record(all[who].look, event, look);
+  for (const [event, who, kept, added] of cluster.logs ?? []) record(all[who].log, event, [...all[who].log.values.at(-1).slice(0, kept), ...added]);
+  trace.timer_event.forEach((event, i) => {
+    const owner = trace.kind[event] === K.lose ? trace.other[event] : trace.node[event];
+    if (all[owner] && cluster.timers?.includes(trace.texts[trace.timer_name[i]])) record(all[owner].timer, event, [trace.at[event], trace.timer_due[i]]);
+  });
+  return all;
+}
+
+const canEdit = ({ spec, ctx }) => spec.editable && ctx.revealed && !ctx.spec.recorded;
+
+function faultButton(player, label, values, fault) {
+  return canEdit(player) && { label: fill(label, values), act: () => addAtCursor(player, "faults", fault) };
+}
+
+function nodeAt(player, name, who, history) {
+  const { trace, index, words } = player;
+  const status = statusAt(trace, who, index);
+  const kind = { up: "crash", crashed: "restart", paused: "resume" }[status];
+  const node = { name, text: name, ...player.view.cluster.nodes?.[name], ...valueAt(history.look, index) };
+  node.press = faultButton(player, words[`f_${kind}`], { node: name }, { kind, node: name });
+  if (status !== "up") return { ...node, down: status === "crashed", title: words[`sign_${status}`] };
+  const [set, due] = valueAt(history.timer, index) ?? [];
+  if (!trace.untimed && due >= nowOf(player)) node.timer = (due - nowOf(player)) / (due - set);
+  return node;
+}
+
+function linksAt(player) {
+  const { trace: { nodes }, words } = player;
+  const cuts = new Set(cutsAt(player.trace, player.index).map((pair) => pair.join("\n")));
+  const pairs = player.view.cluster.links ?? nodes.flatMap((from, i) => nodes.slice(i + 1).map((to) => [from, to]));
+  return pairs.map(([from, to]) => {
+    const cut = cuts.has(`${from}\n${to}`) || cuts.has(`${to}\n${from}`);
+    const fault = cut ? { kind: "heal" } : { kind: "partition", groups: [[from], [to]] };
+    return { from, to, cut, press: faultButton(player, cut ? words.f_heal : words.cut_link, { node: from, other: to }, fault) };
+  });
+}
+
+function shareOf({ trace, pos, mode }, message) {
+  const ended = message.end >= 0;
+  if (mode === "rows") return WAITING_SHARE * clamp(pos - message.send + 1, 0, 1) + (1 - WAITING_SHARE) * (ended ? clamp(pos - message.end + 1, 0, 1) : 0);
+  const sent = trace.at[message.send];
+  // A message on a cut link is lost as it's sent, but it still has to travel to the barrier.
+  const takes = (ended ? trace.at[message.end] : trace.end) - sent || trace.latency / 2;
+  return takes ? (pos - sent) / takes + 1e-6 : 1;
+}
+
+// A step's messages stay on screen as arrows, the latest one on each link. Outside a step, only those in flight are drawn.
+function messagesAt(player) {
+  const { trace, index, ctx, panel: { guide } } = player;
+  const own = ctx.step?.messages?.map((number) => trace.messageOf.get(number));
+  const candidates = own ?? inFlight(trace, index);
+  const shown = new Map();
+  for (const message of guide.skipping ? [] : candidates.slice(-MESSAGES_MAX)) {
+    const [from, to] = [trace.names[message.from], trace.names[message.to]];
+    const over = own && guide.arrived && message.end >= 0 && (message.end <= index || message.lost);
+    const share = over ? 1 : shareOf(player, message);
+    const [text, hue] = player.view.cluster.messages?.[message.number] ?? [trace.texts[message.name], 1];
+    if (share > 0) shown.set(own ? [from, to].sort().join("\n") : message, { from, to, share, text, hue, lost: message.lost });
+  }
+  return [...shown.values()];
+}
+
+function sceneOf(view, { player, step, simple }) {
+  const { trace, index, words } = player;
+  const { table, timer_label: timer } = view.cluster;
+  const histories = (view.histories ??= historiesOf(view));
+  const nodes = trace.nodes.map((name, who) => nodeAt(player, name, who, histories[who]));
+  const rows = nodes.map(({ name, row }, who) => ({
+    name, text: row, entries: valueAt(histories[who].log, index).map((entry) => ({ ...entry, open: index < (entry.committed ?? Infinity) })),
+  })).filter(({ name }) => table?.names?.includes(name) ?? true);
+  const messages = messagesAt(player);
+  const call = step?.calls?.findLast(({ event }) => event <= index);
+  if (call) {
+    nodes.push({ name: call.client, title: call.client, note: call.text, shape: "client", near: call.node, hue: call.hue });
+    messages.push({ from: call.reply ? call.node : call.client, to: call.reply ? call.client : call.node, share: 1, hue: call.hue });
+  }
+  const clock = trace.untimed || !simple ? "" : `${player.clock()}${player.panel.guide.skipping ? " ▸▸" : ""}`;
+  return { nodes, messages, clock, timer, links: linksAt(player), table: table && { ...table, rows }, hint: canEdit(player) ? words.click_hint : "" };
+}
+
+export const makeCluster = () => clusterView(sceneOf);

@@ -1,0 +1,233 @@
+"""Finds the elections and writes in a Raft trace and puts them into words. It reports what the nodes really did, so the
+captions also fit a learner's buggy class."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator
+from dataclasses import dataclass
+from typing import Any
+
+from faultlab.i18n import _
+from faultlab.models.raft import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE
+from faultlab.sim.trace import Trace
+from faultlab.widgets.kit.player._story import Moment, listed
+from faultlab.widgets.raft import log_changes
+
+# How long to watch vote requests leave. Messages in the panel's scenarios take at least 5 ms.
+LINGER_S = 0.004
+
+
+@dataclass
+class Message:
+    number: int
+    sender: str
+    receiver: str
+    body: Any
+    sent: int
+    delivered: int = -1
+
+
+class Run:
+    """An index of a trace's messages, role changes, and commits."""
+
+    def __init__(self, trace: Trace) -> None:
+        self.trace = trace
+        self.log_changes = log_changes(trace)
+        self.roles: list[tuple[int, str, str, int]] = []
+        # The event at which each (index, term) was first committed.
+        self.commits: dict[tuple[int, int], int] = {}
+        self.by_number: dict[int, Message] = {}
+        self.by_term: dict[tuple[str, int], list[Message]] = defaultdict(list)
+        states: dict[str, dict[str, Any]] = defaultdict(dict)
+        for event, (_at_s, kind, node, other, number, body) in enumerate(trace.rows):
+            if kind == "send":
+                self.by_number[number] = Message(number, node, other, body, event)
+                self.by_term[body[0], body[1]].append(self.by_number[number])
+            elif kind == "deliver" and number in self.by_number:
+                self.by_number[number].delivered = event
+            changed, state = trace.changes.get(event, {}), states[node]
+            known = state.get("commit_index", 0)
+            state.update(changed)
+            if "role" in changed or "term" in changed:
+                self.roles.append((event, node, state["role"], state["term"]))
+            for index, entry in enumerate(state.get("log", ())[known : state.get("commit_index", 0)], known + 1):
+                self.commits.setdefault((index, entry[0]), event)
+        self.messages = list(self.by_number.values())
+
+    def terms_in_log(self, node: str, event: int) -> list[int]:
+        state: Any = self.trace.state(event)[node]
+        return [entry[0] for entry in state.get("log", state.get("disk.log", ()))]
+
+    def cause(self, event: int) -> Message | None:
+        return self.by_number.get(self.trace.rows[event][4]) if self.trace.rows[event][1] == "deliver" else None
+
+
+def _moment(kind: str, text: str, messages: list[Message], last: int, node: str, **more: Any) -> Moment:
+    first = min([last, *(one.sent for one in messages)])
+    return Moment(kind, text, first, last, node, messages=sorted(one.number for one in messages), **more)
+
+
+def elections(run: Run) -> Iterator[Moment]:
+    wins = {(node, term): event for event, node, role, term in run.roles if role == LEADER}
+    roles: dict[str, str] = {}
+    for event, node, role, term in run.roles:
+        cause = run.cause(event)
+        if role == CANDIDATE:
+            yield from _election(run, event, node, term, wins.get((node, term)))
+        elif role == PRE_CANDIDATE and (node, term + 1) not in wins:
+            polls = [one for one in run.by_term["request_pre_vote", term + 1] if one.sender == node]
+            text = _("{node} times out, but asks whether it could win before it raises its term.", node=node)
+            yield _moment("poll", text, polls[: len(run.trace.nodes) - 1], event, node, linger_s=LINGER_S)
+        elif cause and roles.get(node) == LEADER:
+            text = _(
+                "{node} learns of term {term} from {other}, so it steps down.", node=node, term=term, other=cause.sender
+            )
+            yield _moment("deposed", text, [cause], event, node, spot=f"node-{node}", key=True)
+        elif cause and roles.get(node) == "restarted" and cause.body[0] == "append_entries":
+            text = _(
+                "{node} hears from {other}, the leader in term {term}, and follows it.",
+                node=node,
+                term=term,
+                other=cause.sender,
+            )
+            yield _moment("caught up", text, [cause], event, node, spot=f"node-{node}")
+        roles[node] = "restarted" if node in roles and role == FOLLOWER and not cause else role
+    yield from _double_votes(run)
+
+
+def _election(run: Run, event: int, node: str, term: int, won: int | None) -> Iterator[Moment]:
+    rows, size = run.trace.rows, len(run.trace.nodes)
+    requests = [one for one in run.by_term["request_vote", term] if one.sender == node]
+    replies = [one for one in run.by_term["vote", term] if one.receiver == node and one.delivered >= 0]
+    asked = max([event, *(one.sent for one in requests[: size - 1])])
+    text = _(
+        "{node} hears from no leader before its timer runs out, so it starts an election for term {term}.",
+        node=node,
+        term=term,
+    )
+    yield _moment("timeout", text, requests, asked, node, linger_s=LINGER_S)
+    last = won or max([asked, *(one.delivered for one in replies)])
+    voters = sorted({one.sender for one in replies if one.body[2] and rows[one.delivered][0] <= rows[last][0]})
+    values = {"node": node, "term": term, "votes": len(voters) + 1, "size": size}
+    reason = _log_comparison(run, node, [one for one in replies if bool(one.body[2]) == bool(won) and one.sent <= last])
+    if not won:
+        text = _("{node} runs for term {term}, but gets only {votes} of {size} votes, counting its own.", **values)
+        yield _moment("lost", f"{text} {reason}".strip(), requests + replies, last, node, spot=f"node-{node}")
+        return
+    text = _("{node} becomes the leader for term {term} with {votes} of {size} votes, counting its own.", **values)
+    stale = [name for name, state in run.trace.state(won).items() if name != node and state.get("role") == LEADER]
+    if stale and not reason:
+        reason = _("{node} hasn't heard, and still acts as a leader.", node=stale[0])
+    yield _moment("won", f"{text} {reason}".strip(), requests + replies, won, node)
+    # The second round of heartbeats, when the followers' timers have visibly run down.
+    beats = [one for one in run.by_term["append_entries", term] if one.sender == node][size - 1 : 2 * (size - 1)]
+    if term == 1 and beats and all(one.delivered >= 0 and not one.body[4] for one in beats):
+        text = _("{node} keeps sending heartbeats. Each one resets a follower's election timer.", node=node)
+        yield _moment("heartbeat", text, beats, max(one.delivered for one in beats), node)
+
+
+def _log_comparison(run: Run, candidate: str, votes: list[Message]) -> str:
+    """Explains a vote by a node that has an entry that the candidate lacks."""
+    for vote in votes:
+        ours, theirs = run.terms_in_log(candidate, vote.sent), run.terms_in_log(vote.sender, vote.sent)
+        behind = (ours[-1:], len(ours)) < (theirs[-1:], len(theirs))
+        if behind and vote.body[2]:
+            return _("{voter} votes for it, although {voter} has the more up-to-date log.", voter=vote.sender)
+        if behind:
+            return _("{voter} says no, because {node} is missing a recent write.", voter=vote.sender, node=candidate)
+        if vote.body[2] and ours[: len(theirs)] != theirs:
+            return _(
+                "Its log ends in term {term}, so it counts as more up to date than {voter}'s.",
+                term=ours[-1],
+                voter=vote.sender,
+            )
+    return ""
+
+
+def _double_votes(run: Run) -> Iterator[Moment]:
+    firsts: dict[tuple[str, int], Message] = {}
+    for vote in (one for one in run.messages if one.body[0] == "vote" and one.body[2]):
+        node, term = vote.sender, vote.body[1]
+        first = firsts.setdefault((node, term), vote)
+        if first.receiver != vote.receiver:
+            text = _("{node} votes for {other} in term {term}.", node=node, other=first.receiver, term=term)
+            yield _moment("vote", text, [first], first.sent, node, linger_s=LINGER_S)
+            text = _(
+                "{node} votes a second time in term {term}, now for {other}.", node=node, other=vote.receiver, term=term
+            )
+            yield _moment("revote", text, [vote], vote.sent, node, linger_s=LINGER_S, spot=f"node-{node}", key=True)
+
+
+def replication(run: Run) -> Iterator[Moment]:
+    logs: dict[str, list[Any]] = defaultdict(list)
+    # Copies of an entry and overwrites of one, grouped by the leader that caused them.
+    changes: dict[tuple[str, str, int, int, str], list[int]] = defaultdict(list)
+    for event, who, kept, added in run.log_changes:
+        node, cause = run.trace.nodes[who], run.cause(event)
+        dropped = logs[node][kept:]
+        logs[node][kept:] = added
+        if cause and cause.body[0] == "append_entries":
+            term, client, _command = dropped[0] if dropped else added[-1]
+            kind = "write" if term == cause.body[1] else "old entry"
+            index = kept + 1 if dropped else len(logs[node])
+            changes["overwrite" if dropped else kind, cause.sender, index, term, client].append(event)
+        elif added and run.trace.rows[event][1] == "request":
+            changes["write", node, len(logs[node]), added[-1][0], added[-1][1]].append(event)
+    for (kind, leader, index, term, client), events in changes.items():
+        if not client:
+            continue
+        # A node that was down or cut off gets the entry much later.
+        end = next((i for i in range(events[0], events[-1]) if run.trace.rows[i][1] in ("cut", "start")), events[-1])
+        events = [event for event in events if event <= end]
+        if kind == "overwrite":
+            names = sorted({run.trace.rows[event][2] for event in events})
+            text = _(
+                "The leader, {node}, overwrites the entry from {client} on {names} with its own.",
+                node=leader,
+                client=client,
+                names=listed(names),
+            )
+            causes = [cause for event in events if (cause := run.cause(event))]
+            spot = " ".join(f"entry-{name}-{index}" for name in names)
+            yield _moment(kind, text, causes, events[-1], client, spot=spot, key=True)
+        elif run.commits.get((index, term), len(run.trace)) >= events[0]:
+            yield _write(run, events, leader, index, term, client)
+
+
+def _write(run: Run, events: list[int], leader: str, index: int, term: int, client: str) -> Moment:
+    """An entry's way from the leader to the followers that it reaches."""
+    trace, first = run.trace, events[0]
+    leader_term = trace.state(first)[trace.rows[first][2]]["term"]
+    commit = run.commits.get((index, term), first - 1)
+    committed = commit >= first and not any(row[1] in ("cut", "start", "crash") for row in trace.rows[first:commit])
+    committed = committed and trace.rows[commit][2] == leader
+    messages = [cause for event in events if (cause := run.cause(event))]
+    following = trace.rows[first : first + 2 * len(trace.nodes)]
+    messages += [run.by_number[row[4]] for row in following if row[1:3] == ("send", leader)][: len(trace.nodes) - 1]
+    last = commit if committed else max([*events, *(one.sent for one in messages)])
+    if committed:
+        acks = [row[4] for row in trace.rows[first:commit] if row[1] == "send" and row[3] == leader]
+        messages += [run.by_number[number] for number in acks]
+    copies = sum(run.terms_in_log(name, last)[index - 1 : index] == [term] for name in trace.nodes)
+    counts = {"node": leader, "copies": copies, "size": len(trace.nodes)}
+    if committed:
+        result = _("It reaches {copies} of {size} nodes, and {node} commits it.", **counts)
+    elif 2 * copies > len(trace.nodes):
+        result = _("It's now on {copies} of {size} nodes, a majority, but {node} hasn't committed it.", **counts)
+    else:
+        result = _("It's on only {copies} of {size} nodes, so it isn't committed.", **counts)
+    if term != leader_term:
+        text = _(
+            "{node} replicates the old entry from {client}, written in term {term}.",
+            node=leader,
+            client=client,
+            term=term,
+        )
+        return _moment("old entry", f"{text} {result}", messages, last, client, spot=f"column-{index}", key=True)
+    text = _("Client {client} sends {node} a write.", client=client, node=leader)
+    calls = [{"event": first, "client": client, "node": leader, "text": _("write")}]
+    if committed:
+        calls.append(calls[0] | {"event": commit, "text": "✓ OK", "reply": True, "hue": "ok"})
+    spot = "" if committed else f"entry-{leader}-{index}"
+    return _moment("write", f"{text} {result}", messages, last, client, spot=spot, calls=calls, linger_s=LINGER_S)

@@ -1,0 +1,101 @@
+"""A Raft trace for the cluster view: how it looks, and which of its moments become steps."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from itertools import groupby
+from typing import Any
+
+from faultlab.i18n import _
+from faultlab.models.raft import ELECTION, LEADER
+from faultlab.sim.trace import Trace
+from faultlab.widgets.kit.player._story import Moment, faults, guide, violations
+from faultlab.widgets.raft import in_contract_form, role_word
+from faultlab.widgets.raft._moments import Run, elections, replication
+
+STEPS_MAX = 8
+
+
+def raft_story(trace: Trace, logs: bool = True) -> dict[str, Any] | None:
+    """None if the trace isn't Raft, or if a learner's class breaks the contract for its fields and messages."""
+    if not {"role", "term", "voted_for"} <= {field for changed in trace.changes.values() for field in changed}:
+        return None
+    try:
+        run = Run(in_contract_form(trace))
+        moments = [*faults(trace), *elections(run), *(replication(run) if logs else ()), *violations(trace)]
+        cluster = _cluster(run, logs)
+    except (KeyError, TypeError, AttributeError, IndexError, ValueError):
+        return None
+    moments.sort(key=lambda one: (trace.rows[one.last][0], one.kind == "violation", one.last))
+    return {"cluster": cluster, "guide": guide(trace, _shortened(_without_repeats(moments)))}
+
+
+def _without_repeats(moments: list[Moment]) -> list[Moment]:
+    """Between two faults, tell each thing once, and sum up repeated elections with the last one."""
+    kept = []
+    for is_fault, group in groupby(moments, lambda one: one.kind == "fault"):
+        stretch = list(group)
+        if is_fault:
+            outdated_partitions = [one for one in stretch if not one.node][:-1]
+            text = " ".join(one.text for one in stretch if one not in outdated_partitions)
+            kept.append(replace(stretch[-1], text=text))
+            continue
+        firsts = {(one.kind, one.node): one for one in reversed(stretch)}
+        repeats = [one for one in stretch if one.kind in ("won", "lost") and firsts[one.kind, one.node] is not one]
+        kept += firsts.values()
+        if repeats:
+            last = max(repeats, key=lambda one: (one.kind == "won", one.last))
+            kept.append(
+                replace(last, kind="repeat", key=False, text=f"{_('The same thing happens again.')} {last.text}")
+            )
+    return sorted(kept, key=lambda one: (one.last, one.kind == "violation"))
+
+
+def _shortened(moments: list[Moment]) -> list[Moment]:
+    """Fit a long run into a few steps: drop the routine, then tell each fault together with what follows it."""
+    for kind in ("heartbeat", "timeout", "caught up", "lost"):
+        if len(moments) > STEPS_MAX:
+            moments = [one for one in moments if one.kind != kind]
+    if len(moments) <= STEPS_MAX:
+        return moments
+    merged: list[Moment] = []
+    for one in moments:
+        if merged and merged[-1].kind == "fault":
+            one = replace(one, text=f"{merged.pop().text} {one.text}")
+        merged.append(one)
+    return merged
+
+
+def _label(message: Any) -> str:
+    kind = message[0]
+    if kind == "append_entries":
+        return _("log entries") if message[4] else _("heartbeat")
+    if kind == "appended":
+        return _("ack") if message[2] else _("rejected: term {term}", term=message[1])
+    if kind in ("vote", "pre_vote"):
+        return _("vote: yes") if message[2] else _("vote: no")
+    return _("vote for me?") if kind == "request_vote" else _("would you vote for me?")
+
+
+def _cluster(run: Run, logs: bool) -> dict[str, Any]:
+    looks = []
+    for event, node, role, term in run.roles:
+        look = {"title": role_word(role), "note": _("term {n}", n=term), "hue": term, "lead": role == LEADER}
+        looks.append([event, run.trace.nodes.index(node), look])
+    messages = {str(one.number): [_label(one.body), one.body[1]] for one in run.messages}
+    cluster: dict[str, Any] = {"looks": looks, "messages": messages, "logs": []}
+    cluster |= {"timers": [ELECTION], "timer_label": _("election timer")}
+    if logs and run.log_changes:
+        cluster["table"] = {"title": _("Logs"), "legend": _("Solid: committed. Dashed: not committed.")}
+        for event, who, kept, added in run.log_changes:
+            entries = [
+                {
+                    "text": client,
+                    "note": _("term {n}", n=term),
+                    "hue": term,
+                    "committed": run.commits.get((index, term)),
+                }
+                for index, (term, client, _command) in enumerate(added, kept + 1)
+            ]
+            cluster["logs"].append([event, who, kept, entries])
+    return cluster
