@@ -30,17 +30,19 @@ export class Guide {
     const wasFinal = this.step?.final;
     const own = timeline?.steps?.() ?? view.guide ?? [];
     this.steps = timeline ? own.map((one) => ({ ...one, at: Math.min(one.at, timeline.end) })).sort((a, b) => a.at - b.at) : [...own];
-    if (revealed) this.steps.push(this.finalStep());
+    if (revealed) this.addFinalStep();
     else this.steps = this.steps.filter(({ at }) => at <= timeline?.last);
     this.index = wasFinal ? this.steps.length - 1 : Math.min(this.index, this.steps.length - 1);
   }
 
-  finalStep() {
+  addFinalStep() {
     const { panel } = this;
     const last = this.steps.at(-1);
     const text = panel.outcome().because ?? panel.view.conclusion ?? panel.view.summary ?? "";
     const takeaway = panel.spec.recorded ? "" : panel.preset?.watch;
-    return { ...last, key: false, final: true, text, takeaway, at: last?.at ?? panel.timeline?.last ?? panel.restingTime() };
+    const at = last?.at ?? panel.timeline?.last ?? panel.restingTime();
+    if (last && !text && !takeaway) this.steps.push({ ...this.steps.pop(), final: true });
+    else this.steps.push({ ...last, key: false, final: true, text, takeaway, at });
   }
 
   // Jumps to a step, or to the last one.

@@ -43,6 +43,7 @@ from faultlab.widgets.kit.player.values import contents, word_among
 from faultlab.wording import SENTENCES, said
 
 ASKS_MAX = 12
+_RUN_MAX_S = 30.0
 RANDOM_TIMEOUT_S = (0.15, 0.3)
 OWN_TIMEOUT_S = 1.0
 # Less than this and a client hardly notices that nobody leads.
@@ -755,8 +756,12 @@ class RaftPanel(PlayerPanel):
     def scenario(self, params: Mapping[str, Json]) -> Setup:
         staged = STORIES[params["story"]].run
         told = vars(staged.scenario)
-        clients = (*staged.scenario.clients, *_own_clients(params["asks"], staged.scenario.until_s))
-        run = Scenario(**{**told, "faults": (), "clients": clients, "seed": params["seed"]})
+        # Leave time for an election after a fault that the learner adds near the end.
+        added = {fault["at_s"] for fault in params["faults"]} - {fault.at_s for fault in staged.scenario.faults}
+        needed_s = max(added) + 2 * max(staged.timeouts_s.values()) if added else 0
+        until_s = max(staged.scenario.until_s, min(needed_s, _RUN_MAX_S))
+        clients = (*staged.scenario.clients, *_own_clients(params["asks"], until_s))
+        run = Scenario(**{**told, "until_s": until_s, "faults": (), "clients": clients, "seed": params["seed"]})
         return Setup(self._nodes_of(staged, params), run)
 
     def _nodes_of(self, staged: raft_stages.Preset, params: Mapping[str, Json]) -> dict[str, Factory]:

@@ -3,6 +3,7 @@ captions also fit a learner's buggy class."""
 
 from __future__ import annotations
 
+from bisect import bisect
 from collections import defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -63,6 +64,11 @@ class Run:
         return self.by_number.get(self.trace.rows[event][4]) if self.trace.rows[event][1] == "deliver" else None
 
 
+def client_name(client: str) -> str:
+    names = {"ann": _("Ann"), "bob": _("Bob"), "cid": _("Cid"), "dan": _("Dan")}
+    return names.get(client, client)
+
+
 def _moment(kind: str, text: str, messages: list[Message], last: int, node: str, **more: Any) -> Moment:
     first = min([last, *(one.sent for one in messages)])
     return Moment(kind, text, first, last, node, messages=sorted(one.number for one in messages), **more)
@@ -70,28 +76,28 @@ def _moment(kind: str, text: str, messages: list[Message], last: int, node: str,
 
 def elections(run: Run) -> Iterator[Moment]:
     wins = {(node, term): event for event, node, role, term in run.roles if role == LEADER}
+    campaigns = {(node, term) for _event, node, role, term in run.roles if role == CANDIDATE}
     roles: dict[str, str] = {}
     for event, node, role, term in run.roles:
         cause = run.cause(event)
         if role == CANDIDATE:
             yield from _election(run, event, node, term, wins.get((node, term)))
-        elif role == PRE_CANDIDATE and (node, term + 1) not in wins:
-            polls = [one for one in run.by_term["request_pre_vote", term + 1] if one.sender == node]
-            text = _("{node} times out, but asks whether it could win before it raises its term.", node=node)
-            yield _moment("poll", text, polls[: len(run.trace.nodes) - 1], event, node, linger_s=LINGER_S)
-        elif cause and roles.get(node) == LEADER:
-            text = _(
-                "{node} learns of term {term} from {other}, so it steps down.", node=node, term=term, other=cause.sender
+        elif role == PRE_CANDIDATE and (node, term + 1) not in campaigns:
+            polls = [
+                one for one in run.by_term["request_pre_vote", term + 1] if one.sender == node and one.sent > event
+            ]
+            text = _("{node} times out and polls the others first. It finds no majority, so its term stays the same.")
+            yield _moment(
+                "poll", text.format(node=node), polls[: len(run.trace.nodes) - 1], event, node, linger_s=LINGER_S
             )
-            yield _moment("deposed", text, [cause], event, node, spot=f"node-{node}", key=True)
-        elif cause and roles.get(node) == "restarted" and cause.body[0] == "append_entries":
-            text = _(
-                "{node} hears from {other}, the leader in term {term}, and follows it.",
-                node=node,
-                term=term,
-                other=cause.sender,
-            )
-            yield _moment("caught up", text, [cause], event, node, spot=f"node-{node}")
+        elif cause:
+            values = {"node": node, "term": term, "other": cause.sender}
+            if roles.get(node) == LEADER:
+                text = _("{node} learns of the newer term {term} from {other}, so it steps down.", **values)
+                yield _moment("deposed", text, [cause], event, node, spot=f"node-{node}", key=True)
+            elif roles.get(node) == "restarted" and cause.body[0] == "append_entries":
+                text = _("{node} hears from {other}, the leader in term {term}, and follows it.", **values)
+                yield _moment("caught up", text, [cause], event, node, spot=f"node-{node}")
         roles[node] = "restarted" if node in roles and role == FOLLOWER and not cause else role
     yield from _double_votes(run)
 
@@ -101,21 +107,19 @@ def _election(run: Run, event: int, node: str, term: int, won: int | None) -> It
     requests = [one for one in run.by_term["request_vote", term] if one.sender == node]
     replies = [one for one in run.by_term["vote", term] if one.receiver == node and one.delivered >= 0]
     asked = max([event, *(one.sent for one in requests[: size - 1])])
-    text = _(
-        "{node} hears from no leader before its timer runs out, so it starts an election for term {term}.",
-        node=node,
-        term=term,
-    )
-    yield _moment("timeout", text, requests, asked, node, linger_s=LINGER_S)
-    last = won or max([asked, *(one.delivered for one in replies)])
+    # Replies can arrive long after the candidate has moved on.
+    ended = next((later for later, name, _role, _term in run.roles if later > event and name == node), len(rows))
+    last = won or max([asked, *(one.delivered for one in replies if one.delivered < ended)])
     voters = sorted({one.sender for one in replies if one.body[2] and rows[one.delivered][0] <= rows[last][0]})
     values = {"node": node, "term": term, "votes": len(voters) + 1, "size": size}
+    text = _("{node}'s timer runs out with no word from a leader, so it asks for votes in term {term}.", **values)
+    yield _moment("timeout" if won else "futile timeout", text, requests, asked, node, linger_s=LINGER_S)
     reason = _log_comparison(run, node, [one for one in replies if bool(one.body[2]) == bool(won) and one.sent <= last])
     if not won:
-        text = _("{node} runs for term {term}, but gets only {votes} of {size} votes, counting its own.", **values)
+        text = _("{node} gets {votes} of {size} votes in term {term}, short of a majority.", **values)
         yield _moment("lost", f"{text} {reason}".strip(), requests + replies, last, node, spot=f"node-{node}")
         return
-    text = _("{node} becomes the leader for term {term} with {votes} of {size} votes, counting its own.", **values)
+    text = _("{node} is elected leader for term {term} with {votes} of {size} votes.", **values)
     stale = [name for name, state in run.trace.state(won).items() if name != node and state.get("role") == LEADER]
     if stale and not reason:
         reason = _("{node} hasn't heard, and still acts as a leader.", node=stale[0])
@@ -160,39 +164,37 @@ def _double_votes(run: Run) -> Iterator[Moment]:
 
 
 def replication(run: Run) -> Iterator[Moment]:
+    rows = run.trace.rows
+    repairs = [event for event, row in enumerate(rows) if row[1] in ("cut", "start")]
     logs: dict[str, list[Any]] = defaultdict(list)
-    # Copies of an entry and overwrites of one, grouped by the leader that caused them.
-    changes: dict[tuple[str, str, int, int, str], list[int]] = defaultdict(list)
+    # The events in which one leader copies or overwrites one entry. A node that rejoins later starts a new group.
+    groups: dict[tuple[bool, str, int, int, str, int], list[int]] = defaultdict(list)
     for event, who, kept, added in run.log_changes:
         node, cause = run.trace.nodes[who], run.cause(event)
         dropped = logs[node][kept:]
         logs[node][kept:] = added
-        if cause and cause.body[0] == "append_entries":
+        if rows[event][1] == "request" or (cause and cause.body[0] == "append_entries"):
             term, client, _command = dropped[0] if dropped else added[-1]
-            kind = "write" if term == cause.body[1] else "old entry"
             index = kept + 1 if dropped else len(logs[node])
-            changes["overwrite" if dropped else kind, cause.sender, index, term, client].append(event)
-        elif added and run.trace.rows[event][1] == "request":
-            changes["write", node, len(logs[node]), added[-1][0], added[-1][1]].append(event)
-    for (kind, leader, index, term, client), events in changes.items():
-        if not client:
-            continue
-        # A node that was down or cut off gets the entry much later.
-        end = next((i for i in range(events[0], events[-1]) if run.trace.rows[i][1] in ("cut", "start")), events[-1])
-        events = [event for event in events if event <= end]
-        if kind == "overwrite":
-            names = sorted({run.trace.rows[event][2] for event in events})
-            text = _(
-                "The leader, {node}, overwrites the entry from {client} on {names} with its own.",
-                node=leader,
-                client=client,
-                names=listed(names),
-            )
-            causes = [cause for event in events if (cause := run.cause(event))]
-            spot = " ".join(f"entry-{name}-{index}" for name in names)
-            yield _moment(kind, text, causes, events[-1], client, spot=spot, key=True)
-        elif run.commits.get((index, term), len(run.trace)) >= events[0]:
-            yield _write(run, events, leader, index, term, client)
+            leader = cause.sender if cause else node
+            groups[bool(dropped), leader, index, term, client, bisect(repairs, event)].append(event)
+    overwriters = set()
+    for (overwrites, leader, index, term, client, _repairs), events in groups.items():
+        causes = [cause for event in events if (cause := run.cause(event))]
+        is_old = (
+            any(cause.body[1] != term for cause in causes) and run.commits.get((index, term), len(rows)) > events[0]
+        )
+        # After an overwrite, a scenario's own writes add nothing to the story.
+        is_news = client and (leader not in overwriters or client.startswith("you"))
+        if overwrites:
+            names = sorted({rows[event][2] for event in events})
+            values = {"node": leader, "client": client_name(client) or "no-op", "names": listed(names)}
+            text = _("The leader's log wins: {node} overwrites {client}'s entry on {names}.", **values)
+            spot = " ".join(f"row-{name}" for name in names)
+            yield _moment("overwrite", text, causes, events[-1], client, spot=spot, key=leader not in overwriters)
+            overwriters.add(leader)
+        elif is_news and (is_old or rows[events[0]][1] == "request"):
+            yield _write(run, events, leader, index, term, client_name(client))
 
 
 def _write(run: Run, events: list[int], leader: str, index: int, term: int, client: str) -> Moment:
@@ -210,22 +212,17 @@ def _write(run: Run, events: list[int], leader: str, index: int, term: int, clie
         acks = [row[4] for row in trace.rows[first:commit] if row[1] == "send" and row[3] == leader]
         messages += [run.by_number[number] for number in acks]
     copies = sum(run.terms_in_log(name, last)[index - 1 : index] == [term] for name in trace.nodes)
-    counts = {"node": leader, "copies": copies, "size": len(trace.nodes)}
+    values = {"node": leader, "client": client, "term": term, "copies": copies, "size": len(trace.nodes)}
     if committed:
-        result = _("It reaches {copies} of {size} nodes, and {node} commits it.", **counts)
+        result = _("It reaches {copies} of {size} nodes, and {node} commits it.", **values)
     elif 2 * copies > len(trace.nodes):
-        result = _("It's now on {copies} of {size} nodes, a majority, but {node} hasn't committed it.", **counts)
+        result = _("It's now on {copies} of {size} nodes, a majority, but {node} hasn't committed it.", **values)
     else:
-        result = _("It's on only {copies} of {size} nodes, so it isn't committed.", **counts)
+        result = _("It reaches only {copies} of {size} nodes, too few to commit.", **values)
     if term != leader_term:
-        text = _(
-            "{node} replicates the old entry from {client}, written in term {term}.",
-            node=leader,
-            client=client,
-            term=term,
-        )
+        text = _("{node} replicates {client}'s entry from the earlier term {term}.", **values)
         return _moment("old entry", f"{text} {result}", messages, last, client, spot=f"column-{index}", key=True)
-    text = _("Client {client} sends {node} a write.", client=client, node=leader)
+    text = _("{client} sends {node} a write.", **values)
     calls = [{"event": first, "client": client, "node": leader, "text": _("write")}]
     if committed:
         calls.append(calls[0] | {"event": commit, "text": "✓ OK", "reply": True, "hue": "ok"})

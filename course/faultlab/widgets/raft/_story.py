@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import replace
 from itertools import groupby
 from typing import Any
@@ -11,9 +12,11 @@ from faultlab.models.raft import ELECTION, LEADER
 from faultlab.sim.trace import Trace
 from faultlab.widgets.kit.player._story import Moment, faults, guide, violations
 from faultlab.widgets.raft import in_contract_form, role_word
-from faultlab.widgets.raft._moments import Run, elections, replication
+from faultlab.widgets.raft._moments import Run, client_name, elections, replication
 
 STEPS_MAX = 8
+# A log entry as a violation's message quotes it: (2, ('bob.1', ('write', 'x', 2))).
+ENTRY = re.compile(r"\(\d+, \('(\w+)\.\d+', \([^()]*\)\)\)")
 
 
 def raft_story(trace: Trace, logs: bool = True) -> dict[str, Any] | None:
@@ -22,16 +25,24 @@ def raft_story(trace: Trace, logs: bool = True) -> dict[str, Any] | None:
         return None
     try:
         run = Run(in_contract_form(trace))
-        moments = [*faults(trace), *elections(run), *(replication(run) if logs else ()), *violations(trace)]
+        moments = [*faults(trace), *elections(run), *(replication(run) if logs else ())]
         cluster = _cluster(run, logs)
     except (KeyError, TypeError, AttributeError, IndexError, ValueError):
         return None
-    moments.sort(key=lambda one: (trace.rows[one.last][0], one.kind == "violation", one.last))
-    return {"cluster": cluster, "guide": guide(trace, _shortened(_without_repeats(moments)))}
+    moments.sort(key=lambda one: one.last)
+    moments = _shortened(_combined(trace, _without_repeats(moments)))
+    for violation in violations(trace):
+        text = ENTRY.sub(lambda found: _("“{name}”", name=client_name(found[1])), violation.text)
+        moments.append(
+            replace(
+                violation, text=text, spot=violation.spot.replace("node-", "row-") if run.commits else violation.spot
+            )
+        )
+    return {"cluster": cluster, "guide": guide(trace, moments), "conclusion": ""}
 
 
 def _without_repeats(moments: list[Moment]) -> list[Moment]:
-    """Between two faults, tell each thing once, and sum up repeated elections with the last one."""
+    """Between two faults, tell each thing once, and let the last of several elections stand for the rest."""
     kept = []
     for is_fault, group in groupby(moments, lambda one: one.kind == "fault"):
         stretch = list(group)
@@ -41,28 +52,50 @@ def _without_repeats(moments: list[Moment]) -> list[Moment]:
             kept.append(replace(stretch[-1], text=text))
             continue
         firsts = {(one.kind, one.node): one for one in reversed(stretch)}
-        repeats = [one for one in stretch if one.kind in ("won", "lost") and firsts[one.kind, one.node] is not one]
         kept += firsts.values()
-        if repeats:
-            last = max(repeats, key=lambda one: (one.kind == "won", one.last))
-            kept.append(
-                replace(last, kind="repeat", key=False, text=f"{_('The same thing happens again.')} {last.text}")
+        repeats = [one for one in stretch if one.kind in ("won", "lost") and firsts[one.kind, one.node] is not one]
+        wins = [one for one in repeats if one.kind == "won"]
+        if len(repeats) > 1:
+            last = (wins or repeats)[-1]
+            kept.append(replace(last, kind="repeat", text=_("The elections keep coming.") + " " + last.text))
+        else:
+            kept += wins
+    return sorted(kept, key=lambda one: (one.last, one.kind != "deposed"))
+
+
+def _combined(trace: Trace, moments: list[Moment]) -> list[Moment]:
+    """Join moments that would show the same picture, and the two halves of a split vote."""
+    result = moments[:1]
+    for one in moments[1:]:
+        previous = result[-1]
+        if previous.kind == one.kind == "lost" or trace.rows[previous.last][0] == trace.rows[one.last][0]:
+            result[-1] = replace(
+                one, text=f"{previous.text} {one.text}", first=min(previous.first, one.first), key=True
             )
-    return sorted(kept, key=lambda one: (one.last, one.kind == "violation"))
+            result[-1].messages = sorted(previous.messages + one.messages)
+            result[-1].spot = f"{previous.spot} {one.spot}"
+        else:
+            result.append(one)
+    return result
 
 
 def _shortened(moments: list[Moment]) -> list[Moment]:
     """Fit a long run into a few steps: drop the routine, then tell each fault together with what follows it."""
-    for kind in ("heartbeat", "timeout", "caught up", "lost"):
+    routine = ["timeout", "heartbeat", "futile timeout", "caught up", "lost"]
+    if any(one.kind == "old entry" for one in moments):
+        routine.append("deposed")
+    for kind in routine:
         if len(moments) > STEPS_MAX:
             moments = [one for one in moments if one.kind != kind]
     if len(moments) <= STEPS_MAX:
         return moments
     merged: list[Moment] = []
     for one in moments:
-        if merged and merged[-1].kind == "fault":
-            one = replace(one, text=f"{merged.pop().text} {one.text}")
-        merged.append(one)
+        is_setup = len(merged) == 1 and merged[0].kind == "won" and one.kind == "write"
+        if is_setup or (merged and merged[-1].kind == "fault"):
+            merged[-1] = replace(one, text=f"{merged[-1].text} {one.text}")
+        else:
+            merged.append(one)
     return merged
 
 
@@ -87,10 +120,11 @@ def _cluster(run: Run, logs: bool) -> dict[str, Any]:
     cluster |= {"timers": [ELECTION], "timer_label": _("election timer")}
     if logs and run.log_changes:
         cluster["table"] = {"title": _("Logs"), "legend": _("Solid: committed. Dashed: not committed.")}
+        cluster["table"]["dropped"] = _("erased")
         for event, who, kept, added in run.log_changes:
             entries = [
                 {
-                    "text": client,
+                    "text": client_name(client),
                     "note": _("term {n}", n=term),
                     "hue": term,
                     "committed": run.commits.get((index, term)),

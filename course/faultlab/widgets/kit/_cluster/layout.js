@@ -16,7 +16,7 @@ export function placeNodes(nodes, { width, height, radius }) {
   for (const node of nodes.filter((one) => !one.near)) {
     const i = ring.indexOf(node);
     const level = ring.length > 2 ? (levels[i] - top) / (bottom - top) : 0.5;
-    const x = node.place ? node.place[0] * width : width / 2 + Math.sin(angles[i]) * Math.min(width / 2 - 52, Math.max(width * 0.3, 130), 210);
+    const x = node.place ? node.place[0] * width : width / 2 + Math.sin(angles[i]) * Math.min(width / 2 - 52, Math.max(width * 0.33, 130), 210);
     const y = node.place ? node.place[1] * height : margin + level * (height - 2 * margin);
     placed.set(node.name, { above: y < height / 2 - 1, ...node, x, y });
   }
@@ -35,6 +35,8 @@ export function placeNodes(nodes, { width, height, radius }) {
 function sidesOf(links) {
   const sides = new Map(links.flatMap(({ a, b }) => [[a, [a]], [b, [b]]]));
   for (const { a, b } of links.filter((link) => !link.cut)) {
+    // A node that's down belongs to a side, but can't connect two.
+    if ([a, b].some((node) => node.down && sides.get(node).length > 1)) continue;
     const joined = [...new Set([...sides.get(a), ...sides.get(b)])];
     for (const node of joined) sides.set(node, joined);
   }
@@ -65,7 +67,7 @@ export function placeBarriers(links, radius) {
   const sides = sidesOf(links);
   for (const side of sides.slice(0, -1)) {
     const { gap, normal, offset } = separate(side, sides.filter((other) => other !== side).flat());
-    const crossing = links.filter(({ a, b }) => side.includes(a) !== side.includes(b));
+    const crossing = links.filter(({ a, b, cut }) => cut && side.includes(a) !== side.includes(b));
     if (gap < 2 * radius + 8 || !crossing.length) continue;
     for (const link of crossing) link.blockedAt = between(link.a, link.b, (offset - dot(link.a, normal)) / (dot(link.b, normal) - dot(link.a, normal)));
     add(crossing.map((link) => link.blockedAt), normal, radius);

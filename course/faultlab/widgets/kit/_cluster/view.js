@@ -7,7 +7,7 @@
 //              `timer` is the share of time left. Nodes form a ring, unless they have a `place`, [x, y] from 0 to 1, or stand `near` another.
 //   links      [{ from, to, cut, press }], where `press` is { label, act }
 //   messages   [{ from, to, share, text, hue, lost }], where `share` is how far it has traveled. At 1, it's a plain arrow.
-//   table      optional: { title, legend, rows: [{ name, entries: [{ text, note, hue, open }], text }] }. An `open` entry is dashed.
+//   table      optional: { title, legend, rows: [{ name, entries: [{ text, note, hue, open, gone }], text }] }. An `open` entry is dashed.
 //   clock, hint, timer   optional: a line above, a line below, and what the rings around the nodes measure
 //
 // A `hue` is a number, "ok", or "failed". A step can highlight `node-NAME`, `row-NAME`, `entry-NAME-INDEX`, or `column-INDEX` (from 1).
@@ -45,7 +45,7 @@ function drawNode(g, node, area, taken) {
   drawShape(g, node, radius);
   const ring = { r: radius + 6, pathLength: 1, display: node.timer === undefined ? "none" : null };
   mark(g, "circle", "track", { ...ring, class: "fl-timer-track" });
-  mark(g, "circle", "timer", { ...ring, class: "fl-timer", "stroke-dasharray": `${clamp(node.timer ?? 0, 0, 1).toFixed(3)} 1`, transform: "rotate(-90)" });
+  mark(g, "circle", "timer", { ...ring, class: `fl-timer ${hueClass(node.hue)}`, "stroke-dasharray": `${clamp(node.timer ?? 0, 0, 1).toFixed(3)} 1`, transform: "rotate(-90)" });
   const lines = [node.title, node.note].filter(Boolean);
   const reach = node.shape === "client" ? radius * 0.7 : radius + 8;
   taken.push({ ...node, width: 2 * reach, height: 2 * reach });
@@ -81,7 +81,7 @@ function route(message, nodes, links, radius) {
   const link = links.find((one) => [one.a, one.b].includes(a) && [one.a, one.b].includes(b));
   const start = edge(a, b);
   let end = edge(b, a);
-  if (message.lost) end = link?.blockedAt ?? between(start, end, b.down ? 0.95 : 0.6);
+  if (message.lost) end = link?.blockedAt ? between(link.blockedAt, a, 10 / distance(link.blockedAt, a)) : between(start, end, b.down ? 0.95 : 0.6);
   return { ...message, start, end, head: between(start, end, clamp(message.share, 0, 1)), angle: Math.atan2(b.y - a.y, b.x - a.x) * 180 / Math.PI };
 }
 
@@ -89,8 +89,8 @@ function drawMessage(g, { start, head, angle, share, lost, hue }) {
   setAttributes(g, { class: `fl-flight ${hueClass(hue)}`, "data-lost": Boolean(lost && share >= 1) });
   mark(g, "path", "trail", { d: line([[start.x, start.y], [head.x, head.y]]), class: "fl-flight-trail" });
   let d = `${SHAPES.dot(-4, 0, 6)}M4 -4.5l6 4.5l-6 4.5z`;
-  if (share >= 1) d = lost ? SHAPES.cross(-6, 0, 5) : "M-10 -5.5L2 0L-10 5.5z";
-  mark(g, "path", "head", { d, transform: `${moveTo(head)} rotate(${round(angle)})`, class: "fl-flight-head" });
+  if (share >= 1) d = lost ? SHAPES.cross(0, 0, 4.5) : "M-10 -5.5L2 0L-10 5.5z";
+  mark(g, "path", "head", { d, transform: `${moveTo(head)} rotate(${lost && share >= 1 ? 0 : round(angle)})`, class: "fl-flight-head" });
 }
 
 // Messages that say the same thing share a label.
@@ -130,7 +130,7 @@ function drawTable(g, { title, legend = "", rows }, ctx, width, pitch) {
     const inset = stacked ? 5 : 3;
     marks(row, "entries", entries.slice(first), (entry, k) => `${first + k} ${entry.text} ${entry.hue}`, (box, entry, k) => {
       const texts = textsOf(entry);
-      setAttributes(box, { class: `fl-entry ${hueClass(entry.hue)}`, "data-open": Boolean(entry.open), "data-spot": `entry-${name}-${first + k + 1}`, "data-abridged": true });
+      setAttributes(box, { class: `fl-entry ${hueClass(entry.hue)}`, "data-open": Boolean(entry.open), "data-gone": Boolean(entry.gone), "data-spot": `entry-${name}-${first + k + 1}`, "data-abridged": true });
       mark(box, "rect", "box", { x: left + k * cell, y: inset - pitch / 2, width: cell - 5, height: pitch - 2 * inset, rx: 6 });
       marks(box, "texts", texts, (_text, n) => n, (one, words, n) =>
         centered(one, "text", fitting(words, cell - 8, 600), left + (k + 0.5) * cell - 2.5, 4.5 + 15 * (n - (texts.length - 1) / 2), n ? null : "fl-strong"));
@@ -144,7 +144,7 @@ function drawTable(g, { title, legend = "", rows }, ctx, width, pitch) {
   clipped(g, "legend", legend, { x: 0, y: 39 + rows.length * pitch, width, count: ctx.narrow ? 1 : 3, className: "fl-soft" });
 }
 
-export function clusterView(sceneOf, { height = 400, narrowHeight = 300 } = {}) {
+export function clusterView(sceneOf, { height = 372, narrowHeight = 300 } = {}) {
   const tableHeight = (table, pitch) => (table ? table.rows.length * pitch + TABLE_MARGINS_PX : 0);
   return {
     cursor: false,

@@ -13,13 +13,16 @@ const valueAt = (history, index) => history.values[below(history.events, index +
 // Each node's looks, log, and timer over time, indexed for binary search.
 function historiesOf({ trace, cluster }) {
   const history = (first) => ({ events: [-1], values: [first] });
-  const all = trace.nodes.map(() => ({ look: history({}), log: history([]), timer: history(null) }));
+  const all = trace.nodes.map(() => ({ look: history({}), log: history({ entries: [] }), timer: history(null) }));
   function record({ events, values }, event, value) {
     events.push(event);
     values.push(value);
   }
   for (const [event, who, look] of cluster.looks) record(all[who].look, event, look);
-  for (const [event, who, kept, added] of cluster.logs ?? []) record(all[who].log, event, [...all[who].log.values.at(-1).slice(0, kept), ...added]);
+  for (const [event, who, kept, added] of cluster.logs ?? []) {
+    const { entries } = all[who].log.values.at(-1);
+    record(all[who].log, event, { entries: [...entries.slice(0, kept), ...added], dropped: entries[kept] });
+  }
   trace.timer_event.forEach((event, i) => {
     const owner = trace.kind[event] === K.lose ? trace.other[event] : trace.node[event];
     if (all[owner] && cluster.timers?.includes(trace.texts[trace.timer_name[i]])) record(all[owner].timer, event, [trace.at[event], trace.timer_due[i]]);
@@ -68,7 +71,7 @@ function shareOf({ trace, pos, mode }, message) {
 // A step's messages stay on screen as arrows, the latest one on each link. Outside a step, only those in flight are drawn.
 function messagesAt(player) {
   const { trace, index, ctx, panel: { guide } } = player;
-  const own = ctx.step?.messages?.map((number) => trace.messageOf.get(number));
+  const own = player.runner.playing ? null : ctx.step?.messages?.map((number) => trace.messageOf.get(number));
   const candidates = own ?? inFlight(trace, index);
   const shown = new Map();
   for (const message of guide.skipping ? [] : candidates.slice(-MESSAGES_MAX)) {
@@ -86,9 +89,12 @@ function sceneOf(view, { player, step, simple }) {
   const { table, timer_label: timer } = view.cluster;
   const histories = (view.histories ??= historiesOf(view));
   const nodes = trace.nodes.map((name, who) => nodeAt(player, name, who, histories[who]));
-  const rows = nodes.map(({ name, row }, who) => ({
-    name, text: row, entries: valueAt(histories[who].log, index).map((entry) => ({ ...entry, open: index < (entry.committed ?? Infinity) })),
-  })).filter(({ name }) => table?.names?.includes(name) ?? true);
+  const rows = nodes.map(({ name, row }, who) => {
+    const { entries, dropped } = valueAt(histories[who].log, index);
+    const shown = entries.map((entry) => ({ ...entry, open: index < (entry.committed ?? Infinity) }));
+    if (dropped && table?.dropped) shown.push({ text: dropped.text, note: table.dropped, hue: "failed", open: true, gone: true });
+    return { name, text: row, entries: shown };
+  }).filter(({ name }) => table?.names?.includes(name) ?? true);
   const messages = messagesAt(player);
   const call = step?.calls?.findLast(({ event }) => event <= index);
   if (call) {

@@ -6,7 +6,7 @@
     logs       [event, node index, entries kept, entries added]. An entry turns solid at its `committed` event.
     messages   by number, [label, hue]
     links      the pairs of nodes to connect; all of them by default
-    table      `title`, `legend`, and optionally the `names` of the nodes to list
+    table      `title`, `legend`, and optionally the `names` of the nodes to list and a word for a `dropped` entry
     timers     the names of the timers to draw as rings, which `timer_label` explains
 
 Only `looks` is required.
@@ -74,9 +74,13 @@ def faults(trace: Trace) -> Iterator[Moment]:
         ("pause", None): _("{node} is paused"),
         ("resume", None): _("{node} resumes"),
     }
+    up = dict.fromkeys(trace.nodes, True)
     for event, (_at_s, kind, node, _other, _number, detail) in enumerate(trace.rows):
+        if kind in ("crash", "start"):
+            up[node] = kind == "start"
         if kind == "cut":
-            yield Moment("fault", _partition(trace.nodes, detail), event, event)
+            involved = [name for name in trace.nodes if up[name] or any(name in pair for pair in detail)]
+            yield Moment("fault", _partition(involved, detail), event, event)
         elif kind in ("crash", "start", "pause", "resume") and (kind, detail) in sentences:
             yield Moment("fault", sentences[kind, detail].format(node=node) + ".", event, event, node)
 
