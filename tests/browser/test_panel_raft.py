@@ -7,12 +7,13 @@ import pytest
 from tests.panels import act_and_wait, evaluate, opened, shared_scenario, show_view
 
 SHOWN = """(p) => {
-  const {player} = p.faultlab.ctx, {params} = p.faultlab, rows = [...p.querySelectorAll('.fl-rows-node')];
-  const texts = (row, wanted) => [...row.querySelectorAll(wanted)].map((t) => t.textContent).join(' ');
+  const {player} = p.faultlab.ctx, {params} = p.faultlab,
+    rows = [...p.querySelectorAll('g:has(> .fl-log-track)')];
+  const texts = (row, wanted) => [...row.querySelectorAll(wanted)].map((t) => t.textContent.at(-1)).join(' ');
   return {
     index: player.index, pos: player.pos, faults: params.faults, asks: params.asks, story: params.story,
-    terms: rows.map((row) => texts(row, '.fl-raft-box + text')),
-    sure: rows.map((row) => row.querySelectorAll('.fl-raft-sure').length),
+    terms: rows.map((row) => texts(row, '.fl-entry:not([data-gone])')),
+    sure: rows.map((row) => row.querySelectorAll('.fl-entry:not([data-open])').length),
   };
 }"""
 
@@ -32,9 +33,12 @@ def test_the_logs_and_the_promises_follow_the_cursor(stage):
     assert before["terms"] == ["1 2", "1 2", "1", "1", "1"] and before["sure"] == [1, 1, 1, 1, 1]
     middle = seek(panel, 2.05)
     assert middle["terms"] == ["1 2", "1 2", "1 2", "1", "1 3"]
-    assert middle["sure"][:4] == [2, 2, 2, 1] and middle["sure"][4] == 0, "E is down: nobody knows what it committed"
-    assert panel.locator("text.fl-good").count() == 1 and panel.locator("text.fl-wrong").count() == 0
+    assert middle["sure"] == [2, 2, 2, 1, 1]
     assert seek(panel, 3.2)["terms"][1:] == ["1 3"] * 4
+    show_view(panel, "run")
+    seek(panel, 2.05)
+    assert panel.locator("text.fl-good").count() == 1 and panel.locator("text.fl-wrong").count() == 0
+    seek(panel, 3.2)
     assert panel.locator("text.fl-wrong").text_content().startswith("⚠ ")
     show_view(panel, "promises")
     broken = panel.locator(".fl-raft-promise[data-broken=true]")
@@ -51,6 +55,7 @@ def test_the_logs_and_the_promises_follow_the_cursor(stage):
 
 def test_the_chosen_node_is_where_it_stands_in_the_picture_of_the_roles(stage):
     panel = opened(stage, "raft_panel", 'preset="stale_leader", reveal=True')
+    show_view(panel, "run")
     panel.locator(".fl-rows-node").nth(2).click(position={"x": 12, "y": 30})
     assert panel.locator('[data-action="target"]').input_value() == "2"
     panel.locator('[data-action="target"]').select_option("0")
@@ -81,7 +86,7 @@ def test_a_write_by_hand_is_added_shown_and_taken_away(stage):
     assert seek(panel, 0.75)["terms"][0] == "1 1"
     show_view(panel, "schedule")
     act_and_wait(panel, panel.get_by_role("button", name="write x = 101 to A").last.click)
-    show_view(panel, "run")
+    show_view(panel, "cluster")
     assert evaluate(panel, SHOWN)["asks"] == [] and seek(panel, 0.75)["terms"][0] == "1"
     assert not stage.complaints
 
@@ -94,7 +99,7 @@ def test_a_fault_by_hand_forks_the_run_and_the_logs_follow(stage):
     act_and_wait(panel, panel.locator('[data-do="crash"]').click)
     assert evaluate(panel, "(p) => p.faultlab.view.raft.turns.filter((t) => t[4] === 'leader').length") == 2
     seek(panel, 3)
-    assert panel.locator(".fl-rows-node.fl-rows-crashed").count() == 1
+    assert panel.locator(".fl-node[data-down]").count() == 1
     shared = shared_scenario(panel)
     assert shared["panel"] == "raft" and shared["params"]["faults"][0]["kind"] == "crash"
     assert not stage.complaints
@@ -134,13 +139,14 @@ class Raises(Raft):
     assert control(panel, "flaw").count() == 0
     panel = opened(stage, "raft_panel", "Raises, reveal=True", before=more)
     assert "RuntimeError in on_message: no" in panel.locator(".fl-status").inner_text()
-    assert seek(panel, 0.5)["terms"] == [""] * 5
-    assert panel.locator(".fl-rows-node.fl-rows-crashed").count() >= 2
+    assert seek(panel, 0.5)["terms"] == []
+    assert panel.locator(".fl-node[data-down]").count() >= 2
     assert not stage.complaints
 
 
 def test_the_logs_are_told_in_words_too(stage):
     panel = opened(stage, "raft_panel", 'preset="stale_leader", reveal=True')
+    show_view(panel, "run")
     seek(panel, 1.7)
     told = [row.get_attribute("aria-label") for row in panel.locator(".fl-rows-node").all()]
     assert told[:2] == ["A: leader, term 1; log: 1 1; commit index: 1", "B: leader, term 2; log: 1 2; commit index: 2"]

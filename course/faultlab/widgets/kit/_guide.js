@@ -7,7 +7,18 @@ import { clamp, html, marks, mark, placeIn, setAttributes, setText } from "./dra
 const SKIP_MS = 1200;
 const TRAVEL_MS = 2200;
 const READING_MS_PER_CHAR = 22;
-const SPOT_MARGIN_PX = 5;
+const SPOT_MARGIN_PX = 4;
+
+// Neighbors share one outline.
+function joined(boxes) {
+  const result = [];
+  for (const { left, top, right, bottom } of boxes) {
+    const near = result.find((box) => Math.max(left - box.right, box.left - right, top - box.bottom, box.top - bottom) < 3 * SPOT_MARGIN_PX);
+    if (near) Object.assign(near, { left: Math.min(left, near.left), top: Math.min(top, near.top), right: Math.max(right, near.right), bottom: Math.max(bottom, near.bottom) });
+    else result.push({ left, top, right, bottom });
+  }
+  return result;
+}
 
 export class Guide {
   constructor(panel) {
@@ -67,7 +78,7 @@ export class Guide {
     this.time = time;
     const next = this.steps.findIndex(({ at }) => at >= time - 1e-9);
     this.index = next < 0 ? this.steps.length - 1 : next;
-    if (time <= start) this.index = -1;
+    if (time <= Math.max(start, 0)) this.index = -1;
     this.update();
   }
 
@@ -142,7 +153,7 @@ export class Guide {
   drawSpots(svg) {
     const names = (this.arrived && this.panel.ctx.step?.spot?.split(" ")) || [];
     const targets = names.filter(Boolean).flatMap((name) => [...svg.querySelectorAll(`[data-spot~="${CSS.escape(name)}"]`)]);
-    const boxes = targets.map((node) => node.getBoundingClientRect()).filter((box) => box.width + box.height > 0);
+    const boxes = joined(targets.map((node) => node.getBoundingClientRect()).filter((box) => box.width + box.height > 0));
     marks(svg, "spots", boxes, (_box, i) => `${this.index} ${i}`, (g, box) => {
       const [x, y] = placeIn(svg, { clientX: box.left - SPOT_MARGIN_PX, clientY: box.top - SPOT_MARGIN_PX });
       const [right, bottom] = placeIn(svg, { clientX: box.right + SPOT_MARGIN_PX, clientY: box.bottom + SPOT_MARGIN_PX });

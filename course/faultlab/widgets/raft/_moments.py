@@ -205,13 +205,14 @@ def _write(run: Run, events: list[int], leader: str, index: int, term: int, clie
     committed = commit >= first and not any(row[1] in ("cut", "start", "crash") for row in trace.rows[first:commit])
     committed = committed and trace.rows[commit][2] == leader
     messages = [cause for event in events if (cause := run.cause(event))]
-    following = trace.rows[first : first + 2 * len(trace.nodes)]
+    following = trace.rows[first : first + 2 * len(trace.nodes)] if trace.rows[first][1] == "request" else ()
     messages += [run.by_number[row[4]] for row in following if row[1:3] == ("send", leader)][: len(trace.nodes) - 1]
     last = commit if committed else max([*events, *(one.sent for one in messages)])
     if committed:
         acks = [row[4] for row in trace.rows[first:commit] if row[1] == "send" and row[3] == leader]
         messages += [run.by_number[number] for number in acks]
-    copies = sum(run.terms_in_log(name, last)[index - 1 : index] == [term] for name in trace.nodes)
+    holders = [name for name in trace.nodes if run.terms_in_log(name, last)[index - 1 : index] == [term]]
+    copies, spot = len(holders), " ".join(f"entry-{name}-{index}" for name in holders)
     values = {"node": leader, "client": client, "term": term, "copies": copies, "size": len(trace.nodes)}
     if committed:
         result = _("It reaches {copies} of {size} nodes, and {node} commits it.", **values)
@@ -221,10 +222,9 @@ def _write(run: Run, events: list[int], leader: str, index: int, term: int, clie
         result = _("It reaches only {copies} of {size} nodes, too few to commit.", **values)
     if term != leader_term:
         text = _("{node} replicates {client}'s entry from the earlier term {term}.", **values)
-        return _moment("old entry", f"{text} {result}", messages, last, client, spot=f"column-{index}", key=True)
+        return _moment("old entry", f"{text} {result}", messages, last, client, spot=spot, key=True)
     text = _("{client} sends {node} a write.", **values)
     calls = [{"event": first, "client": client, "node": leader, "text": _("write")}]
     if committed:
         calls.append(calls[0] | {"event": commit, "text": "✓ OK", "reply": True, "hue": "ok"})
-    spot = "" if committed else f"entry-{leader}-{index}"
     return _moment("write", f"{text} {result}", messages, last, client, spot=spot, calls=calls, linger_s=LINGER_S)

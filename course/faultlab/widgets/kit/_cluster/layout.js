@@ -3,7 +3,6 @@
 export const between = (a, b, share) => ({ x: a.x + (b.x - a.x) * share, y: a.y + (b.y - a.y) * share });
 export const distance = (a, b) => Math.hypot(b.x - a.x, b.y - a.y);
 const dot = (a, b) => a.x * b.x + a.y * b.y;
-const CLIENT_GAP_PX = 96;
 
 // Returns the nodes by name, each with `x`, `y`, and whether its label goes `above` it.
 export function placeNodes(nodes, { width, height, radius }) {
@@ -22,11 +21,11 @@ export function placeNodes(nodes, { width, height, radius }) {
   }
   for (const node of nodes.filter((one) => placed.has(one.near))) {
     const { x, y, above } = placed.get(node.near);
-    const beside = x + (x > width / 2 + 1 ? CLIENT_GAP_PX : -CLIENT_GAP_PX);
+    const beside = x + (x > width / 2 + 1 ? 3.7 : -3.7) * radius;
     const inside = Math.max(20, Math.min(width - 20, beside));
     const crowded = Math.abs(inside - x) < 68;
     const shift = above ? 66 : -66;
-    placed.set(node.name, { ...node, x: inside, y: crowded ? y + shift : y - 8, above: crowded ? !above : above });
+    placed.set(node.name, { ...node, x: inside, y: crowded ? y + shift : y - 14, above: crowded ? !above : above });
   }
   return placed;
 }
@@ -75,7 +74,7 @@ export function placeBarriers(links, radius) {
   for (const link of links.filter((one) => one.cut && !one.blockedAt)) {
     const { a, b } = link;
     link.blockedAt = between(a, b, 0.5);
-    add([link.blockedAt], { x: (b.x - a.x) / distance(a, b), y: (b.y - a.y) / distance(a, b) }, radius * 0.8);
+    add([link.blockedAt], { x: (b.x - a.x) / distance(a, b), y: (b.y - a.y) / distance(a, b) }, radius * 1.2);
   }
   return barriers;
 }

@@ -63,8 +63,9 @@ function shareOf({ trace, pos, mode }, message) {
   const ended = message.end >= 0;
   if (mode === "rows") return WAITING_SHARE * clamp(pos - message.send + 1, 0, 1) + (1 - WAITING_SHARE) * (ended ? clamp(pos - message.end + 1, 0, 1) : 0);
   const sent = trace.at[message.send];
-  // A message on a cut link is lost as it's sent, but it still has to travel to the barrier.
-  const takes = (ended ? trace.at[message.end] : trace.end) - sent || trace.latency / 2;
+  const flight = (ended ? trace.at[message.end] : trace.end) - sent;
+  // A lost message only has to get as far as the barrier.
+  const takes = message.lost ? trace.latency * 0.4 : flight;
   return takes ? (pos - sent) / takes + 1e-6 : 1;
 }
 
@@ -76,12 +77,14 @@ function messagesAt(player) {
   const shown = new Map();
   for (const message of guide.skipping ? [] : candidates.slice(-MESSAGES_MAX)) {
     const [from, to] = [trace.names[message.from], trace.names[message.to]];
-    const over = own && guide.arrived && message.end >= 0 && (message.end <= index || message.lost);
+    const over = own && guide.arrived && message.end >= 0 && message.end <= index;
     const share = over ? 1 : shareOf(player, message);
     const [text, hue] = player.view.cluster.messages?.[message.number] ?? [trace.texts[message.name], 1];
     if (share > 0) shown.set(own ? [from, to].sort().join("\n") : message, { from, to, share, text, hue, lost: message.lost });
   }
-  return [...shown.values()];
+  const all = [...shown.values()];
+  // A cross says enough, unless nothing got through.
+  return all.every(({ lost }) => lost) ? all : all.map((one) => (one.lost ? { ...one, text: "" } : one));
 }
 
 function sceneOf(view, { player, step, simple }) {

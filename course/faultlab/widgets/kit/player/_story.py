@@ -57,7 +57,7 @@ def _partition(nodes: Sequence[str], cut: Iterable[Sequence[str]]) -> str:
     reach = {name: tuple(other for other in nodes if (name, other) not in pairs) for name in nodes}
     sides = sorted(dict.fromkeys(reach.values()), key=len)
     if sum(map(len, sides)) == len(nodes):
-        return _("A partition cuts off {names}.", names=listed(name for side in sides[:-1] for name in side))
+        return _("The network splits, isolating {names}.", names=listed(name for side in sides[:-1] for name in side))
     links = [f"{a}–{b}" for a, b in sorted(pairs) if (b, a) in pairs and a < b]
     links += [f"{a} → {b}" for a, b in sorted(pairs) if (b, a) not in pairs]
     if len(links) == 1:

@@ -1,0 +1,123 @@
+"""A panel's opening view: guided steps, the cluster, and Explore. The page's clock is simulated."""
+
+import pytest
+
+from tests.panels import act_and_wait, evaluate, press
+from tests.workshop import Workshop, open_panel, served
+
+# Replaces the browser's animation frames, so that `watch` can play a run without waiting for it.
+FRAMES = """
+window.pending = new Map();
+window.now = 0;
+let id = 0;
+window.requestAnimationFrame = (call) => { pending.set(++id, call); return id; };
+window.cancelAnimationFrame = (id) => pending.delete(id);
+"""
+WATCH = """(panel) => {
+  const frames = [];
+  while (panel.faultlab.guide.playing && frames.length < 1000) {
+    const calls = [...pending.values()];
+    pending.clear();
+    now += 200;
+    for (const call of calls) call(now);
+    frames.push({
+      step: panel.querySelector("[aria-current]").textContent,
+      message: panel.querySelector(".fl-flight-head")?.getAttribute("transform"),
+      timer: parseFloat(panel.querySelector('[data-spot="node-B"] .fl-timer').getAttribute("stroke-dasharray")),
+    });
+  }
+  return frames;
+}"""
+
+
+@pytest.fixture(scope="module")
+def raft(browser):
+    workshop = Workshop("raft")
+    with served(workshop, still=True) as address, browser.new_page(viewport={"width": 900, "height": 800}) as page:
+        page.add_init_script(FRAMES)
+
+        def show(arguments='preset="stale_leader"', motion="no-preference"):
+            workshop.arguments = arguments
+            page.emulate_media(reduced_motion=motion)
+            open_panel(page, address)
+            return page.locator(".fl-panel")
+
+        yield show
+
+
+def watch(panel):
+    return evaluate(panel, WATCH)
+
+
+def caption(panel):
+    return panel.locator(".fl-caption").inner_text()
+
+
+def test_a_panel_opens_on_the_situation_in_the_question_and_explore_has_the_rest(raft):
+    panel = raft()
+    actions = panel.locator("[data-action]:visible").evaluate_all("(all) => all.map((one) => one.dataset.action)")
+    assert actions == ["preset", "explore", "show", "guide"]
+    assert panel.locator(".fl-scenarios option:checked").text_content() == "Isolated leader"
+    assert caption(panel).startswith("Bob sends A a write.")
+    assert panel.locator(".fl-node[data-lead]").all_text_contents() == ["A", "B"]
+    assert panel.locator(".fl-barrier").get_attribute("d").count("M") == 1
+    panel.get_by_role("button", name="Explore").click()
+    assert panel.get_by_role("tab").all_inner_texts()[:2] == ["Cluster", "Timeline"]
+    assert panel.get_by_label("Pre-vote").is_visible()
+
+
+def test_before_the_prediction_playback_stops_at_the_question(raft):
+    panel = raft()
+    panel.get_by_role("button", name="How we got here").click()
+    frames = watch(panel)
+    assert list(dict.fromkeys(frame["step"] for frame in frames)) == list("12345")
+    election = [frame for frame in frames if frame["step"] == "4"]
+    timer = [frame["timer"] for frame in election[1:6]]
+    assert timer == sorted(set(timer), reverse=True), "B's timer runs down"
+    assert len({frame["message"] for frame in frames if frame["step"] == "1"}) > 8, "messages travel"
+
+
+def test_a_prediction_plays_up_to_the_key_moment_and_marks_it(raft):
+    panel = raft()
+    panel.get_by_role("button", name="It's overwritten").click()
+    assert watch(panel)[0]["step"] == "6"
+    assert "B overwrites Bob's entry on A" in caption(panel)
+    spot, erased = panel.locator(".fl-spot").last.bounding_box(), panel.locator("[data-gone]").bounding_box()
+    assert spot["y"] < erased["y"] < spot["y"] + spot["height"]
+    panel.get_by_role("button", name="Continue").click()
+    watch(panel)
+    assert caption(panel).endswith("it can't commit them without a quorum.")
+    assert panel.get_by_role("button", name="Replay").is_visible()
+
+
+def test_with_reduced_motion_each_click_shows_one_still_step(raft):
+    panel = raft(motion="reduce")
+    panel.get_by_role("button", name="It's overwritten").click()
+    assert watch(panel) == [] and caption(panel).startswith("Cid sends B a write.")
+    panel.get_by_role("button", name="Continue").press("Enter")
+    assert watch(panel) == [] and caption(panel) == "The network heals."
+    assert panel.page.evaluate("document.getAnimations().length") == 0
+
+
+def test_crashing_the_leader_at_the_end_plays_the_election_that_follows(raft):
+    panel = raft('preset="stale_leader", reveal=True')
+    act_and_wait(panel, press(panel, "crash B").click)
+    watch(panel)
+    assert panel.locator(".fl-node[data-down]").all_text_contents() == ["B"]
+    assert panel.locator(".fl-node[data-lead]").all_text_contents() == ["A"]
+
+
+def test_cutting_a_second_link_keeps_the_first_one_cut(raft):
+    panel = raft('part="elections", reveal=True')
+    act_and_wait(panel, lambda: press(panel, "cut the link A–B").press("Enter"))
+    watch(panel)
+    assert panel.locator(".fl-wire[data-cut]").count() == 2
+    assert panel.locator(".fl-barrier").get_attribute("d").count("M") == 1
+
+
+def test_the_last_step_offers_one_control_which_explore_takes_back(raft):
+    panel = raft('part="elections", reveal=True')
+    act_and_wait(panel, panel.locator(".fl-guide").get_by_role("switch").click)
+    assert caption(panel).startswith("No new leader was elected")
+    panel.get_by_role("button", name="Explore").click()
+    assert panel.locator(".fl-rail").get_by_role("switch").is_checked()

@@ -1,0 +1,57 @@
+"""The captions of a Raft run say what happened in it."""
+
+import re
+
+import pytest
+
+from faultlab.models.raft import Raft
+from faultlab.models.raft_stages import asking, figure_8, rivals, search_from
+from faultlab.sim import simulate
+from faultlab.sim.faults import random_faults
+from faultlab.widgets import raft_panel, trace_panel
+from faultlab.widgets.raft import FLAWS, STORIES
+from faultlab.widgets.raft._story import raft_story
+
+
+def key_moments(panel):
+    return [step["text"] for step in panel.view["guide"] if step["key"]]
+
+
+def test_figure_8_pauses_at_the_majority_and_at_the_overwrite():
+    majority, overwrite = key_moments(raft_panel(preset="figure_8"))
+    assert majority.endswith("It's now on 3 of 5 nodes, a majority, but A hasn't committed it.")
+    assert overwrite.endswith("E overwrites Bob's entry on B and C.")
+
+
+def test_the_figure_8_counterexample_is_told_in_words():
+    commit, violation = key_moments(trace_panel(search_from(figure_8, FLAWS["5.4.2"], "ABCDE", timers=1).trace()))
+    assert commit.endswith("It reaches 3 of 5 nodes, and A commits it.")
+    assert "Leader Completeness" in violation and "“Bob”" in violation and "'write'" not in violation
+
+
+def test_a_forgotten_vote_is_the_key_moment():
+    class VoteInMemory(Raft):
+        def save(self, ctx):
+            ctx.disk.update(term=self.term, log=self.log)
+
+    panel = trace_panel(search_from(rivals, VoteInMemory, crashes=1).trace())
+    assert key_moments(panel)[0] == "C votes a second time in term 1, now for B."
+
+
+@pytest.mark.parametrize("name", STORIES)
+def test_every_scenario_takes_a_few_steps(name):
+    assert 3 <= len(raft_panel(preset=name).view["guide"]) <= 10
+
+
+@pytest.mark.parametrize("seed", range(12))
+def test_under_random_faults_the_captions_agree_with_the_nodes(seed):
+    nodes = dict.fromkeys("ABCDE", Raft)
+    trace = simulate(nodes, 4, seed=seed, faults=random_faults(list(nodes), 4, seed=seed), clients=asking("ann", "bob"))
+    elections = 0
+    for step in raft_story(trace)["guide"]:
+        for node, term, votes in re.findall(r"(\w) is elected leader for term (\d+) with (\d)", step["text"]):
+            state = trace.state(step["events"][1])[node]
+            assert (state["role"], state["term"]) == ("leader", int(term)) and int(votes) >= 3
+            elections += 1
+        assert all(int(votes) < 3 for votes in re.findall(r"gets (\d) of 5", step["text"]))
+    assert elections
