@@ -59,7 +59,7 @@ def test_a_panel_opens_on_the_situation_in_the_question_and_explore_has_the_rest
     assert actions == ["preset", "explore", "show", "guide"]
     assert panel.locator(".fl-scenarios option:checked").text_content() == "Isolated leader"
     assert caption(panel).startswith("Bob sends A a write.")
-    assert panel.locator(".fl-node[data-lead]").all_text_contents() == ["A", "B"]
+    assert panel.locator(".fl-node[data-lead] text").all_text_contents() == ["A", "B"]
     assert panel.locator(".fl-barrier").get_attribute("d").count("M") == 1
     panel.get_by_role("button", name="Explore").click()
     assert panel.get_by_role("tab").all_inner_texts()[:2] == ["Cluster", "Timeline"]
@@ -103,8 +103,8 @@ def test_crashing_the_leader_at_the_end_plays_the_election_that_follows(raft):
     panel = raft('preset="stale_leader", reveal=True')
     act_and_wait(panel, press(panel, "crash B").click)
     watch(panel)
-    assert panel.locator(".fl-node[data-down]").all_text_contents() == ["B"]
-    assert panel.locator(".fl-node[data-lead]").all_text_contents() == ["A"]
+    assert panel.locator(".fl-node[data-down] text").all_text_contents() == ["B"]
+    assert panel.locator(".fl-node[data-lead] text").all_text_contents() == ["A"]
 
 
 def test_cutting_a_second_link_keeps_the_first_one_cut(raft):

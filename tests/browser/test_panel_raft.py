@@ -53,24 +53,11 @@ def test_the_logs_and_the_promises_follow_the_cursor(stage):
     assert not stage.complaints
 
 
-def test_the_chosen_node_is_where_it_stands_in_the_picture_of_the_roles(stage):
+def test_clicking_a_row_of_the_timeline_chooses_its_node(stage):
     panel = opened(stage, "raft_panel", 'preset="stale_leader", reveal=True')
     show_view(panel, "run")
     panel.locator(".fl-rows-node").nth(2).click(position={"x": 12, "y": 30})
     assert panel.locator('[data-action="target"]').input_value() == "2"
-    panel.locator('[data-action="target"]').select_option("0")
-    show_view(panel, "roles")
-    seek(panel, 0.1)
-    assert "hasn't changed roles" in panel.locator(".fl-raft-last").inner_text()
-    seek(panel, 1.5)
-    assert panel.locator(".fl-raft-taken").count() == 1
-    assert panel.locator(".fl-raft-last").inner_text() == "0.170 s, A: candidate → leader (votes from a quorum)"
-    assert panel.locator(".fl-raft-here .fl-raft-token").text_content() == "A"
-    panel.locator('[data-action="target"]').select_option("2")
-    assert panel.locator(".fl-raft-here").text_content().startswith("Cfollower: C D E")
-    panel.locator('[data-action="target"]').select_option("network")
-    assert panel.locator(".fl-raft-here .fl-raft-token").text_content() == "C"
-    assert not stage.complaints
 
 
 def test_a_write_by_hand_is_added_shown_and_taken_away(stage):

@@ -8,7 +8,7 @@ from faultlab.models import raft, raft_properties
 from faultlab.models.raft import Raft
 from faultlab.sim.node import Node
 from faultlab.widgets import raft_panel
-from faultlab.widgets.raft import FLAWS, PROMISES, STORIES, log_changes, turns
+from faultlab.widgets.raft import EVENT_WORDS, FLAWS, PROMISES, STORIES, log_changes, turns
 
 BROKEN_BY = {
     ("figure_8", "5.4.2"): {"Leader Completeness", "State Machine Safety", "Durability"},
@@ -352,7 +352,7 @@ def test_every_promise_that_is_judged_has_words_and_every_event_and_role_too():
     words = panel.spec["words"]
     assert set(words["promises"]) == {f.name for f in raft_properties.over_time(panel.trace)}
     for table in (raft.TRANSITIONS, raft.PRE_VOTE_TRANSITIONS):
-        assert {event for _role, event in table} <= set(words["events"])
+        assert {event for _role, event in table} <= set(EVENT_WORDS)
         assert {role for role, _event in table} | set(table.values()) <= set(words["roles"])
 
 

@@ -46,7 +46,7 @@ def test_every_scenario_takes_a_few_steps(name):
 @pytest.mark.parametrize("seed", range(12))
 def test_under_random_faults_the_captions_agree_with_the_nodes(seed):
     nodes = dict.fromkeys("ABCDE", Raft)
-    trace = simulate(nodes, 4, seed=seed, faults=random_faults(list(nodes), 4, seed=seed), clients=asking("ann", "bob"))
+    trace = simulate(nodes, 4, seed=seed, faults=random_faults(seed, list(nodes), 4), clients=asking("ann", "bob"))
     elections = 0
     for step in raft_story(trace)["guide"]:
         for node, term, votes in re.findall(r"(\w) is elected leader for term (\d+) with (\d)", step["text"]):

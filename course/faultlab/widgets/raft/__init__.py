@@ -9,7 +9,7 @@
    can be taken away, and others added. A write can be asked of any node at the cursor.
 2. The promises of Figure 3 (`models/raft_properties.py`) are judged on the whole run, and each is shown as it stands at
    the cursor: from the event at which it is broken on, with the reason.
-3. The picture of the roles is drawn from the model's own table of transitions. One that is not in it is named.
+3. The cluster view and its captions come from the trace (`_story.py`), so they also describe a class of yours.
 4. One rule can be left out (`FLAWS`), so that one sees what it is for: the same schedule then breaks a promise.
 
 A class of yours keeps the contract of `models/raft.py`: the fields, the messages, the timers. Its timeouts can be
@@ -484,7 +484,6 @@ ROLE_WORDS = {
     LEADER: N_("leader"),
     PRE_CANDIDATE: N_("pre-candidate"),
 }
-# On the edges of the picture of roles.
 EVENT_WORDS = {
     raft.TIMEOUT: N_("election timeout"),
     raft.MAJORITY: N_("votes from a quorum"),
@@ -694,7 +693,8 @@ class RaftPanel(PlayerPanel):
             "question": next(one["question"] for one in shown if one["name"] == self.first),
             "controls": self._controls(),
             "presets": shown,
-            "views": {"promises": _("Safety"), "roles": _("Roles")},
+            "views": {"promises": _("Safety")},
+            "tabs": ["cluster", "run", "messages", "promises", "fields", "schedule", "words"],
             "reading": _("Each circle is a server. If its timer runs out, it starts an election for a new term."),
             "words": raft_words(),
             "parts": {"elections": self._elections()},
@@ -893,7 +893,6 @@ def raft_words() -> dict[str, Json]:
     """The words of the panel's own parts."""
     return {
         "roles": {role: _(word) for role, word in ROLE_WORDS.items()},
-        "events": {event: _(word) for event, word in EVENT_WORDS.items()},
         "promises": {name: [_(title), _(means)] for name, (title, means) in PROMISES.items()},
         "messages": {
             "request_vote": _("RequestVote {term}"),
@@ -919,9 +918,6 @@ def raft_words() -> dict[str, Json]:
         "voted": _("voted for {name}"),
         "crashed": _("crashed"),
         "paused": _("paused"),
-        "last": _("{t} s, {node}: {old} → {new} ({what})"),
-        "not_in_table": _("Raft doesn't allow this transition"),
-        "no_turn": _("{node} hasn't changed roles yet."),
         "safety": _("Safety properties at the current time"),
         "from": _("(violated at {t} s)"),
         "broken": _("{promise} violated at {t} s: {why}"),

@@ -1,4 +1,4 @@
-// Raft in the trace player: the cluster, then the timeline, the messages, the promises of Figure 3 and the roles.
+// Raft in the trace player: the cluster, then the timeline, the messages, and the safety properties.
 
 import { fill } from "../kit/drawing.js";
 import { addAtCursor } from "../kit/player/faults.js";
@@ -6,7 +6,6 @@ import { playerPicture } from "../kit/player/player.js";
 import { textWidth } from "../kit/player/space.js";
 import { chosenNode, hueOf, rebuildLogs } from "./nodes.js";
 import { makePromises } from "./promises.js";
-import { makeRoles } from "./roles.js";
 import { makeRun } from "./run.js";
 
 const VALUE_FIRST = 100;  // as in Python: what is written by hand counts on from here
@@ -55,7 +54,7 @@ const planned = (ctx) => ctx.params.asks.map(({ at_s, node }, i) => ({
 export function picture() {
   const player = playerPicture({
     first: { run: makeRun() },
-    more: { promises: makePromises(), roles: makeRoles() },
+    more: { promises: makePromises() },
     after: writes,
     planned,
     receive(view, spec) {
@@ -71,7 +70,6 @@ export function picture() {
     prepare(view, { player }) {
       player.raft = {
         chosen: player.raft?.chosen ?? 0, logs: rebuildLogs(player.trace, view.raft.logs), terms: view.raft.terms,
-        turns: player.trace.nodes.map((_, who) => view.raft.turns.filter((turn) => turn[1] === who)),
       };
     },
   });
