@@ -10,6 +10,7 @@ import pytest
 from autograder.reports.pdf import NAMES, printed
 from faultlab.widgets import balancing_panel, regions_panel
 from faultlab.widgets.kit.page import page, record
+from tests.panels import explore
 from tests.waiting import until
 
 HOSTILE = "</script><img src=x onerror=\"document.title='taken'\"><script>document.title='taken'</script>"
@@ -40,9 +41,10 @@ def test_scenarios_are_chosen_and_time_is_played_without_python(opened):
     shown = opened(page("Two", [record(regions_panel(reveal=True)), record(balancing_panel(reveal=True))]))
     panel, other = shown.locator(".fl-panel").all()
     before = panel.locator(".fl-finding").inner_text()
-    panel.locator('[data-preset="cached"]').click()
+    panel.locator('[data-action="preset"]').select_option("cached")
     until(shown, "(before) => document.querySelector('.fl-finding').innerText !== before", arg=before)
     assert regions_panel(ready_percent=100, ttl_min=10).view["answers"]["short"]["because"] in panel.inner_text()
+    explore(panel)
     panel.locator('[data-action="time"]').fill("1")
     panel.locator('[data-action="play"]').click()
     until(shown, "() => document.querySelector('.fl-panel').faultlab.time > 1.2")

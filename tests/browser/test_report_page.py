@@ -75,10 +75,11 @@ def test_nothing_is_cut_off_on_a_desktop_a_phone_or_paper(pages, shown, language
 
 def test_a_perfect_design_has_no_quiz_no_raw_plan_and_no_failure_mark(pages, shown):
     load(shown, pages / "en.html")
-    scenarios = shown.locator("[data-preset]").all()
+    menu = shown.locator('[data-action="preset"]')
+    scenarios = menu.evaluate("(menu) => [...menu.options].map((option) => option.value).filter(Boolean)")
     assert len(scenarios) == shown.locator(".comparison tbody tr").count() == 6
     for scenario in scenarios:
-        scenario.click()
+        menu.select_option(scenario)
         replay = shown.locator(".fl-panel").inner_text()
         assert "✗" not in replay and "?" not in replay and "Result" not in replay
     assert "How long is the bank completely down?" not in (pages / "en.html").read_text("utf-8")

@@ -66,3 +66,8 @@ def test_an_answer_that_is_no_plan_is_told_in_one_line(answer, told):
 
 def test_damage_that_names_no_copy_is_refused():
     assert "Use a damage entry like" in backup_panel(damage=[{"in": "full", "at": 25}]).view["error"]
+
+
+def test_the_captions_follow_the_run():
+    (key,) = (step for step in backup_panel().view["guide"] if step["key"])
+    assert key["text"] == "Full backups: the restore (Thu) takes 10.0 h and loses 28 h of data."

@@ -115,3 +115,8 @@ def test_what_the_tiles_and_the_sentence_say_of_one_run_agrees():
     assert money["limit"] == "Paid, not debited"
     assert lost["answers"]["both"]["answer"] == "lost"
     assert f"{money['value']} in payments was paid but never debited" in lost["answers"]["both"]["because"]
+
+
+def test_the_captions_follow_the_run():
+    captions = {step["at"]: step["text"] for step in bank_panel().view["guide"]}
+    assert captions[2] == "2:00 — Primary crash." and "serves 0%" in captions[4] and "Split-brain" in captions[8]

@@ -49,3 +49,8 @@ def test_the_time_axis_has_room_for_every_run(workers, speed_percent):
 def test_a_value_that_no_control_offers_is_refused_in_one_line():
     with pytest.raises(ValueError, match="must be a number from 4 to 10"):
         map_reduce_panel(workers=1)
+
+
+def test_the_captions_follow_the_run():
+    maps, reduces = (step["text"] for step in map_reduce_panel().view["guide"])
+    assert "B finishes the last map task, at 24 s" in maps and "B finishes the last reduce task, at 36 s" in reduces

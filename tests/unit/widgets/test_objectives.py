@@ -48,3 +48,8 @@ def test_no_incident_refutes_a_correct_function():
 )
 def test_a_wrong_answer_is_told_in_one_line(answer, told):
     assert objectives_panel(lambda policy: answer).view["notice"] == told
+
+
+def test_the_captions_follow_the_run():
+    restored, lost, slowest = (step["text"] for step in objectives_panel(at=50.5).view["steps"])
+    assert "hour 48" in restored and "2.5 h" in lost and "“Data load”: 1 h" in slowest

@@ -51,3 +51,8 @@ def test_a_log_without_a_backup_brings_nothing_back_and_fewer_copies_cost_less()
     assert fates(panel)[log] == "alone" and panel.view["loss"]["hours"] is None
     assert "all the data is lost" in panel.view["summary"]
     assert (panel.view["price"], whole().view["price"]) == ("$42", "$945")
+
+
+def test_the_captions_follow_the_run():
+    struck, backup, wal = (step["text"] for step in places_panel().view["guide"])
+    assert "2 of 5" in struck and backup.startswith("Warm backup (second region)") and wal.startswith("WAL")

@@ -36,3 +36,9 @@ def test_active_passive_misses_more_the_longer_people_decide():
 def test_a_value_that_no_control_offers_is_refused_in_one_line():
     with pytest.raises(ValueError, match="must be a number from 50 to 120"):
         regions_panel(ready_percent=20)
+
+
+def test_the_captions_follow_the_run():
+    for capacity, load in ((83, 120), (100, 100)):
+        assert f"reaches {load}%" in regions_panel(ready_percent=capacity).view["guides"]["later"][1]["text"]
+    assert regions_panel(start_min=16, ready_percent=80).view["guides"]["help"][1]["at"] == 8

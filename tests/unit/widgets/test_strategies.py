@@ -36,3 +36,8 @@ def test_answers_change_with_what_they_depend_on():
 def test_a_value_that_no_control_offers_is_refused_in_one_line():
     with pytest.raises(ValueError, match="must be a number from 1 to 20"):
         strategies_panel(years=0)
+
+
+def test_the_captions_follow_the_run():
+    guides = strategies_panel(usd_hour=100_000, decide_min=60).view["guides"]
+    assert "after 85 min" in guides["times"][0]["text"] and "after 74 min" in guides["times"][1]["text"]

@@ -21,6 +21,7 @@ from faultlab.i18n import N_, _, ngettext
 from faultlab.models import backup as model
 from faultlab.models.backup import CHANGED_GB, DAY_H, DIFFERENTIAL, FULL, INCREMENTAL, STRATEGIES, Backup, Recovery
 from faultlab.models.objectives import Policy
+from faultlab.widgets.kit._guide import step
 from faultlab.widgets.kit.panel import (
     LearnerTimeout,
     Panel,
@@ -178,8 +179,8 @@ class BackupPanel(Panel):
                 hidden_list("damage", []),
             ],
             "presets": self._presets(),
-            "reading": _("Drag the marker to move the disk failure. Click a backup to corrupt it, and click again "
-                         "to undo."),
+            "reading": _("Each bar is one night's backup. Click one to corrupt it."),
+            "featured": "log",
             "words": self._words(),
         }  # fmt: skip
 
@@ -262,7 +263,9 @@ class BackupPanel(Panel):
             "later": _("not written yet"),
             "replayed": _("WAL replay"),
             "lost": _("Data loss: {n} h"),
-            "hours": _("{n} h"),
+            "gb": _("{n} GB"),
+            "short": {"damaged": _("corrupted"), "unfinished": _("unfinished"), "used": _("restored")},
+            "lost_short": _("{n} h lost"),
             "kept": _("No data loss"),
         }
 
@@ -274,7 +277,11 @@ class BackupPanel(Panel):
         weeks = {strategy: case.copies(strategy) for strategy in STRATEGIES}
         ways = {strategy: case.restored(copies) for strategy, copies in weeks.items()}
         shown, notice = self._shown(case, weeks, ways)
+        worst = max(shown, key=lambda kind: case.lost_h(shown[kind]), default=None)
         return {
+            "guide": [step(in_words(case, kind, way), spot=kind if kind == worst else "", key=kind == worst,
+                           row=STRATEGIES.index(kind))
+                      for kind, way in shown.items()],
             "at_h": case.at_h,
             "rows": [row(case, strategy, weeks[strategy], shown) for strategy in STRATEGIES],
             "pieces": pieces(case),

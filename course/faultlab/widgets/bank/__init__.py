@@ -42,6 +42,7 @@ from faultlab.models.bank.play import GOOD, SOUND, UNTIL_S, Design, Run, longest
 from faultlab.models.bank.recovery import BACK_S, FAR, HERE, ZONE
 from faultlab.widgets.bank.parts import CHANGES, NAMES, PARTS, played, replaced_in
 from faultlab.widgets.bank.told import in_numbers, kinds, moment, requirements, story, usd_text, words
+from faultlab.widgets.kit._guide import step
 from faultlab.widgets.kit.panel import (
     Panel,
     group,
@@ -60,6 +61,7 @@ FAULTS_MAX = 3
 NOBODY = 0.1  # a line that serves a smaller share than this serves nobody
 TAKEOVERS = (DATABASE, STUTTER, REGION)
 STEP_S = 10
+_REMEDIES = {DATABASE: "recovery", SLOW_FRAUD: "bulkheads", SILENCE: "desk", CUT: "reads", SURGE: "retry"}
 # How long something lasts that is not over by itself, and what it is when it is added by hand.
 LENGTHS_S = {CUT: 300, STUTTER: 20} | dict.fromkeys((SLOW_FRAUD, "slow bureau", ERRORS, SILENCE, SURGE), 180)
 FIRST_S, LATER_S = 120, 120  # when the scenarios' failure begins, and how much later the questions look
@@ -121,10 +123,7 @@ class BankPanel(Panel):
                 hidden_list("faults", [fails(DATABASE)]),
             ],
             "presets": [] if self._has_own_faults else presets(),
-            "reading": _(
-                "The workloads on the left send 10,000 requests per second, and each request needs a "
-                "database connection."
-            ),
+            "reading": _("Every request needs one of the bank's database connections."),
             "views": {"bank": _("Bank"), "money": _("Money")},
             "time": {"end_s": UNTIL_S},
             "words": words() | {"lengths_s": LENGTHS_S, "faults_max": FAULTS_MAX, "step_s": STEP_S, "good": GOOD},
@@ -140,6 +139,8 @@ class BankPanel(Panel):
         first_s = min((fault.at_s for fault in faults), default=0)
         held = requirements(run)
         return {
+            "guide": _steps(run),
+            "featured": _REMEDIES.get(faults[0].kind) if faults else None,
             "requirements": held,
             "bank": at_each_moment(run),
             "servers": servers(run),
@@ -339,8 +340,7 @@ def presets() -> list[Json]:
                  "pool. Turn on “Bulkheads” and compare."), channels,
                faults=[fails(SLOW_FRAUD, for_s=300)]),
         preset("processor", _("Processor timeouts"),
-               _("The naive payment service resends after a timeout, even if the payment went through. See the "
-                 "Money tab, then upgrade the service."), processor,
+               _("The naive payment service resends after a timeout, even if the payment went through."), processor,
                faults=[fails(SILENCE)]),
         preset("cut", _("Network partition"),
                _("Most requests are reads, which the standby in us-west-2 could serve. Turn on “Standby reads” and "
@@ -466,6 +466,22 @@ def in_words(run: Run, held: Sequence[Json]) -> str:
     if not broken:
         return _("The bank met all of its requirements.")
     return _("The bank missed some of its requirements. {what}.", what=". ".join(broken))
+
+
+def _steps(run: Run) -> list[Json]:
+    """The captions. Their times are in minutes, like the axis."""
+    events = [(fault.at_s, kinds()[fault.kind]) for fault in run.faults]
+    events += [(at_s, _("A standby takes over as the primary")) for at_s, _place in run.roles.leads[1:]]
+    events += [(fault.end_s, _("The bad release is rolled back")) for fault in run.faults if fault.kind == SURGE]
+    for states in servers(run).values():
+        if "second" in states:
+            events.append((states[states.index("second") - 1], words()["second"]))
+    steps = [step(f"{moment(at_s)} — {text}.", ceil(at_s) / 60) for at_s, text in events if at_s < UNTIL_S]
+    later_s = min(UNTIL_S - 1, span_of(run)[0] + LATER_S)
+    later = run.seconds[later_s]
+    share = sum(later.arriving[line] * later.served[line] for line in LINES) / sum(later.arriving.values())
+    impact = _("At {time}, the bank serves {n}% of requests.", time=moment(later_s), n=round(100 * share))
+    return [*steps, step(impact, later_s / 60, spot="node-bank" if share < GOOD else "money", key=True)]
 
 
 def log(run: Run) -> list[str]:

@@ -1,15 +1,19 @@
 // The control room: the requirements on top, the bank at the cursor, and under it fifteen minutes of failures and of what was answered.
 
+import { clusterView } from "../kit/_cluster/view.js";
 import { band, clipped, cover, draggable, fitting, grip, hatch, makePressable, mark, marks, paragraph, round, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
 import { secondsOf } from "../kit/time.js";
 import { addFault, at, drawMap, mapLayout } from "./map.js";
 
 const HELD = { height: 50, money: 130 };
 const LINE_ROW = 15;
+const SCENE_PX = 236;
+const SERVICES = { "slow fraud": "fraud", "slow bureau": "bureau", silence: "processor", errors: "processor" };
 
 // The y coordinates of the parts. In a narrow panel, the requirements take two rows, and labels get lines of their own.
 function layoutOf(ctx) {
   const { narrow, params } = ctx;
+  if (ctx.simple) return { lines: SCENE_PX + 50, bottom: SCENE_PX + 50 + 7 * LINE_ROW };
   const headline = narrow ? 124 : 68;
   const map = headline + (narrow ? 40 : 8);
   const faults = map + mapLayout(ctx).height + 8;
@@ -84,6 +88,12 @@ function drawHeadline(ctx, now) {
 
 // ------------------------------------------------------------------------------------------------ failures, to be dragged
 
+function drawTakeover(parent, ctx, phases, y) {
+  const x = (second) => place(ctx, Math.min(second, ctx.spec.time.end_s));
+  const parts = phases.map(([, name, from, to]) => [x(from), x(to), ctx.words.steps[name]]);
+  band(mark(parent, "g", "takeover", { class: "fl-answer" }), "phases", parts, { y, height: 16, known: Object.values(ctx.words.steps) });
+}
+
 function drawFaults(ctx) {
   const { svg, view, params, words } = ctx;
   const [start, end] = ctx.x.range;
@@ -106,9 +116,7 @@ function drawFaults(ctx) {
     mark(g, "text", "name", { x: 18, y: top + 13 }, ctx.narrow ? what : fitting(what, start - 22));
     mark(g, "rect", "ground", { x: start, y: y + 1, width: end - start, height: 16, rx: 3, class: "fl-bank-track" });
     mark(g, "rect", "stretch", { x: round(from), y: y + 1, width: round(Math.max(2, to - from)), height: 16, fill: hatch(ctx, "fault"), class: "fl-bank-fault" });
-    const phases = view.phases.filter(([of]) => of === i).map(([, name, a, b]) => [place(ctx, Math.min(a, last)), place(ctx, Math.min(b, last)), words.steps[name]]);
-    const takeover = mark(g, "g", "takeover", { class: "fl-answer" });
-    band(takeover, "phases", phases, { y: y + 1, height: 16, known: Object.values(words.steps) });
+    drawTakeover(g, ctx, view.phases.filter(([of]) => of === i), y + 1);
     draggable(grip(g, "start", from, y + 9, 15), {
       label: ctx.say(words.start, { what }), value: one.at_s, min: 0, max: last - words.step_s, step: words.step_s, text: clock(one.at_s),
       at: (px) => 60 * ctx.x.invert(px), set: (at_s) => change(i, { at_s }),
@@ -133,35 +141,80 @@ function drawAnswered(ctx) {
   const last = ctx.spec.time.end_s;
   const { lines, bottom: end } = layoutOf(ctx);
   const g = mark(svg, "g", "answered", { class: "fl-answer" });
+  let labeled = false;
   marks(g, "lines", Object.entries(view.bank.lines), ([name]) => name, (one, [, { served }], i) => {
     const [top, bottom] = [lines + i * LINE_ROW + 1, lines + (i + 1) * LINE_ROW - 1];
     let d = "";
     for (let k = 0; k < served.length; k += 2) d += `${k ? "H" : "M"}${round(place(ctx, served[k]))}${k ? "V" : " "}${round(bottom - (bottom - top) * served[k + 1])}`;
     const [from, to] = [round(place(ctx, 0)), round(place(ctx, last))];
-    mark(one, "rect", "missing", { x: from, y: top, width: to - from, height: bottom - top, fill: hatch(ctx, "missing", { gap: 5 }), class: "fl-bank-missing" });
+    mark(one, "rect", "missing", { x: from, y: top, width: to - from, height: bottom - top, class: "fl-bank-missing" });
     mark(one, "path", "served", { d: `${d}H${to}V${bottom}H${from}z`, class: "fl-bank-served" });
+    const failed = served.find((_value, k) => k % 2 === 0 && served[k + 1] < words.good && at(served, served[k] + 100) < words.good);
+    mark(one, "text", "failing", { x: Math.min(place(ctx, failed ?? 0) + 6, to - widthOf(words.failing)), y: bottom - 2 }, labeled || failed === undefined ? "" : words.failing);
+    labeled ||= failed !== undefined;
   });
   const first = Math.min(last, ...ctx.params.faults.map((fault) => fault.at_s));
   cover(ctx, { x: place(ctx, first), y: lines, width: ctx.x.range[1] - place(ctx, first), height: end - lines });
   marks(svg, "names", Object.keys(view.bank.lines), (name) => name, (one, name, i) =>
-    mark(one, "text", "name", { x: ctx.narrow ? 0 : 18, y: lines + i * LINE_ROW + 12, class: "fl-soft" }, words.lines[name]));
+    mark(one, "text", "name", { y: lines + i * LINE_ROW + 12, class: "fl-soft" }, words.lines[name]));
 }
+
+// The opening view: the path of a request, and only the services that fail in this run.
+const overview = clusterView((view, ctx) => {
+  const { words, say, params } = ctx;
+  const { second, leader, faults, time } = momentOf(ctx);
+  const [pool] = Object.values(view.bank.pools).map(({ used, size }) => ({ n: at(used, second), all: size })).sort((a, b) => b.n / b.all - a.n / a.all);
+  const databases = [["here", 0.12, "us-east-1"], ["zone", 0.5, "us-east-1"], ["region", 0.88, "us-west-2"]].map(([name, x, note]) => {
+    const state = at(view.servers[name], second);
+    const role = { hue: state === "second" ? "failed" : 1, lead: ["leads", "second"].includes(state), down: ["dead", "silent"].includes(state) };
+    return { name, note, shape: "database", title: words.servers[state], place: [x, 0.72], ...role };
+  });
+  const service = [...faults, ...params.faults].find(({ kind }) => kind in SERVICES);
+  const look = faults.includes(service) ? { title: words.kinds[service.kind], text: "!", hue: "failed" } : { title: words.services[SERVICES[service?.kind]], hue: 1 };
+  const services = service ? [{ name: "service", ...look, place: [0.88, 0.24], above: !ctx.narrow }] : [];
+  const has = (kind) => faults.some((fault) => fault.kind === kind);
+  const partitioned = params.faults.some(({ kind }) => kind === "cut");
+  const west = partitioned && !service ? [{ name: "west", shape: "client", title: "us-west-2", place: [0.88, 0.24], above: false }] : [];
+  const targets = [...services, ...databases.filter(({ name, lead }) => lead || name === leader)];
+  return {
+    nodes: [
+      { name: "clients", shape: "client", title: words.clients, note: has("surge") && words.kinds.surge, place: [0.12, 0.24], above: false },
+      { name: "bank", text: words.bank, title: `${words.connections}: ${say(words.used, pool)}`, hue: pool.n >= 0.98 * pool.all ? "failed" : 1, place: [0.5, 0.24] },
+      ...databases, ...services, ...west,
+    ],
+    links: [{ from: "here", to: "zone" }, { from: "zone", to: "region", cut: has("cut") }, ...west.map(() => ({ from: "bank", to: "west", cut: has("cut") }))],
+    messages: [
+      { from: "clients", to: "bank", share: 1, hue: 1 },
+      { from: "west", to: "bank", share: 1, hue: 1, lost: has("cut") },
+      ...targets.map(({ name, down, hue }) => ({ from: "bank", to: name, share: 1, lost: down, hue: down ? "failed" : hue })),
+    ],
+    clock: clock(time),
+  };
+}, { height: SCENE_PX, narrowHeight: SCENE_PX });
+
+// The opening view and Explore draw into separate groups, so that neither leaves marks behind.
+const inLayer = (ctx, draw) => marks(ctx.svg, "layer", [ctx.simple], String, (svg) => draw(Object.create(ctx, { svg: { value: svg } })));
 
 const bank = {
   height: (_width, _view, ctx) => layoutOf(ctx).bottom + 2,
-  cursor: (_view, ctx) => [ctx.narrow ? layoutOf(ctx).lines - 4 : layoutOf(ctx).faults - 2, ctx.height - 2],
+  cursor: (_view, ctx) => [ctx.narrow || ctx.simple ? layoutOf(ctx).lines - 20 : layoutOf(ctx).faults - 2, ctx.height - 2],
 
-  draw(view, ctx) {
-    drawRequirements(ctx);
+  draw: (view, outer) => inLayer(outer, (ctx) => {
     drawAnswered(ctx);
+    const { kept, limit, value } = view.requirements.find(({ name }) => name === "money");
+    const verdict = kept ? `✓ ${ctx.spec.views.money}: ${limit.toLowerCase()}` : `✗ ${limit}: ${value}`;
+    mark(ctx.svg, "text", "money", { x: ctx.width / 2, y: SCENE_PX + 20, "text-anchor": "middle", class: `${kept ? "fl-good" : "fl-wrong"} ${ctx.narrow ? "" : "fl-big"}`, "data-spot": "money" }, ctx.step?.final ? verdict : "");
+    if (ctx.simple) return drawTakeover(ctx.svg, ctx, ctx.narrow ? [] : view.phases, SCENE_PX + 31);
+    drawRequirements(ctx);
     drawFaults(ctx);
-  },
+  }),
 
-  tick(_view, ctx) {
+  tick: (view, outer) => inLayer(outer, (ctx) => {
+    if (ctx.simple) return overview.tick(view, ctx);
     const now = momentOf(ctx);
     drawHeadline(ctx, now);
     drawMap(ctx, layoutOf(ctx).map, now);
-  },
+  }),
 };
 
 // ------------------------------------------------------------------------------------------------ where the money went
@@ -231,7 +284,7 @@ function timeline(panel) {
 }
 
 export const picture = {
-  left: (_width, ctx) => (ctx.narrow ? 88 : 174),
+  left: (_width, ctx) => (ctx.narrow || ctx.simple ? 88 : 174),
   timeline,
   views: { bank, money },
 

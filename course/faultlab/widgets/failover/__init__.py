@@ -1,7 +1,7 @@
 """The failover panel: the steps of a runbook in time, and how often all of them are done within the RTO.
 
 1. A step is a bar in the rows of its owner. It begins when what it comes after is done and its owner is free; an arrow
-   shows what it waits for, a dashed one that it waits for a person. The critical path is drawn heavier, and hatched.
+   shows what it waits for, a dashed one that it waits for a person. The critical path is drawn solid.
 2. Under it the same runbook is run many times, with durations that vary. The RTO is a line that is dragged along both.
 3. Clients follow when their cached address runs out: the curve begins where the addresses are changed.
 
@@ -24,6 +24,7 @@ from faultlab.models import dr_plan
 from faultlab.models import failover as model
 from faultlab.models.dr_plan import ACTIONS, OLD_STEP_KEYS, REDIRECT, STEP_NAMES
 from faultlab.models.failover import Step, Timed
+from faultlab.widgets.kit import _guide
 from faultlab.widgets.kit.panel import (
     Panel,
     choice,
@@ -242,8 +243,7 @@ class FailoverPanel(Panel):
             ],
             "presets": _own_presets() if first == MINE else self._usual_presets(),
             "words": _words(),
-            "reading": _("Each bar is a step, and arrows show its prerequisites. Drag the end of a bar to change "
-                         "the step's duration."),
+            "reading": _("Each bar is a step, and arrows show its prerequisites."),
         }  # fmt: skip
 
     def _usual_presets(self) -> list[dict[str, Any]]:
@@ -252,8 +252,7 @@ class FailoverPanel(Panel):
             preset(
                 "path",
                 _("Critical path"),
-                _("Only steps on the critical path (hatched) affect the total time. Shorten them until another path "
-                  "becomes critical."),
+                _("Only steps on the critical path affect the total time."),
                 question(_("You can shorten one step of this runbook by a minute. Which step should you pick to "
                            "finish the failover sooner?"), options, name="shorter"),
             ),
@@ -276,7 +275,7 @@ class FailoverPanel(Panel):
             preset(
                 "rto",
                 _("RTO margin"),
-                _("The decision alone can take up to 15 minutes. Drag the RTO line to a target you could commit to."),
+                _("The decision alone can take up to 15 minutes."),
                 changed=[],
             ),
             preset(
@@ -319,7 +318,19 @@ class FailoverPanel(Panel):
         if until:
             told = _("The failover takes {whole} min, including penalties and the DNS TTL. Its critical path is "
                      "{path}.", **values)  # fmt: skip
+        slack = _("Pale steps aren't on that path, so shortening them saves no time.")
+        if len(path) == len(steps):
+            slack = _("Every step is on that path.")
+        spread = _(
+            "Across all runs, it takes {low} to {high} min.", low=minutes_text(runs[0]), high=minutes_text(runs[-1])
+        )
+        moving = _(
+            "Clients start moving at {n} min, each when its cached DNS record expires.", n=minutes_text(redirect)
+        )
+        details = {"shorter": slack, "sum": spread, "kept": spread, "clients": moving}
         return {
+            "guides": {name: [_guide.step(told), _guide.step(text, spot=name, key=True)]
+                       for name, text in details.items()},
             "rows": self._rows(steps, timed, path),
             "whole_min": whole_min,
             "runs": runs,
@@ -446,8 +457,7 @@ def _sum_question() -> dict[str, Any]:
 
 def _own_presets() -> list[dict[str, Any]]:
     return [
-        preset("mine", _("Your runbook"), _("To finish sooner, shorten a step on the critical path (the hatched "
-                                            "bars).")),
+        preset("mine", _("Your runbook"), _("To finish sooner, shorten a step on the critical path.")),
         preset("fair", _("Unbiased estimates"), _("The next step waits for the slowest parallel branch, so "
                                                   "finishing the others early saves no time."), _sum_question(),
                estimates=FAIR_ESTIMATES),
@@ -465,9 +475,10 @@ def _words() -> dict[str, Any]:
         "done": _("Completion time"),
         "runs": plural_forms("{n} run", "{n} runs"),
         "kept": _("{share}% within RTO"),
+        "on_time": _("{share}% on time"),
         "plan": _("Estimate: {n} min"),
         "clients": _("Client migration"),
-        "moved": _("Percentage on the new address"),
+        "path": _("Critical path"),
         "moved_share": "{share}%",
     }
 

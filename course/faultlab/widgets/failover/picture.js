@@ -2,57 +2,45 @@
 
 import { arrowHead, axisX, clamp, cover, draggable, fitting, grip, hatch, line, mark, marks, round, scale, widthOf } from "../kit/drawing.js";
 
-const NAMES = 264;
-const RIGHT = 28;
-const STEPS = { name: 116, top: 24, height: 234, row: 40 };
-const RUNS_HEIGHT = 88;
-const CLIENTS_HEIGHT = 58;
+const OWNERS = 116;
+const NAMES = 154;
+const RIGHT = 22;
+const TOP = 24;
+const CHART_HEIGHT = 92;
 const BARS = 40;
 const STEP_MIN = 0.5;
 
 const inMinutes = (ctx, n) => ctx.say(ctx.words.minutes, { n: ctx.number(n, 1) });
 
-// On a phone, there's no column of names. Each row and chart has `label` px above it instead.
-function layout(view, { narrow }) {
-  const label = narrow ? 16 : 0;
-  const high = narrow ? 38 : Math.min(STEPS.row, STEPS.height / view.rows.length);
-  const runsTop = STEPS.top + (narrow ? high * view.rows.length : STEPS.height) + 26 + label;
-  const clientsTop = runsTop + RUNS_HEIGHT + 18 + label;
+// The opening view has only the chart that the question is about.
+function layout(view, { narrow, simple, asked }) {
+  const opening = { shorter: [], clients: ["clients"] }[asked()] ?? ["runs"];
+  const charts = simple ? opening : ["runs", "clients"];
+  const owners = narrow || simple ? 0 : OWNERS;
+  const stepsHeight = charts.length ? 216 : 316;
+  const high = stepsHeight / view.rows.length;
+  const order = owners ? view.rows : view.rows.toSorted((a, b) => a.begin - b.begin || b.end - a.end);
+  const chartsTop = TOP + stepsHeight;
   return {
-    left: narrow ? 8 : NAMES, high, label, runsTop, clientsTop, bottom: clientsTop + CLIENTS_HEIGHT,
-    bar: Math.min(18, round(high - 6)), yOf: (n) => round(STEPS.top + (n + 0.5) * high + label / 2),
+    charts, owners, high, chartsTop, left: owners + NAMES, bottom: chartsTop + charts.length * CHART_HEIGHT,
+    bar: Math.min(24, round(high - 6)), yOf: (n) => round(TOP + (order.indexOf(view.rows[n]) + 0.5) * high),
   };
 }
 
-// On a phone, a step's name goes after its bar, or else before it, or else above it. Owners come from the learner's plan, so they
-// can be of any length.
-function drawNames(g, ctx, { x, yOf }, row, n) {
-  const { narrow, width } = ctx;
-  const y = yOf(n) + 4;
-  const wide = widthOf(row.name);
-  const after = x(row.end) + 12 + wide <= width;
-  const name = !narrow ? { x: STEPS.name, y } : { x: after ? round(width - wide) : 0, y: after || wide + 6 <= x(row.begin) ? y : y - 17 };
-  const owner = narrow ? { x: width, y: y - 17, "text-anchor": "end" } : { x: 0, y, "text-anchor": "start" };
-  mark(g, "text", "owner", { ...owner, class: "fl-strong fl-halo", "data-abridged": true }, fitting(row.owner, narrow ? width - wide - 12 : STEPS.name - 6, 600));
-  mark(g, "text", "name", { ...name, class: "fl-halo" }, narrow ? row.name : fitting(row.name, NAMES - STEPS.name - 8));
-}
-
-function drawCaption(ctx, key, top, offset, [title, note]) {
-  const y = top + (ctx.narrow ? -7 : offset);
-  mark(ctx.svg, "text", key, { x: 0, y, class: "fl-strong fl-halo" }, title);
-  mark(ctx.svg, "text", `${key}-note`, { ...(ctx.narrow ? { x: widthOf(title, 600) + 8, y } : { x: 0, y: y + 16 }), class: "fl-soft fl-halo" }, note);
-}
-
-function drawStep(g, ctx, { x, yOf, bar, high, label }, row, n) {
+function drawStep(g, ctx, { x, yOf, bar, high, owners }, row, n) {
   const y = yOf(n);
   const [from, to] = [x(row.begin), x(row.end)];
-  const heavy = ctx.revealed && row.critical;
-  mark(g, "path", "rule", { d: row.owner ? `M0 ${round(y - (high + label) / 2)}H${ctx.width - (ctx.narrow ? 0 : RIGHT)}` : "", class: "fl-failover-rule" });
-  const box = { x: round(from), y: round(y - bar / 2), width: round(Math.max(1, to - from)), height: bar };
-  mark(g, "rect", "bar", { ...box, class: "fl-failover-bar" });
-  mark(g, "rect", "path", { ...box, fill: hatch(ctx, "path", { gap: 5 }), class: "fl-answer fl-failover-path", display: heavy ? null : "none" });
-  const text = ctx.number(row.end - row.begin, 1);
-  mark(g, "text", "minutes", { x: round((from + to) / 2 - 2), y: y + 4, "text-anchor": "middle", class: "fl-strong fl-halo" }, widthOf(text, 600) + 12 < to - from ? text : "");
+  const critical = ctx.revealed && row.critical;
+  mark(g, "path", "rule", { d: `M0 ${round(y + high / 2)}H${x.range[1]}`, class: "fl-failover-rule" });
+  mark(g, "text", "owner", { y: y + 4, class: "fl-strong", "data-abridged": true }, fitting(row.owner, owners - 6, 600));
+  mark(g, "text", "name", { x: owners, y: y + 4, class: critical ? "fl-failover-critical" : "fl-soft" }, fitting(row.name, NAMES - 4));
+  const spot = critical && row.step === ctx.view.answers.shorter.answer && "shorter";
+  const body = mark(g, "g", "body", { class: "fl-failover-bar", "data-critical": critical, "data-spot": spot });
+  mark(body, "rect", "bar", { x: round(from), y: round(y - bar / 2), width: round(Math.max(1, to - from)), height: bar, rx: 4 });
+  const text = [inMinutes(ctx, row.end - row.begin), ctx.number(row.end - row.begin, 1)].find((one) => widthOf(one, 600) + 6 < to - from);
+  mark(body, "text", "minutes", { x: round((from + to) / 2), y: y + 4, "text-anchor": "middle", class: "fl-strong" }, text ?? "");
+  const named = critical && ctx.simple && ctx.asked() === "shorter" && to + widthOf(ctx.words.path) + 20 < x.range[1];
+  mark(g, "text", "path", { x: to + 12, y: y - 3, class: "fl-failover-critical fl-halo" }, named && !row.begin ? ctx.words.path : "");
 }
 
 // From the end of what a step waits for to its beginning.
@@ -60,7 +48,7 @@ function drawWaits(g, view, ctx, { x, yOf, bar }, row, n) {
   marks(g, "waits", row.waits, ([from, kind]) => `${from} ${kind}`, (wait, [from, kind]) => {
     const [start, end] = [x(view.rows[from].end), x(row.begin) + 4];
     const heavy = ctx.revealed && row.critical && row.before === from;
-    const d = `M${round(start)} ${yOf(from)}H${round(end)}V${round(yOf(n) + (from < n ? -1 : 1) * (bar / 2 + 1))}`;
+    const d = `M${round(start)} ${yOf(from)}H${round(end)}V${round(yOf(n) + (yOf(from) < yOf(n) ? -1 : 1) * (bar / 2 + 1))}`;
     const look = `fl-failover-wait fl-failover-${kind}${heavy ? " fl-failover-heavy" : ""}`;
     mark(wait, "path", "arrow", { d, "marker-end": arrowHead(ctx, "wait"), class: look });
   });
@@ -80,34 +68,30 @@ function drawEnd(g, ctx, { x, yOf, bar }, row, n) {
 }
 
 // When all was done, in many runs: those that are too late are hatched.
-function drawRuns(parent, view, ctx, { x, left, runsTop }, rto) {
+function drawRuns(parent, view, ctx, { x, left, top, limit }, rto) {
   const [from, to] = x.domain;
   const bins = Array.from({ length: BARS }, () => 0);
   const binOf = (t) => clamp(Math.floor(((t - from) / (to - from)) * BARS), 0, BARS - 1);
   for (const t of view.runs) bins[binOf(t)] += 1;
   const most = Math.max(...bins);
-  const base = runsTop + RUNS_HEIGHT;
+  const base = top + CHART_HEIGHT;
   const width = (x.range[1] - x.range[0]) / BARS;
   const bars = (low, high) => bins.map((count, i) => {
     const [start, end] = [clamp(left + i * width, low, high), clamp(left + (i + 1) * width - 0.8, low, high)];
-    return count && end > start ? `M${round(start)} ${base}V${round(base - (count / most) * (RUNS_HEIGHT - 20))}H${round(end)}V${base}z` : "";
+    return count && end > start ? `M${round(start)} ${base}V${round(base - (count / most) * (CHART_HEIGHT - 28))}H${round(end)}V${base}z` : "";
   }).join("");
   mark(parent, "path", "in-time", { d: bars(left, rto), class: "fl-failover-in-time" });
   mark(parent, "path", "late", { d: bars(rto, x.range[1]), fill: hatch(ctx, "late", { gap: 5, angle: -45 }), class: "fl-failover-late" });
   mark(parent, "path", "base", { d: `M${left} ${base}H${x.range[1]}`, class: "fl-failover-rule" });
-  // What the estimates add up to.
-  const plan = round(x(view.whole_min));
-  mark(parent, "path", "plan", { d: `M${plan} ${runsTop + 14}V${base}`, class: "fl-failover-plan" });
-  const estimate = ctx.say(ctx.words.plan, { n: ctx.number(view.whole_min, 1) });
-  const before = plan - 6 >= widthOf(estimate);
-  mark(parent, "text", "plan-word", { x: plan + (before ? -6 : 6), y: runsTop + 26, "text-anchor": before ? "end" : "start", class: "fl-soft fl-halo" }, estimate);
-  const kept = view.runs.filter((t) => t <= ctx.params.rto_min).length / view.runs.length;
-  besideRto(parent, "kept", rto, runsTop + 10, ctx.say(ctx.words.kept, { share: ctx.number(100 * kept) }), ctx);
+  const kept = view.runs.filter((t) => t <= limit.minutes).length / view.runs.length;
+  const share = (100 * kept).toLocaleString("en", { maximumFractionDigits: 0, roundingMode: "halfEven" });  // as Python rounds it
+  besideRto(parent, "kept", rto, top + 18, ctx.say(limit.met, { share }), ctx);
+  mark(parent, "text", "count", { y: top + 72, class: "fl-soft" }, ctx.say(ctx.words.runs, { n: view.runs.length }));
 }
 
 // The curve is made of straight parts, so what lies between two of its points can be read off.
-function drawClients(parent, view, ctx, { x, clientsTop, bottom }, rto) {
-  const y = scale(0, 1, bottom, clientsTop + 4);
+function drawClients(parent, view, ctx, { x, top, bottom }, rto) {
+  const y = scale(0, 1, bottom, top + 12);
   const points = [[0, 0], ...view.clients, [Infinity, 1]];
   const shareAt = (t) => {
     const i = points.findIndex(([moment]) => moment > t);
@@ -119,29 +103,37 @@ function drawClients(parent, view, ctx, { x, clientsTop, bottom }, rto) {
   mark(parent, "path", "curve", { d: line(seen.map(([t, share]) => [x(t), y(share)])), class: "fl-failover-clients" });
   const share = shareAt(ctx.params.rto_min);
   mark(parent, "circle", "dot", { cx: round(rto), cy: round(y(Math.min(share, 1))), r: 4.5, class: "fl-failover-dot" });
-  const at = clamp(y(share) - 6, clientsTop + 10, bottom - 6);
+  const at = clamp(y(share) - 6, top + 18, bottom - 6);
   besideRto(parent, "moved", rto, share > 0.5 ? at + 16 : at, ctx.say(ctx.words.moved_share, { share: ctx.number(100 * share) }), ctx);
 }
 
 function besideRto(parent, key, rto, y, text, ctx) {
   const before = rto + 10 + widthOf(text, 600) > ctx.width - RIGHT && rto > ctx.width / 2;
-  mark(parent, "text", key, { x: round(rto + (before ? -9 : 9)), y: round(y), "text-anchor": before ? "end" : "start", class: "fl-strong fl-halo" }, text);
+  mark(parent, "text", key, { x: round(rto + (before ? -9 : 9)), y: round(y), "text-anchor": before ? "end" : "start", class: "fl-strong fl-halo", "data-spot": key !== "word" && ctx.asked() }, text);
 }
 
-function drawRto(ctx, { x, bottom }, rto) {
-  const { words, params, svg, spec } = ctx;
+// The line that runs are measured against: the RTO, unless the question is about the runbook's own length.
+function limitOf(view, { simple, asked, words, params, say, number }) {
+  const own = simple && { shorter: `${words.path}: ${words.minutes}`, sum: words.plan }[asked()];
+  const minutes = own ? view.whole_min : params.rto_min;
+  return { minutes, text: say(own || words.rto, { n: number(minutes, 1) }), met: own ? words.on_time : words.kept };
+}
+
+function drawRto(group, ctx, { x, bottom, limit: { text } }, rto) {
+  const { words, params, spec } = ctx;
   const { min, max, step } = spec.controls.find((control) => control.name === "rto_min");
-  const text = ctx.say(words.rto, { n: ctx.number(params.rto_min) });
-  const group = mark(svg, "g", "rto");
-  mark(group, "path", "line", { d: `M${round(rto)} 16V${bottom}`, class: "fl-failover-rto" });
+  mark(group, "path", "line", { d: `M${round(rto)} 2V${bottom}`, class: "fl-failover-rto" });
   besideRto(group, "word", rto, 12, text, ctx);
+  if (ctx.simple) return;
   draggable(grip(group, "handle", rto, 9, 16), {
     label: words.rto_label, value: params.rto_min, min, max, step, text, at: (px) => x.invert(px), set: (v) => ctx.set("rto_min", v),
   });
 }
 
 export const picture = {
-  height: (_width, view, ctx) => layout(view, ctx).bottom + 36,
+  height: (_width, view, ctx) => layout(view, ctx).bottom + 24,
+  build(panel) { panel.ctx.asked = () => panel.question()?.name; },
+  prepare: (view, ctx) => Object.assign(view, { guide: view.guides[ctx.asked()], featured: ctx.asked() === "clients" ? "ttl_min" : "alone" }),
 
   // While something is dragged the axis stays as it is: otherwise it would run away under the pointer.
   make(host, ctx) {
@@ -154,23 +146,23 @@ export const picture = {
     if (!ctx.held || !ctx.end) ctx.end = Math.max(view.end_min, 10 * Math.ceil(params.rto_min / 9));
     const right = ctx.width - RIGHT;
     const places = layout(view, ctx);
-    const { left, runsTop, clientsTop, bottom } = places;
+    const { left, charts, chartsTop, bottom } = places;
+    if (!charts.length) ctx.end = Math.max(1, view.whole_min, ...view.rows.map((row) => row.end));
     const at = scale(0, ctx.end, left, right);
     const x = Object.assign((t) => at(Math.min(t, ctx.end)), at);  // what is later lies at the edge
-    const frame = { ...places, x };
-    const rto = x(params.rto_min);
-    axisX(svg, "axis", at, { y: bottom, format: (v) => (v === 0 ? "0" : inMinutes(ctx, v)), grid: bottom - STEPS.top });
-    marks(svg, "steps", view.rows, (row) => row.step, (g, row, n) => drawStep(g, ctx, frame, row, n));
+    const frame = { ...places, x, limit: limitOf(view, ctx) };
+    const rto = x(frame.limit.minutes);
+    axisX(svg, "axis", at, { y: bottom, format: (v) => (v === 0 ? "0" : inMinutes(ctx, v)) });
     marks(svg, "arrows", view.rows, (row) => row.step, (g, row, n) => drawWaits(g, view, ctx, frame, row, n));
-    const answer = mark(svg, "g", "answer", { class: "fl-answer" });
-    drawRuns(answer, view, ctx, frame, rto);
-    drawClients(answer, view, ctx, frame, rto);
-    drawRto(ctx, frame, rto);
-    marks(svg, "names", view.rows, (row) => row.step, (g, row, n) => drawNames(g, ctx, frame, row, n));
-    drawCaption(ctx, "runs", runsTop, 30, [words.done, ctx.say(words.runs, { n: view.runs.length })]);
-    drawCaption(ctx, "clients", clientsTop, 22, [words.clients, words.moved]);
-    marks(svg, "ends", view.rows, (row) => row.step, (g, row, n) => drawEnd(g, ctx, frame, row, n));
-    const covered = ctx.narrow ? [[runsTop, RUNS_HEIGHT], [clientsTop, CLIENTS_HEIGHT]] : [[runsTop, bottom - runsTop]];
-    marks(svg, "covers", covered, (_span, i) => i, (parent, [y, height]) => cover(ctx, { x: left, y, width: right - left, height, parent }));
+    marks(svg, "steps", view.rows, (row) => row.step, (g, row, n) => drawStep(g, ctx, frame, row, n));
+    marks(svg, "limit", [ctx.simple], String, (g) => drawRto(g, ctx, frame, rto));
+    marks(svg, "charts", charts, String, (g, name, i) => {
+      const top = chartsTop + i * CHART_HEIGHT;
+      const [title, drawChart] = name === "runs" ? [words.done, drawRuns] : [words.clients, drawClients];
+      mark(g, "text", "title", { y: top + 56, class: "fl-strong" }, title);
+      drawChart(mark(g, "g", "answer", { class: "fl-answer" }), view, ctx, { ...frame, top }, rto);
+      cover(ctx, { x: left, y: top + 4, width: right - left, height: CHART_HEIGHT - 6, parent: g });
+    });
+    marks(svg, "ends", ctx.simple ? [] : view.rows, (row) => row.step, (g, row, n) => drawEnd(g, ctx, frame, row, n));
   },
 };

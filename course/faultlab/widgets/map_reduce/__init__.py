@@ -1,6 +1,6 @@
 """The MapReduce panel: which task runs on which worker and when, and what makes everybody wait.
 
-1. Each worker is a row, each task a bar in it: M for map, R for reduce. How a bar ends is drawn.
+1. Each worker is a row, each task a bar in it. How a bar ends is drawn.
 2. A line marks the moment at which the results of all map tasks are there: reduce begins. Another one marks the best
    case, with equal workers, equal keys and no death.
 3. Worker B is slow, worker D dies where its row is dragged, and the first reduce task has the most frequent key.
@@ -15,6 +15,7 @@ from typing import Any
 
 from faultlab.i18n import _, ngettext
 from faultlab.models.map_reduce import BEATEN, DIED, MAP, REDUCE, WASTED, Bar, Job, run
+from faultlab.widgets.kit._guide import step
 from faultlab.widgets.kit.panel import Json, Panel, number, outcome, preset, question, slider, text_number, toggle
 
 MAPS, REDUCES, TASK_S = 20, 10, 3.0
@@ -42,7 +43,8 @@ class MapReducePanel(Panel):
                 slider("dies_s", _("Worker D crash time"), NEVER_S, 0, NEVER_S, 0.5, _("s"), drawn=True),
             ],
             "presets": presets(),
-            "reading": _("Each row is a worker, and each bar is a map (M) or reduce (R) task."),
+            "reading": _("Each row is a worker, and each bar is a task."),
+            "featured": "copies",
             "time": {"end_s": AXIS_ENDS_S[0], "speeds": [1, 3, 10]},
             "words": words(),
         }
@@ -61,7 +63,7 @@ class MapReducePanel(Panel):
         return {
             "workers": [chr(ord("A") + n) for n in range(params["workers"])],
             "bars": [list(vars(bar).values()) for bar in bars],
-            "tasks": [MAPS, REDUCES],
+            "guide": _steps(bars, params["dies_s"]),
             "reduce_s": reduce_begins_s(bars),
             "best_s": best_s,
             "known_s": min(TASK_S, params["dies_s"]),
@@ -100,6 +102,29 @@ def job_of(params: Mapping[str, Any]) -> Job:
         speeds={SLOW: params["speed_percent"] / 100},
         dies_s={MORTAL: params["dies_s"]} if params["dies_s"] < NEVER_S else {},
     )
+
+
+def _steps(bars: Sequence[Bar], dies_s: float) -> list[Json]:
+    phases = (
+        (MAP, reduce_begins_s(bars), _("Reduce can't start until {worker} finishes the last map task, at {n} s.")),
+        (REDUCE, end_s(bars), _("The job ends when {worker} finishes the last reduce task, at {n} s.")),
+    )
+    first_s = {(bar.kind, bar.task): bar.begin_s for bar in sorted(bars, key=lambda bar: -bar.begin_s)}
+    repeats = [bar for bar in bars if bar.begin_s > first_s[bar.kind, bar.task] and bar.end != BEATEN]
+    steps = []
+    for kind, at_s, text in phases:
+        finished = [bar for bar in bars if bar.kind == kind and bar.end_s <= at_s and bar.end not in (BEATEN, DIED)]
+        last = max(finished, key=lambda bar: bar.end_s)
+        caption = text.format(worker=chr(ord("A") + last.worker), n=in_s(at_s))
+        spots = repeats if kind == REDUCE and repeats else [last]
+        steps.append(
+            step(caption, at_s, spot=" ".join(f"{bar.kind}-{bar.task}-{bar.worker}" for bar in spots), key=kind == MAP)
+        )
+    if dies_s < min(NEVER_S, end_s(bars)):
+        steps.append(
+            step(_("D crashes at {n} s, and its local disk goes with it.", n=in_s(dies_s)), dies_s, spot=WASTED)
+        )
+    return steps
 
 
 def end_s(bars: Sequence[Bar]) -> float:
@@ -173,16 +198,14 @@ def presets() -> list[Json]:
                _("The other workers sit idle twice while they wait for B: at the end of the map phase and at the "
                  "end of the reduce phase.")),
         preset("copies", _("Speculative execution"),
-               _("A duplicate on a healthy worker finishes before the straggler does. Look for tasks that appear in "
-                 "two rows."),
+               _("A duplicate on a healthy worker finishes before the straggler does."),
                saved, copies=True),
         preset("death", _("Worker crash"),
                _("A crash destroys the worker's map output (the hatched bars). Reduce output survives because it's "
                  "in a shared file system."), again,
                speed_percent=100, dies_s=13),
         preset("key", _("Hot key"),
-               _("Task R1 has just as much data whichever worker runs it. To shrink its input, pre-aggregate in the "
-                 "map phase with a combiner."), shorter,
+               _("That task is just as big on any worker. To shrink it, pre-aggregate with a combiner."), shorter,
                speed_percent=100, key_percent=50),
     ]  # fmt: skip
 
@@ -228,18 +251,16 @@ def what_shortens_reduce(now_s: float, workers_s: float, copies_s: float) -> dic
 
 def words() -> Json:
     return {
-        "worker": _("Worker {name}"),
-        "speed": _("{n}%"),
+        "speed": _("{n}% speed"),
         "dies": _("Worker D crash time"),
         "never": _("No crash"),
         "seconds": _("{n} s"),
         "begins": _("Reduce start: {n} s"),
         "best": _("Best case: {n} s"),
-        "now": _(
-            "Map tasks done: {maps}/{all_maps}. Reduce tasks done: {reduces}/{all_reduces}. Idle workers: {free}."
-        ),
-        "kinds": {MAP: _("Map task"), REDUCE: _("Reduce task")},
-        "ends": {DIED: _("Interrupted by crash"), WASTED: _("Output lost"), BEATEN: _("Redundant attempt")},
+        "copy": _("copy"),
+        "rerun": _("rerun"),
+        "idle": _("waiting"),
+        "ends": {DIED: "✗", WASTED: _("wiped"), BEATEN: _("canceled")},
     }
 
 

@@ -1,6 +1,7 @@
 // The tasks of a MapReduce job: a row for each worker, with a line where reduce begins.
 
-import { clamp, cover, draggable, grip, hatch, legend, mark, marks, paragraph, round, widthOf } from "../kit/drawing.js";
+import { drawShape } from "../kit/_cluster/view.js";
+import { clamp, cover, draggable, grip, hatch, mark, marks, round, widthOf } from "../kit/drawing.js";
 
 const ROWS = { top: 24, height: 290 };
 const BOTTOM = ROWS.top + ROWS.height;
@@ -8,17 +9,22 @@ const [SLOW, MORTAL] = [1, 3];
 
 function lanes(view) {
   const step = ROWS.height / view.workers.length;
-  const bar = Math.min(32, Math.round(step - 7));
+  const bar = Math.min(42, Math.round(step - 7));
   return { bar, topOf: (i) => round(ROWS.top + i * step + (step - bar) / 2) };
 }
 
 function drawWorker(g, ctx, { bar, topOf }, name, i) {
-  const { words, say, x, params } = ctx;
+  const { words, say, x, params, view } = ctx;
   const y = topOf(i);
-  const [start, end] = x.range;
-  mark(g, "text", "name", { x: 0, y: y + bar / 2 + 4, class: "fl-strong" }, ctx.narrow ? name : say(words.worker, { name }));
-  mark(g, "text", "speed", { x: start - 8, y: y + bar / 2 + 4, "text-anchor": "end", class: "fl-soft" }, i === SLOW && params.speed_percent < 100 ? say(words.speed, { n: params.speed_percent }) : "");
-  mark(g, "rect", "ground", { x: start, y, width: round(end - start), height: bar, class: "fl-map_reduce-ground" });
+  const slow = i === SLOW && params.speed_percent < 100;
+  const down = i === MORTAL && ctx.revealed && view.bars.some((one) => ["died", "wasted"].includes(one[5])) && params.dies_s <= ctx.time;
+  drawShape(mark(g, "g", "node", { transform: `translate(22 ${y + bar / 2})` }), { text: name, hue: slow ? "failed" : 1, down }, bar / 2);
+  mark(g, "text", "speed", { x: 50, y: y + bar / 2 + 4, class: "fl-wrong" }, slow && !ctx.narrow ? say(words.speed, { n: params.speed_percent }) : "");
+  marks(g, "waits", ctx.revealed && !down ? [view.reduce_s, view.rest_s] : [], String, (wait, until) => {
+    const since = Math.max(0, ...view.bars.filter(([, , worker, begin]) => worker === i && begin < until).map((one) => one[4]));
+    const fits = x(until) - x(since) > widthOf(words.idle) + 10;
+    mark(wait, "text", "idle", { x: x(until) - 6, y: y + bar / 2 + 4, "text-anchor": "end", class: "fl-soft fl-halo" }, fits ? words.idle : "");
+  });
 }
 
 // How a task ended is told after the bet.
@@ -26,14 +32,17 @@ function drawBar(g, ctx, { bar, topOf }, [kind, task, worker, begin, end, how]) 
   const { x } = ctx;
   const [from, to, y] = [x(begin), x(end), topOf(worker)];
   const seen = ctx.revealed ? how : "done";
-  const name = `${kind === "map" ? "M" : "R"}${task + 1}`;
-  const box = { x: round(from + 0.8), y, width: round(Math.max(1, to - from - 1.6)), height: bar, rx: kind === "map" ? 0 : 7 };
-  mark(g, "rect", "bar", { ...box, class: `fl-map_reduce-${kind} fl-map_reduce-${seen}` });
+  const box = { x: round(from + 0.8), y, width: round(Math.max(1, to - from - 1.6)), height: bar, rx: 6 };
+  mark(g, "rect", "bar", { ...box, class: `fl-map_reduce-${kind} fl-map_reduce-${seen}`, "data-spot": `${kind}-${task}-${worker} ${seen}` });
   mark(g, "rect", "lost", { ...box, fill: seen === "died" || seen === "wasted" ? hatch(ctx, "lost") : "none" });
-  // On a phone, most bars only have room for the task's number. Their shape and color tell its kind.
-  const fits = widthOf(name, 600) + 4 <= to - from;
-  const short = ctx.narrow && widthOf(`${task + 1}`) + 2 <= to - from ? `${task + 1}` : "";
-  mark(g, "text", "word", { x: round((from + to) / 2), y: y + bar / 2 + 4, "text-anchor": "middle", class: fits ? "fl-strong fl-halo" : null }, fits ? name : short);
+  const earlier = ctx.view.bars.find((one) => one[0] === kind && one[1] === task && one[3] < begin);
+  const repeat = earlier && ctx.words[earlier[4] > begin ? "copy" : "rerun"];
+  const status = ctx.words.ends[seen] ?? repeat;
+  const fitted = (...texts) => texts.find((text) => widthOf(text) + 3 <= to - from) ?? "";
+  const name = ctx.simple ? fitted(kind, kind[0].toUpperCase()) : fitted(`${kind[0].toUpperCase()}${task + 1}`, `${task + 1}`);
+  const lines = status && bar > 32 ? [name, fitted(status, seen === "done" ? "↻" : "✗")] : [name];
+  marks(g, "lines", lines, (_text, i) => i, (row, text, i) =>
+    mark(row, "text", "line", { x: round((from + to) / 2), y: y + bar / 2 + 12 + 16 * i - 8 * lines.length, "text-anchor": "middle" }, text));
 }
 
 // The earlier label goes before its line, and the later one after its line. On a phone, one goes above the rows and one below.
@@ -62,34 +71,24 @@ function drawDeath(view, ctx, { bar, topOf }) {
 }
 
 export const picture = {
-  height: BOTTOM + 66,
-  left: (_width, { narrow }) => (narrow ? 50 : 114),
+  height: BOTTOM + 20,
+  left: (_width, { narrow }) => (narrow ? 50 : 140),
   cursor: () => [ROWS.top, BOTTOM],
 
   draw(view, ctx) {
-    const { svg, words, width, x } = ctx;
+    const { svg, x } = ctx;
     const places = lanes(view);
-    marks(svg, "workers", view.workers, (name) => name, (g, name, i) => drawWorker(g, ctx, places, name, i));
+    const moments = mark(svg, "g", "moments", { class: "fl-answer" });
     const shown = ctx.revealed ? view.bars : view.bars.filter(([, , , begin]) => begin < view.known_s);
     marks(svg, "bars", shown, ([, , worker, begin]) => `${worker} ${begin}`, (g, bar) => drawBar(g, ctx, places, bar));
-    const moments = mark(svg, "g", "moments", { class: "fl-answer" });
     drawMoment(moments, ctx, "begins", view.reduce_s, view.best_s);
     drawMoment(moments, ctx, "best", view.best_s, view.reduce_s);
     const from = x(view.known_s);
     cover(ctx, { x: from, y: ROWS.top, width: x.range[1] - from, height: ROWS.height });
     drawDeath(view, ctx, places);
-    const looks = [...Object.entries(words.kinds).map(([kind, text]) => [`fl-map_reduce-${kind}`, text]),
-      ...Object.entries(words.ends).map(([end, text]) => [`fl-map_reduce-key fl-map_reduce-${end}`, text, end === "beaten" ? null : hatch(ctx, "lost")])];
-    ctx.grow(legend(svg, "legend", looks, { y: BOTTOM + (ctx.narrow ? 66 : 24), width }));
   },
 
   tick(view, ctx) {
-    const { svg, words, say, time } = ctx;
-    const done = (kind) => new Set(view.bars.filter((bar) => bar[0] === kind && bar[4] <= time + 1e-9 && ["done", "wasted"].includes(bar[5])).map((bar) => bar[1])).size;
-    const busy = view.bars.filter(([, , , begin, end]) => begin <= time && time < end - 1e-9).length;
-    const alive = view.workers.length - (ctx.params.dies_s <= time ? 1 : 0);
-    const [maps, reduces] = view.tasks;
-    const text = say(words.now, { maps: done("map"), all_maps: maps, reduces: done("reduce"), all_reduces: reduces, free: alive - busy });
-    paragraph(svg, "now", text, { x: 0, y: BOTTOM + (ctx.narrow ? 40 : 16), width: ctx.width, className: "fl-answer" });
+    marks(ctx.svg, "workers", view.workers, (name) => name, (g, name, i) => drawWorker(g, ctx, lanes(view), name, i));
   },
 };

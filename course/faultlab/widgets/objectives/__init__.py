@@ -32,6 +32,7 @@ from faultlab.models.objectives import (
     is_about_a_key,
     worst_case,
 )
+from faultlab.widgets.kit._guide import step
 from faultlab.widgets.kit.panel import (
     LearnerTimeout,
     Panel,
@@ -146,8 +147,7 @@ class ObjectivesPanel(Panel):
                 slider("people", _("Time to detect and decide"), 18, 0, 240, 6, _("min"), more=True),
             ],
             "presets": self._presets(),
-            "reading": _("Each bar is one backup. It holds the data as of its start time and can't be restored "
-                         "until it's complete."),
+            "reading": _("Each cylinder is a backup, and the bar under it shows when it's being written."),
             "words": self._words(),
         }  # fmt: skip
 
@@ -199,8 +199,8 @@ class ObjectivesPanel(Panel):
             "incident": _("Incident"),
             "hour": _("hour {n}"),
             "hours": _("{n} h"),
-            "copies": _("Backups"),
-            "log": _("WAL"),
+            "states": {"intact": _("backup"), "used": _("restored"), "unfinished": _("unfinished")},
+            "log": _("WAL replay"),
             "lost": _("Data loss: {span}"),
             "away": _("Downtime: {span}"),
             "phases": {name: _(text) for name, text in PHASES.items()},
@@ -214,14 +214,20 @@ class ObjectivesPanel(Panel):
         (loss_h, downtime_h), notice = self._worst(how, here)
         rpo_h, rto_h = params["rpo"], params["rto"]
         begins = [n * how.every_h for n in range(math.ceil(END_H / how.every_h))]
+        lost = _("Everything written in the last {span} before the incident is lost.", span=span(here.loss_h))
+        phase, phase_h = max(here.phases, key=lambda one: one[1])
+        slowest = _(
+            "The longest part of the downtime is “{phase}”: {span}.", phase=_(PHASES[phase]), span=span(phase_h)
+        )
         return {
+            "steps": [step(". ".join(restored(how, here)) + ".", spot="used"), step(lost, spot="loss", key=True),
+                      step(slowest, spot=phase)],
             "at_h": here.at_h, "end_h": END_H, "copies": [[begin, begin + how.takes_h] for begin in begins],
             "log_every_h": how.log_every_h, "copy_h": here.copy_h, "state_h": here.state_h,
             "loss": {"h": here.loss_h, "text": span(here.loss_h), **promised("RPO", rpo_h, here.loss_h, loss_h)},
             "downtime": {"h": here.downtime_h, "text": span(here.downtime_h),
                          **promised("RTO", rto_h, here.downtime_h, downtime_h)},
             "phases": [[name, hours, span(hours)] for name, hours in here.phases],
-            "restored": restored(how, here),
             "answers": answers(how, rpo_h, rto_h),
             "columns": [_("This incident"), _("Worst case"), _("Objective")],
             "numbers": [

@@ -5,7 +5,7 @@
    needed, *cold* an archive that has to be woken first. The log leads a backup forward in time.
 2. The learner chooses the disaster and switches copies on and off. `models/backup_plan.py` says what is used. What is
    not used is struck out with its reason, which comes from the same model: each copy is tried alone.
-3. Below, the lost work lies left of the disaster and the downtime right of it, both against what the bank promises.
+3. Below, the data loss and the downtime are compared with the RPO and the RTO.
 
 Left out: copies that cannot be read, and copying that has stopped (the exercise `3.3-backup` has both).
 """
@@ -47,6 +47,7 @@ from faultlab.models.backup_plan import (
     suffer,
 )
 from faultlab.models.prices import DEEP, MONTH_D
+from faultlab.widgets.kit._guide import step
 from faultlab.widgets.kit.panel import (
     Panel,
     choice,
@@ -128,10 +129,8 @@ class PlacesPanel(Panel):
             "title": _("Hot, warm, and cold backups"),
             "chance": False,
             "question": asked["region"],
-            "reading": _(
-                "Each card is a backup, and a padlock marks an immutable one. Click a card to turn that backup on "
-                "or off."
-            ),
+            "reading": _("Click a backup to turn it on or off. A padlock marks an immutable one."),
+            "featured": "practised",
             "controls": [
                 choice("disaster", _("Disaster type"), REGION_LOST.name, [(n, _(text)) for n, text in HAPPENS.items()]),
                 toggle("practised", _("Regular restore tests"), True),
@@ -161,7 +160,14 @@ class PlacesPanel(Panel):
             since = duration(disaster.since_h)
             loss["text"] = _("{loss} + {since} rolled back", loss=loss["text"], since=since)
             told += " " + _("Writes from the last {since} are also rolled back.", since=since)
+        struck = _(
+            "Backups that this incident makes unusable: {n} of {total}.",
+            n=sum(card["fate"] == STRUCK for card in cards),
+            total=len(on),
+        )
+        used = [step(f"{in_words(card)}.", spot=f"card-{card['i']}") for card in cards if card["fate"] == USED]
         return {
+            "guide": [step(struck, spot=STRUCK, key=True, pending=True), *used],
             "lost": list(disaster.lost),
             "happened": _(HAPPENS[disaster.name]),
             "data": {"name": _("Payments DB"), "size": _("{n} GB", n=written(TRANSACTIONS.size_gb))},
@@ -411,10 +417,8 @@ def _words() -> dict[str, Any]:
         "press": _("{copy}, {place}"),
         "loss": _("Data loss: {t} (RPO {most})"),
         "downtime": _("Downtime: {t} (RTO {most})"),
-        "parts": _("Downtime breakdown"),
         "steps": [_(text) for text in STEPS.values()],
         "price": _("Total cost: {usd}/month"),
-        "ticks": [[hours, duration(hours)] for hours in (1 / 60, 1.0, DAY_H, 30 * DAY_H)],
     }
 
 

@@ -18,6 +18,7 @@ from typing import Any
 
 from faultlab.i18n import _
 from faultlab.models.region_loss import ACTIVE, WARM, Outage, Preparation, lose_region
+from faultlab.widgets.kit._guide import step
 from faultlab.widgets.kit.panel import Panel, group, number, outcome, preset, question, slider, text_number, toggle
 
 DURATION_MIN = 40
@@ -56,19 +57,24 @@ class RegionsPanel(Panel):
                 ),
             ],
             "presets": presets(),
-            "reading": _("One region goes down at minute 0. The filled area shows the percentage of requests that "
-                         "succeed."),
+            "reading": _("One region goes down at minute 0."),
             "time": {"end_s": DURATION_MIN},
             "words": words(),
         }  # fmt: skip
 
     def compute(self, params: Mapping[str, Any]) -> Json:
-        _passive, active = found = [lose_region(prepared(way, params)) for way in (WARM, ACTIVE)]
+        passive, active = found = [lose_region(prepared(way, params)) for way in (WARM, ACTIVE)]
         missed = [missed_min(one) for one in found]
         names = [_("Active-passive"), _("Active-active")]
+        cures = {
+            _("Shedding excess load"): _cured(params, "shed"),
+            _("Scaling up twice as fast"): _cured(params, "start"),
+        }
         return {
             "step": STEP_MIN,
-            "designs": [design(one) for one in found],
+            "designs": [design(one) | {"name": name} for name, one in zip(names, found, strict=True)],
+            "cures": [design(one) | {"name": name} for name, one in cures.items()],
+            "guides": _guides(passive, active, _cured(params, "start")),
             "events": sorted({moment for one in found for moment in (one.back_min, one.scaled_min)}),
             "rest_s": LATER_MIN,
             "answers": {
@@ -124,8 +130,7 @@ def presets() -> list[Json]:
     )  # fmt: skip
     return [
         preset("sixty", _("60% utilization"),
-               _("To absorb the other's traffic, each region must run at 50% or less. Drag the capacity line to "
-                 "100% and compare.")),
+               _("To absorb the other's traffic, each region must run at 50% or less.")),
         preset("queue", _("No load shedding"),
                _("The queue grows until every response arrives after its client has timed out, so the capacity is "
                  "wasted."), queue,
@@ -147,19 +152,18 @@ def presets() -> list[Json]:
 
 def words() -> Json:
     return {
-        "names": [_("Active-passive"), _("Active-active")],
         "min": _("min"),
         "clock": _("{n} min"),
         "percent": "{n}%",
-        "now": _("Success rate: {share}%, traffic lost: {n} min"),
         "carries": _("Capacity: {n}%"),
         "carry": _("{name}: surviving capacity"),
-        "follow": _("DNS updated"),
         "servers": _("Scale-up complete"),
+        "now": _("{share}% at {n} min"),
+        "lost": _("✗ {n} min of traffic lost"),
+        "region": _("Region {n}"),
+        "load": _("{n}% load"),
+        "clients": _("Clients"),
         "answered": _("Successful requests"),
-        "missed": _("Failed requests"),
-        "reached": _("Incoming traffic"),
-        "capacity": _("Available capacity"),
     }
 
 
@@ -184,7 +188,28 @@ def design(one: Outage) -> Json:
     minutes = [n * STEP_MIN for n in range(int(DURATION_MIN / STEP_MIN) + 1)]
     curves = {"served": one.served, "reached": one.reached, "capacity": one.capacity}
     shares = {name: [round(100 * curve(minute), 1) for minute in minutes] for name, curve in curves.items()}
-    return {**shares, "back": one.back_min, "scaled": enough_room_min(one)}
+    return {**shares, "back": one.back_min, "scaled": enough_room_min(one), "missed": missed_min(one)}
+
+
+def _cured(params: Mapping[str, Any], cure: str) -> Outage:
+    changes = {"sheds": True} if cure == "shed" else {"sheds": False, "start_min": params["start_min"] / 2}
+    return lose_region(prepared(ACTIVE, {**params, **changes}))
+
+
+def _guides(passive: Outage, active: Outage, faster: Outage) -> Json:
+    """The steps for each question."""
+    down = step(_("One of the two active regions goes down, so half of all requests fail."), 0)
+    load = round(100 * active.reached(LATER_MIN) / active.capacity(LATER_MIN))
+    moved = _("As cached DNS records expire, clients move to the other region. Its load reaches {n}%.", n=load)
+    later = [down, step(moved, LATER_MIN, spot="node-up", key=True)]
+    waits = _("Active-passive serves no one until the failover, {n} min in.", n=text_number(passive.back_min))
+    queues = _("Faster scaling only helps once the new servers are up, {n} min in.", n=text_number(faster.scaled_min))
+    return {
+        "later": later,
+        "short": [*later, step(_("The success rate is back to 95%."), active.until(ENOUGH))],
+        "times": [down, step(waits, passive.back_min, spot="lost-0", key=True)],
+        "help": [down, step(queues, faster.scaled_min, spot="lost-1", key=True)],
+    }
 
 
 def later(active: Outage) -> dict[str, str]:
@@ -219,10 +244,8 @@ def in_words(passive_min: float, active_min: float) -> str:
 
 def what_helps(params: Mapping[str, Any]) -> dict[str, str]:
     """Two cures for an active-active service that refuses nobody, each by itself."""
-    plain = {**params, "sheds": False}
-    cures = {"shed": {**plain, "sheds": True}, "start": {**plain, "start_min": params["start_min"] / 2}}
-    before = missed_min(lose_region(prepared(ACTIVE, plain)))
-    after = {name: missed_min(lose_region(prepared(ACTIVE, cure))) for name, cure in cures.items()}
+    before = missed_min(lose_region(prepared(ACTIVE, {**params, "sheds": False})))
+    after = {name: missed_min(_cured(params, name)) for name in ("shed", "start")}
     near = abs(after["shed"] - after["start"]) < 0.05 * before
     because = _("The outage costs {before} min of traffic. Load shedding cuts that to {shed} min, and faster "
                 "scaling cuts it to {start} min.",

@@ -1,16 +1,16 @@
-// Two designs lose a region, on one clock: what is answered as an area, what comes and what can be carried as lines.
+// The success rate during a region outage. It opens with the designs that the question is about.
 
-import { axisY, cover, draggable, hatch, legend, line, mark, marks, round, scale, widthOf } from "../kit/drawing.js";
+import { clusterView } from "../kit/_cluster/view.js";
+import { axisY, clamp, cover, draggable, line, mark, marks, round, scale, widthOf } from "../kit/drawing.js";
 import { secondsOf } from "../kit/time.js";
 
-const LANE = { top: 28, height: 146, step: 184 };
-const BEFORE = 12;  // px: a little of the time before the loss
-const MOST = 125;  // %
+const LANE_PX = 180;
+const SCENE_PX = 130;
+const MOST = 120;  // %
 const GRIP = 30;
+const FEATURED = { later: "sheds", short: "ttl_min", times: "decide_min", help: "start_min" };
 
-// On a phone, the running totals take two lines between a design's name and its chart.
-const totalsHeight = ({ narrow }) => (narrow ? 32 : 0);
-const laneTop = (i, ctx) => LANE.top + i * LANE.step + (i + 1) * totalsHeight(ctx);
+const isSingle = (ctx) => ctx.simple && ["later", "short"].includes(ctx.asked());
 
 // The time bar counts in minutes.
 function timeline(panel) {
@@ -23,29 +23,45 @@ function timeline(panel) {
   });
 }
 
-function drawDesign(g, design, ctx, name, top) {
-  const { x, words } = ctx;
-  const [start, end] = x.range;
-  const y = scale(0, MOST, top + LANE.height, top);
-  const step = ctx.view.step;
-  const curve = (shares) => shares.map((share, i) => [x(i * step), y(share)]);
-  mark(g, "text", "name", { x: 0, y: top - 10 - totalsHeight(ctx), class: "fl-strong" }, name);
-  axisY(g, "y", y, { x: start - BEFORE, values: [0, 50, 100], format: (n) => ctx.say(words.percent, { n }), grid: end - start + BEFORE });
-  mark(g, "rect", "before", { x: start - BEFORE, y: y(100), width: BEFORE, height: y(0) - y(100), class: "fl-regions-answered" });
-  const answer = mark(g, "g", "answer", { class: "fl-answer" });
-  mark(answer, "rect", "missed", { x: start, y: y(100), width: end - start, height: y(0) - y(100), fill: hatch(ctx, "missed"), class: "fl-regions-missed" });
-  mark(answer, "path", "answered", { d: `${line([[start, y(0)], ...curve(design.served), [end, y(0)]])}z`, class: "fl-regions-answered" });
-  mark(answer, "path", "reached", { d: line(curve(design.reached)), class: "fl-regions-reached" });
-  mark(answer, "path", "capacity", { d: line(curve(design.capacity)), class: "fl-regions-capacity" });
-  drawMoment(answer, "follow", x(design.back), y(0) - 8, [y(MOST), y(0)], words.follow, end);
-  drawMoment(answer, "servers", x(design.scaled), y(MOST) + 12, [y(MOST), y(100)], design.scaled ? words.servers : "", end);
-  drawCapacity(g, ctx, name, y);
-}
+const scene = clusterView(({ designs: [, active], step }, { words, say, time, revealed }) => {
+  const now = Math.round(time / step);
+  const moved = revealed ? Math.round(active.reached[now]) : 50;
+  const load = Math.round(100 * moved / active.capacity[revealed ? now : 0]);
+  const region = (n, x) => ({ title: say(words.region, { n }), note: say(words.load, { n: load }), place: [x, 0.3], above: false, hue: load > 100 ? "failed" : 1 });
+  const traffic = (to, n, lost) => ({ from: "clients", to, share: 1, text: say(words.percent, { n }), lost, hue: lost ? "failed" : 1 });
+  const clients = { name: "clients", shape: "client", title: words.clients, place: [0.5, 0.3], above: false };
+  return {
+    nodes: [{ name: "down", ...region(1, 0.14), ...(revealed && { down: true, note: "" }) }, clients, { name: "up", ...region(2, 0.86) }],
+    messages: [traffic("down", 100 - moved, revealed), traffic("up", moved, false)],
+  };
+}, { height: SCENE_PX, narrowHeight: SCENE_PX });
 
-function drawMoment(parent, key, at, y, [from, to], text, end) {
-  const before = at + 8 + widthOf(text) > end;
-  mark(parent, "path", `${key}-line`, { d: text ? `M${round(at)} ${round(from)}V${round(to)}` : "", class: "fl-regions-moment" });
-  mark(parent, "text", key, { x: round(at) + (before ? -6 : 6), y: round(y), "text-anchor": before ? "end" : "start", class: "fl-halo" }, text);
+function drawDesign(g, design, i, ctx) {
+  const { x, words, say, number, time, view: { step } } = ctx;
+  const [start, end] = x.range;
+  const [top, bottom] = isSingle(ctx) ? [SCENE_PX, 2 * LANE_PX - 8] : [i * LANE_PX + 22, (i + 1) * LANE_PX - 14];
+  const y = scale(0, MOST, bottom, top);
+  const curve = (shares) => shares.slice(0, Math.round(x.domain[1] / step) + 1).map((share, n) => [x(n * step), y(share)]);
+  const area = { x: start, y: y(100), width: end - start, height: bottom - y(100) };
+  mark(g, "text", "name", { y: top - 6, class: "fl-big" }, isSingle(ctx) ? "" : design.name);
+  axisY(g, "y", y, { x: start, values: [0, 50, 100], format: (n) => say(words.percent, { n }) });
+  const answer = mark(g, "g", "answer", { class: "fl-answer" });
+  const label = (key, text, at, level, look) => mark(answer, "text", key, { x: clamp(at, start, end - widthOf(text, 600, 15)), y: level, class: look, "data-spot": `${key}-${i}` }, text);
+  mark(answer, "rect", "missed", { ...area, class: "fl-regions-missed" });
+  mark(answer, "path", "served", { d: `${line([[start, bottom], ...curve(design.served), [end, bottom]])}z`, class: "fl-regions-answered" });
+  mark(answer, "path", "capacity", { d: ctx.simple ? "" : line(curve(design.capacity)), class: "fl-regions-capacity" });
+  label("lost", say(words.lost, { n: number(design.missed, 1) }), start + 6, y(100) - 8, "fl-strong fl-wrong");
+  label("answered", `✓ ${words.answered}`, end, bottom - 8, "fl-strong");
+  label("servers", design.scaled && !ctx.narrow && ctx.simple ? `← ${words.servers}` : "", x(design.scaled) + 4, y(100) + 16, null);
+  // The readout goes last, so that the veil over the future doesn't hide it.
+  const readout = marks(ctx.svg, "now", isSingle(ctx) && ctx.revealed ? [design.served[Math.round(time / step)]] : [], () => "now", (point, share) => {
+    const text = say(words.now, { share: number(share), n: number(time, 1) });
+    mark(point, "circle", "dot", { cx: x(time), cy: y(share), r: 6, fill: "var(--fl-text)" });
+    mark(point, "text", "share", { x: clamp(x(time) - 16, start + 4, end - widthOf(text, 600, 15)), y: y(clamp(share, 30, 88)) + 24, class: "fl-big fl-halo" }, text);
+  });
+  if (readout.nextSibling) ctx.svg.append(readout);
+  if (!ctx.simple) drawCapacity(g, ctx, design.name, y);
+  cover(ctx, { ...area, parent: g });
 }
 
 // What the region that is left can carry is dragged up and down. It would answer some questions, and comes with the answer.
@@ -54,7 +70,7 @@ function drawCapacity(parent, ctx, name, y) {
   const { min, max, step } = ctx.spec.controls.find((control) => control.name === "ready_percent");
   const value = params.ready_percent;
   const at = [round(ctx.x(0) + GRIP), round(y(value))];
-  mark(parent, "text", "carries-text", { x: at[0] + 22, y: at[1] + 18, class: "fl-strong fl-halo fl-answer" }, ctx.say(words.carries, { n: value }));
+  mark(parent, "text", "carries-text", { x: at[0] + 22, y: Math.max(at[1], y(100)) + 18, class: "fl-strong fl-halo fl-answer" }, ctx.say(words.carries, { n: value }));
   const knob = mark(parent, "g", "carries", { transform: `translate(${at})` });
   knob.flClass = "fl-handle fl-answer fl-regions-knob";
   mark(knob, "rect", "target", { x: -20, y: -12, width: 40, height: 24, class: "fl-target" });
@@ -66,30 +82,21 @@ function drawCapacity(parent, ctx, name, y) {
 }
 
 export const picture = {
-  height: (_width, _view, ctx) => laneTop(1, ctx) + LANE.height + 50,
-  left: (_width, { narrow }) => (narrow ? 56 : 110),
+  height: 2 * LANE_PX,
+  left: (_width, { narrow, simple }) => (narrow || simple ? 48 : 110),
   timeline,
-  cursor: (_view, ctx) => [laneTop(0, ctx), laneTop(1, ctx) + LANE.height],
+  cursor: (_view, ctx) => [isSingle(ctx) ? SCENE_PX + 34 : 46, 2 * LANE_PX - 6],
+  build(panel) { panel.ctx.asked = () => panel.question()?.name; },
 
-  draw(view, ctx) {
-    const { svg, words, width, x } = ctx;
-    const [start, end] = x.range;
-    marks(svg, "designs", view.designs, (_design, i) => i, (g, design, i) => drawDesign(g, design, ctx, words.names[i], laneTop(i, ctx)));
-    const looks = [["fl-regions-answered", words.answered], ["fl-regions-missed", words.missed, hatch(ctx, "missed")],
-      ["fl-regions-key-reached", words.reached], ["fl-regions-key-capacity", words.capacity]];
-    ctx.grow(legend(svg, "legend", looks, { y: laneTop(1, ctx) + LANE.height + 10, width }));
-    view.designs.forEach((_design, i) => cover(ctx, { x: start + 1, y: laneTop(i, ctx), width: end - start - 2, height: LANE.height - 2, key: `cover${i}` }));
+  prepare(view, ctx) {
+    view.guide = view.guides[ctx.asked()];
+    view.featured = FEATURED[ctx.asked()];
+    view.time_end_s = ctx.spec.time.end_s / (isSingle(ctx) ? 2 : 1);
   },
 
   tick(view, ctx) {
-    const { svg, words } = ctx;
-    const at = Math.floor(ctx.time / view.step + 1e-9);
-    marks(svg, "now", view.designs, (_design, i) => i, (g, { served }, i) => {
-      const missed = served.slice(0, at).reduce((sum, share) => sum + (1 - share / 100) * view.step, 0);
-      const text = ctx.say(words.now, { share: ctx.number(served[at]), n: ctx.number(missed, 1, true) });
-      const [x, y, anchor] = ctx.narrow ? [0, laneTop(i, ctx) - 25, "start"] : [ctx.x.range[1], laneTop(i, ctx) - 10, "end"];
-      marks(g, "lines", ctx.narrow ? text.replace(", ", ",\n").split("\n") : [text], (_line, n) => n, (row, part, n) =>
-        mark(row, "text", "line", { x, y: y + 16 * n, "text-anchor": anchor, class: "fl-halo fl-answer" }, part));
-    });
+    const designs = ctx.simple && ctx.asked() === "help" ? view.cures : view.designs;
+    marks(ctx.svg, "scene", isSingle(ctx) ? [scene] : [], () => "scene", (svg) => scene.tick(view, { ...ctx, svg }));
+    marks(ctx.svg, "designs", designs.slice(isSingle(ctx) ? 1 : 0), (_design, i) => `${i} ${ctx.simple}`, (g, design, i) => drawDesign(g, design, i, ctx));
   },
 };

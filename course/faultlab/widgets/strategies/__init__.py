@@ -1,8 +1,6 @@
-"""Four ways to prepare for the loss of a region, on one time line: what is lost, how long it takes, what it costs.
+"""Four DR strategies, compared by monthly cost and by recovery time.
 
-The region is lost at 0. To the left lies the work that is lost with it, to the right the phases until the service is
-back; both scales are logarithmic, from seconds to a day. All comes from `models/region_loss.py`, with the same
-settings for each way.
+The numbers come from `models/region_loss.py`, with the same settings for each strategy.
 
 1. A service is *back* when it answers 90% of its requests: the last clients keep an address for longer than they may.
 2. A way costs what it takes to prepare it, each month, and its share of an outage: the income of the missing hours and
@@ -21,6 +19,7 @@ from faultlab.i18n import N_, _
 from faultlab.i18n import number as written
 from faultlab.models.prices import server_usd_month
 from faultlab.models.region_loss import ACTIVE, BACKUP, PILOT, WARM, Outage, Preparation, Service, compared
+from faultlab.widgets.kit._guide import step
 from faultlab.widgets.kit.panel import Panel, group, number, outcome, preset, question, slider
 
 BACK = 0.9
@@ -86,9 +85,8 @@ class StrategiesPanel(Panel):
                 ),
             ],
             "presets": presets(),
-            "reading": _(
-                "The vertical line marks the region outage. Data loss extends to its left, and downtime to its right."
-            ),
+            "reading": _("Each strategy keeps more running in the second region than the one above it."),
+            "views": {"run": _("Monthly cost"), "time": _("Downtime")},
             "words": words(),
         }
 
@@ -100,8 +98,21 @@ class StrategiesPanel(Panel):
         best = cheapest(totals)
         ways: list[Json] = [row(one) | {"usd": costs[way], "total": money(totals[way]), "best": way == best["answer"]}
                 for way, one in found.items()]  # fmt: skip
+        for one in ways:
+            running, downtime, data = map(money, one["usd"])
+            one["sum"] = _("{running} to run · {downtime} in downtime · {data} in lost data",
+                           running=running, downtime=downtime, data=data)  # fmt: skip
+        bills = _("You pay for the second region every month, whether or not anything fails.")
+        losses = _("Now add the cost of one outage, spread over the months between outages.")
+        backup, pilot, warm, active = (step(told(one), spot=one["way"]) for one in ways)
         return {
             "ways": ways,
+            "guides": {
+                "cheapest": [step(bills, running=True), step(losses, spot=best["answer"], key=True)],
+                "times": [pilot, warm | {"key": True, "spot": f"{PILOT} {WARM}"}],
+                "data": [pilot, backup | {"key": True}],
+                "addresses": [warm, active | {"key": True}],
+            },
             "answers": {
                 "cheapest": best,
                 "times": how_much_longer({one["way"]: one["back"] for one in ways}),
@@ -157,10 +168,9 @@ def presets() -> list[Json]:
     )  # fmt: skip
     return [
         preset("small", _("Small service"),
-               _("At this revenue, idle servers cost more than outages do. Raise the revenue until another strategy "
-                 "wins.")),
+               _("At this revenue, idle servers cost more than outages do.")),
         preset("shop", _("Large online store"),
-               _("With backups alone, lost data is the biggest cost. Shorten the backup interval and compare."),
+               _("With backups alone, lost data is the biggest cost."),
                cheapest_of(_("$100,000")), usd_hour=100_000),
         preset("hour", _("Slow decision"),
                _("A warm standby saves a fixed number of minutes, which matters less the longer the decision takes."),
@@ -170,8 +180,7 @@ def presets() -> list[Json]:
                  "second region."), data,
                usd_hour=100_000, data_gb=10_000),
         preset("addresses", _("Long DNS TTL"),
-               _("During the hatched period, the second region is up, but some clients still have the old address "
-                 "cached."), addresses,
+               _("A long TTL slows down every strategy."), addresses,
                usd_hour=100_000, ttl_min=60),
     ]  # fmt: skip
 
@@ -179,15 +188,10 @@ def presets() -> list[Json]:
 def words() -> Json:
     return {
         "phases": [_(name) for name in PHASES.values()],
-        "part": _("Partial service"),
         "work": _("Data loss"),
         "back": _("Time to 90% success rate"),
-        "ticks": [[minutes, duration(minutes)] for minutes in (1, 10, 60, 300, 1440)],
-        "month": _("Monthly cost"),
-        "prepared": _("Running cost"),
-        "missing": _("Downtime"),
-        "lost": _("Data loss"),
-        "usd": _("${n}"),
+        "month": _("Monthly cost, including outages"),
+        "costs": [_("Running cost"), _("Downtime"), _("Data loss")],
     }
 
 
@@ -216,9 +220,13 @@ def row(one: Outage) -> Json:
         ACTIVE: _("All servers active"),
     }
     back_min = one.until(BACK)
+    phases: list[list[Any]] = [[phase.begin_min, phase.end_min, _(PHASES[phase.name])] for phase in one.phases]
+    if back_min > one.back_min:
+        phases.append([one.back_min, back_min, _("Partial service")])
+    begin, end, longest = max(phases, key=lambda phase: phase[1] - phase[0])
     return {
-        "way": way, "name": _(NAMES[way]), "has": has[way],
-        "phases": [[phase.begin_min, phase.end_min, _(PHASES[phase.name])] for phase in one.phases],
+        "way": way, "name": _(NAMES[way]), "has": has[way], "phases": phases,
+        "longest": f"{longest}: {duration(end - begin)}",
         "back": back_min, "back_text": duration(back_min), "loss": one.loss_min, "loss_text": duration(one.loss_min),
     }  # fmt: skip
 
