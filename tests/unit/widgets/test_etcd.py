@@ -118,3 +118,11 @@ def test_everything_has_a_russian_word():
         assert [t for t in texts if not any("а" <= letter.lower() <= "я" for letter in t)] == []
     finally:
         use_language("en")
+
+
+def test_the_steps_follow_the_recorded_outage():
+    assert [one["text"] for one in etcd_panel(RUN).view["guide"]] == [
+        "Writes stop when we kill etcd-1.",
+        "1.93 s: etcd-3 is the leader for term 3.",
+        "Writes succeed again after 1.23 s.",
+    ]

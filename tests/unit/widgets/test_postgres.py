@@ -58,3 +58,9 @@ def test_what_is_no_run_is_refused_in_one_line(wrong):
 def test_the_panel_needs_no_client_of_postgresql():
     code = "import sys; sys.modules['psycopg'] = None; from faultlab.widgets import postgres_panel; postgres_panel()"
     subprocess.run([sys.executable, "-c", code], check=True, timeout=60)
+
+
+def test_playback_pauses_when_the_primary_is_killed():
+    view = postgres_panel().view
+    (key,) = (one for one in view["guide"] if one["key"])
+    assert (key["text"], round(key["at"], 4)) == ("The primary, east, is killed.", view["zero_s"])

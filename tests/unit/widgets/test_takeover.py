@@ -65,3 +65,9 @@ def test_a_message_that_no_server_can_read_is_told_too(message):
             ctx.send("A", message)
 
     assert "TypeError in on_message" in shown("mine", Mine)["notice"]
+
+
+def test_the_steps_show_a_lagging_replica_overwriting_a_longer_log():
+    promoted, copied = shown("next")["guide"][-2:]
+    assert promoted["text"] == "The controller promotes B. Log lengths are 8 on A, 4 on B, and 8 on C."
+    assert copied["text"].endswith("8 on A, 4 on B, and 4 on C.")

@@ -54,3 +54,9 @@ def test_the_time_axis_has_room_for_every_run(away_s, report_lost, work_s):
 def test_a_value_that_no_control_offers_is_refused_in_one_line():
     with pytest.raises(ValueError, match="must be one of early, late"):
         task_queue_panel(acknowledged="never")
+
+
+def test_the_steps_show_the_crash_and_the_retry():
+    _start, crash, retry, _end = task_queue_panel(acknowledged="late", patience_s=8).view["guide"]
+    assert (crash["at"], crash["text"]) == (4, "Worker C crashes in the middle of task 6.")
+    assert (retry["at"], retry["spot"]) == (14, "task-5-11")

@@ -17,6 +17,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from faultlab.i18n import _, ngettext
+from faultlab.widgets.kit._guide import Step, step
 from faultlab.widgets.kit.panel import Panel, choice, number, outcome, preset, question, text_number
 
 # Of the recording, which is not imported: a panel knows no laboratory, only its data.
@@ -57,9 +58,8 @@ class EtcdPanel(Panel):
             "title": _("Failover in a real etcd cluster"),
             "chance": False,
             "question": asked["gap"],
-            "reading": _(
-                "The top rows show each node's role over time. The bottom rows show the outcome of each client request."
-            ),
+            "reading": _("This is a recording of three real etcd nodes. Each green dot is a successful request."),
+            "views": {"run": _("Timeline")},
             "controls": [choice("part", _("Time range"), ONE, parts)],
             "presets": [
                 preset(
@@ -85,10 +85,7 @@ class EtcdPanel(Panel):
                 preset(
                     "lost",
                     _("Timed-out writes"),
-                    _(
-                        "A timeout doesn't mean that a write failed. The circled crosses mark writes that were "
-                        "applied anyway."
-                    ),
+                    _("A timeout doesn't mean that a write failed."),
                     asked["lost"],
                     part=WHOLE,
                 ),
@@ -102,7 +99,9 @@ class EtcdPanel(Panel):
     def compute(self, params: Mapping[str, Any]) -> dict[str, Any]:
         run, (first, second) = self.run, self.outages[:2]
         from_s, to_s = self._window(params["part"])
+        shown = {WHOLE: [first, second], ONE: [first], MOST: [second]}[params["part"]]
         return {
+            "guide": [one for outage in shown for one in _steps(run, outage, brief=len(shown) > 1)],
             "from_s": from_s,
             "to_s": to_s,
             "time_end_s": to_s,
@@ -264,18 +263,25 @@ def _words() -> dict[str, Any]:
             "pre-candidate": _("pre-vote, term {n}"),
             "down": _("killed"),
         },
-        "term": _("term {n}"),
+        "election": _("election"),
         "writes": _("Client writes"),
         "linearizable": _("Linearizable reads"),
         "serializable": _("Serializable reads"),
         "gap": _("No writes for {n} s"),
-        "kill": _("Node killed (SIGKILL)"),
-        "restart": _("Node restarted"),
-        "candidacy": _("Election started"),
-        "ok": _("Request succeeded"),
-        "lost": _("No response received"),
-        "applied": _("No response, but write applied"),
+        "unanswered": _("No response"),
+        "failed": _("✕ No response: {n}"),
+        "applied": _("⊗ Applied anyway: {n}"),
     }
+
+
+def _steps(run: Any, outage: Any, brief: bool) -> list[Step]:
+    killed_s = max(event.at_s for event in run.of(KILL) if event.at_s <= outage.to_s)
+    steps = [step(_("Writes stop when we kill {nodes}.", nodes=", ".join(outage.killed)), killed_s)]
+    for event, text in zip(told(run), log(run), strict=True):
+        if not brief and killed_s < event.at_s <= outage.to_s and (event.kind == RESTART or event.role == LEADER):
+            steps.append(step(text, event.at_s, spot=event.who))
+    resumed = _("Writes succeed again after {s} s.", s=seconds(outage.length_s))
+    return [*steps, step(resumed, min(run.end_s, outage.to_s + AFTER_S), spot="applied" if brief else "gap", key=True)]
 
 
 def _gap_sentence(run: Any, outage: Any) -> str:

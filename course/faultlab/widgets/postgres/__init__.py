@@ -1,8 +1,7 @@
 """The panel of a failover: what was measured when a real PostgreSQL primary was killed under its clients.
 
 1. Each server is a row, each client a line in it. A payment is a mark on the server that answered: confirmed and kept,
-   confirmed and lost, or without an answer. Beside the row stands how many confirmed payments the server has at the
-   cursor.
+   confirmed and lost, or without an answer.
 2. Between the rows runs the link that carries the log. While it is stuck, an asynchronous primary goes on confirming
    alone, and a synchronous one keeps its clients waiting.
 3. Time is counted from the kill. The whole story is one stretch of it, the recovery another, which shows the phases:
@@ -20,9 +19,10 @@ import math
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from faultlab.i18n import N_, _, ngettext, plural_forms
+from faultlab.i18n import N_, _, ngettext
 from faultlab.live.postgres.failover import FAILED, KEPT, LOST, OUTCOMES, UNKNOWN, Failover, recorded_failovers
 from faultlab.live.postgres.measurement import describe_host
+from faultlab.widgets.kit._guide import Step, step
 from faultlab.widgets.kit.panel import Panel, choice, number, outcome, preset, question, text_number
 
 WHOLE, RECOVERY = "whole", "recovery"
@@ -61,9 +61,8 @@ class PostgresPanel(Panel):
             "title": _("PostgreSQL failover on real servers"),
             "chance": False,
             "question": presets[0]["question"],
-            "reading": _(
-                "Each mark is a payment, in the row of the server that handled it. The primary is killed at 0 s."
-            ),
+            "reading": _("Each green dot is a payment that a real PostgreSQL server acknowledged."),
+            "views": {"run": _("Timeline")},
             "controls": controls,
             "presets": presets,
             "words": _words(),
@@ -77,40 +76,18 @@ class PostgresPanel(Panel):
 
         found = []
         if False in self.first:
-            label, watch = (
-                _("Asynchronous replication"),
-                _(
-                    "The primary keeps acknowledging payments while "
-                    "replication is stalled, but the standby never "
-                    "receives them."
-                ),
-            )
+            watch = _("An asynchronous primary acknowledges payments that the standby doesn't have yet.")
             asked = ask_lost(self.runs[self.first[False] - 1])
-            found.append(scenario("asynchronous", label, watch, asked, False, WHOLE))
+            found.append(scenario("asynchronous", _("Asynchronous replication"), watch, asked, False, WHOLE))
         if True in self.first:
-            label, watch = (
-                _("Synchronous replication"),
-                _(
-                    "The primary acknowledges nothing while replication is stalled. Each long line shows a client "
-                    "waiting for a response."
-                ),
-            )
+            watch = _("A synchronous primary keeps its clients waiting while replication is stalled.")
             asked = ask_lost(self.runs[self.first[True] - 1])
-            found.append(scenario("synchronous", label, watch, asked, True, WHOLE))
-        label, watch = (
-            _("Failover phases"),
-            _(
-                "Detection time depends on how often the controller checks "
-                "the primary, so faster hardware won't shorten it."
-            ),
-        )
-        found.append(scenario("phases", label, watch, ask_longest(), False not in self.first, RECOVERY))
+            found.append(scenario("synchronous", _("Synchronous replication"), watch, asked, True, WHOLE))
+        watch = _("Detection time depends on the health check interval, not on the hardware.")
+        found.append(scenario("phases", _("Failover phases"), watch, ask_longest(), False not in self.first, RECOVERY))
         if len(self.first) == 2:
-            label, watch = (
-                _("Failover time by mode"),
-                _("A failover has the same steps in both modes. Open the Metrics tab to compare the two runs."),
-            )
-            found.append(scenario("compared", label, watch, ask_compared(), True, RECOVERY))
+            watch = _("A failover has the same steps in both modes.")
+            found.append(scenario("compared", _("Failover time by mode"), watch, ask_compared(), True, RECOVERY))
         return found
 
     # -------- what it computes
@@ -131,7 +108,9 @@ class PostgresPanel(Panel):
         }
         if len(self.first) == 2:
             answers["compared"] = self._compared()
+        compared = self.first.values() if len(self.first) == 2 and run.synchronous and params["part"] != WHOLE else ()
         return {
+            "guide": _steps(run, [moment + shift_s for moment in moments], to_s + shift_s, params["part"]),
             "part": params["part"],
             "zero_s": zero_s,
             "from_s": round(from_s + shift_s, 4),
@@ -146,6 +125,7 @@ class PostgresPanel(Panel):
                 for p in run.payments
             ],
             "phases": [_(PHASES[name]) for name in run.phases()],
+            "totals": [[run_name(self.runs, i), self.runs[i - 1].recovery_s] for i in compared],
             "source": source(run),
             "answers": answers,
             "columns": [run_name(self.runs, i) for i in range(1, len(self.runs) + 1)],
@@ -259,14 +239,15 @@ def _words() -> dict[str, Any]:
             _("First payment"),
         ],
         "roles": {"primary": _("Primary"), "standby": _("Standby"), "dead": _("Down")},
-        "has": plural_forms("{n} payment", "{n} payments"),
         "link": _("WAL stream"),
         "stuck": _("Stalled for {s} s"),
         "silent": _("No acknowledgments for {s} s"),
         "recovery": _("Phases"),
         "ms": _("{n} ms"),
-        "outcomes": [_("Acknowledged"), _("Acknowledged but lost"), _("No response"), _("Committed, no response")],
-        "copied": _("Replicated"),
+        "lost": _("Acked but lost: {n}"),
+        "waiting": _("Clients wait"),
+        "missing": _("Never arrived"),
+        "unanswered": [_("No response"), _("Committed, no response")],
     }
 
 
@@ -310,9 +291,9 @@ def numbers(runs: Sequence[Failover]) -> list[dict[str, Any]]:
     ]
 
 
-def log(run: Failover, moments: Sequence[float]) -> list[str]:
+def _events(run: Failover) -> list[str]:
     old, new = servers(run)
-    said = [
+    return [
         _("Replication from {old} to {new} stalls.", old=old, new=new),
         _("The primary, {old}, is killed.", old=old),
         ngettext(
@@ -325,6 +306,17 @@ def log(run: Failover, moments: Sequence[float]) -> list[str]:
         _("The controller promotes {new} to primary.", new=new),
         _("The new primary, {new}, acknowledges its first payment.", new=new),
     ]
+
+
+def _steps(run: Failover, moments: Sequence[float], end_s: float, part: str) -> list[Step]:
+    stalled, killed, detected, fenced, promoted, paid = map(step, _events(run), moments)
+    if part == WHOLE:
+        return [stalled, killed | {"key": True, "spot": "stall"}, promoted | {"at": end_s}]
+    return [killed, detected | {"key": True, "spot": "phase-0"}, fenced, promoted, paid | {"at": end_s}]
+
+
+def log(run: Failover, moments: Sequence[float]) -> list[str]:
+    said = _events(run)
     return [f"{signed(at_s - run.killed_s)} {_('s')}: {text}" for at_s, text in zip(moments, said, strict=True)]
 
 

@@ -1,18 +1,19 @@
 // The picture of a failover: two servers, the link between them, and the clients' payments as they are answered, on one time bar.
-//
-// What the cursor has not reached yet lies under a veil, so that a run that is played unfolds.
 
+import { drawShape } from "../kit/_cluster/view.js";
 import { arrowHead, band, cover, hatch, hideWordsFrom, inLines, legend, mark, marks, paragraph, round, shapes, widthOf } from "../kit/drawing.js";
 import { secondsOf } from "../kit/time.js";
 
 const FLAG_ROW = 16;
-const ROW = { role: 22, lane: 17, pad: 6 };
+const ROW = { role: 36, lane: 18, pad: 6 };
 const LINK = 44;
+const TOTAL_PX = 24;
 const BAND = { gap: 16, height: 24 };
 const [KEPT, LOST, FAILED, UNKNOWN] = [0, 1, 2, 3];
 const [STUCK, KILLED, NOTICED, FENCED, PROMOTED, FIRST] = [0, 1, 2, 3, 4, 5];  // in `view.events`
 
-const rowHeight = (view) => ROW.role + view.clients * ROW.lane + ROW.pad;
+const laneHeight = (view) => (view.part === "whole" ? ROW.lane : ROW.lane / 2);
+const rowHeight = (view) => ROW.role + view.clients * laneHeight(view) + ROW.pad;
 const flagRows = ({ narrow, view }) => (!narrow ? [0, 1] : view.part === "whole" ? [0, 1, 2] : [0, 1, 2, 3]);
 const topOf = (ctx) => FLAG_ROW * flagRows(ctx).length + 10;
 const rowTop = (ctx, server) => topOf(ctx) + server * (rowHeight(ctx.view) + LINK);
@@ -63,11 +64,11 @@ function drawServer(g, view, ctx, server) {
     mark(one, "rect", "ground", {
       x: round(left), y, width: round(right - left), height: rowHeight(view), class: `fl-postgres-${role}`, fill: role === "dead" ? hatch(ctx, "dead") : null,
     });
-    const visible = ctx.narrow && !ctx.revealed ? Math.min(right, x(killed)) : right;  // the rest is covered
+    let visible = ctx.narrow && !ctx.revealed ? Math.min(right, x(killed)) : right;  // the rest is covered
+    if (to === killed && view.part === "whole") visible = x(view.events[STUCK]);  // the stall has its own label
     const fits = widthOf(words.roles[role], 600) + 12 <= visible - left;
     mark(one, "text", "role", { x: round(left + 8), y: y + 16, class: `fl-halo ${role === "primary" ? "fl-strong" : "fl-soft"}` }, fits ? words.roles[role] : "");
   });
-  mark(g, "text", `name${server}`, { x: 0, y: y + 16, class: "fl-big" }, view.servers[server]);
 }
 
 function drawLink(g, view, ctx) {
@@ -94,7 +95,7 @@ function drawLink(g, view, ctx) {
 function drawPayments(g, view, ctx) {
   const { x } = ctx;
   const shown = view.payments.filter(([, end]) => x(end) > x.range[0] + 4 && x(end) < x.range[1] - 3);
-  const place = ([, end, client, server]) => [x(end), rowTop(ctx, server) + ROW.role + (client + 0.5) * ROW.lane];
+  const place = ([, end, client, server]) => [x(end), rowTop(ctx, server) + ROW.role + (client + 0.5) * laneHeight(view)];
   const of = (...kinds) => shown.filter((payment) => kinds.includes(payment[4])).map(place);
   const lines = shown.filter(([at, end]) => x(end) - x(at) > 12).map((payment) => {
     const [right, y] = place(payment);
@@ -102,7 +103,7 @@ function drawPayments(g, view, ctx) {
   });
   // The standby has what its link still carried.
   const copied = shown.filter(([, end, , server, kind]) => server === 0 && kind === KEPT && end <= view.events[KILLED]);
-  mark(g, "path", "copied", { d: shapes("dot", copied.map(([at, end, client]) => place([at, end, client, 1])), 2.2), class: "fl-postgres-copied" });
+  mark(g, "path", "copied", { d: shapes("dot", copied.map(([at, end, client]) => place([at, end, client, 1])), 3.4), class: "fl-shape-ok" });
   mark(g, "path", "waited", { d: lines.join(""), class: "fl-postgres-waited" });
   mark(g, "path", "kept", { d: shapes("dot", of(KEPT), 3.4), class: "fl-shape-ok" });
   mark(g, "path", "doomed", { d: shapes("dot", of(LOST), 3.4), class: "fl-shape-ok" });
@@ -120,6 +121,7 @@ function drawBand(g, view, ctx) {
   const [killed, ...later] = view.events.slice(KILLED);
   const parts = later.map((to, i) => [x(i ? later[i - 1] : killed), x(to), view.phases[i]]);
   band(g, "phases", whole ? [] : parts, { y, height: BAND.height, known: view.phases });
+  mark(g, "rect", "spot", { x: parts[0][0], y, width: parts[0][1] - parts[0][0], height: BAND.height, fill: "none", "data-spot": "phase-0" });
   mark(g, "text", "recovery", { x: 0, y: y + 16, class: "fl-soft" }, whole ? "" : words.recovery);
   // How long each took stands below, where it does not run into the one before it.
   let free = 0;
@@ -142,28 +144,25 @@ function drawBand(g, view, ctx) {
   return legend(g, "legend", named, { y: y + BAND.height + (named.length ? 18 : 0), width: ctx.width });
 }
 
-// Returns the baseline of its last line.
-function drawKey(ctx, view, top) {
-  const { outcomes, copied } = ctx.words;
-  const entries = [
-    [outcomes[KEPT], "dot", 4, "fl-shape-ok"], [copied, "dot", 2.2, "fl-postgres-copied"], [outcomes[LOST], "diamond", 5, "fl-postgres-lost"],
-    [outcomes[FAILED], "cross", 4, "fl-shape-failed"], [outcomes[UNKNOWN], "cross", 4, "fl-shape-failed"],
-  ].slice(0, view.payments.some((payment) => payment[4] === UNKNOWN) ? 5 : 4);
-  let [left, y] = [0, top];
-  marks(ctx.svg, "key", entries, (_entry, i) => i, (g, [text, shape, r, look], i) => {
-    if (ctx.narrow && left + 19 + widthOf(text) > ctx.width) [left, y] = [0, y + 18];
-    mark(g, "path", "ring", { d: i === 4 ? shapes("dot", [[left + 7, y - 4]], 7) : "", class: "fl-postgres-ring" });
-    mark(g, "path", "shape", { d: shapes(shape, [[left + 7, y - 4]], r), class: look });
-    mark(g, "text", "word", { x: left + 19, y, class: "fl-soft" }, text);
-    left += widthOf(text) + 36;
-  });
-  return y;
+// Labels the stall in each server's row, and the payments that got no response.
+function drawOutcomes(g, view, ctx) {
+  const { x, words } = ctx;
+  const [left, right] = [x(clip(view, view.events[STUCK])), x(view.events[KILLED])];
+  const n = view.payments.filter((payment) => payment[4] === LOST).length;
+  const texts = n ? [ctx.say(words.lost, { n }), words.missing] : [words.waiting];
+  marks(g, "stall", view.part === "whole" ? texts : [], (_text, i) => i, (one, text, server) =>
+    paragraph(one, "text", text, { x: left + 5, y: rowTop(ctx, server) + 16 + 44 * server, width: right - left - 6, className: n ? "fl-strong fl-wrong" : "fl-strong" }));
+  mark(g, "rect", "spot", { x: left, y: rowTop(ctx, 0), width: right - left, height: rowHeight(view), fill: "none", "data-spot": "stall" });
+  const committed = view.payments.some((payment) => payment[4] === UNKNOWN);
+  const label = committed ? `✕ ${words.unanswered[0]}, ⊗ ${words.unanswered[1]}` : words.unanswered[0];
+  const after = Math.max(right, ...view.payments.filter((payment) => payment[3] === 0).map(([, end]) => x(end))) + 12;
+  paragraph(g, "unanswered", label, { x: after, y: rowTop(ctx, 0) + ROW.role + 14, width: ctx.width - after, className: "fl-halo" });
 }
 
 export const picture = {
-  height: (_width, _view, ctx) => bottomOf(ctx) + 52,
+  height: (_width, view, ctx) => bottomOf(ctx) + 30 + view.totals.length * TOTAL_PX,
   left: (_width, { narrow }) => (narrow ? 68 : 116),
-  cursor: (_view, ctx) => [topOf(ctx) - 6, bandTop(ctx) + BAND.height],
+  cursor: (_view, ctx) => [topOf(ctx) - 6, bottomOf(ctx)],
 
   // Counted from the kill, which stands at a round number of seconds.
   timeline(panel) {
@@ -184,26 +183,23 @@ export const picture = {
     const below = drawBand(mark(ctx.svg, "g", "band", { class: "fl-answer" }), view, ctx);
     const from = x(view.events[KILLED]) + 2;
     hideWordsFrom(mark(g, "g", "servers"), from);
-    mark(ctx.svg, "rect", "veil", { y: 2, height: bottomOf(ctx) - 2, class: "fl-postgres-veil fl-answer" });
     cover(ctx, { x: from, y: topOf(ctx) - 6, width: x.range[1] - from + 8, height: bottomOf(ctx) - topOf(ctx) + 2 });
-    const key = drawKey(ctx, view, below + 22);
-    ctx.grow(paragraph(ctx.svg, "source", view.source, { x: 0, y: key + 22, width: ctx.width, className: "fl-soft" }) - 9);
+    const totals = view.totals.map(([name, s]) => [x(view.zero_s), x(clip(view, view.zero_s + s)), `${name}: ${ctx.say(ctx.words.ms, { n: ctx.number(1000 * s) })}`]);
+    marks(mark(ctx.svg, "g", "band"), "totals", totals, (_total, i) => i, (row, total, i) => band(row, "total", [total], { y: below + 8 + i * TOTAL_PX, height: TOTAL_PX - 4 }));
+    ctx.grow(paragraph(ctx.svg, "source", view.source, { x: 0, y: below + 22 + totals.length * TOTAL_PX, width: ctx.width, className: "fl-soft" }) - 9);
   },
 
-  // What each server has of the confirmed payments: the standby had those that were not lost.
   tick(view, ctx) {
-    const { x, words, say, time } = ctx;
-    const done = view.payments.filter(([, end, , , kind]) => end <= time + 1e-9 && (kind === KEPT || kind === LOST));
-    const old = done.filter((payment) => payment[3] === 0).length;
-    const has = [old, done.filter((payment) => payment[4] === KEPT).length];
-    has.forEach((n, server) => {
-      paragraph(ctx.svg, `has${server}`, say(words.has, { n }), { x: 0, y: rowTop(ctx, server) + 36, width: x.range[0] - 6, className: "fl-answer" });
+    const { time } = ctx;
+    const dead = ctx.revealed && time >= view.events[KILLED] - 1e-3;
+    const states = [{ lead: true, down: dead }, { lead: dead && time >= view.events[PROMOTED] - 1e-3 }];
+    states.forEach((state, i) => {
+      const g = mark(ctx.svg, "g", `server${i}`, { transform: `translate(30 ${rowTop(ctx, i) + rowHeight(view) / 2})` });
+      drawShape(g, { shape: "database", text: view.servers[i], hue: 1, ...state }, 27);
     });
-    const dead = ctx.revealed && time >= view.events[KILLED];
+    drawOutcomes(mark(ctx.svg, "g", "outcomes", { display: dead ? null : "none" }), view, ctx);
     const payments = mark(mark(ctx.svg, "g", "run"), "g", "payments");
     mark(payments, "path", "doomed", { display: dead ? "none" : null });
     mark(payments, "path", "lost", { display: dead ? null : "none" });
-    const at = round(Math.min(x(time), x.range[1]));
-    mark(ctx.svg, "rect", "veil", { x: at, width: time < view.time_end_s ? round(x.range[1] - at + 12) : 0 });
   },
 };

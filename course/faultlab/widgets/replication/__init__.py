@@ -1,6 +1,6 @@
 """Replicas that lag, and what somebody sees who reads from them: Rob calls himself Robert, and reloads his page.
 
-1. A line is a server's log: it rises by one with each change. Downwards the gap between two lines is the lag in
+1. On the timeline, each line is the length of a server's log. Downwards the gap between two lines is the lag in
    changes, sideways in seconds. A light bar is a writer who waits for the answer.
 2. Each like on Rob's page is a change, and so is his new name. A page shows what its server had at that moment.
 3. A page breaks a promise where Rob's own change is missing that was acknowledged, or where it shows less than the page
@@ -32,6 +32,7 @@ from faultlab.models.sessions import (
     replay,
 )
 from faultlab.sim.faults import Fault, crash, partition
+from faultlab.widgets.kit._guide import Step, step
 from faultlab.widgets.kit.panel import (
     LearnerTimeout,
     Panel,
@@ -115,7 +116,8 @@ class ReplicationPanel(Panel):
             "question": _how_many_old() if self.reader is None else _how_many_broken(),
             "controls": self._controls(),
             "presets": self._presets(),
-            "reading": _("Each line shows the length of one server's log, so it steps up with every write."),
+            "reading": _("The primary takes every write and copies it to two replicas."),
+            "views": {"cluster": _("Cluster"), "run": _("Timeline")},
             "time": {"end_s": END_S, "speeds": [0.5, 1, 3]},
             "words": _words(),
         }
@@ -142,7 +144,7 @@ class ReplicationPanel(Panel):
             *group(
                 _("Read replicas"),
                 choice("stuck", _("Stalled replicas"), "C", [("C", "C"), ("both", _("B and C"))]),
-                slider("way_s", _("Replication delay to C"), 2.0, 0.1, 4.0, 0.1, _("s"), drawn=True),
+                slider("way_s", _("Replication delay to C"), 2.0, 0.1, 4.0, 0.1, _("s")),
                 slider("stuck_from_s", _("Replication stall start"), 5.0, 0.0, 10.0, 0.5, _("s"), drawn=True),
                 slider("stuck_s", _("Replication stall duration"), 0.0, 0.0, 10.0, 0.5, _("s"), drawn=True),
             ),
@@ -184,15 +186,7 @@ class ReplicationPanel(Panel):
             [("none", _("None of the reads")), ("some", _("Some of the reads")), ("all", _("All of the reads"))],
             name="spared",
         )  # fmt: skip
-        first = preset(
-            "same",
-            _("Reload after saving"),
-            _(
-                "Rob sees his old name until the write reaches C. Drag "
-                "the “Delay to C” handle left until the stale reads "
-                "disappear."
-            ),
-        )
+        first = preset("same", _("Reload after saving"), _("A lagging replica can hide your own write from you."))
         if self.reader is not None:
             first = preset(
                 "mine",
@@ -208,17 +202,14 @@ class ReplicationPanel(Panel):
                    _("Replicas lag by different amounts, so switching between them can show older data. That violates "
                      "monotonic reads."), likes, reads="turn"),
             preset("stuck", _("Synchronous replication"),
-                   _("One stalled replica blocks every write (the light bars). Set “Replica timeout” to 1 s to unblock "
-                     "them."),
+                   _("One stalled replica blocks every write."),
                    waits, copies="3", way_s=0.5, stuck_from_s=4.0, stuck_s=5.0),
             preset("alone", _("Synchronous with a timeout"),
                    _("After the timeout, replication is effectively asynchronous, but clients get no warning that "
                      "their writes are at risk."), lost,
                    copies="2", patience="1", gone=True, stuck="both", stuck_from_s=6.0, stuck_s=6.0),
             preset("idle", _("Idle primary"),
-                   _("The age of the last write (dashed line) keeps growing while the primary is idle. Measure lag "
-                     "by comparing LSNs instead."), alarm,
-                   quiet=True),
+                   _("Measure lag by comparing LSNs, not by the age of the last write."), alarm, quiet=True),
             preset("session", _("LSN tracking"),
                    _("Storing one LSN in the session provides both read-your-writes and monotonic reads."), spared,
                    reads="session", stuck="both", stuck_from_s=2.0, stuck_s=4.0),
@@ -242,7 +233,13 @@ class ReplicationPanel(Panel):
             number(_("Max lag on C (s)"), lag),
             number(_("Acknowledged writes lost"), len(lost)),
         ]
+        about_reads = not (params["quiet"] or params["gone"]) and params["copies"] == "1"
+        steps = _read_steps(pages) if about_reads else _write_steps(run, params)
         return {
+            "guide": sorted(_stall_steps(params) + steps, key=lambda one: one["at"]),
+            "featured": "way_s" if params["copies"] == "1" else "patience",
+            "about_reads": about_reads,
+            "profiles": [f"{name_in(n)} ♥{likes_in(n)}" for n in range(len(run.writes) + 1)],
             "logs": {name: [[at_s, n] for at_s, n in run.lengths[name] if at_s <= END_S] for name in SERVERS},
             "writes": [[write.asked_s, write.done_s] for write in run.writes],
             "saved": SAVED,
@@ -254,20 +251,13 @@ class ReplicationPanel(Panel):
             "lost": lost,
             "events": sorted({round(at_s, 3) for name in SERVERS for at_s, _n in run.lengths[name] if at_s <= END_S}
                              | set(READS_S)),
-            "rest_s": self._rest_s(run, told, params, moments),
+            "rest_s": steps[-1]["at"],
             "answers": answers,
             "numbers": numbers,
             "summary": " ".join([*(answers[name]["because"] for name in ("broken", "spared", "lost")), slowest]),
             "log": [_in_words(page) for page in pages],
             "notice": broken and _("Error in your class: {what}", what=broken),
         }  # fmt: skip
-
-    @staticmethod
-    def _rest_s(run: Replay, told: Sequence[Read], params: Mapping[str, Any], moments: Sequence[float]) -> float:
-        """Where there is most to see."""
-        if params["quiet"] or params["gone"]:
-            return ALARM_S if params["quiet"] else GONE_S
-        return told[0].at_s if told else max(moments, key=lambda at_s: run.lag_s(FAR, at_s))
 
     def _pages(self, run: Replay, reads: str) -> tuple[list[Read], str | None]:
         if reads != "mine" or self.reader is None:
@@ -336,31 +326,63 @@ def _in_words(page: Read) -> str:
     return f"{shown} {violations[page.broken]}" if page.broken else shown
 
 
-def _broken() -> dict[str, str]:
-    return {OWN_WRITE: _("Own write missing"), BACK_IN_TIME: _("Data moved backward")}
+def _stall_steps(params: Mapping[str, Any]) -> list[Step]:
+    texts = {"C": _("Replication to C stalls."), "both": _("Replication to both replicas stalls.")}
+    return [step(texts[params["stuck"]], params["stuck_from_s"])] if params["stuck_s"] else []
+
+
+def _read_steps(pages: Sequence[Read]) -> list[Step]:
+    steps = [step(_("Rob changes his name to Robert on the primary."), CHANGES_S[SAVED - 1], spot="node-A")]
+    later = [page for page in pages if page.at_s > CHANGES_S[SAVED - 1]]
+    drops = [[before, after] for before, after in pairwise(later) if likes_in(after.length) < likes_in(before.length)]
+    notable = [page for page in later if page.broken] or [page for page in later if page.server == "primary"]
+    shown = drops[0] if drops else notable[:3] or later[:1]
+    for page in shown:
+        steps.append(step(_in_words(page), page.at_s, spot=f"page-{pages.index(page)}", key=page is shown[-1]))
+    return steps
+
+
+def _write_steps(run: Replay, params: Mapping[str, Any]) -> list[Step]:
+    def progress(at_s: float, key: bool) -> Step:
+        done = sum(write.done_s is not None and write.done_s <= at_s for write in run.writes)
+        text = _("Writes so far: {n} received by the primary, {done} acknowledged, and {far} copied to C.",
+                 n=run.length(FIRST, at_s), done=done, far=run.length(FAR, at_s))  # fmt: skip
+        return step(text, at_s, spot="row-A", key=key)
+
+    if params["gone"]:
+        return [progress(GONE_S - STEP_S, True), step(_("The primary's disk fails."), GONE_S, spot="row-A")]
+    if params["quiet"]:
+        age = _("The primary is idle, and C's latest write is now {n} s old.",
+                n=text_number(run.age_s(FAR, ALARM_S), 1))  # fmt: skip
+        return [progress(QUIET_S, False), step(age, ALARM_S, spot="row-A row-C", key=True)]
+    until_s = min(END_S, max(QUIET_S, params["stuck_from_s"] + params["stuck_s"]))
+    return [progress(CHANGES_S[1] - STEP_S, False), progress(until_s - STEP_S, True)]
 
 
 def _words() -> Json:
     return {
-        "primary": _("primary"),
-        "lacks": _("Writes behind: {n}"),
-        "has": _("Log length: {n}"),
-        "waiting": _("Pending writes: {n}"),
+        "primary": _("Primary"),
+        "replica": _("Replica"),
+        "client": _("Rob"),
+        "new_name": _("Robert"),
+        "logs": _("Logs"),
+        "entries": _("♥ is a like, and ✎ is the new name."),
+        "lacks": _("{n} behind"),
+        "waiting": _("Waiting for replicas"),
+        "length": _("Log length"),
         "lag": _("C's lag: {n} s"),
         "age": _("Last write age: {n} s"),
         "seconds": _("{n} s"),
-        "pages": _("Displayed name"),
-        "answered": _("Served by"),
-        "shows": _("Likes"),
+        "pages": _("What Rob sees on each reload"),
+        "source": _("from {server}"),
         "renamed": _("Name changed to {name}", name=_("Robert")),
-        "way": _("Delay to C: {n} s"),
-        "way_label": _("Replication delay to C"),
+        "hint": _("Click A to fail its disk, or a link to stall it."),
         "stuck": {"C": _("C stalled"), "both": _("B and C stalled")},
         "stuck_from": _("Replication stall start"),
         "stuck_to": _("Replication stall end"),
-        "lost": _("Acknowledged writes lost: {n}"),
+        "lost": _("Acked but lost: {n}"),
         "gone": _("Disk failure"),
-        "broken": _broken(),
+        "stale": _("stale"),
     }
 
 

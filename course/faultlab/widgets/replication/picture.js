@@ -1,15 +1,16 @@
-// Three logs as steps; below them how far replica C is behind, and the pages that a reader sees.
+// The cluster with the pages that Rob sees, and a timeline of each log's length and C's lag.
 
-import { clamp, cover, draggable, draggableStretch, grip, hatch, inLines, line, mark, marks, paragraph, round, scale, SHAPES, widthOf } from "../kit/drawing.js";
+import { clusterView } from "../kit/_cluster/view.js";
+import { clamp, draggableStretch, hatch, line, mark, marks, round, scale, shapes, widthOf } from "../kit/drawing.js";
 
-const LOGS = { top: 34, bottom: 226 };
-const LAG = { top: 246, bottom: 296 };
-const PAGES = { top: 312, height: 50, bottom: 400 };
-const RIGHT = 34;
-const CAPTION = 22;  // on a phone, a line above the pages says what's on them
-const KEY_TOP = PAGES.bottom + CAPTION + 28;  // and the key goes below them
+const LOGS = { top: 40, bottom: 240 };
+const LAG = { top: 290, bottom: 340 };
+const PAGES_PX = 98;
+const HOP_S = 0.25;  // fast messages are drawn this slowly, so that they can be seen
+const PLACES = { A: [0.76, 0.27], B: [0.76, 0.72], C: [0.24, 0.72], client: [0.24, 0.27] };
 const SERVERS = ["A", "B", "C"];
 
+const showsPages = (view, ctx) => view.about_reads || !ctx.simple;
 const lengthAt = (log, t) => log.findLast(([at]) => at <= t + 1e-9)?.[1] ?? 0;
 
 // A log as steps: [moment, length] -> corners.
@@ -33,11 +34,14 @@ function drawLogs(view, ctx, y) {
   mark(ground, "line", "base", { x1: start, x2: end, y1: y(0), y2: y(0), class: "fl-tick" });
   mark(ground, "line", "renamed", { x1: start, x2: end, y1: y(view.saved), y2: y(view.saved), class: "fl-replication-renamed" });
   mark(ground, "text", "renamed-word", { x: end, y: y(view.saved) + 15, "text-anchor": "end", class: "fl-soft fl-halo" }, words.renamed);
+  mark(ground, "text", "title", { x: 0, y: LOGS.top + 16, class: "fl-strong fl-halo" }, words.length);
   const waits = mark(svg, "g", "waits", { class: "fl-answer" });
   marks(waits, "bars", view.writes, (_write, i) => i, (g, [asked, done], i) => {
     const until = x(Math.min(done ?? x.domain[1], x.domain[1]));
     mark(g, "rect", "bar", { x: round(x(asked)), y: round(y(i + 1) - 4), width: round(until - x(asked)), height: 8, class: "fl-replication-wait" });
   });
+  const blocked = view.writes.findIndex(([asked, done]) => done - asked > 2);
+  mark(waits, "text", "label", { x: end, y: y(blocked + 1) - 6, "text-anchor": "end", class: "fl-halo" }, blocked < 0 ? "" : words.waiting);
   const lines = mark(svg, "g", "lines");
   for (const name of SERVERS) {
     const until = name === "A" ? last : x.domain[1];
@@ -47,43 +51,10 @@ function drawLogs(view, ctx, y) {
   // Whoever ends on the same step shares a place.
   const ends = new Map();
   for (const name of SERVERS) {
-    if (name === "A" && view.gone_s) continue;
     const n = view.logs[name].at(-1)[1];
     ends.set(n, [...(ends.get(n) ?? []), name]);
   }
   marks(svg, "ends", [...ends], ([n]) => n, (g, [n, names]) => mark(g, "text", "names", { x: end + 4, y: y(n) + 4, class: "fl-strong fl-answer" }, names.join("")));
-}
-
-function drawLoss(view, ctx, y) {
-  const group = mark(ctx.svg, "g", "loss", { display: view.gone_s ? null : "none" });
-  if (!view.gone_s) return;
-  const at = ctx.x(view.gone_s);
-  const length = view.logs.A.at(-1)[1];
-  mark(group, "path", "cross", { d: SHAPES.cross(at, y(length), 6), class: "fl-replication-cross" });
-  mark(group, "text", "word", { x: ctx.x(view.logs.A.at(-1)[0]) - 8, y: y(length) + 4, "text-anchor": "end", class: "fl-halo" }, ctx.words.gone);
-  const answer = mark(group, "g", "answer", { class: "fl-answer" });
-  marks(answer, "crosses", view.lost, (n) => n, (g, n) => mark(g, "path", "cross", { d: SHAPES.cross(ctx.x(view.writes[n - 1][1]), y(n), 4), class: "fl-replication-cross" }));
-  // Left of the steps there is always room.
-  const top = view.lost.at(-1) ?? 1;
-  const text = view.lost.length ? `⚠ ${ctx.say(ctx.words.lost, { n: view.lost.length })}` : "";
-  const className = "fl-strong fl-wrong fl-halo";
-  mark(answer, "text", "lost", { x: ctx.x(view.writes[top - 1][0]) - 12, y: y(top) + 4, "text-anchor": "end", class: className }, ctx.narrow ? "" : text);
-  paragraph(answer, "lost-narrow", ctx.narrow ? text : "", { x: 0, y: LOGS.top + 16, width: ctx.width / 2, className });
-}
-
-function drawWay(view, ctx, y) {
-  const { x, words, params, spec } = ctx;
-  const { min, max, step } = spec.controls.find((control) => control.name === "way_s");
-  const asked = view.writes[0][0];
-  const group = mark(ctx.svg, "g", "way");
-  const at = x(asked + params.way_s);
-  const text = ctx.say(words.way, { n: ctx.number(params.way_s, 1) });
-  mark(group, "line", "line", { x1: x(asked), x2: at, y1: y(1), y2: y(1), class: "fl-replication-way" });
-  mark(group, "text", "word", { x: at + 9, y: y(1) + 12, class: "fl-halo" }, text);
-  draggable(grip(group, "grip", at, y(1), 20), {
-    label: words.way_label, value: params.way_s, min, max, step, text,
-    at: (px) => x.invert(px) - asked, set: (value) => { ctx.set("way_s", value); ctx.redraw(); },
-  });
 }
 
 function drawLag(view, ctx) {
@@ -95,79 +66,6 @@ function drawLag(view, ctx) {
   const group = mark(svg, "g", "lag", { class: "fl-answer" });
   mark(group, "path", "true", { d: `${line([[start, y(0)], ...points(view.lag.C), [end, y(0)]])}z`, class: "fl-replication-lag" });
   mark(group, "path", "age", { d: line(points(view.age)), class: "fl-replication-age" });
-}
-
-function drawPages(view, ctx, y) {
-  const { svg, x, words } = ctx;
-  // On a phone, the cards share the whole width, and their threads bend to reach them.
-  const pitch = ctx.narrow ? ctx.width / view.pages.length : x(1.5) - x(0);
-  const middleOf = (i) => round(ctx.narrow ? (i + 0.5) * pitch : x(view.pages[i].at_s));
-  const wide = Math.min(74, pitch - (ctx.narrow ? 2 : 4));
-  const top = PAGES.top + (ctx.narrow ? CAPTION : 0);
-  const group = mark(svg, "g", "pages", { class: "fl-answer" });
-  marks(group, "all", view.pages, (page) => page.at_s, (g, page, i) => {
-    const [read, at] = [round(x(page.at_s)), middleOf(i)];
-    const left = at - wide / 2;
-    const look = page.broken ? "fl-replication-bad" : "";
-    mark(g, "path", "thread", { d: `M${read} ${round(y(page.length))}V${top - 14}L${at} ${top}`, fill: "none", class: "fl-replication-thread" });
-    mark(g, "circle", "dot", { cx: read, cy: round(y(page.length)), r: 4, class: `fl-replication-dot ${look}` });
-    mark(g, "rect", "card", { x: left, y: top, width: wide, height: PAGES.height, rx: 5, class: `fl-replication-card ${look}` });
-    mark(g, "text", "server", { x: at, y: top + 14, "text-anchor": "middle", class: "fl-soft" }, page.server);
-    mark(g, "text", "name", { x: at, y: top + 29, "text-anchor": "middle", class: ctx.narrow ? null : "fl-strong" }, page.name);
-    mark(g, "text", "likes", { x: at, y: top + 44, "text-anchor": "middle" }, `♥ ${page.likes}`);
-  });
-  // Pages in a row that break the same promise share its words, which may reach under half of the next page.
-  const rows = [];
-  for (const [i, { broken }] of view.pages.entries()) {
-    if (broken && broken === view.pages[i - 1]?.broken) rows.at(-1).to = middleOf(i);
-    else if (broken) rows.push({ broken, from: middleOf(i), to: middleOf(i) });
-  }
-  marks(group, "told", rows, (row) => row.from, (g, { broken, from, to }) => {
-    const lines = inLines(`⚠ ${words.broken[broken]}`, to - from + 1.9 * wide);
-    const half = Math.max(...lines.map((text) => widthOf(text))) / 2;
-    marks(g, "lines", lines, (_text, i) => i, (one, text, i) => mark(one, "text", "line", {
-      x: round(clamp((from + to) / 2, half, ctx.width - half)), y: top + PAGES.height + 15 + 14 * i, "text-anchor": "middle", class: "fl-wrong",
-    }, text));
-  });
-  const caption = [words.answered, words.pages, words.shows].join(" · ");
-  mark(group, "text", "caption", { x: 0, y: PAGES.top + 2, class: "fl-soft fl-halo" }, ctx.narrow ? caption : "");
-}
-
-// Names stand at the rows and carry the value at the cursor; in the picture the gap itself is drawn.
-function drawNow(view, ctx) {
-  const { svg, x, words, time } = ctx;
-  const y = levels(view);
-  const lengths = SERVERS.map((name) => lengthAt(view.logs[name], time));
-  marks(svg, "names", SERVERS, (name) => name, (g, name, i) => {
-    const top = ctx.narrow ? KEY_TOP + 18 * i : LOGS.top + 8 + i * 50;
-    const [now, behind] = ctx.narrow ? [{ x: 110, y: top }, { x: 210, y: top }] : [{ x: 20, y: top + 16 }, { x: 20, y: top + 31 }];
-    mark(g, "line", "look", { x1: 0, x2: 14, y1: top - 4, y2: top - 4, class: `fl-replication-log fl-replication-${name}` });
-    mark(g, "text", "name", { x: 20, y: top, class: "fl-strong" }, i ? name : `${name}, ${words.primary}`);
-    const lacks = lengths[0] - lengths[i];
-    mark(g, "text", "now", { ...now, class: "fl-soft fl-answer" }, ctx.say(words.has, { n: lengths[i] }));
-    mark(g, "text", "behind", { ...behind, class: "fl-soft fl-answer" }, lacks > 0 ? ctx.say(words.lacks, { n: lacks }) : "");
-  });
-  const seconds = (values) => values[Math.min(values.length - 1, Math.round(time / view.step_s))];
-  const lag = seconds(view.lag.C);
-  const waiting = view.writes.filter(([asked, done]) => asked <= time && (done ?? Infinity) > time).length;
-  const told = [
-    ["fl-replication-wait", words.waiting, waiting, LOGS.bottom - 26],
-    ["fl-replication-lag", words.lag, ctx.number(lag, 1, true), LAG.top + 14],
-    ["fl-replication-log fl-replication-age", words.age, ctx.number(seconds(view.age), 1, true), LAG.top + 32],
-  ];
-  marks(svg, "told", told, ([look]) => look, (g, [look, text, n, beside], i) => {
-    const top = ctx.narrow ? KEY_TOP + 54 + 18 * i : beside;
-    mark(g, "path", "look", { d: look.includes("log") ? `M0 ${top - 4}h14` : SHAPES.box(7, top - 4, 5), class: look });
-    const [name, value] = text.split("{n}");
-    mark(g, "text", "name", { x: 20, y: top, class: "fl-soft" }, name);
-    mark(g, "text", "now", { x: 20 + widthOf(name), y: top, class: "fl-strong fl-answer" }, `${n}${value}`);
-  });
-  const rows = mark(svg, "g", "page-rows", { display: ctx.narrow ? "none" : null });
-  mark(rows, "text", "pages-name", { x: 0, y: PAGES.top + 29, class: "fl-strong" }, words.pages);
-  mark(rows, "text", "pages-who", { x: 0, y: PAGES.top + 14, class: "fl-soft" }, words.answered);
-  mark(rows, "text", "pages-what", { x: 0, y: PAGES.top + 44, class: "fl-soft" }, words.shows);
-  const gap = lengths[0] > lengths[2] ? `M${round(x(time))} ${round(y(lengths[0]))}V${round(y(lengths[2]))}H${round(x(Math.max(0, time - lag)))}` : "";
-  mark(svg, "path", "gap", { d: gap, class: "fl-replication-gap fl-answer" });
 }
 
 // Beside the grips of the stretch, on the side that has room; on a phone, above them.
@@ -182,30 +80,106 @@ function drawStuckWord(ctx) {
   mark(ctx.svg, "text", "stuck-word", { x: round(at), y: ctx.narrow ? 11 : LOGS.top - 10, "text-anchor": "middle", class: "fl-soft" }, text);
 }
 
-const levels = (view) => scale(0, Math.max(11, view.writes.length), LOGS.bottom, LOGS.top);
-
-export const picture = {
-  height: (_width, _view, { narrow }) => (narrow ? KEY_TOP + 98 : PAGES.bottom),
-  left: (_width, { narrow }) => (narrow ? 8 : 144),
-  right: RIGHT,
-  cursor: () => [LOGS.top - 8, PAGES.top],
+const timeline = {
+  height: LAG.bottom + 6,
 
   draw(view, ctx) {
-    const { words } = ctx;
-    const y = levels(view);
-    const [start, end] = ctx.x.range;
+    const { svg, x, words } = ctx;
+    const y = scale(0, Math.max(11, view.writes.length), LOGS.bottom, LOGS.top);
     drawLogs(view, ctx, y);
     drawLag(view, ctx);
-    drawPages(view, ctx, y);
-    drawLoss(view, ctx, y);
-    drawWay(view, ctx, y);
+    mark(svg, "path", "lost", { d: shapes("cross", view.lost.map((n) => [x(view.writes[n - 1][1]), y(n)]), 4), class: "fl-shape-failed" });
     drawStuckWord(ctx);
     draggableStretch(ctx, "stuck-ends", {
-      from: "stuck_from_s", length: "stuck_s", y: LOGS.top - (ctx.narrow ? 8 : 14), height: 20, labels: [words.stuck_from, words.stuck_to],
+      from: "stuck_from_s", length: "stuck_s", y: LOGS.top - 14, height: 20, labels: [words.stuck_from, words.stuck_to],
       text: (n) => ctx.say(words.seconds, { n: ctx.number(n, 1) }),
     });
-    cover(ctx, { x: start, y: LAG.top, width: end - start, height: PAGES.bottom - LAG.top - 4 + (ctx.narrow ? CAPTION : 0) });
   },
 
-  tick(view, ctx) { drawNow(view, ctx); },
+  tick(view, ctx) {
+    marks(ctx.svg, "values", [["lag", view.lag.C], ["age", view.age]], ([name]) => name, (g, [name, values], i) => {
+      const y = LOGS.bottom + 22 + 16 * i;
+      mark(g, "path", "look", { d: `M8 ${y - 4}h14`, class: `fl-replication-${name}` });
+      mark(g, "text", "value", { x: 28, y }, ctx.say(ctx.words[name], { n: ctx.number(values[Math.round(ctx.time / view.step_s)], 1, true) }));
+    });
+  },
 };
+
+function linkTo(name, time, ctx) {
+  const { stuck, stuck_from_s, stuck_s } = ctx.params;
+  const cut = (name === "C" || stuck === "both") && time >= stuck_from_s && time < stuck_from_s + stuck_s;
+  const stalled = name === "C" ? "C" : "both";
+  const changes = cut ? { stuck_s: 0 } : { stuck: stalled, stuck_from_s: Math.min(10, Math.floor(time)), stuck_s: 5 };
+  const act = () => Object.entries(changes).forEach(([control, value]) => ctx.set(control, value));
+  return { from: "A", to: name, cut, press: ctx.revealed && { label: ctx.words.stuck[stalled], act } };
+}
+
+function messagesAt(time, view, ctx, links) {
+  const { words, params } = ctx;
+  const arriving = (at, takes = HOP_S) => ({ share: 1 + (time - at) / takes, shown: time > at - takes && time < at + HOP_S });
+  const write = (n) => (n === view.saved ? { text: `✎ ${words.new_name}`, hue: 2 } : { hue: 1 });
+  const copies = links.flatMap(({ from, to, cut }) => {
+    if (cut) return view.writes.map(([at]) => ({ from, to, lost: true, ...arriving(at + HOP_S) }));
+    return view.logs[to].slice(1).map(([at, n]) => ({ from, to, ...write(n), ...arriving(at, to === "C" ? params.way_s : HOP_S / 5) }));
+  });
+  const reads = view.pages.map((page) => ({ from: page.server, to: "client", text: view.profiles[page.length], hue: page.broken ? "failed" : "ok", ...arriving(page.at_s) }));
+  const rename = { from: "client", to: "A", ...write(view.saved), ...arriving(view.writes[view.saved - 1][0]) };
+  return [rename, ...copies, ...(showsPages(view, ctx) ? reads : [])].filter(({ shown }) => shown);
+}
+
+function sceneOf(view, ctx) {
+  const { words, say, params } = ctx;
+  const time = ctx.revealed ? ctx.time : view.writes[view.saved - 1][0];
+  const length = (name) => lengthAt(view.logs[name], time);
+  const down = time >= (view.gone_s ?? Infinity);
+  const entries = view.writes.slice(0, length("A")).map(([, done], i) => {
+    const entry = i + 1 === view.saved ? { text: "✎", hue: 2 } : { text: "♥", hue: 1 };
+    return down && view.lost.includes(i + 1) ? { text: "✕", hue: "failed" } : { ...entry, open: (done ?? Infinity) > time };
+  });
+  const [a, b, c] = SERVERS.map((name) => ({ name, text: name, shape: "database", hue: 1, place: PLACES[name], title: words.replica, note: view.profiles[length(name)] }));
+  Object.assign(a, { title: words.primary, lead: true, down, press: ctx.revealed && { label: words.gone, act: () => ctx.set("gone", !params.gone) } });
+  if (entries.some(({ open }) => open)) a.note = words.waiting;
+  if (down) a.note = say(words.lost, { n: view.lost.length });
+  if (params.quiet) c.note = say(words.age, { n: ctx.number(view.age[Math.round(time / view.step_s)], 1, true) });
+  const links = ["B", "C"].map((name) => linkTo(name, time, ctx));
+  const rows = SERVERS.map((name) => ({ name, entries: entries.slice(0, length(name)), text: length(name) < entries.length ? say(words.lacks, { n: entries.length - length(name) }) : "" }));
+  return {
+    nodes: [a, b, c, { name: "client", shape: "client", title: words.client, place: PLACES.client }],
+    links: [...links, { from: "B", to: "C", cut: links[0].cut !== links[1].cut }],
+    messages: messagesAt(time, view, ctx, links),
+    table: { title: words.logs, legend: words.entries, rows },
+    clock: say(words.seconds, { n: ctx.number(time, 1, true) }),
+    hint: ctx.revealed ? words.hint : "",
+  };
+}
+
+function drawPages(g, view, ctx) {
+  const top = ctx.height - PAGES_PX + 8;
+  const pitch = (ctx.width - 8) / view.pages.length;
+  mark(g, "text", "title", { y: top - 9, class: "fl-node-title" }, ctx.words.pages);
+  marks(g, "cards", view.pages, (page) => page.at_s, (card, page, i) => {
+    const seen = ctx.revealed && (ctx.step?.final || page.at_s <= ctx.time + 1e-9);
+    const stale = seen && Boolean(page.broken);
+    const source = ctx.say(ctx.words.source, page);
+    const texts = ctx.narrow ? [page.name, `♥${page.likes}`, page.server] : [view.profiles[page.length], source];
+    if (stale) texts.push(ctx.narrow ? "⚠" : `⚠ ${ctx.words.stale}`);
+    const gap = ctx.narrow ? 2 : 10;
+    mark(card, "rect", "card", { x: 4 + i * pitch + gap / 2, y: top, width: pitch - gap, height: 66, rx: 8, class: "fl-replication-card", "data-stale": stale, "data-spot": `page-${i}` });
+    marks(card, "lines", seen ? texts : ["", "?"], (_text, n) => n, (row, text, n) =>
+      mark(row, "text", "text", { x: 4 + (i + 0.5) * pitch, y: top + (n + 1) * (ctx.narrow ? 15 : 19), "text-anchor": "middle", class: n || ctx.narrow ? null : "fl-node-title" }, text));
+  });
+}
+
+const alone = clusterView(sceneOf, { height: 320, narrowHeight: 250 });
+const abovePages = clusterView(sceneOf, { height: 290, narrowHeight: 226 });
+
+const cluster = {
+  cursor: false,
+  height: (width, view, ctx) => (showsPages(view, ctx) ? abovePages.height(width, view, ctx) + PAGES_PX : alone.height(width, view, ctx)),
+  tick(view, ctx) {
+    (showsPages(view, ctx) ? abovePages : alone).tick(view, ctx);
+    marks(ctx.svg, "pages", showsPages(view, ctx) ? [view] : [], () => "pages", (g) => drawPages(g, view, ctx));
+  },
+};
+
+export const picture = { views: { cluster, run: timeline }, left: (_width, { narrow }) => (narrow ? 8 : 144), right: 34 };

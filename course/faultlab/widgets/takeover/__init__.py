@@ -1,7 +1,6 @@
 """The primary is silent, and a controller puts another server in its place: what becomes of the changes?
 
-1. Each server has a band while it believes that it leads, with its epoch. Below it stands its log, as high as it is
-   long, in the colour of the epoch whose primary wrote it last.
+1. The cluster view groups each log's writes by the server that took them. The timeline shows each server's role.
 2. A change is written every half second. Every other writer asks the controller who leads; the others keep A's address
    until A refuses. So an old primary goes on being asked.
 3. A change is lost if it was acknowledged and the newest primary does not have it in the end.
@@ -25,6 +24,7 @@ from faultlab.sim.node import Node
 from faultlab.sim.scenario import Client, Network, Scenario
 from faultlab.sim.trace import Trace
 from faultlab.sim.world import World
+from faultlab.widgets.kit._guide import Step, step
 from faultlab.widgets.kit.panel import (
     Panel,
     choice,
@@ -245,8 +245,9 @@ class TakeoverPanel(Panel):
                 ),
             ],
             "presets": _presets("mine" in self.controllers),
-            "reading": _("A band shows when a server believes it's the primary. The area below shows that server's "
-                         "log length."),
+            "reading": _("The controller checks the primary's health and replaces it if it stops responding."),
+            "views": {"cluster": _("Cluster"), "run": _("Timeline")},
+            "featured": "decides",
             "time": {"end_s": END_S, "speeds": [0.5, 1, 3]},
             "words": _words(),
         }  # fmt: skip
@@ -269,10 +270,14 @@ class TakeoverPanel(Panel):
         ]
         changes = [lead.at_s for lead in leads if lead.epoch > 1]
         return {
+            "guide": _steps(trace, params, writes),
+            "messages": _messages(trace),
+            "logs": {name: _log_history(trace, name) for name in SERVERS},
+            "cuts": [[event.at_s, [" ".join(pair) for pair in event.detail]] for event in trace.of("cut")],
             "rows": rows,
             "decisions": decisions,
             "away_s": AWAY_S if params["away"] else None,
-            "writes": [[write.at_s, write.server, write.fate] for write in writes],
+            "writes": [[write.at_s, write.server, write.fate, write.done_s] for write in writes],
             "counts": counts,
             "events": sorted({part[0] for row in rows for part in row["parts"]} | {one["at_s"] for one in decisions}),
             "rest_s": min(END_S, changes[0] + 1) if changes else params["from_s"] + 1,
@@ -282,6 +287,63 @@ class TakeoverPanel(Panel):
             "log": [_in_words(one) for one in decisions if one["kind"] != "ask" or not one["answered"]],
             "notice": _("Error in your class: {what}", what=errors[0].detail) if errors else None,
         }  # fmt: skip
+
+
+def _log_history(trace: Trace, name: str) -> list[list[Any]]:
+    """Each version of a server's log as [time, writes], where a write is an index into `written(trace)`."""
+    order = [event.detail[1][1] for event in trace.of("request")]
+    return [
+        [trace.rows[index][0], [order.index(value) for value in fields["log"] if value in order]]
+        for index, fields in trace.changes.items()
+        if trace.rows[index][2] == name and isinstance(fields.get("log"), list)
+    ]
+
+
+def _messages(trace: Trace) -> list[Json]:
+    lost = {event.number for event in trace.of("lose")}
+    return [
+        {"at_s": round(event.at_s, 3), "from": event.node, "to": event.other, "lost": event.number in lost}
+        for event in trace.of("send")
+        if event.node == CONTROLLER or event.detail[0] == "log"
+    ]
+
+
+def _steps(trace: Trace, params: Mapping[str, Any], writes: Sequence[Write]) -> list[Step]:
+    def add(text: str, at_s: float, spot: str, key: bool = False) -> None:
+        steps.append(step(text, at_s, spot=spot, key=key, since=at_s - 0.3))
+
+    def lengths(at_s: float) -> str:
+        a, b, c = ([len(log) for since_s, log in _log_history(trace, name) if since_s <= at_s][-1] for name in SERVERS)
+        return _("Log lengths are {a} on A, {b} on B, and {c} on C.", a=a, b=b, c=c)
+
+    steps: list[Step] = []
+    from_s, back_s = params["from_s"], min(END_S, params["from_s"] + params["silent_s"])
+    start = _("Replica B stops receiving writes.") if params["behind"] else _("A copies each write to both replicas.")
+    add(f"{start} {lengths(from_s - 0.05)}", from_s - 0.05, "row-B")
+    lead = next((one for one in led(trace) if one.server != FIRST), None)
+    outage = {
+        DIES: _("The primary, A, crashes."),
+        CUT_OFF: _("A partition cuts off A, but clients can still reach it."),
+        STILL: _("The primary, A, freezes."),
+    }
+    add(outage[params["what"]], from_s + 0.1, "node-A")
+    if params["away"]:
+        add(_("The controller is down, so nothing can replace A."), back_s - 0.05, f"node-{CONTROLLER}", key=True)
+    elif lead is None:
+        add(_("No failover happens, so A remains the primary."), back_s - 0.05, f"node-{CONTROLLER}", key=True)
+    else:
+        promoted = _("The controller promotes {server}.", server=lead.server)
+        add(f"{promoted} {lengths(lead.at_s)}", lead.at_s + 0.001, f"row-{lead.server}", key=True)
+        if params["what"] == CUT_OFF and lead.at_s < back_s - 0.1:
+            add(_("A hasn't heard about the failover and still takes writes."), back_s - 0.05, "row-A")
+        else:
+            other = "C" if lead.server == "B" else "B"
+            sent = _("{server} sends its own log to the other servers.", server=lead.server)
+            add(f"{sent} {lengths(lead.at_s + 0.1)}", lead.at_s + 0.1, f"row-{other}")
+    if back_s < END_S and (lead is None or any(write.fate == LOST and write.at_s > from_s for write in writes)):
+        rejoined = _("A rejoins the cluster.")
+        add(f"{rejoined} {lengths(back_s + 0.45)}", back_s + 0.45, "row-A")
+    return steps
 
 
 def _summary(acknowledged: int, lost: int, both_s: float) -> str:
@@ -313,7 +375,18 @@ def _words() -> Json:
     return {
         "leads": _("Primary, epoch {n}"),
         "epoch": _("Epoch {n}"),
-        "log": _("Log length: {n}"),
+        "primary": _("Primary"),
+        "replica": _("Replica"),
+        "clients": _("Clients"),
+        "logs": _("Writes in each log"),
+        "open": _("Dashed: not acknowledged."),
+        "via": _("via {server}"),
+        "lost": _("Lost"),
+        "total": _("{n} in all"),
+        "orders": {"ask": _("health check"), "seal": _("seal"), "lead": _("promote")},
+        "timer": _("time until failover"),
+        "hint": _("Click A, the controller, or a link to change the fault."),
+        "stall": _("Replica B stall at {n} s", n=round(BEHIND_S)),
         "down": _("Crashed"),
         "still": _("Process paused"),
         "controller": _("Controller"),
@@ -344,7 +417,7 @@ def _gone(text: str) -> Json:
 def _presets(mine: bool) -> list[Json]:
     first = preset(
         "next",
-        _("Naive failover"),
+        _("Next server in list"),
         _(
             "Majority writes don't help if you promote a lagging replica. C had the missing writes, but B overwrote "
             "C's log."
@@ -354,11 +427,7 @@ def _presets(mine: bool) -> list[Json]:
         first = preset(
             "mine",
             _("Your implementation"),
-            _(
-                "A safe controller also has to handle a primary that's still "
-                "running. Set “Failure type” to “Network partition” to test "
-                "yours."
-            ),
+            _("A safe controller also handles a partitioned primary. Test yours with “Failure type” under Explore."),
         )
     leads = question(
         _("Replica B stops replicating at 2 s, and the primary, A, crashes at 4 s. The controller compares the "
@@ -387,14 +456,13 @@ def _presets(mine: bool) -> list[Json]:
     sealing = {"decides": "seals"}
     return [
         first,
-        preset("far", _("Safe failover"),
+        preset("far", _("Comparing logs first"),
                _("Every majority includes a server with all the acknowledged writes, so promoting the most "
                  "up-to-date server loses nothing."), leads, **sealing),
         preset("two", _("Partitioned primary"), _("Two servers believe they're the primary, but only the one that can "
                                             "reach a majority can acknowledge writes."), old,
                what=CUT_OFF, behind=False, **sealing),
-        preset("longer", _("Diverging logs"), _("The log with the newer epoch wins, so one side's writes are "
-                                                "discarded. Turn off “Epoch fencing” to compare."), remains,
+        preset("longer", _("Diverging logs"), _("Diverging logs are never merged."), remains,
                what=CUT_OFF, behind=False, majority=False, **sealing),
         preset("away", _("Controller failure"), _("A lone controller is a single point of failure. Chapter 3.5 shows "
                                               "how several nodes can share the job by using consensus."), again,

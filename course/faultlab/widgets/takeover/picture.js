@@ -1,8 +1,12 @@
-// Who believes to lead, in which epoch, and how long each log is; what the controller does; what becomes of each change.
+// The cluster during a failover, and a timeline of the servers' roles, the controller's decisions, and each write's outcome.
 
-import { arrowHead, clamp, cover, draggableStretch, hatch, hideWordsFrom, mark, marks, round, scale, SHAPES, widthOf } from "../kit/drawing.js";
+import { clusterView } from "../kit/_cluster/view.js";
+import { arrowHead, clamp, draggableStretch, hatch, mark, marks, round, SHAPES, widthOf } from "../kit/drawing.js";
 
-const ROW = { top: 30, step: 76, band: 22, log: 40 };
+const ROW = { top: 30, step: 48, band: 22 };
+const PLACES = { A: [0.5, 0.28], B: [0.24, 0.58], C: [0.76, 0.58], controller: [0.5, 0.82] };
+const HUES = { A: 1, B: 2, C: 5, controller: 3 };
+const HOP_S = 0.05;
 const FATES = ["acknowledged", "lost", "refused", "unanswered"];
 
 // On a phone, every row has its label above it instead of beside it, starting with the outage's grips.
@@ -19,22 +23,16 @@ function drawServer(g, row, i, ctx) {
   const { x, words } = ctx;
   const top = rowTop(i, ctx);
   const end = x.domain[1];
-  const most = scale(0, 30, 0, ROW.log);
-  marks(g, "log", stretches(row.log, end), ([from]) => from, (one, [from, to, length, epoch]) => mark(one, "rect", "part", {
-    x: round(x(from)), width: round(x(to) - x(from) + 0.3), y: round(top + ROW.band + 2 + ROW.log - most(length)), height: round(most(length)), class: `fl-takeover-log fl-band-${(epoch - 1) % 7}`,
-  }));
-  mark(g, "line", "base", { x1: x(0), x2: x(end), y1: top + ROW.band + 2 + ROW.log, y2: top + ROW.band + 2 + ROW.log, class: "fl-tick" });
+  mark(g, "text", "name", { x: 0, y: top + (ctx.narrow ? -7 : 15), class: "fl-node-title" }, row.name);
   marks(g, "parts", stretches(row.parts, end), ([from]) => from, (one, [from, to, status, leads, epoch]) => {
     const [left, width] = [round(x(from)), round(x(to) - x(from))];
     const up = status !== "down";
     const leading = up && leads;
     const state = leading ? ctx.say(words.leads, { n: epoch }) : ctx.say(words.epoch, { n: epoch });
     const wanted = status === "up" ? [state, ctx.say(words.epoch, { n: epoch })] : [words[status]];
-    const visible = ctx.narrow && !ctx.revealed ? Math.min(width, x(ctx.params.from_s) - left) : width;  // the rest is covered
-    const text = wanted.find((one) => widthOf(one, 600) + 12 < visible) ?? "";
+    const text = wanted.find((one) => widthOf(one, 600) + 12 < width) ?? "";
     mark(one, "line", "line", { x1: left + (text ? widthOf(text) + 12 : 0), x2: left + width, y1: top + ROW.band / 2, y2: top + ROW.band / 2, class: "fl-takeover-replica", display: leading || !up ? "none" : null });
     mark(one, "rect", "band", { x: left, y: top, width, height: ROW.band, class: `fl-takeover-leads fl-band-${(epoch - 1) % 7}`, display: leading ? null : "none" });
-    mark(one, "rect", "inner", { x: left + 2.5, y: top + 2.5, width: Math.max(0, width - 5), height: ROW.band - 5, class: "fl-takeover-inner", display: leading ? null : "none" });
     mark(one, "rect", "halt", { x: left, y: top, width, height: ROW.band, fill: hatch(ctx, "halt"), class: "fl-takeover-halt", display: status === "up" ? "none" : null });
     mark(one, "text", "word", { x: round(left + (leading ? 8 : 6)), y: top + 15.5, class: leading ? "fl-strong fl-halo" : "fl-soft fl-halo" }, text);
   });
@@ -44,6 +42,7 @@ function drawController(g, view, ctx) {
   const { x, words } = ctx;
   const y = controllerY(ctx);
   const end = x.domain[1];
+  mark(g, "text", "name", { x: 0, y: y + 4 - labelHeight(ctx), class: "fl-strong fl-halo" }, words.controller);
   const until = view.away_s ?? end;
   mark(g, "line", "line", { x1: x(0), x2: x(until), y1: y, y2: y, class: "fl-takeover-replica" });
   mark(g, "rect", "away", { x: x(until), width: x(end) - x(until), y: y - 9, height: 18, fill: hatch(ctx, "halt"), class: "fl-takeover-halt", display: view.away_s ? null : "none" });
@@ -80,22 +79,6 @@ function drawFates(g, view, ctx) {
   }, server));
 }
 
-function drawNow(view, ctx) {
-  const { svg, words, time } = ctx;
-  marks(svg, "names", view.rows, (row) => row.name, (g, row, i) => {
-    const top = rowTop(i, ctx);
-    const [, status, leads, epoch] = at(row.parts, time);
-    const state = status === "up" ? ctx.say(leads ? words.leads : words.epoch, { n: epoch }) : words[status];
-    const y = top + (ctx.narrow ? -7 : 15);
-    mark(g, "text", "name", { x: 0, y, class: "fl-strong fl-takeover-name" }, row.name);
-    const log = ctx.say(words.log, { n: at(row.log, time)[1] });
-    const look = { x: ctx.narrow ? ctx.x.range[1] : 18, "text-anchor": ctx.narrow ? "end" : "start", class: "fl-soft fl-halo fl-answer" };
-    mark(g, "text", "state", { ...look, y }, ctx.narrow ? `${state} · ${log}` : state);
-    mark(g, "text", "log", { ...look, y: top + 42 }, ctx.narrow ? "" : log);
-  });
-  mark(svg, "text", "controller", { x: 0, y: controllerY(ctx) + 4 - labelHeight(ctx), class: "fl-strong fl-halo" }, words.controller);
-}
-
 // How long A is silent, beside the grips or between them; on a phone, above them.
 function drawSilence(ctx) {
   const { svg, x, words, params } = ctx;
@@ -109,24 +92,86 @@ function drawSilence(ctx) {
   });
 }
 
-export const picture = {
+const timeline = {
   height: (_width, _view, ctx) => fateY(FATES.length - 1, ctx) + 18,
-  left: (_width, { narrow }) => (narrow ? 8 : 140),
   cursor: (_view, ctx) => [rowTop(0, ctx) - 4, ctx.height - 6],
 
   draw(view, ctx) {
     const { svg, x, params } = ctx;
     const [from, to] = [x(params.from_s), x(Math.min(params.from_s + params.silent_s, x.domain[1]))];
-    mark(svg, "rect", "silent", { x: from, width: to - from, y: rowTop(0, ctx) - 5, height: ROW.step - 4, class: "fl-takeover-silent" });
+    mark(svg, "rect", "silent", { x: from, width: to - from, y: rowTop(0, ctx) - 5, height: ROW.band + 10, class: "fl-takeover-silent" });
     const run = mark(svg, "g", "run");
     marks(run, "rows", view.rows, (row) => row.name, (g, row, i) => drawServer(g, row, i, ctx));
     drawController(mark(run, "g", "controller"), view, ctx);
-    hideWordsFrom(run, from);
     drawFates(mark(svg, "g", "fates", { class: "fl-answer" }), view, ctx);
-    const top = rowTop(0, ctx) - 6;
-    cover(ctx, { x: from, y: top, width: x.range[1] - from + 8, height: controllerY(ctx) + 20 - top });
     drawSilence(ctx);
   },
+};
 
-  tick(view, ctx) { drawNow(view, ctx); },
+// A log is too long to show write by write, so similar writes between two faults share a box. Each server numbers the writes it took.
+function batchesOf(writes, time, lost, { view, params, words, say }) {
+  const faults = [params.from_s, ...view.cuts.map(([from]) => from).filter((from) => from < params.from_s)];
+  const batches = [];
+  const stored = (server) => view.writes.filter((write, i) => write[1] === server && view.logs[server].some(([, log]) => log.includes(i)));
+  for (const write of writes) {
+    const [asked, server, , done] = write;
+    const look = { note: say(words.via, { server }), hue: lost.includes(write) ? "failed" : HUES[server], open: (done ?? Infinity) > time };
+    const key = JSON.stringify([look, faults.map((from) => asked < from)]);
+    if (batches.at(-1)?.key !== key) batches.push({ ...look, key, first: stored(server).indexOf(write) + 1, count: 0 });
+    batches.at(-1).count += 1;
+  }
+  return batches.map(({ first, count, ...look }) => ({ ...look, text: count > 1 ? `${first}–${first + count - 1}` : String(first) }));
+}
+
+function messagesAt(time, view, words) {
+  const requests = view.writes.map(([asked, to]) => ({ at_s: asked - HOP_S, from: `clients-${to}`, to }));
+  const linger = ({ from }) => (from === "controller" ? 0.11 : 0.25);  // seconds on screen
+  return [...view.messages, ...requests].filter((one) => one.at_s < time && time < one.at_s + linger(one)).map((message) => {
+    const order = message.from === "controller" ? view.decisions.find(({ at_s }) => at_s === message.at_s) : null;
+    return { ...message, share: (time - message.at_s) / HOP_S, hue: HUES[message.from], text: words.orders[order?.kind] };
+  });
+}
+
+function sceneOf(view, ctx) {
+  const { words, say, params } = ctx;
+  const time = ctx.revealed ? ctx.time : 1.95;  // just before the earliest fault
+  const press = (label, name, value) => ctx.revealed && { label, act: () => ctx.set(name, value) };
+  const servers = view.rows.map(({ name, parts }) => {
+    const [, status, lead, n] = at(parts, time);
+    const labels = { text: name, title: lead ? words.primary : words.replica, note: status === "up" ? say(words.epoch, { n }) : words[status] };
+    return { name, shape: "database", place: PLACES[name], hue: HUES[name], lead, down: status !== "up", ...labels };
+  });
+  const other = params.what === "dies" ? "still" : "dies";
+  servers[0].press = press(words.silent[other], "what", other);
+  const clients = servers.filter(({ lead, note }) => lead && note !== words.down).map(({ name }) => ({ name: `clients-${name}`, shape: "client", near: name, title: words.clients }));
+  const controller = { name: "controller", title: words.controller, hue: HUES.controller, place: PLACES.controller, down: time >= (view.away_s ?? Infinity), press: press(words.controller, "away", !params.away) };
+  const missed = view.decisions.find(({ answered }) => !answered)?.at_s;
+  const failover = view.decisions.find(({ kind }) => kind !== "ask")?.at_s;
+  if (missed <= time && time < failover) controller.timer = (failover - time) / (failover - missed);
+  const cuts = view.cuts.findLast(([from]) => from <= time)?.[1] ?? [];
+  const links = [
+    { from: "A", to: "B", press: press(words.stall, "behind", !params.behind) },
+    { from: "A", to: "C", press: press(words.silent.cut, "what", params.what === "cut" ? "dies" : "cut") },
+    { from: "B", to: "C" },
+  ];
+  // An acknowledged write isn't lost while a running server still has it.
+  const logOf = (name) => at(view.logs[name], time)[1].map((i) => view.writes[i]);
+  const held = servers.filter(({ down }) => !down).flatMap(({ name }) => logOf(name));
+  const lost = view.writes.filter((write) => write[2] === "lost" && write[3] <= time && !held.includes(write));
+  const rows = servers.map(({ name }) => ({ name, entries: batchesOf(logOf(name), time, lost, ctx) }));
+  rows.push({ name: words.lost, entries: batchesOf(lost, time, lost, ctx), text: lost.length ? say(words.total, { n: lost.length }) : "" });
+  return {
+    nodes: [...servers, controller, ...clients],
+    links: links.map((link) => ({ ...link, cut: cuts.includes(`${link.from} ${link.to}`) })),
+    messages: messagesAt(time, view, words),
+    table: { title: words.logs, legend: words.open, rows },
+    clock: say(words.seconds, { n: ctx.number(time, 2, true) }),
+    timer: words.timer,
+    hint: ctx.revealed ? words.hint : "",
+  };
+}
+
+export const picture = {
+  views: { cluster: clusterView(sceneOf, { height: 360, narrowHeight: 270 }), run: timeline },
+  left: (_width, { narrow }) => (narrow ? 8 : 140),
 };

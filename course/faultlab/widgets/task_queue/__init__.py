@@ -3,7 +3,7 @@
 1. Each worker is a row, each task a bar in it, with the number of the customer who is to get the mail. How a bar ends
    is drawn: done, broken off by the worker's death, done without a report, or recognised as done already.
 2. The line under a bar is the queue's patience with it. Where the line ends, the task is handed out again.
-3. Below stands what each customer has got at the cursor. This is what the questions are about.
+3. The envelopes show what each customer has received so far. This is what the questions are about.
 4. Worker C dies and comes back where its row is dragged.
 
 The rules are those of `faultlab.models.task_queue`.
@@ -17,6 +17,7 @@ from typing import Any
 
 from faultlab.i18n import _, ngettext
 from faultlab.models.task_queue import DIED, DONE, REPEATED, UNHEARD, Outcome, Work, carry_out
+from faultlab.widgets.kit._guide import Step, step
 from faultlab.widgets.kit.panel import (
     Json,
     Panel,
@@ -57,9 +58,8 @@ class TaskQueuePanel(Panel):
                 slider("away_s", _("Worker C downtime"), 4, 0, 16, 0.5, _("s"), drawn=True),
             ],
             "presets": presets(),
-            "reading": _(
-                "Each row is a worker. Each bar is an attempt to send an email, labeled with the customer's number."
-            ),
+            "reading": _("Each bar is a worker sending an email to the customer with that number."),
+            "featured": "acknowledged",
             "time": {"end_s": AXIS_ENDS_S[0], "speeds": [1, 3, 10]},
             "words": words(),
         }
@@ -69,6 +69,7 @@ class TaskQueuePanel(Panel):
         found = carry_out(work)
         variants = [carry_out(work_of({**params, **one})) for one in VARIANTS]
         return {
+            "guide": _steps(found, work),
             "workers": list(WORKERS),
             "attempts": attempts(found, work),
             "mails": [arrivals(found, work, task) for task in range(CUSTOMERS)],
@@ -174,8 +175,7 @@ def presets() -> list[Json]:
                _("This is at-most-once delivery, so task 6 is never retried. Celery works this way unless you "
                  "enable task_acks_late.")),
         preset("late", _("Ack on completion"),
-               _("This is at-least-once delivery. Task 6 is retried, but only after the visibility timeout (the "
-                 "line under its bar)."), later,
+               _("This is at-least-once delivery. Task 6 is retried, but only after the visibility timeout."), later,
                acknowledged=LATE, patience_s=8),
         preset("impatient", _("Short timeout"),
                _("Every task times out while it's still running, so it runs twice. Set the visibility timeout "
@@ -186,8 +186,7 @@ def presets() -> list[Json]:
                  "succeeded."), two,
                report_lost=True, **calm),
         preset("key", _("Idempotent task"),
-               _("The key prevents a duplicate email, but the task still runs twice. Lower the visibility timeout "
-                 "to see the wasted work grow."), key,
+               _("The key prevents a duplicate email, but the task still runs twice."), key,
                report_lost=True, key=True, **calm),
     ]  # fmt: skip
 
@@ -225,6 +224,23 @@ def answers(found: Outcome, work: Work) -> dict[str, Json]:
     }  # fmt: skip
 
 
+def _steps(found: Outcome, work: Work) -> list[Step]:
+    start = _("Each worker acks its task on receipt, and the queue deletes it.")
+    if work.late:
+        start = _("The queue keeps each task until a worker finishes it and sends an ack.")
+    faults = {DIED: _("Worker {name} crashes in the middle of task {n}."),
+              UNHEARD: _("Worker {name} sends email {n}, but its ack is lost.")}  # fmt: skip
+    notable = [(faults[one.end], one) for one in found.attempts if one.end in faults]
+    retries = [one for i, one in enumerate(found.attempts) if any(one.task == old.task for old in found.attempts[:i])]
+    notable += [(_("The timeout expires with no ack, so worker {name} runs task {n} again."), r) for r in retries[:1]]
+    steps = [step(start, trouble_s(found, work) / 2)]
+    for i, (text, one) in enumerate(notable):
+        caption = text.format(name=WORKERS[one.worker], n=one.task + 1)
+        steps.append(step(caption, one.end_s, spot=f"task-{one.task}-{one.begin_s:g}", key=i == 0))
+    affected = " ".join(f"customer-{one.task}" for _text, one in notable)
+    return [*steps, step(_("The queue is empty after {s} s.", s=in_seconds(found.end_s)), found.end_s, spot=affected)]
+
+
 def in_seconds(moment_s: float) -> str:
     return text_number(moment_s, 0 if moment_s == int(moment_s) else 1)
 
@@ -247,8 +263,7 @@ def told_mails(found: Outcome) -> str:
 def words() -> Json:
     return {
         "worker": _("Worker {name}"),
-        "down": _("Down {from}–{to} s"),
-        "up": _("No crash"),
+        "down": _("Down"),
         "dies": _("Worker C crash time"),
         "back": _("Worker C restart time"),
         "seconds": _("{n} s"),
@@ -256,7 +271,6 @@ def words() -> Json:
         "arrived": _("per customer"),
         "customer": _("#{n}"),
         "ends": {
-            DONE: _("Email sent"),
             DIED: _("Interrupted by crash"),
             UNHEARD: _("Sent, ack lost"),
             REPEATED: _("Duplicate skipped"),

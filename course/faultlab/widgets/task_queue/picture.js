@@ -1,8 +1,8 @@
-// Tasks on workers: a row for each worker, a bar for each attempt; under them what every customer has got at the cursor.
+// Tasks on workers: a row for each worker, a bar for each attempt; above them what every customer has got at the cursor.
 
-import { cover, draggableStretch, hatch, legend, mark, marks, round, widthOf } from "../kit/drawing.js";
+import { clamp, cover, draggableStretch, hatch, mark, marks, round, widthOf } from "../kit/drawing.js";
 
-const LANE = { top: 10, bar: 28, step: 56 };
+const LANE = { top: 128, bar: 36, step: 78 };
 const MORTAL = 2;
 const SIGNS = { done: "✓", died: "✕", unheard: "?", repeated: "=" };
 const ENVELOPE = { width: 30, height: 20, apart: 6 };
@@ -10,32 +10,33 @@ const ENVELOPE = { width: 30, height: 20, apart: 6 };
 const laneTop = (i) => LANE.top + i * LANE.step;
 const bottomOf = (view) => laneTop(view.workers.length);
 
-function drawWorker(g, view, ctx, name, i) {
-  const { words, say, number } = ctx;
-  const [from, length] = view.down;
-  const times = { from: number(from, 1), to: number(from + length, 1) };
+function drawWorker(g, ctx, name, i) {
   const y = laneTop(i);
-  const [worker, outage] = [say(words.worker, { name }), length ? say(words.down, times) : words.up];
-  // On a phone, a row has just the worker's letter, and the outage is described below the rows.
-  mark(g, "text", "name", { x: 0, y: y + (ctx.narrow ? 18 : 12), class: "fl-strong" }, ctx.narrow ? name : worker);
-  mark(g, "text", "down", { x: 0, y: ctx.narrow ? bottomOf(view) + 6 : y + 28, class: "fl-soft" }, i !== MORTAL ? "" : ctx.narrow ? `${worker} · ${outage}` : outage);
+  mark(g, "text", "name", { x: 0, y: y + 22, class: "fl-strong" }, ctx.narrow ? name : ctx.say(ctx.words.worker, { name }));
   mark(g, "rect", "ground", { x: ctx.x.range[0], y, width: round(ctx.x.range[1] - ctx.x.range[0]), height: LANE.bar, class: "fl-task_queue-ground" });
 }
 
 // How a task ended is told after the bet. The line under its bar: how long the queue waited in vain.
-function drawAttempt(g, ctx, [task, worker, begin, end, kind, givenUp]) {
+function drawAttempt(g, ctx, attempt) {
+  const [task, worker, begin, end, kind, givenUp] = attempt;
   const { x } = ctx;
   const [from, to, y] = [x(begin), x(end), laneTop(worker)];
   const seen = ctx.revealed ? kind : "done";
   const words = [...(ctx.revealed ? [`${task + 1} ${SIGNS[seen]}`] : []), `${task + 1}`, ""];
   const fits = words.find((text) => widthOf(text, 600) + 4 <= to - from);
   mark(g, "rect", "bar", {
-    x: round(from + 1), y, width: round(Math.max(1, to - from - 2)), height: LANE.bar, rx: 3,
+    x: round(from + 1), y, width: round(Math.max(1, to - from - 2)), height: LANE.bar, rx: 6, "data-spot": `task-${task}-${begin}`,
     fill: seen === "died" ? hatch(ctx, "died") : null, class: `fl-task_queue-bar fl-task_queue-${seen}`,
   });
-  mark(g, "text", "word", { x: round((from + to) / 2), y: y + 18, "text-anchor": "middle", class: "fl-strong fl-halo" }, fits);
+  mark(g, "text", "word", { x: round((from + to) / 2), y: y + 22, "text-anchor": "middle", class: "fl-strong fl-halo" }, fits);
   const waited = givenUp === null ? "" : `M${round(from + 2)} ${y + LANE.bar + 3}v6H${round(x(givenUp))}m-4 -4l4 4l-4 4`;
   mark(g, "path", "patience", { d: waited, class: "fl-task_queue-patience fl-answer" });
+  // Only the first attempt of each kind is labeled.
+  const isFirst = (test) => ctx.view.attempts.find(test) === attempt;
+  const label = (key, text, left, top) => mark(g, "text", key, { x: round(clamp(left, 0, ctx.width - widthOf(text))), y: top, class: "fl-answer" }, text);
+  const ending = kind !== "done" && isFirst((one) => one[4] === kind) ? ctx.words.ends[kind] : "";
+  label("end", ending, to - widthOf(ending), y - 9);
+  label("timeout", isFirst((one) => one[5] !== null) ? ctx.words.patience : "", from, y + LANE.bar + 22);
 }
 
 function drawDown(view, ctx) {
@@ -44,12 +45,13 @@ function drawDown(view, ctx) {
   const y = laneTop(MORTAL);
   const [left, right] = [x(from), Math.min(x(from + length), x.range[1])];
   mark(svg, "rect", "down", { x: round(left), y, width: round(Math.max(0, right - left)), height: LANE.bar, fill: hatch(ctx, "down"), class: "fl-task_queue-down" });
+  mark(svg, "text", "down-word", { x: round((left + right) / 2), y: y + 22, "text-anchor": "middle", class: "fl-halo" }, widthOf(words.down) + 16 < right - left ? words.down : "");
   draggableStretch(ctx, "handles", {
     from: "dies_s", length: "away_s", y: y + LANE.bar / 2, height: LANE.bar + 8, labels: [words.dies, words.back],
     text: (n) => say(words.seconds, { n: number(n, 1) }),
   });
   // Where nobody dies there is nothing to see before the bet.
-  mark(svg, "g", "handles", { class: length ? null : "fl-answer" });
+  mark(svg, "g", "handles", { class: length ? null : "fl-answer", display: ctx.simple ? "none" : null });
 }
 
 function drawEnvelopes(g, x, y, count, room) {
@@ -65,25 +67,21 @@ function drawEnvelopes(g, x, y, count, room) {
 }
 
 export const picture = {
-  height: LANE.top + 3 * LANE.step + 46 + 70,
+  height: LANE.top + 3 * LANE.step - 12,
   left: (_width, { narrow }) => (narrow ? 22 : 100),
-  cursor: (view) => [LANE.top - 6, bottomOf(view) - 10],
+  cursor: (view) => [LANE.top - 22, bottomOf(view) - 12],
 
   draw(view, ctx) {
-    const { svg, words, width, x } = ctx;
-    marks(svg, "workers", view.workers, (name) => name, (g, name, i) => drawWorker(g, view, ctx, name, i));
+    const { svg, words, x } = ctx;
+    marks(svg, "workers", view.workers, (name) => name, (g, name, i) => drawWorker(g, ctx, name, i));
     const shown = ctx.revealed ? view.attempts : view.attempts.filter(([, , begin]) => begin < view.known_s);
     marks(svg, "attempts", shown, ([task, , begin]) => `${task} ${begin}`, (g, attempt) => drawAttempt(g, ctx, attempt));
     const from = x(view.known_s);
-    cover(ctx, { x: from, y: LANE.top - 6, width: x.range[1] - from, height: bottomOf(view) - LANE.top - 4 });
+    cover(ctx, { x: from, y: LANE.top - 6, width: x.range[1] - from, height: bottomOf(view) - LANE.top - 28 });
     drawDown(view, ctx);
-    const looks = Object.entries(words.ends).map(([kind, text]) => [`fl-task_queue-bar fl-task_queue-${kind}`, `${SIGNS[kind]} ${text}`, kind === "died" ? hatch(ctx, "died") : null]);
-    const below = legend(svg, "legend", [...looks, ["fl-task_queue-key-patience", words.patience]], { y: bottomOf(view) + (ctx.narrow ? 16 : -2), width });
-    const top = ctx.narrow ? below + 32 : bottomOf(view) + 46;
-    const mail = mark(svg, "g", "mail", { transform: `translate(0 ${top})` });
+    const mail = mark(svg, "g", "mail", { transform: "translate(0 22)" });
     mark(mail, "text", "mails", { x: 0, y: ctx.narrow ? -8 : 16, class: "fl-strong" }, words.mails);
     mark(mail, "text", "arrived", { ...(ctx.narrow ? { x: widthOf(words.mails, 600) + 4, y: -8 } : { x: 0, y: 32 }), class: "fl-soft" }, words.arrived);
-    ctx.grow(top + 70);
   },
 
   // What each customer has got by now.
@@ -95,6 +93,7 @@ export const picture = {
       const count = ctx.revealed ? mails.filter((at) => at <= ctx.time + 1e-9).length : 0;
       const at = round(left + (i + 0.5) * step);
       const wrong = over && count !== 1;
+      g.dataset.spot = `customer-${i}`;
       drawEnvelopes(g, at, 4, count, step);
       mark(g, "text", "customer", { x: at, y: 50, "text-anchor": "middle", class: "fl-soft" }, ctx.say(ctx.words.customer, { n: i + 1 }));
       mark(g, "text", "count", { x: at, y: 66, "text-anchor": "middle", class: `fl-answer fl-strong ${wrong ? "fl-wrong" : ""}` }, `${wrong ? "⚠ " : ""}${count}`);
