@@ -67,7 +67,7 @@ def run_every_cell(chapter):
         if cell.locator(".fl-recording").count():
             cell.locator(".fl-panel svg").first.wait_for(state="attached")
         elif cell.get_attribute("data-figure") is not None:
-            assert cell.locator("svg.fl-chart path").count() and cell.locator("svg.fl-chart text").count()
+            assert cell.locator(".fl-chart path").count() and cell.locator(".fl-chart text").count()
         elif without_timings(shown) != without_timings(published):
             differences.append((published, shown))
     assert differences == []
@@ -85,7 +85,7 @@ def fail_to_download_matplotlib(chapter, figure, external):
     chapter.run(figure)
     assert any(url.startswith(f"{public_address()}matplotlib") for url in external)
     assert "Couldn't download matplotlib" in figure.locator(".error").inner_text()
-    assert figure.locator("svg.fl-chart").is_visible()
+    assert figure.locator(".fl-chart").is_visible()
     page.context.unroute("**/numpy-*.whl")
 
 
@@ -93,12 +93,12 @@ def test_every_cell_on_a_page_runs_and_a_figure_is_redrawn_after_a_failed_downlo
     external = []
     visitor.context.on("request", lambda request: request.url.startswith(site) or external.append(request.url))
     chapter = read_chapter(visitor, site, NAME)
-    figure = visitor.locator("[data-figure]:has(> .source)").first
+    figure = visitor.locator("[data-figure]:has(> .source)", has_text="with chart(").first
     fail_to_download_matplotlib(chapter, figure, external)
     run_every_cell(chapter)
-    chapter.run(figure, figure.locator(".source pre").inner_text().replace("Circuit breaker states", "My own title"))
+    chapter.run(figure, figure.locator(".source pre").inner_text().replace("Backoff delays", "My own title"))
     assert figure.locator(".error").all_inner_texts() == []
-    assert figure.locator("svg.fl-chart text", has_text="My own title").is_visible()
+    assert figure.locator(".fl-chart", has_text="My own title").is_visible()
 
 
 @pytest.mark.thorough

@@ -16,6 +16,7 @@ import pytest
 
 from faultlab.checks.judging import RIGHT
 from faultlab.i18n import LANGUAGES
+from tests._figures import assert_notebook_figures_fit
 from tests.answers import code_of
 from tests.outputs import PATIENCE_S, assert_chapter_ran, assert_first_draft_is_judged, cards, compared, word
 from tests.panels import act_and_wait
@@ -105,6 +106,7 @@ def test_a_chapter_runs_from_top_to_bottom_and_draws_its_panels(lab, open_notebo
     notebook = open_notebook(f"course/{language}/{name}.ipynb", dark=dark, height=900)
     notebook.run_all(PATIENCE_S, errors=True)
     assert_chapter_ran(notebook)
+    assert_notebook_figures_fit(notebook, name, language)
     notebook.whole_page(f"{name}-{language}")
     if name in MORE:
         MORE[name](notebook, language)

@@ -227,7 +227,7 @@ def check_that_a_chart_is_drawn_and_an_error_stops_run_all(notebook: NotebookPag
     scratch = notebook.cell("import threading")
     notebook.write(scratch, CHART)
     notebook.click_run()
-    assert scratch.locator("svg.fl-chart text", has_text="From $5 to $9").count() == 1, notebook.output(scratch)
+    assert scratch.locator(".fl-chart", has_text="From $5 to $9").count() == 1, notebook.output(scratch)
 
     # As in JupyterLab, an error outside a check or an answer does stop Run All.
     notebook.write(scratch, "import time; time.sleep(1); 1 / 0")

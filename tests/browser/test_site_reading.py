@@ -42,7 +42,7 @@ def test_on_a_telephone_only_pictures_and_code_are_wider_than_the_screen(opened,
 
 def test_figures_are_in_the_page_without_python_and_follow_its_theme(opened):
     page = opened("en/3.2-resilience.html", viewport=PHONE)
-    charts = page.locator("[data-figure] svg.fl-chart")
+    charts = page.locator("[data-figure] .fl-chart")
     assert charts.count() == page.locator("[data-figure]").count() > 1
     light = charts.first.evaluate(TEXT_COLOR)
     page.evaluate("document.documentElement.dataset.jpThemeLight = 'false'")

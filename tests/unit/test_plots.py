@@ -19,9 +19,18 @@ def displayed(monkeypatch):
     return pages
 
 
+def parsed(page):
+    """The title, the wide drawing, and the narrow drawing."""
+    return ElementTree.fromstring(page[page.index("<div") :].replace("xlink:", ""))
+
+
 def texts(page):
-    image = ElementTree.fromstring(page[page.index("<svg") : page.rindex("</div>")].replace("xlink:", ""))
-    return [text.text for text in image.iter("text")]
+    title, wide, _narrow = parsed(page)
+    return [title.text, *(text.text for text in wide.iter("text"))]
+
+
+def heights(drawing):
+    return {text.text: float(text.get("y")) for text in drawing.iter("text")}
 
 
 def test_a_chart_shows_its_labels_as_text_and_uses_theme_colors(displayed):
@@ -62,7 +71,34 @@ def test_a_graph_shows_its_labels_and_highlights_only_what_is_asked(displayed):
     draw_graph(graph, "States", highlight=["open"])
     draw_graph(graph, "States", highlight_edges=[("closed", "open")])
     assert set(texts(displayed[0])) == {"States", "closed", "OPEN", "trips"}
-    assert ["var(--fl-vermillion)" in page for page in displayed] == [False, True, True]
+    assert [page.count('data-status="highlight"') for page in displayed] == [0, 2, 2]
+
+
+@pytest.mark.parametrize("second", [[1, 2], [], [float("nan")]])
+def test_lines_get_one_legend_below(displayed, second):
+    with chart("Latency", xlabel="Time") as ax:
+        ax.plot([1, 2], label="first")
+        ax.plot(second, label="second")
+    assert displayed[0].count(">first<") == 2
+    for y in map(heights, parsed(displayed[0])[1:]):
+        assert min(y["first"], y["second"]) > y["Time"]
+
+
+def test_nodes_have_their_shapes_and_run_downward_on_a_narrow_screen(displayed):
+    shapes = {"<Ann>": "client", "A": "server", "disk": "database"}
+    draw_graph(nx.path_graph(shapes, nx.DiGraph), "Write", shape=shapes, leaders=["A"], down=["disk"])
+    _title, wide, narrow = parsed(displayed[0])
+    for drawing, axis in ((wide, 0), (narrow, 1)):
+        nodes = drawing.findall(".//g[@transform]")
+        assert [node[0].get("data-shape") for node in nodes] == list(shapes.values())
+        assert [node[0].get("data-status") for node in nodes] == ["", "leader", "down"]
+        first, second, third = (float(re.findall(r"[\d.]+", node.get("transform"))[axis]) for node in nodes)
+        assert first < second < third
+
+
+def test_an_unknown_shape_is_named():
+    with pytest.raises(ValueError, match="unknown shape 'cloud'; choose from box, client"):
+        draw_graph(nx.path_graph(2), "Graph", shape="cloud")
 
 
 def test_dependencies_are_laid_out_left_to_right_without_overlap():

@@ -4,27 +4,32 @@
         ax.plot([1, 2, 3], [0.1, 0.2, 0.4], label="exponential")
 
 `ax` is an ordinary matplotlib `Axes`. The output is inline SVG, so it follows the light or dark theme without a redraw.
+Every figure is drawn at two widths, and CSS shows the one that fits.
 """
 
 from __future__ import annotations
 
 import hashlib
 import html
+import math
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from faultlab.i18n import _
-from faultlab.markup import scrollable
 from faultlab.plots import svg
+from faultlab.plots._shapes import FONT_PX, text_size
 from faultlab.widgets.kit.theme import css_variables
 
 if TYPE_CHECKING:
     from matplotlib.axes import Axes
+    from matplotlib.figure import Figure
 
 WIDTH_PX = 720
-COLORS = [svg.BLUE, svg.VERMILLION, svg.GREEN, svg.PURPLE, svg.ORANGE, svg.TEXT_2]
+_NARROW_PX = 380
+# Green and vermillion come last, because they mean success and failure.
+COLORS = [svg.BLUE, svg.ORANGE, svg.PURPLE, svg.TEXT_2, svg.GREEN, svg.VERMILLION]
 # Lines differ in dashes too, so that a chart doesn't depend on color.
 DASHES = ["-", "--", "-.", ":", (0, (5, 1, 1, 1, 1, 1)), (0, (8, 2))]
 CSS = """
@@ -34,29 +39,36 @@ CSS = """
   --fl-line: var(--jp-border-color1, #bdbdbd);
   --fl-line-soft: var(--jp-border-color2, #e0e0e0);
   --fl-ground: var(--jp-layout-color0, #fff);
-  margin-top: 12px; max-width: 100%; height: auto; stroke-linejoin: round;
-  font-family: var(--jp-ui-font-family, system-ui, sans-serif);
+  container-type: inline-size; width: 720px; max-width: 100%; margin-top: 16px; break-inside: avoid;
+  font: 13px var(--jp-ui-font-family, system-ui, sans-serif); color: var(--fl-text); stroke-linejoin: round;
 }
-/* Any narrower, and the labels would be under 11 px. */
-@media screen { .fl-chart { min-width: 660px; } }
+.fl-chart > b { display: block; margin-bottom: 8px; font-size: 15px; line-height: 1.3; }
+.fl-chart > svg { display: block; max-width: 100%; height: auto; margin: 0 auto; }
+.fl-chart > svg + svg { display: none; }
+/* Any narrower, and the wide drawing's labels would be under 11 px. */
+@container (max-width: 610px) { .fl-chart > svg { display: none; } .fl-chart > svg + svg { display: block; } }
 """
 
 
 @dataclass(frozen=True, repr=False)
 class _Rendered:
     title: str
-    body: str
-    height_px: float
+    # The markup and height of the wide drawing, and then of the narrow one.
+    drawings: list[tuple[str, float]]
+    css: str = ""
 
     def __repr__(self) -> str:
         return self.title
 
     def _repr_html_(self) -> str:
-        return f"<style>{css_variables('.fl-chart')}{CSS}</style>" + scrollable(
-            f'<svg class="fl-chart mathjax_ignore" role="img" aria-label="{html.escape(self.title)}" '
-            f'width="{WIDTH_PX}" height="{self.height_px:g}" '
-            f'viewBox="0 0 {WIDTH_PX} {self.height_px:g}">{self.body}</svg>'
+        title = html.escape(self.title)
+        images = "".join(
+            f'<svg role="img" aria-label="{title}" width="{width}" height="{height:g}" '
+            f'viewBox="0 0 {width} {height:g}">{body}</svg>'
+            for width, (body, height) in zip((WIDTH_PX, _NARROW_PX), self.drawings, strict=True)
         )
+        style = f"<style>{css_variables('.fl-chart')}{CSS}{self.css}</style>"
+        return f'{style}<div class="fl-chart mathjax_ignore"><b aria-hidden="true">{title}</b>{images}</div>'
 
 
 @contextmanager
@@ -72,31 +84,50 @@ def chart(title: str, *, xlabel: str = "", ylabel: str = "", height_px: float = 
     style = {
         **svg.STYLE,
         "axes.prop_cycle": matplotlib.rcsetup.cycler(color=COLORS, linestyle=DASHES),
-        "axes.titlesize": 13,
-        "axes.titleweight": "bold",
+        **dict.fromkeys(["font.size", "axes.labelsize"], FONT_PX),
         "axes.axisbelow": True,
         # A label with two prices would otherwise be read as a formula.
         "text.parse_math": False,
     }
     with matplotlib.rc_context(style):
         figure = svg.figure_px(WIDTH_PX, height_px)
-        figure.set_layout_engine("constrained")
+        figure.set_dpi(svg.UNITS_PER_INCH)
         axes = figure.add_subplot(xlabel=xlabel, ylabel=ylabel)
-        axes.set_title(title)
+        axes.tick_params(labelsize=FONT_PX)
         yield axes
         _finish(axes)
-        # The salt makes the SVG's ids repeatable, and distinct from those of other charts on the page.
-        with matplotlib.rc_context({"svg.hashsalt": hashlib.sha256(title.encode()).hexdigest()}):
-            body = svg.inline_svg(figure)
-    display(_Rendered(title, body, height_px))
+        drawings = []
+        for width_px in (WIDTH_PX, _NARROW_PX):
+            # The salt makes the SVG's ids repeatable, and distinct from those of other drawings on the page.
+            matplotlib.rcParams["svg.hashsalt"] = hashlib.sha256(f"{title}{width_px}".encode()).hexdigest()
+            drawings.append(_draw(figure, axes, width_px, height_px))
+    display(_Rendered(title, drawings))
+
+
+def _draw(figure: Figure, axes: Axes, width_px: float, height_px: float) -> tuple[str, float]:
+    legend = None
+    handles, labels = axes.get_legend_handles_labels()
+    if labels and axes.get_legend() is None:
+        columns = max(1, int(width_px // (text_size(labels).real + 56)))
+        legend = figure.legend(handles, labels, loc="outside lower center", ncols=columns, columnspacing=1.2)
+        height_px += 10 + 20 * math.ceil(len(labels) / columns)
+    figure.set_size_inches(width_px / figure.dpi, height_px / figure.dpi)
+    figure.set_layout_engine("constrained", w_pad=0.08)
+    body = svg.inline_svg(figure)
+    if legend:
+        legend.remove()
+    return body, height_px
 
 
 def _finish(axes: Axes) -> None:
-    """Add the legend, and label log axes with plain numbers instead of powers of ten."""
+    """Label shaded intervals at the top, and log axes with plain numbers instead of powers of ten."""
     from matplotlib.ticker import FuncFormatter, LogFormatter, NullFormatter
 
-    if axes.get_legend() is None and axes.get_legend_handles_labels()[0]:
-        axes.legend(loc="upper left", bbox_to_anchor=(1.01, 1))
+    for patch in axes.patches:
+        label = str(patch.get_label() or "_")
+        if patch.get_data_transform() is axes.get_xaxis_transform() and not label.startswith("_"):
+            axes.annotate(label, (0.5, 1.02), xycoords=patch, ha="center", color=svg.TEXT_2)
+            patch.set_label("")
     for axis in (axes.xaxis, axes.yaxis):
         if isinstance(axis.get_major_formatter(), LogFormatter):
             axis.set_major_formatter(FuncFormatter(lambda value, _position: f"{value:.12g}"))

@@ -1,23 +1,36 @@
-"""Draw a small networkx graph as labeled boxes and arrows."""
+"""Draw a small networkx graph as labeled shapes and arrows."""
 
 from __future__ import annotations
 
+import html
 from collections import defaultdict
-from collections.abc import Collection, Hashable, Mapping
+from collections.abc import Collection, Hashable, Iterator, Mapping
 from typing import TYPE_CHECKING
 
 from faultlab.plots import svg
-from faultlab.plots.charts import chart
+from faultlab.plots._shapes import Node, edge, wrap
+from faultlab.plots.charts import _NARROW_PX, WIDTH_PX, _Rendered
 
 if TYPE_CHECKING:
-    from matplotlib.axes import Axes
-    from matplotlib.patches import Patch
     from networkx import Graph
 
 Point = tuple[float, float]
 Edge = tuple[Hashable, Hashable]
 # How far an edge bends when there's another one in the opposite direction, as a fraction of its length.
-BEND = 0.2
+BEND = 0.12
+_MARGIN_PX = 8
+_CSS = """
+.fl-diagram { color: var(--fl-text-2); stroke: currentColor; stroke-width: 1.5; text-anchor: middle; }
+.fl-diagram text { fill: var(--fl-text); stroke: none; }
+.fl-diagram [data-shape] { fill: color-mix(in srgb, currentColor 13%, var(--fl-ground)); }
+.fl-diagram [data-shape]:where(:not([data-status=down])) { color: var(--fl-accent-text); }
+.fl-diagram [data-status=highlight] { color: var(--fl-highlight); stroke-width: 3; }
+.fl-diagram [data-status=leader] { fill: currentColor; }
+.fl-diagram [data-status=leader] text { fill: var(--fl-ground); }
+.fl-diagram [data-status=leader] .fl-detail { stroke: var(--fl-ground); }
+.fl-diagram .fl-detail { fill: none; stroke-width: 1.5; }
+.fl-diagram .fl-break { fill: none; stroke: var(--fl-vermillion); stroke-width: 4; }
+"""
 
 
 def draw_graph(
@@ -28,39 +41,36 @@ def draw_graph(
     highlight: Collection[Hashable] = (),
     highlight_edges: Collection[Edge] = (),
     height_px: float = 300,
+    shape: str | Mapping[Hashable, str] = "box",
+    leaders: Collection[Hashable] = (),
+    down: Collection[Hashable] = (),
+    highlight_color: str = svg.VERMILLION,
 ) -> None:
     """Display `graph`. Nodes and edges show their `label` attribute, and an edge with `dashed=True` is dashed.
 
     `pos` maps nodes to (x, y) in any units. Without it, nodes are placed by their `pos` attribute, or else left to
-    right in dependency order, or in a circle if the graph has a cycle.
+    right in dependency order, or in a circle if the graph has a cycle. On a narrow screen, left to right becomes top
+    to bottom. `shape` is "box", "client", "server", "database", or "state", or maps nodes to those.
     """
+    from IPython.display import display
+
     pos = pos or layout(graph)
     if unplaced := [node for node in graph if node not in pos]:
         raise ValueError(f"pos has no position for {unplaced[0]!r}")
-    with chart(title, height_px=height_px) as axes:
-        axes.set_axis_off()
-        axes.update_datalim([pos[node] for node in graph] or [(0, 0)])
-        axes.margins(0.12, 0.14)
-        boxes = {
-            node: _draw_node(axes, pos[node], str(data.get("label", node)), node in highlight)
-            for node, data in graph.nodes(data=True)
-        }
-        for source, target, data in graph.edges(data=True):
-            directed = graph.is_directed()
-            marked = (source, target) in highlight_edges or (not directed and (target, source) in highlight_edges)
-            bend = BEND if directed and graph.has_edge(target, source) else 0
-            arrow = {
-                "arrowstyle": "-|>" if directed else "-",
-                "connectionstyle": f"arc3,rad={bend}",
-                "patchA": boxes[source],
-                "patchB": boxes[target],
-                "color": svg.VERMILLION if marked else svg.TEXT_2,
-                "linewidth": 2.6 if marked else 1.1,
-                "linestyle": "--" if data.get("dashed") else "-",
-            }
-            axes.annotate("", pos[target], pos[source], arrowprops=arrow, zorder=4).set_in_layout(False)
-            if "label" in data:
-                _label_edge(axes, pos[source], pos[target], bend, str(data["label"]))
+    shapes = dict.fromkeys(graph, shape) if isinstance(shape, str) else shape
+    status = dict.fromkeys(highlight, "highlight") | dict.fromkeys(leaders, "leader") | dict.fromkeys(down, "down")
+    color = html.escape(svg.INKS.get(highlight_color, highlight_color))
+    drawings = []
+    for narrow, line_length in ((False, 28), (True, 12)):
+        nodes = {}
+        for node, data in graph.nodes(data=True):
+            crowded = sum(pos[other][0] == pos[node][0] for other in graph) > 2
+            lines = wrap(data.get("label", node), line_length if crowded else line_length + 7)
+            nodes[node] = Node(shapes.get(node, "box"), lines, status.get(node, ""))
+        height = _place_narrow(graph, nodes, pos) if narrow else _place_wide(nodes, pos, height_px)
+        body = "".join(_edges(graph, nodes, highlight_edges, line_length)) + "".join(map(Node.draw, nodes.values()))
+        drawings.append((f'<g class="fl-diagram" style="--fl-highlight: {color}">{body}</g>', height))
+    display(_Rendered(title, drawings, _CSS))
 
 
 def layout(graph: Graph) -> dict[Hashable, Point]:
@@ -71,7 +81,7 @@ def layout(graph: Graph) -> dict[Hashable, Point]:
     if len(given) == len(graph):
         return dict(given)
     if not nx.is_directed_acyclic_graph(graph):
-        return {node: (float(x), float(y)) for node, (x, y) in nx.circular_layout(graph).items()}
+        return {node: (round(float(x), 4), round(float(y), 4)) for node, (x, y) in nx.circular_layout(graph).items()}
     columns: dict[int, list[Hashable]] = defaultdict(list)
     depth = {node: x for x, generation in enumerate(nx.topological_generations(graph)) for node in generation}
     for node in graph:
@@ -79,24 +89,54 @@ def layout(graph: Graph) -> dict[Hashable, Point]:
     return {node: (x, (len(nodes) - 1) / 2 - y) for x, nodes in columns.items() for y, node in enumerate(nodes)}
 
 
-def _draw_node(axes: Axes, at: Point, label: str, marked: bool) -> Patch | None:
-    box = {
-        "boxstyle": "round,pad=0.45",
-        "facecolor": svg.GROUND,
-        "edgecolor": svg.VERMILLION if marked else svg.BLUE,
-        "linewidth": 2.6 if marked else 1.1,
-    }
-    # Drawn before the arrows, because matplotlib only knows a box's size once it has drawn it.
-    return axes.text(*at, label, ha="center", va="center", bbox=box, zorder=3).get_bbox_patch()
+def _spread(items: list[tuple[float, float, float]], length: float) -> list[float]:
+    """Scale and center coordinates to fill `length`. An item is a coordinate and the room it needs on either side."""
+    room = length - 2 * _MARGIN_PX
+    limits = [(room - before - after) / (b - a) for a, before, _ in items for b, _, after in items if b > a]
+    scale = max(0, min(limits, default=0))
+    start = min((at * scale - before for at, before, _ in items), default=0)
+    end = max((at * scale + after for at, _, after in items), default=0)
+    return [at * scale + (length - start - end) / 2 for at, _, _ in items]
 
 
-def _label_edge(axes: Axes, start: Point, end: Point, bend: float, label: str) -> None:
-    from matplotlib.transforms import Bbox
+def _place_wide(nodes: Mapping[Hashable, Node], pos: Mapping[Hashable, Point], height: float) -> float:
+    xs = _spread([(pos[key][0], node.half_width, node.half_width) for key, node in nodes.items()], WIDTH_PX)
+    ys = _spread([(-pos[key][1], node.above, node.below) for key, node in nodes.items()], height)
+    for node, x, y in zip(nodes.values(), xs, ys, strict=True):
+        node.at = complex(x, y)
+    return height
 
-    def middle(_renderer: object) -> Bbox:
-        # Edges bend in screen space, so their midpoints depend on the final layout.
-        (x1, y1), (x2, y2) = axes.transData.transform([start, end])
-        return Bbox.from_bounds((x1 + x2 + bend * (y2 - y1)) / 2, (y1 + y2 - bend * (x2 - x1)) / 2, 1, 1)
 
-    box = {"boxstyle": "round,pad=0.15", "facecolor": svg.GROUND, "edgecolor": "none"}
-    axes.annotate(label, (0, 0), xycoords=middle, ha="center", va="center", color=svg.TEXT_2, bbox=box, zorder=5)
+def _place_narrow(graph: Graph, nodes: Mapping[Hashable, Node], pos: Mapping[Hashable, Point]) -> float:
+    """Turn columns into rows, and rows into evenly spaced columns. Return the height that this takes."""
+    lanes = sorted({pos[key][1] for key in nodes}, reverse=True)
+    # A node in an outer lane leaves room for the label of an edge that runs along that lane.
+    half_min = 52 if len(lanes) < 4 else 0
+    halves = {key: max(node.half_width, half_min) for key, node in nodes.items()}
+    xs = _spread([(lanes.index(pos[key][1]), half, half) for key, half in halves.items()], _NARROW_PX)
+    for node, x in zip(nodes.values(), xs, strict=True):
+        node.at = x
+    columns = sorted({pos[key][0] for key in nodes})
+    labeled = {max(pos[a][0], pos[b][0]) for a, b, label in graph.edges(data="label") if label}
+    gap = 80 if len(columns) < 4 else 42
+    y: float = _MARGIN_PX
+    for column in columns:
+        row = [node for key, node in nodes.items() if pos[key][0] == column]
+        if column != columns[0]:
+            y += gap * (2 if column in labeled else 1)
+        y += max(node.above for node in row)
+        for node in row:
+            node.at += 1j * y
+        y += max(node.below for node in row)
+    return y + _MARGIN_PX
+
+
+def _edges(graph: Graph, nodes: Mapping[Hashable, Node], marked: Collection[Edge], line_length: int) -> Iterator[str]:
+    directed = graph.is_directed()
+    for source, target, data in graph.edges(data=True):
+        highlighted = (source, target) in marked or (not directed and (target, source) in marked)
+        bend = BEND if directed and graph.has_edge(target, source) else 0
+        label = wrap(data.get("label", ""), line_length)
+        dashed, cut = bool(data.get("dashed")), bool(data.get("cut"))
+        body = edge(nodes[source], nodes[target], label, bend=bend, arrow=directed, dashed=dashed, cut=cut)
+        yield f'<g data-status="{"highlight" if highlighted else ""}">{body}</g>'
