@@ -28,11 +28,13 @@ def test_a_failed_check_plays_the_schedule_that_breaks_the_protocol(notebook_pag
     card = notebook.page.locator(".fl-card")
     assert wrong in card.inner_text()
     player = card.frame_locator("iframe")
-    player.locator(".fl-pl-log").wait_for()
-    clock = player.locator(".fl-clock")
-    opened = clock.inner_text()
-    player.locator('[data-action="previous"]').click()
-    assert clock.inner_text() != opened
+    caption = player.locator(".fl-caption")
+    opened = caption.inner_text()
+    player.locator("[data-step]").first.click()
+    assert caption.inner_text() != opened
+    for button in ("[data-step] >> nth=-1", '[data-action="explore"]', '[data-view="messages"]'):
+        player.locator(button).click()
+        assert player.locator("html").evaluate("(page) => page.scrollHeight - page.clientHeight") == 0
     assert player.locator(".fl-pl-verdicts").inner_text()
     notebook.screenshot(f"card-{language}", card)
     card.locator("summary").nth(1).click()

@@ -1,4 +1,4 @@
-"""The CAP panel: the cut moved by pointer and by keys, calls by hand, lanes and verdict."""
+"""The CAP panel: the cut moved by pointer and by keys, calls by hand, and lanes."""
 
 from __future__ import annotations
 
@@ -12,13 +12,16 @@ SHOWN = """(p) => {
   return {
     index: player.index, pos: player.pos, faults: params.faults, ops: params.ops,
     values: rows.map((row) => line(row, 0)), sides: rows.map((row) => line(row, 2)),
-    gaps: [...p.querySelectorAll('[data-gap]')].map((g) => g.getAttribute('aria-pressed') === 'true'),
     bars: [...p.querySelectorAll('.fl-cap-bar[role=button]')].map((g) => g.querySelector('text').textContent),
-    verdicts: [...p.querySelectorAll('text.fl-strong:first-child + [data-abridged]')]
-      .map((g) => g.previousElementSibling.textContent + g.querySelector('title').textContent),
     cuts: p.faultlab.view.cap.cuts.map((c) => [c.text, c.from_s, c.to_s]),
   };
 }"""
+
+
+def timeline(page, arguments: str, before: str = ""):
+    panel = opened(page, "cap_panel", arguments, before=before)
+    show_view(panel, "run")
+    return panel
 
 
 def seek(panel, moment: float) -> dict:
@@ -26,61 +29,28 @@ def seek(panel, moment: float) -> dict:
     return evaluate(panel, SHOWN)
 
 
-def test_the_nodes_the_lanes_and_the_verdict_follow_the_cursor(stage):
-    panel = opened(stage, "cap_panel", 'preset="ap_heal", reveal=True')
+def test_the_nodes_and_the_lanes_follow_the_cursor(stage):
+    panel = timeline(stage, 'preset="ap_heal", reveal=True')
     before = seek(panel, 1.0)
-    assert before["values"] == ["x = 1"] * 5 and set(before["sides"]) == {"no partition"} and not any(before["gaps"])
-    assert before["verdicts"][2] == "✓Register is linearizable so far (violation ahead at 3.80 s)"
+    assert before["values"] == ["x = 1"] * 5 and set(before["sides"]) == {"no partition"}
     during = seek(panel, 4.0)
     assert during["values"] == ["x = 3"] * 3 + ["x = 2"] * 2
-    assert during["sides"] == ["has quorum"] * 3 + ["no quorum"] * 2 and during["gaps"] == [False, False, True, False]
-    assert during["verdicts"][2].startswith(
-        "⚠Linearizability violated at 3.80 s. The read E x→2 is stale because it began after the write B x=3"
-    )
-    assert during["verdicts"][:2] == [
-        "✓Register is available so far", "○Replicas have diverged (A B C: 3; D E: 2)",
-    ]  # fmt: skip
+    assert during["sides"] == ["has quorum"] * 3 + ["no quorum"] * 2
     after = seek(panel, 7.0)
     assert after["values"] == ["x = 2"] * 5
-    assert after["verdicts"][1] == "⚠All replicas hold x = 2 · Acknowledged writes lost: B x=3"
     assert [bar for bar in after["bars"] if bar.startswith("⚠")] == ["⚠ x=3 (later lost)", "⚠ x=2", "⚠ x→2 (stale)"]
-    panel.get_by_role("button", name="Linearizability violated at").click()
-    assert evaluate(panel, SHOWN)["pos"] == pytest.approx(3.8)
-    assert not stage.complaints
-
-
-def test_a_press_between_two_nodes_cuts_there_moves_the_cut_and_heals_it(stage):
-    panel = opened(stage, "cap_panel", 'preset="yours", reveal=True')
-    seek(panel, 1.0)
-    act_and_wait(panel, panel.locator('[data-gap="2"]').click)
-    cut = evaluate(panel, SHOWN)
-    assert cut["gaps"] == [False, True, False, False] and cut["sides"] == ["no quorum"] * 2 + ["has quorum"] * 3
-    assert cut["faults"] == [{"at_s": 1.0, "kind": "partition", "groups": [["A", "B"], ["C", "D", "E"]]}]
-    # At the same moment it is the same cut that moves; later it is another one.
-    act_and_wait(panel, panel.locator('[data-gap="1"]').click)
-    assert evaluate(panel, SHOWN)["cuts"] == [["A | B C D E", 1, 8]]
-    seek(panel, 2.0)
-    panel.locator('[data-gap="4"]').focus()
-    act_and_wait(panel, lambda: panel.page.keyboard.press("Enter"))
-    assert evaluate(panel, SHOWN)["cuts"] == [["A | B C D E", 1, 2], ["A B C D | E", 2, 8]]
-    seek(panel, 3.0)
-    heal = panel.locator('[data-gap="4"]')
-    assert heal.get_attribute("aria-label") == "Heal the partition between D and E"
-    act_and_wait(panel, heal.click)
-    healed = evaluate(panel, SHOWN)
-    assert healed["cuts"][1] == ["A B C D | E", 2, 3] and set(healed["sides"]) == {"no partition"}
     assert not stage.complaints
 
 
 def test_the_cut_is_dragged_in_time_and_between_lanes_and_moved_with_keys(notebook_page):
-    panel = opened(notebook_page, "cap_panel", 'preset="majority", reveal=True')
+    panel = timeline(notebook_page, 'preset="majority", reveal=True')
     handles = panel.locator(".fl-cap-handle:visible")
     a_second = evaluate(panel, "(p) => { const {x} = p.faultlab.ctx; return x(1) - x(0); }")
     drag(panel, handles.nth(1), -a_second, 0)
     assert evaluate(panel, SHOWN)["cuts"][0][1:] == [1.5, pytest.approx(4.0, abs=0.1)]
     drag(panel, handles.nth(0), a_second / 2, 0)
     assert evaluate(panel, SHOWN)["cuts"][0][1] == pytest.approx(2.0, abs=0.1)
-    drag(panel, handles.nth(2), 0, -71)
+    drag(panel, handles.nth(2), 0, -82)
     assert evaluate(panel, SHOWN)["cuts"][0][0] == "A B | C D E"
     before = seek(panel, 1.0)["index"]
     act_and_wait(panel, lambda: handles.nth(2).press("ArrowLeft"))
@@ -92,7 +62,7 @@ def test_the_cut_is_dragged_in_time_and_between_lanes_and_moved_with_keys(notebo
 
 def test_a_cut_without_an_end_is_healed_by_dragging_its_end(stage):
     unhealed = 'faults=partition("A B | C D E", 2.0), until_s=6, reveal=True'
-    panel = opened(stage, "cap_panel", unhealed, before="from faultlab.sim.faults import partition")
+    panel = timeline(stage, unhealed, before="from faultlab.sim.faults import partition")
     assert evaluate(panel, SHOWN)["cuts"] == [["A B | C D E", 2, 6]]
     end = panel.locator(".fl-cap-handle:visible").nth(1)
     act_and_wait(panel, lambda: end.press("ArrowLeft"))
@@ -103,7 +73,7 @@ def test_a_cut_without_an_end_is_healed_by_dragging_its_end(stage):
 
 
 def test_a_write_and_a_read_by_hand_are_made_shown_and_taken_away(stage):
-    panel = opened(stage, "cap_panel", 'preset="ap_cut", reveal=True')
+    panel = timeline(stage, 'preset="ap_cut", reveal=True')
     seek(panel, 2.45)
     panel.locator('[data-action="target"]').select_option(label="node D")
     write = panel.locator('[data-do="write"]')
@@ -145,10 +115,10 @@ class Raises(CPRegister):
     def on_request(self, ctx, request, call):
         raise RuntimeError("no")
 """
-    panel = opened(stage, "cap_panel", "Mine, reveal=True", before=more)
+    panel = timeline(stage, "Mine, reveal=True", before=more)
     assert panel.locator('[data-control="register"] option:checked').text_content() == "Mine"
     assert seek(panel, 3.0)["values"] == ["x = 2"] * 3 + ["x = 1"] * 2
-    panel = opened(stage, "cap_panel", "Raises, reveal=True", before=more)
+    panel = timeline(stage, "Raises, reveal=True", before=more)
     assert "RuntimeError in on_request: no" in panel.locator(".fl-status").inner_text()
     assert set(seek(panel, 1.0)["values"]) == {"x = ∅"} and evaluate(panel, SHOWN)["sides"][0] == "crashed"
     assert not stage.complaints
@@ -156,7 +126,7 @@ class Raises(CPRegister):
 
 @pytest.mark.thorough
 def test_it_plays_and_keeps_its_height(stage):
-    panel = opened(stage, "cap_panel", 'preset="ap_heal", reveal=True')
+    panel = timeline(stage, 'preset="ap_heal", reveal=True')
     panel.locator('[data-action="speed"]').select_option("4")
     heights = panel.evaluate("""async (p) => {
       const seen = new Set(), {player} = p.faultlab.ctx, end = performance.now() + 15000;

@@ -7,7 +7,7 @@ import json
 import pytest
 
 from faultlab.sim.trace import KINDS as KIND_NAMES
-from tests.panels import act_and_wait, choose_scenario, evaluate, shared_scenario, show_view
+from tests.panels import act_and_wait, choose_scenario, evaluate, explore, shared_scenario, show_view
 from tests.waiting import until
 
 KINDS = list(KIND_NAMES)
@@ -65,13 +65,20 @@ clients = [Client("ann", [("read", "x")] * 9, to="A B C D E", pause_s=0.2)]
 """
 
 
+def messages(panel):
+    """Open the Messages view, unless it's waiting for a prediction."""
+    if explore(panel).locator('[data-view="messages"]').is_enabled():
+        show_view(panel, "messages")
+    return panel
+
+
 @pytest.fixture
 def player(stage):
     """Show a panel with the player in the page that all these tests share."""
 
     def open_(source: str, language: str = "en"):
         cell = NODES.format(language=language) + f"\npanel = {source}\npanel"
-        return stage, stage.show(cell, "player")
+        return stage, messages(stage.show(cell, "player"))
 
     return open_
 
@@ -251,7 +258,7 @@ def test_the_cursor_moves_without_python(player):
 
 def test_in_jupyterlab_everything_is_reached_with_the_keyboard(notebook_page):
     notebook = notebook_page
-    panel = notebook.show(NODES.format(language="en") + WORLD, "player")
+    panel = messages(notebook.show(NODES.format(language="en") + WORLD, "player"))
     diagram = panel.get_by_role("slider", name="Space-time diagram")
     diagram.focus()
     diagram.press("ArrowRight")
@@ -345,19 +352,16 @@ ASKED = """world_panel(nodes, 3, faults=[crash("D", 1)], hide_after_s=0.9, prope
 
 def test_the_future_is_hidden_until_the_learner_predicts(player):
     notebook, panel = player(ASKED)
-    assert panel.locator(".fl-pl-plot .fl-cover").is_visible() or state_of(panel)["index"] < 0
     panel.locator('[data-action="time"]').fill("3")
     shown = state_of(panel)
     assert shown["pos"] == 0.9
-    assert panel.locator(".fl-pl-plot .fl-cover").is_visible()
     assert panel.locator('[data-view="findings"]').is_disabled()
     panel.locator('[data-action="forward"]').click()
     assert state_of(panel)["index"] == shown["index"]
-    log = panel.locator(".fl-pl-log").inner_text()
-    assert "D crashes" not in log
+    assert panel.locator('[data-view="messages"]').is_disabled()
+    assert panel.locator(".fl-node[data-down]").count() == 0
     panel.locator('[data-option="other"]').click()
     assert panel.locator(".fl-finding").get_attribute("data-verdict") == "right"
-    assert not panel.locator(".fl-pl-plot .fl-cover").is_visible()
     panel.locator('[data-action="time"]').fill("2.9")
     assert state_of(panel)["pos"] == 2.9
     show_view(panel, "findings")
@@ -370,11 +374,11 @@ def test_a_preset_brings_its_faults_and_reset_takes_back_what_was_added(player):
     choose_scenario(panel, "two")
     assert [f["node"] for f in state_of(panel)["faults"]] == ["D", "A"]
     assert state_of(panel)["index"] == -1
-    assert panel.locator('[data-preset="two"]').get_attribute("aria-pressed") == "true"
+    assert panel.locator('[data-action="preset"]').input_value() == "two"
     seek(panel, 2)
     panel.locator('[data-action="target"]').select_option(label="node B")
     act_and_wait(panel, lambda: panel.locator('[data-do="crash"]').click())
-    assert panel.locator('[data-preset="two"]').get_attribute("aria-pressed") == "false"
+    assert panel.locator('[data-action="preset"]').input_value() == ""
     act_and_wait(panel, panel.locator('[data-action="reset"]').click)
     assert [f["node"] for f in state_of(panel)["faults"]] == ["D"]
     act_and_wait(panel, panel.locator('[data-action="new-seed"]').click)
@@ -420,7 +424,7 @@ def test_a_page_without_a_kernel_plays_and_scrubs(browser, photograph, tmp_path,
     page.on("pageerror", lambda error: complaints.append(str(error)))
     page.on("request", lambda request: asked.append(request.url))
     page.goto(path.as_uri())
-    panel = page.locator(".fl-player")
+    panel = messages(page.locator(".fl-player"))
     panel.locator('[data-action="time"]').fill("1")
     at_one = state_of(panel)
     assert at_one["pos"] == 1 and at_one["n"] == len(trace)
@@ -461,7 +465,7 @@ def test_two_views_of_a_panel_and_a_page_that_is_loaded_again_show_the_same_run(
     )
     notebook = open_notebook(lab.write("views.ipynb", [cell]), height=2600)
     notebook.run_all()
-    first, second = notebook.panel("player", 0), notebook.panel("player", 1)
+    first, second = explore(notebook.panel("player", 0)), explore(notebook.panel("player", 1))
     for moment in (1.5, 2.5):
         seek(first, moment)
         seq = second.get_attribute("data-seq")
@@ -480,7 +484,7 @@ def test_two_views_of_a_panel_and_a_page_that_is_loaded_again_show_the_same_run(
     until(notebook.page, "() => !jupyterapp.shell.currentWidget.context.model.dirty")
     notebook.page.reload()
     notebook.wait_until_ready()
-    again = notebook.panel("player")
+    again = explore(notebook.panel("player"))
     until(notebook.page, "(p) => p.faultlab.ctx.player.trace !== null", arg=again.element_handle())
     assert state_of(again)["kinds"] == wanted["kinds"] and state_of(again)["faults"] == wanted["faults"]
     show_view(again, "schedule")

@@ -362,10 +362,9 @@ def audit_feedback(shown, look):
 def test_the_schedule_in_the_feedback_plays_without_a_network(disaster):
     with offline_page(disaster.page("begun")) as shown:
         player = shown.frame_locator("iframe[srcdoc]").first
-        player.locator(".fl-pl-log").wait_for()
-        before = player.locator(".fl-clock").inner_text()
-        player.locator('[data-action="next"]').first.click()
-        assert player.locator(".fl-clock").inner_text() != before
+        before = player.locator(".fl-caption").inner_text()
+        player.locator("[data-step]:not([aria-current])").first.click()
+        assert player.locator(".fl-caption").inner_text() != before
         assert audit_feedback(shown, ("light", 1100)) == []
 
 

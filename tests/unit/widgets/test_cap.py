@@ -426,3 +426,30 @@ def test_every_sentence_is_filled_in_in_both_languages(name, request):
     russian_text = cap_panel(preset=name).text()
     assert "{" not in english + russian_text
     assert any("а" <= letter <= "я" for letter in russian_text.lower())
+
+
+def test_the_steps_end_with_the_write_that_is_lost():
+    view = cap_panel(part="coasts").view
+    assert [step["text"] for step in view["guide"][1:]] == [
+        "A partition cuts off D and E.",
+        "A client asks B to write x = 2. B acknowledges the write.",
+        "A client asks E to write x = 3. E acknowledges the write.",
+        "The network heals.",
+        "The replicas sync up, and x = 3 overwrites every other value.",
+    ]
+    assert view["cluster"]["logs"][-1][1:] == [1, 0, [{"text": "x = 2", "note": "✗ lost", "hue": "failed"}]]
+
+
+@pytest.mark.parametrize(
+    ("preset", "ending"),
+    [
+        ("majority", "E rejects the request."),
+        ("ap_cut", "E returns 1."),
+        ("naive", "E returns ∅."),
+        ("moved", "B acknowledges the write."),
+        ("begun", "A still hasn't responded to the write."),
+    ],
+)
+def test_the_last_step_answers_the_question(preset, ending):
+    last = cap_panel(preset=preset).view["guide"][-1]
+    assert last["key"] and last["text"].endswith(ending)

@@ -29,7 +29,7 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Any
 
-from faultlab.i18n import N_, _, ngettext, plural_forms
+from faultlab.i18n import N_, _, ngettext
 from faultlab.models.cap_register import APRegister, CPRegister, NaiveRegister
 from faultlab.sim.faults import HEAL, PARTITION, Fault, Schedule, crash, flat, partition
 from faultlab.sim.history import UNKNOWN, VIOLATED
@@ -38,6 +38,7 @@ from faultlab.sim.node import Factory
 from faultlab.sim.properties import Property
 from faultlab.sim.scenario import Network, Scenario
 from faultlab.sim.trace import Trace
+from faultlab.widgets.cap._story import cap_story
 from faultlab.widgets.cap.account import (
     ANSWERED,
     DOWN,
@@ -73,7 +74,7 @@ from faultlab.widgets.kit.panel import (
     slider,
     text_number,
 )
-from faultlab.widgets.kit.player import PlayerPanel, Setup
+from faultlab.widgets.kit.player import PlayerPanel, Setup, fault_list
 
 EVENTS_MAX = 8_000
 UNTIL_S, LATENCY_MS = 8.0, 30
@@ -286,8 +287,7 @@ STORIES: dict[str, Story] = {
         3.9,
         partial(_what_comes, node="B", do=WRITE, at_s=4.0, values={None: ANSWERED}),
         N_("CP: moving partition"),
-        N_("B is now on the majority side, so it reaches a quorum and accepts the write. Drag the partition to see "
-           "how the results change."),
+        N_("B is now on the majority side, so it reaches a quorum and accepts the write."),
         N_(
             "B rejected a write while A and B were partitioned from C, D, and E. Now only A is partitioned from the "
             "rest. How does B handle a new write?"
@@ -349,8 +349,8 @@ STORIES: dict[str, Story] = {
         SLIDER_MAX_S,
         _does_it_object,
         N_("Free play"),
-        N_("CP stays linearizable because any two quorums overlap. Click between two nodes to partition them, add "
-           "requests, and compare with AP."),
+        N_("CP stays linearizable because any two quorums overlap. Under Explore, add partitions and requests, "
+           "and compare with AP."),
         N_("In this scenario, you choose the partitions, reads, and writes. Can any combination make a CP register "
            "violate linearizability?"),
         {"yes": N_("Yes"), "no": N_("No")},
@@ -453,11 +453,7 @@ class CapPanel(PlayerPanel):
             "question": next(one["question"] for one in presets if one["name"] == self.first),
             "controls": self._controls(),
             "presets": presets,
-            "views": {"run": _("Simulation")},
-            "reading": _(
-                "Each row shows a node's value and its requests. A bar labeled x=2 is a write, and x→2 is a read "
-                "that returned 2."
-            ),
+            "reading": _("Each database holds a replica of the value x."),
             "words": words(),
             "parts": {"coasts": self._coasts()},
         }
@@ -466,9 +462,8 @@ class CapPanel(PlayerPanel):
         return part(
             COASTS,
             [],
-            ["run", "words"],
+            ["cluster", "run", "words"],
             title=_("A network partition between two coasts"),
-            reading=_("Each row shows one replica. A bar labeled x=2 is a write, and x→2 is a read that returned 2."),
             words=coast_words(),
             chance=False,
             plain=True,
@@ -554,6 +549,11 @@ class CapPanel(PlayerPanel):
                 one["blamed"] = False  # nothing has been said yet of what may contradict what
             view["summary"] = told_plainly(account)
         return view
+
+    def _story(self, trace: Trace, view: Mapping[str, Json]) -> dict[str, Json]:
+        run = (self._ops, list((trace.scenario or {}).get("faults", ())))
+        presets = (name for name, one in self.stories.items() if (list(one.ops), fault_list(one.faults)) == run)
+        return cap_story(self.account, next(presets, ""), coast_words()["sides"] if self.coasts else [])
 
 
 def _among(faults: Sequence[Fault], names: set[str]) -> Iterator[Fault]:
@@ -735,8 +735,6 @@ def words() -> dict[str, Json]:
     return {
         "hide_after_s": {name: story.hide_after_s for name, story in (STORIES | COASTS).items()},
         "ops_max": OPS_MAX,
-        "cut_here": _("Partition the network between {a} and {b}"),
-        "heal_here": _("Heal the partition between {a} and {b}"),
         "with": _("has quorum"),
         "without": _("no quorum"),
         "whole": _("no partition"),
@@ -757,22 +755,10 @@ def words() -> dict[str, Json]:
         "line_value": _("after node {node}"),
         "stale": _("stale"),
         "lost_mark": _("later lost"),
-        "sign_answered": _("successful request (writes are shaded)"),
+        "sign_answered": _("successful request: x=2 is a write, and x→2 is a read that returned 2"),
         "sign_refused": _("request rejected"),
         "sign_open": _("no response"),
         "sign_blamed": _("linearizability violation"),
-        "ok": _("Register is linearizable so far"),
-        "unknown_verdict": _("The linearizability check reached its search limit. Try fewer requests."),
-        "violated": _("Linearizability violated at {t} s"),
-        "later": _("(violation ahead at {t} s)"),
-        "available": _("Register is available so far"),
-        "unavailable": _("Register is unavailable"),
-        "rejected": plural_forms("{n} request rejected", "{n} requests rejected"),
-        "waiting": plural_forms("{n} request pending", "{n} requests pending"),
-        "never": plural_forms("{n} request got no response", "{n} requests got no response"),
-        "agree": _("All replicas hold x = {value}"),
-        "disagree": _("Replicas have diverged ({values})"),
-        "lost": _("Acknowledged writes lost: {texts}"),
         "asked_write": _("{t} s: write {value} on node {node}"),
         "asked_read": _("{t} s: read from node {node}"),
         "state": _("{node}: {held}, {side}"),
@@ -785,7 +771,6 @@ def coast_words() -> dict[str, Json]:
         "sides": [_("West Coast")] * 3 + [_("East Coast")] * 2,
         "no_link": _("link down"),
         "ask": _("Target node"),
-        "none_lost": _("No acknowledged writes lost so far"),
     }
 
 

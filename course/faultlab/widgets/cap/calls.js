@@ -4,18 +4,13 @@ import { fill, makePressable, mark, marks, round, SHAPES, widthOf } from "../kit
 
 const BAR = { high: 20, gap: 4, least: 5 };
 
-// What may be seen before the prediction, in seconds.
-const hiddenFrom = (player) => (player.ctx.revealed ? Infinity : player.spec.hide_after_s);
-
 function barOf(op, player, x) {
-  const { words, revealed } = player.ctx;
-  const limit = hiddenFrom(player);
-  const done = op.to_s !== null && op.to_s <= limit;
+  const { words } = player.ctx;
+  const { blamed } = op;
+  const done = op.to_s !== null;
   const x1 = x(op.from_s);
-  const x2 = Math.max(x1 + BAR.least, x(done ? op.to_s : Math.min(player.view.cap.until_s, limit)));
-  // What the run makes of a call is part of the answer, even where the call itself is not.
-  const more = revealed ? [op.stale ? words.stale : "", op.lost ? words.lost_mark : ""].filter(Boolean).join(", ") : "";
-  const blamed = op.blamed && revealed;
+  const x2 = Math.max(x1 + BAR.least, x(op.to_s ?? player.view.cap.until_s));
+  const more = [op.stale ? words.stale : "", op.lost ? words.lost_mark : ""].filter(Boolean).join(", ");
   const told = done ? `${op.text}${more ? ` (${more})` : ""}` : op.asked;
   return { op, x1, x2, done, blamed, words: `${blamed ? "⚠ " : ""}${told}`, status: done ? op.status : "open" };
 }
@@ -45,10 +40,8 @@ function placed(bars, [left, right], stack) {
 export function drawCalls(g, player, who, { x, top, high }) {
   const { words, number, narrow } = player.ctx;
   const name = player.trace.nodes[who];
-  const limit = hiddenFrom(player);
-  const bars = player.view.cap.ops.filter((op) => op.node === name && op.from_s <= limit).map((op) => barOf(op, player, x));
-  // A phone's lane is so short that the cover would hide most labels to the right of their bars.
-  const rows = placed(bars, [x.range[0], narrow ? Math.min(x(limit), x.range[1]) : x.range[1]], narrow);
+  const bars = player.view.cap.ops.filter((op) => op.node === name).map((op) => barOf(op, player, x));
+  const rows = placed(bars, x.range, narrow);
   const step = Math.min(BAR.high + BAR.gap, (high - 8) / rows);
   const tall = Math.max(3, step - Math.min(BAR.gap, step / 4));
   const first = top + high / 2 - (rows * step - (step - tall)) / 2;

@@ -1,50 +1,10 @@
-// The cut through the line of nodes: made and healed between two neighbours at the cursor, and dragged in the run.
+// The cut through the line of nodes, which can be dragged in the run.
 
-import { draggable, fill, makePressable, mark, marks, round, setAttributes, widthOf } from "../kit/drawing.js";
-import { nowOf } from "../kit/player/faults.js";
-import { cutsAt, momentAfter } from "../kit/player/trace.js";
+import { draggable, fill, mark, marks, round, setAttributes, widthOf } from "../kit/drawing.js";
 
 const LEAST_S = 0.05;
 const isOfCut = (fault) => fault.kind === "partition" || fault.kind === "heal";
 const groupsAfter = (player, k) => [player.trace.nodes.slice(0, k), player.trace.nodes.slice(k)];
-
-// After how many nodes of the line the network is cut at the cursor, if it is cut there and nowhere else.
-function placeOfCut(player, cut) {
-  const { nodes } = player.trace;
-  for (let k = 1; k < nodes.length; k++) {
-    const across = nodes.slice(0, k).every((a) => nodes.slice(k).every((b) => cut.has(`${a} ${b}`) && cut.has(`${b} ${a}`)));
-    if (across && cut.size === 2 * k * (nodes.length - k)) return k;
-  }
-  return 0;
-}
-
-// A fault of the cut at the cursor; where there is one at this very moment, it is that one which changes.
-function cutNow(player, change) {
-  const { panel } = player;
-  const { faults } = panel.params;
-  const now = nowOf(player);
-  const here = faults.findIndex((f) => isOfCut(f) && Math.abs(f.at_s - now) < 1e-9);
-  const at_s = here >= 0 ? faults[here].at_s : momentAfter(player.trace, player.index, now);
-  player.runner.pause();
-  player.forkAt = at_s;
-  panel.set("faults", here >= 0 ? faults.with(here, { at_s, ...change }) : [...faults, { at_s, ...change }]);
-}
-
-// Between two neighbours: their link, or the cut across it.
-export function showLink(g, player, k, { x, y1, y2 }) {
-  const { words, revealed } = player.ctx;
-  const [a, b] = [player.trace.nodes[k - 1], player.trace.nodes[k]];
-  const cut = new Set(cutsAt(player.trace, player.index).map(([one, other]) => `${one} ${other}`));
-  const shut = cut.has(`${a} ${b}`) || cut.has(`${b} ${a}`);
-  const isHere = placeOfCut(player, cut) === k;
-  const middle = (y1 + y2) / 2;
-  mark(g, "rect", "target", { x: x - 13, y: middle - 12, width: 26, height: 24, class: "fl-cap-target" });
-  mark(g, "path", "link", { d: shut ? `M${x} ${y1}V${middle - 7}M${x} ${middle + 7}V${y2}` : `M${x} ${y1}V${y2}`, class: "fl-cap-link" });
-  mark(g, "path", "cut", { d: shut ? `M${x - 13} ${middle}l5 -4l6 8l6 -8l6 8l3 -4` : `M${x - 5} ${middle + 4}l10 -8`, class: shut ? "fl-cap-torn" : "fl-cap-whole" });
-  setAttributes(g, { "data-gap": k });
-  makePressable(g, "fl-press", fill(isHere ? words.heal_here : words.cut_here, { a, b }),
-    () => cutNow(player, isHere ? { kind: "heal" } : { kind: "partition", groups: groupsAfter(player, k) }), { pressed: shut, disabled: !revealed });
-}
 
 // The next fault that moves or heals the cut which fault `index` begins, or -1.
 function nextOfCut(faults, index) {
@@ -55,11 +15,10 @@ function nextOfCut(faults, index) {
 // Who is cut off from whom, under the line of the cut: there is room between the calls of two rows.
 export function nameCuts(g, player, at) {
   const { x } = at[0];
-  const end = player.ctx.revealed ? Infinity : player.limit;
   const { no_link } = player.ctx.words;
   marks(g, "names", player.view.cap.cuts, (_cut, i) => i, (one, { from_s, to_s, after, text: groups }) => {
     const text = no_link ?? groups;
-    const room = x(Math.min(to_s, end)) - x(from_s) - 10;
+    const room = x(to_s) - x(from_s) - 10;
     mark(one, "text", "name", { x: round(x(from_s) + 9), y: round(at[after ?? 0].top + 18), class: "fl-strong fl-halo" }, widthOf(text, 600) < room ? text : "");
   });
 }
@@ -69,7 +28,7 @@ export function drawCutLines(svg, player, at) {
   const { panel, ctx } = player;
   const { words } = ctx;
   const { x } = at[0];
-  const shown = ctx.revealed ? player.view.cap.cuts : [];
+  const shown = player.view.cap.cuts;
   const change = (index, what) => panel.set("faults", panel.params.faults.with(index, { ...panel.params.faults[index], ...what }));
   const round2 = (t) => Math.round(t * 100) / 100;
   marks(svg, "cut-lines", shown, (_cut, i) => i, (g, cut, i) => {

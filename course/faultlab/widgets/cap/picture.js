@@ -1,89 +1,18 @@
-// CAP in the trace player: a row for each node with what it holds and what its client heard, the cut between the rows, and above
-// them what holds up to the cursor. With `spec.plain` the nodes stand on two coasts, and nothing is said of majorities and tags.
+// CAP in the trace player: a row for each node with what it holds and what its client heard, and the cut between the rows.
+// With `spec.plain` the nodes stand on two coasts, and nothing is said of majorities and tags.
 
-import { clipped, fill, html, inLines, makePressable, mark, marks } from "../kit/drawing.js";
+import { fill, html } from "../kit/drawing.js";
 import { addAtCursor, nowOf } from "../kit/player/faults.js";
 import { playerPicture } from "../kit/player/player.js";
 import { makeRows } from "../kit/player/rows.js";
-import { cutsAt, indexAt, statusAt } from "../kit/player/trace.js";
+import { cutsAt, statusAt } from "../kit/player/trace.js";
 import { sign } from "../kit/player/signs.js";
 import { drawCalls, drawSample } from "./calls.js";
-import { drawCutLines, nameCuts, showLink } from "./cut.js";
+import { drawCutLines, nameCuts } from "./cut.js";
 
-const posAt = (player, t) => (player.mode === "rows" ? indexAt(player.trace, t) : t);
 const nextValue = (ops) => Math.max(0, ...ops.map((op) => op.value ?? 0)) + 1;
 
 const heldNow = (player, who) => player.cap.held[who].findLast(([event]) => event <= player.index)?.slice(2) ?? ["∅", ""];
-
-// ------------------------------------------------------------------------------------------------ what holds up to the cursor
-
-function verdicts(player) {
-  const { words, number, spec } = player.ctx;
-  const now = nowOf(player) + 1e-9;
-  if (spec.plain) return [["replicas", ...replicasNow(player, now)], ["lost", ...lostNow(player, now)]];
-  const { verdict, until_s } = player.view.cap;
-  const broken = verdict.status === "violated" && verdict.at_s <= now;
-  const t = number(verdict.at_s ?? 0, 2, true);
-  const later = verdict.status === "violated" && !broken ? ` ${fill(words.later, { t })}` : "";
-  const why = broken || (verdict.status === "ok" && now >= until_s) ? `. ${verdict.reason}` : "";
-  const first = verdict.status === "unknown" ? ["○", words.unknown_verdict] : [broken ? "⚠" : "✓", (broken ? fill(words.violated, { t }) : words.ok + later) + why];
-  // The longest comes last: it may take two lines, and nothing moves.
-  return [["available", ...availableNow(player, now)], ["replicas", ...replicasNow(player, now)], ["linearizable", ...first]];
-}
-
-function availableNow(player, now) {
-  const { words, say } = player.ctx;
-  const { ops, until_s } = player.view.cap;
-  const asked = ops.filter((op) => op.from_s <= now && op.status !== "down");
-  const refused = asked.filter((op) => op.status === "refused" && op.to_s <= now).length;
-  const waiting = asked.filter((op) => op.to_s === null || op.to_s > now).length;
-  const over = now >= until_s;
-  const counts = [[words.rejected, refused], [over ? words.never : words.waiting, waiting]].filter(([, n]) => n).map(([text, n]) => say(text, { n }));
-  if (refused || (over && waiting)) return ["⚠", [words.unavailable, ...counts].join(" · ")];
-  return [waiting ? "○" : "✓", [words.available, ...counts].join(" · ")];
-}
-
-function replicasNow(player, now) {
-  const { words } = player.ctx;
-  const { lost, shows_values } = player.view.cap;
-  if (!shows_values) return ["○", words.unknown];
-  const held = player.trace.nodes.map((name, who) => [name, heldNow(player, who)[0]]);
-  const values = new Set(held.map(([, value]) => value));
-  const gone = !player.ctx.spec.plain && lost.at_s !== null && lost.at_s <= now ? ` · ${fill(words.lost, { texts: lost.texts })}` : "";
-  if (values.size === 1) return [gone ? "⚠" : "✓", fill(words.agree, { value: held[0][1] }) + gone];
-  const groups = [...values].map((value) => `${held.filter(([, v]) => v === value).map(([name]) => name).join(" ")}: ${value}`);
-  return ["○", fill(words.disagree, { values: groups.join("; ") })];
-}
-
-function lostNow(player, now) {
-  const { words } = player.ctx;
-  const { lost } = player.view.cap;
-  return lost.at_s !== null && lost.at_s <= now ? ["⚠", fill(words.lost, { texts: lost.texts })] : ["✓", words.none_lost];
-}
-
-const LOOKS = { "✓": "fl-good", "⚠": "fl-wrong", "○": "fl-soft" };
-
-// On a phone, the verdicts wrap. There's room for the longest they can get during the run, so the rows don't move as it plays.
-function headOf({ narrow, revealed, spec, view, words, number }, width) {
-  if (!narrow) return 66;
-  if (!revealed) return 2;
-  const { at_s, reason } = view.cap.verdict;
-  const longest = `${fill(words.violated, { t: number(at_s ?? 0, 2, true) })}. ${reason}`;
-  return 8 + 16 * (spec.plain ? 4 : 4 + Math.max(2, inLines(longest, width - 18, 600).length));
-}
-
-function showVerdicts(g, player, width) {
-  let y = 13;
-  marks(g, "verdicts", player.ctx.revealed ? verdicts(player) : [], ([name]) => name, (one, [name, sign, text]) => {
-    const main = name === "linearizable" || name === "lost";
-    const count = player.ctx.narrow ? inLines(text, width - 18, main ? 600 : 400).length : main ? 2 : 1;
-    mark(one, "text", "sign", { x: 0, y, class: `fl-strong ${LOOKS[sign]}` }, sign);
-    clipped(one, "text", text, { x: 18, y, width: width - 18, count, className: main ? "fl-strong" : null });
-    y += 16 * count;
-    const { status, at_s } = player.view.cap.verdict;
-    if (name === "linearizable") makePressable(one, "fl-press fl-told", text, () => player.seekPos(posAt(player, at_s)), { disabled: status !== "violated" });
-  });
-}
 
 // ------------------------------------------------------------------------------------------------ the rows
 
@@ -109,9 +38,9 @@ function standing(player, who) {
 }
 
 const makeRun = () => makeRows({
-  head: (ctx) => headOf(ctx, ctx.player.panel.width),
+  head: 10,
+  row: 82,
   narrowRow: 88,  // the labels of calls stack up in a short lane
-  above: showVerdicts,
   across: nameCuts,
   namesCuts: false,
   side: standing,
@@ -120,10 +49,6 @@ const makeRun = () => makeRows({
     return fill(player.ctx.words.state, { node: player.trace.nodes[who], held: title, side: lines.at(-1) });
   },
   lane: drawCalls,
-  now(g, player, who, place) {
-    const { plain, words } = player.ctx.spec;
-    if (who && !(plain && words.sides[who - 1] === words.sides[who])) showLink(mark(g, "g", "link"), player, who, { x: 13, y1: place.middle - place.high + 14, y2: place.middle - 14 });
-  },
   over: drawCutLines,
 });
 

@@ -351,7 +351,7 @@ def test_a_page_speaks_the_language_that_was_asked_for_and_leaves_the_other_alon
     try:
         text = player.page(run(), language)
         assert f'<html lang="{language}">' in text
-        assert ("Causal past" in text) == (language == "en")
+        assert ("What led to this?" in text) == (language == "en")
         assert i18n.language() == "en"
     finally:
         i18n._current.clear()

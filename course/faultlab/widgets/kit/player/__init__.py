@@ -4,7 +4,7 @@
     world_panel({"A": Ping, "B": Pong}, 5)       run nodes, look, add faults by hand, look again
     save_page(trace, "run.html")                 a page that plays by itself: no kernel, no network
 
-1. One cursor. Space-time diagram, topology, state table and log all show the moment after the event at the cursor.
+1. One cursor. Cluster, space-time diagram, state table and log all show the moment after the event at the cursor.
    Playing, scrubbing, stepping and asking for a causal past happen in the browser alone.
 2. Faults are values. What the learner adds by hand is a list of faults in `params`, beside the other controls: Share,
    Reset and scenarios treat it like a slider.
@@ -35,7 +35,7 @@ from typing import Any, NamedTuple
 
 from faultlab import i18n
 from faultlab.atomic import output_path
-from faultlab.i18n import _, ngettext
+from faultlab.i18n import N_, _, ngettext
 from faultlab.sim.faults import Fault, Schedule, flat
 from faultlab.sim.handler_errors import with_location
 from faultlab.sim.node import Factory, label
@@ -47,6 +47,7 @@ from faultlab.sim.timeline import Timeline
 from faultlab.sim.trace import GONE, KINDS, Trace
 from faultlab.widgets.kit import modules
 from faultlab.widgets.kit.panel import Json, Panel, assemble_spec, hidden_list, style
+from faultlab.widgets.kit.player._looks import ROLE_FIELDS
 from faultlab.widgets.kit.player._narrator import narrate
 from faultlab.widgets.kit.player.values import as_json
 from faultlab.wording import said
@@ -56,9 +57,9 @@ PARTS = ("trace", "space", "player")
 TEXT_MAX = 2000
 FAULTS_MAX = 200
 NAMES_MAX = 127
-ROLE_FIELDS = ("role", "state", "status")
 SIMPLE = frozenset({int, str, bool, type(None)})
 NUMBER_OF = {kind: i for i, kind in enumerate(KINDS)}
+_READING = N_("These nodes communicate only through messages. Play the run to follow them step by step.")
 
 Answers = Callable[[Trace], Mapping[str, Mapping[str, str]]]
 
@@ -205,7 +206,6 @@ def player_words() -> dict[str, str]:
         "space_help": _(
             "Each line is a message from its sender down to its receiver. A cross marks where a message was lost."
         ),
-        "topology": _("Nodes and in-flight messages"),
         "states_after": _("Node state after this event (▸ marks changes)"),
         "log": _("Event log"),
         "field": _("Field"),
@@ -240,12 +240,12 @@ def player_words() -> dict[str, str]:
         "notes": _("Notes"),
         "clients": _("Client requests"),
         "state_changes": _("State changes"),
-        "past": _("Causal past"),
+        "past": _("What led to this?"),
         "past_help": _("Highlight the events that could have influenced this one (c)"),
         "past_count": _("Earlier events that could have influenced this one: {past} of {before}."),
         "keys": _(
             "Press ← or → to step, Space to play or pause, and Home or End to go to the start or end. Press n or p "
-            "for the next or previous event of the selected type, c to show the causal past, and Esc to hide it. To "
+            "for the next or previous event of the selected type, c to show what led to it, and Esc to hide it. To "
             "move through time, drag the diagram or use Shift+scroll. To zoom, use + and − or Ctrl+scroll."
         ),
         **_event_words(),
@@ -429,6 +429,7 @@ class PlayerPanel(Panel):
         for one in spec["presets"]:
             if "faults" in one["params"]:
                 one["params"] = {**one["params"], "faults": fault_list(one["params"]["faults"])}
+        spec["reading"] = spec.get("reading") or _(_READING)
         spec["views"] = view_names() | spec.get("views", {})
         spec["player"] = player_spec(True, self.first_fields, self.role_fields, self.hide_after_s)
         return spec
@@ -550,7 +551,8 @@ class TracePanel(Panel):
         return still_spec(self.trace, given["title"], given["question"], given["fields"], given["start"], given["hide"])
 
     def compute(self, params: Mapping[str, Json]) -> dict[str, Json]:
-        return still_view(self.trace, self._answers) | error_notice(self.trace)
+        story = narrate(self.trace, self._given["fields"])
+        return still_view(self.trace, self._answers) | as_json(story) | error_notice(self.trace)
 
 
 def view_names() -> dict[str, str]:
@@ -575,11 +577,14 @@ def still_spec(
         start = min((f.event for f in trace.findings if f.status == "violated"), default=None)
     if start is None:
         start = max((f.event for f in trace.findings if f.status == "error"), default=-1)
+    if not title and trace.title in trace.violated:
+        title = _("Counterexample to “{name}”", name=said(trace.title))
     return {
         "title": title or said(trace.title) or _("Execution trace"),
         "question": question,
         "controls": [],
         "still": True,
+        "reading": _(_READING),
         "views": view_names(),
         "player": player_spec(False, fields, ROLE_FIELDS, hide_after_s, start),
     }
@@ -587,7 +592,7 @@ def still_spec(
 
 def still_view(trace: Trace, answers: Answers | None = None) -> dict[str, Json]:
     told = dict(answers(trace)) if answers else {}
-    return {"summary": summary(trace), "answers": told, "trace": Wire().message(trace)} | as_json(narrate(trace))
+    return {"summary": summary(trace), "answers": told, "trace": Wire().message(trace)}
 
 
 def error_notice(trace: Trace) -> dict[str, Json]:
@@ -724,7 +729,8 @@ def page(
     `trace_panel`. What nodes and messages contain cannot become part of the page's own code, whatever it is."""
     with i18n.speaking(language):
         spec = assemble_spec(still_spec(trace, title, None, fields, start, 0.0), "player", 1, True)
-        data = {"spec": spec, "params": {"seed": 1, "seq": 0}, "view": {"seq": 0, **still_view(trace)}}
+        view = {"seq": 0, **still_view(trace), **as_json(narrate(trace, fields))}
+        data = {"spec": spec, "params": {"seed": 1, "seq": 0}, "view": view}
         # Pure ASCII without "<": nothing in it can end the element that holds it.
         text = json.dumps(data, allow_nan=False).replace("<", "\\u003c")
         filled = {"language": i18n.language(), "title": escape(spec["title"]), "data": text}

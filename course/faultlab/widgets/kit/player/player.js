@@ -62,9 +62,10 @@ class TracePlayer {
       usual: () => player.usualSpeed(),
       clock: () => player.clock(),
       spoken: () => `${player.clock()}, ${fill(player.words.event_of, { i: player.index + 1, n: player.trace?.n ?? 0 })}`,
-      tickText: (t) => player.ctx.number(player.mode === "rows" ? t + 1 : t, 4),
+      tickText: (t) => (player.trace?.untimed ? "" : player.ctx.number(player.mode === "rows" ? t + 1 : t, 4)),
       marks: () => player.happened(),
-      get placed() { return !player.rests; },
+      // A counterexample that opens at its violation shows the conclusion.
+      get placed() { return !player.rests && !(player.spec.start > 0 && player.index >= player.view.guide.at(-1)?.events[0]); },
       steps: () => player.view.guide.map((step) => (player.mode === "rows" ? { ...step, since: step.events[0] - 1, at: step.events[1] } : step)),
     };
   }
@@ -95,7 +96,7 @@ class TracePlayer {
     this.message = was && (trace.messages.find((m) => m.from === was.from && m.to === was.to && m.place === was.place && m.copy === was.copy) ?? null);
     if ((first || this.home) && this.rests) this.place(this.lastPos(), this.lastIndex());
     else if (first || this.home) {
-      const start = clamp(this.spec.start, -1, trace.n - 1);
+      const start = this.spec.start > 0 ? Math.min(this.spec.start, trace.n - 1) : -1;
       this.place(this.axis.posOf(start), start);
     } else {
       // The past is the same: the cursor stays where it was, unless a fault was added: then it goes there.
@@ -203,7 +204,7 @@ class TracePlayer {
 
   clock(index = null) {
     if (!this.trace) return "";
-    if (this.trace.untimed) return `${this.words.step_unit}\u00a0${Math.max(0, (index ?? this.index) + 1)}`;
+    if (this.trace.untimed) return `${this.words.step_unit}\u00a0${this.trace.at[index ?? this.index] ?? 0}`;
     const moment = index !== null ? this.trace.at[index] : this.mode === "rows" ? this.trace.at[this.index] ?? 0 : this.pos;
     return `${this.ctx.number(moment, 3, true)}\u00a0${this.words.time_unit}`;
   }

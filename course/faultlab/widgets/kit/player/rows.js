@@ -17,7 +17,7 @@
 //     namesCuts                               optional: false where the topic itself writes who is cut off from whom
 //   })
 
-import { clipped, cover, fitting, hatch, hideWordsFrom, line, mark, marks, round, setAttributes, SHAPES, widthOf } from "../drawing.js";
+import { clipped, fitting, hatch, line, mark, marks, round, setAttributes, SHAPES, widthOf } from "../drawing.js";
 import { nodeSign } from "./space.js";
 import { groupsOf, roleAt, statusAt } from "./trace.js";
 
@@ -71,7 +71,6 @@ export function makeRows({
       marks(run, "lanes", player.trace.nodes, (_, who) => who, (g, _name, who) => {
         lane(mark(g, "g", "lane"), player, who, at[who]);
       });
-      drawLid(svg, player, at, ctx);
       over(mark(svg, "g", "over"), player, at);
       drawn = "";
     },
@@ -168,16 +167,6 @@ function drawMessages(run, player, at, ctx, shown) {
   mark(run, "path", "messages", { d: d.lines, class: "fl-rows-message" });
   mark(run, "path", "ends", { d: d.ends, class: "fl-rows-end" });
   mark(run, "path", "lost", { d: d.lost, class: "fl-pl-cross" });
-}
-
-// Before the bet the run is seen as far as it may be played.
-function drawLid(svg, player, at, ctx) {
-  const { x } = at[0];
-  const from = Math.max(x.range[0], x(Math.min(player.limit, player.axis.end)) + (player.limit > 0 ? 3 : 0));
-  const end = x.range[1] + 4;  // the edge of what goes on to the end would show who leads then
-  const top = Math.min(...at.map((place) => place.top));
-  hideWordsFrom(mark(svg, "g", "run"), from);
-  cover(ctx, { key: "lid", x: round(from), y: round(top), width: round(Math.max(0, end - from)), height: round(Math.max(...at.map((place) => place.bottom)) - top) });
 }
 
 // The last event and the next one, as far as they may be known. Each takes a line of 16 px, or two in a narrow panel.

@@ -12,7 +12,7 @@
 //   bars             [{ who, from, to, style }]: stretches of a node's line, from event to event (-1: to the end)
 //   rules            [{ event, style, words }]: lines across the picture, with words (a list, too) beside the last node
 
-import { clamp, cover, hatch, line, mark, marks, round, setAttributes, SHAPES, ticks, widthOf } from "../drawing.js";
+import { clamp, hatch, line, mark, marks, round, setAttributes, SHAPES, ticks, widthOf } from "../drawing.js";
 import { below, groupsOf, indexAt, K, messagesBetween, OF_CLIENTS, roleAt, rolesOf, statusAt } from "./trace.js";
 
 export const SPACE = { gutter: 66, header: 44, right: 10, row: 26, lead: 0.62, pad: 18, label: 15, clientShare: 0.6 };
@@ -127,7 +127,7 @@ export function shortened(text, room) {
 // The first text that has room, or the last one.
 export const firstThatFits = (texts, room) => texts.find((text) => textWidth(text) <= room) ?? texts.at(-1);
 
-export const messageWords = (trace, m, room) => trace.look?.label?.(m, room) ?? trace.texts[m.name] ?? "";
+const messageWords = (trace, m, room) => trace.look?.label?.(m, room) ?? trace.texts[m.name] ?? "";
 
 // Where the words stand: for each message or note that has room, a place that no other words take. They are placed block by
 // block, each by itself, and give way to those of the block before: so they are the same whatever the window shows.
@@ -278,14 +278,15 @@ export class SpaceDiagram {
     const { axis, pos, past } = this.player;
     const top = this.top();
     const plot = mark(this.svg, "svg", "plot");
+    const under = mark(plot, "g", "under");
     if (!this.drawn || this.drawnPast !== past || top < this.drawn.from + 4 || top + this.plotHeight > this.drawn.to - 4) this.draw(top);
-    mark(plot, "g", "content", { transform: `translate(0 ${round(this.drawn.origin - top)})` });
     const y = round(axis.y(pos) - top);
-    mark(plot, "rect", "veil", { x: SPACE.gutter - 6, y, width: this.width, height: Math.max(0, this.plotHeight - y), class: "fl-pl-veil" });
-    mark(plot, "line", "cursor", { x1: SPACE.gutter - 6, x2: this.width, y1: y, y2: y, class: "fl-pl-cursor" });
+    // The cursor and the current message go under the content, so that they don't strike through its labels.
+    mark(under, "line", "cursor", { x1: SPACE.gutter - 6, x2: this.width, y1: y, y2: y, class: "fl-pl-cursor" });
+    this.showCurrent(under, top);
+    mark(plot, "g", "content", { transform: `translate(0 ${round(this.drawn.origin - top)})` });
+    mark(plot, "rect", "veil", { x: SPACE.gutter - 6, y: y + 9, width: this.width, height: Math.max(0, this.plotHeight - y), class: "fl-pl-veil" });
     mark(plot, "path", "pointer", { d: `M${SPACE.gutter - 13} ${y - 4}l7 4l-7 4z`, class: "fl-pl-pointer" });
-    this.showCurrent(plot, top);
-    this.showLid(plot, top);
     this.showHeader();
   }
 
@@ -299,13 +300,6 @@ export class SpaceDiagram {
     const [x, y] = lost ? points.at(-1) : [this.columns[who] ?? 0, axis.yOf(index) - top];
     mark(plot, "circle", "current", { cx: round(x), cy: round(y), r: lost ? 9 : 7, class: "fl-pl-current", display: who >= 0 ? null : "none" });
     mark(plot, "path", "current-line", { d: line(points), class: "fl-pl-current-line" });
-  }
-
-  showLid(plot, top) {
-    const { ctx, axis, limit } = this.player;
-    const y = ctx.revealed ? 0 : Math.max(0, axis.y(limit) - top + (limit > 0 ? 3 : -SPACE.pad));
-    const lid = { x: SPACE.gutter - 6, y: round(y), width: this.width - SPACE.gutter + 5, height: round(Math.max(0, this.plotHeight - y - 1)) };
-    cover(ctx, { ...lid, key: "lid", parent: plot });
   }
 
   showHeader() {
@@ -495,8 +489,10 @@ export class SpaceDiagram {
     const { past, index } = this.player;
     const near = this.placed.between(first, last).filter((w) => w.y > from && w.y < to);
     const shown = past ? near.filter((w) => [w.event, w.end].every((i) => past.has(i) || i === index)) : near;
-    marks(content, "words", shown, (w) => `${w.event} ${w.note ?? ""}`, (g, w) =>
-      mark(g, "text", "word", { x: round(w.x), y: round(w.y - from + 4), "text-anchor": "middle", class: `fl-pl-halo${w.note ? " fl-pl-note-word" : ""}` }, w.text));
+    marks(content, "words", shown, (w) => `${w.event} ${w.note ?? ""}`, (g, w) => {
+      mark(g, "rect", "ground", { x: round(w.x - w.wide / 2), y: round(w.y - from - 7), width: round(w.wide), height: 14, rx: 4, class: "fl-pl-ground" });
+      mark(g, "text", "word", { x: round(w.x), y: round(w.y - from + 4), "text-anchor": "middle", class: `fl-pl-halo${w.note ? " fl-pl-note-word" : ""}` }, w.text);
+    });
   }
 
   // What is under a point of the plot (px): { event } or { message }, or null.
@@ -534,7 +530,7 @@ function rowTicks(trace, axis, first, last, ctx) {
   const found = [];
   let shown = null;
   for (let i = first; i <= last; i++) {
-    const text = trace.untimed ? String(i + 1) : `${ctx.number(trace.at[i], 3, true)}\u00a0${ctx.spec.player.words.time_unit}`;
+    const text = trace.untimed ? String(trace.at[i]) : `${ctx.number(trace.at[i], 3, true)}\u00a0${ctx.spec.player.words.time_unit}`;
     if (text !== shown) found.push({ y: axis.yOf(i), text });
     shown = text;
   }

@@ -1,0 +1,107 @@
+"""A run of a register for the cluster view: databases, their clients, and what became of each write."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any
+
+from faultlab.i18n import _
+from faultlab.widgets.cap.account import ANSWERED, NOTHING, WRITE, Account
+from faultlab.widgets.kit.player._looks import in_words
+from faultlab.widgets.kit.player._story import Moment, faults, guide
+
+COAST_PLACES = {"A": (0.38, 0.26), "B": (0.2, 0.52), "C": (0.38, 0.78), "D": (0.73, 0.3), "E": (0.73, 0.72)}
+# A preset's steps stop at the request that its question is about, so the final frame shows the answer.
+LAST_REQUEST_S = {"majority": 3.0, "moved": 4.0, "begun": 2.4, "naive": 0.34, "crashes": 3.0, "reader": 36.0}
+REPLICATION_S = 0.4
+
+
+def cap_story(account: Account, preset: str, coasts: list[str]) -> dict[str, Any]:
+    """`preset` is empty once the learner has changed its requests or faults."""
+    trace = account.trace
+    last_s = LAST_REQUEST_S.get(preset, trace.end_s)
+    moments = list(faults(trace))
+    starts = [one.first for one in moments] + [one.event for one in account.seen]
+    for index, one in enumerate(account.seen):
+        if one.operation.call[0] == WRITE or not preset or one.operation.called_s == last_s:
+            moments += _request(account, index, starts)
+    if lost_s := account.lost_at():
+        event = trace.index_at(lost_s)
+        spot = " ".join(f"row-{account.seen[index].node}" for index in account.lost or ())
+        text = _("The replicas sync up, and x = {value} overwrites every other value.", value=account.final)
+        moments.append(Moment("lost", text, event, event, spot=spot))
+    moments = [one for one in moments if trace.rows[one.first][0] <= last_s]
+    last = max((moment.last for moment in moments), default=-1)
+    for one in account.seen:
+        if one.operation.call[0] == WRITE and one.event < last < one.end:
+            call = {"event": last, "client": _("Client"), "node": one.node, "text": _("pending")}
+            text = _("{node} still hasn't responded to the write.", node=one.node)
+            moments.append(Moment("call", text, last, last, spot=f"node-{one.node}", calls=[call]))
+    if moments:
+        max(reversed(moments), key=lambda one: one.last).key = True
+    labels = {str(number): [one.calls[0]["text"], 0] for one in moments for number in one.messages}
+    return {"cluster": _cluster(account, coasts) | {"messages": labels}, "guide": guide(trace, moments)}
+
+
+def _request(account: Account, index: int, starts: list[int]) -> Iterator[Moment]:
+    """One step for a request and its response, or two if something else happens in between."""
+    one, trace = account.seen[index], account.trace
+    if one.operation.call[0] == WRITE:
+        value = one.operation.call[2]
+        asked, result = _("write {value}", value=value), f"✓ x = {value}"
+        request = _("A client asks {node} to write x = {value}.", node=one.node, value=value)
+        response = _("{node} acknowledges the write.", node=one.node)
+    else:
+        value = NOTHING if one.operation.result is None else in_words(one.operation.result)
+        asked, result = _("read x"), _("got {value}", value=value)
+        request = _("A client reads x from {node}.", node=one.node)
+        response = _("{node} returns {value}.", node=one.node, value=value)
+    if index in account.stale:
+        result = _("stale: {value}", value=value)
+    if one.status != ANSWERED:
+        result, response = _("rejected"), _("{node} rejects the request.", node=one.node)
+    call = {"event": one.event, "client": _("Client"), "node": one.node, "text": asked}
+    hue = "ok" if one.status == ANSWERED and index not in account.stale else "failed"
+    reply = call | {"event": one.end, "text": result, "reply": True, "hue": hue}
+    following = min((start for start in starts if start > one.event), default=len(trace) - 1)
+    interrupted = any(one.event < start < one.end and trace.rows[start][1] != "request" for start in starts)
+    moment = Moment("call", f"{request} {response}", one.event, one.end, spot=f"node-{one.node}", calls=[call, reply])
+    if interrupted or one.end < 0:
+        moment.text, moment.last, moment.calls = request, one.event, [call]
+    if one.operation.call[0] == WRITE:
+        moment.linger_s = min(REPLICATION_S, 0.7 * max(0, trace.rows[following][0] - trace.rows[moment.last][0]))
+    rows = trace.rows[one.event : trace.index_at(trace.rows[moment.last][0] + moment.linger_s) + 1]
+    moment.messages = [row[4] for row in rows if row[1:3] == ("send", one.node)]
+    yield moment
+    if interrupted:
+        yield Moment("call", response, one.end, one.end, spot=moment.spot, calls=[reply])
+
+
+def _cluster(account: Account, coasts: list[str]) -> dict[str, Any]:
+    names = account.trace.nodes
+    empty = f"x = {NOTHING if account.shows_values else '?'}"
+    nodes: dict[str, Any] = {name: {"shape": "database", "title": empty} for name in names}
+    for name, coast in zip(names, coasts, strict=False):
+        nodes[name] |= {"note": coast, "place": COAST_PLACES[name]}
+    writes = [(index, one) for index, one in enumerate(account.seen) if one.operation.call[0] == WRITE]
+    hues = {str(one.operation.call[2]): hue for hue, (_index, one) in enumerate(writes, 1)}
+    looks = [[at, names.index(name), {"title": f"x = {x}", "hue": hues.get(x)}] for at, name, (x, _tag) in account.held]
+    changes: list[tuple[int, int, dict[str, Any]]] = []
+    for index, one in writes:
+        changes.append((one.event, index, {"note": _("pending")}))
+        if one.status == ANSWERED:
+            changes.append((one.end, index, {"note": "✓ OK", "committed": one.end}))
+        elif one.end >= 0:
+            changes.append((one.end, index, {"note": _("rejected"), "hue": "failed"}))
+        if index in (account.lost or ()):
+            changes.append(
+                (account.trace.index_at(account.lost_at() or 0), index, {"note": _("✗ lost"), "hue": "failed"})
+            )
+    entries: dict[str, dict[int, Any]] = {one.node: {} for _index, one in writes}
+    logs = []
+    for event, index, look in sorted(changes, key=lambda change: change[0]):
+        node, value = account.seen[index].node, str(account.history[index].call[2])
+        entries[node][index] = {"text": f"x = {value}", "hue": hues[value], **look}
+        logs.append([event, names.index(node), 0, list(entries[node].values())])
+    table = {"title": _("Writes from clients"), "names": list(entries)} if entries else None
+    return {"nodes": nodes, "looks": looks, "logs": logs, "table": table}

@@ -1,0 +1,79 @@
+"""How the nodes of any protocol look in the cluster view: their roles and a few of their fields, in words."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Mapping, Sequence
+from itertools import islice
+from typing import Any
+
+from faultlab.i18n import N_, _
+from faultlab.sim.plain import Plain
+from faultlab.sim.trace import GONE, Trace
+from faultlab.widgets.kit.player.values import word_among
+
+ROLE_FIELDS = ("role", "state", "status")
+DATABASE_ROLES = (N_("primary"), N_("standby"), N_("replica"))
+ROLES = (*DATABASE_ROLES, N_("leader"), N_("follower"), N_("candidate"))
+ITEMS_MAX, VALUE_CHARS_MAX, NOTE_CHARS_MAX, NAME_CHARS_MAX = 5, 40, 22, 4
+FIELDS_MAX, CHANGES_MAX = 3, 200
+
+
+def in_words(value: Plain) -> str:
+    """A value without quotes or brackets, shortened to fit a caption."""
+    value = word_among(value, ROLES)
+    if isinstance(value, bool):
+        return _("yes") if value else _("no")
+    if isinstance(value, set | frozenset):
+        value = sorted(value, key=in_words)
+    if isinstance(value, dict):
+        value = list(islice(value.items(), ITEMS_MAX + 1))
+    if isinstance(value, list | tuple):
+        separator = ", " if isinstance(value, list) else " "
+        value = separator.join(map(in_words, value[:ITEMS_MAX])) + "…" * (len(value) > ITEMS_MAX)
+    if value is None or value is GONE or value == "":
+        return _("empty")
+    text = f"{value:g}" if isinstance(value, float) else str(value)
+    return _(text) if text in ROLES else text[:VALUE_CHARS_MAX] + "…" * (len(text) > VALUE_CHARS_MAX)
+
+
+def assignments(state: Mapping[str, Plain], fields: Sequence[str]) -> str:
+    return "; ".join(f"{field} = {in_words(state[field])}" for field in fields if field in state)
+
+
+def changing_fields(trace: Trace) -> dict[str, list[str]]:
+    """Each node's first few fields that change. Those that change all the time would only flicker."""
+    counts = Counter((trace.rows[event][2], field) for event, changed in trace.changes.items() for field in changed)
+    fields: dict[str, list[str]] = {node: [] for node in trace.nodes}
+    for (node, field), count in counts.items():
+        if 1 < count <= CHANGES_MAX and field not in ROLE_FIELDS and len(fields[node]) < FIELDS_MAX:
+            fields[node].append(field)
+    return fields
+
+
+def _look(node: str, state: Mapping[str, Plain], fields: Sequence[str]) -> dict[str, Any]:
+    role = next((word_among(state[field], ROLES) for field in ROLE_FIELDS if field in state), None)
+    title = [node] if len(node) > NAME_CHARS_MAX else []
+    title += [] if role is None else [in_words(role)]
+    return {"title": ": ".join(title), "note": assignments(state, fields), "lead": role in ("leader", "primary")}
+
+
+def cluster(trace: Trace, fields: Mapping[str, Sequence[str]]) -> dict[str, Any]:
+    nodes = {name: {"text": name, "hue": 1} for name in trace.nodes}
+    nodes |= {name: {"text": name[:2].title()} for name in nodes if len(name) > NAME_CHARS_MAX}
+    states: dict[str, dict[str, Plain]] = {name: {} for name in trace.nodes}
+    looks: list[Any] = []
+    for event, (_at_s, kind, node, _other, _number, detail) in enumerate(trace.rows):
+        trace._advance(states, event)
+        changed = trace.changes.get(event, ())
+        if kind in ("start", "crash") or any(field in fields[node] or field in ROLE_FIELDS for field in changed):
+            # The opening frame comes before the first event, and should already show the initial state.
+            since = -1 if kind == "start" and detail == "first" else event
+            looks.append([since, trace.nodes.index(node), _look(node, states[node], fields[node])])
+            if word_among(states[node].get("role"), ROLES) in DATABASE_ROLES:
+                nodes[node]["shape"] = "database"
+    if all(len(look["note"]) <= NOTE_CHARS_MAX for _event, _who, look in looks):
+        return {"nodes": nodes, "looks": looks}
+    for _event, _who, look in looks:
+        look["row"] = look.pop("note")
+    return {"nodes": nodes, "looks": looks, "table": {"title": _("State"), "names": [n for n in nodes if fields[n]]}}

@@ -1,0 +1,83 @@
+"""The captions and node labels that the player computes for any protocol."""
+
+from __future__ import annotations
+
+import json
+from collections import deque
+from dataclasses import dataclass
+from enum import Enum
+
+import pytest
+
+from faultlab.sim import Node, always, drop, explore, simulate
+from faultlab.widgets import trace_panel
+from faultlab.widgets.kit.player._narrator import narrate
+
+
+class Echo(Node):
+    def on_start(self, ctx):
+        self.count = 0
+        if ctx.peers[0] == "B":
+            ctx.send("B", ("ball", 0))
+
+    def on_message(self, ctx, sender, message):
+        self.count += 1
+        ctx.send(sender, ("ball", self.count))
+
+
+class Role(Enum):
+    LEADER = 1
+
+
+@dataclass(frozen=True)
+class Point:
+    x: int
+
+
+NODES = {"A": Echo, "B": Echo}
+
+
+def test_a_counterexample_has_one_caption_for_each_step_of_the_model_checker():
+    story = narrate(explore(NODES, [always("few", lambda s: s["A"].count < 1 or "A counted")]).trace())
+    assert [step["text"] for step in story["guide"]] == [
+        "Step 1 of 2. B receives “ball” from A. It sets count = 1. It sends “ball” to A.",
+        "Step 2 of 2. A receives “ball” from B. It sets count = 1. It sends “ball” to B.",
+    ]
+    assert story["conclusion"] == "The property “few” is violated: A counted."
+
+
+def test_a_dropped_message_is_the_key_step():
+    story = narrate(simulate(NODES, 1, faults=[drop("A", "B", 2)]))
+    assert [step["text"] for step in story["guide"] if step["key"]] == ["The message “ball” from A to B is lost."]
+    assert story["conclusion"] == "A ends with count = 1. B ends with count = 1."
+
+
+def test_a_long_run_has_a_short_story():
+    assert len(json.dumps(narrate(simulate(NODES, 20)))) < 2000
+
+
+@pytest.mark.parametrize(
+    ("value", "shown"),
+    [
+        (Role.LEADER, "leader"),
+        (deque([Point(1), Point(2)]), "1, 2"),
+        ({1, "a", None}, "1, a, empty"),
+        ({(1, 2): float("nan")}, "1 2 nan"),
+        ((), "empty"),
+        (b"a", "b'a'"),
+        ("{what}<b>", "{what}<b>"),
+        (list(range(99)), "0, 1, 2, 3, 4…"),
+    ],
+)
+def test_any_value_is_shown_in_words(value, shown):
+    class Holder(Node):
+        def on_start(self, ctx):
+            self.role, self.x = value, value
+            ctx.broadcast(value)
+
+        def on_message(self, ctx, sender, message):
+            pass
+
+    view = trace_panel(simulate({"A": Holder, "B": Holder}, 1), fields=["x"]).view
+    look = view["cluster"]["looks"][0][2]
+    assert (look["title"], look["note"]) == (shown, f"x = {shown}")
