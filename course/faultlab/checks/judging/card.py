@@ -24,9 +24,9 @@ STATUS_NAMES = {
     GRADER_ERROR: N_("grader error"),
     NOT_HERE: N_("not checked here"),
 }
-# A card is read in one look: with its sentences it stays below 720 px.
-PLAYER_PX = 576
-NARROW_PLAYER_PX = 1040
+# Tall enough for the player with a three-line caption, or with Explore open.
+PLAYER_PX = 640
+NARROW_PLAYER_PX = 880
 LOG_COLUMN_MAX = 60
 # A frame's `prefers-color-scheme` follows its element's `color-scheme`, which JupyterLab's themes don't set.
 _FRAME_THEME = (

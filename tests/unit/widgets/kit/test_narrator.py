@@ -62,7 +62,7 @@ def test_a_long_run_has_a_short_story():
         (Role.LEADER, "leader"),
         (deque([Point(1), Point(2)]), "1, 2"),
         ({1, "a", None}, "1, a, empty"),
-        ({(1, 2): float("nan")}, "1 2 nan"),
+        ({(1, 2): 0.1 + 0.2}, "1 2 0.3"),
         ((), "empty"),
         (b"a", "b'a'"),
         ("{what}<b>", "{what}<b>"),

@@ -578,7 +578,7 @@ def still_spec(
     if start is None:
         start = max((f.event for f in trace.findings if f.status == "error"), default=-1)
     if not title and trace.title in trace.violated:
-        title = _("Counterexample to “{name}”", name=said(trace.title))
+        title = _("Checking “{name}”", name=said(trace.title))
     return {
         "title": title or said(trace.title) or _("Execution trace"),
         "question": question,
