@@ -304,7 +304,9 @@ def test_a_learners_text_stays_text(browser, tmp_path):
     complaints: list[str] = []
     page.on("pageerror", lambda error: complaints.append(str(error)))
     page.goto(player.save_page(trace, tmp_path / "hostile.html", "en", title=HOSTILE).as_uri())
-    page.locator(".fl-pl-log").wait_for()
+    page.locator("[data-step]").last.click()
+    page.locator('[data-action="explore"]').click()
+    page.locator('[data-view="messages"]').click()
     page.evaluate("""() => {
       const {player} = document.querySelector('.fl-panel').faultlab.ctx;
       player.seek(200);

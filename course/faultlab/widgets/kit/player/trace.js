@@ -358,7 +358,7 @@ function whyLost(trace, i, words) {
 }
 
 const contents = (trace, message, short) =>
-  (short && ((short === "told" && trace.look?.told?.(message)) || trace.look?.label?.(message) || trace.texts[message.name])) || (trace.texts[message.detail] ?? "");
+  (short && ((short === "told" && trace.look?.told?.(message)) || trace.look?.label?.(message))) || (trace.texts[message.detail] ?? "");
 
 // One event as a sentence; `short` says of a message what the topic calls it, and not all that is in it: "told" where there is room for words.
 export function eventText(trace, i, words, short = false) {
