@@ -17,6 +17,8 @@ import browser_fixtures
 import goals
 import pytest
 
+from tests.panels import explore, show_view
+
 FORKS = 20
 PLAYED_MS = 3000
 
@@ -125,7 +127,7 @@ rows: list[tuple[str, float, float, float]] = []
 
 def show(notebook_page, panel: str) -> None:
     """One panel, alone on the page."""
-    notebook_page.show(f"{NODES}\npanel = {panel}\npanel", "player")
+    show_view(explore(notebook_page.show(f"{NODES}\npanel = {panel}\npanel", "player")), "messages")
     notebook_page.page.bring_to_front()
 
 

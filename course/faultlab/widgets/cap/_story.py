@@ -10,7 +10,7 @@ from faultlab.widgets.cap.account import ANSWERED, NOTHING, WRITE, Account
 from faultlab.widgets.kit.player._looks import in_words
 from faultlab.widgets.kit.player._story import Moment, faults, guide
 
-COAST_PLACES = {"A": (0.38, 0.26), "B": (0.2, 0.52), "C": (0.38, 0.78), "D": (0.73, 0.3), "E": (0.73, 0.72)}
+COAST_PLACES = {"A": (0.38, 0.26), "B": (0.2, 0.52), "C": (0.38, 0.78), "D": (0.71, 0.3), "E": (0.71, 0.72)}
 # A preset's steps stop at the request that its question is about, so the final frame shows the answer.
 LAST_REQUEST_S = {"majority": 3.0, "moved": 4.0, "begun": 2.4, "naive": 0.34, "crashes": 3.0, "reader": 36.0}
 REPLICATION_S = 0.4
