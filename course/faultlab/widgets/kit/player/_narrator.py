@@ -103,7 +103,8 @@ class Narrator:
             if event in self.faults:
                 yield self.faults[event]
             elif kind in SENTENCES and (other or kind != "send"):
-                yield _(SENTENCES["late" if late and kind == "deliver" else kind], node=node, other=other, what=what)
+                template = SENTENCES["late" if late and kind == "deliver" else kind]
+                yield _(template, node=node, other=other, what=what)
             changes = assignments(self.trace.changes.get(event, {}), [*ROLE_FIELDS, *self.fields.get(node, ())])
             if changes and kind != "start":
                 yield _("It sets {changes}.", changes=changes)
