@@ -104,12 +104,18 @@ def test_search_finds_sections_in_the_pages_language_but_not_answers(page, site)
     section = results.filter(has_text="3. Retries")
     expect(section).to_have_count(1)
     assert "herd" not in section.inner_text()
-    # The result of the first prediction in 3.1, the footer, and markup.
-    for query in ('"silently discarded one of the two"', '"Your work Accessibility"', '"<img src=x onerror=alert(1)>"'):
+    # The footer and markup.
+    for query in ('"Your work Accessibility"', '"<img src=x onerror=alert(1)>"'):
         page.get_by_role("searchbox").fill("")
         expect(page.locator(".search p")).to_be_empty()
         page.get_by_role("searchbox").fill(query)
         expect(page.locator(".search p")).to_contain_text("No results")
+
+    page.get_by_role("searchbox").fill('"silently discarded one of the two"')
+    assert "discarded" not in results.inner_text()
+    results.get_by_role("link").click()
+    expect(page.locator(".fl-explanation[open]")).to_contain_text("silently discarded")
+    expect(page.locator(".fl-explanation[open]")).to_be_in_viewport()
 
     page.goto(f"{site}/ru/index.html")
     page.get_by_role("button", name="Поиск").tap()
@@ -118,6 +124,19 @@ def test_search_finds_sections_in_the_pages_language_but_not_answers(page, site)
     page.keyboard.press("Enter")
     page.wait_for_url(f"{site}/ru/3.2-resilience.html#*")
     expect(page.locator(":target")).to_be_in_viewport()
+
+
+def test_a_prediction_opens_only_its_own_explanation_and_is_remembered(page, site):
+    page.goto(f"{site}/en/3.2-resilience.html")
+    opened, option = page.locator(".fl-explanation[open]"), page.locator(".fl-option").first
+    option.wait_for()
+    expect(opened).to_have_count(0)
+    option.click()
+    expect(opened).to_contain_text("System B never recovers")
+    page.reload()
+    expect(opened).to_contain_text("System B never recovers")
+    page.locator(".guess", has_text="decorrelated jitter").locator("summary").first.click()
+    expect(opened).to_have_count(2)
 
 
 def test_a_definition_opens_by_tap_hover_and_keyboard_even_if_storage_is_blocked(page, site):

@@ -55,7 +55,9 @@ def test_without_scripts_a_page_tells_its_panels_in_words_and_leads_on(opened):
     page.get_by_role("link", name="Русский").click()
     page.get_by_role("link", name="десятиминутное знакомство").click()
     told = page.locator(".fl-recording").first
-    assert len(told.inner_text()) > 30
+    assert "?" not in told.inner_text()
+    told.get_by_text("Вопросы и результаты").click()
+    assert "?" in told.inner_text()
     assert told.evaluate("(one) => getComputedStyle(one).color") != "rgba(0, 0, 0, 0)"
     page.locator("summary", has_text="Содержание").click()
     page.locator(".contents a").first.click()
