@@ -86,7 +86,7 @@ function drawRow(g, whole, i, { x, tallest, at, ctx }) {
   const title = words.titles[row.kind];
   mark(g, "text", "title", { y: top + 10, class: narrow ? "fl-strong fl-halo" : "fl-big fl-halo" }, ctx.simple ? title : say(words.room, { title, gb: ctx.number(row.room_gb) }));
   const aboutSpeed = ctx.simple && ctx.asked() === "fastest";
-  const wideAt = ctx.simple ? 250 : 350;
+  const wideAt = ctx.simple ? 250 : 410;
   const place = narrow ? { x: 0, y: top + 25 } : { x: wideAt, y: top + 10 };
   const look = aboutSpeed && !narrow ? "fl-big" : "";
   mark(g, "text", "found", { ...place, class: `fl-answer fl-halo ${look}`, "data-spot": aboutSpeed && row.kind }, row.found.at(-1) ?? "");

@@ -163,6 +163,7 @@ def words() -> Json:
         "region": _("Region {n}"),
         "load": _("{n}% load"),
         "clients": _("Clients"),
+        "missed": _("Failed requests"),
         "answered": _("Successful requests"),
     }
 

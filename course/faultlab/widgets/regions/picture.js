@@ -50,12 +50,14 @@ function drawDesign(g, design, i, ctx) {
   mark(answer, "rect", "missed", { ...area, class: "fl-regions-missed" });
   mark(answer, "path", "served", { d: `${line([[start, bottom], ...curve(design.served), [end, bottom]])}z`, class: "fl-regions-answered" });
   mark(answer, "path", "capacity", { d: ctx.simple ? "" : line(curve(design.capacity)), class: "fl-regions-capacity" });
-  label("lost", say(words.lost, { n: number(design.missed, 1) }), start + 6, y(100) - 8, "fl-strong fl-wrong");
+  label("lost", isSingle(ctx) ? `✗ ${words.missed}` : say(words.lost, { n: number(design.missed, 1) }), start + 6, y(100) - 8, "fl-strong fl-wrong");
   label("answered", `✓ ${words.answered}`, end, bottom - 8, "fl-strong");
   label("servers", design.scaled && !ctx.narrow && ctx.simple ? `← ${words.servers}` : "", x(design.scaled) + 4, y(100) + 16, null);
+  const share = design.served[Math.round(time / step)];
+  const current = say(words.now, { share: number(share), n: number(time, 1) });
+  label("current", ctx.simple ? "" : current, end, top - 6, null);
   // The readout goes last, so that the veil over the future doesn't hide it.
-  const readout = marks(ctx.svg, "now", isSingle(ctx) && ctx.revealed ? [design.served[Math.round(time / step)]] : [], () => "now", (point, share) => {
-    const text = say(words.now, { share: number(share), n: number(time, 1) });
+  const readout = marks(ctx.svg, "now", isSingle(ctx) && ctx.revealed ? [current] : [], () => "now", (point, text) => {
     mark(point, "circle", "dot", { cx: x(time), cy: y(share), r: 6, fill: "var(--fl-text)" });
     mark(point, "text", "share", { x: clamp(x(time) - 16, start + 4, end - widthOf(text, 600, 15)), y: y(clamp(share, 30, 88)) + 24, class: "fl-big fl-halo" }, text);
   });
