@@ -40,11 +40,11 @@ def test_nodes_write_read_fail_and_come_back(stage):
         choose(panel, node)
         do(panel, f"{node}: {action}")
     do(panel, "Wait 0.5 s")
-    assert panel.locator(".fl-quorum-down[d^='M']").count() == 0
+    assert panel.locator(".fl-node[data-down]").count() == 0
     assert "E reads 1" in summary(panel) and "F reads 1" in summary(panel)
     for _step in range(3):
         do(panel, "Undo")
-    assert panel.locator(".fl-quorum-down[d^='M']").count() == 1, "A is down again"
+    assert panel.locator(".fl-node[data-down]").count() == 1, "A is down again"
     do(panel, "Clear")
     assert "The quorums don't overlap" in summary(panel) and not stage.complaints
 
@@ -58,13 +58,13 @@ def test_a_node_is_chosen_with_the_keys(stage):
     assert "C writes 1 (quorum:" in summary(panel) and not stage.complaints
 
 
-def test_who_is_in_both_sets_has_another_shape(stage):
+def test_who_is_in_both_sets_is_labeled(stage):
     panel = opened(stage, "quorum_panel", "reveal=True, w=2, r=2")
     shared = summary(panel).split("Nodes in both quorums: ")[1].split(".")[0].split(", ")
-    assert panel.locator(".fl-quorum-node.fl-quorum-both").count() == len(shared) >= 1
+    assert panel.get_by_text("overlap", exact=True).count() == len(shared) >= 1
     choose_scenario(panel, "not_linearizable")
-    assert panel.locator(".fl-quorum-node.fl-quorum-both").count() == 0
-    assert panel.locator("svg.fl-picture .fl-wrong").text_content() == "✗ History isn't linearizable"
+    assert panel.get_by_text("overlap", exact=True).count() == 0
+    assert panel.get_by_text("✗ History isn't linearizable").is_visible()
     assert not stage.complaints
 
 
@@ -73,7 +73,7 @@ def test_a_checker_that_gave_up_is_not_said_to_have_found_an_error(stage):
     # One step of search is too few for two calls.
     panel = opened(stage, "quorum_panel", "w=2, r=2, reveal=True, steps=[write('A'), read('B')]", before=GIVES_UP)
     verdict = panel.locator("svg.fl-picture text", has_text="Linearizability unknown")
-    assert verdict.count() == 1 and panel.locator("svg.fl-picture").locator(".fl-wrong, .fl-good").count() == 0
+    assert verdict.count() == 1 and panel.locator("svg.fl-picture").locator(".fl-wrong").count() == 0
     assert "reached its search limit" in summary(panel) and not stage.complaints
 
 

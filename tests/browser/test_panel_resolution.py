@@ -31,18 +31,13 @@ def test_no_key_is_lost_while_python_answers(notebook_page):
     assert not notebook_page.complaints
 
 
-def test_a_write_that_its_own_replica_does_not_take_is_crossed_out(stage):
-    panel = opened(stage, "resolution_panel", "reveal=True")
-    crossed = panel.locator(".fl-resolution-gone[d^='M']")
-    assert crossed.count() == 0
+def test_a_lost_write_is_labeled(stage):
+    panel = opened(stage, "resolution_panel", "reveal=True, heard=4")
+    assert "is lost" not in text_of(panel)
     choose_scenario(panel, "heard_behind")
-    assert crossed.count() == 1 and not stage.complaints
+    assert text_of(panel).count("+5 is lost") == 1 and not stage.complaints
 
 
-def test_each_row_carries_its_value_at_the_time_cursor(stage):
-    panel = opened(stage, "resolution_panel", "reveal=True")
-    assert "A: 18" in text_of(panel)
-    panel.locator('[data-action="time"]').fill("9.5")
-    assert "A: 13 | 15" in text_of(panel) and "A: 15" in text_of(panel)
-    panel.locator('[data-action="back"]').click()
-    assert panel.locator(".fl-clock").inner_text() == "9.0\xa0s" and not stage.complaints
+def test_the_opening_view_shows_the_strategy_in_question(stage):
+    panel = opened(stage, "resolution_panel", "reveal=True, settle='larger'", simple=True)
+    assert "13|15" in text_of(panel) and "Last writer wins" not in text_of(panel) and not stage.complaints

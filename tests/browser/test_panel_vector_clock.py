@@ -106,13 +106,13 @@ def test_a_message_that_cannot_be_is_refused_with_a_reason(stage):
 
 def test_two_events_are_chosen_and_each_pair_is_asked_before_it_is_told(stage):
     panel = opened(stage, "vector_clock_panel")
-    assert panel.locator(".fl-clocks-is-before").locator("visible=true").count() == 0
+    assert panel.locator(".fl-clocks-past").locator("visible=true").count() == 0
     panel.locator('[data-option="before"]').click()
     assert panel.locator(".fl-finding[data-verdict]").get_attribute("data-verdict") == "wrong"
-    assert panel.locator(".fl-clocks-cell .fl-clocks-is-before").count() > 0
+    assert panel.locator(".fl-clocks-past").count() > 0
     act_and_wait(panel, lambda: cell(panel, "B9").click())
     assert panel.locator(".fl-finding[data-verdict]").inner_text() == ""
-    assert panel.locator(".fl-clocks-cell .fl-clocks-is-before").count() == 0, "covered again"
+    assert panel.locator(".fl-clocks-past").count() == 0, "covered again"
     panel.locator('[data-option="before"]').click()
     assert panel.locator(".fl-finding[data-verdict]").get_attribute("data-verdict") == "right"
     assert "C3 → C4 → B4" in panel.locator(".fl-finding[data-verdict]").inner_text()
@@ -124,16 +124,11 @@ def test_two_events_are_chosen_and_each_pair_is_asked_before_it_is_told(stage):
     assert not stage.complaints
 
 
-def test_past_future_and_concurrent_events_have_shapes_of_their_own(stage):
+def test_each_marked_event_shows_its_causal_past(stage):
     panel = opened(stage, "vector_clock_panel", "reveal=True")
-    act_and_wait(panel, lambda: cell(panel, "B6").click())
-    drawn = {}
-    for kind in ("before", "after", "concurrent", "focus"):
-        paths = panel.locator(f".fl-clocks-cell .fl-clocks-is-{kind}").all()
-        drawn[kind] = {path.get_attribute("d") for path in paths}
-        assert len(drawn[kind]) == 1, kind
-    assert len(set.union(*drawn.values())) == 4
-    assert "Before event 2 (causal past)" in panel.locator(".fl-view svg").text_content()
+    assert [panel.locator(f".fl-clocks-past.fl-hue-{hue}").count() for hue in (1, 2)] == [6, 7]
+    for place, relation in (("A1", "Before"), ("B9", "After"), ("A9", "Concurrent")):
+        assert cell(panel, place).locator("title").text_content().startswith(relation)
 
 
 def test_wrong_labels_are_marked_then_counted_then_set_right(stage):
@@ -148,7 +143,7 @@ def test_wrong_labels_are_marked_then_counted_then_set_right(stage):
     assert panel.locator(".fl-finding[data-verdict]").get_attribute("data-verdict") == "right"
     assert "Errors found: 2 of 7. Flagged by mistake: 1." in told(panel)
     assert panel.locator(".fl-clocks-wrong").count() == 7
-    assert "✓ [2,2,0]" in cell(panel, "B4").text_content() and any(text.endswith("✗ [2,3,0]") for text in labels(panel))
+    assert "✓ [2,2,0]" in cell(panel, "B4").text_content() and "[2,3,0]" in cell(panel, "B6").text_content()
     act_and_wait(panel, lambda: press(panel, "Show correct vectors").click())
     assert panel.locator(".fl-clocks-wrong").count() == 0 and not press(panel, "Flag wrong vectors").is_visible()
     assert not stage.complaints

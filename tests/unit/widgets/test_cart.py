@@ -314,3 +314,9 @@ def test_every_word_of_the_picture_is_in_its_words():
     source = (WIDGETS / "picture.js").read_text("utf-8")
     used = set(re.findall(r"words\.(\w+)", source)) | {"fewer", "add", "remove"}  # of the three buttons for an item
     assert cart_panel().spec["words"].keys() == used
+
+
+def test_each_step_shows_the_cart_as_it_was_then():
+    phones = [step["devices"][0] for step in cart_panel(merge="counter").view["guide"]]
+    assert [phone["rows"][0]["quantity"] for phone in phones] == [1, 1, 2, 3] and "wrong" not in phones[-1]
+    assert cart_panel().view["guide"][-1]["devices"][0]["wrong"] == "✗ Should be milk\xa0×3"

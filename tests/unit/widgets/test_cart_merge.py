@@ -287,3 +287,8 @@ def test_every_state_of_an_item_has_a_look():
     seen = {state for seed in range(200) for merge in MERGES
             for state in standings(Run(-3).play(random_steps(seed)).last, merge).values()}  # fmt: skip
     assert seen == {ABSENT, BACK, LOST, module.KEPT, module.GONE, module.PRESENT}
+
+
+def test_the_key_step_is_the_merge_that_loses_items():
+    (key,) = (step for step in cart_merge_panel().view["guide"] if step["key"])
+    assert key["spot"] == "lww" and "Lost items: C, D." in key["text"]

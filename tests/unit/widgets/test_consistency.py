@@ -271,3 +271,8 @@ def test_the_largest_history_has_its_verdicts():
     ]
     view = view_for(*writes, *reads)
     assert "error" not in view and len(view["operations"]) == view["most"] == module.OPERATIONS_MAX
+
+
+def test_the_key_step_is_the_read_that_violates_the_guarantee():
+    steps = history_panel(part="sessions").view["guide"]
+    assert [step["text"] for step in steps if step["key"]] == ["Ann reads x and finds nothing."]

@@ -352,3 +352,8 @@ def test_every_word_of_the_picture_is_in_its_words():
     assert used <= words.keys()
     fates = {name + suffix for name in ("deliver", "drop", "duplicate") for suffix in ("", "_message")}
     assert words.keys() == used | fates | {"own", "naive", "lean"}
+
+
+def test_the_steps_show_what_a_duplicate_does():
+    for kind, total in (("PNCounter", 8), ("SummedCounter", 11)):
+        assert crdt_panel(kind).view["guide"][-1]["text"] == f"B has 8, merges in 3, and gets {total}."

@@ -201,7 +201,7 @@ def test_the_panel_speaks_the_language_and_is_plain_json(language):
 def test_every_word_of_the_picture_is_in_its_words():
     source = (WIDGETS / "picture.js").read_text("utf-8")
     used = set(re.findall(r"words\.(\w+)", source)) | {"measured", "wars", "bound"}  # the three keys of the chart
-    assert quorum_panel().spec["words"].keys() == used
+    assert quorum_panel().spec["words"].keys() == used | {"write_set", "read_set", "ok", "violated", "unknown"}
 
 
 def test_the_chart_is_remembered_while_steps_are_added():
@@ -211,3 +211,11 @@ def test_the_chart_is_remembered_while_steps_are_added():
         panel.params = {**panel.params, "steps": steps}
         assert [call["do"] for call in panel.view["calls"]] == [step["do"] for step in steps]
     assert measured.cache_info().misses == known
+
+
+def test_the_example_read_is_stale_only_without_overlap():
+    for size, stale in ((1, 10), (2, 0)):
+        last = quorum_panel(w=size, r=size).view["guide"][-1]
+        wrote, asked = ({one["name"] for one in last["nodes"] if one.get(key)} for key in ("in_write", "in_read"))
+        assert len(wrote) == len(asked) == size and wrote.isdisjoint(asked) == bool(stale)
+        assert last["tally"] == f"Stale reads: {stale} of 80"

@@ -144,4 +144,10 @@ def test_every_word_of_the_picture_is_in_its_words():
     source = PICTURE.read_text("utf-8")
     words = resolution_panel().spec["words"]
     used = set(re.findall(r"words\.(\w+)", source))
-    assert words.keys() == used | set(METHODS)
+    assert words.keys() == used | {"concurrent", "before"}
+
+
+def test_the_steps_say_which_value_survives():
+    for skew, value in ((0, 15), (-5, 13)):
+        last = resolution_panel(skew=skew).view["runs"][0]["guide"][-1]
+        assert last["key"] and last["text"].endswith(f"higher timestamp, {value}.")

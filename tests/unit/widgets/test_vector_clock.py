@@ -89,7 +89,7 @@ def test_seven_of_the_twelve_labels_of_the_textbook_are_wrong():
     wrong = {event["name"] for event in view["events"] if event["wrong"]}
     assert wrong == {"A3", "A4", "B2", "B3", "B4", "C3", "C4"}
     assert view["answers"]["labels"]["answer"] == "7"
-    assert "B2 [1,2,0] → [2,2,0]" in view["answers"]["labels"]["because"]
+    assert view["guide"][0]["spot"] == "B2" and view["guide"][0]["text"].endswith("[2,2,0].")
     assert {r["label"]: r["values"] for r in view["numbers"]}["Wrong vectors"] == [7]
 
 
@@ -296,7 +296,7 @@ def test_every_word_of_the_picture_is_in_its_words():
     source = PICTURE.read_text("utf-8")
     words = vector_clock_panel().spec["words"]
     used = set(re.findall(r"words\.(\w+)", source))
-    computed = {"look", "send", "remove", "mark", "erase", "past", "future", "concurrent", "chain"}
+    computed = {"look", "send", "remove", "mark", "erase", "before", "after", "concurrent"}
     computed |= {f"kind_{kind}" for kind in ("local", "send", "receive")}
     computed |= {f"how_{tool}" for tool in ("look", "send", "remove")}
     assert used <= words.keys() and words.keys() == used | computed
@@ -308,3 +308,11 @@ def test_a_picture_may_be_full():
     events = [e | {"from": sender} if e["p"] != "A" and e["at"] == 4 else e for e in full]
     view = ask(vector_clock_panel(n=5), events=events, pair=[at("A", 0), at("E", 8)])
     assert "error" not in view and len(view["events"]) == 45
+
+
+def test_the_steps_follow_the_clock_and_the_marked_events():
+    steps = vector_clock_panel().view["guide"]
+    assert steps[1]["text"].startswith("B receives [2,0,0]") and steps[1]["text"].endswith("[2,2,0].")
+    assert "event 1 isn't among them" in steps[3]["text"]
+    steps = vector_clock_panel(clocks="lamport", pair=[at("A", 0), at("C", 6)]).view["guide"]
+    assert steps[1]["text"].endswith(": 3.") and "including event 1" in steps[3]["text"]

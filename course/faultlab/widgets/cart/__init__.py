@@ -25,7 +25,7 @@ from faultlab.i18n import N_, _
 from faultlab.models.cart import CounterCart, LastWriterCart, UnionCart
 from faultlab.models.clocks import VectorClock
 from faultlab.widgets.kit.panel import choice, number, outcome, preset, question, slider
-from faultlab.widgets.kit.steps import Step, StepsPanel
+from faultlab.widgets.kit.steps import Step, StepsPanel, _captions
 
 PHONE, TABLET = DEVICES = ("phone", "tablet")
 SERVER = "server"
@@ -37,7 +37,7 @@ ADD, FEWER, SET, REMOVE, OFFLINE, ONLINE = "add", "fewer", "set", "remove", "off
 CHANGES = (ADD, FEWER, SET, REMOVE)
 
 TITLES = {
-    LWW: N_("LWW (whole cart)"),
+    LWW: N_("Last writer wins"),
     UNION: N_("Union (Dynamo)"),
     COUNTER: N_("Counters"),
     EVERY: N_("Change log"),
@@ -396,10 +396,8 @@ class CartPanel(StepsPanel):
                 choice("merge", _("Merge strategy"), LWW, kinds, menu=True),
                 slider("skew", _("Tablet clock skew"), 0, -SKEW_MAX_S, SKEW_MAX_S, 1, _("s")),
             ],
-            "reading": _(
-                "Time runs left to right. Arrows show syncs with the server, and a dashed line means the device is "
-                "offline."
-            ),
+            "reading": _("Arrows are syncs with the server, and a dashed line means the device is offline."),
+            "featured": "merge",
             "presets": self._presets(),
             "words": self._words(),
         }
@@ -452,8 +450,7 @@ class CartPanel(StepsPanel):
         )
         return [
             preset("both_add", _("Concurrent additions"),
-                   _("The customer wanted 3 cartons, but LWW and a union each drop one addition. Try the other "
-                     "strategies."),
+                   _("The customer wanted 3 cartons, but LWW and a union each drop one addition."),
                    self._how_many(both, "both", "2", "3"), **own),
             preset("removed", _("Concurrent add and remove"),
                    _(
@@ -470,14 +467,13 @@ class CartPanel(StepsPanel):
                     "chose."),
                    self._how_many(sets, "sets", "3", "5", "6"),
                    steps=both_set(), **({"merge": COUNTER} | own)),
-            preset("asks", _("Manual resolution"),
+            preset("asks", _("Change log"),
                    _(
                     "Only the customer knows which quantity is right. Choose one on either device and watch the "
                     "other update."),
                    asked, steps=both_set(), **({"merge": EVERY} | own)),
             preset("later", _("Slow tablet clock"),
-                   _("The slow clock gives the later edit a lower timestamp. Set the skew to 0, and LWW loses the "
-                     "tea instead."),
+                   _("The slow clock gives the later edit a lower timestamp."),
                    which, merge=LWW, skew=-5, steps=later_loses()),
         ]  # fmt: skip
 
@@ -485,14 +481,13 @@ class CartPanel(StepsPanel):
     def _words() -> dict[str, Any]:
         return {
             "connected": _("Online devices"),
-            "clock": _("skew {n} s"),
             "online": _("online"),
             "offline": _("offline"),
             "add": _("{at}: increase the quantity of {item}"),
             "fewer": _("{at}: decrease the quantity of {item}"),
             "remove": _("{at}: remove {item}"),
             "set_to": _("New quantity"),
-            "asks": _("Choose a quantity of {item}"),
+            "asks": _("How much {item}?"),
             "settle": _("{at}: set the quantity of {item} to {n}"),
             "unsent": _("Not synced: {listed}"),
             "all_sent": _("All changes synced"),
@@ -503,7 +498,15 @@ class CartPanel(StepsPanel):
     def compute(self, params: Mapping[str, Any]) -> dict[str, Any]:
         merge, steps = params["merge"], params["steps"]
         run, yardstick = played(merge, steps, params["skew"], self.learner), meant(merge, steps)
+        pauses = [i for i in range(1, len(steps)) if (steps[i]["do"] in CHANGES) != (steps[i - 1]["do"] in CHANGES)]
+        guide = _captions([_action(step) for step in steps], pauses)
+        for one in guide:
+            done = steps[: one["at"]]
+            earlier = played(merge, done, params["skew"], self.learner)
+            one["devices"] = [screen(earlier, meant(merge, done), name) for name in DEVICES]
         return {
+            "guide": guide,
+            "strategy": _(TITLES[merge]),
             "devices": [screen(run, yardstick, name) for name in DEVICES],
             "server": contents(run.last[SERVER]["items"]),
             "server_title": _(DEVICE_TITLES[SERVER]),
@@ -529,6 +532,8 @@ def screen(run: Run, yardstick: Run, name: str) -> dict[str, Any]:
         questions.append({"item": item, "title": _(ITEM_TITLES.get(item, item)), "quantities": asked})
     unsent = [label_of(run.done[i]) for i in frame["unsent"]]
     shown = {"name": name, "title": _(DEVICE_TITLES[name]), "online": frame["online"]}
+    if any(gone_wrong(run, yardstick, name).values()):
+        shown["wrong"] = _("✗ Should be {items}", items=meant_contents(yardstick, name))
     return {**shown, "rows": rows, "questions": questions, "unsent": unsent}
 
 
@@ -633,13 +638,16 @@ def summary(run: Run, yardstick: Run) -> str:
     return " ".join([*parts, _("Unresolved conflicts: {n}.", n=open_)])
 
 
+def _action(step: Mapping[str, Any]) -> str:
+    do, at, item = step["do"], step["at"], step.get("item")
+    title = _(ITEM_TITLES[item]) if item else ""
+    return _(_STEP_TEXTS[do], device=_(DEVICE_TITLES[at]), item=title, n=step.get("quantity"))
+
+
 @old_signature(lambda n, step, frame: f"{n}. {in_words(step, frame)}")
 def in_words(step: Mapping[str, Any], frame: Mapping[str, Any]) -> str:
     """A step, and what the devices show after it."""
-    do, at, item = step["do"], step["at"], step.get("item")
-    title = _(ITEM_TITLES[item]) if item else ""
-    text = _(_STEP_TEXTS[do], device=_(DEVICE_TITLES[at]), item=title, n=step.get("quantity"))
-    parts = [text, _("This step has no effect.") if step["idle"] else _carts_text(frame)]
+    parts = [_action(step), _("This step has no effect.") if step["idle"] else _carts_text(frame)]
     conflicts = [_(ITEM_TITLES[one]) for one in ITEMS if any(one in frame[name]["conflicts"] for name in DEVICES)]
     if conflicts:
         parts.append(_("Items with conflicting quantities: {listed}.", listed=", ".join(conflicts)))

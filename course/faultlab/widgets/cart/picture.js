@@ -1,12 +1,10 @@
-// The picture of the cart: what was done and sent on phone, server and tablet, from left to right, and at the end of each line
-// what is there now.
+// The picture of the cart: what the phone and the tablet did, from left to right, and below that their two screens.
 
-import { arrowHead, cover, fitting, inLines, makePressable, mark, marks, round, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
+import { drawShape } from "../kit/_cluster/view.js";
+import { arrowHead, clipped, makePressable, mark, marks, round, setAttributes, SHAPES, shapes, widthOf } from "../kit/drawing.js";
 
-const LINES = { phone: 118, server: 226, tablet: 334 };
-const SCREEN = { width: 250, share: 0.4, height: 194, pad: 12, head: 34, row: 26 };
-const TOPS = { phone: 0, server: 204, tablet: 258 };
-const LABELS = { row: 16, most: 6, titles: 66 };
+const SCREEN = { width: 290, height: 178, pad: 12, head: 34, row: 26 };
+const LABELS = { row: 16, most: 6, titles: 76 };
 
 // ---- what can be done next; which item on which device, the browser alone knows
 
@@ -38,21 +36,21 @@ function actions(view, ctx) {
 
 // ---- what was done, and what was sent
 
-// Labels that would overlap go on several levels. On a phone, the timeline is as tall as they need, and the screens go below it.
+// Labels that would overlap go on several levels. The timeline is as tall as they need.
 function timelineOf({ steps }, right, narrow) {
   const widest = Math.max(40, ...steps.map(({ label }) => widthOf(label, 600)));
-  const first = Math.max(widest / 2 + 2, narrow ? LABELS.titles : 0);
+  const first = Math.max(widest / 2 + 2, LABELS.titles);
   const apart = Math.min(120, (right - first - widest / 2 - 6) / Math.max(1, steps.length - 1));
   const x = (i) => round(first + i * apart);
   const levels = Math.min(narrow ? Infinity : LABELS.most, Math.ceil((widest + 6) / apart));
   const room = levels * LABELS.row + 12;
-  const lines = narrow ? { phone: room, server: room + 48, tablet: room + 96 } : LINES;
-  return { x, levels, lines, bottom: narrow ? lines.tablet + room + 8 : 0 };
+  const lines = { phone: room, server: room + 52, tablet: room + 104 };
+  return { x, levels, lines, bottom: lines.tablet + room + 8 };
 }
 
-function drawLines(view, ctx, right) {
+function drawLines(view, ctx, right, count) {
   const group = mark(ctx.svg, "g", "lines");
-  const { steps } = view;
+  const steps = view.steps.slice(0, count);
   const { x, levels, lines } = timelineOf(view, right, ctx.narrow);
   mark(group, "path", "server", { d: `M0 ${lines.server}H${right}`, class: "fl-cart-line" });
   for (const name of ["phone", "tablet"]) {
@@ -74,9 +72,11 @@ function drawLines(view, ctx, right) {
     mark(g, "path", "mark", { d: SHAPES[shape ?? "dot"](x(i), y, 4.5), class: shape ? "fl-cart-switch" : "fl-cart-dot" });
     mark(g, "text", "label", { x: x(i), y: y + way * (out + 16) + 4, "text-anchor": "middle", class: `fl-halo ${shape ? "fl-soft" : "fl-strong"}` }, step.label);
   });
-  const titles = ctx.narrow ? [...view.devices, { name: "server", title: view.server_title }] : [];
-  marks(group, "titles", titles, ({ name }) => name, (g, { name, title }) =>
-    mark(g, "text", "title", { x: 0, y: lines[name] + (name === "phone" ? 18 : -9), class: "fl-soft" }, title));
+  marks(group, "titles", view.devices, ({ name }) => name, (g, { name, title }) =>
+    mark(g, "text", "title", { y: lines[name] + (name === "phone" ? 16 : -7), class: "fl-strong" }, title));
+  drawShape(mark(group, "g", "node", { transform: `translate(28 ${lines.server})` }), { text: view.server_title, hue: 1 }, 27);
+  const holds = ctx.simple || !ctx.revealed ? view.strategy : view.server;
+  mark(group, "text", "holds", { x: right / 2 + 24, y: lines.server - 7, "text-anchor": "middle", class: "fl-strong fl-halo" }, holds);
 }
 
 // A device's line is dashed as long as it is offline.
@@ -100,32 +100,31 @@ function drawScreen(g, device, { view, ctx, left, top, width }) {
   const { words } = ctx;
   const { pad } = SCREEN;
   const inner = width - 2 * pad;
-  setAttributes(g, { transform: `translate(${left} ${top + TOPS[device.name]})` });
+  setAttributes(g, { transform: `translate(${left} ${top})`, "data-spot": ctx.step?.key && "latest" });
   mark(g, "rect", "case", { x: 1, y: 1, width: width - 2, height: SCREEN.height - 2, rx: 14, class: `fl-cart-case ${device.online ? "" : "fl-cart-alone"}` });
   mark(g, "text", "name", { x: pad, y: 23, class: "fl-big" }, device.title);
-  const clock = device.name === "tablet" && ctx.params.skew ? ctx.say(words.clock, { n: `${ctx.params.skew > 0 ? "+" : "−"}${Math.abs(ctx.params.skew)}` }) : "";
-  mark(g, "text", "clock", { x: round(pad + widthOf(device.title, 600, 15) + 8), y: 23, class: "fl-soft" }, clock);
-  mark(g, "text", "online", { x: width - pad, y: 23, "text-anchor": "end", class: "fl-soft" }, device.online ? `● ${words.online}` : `✕ ${words.offline}`);
-  const answer = mark(g, "g", "answer", { class: "fl-answer" });
+  const answer = mark(g, "g", "answer", { class: view.guide.length < 2 && "fl-answer" });
   const now = chosen(view, ctx);
   marks(answer, "rows", device.rows, ({ item }) => item, (one, row, i) => {
     const y = SCREEN.head + i * SCREEN.row;
     const asked = device.questions.some(({ item }) => item === row.item);
-    const is = now.device === device && now.row === row;
+    const is = !ctx.simple && now.device === device && now.row === row;
     mark(one, "rect", "room", { x: pad - 5, y, width: inner + 10, height: SCREEN.row - 2, rx: 6 });
     mark(one, "text", "item", { x: pad + 2, y: y + 16, class: row.quantity ? "fl-strong" : "fl-soft" }, row.title);
     mark(one, "text", "quantity", { x: width - pad - 4, y: y + 17, "text-anchor": "end", class: row.quantity ? "fl-big" : "fl-soft" }, `${row.quantity}${asked ? " ?" : ""}`);
+    const units = Array.from({ length: Math.min(row.quantity, ctx.narrow ? 0 : view.quantity_max) }, (_, k) => [90 + k * 17, y + 12]);
+    mark(one, "path", "units", { d: shapes("dot", units, 6.5), class: `fl-node-shape fl-hue-${i + 1}` });
     one.flClass = `fl-boxed fl-cart-row ${is ? "fl-cart-now" : ""}`;
     makePressable(one, "fl-press", `${device.title}: ${row.title} ${row.quantity}`, () => { ctx.chosen = { at: device.name, item: row.item }; ctx.redraw(); }, { pressed: is });
   });
-  const say = (key, text, y, look) => {
-    const [first = "", ...rest] = inLines(text, inner, 600);
-    marks(answer, key, [first, fitting(rest.join(" "), inner, 600)], (_line, i) => i, (t, line, i) => mark(t, "text", "line", { x: pad, y: y + i * 16, class: look, "data-abridged": true }, line));
-  };
   const below = SCREEN.head + device.rows.length * SCREEN.row + 14;
   drawQuestion(answer, device, { view, ctx, y: below });
-  const { unsent } = device;
-  say("unsent", unsent.length ? `◌ ${ctx.say(words.unsent, { listed: unsent.join(", ") })}` : `✓ ${words.all_sent}`, below + 42, unsent.length ? "fl-strong" : "fl-soft");
+  const { unsent, wrong } = device;
+  const settled = device.online ? words.all_sent : words.offline;
+  const status = unsent.length ? ctx.say(words.unsent, { listed: unsent.join(", ") }) : wrong || settled;
+  const count = device.questions.length ? 1 : 3;
+  const text = count === 1 && status === words.all_sent ? "" : status;
+  clipped(answer, "status", text, { x: pad, y: below + (count > 1 ? 6 : 43), width: inner, count, className: status === wrong ? "fl-strong fl-wrong" : "fl-soft" });
 }
 
 // A device that has heard of two settings asks; its answers are pressed on its screen.
@@ -136,7 +135,7 @@ function drawQuestion(parent, device, { view, ctx, y }) {
   let x = SCREEN.pad;
   const answers = asked ? [...asked.quantities.filter(({ to }) => to), { to: 0 }] : [];
   marks(parent, "settle", answers, ({ to }) => to, (g, { to: n, who }) => {
-    const text = n ? `${n}${who ? ` (${who})` : ""}` : "✕";
+    const text = n ? `${n}${who && !ctx.narrow ? ` (${who})` : ""}` : "✕";
     const width = Math.ceil(widthOf(text)) + 14;
     mark(g, "rect", "box", { x, y: y + 6, width, height: 22, rx: 6 });
     mark(g, "text", "answer", { x: x + width / 2, y: y + 21, "text-anchor": "middle" }, text);
@@ -149,22 +148,17 @@ function drawQuestion(parent, device, { view, ctx, y }) {
 }
 
 export const picture = {
-  height: (width, view, ctx) => timelineOf(view, width, ctx.narrow).bottom + TOPS.tablet + SCREEN.height,
+  height: (width, view, ctx) => timelineOf(view, width, ctx.narrow).bottom + SCREEN.height + 6,
   actions,
 
   draw(view, ctx) {
-    const width = ctx.narrow ? ctx.width : Math.round(Math.max(SCREEN.width, ctx.width * SCREEN.share));
-    const top = ctx.height - TOPS.tablet - SCREEN.height;
-    const left = ctx.width - width;
-    drawLines(view, ctx, ctx.narrow ? width : left);
-    marks(ctx.svg, "screens", view.devices, ({ name }) => name, (g, device) => drawScreen(g, device, { view, ctx, left, top, width }));
-    const server = mark(ctx.svg, "g", "server", { transform: `translate(${left} ${top + TOPS.server})` });
-    mark(server, "rect", "case", { x: 1, y: 0, width: width - 2, height: 44, rx: 6, class: "fl-cart-case" });
-    mark(server, "text", "name", { x: SCREEN.pad, y: 18, class: "fl-strong" }, view.server_title);
-    mark(server, "text", "holds", { x: SCREEN.pad, y: 35, class: "fl-answer" }, view.server);
-    for (const { name } of view.devices) {
-      cover(ctx, { key: `cover-${name}`, x: left + 6, y: top + TOPS[name] + SCREEN.head, width: width - 12, height: SCREEN.height - SCREEN.head - 6 });
-    }
+    const width = Math.min(SCREEN.width, ctx.width / 2 - 12);
+    const top = ctx.height - SCREEN.height - 6;
+    // Until the prediction, the picture stops short of the last step.
+    const step = ctx.revealed ? ctx.step : view.guide.at(-2);
+    drawLines(view, ctx, ctx.width, step?.at);
+    marks(ctx.svg, "screens", step?.devices ?? view.devices, ({ name }) => name, (g, device, i) =>
+      drawScreen(g, device, { view, ctx, left: ctx.width / 2 + (i ? 6 : -6 - width), top, width }));
   },
 
   restart(ctx) {

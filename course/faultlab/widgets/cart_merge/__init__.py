@@ -32,6 +32,7 @@ from faultlab.i18n import N_, _, plural_forms
 from faultlab.models.cart import LastWriterCart, UnionCart
 from faultlab.models.crdt import ORSet
 from faultlab.widgets.cart import Immutable, Versioned
+from faultlab.widgets.kit import _guide
 from faultlab.widgets.kit.panel import number, outcome, preset, question, slider, text_number
 from faultlab.widgets.kit.steps import Step, StepsPanel
 
@@ -295,10 +296,7 @@ class CartMergePanel(StepsPanel):
             "controls": [slider("skew", _("EU-West clock skew"), 0, -SKEW_MAX_S, SKEW_MAX_S, 1, _("s"))],
             "presets": self._presets(),
             "words": self._words(),
-            "reading": _(
-                "The diagram shows each region's changes during the partition. The cards below compare three ways "
-                "to merge them."
-            ),
+            "reading": _("The cart splits in two during the partition, and the versions merge when it heals."),
         }
 
     @staticmethod
@@ -344,13 +342,11 @@ class CartMergePanel(StepsPanel):
                    _("LWW discards one region's entire cart. As long as items are only added, a union works as well "
                      "as an OR-Set.")),
             preset("comes_back", _("Deleted item"),
-                   _("A union doesn't record deletions, so B returns from US-East's cart. Click a version to see "
-                     "its metadata."),
+                   _("A union doesn't record deletions, so B returns from US-East's cart."),
                    union, steps=comes_back()),
             preset("clock", _("Slow clock in EU-West"),
-                   _(
-                    "The slow clock gives the later write a lower timestamp. Set the skew to 0, and LWW loses D "
-                    "instead."), clock, skew=-5, steps=clock_behind()),
+                   _("The slow clock gives the later edit a lower timestamp."),
+                   clock, skew=-5, steps=clock_behind()),
             preset("again", _("Item added back"),
                    _(
                     "Adding B back creates a new dot. EU-West never saw that dot, so removing B there doesn't "
@@ -392,6 +388,7 @@ class CartMergePanel(StepsPanel):
             "may_repeat": run.connected and run.sent is not None,
             "picture": picture(run),
             "results": found,
+            "guide": _steps(run, found or []),
             "meant": meant_text(run) if run.connected else "",
             "answers": answers(run),
             "columns": [_(MERGE_TITLES[merge]) for merge in MERGES],
@@ -399,6 +396,18 @@ class CartMergePanel(StepsPanel):
             "summary": summary(run, found),
             "log": [in_words(run, i) for i in range(1, len(run.frames))],
         }
+
+
+def _steps(run: Run, results: Sequence[Mapping[str, Any]]) -> list[_guide.Step]:
+    """The carts before the merge, and then one strategy at a time."""
+    changes = "; ".join(wished(run))
+    text = _("During the partition, each region changes its own cart: {changes}.", changes=changes)
+    steps = [_guide.step(text, cards=0)] if changes else []
+    for i, one in enumerate(results, 1):
+        text = " ".join([f"{one['title']}.", *(line["text"] for line in one["lines"])])
+        kind = one["lines"][0]["kind"]
+        steps.append(_guide.step(text, spot=one["merge"], key=kind in (LOST, BACK), cards=i))
+    return steps
 
 
 def region(run: Run, at: str) -> dict[str, Any]:

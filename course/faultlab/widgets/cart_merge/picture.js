@@ -1,10 +1,10 @@
 // The picture of a cart in two regions: its versions from left to right, which part at the cut and meet at the merge, and below
 // them the three carts: what the merges made, or what the version that is looked at carries.
 
-import { cover, hatch, inLines, makePressable, mark, marks, paragraph, round, SHAPES, widthOf } from "../kit/drawing.js";
+import { inLines, makePressable, mark, marks, paragraph, round, SHAPES, widthOf } from "../kit/drawing.js";
 
 const WAYS = { us: 52, stem: 92, eu: 132, from: 112, bend: 36, step: 200 };
-const CARDS = { meant: 194, top: 232, height: 232, gap: 12, pad: 10, slot: 24, line: 17, lines: 8 };
+const CARDS = { meant: 202, height: 56, gap: 6, pad: 10, slot: 24, line: 16 };
 const NUMBERS = ["①", "②", "③"];
 const SIGNS = { lost: "✕", back: "↩", kept: "?", gone: "?", good: "✓" };
 
@@ -72,8 +72,9 @@ function drawWays(view, ctx, { start, from, end, join, versions }) {
   const last = versions.at(-1).x;
   const stem = after.length && (healed || !cut) ? `M${round(cut ? join : start)} ${WAYS.stem}H${round(last)}` : "";
   mark(group, "path", "ways", { d: `${cut ? side(WAYS.us) + side(WAYS.eu) : ""}${stem}`, class: "fl-cm-way" });
-  mark(group, "rect", "band", { x: from, y: WAYS.stem - 7, width: cut ? round(end - from) : 0, height: 14, fill: hatch(ctx, "cm"), display: cut ? null : "none" });
-  mark(group, "text", "no-link", { x: round((from + end) / 2), y: WAYS.stem + 4, "text-anchor": "middle", class: "fl-strong fl-halo" }, cut ? ctx.words.no_link : "");
+  const zigzag = Array.from({ length: cut ? Math.ceil((end - from) / 9) : 0 }, (_, i) => `${from + i * 9},${WAYS.stem + (i % 2 ? 4 : -4)}`);
+  mark(group, "polyline", "barrier", { points: zigzag.join(" "), class: "fl-cm-barrier" });
+  mark(group, "text", "no-link", { x: round((from + end) / 2), y: WAYS.stem + 4, "text-anchor": "middle", class: "fl-strong fl-wrong fl-halo fl-cm-partition" }, cut ? ctx.words.no_link : "");
   mark(group, "path", "ghost", { d: cut && !healed ? SHAPES.diamond(join, WAYS.stem, 9) : "", class: "fl-cm-node fl-cm-ghost" });
   // The name of a side carries its cart at the end of the cut.
   marks(group, "sides", cut ? view.regions : [], ({ name }) => name, (g, { name, title, clock }) => {
@@ -128,10 +129,10 @@ function drawVersion(g, { one, x, y }, i, { view, ctx, places, now }) {
 
 // ---- the three carts
 
-function linesOf(card, width) {
-  return card.lines.flatMap(({ kind, text }) => {
+function linesOf(lines, width) {
+  return lines.flatMap(({ kind, text }) => {
     const look = { lost: "fl-strong fl-wrong", back: "fl-strong fl-wrong", good: "fl-strong fl-good", why: "fl-soft" }[kind] ?? "fl-strong";
-    return inLines(`${SIGNS[kind] ?? ""} ${text}`.trim(), width - 2 * CARDS.pad, kind === "why" ? 400 : 600).map((line) => ({ line, look }));
+    return inLines(`${SIGNS[kind] ?? ""} ${text}`.trim(), width - 6, kind === "why" ? 400 : 600).map((line) => ({ line, look }));
   });
 }
 
@@ -139,34 +140,27 @@ const versionsOf = ({ root, apart, after }) => [root, ...apart, ...after];
 // Without a merge, some version is always selected.
 const selected = (view, ctx) => versionsOf(view.picture).find(({ n }) => n === ctx.chosen) ?? (view.results ? null : versionsOf(view.picture).at(-1));
 
-// The caption and the cards. They're side by side, or on a phone, stacked and as tall as their text.
+// One row for each merge, as tall as its text. On a phone, the opening view leaves the reasons to the guided steps.
 function cardsOf(width, view, ctx) {
   const now = selected(view, ctx);
   const said = now ? ctx.say(ctx.words.version, { n: now.n, what: titleOf(now, view, ctx) }) + (view.results ? "" : `. ${ctx.words.choose}`) : view.meant;
-  const lines = inLines(said, width, 600).length;
-  let below = CARDS.meant + 17 * lines + 6;
-  const cards = (now?.cards ?? view.results).map((one, i) => {
-    const wide = (width - 2 * CARDS.gap) / 3;
-    if (!ctx.narrow) return { one, x: i * (wide + CARDS.gap), y: CARDS.top, wide, height: CARDS.height, head: 46, most: CARDS.lines };
-    const card = { one, x: 0, y: below, wide: width, height: 82 + linesOf(one, width).length * CARDS.line, head: 30, most: Infinity };
-    below += card.height + 8;
+  const [left, first] = ctx.narrow ? [176, 34] : [240, 24];
+  let bottom = CARDS.meant + 17 * inLines(said, width, 600).length - 8;
+  const cards = (now?.cards ?? view.results).map((one) => {
+    const lines = linesOf(one.lines.filter(({ kind }) => kind !== "why" || now || !ctx.simple || !ctx.narrow), width - left);
+    const card = { one, lines, left, first, width, y: bottom, height: Math.max(CARDS.height, first + lines.length * CARDS.line - 10) };
+    bottom += card.height + CARDS.gap;
     return card;
   });
-  return { said, y: CARDS.meant + (lines > 1 ? 8 : 18), cards, bottom: cards.at(-1).y + cards.at(-1).height };
+  return { said, cards, bottom };
 }
 
-function drawCard(g, { one, x, y, wide, height, head, most }, i) {
-  const inner = wide - 2 * CARDS.pad;
-  const bad = one.lines.some(({ kind }) => kind === "lost" || kind === "back");
-  mark(g, "rect", "case", { x: round(x + 1), y, width: round(wide - 2), height, rx: 10, class: `fl-cm-card ${bad ? "fl-cm-wrong" : ""}` });
-  paragraph(g, "title", `${NUMBERS[i]} ${one.title}`, { x: round(x + CARDS.pad), y: y + 20, width: inner, className: "fl-strong" });
-  const top = y + head;
-  const apart = (inner - CARDS.slot) / (one.slots.length - 1);
-  marks(g, "slots", one.slots, ({ item }) => item, (slot, { item, state }, k) => drawSlot(slot, item, state, round(x + CARDS.pad + k * apart), top));
-  const lines = linesOf(one, wide);
-  // More than there is room for stands among the words.
-  if (lines.length > most) lines.splice(most - 1, Infinity, { line: "…", look: "fl-soft" });
-  marks(g, "lines", lines, (_line, k) => k, (t, { line, look }, k) => mark(t, "text", "line", { x: round(x + CARDS.pad), y: top + 58 + k * CARDS.line, class: look }, line));
+function drawCard(g, { one, lines, left, first, width, y, height }, i, shown) {
+  const bad = shown && one.lines.some(({ kind }) => kind === "lost" || kind === "back");
+  mark(g, "rect", "case", { x: 1, y, width: width - 2, height, rx: 10, "data-spot": bad && one.merge, class: `fl-cm-card ${bad ? "fl-cm-wrong" : ""}` });
+  mark(g, "text", "title", { x: CARDS.pad, y: y + 17, class: "fl-strong" }, `${NUMBERS[i]} ${one.title}`);
+  marks(g, "slots", shown ? one.slots : [], ({ item }) => item, (slot, { item, state }, k) => drawSlot(slot, item, state, CARDS.pad + k * (CARDS.slot + 3), y + 25));
+  marks(g, "lines", shown ? lines : [{ line: "?", look: "fl-soft" }], (_line, k) => k, (t, { line, look }, k) => mark(t, "text", "line", { x: left, y: y + first + k * CARDS.line, class: look }, line));
 }
 
 // A place for each item, the same in all three, so that they can be compared: there, not there, lost, back again, or in question.
@@ -175,8 +169,7 @@ function drawSlot(g, item, state, x, y) {
   const there = state === "present" || state === "back" || state === "kept";
   mark(g, "rect", "box", { x, y, width: size, height: size, rx: 5, class: `fl-cm-slot fl-cm-${state}` });
   mark(g, "path", "gone", { d: state === "lost" ? `M${x + 3} ${y + size - 3}l${size - 6} ${6 - size}` : "", class: "fl-cm-struck" });
-  mark(g, "text", "letter", { x: x + size / 2, y: y + 16.5, "text-anchor": "middle", class: there ? "fl-strong" : "fl-soft fl-halo" }, state === "absent" ? "·" : item);
-  mark(g, "text", "sign", { x: x + size / 2, y: y + size + 14, "text-anchor": "middle", class: "fl-strong" }, SIGNS[state] ?? "");
+  mark(g, "text", "letter", { x: x + size / 2, y: y + 16.5, "text-anchor": "middle", class: there ? "fl-strong" : "fl-strong fl-wrong fl-halo" }, state === "absent" ? "" : item);
 }
 
 export const picture = {
@@ -189,10 +182,10 @@ export const picture = {
     drawWays(view, ctx, places);
     marks(ctx.svg, "versions", places.versions, ({ one }) => one.n, (g, place, i) => drawVersion(g, place, i, { view, ctx, places, now }));
     const answer = mark(ctx.svg, "g", "carts", { class: "fl-answer" });
-    const { said, y, cards, bottom } = cardsOf(ctx.width, view, ctx);
-    paragraph(answer, "said", said, { x: 0, y, width: ctx.width, className: "fl-strong" });
-    marks(answer, "cards", cards, ({ one }) => one.merge, drawCard);
-    cover(ctx, { x: 1, y: CARDS.meant, width: ctx.width - 2, height: bottom - CARDS.meant });
+    const { said, cards } = cardsOf(ctx.width, view, ctx);
+    paragraph(answer, "said", said, { x: 0, y: CARDS.meant, width: ctx.width, className: "fl-strong" });
+    const count = ctx.revealed ? ctx.step?.cards ?? cards.length : 0;
+    marks(ctx.svg, "cards", cards, ({ one }) => one.merge, (g, card, i) => drawCard(g, card, i, i < count));
   },
 
   restart(ctx) {

@@ -34,6 +34,7 @@ from faultlab.sim.history import (
 )
 from faultlab.widgets.consistency.complaints import judged
 from faultlab.widgets.kit.panel import Panel, hidden_list, number, outcome, part, preset, question
+from faultlab.widgets.kit.steps import _captions
 
 CLIENTS, KEYS = "ABCD", "xyz"
 MOMENTS, VALUES, OPERATIONS_MAX = 14, 4, 16
@@ -245,10 +246,7 @@ class HistoryPanel(Panel):
             "parts": {"sessions": self._sessions()},
             "words": self._words(),
             "views": {"run": _("History")},
-            "reading": _(
-                "Filled bars are writes, and outlined bars are reads. Drag a bar to move it, or drag its "
-                "handle to resize it."
-            ),
+            "reading": _("Each bar is one operation, from request to response, and ∅ means no value."),
         }
 
     def _sessions(self) -> dict[str, Any]:
@@ -258,15 +256,12 @@ class HistoryPanel(Panel):
             ["run", "words"],
             title=_("The four session guarantees"),
             question=complaints()[0]["question"],
-            reading=_("Each bar is an operation: x=1 is a write, x→1 is a read that sees it, and x→∅ is a read that "
-                      "misses it."),
             words=self._words() | {
                 "names": {name: _title(name) for name in PROMISES},
                 "promises": {name: _(text) for name, text in PROMISES.items()},
                 "people": {name: _(text) for name, text in PEOPLE.items()},
                 "own": _("{name}'s operation"),
                 "key": _("Data item"),
-                "kept": _("Not violated"),
                 "signs": self._words()["signs"][3:],
             },
             plain=True,
@@ -278,19 +273,13 @@ class HistoryPanel(Panel):
             preset(
                 "turns",
                 _("No overlap"),
-                _(
-                    "Every read returns the latest write, so all the models hold. Move the bars to see which one "
-                    "fails first."
-                ),
+                _("Every read returns the latest write, so all the models hold."),
                 question=_which("linearizable", "sequential"),
             ),
             preset(
                 "stale",
                 _("Stale read"),
-                _(
-                    "Sequential consistency allows stale reads. Drag B's first read to overlap the write, and both "
-                    "models hold."
-                ),
+                _("Sequential consistency ignores real time, so it allows stale reads."),
                 question=_which("linearizable", "sequential"),
                 operations=written("A x=1 0-3", "B x>0 5-7", "B x>1 9-11"),
             ),
@@ -357,6 +346,8 @@ class HistoryPanel(Panel):
             "own": _("Client {name}'s operation"),
             "write": _("Write"),
             "read": _("Read"),
+            "blamed": _("✗ violation"),
+            "missed": _("Finds nothing"),
             "key": _("Register"),
             "value": _("Value"),
             "remove": _("Remove"),
@@ -382,7 +373,15 @@ class HistoryPanel(Panel):
 
     def compute(self, params: Mapping[str, Any]) -> dict[str, Any]:
         editor = Editor(params["operations"], self.sessions)
+        order = sorted(range(len(editor.history)), key=lambda i: editor.history[i].called_s)
+        listed = [params["operations"][i] for i in order]
+        reads = [i for i, item in enumerate(listed, 1) if item["kind"] == READ]
+        guide = _captions([_sentence(item, self.sessions) for item in listed], [1, *reads])
+        blamed = [order.index(i) for one in editor.verdicts.values() if not one.ok for i in one.operations]
+        key = next(one for one in guide if one["at"] > max(blamed, default=len(order) - 1))
         return {
+            "order": order,
+            "guide": [one | {"key": one is key} for one in guide],
             "operations": [
                 {**item, "text": label(operation)}
                 for item, operation in zip(params["operations"], editor.history, strict=True)
@@ -409,6 +408,14 @@ class HistoryPanel(Panel):
             "log": [_verdict_text(editor, name) for name in editor.verdicts],
             "notice": None,
         }
+
+
+def _sentence(item: Mapping[str, Any], people: bool) -> str:
+    text = N_("{who} reads {key} and gets {value}.") if item["value"] else N_("{who} reads {key} and finds nothing.")
+    if item["kind"] == WRITE:
+        text = N_("{who} writes {key} = {value}.")
+    client = item["client"]
+    return _(text, who=_(PEOPLE[client]) if people else client, key=item["key"], value=item["value"])
 
 
 def complaints() -> list[dict[str, Any]]:

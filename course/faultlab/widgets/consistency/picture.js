@@ -1,11 +1,13 @@
 // A history as bars that are dragged, and below it the map of the models with the verdict of each. With `spec.plain` the clients are
 // people, and below stand the four promises to one of them.
 
+import { drawShape } from "../kit/_cluster/view.js";
 import { arrowHead, cover, draggable, fitting, grip, html, inLines, isNarrow, line, makePressable, mark, marks, paragraph, round, scale, setAttributes } from "../kit/drawing.js";
 
-const HISTORY = { top: 16, lane: 42, bar: 24, left: 28, bottom: 186 };
+const HISTORY = { top: 16, lane: 42, bar: 24, left: 48, bottom: 186 };
+const openingLanes = (ctx) => (ctx.narrow ? { top: 34, lane: 76, bar: 36 } : { top: 36, lane: 92, bar: 44 });
 const REASON_Y = 204;
-const MAP = { top: 234, row: 46, box: 28, frame: 19, guarantee: 36, height: 480 };
+const MAP = { top: 234, row: 42, box: 28, frame: 19, guarantee: 36, height: 464 };
 // Where a model stands on the map: the middle of its box as a share of the width, and its row. Stronger is higher.
 const STANDS = {
   linearizable: [0.45, 0], sequential: [0.45, 1], "causal convergence": [0.25, 2], "causal memory": [0.65, 2], PRAM: [0.8, 3],
@@ -14,7 +16,7 @@ const STANDS = {
 // On a phone, the session guarantees are a list, and the map moves down as far as the longest verdict needs.
 const NARROW = { top: 204, row: 54, box: 36, pitch: 33, height: 578, covered: 280 };
 const NARROW_SHARES = { linearizable: 0.5, sequential: 0.5, "causal convergence": 0.25, "causal memory": 0.75, causal: 0.42, PRAM: 0.88 };
-const PROMISES = { top: 192, row: 46, share: 0.47 };
+const VERDICT_PX = 46;
 const SIGN = { ok: "✓", violated: "✗", unknown: "?" };
 
 // ---- what can be done: the browser alone knows which operation is chosen, and which model is looked at
@@ -22,6 +24,9 @@ const SIGN = { ok: "✓", violated: "✗", unknown: "?" };
 const chosenOf = (ctx) => Math.min(ctx.chosen ?? 0, ctx.params.operations.length - 1);
 
 const nameOf = (ctx, client) => ctx.words.people?.[client] ?? client;
+const clientsOf = (view, ctx) => view.clients.filter((name) => !ctx.simple || view.operations.some(({ client }) => client === name));
+const modelsOf = (view, ctx) => (ctx.simple && !ctx.spec.plain ? ctx.question().name.split("/") : Object.keys(ctx.words.promises ?? view.models));
+const isJudged = (ctx) => ctx.revealed && (!ctx.step || ctx.step.final);
 
 function look(ctx, what) {
   Object.assign(ctx, what);
@@ -76,25 +81,32 @@ function roomOf(own, ctx) {
 
 function drawHistory(view, ctx) {
   const { words, say } = ctx;
-  const left = HISTORY.left + (ctx.spec.plain ? 24 : 0);
-  const x = scale(0, view.moments, left, ctx.width - 8);
-  const yOf = (client) => HISTORY.top + view.clients.indexOf(client) * HISTORY.lane;
-  marks(ctx.svg, "clients", view.clients, (name) => name, (g, name) => {
-    const y = yOf(name) + HISTORY.bar / 2;
-    mark(g, "line", "life", { x1: left - 4, x2: ctx.width - 2, y1: y, y2: y, class: "fl-history-life" });
-    mark(g, "text", "name", { x: 2, y: y + 5, class: "fl-big" }, nameOf(ctx, name));
+  const { top, lane, bar } = ctx.simple ? openingLanes(ctx) : HISTORY;
+  const x = scale(0, view.moments, HISTORY.left, ctx.width - 8);
+  const clients = clientsOf(view, ctx);
+  const yOf = (client) => top + clients.indexOf(client) * lane;
+  marks(ctx.svg, "clients", clients, (name) => name, (g, name) => {
+    setAttributes(g, { transform: `translate(20 ${yOf(name) + bar / 2})` });
+    mark(g, "line", "life", { x1: 24, x2: ctx.width - 22, class: "fl-history-life" });
+    drawShape(g, { shape: "client" }, bar * 0.65);
+    mark(g, "text", "name", { y: bar * 0.4 + 14, "text-anchor": "middle", class: "fl-strong" }, nameOf(ctx, name));
   });
   mark(ctx.svg, "text", "time", { x: ctx.width - 2, y: 10, "text-anchor": "end", class: "fl-soft" }, words.time);
-  const told = ctx.revealed ? view.models[lookedAt(view, ctx)] : { operations: [], order: [] };
-  marks(ctx.svg, "bars", view.operations, (_operation, i) => i, (g, operation, i) => {
+  const told = isJudged(ctx) ? view.models[lookedAt(view, ctx)] : { operations: [], order: [] };
+  const shown = view.order.slice(0, ctx.step?.at);
+  marks(ctx.svg, "bars", view.operations, (_operation, i) => `${i} ${ctx.simple}`, (g, operation, i) => {
     const width = round(x(operation.to) - x(operation.from));
     const blamed = told.operations.includes(i);
     const place = told.order.indexOf(i);
-    setAttributes(g, { transform: `translate(${round(x(operation.from))} ${yOf(operation.client)})` });
-    g.flClass = `fl-history-bar fl-history-${operation.kind}${i === chosenOf(ctx) ? " fl-history-chosen" : ""}${blamed ? " fl-history-blamed" : ""}`;
-    mark(g, "rect", "bar", { width, height: HISTORY.bar, rx: 4, class: "fl-history-body" });
-    mark(g, "text", "word", { x: round(width / 2), y: 16.5, "text-anchor": "middle", class: "fl-strong" }, operation.text);
-    mark(g, "text", "place", { x: round(width / 2), y: 37, "text-anchor": "middle", class: "fl-soft" }, place >= 0 ? String(place + 1) : blamed ? "⚠" : "");
+    g.flClass = `fl-history-bar fl-history-${operation.kind}${i === chosenOf(ctx) && !ctx.simple ? " fl-history-chosen" : ""}${blamed ? " fl-history-blamed" : ""}`;
+    setAttributes(g, { transform: `translate(${round(x(operation.from))} ${yOf(operation.client)})`, class: g.flClass, display: !shown.includes(i) && "none", "data-spot": i === shown.at(-1) && !isJudged(ctx) && "latest" });
+    mark(g, "rect", "bar", { width, height: bar, rx: 6, class: "fl-history-body" });
+    const middle = { x: round(width / 2), "text-anchor": "middle" };
+    mark(g, "text", "word", { ...middle, y: bar / 2 + 5, class: ctx.simple && !ctx.narrow ? "fl-big" : "fl-strong" }, operation.text);
+    let note = place >= 0 ? `#${place + 1}` : "";
+    if (blamed) note = ctx.simple && !ctx.narrow ? words.blamed : "⚠";
+    mark(g, "text", "place", { ...middle, y: bar + 14, class: blamed ? "fl-wrong" : "fl-soft" }, note);
+    if (ctx.simple) return mark(g, "text", "kind", { ...middle, y: -6 }, operation.value || ctx.narrow ? words[operation.kind] : words.missed);
     listen(g, i, ctx);
     const [low, high] = roomOf(operation, ctx);
     const length = operation.to - operation.from;
@@ -106,7 +118,7 @@ function drawHistory(view, ctx) {
     });
   });
   const own = view.operations[chosenOf(ctx)] ?? view.operations[0];
-  draggable(grip(ctx.svg, "end", x(own.to), yOf(own.client) + HISTORY.bar / 2, 30), {
+  draggable(grip(mark(ctx.svg, "g", "grip", { display: ctx.simple && "none" }), "end", x(own.to), yOf(own.client) + HISTORY.bar / 2, 30), {
     label: words.end, text: say(words.span, own), value: own.to, min: own.from + 1, max: roomOf(own, ctx)[1], step: 1, at: x.invert, set: (to) => change(ctx, chosenOf(ctx), { to }),
   });
 }
@@ -122,7 +134,10 @@ function listen(g, index, ctx) {
 // ---- the map
 
 // The weakest model that is violated says most about a history.
-const lookedAt = (view, ctx) => ctx.model ?? Object.keys(view.models).findLast((name) => view.models[name].status === "violated") ?? Object.keys(view.models)[0];
+function lookedAt(view, ctx) {
+  const names = modelsOf(view, ctx);
+  return ctx.model ?? names.findLast((name) => view.models[name].status === "violated") ?? names[0];
+}
 
 const reasonOf = (name, { models }, { words }) => `${words.names[name]}: ${words.status[models[name].status]}. ${models[name].reason}`;
 
@@ -130,7 +145,7 @@ const reasonOf = (name, { models }, { words }) => `${words.names[name]}: ${words
 const reasonHeight = (width, view, ctx) => 17 * Math.max(...Object.keys(view.models).map((name) => inLines(reasonOf(name, view, ctx), width - 4).length));
 
 function drawReason(view, ctx) {
-  const text = ctx.revealed ? reasonOf(lookedAt(view, ctx), view, ctx) : "";
+  const text = ctx.revealed && !ctx.simple ? reasonOf(lookedAt(view, ctx), view, ctx) : "";
   const group = mark(ctx.svg, "g", "reason", { "aria-live": "polite", class: "fl-answer" });
   const [first, ...others] = inLines(text, ctx.width - 4);
   paragraph(group, "lines", ctx.narrow ? text : `${first} ${fitting(others.join(" "), ctx.width - 4)}`, { x: 2, y: REASON_Y, width: ctx.width - 4 });
@@ -163,9 +178,9 @@ function outline(status, width, height) {
   return `M${-w + r} ${-h}H${w - r}a${r} ${r} 0 0 1 ${r} ${r}V${h - r}a${r} ${r} 0 0 1 ${-r} ${r}H${-w + r}a${r} ${r} 0 0 1 ${-r} ${-r}V${-h + r}a${r} ${r} 0 0 1 ${r} ${-r}z`;
 }
 
-function drawMap(view, ctx) {
+function drawMap(parent, view, ctx) {
   const { words, width } = ctx;
-  const group = mark(ctx.svg, "g", "map", { role: "group", "aria-label": words.map, class: "fl-answer" });
+  const group = mark(parent, "g", "map", { role: "group", "aria-label": words.map, class: "fl-answer" });
   // Until the prediction, a phone's picture is too short for the map.
   setAttributes(group, { transform: ctx.narrow ? `translate(0 ${reasonHeight(width, view, ctx)})` : null, display: ctx.narrow && !ctx.revealed ? "none" : null });
   const [first, last] = ["writes follow reads", "read your writes"].map((name) => boxOf(name, width));
@@ -192,38 +207,24 @@ function drawMap(view, ctx) {
   });
 }
 
-// ---- the promises: what each of them says, and whether it was kept
+// ---- the models in question, and whether each one holds
 
-// A verdict is next to its guarantee, or under it on a phone, where the row grows to fit.
-function promiseRows(width, view, { words, narrow, revealed }) {
-  const left = narrow ? 12 : Math.round(width * PROMISES.share);
-  let bottom = PROMISES.top;
-  return Object.entries(words.promises).map(([name, text]) => {
-    const { status, reason } = view.models[name];
-    const told = status === "ok" ? words.kept : status === "violated" ? reason : words.status[status];
-    const lines = revealed ? inLines(`${SIGN[status]}\u00a0${told}`, width - left - 12, 600).slice(0, narrow ? Infinity : 2) : [];
-    const y = bottom;
-    bottom += PROMISES.row + (narrow ? lines.length * 17 + 3 : 0);
-    return { name, text, status, told, lines, left, y, bottom, first: y + (narrow ? 51 : lines.length > 1 ? 17 : 25) };
-  });
-}
+const verdictsTop = (view, ctx) => (ctx.simple ? 14 + clientsOf(view, ctx).length * openingLanes(ctx).lane : REASON_Y + 44);
+const columnsOf = (ctx) => (ctx.simple && !ctx.narrow ? 2 : 1);
 
-function drawPromises(view, ctx) {
-  const { words, width, revealed } = ctx;
-  const half = Math.round(width * PROMISES.share);
-  const room = (ctx.narrow ? width : half) - 16;
-  marks(ctx.svg, "promises", promiseRows(width, view, ctx), ({ name }) => name, (g, { name, text, status, told, lines, left, y, bottom, first }) => {
-    const now = revealed && name === lookedAt(view, ctx) && (status !== "ok" || name === ctx.model);
-    g.flClass = "fl-history-promise";
-    mark(g, "rect", "box", { x: 1, y, width: width - 2, height: bottom - y - 6, rx: 6, class: `fl-history-told${now ? " fl-history-now" : ""}` });
-    mark(g, "text", "name", { x: 12, y: y + 17, class: "fl-strong" }, fitting(words.names[name], room, 600));
-    mark(g, "text", "text", { x: 12, y: y + 33, class: "fl-soft" }, fitting(text, room));
-    marks(g, "told", lines, (_line, n) => n, (one, line_, n) =>
-      mark(one, "text", "line", { x: left, y: first + n * 16, class: `fl-answer ${status === "ok" ? "fl-good" : "fl-strong"}` }, line_));
-    makePressable(g, "fl-press fl-told", `${words.names[name]}: ${revealed ? told : text}`, () => look(ctx, { model: name }), { pressed: now, disabled: !revealed });
+function drawVerdicts(names, view, ctx) {
+  const { words } = ctx;
+  const columns = columnsOf(ctx);
+  const width = ctx.width / columns;
+  marks(ctx.svg, "verdicts", names, (name) => name, (g, name, i) => {
+    const status = isJudged(ctx) ? view.models[name].status : "unknown";
+    const result = isJudged(ctx) ? words.status[status] : "";
+    setAttributes(g, { transform: `translate(${(i % columns) * width} ${verdictsTop(view, ctx) + Math.floor(i / columns) * VERDICT_PX})` });
+    mark(g, "rect", "box", { x: 3, width: width - 6, height: VERDICT_PX - 6, rx: 8, class: "fl-history-box" });
+    mark(g, "text", "name", { x: 12, y: 17, class: "fl-strong" }, `${SIGN[status]} ${words.names[name]}`);
+    mark(g, "text", "text", { x: 12, y: 33 }, fitting(words.promises?.[name] ?? result, width - 16));
+    makePressable(g, `fl-press fl-told fl-history-is-${status}`, `${words.names[name]}: ${result}`, () => look(ctx, { model: name }), { pressed: name === ctx.model, disabled: !ctx.revealed });
   });
-  const parent = mark(ctx.svg, "g", "lid", { display: ctx.narrow ? "none" : null });
-  cover(ctx, { parent, x: half - 8, y: PROMISES.top + 4, width: width - half, height: 4 * PROMISES.row - 14 });
 }
 
 // The arrows from a model to what it implies by itself, not only through another one. One that implies all session guarantees
@@ -241,7 +242,7 @@ function arrowsFrom(strong, weaker, view, width) {
 
 export const picture = {
   height(width, view, ctx) {
-    if (ctx.spec.plain) return promiseRows(width, view, ctx).at(-1).bottom;
+    if (ctx.simple || ctx.spec.plain) return verdictsTop(view, ctx) + modelsOf(view, ctx).length / columnsOf(ctx) * VERDICT_PX;
     if (!ctx.narrow) return MAP.height;
     return ctx.revealed ? NARROW.height + reasonHeight(width, view, ctx) : NARROW.covered;
   },
@@ -249,12 +250,16 @@ export const picture = {
 
   draw(view, ctx) {
     drawHistory(view, ctx);
-    if (ctx.spec.plain) return drawPromises(view, ctx);
+    const listed = ctx.simple || ctx.spec.plain;
+    drawVerdicts(listed ? modelsOf(view, ctx) : [], view, ctx);
     drawReason(view, ctx);
-    drawMap(view, ctx);
-    cover(ctx, { x: 1, y: HISTORY.bottom, width: ctx.width - 2, height: ctx.height - HISTORY.bottom - 2 });
+    marks(ctx.svg, "map", listed ? [] : ["map"], String, (parent) => {
+      drawMap(parent, view, ctx);
+      cover(ctx, { parent, x: 1, y: HISTORY.bottom, width: ctx.width - 2, height: ctx.height - HISTORY.bottom - 2 });
+    });
   },
 
+  build(panel) { panel.ctx.question = () => panel.question(); },
   signs: (host, ctx) => host.append(...ctx.words.signs.map((text) => html("p", {}, text))),
   restart: (ctx) => Object.assign(ctx, { chosen: null, model: null }),
 };

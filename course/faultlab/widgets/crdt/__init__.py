@@ -23,7 +23,7 @@ from faultlab._compat import old_signature
 from faultlab.i18n import N_, _, ngettext
 from faultlab.models.crdt import TYPES
 from faultlab.widgets.kit.panel import choice, number, outcome, preset, question, slider
-from faultlab.widgets.kit.steps import Step, StepsPanel
+from faultlab.widgets.kit.steps import Step, StepsPanel, _captions
 
 NAMES = ("A", "B", "C")
 STEPS_MAX, WAITING_MAX, BY_MAX, ITEM_MAX, SKEW_MAX_S, AGAIN = 30, 6, 100, 6, 10, 3
@@ -425,10 +425,9 @@ class CrdtPanel(StepsPanel):
                 choice("kind", _("Data type"), "PNCounter", kinds),
                 slider("skew", _("C's clock skew (LWW)"), 0, -SKEW_MAX_S, SKEW_MAX_S, 1, _("s")),
             ],
-            "reading": _(
-                "Steps run left to right. Each numbered box is a message carrying one replica's state to another."
-            ),
-            "views": {"lattice": _("Lattice")},
+            "reading": _("Time runs left to right, and each arrow carries one replica's state to another."),
+            "views": {"lattice": _("Lattice"), "cost": _("Metadata size")},
+            "featured": "kind",
             "presets": self._presets(),
             "words": self._words(),
         }
@@ -497,7 +496,7 @@ class CrdtPanel(StepsPanel):
             preset("siblings", _("Concurrent writes"),
                    _("The register keeps x and y as siblings until A, having seen both, replaces them with z."),
                    self._do_they_agree(overwritten), kind="MVRegister", steps=siblings()),
-            preset("tombstones", _("Tombstone buildup"),
+            preset("tombstones", _("Repeated removals"),
                    _("Tombstones accumulate with every removal, while a version vector needs at most one entry per "
                      "replica."),
                    self._which_is_larger(), kind="ORSetNaive", steps=tombstones()),
@@ -536,6 +535,9 @@ class CrdtPanel(StepsPanel):
             "drop_message": _("Drop message {n}"),
             "duplicate_message": _("Duplicate message {n}"),
             "sync": _("Sync all"),
+            "synced": _("sync all"),
+            "copy": _("duplicate: {value}"),
+            "stores": _("stored as {detail}"),
             "different": _("Divergence"),
             "states": _("States"),
             "values": _("Values"),
@@ -571,12 +573,27 @@ class CrdtPanel(StepsPanel):
             "shown": shown(run),
             "lattice": lattice_of(run),
             "sizes": sizes,
+            "guide": _steps(run),
             "answers": answers(run, sizes),
             "numbers": numbers(run, after, sizes),
             "summary": summary(run),
             "log": [in_words(kind, step) for step in run.done],
             "notice": notice(run),
         }
+
+
+def _steps(run: Run) -> list[Step]:
+    """Each step ends just before the next action, so that its result is in view."""
+    texts = [in_words(run.kind, step) for step in run.done]
+    pauses = [i for i, step in enumerate(run.done) if step["do"] == SEND][:1]
+    for i, step in enumerate(run.done):
+        if step["merges"]:
+            pauses += [i, i + 1]
+        if step["merges"] and step["do"] == DELIVER:
+            merge = step["merges"][0]
+            values = {name: value_text(run.kind, run.states[merge[name]]) for name in ("before", "sent", "after")}
+            texts[i] = _("{to} has {before}, merges in {sent}, and gets {after}.", to=merge["to"], **values)
+    return [one | {"at": one["at"] + 0.8} for one in _captions(texts, pauses)]
 
 
 def sizes_of(run: Run, steps: Sequence[Step], skew_s: float) -> dict[str, list[int]]:

@@ -1,16 +1,15 @@
-// The picture of the CRDT laboratory. First view: what each replica shows step by step, with the messages between them, and below how
-// many differ and what it costs. Second view: the lattice of the states that were reached.
+// The picture of the CRDT laboratory: what each replica shows step by step, with the messages between them. The other views show
+// the lattice of the states that were reached, and how many differ and what that costs.
 
-import { arrowHead, band, cover, fitting, inLines, line, mark, marks, paragraph, round, scale, SHAPES, widthOf } from "../kit/drawing.js";
+import { drawShape } from "../kit/_cluster/view.js";
+import { arrowHead, band, clipped, fitting, line, mark, marks, paragraph, round, scale, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
 
-const LEFT = 158;
-const ROWS = { first: 42, pitch: 75, height: 24, detail: 3 };
-const STRIPS = { first: 272, pitch: 60, height: 44 };
-const HEIGHT = STRIPS.first + 2 * STRIPS.pitch;
+const ROWS = { first: 50, pitch: 96, height: 36 };
+const STRIPS = { pitch: 180, height: 110 };
+const HEIGHT = 372;
 const LATTICE = { top: 42, bottom: HEIGHT - 54, pitch: 64, text: 24, ghost: 24, badge: 17 };
-// On a phone, text wraps to more lines, the states at the cursor are listed below the rows, and each strip's labels go above it.
-const NARROW = { left: 24, rule: 42, states: 286, state: 50, strips: 446, labels: 36, lattice: 40 };
-const stripTop = (i, ctx) => (ctx.narrow ? NARROW.strips + NARROW.labels + i * (STRIPS.pitch + NARROW.labels) : STRIPS.first + i * STRIPS.pitch);
+// On a phone, text wraps to more lines.
+const NARROW = { rule: 36, lattice: 40 };
 
 // After how many steps the cursor stands.
 const stepAt = (view, ctx) => Math.min(Math.floor(ctx.time + 1e-6), view.steps.length);
@@ -30,7 +29,7 @@ function timeline(panel) {
     get end() { return panel.timeEnd(); },
     get time() { return panel.time; },
     seek(time, playing = false) {
-      panel.seek(playing ? time : Math.round(time));
+      panel.seek(playing || panel.simple ? time : Math.round(time));
       panel.actions.update();
     },
     step(direction) { this.seek(now() + direction > last() ? this.end : now() + direction); },
@@ -74,24 +73,26 @@ const rowY = (i, ctx) => ROWS.first + (ctx.narrow ? NARROW.rule : 0) + i * ROWS.
 function drawRow(g, name, i, { view, ctx }) {
   const { x } = ctx;
   const y = rowY(i, ctx);
-  mark(g, "text", "name", { x: 0, y: y + 17, class: "fl-big" }, name);
+  drawShape(mark(g, "g", "node", { transform: `translate(20 ${y + ROWS.height / 2})` }), { shape: "database", text: name, hue: 1 }, 18);
   mark(g, "rect", "lane", { x: x.range[0], y, width: x.range[1] - x.range[0], height: ROWS.height, class: "fl-band" });
   const values = view.frames.map((frame) => view.lattice.nodes[frame.at[i]].value);
-  const starts = values.map((_value, n) => n).filter((n) => !n || values[n] !== values[n - 1]);
-  const parts = starts.map((n, k) => [x(n), x(starts[k + 1] ?? x.domain[1]), values[n]]);
+  const end = ctx.step && !ctx.step.final ? ctx.time : x.domain[1];
+  const starts = values.map((_value, n) => n).filter((n) => n <= end && values[n] !== values[n - 1]);
+  const parts = starts.map((n, k) => [x(n), x(starts[k + 1] ?? end), values[n]]);
   band(mark(g, "g", "shown", { class: "fl-answer" }), "parts", parts, { y, height: ROWS.height, known: view.shown });
+  const now = Math.floor(ctx.step?.at);
+  const merged = view.steps[now - 1]?.merges.some(({ to }) => to === name);
+  mark(g, "rect", "merged", { x: x(now || 0), y, width: x(0.8) - x(0), height: ROWS.height, fill: "none", "data-spot": merged && !ctx.step.final && "latest" });
 }
 
 // At the cursor: what the replica shows, and what its state carries.
 function showRow(g, name, i, { view, ctx }) {
   const node = view.lattice.nodes[view.frames[stepAt(view, ctx)].at[i]];
-  const [y, width, most] = ctx.narrow ? [NARROW.states + i * NARROW.state - 6, ctx.width, ROWS.detail - 1] : [rowY(i, ctx), LEFT - 12, ROWS.detail];
-  const all = inLines(node.detail, width - 4);
-  const lines = all.length > most ? [...all.slice(0, most - 1), `${all[most - 1]} …`] : all;
-  g.toggleAttribute("data-abridged", true);
-  mark(g, "text", "name", { x: 0, y: y + 17, class: "fl-big" }, ctx.narrow ? name : "");
-  mark(g, "text", "value", { x: 22, y: y + 17, class: "fl-big fl-crdt-value" }, fitting(node.value, width - 38, 700));
-  marks(g, "detail", lines, (_line, k) => k, (one, text, k) => mark(one, "text", "line", { x: 0, y: y + 35 + k * 15, class: "fl-soft" }, fitting(text, width)));
+  const width = ctx.width / view.names.length;
+  setAttributes(g, { transform: `translate(${round(i * width)} ${rowY(2, ctx) + ROWS.height + 32})`, "data-abridged": true });
+  mark(g, "text", "name", { class: "fl-big" }, `${name} =`);
+  mark(g, "text", "value", { x: 36, class: "fl-big fl-crdt-value" }, fitting(node.value, width - 54, 700));
+  clipped(g, "detail", node.detail === node.value ? "" : ctx.say(ctx.words.stores, node), { x: 0, y: 18, width: width - 10, count: 3, className: "fl-soft" });
   mark(g, "title", "title", {}, `${name}: ${node.value} (${node.detail})`);
 }
 
@@ -105,13 +106,13 @@ function drawSteps(view, ctx) {
     const at = round(x(i + 1));
     const all = step.do === "sync";
     const row = view.names.indexOf(all ? view.names[0] : step.at);
-    const text = all ? "⇄" : step.label;
+    const text = all ? ctx.words.synced : step.label;
     const half = widthOf(text, 600) / 2;
     const level = (ctx.narrow ? [0, 1] : [0]).find((k) => at - half > (free[[row, k]] ?? 0));
     const fits = row >= 0 && level !== undefined;
     if (fits) free[[row, level]] = at + half + 2;
     const idle = step.note || (step.idle && ctx.revealed);  // that an update changes nothing may be the answer
-    mark(g, "text", "label", { x: at, y: rowY(row, ctx) - 8 - 13 * (level ?? 0), "text-anchor": "middle", class: idle ? "fl-soft" : "fl-strong fl-halo" }, fits ? text : "");
+    mark(g, "text", "label", { x: Math.min(at, ctx.width - half), y: rowY(row, ctx) - 8 - 13 * (level ?? 0), "text-anchor": "middle", class: idle ? "fl-soft" : "fl-strong fl-halo" }, fits ? text : "");
     mark(g, "path", "sign", { d: row < 0 || all ? "" : idle ? SHAPES.cross(at, rowY(row, ctx), 4.5) : SHAPES.dot(at, rowY(row, ctx), 4.5), class: idle ? "fl-shape-failed" : "fl-crdt-dot" });
     mark(g, "path", "sync", { d: all ? `M${at} ${rowY(0, ctx)}V${rowY(view.names.length - 1, ctx) + ROWS.height}` : "", class: "fl-crdt-sync" });
   });
@@ -135,12 +136,16 @@ function drawMessages(view, ctx) {
       d: line([...stub, start, end]), class: `fl-crdt-way${original ? " fl-crdt-copy" : ""}${m.end ? "" : " fl-crdt-waits"}`, "marker-end": m.end && !lost ? arrowHead(ctx, "plain") : null,
     });
     mark(g, "path", "lost", { d: lost ? SHAPES.cross(round(end[0]), round(end[1]), 5) : "", class: "fl-shape-failed" });
-    mark(g, "rect", "letter", { x: round(start[0] - 9), y: round(start[1] - 8), width: 18, height: 16, rx: 3, class: "fl-crdt-letter" });
-    mark(g, "text", "number", { x: round(start[0]), y: round(start[1] + 4.5), "text-anchor": "middle" }, String(m.number));
+    let text = String(m.number);
+    if (ctx.simple) text = ctx.revealed ? view.lattice.nodes[m.state].value : "✉";
+    if (ctx.simple && original && !ctx.narrow) text = ctx.say(ctx.words.copy, { value: text });
+    const width = widthOf(text) + 10;
+    mark(g, "rect", "letter", { x: round(start[0] - width / 2), y: round(start[1] - 9), width, height: 18, rx: 9, class: "fl-crdt-letter" });
+    mark(g, "text", "number", { x: round(start[0]), y: round(start[1] + 4.5), "text-anchor": "middle" }, text);
   });
 }
 
-// ---- below them: how many differ, and what it costs
+// ---- how many differ, and what it costs
 
 function stripsOf(view, { words }) {
   const frames = (name) => view.frames.map((frame) => frame[name]);
@@ -151,47 +156,46 @@ function stripsOf(view, { words }) {
   ];
 }
 
-// Where line `k` of strip `i` has its legend entry.
-const legendAt = (i, k, ctx) => (ctx.narrow ? [k * ctx.width / 2, stripTop(i, ctx) - 12] : [0, stripTop(i, ctx) + 24 + k * 17]);
-
-function drawStrip(g, { head, max, lines }, i, ctx) {
+function drawStrip(g, { head, max, lines }, i, { view, ctx }) {
   const { x } = ctx;
-  const bottom = stripTop(i, ctx) + STRIPS.height;
-  const y = scale(0, max, bottom, bottom - STRIPS.height + 4);
-  mark(g, "text", "head", { x: 0, y: stripTop(i, ctx) + 10 - (ctx.narrow ? NARROW.labels : 0), class: "fl-strong" }, head);
-  mark(g, "line", "ground", { x1: x.range[0], x2: x.range[1], y1: bottom, y2: bottom, class: "fl-tick" });
-  marks(g, "lines", lines, ({ word }) => word, (one, { values, style }, k) => {
+  const top = i * STRIPS.pitch + 14;
+  const y = scale(0, max, top + 36 + STRIPS.height, top + 36);
+  mark(g, "text", "head", { y: top, class: "fl-strong" }, head);
+  mark(g, "line", "ground", { x1: x.range[0], x2: x.range[1], y1: y(0), y2: y(0), class: "fl-tick" });
+  marks(g, "lines", lines, ({ word }) => word, (one, { word, values, style }, k) => {
     const points = values.flatMap((value, n) => [[x(n), y(value) - 2 * k], [x(values[n + 1] === undefined ? x.domain[1] : n + 1), y(value) - 2 * k]]);
-    mark(one, "path", "line", { d: line(points), class: `fl-crdt-line fl-crdt-${style}` });
-    mark(one, "path", "sample", { d: `M${legendAt(i, k, ctx).join(" ")}h20`, class: `fl-crdt-line fl-crdt-${style}` });
+    mark(one, "path", "line", { d: `${line(points)}M${k * ctx.width / 2} ${top + 16}h20`, class: `fl-crdt-line fl-crdt-${style}` });
+    mark(one, "text", "value", { x: k * ctx.width / 2 + 26, y: top + 20 }, `${word}: ${values[stepAt(view, ctx)]}`);
   });
 }
 
-function showStrip(g, { lines }, i, { view, ctx }) {
-  marks(g, "now", lines, ({ word }) => word, (one, { word, values }, k) => {
-    const [x, y] = legendAt(i, k, ctx);
-    mark(one, "text", "value", { x: x + 26, y: y + 4 }, `${word}: ${values[stepAt(view, ctx)]}`);
-  });
+// When the question is about metadata, a bar for each kind of OR-Set replaces the stored states.
+function drawSize(g, { value: name, label }, i, { view, ctx }) {
+  const size = view.sizes[name][stepAt(view, ctx)];
+  const width = round(ctx.width * size / Math.max(1, ...Object.values(view.sizes).flat()));
+  setAttributes(g, { transform: `translate(0 ${rowY(2, ctx) + ROWS.height + 26 + i * 30})` });
+  mark(g, "rect", "bar", { width, height: 24, rx: 4, class: `fl-band-${i + 1}` });
+  mark(g, "text", "label", { x: 6, y: 17, class: "fl-strong" }, `${label}: ${size}`);
 }
+
+const cost = {
+  height: HEIGHT,
+  tick: (view, ctx) => marks(ctx.svg, "strips", stripsOf(view, ctx), (_strip, i) => i, (g, strip, i) => drawStrip(g, strip, i, { view, ctx })),
+};
 
 const run = {
-  height: (_width, _view, ctx) => stripTop(1, ctx) + STRIPS.pitch,
-  cursor: (_view, ctx) => [rowY(0, ctx) - 4, ctx.height - 12],
+  height: (_width, _view, ctx) => rowY(2, ctx) + ROWS.height + 88,
+  cursor: (_view, ctx) => [rowY(0, ctx) - 24, rowY(2, ctx) + ROWS.height + 2],
 
-  draw(view, ctx) {
-    paragraph(ctx.svg, "rule", view.rule, { x: 0, y: 14, width: ctx.width });
+  tick(view, ctx) {
+    paragraph(ctx.svg, "rule", view.rule, { x: 0, y: 14, width: ctx.width, className: "fl-soft" });
     marks(ctx.svg, "rows", view.names, (name) => name, (g, name, i) => drawRow(g, name, i, { view, ctx }));
     drawMessages(view, ctx);
     drawSteps(view, ctx);
-    marks(ctx.svg, "strips", stripsOf(view, ctx), (_strip, i) => i, (g, strip, i) => drawStrip(mark(g, "g", "strip", { class: "fl-answer" }), strip, i, ctx));
-    const top = ctx.narrow ? NARROW.states : STRIPS.first;
-    cover(ctx, { x: 0, y: top - 4, width: ctx.width, height: ctx.height - top });
-  },
-
-  tick(view, ctx) {
-    const group = mark(ctx.svg, "g", "now", { class: "fl-answer" });
-    marks(group, "rows", view.names, (name) => name, (g, name, i) => showRow(g, name, i, { view, ctx }));
-    marks(group, "strips", stripsOf(view, ctx), (_strip, i) => i, (g, strip, i) => showStrip(g, strip, i, { view, ctx }));
+    const now = mark(ctx.svg, "g", "now", { class: "fl-answer" });
+    const sizes = ctx.simple ? ctx.question().options.filter(({ value }) => value in view.sizes) : [];
+    marks(now, "sizes", sizes, ({ value }) => value, (g, option, i) => drawSize(g, option, i, { view, ctx }));
+    marks(now, "rows", sizes.length ? [] : view.names, (name) => name, (g, name, i) => showRow(g, name, i, { view, ctx }));
   },
 };
 
@@ -269,9 +273,10 @@ function drawVerdict(parent, merge, ctx) {
 }
 
 export const picture = {
-  left: (_width, ctx) => (ctx.narrow ? NARROW.left : LEFT),
+  left: 46,
   timeline,
   actions,
-  views: { run, lattice: { height: (_width, _view, ctx) => HEIGHT + (ctx.narrow ? NARROW.lattice : 0), cursor: false, tick: drawLattice } },
+  views: { run, lattice: { height: (_width, _view, ctx) => HEIGHT + (ctx.narrow ? NARROW.lattice : 0), cursor: false, tick: drawLattice }, cost },
+  build(panel) { panel.ctx.question = () => panel.question(); },
   restart(ctx) { ctx.replica = ctx.letter = null; },
 };

@@ -6,13 +6,22 @@ Clear, the number of steps and their limit are the same for all, and stand below
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
+from itertools import pairwise
 from typing import Any
 
 from faultlab.i18n import ngettext
+from faultlab.widgets.kit import _guide
 from faultlab.widgets.kit.panel import Json, Panel, hidden_list
 
 Step = dict[str, Any]
+
+
+def _captions(texts: Sequence[str], pauses: Iterable[int]) -> list[_guide.Step]:
+    """Group one sentence per action into at most five guided steps, whose `at` is the number of actions so far."""
+    ends = sorted({0, *pauses, len(texts)})
+    del ends[3:-3]
+    return [_guide.step(" ".join(texts[a:b][-4:]), b, spot="latest", key=b == len(texts)) for a, b in pairwise(ends)]
 
 
 class StepsPanel(Panel):

@@ -18,6 +18,7 @@ from __future__ import annotations
 
 import math
 import random
+from bisect import bisect_left
 from collections.abc import Iterable, Mapping, Sequence
 from functools import lru_cache, partial
 from typing import Any
@@ -32,6 +33,7 @@ from faultlab.sim.latency import Uniform
 from faultlab.sim.scenario import Client, Network
 from faultlab.sim.trace import Event, Trace
 from faultlab.sim.world import simulate
+from faultlab.widgets.kit import _guide
 from faultlab.widgets.kit.panel import (
     choice,
     number,
@@ -42,7 +44,7 @@ from faultlab.widgets.kit.panel import (
     text_number,
     toggle,
 )
-from faultlab.widgets.kit.steps import Step, StepsPanel
+from faultlab.widgets.kit.steps import Step, StepsPanel, _captions
 
 NODES = tuple("ABCDEF")
 KEY = "name"  # whose place on the ring is before A, so that A, B and C are its replicas
@@ -199,18 +201,28 @@ def ring(trace: Trace, replicas: Sequence[str], calls: Sequence[Mapping[str, Any
 @lru_cache(maxsize=64)
 def measured(n: int, r: int, w: int, t_ms: float, seed: int) -> tuple[int, int]:
     """Of how many reads, each `t_ms` after the answer to a write, how many are old: (old, all)."""
+    pairs = _sample(n, r, w, t_ms, seed)
+    return sum(pair[0] for pair in pairs), len(pairs)
+
+
+@lru_cache(maxsize=64)
+def _sample(n: int, r: int, w: int, t_ms: float, seed: int) -> list[tuple[bool, list[str], list[str]]]:
+    """For each write and the read after it: whether the read was stale, and the two quorums."""
     calls = [call for i in range(WRITES) for call in ((WRITE, KEY, i), (READ, KEY))]
     # A client beside the last node of the ring, which is no replica: all four ways lead over the network.
     client = Client("c", calls, preference_list(NODES, KEY, n)[-1], FIRST_S, pause_s=t_ms / 1000, timeout_s=60.0)
     nodes = dict.fromkeys(NODES, partial(QuorumStore, n=n, r=r, w=w))
     network = Network(Uniform(LEAST_MS / 1000, MOST_MS / 1000))
-    old = reads = 0
+    pairs = []
     for run in range(RUNS):
         trace = simulate(nodes, WRITES * 2.0, clients=[client], network=network, seed=seed * RUNS + run, states=False)
-        values = [event.detail[1] for event in trace.of("reply")][1::2]
-        old += sum(value != i for i, value in enumerate(values))
-        reads += len(values)
-    return old, reads
+        events = list(trace)
+        ends = [i for i, event in enumerate(events) if event.kind in ("request", "reply")]
+        for value in range(len(ends) // 4):
+            a, b, c, d = ends[4 * value : 4 * value + 4]
+            stale = events[d].detail[1] != value
+            pairs.append((stale, _waited_for(events[a:b], 0, b - a, ()), _waited_for(events[c:d], 0, d - c, ())))
+    return pairs
 
 
 def _way(rng: random.Random) -> float:
@@ -298,8 +310,9 @@ class QuorumPanel(StepsPanel):
                        [("strict", _("Strict")), ("sloppy", _("Sloppy"))]),
                 toggle("repair", _("Read repair"), True),
             ],
-            "reading": _("Nodes with a solid outline are the key's replicas. Select a node to send it a read or a "
-                         "write, or to stop it."),
+            "reading": _("A write waits for W of the replicas, and a read waits for R."),
+            "views": {"chart": _("Fresh reads")},
+            "featured": "r",
             "presets": self._presets(),
             "words": self._words(),
         }  # fmt: skip
@@ -340,11 +353,9 @@ class QuorumPanel(StepsPanel):
                            node=THREE), held, name="third")  # fmt: skip
         return [
             preset("one_one", _("Consistency level ONE"),
-                   _("The write keeps replicating after it's acknowledged, so most reads are fresh. Try a longer "
-                     "delay before the read.")),
-            preset("overlap", _("Overlapping quorums"),
-                   _("The two quorums always share a replica, shown as a diamond. Click New seed to try other "
-                     "quorums."),
+                   _("The write keeps replicating after it's acknowledged, so most reads are fresh.")),
+            preset("overlap", _("Consistency level QUORUM"),
+                   _("The two quorums always share a replica."),
                    self._how_old(), w=2, r=2),
             preset("not_linearizable", _("Timed-out write"),
                    _(
@@ -354,9 +365,9 @@ class QuorumPanel(StepsPanel):
             preset("stand_in", _("Sloppy quorum"),
                    _("A hint on another node counted toward W, so the quorums don't overlap even though R + W > N."),
                    bob, w=2, r=2, quorum="sloppy", steps=stand_in()),
-            preset("repair", _("Read repair"),
-                   _("The coordinator sends the newest value to any replica that returned a stale one. Turn off "
-                     "read repair to compare."), third, w=2, r=2, steps=behind()),
+            preset("repair", _("Restarted replica"),
+                   _("The coordinator sends the newest value to any replica that returned a stale one."),
+                   third, w=2, r=2, steps=behind()),
             preset("all", _("Consistency level ALL"),
                    _("With W = N, one failed replica makes every write time out. The write isn't rolled back, so "
                      "reads can still see it."),
@@ -378,20 +389,19 @@ class QuorumPanel(StepsPanel):
             "replica": _("replica {n}"),
             "other": _("not a replica"),
             "is_down": _("down"),
-            "hint": _("Hint for {names}"),
-            "write_set": _("Write quorum"),
-            "read_set": _("Read quorum"),
-            "both": _("Overlap"),
+            "hint": _("hint for"),
+            "empty": _("empty"),
+            "write_set": _("Write, W = {w}"),
+            "read_set": _("Read, R = {r}"),
+            "both": _("overlap"),
             "fresh": _("Fresh reads (no failures)"),
             "after": _("Time since acknowledgment (ms)"),
             "measured": _("Measured"),
             "wars": _("Model estimate"),
             "bound": _("Theoretical minimum"),
-            "calls": _("Operations"),
-            "is_linearizable": _("✓ History is linearizable"),
-            "not_linearizable": _("✗ History isn't linearizable"),
-            "not_told": _("? Linearizability unknown"),
-            "a_hint": _("Hint for the named replica"),
+            OK: _("✓ History is linearizable"),
+            VIOLATED: _("✗ History isn't linearizable"),
+            UNKNOWN: _("? Linearizability unknown"),
         }
 
     # -------- what happens
@@ -406,8 +416,18 @@ class QuorumPanel(StepsPanel):
         calls, verdict = calls_of(trace, steps, replicas), linearizable(trace.history())
         nodes = ring(trace, replicas, calls)
         chart = staleness(n, r, w, params["t"], params["seed"])
+        if steps == plain():
+            guide = _sample_steps(replicas, _sample(n, r, w, params["t"], params["seed"]))
+        else:
+            # A call can outlast its own step, and its caption has to wait for the response.
+            pauses = [max(call["step"], bisect_left(times_s(steps), call["at_s"] or 0)) for call in calls]
+            guide = _captions(log(steps, calls), pauses)
+            for one in guide:
+                earlier = play(steps[: one["at"]], params["seed"], **options)
+                made = [{**call, "text": call_text(call)} for call in calls if call["step"] <= one["at"]]
+                one.update(nodes=ring(earlier, replicas, made), calls=made)
         return {
-            "n": n, "w": w, "r": r, "nodes": nodes, "chart": chart,
+            "n": n, "w": w, "r": r, "nodes": nodes, "chart": chart, "guide": guide,
             "calls": [{**call, "text": call_text(call)} for call in calls], "linearizable": verdict.status,
             "overlap": [node["name"] for node in nodes if node["in_write"] and node["in_read"]],
             "answers": answers(nodes, calls, chart),
@@ -416,6 +436,23 @@ class QuorumPanel(StepsPanel):
             "log": log(steps, calls),
             "notice": notice(params, n),
         }  # fmt: skip
+
+
+def _sample_steps(replicas: Sequence[str], pairs: Sequence[tuple[bool, list[str], list[str]]]) -> list[_guide.Step]:
+    """One of the measured reads, stale if any was, and then all of them."""
+    sample = [pair[0] for pair in pairs]
+    stale, wrote, asked = pairs[sample.index(any(sample))]
+    nodes = [{"name": name, "place": i, "value": None, "text": "", "sent": True} for i, name in enumerate(replicas, 1)]
+    nodes = [one | {"value": 1, "text": _("new"), "in_write": True} if one["name"] in wrote else one for one in nodes]
+    calls: list[Step] = [{"do": WRITE, "answered": True, "text": _("✓ acknowledged")}]
+    text = _("The write goes to all replicas, and is acknowledged once it's on {names}.", names=", ".join(wrote))
+    first = _guide.step(text, nodes=nodes, calls=calls)
+    seen = {"in_read": True, "text": _("still old")} if stale else {"in_read": True}
+    nodes = [one | seen if one["name"] in asked else one for one in nodes]
+    calls = [*calls, {"do": READ, "answered": not stale, "text": _("✗ stale value") if stale else _("✓ new value")}]
+    text = _("The read hears first from {names} and returns the newest value there.", names=", ".join(asked))
+    tally = _("Stale reads: {n} of {all}", n=sum(sample), all=len(sample))
+    return [first, _guide.step(text, spot="latest", key=True, nodes=nodes, calls=calls, sample=sample, tally=tally)]
 
 
 CALLS = {

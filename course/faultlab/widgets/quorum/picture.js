@@ -1,17 +1,12 @@
-// The picture of N, W and R: the ring with the write set and the read set as arcs around it, and beside it how old reads are.
+// N, W, and R: the nodes that a write and a read waited for. The second view charts how often reads are fresh.
 
-import { axisX, axisY, cover, fitting, inLines, line, makePressable, mark, marks, paragraph, round, scale, SHAPES } from "../kit/drawing.js";
+import { drawShape } from "../kit/_cluster/view.js";
+import { arrowHead, axisX, axisY, line, makePressable, mark, marks, paragraph, round, scale, setAttributes, SHAPES } from "../kit/drawing.js";
 
-const RING = { node: 18, write: 31, read: 42, radius: 80, x: 142, y: 136 };
-const LEGEND_Y = 286;
-const CHART = { left: 330, right: 14, top: 30, bottom: 206, keys: 262 };
-const CALLS = { y: 366, shown: 4, row: 17 };
-// On a phone, the ring, the chart, and the calls are stacked. `chart` and `calls` are how far those two move down.
-const NARROW = { ring: 284, left: 44, chart: 356, calls: 324 };
-const leftOf = (ctx) => (ctx.narrow ? NARROW.left : CHART.left);
-const moved = (ctx, x, y) => ({ transform: ctx.narrow ? `translate(${round(x)} ${y})` : null });
+const ROWS = { write: 30, nodes: 138, read: 276, foot: 334 };
+const CHART = { left: 44, right: 14, top: 30, bottom: 266, keys: 322 };
 
-// ---- what can be done next, at the node that is chosen in the ring (the browser alone knows which)
+// ---- what can be done next, at the node that is selected (the browser alone knows which)
 
 function actions(view, ctx) {
   const { words, say } = ctx;
@@ -25,86 +20,63 @@ function actions(view, ctx) {
   ];
 }
 
-// ---- the ring
+// ---- the quorums
 
-const angleOf = (i, of) => -Math.PI / 2 + (i * 2 * Math.PI) / of;
-const polar = ({ x, y }, r, angle) => [round(x + r * Math.cos(angle)), round(y + r * Math.sin(angle))];
-
-// The sectors of the nodes in a set, as arcs; sectors side by side run together.
-function arcs(names, r, nodes) {
-  const half = Math.PI / nodes.length;
-  return nodes.map((node, i) => {
-    if (!names.has(node.name)) return "";
-    const joined = (k) => names.has(nodes[(i + k + nodes.length) % nodes.length].name);
-    const middle = angleOf(i, nodes.length);
-    const from = polar(RING, r, middle - half * (joined(-1) ? 1 : 0.82));
-    const to = polar(RING, r, middle + half * (joined(1) ? 1 : 0.82));
-    return `M${from}A${r} ${r} 0 0 1 ${to}`;
-  }).join("");
-}
-
-function drawRing(view, ctx) {
-  const { words } = ctx;
-  const group = mark(ctx.svg, "g", "ring", moved(ctx, (ctx.width - NARROW.ring) / 2, 0));
-  const { nodes } = view;
-  mark(group, "circle", "round", { cx: RING.x, cy: RING.y, r: RING.radius, class: "fl-quorum-ring" });
-  const answer = mark(group, "g", "sets", { class: "fl-answer" });
-  const set = (key) => new Set(nodes.filter((node) => node[key]).map((node) => node.name));
-  mark(answer, "path", "write", { d: arcs(set("in_write"), RING.radius + RING.write, nodes), class: "fl-quorum-write" });
-  mark(answer, "path", "read", { d: arcs(set("in_read"), RING.radius + RING.read, nodes), class: "fl-quorum-read" });
-  marks(group, "nodes", nodes, (node) => node.name, (g, node, i) => drawNode(g, node, i, { view, ctx }));
-  const legend = mark(group, "g", "legend", { class: "fl-answer" });
-  const y = LEGEND_Y;
-  mark(legend, "path", "w", { d: `M4 ${y - 4}h26`, class: "fl-quorum-write" });
-  mark(legend, "text", "wt", { x: 36, y }, `${words.write_set} (W = ${view.w})`);
-  mark(legend, "path", "r", { d: `M4 ${y + 16}h26`, class: "fl-quorum-read" });
-  mark(legend, "text", "rt", { x: 36, y: y + 20 }, `${words.read_set} (R = ${view.r})`);
-  mark(legend, "path", "b", { d: SHAPES.diamond(17, y + 36, 8), class: "fl-quorum-both" });
-  mark(legend, "text", "bt", { x: 36, y: y + 40 }, `${words.both}: ${view.overlap.join(", ") || "∅"}`);
-  const hints = nodes.some((node) => node.hints.length);
-  mark(legend, "text", "h", { x: 17, y: y + 60, "text-anchor": "middle", class: "fl-strong" }, hints ? "✉" : "");
-  mark(legend, "text", "ht", { x: 36, y: y + 60 }, hints ? words.a_hint : "");
-}
-
-function drawNode(g, node, i, { view, ctx }) {
-  const { words, say } = ctx;
-  const angle = angleOf(i, view.nodes.length);
-  const [x, y] = polar(RING, RING.radius, angle);
-  const now = ctx.chosen ?? view.nodes[0].name;
-  const what = [node.place ? say(words.replica, { n: node.place }) : words.other, ...(node.down ? [words.is_down] : [])];
-  const press = mark(g, "g", "press");
-  const both = node.in_write && node.in_read && ctx.revealed;
-  const r = RING.node;
-  mark(press, "path", "shape", { d: both ? SHAPES.diamond(x, y, r + 6) : SHAPES.dot(x, y, r), class: `fl-quorum-node ${node.place ? "" : "fl-quorum-spare"} ${both ? "fl-quorum-both" : ""} ${node.name === now ? "fl-quorum-now" : ""}` });
-  mark(press, "path", "down", { d: node.down ? SHAPES.cross(x, y, r - 3) : "", class: "fl-quorum-down" });
-  mark(press, "text", "name", { x, y: y + 5, "text-anchor": "middle", class: "fl-big fl-halo" }, node.name);
-  press.flClass = "fl-quorum-pick";
-  makePressable(press, "fl-press", say(words.node, { name: node.name, what: what.join(", ") }), () => {
+function drawNode(g, node, x, ctx) {
+  const { words, say, revealed, simple } = ctx;
+  const radius = ctx.narrow ? 20 : 28;
+  const both = revealed && node.in_write && node.in_read;
+  const press = mark(g, "g", "press", { transform: `translate(${x} ${ROWS.nodes})`, "data-spot": node.in_read && "latest" });
+  drawShape(press, { shape: "database", text: node.name, down: revealed && node.down, hue: revealed && node.value !== null ? 1 : 0 }, radius);
+  let held = node.text ?? (node.value === null ? words.empty : `= ${node.value}`);
+  if (node.hints?.length) held = `${ctx.narrow ? "✉" : words.hint} ${node.hints.join(", ")}`;
+  const role = node.place ? say(words.replica, { n: node.place }) : words.other;
+  const place = { x, y: ROWS.nodes + radius + 20, "text-anchor": "middle" };
+  mark(g, "text", "held", { ...place, class: ctx.narrow ? "fl-strong" : "fl-big" }, revealed ? held : "");
+  mark(g, "text", "role", { ...place, y: place.y + 16, class: "fl-soft" }, ctx.narrow || both ? "" : role);
+  mark(g, "text", "both", { ...place, y: place.y + 16, class: "fl-good" }, both ? words.both : "");
+  const client = ctx.width / 2 + (x - ctx.width / 2) / 10;
+  const write = line([[client, ROWS.write + 26], [x, ROWS.nodes - radius - 8]]);
+  const arrow = { class: "fl-quorum-arrow fl-answer", "marker-end": arrowHead(ctx, "plain") };
+  mark(g, "path", "slow", { d: node.sent ? write : "", pathLength: 30, class: "fl-quorum-slow" });
+  mark(g, "path", "write", { ...arrow, d: node.in_write ? write : "" });
+  mark(g, "path", "read", { ...arrow, d: node.in_read ? line([[x, place.y + 22], [client, ROWS.read - 28]]) : "" });
+  if (simple) return;
+  makePressable(press, "fl-press fl-quorum-pick", say(words.node, { name: node.name, what: node.down ? `${role}, ${words.is_down}` : role }), () => {
     ctx.chosen = node.name;
     ctx.redraw();
-  }, { pressed: node.name === now });
-  drawHeld(g, node, angle, { ctx });
+  }, { pressed: node.name === (ctx.chosen ?? ctx.view.nodes[0].name) });
 }
 
-// What a node holds stands inside the ring; for whom it keeps a hint, outside of the sets.
-function drawHeld(g, node, angle, { ctx }) {
-  const answer = mark(g, "g", "held", { class: "fl-answer" });
-  const [x, y] = polar(RING, RING.radius - RING.node - 14, angle);
-  mark(answer, "text", "value", { x, y: y + 4, "text-anchor": "middle", class: node.value === null ? "fl-soft" : "fl-strong" }, node.value === null ? "–" : `=${node.value}`);
-  const [hx, hy] = polar(RING, RING.radius + RING.read + 12, angle);
-  const side = Math.cos(angle);
-  const anchor = Math.abs(side) < 0.3 ? "middle" : side > 0 ? "start" : "end";
-  const text = node.hints.length ? `✉ ${node.hints.join(", ")}` : "";
-  mark(answer, "text", "hint", { x: hx, y: hy + 4, "text-anchor": anchor, class: "fl-strong" }, text);
-  mark(answer, "title", "title", {}, node.hints.length ? ctx.say(ctx.words.hint, { names: node.hints.join(", ") }) : "");
+function drawQuorums(view, ctx) {
+  const { words, width, revealed } = ctx;
+  const scene = ctx.step?.nodes ? ctx.step : view;
+  const nodes = scene.nodes.filter((node, i) => node.place || !ctx.simple || (revealed && view.guide.some((step) => step.nodes[i]?.hints?.length)));
+  const pitch = Math.min(170, width / nodes.length);
+  marks(ctx.svg, "nodes", nodes, ({ name }) => `${name} ${ctx.simple}`, (g, node, i) => drawNode(g, node, round(width / 2 + (i - (nodes.length - 1) / 2) * pitch), ctx));
+  marks(ctx.svg, "clients", ["write", "read"], (kind) => kind, (g, kind) => {
+    const call = revealed ? scene.calls.findLast((one) => one.do === kind) : null;
+    const good = call?.answered && (kind === "write" || call.value !== null);
+    setAttributes(g, { transform: `translate(${width / 2} ${ROWS[kind]})` });
+    drawShape(g, { shape: "client", hue: call && (good ? "ok" : "failed") }, 32);
+    mark(g, "text", "title", { x: -30, "text-anchor": "end", class: "fl-big" }, ctx.say(words[`${kind}_set`], view));
+    paragraph(g, "result", call?.text, { x: 30, y: ctx.narrow ? -14 : 0, width: width / 2 - 30, className: `fl-strong fl-halo ${good ? "fl-good" : "fl-wrong"}` });
+  });
+  const sample = scene.sample ?? [];
+  const verdict = ctx.simple ? scene.tally : words[view.linearizable];
+  mark(ctx.svg, "text", "verdict", { x: width / 2, y: ROWS.foot, "text-anchor": "middle", class: "fl-strong fl-answer" }, verdict ?? "");
+  const gap = Math.min(15, width / 41);
+  marks(ctx.svg, "sample", sample, (_stale, i) => i, (g, stale, i) => mark(g, "path", "read", {
+    d: SHAPES[stale ? "cross" : "dot"](width / 2 + (i % 40 - 19.5) * gap, ROWS.foot + 15 + Math.floor(i / 40) * gap, gap * 0.3), class: stale ? "fl-shape-failed" : "fl-shape-ok",
+  }));
 }
 
 // ---- how old reads are
 
 function drawChart(view, ctx) {
   const { chart } = view;
-  const [left, right] = [leftOf(ctx), ctx.width - CHART.right];
-  const group = mark(ctx.svg, "g", "chart", moved(ctx, 0, NARROW.chart));
+  const [left, right] = [CHART.left, ctx.width - CHART.right];
+  const group = mark(ctx.svg, "g", "chart");
   const x = scale(0, chart.end_ms, left, right);
   const y = scale(0, 1, CHART.bottom, CHART.top);
   axisX(group, "x", x, { y: CHART.bottom, label: ctx.words.after });
@@ -123,36 +95,11 @@ function drawChart(view, ctx) {
     mark(g, "path", "sign", { d: key === "measured" ? SHAPES.dot(left + 10, down - 4, 5) : `M${left - 4} ${down - 4}h28`, class: look });
     mark(g, "text", "text", { x: left + 32, y: down }, `${ctx.words[key]}: ${ctx.number(share * 100)}%`);
   });
-  cover(ctx, { parent: group, x: left + 2, y: CHART.top, width: right - left, height: CHART.bottom - CHART.top - 2 });
-}
-
-// ---- the latest calls, and what the checker says of all
-
-function drawCalls(view, ctx) {
-  const { words, width } = ctx;
-  const group = mark(ctx.svg, "g", "calls", { class: "fl-answer", ...moved(ctx, 0, NARROW.calls) });
-  const [sentence, look] = {
-    ok: [words.is_linearizable, "fl-good"], violated: [words.not_linearizable, "fl-wrong"], unknown: [words.not_told, "fl-soft"],
-  }[view.linearizable];
-  const shown = view.calls.slice(-CALLS.shown);
-  const title = shown.length < view.calls.length ? `${words.calls}: ${shown.length} / ${view.calls.length}` : words.calls;
-  mark(group, "text", "title", { x: 0, y: CALLS.y, class: "fl-strong" }, title);
-  const lines = shown.flatMap(({ text }) => (ctx.narrow ? inLines : fitting)(text, width - 16));
-  marks(group, "lines", lines, (_line, i) => i, (g, text, i) => mark(g, "text", "line", { x: 8, y: CALLS.y + 19 + i * CALLS.row }, text));
-  const [x, y] = ctx.narrow ? [0, CALLS.y + 23 + lines.length * CALLS.row] : [CHART.left, CALLS.y];
-  const bottom = paragraph(group, "verdict", sentence, { x, y, width: width - x, className: `fl-strong ${look}` });
-  ctx.grow(ctx.revealed ? NARROW.calls + bottom - 10 : NARROW.chart + CHART.bottom + 40);
 }
 
 export const picture = {
-  height: CALLS.y + 19 + CALLS.shown * CALLS.row,
   actions,
-
-  draw(view, ctx) {
-    drawRing(view, ctx);
-    drawChart(view, ctx);
-    drawCalls(view, ctx);
-  },
+  views: { run: { height: 372, draw: drawQuorums }, chart: { height: 372, draw: drawChart } },
 
   restart(ctx) {
     ctx.chosen = null;

@@ -20,6 +20,7 @@ from typing import Any, NamedTuple
 from faultlab.i18n import N_, _
 from faultlab.models.clocks import CONCURRENT, VectorClock
 from faultlab.models.crdt import LWWRegister, MVRegister, PNCounter
+from faultlab.widgets.kit import _guide
 from faultlab.widgets.kit.panel import Panel, choice, number, outcome, preset, question, slider, text_number
 
 START = 10
@@ -196,9 +197,8 @@ class ResolutionPanel(Panel):
             ],
             "presets": self._presets(),
             "words": self._words(),
-            "reading": _(
-                "Arrows show replication between A and B. Drag the large dot to change when A's write reaches B."
-            ),
+            "reading": _("Each bar shows the counter on one replica over time."),
+            "featured": "skew",
             "time": {"end_s": END_S, "speeds": [0.5, 1, 2]},
         }
 
@@ -234,8 +234,7 @@ class ResolutionPanel(Panel):
         )
         return [
             preset("concurrent", _("Concurrent writes"),
-                   _("LWW loses a concurrent write even with perfect clocks. The other two strategies keep both "
-                     "writes."),
+                   _("LWW loses a concurrent write even with perfect clocks."),
                    self._what_is_left(concurrent)),
             preset("behind", _("Slow clock on B"),
                    _("B wrote last, but its slow clock gave the write a lower timestamp."),
@@ -247,7 +246,7 @@ class ResolutionPanel(Panel):
                    _("There's no conflict, but LWW still loses a write, because timestamps don't capture "
                      "happens-before."),
                    self._what_is_left(heard_behind), heard=4, skew=-5),
-            preset("larger", _("Careless resolution"),
+            preset("larger", _("Keeping the larger sibling"),
                    _("Siblings preserve both writes, but the application can still lose one when it resolves the "
                      "conflict."),
                    settled, settle=LARGER),
@@ -260,9 +259,8 @@ class ResolutionPanel(Panel):
             "handle": _("Time when A's write reaches B"),
             "concurrent": _("The writes are concurrent: B wrote before receiving A's write."),
             "before": _("A's write happened before B's: B wrote after receiving it."),
-            "lww": _("Last writer wins"),
-            "siblings": _("Siblings"),
-            "merge": _("Merged updates"),
+            "lost": _("+{n} is lost (timestamp {clock} s)"),
+            "replication": _("replication"),
         }
 
     # -------- what happens
@@ -271,7 +269,7 @@ class ResolutionPanel(Panel):
         case = Case(params["heard"], params["skew"], {A: params["a"], B: params["b"]}, params["settle"])
         runs = {method: play(method, case) for method in METHODS}
         stamps = {A: case.clock_s(A, A_WRITES_S), B: case.clock_s(B, B_WRITES_S)}
-        ends = [verdict(method, rows, case) for method, rows in runs.items()]
+        ends = [verdict(method, rows, case) | {"guide": _steps(method, rows, case)} for method, rows in runs.items()]
         return {
             "heard_s": case.heard_s, "by": dict(case.by), "end_s": END_S,
             "writes_s": {A: A_WRITES_S, B: B_WRITES_S}, "a_hears_s": A_HEARS_S, "stamps_s": stamps,
@@ -356,6 +354,20 @@ HAPPENS = {
     SETTLE: N_("{at} s: A resolves the conflict, if there is one."),
     SETTLED: N_("{at} s: B receives A's final value."),
 }
+
+
+def _steps(method: str, rows: Sequence[Row], case: Case) -> list[_guide.Step]:
+    """Each step ends a little after its moment, so that the new value is in view."""
+    steps = []
+    for row in rows[1 : 6 if method == SIBLINGS else 5]:
+        what = row["what"]
+        name = B if what in (WRITE_B, B_HEARS) else A
+        result = N_("It now holds {value}.")
+        if method == LWW and (row["idle"] or what in (A_HEARS, B_HEARS)):
+            result = N_("It keeps the value with the higher timestamp, {value}.")
+        event = _(HAPPENS[what], at=text_number(row["at_s"], 1), a=case.by[A], b=case.by[B])
+        steps.append(_guide.step(f"{event} {_(result, value=row['values'][name])}", row["at_s"] + 0.95))
+    return [*steps[:-1], steps[-1] | {"at": END_S, "key": True, "spot": "lost"}]
 
 
 def log(runs: Mapping[str, Sequence[Mapping[str, Any]]], case: Case) -> list[str]:

@@ -24,6 +24,7 @@ from typing import Any, NamedTuple
 from faultlab.i18n import N_, _
 from faultlab.models import clocks as model
 from faultlab.models.clocks import AFTER, BEFORE, CONCURRENT, LOCAL, RECEIVE, SEND, Event, Stamp, VectorClock
+from faultlab.widgets.kit import _guide
 from faultlab.widgets.kit.panel import (
     LearnerTimeout,
     Panel,
@@ -265,12 +266,13 @@ class VectorClockPanel(Panel):
         return {
             "title": _("Ordering events with logical clocks"),
             "chance": False,
+            "featured": "clocks",
             "question": self._which(),
             "controls": self._controls(),
             "presets": self._presets(),
             "words": self._words(),
             "views": {"run": _("Events")},
-            "reading": _("Each line is a process, with its events in order from left to right. Arrows are messages."),
+            "reading": _("Each line is a process, with its events from left to right, and each arrow is a message."),
         }
 
     def _controls(self) -> list[dict[str, Any]]:
@@ -297,10 +299,7 @@ class VectorClockPanel(Panel):
             preset(
                 "figure",
                 _("Three processes"),
-                _(
-                    "One event happens before another only if a path of local steps and messages leads from it to the "
-                    "other."
-                ),
+                _("One event happens before another only if a path leads from the first to the second."),
             ),
             preset(
                 "wrong",
@@ -326,7 +325,7 @@ class VectorClockPanel(Panel):
             ),
             preset(
                 "lamport",
-                _("Limits of Lamport clocks"),
+                _("Lamport clocks"),
                 _("A lower Lamport timestamp doesn't imply happens-before. Switch to vector clocks to compare."),
                 events=columns_of({"A": "0 1 6", "B": "2<A1 3 5", "C": "4<B3 7", "D": "0 5"}),
                 pair=_pair("D5", "C7"),
@@ -336,10 +335,7 @@ class VectorClockPanel(Panel):
             preset(
                 "hours",
                 _("Far apart in time"),
-                _(
-                    "Events are concurrent if neither could have influenced the other, however much time separates "
-                    "them."
-                ),
+                _("Events with no path between them are concurrent, however much time separates them."),
                 events=columns_of({"A": "0 1 8", "B": "2<A1 3", "C": "0 4<B3 5"}),
                 pair=_pair("C0", "A8"),
                 clocks=NEITHER,
@@ -399,11 +395,12 @@ class VectorClockPanel(Panel):
             "is_two": _("event 2"),
             "free": _("{process}, empty position {n}"),
             "places": _("Events on processes {names}. Use the arrow keys to move between positions."),
-            "past": _("Before event 2 (causal past)"),
-            "future": _("After event 2"),
+            "before": _("Before event 2 (causal past)"),
+            "after": _("After event 2"),
             "concurrent": _("Concurrent with event 2"),
-            "chain": _("Path between events 1 and 2"),
-            "legend": _("Diagram legend"),
+            "process": _("Process {name}"),
+            "ahead": _("knows more about {names}"),
+            "knows": _("Known to event {n} ({name})"),
             "stopped": _("no result"),
         }
 
@@ -424,6 +421,7 @@ class VectorClockPanel(Panel):
             "chain": [place.plain() for place in chain],
             "labelled": bool(picture.given),
             "mine": mine_line(says, broke, labels, picture, pair),
+            "guide": _steps(picture, pair, params["clocks"]),
             "answers": answers(picture, pair),
             "numbers": numbers(picture),
             "summary": summary(picture, pair),
@@ -509,6 +507,32 @@ def event_view(picture: Picture, place: Place, focus: Place, labels: Labels | No
     }
 
 
+def _steps(picture: Picture, pair: tuple[Place, Place], clocks: str) -> list[_guide.Step]:
+    """How the clocks advance, and then what each marked event knows. `pasts` lists whose causal past is drawn."""
+    if wrong := picture.wrong():
+        return [_clock_step(picture, place, VECTOR) | {"key": place == wrong[0]} for place in wrong[:3]]
+    examples = [] if clocks == NEITHER else [picture.places[0], *list(picture.source)[:1]]
+    steps = [_clock_step(picture, place, clocks) for place in examples]
+    for i, place in enumerate(pair):
+        text = N_("Event {n} knows only the events on the paths that lead to it, and event {other} isn't among them.")
+        if picture.relation(pair[1 - i], place) == BEFORE:
+            text = N_("Event {n} knows every event on the paths that lead to it, including event {other}.")
+        steps.append(_guide.step(_(text, n=i + 1, other=2 - i), spot=f"past-{i}", key=i == 1, pasts=[i]))
+    return steps
+
+
+def _clock_step(picture: Picture, place: Place, clocks: str) -> _guide.Step:
+    text = N_("At each of its events, {p} adds 1 to its own counter, so {name} gets {stamp}.")
+    if place in picture.source:
+        text = N_("{p} receives {sent}, takes the maximum with its clock, and adds 1 to its own counter: {stamp}.")
+    sent, stamp = (
+        picture.stamps[one].lamport if clocks == LAMPORT else written(picture.row(one))
+        for one in (picture.source.get(place, place), place)
+    )
+    name = picture.name(place)
+    return _guide.step(_(text, p=place.p, name=name, sent=sent, stamp=stamp), spot=name, until=place.at, pasts=[])
+
+
 def mine_line(
     says: str | None, broke: str | None, labels: Labels | None, picture: Picture, pair: tuple[Place, Place]
 ) -> dict[str, Any] | None:
@@ -522,13 +546,10 @@ def mine_line(
 
 def answers(picture: Picture, pair: tuple[Place, Place]) -> dict[str, Any]:
     wrong = picture.wrong()
-    found = ", ".join(
-        f"{picture.name(place)} {written(picture.given[place])} → {written(picture.row(place))}" for place in wrong
-    )
     count = _("Incorrect vectors: {n} of {all}.", n=len(wrong), all=len(picture.given))
     return {
         "relation": outcome(picture.relation(*pair), reason(picture, pair)),
-        "labels": outcome(str(len(wrong)), f"{count} {found}." if wrong else count),
+        "labels": outcome(str(len(wrong)), count),
     }
 
 
@@ -550,18 +571,8 @@ def reason(picture: Picture, pair: tuple[Place, Place]) -> str:
         return f"{text} {lamport_says(picture, pair)}"
     first, last = (one, two) if relation == BEFORE else (two, one)
     chain = " → ".join(picture.name(place) for place in picture.chain(first, last))
-    values = {"chain": chain, **_values(picture, first, last)}
-    if relation == BEFORE:
-        return _(
-            "Event 1 happened before event 2, along the path {chain}. No entry in {row_one} exceeds its "
-            "counterpart in {row_two}.",
-            **values,
-        )
-    return _(
-        "Event 2 happened before event 1, along the path {chain}. No entry in {row_one} exceeds its "
-        "counterpart in {row_two}.",
-        **values,
-    )
+    text = N_("A path leads from {one} to {two}: {chain}. No entry in {row_one} exceeds its counterpart in {row_two}.")
+    return _(text, chain=chain, **_values(picture, first, last))
 
 
 def _values(picture: Picture, one: Place, two: Place) -> dict[str, str]:

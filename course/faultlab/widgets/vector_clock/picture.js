@@ -1,9 +1,11 @@
 // Processes as lanes, events as marks on them, messages as arrows: the picture is edited here and judged in Python.
 
-import { arrowHead, clamp, inLines, line, makePressable, mark, marks, paragraph, placeIn, round, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
+import { drawShape } from "../kit/_cluster/view.js";
+import { arrowHead, clamp, line, makePressable, mark, marks, paragraph, placeIn, round, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
 
-const FRAME = { top: 40, left: 30, foot: 66, height: 464, pitch: 112, mark: 11 };
-const NARROW = { top: 62, left: 20, foot: 108, stagger: 16 };
+const FRAME = { top: 40, foot: 84, mark: 14 };
+const NARROW = { top: 62, pitch: 110, stagger: 16 };
+const PAST_HUES = ["fl-hue-1", "fl-hue-2"];
 
 const nameOf = (place) => `${place.p}${place.at}`;
 const stands = (one, other) => Boolean(one && other) && one.p === other.p && one.at === other.at;
@@ -34,6 +36,7 @@ function actions(view, ctx) {
 
 function act(place, ctx) {
   const event = eventAt(ctx.params.events, place);
+  if (ctx.simple && !event) return null;
   ctx.focus = place;
   return {
     send: () => sendAt(place, ctx),
@@ -105,10 +108,13 @@ function hintNow(view, ctx) {
 
 // ---- lanes and messages
 
+const footOf = (view) => FRAME.foot + (view.mine ? 36 : 0);
+
 function frameOf(view, ctx) {
-  const { top, left, foot } = ctx.narrow ? NARROW : FRAME;
+  const top = ctx.simple ? 4 : (ctx.narrow ? NARROW : FRAME).top;
+  const left = ctx.narrow || !ctx.simple ? 22 : 104;
   const step = (ctx.width - left - 8) / view.places;
-  const pitch = Math.min(FRAME.pitch, (ctx.height - top - foot) / view.names.length);
+  const pitch = (ctx.height - top - footOf(view)) / view.names.length;
   return { left, step, x: (at) => round(left + (at + 0.5) * step), y: (p) => round(top + (view.names.indexOf(p) + 0.5) * pitch) };
 }
 
@@ -116,13 +122,33 @@ function drawLanes(view, ctx, frame) {
   marks(ctx.svg, "lanes", view.names, (name) => name, (g, name) => {
     const y = frame.y(name);
     mark(g, "line", "life", { x1: frame.left - 4, x2: ctx.width - 2, y1: y, y2: y, class: "fl-clocks-life", "marker-end": arrowHead(ctx, "life") });
-    mark(g, "text", "name", { x: 2, y: y + 5, class: "fl-big" }, name);
+    mark(g, "text", "name", { x: 2, y: y + 5, class: "fl-big" }, ctx.narrow || !ctx.simple ? name : ctx.say(ctx.words.process, { name }));
+  });
+}
+
+// Which of the two marked events show their causal past.
+function pastsOf(view, ctx) {
+  if (!ctx.revealed || toolOf(view, ctx) === "mark") return [];
+  return ctx.step && !ctx.step.final ? ctx.step.pasts : [0, 1];
+}
+
+// A causal past is a ribbon along every path that leads to the event. Two of them run side by side, like subway lines.
+function drawPasts(view, ctx, frame) {
+  marks(ctx.svg, "pasts", pastsOf(view, ctx), (i) => i, (g, i) => {
+    const { row } = eventAt(view.events, view.pair[i]);
+    const past = view.events.filter((event) => event.row.every((count, k) => count <= row[k]));
+    const causesOf = (event) => [event.from, past.findLast(({ p, at }) => p === event.p && at < event.at)].filter(Boolean);
+    marks(g, "edges", past.flatMap((to) => causesOf(to).map((from) => [from, to])), (edge) => edge.map(nameOf), (edge, [from, to]) => {
+      const shift = (i ? 4 : -4) * Math.hypot(1, (frame.y(to.p) - frame.y(from.p)) / (frame.x(to.at) - frame.x(from.at)));
+      const d = line([from, to].map(({ p, at }) => [frame.x(at), frame.y(p) + shift]));
+      mark(edge, "path", "ribbon", { d, pathLength: 1, class: `fl-clocks-past ${PAST_HUES[i]}`, style: `--from: ${from.at}; --length: ${to.at - from.at}` });
+    });
   });
 }
 
 // Messages, and the steps and messages of the chain that joins the two chosen events.
 function drawMessages(view, ctx, frame) {
-  const chain = ctx.revealed ? view.chain.slice(1).map((to, i) => [view.chain[i], to]) : [];
+  const chain = pastsOf(view, ctx).length > 1 ? view.chain.slice(1).map((to, i) => [view.chain[i], to]) : [];
   const group = mark(ctx.svg, "g", "messages");
   marks(group, "steps", chain.filter(([a, b]) => a.p === b.p), ([a, b]) => `${nameOf(a)}${nameOf(b)}`, (g, [a, b]) =>
     mark(g, "path", "line", { d: line([[frame.x(a.at), frame.y(a.p)], [frame.x(b.at), frame.y(b.p)]]), class: "fl-clocks-chain" }));
@@ -138,19 +164,11 @@ function between(from, to, frame) {
   const [a, b] = [from, to].map((place) => [frame.x(place.at), frame.y(place.p)]);
   const length = Math.hypot(b[0] - a[0], b[1] - a[1]) || 1;
   const [ux, uy] = [(b[0] - a[0]) / length, (b[1] - a[1]) / length];
-  const r = FRAME.mark + 2;
+  const r = FRAME.mark + 4;
   return line([[a[0] + ux * r, a[1] + uy * r], [b[0] - ux * (r + 2), b[1] - uy * (r + 2)]]);
 }
 
 // ---- places, and the events on them
-
-// How an event stands to event 2, as a shape: pointing to it, away from it, or round.
-const STANDING = {
-  before: (r) => `M${-r} ${-r - 1}L${r + 2} 0L${-r} ${r + 1}z`,
-  after: (r) => `M${r} ${-r - 1}L${-r - 2} 0L${r} ${r + 1}z`,
-  concurrent: (r) => SHAPES.dot(0, 0, r - 1),
-  equal: (r) => SHAPES.box(0, 0, r - 1),
-};
 
 function drawCells(view, ctx, frame) {
   const cells = view.names.flatMap((p) => Array.from({ length: view.places }, (_unused, at) => ({ p, at })));
@@ -162,9 +180,10 @@ function drawCells(view, ctx, frame) {
     g.flPlace = cell;
     g.flClass = `fl-clocks-cell fl-clocks-${event ? "event" : "free"}${stands(cell, ctx.from) ? " fl-clocks-from" : ""}`;
     mark(g, "rect", "target", { x: round(-frame.step / 2), y: -34, width: round(frame.step), height: 68, class: "fl-clocks-target" });
-    mark(g, "path", "spot", { d: event ? "" : SHAPES.dot(0, 0, 2.5), class: "fl-clocks-spot" });
-    const drawn = mark(g, "g", "event", { display: event ? null : "none" });
+    mark(g, "path", "spot", { d: event || ctx.simple ? "" : SHAPES.dot(0, 0, 2.5), class: "fl-clocks-spot" });
+    const drawn = mark(g, "g", "event", { display: event ? null : "none", "data-spot": !ctx.step?.final && event?.name });
     if (event) drawEvent(drawn, event, { view, ctx, frame });
+    mark(g, "title", "relation", {}, (ctx.revealed && ctx.words[event?.to_focus]) || "");
     makePressable(g, "fl-press", labelOf(cell, event, view, ctx), () => act(cell, ctx), {
       keys: keysOf(g, cell, view, ctx), tabindex: stands(cell, current) ? 0 : -1,
       pressed: !event ? null : toolOf(view, ctx) === "mark" ? ctx.doubted.has(nameOf(event)) : view.pair.some((place) => stands(place, event)),
@@ -204,6 +223,8 @@ function rowText(row, sign = "", room = Infinity) {
 // What stands above and below an event.
 function textsOf(event, view, ctx, room) {
   const { clocks } = ctx.params;
+  const later = event.at > ctx.step?.until || (ctx.simple && !ctx.revealed && clocks === "vector");
+  if (later && !event.given) return ["", ""];
   const vector = event.given || clocks === "vector" || clocks === "both" || view.mine;
   const sign = view.mine && event.wrong && !event.given ? "✗ " : "";
   const lamport = !event.given && (clocks === "lamport" || clocks === "both");
@@ -212,12 +233,8 @@ function textsOf(event, view, ctx, room) {
 
 function drawEvent(g, event, { view, ctx, frame }) {
   const r = FRAME.mark;
-  const which = view.pair.findIndex((place) => stands(place, event));
-  const shown = ctx.revealed ? event.to_focus : null;
-  const look = which === 1 ? "focus" : shown ?? "unknown";
-  mark(g, "path", "ring", { d: which >= 0 ? SHAPES.dot(0, 0, r + (shown ? 6 : 4)) : "", class: "fl-clocks-ring" });
-  mark(g, "path", "body", { d: shown ? STANDING[shown](r) : SHAPES.dot(0, 0, r - 1), class: `fl-clocks-body fl-clocks-is-${look}` });
-  mark(g, "text", "number", { y: 4.5, "text-anchor": "middle", class: `fl-strong fl-clocks-number-${look}` }, which >= 0 ? String(which + 1) : "");
+  const which = toolOf(view, ctx) === "mark" ? -1 : view.pair.findIndex((place) => stands(place, event));
+  drawShape(g, { text: which < 0 ? event.name : String(which + 1), hue: which + 1, lead: which >= 0 }, which < 0 || ctx.narrow ? r : r + 5);
   // On a phone, neighbors put their labels at alternating heights, which gives each label two places of room.
   const room = ctx.narrow ? 2 * frame.step - 8 : frame.step - 4;
   const out = ctx.narrow && isStaggered(event, view) ? NARROW.stagger : 0;
@@ -226,16 +243,16 @@ function drawEvent(g, event, { view, ctx, frame }) {
   const wrong = event.wrong && above && (view.mine || ctx.revealed);
   // What stands alone goes to the side on which there is no arrow.
   const down = !event.given && !below && arrowAt(event, -1, view) && !arrowAt(event, 1, view) ? 1 : -1;
-  const label = mark(g, "g", "above", { transform: `translate(${besideArrows(event, down, above, { view, ctx, frame })} ${down > 0 ? 56 + out : -out})` });
+  const label = mark(g, "g", "above", { transform: `translate(${besideArrows(event, down, above, { view, ctx, frame })} ${down > 0 ? 58 + out : -2 - out})` });
   const width = round(widthOf(above, 600) + 6);
   mark(label, "rect", "frame", { x: -width / 2, y: -36, width, height: 17, rx: 3, class: "fl-clocks-doubt", display: doubted ? null : "none" });
-  mark(label, "text", "label", { y: -23, "text-anchor": "middle", class: `fl-strong fl-halo${wrong ? " fl-clocks-wrong" : ""}` }, above);
+  mark(label, "text", "label", { y: -23, "text-anchor": "middle", class: `fl-strong fl-clocks-stamp fl-halo${wrong ? " fl-clocks-wrong" : ""}` }, above);
   mark(label, "path", "strike", { d: wrong ? `M${3 - width / 2} -27.5h${width - 6}` : "", class: "fl-clocks-strike" });
   // Below a label that was given: what is right, and where there is room, whether the learner found it. (A frame says so too.)
-  const right = rowText(event.row, doubted ? "✓ " : "✗ ");
+  const right = rowText(event.row, doubted ? "✓ " : "");
   const verdict = !event.given || !ctx.revealed ? "" : event.wrong ? (widthOf(right, 600) <= room ? right : rowText(event.row, "", room)) : doubted ? "✗" : "";
   const under = verdict || below;
-  mark(g, "text", "below", { x: besideArrows(event, 1, under, { view, ctx, frame }), y: 33 + out, "text-anchor": "middle", class: `fl-halo ${verdict ? "fl-strong" : "fl-soft"}` }, under);
+  mark(g, "text", "below", { x: besideArrows(event, 1, under, { view, ctx, frame }), y: 33 + out, "text-anchor": "middle", class: `fl-halo ${verdict ? "fl-strong fl-good" : "fl-soft"}` }, under);
 }
 
 function isStaggered({ p, at }, view) {
@@ -254,7 +271,7 @@ function arrowAt(event, down, view) {
 function besideArrows(event, down, text, { view, ctx, frame }) {
   const side = arrowAt(event, down, view);
   const next = event.at + side;
-  const width = widthOf(text, 600);
+  const width = widthOf(text, 600, ctx.simple && !ctx.narrow ? 14 : 12);
   const x = frame.x(event.at);
   if (ctx.narrow) return round(clamp(side * clamp(frame.step - width / 2 - 3, 0, 8), width / 2 - x, ctx.width - width / 2 - x));
   const free = next < view.places && !eventAt(view.events, { p: event.p, at: next });
@@ -270,7 +287,7 @@ function listen(ctx, group) {
   const cellOf = (node) => node?.closest?.(".fl-clocks-cell")?.flPlace ?? null;
   let from = null;
   const show = (d) => mark(svg, "path", "drawn", { d, class: "fl-clocks-drawn" });
-  group.addEventListener("pointerdown", (event) => { from = cellOf(event.target); });
+  group.addEventListener("pointerdown", (event) => { from = ctx.simple ? null : cellOf(event.target); });
   svg.addEventListener("pointermove", (event) => {
     if (!from) return;
     const frame = frameOf(ctx.view, ctx);
@@ -291,37 +308,47 @@ function listen(ctx, group) {
 
 function drawHint(view, ctx) {
   const group = mark(ctx.svg, "g", "hint", { "aria-live": "polite" });
-  paragraph(group, "lines", hintNow(view, ctx), { x: 0, y: 12, width: ctx.width, className: ctx.hint ? "fl-strong" : "fl-soft" });
+  paragraph(group, "lines", ctx.simple ? "" : hintNow(view, ctx), { x: 0, y: 12, width: ctx.width, className: ctx.hint ? "fl-strong" : "fl-soft" });
 }
 
-const resultOf = ({ mine }) => (mine ? `${mine.good ? "✓" : "✗"} ${mine.text}` : "");
-
-function drawLegend(view, ctx) {
-  const { words, width } = ctx;
-  const group = mark(ctx.svg, "g", "legend", { role: "group", "aria-label": words.legend, class: "fl-answer" });
-  const top = ctx.narrow ? NARROW.top + view.names.length * FRAME.pitch + 18 : FRAME.height - FRAME.foot + 14;
-  const columns = ctx.narrow ? 1 : 2;
-  Object.entries({ before: words.past, after: words.future, concurrent: words.concurrent, chain: words.chain }).forEach(([name, text], i) => {
-    const g = mark(group, "g", name, { transform: `translate(${11 + (i % columns) * round(width / 2)} ${top + Math.floor(i / columns) * 20})` });
-    const chain = name === "chain";
-    mark(g, "path", "shape", { d: chain ? "M-9 0h18" : STANDING[name](6), class: chain ? "fl-clocks-chain" : `fl-clocks-body fl-clocks-is-${name}` });
-    mark(g, "text", "word", { x: 16, y: 4, class: "fl-soft" }, text);
+// The two vectors, entry by entry. The higher entry of each pair is filled.
+function drawComparison(view, ctx) {
+  const pair = view.pair.map((place) => eventAt(view.events, place));
+  const titles = pair.map(({ name }, i) => ctx.say(ctx.words.knows, { n: i + 1, name }));
+  const pitch = ctx.narrow ? 28 : 44;
+  const left = (ctx.width + widthOf(titles[0], 600) - view.names.length * pitch) / 2 + (ctx.narrow ? 4 : -70);
+  const pasts = pastsOf(view, ctx);
+  marks(ctx.svg, "comparison", pasts, (i) => i, (g, i, row) => {
+    setAttributes(g, { transform: `translate(${round(left)} ${ctx.height - footOf(view) + 22 + row * 31})`, "data-spot": pasts.length === 1 && `past-${i}` });
+    mark(g, "text", "title", { x: -6, y: 18, "text-anchor": "end", class: "fl-strong" }, titles[i]);
+    const ahead = view.names.filter((_name, k) => pasts.length > 1 && pair[i].row[k] > pair[1 - i].row[k]);
+    mark(g, "text", "ahead", { x: view.names.length * pitch + 8, y: 18 }, ahead.length && !ctx.narrow ? ctx.say(ctx.words.ahead, { names: ahead.join(", ") }) : "");
+    marks(g, "entries", pair[i].row, (_count, k) => k, (cell, count, k) => {
+      const entry = mark(cell, "g", "entry", { class: `fl-node ${PAST_HUES[i]}`, "data-lead": ahead.includes(view.names[k]) });
+      mark(entry, "rect", "box", { x: k * pitch + 2, width: pitch - 4, height: 26, rx: 6, class: "fl-node-shape" });
+      mark(entry, "text", "count", { x: (k + 0.5) * pitch, y: 18.5, "text-anchor": "middle", class: "fl-big" }, String(count));
+      mark(cell, "text", "process", { x: (k + 0.5) * pitch, y: -6, "text-anchor": "middle", class: "fl-soft" }, row ? "" : view.names[k]);
+    });
   });
-  paragraph(group, "mine", resultOf(view), { x: 2, y: top + 80 / columns + 4, width: width - 2, className: "fl-strong" });
+  const result = view.mine && `${view.mine.good ? "✓" : "✗"} ${view.mine.text}`;
+  paragraph(ctx.svg, "mine", result, { x: 2, y: ctx.height - 20, width: ctx.width - 2, className: "fl-strong fl-answer" });
 }
 
 export const picture = {
-  height: (width, view, ctx) => (ctx.narrow
-    ? NARROW.top + view.names.length * FRAME.pitch + NARROW.foot + 17 * (inLines(resultOf(view), width - 2, 600).length - 1) : FRAME.height),
+  height(_width, view, ctx) {
+    if (ctx.simple) return (ctx.narrow ? 340 : 296) + footOf(view);
+    return ctx.narrow ? NARROW.top + view.names.length * NARROW.pitch + footOf(view) : 464;
+  },
   actions,
 
   draw(view, ctx) {
     const frame = frameOf(view, ctx);
     drawHint(view, ctx);
+    drawPasts(view, ctx, frame);
     drawLanes(view, ctx, frame);
     drawMessages(view, ctx, frame);
     drawCells(view, ctx, frame);
-    drawLegend(view, ctx);
+    drawComparison(view, ctx);
   },
 
   build: ({ ctx }) => picture.restart(ctx),
