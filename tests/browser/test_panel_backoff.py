@@ -12,7 +12,7 @@ def test_the_counts_follow_the_time_cursor_and_the_curves_the_strategies(stage):
     assert panel.locator("svg.fl-picture text", has_text="100 finished").count() == 2
     assert panel.get_attribute("data-seq") == before, "the cursor needs no Python"
     show_view(panel, "curves")
-    assert panel.locator("text.fl-backoff-A", has_text="±25%").count() == 2
+    assert panel.locator("text.fl-backoff-A:not(.fl-strong)", has_text="±25%").count() == 2
     act_and_wait(panel, lambda: panel.locator('[data-control="a"] select').select_option("none"))
-    assert panel.locator("text.fl-backoff-A", has_text="no delay").count() == 2
+    assert panel.locator("text.fl-backoff-A:not(.fl-strong)", has_text="no delay").count() == 2
     assert not stage.complaints

@@ -32,7 +32,7 @@ def test_time_plays_steps_and_scrubs_without_asking_python(notebook_page):
     clock = panel.locator(".fl-clock")
     panel.locator('[data-action="time"]').fill("10")
     assert clock.inner_text().startswith("10.0")
-    counted = panel.locator(".fl-breaker-frame").first.get_attribute("width")
+    assert panel.locator(".fl-node[data-lead]").first.get_attribute("data-spot") == "CLOSED"
     panel.locator('[data-action="time"]').press("ArrowRight")
     assert 10 < float(clock.inner_text().split()[0]) < 11, "the next call"
     panel.locator('[data-action="forward"]').click()
@@ -45,7 +45,7 @@ def test_time_plays_steps_and_scrubs_without_asking_python(notebook_page):
     panel.locator('[data-action="play"]').click()
     stopped = clock.inner_text()
     panel.locator('[data-action="time"]').fill("25")  # on a slow machine, playback stops much later
-    assert panel.locator(".fl-breaker-frame").first.get_attribute("width") != counted
+    assert panel.locator(".fl-node[data-lead]").first.get_attribute("data-spot") == "OPEN"
     panel.locator('[data-action="time"]').fill("0")
     assert clock.inner_text().startswith("0.0") and clock.inner_text() != stopped
     # Whoever presses the ground of the picture moves the cursor there: half way, above the middle of the bar.

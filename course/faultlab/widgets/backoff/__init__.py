@@ -16,11 +16,13 @@ import random
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from functools import cache, lru_cache
+from itertools import pairwise
 from typing import Any
 
 from faultlab.i18n import _, ngettext, number, plural_forms
 from faultlab.models import backoff
 from faultlab.models.retry import STRATEGIES, Delays, Fixed
+from faultlab.widgets.kit._guide import Step, step
 from faultlab.widgets.kit.panel import (
     LearnerTimeout,
     Panel,
@@ -189,8 +191,8 @@ class BackoffPanel(Panel):
         return {
             "title": _("Backoff and jitter"),
             "question": _who_is_sooner(),
-            "reading": _("Each row is one client. A dot is a successful write, and a tick is a write that hit a "
-                         "conflict and will be retried."),
+            "reading": _("Each mark is how long a client waits before its next retry."),
+            "featured": "a",
             "views": {"curves": _("Strategy comparison")},
             "controls": [
                 *group(
@@ -240,6 +242,7 @@ class BackoffPanel(Panel):
         end_s = float(params["span"]) or max(0.1, *(result.finish_s for _name, result in sides))
         return {
             "sides": [_side(name, result, end_s) for name, result in sides],
+            "guide": _guide(sides[0][1], sides[1][1], end_s),
             "waits": waits,
             "clients": params["clients"],
             "time_end_s": end_s,
@@ -322,7 +325,7 @@ def _presets() -> list[dict[str, Any]]:
                _("A ±25% jitter blurs the bursts, but the server still sits idle between them. Full jitter fills in "
                  "the gaps."),
                _who_is_sooner()),
-        preset("in-step", _("Thundering herd"),
+        preset("in-step", _("No jitter"),
                _("Without jitter, clients that fail together retry together, so they collide again after every delay."),
                through, a="exponential"),
         preset("herd", _("Immediate retries"),
@@ -338,9 +341,9 @@ def _presets() -> list[dict[str, Any]]:
 def _words() -> dict[str, Any]:
     return {
         "load": _("Calls per {width} ms"),
-        "client": _("Client {n}"),
-        "won": _("Success"),
-        "lost": _("Conflict"),
+        "groups": [_("Group A"), _("Group B")],
+        "won": _("Clients finished"),
+        "lost": _("Conflicting writes"),
         "total": plural_forms("{n} call, finished in {time} s", "{n} calls, finished in {time} s"),
         "now": plural_forms("{done} of {clients} finished, {n} call", "{done} of {clients} finished, {n} calls"),
         "waits": _("Delay (s)"),
@@ -381,10 +384,31 @@ def _side(name: str, result: backoff.Contention, end_s: float) -> dict[str, Any]
         "name": name,
         "won": [[c, t] for c, t, won in shown if won],
         "lost": [[c, t] for c, t, won in shown if not won],
+        "idle": _longest_gap(result, end_s),
         "load": load,
         "calls": result.calls,
         "finish_s": round(result.finish_s, 3),
     }
+
+
+def _longest_gap(result: backoff.Contention, end_s: float) -> tuple[float, float]:
+    """The longest pause between writes. It ignores the last quarter of the clients, who are too few to contend."""
+    wins = _events(result, end_s)[: math.ceil(0.75 * result.clients)]
+    times = [at_s for _client, at_s, _won in result.writes if wins and at_s <= wins[-1]]
+    return max(pairwise(times), key=lambda gap: gap[1] - gap[0], default=(0, 0))
+
+
+def _guide(a: backoff.Contention, b: backoff.Contention, end_s: float) -> list[Step]:
+    gaps = [_longest_gap(result, end_s) for result in (a, b)]
+    a_ms, b_ms = (number(1000 * (to_s - from_s)) for from_s, to_s in gaps)
+    waits = _("After each conflict, a client waits. Jitter picks a random delay from the shaded range.")
+    idle = _("While clients wait to retry, the server sits idle: here for {a} ms in group A and {b} ms in group B.")
+    done = _("After {t} s, the number of finished clients is {a} in group A and {b} in group B.")
+    return [
+        step(waits, 0, delays=True),
+        step(idle.format(a=a_ms, b=b_ms), max(to_s for _from, to_s in gaps), spot="idle-0 idle-1", key=True),
+        step(done.format(t=number(end_s, 1), a=len(_events(a, end_s)), b=len(_events(b, end_s))), end_s),
+    ]
 
 
 def _events(result: backoff.Contention, end_s: float) -> list[float]:

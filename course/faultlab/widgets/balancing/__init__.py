@@ -37,6 +37,7 @@ from faultlab.models.balancing import (
     balance,
 )
 from faultlab.sim import stream
+from faultlab.widgets.kit._guide import Step, step
 from faultlab.widgets.kit.panel import (
     LearnerTimeout,
     Panel,
@@ -210,7 +211,9 @@ class BalancingPanel(Panel):
                 slider("failure_s", _("Error penalty"), 0, 0, 10, 1, _("s")),
             ],
             "presets": presets(),
-            "reading": _("Each row of the heat map is a worker. A stronger color means more requests in flight."),
+            "reading": _("The load balancer hands each request (a dot) to one of the workers."),
+            "views": {"workers": _("Workers"), "run": _("Over time")},
+            "featured": "load",
             "time": {"end_s": UNTIL_S},
             "words": words(),
         }  # fmt: skip
@@ -224,9 +227,15 @@ class BalancingPanel(Panel):
             tallies = {OWN: own, **tallies}
         names = self.rules()
         rules = {rule: {"rule": rule, "name": names[rule], **measured(tally)} for rule, tally in tallies.items()}
+        workers = rows(tallies[params["rule"]], setting)
+        for worker in workers:
+            served = tallies[params["rule"]].served
+            worker["arrivals"] = [round(one.at_s, 4) for one in served if one.worker == worker["name"]]
         return {
+            "guide": _guide(workers, setting, rules[params["rule"]]),
+            "period": _period(setting),
             "rules": list(rules.values()),
-            "workers": rows(tallies[params["rule"]], setting),
+            "workers": workers,
             "step_s": STEP_S,
             "trouble": [setting.trouble, setting.troubled],
             "events": [at for at in (setting.from_s, setting.from_s + setting.lasts_s) if at <= UNTIL_S],
@@ -290,19 +299,18 @@ def presets() -> list[Json]:
                _("A worker that fails instantly never builds up a queue, so it looks idle and attracts more "
                  "traffic. This is sinkholing.")),
         preset("counts", _("Penalizing errors"),
-               _("Counting errors as load makes a failing worker look busy. Set “Error penalty” to 0 to see which "
-                 "algorithms depend on it."), counts,
+               _("Counting errors as load makes a failing worker look busy. Under Explore, try an “Error penalty” "
+                 "of 0."), counts,
                failure_s=5),
         preset("slow", _("Slow worker"),
-               _("Algorithms that track in-flight requests route around a slow worker. Select each algorithm and "
-                 "compare C's queue."), best, trouble="slow"),
+               _("Algorithms that track in-flight requests route around a slow worker."),
+               best, trouble="slow"),
         preset("new", _("Cold start"),
                _("A new worker has no latency history, so it looks like the fastest one and gets every request "
                  "until its first response."), new,
                trouble="new", rule="response", lasts_s=6),
         preset("second", _("Two random choices"),
-               _("Comparing just two workers is enough to avoid the longest queues. Select “Random choice” to see "
-                 "the difference."), second,
+               _("Comparing just two workers is enough to avoid the longest queues."), second,
                trouble="none", rule="two", load=90),
         preset("weights", _("Unequal workers"),
                _("Weights reflect only a worker's average speed. Its in-flight request count shows how busy it is "
@@ -319,6 +327,8 @@ def words() -> Json:
         "latency": _("Latency (s)"),
         "percents": [f"p{percent}" for percent in PERCENTS],
         "errors": _("Error rate"),
+        "balancer": _("Load balancer"),
+        "in_flight": _("Requests in flight now"),
         "open": _("In flight: {n}"),
         "got": [_("Requests"), _("during fault")],
         "start": _("Fault start"),
@@ -336,6 +346,31 @@ def words() -> Json:
 
 
 # ---------------------------------------------------------------- what the model says
+
+
+def _period(setting: Setting) -> tuple[float, float]:
+    """When the fault starts and ends, or the whole run if there's none."""
+    if setting.trouble == "none":
+        return 0, UNTIL_S
+    return setting.from_s, min(UNTIL_S, setting.from_s + setting.lasts_s)
+
+
+def _guide(workers: Sequence[Json], setting: Setting, rule: Json) -> list[Step]:
+    from_s, to_s = _period(setting)
+    second_half = range(int((from_s + to_s) / 2 / STEP_S), int(to_s / STEP_S))
+    busiest = max(second_half, key=lambda i: sum(one["open"][i] for one in workers))
+    queues = {one["name"]: one["open"][busiest] for one in workers}
+    name = max(queues, key=queues.__getitem__) if setting.trouble == "none" else setting.troubled
+    own = queues.pop(name)
+    mean = text_number(sum(queues.values()) / len(queues), 1)
+    text = _("Requests in flight: {n} on {name}, and {mean} on average on the others.", n=own, name=name, mean=mean)
+    # These scenarios ask about latency, so they end by comparing the algorithms.
+    compare = setting.trouble in ("none", "slow")
+    return [
+        step(_("{time} s: {what}", time=from_s, what=words()["troubles"][setting.trouble]) + ".", from_s),
+        step(text, busiest * STEP_S, spot=name, key=True, travel_ms=5000),
+        step(in_words(rule), to_s, compare=compare, travel_ms=1000 if compare else 5000),
+    ]
 
 
 def measured(tally: Tally) -> Json:

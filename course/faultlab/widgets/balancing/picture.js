@@ -1,6 +1,7 @@
-// Rules above, each with its percentiles; below, the queues of all workers under the chosen one, as a heat map over time.
+// A load balancer and its workers' queues. The second view has every algorithm's latency, and the queues as a heat map over time.
 
-import { axisX, cover, draggableStretch, fitting, hatch, legend, logScale, makePressable, mark, marks, round, shapes, widthOf } from "../kit/drawing.js";
+import { drawShape } from "../kit/_cluster/view.js";
+import { axisX, draggableStretch, fitting, hatch, legend, logScale, makePressable, mark, marks, round, shapes, widthOf } from "../kit/drawing.js";
 
 // `gap` holds the rules' axis and the fault. On a phone, names go above the marks, which move down by `drop`.
 const WIDE = { top: 24, step: 19, drop: 0, gap: 60, left: 170, right: 80 };
@@ -11,17 +12,17 @@ const LATENCY_S = [0.1, 40];
 const LEVELS = [1, 2, 4, 8, 16];  // open requests from which on a cell is darker
 const POINTS = ["dot", "box", "diamond"];
 
-const sizes = ({ narrow }) => (narrow ? NARROW : WIDE);
+const sizes = ({ narrow, simple }) => ({ ...(narrow ? NARROW : WIDE), ...(simple && { step: 39 }) });
 const rulesEnd = (ctx) => sizes(ctx).top + ctx.view.rules.length * sizes(ctx).step;
 const queuesTop = (ctx) => rulesEnd(ctx) + sizes(ctx).gap;
 const level = (open) => LEVELS.filter((from) => open >= from).length;
 
-function drawRules(view, ctx) {
-  const { svg, words, width, params } = ctx;
+function drawRules(svg, view, ctx) {
+  const { words, width, params } = ctx;
   const { top, step, drop, left, right } = sizes(ctx);
   const x = ctx.narrow ? logScale(...LATENCY_S, 12, width - 8) : logScale(...LATENCY_S, left, width - right);
   axisX(svg, "latency", x, { y: rulesEnd(ctx), values: [0.1, 0.3, 1, 3, 10, 30], format: (n) => ctx.number(n, 1), grid: rulesEnd(ctx) - top });
-  drawKey(ctx);
+  drawKey(svg, ctx);
   marks(svg, "rules", view.rules, ({ rule }) => rule, (g, { rule, name, seconds, errors }, i) => {
     const y = top + (i + 0.5) * step + drop / 2;
     const chosen = rule === params.rule;
@@ -37,8 +38,8 @@ function drawRules(view, ctx) {
 }
 
 // What the three marks of a rule mean.
-function drawKey(ctx) {
-  const { svg, words, width } = ctx;
+function drawKey(svg, ctx) {
+  const { words, width } = ctx;
   const key = mark(svg, "g", "key");
   const left = ctx.narrow ? 6 : WIDE.left;
   mark(key, "text", "name", { x: left, y: 14, class: "fl-soft" }, words.latency);
@@ -101,23 +102,16 @@ function drawLevels(ctx, y) {
   ctx.grow(top + 20);
 }
 
-export const picture = {
+const run = {
   height: (_width, _view, ctx) => queuesTop(ctx) + WORKERS_MOST * QUEUE_STEP + 22,
-  left: (_width, ctx) => sizes(ctx).left,
-  right: (_width, ctx) => sizes(ctx).right,
   cursor: (view, ctx) => [queuesTop(ctx), queuesTop(ctx) + view.workers.length * QUEUE_STEP],
 
   draw(view, ctx) {
-    const { width } = ctx;
     const top = queuesTop(ctx);
-    drawRules(view, ctx);
+    drawRules(ctx.svg, view, ctx);
     drawTrouble(view, ctx);
     drawQueues(view, ctx);
     drawLevels(ctx, top + WORKERS_MOST * QUEUE_STEP + 2);
-    const { left, top: rulesTop } = sizes(ctx);
-    const names = ctx.narrow ? Math.max(...view.rules.map(({ name }) => widthOf(name, 600))) + 14 : left;
-    cover(ctx, { x: names, y: rulesTop, width: width - names + 2, height: rulesEnd(ctx) - rulesTop - 1, key: "cover-rules" });
-    cover(ctx, { x: left, y: top, width: width - left + 2, height: view.workers.length * QUEUE_STEP, key: "cover-queues" });
   },
 
   tick(view, ctx) {
@@ -130,3 +124,52 @@ export const picture = {
     });
   },
 };
+
+const CLUSTER = { balancer: 44, workers: 182, queue: 280, height: 334 };
+const TRAVEL_S = 0.8;
+const QUEUE_SHOWN_MAX = 9;
+const centered = (g, key, text, x, y, look) => mark(g, "text", key, { x: round(x), y, "text-anchor": "middle", class: look }, text);
+
+function showWorker(g, view, ctx, { name, open, arrivals }, i) {
+  const { width, words } = ctx;
+  const time = ctx.revealed ? ctx.time : view.period[0];
+  const [from, to] = view.period;
+  const x = (i + 0.5) * width / view.workers.length;
+  const [radius, cell] = ctx.narrow ? [13, 10] : [24, 13];
+  const troubled = view.trouble[0] !== "none" && name === view.trouble[1] && time >= from && time <= to;
+  const along = (share) => [x + (width / 2 - x) * share, CLUSTER.workers + (CLUSTER.balancer - CLUSTER.workers) * share];
+  const flying = arrivals.filter((at) => at > time && at < time + TRAVEL_S).map((at) => along((at - time) / TRAVEL_S));
+  const received = arrivals.filter((at) => at >= from && at < Math.min(time, to)).length;
+  const thickness = 1.5 + radius * (received / Math.max(1, ...view.workers.map(({ got }) => got))) / 2;
+  mark(g, "path", "wire", { d: `M${along(0)}L${along(1)}`, "stroke-width": round(thickness), class: `fl-balancing-flow fl-hue-${troubled ? "failed" : 1}` });
+  mark(g, "path", "requests", { d: shapes("dot", flying, cell / 3), class: "fl-balancing-level4 fl-answer" });
+  drawShape(mark(g, "g", "node", { transform: `translate(${along(0)})`, "data-spot": name }), { text: name, hue: troubled ? "failed" : 1 }, radius);
+  const fault = troubled ? words.troubles[view.trouble[0]] : "";
+  centered(g, "fault", fault, Math.min(x, width - widthOf(fault, 600) / 2), CLUSTER.workers - radius - 10, "fl-strong fl-wrong fl-halo");
+  centered(g, "received", ctx.revealed ? received : "?", x, CLUSTER.workers + 66, `fl-balancing-count${troubled ? " fl-wrong" : ""}`);
+  const count = open[Math.min(open.length - 1, Math.floor(time / view.step_s))];
+  const queue = Array.from({ length: Math.min(count, QUEUE_SHOWN_MAX) }, (_, n) => [x + (n % 3 - 1) * cell, CLUSTER.queue + 6 + Math.floor(n / 3) * cell]);
+  mark(g, "path", "queue", { d: shapes("dot", queue, cell * 0.4), class: "fl-balancing-level4" });
+  centered(g, "more", count > QUEUE_SHOWN_MAX ? `+${count - QUEUE_SHOWN_MAX}` : "", x, CLUSTER.queue + 3 * cell + 12);
+}
+
+function showCluster(g, view, ctx) {
+  const { width, words } = ctx;
+  const { name } = view.rules.find(({ rule }) => rule === ctx.params.rule);
+  marks(g, "workers", view.workers, (worker) => worker.name, (one, worker, i) => showWorker(one, view, ctx, worker, i));
+  drawShape(mark(g, "g", "balancer", { transform: `translate(${width / 2} ${CLUSTER.balancer})` }), {}, 20);
+  centered(g, "name", fitting(`${words.balancer}: ${name}`, width, 600), width / 2, 14, "fl-strong");
+  mark(g, "text", "received", { x: 0, y: CLUSTER.workers + 44, class: "fl-soft" }, view.trouble[0] === "none" ? words.got[0] : words.got.join(" "));
+  mark(g, "text", "queues", { x: 0, y: CLUSTER.queue - 8, class: "fl-soft" }, words.in_flight);
+}
+
+const workers = {
+  height: CLUSTER.height,
+  cursor: false,
+  tick(view, ctx) {
+    const scene = ctx.step?.compare ? "rules" : "cluster";
+    marks(ctx.svg, "scene", [scene], String, (g) => (scene === "rules" ? drawRules(g, view, ctx) : showCluster(g, view, ctx)));
+  },
+};
+
+export const picture = { views: { workers, run }, left: (_width, ctx) => sizes(ctx).left, right: (_width, ctx) => sizes(ctx).right };

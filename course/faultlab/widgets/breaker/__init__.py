@@ -15,12 +15,14 @@ probe here.
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
+from itertools import pairwise
 from typing import Any
 
 from faultlab.errors import CircuitOpenError, HTTPError
 from faultlab.i18n import N_, _, ngettext
 from faultlab.models import breaker as model
 from faultlab.sim import VirtualClock, stream
+from faultlab.widgets.kit._guide import Step, step
 from faultlab.widgets.kit.panel import (
     LearnerTimeout,
     Panel,
@@ -197,10 +199,9 @@ class BreakerPanel(Panel):
             "controls": self._controls(),
             "presets": self._presets(),
             "words": self._words(),
-            "reading": _(
-                "The Service row shows what would happen to each call without a breaker. Dots are "
-                "successes, and crosses are errors."
-            ),
+            "reading": _("A breaker works like a switch: calls pass through it while it's closed."),
+            "views": {"run": _("Breaker A"), "second": _("Breaker B")},
+            "featured": "recovery_s",
             "time": {"end_s": DURATION_S, "speeds": [2, 10, 30]},
         }
 
@@ -374,10 +375,9 @@ class BreakerPanel(Panel):
             "events": {event: _(words) for event, words in EVENT_WORDS.items()},
             "states": {state: _(words) for state, words in STATE_WORDS.items()},
             "service": _("Service"),
-            "answers": _("responses"),
-            "succeeded": _("Successes"),
-            "failed": _("Errors"),
-            "rejected": _("Rejections"),
+            "client": _("Client"),
+            "rejected": _("rejected calls"),
+            "totals": {"s": _("Successes"), "f": _("Errors"), "c": "404", "r": _("Rejections")},
             "outage": _("Outage"),
             "outage_start": _("Outage start"),
             "outage_end": _("Outage end"),
@@ -390,12 +390,6 @@ class BreakerPanel(Panel):
             "probing": _("Probe in progress"),
             "stopped": _("Stopped by an error"),
             "seconds": _("{n} s"),
-            "call": _("Call at {t} s"),
-            "fate_s": _("Service: healthy"),
-            "fate_f": _("Service: failing"),
-            "fate_c": _("Service: 404 Not Found"),
-            "through_s": _("{lane}: allowed"),
-            "through_r": _("{lane}: rejected"),
         }
 
     # -------- what happens
@@ -404,7 +398,8 @@ class BreakerPanel(Panel):
         calls = client_calls(params)
         fates = "".join(fate(call) for call in calls)
         lanes = [self._lane_a(params, calls), self._lane_b(params, calls)]
-        for lane in lanes:
+        for lane, title in zip(lanes, (_("Breaker A"), _("Breaker B")), strict=True):
+            lane["title"] = title
             lane["counts"] = count(lane, fates)
         a, b = (lane["counts"] for lane in lanes)
         events = sorted({t for lane in lanes for t, _to, _state in lane["ribbon"] if t > 0} | {c.at_s for c in calls})
@@ -416,6 +411,7 @@ class BreakerPanel(Panel):
             "outage": [params["outage_start_s"], params["outage_s"]],
             "transitions": [[old, event, new] for (old, event), new in model.TRANSITIONS.items()],
             "lanes": lanes,
+            "guide": _guide(lanes, params["other"]),
             "events": events,
             "rest_s": round(min(changes) + 5, 1) if changes else DURATION_S / 2,
             "answers": self._answers(params, calls, lanes),
@@ -519,6 +515,44 @@ class BreakerPanel(Panel):
                 ),
             ),
         }
+
+
+def _guide(lanes: Sequence[Mapping[str, Any]], other: str) -> list[Step]:
+    """The steps for one breaker or both. A learner's class gets them to itself."""
+    followed = {"none": [0], "mine": [1]}.get(other, [0, 1])
+    captions = {
+        model.THRESHOLD_REACHED: _("At {t} s, breaker {name} has counted too many failures, so it opens."),
+        model.PROBE_SUCCEEDED: _("At {t} s, a probe succeeds, so breaker {name} closes and calls flow again."),
+    }
+    if other == "none":
+        captions[model.RECOVERY_ELAPSED] = _("At {t} s, it goes half-open and lets one call through as a probe.")
+        captions[model.PROBE_FAILED] = _("The probe fails, so breaker {name} opens again.")
+    if other == "mine":
+        # The class may be wrong, so report what it did without claiming why.
+        captions = dict.fromkeys([*EVENT_WORDS, ""], _("At {t} s, your breaker is {state}."))
+    steps: list[Step] = []
+    for index in followed:
+        lane, unused = lanes[index], dict(captions)
+        for before, (start_s, end_s, state) in pairwise(lane["ribbon"]):
+            caption = unused.pop(EVENT_OF.get((before[2], state), ""), None)
+            if caption is None:
+                continue
+            text = caption.format(t=text_number(start_s, 1), name=lane["name"], state=_(STATE_WORDS[state]))
+            middle_s = (start_s + end_s) / 2
+            # After closing, wait for the calls to start flowing.
+            at_s = min(start_s + 4, middle_s) if state == model.CLOSED else start_s
+            key = not any(one["key"] for one in steps)
+            steps.append(step(text, at_s, spot=state, key=key, lane=index))
+            if key and other != "mine":
+                text = _("While breaker {name} is open, calls fail fast and never reach the service.")
+                steps.append(step(text.format(name=lane["name"]), middle_s, lane=index))
+        if lane["broken"] or not lane["counts"]["opened"]:
+            steps.append(step(_notice(lane) or _openings(lane), lane["end_s"], lane=index))
+    steps.sort(key=lambda one: one["at"])
+    if other != "mine" and len(steps) < 5:
+        text = _("The breaker starts out closed: it lets calls through and counts the failures.")
+        steps.insert(0, step(text, 0.9 * min(steps[0]["at"], 20), spot=model.CLOSED))
+    return [one | {"travel_ms": 4000} for one in steps]
 
 
 def _openings(lane: Mapping[str, Any]) -> str:

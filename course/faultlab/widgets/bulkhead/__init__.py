@@ -41,6 +41,7 @@ from faultlab.models.bulkhead import (
     simulate,
     three_pools,
 )
+from faultlab.widgets.kit._guide import Step, step
 from faultlab.widgets.kit.panel import Panel, choice, explain, group, outcome, preset, question, slider, toggle
 from faultlab.widgets.kit.panel import number as row
 
@@ -331,8 +332,14 @@ class BulkheadPanel(Panel):
             "controls": controls,
             "presets": scenarios,
             "words": words(),
-            "views": {"idle": _("Pool utilization"), "erlang": _("Erlang B formula")},
-            "reading": _("Each row is one thread. Bars are requests in progress, and gaps are idle time."),
+            "views": {
+                "pools": _("Threads"),
+                "run": _("Over time"),
+                "idle": _("Pool utilization"),
+                "erlang": _("Erlang B formula"),
+            },
+            "reading": _("Each square is a thread, and it takes on a color while it handles a request."),
+            "featured": "api_rate",
             "time": {"end_s": DURATION_S, "speeds": [0.5, 2, 5, 20]},
         }
 
@@ -404,6 +411,7 @@ def _view(params: Mapping[str, Json], runs: list[Run]) -> dict[str, Json]:
     return {
         "lanes": lanes,
         "shown": shown or ["shared"],
+        "guide": _guide(params, [one for one in lanes if one["key"] in (shown or ["shared"])]),
         "step_s": STEP_S,
         "surge": surge,
         "erlang": erlang_view(lanes, params),
@@ -415,6 +423,27 @@ def _view(params: Mapping[str, Json], runs: list[Run]) -> dict[str, Json]:
         "events": sorted({round(at_s, 2) for at_s, _what in happened if 0 < at_s < DURATION_S}),
         "rest_s": rest_s(params),
     }
+
+
+def _guide(params: Mapping[str, Json], lanes: list[dict[str, Json]]) -> list[Step]:
+    """From the start of the fault to its worst moment."""
+    end_s = rest_s(params)
+    steps = [step(_("Each request holds a thread (a square) until it finishes."), min(5, end_s / 2))]
+    if params["hang_s"]:
+        text = _("The reporting database hangs, so reports stop releasing their threads.")
+        steps.append(step(text, params["hang_start_s"], spot="database"))
+    elif params["api_surge"] > 1:
+        steps.append(step(_("The API traffic spike begins."), SURGE_S[0]))
+    since, last = int(steps[-1]["at"] / STEP_S), int(end_s / STEP_S)
+    for one in lanes:
+        queued = [(i, pool["name"]) for pool in one["pools"] for i, n in enumerate(pool["waiting"][:last]) if n]
+        if first := min((pair for pair in queued if pair[0] >= since), default=None):
+            text = _("The “{pool}” pool runs out of threads, so its new requests have to queue.", pool=first[1])
+            steps.append(step(text, first[0] * STEP_S, spot=f"full-{one['key']}"))
+    steps.sort(key=lambda one: one["at"])
+    steps[-1]["key"] = True
+    errors = "; ".join(f"{number(sum(one['lost'][0][:last]))} ({one['name'].lower()})" for one in lanes)
+    return [*steps, step(_("API requests that have failed by {t} s: {errors}.", t=number(end_s), errors=errors), end_s)]
 
 
 def rest_s(params: Mapping[str, Json]) -> float:
@@ -578,10 +607,7 @@ def presets() -> list[dict[str, Json]]:
         preset(
             "short",
             _("Brief hang"),
-            _(
-                "The database recovers before the shared pool and its queue fill up. Lengthen the hang until "
-                "requests fail."
-            ),
+            _("The database recovers before the shared pool and its queue fill up."),
             question=question(
                 _(
                     "All workloads share one thread pool, and the reporting database hangs for 8 s. What percentage "
@@ -748,7 +774,8 @@ def words() -> dict[str, Json]:
         "lost": _("Errors"),
         "per_second": _("{n}/s"),
         "api_lost": _("API errors: {lost} of {all}"),
-        "so_far": _("So far: {lost}"),
+        "so_far": _("API errors so far: {lost}"),
+        "database": _("Reporting database"),
         "busy": _("Average busy threads"),
         "enough": _("Threads needed to reject at most 1% of requests (Erlang B)"),
         "idle": _("{busy} of {threads}"),

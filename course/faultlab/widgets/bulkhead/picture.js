@@ -1,7 +1,8 @@
-// The bulkhead picture: two designs thread by thread on one time axis, with who waits and who is lost; what stands idle; Erlang's formula.
+// The bulkhead picture: every thread of two designs, now and over time, their idle time, and the Erlang B formula.
 
+import { drawShape } from "../kit/_cluster/view.js";
 import {
-  axisX, axisY, clamp, cover, draggable, draggableStretch, fitting, hatch, line, mark, marks, paragraph, round, scale, shapes, ticks, widthOf,
+  axisX, axisY, clamp, draggable, draggableStretch, fitting, hatch, line, mark, marks, paragraph, round, scale, shapes, ticks, widthOf,
 } from "../kit/drawing.js";
 
 const RUN = { height: 414, band: 22, lanes: 32, surge: 18, head: 20, between: 4, strip: 17, gap: 8, apart: 14, name: 15 };
@@ -148,23 +149,23 @@ function drawBand(ctx, kind, [from = 0, to = 0], top, height, word) {
 // ---- names carry what is so at the cursor; under that of a pool for several kinds of work stands what each of them has
 
 function showPool(ctx, g, pool, block, at) {
-  const { words, revealed, x } = ctx;
+  const { words, x } = ctx;
   const right = x.range[0] - 8;
   const each = pool.busy.map((counts) => counts[at]);
   const kinds = pool.classes.length > 1 && block.height >= RUN.name * (pool.classes.length + 1) ? pool.classes : [];
   const first = block.top + block.height / 2 + 4 - (kinds.length * RUN.name) / 2;
-  const count = revealed ? ` ${sum(each)}/${pool.threads}` : ` · ${pool.threads}`;
+  const count = ` ${sum(each)}/${pool.threads}`;
   mark(g, "text", "name", { x: right, y: round(first), "text-anchor": "end" }, fitting(pool.name, right - widthOf(count)) + count);
   marks(g, "kinds", kinds, (kind) => kind, (node, kind, i) => {
     const y = round(first + (i + 1) * RUN.name);
-    const text = revealed ? `${words.classes[kind]} ${each[i]}` : words.classes[kind];
+    const text = `${words.classes[kind]} ${each[i]}`;
     textured(ctx, node, "sign", KINDS[kind], rectangle(right - widthOf(text) - 14, y - 9, 9, 9));
     mark(node, "text", "word", { x: right, y, "text-anchor": "end", class: "fl-soft" }, text);
   });
 }
 
 function showDesign(view, ctx, g, { lane, blocks, title, waiting: waitingAt, lost: lostAt }) {
-  const { words, revealed } = ctx;
+  const { words } = ctx;
   const at = Math.min(lane.pools[0].waiting.length - 1, Math.floor(ctx.time / view.step_s + 1e-9));
   marks(g, "names", lane.pools, (_pool, i) => i, (node, pool, i) => showPool(ctx, node, pool, blocks[i], at));
   const rate = Math.min(Math.floor(ctx.time / LOSS_STEP_S), lossRates(view, lane)[0].length - 1);
@@ -173,15 +174,13 @@ function showDesign(view, ctx, g, { lane, blocks, title, waiting: waitingAt, los
     ["lost", words.lost, lostAt, ctx.say(words.per_second, { n: ctx.number(sum(lossRates(view, lane).map((rates) => rates[rate]))) })],
   ];
   for (const [key, word, top, n] of strips) {
-    mark(g, "text", key, { x: ctx.x.range[0] - 8, y: top + RUN.strip / 2 + 5, "text-anchor": "end", class: "fl-soft" }, revealed ? `${word} ${n}` : word);
+    mark(g, "text", key, { x: ctx.x.range[0] - 8, y: top + RUN.strip / 2 + 5, "text-anchor": "end", class: "fl-soft" }, `${word} ${n}`);
   }
   const [lost, all] = lane.api.map((n) => ctx.number(n));
   const verdict = `${lane.api[0] ? "⚠" : "✓"} ${ctx.say(words.api_lost, { lost, all })}`;
   const end = { y: title, "text-anchor": "end" };
   mark(g, "text", "title", { x: 0, y: title - (ctx.narrow ? LABEL_PX : 0), class: `fl-strong${ctx.narrow ? " fl-halo" : ""}` }, lane.name);
   mark(g, "text", "verdict", { x: ctx.x.range[1], ...end, class: `fl-strong fl-halo fl-bulkhead-above fl-answer ${lane.api[0] ? "fl-wrong" : "fl-good"}` }, verdict);
-  const until = lane.api[0] ? ctx.say(words.so_far, { lost: ctx.number(sum(lane.lost[0].slice(0, at))) }) : "";
-  mark(g, "text", "so-far", { x: ctx.x.range[1] - widthOf(verdict, 600) - 16, ...end, class: "fl-soft fl-halo fl-bulkhead-above fl-answer" }, until);
 }
 
 const run = {
@@ -197,13 +196,70 @@ const run = {
     marks(ctx.svg, "designs", ctx.frames, (_frame, i) => i, (g, frame) => drawDesign(ctx, g, frame, most));
     drawTrouble(view, ctx);
     mark(ctx.svg, "line", "time-cursor");  // made now, so that the words which follow lie over it
-    const [left, right] = ctx.x.range;
-    marks(ctx.svg, "lids", ctx.frames, (_frame, i) => i, (parent, { rows, lost }) =>
-      cover(ctx, { parent, x: left, y: rows, width: right - left, height: lost + RUN.strip - rows }));
   },
 
   tick(view, ctx) {
     marks(ctx.svg, "now", ctx.frames, (_frame, i) => i, (g, frame) => showDesign(view, ctx, g, frame));
+  },
+};
+
+// ---- the pools at one moment, with a square for each thread
+
+function gridOf(width, view, ctx) {
+  const lanes = view.lanes.filter((lane) => view.shown.includes(lane.key));
+  const columns = Math.max(ctx.narrow ? 25 : 10, Math.ceil(Math.sqrt(view.lanes.at(-1).pools[0].threads)));
+  const room = ctx.narrow ? width - 12 : width / 2 - 116;
+  const cell = Math.min(28, room / columns);
+  let y = 36;
+  return lanes.map((lane, i) => {
+    const top = ctx.narrow ? y : 36;
+    y = top + 40;
+    const boxes = lane.pools.map((pool) => {
+      const box = { pool, top: y + (ctx.narrow ? 26 : 8), height: Math.ceil(pool.threads / columns) * cell };
+      y = box.top + box.height + (ctx.narrow ? 6 : 14);
+      return box;
+    });
+    return { lane, boxes, columns, cell, top, bottom: y, left: ctx.narrow ? 6 : 6 + i * width / 2 };
+  });
+}
+
+function showThreads(g, ctx, { lane, columns, cell, left }, { pool, top, height }, at) {
+  const { words } = ctx;
+  const holders = pool.classes.flatMap((kind, i) => Array(pool.busy[i][at]).fill(KINDS[kind])).reverse();
+  const squares = Array.from({ length: pool.threads }, (_, n) => rectangle(left + (n % columns) * cell + 1.5, top + Math.floor(n / columns) * cell + 1.5, cell - 3, cell - 3));
+  const spot = holders.length >= pool.threads ? `full-${lane.key}` : null;
+  mark(g, "rect", "wall", { x: left - 2, y: top - 2, width: Math.min(columns, pool.threads) * cell + 4, height: height + 4, rx: 4, class: "fl-bulkhead-wall", "data-spot": spot });
+  for (const kind of ["slots", ...KINDS]) textured(ctx, g, kind, kind, squares.filter((_square, n) => (holders[n] ?? "slots") === kind).join(""));
+  const labels = pool.classes.map((kind, i) => [KINDS[kind], `${words.classes[kind]} ${pool.busy[i][at]}`]);
+  if (pool.waiting[at]) labels.push(["queue", `${words.waiting} ${pool.waiting[at]}`]);
+  let [x, y] = ctx.narrow ? [left, top - 11] : [left + columns * cell + 12, top + 14];
+  marks(g, "labels", labels, ([kind]) => kind, (one, [kind, text]) => {
+    mark(one, "text", "text", { x, y, class: "fl-strong", "data-workload": kind }, text);
+    if (ctx.narrow) x += widthOf(text, 600) + 10;
+    else y += 16;
+  });
+}
+
+const snapshot = {
+  height: (width, view, ctx) => Math.max(...gridOf(width, view, ctx).map((grid) => grid.bottom)) + 4,
+  cursor: false,
+
+  tick(view, ctx) {
+    const { words, params } = ctx;
+    const before = params.hang_s ? params.hang_start_s / 2 : 0;  // without a hang, any load would answer the question
+    const time = ctx.revealed ? ctx.time : before;
+    const at = Math.floor(time / view.step_s + 1e-9);
+    const down = time >= params.hang_start_s && time < params.hang_start_s + params.hang_s;
+    drawShape(mark(ctx.svg, "g", "database", { transform: "translate(20 18)", "data-spot": "database" }), { shape: "database", hue: 3, down }, 12);
+    mark(ctx.svg, "text", "state", { x: 42, y: 22, class: down ? "fl-strong fl-wrong" : null }, down ? words.hang : words.database);
+    mark(ctx.svg, "text", "clock", { x: ctx.width, y: 22, "text-anchor": "end", class: "fl-soft" }, ctx.say(words.seconds, { n: ctx.number(time) }));
+    marks(ctx.svg, "designs", gridOf(ctx.width, view, ctx), ({ lane }) => lane.key, (g, grid) => {
+      const { lane, left, top } = grid;
+      const lost = sum(lane.lost[0].slice(0, at));
+      mark(g, "text", "name", { x: left, y: top + 18, class: "fl-node-title" }, lane.name);
+      mark(g, "text", "errors", { x: left, y: top + 35, class: `fl-strong fl-answer ${lost ? "fl-wrong" : "fl-good"}` }, ctx.say(words.so_far, { lost: ctx.number(lost) }));
+      marks(g, "pools", grid.boxes, (_box, i) => i, (one, box) => showThreads(one, ctx, grid, box, at));
+    });
   },
 };
 
@@ -299,4 +355,4 @@ function drawCurves(ctx, curves, loads, { x, y, at }) {
   mark(svg, "path", "point-key", { d: shapes("diamond", [[width - widthOf(words.measured) - 12, table - 4]], 4.5), class: "fl-bulkhead-point" });
 }
 
-export const picture = { views: { run, idle, erlang } };
+export const picture = { views: { pools: snapshot, run, idle, erlang } };

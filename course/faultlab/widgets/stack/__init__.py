@@ -22,6 +22,7 @@ from faultlab.i18n import N_, _, ngettext, plural_forms
 from faultlab.models.breaker import CLOSED, OPEN, BreakerConfig
 from faultlab.models.retry import Exponential, FullJitter, RetryPolicy
 from faultlab.models.stack import Case, Patterns, ServiceModel, Timeline, Workload
+from faultlab.widgets.kit._guide import Step, step
 from faultlab.widgets.kit.panel import (
     Panel,
     choice,
@@ -181,9 +182,11 @@ def lane_of(params: Mapping[str, Any], lane: str) -> dict[str, Any]:
     clients = case.workload.clients
     from_s, to_s = trouble_of(params)
     after_s = from_s if params["trouble"] in ("herd", "errors") else to_s
+    extras = [word for key, word in (("jitter", _("jitter")), ("budget", _("budget"))) if params[f"{key}_{lane}"]]
     return {
         "name": lane.upper(),
         "frames": nested(case, params, lane),
+        "patterns": " + ".join([order_words(params[f"order_{lane}"]), *extras]),
         "plain": in_plain_words(case, params),
         "breaker": "breaker" in case.order,
         "first": [sent - again for sent, again in zip(run.sent, run.retries, strict=True)],
@@ -229,10 +232,8 @@ class StackPanel(Panel):
             "presets": self._presets(),
             "parts": {"retries": self._retries(), "cures": self._cures()},
             "words": self._words(),
-            "reading": _(
-                "The nested boxes show how each system wraps its calls to the service. Both systems get the same "
-                "requests and the same fault."
-            ),
+            "reading": _("Both systems get the same requests (bars), and have the same capacity (dashed line)."),
+            "featured": "attempts",
             "time": {"end_s": DURATION_S, "speeds": [2, 5, 15]},
         }
 
@@ -248,10 +249,6 @@ class StackPanel(Panel):
             ["run", "words"],
             title=_("Retries during a slowdown"),
             question={**self._when_back(), "text": asked},
-            reading=_(
-                "Both systems get the same requests. Clients in A send each request once, while clients in B "
-                "retry if it fails."
-            ),
             plain=True,
         )
 
@@ -343,7 +340,7 @@ class StackPanel(Panel):
         return [
             preset(
                 "storm",
-                _("Retry storm"),
+                _("Plain retries"),
                 _(
                     "Retries keep the load on B above the service's capacity (the dashed line) long after the "
                     "slowdown ends."
@@ -436,7 +433,7 @@ class StackPanel(Panel):
                 _("Flaky service"),
                 _(
                     "A's breaker trips on errors that retries would have hidden. Try the 50% failure threshold under "
-                    "More controls."
+                    "Explore."
                 ),
                 question=self._who_serves_more(),
                 trouble="errors",
@@ -507,7 +504,7 @@ class StackPanel(Panel):
     def _words() -> dict[str, Any]:
         return {
             "service": _("Service"),
-            "capacity": _("Service capacity"),
+            "capacity": _("Capacity limit"),
             "can": _("capacity: {n} req/s"),
             "per_second": _("Requests/s"),
             "first": _("First attempts"),
@@ -515,14 +512,14 @@ class StackPanel(Panel):
             "good": _("Successes"),
             "queue": _("Queue"),
             "failures": _("Errors"),
-            "breakers": _("Breaker state"),
-            "no_breaker": _("No breaker"),
+            "breakers": _("Tripped"),
             "open": _("open"),
-            "open_now": _("Open: {n}"),
+            "systems": [_("System A"), _("System B")],
             "trouble_slow": _("{n}× slowdown", n=SLOW_FACTOR),
             "trouble_down": _("Outage"),
             "trouble_herd": plural_forms("Spike of {n} request", "Spike of {n} requests"),
             "trouble_errors": _("{share}% error rate"),
+            "start": _("Fault start"),
             "end": _("Fault end"),
             "seconds": _("{n} s"),
         }
@@ -543,6 +540,7 @@ class StackPanel(Panel):
             "errors": params["errors"],
             "events": list(range(1, DURATION_S + 1)),
             "rest_s": min(DURATION_S - 1, (from_s if params["trouble"] == "errors" else to_s) + 15),
+            "guide": _guide(lanes, from_s, to_s),
             "answers": answers(lanes),
             "columns": ["A", "B"],
             "numbers": [
@@ -560,6 +558,27 @@ class StackPanel(Panel):
             "summary": " ".join(in_words(lane) for lane in lanes),
             "log": log(lanes),
         }
+
+
+def _guide(lanes: Sequence[Mapping[str, Any]], from_s: float, to_s: float) -> list[Step]:
+    """The load before, during, and after the fault. A spike has no duration, so it gets the next five seconds."""
+    start, end = int(from_s), int(to_s if to_s > from_s else from_s + 5)
+    phases = [
+        (0, start, _("At first, A sends {a} req/s and B sends {b}, to a service that can handle {most}.")),
+        (start, end, _("During the fault, A sends {a} req/s and B sends {b}, including any retries.")),
+        (end, DURATION_S, _("After the fault, the service can handle {most} req/s. A sends {a}, and B sends {b}.")),
+    ]
+    steps = []
+    for since, until, caption in phases:
+        if since < until:
+            a, b = (sum(lane["first"][since:until] + lane["retries"][since:until]) / (until - since) for lane in lanes)
+            text = caption.format(a=round(a), b=round(b), most=round(WORKERS / SERVICE_S))
+            steps.append(step(text, until, key=since == start, spot="fault" if since == start else ""))
+    a, b = (lane["facts"]["wasted"] for lane in lanes)
+    if max(a, b) > lanes[0]["facts"]["demand"] / 10:
+        text = _("Requests wait in the queue until their clients give up, wasting responses: {a} in A and {b} in B.")
+        steps.append(step(text.format(a=text_number(a), b=text_number(b)), DURATION_S, spot="queue"))
+    return steps
 
 
 def capacity_steps(params: Mapping[str, Any]) -> list[list[float]]:

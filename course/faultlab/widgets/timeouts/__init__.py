@@ -23,6 +23,7 @@ from typing import Any
 from faultlab.i18n import _, ngettext, plural_forms
 from faultlab.models import timeouts as model
 from faultlab.models.timeouts import CallTree, Finding, Latency, Level, Span
+from faultlab.widgets.kit._guide import Step, step
 from faultlab.widgets.kit.panel import (
     Panel,
     choice,
@@ -233,10 +234,7 @@ class TimeoutsPanel(Panel):
             "presets": self._own_presets() if self.is_own else _usual_presets(),
             "words": _words(),
             "views": {"tree": _("Call tree")},
-            "reading": _(
-                "The top chart follows one request through every layer. The bottom charts show how a "
-                "timeout affects many calls to one service."
-            ),
+            "reading": _("A timeout is the longest that a caller will wait for a response."),
         }
 
     def _controls(self) -> list[dict[str, Any]]:
@@ -333,7 +331,11 @@ class TimeoutsPanel(Panel):
         status = statuses(chain, tree, findings, params["propagate"])
         latency = answers(params["tail"] / 100, params["tail_s"], params["seed"])
         told = self._told(chain, tree, findings, params["propagate"])
+        about_tail = (params["tail"], params["tail_s"]) != (100 * TAIL_SHARE, TAIL_S)
         return {
+            "subject": "latency" if about_tail else "chain",
+            "guide": _latency_guide(params, latency) if about_tail else _chain_guide(chain, tree),
+            "featured": None if about_tail else "propagate",
             "levels": [
                 {
                     "name": name,
@@ -472,6 +474,26 @@ class TimeoutsPanel(Panel):
 # ---------------------------------------------------------------- words
 
 
+def _chain_guide(chain: Sequence[Level], tree: CallTree) -> list[Step]:
+    first = first_to_fire(chain, tree)
+    text = _("The request passes down the layers, and each one waits for the layer below it.")
+    steps = [step(text, until=0.6 * (first.end_s if first else tree.took_s))]
+    if first:
+        text = _("At {t} s, “{name}” is the first to time out.", t=seconds(first.end_s), name=first.level)
+        steps.append(step(text, until=first.end_s, spot=f"limit-{first.depth}", key=True))
+    text = _("At {t} s, “{name}” gets a response.") if tree.answered else _("At {t} s, “{name}” gets an error.")
+    steps.append(step(text.format(t=seconds(tree.took_s), name=chain[0].name), until=tree.took_s))
+    end_s = max(span.end_s for span in tree.spans)
+    text = _("Every layer has stopped by then.")
+    if end_s > tree.took_s:
+        text = _("The layers below don't know that, so work continues until {t} s.", t=seconds(end_s))
+    return [*steps, step(text)]
+
+
+def _latency_guide(params: Mapping[str, Any], latency: Answers) -> list[Step]:
+    return [step(_told_of_answers(params, latency), spot="late", key=True), step(_told_of_the_dead(params, latency))]
+
+
 def _words() -> dict[str, Any]:
     return {
         "seconds": _("{n} s"),
@@ -538,7 +560,7 @@ def _usual_presets() -> list[dict[str, Any]]:
     return [
         preset(
             "listed",
-            _("Misordered timeouts"),
+            _("Hung query"),
             _(
                 "The driver times out before the database does, so the query keeps "
                 "running after the driver has given up."
@@ -546,7 +568,7 @@ def _usual_presets() -> list[dict[str, Any]]:
         ),
         preset(
             "mended",
-            _("Correct order"),
+            _("Different timeouts"),
             _(
                 "When each timeout is shorter than its caller's, the database cancels the query first and no work is "
                 "wasted."
@@ -567,7 +589,7 @@ def _usual_presets() -> list[dict[str, Any]]:
         ),
         preset(
             "everywhere",
-            _("Retry amplification"),
+            _("Retries in three layers"),
             _("Each layer multiplies the attempts of the layer above it, and most of the resulting work is wasted."),
             question=_how_many(thrice),
             **everywhere,

@@ -40,7 +40,7 @@ function treeFrame(view, ctx, row = TREE.row + extra(ctx, "name")) {
   // While a timeout is dragged the axis stays as it is: otherwise it would run away under the pointer.
   if (!ctx.held || !ctx.end) ctx.end = view.end_s;
   const [right, bottom] = [ctx.width - RIGHT, view.levels.length * row];
-  // Until the prediction, the names stay on the left, where the cover doesn't hide them.
+  // Until the prediction, the names stay on the left, beside the bars.
   const stacked = ctx.narrow && ctx.revealed;
   const [left, name] = [stacked ? 4 : LEFT, extra(ctx, "name")];
   return {
@@ -61,27 +61,32 @@ function lanesOf(spans) {
   });
 }
 
-function drawTree(view, ctx, frame) {
+function drawTree(svg, view, ctx, frame) {
   const { x, right, stacked, row, bottom, axis } = frame;
-  marks(ctx.svg, "levels", view.levels, (_level, depth) => depth, (g, level, depth) => {
+  marks(svg, "levels", view.levels, (_level, depth) => depth, (g, level, depth) => {
     const top = depth * row;
     mark(g, "path", "rule", { d: `M0 ${top + 0.5}H${right}`, class: "fl-timeouts-rule" });
     mark(g, "text", "name", { x: 0, y: top + 13, class: "fl-strong" }, stacked ? "" : fitting(level.name, LEFT - 6, 600));
     mark(g, "text", "given", { x: 0, y: top + 27, class: "fl-soft" }, stacked ? "" : seconds(ctx, level.timeout_s) + attemptsOf(level));
   });
-  const answer = mark(ctx.svg, "g", "calls", { class: "fl-answer" });
+  const answer = mark(svg, "g", "calls", { class: "fl-answer" });
   const shown = ticks(0, ctx.end, 6);
   axisX(answer, "axis", x, { y: axis, values: shown, format: (v) => (v === shown.at(-1) ? seconds(ctx, v) : ctx.number(v, 2)), grid: axis });
   const deadline = ctx.params.propagate ? round(Math.min(x(view.levels[0].timeout_s), right)) : null;
   mark(answer, "path", "deadline", { d: deadline ? `M${deadline} ${row}V${bottom}` : "", class: "fl-timeouts-deadline" });
-  const ends = drawSpans(answer, view, ctx, frame);
-  marks(answer, "limits", view.levels, (_level, depth) => depth, (g, level, depth) => drawLimit(g, view, ctx, frame, level, depth));
+  // Each step uncovers the calls up to its own moment.
+  const until = ctx.step?.until ?? ctx.end;
+  const spans = mark(answer, "g", "spans", { class: "fl-timeouts-spans", style: `clip-path: inset(0 ${round(ctx.width - x(until) - 5)}px 0 0) view-box` });
+  const ends = drawSpans(spans, view, ctx, frame);
+  marks(answer, "limits", view.levels, (_level, depth) => depth, (g, level, depth) => drawLimit(g, ctx, frame, level, depth));
   for (const [kind, shape, list] of [["answered", "dot", ends.a], ["error", "diamond", ends.f], ["gave-up", "box", ends.t]]) {
-    mark(answer, "path", kind, { d: list.map(([px, py, r]) => SHAPES[shape](px, py, round(r))).join(""), class: `fl-timeouts-${kind}` });
+    mark(spans, "path", kind, { d: list.map(([px, py, r]) => SHAPES[shape](px, py, round(r))).join(""), class: `fl-timeouts-${kind}` });
   }
-  drawWasted(answer, view, ctx, frame);
-  drawLegend(answer, ctx, axis + TREE.legend);
-  cover(ctx, { x: LEFT, y: 4, width: right - LEFT, height: axis + TREE.legend, key: "cover-tree" });
+  drawWasted(mark(answer, "g", "waste", { display: until < ctx.end ? "none" : null }), view, ctx, frame);
+  drawLegend(mark(answer, "g", "key", { display: ctx.simple ? "none" : null }), ctx, axis + TREE.legend);
+  const budget = scale(0, Math.max(...view.levels.map((level) => level.timeout_s)), 0, right - LEFT);
+  marks(svg, "budgets", ctx.revealed ? [] : view.levels, (_level, depth) => depth, (g, level, depth) =>
+    mark(g, "rect", "bar", { x: LEFT, y: depth * row + 6, width: budget(level.timeout_s), height: row / 2, rx: 4, class: "fl-timeouts-budget" }));
 }
 
 function drawSpans(parent, view, ctx, { x, right, bar, barOf }) {
@@ -89,6 +94,7 @@ function drawSpans(parent, view, ctx, { x, right, bar, barOf }) {
   const most = view.levels.map((_, depth) => 1 + Math.max(0, ...lanes.filter((_lane, i) => view.spans[i][0] === depth)));
   const ends = { a: [], t: [], f: [] };
   const unheard = [];
+  const labels = [];
   let [waited, orphans, calls, replies] = ["", "", "", ""];
   view.spans.forEach(([depth, , start, end, outcome, alone], i) => {
     const height = bar / most[depth];
@@ -97,6 +103,8 @@ function drawSpans(parent, view, ctx, { x, right, bar, barOf }) {
     const heard = Math.min(alone === null ? to : x(alone), right);
     if (heard > from) waited += `M${round(from)} ${y}H${round(heard)}v${tall}H${round(from)}z`;
     if (to > heard) orphans += `M${round(heard)} ${y}H${round(to)}v${tall}H${round(heard)}z`;
+    const label = { a: ctx.words.answered, t: ctx.words.gave_up, f: ctx.words.error }[outcome];
+    if (end <= (ctx.step?.until ?? end) && tall > 14 && to - from > widthOf(label) + 14) labels.push([label, to - 9, y + tall / 2 + 4]);
     if (height < TREE.marked) return;
     if (x(end) <= right) ends[outcome].push([to, y + tall / 2, clamp(tall / 2.6, 2, 4)]);
     if (depth === 0) return;
@@ -113,24 +121,25 @@ function drawSpans(parent, view, ctx, { x, right, bar, barOf }) {
   mark(parent, "path", "calls", { d: calls, class: "fl-timeouts-call" });
   mark(parent, "path", "replies", { d: replies, class: "fl-timeouts-reply" });
   mark(parent, "path", "unheard", { d: shapes("cross", unheard, 3), class: "fl-timeouts-unheard" });
+  marks(parent, "outcomes", labels, (_label, i) => i, (g, [text, at, y]) => mark(g, "text", "text", { x: round(at), y, "text-anchor": "end", class: "fl-halo" }, text));
   return ends;
 }
 
 // The level's timeout: how long its first attempt may take. Dragged along the axis.
-function drawLimit(g, view, ctx, { x, left, right, stacked, row, bar, barOf }, level, depth) {
+function drawLimit(g, ctx, { x, left, right, stacked, row, barOf }, level, depth) {
   const value = ctx.params[level.control];
   const at = round(Math.min(x(value), right));
   const top = barOf(depth) - 15;
-  const first = view.spans.find((span) => span[0] === depth);
-  const rest = first ? Math.min(x(first[3]), at) : left;
-  mark(g, "path", "left", { d: at - rest > 2 ? `M${round(rest)} ${barOf(depth) + bar / 2}H${at}` : "", class: "fl-timeouts-left" });
-  mark(g, "path", "stem", { d: `M${at} ${top + 3}V${(depth + 1) * row - 1}`, class: "fl-timeouts-stem" });
-  const word = depth === 0 && ctx.params.propagate ? ctx.words.deadline : ctx.words.status[level.status];
+  const quiet = ctx.simple && level.status === "idle";
+  mark(g, "path", "stem", { d: quiet ? "" : `M${at} ${top + 3}V${(depth + 1) * row - 1}`, class: "fl-timeouts-stem", "data-spot": `limit-${depth}` });
+  const status = ctx.step?.until < value ? ctx.words.gave_up.toLowerCase() : ctx.words.status[level.status];
+  const word = depth === 0 && ctx.params.propagate ? ctx.words.deadline : status;
   const text = `${seconds(ctx, value)} · ${word}`;
   const className = `fl-timeouts-${level.status}`;
-  beside(g, "word", at, top + 12, stacked ? seconds(ctx, value) + attemptsOf(level) : text, { x, className });
+  beside(mark(g, "g", "label", { display: quiet ? "none" : null }), "word", at, top + 12, stacked ? seconds(ctx, value) + attemptsOf(level) : text, { x, className });
   mark(g, "text", "name", { x: left + 6, y: top - 2, class: "fl-strong fl-halo" }, stacked ? level.name : "");
-  mark(g, "text", "status", { x: ctx.width, y: top - 2, "text-anchor": "end", class: `fl-halo ${className}` }, stacked ? word : "");
+  mark(g, "text", "status", { x: ctx.width, y: top - 2, "text-anchor": "end", class: `fl-halo ${className}` }, stacked && !quiet ? word : "");
+  mark(g, "g", "handle", { display: ctx.simple ? "none" : null });
   const { min, max, step } = controlOf(ctx, level.control);
   draggable(grip(g, "handle", at, top + 9, 13), {
     label: ctx.say(ctx.words.drag, { name: level.name }), value, min, max, step, text, at: (px) => x.invert(px),
@@ -200,18 +209,19 @@ function titledAxis(ctx, parent, key, y, { label, ...options }) {
   paragraph(axis, "title", ctx.narrow ? label : "", { x: 0, y: top, width: ctx.width, className: "fl-axis-name" });
 }
 
-function drawAnswers(view, ctx) {
-  const { words, params, svg } = ctx;
-  const [left, right] = [ctx.narrow ? NARROW.left : LEFT, ctx.width - RIGHT];
-  const histogram = treeFrame(view, ctx).axis + TAIL.above + extra(ctx, "above") + TAIL.histogram;
+function drawAnswers(svg, view, ctx) {
+  const { words, params } = ctx;
+  const [left, right] = [ctx.narrow || ctx.simple ? NARROW.left : LEFT, ctx.width - RIGHT];
+  const tall = ctx.simple ? 140 : TAIL.histogram;
+  const histogram = tall + (ctx.simple ? 44 : treeFrame(view, ctx).axis + TAIL.above + extra(ctx, "above"));
   const shares = histogram + TAIL.gap + TAIL.strip;
   const waits = shares + TAIL.gap + TAIL.strip;
   const logarithmic = params.axis === "log";
   const x = logarithmic ? logScale(ANSWERS_FROM_S, ANSWERS_TO_S, left, right) : scale(0, LINEAR_TO_S, left, right);
   const curves = curvesOf(view);
   const values = logarithmic ? [0.01, 0.03, 0.1, 0.3, 1, 3, 10] : [0, 2, 4, 6, 8, 10];
-  axisX(svg, "answer-time", x, { y: waits, values, format: (v) => (v === 10 ? seconds(ctx, v) : ctx.number(v, 2)), grid: waits - histogram + TAIL.histogram });
-  drawHistogram(view, ctx, { x, histogram, left, right, bars: barsOf(view, curves, logarithmic), total: curves.total });
+  axisX(svg, "answer-time", x, { y: waits, values, format: (v) => (v === 10 ? seconds(ctx, v) : ctx.number(v, 2)), grid: waits - histogram + tall });
+  drawHistogram(svg, ctx, { x, histogram, tall, left, right, bars: barsOf(view, curves, logarithmic), total: curves.total });
   const answer = mark(svg, "g", "trade", { class: "fl-answer" });
   const height = logScale(SHARE_MIN, 1, shares, shares - TAIL.strip);
   const longest = Math.max(0.2, meanWait(curves, Math.round(x.domain[1] / BIN_S), params.dead));
@@ -222,34 +232,34 @@ function drawAnswers(view, ctx) {
   const curve = (yOf) => line(places.map((k) => [clamp(x(k * BIN_S), left, right), yOf(k)]));
   mark(answer, "path", "share", { d: curve((k) => height(curves.later[k])), class: "fl-timeouts-share" });
   mark(answer, "path", "wait", { d: curve((k) => wait(meanWait(curves, k, params.dead))), class: "fl-timeouts-wait" });
-  drawTimeout(ctx, answer, { x, histogram, shares, waits, curves, height, wait });
-  cover(ctx, { x: left, y: histogram + 6, width: right - left, height: waits - histogram - 6, key: "cover-trade" });
+  drawTimeout(svg, ctx, answer, { x, histogram, tall, shares, waits, curves, height, wait });
+  cover(ctx, { x: left, y: histogram + 6, width: right - left, height: waits - histogram - 6, parent: svg });
 }
 
-function drawHistogram(view, ctx, { x, histogram, left, right, bars, total }) {
-  const { words, svg } = ctx;
+function drawHistogram(svg, ctx, { x, histogram, tall, left, right, bars, total }) {
+  const { words } = ctx;
   const most = Math.max(...bars.map((bar) => bar[2]));
-  const height = Object.assign((share) => histogram - Math.sqrt(share / most) * TAIL.histogram, { domain: [0, most], range: [histogram, histogram - TAIL.histogram] });
+  const height = Object.assign((share) => histogram - Math.sqrt(share / most) * tall, { domain: [0, most], range: [histogram, histogram - tall] });
   const at = clamp(x(ctx.params.timeout_s), left, right);
   const between = (low, high) => bars.map(([from, to, share]) => {
     const [start, end] = [clamp(x(from), low, high), clamp(x(to) - 0.6, low, high)];
     return share && end > start ? `M${round(start)} ${histogram}V${round(height(share))}H${round(end)}V${histogram}z` : "";
   }).join("");
   mark(svg, "path", "in-time", { d: between(left, at), class: "fl-timeouts-in-time" });
-  mark(svg, "path", "too-late", { d: between(at, right), fill: hatch(ctx, "false", { gap: 5 }), class: "fl-timeouts-too-late" });
+  mark(svg, "path", "too-late", { d: between(at, right), fill: hatch(ctx, "false", { gap: 5 }), class: "fl-timeouts-too-late", "data-spot": "late" });
   const values = [0.3, 0.1, 0.01, 0.001].filter((share) => share < most).filter((share, i, all) => i === 0 || height(share) - height(all[i - 1]) > 13);
   titledAxis(ctx, svg, "bars", height, { x: left, label: ctx.say(words.share, { n: total }), values, format: (v) => percent(ctx, v, 1) });
 }
 
 // The line that is dragged. All that it shows comes from the counts, so Python is not asked.
-function drawTimeout(ctx, answer, { x, histogram, shares, waits, curves, height, wait }) {
-  const { words, params, svg } = ctx;
+function drawTimeout(svg, ctx, answer, { x, histogram, tall, shares, waits, curves, height, wait }) {
+  const { words, params } = ctx;
   const value = params.timeout_s;
   const k = clamp(Math.round(value / BIN_S), 1, curves.later.length - 1);
   const at = round(clamp(x(value), ...x.range));
   const [share, mean] = [curves.later[k], meanWait(curves, k, params.dead)];
   const lost = percent(ctx, share, share < 0.01 ? 2 : share < 0.1 ? 1 : 0);
-  const top = histogram - TAIL.histogram;
+  const top = histogram - tall;
   const [shareY, waitY] = [height(Math.max(share, SHARE_MIN)), wait(mean)];
   mark(svg, "path", "line", { d: `M${at} ${top}V${histogram}`, class: "fl-timeouts-stem" });
   // The line leaves out the names of the two lower parts.
@@ -278,12 +288,17 @@ function make(host, ctx) {
 const heightOf = (_width, view, ctx) => view.levels.length * (TREE.row + extra(ctx, "name")) + TREE.bracket
   + TAIL.above + extra(ctx, "above") + TAIL.histogram + 2 * (TAIL.gap + TAIL.strip) + TAIL.axis + extra(ctx, "costs");
 
+// The opening view has only the half that the scenario asks about.
 const run = {
   make,
-  height: heightOf,
+  height: (width, view, ctx) => (ctx.simple ? 332 + extra(ctx, "costs") : heightOf(width, view, ctx)),
   draw(view, ctx) {
-    drawTree(view, ctx, treeFrame(view, ctx));
-    drawAnswers(view, ctx);
+    const halves = ctx.simple ? [view.subject] : ["chain", "latency"];
+    const row = ctx.simple ? (ctx.height - TREE.bracket - TAIL.axis) / view.levels.length : undefined;
+    marks(ctx.svg, "halves", halves, String, (g, half) => {
+      if (half === "chain") drawTree(g, view, ctx, treeFrame(view, ctx, row));
+      else drawAnswers(g, view, ctx);
+    });
   },
 };
 
@@ -291,7 +306,7 @@ const tree = {
   make,
   height: heightOf,
   draw(view, ctx) {
-    drawTree(view, ctx, treeFrame(view, ctx, Math.min(120, (ctx.height - TREE.bracket - TREE.legend - extra(ctx, "legend") - 6) / view.levels.length)));
+    drawTree(ctx.svg, view, ctx, treeFrame(view, ctx, Math.min(120, (ctx.height - TREE.bracket - TREE.legend - extra(ctx, "legend") - 6) / view.levels.length)));
   },
 };
 
