@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from tests.panels import act_and_wait, choose_scenario, opened, output_of, press
+from tests.panels import act_and_wait, choose_scenario, opened, output_of, press, show_view
 
 
 def slide(panel, name: str, key: str) -> None:
@@ -27,6 +27,7 @@ def tried(panel) -> int:
 
 def test_what_was_tried_stays_and_the_best_are_joined(stage):
     panel = opened(stage, "pacelc_panel", "reveal=True")
+    show_view(panel, "run")
     assert tried(panel) == 0 and panel.locator(".fl-pacelc-frontier[d^='M']").count() == 0
     for _step in range(3):
         slide(panel, "w", "ArrowRight")
@@ -44,6 +45,7 @@ def test_what_was_tried_stays_and_the_best_are_joined(stage):
 
 def test_a_pale_point_is_taken_again_with_the_keys(stage):
     panel = opened(stage, "pacelc_panel", "reveal=True, w=3, r=2")
+    show_view(panel, "run")
     slide(panel, "w", "Home")
     point = panel.get_by_role("button", name="W=3, R=2", exact=False)
     act_and_wait(panel, lambda: point.press("Enter"))
@@ -53,10 +55,11 @@ def test_a_pale_point_is_taken_again_with_the_keys(stage):
 
 def test_a_cut_shows_where_the_same_design_goes(stage):
     panel = opened(stage, "pacelc_panel", "reveal=True, route='all', on_cut='answer'")
+    show_view(panel, "run")
     assert panel.locator("path.fl-pacelc-leads[d^='M']").count() == 0
     select(panel, "cut", "us")
     assert panel.locator("path.fl-pacelc-leads[d^='M']").count() == 1
-    assert "us region is partitioned" in summary(panel) and panel.locator(".fl-pacelc-off").count() == 3
+    assert "us region is partitioned" in summary(panel) and panel.locator(".fl-pacelc-cut[d^='M']").count() == 2
     check(panel, "on_cut", "refuse")
     assert panel.locator("text.fl-wrong").count() == 2, "us gets nothing"
     assert not stage.complaints

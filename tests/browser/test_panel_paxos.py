@@ -17,7 +17,13 @@ class Mine(Acceptor):
 @pytest.fixture
 def paxos(stage):
     """Show a Paxos panel in the page that all these tests share; afterwards the browser has nothing to complain of."""
-    yield lambda arguments="", before="": opened(stage, "paxos_panel", arguments, before=before)
+
+    def timeline(arguments, before=""):
+        panel = opened(stage, "paxos_panel", arguments, before=before)
+        show_view(panel, "run")
+        return panel
+
+    yield timeline
     assert not stage.complaints
 
 
@@ -56,22 +62,22 @@ def test_the_cursor_tells_of_promises_acceptances_and_quorums_without_python(pax
     panel = paxos('preset="adopted", reveal=True')
     seq = panel.get_attribute("data-seq")
     seek(panel, 0.015)
-    assert "No value has been chosen yet" in texts(panel) and "1.p1: Promises received: 0 (2 needed)." in texts(panel)
+    assert "No value has been chosen yet" in texts(panel)
     assert rows(panel)[2] == "a1: promised 1.p1, accepted –"
     seek(panel, 0.03)
     assert "Chosen: x (ballot 1.p1)." in texts(panel) and "a1: promised 1.p1, accepted x 1.p1" in rows(panel)
     seek(panel, 0.125)
-    assert "The proposer must adopt x from ballot 1.p1 (reported by a1, a2)." in texts(panel)
     assert (drawn(panel, "fl-px-quorum"), drawn(panel, "fl-px-won")) == (2, 2)
     assert texts(panel).count("reports x") == 2, "a1 and a2 are in both quorums"
     assert panel.get_attribute("data-seq") == seq
 
 
-def test_before_the_bet_nothing_is_drawn_of_what_comes_after_it(paxos):
-    panel = paxos('preset="adopted"')
-    assert drawn(panel, "fl-px-won") == 1 and "reports" not in texts(panel) and "learned" not in texts(panel)
+def test_the_cluster_shows_the_result_only_after_the_prediction(stage):
+    panel = opened(stage, "paxos_panel", 'preset="adopted"')
+    assert panel.locator(".fl-entry").count() == 2 and "learned" not in texts(panel)
     panel.locator('[data-option="x"]').click()
-    assert drawn(panel, "fl-px-won") == 2 and texts(panel).count("reports x") == 2 and "learned x" in texts(panel)
+    seek(panel, 0.15)
+    assert panel.locator(".fl-entry").count() == 5 and "learned: x won" in texts(panel)
 
 
 def test_a_violation_shows_at_its_event_and_not_before(paxos):
@@ -81,7 +87,6 @@ def test_a_violation_shows_at_its_event_and_not_before(paxos):
     panel.locator('[data-finding="Agreement"]').click()
     show_view(panel, "run")
     assert "⚠ Chosen: x (ballot 1.p1); y (ballot 1.p2). Violated: “Agreement”" in texts(panel)
-    assert "No promise reported a value, although a2 accepted one in ballot 1.p1." in texts(panel)
     panel.locator('[data-action="back"]').click()
     assert "Agreement" not in texts(panel)
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from tests.panels import act_and_wait, opened, picture_of, press, shared_scenario
+from tests.panels import act_and_wait, opened, picture_of, press, shared_scenario, show_view
 
 
 def summary_of(panel) -> str:
@@ -26,6 +26,7 @@ def test_messages_are_lost_and_arrive_again_by_mouse_and_by_key(stage):
 
 def test_a_row_shows_that_end(stage):
     panel = opened(stage, "two_generals_panel", "3, reveal=True")
+    show_view(panel, "ends")
     delivered = press(panel, "No messages are lost. Last message received by A: 2; by B: 3. Both generals attack.")
     act_and_wait(panel, delivered.click)
     assert "No messages are lost" in summary_of(panel)

@@ -40,3 +40,7 @@ def test_a_machine_of_the_learners_runs_in_the_place_of_the_model():
     assert {kind for *_when, kind in generous["customers"]} == {"alone"}
     model = cash_machine_panel(Generous, program="model").view
     assert model["limits"] == cash_machine_panel().view["limits"]
+
+
+def test_the_key_caption_compares_the_two_balances():
+    assert "shows 1,000, but the real balance is −5,000" in cash_machine_panel().view["guide"][1]["text"]

@@ -156,3 +156,8 @@ def test_the_log_tells_writes_and_what_they_lead_to_in_order():
 def test_every_word_of_the_picture_is_in_its_words():
     source = (WIDGETS / "picture.js").read_text("utf-8")
     assert convergence_panel().spec["words"].keys() == set(re.findall(r"words\.(\w+)", source))
+
+
+def test_the_captions_give_each_replicas_value():
+    first, *_others, last = convergence_panel().view["guide"]
+    assert "A = 3, B = 2, C = 1" in first["text"] and "A = 3, B = 3, C = 3" in last["text"]

@@ -88,7 +88,7 @@ def test_every_slider_changes_the_finished_curves(whole):
         return [curve["ms"] for curve in panel.view["graphs"]["levels"]]
 
     others = {"base_ms": 200, "spread_ms": 200, "broadcast_ms": 3, "runs": 40}
-    assert others.keys() == {control["name"] for control in whole.spec["controls"] if not control.get("local")}
+    assert others.keys() == {control["name"] for control in whole.spec["controls"]} - {"shown"}
     for name, value in others.items():
         assert times(elections_panel(**FEW | {name: value}).complete()) != times(whole), name
 
@@ -183,3 +183,8 @@ def test_a_share_that_is_not_reached_is_told_as_more_than_ten_seconds():
 def test_a_control_that_is_not_there_is_named():
     with pytest.raises(ValueError, match="base_ms"):
         elections_panel(level=3)
+
+
+def test_the_key_step_marks_the_fastest_range(whole):
+    key, best = whole.view["guide"][-1], min(whole.view["graphs"]["levels"], key=lambda curve: curve["median"])
+    assert f"{best['name']}, the median time without a leader was {best['median']} ms" in key["text"]

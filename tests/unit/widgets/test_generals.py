@@ -245,7 +245,9 @@ def test_every_word_of_the_picture_is_in_its_words():
     words = generals_panel().spec["words"]
     used = set(re.findall(r"words\.(\w+)", source))
     assert used <= words.keys()
-    computed = {f"step_{n}" for n in (1, 2, 3)} | {f"{a}_{b}" for a in ("decide", "rule") for b in ("oral", "signed")}
-    computed |= {"signed_2", "cell_true", "cell_false", "ic1", "ic2", "make_traitor", "make_loyal"}
-    computed |= {"holds", "broken"}
+    computed = {"rule_oral", "rule_signed", "cell_true", "cell_false", "ic1", "ic2", "make_traitor", "make_loyal"}
     assert words.keys() == used | computed
+
+
+def test_the_key_caption_counts_the_votes():
+    assert "(C: attack, L2: attack, L3: retreat). Decision: attack." in generals_panel().view["guide"][-1]["text"]

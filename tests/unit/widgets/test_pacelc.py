@@ -134,3 +134,9 @@ def test_every_word_of_the_picture_is_in_its_words():
     source = (WIDGETS / "picture.js").read_text("utf-8")
     used = set(re.findall(r"words\.(\w+)", source)) | {"read", "write"}  # the two kinds of rows
     assert pacelc_panel().spec["words"].keys() == used
+
+
+def test_the_steps_follow_a_write_to_its_quorum():
+    local, _read, quorum = pacelc_panel().view["guide"]
+    assert local["hops"] == [] and quorum["hops"] == [["eu", "us"], ["eu", "asia"]]
+    assert "waits for eu, us, and asia. The median is 186 ms." in quorum["text"]

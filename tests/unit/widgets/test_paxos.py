@@ -322,3 +322,19 @@ def test_the_flow_of_a_finished_trace_needs_no_panel():
 def test_a_crash_by_hand_ends_the_ballot_of_its_proposer():
     panel = paxos_panel(preset="alone", faults=[crash("p1", 0.015)])
     assert panel.trace[ballot(panel, "1.p1")["ended"]].kind == "crash"
+
+
+@pytest.mark.parametrize(
+    ("preset", "index", "words"),
+    [
+        ("lost", 1, "p1 gets promises from 2 of 3 acceptors."),
+        ("adopted", 5, "so it must propose x"),
+        ("stubborn", 5, "x was already accepted, but proposes y anyway"),
+        ("duel", 3, "0 of 3 acceptors accept x. It's rejected by a1, a2, and a3"),
+        ("hasty", 3, "accept x, despite a promise to a higher ballot. That's a majority"),
+        ("forgetful", 5, "a2 restarts. It has forgotten"),
+        ("mended", -1, "p2 hears from 3 of 3 acceptors that they accepted y."),
+    ],
+)
+def test_the_captions_tell_what_the_nodes_did(preset, index, words):
+    assert words in paxos_panel(preset=preset).view["guide"][index]["text"]

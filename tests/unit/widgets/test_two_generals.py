@@ -110,4 +110,10 @@ def test_every_word_of_the_picture_is_in_its_words():
     words = two_generals_panel().spec["words"]
     used = set(re.findall(r"words\.(\w+)", source))
     computed = {"demand_a", "demand_b", "demand_c"}
-    assert used <= words.keys() and words.keys() == used | computed | {BOTH, ALONE, NOBODY}
+    assert used <= words.keys() and words.keys() == used | computed
+
+
+def test_the_captions_name_the_uncertain_general_and_the_risk():
+    _order, lost, result = two_generals_panel().view["guide"]
+    assert "B can't tell whether message 2 arrived" in lost["text"]
+    assert result["text"].endswith(f"is {0.8 * 0.2:.0%}.")

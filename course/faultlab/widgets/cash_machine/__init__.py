@@ -4,7 +4,7 @@
    the bank and always reaches it; the line to the others is dead as long as the picture says.
 2. Below is the one account that they all draw from: what is left in truth, and what the bank knows. The gap is what
    the machines have paid and not reported yet.
-3. At the bottom the same customers meet every limit. A low one refuses people who have the money, a high one pays out
+3. A table shows the same customers at every limit. A low one refuses people who have the money, a high one pays out
    what is not there.
 
 The rules are those of `faultlab.models.cash_machine`. A machine of yours takes the place of the model if it keeps them:
@@ -19,6 +19,7 @@ from typing import Any
 
 from faultlab.i18n import _, ngettext
 from faultlab.models.cash_machine import BANK, CashMachine, Day, day
+from faultlab.widgets.kit._guide import Step, step
 from faultlab.widgets.kit.panel import (
     Json,
     Panel,
@@ -66,10 +67,9 @@ class CashMachinePanel(Panel):
                 slider("dead_s", _("Partition duration"), 40, 0, 50, 0.2, _("s"), drawn=True),
             ],
             "presets": presets(),
-            "reading": _(
-                "Each circle is a request to withdraw {amount}. All the ATMs draw on the same account.",
-                amount=grouped(AMOUNT),
-            ),
+            "reading": _("An offline ATM can't check the balance, so it dispenses cash up to its stand-in limit."),
+            "views": {"cluster": _("ATMs"), "run": _("Timeline"), "limits": _("All limits")},
+            "featured": "limit",
             "time": {"end_s": UNTIL_S, "speeds": [1, 4, 12]},
             "words": words(),
         }
@@ -95,6 +95,8 @@ class CashMachinePanel(Panel):
             "numbers": numbers(list(days.values())),
             "summary": told_balance(found),
             "log": log(found),
+            "amount": AMOUNT,
+            "guide": _guide(found, params["dead_from_s"], min(UNTIL_S, params["dead_from_s"] + params["dead_s"])),
             "notice": notice(found),
         }
 
@@ -171,8 +173,7 @@ def presets() -> list[Json]:
     )  # fmt: skip
     return [
         preset("deep", _("Three offline ATMs"),
-               _("The overdraft can't exceed the stand-in limit × the number of offline ATMs. Click another limit "
-                 "below to compare.")),
+               _("The overdraft can't exceed the stand-in limit × the number of offline ATMs.")),
         preset("had", _("Zero limit"),
                _("A zero limit prevents overdrafts but turns away customers who have the money. Raise the limit to "
                  "see what serving them costs."),
@@ -213,6 +214,26 @@ def answers(found: Day, shorter: Day, params: Mapping[str, Any]) -> dict[str, Js
 
 
 # ---------------------------------------------------------------- in words
+
+
+def _guide(found: Day, start_s: float, end_s: float) -> list[Step]:
+    def balances(text: str, at_s: float, **more: Any) -> Step:
+        known, left = (grouped([n for since, n in one if since <= at_s][-1]) for one in (found.books, found.balance))
+        shown = _("The bank shows {known}, but the real balance is {left}.", known=known, left=left)
+        if known == left:
+            shown = _("The balance is now {left}.", left=left)
+        return step(f"{text} {shown}", at_s, **more)
+
+    if start_s == end_s:
+        return [balances(_("Every ATM stays online."), UNTIL_S)]
+    steps = [
+        balances(_("A partition cuts off all but one ATM."), start_s),
+        balances(_("The offline ATMs decide on their own."), end_s - 0.01, spot="node-bank", key=True),
+    ]
+    if end_s < UNTIL_S:
+        reports = found.books[-1][0] > end_s
+        steps.append(balances(_("The partition heals, so the ATMs can report."), UNTIL_S, reports=reports))
+    return steps
 
 
 def told_balance(found: Day) -> str:
@@ -278,6 +299,14 @@ def _wrongs(found: Day) -> Iterator[str]:
 
 def words() -> Json:
     return {
+        "bank": _("Bank"),
+        "balance": _("balance: {n}"),
+        "online": _("online"),
+        "alone": _("paid offline"),
+        "report": _("report"),
+        "requests": _("Withdrawals"),
+        "really": _("really {n}"),
+        "totals": {"paid": _("Approved by bank"), "alone": _("Paid offline"), "denied": _("Wrongly declined")},
         "home": _("Online ATM"),
         "machine": _("ATM {n}"),
         "dead": _("offline for {n} s"),

@@ -1,13 +1,16 @@
-// Cash machines as rows of customers; below them the account that they draw from, and what other limits would have done.
+// ATMs in three views: their links to the bank, a timeline of customers and the account, and what other limits would have done.
 
-import { cover, draggableStretch, hatch, inLines, line, makePressable, mark, marks, round, scale, SHAPES, ticks, widthOf } from "../kit/drawing.js";
+import { clusterView } from "../kit/_cluster/view.js";
+import { draggableStretch, hatch, inLines, line, makePressable, mark, marks, round, scale, SHAPES, ticks, widthOf } from "../kit/drawing.js";
 
 const ROWS = { top: 12, home: 32, far: 56, bottom: 152, most: 30 };
 const SIGNS_Y = 170;
-// In a narrow panel, the legends are above the account instead of beside it, and each limit is a row instead of a column.
-const WIDE = { account: { top: 196, bottom: 300 }, limits: 318, row: 24 };
-const NARROW = { now: 254, account: { top: 316, bottom: 420 }, limits: 470, row: 32 };
+// In a narrow panel, the legends are above the account instead of beside it.
+const WIDE = { account: { top: 196, bottom: 300 } };
+const NARROW = { now: 254, account: { top: 316, bottom: 420 } };
+const LIMITS = { top: 44, row: 36 };
 const layoutOf = (ctx) => (ctx.narrow ? NARROW : WIDE);
+const HUES = { paid: "ok", alone: 3, denied: "failed" };
 const LOOKS = {
   paid: ["dot", 5, "fl-cash_machine-paid"], alone: ["diamond", 6.5, "fl-cash_machine-alone"],
   refused: ["cross", 4, "fl-cash_machine-refused"], denied: ["cross", 4, "fl-cash_machine-refused"],
@@ -115,34 +118,12 @@ function drawNow(view, ctx) {
 
 // ---- the same customers with other limits
 
-// The box of the i-th limit, and the position of its k-th number.
-function limitPlaces(view, ctx) {
-  const [start, end] = ctx.x.range;
-  const { limits: top, row } = layoutOf(ctx);
-  if (ctx.narrow) {
-    return {
-      box: (i) => ({ x: 1, y: top + i * row + 1, width: end - 1, height: row - 4 }),
-      cell: (i, k) => ({ x: round(((k + 0.5) * end) / 3), y: top + i * row + 19 }),
-    };
-  }
-  const wide = (end - start) / view.limits.length;
-  return {
-    box: (i) => ({ x: round(start + i * wide + 2), y: top, width: round(wide - 4), height: 3 * row + 2 }),
-    cell: (i, k) => ({ x: round(start + (i + 0.5) * wide), y: top + 17 + k * row }),
-  };
-}
-
 function drawLimits(view, ctx) {
-  const { svg, words, params, narrow } = ctx;
-  const { box, cell } = limitPlaces(view, ctx);
-  marks(svg, "names", [words.limits, words.became.denied, words.overdraft], (_text, k) => k, (g, text, k) => {
-    const lines = narrow ? inLines(text, ctx.width / 3, k ? 400 : 600) : [text];
-    const { x, y } = cell(0, k);
-    marks(g, "lines", lines, (_line, i) => i, (one, part, i) => mark(one, "text", "name", {
-      x: narrow ? x : 0, y: narrow ? y - 10 - 14 * (lines.length - i) : y, "text-anchor": narrow ? "middle" : null,
-      class: `${k ? "fl-soft" : "fl-strong"}${narrow ? " fl-answer" : ""}`,
-    }, part));
-  });
+  const { svg, words, params, width } = ctx;
+  const box = (i) => ({ x: 1, y: LIMITS.top + i * LIMITS.row, width: width - 2, height: LIMITS.row - 4 });
+  const cell = (i, k) => ({ x: round((k + 0.5) * width / 3), y: box(i).y + 20 });
+  marks(svg, "names", [words.limits, words.became.denied, words.overdraft], (_text, k) => k, (g, text, k) =>
+    marks(g, "lines", inLines(text, width / 3), (_line, i) => i, (one, part, i) => mark(one, "text", "name", { x: cell(0, k).x, y: 16 + 15 * i, "text-anchor": "middle" }, part)));
   marks(svg, "limits", view.limits, ([name]) => name, (g, [name, denied, overdraft], i) => {
     const limit = name === "none" ? "∞" : ctx.number(Number(name));
     const chosen = name === params.limit;
@@ -155,19 +136,41 @@ function drawLimits(view, ctx) {
   });
 }
 
+function sceneOf(view, ctx) {
+  const { words } = ctx;
+  const time = ctx.revealed ? ctx.time : view.dead[0];
+  const offline = time >= view.dead[0] && time < view.dead[1];
+  const [left, known] = [view.balance, view.books].map((values) => at(values, ctx.revealed ? time : 0));
+  const served = view.customers.filter(([, , told]) => ctx.revealed && told !== null && told <= time);
+  const bank = { name: "bank", shape: "database", text: words.bank, title: ctx.say(words.balance, { n: signed(ctx, known) }), hue: known < 0 ? "failed" : 1, lead: true, place: [0.5, 0.22] };
+  if (left !== known) bank.note = ctx.say(words.really, { n: signed(ctx, left) });
+  const machines = view.machines.map((name, i) => {
+    const cash = served.filter(([machine, , , kind]) => machine === name && kind === "alone").length * view.amount;
+    if (!i) return { name, text: "ATM", title: words.online, place: [0.1, 0.22] };
+    return { name, text: ctx.narrow ? "ATM" : `ATM ${name}`, title: ctx.number(cash), note: words.alone, hue: cash && 3, place: [(i - 0.5) / (view.machines.length - 1), 0.76] };
+  });
+  const rows = Object.entries(HUES).map(([kind, hue]) => {
+    const count = served.filter((one) => one[3] === kind).length;
+    return { name: words.totals[kind], entries: count ? [{ text: ctx.number(count * view.amount), hue }] : [] };
+  });
+  const links = machines.map(({ name }, i) => ({ from: name, to: "bank", cut: offline && i > 0 }));
+  const messages = ctx.step?.reports ? machines.slice(1).map(({ name }) => ({ from: name, to: "bank", share: time - view.dead[1], text: words.report, hue: 3 })) : [];
+  return { nodes: [bank, ...machines], links, table: { title: words.requests, rows }, messages: messages.filter(({ share }) => share > 0) };
+}
+
 export const picture = {
-  height: (_width, view, ctx) => (ctx.narrow ? NARROW.limits + view.limits.length * NARROW.row : WIDE.limits + 3 * WIDE.row + 2),
   left: (_width, ctx) => (ctx.narrow ? 92 : 190),
-  cursor: (_view, ctx) => [ROWS.top - 4, layoutOf(ctx).account.bottom],
-
-  draw(view, ctx) {
-    drawMachines(view, ctx);
-    drawSigns(ctx);
-    drawAccount(view, ctx);
-    drawLimits(view, ctx);
-    const [x, y] = [ctx.narrow ? 0 : ctx.x.range[0], layoutOf(ctx).account.top - 8];
-    cover(ctx, { x, y, width: ctx.x.range[1] - x + 4, height: ctx.height - y });
+  views: {
+    cluster: clusterView(sceneOf, { height: 330, narrowHeight: 280 }),
+    run: {
+      height: (_width, _view, ctx) => layoutOf(ctx).account.bottom + 10,
+      tick: drawNow,
+      draw(view, ctx) {
+        drawMachines(view, ctx);
+        drawSigns(ctx);
+        drawAccount(view, ctx);
+      },
+    },
+    limits: { height: (_width, view) => LIMITS.top + view.limits.length * LIMITS.row, cursor: false, draw: drawLimits },
   },
-
-  tick: drawNow,
 };

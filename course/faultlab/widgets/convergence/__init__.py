@@ -44,6 +44,7 @@ from faultlab.models.convergence import (
     unequal,
     unequal_spans,
 )
+from faultlab.widgets.kit._guide import Step, step
 from faultlab.widgets.kit.panel import (
     Panel,
     choice,
@@ -155,8 +156,8 @@ class ConvergencePanel(Panel):
                 slider("cut_to", _("Partition end"), 0, 0, END_S, 0.5, _("s"), drawn=True),
                 hidden_list("writes", three_in_a_row()),
             ],
-            "reading": _("Each row is a replica, and each ▾ is a write. Drag a write or either end of the partition "
-                         "to move it."),
+            "reading": _("Each row shows a replica's value over time. Each ▾ is a write, and arrows are gossip."),
+            "views": {"run": _("Replicas"), "states": _("Distinct states")},
             "time": {"end_s": END_S, "speeds": [1, 2, 5]},
             "presets": self._presets(),
             "words": self._words(),
@@ -234,8 +235,7 @@ class ConvergencePanel(Panel):
                      "state. That's strong eventual consistency."),
                    sets, replicas=4, rule=SET, topology=ALL, gossip=2.5, writes=beside_the_primary()),
             preset("gossip", _("Faster gossip"),
-                   _("More frequent gossip speeds up convergence at the cost of more messages. Compare the last two "
-                     "columns on the Metrics tab."),
+                   _("More frequent gossip speeds up convergence at the cost of more messages."),
                    faster, replicas=6, rule=SET, gossip=3, writes=one_alone()),
             preset("loss", _("50% message loss"),
                    _("Each message carries the sender's full state, so a later message makes up for a lost one. "
@@ -253,12 +253,10 @@ class ConvergencePanel(Panel):
             "nothing": _("empty"),
             "cut": _("Partition"),
             "no_cut": _("Drag the handle to add a partition"),
-            "last_write": _("Last write: {s} s"),
-            "delivered": _("All writes delivered: {s} s"),
-            "not_delivered": _("Some writes undelivered"),
+            "wrote": _("write {value}"),
             "converged": _("Converged at {s} s"),
             "not_converged": _("Not converged after {s} s"),
-            "states": _("Distinct states: {n}"),
+            "states": _("Distinct states"),
             "unequal": _("Same writes, different values: {s} s"),
         }  # fmt: skip
 
@@ -290,6 +288,7 @@ class ConvergencePanel(Panel):
             "numbers": numbers(seen, others, quicker),
             "summary": summary(seen, others),
             "log": log(run),
+            "guide": _guide(seen),
             "notice": notice(params, setup),
         }  # fmt: skip
 
@@ -324,6 +323,25 @@ class Seen:
 
 
 _accepts_run = old_parameter("run", lambda given: Seen.of(given) if isinstance(given, Run) else given)
+
+
+def _guide(seen: Seen) -> list[Step]:
+    run = seen.run
+
+    def values(at_s: float) -> str:
+        held = {name: [look.shown for look in looks if look.at_s <= at_s][-1] for name, looks in run.looks.items()}
+        return ", ".join(f"{name} = {_said(shown)}" for name, shown in held.items())
+
+    steps = [step(_("When the writes stop, {values}.", values=values(run.last_write_s())), run.last_write_s())]
+    if gossip := min(tells(run), key=lambda one: one["at_s"], default=None):
+        text = _("{node} passes what it knows to {other} by gossip.", node=gossip["from"], other=gossip["to"])
+        steps.append(step(text, gossip["at_s"]))
+    if cut := cut_of(run.setup):
+        steps.append(step(_("When the partition ends, {values}.", values=values(cut["to_s"])), cut["to_s"]))
+    if seen.pair:
+        steps.append(step(pair_text(seen.pair), seen.pair.at_s, spot="pair", key=bool(seen.unequal)))
+    text = delivered_text(seen) + " " + _("In the end, {values}.", values=values(END_S))
+    return [*steps, step(text, END_S, spot="pair" if seen.unequal else "converged", key=not seen.unequal)]
 
 
 def spans(run: Run) -> list[list[float]]:

@@ -1,4 +1,4 @@
-"""The election-time panel: how long a cluster is without a leader, in the form of Figure 16 of the Raft paper.
+"""The election-time panel: how long a cluster is without a leader, after Figure 16 of the Raft paper.
 
 Each curve is one range from which election timeouts are drawn; it says which share of the runs had a leader within so
 many milliseconds of the crash. On the one graph the amount of randomness grows, on the other the smallest timeout. The
@@ -29,6 +29,7 @@ from faultlab.i18n import _, ngettext, number, plural_forms
 from faultlab.models.raft_elections import LATENCY, LEVELS_S, SPREADS_S, _election_steps
 from faultlab.sim.latency import Uniform
 from faultlab.widgets.kit import panel as shell
+from faultlab.widgets.kit._guide import Step, step
 from faultlab.widgets.kit.panel import Json, Panel, choice, group, outcome, preset, question, slider
 
 Range = tuple[float, float]
@@ -133,23 +134,23 @@ class ElectionsPanel(Panel):
         return {
             "title": _("Time to elect a new leader"),
             "question": self._shortest(),
-            "reading": _("Each curve is one range of election timeouts. It shows the percentage of runs that have a "
-                         "new leader by a given time."),
+            "reading": _("Each row is a range of election timeouts, and each dot is one simulated leader crash."),
+            "featured": "broadcast_ms",
             "controls": [
-                choice("shown", _("Comparison"), "levels", shown, menu=True, local=True),
+                choice("shown", _("Comparison"), "levels", shown, menu=True),
                 *group(
                     _("Your timeout range"),
                     slider("base_ms", _("Minimum timeout"), 150, 10, 400, 5, _("ms")),
                     slider("spread_ms", _("Random spread"), 100, 0, 400, 5, _("ms")),
                 ),
                 *group(
-                    _("All curves"),
+                    _("All ranges"),
                     slider(
                         "broadcast_ms", _("Round-trip time"), BROADCAST_MS, 3, 120, 3, _("ms"),
                         help=_("Each message takes a random time between one-third and two-thirds of the round-trip "
                                "time."),
                     ),
-                    slider("runs", _("Runs per curve"), 100, 20, 400, 20),
+                    slider("runs", _("Runs per range"), 100, 20, 400, 20),
                 ),
             ],
             "presets": self._presets(),
@@ -238,6 +239,9 @@ class ElectionsPanel(Panel):
             "graphs": {name: [curve(r, times[r], r == own) for r in rs] for name, rs in graphs.items()},
             "published": [[range_text(p.range_s), p.at_ms, p.share] for p in PUBLISHED],
             "runs": [done, total],
+            "conclusion": _("The simulation is still running."),
+            "standard": len(SPREADS_S if params["shown"] == "spreads" else LEVELS_S),
+            "guide": _guide(params, times),
             "answers": self._answers({r: t for r, t in times.items() if len(t) == needed[r]}),
             "columns": [_("Median (ms)"), _("Worst case (ms)")],
             "numbers": [shell.number(range_text(r), *_ms(times[r])) for r in every],
@@ -292,6 +296,19 @@ class ElectionsPanel(Panel):
         return found
 
 
+def _guide(params: Mapping[str, Json], times: Mapping[Range, Sequence[float]]) -> list[Step]:
+    """Uncover the rows from the usual timeouts to the riskiest, and end on the one that the question is about."""
+    rows = SPREADS_S if params["shown"] == "spreads" else LEVELS_S
+    focus = min(rows, key=lambda one: median(times[one] or [math.inf]))
+    if params["shown"] == "spreads":
+        focus = own_range(params) if own_range(params) in rows else rows[0]
+    elif params["broadcast_ms"] == SLOW_BROADCAST_MS:
+        focus = rows[1]
+    order = [one for one in (rows[-1], rows[0]) if one != focus]
+    steps = [step(line(one, times[one]), rows=list(map(range_text, order[: i + 1]))) for i, one in enumerate(order)]
+    return [*steps, step(line(focus, times[focus]), spot=f"range-{rows.index(focus)}", key=True)]
+
+
 def _by_when(times_s: Sequence[float]) -> str:
     half_s = median(times_s)
     return "never" if half_s == math.inf else "slow" if half_s > 1 else "soon"
@@ -307,6 +324,7 @@ def curve(range_s: Range, times_s: Sequence[float], own: bool) -> dict[str, Json
     return {
         "name": range_text(range_s),
         "own": own,
+        "median": round(1000 * median(times_s)) if times_s and median(times_s) < math.inf else None,
         "runs": len(times_s),
         "ms": [round(1000 * s, 1) for s in times_s if s < math.inf],
     }
@@ -363,9 +381,11 @@ def in_words(times: Mapping[Range, Sequence[float]], own: Range, done: int, tota
 
 def elections_words() -> dict[str, Json]:
     return {
-        "x": _("Time since the crash (ms)"),
-        "y": _("Runs with a leader (%)"),
-        "own": _("{range} (yours)"),
+        "x": _("Time without a leader (ms)"),
+        "y": _("Election timeout"),
+        "own": _("your range"),
+        "median": _("median {ms} ms"),
+        "never": _("no leader after {limit} s", limit=round(UNTIL_S)),
         "within": _("Runs with a leader within {ms} ms"),
         "paper": _("Result from the Raft paper"),
         "published": _("Raft paper, timeouts of {range}: {n}% of runs had a leader within {ms} ms"),

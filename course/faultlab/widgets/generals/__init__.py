@@ -23,6 +23,7 @@ from faultlab.i18n import number as in_digits
 from faultlab.models import generals as model
 from faultlab.models.generals import ATTACK, COMMANDER, ORDERS, RETREAT, Outcome, Path
 from faultlab.models.generals_lies import Plot, breaking, oral_plots, signed_plots, withstands, worst
+from faultlab.widgets.kit._guide import Step, step
 from faultlab.widgets.kit.panel import Panel, choice, hidden_list, number, outcome, preset, question, slider
 
 COUNT_MAX, M_MAX = 7, 2
@@ -203,8 +204,8 @@ class GeneralsPanel(Panel):
             "chance": False,
             "question": self._what_do_they_do(),
             "controls": self._controls(),
-            "views": {"run": _("Simulation"), "lies": _("All strategies")},
-            "reading": self._how(),
+            "views": {"run": _("Generals"), "heard": _("Messages"), "lies": _("All strategies")},
+            "reading": _("The arrows show the commander's orders and what one lieutenant hears from the others."),
             "presets": self._presets(),
             "words": self._words(),
         }
@@ -247,10 +248,7 @@ class GeneralsPanel(Panel):
             preset(
                 "six",
                 _("6 generals, 2 traitors"),
-                _(
-                    "These particular lies are harmless, but others break consensus. Click “Show worst case” to see "
-                    "them."
-                ),
+                _("These lies are harmless, but others aren't. Under Explore, click “Show worst case”."),
                 question=self._is_there_a_lie(6, 2),
                 n=6,
                 m="2",
@@ -286,10 +284,7 @@ class GeneralsPanel(Panel):
             ("differ", _("They disagree")),
         ]
         return question(
-            _(
-                "The lieutenants relay commander C's order to each other. Dashed lines mark lies. What do the loyal "
-                "ones do?"
-            ),
+            _("The lieutenants relay commander C's order to each other, but traitors lie. What do the loyal ones do?"),
             options,
             name="decide",
         )
@@ -305,10 +300,6 @@ class GeneralsPanel(Panel):
         )
         return question(text, options, name="any")
 
-    @staticmethod
-    def _how() -> str:
-        return _("Click a general to switch him between loyal and traitor. Click a traitor's message to change it.")
-
     def _words(self) -> dict[str, Any]:
         return {
             "orders": {order: _(word) for order, word in ORDER_WORDS.items()},
@@ -319,23 +310,26 @@ class GeneralsPanel(Panel):
             "round": _("Round {n}"),
             "decision": _("Decision"),
             "steps": _("Rounds"),
-            "step_1": _("The commander sends his order to each lieutenant."),
-            "step_2": _("Each lieutenant tells the others which order he got from the commander."),
-            "step_3": _("Each lieutenant tells the others what he heard in round 2, and from whom."),
-            "signed_2": _("A lieutenant who receives a new order signs it and forwards it to the others."),
-            "decide_oral": _("Each lieutenant takes majority votes, from the last round back. A tie means retreat."),
-            "decide_signed": _("A lieutenant with exactly one signed order obeys it. Otherwise, he retreats."),
+            "commander": _("commander"),
+            "lieutenant": _("lieutenant"),
+            "from": _("from {name}"),
+            "decisions": {ATTACK: _("attacks"), RETREAT: _("retreats")},
+            "lie": _("lie: {order}"),
+            "votes": _("What the loyal ones heard"),
+            "hint": _("Click a general to switch his loyalty."),
             "hears": _("Recipient"),
-            "how": self._how(),
+            "how": _("On the Messages tab, click a traitor's message to change it."),
             "is_lie": _("this is a lie"),
             "change": _("click to change"),
             "new": _("new order"),
             "seen": _("Orders seen: {orders}"),
             "none_seen": _("no orders"),
-            "ic1": _("All loyal lieutenants make the same decision."),
-            "ic2": _("Loyal lieutenants obey a loyal commander."),
-            "holds": _("Condition {what} holds"),
-            "broken": _("Condition {what} is violated"),
+            "ic1": _("They disagree."),
+            "ic2": _("A loyal commander is disobeyed."),
+            "conditions": [
+                _("All loyal lieutenants make the same decision."),
+                _("Loyal lieutenants obey a loyal commander."),
+            ],
             "lies": _("Traitor strategy"),
             "worst": _("Show worst case"),
             "others": _("Find a violation"),
@@ -374,11 +368,26 @@ class GeneralsPanel(Panel):
             "opposite": as_list(model.oral(s.count, s.m, s.traitors, s.order, model.opposite).lies),
             "table": table_of(s.kind),
             "answers": answers(s),
+            "guide": _guide(s),
             "numbers": numbers(s),
             "summary": summary(s, said),
             "log": log(s, said),
             "notice": notice(s, params),
         }
+
+
+def _guide(s: Scenario) -> list[Step]:
+    rounds = [
+        _("The commander sends his order to each lieutenant."),
+        _("Each lieutenant tells the others which order he got from the commander."),
+        _("Each lieutenant tells the others what he heard in round 2, and from whom."),
+    ]
+    rule = _("The majority wins, and a tie means retreat.")
+    if s.kind == SIGNED:
+        rounds[1:] = [_("A lieutenant who receives a new order signs it and forwards it to the others.")] * M_MAX
+        rule = _("A lieutenant with exactly one signed order obeys it. Otherwise, he retreats.")
+    steps = [step(text, round=n) for n, text in enumerate(rounds[: s.m + 1], 1)]
+    return steps + [step(f"{rule} {_grounds(s, name)}", spot=f"row-{name}", key=True) for name in s.loyal[:1]]
 
 
 def _case(traitors: list[str], lies: Mapping[Entry, Any]) -> dict[str, Any]:

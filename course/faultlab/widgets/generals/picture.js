@@ -1,12 +1,11 @@
-// The picture of the Byzantine generals: the camp with the messages of a round, and beside it what one lieutenant hears (the
-// recursion of OM(m), or the signed orders that reach him). A view of its own tells of all other lies.
+// The Byzantine generals in three views: the camp, what one lieutenant hears (the recursion of OM(m), or the signed orders that
+// reach him), and the results for all other lies.
 
-import {
-  arrowHead, clamp, cover, hatch, html, inLines, line, makePressable, mark, marks, paragraph, round, same, setAttributes, SHAPES, widthOf,
-} from "../kit/drawing.js";
+import { clusterView } from "../kit/_cluster/view.js";
+import { clamp, html, inLines, line, makePressable, mark, marks, paragraph, round, same, setAttributes, widthOf } from "../kit/drawing.js";
 
-const CAMP = { y: 166, radius: 98, node: 19, bottom: 312 };
-const TREE = { top: 46, height: 398, leaf: 24, inner: 46, between: 4 };
+const TREE = { left: 1, top: 24, height: 398, leaf: 24, inner: 46, between: 4 };
+const HUES = { attack: 1, retreat: 3 };
 const ROW = 26;
 const TABLE = { left: 70, top: 128, cell: 80, row: 40 };
 const GLYPH = { attack: "▲", retreat: "▽" };
@@ -17,7 +16,7 @@ const GLYPH = { attack: "▲", retreat: "▽" };
 const firstStep = (view, ctx) => (ctx.revealed ? Infinity : Math.max(...view.said.filter((m) => m.lie).map((m) => m.path.length)));
 
 function looking(view, ctx) {
-  const { step = firstStep(view, ctx), lieutenant } = ctx.looking ?? {};
+  const { step = ctx.step?.round ?? firstStep(view, ctx), lieutenant } = (!ctx.simple && ctx.looking) || {};
   const last = view.m + 2;
   const names = view.names.slice(1);
   const loyal = names.find((name) => !view.traitors.includes(name)) ?? names[0];
@@ -92,93 +91,43 @@ function changeable(g, message, look, { view, ctx }) {
 
 // ---- the camp
 
-const campWidth = (ctx) => (ctx.narrow ? ctx.width : round(clamp(ctx.width * 0.42, 230, 340)));
-const campY = (ctx) => CAMP.y + (ctx.narrow ? 24 : 0);
-// The messages that a lieutenant receives go next to the camp, or below it on a phone.
-const heardAt = (ctx) => (ctx.narrow ? { left: 1, top: CAMP.bottom + 50 } : { left: campWidth(ctx) + 28, top: TREE.top });
-
-function placeOf(name, view, ctx) {
-  const angle = (-90 + (360 / view.names.length) * view.names.indexOf(name)) * (Math.PI / 180);
-  return [campWidth(ctx) / 2 + CAMP.radius * Math.cos(angle), campY(ctx) + CAMP.radius * Math.sin(angle)];
-}
-
-function octagon(r) {
-  const k = r * 0.42;
-  return `M${-k} ${-r}H${k}L${r} ${-k}V${k}L${k} ${r}H${-k}L${-r} ${k}V${-k}z`;
-}
-
-function drawCamp(view, ctx, look) {
-  drawMessages(view, ctx, look);
-  marks(mark(ctx.svg, "g", "camp"), "nodes", view.names, (name) => name, (g, name) => {
-    const traitor = view.traitors.includes(name);
-    const [x, y] = placeOf(name, view, ctx);
-    const d = traitor ? octagon(CAMP.node + 2) : SHAPES.dot(0, 0, CAMP.node);
-    g.flClass = `fl-generals-node${traitor ? " fl-generals-traitor" : ""}`;
-    setAttributes(g, { transform: `translate(${round(x)} ${round(y)})` });
-    mark(g, "circle", "ring", { r: CAMP.node + 6, class: "fl-generals-ring", display: name === look.lieutenant ? null : "none" });
-    mark(g, "path", "ground", { d, class: "fl-generals-ground" });
-    mark(g, "path", "body", { d, fill: traitor ? hatch(ctx, "traitor") : "none", class: "fl-generals-body" });
-    mark(g, "text", "name", { y: 5, "text-anchor": "middle", class: "fl-strong fl-halo" }, name);
-    makePressable(g, "fl-press", ctx.say(ctx.words[traitor ? "make_loyal" : "make_traitor"], { name }), () => toggleTraitor(name, view, ctx), { pressed: traitor });
-  });
-  marks(mark(ctx.svg, "g", "under"), "words", view.names, (name) => name, (g, name) => drawUnder(g, name, view, ctx, look));
-}
-
-// Outside of the circle, where no message passes: that he is a traitor, or what he decides.
-function drawUnder(g, name, view, ctx, look) {
-  const [x, y] = placeOf(name, view, ctx);
+function generalOf(name, view, ctx, decided) {
+  const { words } = ctx;
   const traitor = view.traitors.includes(name);
-  const order = name === "C" ? view.order : view.decisions[name];
-  const text = traitor ? ctx.words.traitor : name === "C" || look.step === look.last ? `${GLYPH[order]} ${ctx.words.orders[order]}` : "";
-  const left = campWidth(ctx);
-  const across = x - left / 2;
-  const side = Math.abs(across) < 12 ? 0 : Math.sign(across);
-  const wide = widthOf(text, 600) + 2;
-  const aside = side < 0 ? Math.max(x + 14, wide) : side > 0 ? Math.min(x - 14, left + 14 - wide) : x;
-  setAttributes(g, { class: name === "C" || traitor ? null : "fl-answer" });
-  mark(g, "text", "word", {
-    x: round(aside), y: round(y - campY(ctx) < 6 ? y - 29 : y + 39), "text-anchor": ["end", "middle", "start"][side + 1],
-    class: `fl-strong fl-halo ${traitor ? "fl-wrong" : `fl-generals-${order}`}`,
-  }, text);
+  const label = ctx.say(words[traitor ? "make_loyal" : "make_traitor"], { name });
+  const press = (ctx.revealed || !ctx.simple) && { label, act: () => toggleTraitor(name, view, ctx) };
+  const node = { name, text: name, lead: name === "C", note: name === "C" ? words.commander : words.lieutenant, press };
+  if (traitor) return { ...node, title: words.traitor, hue: "failed" };
+  const order = name === "C" ? view.order : decided && view.decisions[name];
+  return { ...node, title: name === "C" ? "" : words.decisions[order], hue: HUES[order] };
 }
 
-function drawMessages(view, ctx, look) {
-  const number = Math.min(look.step, view.m + 1);
-  const pairs = new Map();
-  for (const message of view.said.filter((m) => m.path.length === number && (m.says.length || m.lie || m.possible.length))) {
-    const key = `${message.path.at(-1)}>${message.to}`;
-    pairs.set(key, [...(pairs.get(key) ?? []), message]);
-  }
-  const all = view.names.length <= 4 || number === 1;
-  const group = mark(ctx.svg, "g", "messages");
-  marks(group, "lines", [...pairs], ([key]) => key, (g, [key, messages]) => {
-    const lie = messages.some((m) => m.lie);
-    const looks = { faint: !all && messages[0].to !== look.lieutenant, lie, silent: messages.every((m) => !m.says.length) };
-    setAttributes(g, { class: ["fl-generals-arrow", ...Object.keys(looks).filter((name) => looks[name]).map((name) => `fl-generals-${name}`)].join(" ") });
-    mark(g, "path", "line", { d: arrowOf(key, view, ctx, number).d, "marker-end": arrowHead(ctx, lie ? "lie" : "plain") });
-  });
-  const heard = [...pairs.values()].filter((messages) => messages.length === 1 && (all || messages[0].to === look.lieutenant)).flat();
-  marks(group, "words", heard, keyOf, (g, message) => {
-    const [x, y] = arrowOf(`${message.path.at(-1)}>${message.to}`, view, ctx, number).at;
-    const width = message.says.length > 1 ? 36 : 22;
-    setAttributes(g, { transform: `translate(${round(x)} ${round(y)})` });
-    mark(g, "rect", "box", { x: -width / 2, y: -11, width, height: 22, rx: 11 });
-    mark(g, "text", "glyph", { y: 5, "text-anchor": "middle", class: lookOf(message.says) }, glyphs(message.says));
-    changeable(g, message, "fl-generals-word", { view, ctx });
-  });
+// The votes that a lieutenant has by this step. Many votes only fit as totals.
+function votesOf(name, view, { words, say, narrow }, step) {
+  const direct = view.said.filter((m) => m.to === name && m.path.length <= step && (m.path.length <= 2 || !view.trees));
+  const valuesOf = (m) => (view.trees && m.path.length === 2 && step > 2 ? [view.trees[name].children.find(({ path }) => same(path, m.path)).value] : m.says);
+  const entries = direct.flatMap((m) => valuesOf(m).map((order) => ({ text: words.orders[order], note: narrow ? m.path.at(-1) : say(words.from, { name: m.path.at(-1) }), hue: HUES[order] })));
+  if (view.n <= 4 && entries.length <= 3) return { name, entries };
+  const totals = Object.entries(HUES).map(([order, hue]) => ({ hue, order, count: entries.filter((entry) => entry.hue === hue).length }));
+  return { name, entries: totals.filter(({ count }) => count).map(({ order, hue, count }) => ({ text: `${count} × ${words.orders[order]}`, hue })) };
 }
 
-function arrowOf(key, view, ctx, number) {
-  const [from, to] = key.split(">").map((name) => placeOf(name, view, ctx));
-  const length = Math.hypot(to[0] - from[0], to[1] - from[1]);
-  const [ux, uy] = [(to[0] - from[0]) / length, (to[1] - from[1]) / length];
-  const aside = number === 1 ? 0 : 6;
-  const start = [from[0] + ux * 24 - uy * aside, from[1] + uy * 24 + ux * aside];
-  const end = [to[0] - ux * 28 - uy * aside, to[1] - uy * 28 + ux * aside];
-  // Beside the sender, so that the two words of a pair keep clear of each other.
-  const share = number === 1 ? 0.5 : 0.3;
-  const at = [start[0] + (end[0] - start[0]) * share - uy * aside * 0.8, start[1] + (end[1] - start[1]) * share + ux * aside * 0.8];
-  return { d: line([start, end]), at };
+function campOf(view, ctx) {
+  const { words, revealed } = ctx;
+  const { step, last, names, lieutenant } = looking(view, ctx);
+  // After the first round, the arrows follow one lieutenant. If a sender told him several things, the arrow shows a lie,
+  // or else the first.
+  const said = view.said.filter((m) => (m.says.length || m.lie) && ((m.path.length === 1 && (step === 1 || view.n <= 4)) || (m.to === lieutenant && m.path.length <= step)));
+  const byLink = new Map(said.sort((a, b) => a.lie - b.lie || b.path.length - a.path.length).map((m) => [`${m.path.at(-1)} ${m.to}`, m]));
+  const messages = [...byLink.values()].map(({ path, to, says, lie }) => {
+    const order = inWords(says, ctx);
+    return { from: path.at(-1), to, share: 1, text: lie ? ctx.say(words.lie, { order }) : order, hue: lie ? "failed" : HUES[says[0]] };
+  });
+  const rows = names.filter((name) => !view.traitors.includes(name)).map((name) => votesOf(name, view, ctx, revealed ? step : 1));
+  const nodes = view.names.map((name) => generalOf(name, view, ctx, revealed && step === last));
+  const verdicts = ["ic1", "ic2"].filter((name) => !view[name]).map((name) => `✗ ${words[name]}`);
+  const table = rows.length ? { title: words.votes, rows, legend: revealed && step === last ? verdicts.join(" ") : "" } : null;
+  return { nodes, messages, table, hint: revealed ? words.hint : "" };
 }
 
 // ---- what one lieutenant hears
@@ -202,12 +151,12 @@ function treeOf(view, lieutenant) {
     return node;
   };
   place(root);
-  return { nodes: nodes.reverse(), leaf, height: y };
+  return { nodes: nodes.reverse(), leaf };
 }
 
 function drawTree(group, view, ctx, look) {
   const { nodes, leaf } = treeOf(view, look.lieutenant);
-  const { left, top } = heardAt(ctx);
+  const { left, top } = TREE;
   const column = (ctx.width - left + (ctx.narrow ? 15 : 0)) / (view.m + 1);
   const width = round(Math.min(column - 16, 190));
   const heard = new Map(view.said.filter((m) => m.to === look.lieutenant).map((m) => [m.path.join(), m]));
@@ -268,7 +217,7 @@ function drawSigned(group, view, ctx, look) {
   const rows = signedTo(view, look.lieutenant);
   const seen = new Set();
   const fresh = new Map(rows.map((m) => [m, m.says.filter((order) => !seen.has(order) && seen.add(order)).length]));
-  const { left, top } = heardAt(ctx);
+  const { left, top } = TREE;
   const wide = Math.min(ctx.width - left, 420);
   const glyphX = ctx.narrow ? 100 : 116;
   marks(group, "rows", rows, keyOf, (g, m) => {
@@ -286,27 +235,6 @@ function drawSigned(group, view, ctx, look) {
   const text = `${ctx.say(ctx.words.seen, { orders: known.length ? inWords(known, ctx) : ctx.words.none_seen })} → ${GLYPH[order]} ${ctx.words.orders[order]}`;
   const end = mark(group, "g", "known", { class: "fl-answer", display: look.step === look.last ? null : "none" });
   paragraph(end, "text", text, { x: left, y: top + rows.length * ROW, width: ctx.width - left, className: "fl-strong" });
-}
-
-// ---- what is wanted, and whether these lies leave it whole
-
-// On a phone, it goes below the longest list of messages, so it stays put when the learner picks another lieutenant.
-function verdictTop(view, ctx) {
-  const heightOf = (name) => (view.kind === "oral" ? treeOf(view, name).height + 10 : signedTo(view, name).length * ROW + 28);
-  return ctx.narrow ? heardAt(ctx).top + Math.max(...view.names.slice(1).map(heightOf)) : CAMP.bottom;
-}
-
-function drawVerdict(view, ctx) {
-  const group = mark(ctx.svg, "g", "verdict", { class: "fl-answer" });
-  const width = campWidth(ctx);
-  const top = verdictTop(view, ctx);
-  let y = top + 22;
-  for (const name of ["ic1", "ic2"]) {
-    const held = view[name];
-    mark(group, "text", name, { x: 8, y, class: `fl-strong ${held ? "fl-good" : "fl-wrong"}` }, `${held ? "✓" : "✗"} ${ctx.say(ctx.words[held ? "holds" : "broken"], { what: name.toUpperCase() })}`);
-    y = paragraph(group, `${name}-text`, ctx.words[name], { x: 24, y: y + 17, width: width - 28, className: "fl-soft" }) + 8;
-  }
-  cover(ctx, { x: 0, y: top, width, height: ctx.height - top });
 }
 
 // ---- all other lies: a table of n and m
@@ -342,17 +270,11 @@ function drawTable(view, ctx) {
 export const picture = {
   actions,
   views: {
-    run: {
-      height: (_width, view, ctx) => verdictTop(view, ctx) + TREE.top + TREE.height - CAMP.bottom,
-      draw(view, ctx) {
-        const look = looking(view, ctx);
-        const told = look.step === look.last ? `decide_${view.kind}` : view.kind === "signed" && look.step > 1 ? "signed_2" : `step_${look.step}`;
-        paragraph(ctx.svg, "told", ctx.words[told], { x: 0, y: 14, width: ctx.width });
-        drawCamp(view, ctx, look);
-        // One group for each kind of messages, so that the other leaves nothing behind.
-        marks(ctx.svg, "heard", [view.kind], (kind) => kind, (g) => (view.kind === "oral" ? drawTree : drawSigned)(g, view, ctx, look));
-        drawVerdict(view, ctx);
-      },
+    run: clusterView(campOf, { height: 350, narrowHeight: 290 }),
+    heard: {
+      height: TREE.top + TREE.height + 20,
+      // One group for each kind of messages, so that the other leaves nothing behind.
+      draw: (view, ctx) => marks(ctx.svg, "heard", [view.kind], (kind) => kind, (g) => (view.kind === "oral" ? drawTree : drawSigned)(g, view, ctx, looking(view, ctx))),
     },
     lies: {
       height: (width, view, ctx) => (ctx.narrow ? tableLayout(width, view, ctx).top + view.table.ms.length * TABLE.row + 68 : TREE.top + TREE.height),
@@ -361,7 +283,7 @@ export const picture = {
   },
 
   signs(host, { words }) {
-    const signs = [`▲ ${words.orders.attack}, ▽ ${words.orders.retreat}, – ${words.silence}`, words.how];
+    const signs = [`▲ ${words.orders.attack}, ▽ ${words.orders.retreat}, – ${words.silence}`, words.how, `IC1: ${words.conditions[0]}`, `IC2: ${words.conditions[1]}`];
     host.append(...signs.map((text) => html("p", {}, text)));
   },
 

@@ -32,12 +32,17 @@ from faultlab.models.pacelc import (
     Conditions,
     Design,
     Run,
+    leader_of,
     letters,
     mean_by_leader_ms,
+    nearest,
     quantile,
     simulate_design,
+    way_of,
 )
+from faultlab.widgets.kit._guide import Step, step
 from faultlab.widgets.kit.panel import Panel, choice, group, number, outcome, preset, question, slider, text_number
+from faultlab.widgets.kit.player._story import listed
 
 EVERYWHERE, NOBODY = "all", "none"
 DOTS = 20
@@ -126,9 +131,8 @@ class PacelcPanel(Panel):
                 slider("jitter", _("Network jitter"), JITTER, 0, 1, 0.1, more=True),
                 slider("batch", _("Replication interval"), BATCH_MS, 0, BATCH_MAX_MS, 50, _("ms"), more=True),
             ],
-            "views": {"run": _("Trade-off"), "boxes": _("PACELC classes")},
-            "reading": _("Each configuration you try adds a point to the chart. In the latency rows below, each dot "
-                         "represents 5% of requests."),
+            "views": {"cluster": _("Regions"), "run": _("Trade-off"), "boxes": _("PACELC classes")},
+            "reading": _("Each region has a replica. A write waits for W replicas, and a read waits for R."),
             "presets": self._presets(),
             "words": self._words(),
         }  # fmt: skip
@@ -180,11 +184,10 @@ class PacelcPanel(Panel):
         return [
             preset("at_once", _("Local replica (PA/EL)"),
                    _(
-                    "With W = 1 and R = 1, requests never leave the region. They take about 1 ms, but reads miss "
-                    "recent writes from other regions.")),
+                    "Waiting for more replicas makes reads fresher, but requests slower.")),
             preset("one_more", "W = 2, R = 1",
                    _("Waiting for a second replica adds latency and reduces stale reads, but doesn't eliminate "
-                     "them. Try other values of W and R."),
+                     "them."),
                    self._how_stale(_(quorums, w=2, r=1)), w=2),
             preset("overlap", "W = 3, R = 2",
                    _(
@@ -192,16 +195,15 @@ class PacelcPanel(Panel):
                     "reads and writes wait for another region."),
                    self._how_stale(_(quorums, w=3, r=2)), w=3, r=2),
             preset("leader", _("Single primary (PC/EC)"),
-                   _("No region is close to all the others, so some clients always see high latency. Move the "
-                     "primary to see which regions benefit."), leader,
+                   _("No region is close to all the others, so some clients always see high latency."), leader,
                    route=ALL, leader="eu", w=3),
             preset("timeline", _("Read replicas (PC/EL)"),
                    _("Clients in Asia can't reach the primary, so their writes fail. The local replica still serves "
                      "reads, but its data is stale."), timeline, route=WRITES, cut="asia"),
             preset("two_leaders", _("Two primaries (PA/EC)"),
                    _(
-                    "Both sides stay available, but neither sees the other's writes. The arrow shows how the "
-                    "partition moves this configuration on the chart."), two, route=ALL, on_cut=ANSWER, cut="us"),
+                    "Both sides stay available, but neither sees the other's writes."),
+                   two, route=ALL, on_cut=ANSWER, cut="us"),
             preset("farthest", "W = 4, R = 1",
                    _("With W = 4, every write waits for the farthest replica, and one unreachable region blocks "
                      "writes everywhere."), writes,
@@ -229,7 +231,8 @@ class PacelcPanel(Panel):
             "forget": plural_forms("Clear {n} point", "Clear {n} points"),
             "frontier": _("Best trade-offs so far"),
             "point": _("Restore {name} (latency {ms} ms, stale reads {stale}%)"),
-            "map": _("One-way latency (ms)"),
+            "one_way": _("{ms} ms each way"),
+            "regions": {"eu": _("Europe"), "us": _("United States"), "asia": _("Asia"), "oce": _("Oceania")},
             "latency": _("Otherwise: latency (EL)"),
             "consistency": _("Otherwise: consistency (EC)"),
             "available": _("In a partition: availability (PA)"),
@@ -263,6 +266,7 @@ class PacelcPanel(Panel):
             "summary": summary(design, told, cut_told, cut),
             "log": log(told, cut_told, cut),
             "notice": notice(design),
+            "guide": _guide(design, under),
         }  # fmt: skip
 
 
@@ -281,6 +285,39 @@ def point(design: Design, told: Mapping[str, Any]) -> Json:
            None if design.route == OWN else design.leader]  # fmt: skip
     return {"key": "/".join(map(str, key)), "name": name_of(design), "params": values,
             "ms": told["mean_ms"], "stale": told["stale"], "refused": told["refused"]}  # fmt: skip
+
+
+def _guide(design: Design, conditions: Conditions) -> list[Step]:
+    """A write and a read, and then the alternative design that a question compares with."""
+    steps = [_request(design, conditions, WRITE), _request(design, conditions, READ)]
+    if conditions.cut and design.on_cut == REFUSE:
+        steps.reverse()
+    elif conditions.clients == REGIONS and not conditions.cut:
+        if (design.route, design.w, design.r) == (OWN, 1, 1):
+            steps.append(_request(replace(design, w=3), conditions, WRITE))
+        elif design.route == ALL and (best := best_leader(design, conditions)[0]) != design.leader:
+            steps.append(_request(replace(design, leader=best), conditions, WRITE))
+    return [*steps[:-1], steps[-1] | {"key": True, "spot": "node-client"}]
+
+
+def _request(design: Design, conditions: Conditions, kind: str) -> Step:
+    region = conditions.cut if conditions.cut in conditions.clients else conditions.clients[0]
+    told, name, what = figures(design, conditions), name_of(design), {WRITE: _("write"), READ: _("read")}
+    medians = {row["kind"]: in_ms(row["p50"]) for row in told["rows"] if row["region"] == region}
+    results = [[what[one], _("{ms} ms", ms=ms) if ms else _("rejected"), not ms] for one, ms in medians.items()]
+    results.append([_("stale reads"), percent(told["stale"]), told["stale"] > 0])
+    facts = {"design": name, "request": what[kind], "region": region, "ms": medians[kind]}
+    text, hops = _("With {design}, a {request} in {region} can't reach the replicas it needs.", **facts), []
+    if way := way_of(region, kind, design, conditions):
+        quorum = nearest(way.place, [copy[0] for copy in way.copies])[: way.needed]
+        hops = [[a, b] for a, b in [(region, way.place), *((way.place, one) for one in quorum)] if a != b]
+        facts["names"] = listed(quorum)
+        text = _("With {design}, a {request} in {region} waits for {names}. The median is {ms} ms.", **facts)
+        if not hops:
+            text = _("With {design}, a {request} in {region} stays in its region. The median is {ms} ms.", **facts)
+    leaders = [leader_of(one, design, conditions.cut) for one in REGIONS if design.route != OWN]
+    label = what[kind] if way else f"✗ {what[kind]}"
+    return step(text, region=region, hops=hops, leaders=leaders, design=name, results=results, result=label)
 
 
 # -------- predictions

@@ -1,26 +1,22 @@
-// The picture of PACELC: the distances, every design tried as a point (latency, stale reads), how long requests take in each
-// region; and as a view of its own the four boxes.
+// PACELC in three views: a request's path between the regions, every design tried as a point above the latencies by region, and
+// the four classes.
 
-import { arrowHead, axisX, axisY, cover, line, logScale, makePressable, mark, marks, paragraph, round, scale, setAttributes, SHAPES, shapes } from "../kit/drawing.js";
+import { clusterView } from "../kit/_cluster/view.js";
+import { arrowHead, axisX, axisY, line, logScale, makePressable, mark, marks, paragraph, round, scale, setAttributes, SHAPES, shapes } from "../kit/drawing.js";
 
-const MAP = { width: 206, top: 46, height: 108, node: 16 };
 const TRADE = { right: 20, top: 28, bottom: 200, least: 0.8, most: 1000 };
 const STRIP = { top: 276, height: 160, rowMax: 32, least: 0.5, most: 3000 };
-// `down` moves a part below the others: on a phone, the map, the chart, its legend, and the latencies are stacked.
+// On a phone, the chart's legend goes below it, which moves the latencies `down`.
 const WIDE = {
-  trade: { left: 296, down: 0 }, keys: { y: 196, width: 244 }, strips: { left: 108, right: 106, median: 56, down: 0 },
+  trade: { left: 296 }, keys: { y: 40, width: 244 }, strips: { left: 108, right: 106, median: 56, down: 0 },
   boxes: { left: 136, top: 30, row: 120, label: 0, source: 50 },
 };
 const NARROW = {
-  trade: { left: 34, down: 180 }, keys: { y: 256 }, strips: { left: 102, right: 74, median: 44, down: 266 },
+  trade: { left: 34 }, keys: { y: 256 }, strips: { left: 102, right: 74, median: 44, down: 86 },
   boxes: { left: 0, top: 66, row: 144, label: 28, source: 76 },
 };
 const layoutOf = (ctx) => (ctx.narrow ? NARROW : WIDE);
-// Where a region stands, as shares of the map's sides, and where a distance is written, as a share of its line.
-const PLACES = { us: [0.08, 0.42], eu: [0.5, 0], asia: [0.98, 0.36], oce: [0.68, 1] };
-const LABEL_AT = { "eu-oce": 0.64, "us-asia": 0.36 };
-// Where "leader" is written beside the region: from its centre, and how the text is anchored.
-const LEADS_AT = { us: [-16, 31, "start"], eu: [-21, -3, "end"], asia: [14, -21, "end"], oce: [21, 5, "start"] };
+const PLACES = { us: [0.13, 0.6], eu: [0.42, 0.24], asia: [0.87, 0.34], oce: [0.66, 0.79] };
 
 // What the browser alone keeps: the designs tried, for each set of conditions under which they can be compared.
 function triedOf(view, ctx) {
@@ -31,28 +27,25 @@ function triedOf(view, ctx) {
   return tried;
 }
 
-// ---- the distances
-
-function drawMap(view, ctx) {
-  const group = mark(ctx.svg, "g", "map", { transform: ctx.narrow ? `translate(${round((ctx.width - MAP.width) / 2 - MAP.node)} 0)` : null });
-  mark(group, "text", "title", { x: 0, y: 14, class: "fl-strong" }, ctx.words.map);
-  const at = (name) => [MAP.node + 1 + PLACES[name][0] * MAP.width, MAP.top + PLACES[name][1] * MAP.height];
-  marks(group, "links", view.links, ([a, b]) => `${a}-${b}`, (g, [a, b, ms]) => {
-    const [[x1, y1], [x2, y2]] = [at(a), at(b)];
-    const off = view.cut === a || view.cut === b;
-    mark(g, "path", "line", { d: line([[x1, y1], [x2, y2]]), class: off ? "fl-pacelc-off" : "fl-pacelc-link" });
-    const share = LABEL_AT[`${a}-${b}`] ?? 0.5;
-    const where = { x: round(x1 + (x2 - x1) * share), y: round(y1 + (y2 - y1) * share + 4), "text-anchor": "middle" };
-    mark(g, "text", "ms", { ...where, class: "fl-halo" }, `${off ? "✗ " : ""}${ctx.number(ms)}`);
+function sceneOf(view, ctx) {
+  const { words, revealed } = ctx;
+  const { region, hops, leaders, design, results, result } = ctx.step ?? view.guide[0];
+  const distance = (a, b) => view.links.find((link) => link.includes(a) && link.includes(b))[2];
+  const nodes = Object.entries(PLACES).map(([name, place]) => {
+    const lead = leaders.includes(name);
+    const involved = lead || !ctx.step || [region, ...hops.flat()].includes(name);
+    return { name, place, lead, shape: "database", hue: involved ? 1 : 0, text: name, title: words.regions[name], note: lead ? words.leads : "" };
   });
-  marks(group, "regions", Object.keys(PLACES), (name) => name, (g, name) => {
-    const [x, y] = at(name).map(round);
-    mark(g, "circle", "node", { cx: x, cy: y, r: MAP.node, class: view.cut === name ? "fl-pacelc-node fl-pacelc-gone" : "fl-pacelc-node" });
-    mark(g, "circle", "leader", { cx: x, cy: y, r: MAP.node + 3, class: "fl-pacelc-leader", display: view.leader === name ? null : "none" });
-    mark(g, "text", "name", { x, y: y + 4.5, "text-anchor": "middle", class: "fl-strong" }, name);
-    const [dx, dy, anchor] = LEADS_AT[name];
-    mark(g, "text", "leads", { x: x + dx, y: y + dy, "text-anchor": anchor, class: "fl-soft fl-halo" }, view.leader === name ? ctx.words.leads : "");
-  });
+  nodes.push({ name: "client", shape: "client", near: region, title: ctx.step ? result : "" });
+  // Outside a step, the arrows only give the distances. With a primary, any of them can matter.
+  const open = view.links.filter((link) => !link.includes(view.cut) && (view.leader || !ctx.simple || link.includes(region)));
+  const arrows = ctx.step ? hops : open;
+  let unit = ctx.narrow ? `{ms} ${words.ms}` : words.one_way;
+  if (arrows.length > 3) unit = `{from}–{to} {ms} ${words.ms}`;
+  const messages = arrows.map(([from, to]) => ({ from, to, share: 1, text: ctx.say(unit, { from, to, ms: distance(from, to) }), hue: ctx.step ? 1 : 0 }));
+  const links = view.links.map(([from, to]) => ({ from, to, cut: [from, to].includes(view.cut) }));
+  const rows = results.map(([name, text, bad]) => ({ name, entries: revealed ? [{ text, hue: bad ? "failed" : 1 }] : [] }));
+  return { nodes, links, messages: [...messages, { from: "client", to: region, share: 1 }], table: { title: design, rows } };
 }
 
 // ---- every design a point
@@ -69,11 +62,11 @@ function frontierOf(points) {
 
 function drawTrade(view, ctx) {
   const { words, width } = ctx;
-  const { left, down } = layoutOf(ctx).trade;
+  const { left } = layoutOf(ctx).trade;
   const right = width - TRADE.right;
   const x = logScale(TRADE.least, TRADE.most, left, right);
   const y = scale(0, 1, TRADE.bottom, TRADE.top);
-  const group = mark(ctx.svg, "g", "trade", { transform: `translate(0 ${down})` });
+  const group = mark(ctx.svg, "g", "trade");
   axisX(group, "x", x, { y: TRADE.bottom, label: words.mean, values: [1, 10, 100, 1000], grid: TRADE.bottom - TRADE.top, format: (v) => ctx.number(v) });
   axisY(group, "y", y, { x: left, label: words.stale, values: [0, 0.25, 0.5, 0.75, 1], format: (v) => ctx.number(v * 100) });
   const answer = mark(group, "g", "answer", { class: "fl-answer" });
@@ -94,7 +87,6 @@ function drawTrade(view, ctx) {
   const text = ctx.say(words.forget, { n: tried.length });
   mark(forget, "text", "text", { x: right, y: TRADE.top - 10, "text-anchor": "end", class: "fl-pacelc-forget" }, text);
   makePressable(forget, "fl-press", text, () => { ctx.tried = null; ctx.redraw(); });
-  cover(ctx, { parent: group, x: left + 2, y: TRADE.top, width: right - left, height: TRADE.bottom - TRADE.top - 2 });
 }
 
 // The design itself, and an arrow to where the cut puts it.
@@ -149,7 +141,6 @@ function drawStrips(view, ctx) {
     mark(g, "text", "kind", { x: left - 10, y: 4.5, "text-anchor": "end", class: "fl-soft" }, words[row.kind]);
     drawTimes(mark(g, "g", "answer", { class: "fl-answer" }), row, ctx, { x, columns });
   });
-  cover(ctx, { parent: group, x: left, y: STRIP.top, width: width - left, height: STRIP.height - 2 });
 }
 
 function drawTimes(g, row, ctx, { x, columns }) {
@@ -187,11 +178,12 @@ function drawBoxes(view, ctx) {
 }
 
 export const picture = {
+  prepare: triedOf,
   views: {
+    cluster: clusterView(sceneOf, { height: 340, narrowHeight: 280 }),
     run: {
       height: (_width, _view, ctx) => layoutOf(ctx).strips.down + STRIP.top + STRIP.height + 20,
       draw(view, ctx) {
-        drawMap(view, ctx);
         drawTrade(view, ctx);
         drawStrips(view, ctx);
       },

@@ -4,7 +4,7 @@
     paxos_panel(preset="adopted")              a value that must be adopted
     paxos_panel(MyProposer, MyAcceptor)        one's own classes in the place of the model's
 
-1. The first view has a row for each node. A proposer's bar is hollow in phase 1 and full in phase 2; an acceptor's row
+1. The timeline has a row for each node. A proposer's bar is hollow in phase 1 and full in phase 2; an acceptor's row
    has its promises (round) and what it accepted (square). Each ballot has one hue and one name. An outline joins the
    promises that counted, another one a majority that has accepted: then a value is chosen.
 2. Where a later ballot's promises meet an earlier ballot's acceptances, an arrow says what is told there: that acceptor
@@ -117,12 +117,9 @@ class PaxosPanel(PlayerPanel):
             "controls": controls(),
             "presets": presets(),
             # For readers who know the two rules, and nothing of waiting and losing yet.
-            "parts": {"rules": part(RULES, ["rule"], ["run", "messages", "words"])},
-            "views": {"run": _("Simulation"), "findings": _("Invariants")},
-            "reading": _(
-                "Each row is a node's timeline. 1.p2 means ballot 1 of proposer p2. Hollow bars are phase 1, and "
-                "filled bars are phase 2."
-            ),
+            "parts": {"rules": part(RULES, ["rule"], ["cluster", "run", "messages", "words"])},
+            "views": {"cluster": _("Nodes"), "run": _("Ballots"), "findings": _("Invariants")},
+            "reading": _("A value is chosen once a majority accepts it. 1.p2 means ballot 1 of proposer p2."),
             "words": words(),
         }
 
@@ -191,6 +188,11 @@ class PaxosPanel(PlayerPanel):
             "numbers": numbers(trace, opened, len(members)),
             "summary": summary(trace, opened, members),
         }
+
+    def _story(self, trace: Trace, view: Mapping[str, Json]) -> dict[str, Json]:
+        from faultlab.widgets.paxos._story import paxos_story  # it imports this module
+
+        return paxos_story(trace, self._ballots(trace))
 
 
 def acceptors_of(trace: Trace) -> list[str]:
@@ -372,10 +374,7 @@ def _broken() -> Iterator[dict[str, Json]]:
     yield preset(
         "yours",
         _("Try to break it"),
-        _(
-            "Crashes and lost or delayed messages can't break agreement. Add some faults, then disable a rule and "
-            "compare."
-        ),
+        _("Crashes and lost messages can't break agreement. Add some, then disable a rule under Explore."),
         main_question(
             _(
                 "Three proposers start 25 ms apart with the values x, y, and z, in that order. Nothing "
@@ -695,17 +694,6 @@ def words() -> dict[str, Json]:
         "hold": _("All invariants hold."),
         "quoted": _("“{name}”"),
         "violated": _("Violated: {names}"),
-        "no_ballot": _("No ballot has started yet."),
-        "promises": _("Promises received: {n} ({q} needed)."),
-        "refused": _("Rejected by {names}."),
-        "lost": _("Lost promises: {names}."),
-        "free": _("No promise reported a value, so the proposer can use its own."),
-        "must": _("The proposer must adopt {value} from ballot {from} (reported by {who})."),
-        "silent": _("No promise reported a value, although {names} accepted one in ballot {ballot}."),
-        "apart": _("No acceptor in this quorum accepted a value in ballot {ballot}."),
-        "proposes": _("Proposed value: {value}."),
-        "instead": _("It proposed {value} instead."),
-        "accepted_by": _("Accepted by {names}."),
         "chosen": _("{value} is chosen"),
         "tells": _("reports {value}"),
         "tells_nothing": _("reports no value"),

@@ -15,9 +15,8 @@ const orderOf = (a, b) => a.order[0] - b.order[0] || (a.order[1] < b.order[1] ? 
 function ballotAt(ballot, place, index) {
   const proposed = happened(ballot, "accept", ballot.proposer);
   return {
-    ballot, place, name: ballot.name, order: ballot.order, counted: sofar(ballot, "report", index), lost: sofar(ballot, "lost", index),
-    proposed: proposed >= 0 && proposed <= index, accepted: sofar(ballot, "accepted", index),
-    refused: [sofar(ballot, "refused in 1", index), sofar(ballot, "refused in 2", index)], chosen: ballot.chosen >= 0 && ballot.chosen <= index,
+    ballot, place, name: ballot.name, order: ballot.order, counted: sofar(ballot, "report", index),
+    proposed: proposed >= 0 && proposed <= index, accepted: sofar(ballot, "accepted", index), chosen: ballot.chosen >= 0 && ballot.chosen <= index,
   };
 }
 
@@ -37,33 +36,6 @@ export function ballotsAt(flow, index) {
 }
 
 // ------------------------------------------------------------------------------------------------ in words
-
-// Who reported the highest ballot among the promises, and its value.
-function reported({ ballot }) {
-  const who = Object.entries(ballot.reports).filter(([, [from]]) => from === ballot.from).map(([name]) => name).sort();
-  return { who: who.join(", "), value: ballot.reports[who[0]]?.[1], from: ballot.from };
-}
-
-function reportWords(one, words) {
-  if (one.ballot.from) return fill(words.must, reported(one));
-  if (!one.lower?.chosen) return words.free;
-  return fill(one.common.length ? words.silent : words.apart, { ballot: one.lower.name, names: one.common.join(", ") });
-}
-
-// A sentence for each of the two phases.
-export function phaseWords(one, words, majority) {
-  const { ballot, refused, accepted } = one;
-  const first = one.proposed ? [reportWords(one, words)] : [
-    fill(words.promises, { n: one.counted.length, q: majority }), one.lost.length ? fill(words.lost, { names: one.lost.join(", ") }) : "",
-    refused[0].length ? fill(words.refused, { names: refused[0].join(", ") }) : "",
-  ];
-  const own = ballot.from && reported(one).value !== ballot.value;
-  const second = !one.proposed ? [] : [
-    fill(own ? words.instead : words.proposes, { value: ballot.value }), accepted.length ? fill(words.accepted_by, { names: accepted.join(", ") }) : "",
-    refused[1].length ? fill(words.refused, { names: refused[1].join(", ") }) : "", one.chosen ? `${fill(words.chosen, { value: ballot.value })}.` : "",
-  ];
-  return [first, second].map((parts) => parts.filter(Boolean).join(" "));
-}
 
 // What is chosen, and which invariants have fallen: { text, wrong }.
 export function stateWords(player, found) {

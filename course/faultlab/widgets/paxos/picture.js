@@ -1,4 +1,4 @@
-// Paxos in the trace player: first the run with its ballots and quorums, then the messages with their phases.
+// Paxos in the trace player: the cluster, the timeline with its ballots and quorums, then the messages with their phases.
 
 import { fill } from "../kit/drawing.js";
 import { playerPicture } from "../kit/player/player.js";
@@ -8,7 +8,7 @@ import { makeRun } from "./run.js";
 
 const PHASES = { "1a": "1a prepare", "1b": "1b promise", "2a": "2a accept", "2b": "2b accepted", refusal: "nack" };
 
-// Phases, ballots and values, as `space.js` wants them. The bars have words, for the lanes of the first view.
+// Phases, ballots and values, as `space.js` wants them. The bars have words, for the lanes of the timeline.
 function lookOf(trace, flow, words) {
   const label = (m, room) => {
     const phase = flow.messages[m.number]?.[0];
@@ -43,5 +43,4 @@ export const picture = () => ({
     },
   }),
   left: (_width, ctx) => (ctx.narrow ? 40 : 112),
-  right: (_width, ctx) => (ctx.narrow ? 12 : 142),
 });

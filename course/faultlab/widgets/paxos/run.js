@@ -1,38 +1,24 @@
-// The first view: who proposes what, in which ballot; what the acceptors promise and accept; which quorums that makes, and where
-// they meet. Right of the lanes stands what is promised and accepted at the cursor.
+// The timeline: who proposes what in which ballot, what the acceptors promise and accept, and where the quorums overlap.
 
 import { arrowHead, clipped, fill, fitting, line, mark, marks, round, setAttributes, SHAPES, shapes, widthOf } from "../kit/drawing.js";
 import { makeRows } from "../kit/player/rows.js";
 import { statusAt } from "../kit/player/trace.js";
-import { ballotName, ballotsAt, bareValue, happened, HUES, hueOf, phaseWords, stateWords } from "./ballots.js";
+import { ballotName, ballotsAt, bareValue, happened, HUES, hueOf, stateWords } from "./ballots.js";
 
-const HEAD_PX = 82;
-const NARROW = { head: 196, shelf: { head: 24, row: 36 } };
 const BOX_PX = 9;
 const TELLS_PX = 18;  // nearer than that the two marks stand side by side
 const BALLOTS_LEGIBLE = 30;
-const CHIP = { wide: 58, gap: 8, high: 32 };
 
 export const makeRun = () => makeRows({
-  head: (ctx) => (ctx.narrow ? NARROW.head : HEAD_PX),
-  shelf: () => NARROW.shelf,
+  head: (ctx) => (ctx.narrow ? 92 : 60),
   above(g, player, width) {
-    const found = ballotsAt(player.view.flow, player.index);
-    const { text, wrong } = stateWords(player, found);
-    const one = found.find(({ place }) => place === ballotOf(player));
-    const told = one ? phaseWords(one, player.ctx.words, player.view.flow.majority) : [player.ctx.words.no_ballot, ""];
-    // Each text gets one line, or on a phone, `count` lines.
-    const write = (key, words, [y, narrowY, count], className) =>
-      clipped(g, key, words, { x: 0, width, className, ...(player.ctx.narrow ? { y: narrowY, count } : { y, count: 1 }) });
-    write("state", text, [12, 12, 3], `fl-strong ${wrong ? "fl-wrong" : ""}`);
-    write("phase 1", one ? `${one.name}: ${told[0]}` : told[0], [29, 61, 2], "fl-px-told");
-    write("phase 2", told[1], [45, 93, 2], "fl-px-told");
-    write("event", `${player.clock(Math.max(0, player.index))}  ${player.sentence(player.index, "told")}`, [61, 125, 2], "fl-soft");
+    const { text, wrong } = stateWords(player, ballotsAt(player.view.flow, player.index));
+    clipped(g, "state", text, { x: 0, y: 12, width, count: player.ctx.narrow ? 3 : 1, className: `fl-strong ${wrong ? "fl-wrong" : ""}` });
     drawSigns(g, player, width);
   },
   side(player, who) {
     const { words, narrow } = player.ctx;
-    if (narrow) return { title: "", lines: [] };  // the lanes need the room, so roles go in the table below
+    if (narrow) return { title: "", lines: [] };  // the lanes need the room
     return isAcceptor(player, who) ? { title: words.acceptor, lines: [] } : { title: words.proposer, lines: [phaseOf(player, who)] };
   },
   told(player, who) {
@@ -44,7 +30,6 @@ export const makeRun = () => makeRows({
   },
   across: drawQuorums,
   lane: byRole(drawBars, drawVotes),
-  now: byRole(drawLearned, drawMemory),
   // The answers would hide what a proposer asks; where there are too many questions, they hide everything.
   messages(player) {
     const { trace, view: { flow } } = player;
@@ -64,31 +49,19 @@ function byRole(ofProposer, ofAcceptor) {
   return (g, player, who, place) => marks(g, "role", [isAcceptor(player, who) ? ofAcceptor : ofProposer], (draw) => draw.name, (one, draw) => draw(one, player, who, place));
 }
 
-// The place of the ballot that was spoken of last.
-function ballotOf({ trace, view, index }) {
-  for (let i = index; i >= 0; i--) {
-    const about = view.flow.messages[trace.number[i]];
-    if (about) return about[1];
-  }
-  return -1;
-}
-
 const SIGNS = {
   promised: (x, y) => SHAPES.dot(x, y, 5), accepted: (x, y) => SHAPES.box(x, y, 5), refusal: (x, y) => SHAPES.cross(x, y, 4),
   quorum: (x, y) => `M${x - 7} ${y - 6}h14v12h-14z`, won: (x, y) => `M${x - 7} ${y - 6}h14v12h-14z`,
 };
 
-function drawSigns(g, { ctx, trace }, width) {
-  let [x, y] = [7, ctx.narrow ? NARROW.head - 32 : 74];
+function drawSigns(g, { ctx }, width) {
+  let [x, y] = [7, ctx.narrow ? 60 : 34];
   for (const [name, shape] of Object.entries(SIGNS)) {
     if (x + 12 + widthOf(ctx.words[name]) > width) [x, y] = [7, y + 18];
     mark(g, "path", `sign ${name}`, { d: shape(x, y), class: `fl-px-${name}` });
     mark(g, "text", name, { x: x + 12, y: y + 4, class: "fl-soft" }, ctx.words[name]);
     x += widthOf(ctx.words[name]) + 34;
   }
-  const [left, top] = ctx.narrow ? [32, ctx.height - trace.nodes.length * NARROW.shelf.row - 2] : [width - 2 * CHIP.wide - CHIP.gap, 78];
-  ["promised", "accepted"].forEach((name, i) =>
-    mark(g, "text", `now ${name}`, { x: left + i * (CHIP.wide + CHIP.gap) + CHIP.wide / 2, y: top, "text-anchor": "middle", class: "fl-soft" }, ctx.words[name]));
 }
 
 // ------------------------------------------------------------------------------------------------ the run
@@ -171,28 +144,4 @@ function memoryOf(player, who) {
   const of = (field) => player.value(who, down ? `disk.${field}` : field);
   const ballot = ballotName(of("accepted_ballot"));
   return { promised: ballotName(of("promised")) || "–", ballot: ballot || "–", value: ballot && bareValue(of("accepted_value")) };
-}
-
-function drawMemory(g, player, who, { left, level: middle }) {
-  const { promised, ballot, value } = memoryOf(player, who);
-  mark(g, "text", "role", { x: left + 2 * (CHIP.wide + CHIP.gap), y: middle + 4, class: "fl-soft" }, player.ctx.narrow ? player.ctx.words.acceptor : "");
-  [["promised", promised, ""], ["accepted", ballot, value]].forEach(([name, of, what], i) =>
-    drawChip(mark(g, "g", name), player, { x: left + i * (CHIP.wide + CHIP.gap), middle, name, ballot: of, value: what }));
-}
-
-function drawChip(g, { view }, { x, middle, name, ballot, value }) {
-  const place = view.flow.ballots.findIndex((one) => one.name === ballot);
-  const lines = [value, ballot].filter(Boolean).map((text) => fitting(text, CHIP.wide - 6));
-  setAttributes(g, { class: place < 0 ? null : hueOf(place) });
-  mark(g, "rect", "box", { x, y: middle - CHIP.high / 2, width: CHIP.wide, height: CHIP.high, rx: name === "promised" ? 15 : 3, class: `fl-px-${name}`, display: ballot === "–" ? "none" : null });
-  marks(g, "lines", lines, (_, i) => i, (one, text, i) =>
-    mark(one, "text", "text", { x: x + CHIP.wide / 2, y: middle + 4 + (i - (lines.length - 1) / 2) * 13, "text-anchor": "middle", class: value && !i ? "fl-strong" : "" }, text));
-}
-
-// What a proposer has found out.
-function drawLearned(g, player, who, { left, width, level: middle }) {
-  const value = bareValue(player.value(who, "chosen"));
-  const role = [player.ctx.words.proposer, phaseOf(player, who)].filter(Boolean).join(", ");
-  mark(g, "text", "role", { x: left + 2 * (CHIP.wide + CHIP.gap), y: middle + 4, class: "fl-soft" }, player.ctx.narrow ? role : "");
-  mark(g, "text", "learned", { x: left, y: middle + 4, class: "fl-strong fl-good" }, value ? fitting(`✓ ${fill(player.ctx.words.knows, { value })}`, Math.min(width, 2 * CHIP.wide + 12), 600) : "");
 }

@@ -21,6 +21,7 @@ from faultlab.i18n import _, ngettext, percent
 from faultlab.i18n import number as in_digits
 from faultlab.models import two_generals as model
 from faultlab.models.two_generals import ALONE, BOTH, NOBODY, A, B, End, Rules
+from faultlab.widgets.kit._guide import Step, step
 from faultlab.widgets.kit.panel import Panel, hidden_list, number, outcome, preset, question, slider
 
 LAST_MAX, MESSENGERS_MAX = 7, 8
@@ -87,7 +88,8 @@ class TwoGeneralsPanel(Panel):
                 hidden_list("lost", [{"number": 2}]),
                 hidden_list("rules", []),
             ],
-            "reading": self._how(),
+            "reading": _("The generals win only if both attack. Click a message to drop it."),
+            "views": {"run": _("Messages"), "ends": _("All outcomes")},
             "presets": self._presets(),
             "words": self._words(),
         }
@@ -162,13 +164,6 @@ class TwoGeneralsPanel(Panel):
         )
         return question(text, options, name="rules")
 
-    @staticmethod
-    def _how() -> str:
-        return _(
-            "Click a message to drop it. Use the attack rule buttons to set when a general attacks, based on the "
-            "last message he got."
-        )
-
     def _words(self) -> dict[str, Any]:
         return {
             "order": _("1: attack at dawn"),
@@ -176,7 +171,7 @@ class TwoGeneralsPanel(Panel):
             "not_sent": _("{n}: not sent"),
             "lose": _("Drop message {n}"),
             "deliver": _("Deliver lost message {n}"),
-            "how": self._how(),
+            "how": _("An attack rule sets when a general attacks, based on the last message he got."),
             "attacks": _("attacks"),
             "stays": _("doesn't attack"),
             "rule": _("Attack rule for {name}"),
@@ -187,15 +182,12 @@ class TwoGeneralsPanel(Panel):
             "lost": _("Lost"),
             "heard": _("{name} received"),
             "same": _("{name} can't tell these cases apart"),
-            "lost_one": _("Message {n} is lost."),
-            "lost_none": _("No messages are lost."),
             "demand_a": _("Both attack if no messages are lost."),
             "demand_b": _("Neither general ever attacks alone."),
             "demand_c": _("B doesn't attack without hearing from A."),
-            BOTH: _("Both attack"),
-            ALONE: _("One attacks alone"),
-            NOBODY: _("Neither attacks"),
-            "likely": _("Outcome probabilities"),
+            "one_alone": _("One attacks alone"),
+            "general": _("General {name}"),
+            "alone": _("alone"),
         }
 
     # -------- what happens
@@ -234,7 +226,17 @@ class TwoGeneralsPanel(Panel):
             "numbers": numbers(last, params, shares),
             "summary": summary(last, now, demands),
             "log": log(rows),
+            "guide": _guide(last, lost, params["loss"], percent(shares[ALONE], 4), who[lost - 1]),
         }
+
+
+def _guide(last: int, lost: int, loss: int, risk: str, attackers: list[str]) -> list[Step]:
+    steps = [] if lost == 1 else [step(_("B gets the order, but A doesn't know that yet."), sent=1)]
+    final = lost or last
+    text = _("{name} can't tell whether message {n} arrived.", name=A if final % 2 else B, n=final)
+    steps.append(step(f"{_loss(lost)} {text}", spot=f"message-{final}", key=True, sent=final))
+    text = _("If {loss}% of messengers are captured, the risk of a lone attack is {risk}.", loss=loss, risk=risk)
+    return [*steps, step(f"{_who(attackers)} {text}")]
 
 
 def _lost(number_: int) -> list[dict[str, int]]:
