@@ -103,13 +103,13 @@ function generalOf(name, view, ctx, decided) {
 }
 
 // The votes that a lieutenant has by this step. Many votes only fit as totals.
-function votesOf(name, view, { words, say, narrow }, step) {
+function votesOf(name, view, { words, say, narrow, width }, step) {
   const direct = view.said.filter((m) => m.to === name && m.path.length <= step && (m.path.length <= 2 || !view.trees));
   const valuesOf = (m) => (view.trees && m.path.length === 2 && step > 2 ? [view.trees[name].children.find(({ path }) => same(path, m.path)).value] : m.says);
   const entries = direct.flatMap((m) => valuesOf(m).map((order) => ({ text: words.orders[order], note: narrow ? m.path.at(-1) : say(words.from, { name: m.path.at(-1) }), hue: HUES[order] })));
-  if (view.n <= 4 && entries.length <= 3) return { name, entries };
+  if (view.n <= 4 && entries.length <= (narrow || width > 780 ? 3 : 2)) return { name, entries };
   const totals = Object.entries(HUES).map(([order, hue]) => ({ hue, order, count: entries.filter((entry) => entry.hue === hue).length }));
-  return { name, entries: totals.filter(({ count }) => count).map(({ order, hue, count }) => ({ text: `${count} × ${words.orders[order]}`, hue })) };
+  return { name, entries: totals.filter(({ count }) => count).map(({ order, hue, count }) => ({ text: words.orders[order], note: `×${count}`, hue })) };
 }
 
 function campOf(view, ctx) {
