@@ -2,24 +2,14 @@
 
 import pytest
 
+from tests.animation import MANUAL_FRAMES
 from tests.panels import act_and_wait, evaluate, press
 from tests.workshop import Workshop, open_panel, served
 
-# Replaces the browser's animation frames, so that `watch` can play a run without waiting for it.
-FRAMES = """
-window.pending = new Map();
-window.now = 0;
-let id = 0;
-window.requestAnimationFrame = (call) => { pending.set(++id, call); return id; };
-window.cancelAnimationFrame = (id) => pending.delete(id);
-"""
 WATCH = """(panel) => {
   const frames = [];
   while (panel.faultlab.guide.playing && frames.length < 1000) {
-    const calls = [...pending.values()];
-    pending.clear();
-    now += 200;
-    for (const call of calls) call(now);
+    advance(200);
     frames.push({
       step: panel.querySelector("[aria-current]").textContent,
       message: panel.querySelector(".fl-flight-head")?.getAttribute("transform"),
@@ -34,7 +24,7 @@ WATCH = """(panel) => {
 def raft(browser):
     workshop = Workshop("raft")
     with served(workshop, still=True) as address, browser.new_page(viewport={"width": 900, "height": 800}) as page:
-        page.add_init_script(FRAMES)
+        page.add_init_script(MANUAL_FRAMES)
 
         def show(arguments='preset="stale_leader"', motion="no-preference"):
             workshop.arguments = arguments
