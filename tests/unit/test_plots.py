@@ -74,8 +74,17 @@ def test_a_graph_shows_its_labels_and_highlights_only_what_is_asked(displayed):
     assert [page.count('data-status="highlight"') for page in displayed] == [0, 2, 2]
 
 
+def test_separate_lines_are_labeled_in_place(displayed):
+    with chart("Latency") as ax:
+        ax.plot([1, 1], label="low")
+        ax.plot([3, 3], label="high")
+        ax.set_yticks(range(5))
+    for y in map(heights, parsed(displayed[0])[1:]):
+        assert abs(y["low"] - y["1"]) < 20 and abs(y["high"] - y["3"]) < 20
+
+
 @pytest.mark.parametrize("second", [[1, 2], [], [float("nan")]])
-def test_lines_get_one_legend_below(displayed, second):
+def test_lines_that_cannot_be_told_apart_get_one_legend_below(displayed, second):
     with chart("Latency", xlabel="Time") as ax:
         ax.plot([1, 2], label="first")
         ax.plot(second, label="second")

@@ -12,6 +12,7 @@ from __future__ import annotations
 import hashlib
 import html
 import math
+import re
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
@@ -23,6 +24,7 @@ from faultlab.plots._shapes import FONT_PX, text_size
 from faultlab.widgets.kit.theme import css_variables
 
 if TYPE_CHECKING:
+    from matplotlib.artist import Artist
     from matplotlib.axes import Axes
     from matplotlib.figure import Figure
 
@@ -48,6 +50,7 @@ CSS = """
 /* Any narrower, and the wide drawing's labels would be under 11 px. */
 @container (max-width: 610px) { .fl-chart > svg { display: none; } .fl-chart > svg + svg { display: block; } }
 """
+_COLORED_TEXT = re.compile(r"(<text [^>]*--fl-(?:blue|orange|green|vermillion|purple|sky))\)")
 
 
 @dataclass(frozen=True, repr=False)
@@ -73,7 +76,7 @@ class _Rendered:
 
 @contextmanager
 def chart(title: str, *, xlabel: str = "", ylabel: str = "", height_px: float = 300) -> Iterator[Axes]:
-    """Yield axes to draw on, then display the chart. Anything drawn with a `label` gets a legend entry."""
+    """Yield axes to draw on, then display the chart. A `label` goes beside its line, or else in a legend below."""
     from IPython.display import display
 
     try:
@@ -105,17 +108,28 @@ def chart(title: str, *, xlabel: str = "", ylabel: str = "", height_px: float = 
 
 
 def _draw(figure: Figure, axes: Axes, width_px: float, height_px: float) -> tuple[str, float]:
-    legend = None
+    from matplotlib.layout_engine import ConstrainedLayoutEngine
+
+    from faultlab.plots._labels import label_lines
+
+    def lay_out(height: float) -> None:
+        figure.set_size_inches(width_px / figure.dpi, height / figure.dpi)
+        ConstrainedLayoutEngine(w_pad=0.08, rect=(0, 0, 1, 1 - 10 / height)).execute(figure)
+
+    lay_out(height_px)
+    added: list[Artist] = []
     handles, labels = axes.get_legend_handles_labels()
     if labels and axes.get_legend() is None:
-        columns = max(1, int(width_px // (text_size(labels).real + 56)))
-        legend = figure.legend(handles, labels, loc="outside lower center", ncols=columns, columnspacing=1.2)
-        height_px += 10 + 20 * math.ceil(len(labels) / columns)
-    figure.set_size_inches(width_px / figure.dpi, height_px / figure.dpi)
-    figure.set_layout_engine("constrained", w_pad=0.08)
-    body = svg.inline_svg(figure)
-    if legend:
-        legend.remove()
+        added += label_lines(axes) if len(figure.axes) == 1 else []
+        if not added:
+            columns = max(1, int(width_px // (text_size(labels).real + 56)))
+            added.append(figure.legend(handles, labels, loc="outside lower center", ncols=columns, columnspacing=1.2))
+            height_px += 10 + 20 * math.ceil(len(labels) / columns)
+            lay_out(height_px)
+    # Text needs more contrast than a line of the same hue.
+    body = _COLORED_TEXT.sub(r"\1-text)", svg.inline_svg(figure))
+    for artist in added:
+        artist.remove()
     return body, height_px
 
 
