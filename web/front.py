@@ -14,29 +14,11 @@ from web.layout import render
 # A protocol that no chapter asks about, so it doesn't spoil a prediction.
 DEMO = """\
 import faultlab
-from faultlab.sim import Network, Node, crash, partition, restart
-from faultlab.sim.latency import Uniform
-from faultlab.widgets import world_panel
+from faultlab.widgets import raft_panel
 
 faultlab.use_language("{language}")
 
-class Writer(Node):
-    def on_start(self, ctx):
-        self.x = 0
-        ctx.set_timer("write", 0.1)
-
-    def on_timer(self, ctx, timer):
-        self.x += 1
-        ctx.broadcast(f"x = {{self.x}}")
-        ctx.set_timer("write", 1)
-
-class Replica(Node):
-    def on_message(self, ctx, sender, message):
-        self.x = int(message.split()[-1])
-        ctx.send(sender, "ok")
-
-faults = [crash("C", 1.9), restart("C", 3.9), partition("A C | B", 4.9, 6.9)]
-world_panel(dict(B=Replica, A=Writer, C=Replica), 9, network=Network(Uniform(0.3, 0.4)), faults=faults)
+raft_panel(preset="old_term", reveal=True)
 """
 
 

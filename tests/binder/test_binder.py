@@ -360,7 +360,7 @@ def test_a_panel_stops_a_learners_endless_class_whenever_it_is_asked(image: Imag
     panel = reader.panel("breaker")
     assert "while True" in panel.inner_text()
     before = panel.get_attribute("data-seq")
-    panel.locator("[data-preset]").nth(1).click()
+    panel.locator('[data-action="preset"]').select_option(index=1)
     page.wait_for_function("(seq) => document.querySelector('.fl-breaker').dataset.seq !== seq", arg=before)
     reader.screenshot("binder-endless")
     assert "while True" in panel.inner_text()

@@ -2,17 +2,19 @@
 
 const REPLAY_AFTER_MS = 2500;
 
-export function playDemo(panel) {
-  const { player, timeline, root } = panel;
-  if (panel.ctx.reduced) return timeline.seek(timeline.end / 2);
-  let finished = false;
+export function playDemo({ guide, ctx, root }) {
+  if (ctx.reduced) return guide.show(1);
+  let paused = false;
   const loop = setInterval(() => {
-    if (finished) player.play();
-    finished = !player.playing;
+    if (paused) guide.play();
+    paused = !guide.playing;
   }, REPLAY_AFTER_MS);
-  for (const event of ["click", "input", "keydown"]) root.addEventListener(event, () => clearInterval(loop), { capture: true });
-  // Adding a fault pauses the run, so resume when Python has computed what happens next.
-  panel.model.on("change:view", () => { if (!panel.view.error) player.play(); });
-  timeline.seek(timeline.start);
-  player.play();
+  // A screen reader shouldn't keep announcing captions that nobody asked for.
+  guide.caption.ariaLive = "off";
+  function handOver() {
+    clearInterval(loop);
+    guide.caption.ariaLive = "polite";
+  }
+  for (const event of ["click", "keydown"]) root.addEventListener(event, handOver, { capture: true });
+  guide.play();
 }

@@ -125,7 +125,6 @@ function drawMoment(ctx, x) {
 
 export const picture = {
   height: (_width, _view, ctx) => logTop(ctx) + 42,
-  build(panel) { panel.ctx.asked = () => panel.question()?.name; },
 
   draw(view, ctx) {
     const x = scale(0, WEEK_H, ctx.narrow ? 14 : 32, ctx.width);

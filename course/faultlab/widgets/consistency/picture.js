@@ -259,7 +259,6 @@ export const picture = {
     });
   },
 
-  build(panel) { panel.ctx.question = () => panel.question(); },
   signs: (host, ctx) => host.append(...ctx.words.signs.map((text) => html("p", {}, text))),
   restart: (ctx) => Object.assign(ctx, { chosen: null, model: null }),
 };

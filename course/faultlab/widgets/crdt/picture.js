@@ -277,6 +277,5 @@ export const picture = {
   timeline,
   actions,
   views: { run, lattice: { height: (_width, _view, ctx) => HEIGHT + (ctx.narrow ? NARROW.lattice : 0), cursor: false, tick: drawLattice }, cost },
-  build(panel) { panel.ctx.question = () => panel.question(); },
   restart(ctx) { ctx.replica = ctx.letter = null; },
 };

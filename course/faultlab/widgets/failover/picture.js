@@ -132,7 +132,6 @@ function drawRto(group, ctx, { x, bottom, limit: { text } }, rto) {
 
 export const picture = {
   height: (_width, view, ctx) => layout(view, ctx).bottom + 24,
-  build(panel) { panel.ctx.asked = () => panel.question()?.name; },
   prepare: (view, ctx) => Object.assign(view, { guide: view.guides[ctx.asked()], featured: ctx.asked() === "clients" ? "ttl_min" : "alone" }),
 
   // While something is dragged the axis stays as it is: otherwise it would run away under the pointer.

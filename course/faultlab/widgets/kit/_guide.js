@@ -138,13 +138,13 @@ export class Guide {
   // A long run shows only the numbers around the current step.
   updateNumbers() {
     const { steps, numbers, index } = this;
-    const count = steps.length < 2 ? 0 : Math.min(steps.length, this.panel.ctx.narrow ? 6 : 12);
+    const count = steps.length < 2 ? 0 : Math.min(steps.length, this.panel.ctx.narrow ? 5 : 11);
     const first = clamp(index - Math.floor(count / 2), 0, steps.length - count);
     const choose = (wanted) => (wanted === this.index + 1 && this.arrived ? this.play(true) : this.show(wanted));
     while (numbers.childElementCount > count) numbers.lastChild.remove();
     while (numbers.childElementCount < count) numbers.append(button("", ({ target }) => choose(Number(target.dataset.step)), { class: null }));
     [...numbers.children].forEach((node, i) => {
-      setText(node, String(first + i + 1));
+      setText(node, steps[first + i].final ? this.panel.labels.result : String(first + i + 1));
       setAttributes(node, { "data-step": first + i, "aria-current": first + i === index && "step", "data-key": Boolean(steps[first + i].key) });
     });
   }

@@ -81,6 +81,7 @@ def shell_labels() -> dict[str, str]:
         "explore": _("Explore"),
         "guide": _("Steps"),
         "partition": _("partition"),
+        "result": _("Result"),
         "resume": _("Continue"),
         "replay": _("Replay"),
         "play_setup": _("How we got here"),

@@ -32,6 +32,7 @@
 //   grow(bottom)      in a narrow panel, make the drawing at least this tall: for text that wraps. Call it from `draw`.
 //   set(name, value)  change a control     seek(t)  move the time cursor     id(name)  an id unique to this panel
 //   add(step)         one more step in the list that the learner builds      redraw()  after a change that Python need not know
+//   question()        the current question     asked()  its name
 //   ask()             ask the question again, because what it is about was chosen anew
 //   number(x, digits) a number in the learner's language     say(text, values) a text with its {placeholders} filled in
 //   If `text` came from Python's `plural_forms`, `say` picks the form for the number `values.n` and formats that number.
@@ -120,6 +121,8 @@ class FaultlabPanel {
       set: (name, value, options) => panel.set(name, value, options),
       add: (step) => panel.set("steps", [...panel.params.steps, step]),
       ask: () => { panel.askAgain(); panel.redraw(); },
+      question: () => panel.question(),
+      asked: () => panel.question()?.name,
       redraw: () => panel.redraw(),
       grow: (bottom) => panel.views.grow(bottom),
       seek: (time) => { panel.player?.pause(); panel.timeline.seek(time); },
@@ -335,6 +338,9 @@ class FaultlabPanel {
     if (answer.error) return this.showError(answer);
     const view = this.received(answer);
     if (!view) return this.link.ask(this.params);
+    // A panel that keeps computing sends new views by itself, and those don't interrupt guided playback.
+    const changed = this.restart || this.incomplete || this.guide.finished || this.shownFor !== this.scenarioKey();
+    this.shownFor = this.scenarioKey();
     this.view = view;
     this.incomplete = false;
     this.root.classList.remove("fl-stale");
@@ -349,7 +355,7 @@ class FaultlabPanel {
     if (this.forked && this.simple) {
       this.guide.follow(true);
       if (!this.guide.finished) this.guide.play();
-    } else this.settle();
+    } else if (changed) this.settle();
     this.forked = false;
     if (view.notice) this.status(view.notice, true);
   }

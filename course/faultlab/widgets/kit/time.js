@@ -189,6 +189,7 @@ export function makePlayer(panel, timeline) {
   const last = () => timeline.last ?? timeline.end;
   function play() {
     if (frame !== null) return;
+    panel.guide.stop();
     if (timeline.time >= last() - 1e-9) timeline.seek(timeline.start);
     before = null;
     frame = requestAnimationFrame(run);

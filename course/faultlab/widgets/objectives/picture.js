@@ -56,7 +56,6 @@ function drawDowntime(g, { downtime, phases }, ctx) {
 
 export const picture = {
   height: (_width, _view, ctx) => (showsDowntime(ctx) ? DOWNTIME.phases + 5 * DOWNTIME.row + 12 : LINE.result + 28),
-  build(panel) { panel.ctx.asked = () => panel.question()?.name; },
   prepare(view, ctx) { view.guide = showsDowntime(ctx) ? view.steps : view.steps.slice(0, -1); },
 
   draw(view, ctx) {

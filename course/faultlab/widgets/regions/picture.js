@@ -88,7 +88,6 @@ export const picture = {
   left: (_width, { narrow, simple }) => (narrow || simple ? 48 : 110),
   timeline,
   cursor: (_view, ctx) => [isSingle(ctx) ? SCENE_PX + 34 : 46, 2 * LANE_PX - 6],
-  build(panel) { panel.ctx.asked = () => panel.question()?.name; },
 
   prepare(view, ctx) {
     view.guide = view.guides[ctx.asked()];

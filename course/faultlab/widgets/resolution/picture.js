@@ -45,7 +45,6 @@ export const picture = {
   height: (_width, _view, ctx) => (ctx.simple ? LARGE.pitch : 3 * SMALL.pitch + (ctx.narrow ? 36 : 18)),
   left: 50,
   cursor: (_view, ctx) => (ctx.simple ? [LARGE.A - LARGE.half - 1, LARGE.B + LARGE.half + 1] : [20, 3 * SMALL.pitch]),
-  build(panel) { panel.ctx.question = () => panel.question(); },
   prepare(view, ctx) { view.guide = askedRun(view, ctx).guide; },
 
   tick(view, ctx) {

@@ -43,6 +43,5 @@ export const picture = {
     run: { height, draw: (view, ctx) => drawBars(view, ctx, !ctx.simple || ctx.asked() === "cheapest") },
     time: { height, draw: (view, ctx) => drawBars(view, ctx, false) },
   },
-  build(panel) { panel.ctx.asked = () => panel.question()?.name; },
   prepare: (view, ctx) => Object.assign(view, { guide: view.guides[ctx.asked()], featured: FEATURED[ctx.asked()] }),
 };

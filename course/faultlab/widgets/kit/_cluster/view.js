@@ -8,6 +8,7 @@
 //   links      [{ from, to, cut, press }], where `press` is { label, act }
 //   messages   [{ from, to, share, text, hue, lost }], where `share` is how far it has traveled. At 1, it's a plain arrow.
 //   table      optional: { title, legend, rows: [{ name, entries: [{ text, note, hue, open, gone }], text }] }. An `open` entry is dashed.
+//   barrier    optional: what to call a cut link, if not a partition
 //   clock, hint, timer   optional: a line above, a line below, and what the rings around the nodes measure
 //
 // A `hue` is a number, "ok", or "failed". A step can highlight `node-NAME`, `row-NAME`, `entry-NAME-INDEX`, or `column-INDEX` (from 1).
@@ -87,24 +88,25 @@ function route(message, nodes, links, radius) {
 
 function drawMessage(g, { start, head, angle, share, lost, hue }) {
   setAttributes(g, { class: `fl-flight ${hueClass(hue)}`, "data-lost": Boolean(lost && share >= 1) });
-  mark(g, "path", "trail", { d: line([[start.x, start.y], [head.x, head.y]]), class: "fl-flight-trail" });
+  mark(g, "path", "trail", { d: line([[start.x, start.y], [head.x, head.y]]), pathLength: 1, class: "fl-flight-trail" });
   let d = `${SHAPES.dot(-4, 0, 6)}M4 -4.5l6 4.5l-6 4.5z`;
   if (share >= 1) d = lost ? SHAPES.cross(0, 0, 4.5) : "M-10 -5.5L2 0L-10 5.5z";
   mark(g, "path", "head", { d, transform: `${moveTo(head)} rotate(${lost && share >= 1 ? 0 : round(angle)})`, class: "fl-flight-head" });
 }
 
 // Messages that say the same thing share a label.
-function drawLabels(ctx, routes, barriers, taken, area) {
+function drawLabels(ctx, routes, barriers, barrier, taken, area) {
   const wanted = new Map();
-  for (const { text, hue, start, end } of routes.filter((one) => one.text)) {
+  for (const { text, hue, start, end, share } of routes.filter((one) => one.text)) {
     const key = `${hue} ${text}`;
     if (!wanted.has(key)) wanted.set(key, { text, hue, points: [] });
     wanted.get(key).points.push(between(start, end, 0.5), between(start, end, 0.3));
     taken.push({ ...end, width: 24, height: 24 });
+    if (share < 1) taken.push({ ...between(start, end, 0.45), width: 14, height: 14 });
   }
   for (const ends of barriers) for (const share of [0, 0.25, 0.5, 0.75, 1]) taken.push({ ...between(...ends, share), width: 14, height: 14 });
   const labels = [...wanted.values()];
-  if (barriers.length) labels.unshift({ text: ctx.spec.labels.partition, hue: "failed", points: barriers.flat() });
+  if (barriers.length) labels.unshift({ text: barrier, hue: "failed", points: barriers.flat() });
   for (const label of labels) label.box = placeLabel(taken, label.points, widthOf(label.text, 600) + 14, area);
   marks(ctx.svg, "labels", labels.filter(({ box }) => box), (_label, i) => i, (g, { text, hue, box }) => {
     setAttributes(g, { transform: moveTo(box), class: `fl-tag ${hueClass(hue)}` });
@@ -166,9 +168,10 @@ export function clusterView(sceneOf, { height = 372, narrowHeight = 300 } = {}) 
         if (press) pressable(g, press);
       });
       mark(svg, "path", "barriers", { d: barriers.map(zigzag).join(""), class: "fl-barrier" });
-      marks(svg, "messages", routes, (_route, i) => i, drawMessage);
+      // Without a timeline to move them, new arrows are animated by the style sheet.
+      setAttributes(marks(svg, "messages", routes, ({ from, to }, i) => `${i} ${from} ${to}`, drawMessage), { "data-untimed": !ctx.x });
       marks(svg, "nodes", [...nodes.values()], ({ name, press }) => `${name} ${Boolean(press)}`, (g, node) => drawNode(g, node, area, taken));
-      drawLabels(ctx, routes, barriers, taken, area);
+      drawLabels(ctx, routes, barriers, scene.barrier ?? ctx.spec.labels.partition, taken, area);
       marks(svg, "table", table ? [table] : [], () => "table", (g) => {
         const pitch = narrow ? rowHeight(ctx) : Math.min(rowHeight(ctx), (height - 2 * TABLE_MARGINS_PX) / table.rows.length);
         setAttributes(g, { transform: moveTo(narrow ? { x: 0, y: narrowHeight } : { x: ctx.width - tableWidth, y: (height - tableHeight(table, pitch)) / 2 }) });

@@ -32,8 +32,8 @@ function historiesOf({ trace, cluster }) {
 
 const canEdit = ({ spec, ctx }) => spec.editable && ctx.revealed && !ctx.spec.recorded;
 
-function faultButton(player, label, values, fault) {
-  return canEdit(player) && { label: fill(label, values), act: () => addAtCursor(player, "faults", fault) };
+function faultButton(player, label, values, ...faults) {
+  return canEdit(player) && { label: fill(label, values), act: () => addAtCursor(player, "faults", ...faults) };
 }
 
 function nodeAt(player, name, who, history) {
@@ -42,7 +42,8 @@ function nodeAt(player, name, who, history) {
   const kind = { up: "crash", crashed: "restart", paused: "resume" }[status];
   const node = { name, text: name, ...player.view.cluster.nodes?.[name], ...valueAt(history.look, index) };
   node.press = faultButton(player, words[`f_${kind}`], { node: name }, { kind, node: name });
-  if (status !== "up") return { ...node, down: status === "crashed", title: words[`sign_${status}`] };
+  // A name that doesn't fit inside the shape is in the title, and has to stay there.
+  if (status !== "up") return { ...node, down: status === "crashed", [node.text === name ? "title" : "note"]: words[`sign_${status}`] };
   const [set, due] = valueAt(history.timer, index) ?? [];
   if (!trace.untimed && due >= nowOf(player)) node.timer = (due - nowOf(player)) / (due - set);
   return node;
@@ -54,8 +55,9 @@ function linksAt(player) {
   const pairs = player.view.cluster.links ?? nodes.flatMap((from, i) => nodes.slice(i + 1).map((to) => [from, to]));
   return pairs.map(([from, to]) => {
     const cut = cuts.has(`${from}\n${to}`) || cuts.has(`${to}\n${from}`);
-    const fault = cut ? { kind: "heal" } : { kind: "partition", groups: [[from], [to]] };
-    return { from, to, cut, press: faultButton(player, cut ? words.f_heal : words.cut_link, { node: from, other: to }, fault) };
+    // A partition would replace the earlier cuts.
+    const faults = cut ? [{ kind: "heal" }] : [{ kind: "cut", node: from, other: to }, { kind: "cut", node: to, other: from }];
+    return { from, to, cut, press: faultButton(player, cut ? words.f_heal : words.cut_link, { node: from, other: to }, ...faults) };
   });
 }
 

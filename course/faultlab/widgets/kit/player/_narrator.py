@@ -41,8 +41,7 @@ def narrate(trace: Trace, fields: Sequence[str] = ()) -> dict[str, Any]:
     # Imported here because the Raft panel is built on the player.
     from faultlab.widgets.raft._story import raft_story
 
-    story = raft_story(trace)
-    return {"conclusion": _verdict(trace) or None} | story if story else Narrator(trace, fields).story()
+    return raft_story(trace) or Narrator(trace, fields).story()
 
 
 def _verdict(trace: Trace) -> str:

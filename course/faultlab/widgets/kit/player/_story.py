@@ -75,10 +75,11 @@ def faults(trace: Trace) -> Iterator[Moment]:
         ("resume", None): _("{node} resumes"),
     }
     up = dict.fromkeys(trace.nodes, True)
-    for event, (_at_s, kind, node, _other, _number, detail) in enumerate(trace.rows):
+    for event, (at_s, kind, node, _other, _number, detail) in enumerate(trace.rows):
         if kind in ("crash", "start"):
             up[node] = kind == "start"
-        if kind == "cut":
+        # Cutting a link takes two events, one for each direction.
+        if kind == "cut" and [row[:2] for row in trace.rows[event + 1 : event + 2]] != [(at_s, kind)]:
             involved = [name for name in trace.nodes if up[name] or any(name in pair for pair in detail)]
             yield Moment("fault", _partition(involved, detail), event, event)
         elif kind in ("crash", "start", "pause", "resume") and (kind, detail) in sentences:

@@ -39,12 +39,12 @@ export function faultState({ spec, trace, target, index }) {
   return `${target} ${trace.nodes[target] ? statusAt(trace, Number(target), index) : cutsAt(trace, index).length}`;
 }
 
-// Adds an entry at the cursor to the list control `name`. The run forks there.
-export function addAtCursor(player, name, entry) {
+// Adds entries at the cursor to the list control `name`. The run forks there.
+export function addAtCursor(player, name, ...entries) {
   const at_s = momentAfter(player.trace, player.index, nowOf(player));
   player.runner.pause();
   player.forkAt = at_s;
-  player.panel.set(name, [...player.panel.params[name], { at_s, ...entry }], { fork: true });
+  player.panel.set(name, [...player.panel.params[name], ...entries.map((entry) => ({ at_s, ...entry }))], { fork: true });
 }
 
 const act = (player, key, fault, disabled = false) => ({ key, text: player.words[`do_${key}`], disabled, act: () => addAtCursor(player, "faults", fault()) });

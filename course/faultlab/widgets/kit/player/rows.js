@@ -117,7 +117,7 @@ function drawOut(run, player, at, ctx) {
     const wide = x(to) - x(from);
     mark(g, "rect", "box", { x: round(x(from)), y: round(middle - 9), width: round(Math.max(2, wide)), height: 18, fill: hatch(ctx, word, word === "paused" ? { gap: 6, angle: 90 } : { gap: 5 }), class: "fl-rows-out" });
     mark(g, "path", "cross", { d: word === "crashed" ? SHAPES.cross(x(from), middle, 6) : "", class: "fl-pl-cross" });
-    mark(g, "text", "word", { x: round(x(from) + 12), y: round(middle + 4), class: "fl-halo" }, widthOf(words) < wide - 36 ? words : "");
+    mark(g, "text", "word", { x: round(x(to) - 4), y: round(middle + 4), "text-anchor": "end", class: "fl-halo" }, widthOf(words) < wide - 36 ? words : "");
   });
 }
 
