@@ -17,7 +17,7 @@ import pytest
 
 sys.path.append(str(Path(__file__).resolve().parents[2]))
 
-from tests.panels import PANELS, SUBJECTS, in_page, opened
+from tests.panels import PANELS, SUBJECTS, explore, in_page, opened
 
 SCRIPT = Path(__file__).with_suffix(".js")
 CHANGES = 5
@@ -59,7 +59,7 @@ def test_every_control_of_every_panel(notebook_page, monkeypatch):
 @pytest.mark.parametrize("topic", PEERS)
 def test_beside_interact_with_matplotlib(notebook_page, topic):
     control, values = PEERS[topic]
-    panel = notebook_page.show(PAIR.format(topic=topic, values=values), topic)
+    panel = explore(notebook_page.show(PAIR.format(topic=topic, values=values), topic))
     output = notebook_page.page.locator(".widget-interact .widget-output, .widget-interact .jp-OutputArea").first
     output.locator("img").first.wait_for(state="attached")
     ours = {name: median(times) for name, _asks, times in in_page(panel, "timings", CHANGES, SCRIPT)}[control]

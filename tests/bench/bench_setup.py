@@ -78,6 +78,7 @@ def to_the_first_panel(repository: Path, folder: Path) -> dict[str, float]:
             notebook.run_all()
             page.locator(f"{PANEL} svg.fl-picture > *").first.wait_for(state="attached")
             finished("the panel is drawn")
+            page.locator(f"{PANEL} [data-action=explore]").click()
             picture = f"document.querySelector({PANEL + ' svg.fl-picture'!r}).innerHTML"
             before = page.evaluate(picture)
             page.locator(CONTROL).press("ArrowRight")

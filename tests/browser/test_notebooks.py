@@ -19,7 +19,7 @@ from faultlab.i18n import LANGUAGES
 from tests._figures import assert_notebook_figures_fit
 from tests.answers import code_of
 from tests.outputs import PATIENCE_S, assert_chapter_ran, assert_first_draft_is_judged, cards, compared, word
-from tests.panels import act_and_wait
+from tests.panels import act_and_wait, explore
 
 ROOT = Path(__file__).resolve().parents[2]
 CHAPTERS = [p.stem for p in sorted((ROOT / "course" / "src").glob("*.md")) if "{code-cell}" in p.read_text("utf-8")]
@@ -66,15 +66,16 @@ def the_puzzles_of_the_laboratory_are_solved_by_hand(notebook, language: str) ->
     choose(panel, "release")
     panel.locator('select[data-action="delay-by"]').select_option("0.2")
     act_and_wait(panel, panel.locator('[data-do="delay"]').click)
+    panel.locator('[data-view="findings"]').click()
     violation = {"en": "both workers hold the lock", "ru": "блокировкой владеют оба воркера"}[language]
-    panel.get_by_text(violation).first.wait_for()
+    panel.get_by_text(violation).filter(visible=True).first.wait_for()
     notebook.screenshot(f"laboratory-{language}-delayed", panel)
 
 
 def player(notebook, place: int):
     panel = notebook.page.locator(".fl-player").nth(place)
     panel.scroll_into_view_if_needed()
-    return panel
+    return explore(panel)
 
 
 def seek(panel, moment: float) -> None:

@@ -86,6 +86,7 @@ def search_and_predict(visitor, site):
     visitor.find(".search li a[href*='3.2-resilience.html']").click()
 
     visitor.find(".fl-question .fl-option").click()
+    visitor.find("[data-action=explore]").click()
     predicted = visitor.find(".fl-finding").text
     # No recording has this setting, so the answer is Python's.
     visitor.find(".fl-slider input[type=range]").send_keys(Keys.ARROW_LEFT)

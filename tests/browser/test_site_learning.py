@@ -30,12 +30,11 @@ def test_the_front_page_plays_on_the_first_screen_and_loads_python_only_for_a_fa
     requests = []
     page.on("request", lambda request: requests.append(request.url))
     page.goto(f"{site}/ru/index.html")
-    until(page, f"{PANEL}?.player.playing && {PANEL}.timeline.time > 0")
+    until(page, f"{PANEL}?.guide.playing && {PANEL}.timeline.time > 0")
     assert page.locator(".hero .fl-picture").first.bounding_box()["y"] < PHONE["height"] - 200
     assert page.locator(".hero .button").get_attribute("href") == "start-here.html"
-    # The buttons follow the run while it plays.
-    page.locator("[data-action=target]").select_option(label="узел C")
-    page.locator("[data-do=restart]").wait_for()
+    page.get_by_role("button", name="Пауза").click()
+    assert not page.evaluate(f"{PANEL}.guide.playing")
     cut_off = "(all) => all.filter((one) => one.scrollWidth > one.clientWidth).length"
     assert page.locator("html, table, .map li").evaluate_all(cut_off) == 0
 
@@ -43,9 +42,9 @@ def test_the_front_page_plays_on_the_first_screen_and_loads_python_only_for_a_fa
     page.set_viewport_size({"width": 1280, "height": 720})
     page.reload()
     until(page, f"{PANEL}?.timeline.time > 0")
-    picture, timeline = (page.locator(part).first.bounding_box() for part in (".fl-picture", ".fl-time"))
-    assert picture["y"] < 720 - 250 and picture["y"] + picture["height"] <= timeline["y"]
-    assert not page.evaluate(f"{PANEL}.player.playing")
+    picture, caption = (page.locator(part).first.bounding_box() for part in (".fl-picture", ".fl-guide"))
+    assert picture["y"] < 720 - 250 and picture["y"] + picture["height"] <= caption["y"]
+    assert not page.evaluate(f"{PANEL}.guide.playing")
     assert [url for url in requests if "/python/" in url or "/pagefind/" in url or "worker" in url] == []
     page.get_by_role("button", name="Уронить").tap()
     page.locator('.python:not([data-state="off"])').wait_for(state="attached")

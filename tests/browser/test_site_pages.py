@@ -58,6 +58,7 @@ def test_python_answers_what_was_not_recorded_and_what_was_done_to_the_panel_sta
     # Long before Python is there: a scenario is played, and a bet is made.
     panel.locator(".fl-option").first.click()
     assert "fl-hidden-answer" not in panel.get_attribute("class")
+    panel.get_by_role("button", name="Explore").click()
     told = panel.locator(".fl-finding").inner_text()
     panel.locator('.fl-slider input[type="range"] >> visible=true').first.press("ArrowLeft")
     until(page, "() => Number(document.querySelector('.fl-panel').dataset.seq) > 0")
@@ -69,7 +70,7 @@ def test_python_answers_what_was_not_recorded_and_what_was_done_to_the_panel_sta
     # Names of the cells above are there, and a panel can be made.
     run(page, 7, "stack_panel(part='retries')")
     code(page, 7).locator(".fl-option").first.click()
-    assert re.search(r"\d", code(page, 7).locator(".fl-finding").inner_text())
+    assert re.search(r"\d", code(page, 7).locator(".fl-finding").text_content())
     failed = run(page, 9, "half = 1\nhalf / 0")
     assert failed == "ZeroDivisionError: division by zero (line 2: half / 0)"
 

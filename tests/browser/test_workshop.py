@@ -62,6 +62,7 @@ def test_a_panel_is_made_anew_when_a_source_changes_and_a_mistake_is_told_with_i
     written = picture.read_text("utf-8")
     page.locator('[data-option="99"]').click()
     page.locator(".fl-finding", has_text="Correct. The service is available 99.0% of the time.").wait_for()
+    page.get_by_role("button", name="Explore").click()
     page.locator('[data-control="copies"] input').press("ArrowRight")
     page.locator(".fl-finding", has_text="99.9%").wait_for()
 

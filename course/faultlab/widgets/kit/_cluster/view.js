@@ -11,7 +11,7 @@
 //   barrier    optional: what to call a cut link, if not a partition
 //   clock, hint, timer   optional: a line above, a line below, and what the rings around the nodes measure
 //
-// A `hue` is a number, "ok", or "failed". A step can highlight `node-NAME`, `row-NAME`, `entry-NAME-INDEX`, or `column-INDEX` (from 1).
+// A `hue` is a number, "ok", or "failed". A step can highlight `node-NAME`, `row-NAME`, or `entry-NAME-INDEX` (from 1).
 
 import { clamp, clipped, fitting, line, makePressable, mark, marks, round, setAttributes, SHAPES, widthOf } from "../drawing.js";
 import { between, distance, placeBarriers, placeLabel, placeNodes } from "./layout.js";
@@ -141,8 +141,6 @@ function drawTable(g, { title, legend = "", rows }, ctx, width, pitch) {
     const count = stacked && widthOf(text) > width - x - 4 ? 2 : 1;
     clipped(row, "text", text, { x, y: 12 - 8 * count, width: width - x - 4, count });
   });
-  marks(g, "columns", Array.from({ length: longest - first }), (_, k) => k, (column, _, k) =>
-    mark(column, "rect", "box", { x: left + k * cell + 2, y: 26, width: cell - 9, height: rows.length * pitch - 8, fill: "none", "data-spot": `column-${first + k + 1}` }));
   clipped(g, "legend", legend, { x: 0, y: 39 + rows.length * pitch, width, count: ctx.narrow ? 1 : 3, className: "fl-soft" });
 }
 
