@@ -148,7 +148,7 @@ async function predict(panel, right) {
 function marksIn(panel) {
   const { timeline } = panel.faultlab;
   timeline?.seek(timeline.end);
-  const own = (node) => !node.children.length && !node.closest(".fl-cover, .fl-cursor, .fl-veil, .fl-spot") && seen(node);
+  const own = (node) => !node.children.length && !node.closest(".fl-cover, .fl-cursor, .fl-veil, .fl-spot, .fl-glow") && seen(node);
   return [...panel.querySelectorAll(".fl-view:not([hidden]) svg *")].filter(own).map((node) => node.textContent).join();
 }
 

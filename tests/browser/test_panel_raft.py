@@ -8,7 +8,7 @@ from tests.panels import act_and_wait, evaluate, opened, shared_scenario, show_v
 
 SHOWN = """(p) => {
   const {player} = p.faultlab.ctx, {params} = p.faultlab,
-    rows = [...p.querySelectorAll('g:has(> .fl-log-track)')];
+    rows = [...p.querySelectorAll('.fl-log-row')];
   const texts = (row, wanted) => [...row.querySelectorAll(wanted)].map((t) => t.textContent.at(-1)).join(' ');
   return {
     index: player.index, pos: player.pos, faults: params.faults, asks: params.asks, story: params.story,

@@ -46,7 +46,7 @@ def test_the_front_page_plays_on_the_first_screen_and_loads_python_only_for_a_fa
     assert picture["y"] < 720 - 250 and picture["y"] + picture["height"] <= caption["y"]
     assert not page.evaluate(f"{PANEL}.guide.playing")
     assert [url for url in requests if "/python/" in url or "/pagefind/" in url or "worker" in url] == []
-    page.get_by_role("button", name="Уронить").tap()
+    page.get_by_role("button", name="A — ").filter(has=page.locator(".fl-node")).tap()
     page.locator('.python:not([data-state="off"])').wait_for(state="attached")
     if THOROUGH:
         until(page, f"{PANEL}.view.seq > 0", timeout=3 * PATIENCE_MS)

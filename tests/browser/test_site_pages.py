@@ -70,7 +70,8 @@ def test_python_answers_what_was_not_recorded_and_what_was_done_to_the_panel_sta
     # Names of the cells above are there, and a panel can be made.
     run(page, 7, "stack_panel(part='retries')")
     code(page, 7).locator(".fl-option").first.click()
-    assert re.search(r"\d", code(page, 7).locator(".fl-finding").text_content())
+    code(page, 7).get_by_role("button", name="Result").click()
+    assert re.search(r"\d", code(page, 7).locator(".fl-caption").inner_text())
     failed = run(page, 9, "half = 1\nhalf / 0")
     assert failed == "ZeroDivisionError: division by zero (line 2: half / 0)"
 

@@ -7,7 +7,7 @@ import { clamp, html, marks, mark, placeIn, setAttributes, setText } from "./dra
 const SKIP_MS = 1200;
 const TRAVEL_MS = 2200;
 const READING_MS_PER_CHAR = 22;
-const SPOT_MARGIN_PX = 4;
+const SPOT_MARGIN_PX = 5;
 
 // Neighbors share one outline.
 function joined(boxes) {
@@ -50,7 +50,8 @@ export class Guide {
     const { panel } = this;
     const last = this.steps.at(-1);
     const text = panel.outcome().because ?? panel.view.conclusion ?? panel.view.summary ?? "";
-    const takeaway = panel.spec.recorded ? "" : panel.preset?.watch;
+    // A report replays the learner's own design without a question, and the takeaway may not hold for it.
+    const takeaway = panel.spec.recorded && !panel.question() ? "" : panel.preset?.watch;
     const at = last?.at ?? panel.timeline?.last ?? panel.restingTime();
     if (last && !text && !takeaway) this.steps.push({ ...this.steps.pop(), final: true });
     else this.steps.push({ ...last, key: false, final: true, text, takeaway, at });
@@ -125,7 +126,9 @@ export class Guide {
     const { text = spec.reading ?? "", takeaway, key, final } = this.step ?? {};
     const lesson = takeaway ? ` ${takeaway}` : "";
     if (this.caption.textContent !== text + lesson) this.caption.replaceChildren(text, html("strong", {}, lesson));
-    setAttributes(this.node, { "data-key": Boolean(key), "data-final": Boolean(final) });
+    setAttributes(this.caption, { "data-key": Boolean(key && ctx.revealed) && labels.key_moment });
+    setAttributes(this.node, { "data-final": Boolean(final) });
+    if (ctx.simple) this.panel.head.update();
     let action = this.index < 0 ? "play" : "resume";
     if (this.finished) action = ctx.revealed ? "replay" : "play_setup";
     if (this.playing) action = "pause";
@@ -145,7 +148,7 @@ export class Guide {
     while (numbers.childElementCount < count) numbers.append(button("", ({ target }) => choose(Number(target.dataset.step)), { class: null }));
     [...numbers.children].forEach((node, i) => {
       setText(node, steps[first + i].final ? this.panel.labels.result : String(first + i + 1));
-      setAttributes(node, { "data-step": first + i, "aria-current": first + i === index && "step", "data-key": Boolean(steps[first + i].key) });
+      setAttributes(node, { "data-step": first + i, "aria-current": first + i === index && "step", "data-done": first + i < index });
     });
   }
 
@@ -154,10 +157,14 @@ export class Guide {
     const names = (this.arrived && this.panel.ctx.step?.spot?.split(" ")) || [];
     const targets = names.filter(Boolean).flatMap((name) => [...svg.querySelectorAll(`[data-spot~="${CSS.escape(name)}"]`)]);
     const boxes = joined(targets.map((node) => node.getBoundingClientRect()).filter((box) => box.width + box.height > 0));
-    marks(svg, "spots", boxes, (_box, i) => `${this.index} ${i}`, (g, box) => {
+    const draw = (name) => marks(svg, name, boxes, (_box, i) => `${this.index} ${i}`, (g, box) => {
       const [x, y] = placeIn(svg, { clientX: box.left - SPOT_MARGIN_PX, clientY: box.top - SPOT_MARGIN_PX });
       const [right, bottom] = placeIn(svg, { clientX: box.right + SPOT_MARGIN_PX, clientY: box.bottom + SPOT_MARGIN_PX });
-      mark(g, "rect", "spot", { x, y, width: right - x, height: bottom - y, rx: 10, class: "fl-spot" });
+      mark(g, "rect", "spot", { x, y, width: right - x, height: bottom - y, rx: 10, class: name });
     });
+    draw("fl-spot");
+    // The glow goes behind the picture, so that it doesn't tint anything.
+    const glow = draw("fl-glow");
+    if (svg.firstChild !== glow) svg.prepend(glow);
   }
 }

@@ -82,6 +82,7 @@ def shell_labels() -> dict[str, str]:
         "guide": _("Steps"),
         "partition": _("partition"),
         "result": _("Result"),
+        "key_moment": _("Key moment"),
         "resume": _("Continue"),
         "replay": _("Replay"),
         "play_setup": _("How we got here"),

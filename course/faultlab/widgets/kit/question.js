@@ -98,13 +98,16 @@ function showFinding(node, panel) {
   }
   const untouched = panel.revealedFor === panel.scenarioKey();
   const verdict = !untouched || prediction === null || answer === undefined ? "" : prediction === answer ? "right" : "wrong";
-  const shown = `${verdict} ${untouched} ${prediction} ${answer} ${because}`;
+  // The verdict waits for the last step, so that it doesn't give the story away.
+  const pending = panel.simple && !panel.guide.step?.final;
+  const shown = `${pending} ${verdict} ${untouched} ${prediction} ${answer} ${because}`;
   if (node.flShown === shown) return;
   node.flShown = shown;
   node.dataset.verdict = verdict;
   node.dataset.answer = answer ?? "";
   const pill = (look, sign, label, value) =>
     html("span", { class: `fl-pill fl-pill-${look}` }, sign + ctx.say(label, { option: sentence(labelOf(value)) }));
+  if (pending) return node.replaceChildren(verdict && pill("plain", "", labels.predicted, prediction));
   // The check mark and the cross only ever judge a prediction, so a result without one gets neither.
   const parts = verdict === "right" ? [pill("right", "✓ ", labels.predicted, prediction), html("strong", {}, labels.right)]
     : verdict === "wrong" ? [pill("wrong", "✗ ", labels.predicted, prediction), pill("right", "", labels.correct, answer)]

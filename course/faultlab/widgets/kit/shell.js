@@ -269,7 +269,7 @@ class FaultlabPanel {
 
   showValues() {
     this.controls.show(this.params);
-    this.controls.feature(this.simple && this.revealed ? this.view.featured ?? this.spec.featured : null, this.guide.featured);
+    this.controls.feature(this.simple && this.revealed && !this.spec.recorded ? this.view.featured ?? this.spec.featured : null, this.guide.featured);
     this.actions.update();
     this.rail.hidden = [...this.rail.children].every((one) => one.hidden);
     this.head.update();

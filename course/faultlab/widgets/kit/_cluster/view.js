@@ -6,7 +6,7 @@
 //              `shape` is "server" (the default), "database", or "client". `text` goes inside it, and `title` and `note` beside it.
 //              `timer` is the share of time left. Nodes form a ring, unless they have a `place`, [x, y] from 0 to 1, or stand `near` another.
 //   links      [{ from, to, cut, press }], where `press` is { label, act }
-//   messages   [{ from, to, share, text, hue, lost }], where `share` is how far it has traveled. At 1, it's a plain arrow.
+//   messages   [{ from, to, share, text, hue, lost, faint }], where `share` is how far it has traveled. At 1, it's a plain arrow.
 //   table      optional: { title, legend, rows: [{ name, entries: [{ text, note, hue, open, gone }], text }] }. An `open` entry is dashed.
 //   barrier    optional: what to call a cut link, if not a partition
 //   clock, hint, timer   optional: a line above, a line below, and what the rings around the nodes measure
@@ -86,10 +86,10 @@ function route(message, nodes, links, radius) {
   return { ...message, start, end, head: between(start, end, clamp(message.share, 0, 1)), angle: Math.atan2(b.y - a.y, b.x - a.x) * 180 / Math.PI };
 }
 
-function drawMessage(g, { start, head, angle, share, lost, hue }) {
-  setAttributes(g, { class: `fl-flight ${hueClass(hue)}`, "data-lost": Boolean(lost && share >= 1) });
+function drawMessage(g, { start, head, angle, share, lost, faint, hue }) {
+  setAttributes(g, { class: `fl-flight ${hueClass(hue)}`, "data-lost": Boolean(lost && share >= 1), opacity: faint ? 0.3 : null });
   mark(g, "path", "trail", { d: line([[start.x, start.y], [head.x, head.y]]), pathLength: 1, class: "fl-flight-trail" });
-  let d = `${SHAPES.dot(-4, 0, 6)}M4 -4.5l6 4.5l-6 4.5z`;
+  let d = "M9 0L-1 -6.2A7 7 0 1 0 -1 6.2z";
   if (share >= 1) d = lost ? SHAPES.cross(0, 0, 4.5) : "M-10 -5.5L2 0L-10 5.5z";
   mark(g, "path", "head", { d, transform: `${moveTo(head)} rotate(${lost && share >= 1 ? 0 : round(angle)})`, class: "fl-flight-head" });
 }
@@ -115,7 +115,7 @@ function drawLabels(ctx, routes, barriers, barrier, taken, area) {
   });
 }
 
-// Long logs show their last entries, in the same columns for every node.
+// Long logs show their last entries or the highlighted one, in the same columns for every node.
 function drawTable(g, { title, legend = "", rows }, ctx, width, pitch) {
   const left = Math.max(...rows.map(({ name }) => widthOf(name, 600, 13))) + 14;
   const all = rows.flatMap(({ entries = [] }) => entries);
@@ -123,14 +123,15 @@ function drawTable(g, { title, legend = "", rows }, ctx, width, pitch) {
   const textsOf = ({ text, note }) => (stacked ? [text, note] : [[text, note].filter(Boolean).join(" · ")]).filter(Boolean);
   const cell = Math.min(width - left, Math.max(26, ...all.flatMap(textsOf).map((text) => widthOf(text, 600))) + 16);
   const longest = Math.max(...rows.map(({ entries = [] }) => entries.length));
-  const first = Math.max(0, longest - Math.floor((width - left) / cell));
-  mark(g, "text", "title", { y: 14, class: "fl-node-title" }, first ? `${title} (${first + 1}–${longest})` : title);
+  const room = Math.floor((width - left) / cell);
+  const highlighted = Number(ctx.step?.spot?.match(/entry-\S+-(\d+)/)?.[1] ?? Infinity);
+  const first = Math.max(0, Math.min(longest - room, highlighted - Math.min(2, room)));
+  mark(g, "text", "title", { y: 14, class: "fl-node-title" }, first ? `${title} (${first + 1}–${first + room})` : title);
   marks(g, "rows", rows, (_row, i) => i, (row, { name, entries = [], text = "" }, i) => {
-    setAttributes(row, { transform: moveTo({ x: 0, y: 22 + (i + 0.5) * pitch }) });
-    mark(row, "rect", "track", { x: left - 3, y: 2 - pitch / 2, width: width - left + 3, height: pitch - 4, rx: 8, class: "fl-log-track", "data-spot": `row-${name}` });
+    setAttributes(row, { transform: moveTo({ x: 0, y: 22 + (i + 0.5) * pitch }), class: "fl-log-row", "data-spot": `row-${name}` });
     mark(row, "text", "name", { y: 5, class: "fl-node-title" }, name);
     const inset = stacked ? 5 : 3;
-    marks(row, "entries", entries.slice(first), (entry, k) => `${first + k} ${entry.text} ${entry.hue}`, (box, entry, k) => {
+    marks(row, "entries", entries.slice(first, first + room), (entry, k) => `${first + k} ${entry.text} ${entry.hue}`, (box, entry, k) => {
       const texts = textsOf(entry);
       setAttributes(box, { class: `fl-entry ${hueClass(entry.hue)}`, "data-open": Boolean(entry.open), "data-gone": Boolean(entry.gone), "data-spot": `entry-${name}-${first + k + 1}`, "data-abridged": true });
       mark(box, "rect", "box", { x: left + k * cell, y: inset - pitch / 2, width: cell - 5, height: pitch - 2 * inset, rx: 6 });
@@ -139,9 +140,9 @@ function drawTable(g, { title, legend = "", rows }, ctx, width, pitch) {
     });
     const x = left + Math.max(0, entries.length - first) * cell + 6;
     const count = stacked && widthOf(text) > width - x - 4 ? 2 : 1;
-    clipped(row, "text", text, { x, y: 12 - 8 * count, width: width - x - 4, count });
+    clipped(row, "text", text || (entries.length > first ? "" : "–"), { x, y: 12 - 8 * count, width: width - x - 4, count });
   });
-  clipped(g, "legend", legend, { x: 0, y: 39 + rows.length * pitch, width, count: ctx.narrow ? 1 : 3, className: "fl-soft" });
+  clipped(g, "legend", all.length ? legend : "", { x: 0, y: 39 + rows.length * pitch, width, count: ctx.narrow ? 1 : 3, className: "fl-soft" });
 }
 
 export function clusterView(sceneOf, { height = 372, narrowHeight = 300 } = {}) {
