@@ -1,7 +1,7 @@
 """The trace player in JupyterLab: how smoothly it plays, and how soon it shows an added fault.
 
 1. It plays traces of 2,000 and 20,000 events at its usual speed, at its highest, and event by event. The time between
-   animation frames is compared with the same page while the player is paused.
+   animation frames is compared with the same page while the player is paused. So is guided playback of Raft.
 2. We add a crash at random moments to a 60 s simulation of five nodes. The time from the click to the redrawn chart is
    compared with just running that simulation in Python, with no kernel or browser.
 """
@@ -11,13 +11,13 @@ from __future__ import annotations
 import random
 import sys
 import time
-from statistics import median, quantiles
+from statistics import mean, median, quantiles
 
 import browser_fixtures
 import goals
 import pytest
 
-from tests.panels import explore, show_view
+from tests.panels import explore, opened, show_view
 
 FORKS = 20
 PLAYED_MS = 3000
@@ -94,6 +94,12 @@ PLAY = """async ([mode, speed, ms]) => {
   return {times, paused, shown};
 }"""
 
+FRAMES = """async (_panel, count) => {
+  const stamps = [];
+  while (stamps.length <= count) stamps.push(await new Promise(requestAnimationFrame));
+  return stamps.slice(1).map((stamp, i) => stamp - stamps[i]);
+}"""
+
 # Adds a crash at a moment by the panel's own button, and takes it away again; the time from the click to the redrawn
 # picture.
 FORK = """async ([moment, who]) => {
@@ -146,6 +152,19 @@ def test_frame_times(notebook_page, until_s, events, name, mode, speed, frames_m
     rows.append((f"{what}, median frame vs. paused", median(result["times"]), paused_ms, 1.1))
     # Frame times are whole multiples of the display's, give or take rounding.
     rows.append((f"{what}, p95 frame vs. paused", quantiles(result["times"], n=20)[-1], paused_ms, frames_max + 0.1))
+
+
+def test_cluster_frame_times(notebook_page):
+    panel = opened(notebook_page, "raft_panel", 'preset="figure_8", reveal=True', simple=True)
+    panel.scroll_into_view_if_needed()
+    paused_ms = median(panel.evaluate(FRAMES, 30))
+    panel.locator('[data-action="guide"]').click()
+    times = panel.evaluate(FRAMES, 900)
+    assert panel.evaluate("(p) => p.faultlab.guide.index") > 1
+    rows.append(("five Raft nodes in the cluster view, mean frame vs. paused", mean(times), paused_ms, 1.05))
+    rows.append(
+        ("five Raft nodes in the cluster view, p95 frame vs. paused", quantiles(times, n=20)[-1], paused_ms, 1.1)
+    )
 
 
 def simulation_ms(properties: str) -> float:

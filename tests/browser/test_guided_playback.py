@@ -46,7 +46,7 @@ def caption(panel):
 def test_a_panel_opens_on_the_situation_in_the_question_and_explore_has_the_rest(raft):
     panel = raft()
     actions = panel.locator("[data-action]:visible").evaluate_all("(all) => all.map((one) => one.dataset.action)")
-    assert actions == ["preset", "explore", "show", "guide"]
+    assert actions == ["preset", "explore", "full-screen", "show", "guide"]
     assert panel.locator(".fl-scenarios option:checked").text_content() == "Isolated leader"
     assert caption(panel).startswith("Bob sends A a write.")
     assert panel.locator(".fl-node[data-lead] text").all_text_contents() == ["A", "B"]
@@ -74,8 +74,10 @@ def test_a_prediction_plays_up_to_the_key_moment_and_marks_it(raft):
     assert "B overwrites Bob's entry on A" in caption(panel)
     spot, erased = panel.locator(".fl-spot").last.bounding_box(), panel.locator("[data-gone]").bounding_box()
     assert spot["y"] < erased["y"] < spot["y"] + spot["height"]
+    assert panel.locator(".fl-finding").inner_text() == "You predicted: It's overwritten"
     panel.get_by_role("button", name="Continue").click()
     watch(panel)
+    assert "Correct." in panel.locator(".fl-finding").inner_text()
     assert caption(panel).endswith("it can't commit them without a quorum.")
     assert panel.get_by_role("button", name="Replay").is_visible()
 

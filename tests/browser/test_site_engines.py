@@ -80,7 +80,7 @@ def test_a_learner_finds_a_chapter_solves_a_task_and_restores_it_from_a_backup(v
 
 def search_and_predict(visitor, site):
     visitor.driver.get(f"{site}/")
-    visitor.find(".hero svg.fl-picture > *")
+    visitor.find(".hero .fl-node")
     visitor.find(".open-search").click()
     visitor.find(".search input").send_keys("bulkhead")
     visitor.find(".search li a[href*='3.2-resilience.html']").click()

@@ -91,6 +91,8 @@ def test_a_chapter_runs_and_its_panel_answers_and_asks_for_a_rerun_after_a_reloa
     assert page.evaluate(RUN, "from faultlab.widgets import breaker_panel") == []
     panel = page.locator(".fl-panel")
     panel.locator("svg").first.wait_for(timeout=60_000)
+    for action in ("explore", "show"):
+        panel.locator(f"[data-action={action}]").click()
     before = panel.locator("svg").first.inner_html()
     panel.locator("input[type=range]").first.press("End")
     until(page, "(before) => document.querySelector('.fl-panel svg').innerHTML !== before", arg=before, timeout=60_000)

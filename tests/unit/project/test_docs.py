@@ -57,7 +57,7 @@ def test_every_link_leads_somewhere(name):
 def test_both_languages_tell_the_same(name):
     def alike(text: str) -> str:
         # A page, a picture and a heading have a name in each language.
-        return re.sub(r"\.ru(?=\.md)|-(en|ru)(?=\.png)|(?<=\.md)#[^)]+", "", text)
+        return re.sub(r"\.ru(?=\.md)|-(en|ru)(?=\.png|\.gif)|(?<=\.md)#[^)]+", "", text)
 
     def typed(text: str) -> list[str]:
         return [re.sub(r"  +#.*|(?<=--language )\w+", "", block) for _language, block in CODE_BLOCK.findall(text)]

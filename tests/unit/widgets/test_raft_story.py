@@ -19,14 +19,14 @@ def key_moments(panel):
 
 def test_figure_8_pauses_at_the_majority_and_at_the_overwrite():
     majority, overwrite = key_moments(raft_panel(preset="figure_8"))
-    assert majority.endswith("It's now on 3 of 5 nodes, a majority, but A hasn't committed it.")
+    assert majority.endswith("It's now on 3 of 5 nodes, a majority.")
     assert overwrite.endswith("E overwrites Bob's entry on B and C.")
 
 
 def test_the_figure_8_counterexample_is_told_in_words():
     commit, violation = key_moments(trace_panel(search_from(figure_8, FLAWS["5.4.2"], "ABCDE", timers=1).trace()))
     assert commit.endswith("It reaches 3 of 5 nodes, and A commits it.")
-    assert "Leader Completeness" in violation and "“Bob”" in violation and "'write'" not in violation
+    assert "Leader Completeness" in violation and "Bob's committed write" in violation and "'write'" not in violation
 
 
 def test_a_forgotten_vote_is_the_key_moment():
@@ -36,6 +36,7 @@ def test_a_forgotten_vote_is_the_key_moment():
 
     panel = trace_panel(search_from(rivals, VoteInMemory, crashes=1).trace())
     assert key_moments(panel)[0] == "C votes a second time in term 1, now for B."
+    assert panel.view["takeaway"].endswith("It forgot its first vote when it crashed.")
 
 
 @pytest.mark.parametrize("name", STORIES)
@@ -47,6 +48,7 @@ def test_every_scenario_takes_a_few_steps(name):
 def test_under_random_faults_the_captions_agree_with_the_nodes(seed):
     nodes = dict.fromkeys("ABCDE", Raft)
     trace = simulate(nodes, 4, seed=seed, faults=random_faults(seed, list(nodes), 4), clients=asking("ann", "bob"))
+    assert raft_story(trace)["takeaway"] == "", "a correct node is never accused of a bug"
     elections = 0
     for step in raft_story(trace)["guide"]:
         for node, term, votes in re.findall(r"(\w) is elected leader for term (\d+) with (\d)", step["text"]):

@@ -1,5 +1,6 @@
 // Guided playback: the caption under the picture, the numbered steps, and the Play button. `_guide.py` describes a step.
-// After the panel's own steps comes a final one, with the result and the scenario's takeaway.
+// After the panel's own steps comes a final one, with the result and the scenario's takeaway. A view without a question or a scenario
+// can supply `reading`, `conclusion`, and `takeaway` itself. An empty conclusion makes its last step the final one.
 
 import { button } from "./controls.js";
 import { clamp, html, marks, mark, placeIn, setAttributes, setText } from "./drawing.js";
@@ -51,9 +52,9 @@ export class Guide {
     const last = this.steps.at(-1);
     const text = panel.outcome().because ?? panel.view.conclusion ?? panel.view.summary ?? "";
     // A report replays the learner's own design without a question, and the takeaway may not hold for it.
-    const takeaway = panel.spec.recorded && !panel.question() ? "" : panel.preset?.watch;
+    const takeaway = panel.spec.recorded && !panel.question() ? "" : panel.view.takeaway || panel.preset?.watch;
     const at = last?.at ?? panel.timeline?.last ?? panel.restingTime();
-    if (last && !text && !takeaway) this.steps.push({ ...this.steps.pop(), final: true });
+    if (last && !text) this.steps.push({ ...this.steps.pop(), key: false, final: true, takeaway });
     else this.steps.push({ ...last, key: false, final: true, text, takeaway, at });
   }
 
@@ -122,8 +123,8 @@ export class Guide {
   }
 
   update() {
-    const { labels, spec, ctx, timeline } = this.panel;
-    const { text = spec.reading ?? "", takeaway, key, final } = this.step ?? {};
+    const { labels, spec, view, ctx, timeline } = this.panel;
+    const { text = spec.reading ?? view.reading ?? "", takeaway, key, final } = this.step ?? {};
     const lesson = takeaway ? ` ${takeaway}` : "";
     if (this.caption.textContent !== text + lesson) this.caption.replaceChildren(text, html("strong", {}, lesson));
     setAttributes(this.caption, { "data-key": Boolean(key && ctx.revealed) && labels.key_moment });

@@ -309,16 +309,14 @@ def _who_leads_beside_the_cable(trace: Trace) -> dict[str, str]:
         return outcome("stays", _("No new leader was elected after the link failed."))
     names = ", ".join(name for _at_s, _term, name in after)
     winners = {name for _at_s, _term, name in after}
-    span = text_number(trace.end_s - cut_s)
     if winners == {"A"}:
         told = ngettext(
-            "In the {t} s after the link failed, A had to step down and get reelected {n} time.",
-            "In the {t} s after the link failed, A had to step down and get reelected {n} times.",
+            "After the link failed, A had to step down and get reelected {n} time.",
+            "After the link failed, A had to step down and get reelected {n} times.",
             len(after),
-            t=span,
         )
         return outcome("reelected", told)
-    told = _("In the {t} s after the link failed, the elected leaders were: {names}.", t=span, names=names)
+    told = _("After the link failed, the elected leaders were: {names}.", names=names)
     return outcome("once" if len(winners) == 1 else "turns", told)
 
 
@@ -408,10 +406,10 @@ STORIES: dict[str, Story] = {
         N_("Earlier-term entry (Figure 8)"),
         N_("A quorum isn't enough to commit an entry from an earlier term. Disable “Own-term commits” to see why."),
         N_(
-            "Bob's entry from term 2 is on three of the five nodes when A, the leader in term 4, crashes. Does the "
-            "entry survive?"
+            "Bob's entry from term 2 is on three of the five nodes when A, the leader in term 4, crashes. Is the "
+            "entry sure to survive?"
         ),
-        {"lasts": N_("Yes, a quorum has it"), "goes": N_("No, it's overwritten")},
+        {"lasts": N_("Yes, a quorum has it"), "goes": N_("No, it can be erased")},
     ),
     "minority": Story(
         raft_stages.MINORITY_PARTITION,

@@ -38,6 +38,8 @@ class Run:
         self.roles: list[tuple[int, str, str, int]] = []
         # The event at which each (index, term) was first committed.
         self.commits: dict[tuple[int, int], int] = {}
+        # The rule that a node was seen to break, in words.
+        self.bug = ""
         self.by_number: dict[int, Message] = {}
         self.by_term: dict[tuple[str, int], list[Message]] = defaultdict(list)
         states: dict[str, dict[str, Any]] = defaultdict(dict)
@@ -54,6 +56,7 @@ class Run:
                 self.roles.append((event, node, state["role"], state["term"]))
             for index, entry in enumerate(state.get("log", ())[known : state.get("commit_index", 0)], known + 1):
                 self.commits.setdefault((index, entry[0]), event)
+        self.wins = {(node, term): event for event, node, role, term in self.roles if role == LEADER}
         self.messages = list(self.by_number.values())
 
     def terms_in_log(self, node: str, event: int) -> list[int]:
@@ -66,7 +69,7 @@ class Run:
 
 def client_name(client: str) -> str:
     names = {"ann": _("Ann"), "bob": _("Bob"), "cid": _("Cid"), "dan": _("Dan")}
-    return names.get(client, client)
+    return names.get(client, client.capitalize())
 
 
 def _moment(kind: str, text: str, messages: list[Message], last: int, node: str, **more: Any) -> Moment:
@@ -75,13 +78,12 @@ def _moment(kind: str, text: str, messages: list[Message], last: int, node: str,
 
 
 def elections(run: Run) -> Iterator[Moment]:
-    wins = {(node, term): event for event, node, role, term in run.roles if role == LEADER}
     campaigns = {(node, term) for _event, node, role, term in run.roles if role == CANDIDATE}
     roles: dict[str, str] = {}
     for event, node, role, term in run.roles:
         cause = run.cause(event)
         if role == CANDIDATE:
-            yield from _election(run, event, node, term, wins.get((node, term)))
+            yield from _election(run, event, node, term, run.wins.get((node, term)))
         elif role == PRE_CANDIDATE and (node, term + 1) not in campaigns:
             polls = [
                 one for one in run.by_term["request_pre_vote", term + 1] if one.sender == node and one.sent > event
@@ -137,6 +139,10 @@ def _log_comparison(run: Run, candidate: str, votes: list[Message]) -> str:
         ours, theirs = run.terms_in_log(candidate, vote.sent), run.terms_in_log(vote.sender, vote.sent)
         behind = (ours[-1:], len(ours)) < (theirs[-1:], len(theirs))
         if behind and vote.body[2]:
+            run.bug = _(
+                "The bug: a node voted for a candidate with an outdated log. "
+                "The last entry's term counts before length."
+            )
             return _("{voter} votes for it, although {voter} has the more up-to-date log.", voter=vote.sender)
         if behind:
             return _("{voter} says no, because {node} is missing a recent write.", voter=vote.sender, node=candidate)
@@ -155,6 +161,9 @@ def _double_votes(run: Run) -> Iterator[Moment]:
         node, term = vote.sender, vote.body[1]
         first = firsts.setdefault((node, term), vote)
         if first.receiver != vote.receiver:
+            run.bug = _("The bug: {node} voted twice in one term.", node=node)
+            if any(row[1:3] == ("crash", node) for row in run.trace.rows[first.sent : vote.sent]):
+                run.bug += " " + _("It forgot its first vote when it crashed.")
             text = _("{node} votes for {other} in term {term}.", node=node, other=first.receiver, term=term)
             yield _moment("vote", text, [first], first.sent, node, linger_s=LINGER_S)
             text = _(
@@ -217,10 +226,14 @@ def _write(run: Run, events: list[int], leader: str, index: int, term: int, clie
     if committed:
         result = _("It reaches {copies} of {size} nodes, and {node} commits it.", **values)
     elif 2 * copies > len(trace.nodes):
-        result = _("It's now on {copies} of {size} nodes, a majority, but {node} hasn't committed it.", **values)
+        result = _("It's now on {copies} of {size} nodes, a majority.", **values)
     else:
         result = _("It reaches only {copies} of {size} nodes, too few to commit.", **values)
     if term != leader_term:
+        if committed and run.terms_in_log(leader, last)[-1] != leader_term:
+            run.bug = _(
+                "The bug: {node} committed an entry from an earlier term just because a majority had it.", **values
+            )
         text = _("{node} replicates {client}'s entry from the earlier term {term}.", **values)
         return _moment("old entry", f"{text} {result}", messages, last, client, spot=spot, key=True)
     text = _("{client} sends {node} a write.", **values)

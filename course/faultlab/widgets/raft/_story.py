@@ -8,11 +8,13 @@ from itertools import groupby
 from typing import Any
 
 from faultlab.i18n import _
-from faultlab.models.raft import ELECTION, LEADER
+from faultlab.models.raft import CANDIDATE, ELECTION, LEADER
+from faultlab.models.raft_properties import LEADER_COMPLETENESS
 from faultlab.sim.trace import Trace
 from faultlab.widgets.kit.player._story import Moment, faults, guide, violations
 from faultlab.widgets.raft import in_contract_form, role_word
 from faultlab.widgets.raft._moments import Run, client_name, elections, replication
+from faultlab.wording import said
 
 STEPS_MAX = 8
 # A log entry as a violation's message quotes it: (2, ('bob.1', ('write', 'x', 2))).
@@ -32,13 +34,30 @@ def raft_story(trace: Trace, logs: bool = True) -> dict[str, Any] | None:
     moments.sort(key=lambda one: one.last)
     moments = _shortened(_combined(trace, _without_repeats(moments)))
     for violation in violations(trace):
-        text = ENTRY.sub(lambda found: _("“{name}”", name=client_name(found[1])), violation.text)
-        moments.append(
-            replace(
-                violation, text=text, spot=violation.spot.replace("node-", "row-") if run.commits else violation.spot
-            )
+        moments = [replace(one, key=one.key and one.kind != "deposed") for one in moments]
+        moments.append(_in_plain_words(run, violation))
+    reading = _("Each circle is a Raft server. Click Play to follow the run step by step.")
+    return {
+        "cluster": cluster,
+        "guide": guide(trace, moments),
+        "reading": reading,
+        "conclusion": "",
+        "takeaway": run.bug,
+    }
+
+
+def _in_plain_words(run: Run, violation: Moment) -> Moment:
+    states = run.trace.state(violation.last)
+    leaders = [name for name, state in states.items() if state.get("role") == LEADER]
+    node, entry = run.trace.rows[violation.last][2], ENTRY.search(violation.text)
+    if entry and said(LEADER_COMPLETENESS) in violation.text and node in leaders:
+        text = _(
+            "{node} now leads without {client}'s committed write, and is free to erase it. "
+            "This violates Leader Completeness."
         )
-    return {"cluster": cluster, "guide": guide(trace, moments), "conclusion": ""}
+        return replace(violation, text=text.format(node=node, client=client_name(entry[1])), spot=f"row-{node}")
+    text = ENTRY.sub(lambda found: _("“{name}”", name=client_name(found[1])), violation.text)
+    return replace(violation, text=text, spot=" ".join(f"node-{name}" for name in leaders))
 
 
 def _without_repeats(moments: list[Moment]) -> list[Moment]:
@@ -132,4 +151,16 @@ def _cluster(run: Run, logs: bool) -> dict[str, Any]:
                 for index, (term, client, _command) in enumerate(added, kept + 1)
             ]
             cluster["logs"].append([event, who, kept, entries])
+    else:
+        cluster["table"] = {"title": _("Elections started"), "legend": _("Solid: won. Dashed: not won.")}
+        cluster["logs"] = [
+            [
+                event,
+                run.trace.nodes.index(node),
+                len(run.roles),
+                [{"text": _("term {n}", n=term), "hue": term, "committed": run.wins.get((node, term))}],
+            ]
+            for event, node, role, term in run.roles
+            if role == CANDIDATE
+        ]
     return cluster

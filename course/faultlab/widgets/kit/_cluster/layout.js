@@ -81,7 +81,7 @@ export function placeBarriers(links, radius) {
 
 // Claims room for a label near one of `points`, clear of the boxes in `taken`. Returns its box, or null if there's no room.
 export function placeLabel(taken, points, width, area) {
-  const shifts = [[0, 0], [0, -18], [0, 18], [width / 2 + 8, 0], [-width / 2 - 8, 0], [0, -34], [0, 34]];
+  const shifts = [[0, 0], [0, -18], [0, 18], [width / 2 + 8, 0], [-width / 2 - 8, 0], [0, -34], [0, 34], [-30, -34], [30, -34]];
   for (const [dx, dy] of shifts) {
     for (const { x, y } of points) {
       const box = { x: x + dx, y: y + dy, width, height: 20 };

@@ -82,7 +82,7 @@ function route(message, nodes, links, radius) {
   const link = links.find((one) => [one.a, one.b].includes(a) && [one.a, one.b].includes(b));
   const start = edge(a, b);
   let end = edge(b, a);
-  if (message.lost) end = link?.blockedAt ? between(link.blockedAt, a, 10 / distance(link.blockedAt, a)) : between(start, end, b.down ? 0.95 : 0.6);
+  if (message.lost) end = link?.blockedAt ? between(link.blockedAt, a, 14 / distance(link.blockedAt, a)) : between(start, end, b.down ? 0.95 : 0.6);
   return { ...message, start, end, head: between(start, end, clamp(message.share, 0, 1)), angle: Math.atan2(b.y - a.y, b.x - a.x) * 180 / Math.PI };
 }
 
