@@ -9,7 +9,7 @@ from tests.workshop import ROOT, Workshop, chromium, open_panel, served
 
 FRAME_MS = 70
 # The animation runs faster than the panel, to stay short.
-SPEED = 1.6
+SPEED = 1.4
 PAUSE_MS = 4000
 # Replaces the browser's animation frames, so that playback moves only when a script calls `advance(ms)`.
 MANUAL_FRAMES = """{

@@ -6,6 +6,7 @@ import { button } from "./controls.js";
 import { clamp, html, marks, mark, placeIn, setAttributes, setText } from "./drawing.js";
 
 const SKIP_MS = 1200;
+const FRAME_MAX_MS = 250;
 const TRAVEL_MS = 2200;
 const READING_MS_PER_CHAR = 22;
 const SPOT_MARGIN_PX = 5;
@@ -92,17 +93,20 @@ export class Guide {
     if (this.index < 0) this.seek(timeline?.start);
     if (this.arrived) this.index += 1;
     if (ctx.reduced || !this.step) return this.show(Math.min(this.index, this.steps.length - 1));
-    const { at, since, text, key, travel_ms = TRAVEL_MS } = this.step;
+    const { at, since, text, key, skip_ms = SKIP_MS, travel_ms = TRAVEL_MS } = this.step;
     const from = timeline?.time ?? 0;
     const slowFrom = Math.max(from, since ?? from);
-    const skipMs = slowFrom > from ? SKIP_MS : 0;
+    const skipMs = slowFrom > from ? skip_ms : 0;
     const travelMs = at > slowFrom ? travel_ms : 0;
     const halts = once || key || this.index === this.steps.length - 1;
     const totalMs = halts ? skipMs + travelMs : Math.max(skipMs + travelMs, TRAVEL_MS) + text.length * READING_MS_PER_CHAR;
-    let began = null;
+    let [passed, previous] = [0, null];
     const run = (now) => {
-      const passed = now - (began ??= now);
       this.frame = requestAnimationFrame(run);
+      // The story waits while the panel is out of sight or its tab is in the background.
+      if (this.panel.player?.visible === false) return;
+      passed += Math.min(now - (previous ?? now), FRAME_MAX_MS);
+      previous = now;
       this.skipping = passed < skipMs;
       if (this.skipping) this.seek(from + (slowFrom - from) * passed / skipMs);
       else if (!this.arrived) this.seek(Math.min(at, slowFrom + (at - slowFrom) * (passed - skipMs) / (travelMs || 1)));

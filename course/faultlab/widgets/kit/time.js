@@ -203,6 +203,7 @@ export function makePlayer(panel, timeline) {
   }
   return {
     play, pause, toggle: () => (frame === null ? play() : pause()), get playing() { return frame !== null; },
+    get visible() { return visible; },
     step(direction) { pause(); timeline.step(direction); },
     close() { pause(); seen.disconnect(); },
   };

@@ -97,6 +97,11 @@ def violations(trace: Trace) -> list[Moment]:
     return [Moment("violation", text, finding.event, finding.event, spot=spot, key=True)]
 
 
+def _begins_with_timer(trace: Trace, moment: Moment) -> bool:
+    """If so, the wait before it is worth watching, because a timer runs down."""
+    return any(row[1] == "timer" for row in trace.rows[max(0, moment.first - 2) : moment.first + 1])
+
+
 def guide(trace: Trace, moments: Iterable[Moment]) -> list[Step]:
     return [
         step(
@@ -105,6 +110,7 @@ def guide(trace: Trace, moments: Iterable[Moment]) -> list[Step]:
             spot=one.spot,
             key=one.key,
             since=trace.rows[one.first][0],
+            skip_ms=1500 if _begins_with_timer(trace, one) else 350,
             events=[one.first, one.last],
             messages=one.messages,
             calls=one.calls,
