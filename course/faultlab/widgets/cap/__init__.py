@@ -158,9 +158,7 @@ def _before_the_heal(account: Account) -> dict[str, str]:
     returned_s = one.operation.returned_s
     in_time = returned_s is not None and returned_s < heal_s
     if returned_s is not None and not in_time and account.heal_event is not None:
-        late = _("The partition healed at {healed} s, and node A didn't respond until {t} s.",
-                 healed=_s(heal_s), t=_s(returned_s))  # fmt: skip
-        return outcome(OPEN, late)
+        return outcome(OPEN, _("A needs replies from a majority, so it can't respond until the partition heals."))
     return outcome(one.status if in_time else OPEN, told(account, index))
 
 
@@ -185,7 +183,7 @@ def told_plainly(account: Account) -> str:
     """How a run ends, for those who have not heard of nodes and registers."""
     if account.final is None:
         return _("At the end of the run, the replicas hold different values.")
-    return told_lost(account)
+    return _("At the end of the run, every replica holds x = {value}.", value=account.final)
 
 
 def told_lost(account: Account) -> str:
@@ -301,10 +299,9 @@ STORIES: dict[str, Story] = {
         1.54,
         _before_the_heal,
         N_("CP: interrupted write"),
-        N_("A can't acknowledge the write without a quorum. It can't report a failure either, because other nodes "
-           "have the value: D reads 2."),
+        N_("A can't report a failure either, because the other nodes may already have x = 2."),
         N_(
-            "Node A is handling a write and has just sent x = 2 to the other replicas when a partition isolates it. "
+            "A write needs a majority of nodes. A has just sent x = 2 to the others when a partition isolates it. "
             "How does A respond to the client while the partition lasts?"
         ),
         {ANSWERED: N_("It reports success"), REFUSED: N_("It returns an error"), OPEN: N_("It doesn't respond")},
@@ -371,8 +368,7 @@ COASTS: dict[str, Story] = {
         BACK_S - 0.1,
         _what_became_of_both,
         N_("Writes on both coasts"),
-        N_("The replicas settled on one value and discarded the other write, even though its client had been told "
-           "that it succeeded."),
+        N_("Only one value can survive. Here a tiebreak by node name picks E's write over B's."),
         N_(
             "During a partition, node B on the West Coast acknowledges x = 2, and node E on the East Coast "
             "acknowledges x = 3. What happens to the two writes when the link comes back?"

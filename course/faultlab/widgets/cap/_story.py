@@ -10,7 +10,7 @@ from faultlab.widgets.cap.account import ANSWERED, NOTHING, WRITE, Account
 from faultlab.widgets.kit.player._looks import in_words
 from faultlab.widgets.kit.player._story import Moment, faults, guide
 
-COAST_PLACES = {"A": (0.38, 0.26), "B": (0.2, 0.52), "C": (0.38, 0.78), "D": (0.71, 0.3), "E": (0.71, 0.72)}
+COAST_PLACES = {"A": (0.38, 0.3), "B": (0.2, 0.54), "C": (0.38, 0.78), "D": (0.71, 0.32), "E": (0.71, 0.74)}
 # A preset's steps stop at the request that its question is about, so the final frame shows the answer.
 LAST_REQUEST_S = {"majority": 3.0, "moved": 4.0, "begun": 2.4, "naive": 0.34, "crashes": 3.0, "reader": 36.0}
 REPLICATION_S = 0.4
@@ -26,21 +26,49 @@ def cap_story(account: Account, preset: str, coasts: list[str]) -> dict[str, Any
         if one.operation.call[0] == WRITE or not preset or one.operation.called_s == last_s:
             moments += _request(account, index, starts)
     if lost_s := account.lost_at():
-        event = trace.index_at(lost_s)
-        spot = " ".join(f"row-{account.seen[index].node}" for index in account.lost or ())
-        text = _("The replicas sync up, and x = {value} overwrites every other value.", value=account.final)
-        moments.append(Moment("lost", text, event, event, spot=spot))
+        moments.append(_overwrite(account, trace.index_at(lost_s)))
     moments = [one for one in moments if trace.rows[one.first][0] <= last_s]
     last = max((moment.last for moment in moments), default=-1)
     for one in account.seen:
         if one.operation.call[0] == WRITE and one.event < last < one.end:
-            call = {"event": last, "client": _("Client"), "node": one.node, "text": _("pending")}
+            call = {"event": one.event, "client": _("Client"), "node": one.node, "text": _("pending"), "hue": "failed"}
             text = _("{node} still hasn't responded to the write.", node=one.node)
-            moments.append(Moment("call", text, last, last, spot=f"node-{one.node}", calls=[call]))
+            lost = {row[4] for row in trace.rows[one.event : last] if row[1] == "lose"}
+            replies = [sent.number for sent in trace.of("send") if sent.other == one.node and sent.number in lost]
+            moments.append(Moment("blocked", text, last, last, messages=replies, calls=[call]))
     if moments:
         max(reversed(moments), key=lambda one: one.last).key = True
-    labels = {str(number): [one.calls[0]["text"], 0] for one in moments for number in one.messages}
-    return {"cluster": _cluster(account, coasts) | {"messages": labels}, "guide": guide(trace, moments)}
+    texts = {"lost": f"x = {account.final}", "blocked": _("replies blocked")}
+    labels = {str(n): [texts.get(one.kind) or one.calls[0]["text"], 0] for one in moments for n in one.messages}
+    cluster = _cluster(account, coasts) | {"messages": labels}
+    if preset:
+        cluster["table"] = None
+    return {"cluster": cluster, "guide": guide(trace, moments), "callout": _callout(account, moments)}
+
+
+def _overwrite(account: Account, event: int) -> Moment:
+    """The winning value reaches the replicas that still hold a lost one."""
+    rows, lost = account.trace.rows, account.seen[(account.lost or [0])[-1]]
+    arrivals = [
+        rows[at] for at, _name, (x, _tag) in account.held if x == account.final and at > (account.heal_event or 0)
+    ]
+    text = _("The replicas sync up, and x = {value} overwrites every other value.", value=account.final)
+    return Moment(
+        "lost",
+        text,
+        event,
+        event,
+        spot=f"node-{lost.node}",
+        messages=[row[4] for row in arrivals if row[1] == "deliver"],
+    )
+
+
+def _callout(account: Account, moments: list[Moment]) -> str:
+    kind = next((one.kind for one in moments if one.key), "")
+    if kind == "lost":
+        values = ", ".join(str(account.history[index].call[2]) for index in account.lost or ())
+        return _("Acknowledged, then lost: x = {values}", values=values)
+    return _("No quorum, so the client waits") if kind == "blocked" else ""
 
 
 def _request(account: Account, index: int, starts: list[int]) -> Iterator[Moment]:
@@ -84,7 +112,7 @@ def _cluster(account: Account, coasts: list[str]) -> dict[str, Any]:
     for name, coast in zip(names, coasts, strict=False):
         nodes[name] |= {"note": coast, "place": COAST_PLACES[name]}
     writes = [(index, one) for index, one in enumerate(account.seen) if one.operation.call[0] == WRITE]
-    hues = {str(one.operation.call[2]): hue for hue, (_index, one) in enumerate(writes, 1)}
+    hues = {str(one.operation.call[2]): hue for hue, (_index, one) in enumerate(writes)}
     looks = [[at, names.index(name), {"title": f"x = {x}", "hue": hues.get(x)}] for at, name, (x, _tag) in account.held]
     changes: list[tuple[int, int, dict[str, Any]]] = []
     for index, one in writes:

@@ -1,7 +1,8 @@
 // CAP in the trace player: a row for each node with what it holds and what its client heard, and the cut between the rows.
 // With `spec.plain` the nodes stand on two coasts, and nothing is said of majorities and tags.
 
-import { fill, html } from "../kit/drawing.js";
+import { fill, html, mark } from "../kit/drawing.js";
+import { makeCluster } from "../kit/player/_cluster.js";
 import { addAtCursor, nowOf } from "../kit/player/faults.js";
 import { playerPicture } from "../kit/player/player.js";
 import { makeRows } from "../kit/player/rows.js";
@@ -75,12 +76,22 @@ const planned = (ctx) => ctx.params.ops.map((op, i) => ({
   remove: () => ctx.set("ops", ctx.params.ops.filter((_, k) => k !== i)),
 }));
 
+function withCallout(cluster) {
+  const height = (...given) => cluster.height(...given) + 16;
+  function tick(view, ctx) {
+    cluster.tick(view, ctx);
+    const text = ctx.revealed && (ctx.step?.key || ctx.step?.final) ? view.callout : "";
+    mark(ctx.svg, "text", "callout", { x: ctx.width / 2, y: ctx.height - 20, "text-anchor": "middle", class: "fl-big fl-wrong" }, text);
+  }
+  return { ...cluster, height, tick };
+}
+
 const LAST_S = 4;
 const SIGNS = ["answered", "refused", "open", "blamed"];
 
 export function picture() {
   const player = playerPicture({
-    first: { run: makeRun() },
+    first: { cluster: withCallout(makeCluster()), run: makeRun() },
     after: calls,
     planned,
     prepare(view, { player: one }) {

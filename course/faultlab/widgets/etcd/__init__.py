@@ -65,10 +65,7 @@ class EtcdPanel(Panel):
                 preset(
                     "leader",
                     _("Leader crash"),
-                    _(
-                        "Most of the outage is spent waiting for a follower's election timeout. The election itself "
-                        "takes milliseconds."
-                    ),
+                    _("Most of the outage is spent noticing the crash. The election itself takes milliseconds."),
                     asked["gap"],
                     part=ONE,
                 ),
@@ -220,7 +217,10 @@ def seconds(value: float) -> str:
 def _questions(limit_s: float) -> dict[str, dict[str, Any]]:
     return {
         "gap": question(
-            _("The leader of a three-node etcd cluster is killed with SIGKILL. How long are writes unavailable?"),
+            _(
+                "By default, an etcd follower starts an election after 1–2 s without hearing from the leader. We kill "
+                "the leader of three nodes. How long are writes unavailable?"
+            ),
             [
                 ("short", _("Under {s} s", s=text_number(GAPS_S[0][1], 1))),
                 ("timeouts", _("{a} to {b} s", a=text_number(GAPS_S[0][1], 1), b=text_number(GAPS_S[1][1]))),
@@ -262,8 +262,8 @@ def _words() -> dict[str, Any]:
             "candidate": _("candidate, term {n}"),
             "pre-candidate": _("pre-vote, term {n}"),
             "down": _("killed"),
+            "waiting": _("timeout running"),
         },
-        "election": _("election"),
         "writes": _("Client writes"),
         "linearizable": _("Linearizable reads"),
         "serializable": _("Serializable reads"),
@@ -279,21 +279,17 @@ def _steps(run: Any, outage: Any, brief: bool) -> list[Step]:
     steps = [step(_("Writes stop when we kill {nodes}.", nodes=", ".join(outage.killed)), killed_s)]
     for event, text in zip(told(run), log(run), strict=True):
         if not brief and killed_s < event.at_s <= outage.to_s and (event.kind == RESTART or event.role == LEADER):
-            steps.append(step(text, event.at_s, spot=event.who))
+            won = _("{node} times out, starts an election, and wins it.", node=event.who)
+            steps.append(step(won if event.role == LEADER else text, event.at_s, spot=event.who))
     resumed = _("Writes succeed again after {s} s.", s=seconds(outage.length_s))
-    return [*steps, step(resumed, min(run.end_s, outage.to_s + AFTER_S), spot="applied" if brief else "gap", key=True)]
+    return [*steps, step(resumed, min(run.end_s, outage.to_s + AFTER_S), spot="applied" if brief else "", key=True)]
 
 
 def _gap_sentence(run: Any, outage: Any) -> str:
     old, new = led_before_and_after(run, outage)
     if old is None or new is None:
         return _("Writes were unavailable for {s} s.", s=seconds(outage.length_s))
-    return _(
-        "Writes were unavailable for {s2} s after {old} was killed. It took {s1} s to elect {new} as the leader for "
-        "term {after}.",
-        old=old.who, new=new.who, after=new.term,
-        s1=seconds(new.at_s - outage.from_s), s2=seconds(outage.length_s),
-    )  # fmt: skip
+    return _("Writes were unavailable for {s} s, until {new} took over.", s=seconds(outage.length_s), new=new.who)
 
 
 def _alone_sentence(run: Any, outage: Any) -> str:

@@ -1,12 +1,12 @@
 // The picture of a run of etcd: a lane for each member above, the client's attempts below, on one time bar.
 
 import { drawShape } from "../kit/_cluster/view.js";
-import { cover, hatch, hideWordsFrom, inLines, mark, marks, paragraph, round, shapes, widthOf } from "../kit/drawing.js";
+import { cover, hideWordsFrom, inLines, mark, marks, paragraph, round, shapes, widthOf } from "../kit/drawing.js";
 import { secondsOf } from "../kit/time.js";
 
 const LEFT = 172;
-const LANE = { top: 20, height: 52, bar: 32 };
-const ROW = { gap: 38, height: 44, narrow: 58 };
+const LANE = { top: 20, height: 60, bar: 44 };
+const ROW = { gap: 52, height: 44, narrow: 58 };
 
 const rowsTop = (view) => LANE.top + view.members.length * LANE.height + ROW.gap - 18;
 const rowHeight = (ctx) => (ctx.narrow ? ROW.narrow : ROW.height);
@@ -21,30 +21,29 @@ function drawLane(parent, view, ctx, member, index) {
   const { x, words, say } = ctx;
   const y = LANE.top + index * LANE.height;
   const g = mark(parent, "g", member.name);
-  mark(g, "text", "name", { x: ctx.narrow ? 0 : 52, y: y + 20, class: "fl-strong" }, member.name);
-  const stretches = member.stretches.filter(([from, to]) => to > view.from_s && from < view.to_s);
+  mark(g, "text", "name", { x: ctx.narrow ? 0 : 52, y: y + 27, class: "fl-node-title" }, member.name);
+  // From the leader's crash on, a follower is only waiting for its election timeout.
+  const [[killed]] = view.outages;
+  const split = ([from, to, role, term]) => (role === "follower" && from < killed && killed < to ? [[from, killed, role, term], [killed, to, "waiting", term]] : [[from, to, role, term]]);
+  const stretches = member.stretches.flatMap(split).filter(([from, to]) => to > view.from_s && from < view.to_s);
   marks(g, "stretches", stretches, (s) => s[0], (one, [from, to, role, term]) => {
     const [left, right] = [Math.max(x(from), x.range[0]), Math.min(x(to), x.range[1])];
     const kind = role === "pre-candidate" ? "candidate" : role;
     const down = kind === "down";
-    mark(one, "path", "bar", {
-      d: down ? `M${round(left)} ${y + LANE.bar / 2}H${round(right)}` : `M${round(left)} ${y}H${round(Math.max(left, right - 1))}v${LANE.bar}H${round(left)}z`,
-      fill: kind === "candidate" ? hatch(ctx, "candidate") : null, class: `fl-etcd-bar fl-etcd-${kind}`,
-    });
-    const texts = down ? [words.roles.down] : [say(words.roles[role], { n: term }), words.roles[role].split(",")[0], ctx.simple ? "" : String(term)];
-    const inset = down ? 14 : 8;
+    mark(one, "rect", "bar", { x: round(left), y, width: round(Math.max(0, right - left - 2)), height: LANE.bar, rx: 8, class: `fl-etcd-${kind}` });
+    const name = words.roles[role].split(",")[0];
+    const texts = down || ctx.simple ? [name] : [say(words.roles[role], { n: term }), name, String(term)];
+    const inset = down ? 24 : 10;
     const seen = ctx.revealed ? right : Math.min(right, x(view.covered_s) - 8);  // the rest is under the lid
-    const text = texts.find((t) => widthOf(t, 700) + inset + 4 <= seen - left) ?? "";
-    mark(one, "text", "word", { x: round(left + inset), y: y + 20, class: `fl-etcd-word-${kind} ${kind === "leader" ? "" : "fl-halo"}` }, text);
+    const text = texts.find((t) => widthOf(t, 700, 13) + inset + 4 <= seen - left) ?? "";
+    mark(one, "text", "word", { x: round(left + inset), y: y + 27, class: `fl-node-title fl-etcd-word-${kind}` }, text);
   });
   const signs = (name, times, shape, dy, r) => {
-    const points = times.filter((t) => within(view, t)).map((t) => [x(t), y + dy]);
+    const points = times.filter((t) => within(view, t)).map((t) => [x(t) + (name === "kill" ? 9 : 0), y + dy]);
     mark(g, "path", name, { d: shapes(shape, points, r), class: `fl-etcd-${name}` });
   };
-  signs("candidacy", member.candidacies.map((c) => c[0]), "diamond", -7, 5);
+  signs("candidacy", ctx.simple ? [] : member.candidacies.map((c) => c[0]), "diamond", -7, 5);
   signs("kill", member.kills, "cross", LANE.bar / 2, 6);
-  const [first] = member.candidacies.find(([t]) => within(view, t)) ?? [];
-  mark(g, "text", "election", { x: round(x(first ?? 0) - 8), y: y - 3, "text-anchor": "end", class: "fl-soft fl-answer" }, first ? words.election : "");
 }
 
 // ---- the client: what was answered is a dot where the answer came; what was not, a line from the request to where it was given up,
@@ -64,13 +63,13 @@ function drawAttempts(parent, view, ctx, index, [key, attempts]) {
   mark(g, "path", "waited", { d: lost.map(([at, end]) => `M${round(x(at) + 2)} ${y}H${round(x(end))}`).join(""), class: "fl-etcd-waited" });
   mark(g, "path", "ring", { d: shapes("dot", points(applied), 8), class: "fl-etcd-ring", "data-spot": "applied" });
   mark(g, "path", "lost", { d: shapes("cross", points(lost), 4), class: "fl-shape-failed" });
-  mark(g, "path", "ok", { d: shapes("dot", points(shown.filter((a) => a[2])), 4), class: "fl-shape-ok" });
+  mark(g, "path", "ok", { d: shapes("dot", points(shown.filter((a) => a[2])), ctx.narrow || ctx.params.part !== "one" ? 3.5 : 6), class: "fl-shape-ok" });
   const counts = [[counted ? words.failed : words.unanswered, lost.length], [words.applied, applied.length]];
   const label = counts.filter(([, n]) => n).map(([text, n]) => ctx.say(text, { n })).join(" · ");
   const left = Math.min(x(lost[0]?.[0] ?? 0), ctx.width - widthOf(label));
   mark(ctx.svg, "text", `${key}-counts`, { x: round(left), y: y + 25, display, class: "fl-answer" }, label);
   // Over the lid, which would cut off a name that's above its row.
-  mark(ctx.svg, "text", key, { x: 0, y: ctx.narrow ? y - 12 : y + 4, display, class: "fl-strong" }, words[key]);
+  mark(ctx.svg, "text", key, { x: 0, y: ctx.narrow ? y - 12 : y + 4, display, class: "fl-node-title" }, words[key]);
 }
 
 function drawGaps(parent, view, ctx) {
@@ -78,19 +77,18 @@ function drawGaps(parent, view, ctx) {
   const shown = view.outages.filter(([from, to]) => within(view, from) && within(view, to));
   marks(parent, "gaps", shown, (o) => o[0], (g, [from, to]) => {
     const [left, right] = [round(ctx.x(from)), round(ctx.x(to))];
-    mark(g, "rect", "shade", { x: left, y: LANE.top - 12, width: right - left, height: bottomOf(view, ctx) - LANE.top + 12, class: "fl-etcd-shade" });
     mark(g, "path", "bracket", { d: `M${left} ${top + 3}v-8H${right}v8`, class: "fl-etcd-bracket" });
     const n = ctx.number(to - from, 2, true);
     const text = ctx.say(ctx.words.gap, { n });
     const crowded = ctx.narrow && shown.length > 1 && widthOf(text, 600) > right - left;
-    mark(g, "text", "length", { x: round((left + right) / 2), y: top - 14, "text-anchor": "middle", class: "fl-strong fl-halo", "data-spot": "gap" }, crowded ? `${n} ${ctx.spec.labels.seconds}` : text);
+    mark(g, "text", "length", { x: round((left + right) / 2), y: top - 14, "text-anchor": "middle", class: "fl-big fl-wrong", display: ctx.step && ctx.time < to ? "none" : null }, crowded ? `${n} ${ctx.spec.labels.seconds}` : text);
   });
 }
 
 const sourceTop = (view, ctx) => bottomOf(view, ctx) + 24;
 
 export const picture = {
-  height: (width, view, ctx) => sourceTop(view, ctx) + 17 * inLines(view.source, width).length - 10,
+  height: (width, view, ctx) => sourceTop(view, ctx) + (ctx.simple ? 0 : 17 * inLines(view.source, width).length) - 10,
   left: (_width, ctx) => (ctx.narrow ? 50 : LEFT),
   cursor: (view, ctx) => [LANE.top - 12, bottomOf(view, ctx)],
 
@@ -102,14 +100,14 @@ export const picture = {
     const g = mark(ctx.svg, "g", "run");
     const from = Math.max(x.range[0], x(view.covered_s) - 8);
     cover(ctx, { x: from, y: 0, width: x.range[1] - from + 8, height: bottomOf(view, ctx) + 2 });
-    drawGaps(g, view, ctx);
     view.members.forEach((member, i) => drawLane(g, view, ctx, member, i));
     [["writes", view.writes], ["linearizable", view.reads[0]], ["serializable", view.reads[1]]].forEach((row, i) => drawAttempts(g, view, ctx, i, row));
     hideWordsFrom(g, from);
-    paragraph(ctx.svg, "source", view.source, { x: 0, y: sourceTop(view, ctx), width: ctx.width, className: "fl-soft" });
+    paragraph(ctx.svg, "source", ctx.simple ? "" : view.source, { x: 0, y: sourceTop(view, ctx), width: ctx.width, className: "fl-soft" });
   },
 
   tick(view, ctx) {
+    drawGaps(mark(ctx.svg, "g", "gaps", { class: "fl-answer" }), view, ctx);
     const time = ctx.revealed ? ctx.time : view.from_s;
     marks(ctx.svg, "nodes", ctx.narrow ? [] : view.members, ({ name }) => name, (g, { name, stretches }, i) => {
       const role = stretches.findLast(([from]) => from <= time + 1e-9)?.[2];

@@ -200,7 +200,9 @@ def ask_lost(run: Failover) -> dict[str, Any]:
         ("some", _("{a} to {b}", a=few + 1, b=some)),
         (MANY, _("More than {n}", n=some)),
     ]
-    return question(asked, options, name="lost")
+    recent = sum(run.stuck_s / 2 <= payment.at_s < run.stuck_s for payment in run.payments)
+    load = _("Clients make about {n} payments per second.", n=text_number(round(2 * recent / run.stuck_s, -1)))
+    return question(f"{load} {asked}", options, name="lost")
 
 
 def ask_longest() -> dict[str, Any]:
@@ -239,28 +241,23 @@ def _words() -> dict[str, Any]:
             _("First payment"),
         ],
         "roles": {"primary": _("Primary"), "standby": _("Standby"), "dead": _("Down")},
-        "link": _("WAL stream"),
+        "link": _("Copying"),
         "stuck": _("Stalled for {s} s"),
         "silent": _("No acknowledgments for {s} s"),
         "recovery": _("Phases"),
         "ms": _("{n} ms"),
-        "lost": _("Acked but lost: {n}"),
+        "lost": _("Acknowledged: {n}"),
         "waiting": _("Clients wait"),
-        "missing": _("Never arrived"),
+        "missing": _("Payments lost: {n}"),
         "unanswered": [_("No response"), _("Committed, no response")],
     }
 
 
 def _lost_sentence(run: Failover) -> str:
     old, new = servers(run)
-    confirmed = sum(payment.server == old and payment.outcome in (KEPT, LOST) for payment in run.payments)
     if not run.count(LOST):
-        return ngettext("Server {old} acknowledged {n} payment, and {new} has it.",
-                        "Server {old} acknowledged {n} payments, and {new} has all of them.",
-                        confirmed, old=old, new=new)  # fmt: skip
-    return ngettext("Server {old} acknowledged {n} payment, but {lost} never reached {new}.",
-                    "Server {old} acknowledged {n} payments, but {lost} of them never reached {new}.",
-                    confirmed, old=old, lost=run.count(LOST), new=new)  # fmt: skip
+        return _("Every payment that {old} acknowledged is also on {new}.", old=old, new=new)
+    return _("Of the payments that {old} acknowledged, {n} never reached {new}.", old=old, n=run.count(LOST), new=new)
 
 
 def _phases_sentence(run: Failover) -> str:
@@ -311,7 +308,7 @@ def _events(run: Failover) -> list[str]:
 def _steps(run: Failover, moments: Sequence[float], end_s: float, part: str) -> list[Step]:
     stalled, killed, detected, fenced, promoted, paid = map(step, _events(run), moments)
     if part == WHOLE:
-        return [stalled, killed | {"key": True, "spot": "stall"}, promoted | {"at": end_s}]
+        return [stalled, killed | {"key": True}, promoted | {"at": end_s}]
     return [killed, detected | {"key": True, "spot": "phase-0"}, fenced, promoted, paid | {"at": end_s}]
 
 

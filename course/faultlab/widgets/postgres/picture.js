@@ -1,12 +1,12 @@
 // The picture of a failover: two servers, the link between them, and the clients' payments as they are answered, on one time bar.
 
 import { drawShape } from "../kit/_cluster/view.js";
-import { arrowHead, band, cover, hatch, hideWordsFrom, inLines, legend, mark, marks, paragraph, round, shapes, widthOf } from "../kit/drawing.js";
+import { arrowHead, band, cover, hideWordsFrom, inLines, legend, mark, marks, paragraph, round, shapes, widthOf } from "../kit/drawing.js";
 import { secondsOf } from "../kit/time.js";
 
 const FLAG_ROW = 16;
-const ROW = { role: 36, lane: 18, pad: 6 };
-const LINK = 44;
+const ROW = { role: 44, lane: 20, pad: 8 };
+const LINK = 48;
 const TOTAL_PX = 24;
 const BAND = { gap: 16, height: 24 };
 const [KEPT, LOST, FAILED, UNKNOWN] = [0, 1, 2, 3];
@@ -14,11 +14,13 @@ const [STUCK, KILLED, NOTICED, FENCED, PROMOTED, FIRST] = [0, 1, 2, 3, 4, 5];  /
 
 const laneHeight = (view) => (view.part === "whole" ? ROW.lane : ROW.lane / 2);
 const rowHeight = (view) => ROW.role + view.clients * laneHeight(view) + ROW.pad;
-const flagRows = ({ narrow, view }) => (!narrow ? [0, 1] : view.part === "whole" ? [0, 1, 2] : [0, 1, 2, 3]);
+const flagRows = ({ narrow, view }) => (narrow && view.part !== "whole" ? [0, 1, 2, 3] : [0, 1]);
 const topOf = (ctx) => FLAG_ROW * flagRows(ctx).length + 10;
 const rowTop = (ctx, server) => topOf(ctx) + server * (rowHeight(ctx.view) + LINK);
 const bandTop = (ctx) => rowTop(ctx, 1) + rowHeight(ctx.view) + BAND.gap;
-const bottomOf = (ctx) => bandTop(ctx) + BAND.height + 18;
+// The question about lost payments doesn't need the failover's timing.
+const isBrief = ({ simple, view }) => simple && view.part === "whole";
+const bottomOf = (ctx) => bandTop(ctx) + (isBrief(ctx) ? -8 : BAND.height + 18);
 const clip = (view, t) => Math.min(view.time_end_s, Math.max(view.from_s, t));
 
 // ---- the moments, as flags: the word stands right of its pole or left of it, below or above, where it meets no other. In a
@@ -26,7 +28,7 @@ const clip = (view, t) => Math.min(view.time_end_s, Math.max(view.from_s, t));
 
 function flagsOf(view, ctx) {
   const { x, words } = ctx;
-  const shown = view.part === "whole" ? [STUCK, KILLED, FIRST] : [KILLED, NOTICED, FENCED, PROMOTED, FIRST];
+  const shown = view.part === "whole" ? [KILLED] : [KILLED, NOTICED, FENCED, PROMOTED, FIRST];
   const placed = [];
   for (const i of shown.toReversed()) {
     const at = round(x(view.events[i]));
@@ -62,12 +64,12 @@ function drawServer(g, view, ctx, server) {
   marks(g, `server${server}`, stretches, (_s, i) => i, (one, [from, to, role]) => {
     const [left, right] = [x(clip(view, from)), x(clip(view, to))];
     mark(one, "rect", "ground", {
-      x: round(left), y, width: round(right - left), height: rowHeight(view), class: `fl-postgres-${role}`, fill: role === "dead" ? hatch(ctx, "dead") : null,
+      x: round(left), y, width: round(Math.max(0, right - left - 2)), height: rowHeight(view), rx: 10, class: `fl-postgres-${role}`,
     });
     let visible = ctx.narrow && !ctx.revealed ? Math.min(right, x(killed)) : right;  // the rest is covered
-    if (to === killed && view.part === "whole") visible = x(view.events[STUCK]);  // the stall has its own label
-    const fits = widthOf(words.roles[role], 600) + 12 <= visible - left;
-    mark(one, "text", "role", { x: round(left + 8), y: y + 16, class: `fl-halo ${role === "primary" ? "fl-strong" : "fl-soft"}` }, fits ? words.roles[role] : "");
+    if (from === view.from_s && view.part === "whole") visible = x(view.events[STUCK]);  // the stall has its own label
+    const fits = widthOf(words.roles[role], 600, 13) + 12 <= visible - left;
+    mark(one, "text", "role", { x: round(left + 8), y: y + 24, class: "fl-node-title" }, fits ? words.roles[role] : "");
   });
 }
 
@@ -79,23 +81,23 @@ function drawLink(g, view, ctx) {
   for (let at = x(view.from_s) + 12; at < x(clip(view, stuck)) - 5; at += 22) arrows.push(`M${round(at)} ${y + 6}v${LINK - 13}`);
   marks(g, "arrows", arrows, (_a, i) => i, (one, d) => mark(one, "path", "arrow", { d, class: "fl-postgres-log", "marker-end": arrowHead(ctx, "log") }));
   const [left, right] = [x(clip(view, stuck)), x(clip(view, killed))];
-  mark(g, "rect", "stuck", { x: round(left), y: y + 5, width: round(right - left), height: LINK - 10, fill: hatch(ctx, "stuck"), class: "fl-postgres-stuck" });
-  const text = say(words.stuck, { s: ctx.number(killed - stuck, 2, true) });
+  mark(g, "rect", "stuck", { x: round(left), y: y + 5, width: round(right - left), height: LINK - 10, rx: 10, class: "fl-postgres-stuck" });
+  const text = say(words.stuck, { s: ctx.number(killed - stuck, 1) });
   const wrapped = inLines(text, right - left - 10, 600);
   const lines = wrapped.length <= (ctx.narrow ? 2 : 1) && wrapped.every((one) => widthOf(one, 600) + 10 <= right - left) ? wrapped : [];
   marks(g, "words", lines, (_line, i) => i, (one, part, i) => mark(one, "text", "word", {
-    x: round((left + right) / 2), y: y + LINK / 2 + 4 + 14 * (i - (lines.length - 1) / 2), "text-anchor": "middle", class: "fl-strong fl-halo",
+    x: round((left + right) / 2), y: y + LINK / 2 + 4 + 14 * (i - (lines.length - 1) / 2), "text-anchor": "middle", class: ctx.narrow ? "fl-strong fl-wrong" : "fl-big fl-wrong",
   }, part));
-  paragraph(g, "name", words.link, { x: 0, y: y + LINK / 2 + (ctx.narrow ? -5 : 4), width: x.range[0] - 6, className: "fl-soft" });
+  paragraph(g, "name", words.link, { x: 0, y: y + LINK / 2 + 4, width: x.range[0] - 6, className: "fl-soft" });
 }
 
-// ---- the payments: a mark where the answer came, and a line for whoever had to wait. What will be lost looks like any other before
-// the bet, and until the kill: it was confirmed.
+// ---- the payments: a mark where the answer came, and a line for whoever had to wait. A lost payment leaves a hole in the standby's row.
 
 function drawPayments(g, view, ctx) {
   const { x } = ctx;
   const shown = view.payments.filter(([, end]) => x(end) > x.range[0] + 4 && x(end) < x.range[1] - 3);
   const place = ([, end, client, server]) => [x(end), rowTop(ctx, server) + ROW.role + (client + 0.5) * laneHeight(view)];
+  const radius = ctx.narrow ? 2.2 : 4.2;
   const of = (...kinds) => shown.filter((payment) => kinds.includes(payment[4])).map(place);
   const lines = shown.filter(([at, end]) => x(end) - x(at) > 12).map((payment) => {
     const [right, y] = place(payment);
@@ -103,13 +105,12 @@ function drawPayments(g, view, ctx) {
   });
   // The standby has what its link still carried.
   const copied = shown.filter(([, end, , server, kind]) => server === 0 && kind === KEPT && end <= view.events[KILLED]);
-  mark(g, "path", "copied", { d: shapes("dot", copied.map(([at, end, client]) => place([at, end, client, 1])), 3.4), class: "fl-shape-ok" });
+  mark(g, "path", "copied", { d: shapes("dot", copied.map(([at, end, client]) => place([at, end, client, 1])), radius), class: "fl-shape-ok" });
   mark(g, "path", "waited", { d: lines.join(""), class: "fl-postgres-waited" });
-  mark(g, "path", "kept", { d: shapes("dot", of(KEPT), 3.4), class: "fl-shape-ok" });
-  mark(g, "path", "doomed", { d: shapes("dot", of(LOST), 3.4), class: "fl-shape-ok" });
-  mark(g, "path", "lost", { d: shapes("diamond", of(LOST), 4.6), class: "fl-postgres-lost fl-answer" });
-  mark(g, "path", "ring", { d: shapes("dot", of(UNKNOWN), 7), class: "fl-postgres-ring" });
-  mark(g, "path", "failed", { d: shapes("cross", of(FAILED, UNKNOWN), 4), class: "fl-shape-failed" });
+  mark(g, "path", "kept", { d: shapes("dot", of(KEPT, LOST), radius), class: "fl-shape-ok" });
+  mark(g, "path", "lost", { d: shapes("dot", of(LOST).map(([px, y]) => [px, y + rowHeight(view) + LINK]), radius), class: "fl-postgres-lost fl-answer" });
+  mark(g, "path", "ring", { d: shapes("dot", isBrief(ctx) ? [] : of(UNKNOWN), 7), class: "fl-postgres-ring" });
+  mark(g, "path", "failed", { d: shapes("cross", isBrief(ctx) ? [] : of(FAILED, UNKNOWN), 4), class: "fl-shape-failed" });
 }
 
 // ---- below: how long the clients heard of no success, or the phases of the recovery
@@ -149,18 +150,18 @@ function drawOutcomes(g, view, ctx) {
   const { x, words } = ctx;
   const [left, right] = [x(clip(view, view.events[STUCK])), x(view.events[KILLED])];
   const n = view.payments.filter((payment) => payment[4] === LOST).length;
-  const texts = n ? [ctx.say(words.lost, { n }), words.missing] : [words.waiting];
+  const texts = [n ? words.lost : words.waiting, words.missing].map((text) => ctx.say(text, { n }));
+  const looks = ["", n ? "fl-wrong" : "fl-good"];
   marks(g, "stall", view.part === "whole" ? texts : [], (_text, i) => i, (one, text, server) =>
-    paragraph(one, "text", text, { x: left + 5, y: rowTop(ctx, server) + 16 + 44 * server, width: right - left - 6, className: n ? "fl-strong fl-wrong" : "fl-strong" }));
-  mark(g, "rect", "spot", { x: left, y: rowTop(ctx, 0), width: right - left, height: rowHeight(view), fill: "none", "data-spot": "stall" });
+    mark(one, "text", "text", { x: ctx.narrow ? right - 6 : (left + right) / 2, y: rowTop(ctx, server) + 24, "text-anchor": ctx.narrow ? "end" : "middle", class: `${ctx.narrow ? "fl-node-title" : "fl-big"} ${looks[server]}` }, text));
   const committed = view.payments.some((payment) => payment[4] === UNKNOWN);
   const label = committed ? `✕ ${words.unanswered[0]}, ⊗ ${words.unanswered[1]}` : words.unanswered[0];
   const after = Math.max(right, ...view.payments.filter((payment) => payment[3] === 0).map(([, end]) => x(end))) + 12;
-  paragraph(g, "unanswered", label, { x: after, y: rowTop(ctx, 0) + ROW.role + 14, width: ctx.width - after, className: "fl-halo" });
+  paragraph(g, "unanswered", isBrief(ctx) ? "" : label, { x: after, y: rowTop(ctx, 0) + ROW.role + 14, width: ctx.width - after, className: "fl-halo" });
 }
 
 export const picture = {
-  height: (_width, view, ctx) => bottomOf(ctx) + 30 + view.totals.length * TOTAL_PX,
+  height: (_width, view, ctx) => bottomOf(ctx) + view.totals.length * TOTAL_PX,
   left: (_width, { narrow }) => (narrow ? 68 : 116),
   cursor: (_view, ctx) => [topOf(ctx) - 6, bottomOf(ctx)],
 
@@ -180,13 +181,14 @@ export const picture = {
     drawLink(mark(g, "g", "link"), view, ctx);
     drawMoments(g, view, ctx);
     drawPayments(mark(g, "g", "payments"), view, ctx);
-    const below = drawBand(mark(ctx.svg, "g", "band", { class: "fl-answer" }), view, ctx);
+    const below = drawBand(mark(ctx.svg, "g", "band", { class: "fl-answer", display: isBrief(ctx) ? "none" : null }), view, ctx);
     const from = x(view.events[KILLED]) + 2;
     hideWordsFrom(mark(g, "g", "servers"), from);
     cover(ctx, { x: from, y: topOf(ctx) - 6, width: x.range[1] - from + 8, height: bottomOf(ctx) - topOf(ctx) + 2 });
     const totals = view.totals.map(([name, s]) => [x(view.zero_s), x(clip(view, view.zero_s + s)), `${name}: ${ctx.say(ctx.words.ms, { n: ctx.number(1000 * s) })}`]);
     marks(mark(ctx.svg, "g", "band"), "totals", totals, (_total, i) => i, (row, total, i) => band(row, "total", [total], { y: below + 8 + i * TOTAL_PX, height: TOTAL_PX - 4 }));
-    ctx.grow(paragraph(ctx.svg, "source", view.source, { x: 0, y: below + 22 + totals.length * TOTAL_PX, width: ctx.width, className: "fl-soft" }) - 9);
+    const bottom = paragraph(ctx.svg, "source", ctx.simple ? "" : view.source, { x: 0, y: below + 22 + totals.length * TOTAL_PX, width: ctx.width, className: "fl-soft" });
+    if (!isBrief(ctx)) ctx.grow(bottom - 9);
   },
 
   tick(view, ctx) {
@@ -199,7 +201,6 @@ export const picture = {
     });
     drawOutcomes(mark(ctx.svg, "g", "outcomes", { display: dead ? null : "none" }), view, ctx);
     const payments = mark(mark(ctx.svg, "g", "run"), "g", "payments");
-    mark(payments, "path", "doomed", { display: dead ? "none" : null });
     mark(payments, "path", "lost", { display: dead ? null : "none" });
   },
 };

@@ -116,7 +116,7 @@ class ReplicationPanel(Panel):
             "question": _how_many_old() if self.reader is None else _how_many_broken(),
             "controls": self._controls(),
             "presets": self._presets(),
-            "reading": _("The primary takes every write and copies it to two replicas."),
+            "reading": _("The primary takes every write and copies it to the replicas."),
             "views": {"cluster": _("Cluster"), "run": _("Timeline")},
             "time": {"end_s": END_S, "speeds": [0.5, 1, 3]},
             "words": _words(),
@@ -235,7 +235,12 @@ class ReplicationPanel(Panel):
         ]
         about_reads = not (params["quiet"] or params["gone"]) and params["copies"] == "1"
         steps = _read_steps(pages) if about_reads else _write_steps(run, params)
+        reloads = _reloads(pages) if about_reads and params["reads"] == "same" and not params["stuck_s"] else []
+        if reloads:
+            text = _("Rob reloads {after} s after saving, and the replica returns “{name}”.")
+            steps[1:] = [step(text.format(**one), one["at_s"], key=one is reloads[0]) for one in reloads]
         return {
+            "reloads": reloads,
             "guide": sorted(_stall_steps(params) + steps, key=lambda one: one["at"]),
             "featured": "way_s" if params["copies"] == "1" else "patience",
             "about_reads": about_reads,
@@ -313,6 +318,13 @@ def _page(page: Read) -> Json:
     }
 
 
+def _reloads(pages: Sequence[Read]) -> list[Json]:
+    """The pages that Rob loads after saving, up to the first one with his new name."""
+    saved_s = CHANGES_S[SAVED - 1]
+    later = [_page(page) | {"after": text_number(page.at_s - saved_s, 1)} for page in pages if page.at_s > saved_s]
+    return later[: 1 + sum(page["length"] < SAVED for page in later)]
+
+
 def _in_words(page: Read) -> str:
     shown = ngettext(
         "At {at} s, server {server} returns “{name}” with {n} like.",
@@ -383,6 +395,13 @@ def _words() -> Json:
         "lost": _("Acked but lost: {n}"),
         "gone": _("Disk failure"),
         "stale": _("stale"),
+        "stalled": _("link stalled"),
+        "old_name": _("Rob"),
+        "save": _("save “Robert”"),
+        "copy": _("copy takes {n} s"),
+        "reload": _("reload"),
+        "after": _("after {after} s"),
+        "old": _("Stale reloads: {n}"),
     }
 
 

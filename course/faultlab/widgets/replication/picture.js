@@ -11,6 +11,7 @@ const PLACES = { A: [0.76, 0.27], B: [0.76, 0.72], C: [0.24, 0.72], client: [0.2
 const SERVERS = ["A", "B", "C"];
 
 const showsPages = (view, ctx) => view.about_reads || !ctx.simple;
+const aboutName = (view, ctx) => ctx.simple && view.reloads.length > 0;
 const lengthAt = (log, t) => log.findLast(([at]) => at <= t + 1e-9)?.[1] ?? 0;
 
 // A log as steps: [moment, length] -> corners.
@@ -128,6 +129,7 @@ function messagesAt(time, view, ctx, links) {
 }
 
 function sceneOf(view, ctx) {
+  if (aboutName(view, ctx)) return renameScene(view, ctx);
   const { words, say, params } = ctx;
   const time = ctx.revealed ? ctx.time : view.writes[view.saved - 1][0];
   const length = (name) => lengthAt(view.logs[name], time);
@@ -147,26 +149,57 @@ function sceneOf(view, ctx) {
     nodes: [a, b, c, { name: "client", shape: "client", title: words.client, place: PLACES.client }],
     links: [...links, { from: "B", to: "C", cut: links[0].cut !== links[1].cut }],
     messages: messagesAt(time, view, ctx, links),
+    barrier: words.stalled,
     table: { title: words.logs, legend: words.entries, rows },
     clock: say(words.seconds, { n: ctx.number(time, 1, true) }),
     hint: ctx.revealed ? words.hint : "",
   };
 }
 
+// Only what the question about Rob's name needs: one write, one replica, and his reloads.
+function renameScene(view, ctx) {
+  const { words, params } = ctx;
+  const [saved] = view.writes[view.saved - 1];
+  const time = ctx.revealed ? ctx.time : saved;
+  const server = (name, role, x) => {
+    const fresh = lengthAt(view.logs[name], time) >= view.saved;
+    return { name, text: name, shape: "database", hue: 1, lead: name === "A", place: [x, 0.26], title: `${role}: ${fresh ? words.new_name : words.old_name}` };
+  };
+  const page = view.reloads.findLast(({ at_s }) => at_s - HOP_S < time);
+  const messages = [
+    { from: "client", to: "A", hue: 1, text: words.save, share: time / saved },
+    { from: "A", to: "C", hue: 1, text: ctx.say(words.copy, { n: ctx.number(params.way_s, 1) }), share: (time - saved) / params.way_s },
+  ];
+  if (page) messages.push({ from: "C", to: "client", hue: page.broken ? "failed" : "ok", text: `${words.reload}: ${page.name}`, share: 1 + (time - page.at_s) / HOP_S });
+  const inset = ctx.narrow ? 0.08 : 0.2;
+  return {
+    nodes: [server("A", words.primary, inset), server("C", words.replica, 1 - inset), { name: "client", shape: "client", title: words.client, place: [0.5, 0.8] }],
+    links: [linkTo("C", time, ctx)],
+    messages: messages.filter(({ share }) => share >= 0),
+  };
+}
+
 function drawPages(g, view, ctx) {
+  const { words, say } = ctx;
+  const brief = aboutName(view, ctx);
+  const pages = brief ? view.reloads : view.pages;
+  const tight = ctx.narrow && !brief;
   const top = ctx.height - PAGES_PX + 8;
-  const pitch = (ctx.width - 8) / view.pages.length;
-  mark(g, "text", "title", { y: top - 9, class: "fl-node-title" }, ctx.words.pages);
-  marks(g, "cards", view.pages, (page) => page.at_s, (card, page, i) => {
+  const pitch = (ctx.width - 8) / pages.length;
+  const old = brief && ctx.step?.final && pages.filter(({ broken }) => broken).length;
+  mark(g, "text", "title", { x: 9, y: top - 10, class: old ? "fl-big fl-wrong" : "fl-node-title" }, old ? say(words.old, { n: old }) : words.pages);
+  marks(g, "cards", pages, (page) => page.at_s, (card, page, i) => {
     const seen = ctx.revealed && (ctx.step?.final || page.at_s <= ctx.time + 1e-9);
     const stale = seen && Boolean(page.broken);
-    const source = ctx.say(ctx.words.source, page);
-    const texts = ctx.narrow ? [page.name, `♥${page.likes}`, page.server] : [view.profiles[page.length], source];
-    if (stale) texts.push(ctx.narrow ? "⚠" : `⚠ ${ctx.words.stale}`);
+    let texts = tight ? [page.name, `♥${page.likes}`, page.server] : [view.profiles[page.length], say(words.source, page)];
+    if (stale) texts.push(tight ? "⚠" : `⚠ ${words.stale}`);
+    if (brief) texts = [`${stale ? "✕" : "✓"} ${page.name}`, say(words.after, page)];
+    if (!seen) texts = ["?"];
     const gap = ctx.narrow ? 2 : 10;
-    mark(card, "rect", "card", { x: 4 + i * pitch + gap / 2, y: top, width: pitch - gap, height: 66, rx: 8, class: "fl-replication-card", "data-stale": stale, "data-spot": `page-${i}` });
-    marks(card, "lines", seen ? texts : ["", "?"], (_text, n) => n, (row, text, n) =>
-      mark(row, "text", "text", { x: 4 + (i + 0.5) * pitch, y: top + (n + 1) * (ctx.narrow ? 15 : 19), "text-anchor": "middle", class: n || ctx.narrow ? null : "fl-node-title" }, text));
+    mark(card, "rect", "card", { x: 4 + i * pitch + gap / 2, y: top, width: pitch - gap, height: 66, rx: 10, class: "fl-replication-card", "data-seen": seen, "data-stale": stale, "data-spot": `page-${i}` });
+    const heading = brief ? "fl-big" : "fl-node-title";
+    marks(card, "lines", texts, (_text, n) => n, (row, text, n) =>
+      mark(row, "text", "text", { x: 4 + (i + 0.5) * pitch, y: top + 38 + (n - (texts.length - 1) / 2) * (tight ? 15 : 19), "text-anchor": "middle", class: n || tight ? null : heading }, text));
   });
 }
 

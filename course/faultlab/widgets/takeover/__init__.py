@@ -214,13 +214,11 @@ class TakeoverPanel(Panel):
             "title": _("Automatic failover"),
             "chance": False,
             "question": _gone(
-                _("The primary, A, waits for a majority before acknowledging each write. Replica B stops "
-                  "replicating at 2 s. At 4 s, A crashes and the controller promotes B. How many acknowledged "
-                  "writes are lost?")
+                _("Primary A acknowledges a write once two servers have it. B falls 2 s behind, A crashes, and B is "
+                  "promoted. How many acknowledged writes are lost?")
                 if "mine" not in self.controllers else
-                _("The primary, A, waits for a majority before acknowledging each write. Replica B stops "
-                  "replicating at 2 s. At 4 s, A crashes and your controller runs the failover. How many "
-                  "acknowledged writes are lost?")
+                _("Primary A acknowledges a write once two servers have it. B falls 2 s behind, A crashes, and your "
+                  "controller steps in. How many acknowledged writes are lost?")
             ),
             "controls": [
                 *group(
@@ -381,8 +379,10 @@ def _words() -> Json:
         "logs": _("Writes in each log"),
         "open": _("Dashed: not acknowledged."),
         "via": _("via {server}"),
-        "lost": _("Lost"),
-        "total": _("{n} in all"),
+        "lost": _("Writes lost: {n}"),
+        "erased": _("wiped"),
+        "stalled": _("link stalled"),
+        "overwrite": _("copy my log"),
         "orders": {"ask": _("health check"), "seal": _("seal"), "lead": _("promote")},
         "timer": _("time until failover"),
         "hint": _("Click A, the controller, or a link to change the fault."),
@@ -415,14 +415,7 @@ def _gone(text: str) -> Json:
 
 
 def _presets(mine: bool) -> list[Json]:
-    first = preset(
-        "next",
-        _("Next server in list"),
-        _(
-            "Majority writes don't help if you promote a lagging replica. C had the missing writes, but B overwrote "
-            "C's log."
-        ),
-    )
+    first = preset("next", _("Next server in list"), _("Majority writes don't help if you promote a lagging replica."))
     if mine:
         first = preset(
             "mine",

@@ -5,7 +5,6 @@ import { arrowHead, clamp, draggableStretch, hatch, mark, marks, round, SHAPES, 
 
 const ROW = { top: 30, step: 48, band: 22 };
 const PLACES = { A: [0.5, 0.28], B: [0.24, 0.58], C: [0.76, 0.58], controller: [0.5, 0.82] };
-const HUES = { A: 1, B: 2, C: 5, controller: 3 };
 const HOP_S = 0.05;
 const FATES = ["acknowledged", "lost", "refused", "unanswered"];
 
@@ -115,7 +114,7 @@ function batchesOf(writes, time, lost, { view, params, words, say }) {
   const stored = (server) => view.writes.filter((write, i) => write[1] === server && view.logs[server].some(([, log]) => log.includes(i)));
   for (const write of writes) {
     const [asked, server, , done] = write;
-    const look = { note: say(words.via, { server }), hue: lost.includes(write) ? "failed" : HUES[server], open: (done ?? Infinity) > time };
+    const look = { note: server === "A" ? "" : say(words.via, { server }), hue: lost.includes(write) ? "failed" : 1, open: (done ?? Infinity) > time };
     const key = JSON.stringify([look, faults.map((from) => asked < from)]);
     if (batches.at(-1)?.key !== key) batches.push({ ...look, key, first: stored(server).indexOf(write) + 1, count: 0 });
     batches.at(-1).count += 1;
@@ -128,7 +127,8 @@ function messagesAt(time, view, words) {
   const linger = ({ from }) => (from === "controller" ? 0.11 : 0.25);  // seconds on screen
   return [...view.messages, ...requests].filter((one) => one.at_s < time && time < one.at_s + linger(one)).map((message) => {
     const order = message.from === "controller" ? view.decisions.find(({ at_s }) => at_s === message.at_s) : null;
-    return { ...message, share: (time - message.at_s) / HOP_S, hue: HUES[message.from], text: words.orders[order?.kind] };
+    const text = ["B", "C"].includes(message.from) && !message.lost ? words.overwrite : words.orders[order?.kind];
+    return { ...message, share: (time - message.at_s) / HOP_S, hue: order ? 0 : 1, text };
   });
 }
 
@@ -138,13 +138,14 @@ function sceneOf(view, ctx) {
   const press = (label, name, value) => ctx.revealed && { label, act: () => ctx.set(name, value) };
   const servers = view.rows.map(({ name, parts }) => {
     const [, status, lead, n] = at(parts, time);
-    const labels = { text: name, title: lead ? words.primary : words.replica, note: status === "up" ? say(words.epoch, { n }) : words[status] };
-    return { name, shape: "database", place: PLACES[name], hue: HUES[name], lead, down: status !== "up", ...labels };
+    const epoch = ctx.simple && ctx.asked() === "gone" ? "" : say(words.epoch, { n });
+    const labels = { text: name, title: lead ? words.primary : words.replica, note: status === "up" ? epoch : words[status] };
+    return { name, shape: "database", place: PLACES[name], hue: 1, lead, down: status !== "up", ...labels };
   });
   const other = params.what === "dies" ? "still" : "dies";
   servers[0].press = press(words.silent[other], "what", other);
   const clients = servers.filter(({ lead, note }) => lead && note !== words.down).map(({ name }) => ({ name: `clients-${name}`, shape: "client", near: name, title: words.clients }));
-  const controller = { name: "controller", title: words.controller, hue: HUES.controller, place: PLACES.controller, down: time >= (view.away_s ?? Infinity), press: press(words.controller, "away", !params.away) };
+  const controller = { name: "controller", title: words.controller, text: "⚙", place: PLACES.controller, down: time >= (view.away_s ?? Infinity), press: press(words.controller, "away", !params.away) };
   const missed = view.decisions.find(({ answered }) => !answered)?.at_s;
   const failover = view.decisions.find(({ kind }) => kind !== "ask")?.at_s;
   if (missed <= time && time < failover) controller.timer = (failover - time) / (failover - missed);
@@ -158,20 +159,36 @@ function sceneOf(view, ctx) {
   const logOf = (name) => at(view.logs[name], time)[1].map((i) => view.writes[i]);
   const held = servers.filter(({ down }) => !down).flatMap(({ name }) => logOf(name));
   const lost = view.writes.filter((write) => write[2] === "lost" && write[3] <= time && !held.includes(write));
-  const rows = servers.map(({ name }) => ({ name, entries: batchesOf(logOf(name), time, lost, ctx) }));
-  rows.push({ name: words.lost, entries: batchesOf(lost, time, lost, ctx), text: lost.length ? say(words.total, { n: lost.length }) : "" });
+  const rows = servers.map(({ name }) => {
+    const once = view.logs[name].filter(([from]) => from <= time).flatMap(([, log]) => log.map((i) => view.writes[i]));
+    const erased = batchesOf(lost.filter((write) => once.includes(write) && !logOf(name).includes(write)), time, lost, ctx);
+    return { name, entries: [...batchesOf(logOf(name), time, lost, ctx), ...erased.map((batch) => ({ ...batch, gone: true, note: words.erased }))] };
+  });
+  const waiting = held.some(([asked, , , done]) => asked + 1 < time && time < (done ?? Infinity));
   return {
     nodes: [...servers, controller, ...clients],
     links: links.map((link) => ({ ...link, cut: cuts.includes(`${link.from} ${link.to}`) })),
     messages: messagesAt(time, view, words),
-    table: { title: words.logs, legend: words.open, rows },
-    clock: say(words.seconds, { n: ctx.number(time, 2, true) }),
+    table: { title: words.logs, legend: waiting && !lost.length ? words.open : "", rows },
+    barrier: params.what === "cut" ? null : words.stalled,
+    loss: lost.length ? say(words.lost, { n: lost.length }) : "",
+    clock: say(words.seconds, { n: ctx.number(time, 1, true) }),
     timer: words.timer,
     hint: ctx.revealed ? words.hint : "",
   };
 }
 
+const base = clusterView(sceneOf, { height: 360, narrowHeight: 270 });
+const cluster = {
+  ...base,
+  tick(view, ctx) {
+    base.tick(view, ctx);
+    const underLogs = ctx.narrow ? { x: 0, y: 391 } : { x: ctx.width - Math.min(300, ctx.width * 0.33), y: 286 };
+    mark(ctx.svg, "text", "loss", { ...underLogs, class: "fl-big fl-wrong" }, sceneOf(view, ctx).loss);
+  },
+};
+
 export const picture = {
-  views: { cluster: clusterView(sceneOf, { height: 360, narrowHeight: 270 }), run: timeline },
+  views: { cluster, run: timeline },
   left: (_width, { narrow }) => (narrow ? 8 : 140),
 };

@@ -58,7 +58,7 @@ class TaskQueuePanel(Panel):
                 slider("away_s", _("Worker C downtime"), 4, 0, 16, 0.5, _("s"), drawn=True),
             ],
             "presets": presets(),
-            "reading": _("Each bar is a worker sending an email to the customer with that number."),
+            "reading": _("Each task is one email. An ack (acknowledgment) tells the queue to delete the task."),
             "featured": "acknowledged",
             "time": {"end_s": AXIS_ENDS_S[0], "speeds": [1, 3, 10]},
             "words": words(),
@@ -172,8 +172,7 @@ def presets() -> list[Json]:
     calm = {"acknowledged": LATE, "dies_s": 19, "away_s": 0}
     return [
         preset("early", _("Ack on receipt"),
-               _("This is at-most-once delivery, so task 6 is never retried. Celery works this way unless you "
-                 "enable task_acks_late.")),
+               _("Acking on receipt gives at-most-once delivery: a crashed task is never retried.")),
         preset("late", _("Ack on completion"),
                _("This is at-least-once delivery. Task 6 is retried, but only after the visibility timeout."), later,
                acknowledged=LATE, patience_s=8),
@@ -237,8 +236,7 @@ def _steps(found: Outcome, work: Work) -> list[Step]:
     for i, (text, one) in enumerate(notable):
         caption = text.format(name=WORKERS[one.worker], n=one.task + 1)
         steps.append(step(caption, one.end_s, spot=f"task-{one.task}-{one.begin_s:g}", key=i == 0))
-    affected = " ".join(f"customer-{one.task}" for _text, one in notable)
-    return [*steps, step(_("The queue is empty after {s} s.", s=in_seconds(found.end_s)), found.end_s, spot=affected)]
+    return [*steps, step(_("The workers finish after {s} s.", s=in_seconds(found.end_s)), found.end_s)]
 
 
 def in_seconds(moment_s: float) -> str:
@@ -268,10 +266,12 @@ def words() -> Json:
         "back": _("Worker C restart time"),
         "seconds": _("{n} s"),
         "mails": _("Emails"),
-        "arrived": _("per customer"),
-        "customer": _("#{n}"),
+        "queue": _("Queue"),
+        "ack": _("ack sent"),
+        "deleted": _("Deleted before the crash"),
+        "unsent": _("Never sent"),
         "ends": {
-            DIED: _("Interrupted by crash"),
+            DIED: _("Crashed"),
             UNHEARD: _("Sent, ack lost"),
             REPEATED: _("Duplicate skipped"),
         },

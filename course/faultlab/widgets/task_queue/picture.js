@@ -1,102 +1,97 @@
 // Tasks on workers: a row for each worker, a bar for each attempt; above them what every customer has got at the cursor.
 
-import { clamp, cover, draggableStretch, hatch, mark, marks, round, widthOf } from "../kit/drawing.js";
+import { clamp, draggableStretch, mark, marks, round, SHAPES, widthOf } from "../kit/drawing.js";
+import { secondsOf } from "../kit/time.js";
 
-const LANE = { top: 128, bar: 36, step: 78 };
+const LANE = { top: 164, bar: 36, step: 62 };
+const HEIGHT = LANE.top + 3 * LANE.step;
+const [QUEUE_Y, MAIL_Y] = [28, 84];
 const MORTAL = 2;
 const SIGNS = { done: "✓", died: "✕", unheard: "?", repeated: "=" };
-const ENVELOPE = { width: 30, height: 20, apart: 6 };
 
 const laneTop = (i) => LANE.top + i * LANE.step;
-const bottomOf = (view) => laneTop(view.workers.length);
 
-function drawWorker(g, ctx, name, i) {
-  const y = laneTop(i);
-  mark(g, "text", "name", { x: 0, y: y + 22, class: "fl-strong" }, ctx.narrow ? name : ctx.say(ctx.words.worker, { name }));
-  mark(g, "rect", "ground", { x: ctx.x.range[0], y, width: round(ctx.x.range[1] - ctx.x.range[0]), height: LANE.bar, class: "fl-task_queue-ground" });
+// Centers a text on `x`, as far as the picture's edges allow.
+function label(g, ctx, key, text, x, y, look = "") {
+  const half = widthOf(text, 600, look.includes("fl-big") ? 15 : 13) / 2;
+  mark(g, "text", key, { x: round(clamp(x, half, ctx.width - half)), y, "text-anchor": "middle", class: look }, text);
 }
 
-// How a task ended is told after the bet. The line under its bar: how long the queue waited in vain.
-function drawAttempt(g, ctx, attempt) {
+// When the queue gets an attempt's ack.
+function ackTime([, , begin, end, kind], { params }) {
+  if (params.acknowledged === "early") return begin;
+  return kind === "died" || kind === "unheard" ? Infinity : end;
+}
+
+function drawAttempt(g, ctx, attempt, time) {
   const [task, worker, begin, end, kind, givenUp] = attempt;
-  const { x } = ctx;
-  const [from, to, y] = [x(begin), x(end), laneTop(worker)];
-  const seen = ctx.revealed ? kind : "done";
-  const words = [...(ctx.revealed ? [`${task + 1} ${SIGNS[seen]}`] : []), `${task + 1}`, ""];
-  const fits = words.find((text) => widthOf(text, 600) + 4 <= to - from);
-  mark(g, "rect", "bar", {
-    x: round(from + 1), y, width: round(Math.max(1, to - from - 2)), height: LANE.bar, rx: 6, "data-spot": `task-${task}-${begin}`,
-    fill: seen === "died" ? hatch(ctx, "died") : null, class: `fl-task_queue-bar fl-task_queue-${seen}`,
-  });
-  mark(g, "text", "word", { x: round((from + to) / 2), y: y + 22, "text-anchor": "middle", class: "fl-strong fl-halo" }, fits);
-  const waited = givenUp === null ? "" : `M${round(from + 2)} ${y + LANE.bar + 3}v6H${round(x(givenUp))}m-4 -4l4 4l-4 4`;
-  mark(g, "path", "patience", { d: waited, class: "fl-task_queue-patience fl-answer" });
+  const { x, words } = ctx;
+  const [from, to, y] = [x(begin), x(Math.min(end, time)), laneTop(worker)];
+  const state = end <= time ? kind : "running";
+  const text = [`${task + 1} ${SIGNS[state] ?? ""}`, `${task + 1}`].find((one) => widthOf(one, 600, 15) + 4 <= to - from) ?? "";
+  mark(g, "rect", "bar", { x: round(from + 1), y, width: round(Math.max(1, to - from - 3)), height: LANE.bar, rx: 8, "data-spot": `task-${task}-${begin}`, class: `fl-task_queue-${state}` });
+  label(g, ctx, "word", text, (from + to) / 2, y + 23, "fl-big");
+  const acked = ackTime(attempt, ctx) <= time;
+  const ackX = clamp(x(ackTime(attempt, ctx)), from + 8, to - 10);
+  mark(g, "path", "ack", { d: acked ? SHAPES.dot(ackX, y, 4.5) : "", class: "fl-task_queue-ack" });
   // Only the first attempt of each kind is labeled.
   const isFirst = (test) => ctx.view.attempts.find(test) === attempt;
-  const label = (key, text, left, top) => mark(g, "text", key, { x: round(clamp(left, 0, ctx.width - widthOf(text))), y: top, class: "fl-answer" }, text);
-  const ending = kind !== "done" && isFirst((one) => one[4] === kind) ? ctx.words.ends[kind] : "";
-  label("end", ending, to - widthOf(ending), y - 9);
-  label("timeout", isFirst((one) => one[5] !== null) ? ctx.words.patience : "", from, y + LANE.bar + 22);
+  const first = isFirst((one) => one[4] === kind);
+  label(g, ctx, "acked", acked && first && kind !== "repeated" ? words.ack : "", ackX, y - 9, "fl-node-title");
+  const ending = (first && words.ends[state]) || "";
+  label(g, ctx, "end", ending, to, givenUp === null ? y + LANE.bar + 19 : y - 8, `fl-big ${kind === "repeated" ? "fl-good" : "fl-wrong"}`);
+  const expired = isFirst((one) => one[5] !== null) && givenUp <= time;
+  mark(g, "path", "patience", { d: expired ? `M${round(from + 2)} ${y + LANE.bar + 5}H${round(x(givenUp))}m-4 -4l4 4l-4 4` : "", class: "fl-task_queue-patience" });
+  label(g, ctx, "timeout", expired ? words.patience : "", (from + x(givenUp)) / 2, y + LANE.bar + 19);
 }
 
-function drawDown(view, ctx) {
-  const { svg, x, words, say, number } = ctx;
-  const [from, length] = view.down;
-  const y = laneTop(MORTAL);
-  const [left, right] = [x(from), Math.min(x(from + length), x.range[1])];
-  mark(svg, "rect", "down", { x: round(left), y, width: round(Math.max(0, right - left)), height: LANE.bar, fill: hatch(ctx, "down"), class: "fl-task_queue-down" });
-  mark(svg, "text", "down-word", { x: round((left + right) / 2), y: y + 22, "text-anchor": "middle", class: "fl-halo" }, widthOf(words.down) + 16 < right - left ? words.down : "");
-  draggableStretch(ctx, "handles", {
-    from: "dies_s", length: "away_s", y: y + LANE.bar / 2, height: LANE.bar + 8, labels: [words.dies, words.back],
-    text: (n) => say(words.seconds, { n: number(n, 1) }),
-  });
-  // Where nobody dies there is nothing to see before the bet.
-  mark(svg, "g", "handles", { class: length ? null : "fl-answer", display: ctx.simple ? "none" : null });
-}
-
-function drawEnvelopes(g, x, y, count, room) {
-  const all = Array.from({ length: Math.max(1, Math.min(count, 3)) }, (_one, i) => i * ENVELOPE.apart);
-  const { apart } = ENVELOPE;
-  const width = Math.min(ENVELOPE.width, round(room - 2 * apart - 1));
-  const height = round((ENVELOPE.height * width) / ENVELOPE.width);
-  const left = x - (width + (all.length - 1) * apart) / 2;
-  marks(g, "envelopes", all, (shift) => shift, (one, shift) => {
-    const [a, b] = [round(left + shift), round(y + shift / 2)];
-    mark(one, "path", "envelope", { d: `M${a} ${b}h${width}v${height}h${-width}zl${width / 2} ${height * 0.6}l${width / 2} ${-height * 0.6}`, class: count ? "fl-task_queue-mail" : "fl-task_queue-no-mail" });
-  });
+// A task's column: whether the queue still has it, and the emails that its customer has received.
+function drawTask(g, ctx, task, time) {
+  const { view, words } = ctx;
+  const left = ctx.narrow ? 0 : ctx.x.range[0];
+  const pitch = (ctx.width - left) / view.mails.length;
+  const [x, width] = [left + (task + 0.5) * pitch, Math.min(42, pitch - 6)];
+  const attempts = view.attempts.filter(([one]) => one === task);
+  const count = view.mails[task].filter((at) => at <= time).length;
+  const lost = !view.mails[task].length && attempts.every(([, , , end]) => end <= time);
+  const deleted = attempts.some((one) => ackTime(one, ctx) <= time);
+  const empty = lost ? "fl-task_queue-lost" : "fl-task_queue-empty";
+  mark(g, "rect", "task", { x: x - width / 2, y: QUEUE_Y, width, height: 32, rx: 8, class: deleted ? empty : "fl-task_queue-running" });
+  label(g, ctx, "number", `${task + 1}`, x, QUEUE_Y + 21, deleted ? "fl-soft fl-task_queue-deleted" : "fl-big");
+  mark(g, "path", "envelope", { d: `M${x - width / 2} ${MAIL_Y}h${width}v26h${-width}zl${width / 2} 15l${width / 2} -15`, class: count ? "fl-task_queue-done fl-task_queue-mail" : empty });
+  label(g, ctx, "cause", lost ? words.deleted : "", Math.max(x, 180), QUEUE_Y - 9, "fl-big fl-wrong");
+  const duplicates = count > 1 ? `×${count}` : "";
+  label(g, ctx, "result", lost ? words.unsent : duplicates, x, MAIL_Y + 46, "fl-big fl-wrong");
 }
 
 export const picture = {
-  height: LANE.top + 3 * LANE.step - 12,
+  height: HEIGHT,
   left: (_width, { narrow }) => (narrow ? 22 : 100),
-  cursor: (view) => [LANE.top - 22, bottomOf(view) - 12],
+  // In the simple view, the bars grow with time, so there's nothing to veil.
+  cursor: (_view, ctx) => [ctx.simple ? HEIGHT : LANE.top - 22, HEIGHT],
+  timeline: (panel) => Object.defineProperty(secondsOf(panel), "end", { get: () => (panel.simple ? panel.view.rest_s : panel.timeEnd()) }),
 
-  draw(view, ctx) {
-    const { svg, words, x } = ctx;
-    marks(svg, "workers", view.workers, (name) => name, (g, name, i) => drawWorker(g, ctx, name, i));
-    const shown = ctx.revealed ? view.attempts : view.attempts.filter(([, , begin]) => begin < view.known_s);
-    marks(svg, "attempts", shown, ([task, , begin]) => `${task} ${begin}`, (g, attempt) => drawAttempt(g, ctx, attempt));
-    const from = x(view.known_s);
-    cover(ctx, { x: from, y: LANE.top - 6, width: x.range[1] - from, height: bottomOf(view) - LANE.top - 28 });
-    drawDown(view, ctx);
-    const mail = mark(svg, "g", "mail", { transform: "translate(0 22)" });
-    mark(mail, "text", "mails", { x: 0, y: ctx.narrow ? -8 : 16, class: "fl-strong" }, words.mails);
-    mark(mail, "text", "arrived", { ...(ctx.narrow ? { x: widthOf(words.mails, 600) + 4, y: -8 } : { x: 0, y: 32 }), class: "fl-soft" }, words.arrived);
-  },
-
-  // What each customer has got by now.
   tick(view, ctx) {
-    const [left, right] = ctx.narrow ? [0, ctx.width] : ctx.x.range;
-    const step = (right - left) / view.mails.length;
-    const over = ctx.revealed && ctx.time >= view.rest_s;
-    marks(mark(ctx.svg, "g", "mail"), "customers", view.mails, (_mails, i) => i, (g, mails, i) => {
-      const count = ctx.revealed ? mails.filter((at) => at <= ctx.time + 1e-9).length : 0;
-      const at = round(left + (i + 0.5) * step);
-      const wrong = over && count !== 1;
-      g.dataset.spot = `customer-${i}`;
-      drawEnvelopes(g, at, 4, count, step);
-      mark(g, "text", "customer", { x: at, y: 50, "text-anchor": "middle", class: "fl-soft" }, ctx.say(ctx.words.customer, { n: i + 1 }));
-      mark(g, "text", "count", { x: at, y: 66, "text-anchor": "middle", class: `fl-answer fl-strong ${wrong ? "fl-wrong" : ""}` }, `${wrong ? "⚠ " : ""}${count}`);
+    const { svg, words, x, narrow, say } = ctx;
+    const now = ctx.revealed ? ctx.time + 1e-9 : view.known_s * 0.9;
+    const until = ctx.revealed && !ctx.simple ? Infinity : now;
+    mark(svg, "text", "queue", { y: QUEUE_Y + (narrow ? -9 : 21), class: "fl-node-title" }, words.queue);
+    mark(svg, "text", "mails", { y: MAIL_Y + (narrow ? -6 : 18), class: "fl-node-title" }, words.mails);
+    marks(svg, "tasks", view.mails, (_mails, i) => i, (g, _mails, i) => drawTask(g, ctx, i, now));
+    marks(svg, "workers", view.workers, (name) => name, (g, name, i) => {
+      mark(g, "text", "name", { y: laneTop(i) + 23, class: "fl-node-title" }, narrow ? name : say(words.worker, { name }));
+      mark(g, "path", "line", { d: `M${x.range[0]} ${laneTop(i) + LANE.bar / 2}H${x.range[1]}`, class: "fl-grid" });
     });
+    const [from, length] = view.down;
+    const [left, right] = [from, from + length].map((t) => Math.min(x(t), x.range[1]));
+    const y = laneTop(MORTAL);
+    mark(svg, "rect", "down", { x: round(left), y, width: round(Math.max(0, right - left - 2)), height: LANE.bar, rx: 8, class: "fl-task_queue-down" });
+    label(svg, ctx, "down-word", widthOf(words.down) + 16 < right - left ? words.down : "", (left + right) / 2, y + 22);
+    marks(svg, "attempts", view.attempts.filter(([, , begin]) => begin + 1e-6 < until), ([task, , begin]) => `${task} ${begin}`, (g, attempt) => drawAttempt(g, ctx, attempt, until));
+    draggableStretch(ctx, "handles", {
+      from: "dies_s", length: "away_s", y: y + LANE.bar / 2, height: LANE.bar + 8, labels: [words.dies, words.back],
+      text: (n) => say(words.seconds, { n: ctx.number(n, 1) }),
+    });
+    mark(svg, "g", "handles", { class: length ? null : "fl-answer", display: ctx.simple ? "none" : null });
   },
 };
