@@ -10,7 +10,7 @@ from faultlab.widgets.cap.account import ANSWERED, NOTHING, WRITE, Account
 from faultlab.widgets.kit.player._looks import in_words
 from faultlab.widgets.kit.player._story import Moment, faults, guide
 
-COAST_PLACES = {"A": (0.38, 0.3), "B": (0.2, 0.54), "C": (0.38, 0.78), "D": (0.71, 0.32), "E": (0.71, 0.74)}
+COAST_PLACES = {"A": (0.38, 0.34), "B": (0.2, 0.55), "C": (0.38, 0.76), "D": (0.71, 0.34), "E": (0.71, 0.76)}
 # A preset's steps stop at the request that its question is about, so the final frame shows the answer.
 LAST_REQUEST_S = {"majority": 3.0, "moved": 4.0, "begun": 2.4, "naive": 0.34, "crashes": 3.0, "reader": 36.0}
 REPLICATION_S = 0.4
@@ -31,8 +31,11 @@ def cap_story(account: Account, preset: str, coasts: list[str]) -> dict[str, Any
     last = max((moment.last for moment in moments), default=-1)
     for one in account.seen:
         if one.operation.call[0] == WRITE and one.event < last < one.end:
-            call = {"event": one.event, "client": _("Client"), "node": one.node, "text": _("pending"), "hue": "failed"}
+            call = {"event": one.event, "client": _("Client"), "node": one.node, "text": _("pending")}
             text = _("{node} still hasn't responded to the write.", node=one.node)
+            for moment in moments:
+                if moment.first > one.event and not moment.calls:
+                    moment.calls = [call]
             lost = {row[4] for row in trace.rows[one.event : last] if row[1] == "lose"}
             replies = [sent.number for sent in trace.of("send") if sent.other == one.node and sent.number in lost]
             moments.append(Moment("blocked", text, last, last, messages=replies, calls=[call]))
@@ -41,34 +44,30 @@ def cap_story(account: Account, preset: str, coasts: list[str]) -> dict[str, Any
     texts = {"lost": f"x = {account.final}", "blocked": _("replies blocked")}
     labels = {str(n): [texts.get(one.kind) or one.calls[0]["text"], 0] for one in moments for n in one.messages}
     cluster = _cluster(account, coasts) | {"messages": labels}
-    if preset:
-        cluster["table"] = None
     return {"cluster": cluster, "guide": guide(trace, moments), "callout": _callout(account, moments)}
 
 
 def _overwrite(account: Account, event: int) -> Moment:
     """The winning value reaches the replicas that still hold a lost one."""
-    rows, lost = account.trace.rows, account.seen[(account.lost or [0])[-1]]
-    arrivals = [
-        rows[at] for at, _name, (x, _tag) in account.held if x == account.final and at > (account.heal_event or 0)
-    ]
+    arrivals = [at for at, _name, (x, _tag) in account.held if x == account.final and at > (account.heal_event or 0)]
+    messages = [row[4] for at in arrivals if (row := account.trace.rows[at])[1] == "deliver"]
     text = _("The replicas sync up, and x = {value} overwrites every other value.", value=account.final)
-    return Moment(
-        "lost",
-        text,
-        event,
-        event,
-        spot=f"node-{lost.node}",
-        messages=[row[4] for row in arrivals if row[1] == "deliver"],
-    )
+    spot = " ".join(f"node-{account.seen[index].node}" for index in account.lost or ())
+    return Moment("lost", text, event, event, spot=spot, messages=messages)
+
+
+def _lost_values(account: Account) -> list[str]:
+    return [str(account.history[index].call[2]) for index in account.lost or ()]
 
 
 def _callout(account: Account, moments: list[Moment]) -> str:
-    kind = next((one.kind for one in moments if one.key), "")
-    if kind == "lost":
-        values = ", ".join(str(account.history[index].call[2]) for index in account.lost or ())
-        return _("Acknowledged, then lost: x = {values}", values=values)
-    return _("No quorum, so the client waits") if kind == "blocked" else ""
+    if any(one.kind == "lost" for one in moments):
+        return _("Acknowledged, then lost: x = {values}", values=", ".join(_lost_values(account)))
+    total = len(account.trace.nodes)
+    blocked = {number for one in moments if one.kind == "blocked" for number in one.messages}
+    heard = total - len({sent.node for sent in account.trace.of("send") if sent.number in blocked})
+    needed = total // 2 + 1
+    return _("Confirmed copies: {n} of {needed} needed", n=heard, needed=needed) if heard < needed else ""
 
 
 def _request(account: Account, index: int, starts: list[int]) -> Iterator[Moment]:
@@ -109,27 +108,15 @@ def _cluster(account: Account, coasts: list[str]) -> dict[str, Any]:
     names = account.trace.nodes
     empty = f"x = {NOTHING if account.shows_values else '?'}"
     nodes: dict[str, Any] = {name: {"shape": "database", "title": empty} for name in names}
-    for name, coast in zip(names, coasts, strict=False):
-        nodes[name] |= {"note": coast, "place": COAST_PLACES[name]}
-    writes = [(index, one) for index, one in enumerate(account.seen) if one.operation.call[0] == WRITE]
-    hues = {str(one.operation.call[2]): hue for hue, (_index, one) in enumerate(writes)}
-    looks = [[at, names.index(name), {"title": f"x = {x}", "hue": hues.get(x)}] for at, name, (x, _tag) in account.held]
-    changes: list[tuple[int, int, dict[str, Any]]] = []
-    for index, one in writes:
-        changes.append((one.event, index, {"note": _("pending")}))
-        if one.status == ANSWERED:
-            changes.append((one.end, index, {"note": "✓ OK", "committed": one.end}))
-        elif one.end >= 0:
-            changes.append((one.end, index, {"note": _("rejected"), "hue": "failed"}))
-        if index in (account.lost or ()):
-            changes.append(
-                (account.trace.index_at(account.lost_at() or 0), index, {"note": _("✗ lost"), "hue": "failed"})
-            )
-    entries: dict[str, dict[int, Any]] = {one.node: {} for _index, one in writes}
-    logs = []
-    for event, index, look in sorted(changes, key=lambda change: change[0]):
-        node, value = account.seen[index].node, str(account.history[index].call[2])
-        entries[node][index] = {"text": f"x = {value}", "hue": hues[value], **look}
-        logs.append([event, names.index(node), 0, list(entries[node].values())])
-    table = {"title": _("Writes from clients"), "names": list(entries)} if entries else None
-    return {"nodes": nodes, "looks": looks, "logs": logs, "table": table}
+    for name, _coast in zip(names, coasts, strict=False):
+        nodes[name]["place"] = COAST_PLACES[name]
+    writes = [one.operation for one in account.seen if one.operation.call[0] == WRITE]
+    hues = {str(write.call[2]): hue for hue, write in enumerate(writes)}
+    previous: dict[str, str] = {}
+    looks = []
+    for at, name, (x, _tag) in account.held:
+        replaced = x == account.final and previous.get(name) in _lost_values(account)
+        note = _("was x = {value}", value=previous[name]) if replaced else ""
+        looks.append([at, names.index(name), {"title": f"x = {x}", "note": note, "hue": hues.get(x)}])
+        previous[name] = x
+    return {"nodes": nodes, "looks": looks}

@@ -1,7 +1,7 @@
 // CAP in the trace player: a row for each node with what it holds and what its client heard, and the cut between the rows.
 // With `spec.plain` the nodes stand on two coasts, and nothing is said of majorities and tags.
 
-import { fill, html, mark } from "../kit/drawing.js";
+import { fill, html, mark, marks } from "../kit/drawing.js";
 import { makeCluster } from "../kit/player/_cluster.js";
 import { addAtCursor, nowOf } from "../kit/player/faults.js";
 import { playerPicture } from "../kit/player/player.js";
@@ -76,9 +76,14 @@ const planned = (ctx) => ctx.params.ops.map((op, i) => ({
   remove: () => ctx.set("ops", ctx.params.ops.filter((_, k) => k !== i)),
 }));
 
-function withCallout(cluster) {
+function annotated(cluster) {
   const height = (...given) => cluster.height(...given) + 16;
   function tick(view, ctx) {
+    const coasts = ctx.spec.plain ? [[ctx.words.sides[0], 0, 0.51], [ctx.words.sides.at(-1), 0.58, 0.42]] : [];
+    marks(ctx.svg, "coasts", coasts, ([name]) => name, (g, [name, left, share]) => {
+      mark(g, "rect", "region", { x: left * ctx.width, y: 22, width: share * ctx.width, height: ctx.height - 62, rx: 14, class: "fl-cap-coast" });
+      mark(g, "text", "name", { x: left * ctx.width + 10, y: ctx.narrow ? 38 : 44, class: ctx.narrow ? "fl-strong" : "fl-big" }, name);
+    });
     cluster.tick(view, ctx);
     const text = ctx.revealed && (ctx.step?.key || ctx.step?.final) ? view.callout : "";
     mark(ctx.svg, "text", "callout", { x: ctx.width / 2, y: ctx.height - 20, "text-anchor": "middle", class: "fl-big fl-wrong" }, text);
@@ -91,7 +96,7 @@ const SIGNS = ["answered", "refused", "open", "blamed"];
 
 export function picture() {
   const player = playerPicture({
-    first: { cluster: withCallout(makeCluster()), run: makeRun() },
+    first: { cluster: annotated(makeCluster()), run: makeRun() },
     after: calls,
     planned,
     prepare(view, { player: one }) {

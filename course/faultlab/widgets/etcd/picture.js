@@ -32,7 +32,7 @@ function drawLane(parent, view, ctx, member, index) {
     const down = kind === "down";
     mark(one, "rect", "bar", { x: round(left), y, width: round(Math.max(0, right - left - 2)), height: LANE.bar, rx: 8, class: `fl-etcd-${kind}` });
     const name = words.roles[role].split(",")[0];
-    const texts = down || ctx.simple ? [name] : [say(words.roles[role], { n: term }), name, String(term)];
+    const texts = down || ctx.simple ? [name, role === "waiting" ? words.timeout : ""] : [say(words.roles[role], { n: term }), name, String(term)];
     const inset = down ? 24 : 10;
     const seen = ctx.revealed ? right : Math.min(right, x(view.covered_s) - 8);  // the rest is under the lid
     const text = texts.find((t) => widthOf(t, 700, 13) + inset + 4 <= seen - left) ?? "";

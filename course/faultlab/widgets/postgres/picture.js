@@ -68,7 +68,7 @@ function drawServer(g, view, ctx, server) {
     });
     let visible = ctx.narrow && !ctx.revealed ? Math.min(right, x(killed)) : right;  // the rest is covered
     if (from === view.from_s && view.part === "whole") visible = x(view.events[STUCK]);  // the stall has its own label
-    const fits = widthOf(words.roles[role], 600, 13) + 12 <= visible - left;
+    const fits = !(ctx.narrow && from === view.from_s) && widthOf(words.roles[role], 600, 13) + 12 <= visible - left;
     mark(one, "text", "role", { x: round(left + 8), y: y + 24, class: "fl-node-title" }, fits ? words.roles[role] : "");
   });
 }
@@ -81,6 +81,8 @@ function drawLink(g, view, ctx) {
   for (let at = x(view.from_s) + 12; at < x(clip(view, stuck)) - 5; at += 22) arrows.push(`M${round(at)} ${y + 6}v${LINK - 13}`);
   marks(g, "arrows", arrows, (_a, i) => i, (one, d) => mark(one, "path", "arrow", { d, class: "fl-postgres-log", "marker-end": arrowHead(ctx, "log") }));
   const [left, right] = [x(clip(view, stuck)), x(clip(view, killed))];
+  mark(g, "rect", "alone", { x: round(left), y: rowTop(ctx, 0), width: round(right - left), height: rowHeight(view), class: "fl-postgres-alone" });
+  mark(g, "text", "unknown", { x: round((left + right) / 2), y: y - 34, class: "fl-big" }, ctx.revealed ? "" : "?");
   mark(g, "rect", "stuck", { x: round(left), y: y + 5, width: round(right - left), height: LINK - 10, rx: 10, class: "fl-postgres-stuck" });
   const text = say(words.stuck, { s: ctx.number(killed - stuck, 1) });
   const wrapped = inLines(text, right - left - 10, 600);
@@ -95,7 +97,8 @@ function drawLink(g, view, ctx) {
 
 function drawPayments(g, view, ctx) {
   const { x } = ctx;
-  const shown = view.payments.filter(([, end]) => x(end) > x.range[0] + 4 && x(end) < x.range[1] - 3);
+  const known = ctx.revealed ? Infinity : view.events[STUCK];
+  const shown = view.payments.filter(([, end]) => end <= known && x(end) > x.range[0] + 4 && x(end) < x.range[1] - 3);
   const place = ([, end, client, server]) => [x(end), rowTop(ctx, server) + ROW.role + (client + 0.5) * laneHeight(view)];
   const radius = ctx.narrow ? 2.2 : 4.2;
   const of = (...kinds) => shown.filter((payment) => kinds.includes(payment[4])).map(place);

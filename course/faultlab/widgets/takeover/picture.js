@@ -162,7 +162,8 @@ function sceneOf(view, ctx) {
   const rows = servers.map(({ name }) => {
     const once = view.logs[name].filter(([from]) => from <= time).flatMap(([, log]) => log.map((i) => view.writes[i]));
     const erased = batchesOf(lost.filter((write) => once.includes(write) && !logOf(name).includes(write)), time, lost, ctx);
-    return { name, entries: [...batchesOf(logOf(name), time, lost, ctx), ...erased.map((batch) => ({ ...batch, gone: true, note: words.erased }))] };
+    const behind = lost.length && name === "B" && params.behind && !erased.length && logOf(name).every(([, server]) => server === "A");
+    return { name, text: behind ? words.missed : "", entries: [...batchesOf(logOf(name), time, lost, ctx), ...erased.map((batch) => ({ ...batch, gone: true, note: words.erased }))] };
   });
   const waiting = held.some(([asked, , , done]) => asked + 1 < time && time < (done ?? Infinity));
   return {

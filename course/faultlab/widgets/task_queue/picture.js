@@ -13,7 +13,7 @@ const laneTop = (i) => LANE.top + i * LANE.step;
 
 // Centers a text on `x`, as far as the picture's edges allow.
 function label(g, ctx, key, text, x, y, look = "") {
-  const half = widthOf(text, 600, look.includes("fl-big") ? 15 : 13) / 2;
+  const half = widthOf(text, 600, look.includes("fl-big") ? 15 : 12) / 2;
   mark(g, "text", key, { x: round(clamp(x, half, ctx.width - half)), y, "text-anchor": "middle", class: look }, text);
 }
 
@@ -37,7 +37,7 @@ function drawAttempt(g, ctx, attempt, time) {
   // Only the first attempt of each kind is labeled.
   const isFirst = (test) => ctx.view.attempts.find(test) === attempt;
   const first = isFirst((one) => one[4] === kind);
-  label(g, ctx, "acked", acked && first && kind !== "repeated" ? words.ack : "", ackX, y - 9, "fl-node-title");
+  label(g, ctx, "acked", acked && first && kind !== "repeated" ? words.ack : "", ackX, y - 9, "fl-strong");
   const ending = (first && words.ends[state]) || "";
   label(g, ctx, "end", ending, to, givenUp === null ? y + LANE.bar + 19 : y - 8, `fl-big ${kind === "repeated" ? "fl-good" : "fl-wrong"}`);
   const expired = isFirst((one) => one[5] !== null) && givenUp <= time;
@@ -75,11 +75,11 @@ export const picture = {
     const { svg, words, x, narrow, say } = ctx;
     const now = ctx.revealed ? ctx.time + 1e-9 : view.known_s * 0.9;
     const until = ctx.revealed && !ctx.simple ? Infinity : now;
-    mark(svg, "text", "queue", { y: QUEUE_Y + (narrow ? -9 : 21), class: "fl-node-title" }, words.queue);
-    mark(svg, "text", "mails", { y: MAIL_Y + (narrow ? -6 : 18), class: "fl-node-title" }, words.mails);
+    mark(svg, "text", "queue", { y: QUEUE_Y + (narrow ? -9 : 21), class: narrow ? "fl-strong" : "fl-big" }, words.queue);
+    mark(svg, "text", "mails", { y: MAIL_Y + (narrow ? -6 : 18), class: narrow ? "fl-strong" : "fl-big" }, words.mails);
     marks(svg, "tasks", view.mails, (_mails, i) => i, (g, _mails, i) => drawTask(g, ctx, i, now));
     marks(svg, "workers", view.workers, (name) => name, (g, name, i) => {
-      mark(g, "text", "name", { y: laneTop(i) + 23, class: "fl-node-title" }, narrow ? name : say(words.worker, { name }));
+      mark(g, "text", "name", { y: laneTop(i) + 23, class: narrow ? "fl-strong" : "fl-big" }, narrow ? name : say(words.worker, { name }));
       mark(g, "path", "line", { d: `M${x.range[0]} ${laneTop(i) + LANE.bar / 2}H${x.range[1]}`, class: "fl-grid" });
     });
     const [from, length] = view.down;
