@@ -431,13 +431,18 @@ def test_every_sentence_is_filled_in_in_both_languages(name, request):
 def test_the_steps_end_with_the_write_that_is_lost():
     view = cap_panel(part="coasts").view
     assert [step["text"] for step in view["guide"][1:]] == [
-        "A partition cuts off D and E.",
+        "The network splits, isolating D and E.",
         "A client asks B to write x = 2. B acknowledges the write.",
         "A client asks E to write x = 3. E acknowledges the write.",
         "The network heals.",
         "The replicas sync up, and x = 3 overwrites every other value.",
     ]
-    assert view["cluster"]["logs"][-1][1:] == [1, 0, [{"text": "x = 2", "note": "✗ lost", "hue": "failed"}]]
+    assert view["callout"] == "Acknowledged, then lost: x = 2"
+    assert {who for _event, who, look in view["cluster"]["looks"] if look["note"] == "was x = 2"} == {0, 1, 2}
+
+
+def test_an_isolated_writer_can_confirm_only_its_own_copy():
+    assert cap_panel(preset="begun").view["callout"] == "Confirmed copies: 1 of 3 needed"
 
 
 @pytest.mark.parametrize(

@@ -123,6 +123,6 @@ def test_everything_has_a_russian_word():
 def test_the_steps_follow_the_recorded_outage():
     assert [one["text"] for one in etcd_panel(RUN).view["guide"]] == [
         "Writes stop when we kill etcd-1.",
-        "1.93 s: etcd-3 is the leader for term 3.",
+        "etcd-3 times out, starts an election, and wins it.",
         "Writes succeed again after 1.23 s.",
     ]

@@ -368,7 +368,7 @@ COASTS: dict[str, Story] = {
         BACK_S - 0.1,
         _what_became_of_both,
         N_("Writes on both coasts"),
-        N_("Neither write saw the other, so an arbitrary rule decides: the last node name wins, and E beats B."),
+        N_("Neither write saw the other, so the tie goes to the node whose name sorts last: E."),
         N_(
             "During a partition, node B on the West Coast acknowledges x = 2, and node E on the East Coast "
             "acknowledges x = 3. What happens to the two writes when the link comes back?"

@@ -41,7 +41,7 @@ def cap_story(account: Account, preset: str, coasts: list[str]) -> dict[str, Any
             moments.append(Moment("blocked", text, last, last, messages=replies, calls=[call]))
     if moments:
         max(reversed(moments), key=lambda one: one.last).key = True
-    texts = {"lost": f"x = {account.final}", "blocked": _("replies blocked")}
+    texts = {"lost": f"x = {account.final}", "blocked": "OK"}
     labels = {str(n): [texts.get(one.kind) or one.calls[0]["text"], 0] for one in moments for n in one.messages}
     cluster = _cluster(account, coasts) | {"messages": labels}
     return {"cluster": cluster, "guide": guide(trace, moments), "callout": _callout(account, moments)}

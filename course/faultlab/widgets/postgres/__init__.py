@@ -116,7 +116,6 @@ class PostgresPanel(Panel):
             "from_s": round(from_s + shift_s, 4),
             "time_end_s": round(to_s + shift_s, 4),
             "events": [round(moment + shift_s, 4) for moment in moments],
-            "silent_s": round(silent_from_s(run) + shift_s, 4),
             "servers": servers(run),
             "clients": 1 + max(payment.client for payment in run.payments),
             "payments": [
@@ -243,7 +242,6 @@ def _words() -> dict[str, Any]:
         "roles": {"primary": _("Primary"), "standby": _("Standby"), "dead": _("Down")},
         "link": _("Copying"),
         "stuck": _("Stalled for {s} s"),
-        "silent": _("No acknowledgments for {s} s"),
         "recovery": _("Phases"),
         "ms": _("{n} ms"),
         "lost": _("Acknowledged: {n}"),

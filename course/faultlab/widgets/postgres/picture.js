@@ -100,7 +100,7 @@ function drawPayments(g, view, ctx) {
   const known = ctx.revealed ? Infinity : view.events[STUCK];
   const shown = view.payments.filter(([, end]) => end <= known && x(end) > x.range[0] + 4 && x(end) < x.range[1] - 3);
   const place = ([, end, client, server]) => [x(end), rowTop(ctx, server) + ROW.role + (client + 0.5) * laneHeight(view)];
-  const radius = ctx.narrow ? 2.2 : 4.2;
+  const radius = ctx.narrow ? 1.8 : 4.2;
   const of = (...kinds) => shown.filter((payment) => kinds.includes(payment[4])).map(place);
   const lines = shown.filter(([at, end]) => x(end) - x(at) > 12).map((payment) => {
     const [right, y] = place(payment);
@@ -116,7 +116,7 @@ function drawPayments(g, view, ctx) {
   mark(g, "path", "failed", { d: shapes("cross", isBrief(ctx) ? [] : of(FAILED, UNKNOWN), 4), class: "fl-shape-failed" });
 }
 
-// ---- below: how long the clients heard of no success, or the phases of the recovery
+// ---- below: the phases of the recovery
 
 function drawBand(g, view, ctx) {
   const { x, words, say } = ctx;
@@ -138,11 +138,6 @@ function drawBand(g, view, ctx) {
     return [at, at + half <= x.range[1] + 8 ? text : ""];
   });
   marks(g, "lengths", lengths, (_l, i) => i, (one, [at, text]) => mark(one, "text", "ms", { x: round(at), y: y + BAND.height + 16, "text-anchor": "middle" }, text));
-  const [left, right] = [round(x(clip(view, view.silent_s))), round(x(view.events[FIRST]))];
-  mark(g, "path", "silent", { d: whole ? `M${left} ${y}v8H${right}v-8` : "", class: "fl-postgres-bracket" });
-  const text = say(words.silent, { s: ctx.number(view.events[FIRST] - view.silent_s, 2, true) });
-  const middle = Math.min((left + right) / 2, ctx.width - widthOf(text, 600) / 2);
-  mark(g, "text", "silence", { x: middle, y: y + 24, "text-anchor": "middle", class: "fl-strong" }, whole ? text : "");
   // On a phone, the phases are too short for their labels, so a legend lists them.
   const named = ctx.narrow && !whole ? view.phases.map((name, i) => [`fl-band fl-band-${i}`, `${name}: ${durations[i]}`]) : [];
   return legend(g, "legend", named, { y: y + BAND.height + (named.length ? 18 : 0), width: ctx.width });
@@ -164,7 +159,7 @@ function drawOutcomes(g, view, ctx) {
 }
 
 export const picture = {
-  height: (_width, view, ctx) => bottomOf(ctx) + view.totals.length * TOTAL_PX,
+  height: (_width, view, ctx) => bottomOf(ctx) + (isBrief(ctx) ? 0 : 30) + view.totals.length * TOTAL_PX,
   left: (_width, { narrow }) => (narrow ? 68 : 116),
   cursor: (_view, ctx) => [topOf(ctx) - 6, bottomOf(ctx)],
 
@@ -184,7 +179,7 @@ export const picture = {
     drawLink(mark(g, "g", "link"), view, ctx);
     drawMoments(g, view, ctx);
     drawPayments(mark(g, "g", "payments"), view, ctx);
-    const below = drawBand(mark(ctx.svg, "g", "band", { class: "fl-answer", display: isBrief(ctx) ? "none" : null }), view, ctx);
+    const below = drawBand(mark(ctx.svg, "g", "band", { class: "fl-answer" }), view, ctx);
     const from = x(view.events[KILLED]) + 2;
     hideWordsFrom(mark(g, "g", "servers"), from);
     cover(ctx, { x: from, y: topOf(ctx) - 6, width: x.range[1] - from + 8, height: bottomOf(ctx) - topOf(ctx) + 2 });

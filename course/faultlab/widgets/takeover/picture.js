@@ -146,9 +146,6 @@ function sceneOf(view, ctx) {
   servers[0].press = press(words.silent[other], "what", other);
   const clients = servers.filter(({ lead, note }) => lead && note !== words.down).map(({ name }) => ({ name: `clients-${name}`, shape: "client", near: name, title: words.clients }));
   const controller = { name: "controller", title: words.controller, text: "⚙", place: PLACES.controller, down: time >= (view.away_s ?? Infinity), press: press(words.controller, "away", !params.away) };
-  const missed = view.decisions.find(({ answered }) => !answered)?.at_s;
-  const failover = view.decisions.find(({ kind }) => kind !== "ask")?.at_s;
-  if (missed <= time && time < failover) controller.timer = (failover - time) / (failover - missed);
   const cuts = view.cuts.findLast(([from]) => from <= time)?.[1] ?? [];
   const links = [
     { from: "A", to: "B", press: press(words.stall, "behind", !params.behind) },
@@ -174,7 +171,6 @@ function sceneOf(view, ctx) {
     barrier: params.what === "cut" ? null : words.stalled,
     loss: lost.length ? say(words.lost, { n: lost.length }) : "",
     clock: say(words.seconds, { n: ctx.number(time, 1, true) }),
-    timer: words.timer,
     hint: ctx.revealed ? words.hint : "",
   };
 }

@@ -39,7 +39,7 @@ function drawAttempt(g, ctx, attempt, time) {
   const first = isFirst((one) => one[4] === kind);
   label(g, ctx, "acked", acked && first && kind !== "repeated" ? words.ack : "", ackX, y - 9, "fl-strong");
   const ending = (first && words.ends[state]) || "";
-  label(g, ctx, "end", ending, to, givenUp === null ? y + LANE.bar + 19 : y - 8, `fl-big ${kind === "repeated" ? "fl-good" : "fl-wrong"}`);
+  label(g, ctx, "end", ending, to, acked && kind === "died" ? y + LANE.bar + 19 : y - 8, `fl-big ${kind === "repeated" ? "fl-good" : "fl-wrong"}`);
   const expired = isFirst((one) => one[5] !== null) && givenUp <= time;
   mark(g, "path", "patience", { d: expired ? `M${round(from + 2)} ${y + LANE.bar + 5}H${round(x(givenUp))}m-4 -4l4 4l-4 4` : "", class: "fl-task_queue-patience" });
   label(g, ctx, "timeout", expired ? words.patience : "", (from + x(givenUp)) / 2, y + LANE.bar + 19);
@@ -54,7 +54,7 @@ function drawTask(g, ctx, task, time) {
   const attempts = view.attempts.filter(([one]) => one === task);
   const count = view.mails[task].filter((at) => at <= time).length;
   const lost = !view.mails[task].length && attempts.every(([, , , end]) => end <= time);
-  const deleted = attempts.some((one) => ackTime(one, ctx) <= time);
+  const deleted = attempts.every((one) => one[5] !== null || ackTime(one, ctx) <= time);
   const empty = lost ? "fl-task_queue-lost" : "fl-task_queue-empty";
   mark(g, "rect", "task", { x: x - width / 2, y: QUEUE_Y, width, height: 32, rx: 8, class: deleted ? empty : "fl-task_queue-running" });
   label(g, ctx, "number", `${task + 1}`, x, QUEUE_Y + 21, deleted ? "fl-soft fl-task_queue-deleted" : "fl-big");
@@ -74,7 +74,7 @@ export const picture = {
   tick(view, ctx) {
     const { svg, words, x, narrow, say } = ctx;
     const now = ctx.revealed ? ctx.time + 1e-9 : view.known_s * 0.9;
-    const until = ctx.revealed && !ctx.simple ? Infinity : now;
+    const until = ctx.revealed && !ctx.simple ? view.time_end_s : now;
     mark(svg, "text", "queue", { y: QUEUE_Y + (narrow ? -9 : 21), class: narrow ? "fl-strong" : "fl-big" }, words.queue);
     mark(svg, "text", "mails", { y: MAIL_Y + (narrow ? -6 : 18), class: narrow ? "fl-strong" : "fl-big" }, words.mails);
     marks(svg, "tasks", view.mails, (_mails, i) => i, (g, _mails, i) => drawTask(g, ctx, i, now));
