@@ -321,8 +321,9 @@ def _page(page: Read) -> Json:
 def _reloads(pages: Sequence[Read]) -> list[Json]:
     """The pages that Rob loads after saving, up to the first one with his new name."""
     saved_s = CHANGES_S[SAVED - 1]
-    later = [_page(page) | {"after": text_number(page.at_s - saved_s, 1)} for page in pages if page.at_s > saved_s]
-    return later[: 1 + sum(page["length"] < SAVED for page in later)]
+    later = [page for page in pages if page.at_s > saved_s]
+    shown = later[: 1 + sum(page.length < SAVED for page in later)]
+    return [_page(page) | {"after": text_number(page.at_s - saved_s, 1)} for page in shown]
 
 
 def _in_words(page: Read) -> str:
