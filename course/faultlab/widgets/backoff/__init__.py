@@ -205,7 +205,7 @@ class BackoffPanel(Panel):
                 *group(
                     _("Contention"),
                     slider("clients", _("Clients"), 100, 2, 150, 1),
-                    choice("span", _("Time range"), "5", spans),
+                    choice("span", _("Time range"), "0", spans),
                 ),
             ],
             "presets": _presets(),
@@ -292,8 +292,8 @@ def short_names() -> dict[str, str]:
 
 def _who_is_sooner() -> dict[str, Any]:
     text = _(
-        "Many clients update the same row at the same time and retry after each conflict. Groups A and B use "
-        "different backoff strategies. Which group finishes first?"
+        "Many clients update one row at once. After a conflict, each waits as shown below and retries. Jitter makes "
+        "the wait random. Which group finishes first?"
     )
     return question(
         text, [("A", _("Group A")), ("B", _("Group B")), ("same", _("Both at about the same time"))], name="sooner"
@@ -322,19 +322,18 @@ def _presets() -> list[dict[str, Any]]:
     )  # fmt: skip
     return [
         preset("source", _("Partial jitter"),
-               _("A ±25% jitter blurs the bursts, but the server still sits idle between them. Full jitter fills in "
-                 "the gaps."),
+               _("With little jitter, retries come in bursts with idle gaps. Full jitter fills the gaps."),
                _who_is_sooner()),
         preset("in-step", _("No jitter"),
                _("Without jitter, clients that fail together retry together, so they collide again after every delay."),
-               through, a="exponential"),
+               through, a="exponential", span="5"),
         preset("herd", _("Immediate retries"),
                _("Without a delay, most writes conflict. "
                  "Double the number of clients, and the number of calls roughly triples."),
                twenty, a="none", clients=20, span="1"),
         preset("low-cap", _("Low delay cap"), _("A low cap stops the delays from growing enough to spread the clients "
                                               "out, so their writes keep conflicting."),
-               each, a="full", b="decorrelated", cap_ms=50),
+               each, a="full", b="decorrelated", cap_ms=50, span="5"),
     ]  # fmt: skip
 
 
@@ -343,9 +342,11 @@ def _words() -> dict[str, Any]:
         "load": _("Calls per {width} ms"),
         "groups": [_("Group A"), _("Group B")],
         "won": _("Clients finished"),
-        "lost": _("Conflicting writes"),
+        "lost": _("Each client's conflicts"),
         "total": plural_forms("{n} call, finished in {time} s", "{n} calls, finished in {time} s"),
         "now": plural_forms("{done} of {clients} finished, {n} call", "{done} of {clients} finished, {n} calls"),
+        "done": _("All done in {time} s"),
+        "idle": _("← Server idle {n} ms"),
         "waits": _("Delay (s)"),
         "attempt": _("Retry number"),
         "published": _("The charts below always use a 5 ms base delay and a 2 s cap."),
@@ -404,6 +405,8 @@ def _guide(a: backoff.Contention, b: backoff.Contention, end_s: float) -> list[S
     waits = _("After each conflict, a client waits. Jitter picks a random delay from the shaded range.")
     idle = _("While clients wait to retry, the server sits idle: here for {a} ms in group A and {b} ms in group B.")
     done = _("After {t} s, the number of finished clients is {a} in group A and {b} in group B.")
+    if max(a.finish_s, b.finish_s) <= end_s:
+        done = _("The clients keep retrying until every write has gone through.")
     return [
         step(waits, 0, delays=True),
         step(idle.format(a=a_ms, b=b_ms), max(to_s for _from, to_s in gaps), spot="idle-0 idle-1", key=True),

@@ -1,9 +1,9 @@
 // Two backoff strategies, one above the other. Each client has a row, in order of finishing, so the successes form a curve.
 // The second view has the waits, and what they cost when more clients contend.
 
-import { axisX, axisY, line, logScale, mark, marks, paragraph, round, scale, shapes } from "../kit/drawing.js";
+import { axisX, axisY, line, logScale, mark, marks, paragraph, round, scale, shapes, widthOf } from "../kit/drawing.js";
 
-const SIDE = { top: 42, floor: 166, load: 44, height: 178 };
+const SIDE = { top: 42, floor: 160, load: 44, height: 180 };
 const CURVES = { waits: 156, cost: [246, 372], height: 408 };
 const STACKED = { calls: 62, finish: 264 };  // how far the cost charts move down on a phone
 const NAMES_PX = 112;  // room for a strategy's name at the end of its curve
@@ -19,15 +19,11 @@ function drawSide(g, view, ctx, side) {
   const y = scale(0, view.clients, bottom, SIDE.top);
   const order = [...new Set([...side.won, ...side.lost].map(([client]) => client))];
   const at = ([client, t]) => [x(t), y(order.indexOf(client) + 1)];
-  const curve = `M${left} ${bottom}${side.won.map(at).map(([px, py]) => `H${round(px)}V${round(py)}`).join("")}H${right}`;
+  const curve = `M${left} ${bottom}${side.won.map(at).map(([px, py]) => `H${round(px)}V${round(py)}`).join("")}H${Math.min(x(side.finish_s), right)}`;
   axisY(g, "axis", y, { x: left, values: [0, view.clients], grid: right - left });
   mark(g, "path", "area", { d: `${curve}V${bottom}z`, class: "fl-backoff-band fl-backoff-won" });
-  mark(g, "path", "lost", { d: shapes("cross", side.lost.map(at), ctx.narrow ? 1.2 : 2), class: "fl-backoff-lost" });
+  mark(g, "path", "lost", { d: shapes("dot", side.lost.map(at), ctx.narrow ? 1.4 : 2.2), class: "fl-backoff-lost" });
   mark(g, "path", "won", { d: curve, class: "fl-backoff-curve fl-backoff-won" });
-  mark(g, "text", "lost-name", { x: left, y: SIDE.top - 7, class: "fl-strong fl-wrong fl-halo" }, `× ${words.lost}`);
-  mark(g, "text", "won-name", { x: (left + right) / 2, y: bottom - 6, "text-anchor": "middle", class: "fl-strong fl-good fl-halo" }, words.won);
-  const [from, to] = side.idle.map(x);
-  mark(g, "rect", "idle", { x: from + 5, y: SIDE.top + 4, width: Math.max(1, to - from - 10), height: bottom - SIDE.top - 8, fill: "none", "data-spot": `idle-${view.sides.indexOf(side)}` });
   // Both have the same scale, so that their loads can be compared.
   const most = Math.max(1, ...view.sides.flatMap((one) => one.load));
   const height = scale(0, most, 0, SIDE.load - 8);
@@ -44,11 +40,24 @@ function showCount(g, view, ctx, i) {
   const side = view.sides[i];
   const before = (writes) => writes.reduce((n, [, t]) => n + (t <= ctx.time), 0);
   const done = before(side.won);
-  const text = ctx.time >= side.finish_s ? ctx.say(ctx.words.total, { n: side.calls, time: ctx.number(side.finish_s, 2) })
-    : ctx.say(ctx.words.now, { done, clients: view.clients, n: done + before(side.lost) });
-  const y = topOf(ctx, i) + 15;
-  mark(g, "text", "name", { x: 0, y: y - extraLine(ctx), class: `fl-strong fl-halo fl-backoff-${"AB"[i]}` }, `${ctx.words.groups[i]}: ${side.name}`);
-  mark(g, "text", "count", { x: ctx.x.range[1] - 5, y, "text-anchor": "end", class: "fl-halo" }, text);
+  const { x, words } = ctx;
+  const finished = ctx.time >= side.finish_s - 1e-3;
+  let text = ctx.say(finished ? words.total : words.now, { done, clients: view.clients, n: finished ? side.calls : done + before(side.lost), time: ctx.number(side.finish_s, 2) });
+  if (ctx.simple && ["sooner", "through"].includes(ctx.asked())) text = finished ? ctx.say(words.done, { time: ctx.number(side.finish_s, 1) }) : `${words.won}: ${done}`;
+  const top = topOf(ctx, i);
+  const floor = top + SIDE.floor - (ctx.simple ? 0 : SIDE.load);
+  const end = Math.min(x(side.finish_s), x.range[1]);
+  const look = side.finish_s > view.sides[1 - i].finish_s ? "fl-wrong" : "fl-good";
+  mark(g, "text", "name", { x: 0, y: top + 15 - extraLine(ctx), class: ctx.narrow ? "fl-strong fl-halo" : "fl-big fl-halo" }, `${words.groups[i]}: ${side.name}`);
+  mark(g, "text", "count", { x: finished ? Math.min(Math.max(end, 590), x.range[1]) : x.range[1], y: top + 32 - extraLine(ctx), "text-anchor": "end", class: `fl-big fl-halo ${finished ? look : ""}` }, text);
+  mark(g, "path", "end", { d: finished ? shapes("dot", [[end, top + SIDE.top]], 6) : "", class: "fl-backoff-drawn fl-backoff-won" });
+  mark(g, "text", "lost", { x: x.range[0], y: top + SIDE.top - 7, class: "fl-strong fl-wrong fl-halo" }, `● ${words.lost}`);
+  mark(g, "text", "won", { x: Math.max(end - 8, 200), y: floor - 8, "text-anchor": "end", class: "fl-strong fl-good" }, finished ? words.won : "");
+  const [from, to] = side.idle.map(x);
+  const idle = mark(g, "g", "idle", { display: ctx.simple && ctx.time >= side.idle[1] ? null : "none" });
+  const label = ctx.say(words.idle, { n: ctx.number(1000 * (side.idle[1] - side.idle[0])) });
+  mark(idle, "rect", "gap", { x: from, y: top + SIDE.top, width: to - from, height: SIDE.floor - SIDE.top - 24, rx: 4, class: "fl-backoff-band", "data-spot": `idle-${i}` });
+  mark(idle, "text", "name", { x: Math.min(to + 8, ctx.width - widthOf(label, 600)), y: floor - 34, class: "fl-strong" }, label);
 }
 
 const showsDelays = (ctx) => !ctx.revealed || ctx.step?.delays;

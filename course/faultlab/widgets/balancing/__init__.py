@@ -254,8 +254,8 @@ class BalancingPanel(Panel):
 
 def who_gets_most() -> Json:
     return question(
-        _("One of eight workers, C, starts failing every request instantly. How much traffic does least connections "
-          "send to C, compared with a healthy worker?"),
+        _("The balancer picks the worker with the fewest requests in flight. Worker C starts failing every request "
+          "instantly. How much traffic does it get, compared with the others?"),
         [("least", _("Less traffic")), ("same", _("About the same")), ("most", _("More traffic"))],
         name="gets",
     )  # fmt: skip
@@ -296,8 +296,7 @@ def presets() -> list[Json]:
     )  # fmt: skip
     return [
         preset("fails", _("Instant errors"),
-               _("A worker that fails instantly never builds up a queue, so it looks idle and attracts more "
-                 "traffic. This is sinkholing.")),
+               _("A worker that fails instantly has no queue, so it looks idle and attracts traffic.")),
         preset("counts", _("Penalizing errors"),
                _("Counting errors as load makes a failing worker look busy. Under Explore, try an “Error penalty” "
                  "of 0."), counts,
@@ -337,6 +336,7 @@ def words() -> Json:
             "none": _("All workers healthy"),
             "slow": _("Worker C is slow"),
             "fails": _("C returns errors"),
+            "idle": _("Fails instantly, so it looks idle"),
             "still": _("C hangs"),
             "new": _("New worker I warms up"),
         },
@@ -364,12 +364,14 @@ def _guide(workers: Sequence[Json], setting: Setting, rule: Json) -> list[Step]:
     own = queues.pop(name)
     mean = text_number(sum(queues.values()) / len(queues), 1)
     text = _("Requests in flight: {n} on {name}, and {mean} on average on the others.", n=own, name=name, mean=mean)
+    got = {one["name"]: one["got"] for one in workers}
+    share = _("During the fault, {name} gets {n} of the {all} requests.", name=name, n=got[name], all=sum(got.values()))
     # These scenarios ask about latency, so they end by comparing the algorithms.
     compare = setting.trouble in ("none", "slow")
     return [
         step(_("{time} s: {what}", time=from_s, what=words()["troubles"][setting.trouble]) + ".", from_s),
         step(text, busiest * STEP_S, spot=name, key=True, travel_ms=5000),
-        step(in_words(rule), to_s, compare=compare, travel_ms=1000 if compare else 5000),
+        step(in_words(rule) if compare else share, to_s, compare=compare, travel_ms=1000 if compare else 5000),
     ]
 
 

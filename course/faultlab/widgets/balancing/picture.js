@@ -1,7 +1,7 @@
 // A load balancer and its workers' queues. The second view has every algorithm's latency, and the queues as a heat map over time.
 
 import { drawShape } from "../kit/_cluster/view.js";
-import { axisX, draggableStretch, fitting, hatch, legend, logScale, makePressable, mark, marks, round, shapes, widthOf } from "../kit/drawing.js";
+import { axisX, clamp, draggableStretch, fitting, hatch, legend, logScale, makePressable, mark, marks, round, shapes, widthOf } from "../kit/drawing.js";
 
 // `gap` holds the rules' axis and the fault. On a phone, names go above the marks, which move down by `drop`.
 const WIDE = { top: 24, step: 19, drop: 0, gap: 60, left: 170, right: 80 };
@@ -125,9 +125,8 @@ const run = {
   },
 };
 
-const CLUSTER = { balancer: 44, workers: 182, queue: 280, height: 334 };
+const CLUSTER = { balancer: 46, workers: 142, queue: 214, bars: 356, height: 362 };
 const TRAVEL_S = 0.8;
-const QUEUE_SHOWN_MAX = 9;
 const centered = (g, key, text, x, y, look) => mark(g, "text", key, { x: round(x), y, "text-anchor": "middle", class: look }, text);
 
 function showWorker(g, view, ctx, { name, open, arrivals }, i) {
@@ -144,13 +143,14 @@ function showWorker(g, view, ctx, { name, open, arrivals }, i) {
   mark(g, "path", "wire", { d: `M${along(0)}L${along(1)}`, "stroke-width": round(thickness), class: `fl-balancing-flow fl-hue-${troubled ? "failed" : 1}` });
   mark(g, "path", "requests", { d: shapes("dot", flying, cell / 3), class: "fl-balancing-level4 fl-answer" });
   drawShape(mark(g, "g", "node", { transform: `translate(${along(0)})`, "data-spot": name }), { text: name, hue: troubled ? "failed" : 1 }, radius);
-  const fault = troubled ? words.troubles[view.trouble[0]] : "";
-  centered(g, "fault", fault, Math.min(x, width - widthOf(fault, 600) / 2), CLUSTER.workers - radius - 10, "fl-strong fl-wrong fl-halo");
-  centered(g, "received", ctx.revealed ? received : "?", x, CLUSTER.workers + 66, `fl-balancing-count${troubled ? " fl-wrong" : ""}`);
   const count = open[Math.min(open.length - 1, Math.floor(time / view.step_s))];
-  const queue = Array.from({ length: Math.min(count, QUEUE_SHOWN_MAX) }, (_, n) => [x + (n % 3 - 1) * cell, CLUSTER.queue + 6 + Math.floor(n / 3) * cell]);
-  mark(g, "path", "queue", { d: shapes("dot", queue, cell * 0.4), class: "fl-balancing-level4" });
-  centered(g, "more", count > QUEUE_SHOWN_MAX ? `+${count - QUEUE_SHOWN_MAX}` : "", x, CLUSTER.queue + 3 * cell + 12);
+  const look = `fl-big ${troubled ? "fl-wrong" : ""}`;
+  const height = 66 * received / Math.max(1, ...view.workers.map(({ got }) => got));
+  const idle = troubled && ctx.revealed && view.trouble[0] === "fails" && !count && !ctx.params.failure_s;
+  centered(g, "open", ctx.revealed || !troubled ? count : "?", x, CLUSTER.queue, look);
+  centered(g, "fault", troubled ? words.troubles[idle ? "idle" : view.trouble[0]] : "", clamp(x, 140, width - 120), CLUSTER.queue + 20, look);
+  mark(g, "rect", "bar", { x: x - radius, y: CLUSTER.bars - height, width: 2 * radius, height, rx: 6, class: `fl-balancing-flow fl-hue-${troubled ? "failed" : 1}`, "stroke-width": 0 });
+  centered(g, "received", ctx.revealed ? received : "?", x, CLUSTER.bars - height - 6, look);
 }
 
 function showCluster(g, view, ctx) {
@@ -159,8 +159,8 @@ function showCluster(g, view, ctx) {
   marks(g, "workers", view.workers, (worker) => worker.name, (one, worker, i) => showWorker(one, view, ctx, worker, i));
   drawShape(mark(g, "g", "balancer", { transform: `translate(${width / 2} ${CLUSTER.balancer})` }), {}, 20);
   centered(g, "name", fitting(`${words.balancer}: ${name}`, width, 600), width / 2, 14, "fl-strong");
-  mark(g, "text", "received", { x: 0, y: CLUSTER.workers + 44, class: "fl-soft" }, view.trouble[0] === "none" ? words.got[0] : words.got.join(" "));
-  mark(g, "text", "queues", { x: 0, y: CLUSTER.queue - 8, class: "fl-soft" }, words.in_flight);
+  mark(g, "text", "received", { x: 0, y: CLUSTER.bars - 90, class: "fl-node-title" }, view.trouble[0] === "none" ? words.got[0] : words.got.join(" "));
+  mark(g, "text", "queues", { x: 0, y: CLUSTER.queue - 22, class: "fl-node-title" }, words.in_flight);
 }
 
 const workers = {

@@ -249,10 +249,7 @@ class BreakerPanel(Panel):
             preset(
                 "outage",
                 _("Service outage"),
-                _(
-                    "An open breaker rejects calls without sending them. After the recovery time, it lets one through "
-                    "to test the service."
-                ),
+                _("An open breaker shields the service until a probe (◆) shows that it's back."),
                 question=self._how_many_reach(),
             ),
             preset(
@@ -327,10 +324,7 @@ class BreakerPanel(Panel):
             preset(
                 "short",
                 _("Short recovery time"),
-                _(
-                    "Each diamond is a probe. Frequent probes cost a few failed calls, but they detect the recovery "
-                    "sooner."
-                ),
+                _("Frequent probes (◆) cost a few errors, but they detect the recovery sooner."),
                 question=self._who_serves_more(),
                 outage_start_s=10,
                 outage_s=38,
@@ -347,11 +341,11 @@ class BreakerPanel(Panel):
 
     @staticmethod
     def _how_many_reach() -> dict[str, Any]:
-        options = [("none", _("None of them")), ("few", _("Some of them")), ("all", _("All of them"))]
+        options = [("none", _("None of them")), ("few", "1–10"), ("most", "11–19"), ("all", _("All of them"))]
         return question(
             _(
-                "A client calls a service through circuit breaker A. The service goes down for a while. How many of "
-                "the calls made during the outage reach the service?"
+                "A client makes one call per second through a circuit breaker. The service goes down for 20 s. How "
+                "many of those 20 calls reach it?"
             ),
             options,
             name="reach",
@@ -362,8 +356,8 @@ class BreakerPanel(Panel):
         options = [("A", _("Breaker A")), ("B", _("Breaker B")), ("same", _("It's a tie"))]
         return question(
             _(
-                "Breakers A and B get the same calls, and the service goes down for a while. Which "
-                "breaker lets more calls succeed over the whole run?"
+                "A service goes down. Each breaker opens, waits for the time shown below, and then tries one call. "
+                "Which breaker lets more calls succeed overall?"
             ),
             options,
             name="serves",
@@ -378,6 +372,11 @@ class BreakerPanel(Panel):
             "client": _("Client"),
             "rejected": _("rejected calls"),
             "totals": {"s": _("Successes"), "f": _("Errors"), "c": "404", "r": _("Rejections")},
+            "up": _("Service is up"),
+            "error_rate": _("{share}% error rate"),
+            "trips": _("Breaker trips"),
+            "lost": _("{n} rejected needlessly"),
+            "reached": _("{n} of {all} reached the service"),
             "outage": _("Outage"),
             "outage_start": _("Outage start"),
             "outage_end": _("Outage end"),
@@ -494,6 +493,8 @@ class BreakerPanel(Panel):
         ]
         reached = sum(kind != "r" for kind in meanwhile)
         reach = "none" if not reached else "all" if reached == len(meanwhile) else "few"
+        if 10 < reached < len(meanwhile):
+            reach = "most"
         why_opens = " ".join(_openings(lane) for lane in lanes)
         if opens == "neither":
             why_opens = _("No breaker opened at any point in the run.")
@@ -503,16 +504,7 @@ class BreakerPanel(Panel):
             "reach": outcome(reach, _reached(reached, len(meanwhile))),
             "serves": outcome(
                 "same" if more == 0 else "A" if more > 0 else "B",
-                ngettext(
-                    "{n} call succeeded through A and {b} through B. "
-                    "Of the calls that would have succeeded, A rejected {lost_a} and B rejected {lost_b}.",
-                    "{n} calls succeeded through A and {b} through B. "
-                    "Of the calls that would have succeeded, A rejected {lost_a} and B rejected {lost_b}.",
-                    a["succeeded"],
-                    b=b["succeeded"],
-                    lost_a=a["lost"],
-                    lost_b=b["lost"],
-                ),
+                _("Successful calls: {a} through breaker A and {b} through B.", a=a["succeeded"], b=b["succeeded"]),
             ),
         }
 
@@ -549,6 +541,9 @@ def _guide(lanes: Sequence[Mapping[str, Any]], other: str) -> list[Step]:
         if lane["broken"] or not lane["counts"]["opened"]:
             steps.append(step(_notice(lane) or _openings(lane), lane["end_s"], lane=index))
     steps.sort(key=lambda one: one["at"])
+    if len(steps) > 2 and steps[0]["at"] == steps[1]["at"] and other != "mine":
+        text = _("At {t} s, both breakers have counted too many failures, so they open.")
+        steps[:2] = [steps[0] | {"text": text.format(t=text_number(steps[0]["at"], 1))}]
     if other != "mine" and len(steps) < 5:
         text = _("The breaker starts out closed: it lets calls through and counts the failures.")
         steps.insert(0, step(text, 0.9 * min(steps[0]["at"], 20), spot=model.CLOSED))
@@ -561,13 +556,7 @@ def _openings(lane: Mapping[str, Any]) -> str:
         return _("Run {name} has no breaker.", name=name)
     if not counts["opened"]:
         return _("Breaker {name} never opened.", name=name)
-    return ngettext(
-        "Breaker {name} opened {n} time and rejected {share}% of the calls.",
-        "Breaker {name} opened {n} times and rejected {share}% of the calls.",
-        counts["opened"],
-        name=name,
-        share=round(100 * counts["rejected"] / max(1, len(lane["outcomes"]))),
-    )
+    return ngettext("Breaker {name} opened {n} time.", "Breaker {name} opened {n} times.", counts["opened"], name=name)
 
 
 def _reached(reached: int, total: int) -> str:
@@ -577,14 +566,7 @@ def _reached(reached: int, total: int) -> str:
         return _("Breaker A was already open, so none of the calls made during the outage reached the service.")
     if reached == total:
         return _("Breaker A didn't reject any calls during the outage, so they all reached the service.")
-    return ngettext(
-        "Breaker A hit its failure threshold and opened, "
-        "so only {n} call out of {total} reached the service during the outage.",
-        "Breaker A hit its failure threshold and opened, "
-        "so only {n} calls out of {total} reached the service during the outage.",
-        reached,
-        total=total,
-    )
+    return _("The breaker opened, so only {n} of the {total} calls reached the service.", n=reached, total=total)
 
 
 def window_rule(threshold: int, window_s: float, recovery_s: float) -> dict[str, Any]:

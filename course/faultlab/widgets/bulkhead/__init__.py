@@ -25,7 +25,7 @@ from statistics import fmean, stdev
 from typing import Any
 
 from faultlab._compat import old_parameter, old_signature
-from faultlab.i18n import _, ngettext, number
+from faultlab.i18n import _, ngettext, number, plural_forms
 from faultlab.models.bulkhead import (
     SERVED,
     Design,
@@ -283,6 +283,7 @@ def lane(one: Run) -> dict[str, Json]:
         "name": one.name,
         "pools": pools,
         "lost": [lost[kind] for kind in CLASSES],
+        "first_lost_s": first_lost_s(one, API),
         "api": [api.arrived - api.served, api.arrived],
     }
 
@@ -442,8 +443,9 @@ def _guide(params: Mapping[str, Json], lanes: list[dict[str, Json]]) -> list[Ste
             steps.append(step(text, first[0] * STEP_S, spot=f"full-{one['key']}"))
     steps.sort(key=lambda one: one["at"])
     steps[-1]["key"] = True
-    errors = "; ".join(f"{number(sum(one['lost'][0][:last]))} ({one['name'].lower()})" for one in lanes)
-    return [*steps, step(_("API requests that have failed by {t} s: {errors}.", t=number(end_s), errors=errors), end_s)]
+    failing = ", ".join(one["name"].lower() for one in lanes if any(one["lost"][0][:last]))
+    text = _("API requests aren't served in time, so they fail ({designs}).", designs=failing)
+    return [*steps, step(text if failing else _("No API requests have failed so far."), end_s)]
 
 
 def rest_s(params: Mapping[str, Json]) -> float:
@@ -599,10 +601,7 @@ def presets() -> list[dict[str, Json]]:
         preset(
             "hang",
             _("Database hang"),
-            _(
-                "Hung reports (orange) gradually take over the shared pool. With dedicated pools, they can only fill "
-                "their own."
-            ),
+            _("Stuck reports take every shared thread. With dedicated pools, they fill only their own."),
         ),
         preset(
             "short",
@@ -695,16 +694,7 @@ def _first_loss(params: Mapping[str, Json], shared: Run) -> dict[str, str]:
         )
         return outcome("soon", text)
     came = "soon" if after_s < 3 else "later" if after_s <= 12 else "late"
-    free = round(shared.result.pools["shared"].threads - offered_load(CLASSES, scenario_of(params)))
-    text = ngettext(
-        "At {rate} per second, hung reports used up about {n} spare thread and then filled the queue. "
-        "The first API request failed {after} s into the hang.",
-        "At {rate} per second, hung reports used up about {n} spare threads and then filled the queue. "
-        "The first API request failed {after} s into the hang.",
-        max(0, free),
-        after=number(after_s, 1),
-        rate=number(params["reports_rate"], 1),
-    )
+    text = _("In the shared pool, the first API request failed {after} s into the hang.", after=number(after_s, 1))
     return outcome(came, text)
 
 
@@ -774,6 +764,9 @@ def words() -> dict[str, Json]:
         "lost": _("Errors"),
         "per_second": _("{n}/s"),
         "api_lost": _("API errors: {lost} of {all}"),
+        "stuck": _("Stuck reports"),
+        "fails_after": _("API starts failing {n} s into the hang"),
+        "size": plural_forms("{n} thread", "{n} threads"),
         "so_far": _("API errors so far: {lost}"),
         "database": _("Reporting database"),
         "busy": _("Average busy threads"),

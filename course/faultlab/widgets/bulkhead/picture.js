@@ -206,16 +206,16 @@ const run = {
 // ---- the pools at one moment, with a square for each thread
 
 function gridOf(width, view, ctx) {
-  const lanes = view.lanes.filter((lane) => view.shown.includes(lane.key));
-  const columns = Math.max(ctx.narrow ? 25 : 10, Math.ceil(Math.sqrt(view.lanes.at(-1).pools[0].threads)));
-  const room = ctx.narrow ? width - 12 : width / 2 - 116;
-  const cell = Math.min(28, room / columns);
+  const lanes = view.lanes.filter((lane) => view.shown.includes(lane.key)).reverse();
+  const columns = Math.max(ctx.narrow ? 20 : 10, Math.ceil(Math.sqrt(view.lanes.at(-1).pools[0].threads)));
+  const room = ctx.narrow ? width - 12 : width / 2 - 150;
+  const cell = Math.min(ctx.narrow ? 14 : 28, room / columns);
   let y = 36;
   return lanes.map((lane, i) => {
     const top = ctx.narrow ? y : 36;
-    y = top + 40;
+    y = top + 44;
     const boxes = lane.pools.map((pool) => {
-      const box = { pool, top: y + (ctx.narrow ? 26 : 8), height: Math.ceil(pool.threads / columns) * cell };
+      const box = { pool, top: y + (ctx.narrow ? 22 : 10), height: Math.ceil(pool.threads / columns) * cell };
       y = box.top + box.height + (ctx.narrow ? 6 : 14);
       return box;
     });
@@ -223,21 +223,28 @@ function gridOf(width, view, ctx) {
   });
 }
 
-function showThreads(g, ctx, { lane, columns, cell, left }, { pool, top, height }, at) {
+function showThreads(g, ctx, { lane, columns, cell, left }, { pool, top, height }, at, down) {
   const { words } = ctx;
   const holders = pool.classes.flatMap((kind, i) => Array(pool.busy[i][at]).fill(KINDS[kind])).reverse();
-  const squares = Array.from({ length: pool.threads }, (_, n) => rectangle(left + (n % columns) * cell + 1.5, top + Math.floor(n / columns) * cell + 1.5, cell - 3, cell - 3));
+  const squares = Array.from({ length: pool.threads }, (_, n) => rectangle(left + (n % columns) * cell + cell / 4, top + Math.floor(n / columns) * cell + cell / 4, cell / 2, cell / 2));
   const spot = holders.length >= pool.threads ? `full-${lane.key}` : null;
-  mark(g, "rect", "wall", { x: left - 2, y: top - 2, width: Math.min(columns, pool.threads) * cell + 4, height: height + 4, rx: 4, class: "fl-bulkhead-wall", "data-spot": spot });
-  for (const kind of ["slots", ...KINDS]) textured(ctx, g, kind, kind, squares.filter((_square, n) => (holders[n] ?? "slots") === kind).join(""));
-  const labels = pool.classes.map((kind, i) => [KINDS[kind], `${words.classes[kind]} ${pool.busy[i][at]}`]);
-  if (pool.waiting[at]) labels.push(["queue", `${words.waiting} ${pool.waiting[at]}`]);
-  let [x, y] = ctx.narrow ? [left, top - 11] : [left + columns * cell + 12, top + 14];
+  mark(g, "rect", "wall", { x: left - 2, y: top - 2, width: Math.min(columns, pool.threads) * cell + 4, height: height + 4, rx: 7, class: "fl-bulkhead-wall", "data-spot": spot });
+  const hueOf = (kind) => `fl-hue-${{ api: 1, reports: down ? "failed" : 0 }[kind] ?? 0}`;
+  for (const kind of ["slots", ...KINDS]) {
+    const d = squares.filter((_square, n) => (holders[n] ?? "slots") === kind).join("");
+    mark(g, "path", kind, { d, "stroke-width": round(cell / 3), class: `fl-bulkhead-square ${kind === "slots" ? "" : hueOf(kind)}` });
+  }
+  const nameOf = (kind) => (down && KINDS[kind] === "reports" ? words.stuck : words.classes[kind]);
+  const labels = pool.classes.map((kind, i) => [KINDS[kind], `${nameOf(kind)}: ${pool.busy[i][at]}`]).filter(([kind], i) => kind !== "admin" || i === 0);
+  if (pool.waiting[at]) labels.push(["queue", `${words.waiting}: ${pool.waiting[at]}`]);
+  let [x, y] = ctx.narrow ? [left, top - 8] : [left + columns * cell + 12, top + 14];
   marks(g, "labels", labels, ([kind]) => kind, (one, [kind, text]) => {
-    mark(one, "text", "text", { x, y, class: "fl-strong", "data-workload": kind }, text);
-    if (ctx.narrow) x += widthOf(text, 600) + 10;
-    else y += 16;
+    mark(one, "text", "text", { x, y, class: `fl-node-title ${hueOf(kind)}`, "data-workload": kind }, text);
+    if (ctx.narrow) x += widthOf(text, 600, 13) + 10;
+    else y += 20;
   });
+  const queue = Array.from({ length: ctx.narrow ? 0 : pool.waiting[at] }, (_, n) => [x + 3 + (n % 17) * 7, y - 10 + Math.floor(n / 17) * 7]);
+  mark(g, "path", "queue", { d: shapes("dot", queue.filter(([, py]) => py < top + height + 12), 2.6), class: "fl-bulkhead-mixed" });
 }
 
 const snapshot = {
@@ -250,15 +257,17 @@ const snapshot = {
     const time = ctx.revealed ? ctx.time : before;
     const at = Math.floor(time / view.step_s + 1e-9);
     const down = time >= params.hang_start_s && time < params.hang_start_s + params.hang_s;
-    drawShape(mark(ctx.svg, "g", "database", { transform: "translate(20 18)", "data-spot": "database" }), { shape: "database", hue: 3, down }, 12);
-    mark(ctx.svg, "text", "state", { x: 42, y: 22, class: down ? "fl-strong fl-wrong" : null }, down ? words.hang : words.database);
-    mark(ctx.svg, "text", "clock", { x: ctx.width, y: 22, "text-anchor": "end", class: "fl-soft" }, ctx.say(words.seconds, { n: ctx.number(time) }));
+    drawShape(mark(ctx.svg, "g", "database", { transform: "translate(20 18)", "data-spot": "database" }), { shape: "database", hue: 1, down }, 12);
+    const state = down ? `${words.hang}: ${ctx.say(words.seconds, { n: ctx.number(time - params.hang_start_s) })}` : words.database;
+    mark(ctx.svg, "text", "state", { x: 42, y: 22, class: `fl-node-title ${down ? "fl-wrong" : ""}` }, state);
     marks(ctx.svg, "designs", gridOf(ctx.width, view, ctx), ({ lane }) => lane.key, (g, grid) => {
       const { lane, left, top } = grid;
       const lost = sum(lane.lost[0].slice(0, at));
-      mark(g, "text", "name", { x: left, y: top + 18, class: "fl-node-title" }, lane.name);
-      mark(g, "text", "errors", { x: left, y: top + 35, class: `fl-strong fl-answer ${lost ? "fl-wrong" : "fl-good"}` }, ctx.say(words.so_far, { lost: ctx.number(lost) }));
-      marks(g, "pools", grid.boxes, (_box, i) => i, (one, box) => showThreads(one, ctx, grid, box, at));
+      const after = lane.first_lost_s - params.hang_start_s;
+      const errors = lost && down && after >= 0 && ctx.asked() === "main" ? words.fails_after : words.so_far;
+      mark(g, "text", "name", { x: left, y: top + 20, class: "fl-big" }, `${lane.name}: ${ctx.say(words.size, { n: sum(lane.pools.map((pool) => pool.threads)) })}`);
+      mark(g, "text", "errors", { x: left, y: top + 40, class: `fl-big fl-answer ${lost ? "fl-wrong" : "fl-good"}` }, ctx.say(errors, { lost: ctx.number(lost), n: ctx.number(after, 1) }));
+      marks(g, "pools", grid.boxes, (_box, i) => i, (one, box) => showThreads(one, ctx, grid, box, at, down));
     });
   },
 };

@@ -192,6 +192,7 @@ def lane_of(params: Mapping[str, Any], lane: str) -> dict[str, Any]:
         "first": [sent - again for sent, again in zip(run.sent, run.retries, strict=True)],
         "retries": run.retries,
         "good": run.good,
+        "failed": run.failed,
         "queue": run.queue,
         "open": open_count(run, clients),
         "ribbon": ribbons(run, clients),
@@ -341,10 +342,7 @@ class StackPanel(Panel):
             preset(
                 "storm",
                 _("Plain retries"),
-                _(
-                    "Retries keep the load on B above the service's capacity (the dashed line) long after the "
-                    "slowdown ends."
-                ),
+                _("Overload causes timeouts, timeouts cause retries, and retries keep up the overload."),
             ),
             preset(
                 "budget",
@@ -366,7 +364,7 @@ class StackPanel(Panel):
             preset(
                 "breaker",
                 _("Circuit breaker"),
-                _("While B's breakers are open, the load drops and the queue drains. Each diamond marks a probe."),
+                _("While B's breakers are open, the load drops and the service catches up."),
                 question=self._which_back(
                     _(
                         "A service slows down for 10 s. Both systems retry, but only B has circuit breakers. "
@@ -379,14 +377,11 @@ class StackPanel(Panel):
             preset(
                 "jitter",
                 _("Retries with jitter"),
-                _(
-                    "Jitter changes when the retries arrive, but there are just as many of them, so the service stays "
-                    "overloaded."
-                ),
+                _("Jitter moves the retries around, but there are just as many of them."),
                 question=self._which_back(
                     _(
-                        "A service slows down for 10 s. Both systems retry, but only B adds jitter. "
-                        "Which system recovers on its own?"
+                        "A service slows down for 10 s. Both systems retry, but only B adds jitter (random delays "
+                        "between attempts). Which system recovers on its own?"
                     )
                 ),
                 order_a="retry",
@@ -510,6 +505,8 @@ class StackPanel(Panel):
             "first": _("First attempts"),
             "retries": _("Retries"),
             "good": _("Successes"),
+            "working": _("Requests succeed"),
+            "failing": _("Requests fail"),
             "queue": _("Queue"),
             "failures": _("Errors"),
             "breakers": _("Tripped"),
@@ -573,11 +570,15 @@ def _guide(lanes: Sequence[Mapping[str, Any]], from_s: float, to_s: float) -> li
         if since < until:
             a, b = (sum(lane["first"][since:until] + lane["retries"][since:until]) / (until - since) for lane in lanes)
             text = caption.format(a=round(a), b=round(b), most=round(WORKERS / SERVICE_S))
-            steps.append(step(text, until, key=since == start, spot="fault" if since == start else ""))
-    a, b = (lane["facts"]["wasted"] for lane in lanes)
-    if max(a, b) > lanes[0]["facts"]["demand"] / 10:
-        text = _("Requests wait in the queue until their clients give up, wasting responses: {a} in A and {b} in B.")
-        steps.append(step(text.format(a=text_number(a), b=text_number(b)), DURATION_S, spot="queue"))
+            callouts = [[_("{n} req/s", n=round(rate)), ""] for rate in (a, b)]
+            spot = "fault" if since == start else ""
+            steps.append(step(text, until, key=since == start, spot=spot, callouts=callouts))
+    if end < DURATION_S:
+        for callout, lane in zip(steps[-1]["callouts"], lanes, strict=True):
+            verdict, look = _("recovers"), "fl-good"
+            if lane["facts"]["back_s"] is None:
+                verdict, look = _("doesn't recover"), "fl-wrong"
+            callout[:] = f"{callout[0]}: {verdict}", look
     return steps
 
 
@@ -608,27 +609,13 @@ def answers(lanes: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
     which = {(False, False): "neither", (True, False): "A", (False, True): "B", (True, True): "both"}[back]
     at_once = b["back_s"] is not None and b["back_s"] - b["after_s"] <= AT_ONCE_S
     both = " ".join(recovery(lane) for lane in lanes)
-    failed = ngettext(
-        "Out of {n} request, {a} failed in system A and {b} in system B.",
-        "Out of {n} requests, {a} failed in system A and {b} in system B.",
-        a["demand"],
-        a=a["failed"],
-        b=b["failed"],
-    )
-    served = ngettext(
-        "Out of {n} request, {a} succeeded in system A and {b} in system B.",
-        "Out of {n} requests, {a} succeeded in system A and {b} in system B.",
-        a["demand"],
-        a=a["good"],
-        b=b["good"],
-    )
-    when = recovery(lanes[1])
-    if not back[1]:
-        factor = text_number(b["after_sent"] / max(1, b["after_demand"]), 1)
-        when += " " + _("Its clients were making {factor} attempts per request.", factor=factor)
+    failed = _("Failed requests: {a} in system A and {b} in system B.", a=a["failed"], b=b["failed"])
+    served = _("Successful requests: {a} in system A and {b} in system B.", a=a["good"], b=b["good"])
+    if which == "neither":
+        both = _("Neither system recovered after the fault ended.")
     opens = [_opening(lane) for lane in lanes]
     return {
-        "back": outcome("never" if not back[1] else "once" if at_once else "later", when),
+        "back": outcome("never" if not back[1] else "once" if at_once else "later", recovery(lanes[1])),
         "which": outcome(which, both),
         "fails": outcome(_less(a["failed"], b["failed"], a["demand"]), failed),
         "serves": outcome(_less(b["good"], a["good"], a["demand"]), served),

@@ -309,7 +309,7 @@ class TimeoutsPanel(Panel):
             preset(
                 "chain",
                 _("Your chain"),
-                _("Hatched bars show wasted work, which continues after an upstream layer has timed out."),
+                _("Any work that continues after an upstream layer has timed out is wasted."),
             ),
             preset(
                 "deadline",
@@ -404,7 +404,7 @@ class TimeoutsPanel(Panel):
         values = {"name": self.level_names[-1], "work": seconds(tree.work_s), "wasted": seconds(tree.wasted_s)}
         if tree.wasted_s > 1e-9:
             return _(
-                "The “{name}” layer worked for {work} s, including {wasted} s after an upstream layer had timed out.",
+                "“{name}” did {wasted} s of work that nobody was waiting for.",
                 **values,
             )
         return _("The “{name}” layer worked for {work} s, and none of that work was wasted.", **values)
@@ -509,6 +509,10 @@ def _words() -> dict[str, Any]:
         "deadline": _("request deadline"),
         "drag": _("Timeout: {name}"),
         "answered": _("Success"),
+        "waiting": _("Waiting"),
+        "working": _("Working"),
+        "attempt": _("Try {n}"),
+        "gives_up": _("Gives up at {n} s"),
         "gave_up": _("Timeout"),
         "error": _("Error"),
         "orphaned": _("Wasted work"),
@@ -578,10 +582,7 @@ def _usual_presets() -> list[dict[str, Any]]:
         preset(
             "three",
             _("Retries in one layer"),
-            _(
-                "One attempt fits within the load balancer's timeout, but three attempts plus the delays between "
-                "them don't."
-            ),
+            _("One attempt fits within the load balancer's timeout, but three don't."),
             question=_how_long(three, "main"),
             retrier="application",
             attempts=3,

@@ -5,9 +5,9 @@ import {
   axisX, axisY, clamp, cover, draggable, fitting, grip, hatch, inLines, line, logScale, mark, marks, paragraph, round, scale, SHAPES, shapes, ticks, widthOf,
 } from "../kit/drawing.js";
 
-const LEFT = 120;
+const LEFT = 132;
 const RIGHT = 14;
-const TREE = { row: 31, words: 17, bracket: 22, legend: 38, marked: 5 };
+const TREE = { row: 31, words: 17, bracket: 27, legend: 38, marked: 5 };
 const TAIL = { above: 70, histogram: 66, gap: 24, strip: 38, axis: 20 };
 // On a phone, each row of the tree has an extra line for its name, the legend and the histogram's title wrap, and the cost
 // of a hung call goes under the chart.
@@ -38,7 +38,7 @@ const extra = (ctx, part) => (ctx.narrow ? NARROW[part] : 0);
 
 function treeFrame(view, ctx, row = TREE.row + extra(ctx, "name")) {
   // While a timeout is dragged the axis stays as it is: otherwise it would run away under the pointer.
-  if (!ctx.held || !ctx.end) ctx.end = view.end_s;
+  if (!ctx.held || !ctx.end) ctx.end = ctx.simple ? 1.02 * Math.max(...view.spans.map((span) => span[3])) : view.end_s;
   const [right, bottom] = [ctx.width - RIGHT, view.levels.length * row];
   // Until the prediction, the names stay on the left, beside the bars.
   const stacked = ctx.narrow && ctx.revealed;
@@ -64,14 +64,14 @@ function lanesOf(spans) {
 function drawTree(svg, view, ctx, frame) {
   const { x, right, stacked, row, bottom, axis } = frame;
   marks(svg, "levels", view.levels, (_level, depth) => depth, (g, level, depth) => {
-    const top = depth * row;
-    mark(g, "path", "rule", { d: `M0 ${top + 0.5}H${right}`, class: "fl-timeouts-rule" });
-    mark(g, "text", "name", { x: 0, y: top + 13, class: "fl-strong" }, stacked ? "" : fitting(level.name, LEFT - 6, 600));
-    mark(g, "text", "given", { x: 0, y: top + 27, class: "fl-soft" }, stacked ? "" : seconds(ctx, level.timeout_s) + attemptsOf(level));
+    const middle = ctx.simple ? frame.barOf(depth) + frame.bar / 2 : depth * row + 15;
+    const given = ctx.say(ctx.words.timeout, { n: ctx.number(level.timeout_s, 2) }) + attemptsOf(level);
+    mark(g, "text", "name", { x: 0, y: middle - 3, class: "fl-strong" }, stacked ? "" : fitting(level.name, LEFT - 6, 600));
+    mark(g, "text", "given", { x: 0, y: middle + 12, class: "fl-soft" }, stacked ? "" : given);
   });
   const answer = mark(svg, "g", "calls", { class: "fl-answer" });
   const shown = ticks(0, ctx.end, 6);
-  axisX(answer, "axis", x, { y: axis, values: shown, format: (v) => (v === shown.at(-1) ? seconds(ctx, v) : ctx.number(v, 2)), grid: axis });
+  axisX(answer, "axis", x, { y: axis, values: shown, format: (v) => (v === shown.at(-1) ? seconds(ctx, v) : ctx.number(v, 2)), grid: ctx.simple ? 0 : axis });
   const deadline = ctx.params.propagate ? round(Math.min(x(view.levels[0].timeout_s), right)) : null;
   mark(answer, "path", "deadline", { d: deadline ? `M${deadline} ${row}V${bottom}` : "", class: "fl-timeouts-deadline" });
   // Each step uncovers the calls up to its own moment.
@@ -86,42 +86,31 @@ function drawTree(svg, view, ctx, frame) {
   drawLegend(mark(answer, "g", "key", { display: ctx.simple ? "none" : null }), ctx, axis + TREE.legend);
   const budget = scale(0, Math.max(...view.levels.map((level) => level.timeout_s)), 0, right - LEFT);
   marks(svg, "budgets", ctx.revealed ? [] : view.levels, (_level, depth) => depth, (g, level, depth) =>
-    mark(g, "rect", "bar", { x: LEFT, y: depth * row + 6, width: budget(level.timeout_s), height: row / 2, rx: 4, class: "fl-timeouts-budget" }));
+    mark(g, "rect", "bar", { x: LEFT, y: frame.barOf(depth), width: budget(level.timeout_s), height: frame.bar, rx: 6, class: "fl-timeouts-budget" }));
 }
 
 function drawSpans(parent, view, ctx, { x, right, bar, barOf }) {
   const lanes = lanesOf(view.spans);
   const most = view.levels.map((_, depth) => 1 + Math.max(0, ...lanes.filter((_lane, i) => view.spans[i][0] === depth)));
   const ends = { a: [], t: [], f: [] };
-  const unheard = [];
   const labels = [];
-  let [waited, orphans, calls, replies] = ["", "", "", ""];
-  view.spans.forEach(([depth, , start, end, outcome, alone], i) => {
+  const bars = [];
+  view.spans.forEach(([depth, attempt, start, end, outcome, alone], i) => {
     const height = bar / most[depth];
     const [y, tall] = [round(barOf(depth) + lanes[i] * height), round(Math.max(1.2, height - (most[depth] > 1 ? 1 : 0)))];
     const [from, to] = [Math.min(x(start), right), Math.min(x(end), right)];
     const heard = Math.min(alone === null ? to : x(alone), right);
-    if (heard > from) waited += `M${round(from)} ${y}H${round(heard)}v${tall}H${round(from)}z`;
-    if (to > heard) orphans += `M${round(heard)} ${y}H${round(to)}v${tall}H${round(heard)}z`;
-    const label = { a: ctx.words.answered, t: ctx.words.gave_up, f: ctx.words.error }[outcome];
-    if (end <= (ctx.step?.until ?? end) && tall > 14 && to - from > widthOf(label) + 14) labels.push([label, to - 9, y + tall / 2 + 4]);
-    if (height < TREE.marked) return;
+    const name = ctx.words[depth === view.levels.length - 1 ? "working" : "waiting"];
+    const label = view.levels[depth].attempts > 1 ? ctx.say(ctx.words.attempt, { n: attempt }) : name;
+    for (const [left, width, look, text] of [[from, heard - from, "bar", label], [heard, to - heard, "orphan", ""]]) {
+      if (width > 0) bars.push({ x: round(left), y, width: round(Math.max(1, width - 1)), height: tall, rx: 6, class: `fl-timeouts-${look}` });
+      if (tall > 14 && Math.min(width, x(ctx.step?.until ?? end) - left) > widthOf(text) + 4) labels.push([text, left + Math.min(10, (width - widthOf(text)) / 2), y + tall / 2 + 4]);
+    }
+    if (ctx.simple || height < TREE.marked) return;
     if (x(end) <= right) ends[outcome].push([to, y + tall / 2, clamp(tall / 2.6, 2, 4)]);
-    if (depth === 0) return;
-    const above = barOf(depth - 1) + bar;
-    calls += `M${round(from)} ${above}V${y}`;
-    if (x(end) > right) return;
-    // A reply goes up dashed; one that nobody waits for ends on the way.
-    if (to > heard) unheard.push([to, y - 6]);
-    replies += `M${round(to)} ${y}V${to > heard ? y - 6 : above}`;
   });
-  mark(parent, "path", "waited", { d: waited, class: "fl-timeouts-bar" });
-  mark(parent, "path", "orphan-ground", { d: orphans, class: "fl-timeouts-orphan-ground" });
-  mark(parent, "path", "orphans", { d: orphans, fill: hatch(ctx, "orphan"), class: "fl-timeouts-orphan" });
-  mark(parent, "path", "calls", { d: calls, class: "fl-timeouts-call" });
-  mark(parent, "path", "replies", { d: replies, class: "fl-timeouts-reply" });
-  mark(parent, "path", "unheard", { d: shapes("cross", unheard, 3), class: "fl-timeouts-unheard" });
-  marks(parent, "outcomes", labels, (_label, i) => i, (g, [text, at, y]) => mark(g, "text", "text", { x: round(at), y, "text-anchor": "end", class: "fl-halo" }, text));
+  marks(parent, "bars", bars, (_bar, i) => i, (g, box) => mark(g, "rect", "box", box));
+  marks(parent, "outcomes", labels, (_label, i) => i, (g, [text, at, y]) => mark(g, "text", "text", { x: round(at), y }, text));
   return ends;
 }
 
@@ -130,15 +119,15 @@ function drawLimit(g, ctx, { x, left, right, stacked, row, barOf }, level, depth
   const value = ctx.params[level.control];
   const at = round(Math.min(x(value), right));
   const top = barOf(depth) - 15;
-  const quiet = ctx.simple && level.status === "idle";
+  const quiet = ctx.simple && (level.status === "idle" || value > (ctx.step?.until ?? ctx.end));
   mark(g, "path", "stem", { d: quiet ? "" : `M${at} ${top + 3}V${(depth + 1) * row - 1}`, class: "fl-timeouts-stem", "data-spot": `limit-${depth}` });
-  const status = ctx.step?.until < value ? ctx.words.gave_up.toLowerCase() : ctx.words.status[level.status];
-  const word = depth === 0 && ctx.params.propagate ? ctx.words.deadline : status;
-  const text = `${seconds(ctx, value)} · ${word}`;
+  const word = depth === 0 && ctx.params.propagate ? ctx.words.deadline : ctx.words.status[level.status];
+  const fires = ctx.simple && ["first", "fires"].includes(level.status);
+  const text = fires ? ctx.say(ctx.words.gives_up, { n: ctx.number(value, 2) }) : `${seconds(ctx, value)} · ${word}`;
   const className = `fl-timeouts-${level.status}`;
-  beside(mark(g, "g", "label", { display: quiet ? "none" : null }), "word", at, top + 12, stacked ? seconds(ctx, value) + attemptsOf(level) : text, { x, className });
-  mark(g, "text", "name", { x: left + 6, y: top - 2, class: "fl-strong fl-halo" }, stacked ? level.name : "");
-  mark(g, "text", "status", { x: ctx.width, y: top - 2, "text-anchor": "end", class: `fl-halo ${className}` }, stacked && !quiet ? word : "");
+  beside(mark(g, "g", "label", { display: quiet ? "none" : null }), "word", at, top + 11, stacked && !fires ? seconds(ctx, value) + attemptsOf(level) : text, { x, className });
+  mark(g, "text", "name", { x: left + 6, y: top + (quiet ? 10 : -2), class: "fl-strong fl-halo" }, stacked ? level.name : "");
+  mark(g, "text", "status", { x: ctx.width, y: top - 2, "text-anchor": "end", class: `fl-halo ${className}` }, stacked && !quiet && !fires ? word : "");
   mark(g, "g", "handle", { display: ctx.simple ? "none" : null });
   const { min, max, step } = controlOf(ctx, level.control);
   draggable(grip(g, "handle", at, top + 9, 13), {
@@ -160,7 +149,7 @@ function drawWasted(parent, view, ctx, { x, left, right, bottom }) {
   const text = joined.length ? ctx.say(ctx.words.wasted, { n: ctx.number(view.wasted_s, 1) }) : ctx.words.nothing_wasted;
   const start = joined.length ? place(joined[0][0]) : left;
   mark(parent, "path", "brackets", { d: joined.map(([from, to]) => `M${place(from)} ${bottom}v4H${place(to)}v-4`).join(""), class: "fl-timeouts-bracket" });
-  mark(parent, "text", "wasted", { x: clamp(start, left + 3, right - widthOf(text, 600)), y: bottom + 17, class: `fl-strong fl-halo ${joined.length ? "fl-wrong" : "fl-good"}` }, text);
+  mark(parent, "text", "wasted", { x: clamp(start, left + 3, right - widthOf(text, 600, 15)), y: bottom + 20, class: `fl-big fl-halo ${joined.length ? "fl-wrong" : "fl-good"}` }, text);
 }
 
 function drawLegend(parent, ctx, y) {
@@ -170,7 +159,7 @@ function drawLegend(parent, ctx, y) {
   marks(parent, "legend", entries, ([, , kind]) => kind, (g, [text, shape, kind]) => {
     if (at + 13 + widthOf(text) > ctx.width) [at, y] = [5, y + NARROW.legend];
     const d = shape ? SHAPES[shape](at + 4, y - 4, 4) : `M${round(at - 5)} ${y - 9}h14v10h-14z`;
-    mark(g, "path", "sign", { d, fill: shape ? null : hatch(ctx, "orphan"), class: `fl-timeouts-${kind}` });
+    mark(g, "path", "sign", { d, class: `fl-timeouts-${kind}` });
     mark(g, "text", "word", { x: round(at + 13), y, class: "fl-soft" }, text);
     at += widthOf(text) + 28;
   });
@@ -291,7 +280,7 @@ const heightOf = (_width, view, ctx) => view.levels.length * (TREE.row + extra(c
 // The opening view has only the half that the scenario asks about.
 const run = {
   make,
-  height: (width, view, ctx) => (ctx.simple ? 332 + extra(ctx, "costs") : heightOf(width, view, ctx)),
+  height: (width, view, ctx) => (ctx.simple ? 332 + 2 * extra(ctx, "costs") : heightOf(width, view, ctx)),
   draw(view, ctx) {
     const halves = ctx.simple ? [view.subject] : ["chain", "latency"];
     const row = ctx.simple ? (ctx.height - TREE.bracket - TAIL.axis) / view.levels.length : undefined;
