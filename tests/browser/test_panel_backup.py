@@ -7,7 +7,7 @@ from tests.panels import act_and_wait, drag, opened, press
 
 def test_the_moment_is_dragged_and_copies_are_damaged_and_mended(stage):
     panel = opened(stage, "backup_panel", "at=FRI + 20, speed=50, reveal=True")
-    lost = panel.locator(".fl-view svg .fl-big[data-spot]")
+    lost = panel.locator(".fl-view svg .fl-backup-loss")
     assert lost.all_text_contents() == ["Data loss: 20 h"] * 3
     first = press(panel, "Incremental backups, Mon, 100 GB: intact")
     first.press("ArrowRight")

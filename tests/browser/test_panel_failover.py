@@ -10,9 +10,9 @@ def test_the_end_of_a_bar_is_dragged_and_another_chain_becomes_the_critical_path
     services = panel.get_by_role("slider", name="Step duration: Scale up")
     critical = "(p) => p.faultlab.view.rows.filter((row) => row.critical).map((row) => row.step)"
     assert "start applications" not in evaluate(panel, critical)
-    drag(panel, services, 60)
+    drag(panel, services, 100)
     minutes = float(services.get_attribute("aria-valuenow"))
-    assert minutes > 7
+    assert minutes > 8
     assert "start applications" in evaluate(panel, critical)
     act_and_wait(panel, lambda: services.press("ArrowLeft"))
     assert float(services.get_attribute("aria-valuenow")) == minutes - 0.5

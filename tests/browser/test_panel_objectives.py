@@ -15,5 +15,6 @@ def test_the_incident_is_dragged_with_the_mouse_and_moved_with_the_keys(stage):
     drag(panel, handle, -100)
     assert 30 < float(handle.get_attribute("aria-valuenow")) < 48
     act_and_wait(panel, lambda: handle.press("Home"))
-    assert handle.get_attribute("aria-valuetext") == "hour 12" and costs.first.text_content() == "Data loss: 12 h"
+    assert handle.get_attribute("aria-valuetext") == "just before hour 12"
+    assert costs.first.text_content() == "Data loss: 12 h"
     assert not stage.complaints

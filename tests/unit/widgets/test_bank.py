@@ -118,5 +118,8 @@ def test_what_the_tiles_and_the_sentence_say_of_one_run_agrees():
 
 
 def test_the_captions_follow_the_run():
-    captions = {step["at"]: step["text"] for step in bank_panel().view["guide"]}
+    view = bank_panel().view
+    assert view["answers"]["primary"]["callout"] == "Downtime: 6 min"
+    assert view["failover_steps"][1]["text"] == "Waiting for the failover decision: 2 min."
+    captions = {step["at"]: step["text"] for step in view["steps"]}
     assert captions[2] == "2:00 — Primary crash." and "serves 0%" in captions[4] and "Split-brain" in captions[8]

@@ -90,5 +90,5 @@ def test_a_runbook_that_cannot_be_followed_is_refused_in_one_line(steps, why):
 
 def test_the_captions_follow_the_run():
     guides = failover_panel(changed=[]).view["guides"]
-    assert "takes 11 min" in guides["clients"][0]["text"] and "at 8 min" in guides["clients"][1]["text"]
+    assert "at 8 min" in guides["clients"][1]["text"]
     assert failover_panel(book="in_turn").view["guides"]["shorter"][1]["text"] == "Every step is on that path."

@@ -55,4 +55,5 @@ def test_a_log_without_a_backup_brings_nothing_back_and_fewer_copies_cost_less()
 
 def test_the_captions_follow_the_run():
     struck, backup, wal = (step["text"] for step in places_panel().view["guide"])
-    assert "2 of 5" in struck and backup.startswith("Warm backup (second region)") and wal.startswith("WAL")
+    assert "2 of 5" in struck and backup.startswith("The warm backup") and "WAL" in wal
+    assert [text for *_rest, text in places_panel().view["steps"]] == ["33 min", "13 min"]

@@ -201,10 +201,7 @@ class BackupPanel(Panel):
                              "the database fastest?"),
                            self._kinds(_("No difference")), name="fastest")  # fmt: skip
         wednesday = self._loses_most(
-            _(
-                "Wednesday's backup is corrupt, and the disk fails on Friday evening. Which strategy loses the most "
-                "data?"
-            )
+            _("Wednesday's backup is corrupt. The disk fails on Friday evening. Which strategy loses the most data?")
         )
         costs = [
             ("work", _("More data is lost")),
@@ -226,22 +223,18 @@ class BackupPanel(Panel):
         evening = {"at": FRI + EVENING_H, "speed": 50}
         return [
             preset("slow", _("Low bandwidth"),
-                   _("You can't restore a backup until it's complete, and a full backup takes 10 hours at this "
-                     "speed.")),
+                   _("You can't restore a backup until it's complete.")),
             preset("wednesday", _("Corrupt backup"),
-                   _("An incremental depends on every earlier backup in its chain, but a differential needs only "
-                     "the full backup."),
+                   _("An incremental needs its whole chain. A differential needs only the full backup."),
                    wednesday, **evening, damage=unreadable(WED)),
             preset("sunday", _("Restore speed"),
-                   _("Incrementals and differentials are applied on top of a full backup, so there's more data to "
-                     "load."),
+                   _("The other two load a full backup first, and then the changes."),
                    fastest, at=SUN + EVENING_H, speed=50),
             preset("log", _("Corrupt backup with WAL"),
                    _("An unbroken WAL archive lets you recover from an older backup, but there's more WAL to replay."),
                    logged, **evening, log=True, damage=unreadable(WED)),
             preset("gap", _("Corrupt WAL"),
-                   _("Replay stops at the first gap in the WAL. To get past it, you need an intact backup taken "
-                     "after the gap."),
+                   _("Replay stops at the first gap in the WAL."),
                    question(broken, ends, name="reaches"), **evening, log=True,
                    damage=[*unreadable(WED), *unreadable(THU, LOG)]),
         ]  # fmt: skip
@@ -266,6 +259,7 @@ class BackupPanel(Panel):
             "gb": _("{n} GB"),
             "short": {"damaged": _("corrupted"), "unfinished": _("unfinished"), "used": _("restored")},
             "lost_short": _("{n} h lost"),
+            "takes": _("{n} h to write"),
             "kept": _("No data loss"),
         }
 
@@ -277,11 +271,14 @@ class BackupPanel(Panel):
         weeks = {strategy: case.copies(strategy) for strategy in STRATEGIES}
         ways = {strategy: case.restored(copies) for strategy, copies in weeks.items()}
         shown, notice = self._shown(case, weeks, ways)
+        rules = {
+            FULL: _("A full backup copies everything, so it takes the longest to write."),
+            INCREMENTAL: _("An incremental copies only the changes since the night before."),
+            DIFFERENTIAL: _("A differential copies the changes since Monday's full backup."),
+        }
         worst = max(shown, key=lambda kind: case.lost_h(shown[kind]), default=None)
         return {
-            "guide": [step(in_words(case, kind, way), spot=kind if kind == worst else "", key=kind == worst,
-                           row=STRATEGIES.index(kind))
-                      for kind, way in shown.items()],
+            "guide": [step(rules[kind], key=kind == worst, row=STRATEGIES.index(kind)) for kind in shown],
             "at_h": case.at_h,
             "rows": [row(case, strategy, weeks[strategy], shown) for strategy in STRATEGIES],
             "pieces": pieces(case),
@@ -369,17 +366,9 @@ def answers(case: Case, weeks: Weeks, ways: Ways) -> dict[str, Any]:
     lost_h = {kind: case.lost_h(way) for kind, way in ways.items()}
     takes_h = {kind: case.takes_h(way) for kind, way in ways.items() if way}
     values = {kind: text_number(hours) for kind, hours in lost_h.items()}
-    loses = _(
-        "You lose {full} h of data with full backups, {incremental} h with incrementals, and {differential} h "
-        "with differentials.",
-        **values,
-    )
+    loses = _("Full backups lose {full} h, incrementals {incremental} h, differentials {differential} h.", **values)
     shown = {kind: text_number(takes_h[kind], 1) if kind in takes_h else "–" for kind in STRATEGIES}
-    restored = _(
-        "The restore takes {full} h with full backups, {incremental} h with incrementals, and "
-        "{differential} h with differentials.",
-        **shown,
-    )
+    restored = _("Full: {full} h to restore. Incremental: {incremental} h. Differential: {differential} h.", **shown)
     small = ways[INCREMENTAL]
     intact = replace(case, damage=[one for one in case.damage if one["in"] != INCREMENTAL])
     best = intact.restored(intact.copies(INCREMENTAL))

@@ -1,15 +1,14 @@
-// Three weeks of copies under each other, on one axis. A copy is a bar as high as it is large; an arc leads to the copy on which it
+// Three weeks of copies under each other, on one axis. A copy is a bar as wide as it takes to write; an arc leads to the copy on which it
 // builds. When the disk dies, what is restored lights up, and under it stands how far the log leads on and what is lost.
 
-import { axisX, draggableMoment, hatch, makePressable, mark, marks, round, scale, SHAPES, widthOf } from "../kit/drawing.js";
+import { axisX, clamp, draggableMoment, makePressable, mark, marks, round, scale, SHAPES, widthOf } from "../kit/drawing.js";
 
 const DAY_H = 24;
 const WEEK_H = 7 * DAY_H;
-const ROWS = { top: 38, height: 108, base: 72, strip: 82, stripHeight: 18 };
+const ROWS = { top: 38, height: 104, base: 72, strip: 82, stripHeight: 18 };
 
 const rowTop = (i) => ROWS.top + i * ROWS.height;
 const logTop = (ctx) => rowTop(3) + (ctx.view.pieces.length ? 16 : -18);
-const barSize = ({ narrow }) => (narrow ? { wide: 24, tall: 28 } : { wide: 32, tall: 36 });
 
 const momentOf = (h, { words, say }) => say(words.moment, { day: words.days[Math.floor(h / DAY_H) % 7], hour: h % DAY_H });
 
@@ -28,23 +27,25 @@ function pressable(g, i, label, act, pressed) {
 
 function drawCopy(g, copy, i, { row, x, tallest, base, ctx }) {
   const { words, say } = ctx;
-  const { wide, tall } = barSize(ctx);
-  const left = round(x(copy.at)) - wide / 2;
-  const height = Math.max(5, round((tall * copy.gb) / tallest));
+  const tall = ctx.narrow ? 28 : 36;
+  const hours = copy.gb / ctx.params.speed;
+  const wide = Math.max(ctx.narrow ? 8 : 18, x(Math.min(hours, DAY_H - 1)) - x(0));
+  const left = round(x(copy.at));
+  const height = Math.max(14, round((tall * copy.gb) / tallest));
   const gb = ctx.number(copy.gb, copy.gb < 10 ? 1 : 0);
-  mark(g, "rect", "target", { x: left - 2, y: base - tall - 14, width: wide + 8, height: tall + 16, class: "fl-target" });
-  mark(g, "rect", "bar", { x: left, y: base - height, width: wide, height, class: `fl-backup-bar fl-backup-${copy.state}` });
-  const lit = row.chain.includes(copy.at);
-  mark(g, "rect", "lit", { x: left, y: base - height, width: wide, height, class: "fl-answer fl-backup-lit", display: lit ? null : "none" });
-  // What has been copied of one that is not complete.
-  const part = copy.state === "unfinished" ? round(height * copy.done) : 0;
-  mark(g, "rect", "part", { x: left, y: base - part, width: wide, height: part, fill: hatch(ctx, "part") });
+  mark(g, "rect", "target", { x: left - 8, y: base - tall - 14, width: wide + 16, height: tall + 16, class: "fl-target" });
+  mark(g, "rect", "bar", { x: left, y: base - height, width: wide, height, rx: 4, class: `fl-backup-bar fl-backup-${ctx.revealed && row.chain.includes(copy.at) ? "lit" : copy.state}` });
   const damaged = copy.state === "damaged";
   const above = damaged ? Math.max(height, 20) : height;
-  const size = ctx.narrow ? "" : say(words.gb, { n: gb });
-  const state = lit && !ctx.narrow ? "used" : copy.state;
-  const label = ((ctx.revealed || damaged) && words.short[state]) || size;
-  mark(g, "text", "gb", { x: Math.max(left + wide / 2, widthOf(label) / 2), y: base - above - 4, "text-anchor": "middle", class: label !== size && !lit ? "fl-halo fl-wrong" : "fl-halo fl-soft" }, label);
+  const unfinished = ctx.revealed && copy.state === "unfinished";
+  let label = ctx.narrow && (!ctx.simple || ctx.params.damage.length) ? "" : say(words.gb, { n: gb });
+  if (damaged || unfinished) label = words.short[copy.state];
+  else if (ctx.revealed && !ctx.narrow && copy.at === row.chain.at(-1)) label = words.short.used;
+  const half = widthOf(label) / 2;
+  const limit = copy.at > ctx.view.at_h ? ctx.width : x(ctx.view.at_h) - 4;
+  const center = unfinished ? Math.min(limit + 8 + half, ctx.width - half) : clamp(left + wide / 2, half, limit - half);
+  mark(g, "text", "gb", { x: center, y: base - above - 5, "text-anchor": "middle", class: damaged || unfinished ? "fl-halo fl-wrong" : "fl-halo" }, label);
+  mark(g, "text", "hours", { x: left + wide + 6, y: base - 10, class: "fl-node-title fl-wrong" }, unfinished && !ctx.narrow && left + wide + 130 < ctx.width ? say(words.takes, { n: ctx.number(hours, 1) }) : "");
   mark(g, "path", "cross", { d: damaged ? SHAPES.cross(left + wide / 2, base - Math.max(10, height / 2), 7) : "", class: "fl-backup-cross" });
   const name = say(words.copy, { title: words.titles[row.kind], day: words.days[copy.at / DAY_H], gb });
   mark(g, "title", "title", {}, `${name}: ${words[copy.state]}`);
@@ -57,8 +58,7 @@ function drawLinks(g, row, { x, base }) {
   marks(g, "links", arcs, (copy) => copy.at, (one, copy) => {
     const [from, to] = [x(copy.at), x(copy.base)];
     const d = `M${round(from)} ${base + 2}Q${round((from + to) / 2)} ${round(base + 8 + ((copy.at - copy.base) / WEEK_H) * 12)} ${round(to)} ${base + 2}`;
-    mark(one, "path", "link", { d, class: "fl-backup-link" });
-    mark(one, "path", "lit", { d, class: "fl-answer fl-backup-lit-link", display: row.chain.includes(copy.at) ? null : "none" });
+    mark(one, "path", "lit", { d, class: row.chain.includes(copy.at) ? "fl-backup-lit-link" : "fl-backup-link" });
   });
 }
 
@@ -66,14 +66,15 @@ function drawLinks(g, row, { x, base }) {
 function drawStrip(g, row, { x, y, at, ctx }) {
   const { words, say } = ctx;
   const [restored, reached, failed] = [row.chain.at(-1) ?? 0, row.reached_h, at].map(x);
-  mark(g, "rect", "replayed", { x: restored, y, width: reached - restored, height: ROWS.stripHeight, class: "fl-backup-replayed" });
-  mark(g, "rect", "lost", { x: reached, y, width: failed - reached, height: ROWS.stripHeight, class: "fl-backup-lost" });
+  mark(g, "rect", "replayed", { x: restored, y, width: reached - restored, height: ROWS.stripHeight, rx: 4, class: "fl-backup-replayed" });
+  mark(g, "rect", "lost", { x: reached, y, width: failed - reached, height: ROWS.stripHeight, rx: 4, class: "fl-backup-lost" });
   const amount = say(ctx.narrow ? words.lost_short : words.lost, { n: ctx.number(row.lost_h) });
   const loss = ctx.narrow || row.lost_h ? amount : words.kept;
   const [size, look] = ctx.narrow ? [12, "fl-strong"] : [15, "fl-big"];
+  const worst = row.lost_h && ctx.view.rows.every((other) => other.lost_h <= row.lost_h);
   const room = widthOf(loss, 600, size) + 6;
   const left = [failed + 6, restored - room, failed - room].find((start) => start >= 0 && start + room <= ctx.width) ?? 0;
-  mark(g, "text", "loss", { x: left, y: y + 14, class: `fl-halo ${look} ${row.lost_h ? "fl-wrong" : "fl-good"}`, "data-spot": row.kind }, loss);
+  mark(g, "text", "loss", { x: left, y: y + 14, class: `fl-halo fl-backup-loss ${look} ${worst ? "fl-wrong" : ""}` }, loss);
   mark(g, "text", "replay", { x: restored + 4, y: y + 13 }, restored + widthOf(words.replayed) + 8 < (left < restored ? reached : Math.min(left, reached)) ? words.replayed : "");
 }
 
@@ -89,10 +90,10 @@ function drawRow(g, whole, i, { x, tallest, at, ctx }) {
   const wideAt = ctx.simple ? 250 : 410;
   const place = narrow ? { x: 0, y: top + 25 } : { x: wideAt, y: top + 10 };
   const look = aboutSpeed && !narrow ? "fl-big" : "";
-  mark(g, "text", "found", { ...place, class: `fl-answer fl-halo ${look}`, "data-spot": aboutSpeed && row.kind }, row.found.at(-1) ?? "");
-  mark(g, "line", "base", { x1: 0, x2: x(WEEK_H), y1: base, y2: base, class: "fl-tick" });
-  drawLinks(g, row, { x, base });
-  const copies = row.copies.filter((copy) => !ctx.simple || copy.state !== "later");
+  mark(g, "text", "found", { ...place, class: `fl-answer fl-halo ${look}` }, ctx.simple && ctx.asked() === "loses" && row.chain.length ? "" : row.found.at(-1) ?? "");
+  mark(g, "line", "base", { x1: 0, x2: ctx.width, y1: base, y2: base, class: "fl-tick" });
+  drawLinks(mark(g, "g", "arcs", { class: "fl-answer" }), row, { x, base });
+  const copies = row.copies.filter((copy) => !ctx.simple || (copy.state !== "later" && (ctx.revealed || copy.at + DAY_H / 2 < at)));
   marks(g, "copies", copies, (copy) => copy.at, (one, copy, n) => drawCopy(one, copy, n, { row, x, tallest, base, ctx }));
   marks(g, "strip", row.planned && ctx.revealed && !aboutSpeed ? [row] : [], () => "strip", (strip) => drawStrip(strip, row, { x, y: top + ROWS.strip, at, ctx }));
 }
@@ -127,12 +128,13 @@ export const picture = {
   height: (_width, _view, ctx) => logTop(ctx) + 42,
 
   draw(view, ctx) {
-    const x = scale(0, WEEK_H, ctx.narrow ? 14 : 32, ctx.width);
+    const early = ctx.simple && !view.pieces.length && view.at_h < 5 * DAY_H;
+    const days = ctx.words.days.slice(0, early ? 6 : 7);
+    const x = scale(0, early ? 5.5 * DAY_H : WEEK_H, 16, ctx.width);
     const bottom = logTop(ctx);
     const tallest = Math.max(...view.rows.flatMap((row) => row.copies.map((copy) => copy.gb)));
-    axisX(ctx.svg, "days", x, { y: bottom + 20, values: ctx.words.days.map((_day, i) => i * DAY_H), format: () => "" });
+    axisX(ctx.svg, "days", x, { y: bottom + 20, values: days.map((_day, i) => i * DAY_H), format: (h) => days[h / DAY_H] });
     mark(ctx.svg, "g", "under");  // the line of the moment: names and numbers stand above it
-    marks(ctx.svg, "names", ctx.words.days, (day) => day, (g, day, i) => mark(g, "text", "day", { x: x(i * DAY_H), y: bottom + 36, "text-anchor": "middle", class: "fl-soft" }, day));
     marks(ctx.svg, "rows", view.rows, (row) => row.kind, (g, row, i) => drawRow(g, row, i, { x, tallest, at: view.at_h, ctx }));
     drawLog(view, { x, ctx });
     drawMoment(ctx, x);

@@ -39,7 +39,7 @@ from faultlab.models.bank.demand import (
 )
 from faultlab.models.bank.money import LOST, MADE, TWICE, WRONGS
 from faultlab.models.bank.play import GOOD, SOUND, UNTIL_S, Design, Run, longest
-from faultlab.models.bank.recovery import BACK_S, FAR, HERE, ZONE
+from faultlab.models.bank.recovery import BACK_S, DECIDE, FAR, HERE, ZONE
 from faultlab.widgets.bank.parts import CHANGES, NAMES, PARTS, played, replaced_in
 from faultlab.widgets.bank.told import in_numbers, kinds, moment, requirements, story, usd_text, words
 from faultlab.widgets.kit._guide import step
@@ -54,6 +54,7 @@ from faultlab.widgets.kit.panel import (
     text_number,
     toggle,
 )
+from faultlab.widgets.strategies import duration
 
 Json = dict[str, Any]
 
@@ -123,7 +124,7 @@ class BankPanel(Panel):
                 hidden_list("faults", [fails(DATABASE)]),
             ],
             "presets": [] if self._has_own_faults else presets(),
-            "reading": _("Every request needs one of the bank's database connections."),
+            "reading": _("Every request goes through the bank to its primary database."),
             "views": {"bank": _("Bank"), "money": _("Money")},
             "time": {"end_s": UNTIL_S},
             "words": words() | {"lengths_s": LENGTHS_S, "faults_max": FAULTS_MAX, "step_s": STEP_S, "good": GOOD},
@@ -139,7 +140,12 @@ class BankPanel(Panel):
         first_s = min((fault.at_s for fault in faults), default=0)
         held = requirements(run)
         return {
-            "guide": _steps(run),
+            "steps": _steps(run),
+            "failover_steps": [
+                step(f"{words()['phases'][name]}: {duration((to_s - from_s) / 60)}.", to_s / 60, key=name == DECIDE)
+                for _fault, name, from_s, to_s in phases(run)
+            ],
+            "served": changes((_served(run, at_s) for at_s in range(UNTIL_S)), 0.005),
             "featured": _REMEDIES.get(faults[0].kind) if faults else None,
             "requirements": held,
             "bank": at_each_moment(run),
@@ -291,8 +297,8 @@ def events(run: Run) -> list[float]:
 
 def how_long() -> Json:
     return question(
-        _("The primary crashes at 2:00. A standby is a few seconds behind, and an on-call engineer handles the "
-          "failover. How long is the bank completely down?"),
+        _("The primary database crashes. An engineer has to notice, decide, and switch to the standby by hand. "
+          "How long is the bank down?"),
         [("short", _("Under 2 minutes")), ("some", _("2 to 5 minutes")), ("long", _("Over 5 minutes"))],
         name="primary",
     )  # fmt: skip
@@ -333,26 +339,21 @@ def presets() -> list[Json]:
     )  # fmt: skip
     return [
         preset("primary", _("Primary crash"),
-               _("After it reboots, the old primary accepts payments that the new one never sees. Turn on "
-                 "“Automatic failover” and compare.")),
+               _("The standby was there all along. The time goes into switching to it by hand.")),
         preset("fraud", _("Slow fraud check"),
-               _("Payments hold their connections while waiting for the fraud check, which exhausts the shared "
-                 "pool. Turn on “Bulkheads” and compare."), channels,
+               _("Payments hold their connections while they wait, which exhausts the shared pool."), channels,
                faults=[fails(SLOW_FRAUD, for_s=300)]),
         preset("processor", _("Processor timeouts"),
                _("The naive payment service resends after a timeout, even if the payment went through."), processor,
                faults=[fails(SILENCE)]),
         preset("cut", _("Network partition"),
-               _("Most requests are reads, which the standby in us-west-2 could serve. Turn on “Standby reads” and "
-                 "compare."), cut,
+               _("Most requests are reads, which the standby in us-west-2 could serve."), cut,
                faults=[fails(CUT, for_s=480)]),
         preset("surge", _("Bad release"),
-               _("Bulkheads protect the other workloads, but immediate retries prolong the mobile outage. Turn on "
-                 "“Retry backoff” and compare."), surge,
+               _("Bulkheads protect the other workloads, but not the one that retries."), surge,
                faults=[fails(SURGE)], bulkheads=True),
         preset("both", _("Double fault"),
-               _("The upgraded payment service persists its queue, so in-flight payments survive the failover. Turn "
-                 "off “Payment service” and compare."), both,
+               _("The payment service persists its queue, so payments survive the failover."), both,
                faults=[fails(SILENCE, 60, 240), fails(DATABASE, 120)], **dict.fromkeys(PARTS, True)),
     ]  # fmt: skip
 
@@ -379,12 +380,9 @@ def no_service(run: Run) -> Json:
     down_s = longest(all(second.served[line] < NOBODY for line in CHANNELS) for second in run.seconds)
     told = _("At least one channel keeps working throughout the run.")
     if down_s:
-        told = ngettext(
-            "All four channels are down for {n} minute.",
-            "All four channels are down for {n} minutes.",
-            round(down_s / 60, 1),
-        )
-    return outcome("short" if down_s < 120 else "some" if down_s <= 300 else "long", told)
+        told = _("The bank is completely down for {span}.", span=duration(down_s / 60))
+    callout = _("Downtime: {span}", span=duration(down_s / 60))
+    return outcome("short" if down_s < 120 else "some" if down_s <= 300 else "long", told) | {"callout": callout}
 
 
 def working_channels(run: Run) -> Json:
@@ -418,11 +416,7 @@ def unanswered(run: Run) -> Json:
     n = text_number(100 * missed)
     told = _("During the fault, {n}% of requests fail.", n=n)
     if {fault.kind for fault in run.faults} == {CUT}:
-        told = _(
-            "During the partition, {n}% of requests fail because they arrive in us-west-2 and can't reach the "
-            "primary in us-east-1.",
-            n=n,
-        )
+        told = _("{n}% of requests arrive in us-west-2 and can't reach the primary.", n=n)
     return outcome("none" if missed < 0.1 else "some" if missed < 0.6 else "most", told)
 
 
@@ -430,9 +424,7 @@ def mobile_again(run: Run) -> Json:
     end_s = span_of(run)[1]
     again_s = next((at_s for at_s in range(end_s, UNTIL_S) if run.seconds[at_s].served["mobile"] >= GOOD), None)
     if again_s is None:
-        told = _(
-            "The app is still down at the end of the run because retries of failed requests keep its pool overloaded."
-        )
+        told = _("The app stays down, because retries keep its pool overloaded.")
         return outcome("never", told)
     told = _("The mobile app recovers {n} s after the fault ends.", n=again_s - end_s)
     if all(second.served["mobile"] >= GOOD for second in run.seconds):
@@ -468,6 +460,11 @@ def in_words(run: Run, held: Sequence[Json]) -> str:
     return _("The bank missed some of its requirements. {what}.", what=". ".join(broken))
 
 
+def _served(run: Run, at_s: int) -> float:
+    second = run.seconds[at_s]
+    return sum(second.arriving[line] * second.served[line] for line in LINES) / sum(second.arriving.values())
+
+
 def _steps(run: Run) -> list[Json]:
     """The captions. Their times are in minutes, like the axis."""
     events = [(fault.at_s, kinds()[fault.kind]) for fault in run.faults]
@@ -478,8 +475,7 @@ def _steps(run: Run) -> list[Json]:
             events.append((states[states.index("second") - 1], words()["second"]))
     steps = [step(f"{moment(at_s)} — {text}.", ceil(at_s) / 60) for at_s, text in events if at_s < UNTIL_S]
     later_s = min(UNTIL_S - 1, span_of(run)[0] + LATER_S)
-    later = run.seconds[later_s]
-    share = sum(later.arriving[line] * later.served[line] for line in LINES) / sum(later.arriving.values())
+    share = _served(run, later_s)
     impact = _("At {time}, the bank serves {n}% of requests.", time=moment(later_s), n=round(100 * share))
     return [*steps, step(impact, later_s / 60, spot="node-bank" if share < GOOD else "money", key=True)]
 

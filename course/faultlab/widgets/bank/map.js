@@ -1,6 +1,6 @@
 // The bank at one moment: who asks, the connections that this takes, the services that are asked meanwhile, and the database's servers.
 
-import { fitting, hatch, makePressable, mark, marks, round, SHAPES, widthOf } from "../kit/drawing.js";
+import { fitting, makePressable, mark, marks, round, SHAPES, widthOf } from "../kit/drawing.js";
 
 const ROW = 27;
 const LINE_HEIGHT = 22;
@@ -68,9 +68,6 @@ function drawLine(g, ctx, now, name, line, y) {
   // The cross on the way to the connections says it too, where there is no room.
   const signed = down && widthOf(title) + widthOf(`✗ ${share}`, 600) < width - 14;
   mark(g, "rect", "box", { x: 1, y: y + 2, width, height: LINE_HEIGHT, rx: 4, class: `fl-bank-box${down ? " fl-bank-down" : ""}` });
-  // As much of it is hatched as gets no answer.
-  const missing = round(width * (1 - served));
-  mark(g, "rect", "hatch", { x: 1 + width - missing, y: y + 2, width: missing, height: LINE_HEIGHT, rx: 4, fill: hatch(ctx, "down") });
   mark(g, "text", "name", { x: 7, y: y + 17, class: "fl-halo" }, title);
   mark(g, "text", "served", { x: width - 4, y: y + 17, "text-anchor": "end", class: "fl-strong fl-halo" }, signed ? `✗ ${share}` : share);
   const [from, to] = [width + 2, pool - 2];
@@ -113,7 +110,6 @@ function drawServer(g, ctx, now, { place, x, y, width }) {
   const off = state === "dead" || state === "silent";
   mark(g, "rect", "box", { x, y, width, height: 50, rx: 5, class: `fl-bank-box${off || state === "second" ? " fl-bank-down" : ""}${leads ? " fl-bank-leads" : ""}` });
   mark(g, "rect", "inner", { x: x + 3.5, y: y + 3.5, width: width - 7, height: 43, rx: 3, class: "fl-bank-inner", display: leads ? null : "none" });
-  mark(g, "rect", "hatch", { x, y, width, height: 50, rx: 5, fill: hatch(ctx, "down"), display: off ? null : "none" });
   const lag = state === "follows" && view.bank.lag_s[place] ? at(view.bank.lag_s[place], now.second) : null;
   const below = lag === null ? "" : lag ? ctx.say(words.behind, { n: lag }) : words.current;
   mark(g, "text", "state", { x: x + width / 2, y: y + (below ? 22 : 30), "text-anchor": "middle", class: "fl-strong fl-halo" }, `${off ? "✗ " : ""}${words.servers[state]}`);
@@ -146,7 +142,6 @@ function drawRegions(g, ctx, now, top) {
   const cut = failing("cut");
   const cable = mark(g, "g", "cable");
   mark(cable, "rect", "target", { x: east, y: top + 2, width: west - east, height, class: "fl-target" });
-  mark(cable, "rect", "cut", { x: east + 7, y: top + 2, width: 10, height, fill: hatch(ctx, "down"), class: "fl-bank-cut", display: cut ? null : "none" });
   mark(cable, "line", "line", { x1: east - GAP, x2: west + GAP, y1: y + 25, y2: y + 25, class: "fl-bank-cable" });
   mark(cable, "path", "cross", { d: SHAPES.cross(east + 12, y + 25, 6), class: "fl-shape-failed", display: cut ? null : "none" });
   failsWhenPressed(cable, "cut", ctx, now);
@@ -180,7 +175,6 @@ function drawService(g, ctx, now, { x, y, width, name, kinds, breaker, note }) {
   const { words } = ctx;
   const fault = now.faults.find((one) => kinds.includes(one.kind));
   mark(g, "rect", "box", { x, y, width, height: 35, rx: 5, class: `fl-bank-box${fault ? " fl-bank-down" : ""}` });
-  mark(g, "rect", "hatch", { x, y, width, height: 35, rx: 5, fill: hatch(ctx, "down"), display: fault ? null : "none" });
   // The headline names the fault too, so a name that's too long for the box gives way to the service's.
   const titles = fault ? [`✗ ${words.kinds[fault.kind]}`, `✗ ${words.services[name]}`] : [words.services[name]];
   const title = titles.find((text) => widthOf(text, 600) <= width - 10) ?? fitting(titles.at(-1), width - 10, 600);

@@ -7,13 +7,16 @@ import { addFault, at, drawMap, mapLayout } from "./map.js";
 
 const HELD = { height: 50, money: 130 };
 const LINE_ROW = 15;
-const SCENE_PX = 236;
+const PHASE_ROW = 23;
+const SCENE_PX = 226;
 const SERVICES = { "slow fraud": "fraud", "slow bureau": "bureau", silence: "processor", errors: "processor" };
+
+const isAboutDowntime = (ctx) => ctx.simple && !ctx.spec.reveal && ctx.asked() === "primary";
 
 // The y coordinates of the parts. In a narrow panel, the requirements take two rows, and labels get lines of their own.
 function layoutOf(ctx) {
   const { narrow, params } = ctx;
-  if (ctx.simple) return { lines: SCENE_PX + 50, bottom: SCENE_PX + 50 + 7 * LINE_ROW };
+  if (ctx.simple) return { lines: SCENE_PX + 30, bottom: SCENE_PX + 30 + (isAboutDowntime(ctx) ? 5 : 4) * PHASE_ROW + 6 };
   const headline = narrow ? 124 : 68;
   const map = headline + (narrow ? 40 : 8);
   const faults = map + mapLayout(ctx).height + 8;
@@ -24,7 +27,7 @@ function layoutOf(ctx) {
 }
 
 // The axis has minutes, the bank seconds.
-const place = (ctx, second) => ctx.x(second / 60);
+const place = (ctx, second) => ctx.x(Math.min(second / 60, ctx.x.domain[1]));
 
 // Before the bet the picture shows the bank as it is before anything fails.
 function momentOf(ctx) {
@@ -71,13 +74,11 @@ function drawRequirements(ctx) {
 
 function drawHeadline(ctx, now) {
   const { svg, view, words } = ctx;
-  const { lines } = view.bank;
   const phase = view.phases.find(([, , from, to]) => from <= now.second && now.second < to);
   const two = Object.values(view.servers).some((list) => at(list, now.second) === "second");
   const troubles = [...now.faults.map((one) => words.kinds[one.kind]), phase ? words.phases[phase[1]] : "", two ? words.second : ""].filter(Boolean);
-  const sum = (share) => Object.values(lines).reduce((all, line) => all + at(line.per_s, now.second) * share(line), 0);
-  const rate = sum(() => 1);
-  const answered = sum((line) => at(line.served, now.second)) / rate;
+  const rate = Object.values(view.bank.lines).reduce((all, line) => all + at(line.per_s, now.second), 0);
+  const answered = at(view.served, now.second);
   const first = ctx.say(words.answered, { share: ctx.number(100 * answered), n: ctx.number(rate) });
   const g = mark(svg, "g", "headline");
   const y = layoutOf(ctx).headline;
@@ -87,12 +88,6 @@ function drawHeadline(ctx, now) {
 }
 
 // ------------------------------------------------------------------------------------------------ failures, to be dragged
-
-function drawTakeover(parent, ctx, phases, y) {
-  const x = (second) => place(ctx, Math.min(second, ctx.spec.time.end_s));
-  const parts = phases.map(([, name, from, to]) => [x(from), x(to), ctx.words.steps[name]]);
-  band(mark(parent, "g", "takeover", { class: "fl-answer" }), "phases", parts, { y, height: 16, known: Object.values(ctx.words.steps) });
-}
 
 function drawFaults(ctx) {
   const { svg, view, params, words } = ctx;
@@ -116,7 +111,8 @@ function drawFaults(ctx) {
     mark(g, "text", "name", { x: 18, y: top + 13 }, ctx.narrow ? what : fitting(what, start - 22));
     mark(g, "rect", "ground", { x: start, y: y + 1, width: end - start, height: 16, rx: 3, class: "fl-bank-track" });
     mark(g, "rect", "stretch", { x: round(from), y: y + 1, width: round(Math.max(2, to - from)), height: 16, fill: hatch(ctx, "fault"), class: "fl-bank-fault" });
-    drawTakeover(g, ctx, view.phases.filter(([of]) => of === i), y + 1);
+    const phases = view.phases.filter(([of]) => of === i).map(([, name, begin, until]) => [place(ctx, begin), place(ctx, until), words.steps[name]]);
+    band(mark(g, "g", "takeover", { class: "fl-answer" }), "phases", phases, { y: y + 1, height: 16, known: Object.values(words.steps) });
     draggable(grip(g, "start", from, y + 9, 15), {
       label: ctx.say(words.start, { what }), value: one.at_s, min: 0, max: last - words.step_s, step: words.step_s, text: clock(one.at_s),
       at: (px) => 60 * ctx.x.invert(px), set: (at_s) => change(i, { at_s }),
@@ -141,33 +137,61 @@ function drawAnswered(ctx) {
   const last = ctx.spec.time.end_s;
   const { lines, bottom: end } = layoutOf(ctx);
   const g = mark(svg, "g", "answered", { class: "fl-answer" });
-  let labeled = false;
-  marks(g, "lines", Object.entries(view.bank.lines), ([name]) => name, (one, [, { served }], i) => {
-    const [top, bottom] = [lines + i * LINE_ROW + 1, lines + (i + 1) * LINE_ROW - 1];
+  let rows = Object.entries(view.bank.lines);
+  if (ctx.simple) rows = ["channels", "surge"].includes(ctx.asked()) ? rows.slice(0, 4) : [["all", view]];
+  const pitch = isAboutDowntime(ctx) ? PHASE_ROW : (end - lines) / rows.length;
+  marks(g, "lines", rows, ([name]) => name, (one, [, { served }], i) => {
+    const [top, bottom] = [lines + i * pitch + 1, lines + (i + 1) * pitch - 1];
     let d = "";
     for (let k = 0; k < served.length; k += 2) d += `${k ? "H" : "M"}${round(place(ctx, served[k]))}${k ? "V" : " "}${round(bottom - (bottom - top) * served[k + 1])}`;
     const [from, to] = [round(place(ctx, 0)), round(place(ctx, last))];
     mark(one, "rect", "missing", { x: from, y: top, width: to - from, height: bottom - top, class: "fl-bank-missing" });
     mark(one, "path", "served", { d: `${d}H${to}V${bottom}H${from}z`, class: "fl-bank-served" });
-    const failed = served.find((_value, k) => k % 2 === 0 && served[k + 1] < words.good && at(served, served[k] + 100) < words.good);
-    mark(one, "text", "failing", { x: Math.min(place(ctx, failed ?? 0) + 6, to - widthOf(words.failing)), y: bottom - 2 }, labeled || failed === undefined ? "" : words.failing);
-    labeled ||= failed !== undefined;
+    const labels = ctx.simple && !i ? [60, 300].filter((second) => second + 60 < ctx.time + 1) : [];
+    marks(one, "labels", labels, String, (label, second) => {
+      const [sign, word] = at(served, second) < 0.1 ? ["✗", words.failed] : ["✓", words.served];
+      mark(label, "text", "word", { x: place(ctx, second), y: bottom - 6, "text-anchor": "middle", class: "fl-strong" }, ctx.narrow ? sign : `${sign} ${word}`);
+    });
   });
-  const first = Math.min(last, ...ctx.params.faults.map((fault) => fault.at_s));
-  cover(ctx, { x: place(ctx, first), y: lines, width: ctx.x.range[1] - place(ctx, first), height: end - lines });
-  marks(svg, "names", Object.keys(view.bank.lines), (name) => name, (one, name, i) =>
-    mark(one, "text", "name", { y: lines + i * LINE_ROW + 12, class: "fl-soft" }, words.lines[name]));
+  cover(ctx, { x: place(ctx, 0), y: lines, width: ctx.x.range[1] - place(ctx, 0), height: end - lines });
+  marks(svg, "names", rows, ([name]) => name, (one, [name], i) =>
+    mark(one, "text", "name", { y: lines + (i + 0.5) * pitch + 4, class: ctx.simple ? "fl-node-title" : "fl-soft" }, words.lines[name] ?? words.requests));
+  const phases = isAboutDowntime(ctx) ? view.phases.filter(([of]) => of === view.phases[0][0]) : [];
+  const row = (end - lines - pitch - 4) / Math.max(4, phases.length);
+  marks(svg, "phases", phases, ([, name]) => name, (one, [, name, from, to], i) => {
+    const [x, y, width] = [place(ctx, from), lines + pitch + 4 + i * row, place(ctx, to) - place(ctx, from)];
+    const text = ctx.revealed && ctx.time >= to - 0.5 ? `${ctx.number((to - from) / 60, 2)} ${words.minutes}` : "";
+    mark(one, "text", "name", { y: y + row / 2 + 3 }, words.steps[name]);
+    mark(one, "rect", "bar", { x, y, width, height: row - 3, rx: 5, class: "fl-answer fl-band-0" });
+    mark(one, "text", "length", { x: x + (width > 60 ? width / 2 + 20 : -4), y: y + row / 2 + 3, "text-anchor": "end", class: "fl-strong" }, text);
+  });
+}
+
+function drawOpening(view, ctx) {
+  overview.tick(view, ctx);
+  drawAnswered(ctx);
+  const { kept, limit, value } = view.requirements.find(({ name }) => name === "money");
+  const money = kept ? `✓ ${ctx.spec.views.money}: ${limit.toLowerCase()}` : `✗ ${limit}: ${value}`;
+  const n = Math.round(100 * (1 - at(view.served, view.rest_s)));
+  let text = ["channels", "cut"].includes(ctx.asked()) ? `${n ? "✗" : "✓"} ${ctx.say(ctx.words.failing, { n })}` : money;
+  if (ctx.asked() === "surge") text = view.answers.surge.answer === "never" ? `✗ ${ctx.words.stuck}` : "";
+  if (isAboutDowntime(ctx)) text = view.answers.primary.callout;
+  const look = `${text.startsWith("✓") ? "fl-good" : "fl-wrong"} ${widthOf(text, 600, 15) < ctx.width ? "fl-big" : ""}`;
+  mark(ctx.svg, "text", "verdict", { x: ctx.width * (isAboutDowntime(ctx) ? 0.61 : 0.5), y: SCENE_PX + 21, "text-anchor": "middle", class: look, "data-spot": "money" }, ctx.step?.final ? text : "");
 }
 
 // The opening view: the path of a request, and only the services that fail in this run.
 const overview = clusterView((view, ctx) => {
   const { words, say, params } = ctx;
-  const { second, leader, faults, time } = momentOf(ctx);
+  const { second, leader, faults } = momentOf(ctx);
   const [pool] = Object.values(view.bank.pools).map(({ used, size }) => ({ n: at(used, second), all: size })).sort((a, b) => b.n / b.all - a.n / a.all);
-  const databases = [["here", 0.12, "us-east-1"], ["zone", 0.5, "us-east-1"], ["region", 0.88, "us-west-2"]].map(([name, x, note]) => {
+  const plain = isAboutDowntime(ctx) && params.faults.every(({ kind }) => kind === "database") && leader !== "region";
+  const servers = plain ? [["here", [0.84, 0.28]], ["zone", [0.84, 0.72]]] : [["here", [0.12, 0.72]], ["zone", [0.5, 0.72]], ["region", [0.88, 0.72]]];
+  const databases = servers.map(([name, place]) => {
     const state = at(view.servers[name], second);
     const role = { hue: state === "second" ? "failed" : 1, lead: ["leads", "second"].includes(state), down: ["dead", "silent"].includes(state) };
-    return { name, note, shape: "database", title: words.servers[state], place: [x, 0.72], ...role };
+    const region = name === "region" ? "us-west-2" : "us-east-1";
+    return { name, note: !plain && region, shape: "database", title: words.servers[state], place, ...(plain && state === "second" ? { title: words.replaced } : role) };
   });
   const service = [...faults, ...params.faults].find(({ kind }) => kind in SERVICES);
   const look = faults.includes(service) ? { title: words.kinds[service.kind], text: "!", hue: "failed" } : { title: words.services[SERVICES[service?.kind]], hue: 1 };
@@ -175,20 +199,20 @@ const overview = clusterView((view, ctx) => {
   const has = (kind) => faults.some((fault) => fault.kind === kind);
   const partitioned = params.faults.some(({ kind }) => kind === "cut");
   const west = partitioned && !service ? [{ name: "west", shape: "client", title: "us-west-2", place: [0.88, 0.24], above: false }] : [];
+  const showsPool = !plain && !partitioned;
   const targets = [...services, ...databases.filter(({ name, lead }) => lead || name === leader)];
   return {
     nodes: [
-      { name: "clients", shape: "client", title: words.clients, note: has("surge") && words.kinds.surge, place: [0.12, 0.24], above: false },
-      { name: "bank", text: words.bank, title: `${words.connections}: ${say(words.used, pool)}`, hue: pool.n >= 0.98 * pool.all ? "failed" : 1, place: [0.5, 0.24] },
+      { name: "clients", shape: "client", title: words.clients, note: has("surge") && words.kinds.surge, place: [0.12, plain ? 0.5 : 0.24], above: false },
+      { name: "bank", text: words.bank, title: showsPool && `${words.connections}: ${say(words.used, pool)}`, hue: showsPool && pool.n >= 0.98 * pool.all ? "failed" : 1, place: [0.5, plain ? 0.5 : 0.24] },
       ...databases, ...services, ...west,
     ],
-    links: [{ from: "here", to: "zone" }, { from: "zone", to: "region", cut: has("cut") }, ...west.map(() => ({ from: "bank", to: "west", cut: has("cut") }))],
+    links: [{ from: "here", to: "zone" }, ...databases.slice(2).map(({ name }) => ({ from: "zone", to: name, cut: has("cut") })), ...west.map(() => ({ from: "bank", to: "west", cut: has("cut") }))],
     messages: [
       { from: "clients", to: "bank", share: 1, hue: 1 },
       { from: "west", to: "bank", share: 1, hue: 1, lost: has("cut") },
       ...targets.map(({ name, down, hue }) => ({ from: "bank", to: name, share: 1, lost: down, hue: down ? "failed" : hue })),
     ],
-    clock: clock(time),
   };
 }, { height: SCENE_PX, narrowHeight: SCENE_PX });
 
@@ -197,20 +221,17 @@ const inLayer = (ctx, draw) => marks(ctx.svg, "layer", [ctx.simple], String, (sv
 
 const bank = {
   height: (_width, _view, ctx) => layoutOf(ctx).bottom + 2,
-  cursor: (_view, ctx) => [ctx.narrow || ctx.simple ? layoutOf(ctx).lines - 20 : layoutOf(ctx).faults - 2, ctx.height - 2],
+  cursor: (_view, ctx) => [ctx.narrow || ctx.simple ? layoutOf(ctx).lines - 2 : layoutOf(ctx).faults - 2, ctx.height - 2],
 
   draw: (view, outer) => inLayer(outer, (ctx) => {
+    if (ctx.simple) return;
     drawAnswered(ctx);
-    const { kept, limit, value } = view.requirements.find(({ name }) => name === "money");
-    const verdict = kept ? `✓ ${ctx.spec.views.money}: ${limit.toLowerCase()}` : `✗ ${limit}: ${value}`;
-    mark(ctx.svg, "text", "money", { x: ctx.width / 2, y: SCENE_PX + 20, "text-anchor": "middle", class: `${kept ? "fl-good" : "fl-wrong"} ${ctx.narrow ? "" : "fl-big"}`, "data-spot": "money" }, ctx.step?.final ? verdict : "");
-    if (ctx.simple) return drawTakeover(ctx.svg, ctx, ctx.narrow ? [] : view.phases, SCENE_PX + 31);
     drawRequirements(ctx);
     drawFaults(ctx);
   }),
 
   tick: (view, outer) => inLayer(outer, (ctx) => {
-    if (ctx.simple) return overview.tick(view, ctx);
+    if (ctx.simple) return drawOpening(view, ctx);
     const now = momentOf(ctx);
     drawHeadline(ctx, now);
     drawMap(ctx, layoutOf(ctx).map, now);
@@ -284,7 +305,11 @@ function timeline(panel) {
 }
 
 export const picture = {
-  left: (_width, ctx) => (ctx.narrow || ctx.simple ? 88 : 174),
+  left: (_width, ctx) => (ctx.narrow ? 88 : 174) + (ctx.narrow && ctx.simple ? 48 : 0),
+  prepare(view, ctx) {
+    view.guide = isAboutDowntime(ctx) && view.phases.length ? view.failover_steps : view.steps;
+    view.time_end_s = isAboutDowntime(ctx) && view.phases.at(-1)?.[3] < 600 ? 600 : null;
+  },
   timeline,
   views: { bank, money },
 

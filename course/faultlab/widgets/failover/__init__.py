@@ -46,7 +46,11 @@ IN_TURN, TOGETHER, MINE = "in_turn", "together", "mine"
 FAIR_ESTIMATES, HOPEFUL, EXACT = "fair", "hopeful", "exact"
 ASKED, NONE = ("start applications", "fence", "tell customers"), "none"  # which of them decides how long it takes
 # Where the usual panel begins: whoever decides takes his time, and telling customers takes as long as the rest.
-SLOW = [{"of": "together", "step": "decide", "minutes": 5}, {"of": "together", "step": "tell customers", "minutes": 5}]
+SLOW = [
+    {"of": "together", "step": "decide", "minutes": 5},
+    {"of": "together", "step": "tell customers", "minutes": 5},
+    {"of": "together", "step": "fence", "minutes": 2},
+]
 REDIRECTS = ("change addresses", "redirect")  # from here on clients find the new place
 AXIS_ENDS = (1, 1.5, 2, 2.5, 3, 4, 5, 6, 8, 10)
 
@@ -281,8 +285,7 @@ class FailoverPanel(Panel):
             preset(
                 "clients",
                 _("Long DNS TTL"),
-                _("Clients keep using the old address until their cached record expires, so lower the TTL before an "
-                  "outage."),
+                _("Clients keep the old address until it expires, so lower the TTL before an outage."),
                 question(
                     _("The DNS record (TTL: 60 minutes) changes 8 minutes into an outage. How many clients are on "
                       "the new address by the 20-minute RTO?"),
@@ -318,6 +321,7 @@ class FailoverPanel(Panel):
         if until:
             told = _("The failover takes {whole} min, including penalties and the DNS TTL. Its critical path is "
                      "{path}.", **values)  # fmt: skip
+        chain = _("The solid steps wait for each other. This longest chain is the critical path.")
         slack = _("Pale steps aren't on that path, so shortening them saves no time.")
         if len(path) == len(steps):
             slack = _("Every step is on that path.")
@@ -329,10 +333,11 @@ class FailoverPanel(Panel):
         )
         details = {"shorter": slack, "sum": spread, "kept": spread, "clients": moving}
         return {
-            "guides": {name: [_guide.step(told), _guide.step(text, spot=name, key=True)]
+            "guides": {name: [_guide.step(chain), _guide.step(text, spot=name, key=True)]
                        for name, text in details.items()},
             "rows": self._rows(steps, timed, path),
             "whole_min": whole_min,
+            "saved_min": {step.name: saved_min(steps, step.name, until) for step in steps},
             "runs": runs,
             "clients": [[redirect + after, share] for after, share in curve],
             "end_min": axis_end_min(max(1.15 * whole_min, model.total(timed), runs[int(0.98 * len(runs))], 1.1 * rto)),
@@ -395,9 +400,7 @@ class FailoverPanel(Panel):
         shorter = [name for name, less in saved.items() if less > 0]
         whole = minutes_text(whole_min)
         if len(shorter) == 1:
-            because = _("Of these steps, only “{step}” affects the total. Shortening it cuts the runbook from {whole} "
-                        "to {shorter} min.", step=self._named(shorter[0]), whole=whole,
-                        shorter=minutes_text(whole_min - saved[shorter[0]]))  # fmt: skip
+            because = _("“{step}” is on the critical path.", step=self._named(shorter[0]))  # fmt: skip
         elif saved and not shorter:
             because = _("The runbook still takes {whole} min, whichever of these steps you shorten.", whole=whole)
         else:
@@ -437,10 +440,7 @@ def _kept_question(is_plan: bool = False) -> dict[str, Any]:
     if is_plan:
         return question(_("In what percentage of runs does your failover finish within the RTO?"), options, name="kept")
     return question(
-        _(
-            "The simulator runs this runbook many times with random step durations. What percentage of "
-            "runs finish within the RTO?"
-        ),
+        _("Step durations vary at random. What percentage of runs finish within the RTO?"),
         options,
         name="kept",
     )
@@ -479,6 +479,8 @@ def _words() -> dict[str, Any]:
         "plan": _("Estimate: {n} min"),
         "clients": _("Client migration"),
         "path": _("Critical path"),
+        "useful": _("Total: {before} → {after} min"),
+        "useless": _("no time saved"),
         "moved_share": "{share}%",
     }
 

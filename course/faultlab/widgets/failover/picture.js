@@ -1,6 +1,6 @@
 // The failover picture: the steps of a runbook in time; under them, on the same axis, many runs of it, and the clients that follow.
 
-import { arrowHead, axisX, clamp, cover, draggable, fitting, grip, hatch, line, mark, marks, round, scale, widthOf } from "../kit/drawing.js";
+import { arrowHead, axisX, clamp, cover, draggable, fitting, grip, line, mark, marks, round, scale, widthOf } from "../kit/drawing.js";
 
 const OWNERS = 116;
 const NAMES = 154;
@@ -19,28 +19,36 @@ function layout(view, { narrow, simple, asked }) {
   const owners = narrow || simple ? 0 : OWNERS;
   const stepsHeight = charts.length ? 216 : 316;
   const high = stepsHeight / view.rows.length;
-  const order = owners ? view.rows : view.rows.toSorted((a, b) => a.begin - b.begin || b.end - a.end);
+  // A step that nothing waits for goes right under its prerequisite, where no arrows cross it.
+  const anchor = (row) => (view.rows.some(({ waits }) => waits.some(([from]) => view.rows[from] === row)) ? row : view.rows[row.before] ?? row);
+  const byStart = view.rows.toSorted((a, b) => a.begin - b.begin || b.end - a.end);
+  const order = owners ? view.rows : byStart.toSorted((a, b) => byStart.indexOf(anchor(a)) - byStart.indexOf(anchor(b)));
   const chartsTop = TOP + stepsHeight;
   return {
     charts, owners, high, chartsTop, left: owners + NAMES, bottom: chartsTop + charts.length * CHART_HEIGHT,
-    bar: Math.min(24, round(high - 6)), yOf: (n) => round(TOP + (order.indexOf(view.rows[n]) + 0.5) * high),
+    bar: Math.min(26, round(high - 6)), yOf: (n) => round(TOP + (order.indexOf(view.rows[n]) + 0.5) * high),
   };
 }
 
-function drawStep(g, ctx, { x, yOf, bar, high, owners }, row, n) {
+function drawStep(g, ctx, { x, yOf, bar, owners }, row, n) {
   const y = yOf(n);
   const [from, to] = [x(row.begin), x(row.end)];
   const critical = ctx.revealed && row.critical;
-  mark(g, "path", "rule", { d: `M0 ${round(y + high / 2)}H${x.range[1]}`, class: "fl-failover-rule" });
   mark(g, "text", "owner", { y: y + 4, class: "fl-strong", "data-abridged": true }, fitting(row.owner, owners - 6, 600));
-  mark(g, "text", "name", { x: owners, y: y + 4, class: critical ? "fl-failover-critical" : "fl-soft" }, fitting(row.name, NAMES - 4));
-  const spot = critical && row.step === ctx.view.answers.shorter.answer && "shorter";
-  const body = mark(g, "g", "body", { class: "fl-failover-bar", "data-critical": critical, "data-spot": spot });
-  mark(body, "rect", "bar", { x: round(from), y: round(y - bar / 2), width: round(Math.max(1, to - from)), height: bar, rx: 4 });
-  const text = [inMinutes(ctx, row.end - row.begin), ctx.number(row.end - row.begin, 1)].find((one) => widthOf(one, 600) + 6 < to - from);
+  mark(g, "text", "name", { x: owners, y: y + 4, class: critical ? "fl-failover-critical" : null }, fitting(row.name, NAMES - 4));
+  const body = mark(g, "g", "body", { class: "fl-failover-bar", "data-critical": critical });
+  mark(body, "rect", "bar", { x: round(from), y: round(y - bar / 2), width: round(Math.max(1, to - from)), height: bar, rx: 6 });
+  const judged = (ctx.step?.key || ctx.step?.final) && ctx.question().options.some(({ value }) => value === row.step);
+  const saves = judged && row.step === ctx.view.answers.shorter.answer;
+  const length = inMinutes(ctx, row.end - row.begin);
+  const verdicts = judged && !critical ? [`${length} · ✗ ${ctx.words.useless}`, `✗ ${length}`] : [];
+  const text = [...verdicts, length, ctx.number(row.end - row.begin, 1)].find((one) => widthOf(one, 600) + 2 < to - from);
+  const [before, after] = [0, ctx.view.saved_min[row.step]].map((saved) => ctx.number(ctx.view.whole_min - saved, 1));
+  const gain = ctx.narrow ? `${before} → ${after}` : `✓ ${ctx.say(ctx.words.useful, { before, after })}`;
+  mark(g, "text", "gain", { x: from - 8, y: y + 5, "text-anchor": "end", class: "fl-big fl-good" }, saves && ctx.step.final ? gain : "");
   mark(body, "text", "minutes", { x: round((from + to) / 2), y: y + 4, "text-anchor": "middle", class: "fl-strong" }, text ?? "");
-  const named = critical && ctx.simple && ctx.asked() === "shorter" && to + widthOf(ctx.words.path) + 20 < x.range[1];
-  mark(g, "text", "path", { x: to + 12, y: y - 3, class: "fl-failover-critical fl-halo" }, named && !row.begin ? ctx.words.path : "");
+  const named = critical && ctx.simple && ctx.asked() === "shorter" && to + widthOf(ctx.words.path, 600, 15) + 20 < x.range[1];
+  mark(g, "text", "path", { x: to + 12, y: y + 4, class: "fl-failover-critical fl-big" }, named && !row.begin ? ctx.words.path : "");
 }
 
 // From the end of what a step waits for to its beginning.
@@ -67,7 +75,7 @@ function drawEnd(g, ctx, { x, yOf, bar }, row, n) {
   });
 }
 
-// When all was done, in many runs: those that are too late are hatched.
+// When all was done, in many runs.
 function drawRuns(parent, view, ctx, { x, left, top, limit }, rto) {
   const [from, to] = x.domain;
   const bins = Array.from({ length: BARS }, () => 0);
@@ -81,7 +89,7 @@ function drawRuns(parent, view, ctx, { x, left, top, limit }, rto) {
     return count && end > start ? `M${round(start)} ${base}V${round(base - (count / most) * (CHART_HEIGHT - 28))}H${round(end)}V${base}z` : "";
   }).join("");
   mark(parent, "path", "in-time", { d: bars(left, rto), class: "fl-failover-in-time" });
-  mark(parent, "path", "late", { d: bars(rto, x.range[1]), fill: hatch(ctx, "late", { gap: 5, angle: -45 }), class: "fl-failover-late" });
+  mark(parent, "path", "late", { d: bars(rto, x.range[1]), class: "fl-failover-late" });
   mark(parent, "path", "base", { d: `M${left} ${base}H${x.range[1]}`, class: "fl-failover-rule" });
   const kept = view.runs.filter((t) => t <= limit.minutes).length / view.runs.length;
   const share = (100 * kept).toLocaleString("en", { maximumFractionDigits: 0, roundingMode: "halfEven" });  // as Python rounds it
@@ -114,7 +122,7 @@ function besideRto(parent, key, rto, y, text, ctx) {
 
 // The line that runs are measured against: the RTO, unless the question is about the runbook's own length.
 function limitOf(view, { simple, asked, words, params, say, number }) {
-  const own = simple && { shorter: `${words.path}: ${words.minutes}`, sum: words.plan }[asked()];
+  const own = simple && { shorter: words.plan, sum: words.plan }[asked()];
   const minutes = own ? view.whole_min : params.rto_min;
   return { minutes, text: say(own || words.rto, { n: number(minutes, 1) }), met: own ? words.on_time : words.kept };
 }

@@ -55,11 +55,7 @@ class MapReducePanel(Panel):
         best_s = end_s(run(job_of({**params, "speed_percent": 100, "key_percent": 10, "dies_s": NEVER_S})))
         twice = run(job_of({**params, "copies": False, "workers": 2 * params["workers"]}))
         whole_s = end_s(bars)
-        told = _(
-            "The job takes {end} s. With healthy workers and evenly distributed keys, it would take {best} s.",
-            end=in_s(whole_s),
-            best=in_s(best_s),
-        )
+        told = _("The job takes {end} s instead of {best} s.", end=in_s(whole_s), best=in_s(best_s))
         return {
             "workers": [chr(ord("A") + n) for n in range(params["workers"])],
             "bars": [list(vars(bar).values()) for bar in bars],
@@ -153,8 +149,8 @@ def in_s(seconds: float) -> str:
 def slow_question() -> Json:
     return question(
         _(
-            "A MapReduce job runs on five workers. One of them, B, is four times slower than the rest. How much "
-            "longer does the job take?"
+            "Five workers run 20 map tasks, then 10 reduce tasks, at 3 s each. If worker B is four times slower, "
+            "how much longer does the job take?"
         ),
         [
             ("little", _("Up to 20% longer")),
@@ -182,10 +178,7 @@ def presets() -> list[Json]:
         name="again",
     )  # fmt: skip
     shorter = question(
-        _(
-            "Half of all the values share one key, so they all go to the same reduce task. What would make the reduce "
-            "phase significantly shorter?"
-        ),
+        _("Half of the data has one key, so one reduce task gets it. What would speed up the reduce phase?"),
         [
             ("workers", _("Twice as many workers")),
             ("copies", _("Speculative execution")),
@@ -195,14 +188,12 @@ def presets() -> list[Json]:
     )
     return [
         preset("slow", _("Straggler"),
-               _("The other workers sit idle twice while they wait for B: at the end of the map phase and at the "
-                 "end of the reduce phase.")),
+               _("Each phase waits for its slowest task, so one slow worker holds up the rest.")),
         preset("copies", _("Speculative execution"),
                _("A duplicate on a healthy worker finishes before the straggler does."),
                saved, copies=True),
         preset("death", _("Worker crash"),
-               _("A crash destroys the worker's map output (the hatched bars). Reduce output survives because it's "
-                 "in a shared file system."), again,
+               _("Map output is lost with the worker's disk. Reduce output is safe in shared storage."), again,
                speed_percent=100, dies_s=13),
         preset("key", _("Hot key"),
                _("That task is just as big on any worker. To shrink it, pre-aggregate with a combiner."), shorter,
@@ -218,9 +209,7 @@ def what_copies_save(alone_s: float, copied_s: float, best_s: float) -> dict[str
     lost_s, saved_s = alone_s - best_s, alone_s - copied_s
     share = saved_s / lost_s if lost_s > 0 else 0
     kind = "none" if share < 0.02 else "less" if share < 0.5 else "most" if share < 0.98 else "all"
-    because = _("The job takes {alone} s without speculative execution and {copied} s with it. With no straggler, "
-                "it would take {best} s.",
-                alone=in_s(alone_s), copied=in_s(copied_s), best=in_s(best_s))  # fmt: skip
+    because = _("Duplicates take the job from {alone} s to {copied} s.", alone=in_s(alone_s), copied=in_s(copied_s))
     return outcome(kind, because)
 
 
@@ -256,7 +245,8 @@ def words() -> Json:
         "never": _("No crash"),
         "seconds": _("{n} s"),
         "begins": _("Reduce start: {n} s"),
-        "best": _("Best case: {n} s"),
+        "best": _("Healthy job: {n} s"),
+        "end": _("This job: {n} s"),
         "copy": _("copy"),
         "rerun": _("rerun"),
         "idle": _("waiting"),

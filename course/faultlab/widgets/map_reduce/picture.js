@@ -1,9 +1,9 @@
 // The tasks of a MapReduce job: a row for each worker, with a line where reduce begins.
 
 import { drawShape } from "../kit/_cluster/view.js";
-import { clamp, cover, draggable, grip, hatch, mark, marks, round, widthOf } from "../kit/drawing.js";
+import { clamp, cover, draggable, grip, mark, marks, round, widthOf } from "../kit/drawing.js";
 
-const ROWS = { top: 24, height: 290 };
+const ROWS = { top: 42, height: 280 };
 const BOTTOM = ROWS.top + ROWS.height;
 const [SLOW, MORTAL] = [1, 3];
 
@@ -22,8 +22,9 @@ function drawWorker(g, ctx, { bar, topOf }, name, i) {
   mark(g, "text", "speed", { x: 50, y: y + bar / 2 + 4, class: "fl-wrong" }, slow && !ctx.narrow ? say(words.speed, { n: params.speed_percent }) : "");
   marks(g, "waits", ctx.revealed && !down ? [view.reduce_s, view.rest_s] : [], String, (wait, until) => {
     const since = Math.max(0, ...view.bars.filter(([, , worker, begin]) => worker === i && begin < until).map((one) => one[4]));
-    const fits = x(until) - x(since) > widthOf(words.idle) + 10;
-    mark(wait, "text", "idle", { x: x(until) - 6, y: y + bar / 2 + 4, "text-anchor": "end", class: "fl-soft fl-halo" }, fits ? words.idle : "");
+    const width = Math.max(0, x(until) - x(since) - 2);
+    mark(wait, "rect", "wait", { x: x(since) + 1, y, width, height: bar, rx: 6, class: "fl-map_reduce-idle" });
+    mark(wait, "text", "idle", { x: x(since) + width / 2, y: y + bar / 2 + 4, "text-anchor": "middle", class: "fl-wrong" }, width > widthOf(words.idle) + 6 ? words.idle : "");
   });
 }
 
@@ -34,7 +35,6 @@ function drawBar(g, ctx, { bar, topOf }, [kind, task, worker, begin, end, how]) 
   const seen = ctx.revealed ? how : "done";
   const box = { x: round(from + 0.8), y, width: round(Math.max(1, to - from - 1.6)), height: bar, rx: 6 };
   mark(g, "rect", "bar", { ...box, class: `fl-map_reduce-${kind} fl-map_reduce-${seen}`, "data-spot": `${kind}-${task}-${worker} ${seen}` });
-  mark(g, "rect", "lost", { ...box, fill: seen === "died" || seen === "wasted" ? hatch(ctx, "lost") : "none" });
   const earlier = ctx.view.bars.find((one) => one[0] === kind && one[1] === task && one[3] < begin);
   const repeat = earlier && ctx.words[earlier[4] > begin ? "copy" : "rerun"];
   const status = ctx.words.ends[seen] ?? repeat;
@@ -45,15 +45,13 @@ function drawBar(g, ctx, { bar, topOf }, [kind, task, worker, begin, end, how]) 
     mark(row, "text", "line", { x: round((from + to) / 2), y: y + bar / 2 + 12 + 16 * i - 8 * lines.length, "text-anchor": "middle" }, text));
 }
 
-// The earlier label goes before its line, and the later one after its line. On a phone, one goes above the rows and one below.
-function drawMoment(parent, ctx, key, at, other) {
+function drawMoment(parent, ctx, key, at, y, look) {
   const place = round(ctx.x(at));
   const text = ctx.say(ctx.words[key], { n: ctx.number(at, 1) });
-  const half = widthOf(text, 600) / 2;
-  const [top, bottom, y] = !ctx.narrow ? [2, BOTTOM, 13] : key === "best" ? [ROWS.top, BOTTOM + 4, BOTTOM + 17] : [ROWS.top - 6, BOTTOM, 13];
-  const x = ctx.narrow ? clamp(place, half, ctx.width - half) : place + (at < other ? -6 - half : 6 + half);
-  mark(parent, "path", `${key}-line`, { d: `M${place} ${top}V${bottom}`, class: `fl-map_reduce-${key}` });
-  mark(parent, "text", key, { x: round(x), y, "text-anchor": "middle", class: "fl-strong" }, text);
+  const half = widthOf(text, 600, 15) / 2;
+  const g = mark(parent, "g", key, { display: ctx.step && ctx.time < at - 0.01 && "none" });
+  mark(g, "path", "line", { d: y < ROWS.top ? `M${place} ${y - 12}V${BOTTOM}` : `M${place} ${ROWS.top}V${BOTTOM + 3}`, class: `fl-map_reduce-${key}` });
+  mark(g, "text", "label", { x: clamp(y < ROWS.top ? place - half - 6 : place, half, ctx.width - half), y, "text-anchor": "middle", class: `fl-halo ${look}` }, text);
 }
 
 function drawDeath(view, ctx, { bar, topOf }) {
@@ -63,7 +61,7 @@ function drawDeath(view, ctx, { bar, topOf }) {
   const never = value === max;
   const at = never ? end : x(value);
   const group = mark(svg, "g", "death", { class: never ? "fl-answer" : null });
-  mark(group, "rect", "dead", { x: round(at), y, width: round(end - at), height: bar, fill: hatch(ctx, "dead"), class: "fl-map_reduce-dead" });
+  mark(group, "rect", "dead", { x: round(at), y, width: round(end - at), height: bar, rx: 6, class: "fl-map_reduce-dead" });
   draggable(grip(group, "grip", at, y + bar / 2, bar + 4), {
     label: words.dies, value, min, max, step, text: never ? words.never : say(words.seconds, { n: number(value, 1) }),
     at: (px) => (px > end - 4 ? max : x.invert(px)), set: (wanted) => { ctx.set("dies_s", wanted); ctx.redraw(); },
@@ -81,9 +79,10 @@ export const picture = {
     const moments = mark(svg, "g", "moments", { class: "fl-answer" });
     const shown = ctx.revealed ? view.bars : view.bars.filter(([, , , begin]) => begin < view.known_s);
     marks(svg, "bars", shown, ([, , worker, begin]) => `${worker} ${begin}`, (g, bar) => drawBar(g, ctx, places, bar));
-    drawMoment(moments, ctx, "begins", view.reduce_s, view.best_s);
-    drawMoment(moments, ctx, "best", view.best_s, view.reduce_s);
-    const from = x(view.known_s);
+    drawMoment(moments, ctx, "begins", view.reduce_s, BOTTOM + 17, "fl-node-title");
+    drawMoment(moments, ctx, "end", view.rest_s, 14, view.rest_s > view.best_s ? "fl-big fl-wrong" : "fl-big");
+    drawMoment(moments, ctx, "best", view.best_s, 35, "fl-big fl-good");
+    const from = x(Math.max(0, ...view.bars.filter(([, , , begin]) => begin < view.known_s).map((bar) => bar[4]))) + 4;
     cover(ctx, { x: from, y: ROWS.top, width: x.range[1] - from, height: ROWS.height });
     drawDeath(view, ctx, places);
   },

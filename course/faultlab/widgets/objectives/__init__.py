@@ -148,6 +148,7 @@ class ObjectivesPanel(Panel):
             ],
             "presets": self._presets(),
             "reading": _("Each cylinder is a backup, and the bar under it shows when it's being written."),
+            "featured": "every",
             "words": self._words(),
         }  # fmt: skip
 
@@ -178,18 +179,15 @@ class ObjectivesPanel(Panel):
                           left, name="left")  # fmt: skip
         return [
             preset("daily", _("Nightly backups"),
-                   _("Drag the incident 30 minutes later. The new backup is complete by then, so data loss drops to "
-                     "2.5 h.")),
+                   _("A 24-hour limit on data loss (the RPO) needs backups more often than daily.")),
             preset("promise", _("Large database"),
-                   _("Loading the backup uses up the entire RTO, leaving no time for detection, WAL replay, or "
-                     "verification."),
+                   _("Loading the backup alone uses up the entire RTO."),
                    question(both, which, name="broken"), log="hour", size=1000, speed=200, rpo=1, rto=5),
             preset("seldom", _("Infrequent backups"),
                    _("WAL archiving limits data loss, but an older backup means more WAL to replay."),
                    seldom, every=48, log="minute", size=200, rpo=0.25),
             preset("faster", _("Faster restore"),
-                   _("Faster hardware doesn't speed up detection or decisions. To shorten those, improve alerts and "
-                     "run drills."),
+                   _("Faster hardware doesn't speed up detection or decisions. Alerts and drills do."),
                    faster, people=60, speed=5000),
         ]  # fmt: skip
 
@@ -197,9 +195,10 @@ class ObjectivesPanel(Panel):
     def _words() -> dict[str, Any]:
         return {
             "incident": _("Incident"),
-            "hour": _("hour {n}"),
+            "hour": _("just before hour {n}"),
             "hours": _("{n} h"),
             "states": {"intact": _("backup"), "used": _("restored"), "unfinished": _("unfinished")},
+            "between": _("{n} h between backups"),
             "log": _("WAL replay"),
             "lost": _("Data loss: {span}"),
             "away": _("Downtime: {span}"),
@@ -286,8 +285,7 @@ def answers(how: Policy, rpo_h: float, rto_h: float) -> dict[str, Any]:
     often_loss_h, often_downtime_h = worst_case(replace(how, every_h=OFTEN_H))
     slow_h = worst_case(replace(how, restore_gb_h=how.restore_gb_h / FASTER))[1]
     left = downtime_h / slow_h
-    most = _("If the failure comes just before a backup finishes, you have to restore the previous one, which is "
-             "{every} + {takes} h old.",
+    most = _("Just before a backup finishes, the last usable one is {every} + {takes} h old.",
              every=plain(how.every_h), takes=plain(how.takes_h))  # fmt: skip
     if how.log_every_h is not None:
         most = _("WAL is archived every {span}, so you can lose at most that much data.", span=span(how.log_every_h))

@@ -102,7 +102,6 @@ WHY = {
     "never restored": N_("Restore failed"),
     "alone": N_("No base backup"),
 }
-# A step's place is its colour. The first are those of the other panels of recoveries.
 STEPS = {
     "notice": N_("Detection"),
     "decide": N_("Decision"),
@@ -129,7 +128,7 @@ class PlacesPanel(Panel):
             "title": _("Hot, warm, and cold backups"),
             "chance": False,
             "question": asked["region"],
-            "reading": _("Click a backup to turn it on or off. A padlock marks an immutable one."),
+            "reading": _("A hot backup is already running, a warm one must be loaded, and a cold one is archived."),
             "featured": "practised",
             "controls": [
                 choice("disaster", _("Disaster type"), REGION_LOST.name, [(n, _(text)) for n, text in HAPPENS.items()]),
@@ -165,16 +164,24 @@ class PlacesPanel(Panel):
             n=sum(card["fate"] == STRUCK for card in cards),
             total=len(on),
         )
-        used = [step(f"{in_words(card)}.", spot=f"card-{card['i']}") for card in cards if card["fate"] == USED]
+        parts = [(_(STEPS[name]), hours) for name, hours in sorted(found.steps, key=lambda one: -one[1])[:1]]
+        parts += [(_("Other steps"), found.downtime_h - hours) for _name, hours in parts if found.copy]
+        actions = {
+            HOT: _("The hot backup is already running, so it takes over."),
+            WARM: _("The warm backup has to be loaded into a new database first."),
+            COLD: _("The cold backup has to be retrieved from the archive, then loaded."),
+            LOG: _("Replaying the write-ahead log (WAL) adds the writes made since that backup."),
+        }
+        used = [step(actions[card["kind"]], spot=f"card-{card['i']}") for card in cards if card["fate"] == USED]
         return {
-            "guide": [step(struck, spot=STRUCK, key=True, pending=True), *used],
+            "guide": [step(struck, key=True, pending=True), *used],
             "lost": list(disaster.lost),
             "happened": _(HAPPENS[disaster.name]),
             "data": {"name": _("Payments DB"), "size": _("{n} GB", n=written(TRANSACTIONS.size_gb))},
             "places": [[card for card in cards if card["place"] == place] for place in PLACES],
             "loss": loss,
             "downtime": measured(found.downtime_h, RTO_H),
-            "steps": [[_(STEPS[name]), hours, duration(hours)] for name, hours in found.steps],
+            "steps": [[name, hours, duration(hours)] for name, hours in parts],
             "price": money(usd),
             "answers": {
                 "which": outcome(used_kind(found), told),
@@ -195,14 +202,12 @@ class PlacesPanel(Panel):
 def presets(asked: Mapping[str, Any]) -> list[dict[str, Any]]:
     return [
         preset("region", _("Region outage"),
-               _("Most of the downtime is spent loading the data. Turn on the hot backup in the second region to "
-                 "skip that step.")),
+               _("Loading takes most of that time. Click the hot backup to turn it on and skip loading.")),
         preset("damage", _("Data corruption"), _("WAL replay recovers every write up to the corruption. Turn off "
                                                     "the WAL archive and compare."), asked["damage"],
                disaster=DAMAGE.name, off=[]),
         preset("ransom", _("Ransomware attack"),
-               _("You need a backup that's immutable and predates the break-in. Warm backups are kept for only 10 "
-                 "days."),
+               _("You need a backup that's immutable (the padlock) and predates the break-in."),
                asked["ransom"], disaster=RANSOM.name, off=[]),
         preset("unpractised", _("Untested backups"), _("The simulator assumes that an untested backup won't restore. "
                                                   "Turn on regular restore tests and compare."), asked["unpractised"],
@@ -367,8 +372,8 @@ def questions() -> dict[str, dict[str, Any]]:
     return {
         "region": question(
             _(
-                "The primary region goes down. The second region has warm and cold backups, but no hot "
-                "one. How long is the downtime?"
+                "The primary region goes down. The second has no hot backup, but can load a 500 GB warm one at 15 "
+                "GB/min. How long is the downtime?"
             ),
             downtimes,
             "downtime",
@@ -382,18 +387,12 @@ def questions() -> dict[str, dict[str, Any]]:
             "which",
         ),
         "damage": question(
-            _(
-                "You discover that the database was corrupted a week ago. How much of the data written before the "
-                "corruption do you lose?"
-            ),
+            _("The database was corrupted a week ago. How much of the data from before then do you lose?"),
             losses,
             "loss",
         ),
         "unpractised": question(
-            _(
-                "A table is dropped by accident, and the team has never tested a restore. Which backup can you "
-                "recover from?"
-            ),
+            _("A table is dropped, and no one has ever tested a restore. Which backup can you recover from?"),
             copies,
             "which",
         ),
@@ -417,7 +416,7 @@ def _words() -> dict[str, Any]:
         "press": _("{copy}, {place}"),
         "loss": _("Data loss: {t} (RPO {most})"),
         "downtime": _("Downtime: {t} (RTO {most})"),
-        "steps": [_(text) for text in STEPS.values()],
+        "plain": {"loss": _("Data loss: {span}"), "downtime": _("Downtime: {span}")},
         "price": _("Total cost: {usd}/month"),
     }
 

@@ -132,20 +132,16 @@ def presets() -> list[Json]:
         preset("sixty", _("60% utilization"),
                _("To absorb the other's traffic, each region must run at 50% or less.")),
         preset("queue", _("No load shedding"),
-               _("The queue grows until every response arrives after its client has timed out, so the capacity is "
-                 "wasted."), queue,
+               _("The queue grows until every response arrives after its client has timed out."), queue,
                sheds=False),
         preset("cached", _("Full spare capacity"),
-               _("Even active-active has downtime, because clients don't move until their cached DNS records "
-                 "expire."), short,
+               _("Clients don't move until their cached DNS records expire."), short,
                ready_percent=100, ttl_min=10),
         preset("people", _("Fast decision"),
-               _("With active-passive, every client has to move. With active-active, half are already in the "
-                 "surviving region."), times,
+               _("With active-active, half of the clients are already in the surviving region."), times,
                ready_percent=100, ttl_min=10, decide_min=1),
         preset("help", _("Shedding vs. scaling"),
-               _("Load shedding keeps the region serving requests while it scales up, and it needs no extra "
-                 "servers."), helps,
+               _("Load shedding keeps the region serving requests while it scales up."), helps,
                ready_percent=80, sheds=False, start_min=20),
     ]  # fmt: skip
 
@@ -160,9 +156,13 @@ def words() -> Json:
         "servers": _("Scale-up complete"),
         "now": _("{share}% at {n} min"),
         "lost": _("✗ {n} min of traffic lost"),
+        "served": _("At {time} min, {n}% succeed"),
         "region": _("Region {n}"),
         "load": _("{n}% load"),
-        "clients": _("Clients"),
+        "down": _("Outage"),
+        "own": _("own traffic"),
+        "moved": _("from Region 1"),
+        "excess": _("over capacity"),
         "missed": _("Failed requests"),
         "answered": _("Successful requests"),
     }
@@ -202,7 +202,7 @@ def _guides(passive: Outage, active: Outage, faster: Outage) -> Json:
     down = step(_("One of the two active regions goes down, so half of all requests fail."), 0)
     load = round(100 * active.reached(LATER_MIN) / active.capacity(LATER_MIN))
     moved = _("As cached DNS records expire, clients move to the other region. Its load reaches {n}%.", n=load)
-    later = [down, step(moved, LATER_MIN, spot="node-up", key=True)]
+    later = [down, step(moved, LATER_MIN, key=True)]
     waits = _("Active-passive serves no one until the failover, {n} min in.", n=text_number(passive.back_min))
     queues = _("Faster scaling only helps once the new servers are up, {n} min in.", n=text_number(faster.scaled_min))
     return {
@@ -216,19 +216,15 @@ def _guides(passive: Outage, active: Outage, faster: Outage) -> Json:
 def later(active: Outage) -> dict[str, str]:
     share = active.served(LATER_MIN)
     kind = "all" if share > 0.99 else "most" if share >= 0.7 else "some" if share >= 0.01 else "none"
-    because = _("The surviving region receives {come}% of the traffic and has capacity for {room}%. The success "
-                "rate is {share}%.",
-                come=round(100 * active.reached(LATER_MIN)), room=round(100 * active.capacity(LATER_MIN)),
-                share=round(100 * share))  # fmt: skip
+    load = round(100 * active.reached(LATER_MIN) / active.capacity(LATER_MIN))
+    because = _("At {load}% load, Region 2 serves {share}% of all requests.", load=load, share=round(100 * share))
     return outcome(kind, because)
 
 
 def how_long_short(active: Outage) -> dict[str, str]:
     short_min = active.until(ENOUGH)
     kind = "no" if short_min == 0 else "moment" if short_min < 1 else "minutes" if short_min <= 5 else "long"
-    because = _("The success rate stays below 95% for {n} min. At first, half of the clients still connect to the "
-                "failed region.",
-                n=text_number(short_min, 1))  # fmt: skip
+    because = _("The success rate stays below 95% for {n} min.", n=text_number(short_min, 1))  # fmt: skip
     return outcome(kind, because)
 
 

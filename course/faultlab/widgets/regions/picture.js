@@ -1,11 +1,11 @@
 // The success rate during a region outage. It opens with the designs that the question is about.
 
-import { clusterView } from "../kit/_cluster/view.js";
+import { drawShape } from "../kit/_cluster/view.js";
 import { axisY, clamp, cover, draggable, line, mark, marks, round, scale, widthOf } from "../kit/drawing.js";
 import { secondsOf } from "../kit/time.js";
 
 const LANE_PX = 180;
-const SCENE_PX = 130;
+const CHART_TOP = 176;
 const MOST = 120;  // %
 const GRIP = 30;
 const FEATURED = { later: "sheds", short: "ttl_min", times: "decide_min", help: "start_min" };
@@ -23,45 +23,44 @@ function timeline(panel) {
   });
 }
 
-const scene = clusterView(({ designs: [, active], step }, { words, say, time, revealed }) => {
-  const now = Math.round(time / step);
-  const moved = revealed ? Math.round(active.reached[now]) : 50;
-  const load = Math.round(100 * moved / active.capacity[revealed ? now : 0]);
-  const region = (n, x) => ({ title: say(words.region, { n }), note: say(words.load, { n: load }), place: [x, 0.3], above: false, hue: load > 100 ? "failed" : 1 });
-  const traffic = (to, n, lost) => ({ from: "clients", to, share: 1, text: say(words.percent, { n }), lost, hue: lost ? "failed" : 1 });
-  const clients = { name: "clients", shape: "client", title: words.clients, place: [0.5, 0.3], above: false };
-  return {
-    nodes: [{ name: "down", ...region(1, 0.14), ...(revealed && { down: true, note: "" }) }, clients, { name: "up", ...region(2, 0.86) }],
-    messages: [traffic("down", 100 - moved, revealed), traffic("up", moved, false)],
-  };
-}, { height: SCENE_PX, narrowHeight: SCENE_PX });
+// Each region's load against its capacity. The second one takes over the traffic of the first.
+function drawRegion(g, n, { designs: [, active], step }, { words, say, time, revealed, narrow, width }) {
+  const now = revealed ? Math.round(time / step) : 0;
+  const down = revealed && n === 1;
+  const [own, load] = [50, active.reached[now]].map((share) => (down ? 0 : Math.round(100 * share / active.capacity[now])));
+  const [x, y] = [scale(0, Math.max(MOST, 10000 / active.capacity[0]), 58, width - 8), 76 * n - 48];
+  const parts = [[0, 100, "fl-regions-room"], [0, own, "fl-band-0", words.own], [own, Math.min(load, 100), "fl-band-6", words.moved], [100, load, "fl-regions-missed", words.excess]];
+  drawShape(mark(g, "g", "node", { transform: `translate(24 ${y + 10})` }), { text: `${n}`, hue: 1, down }, 22);
+  marks(g, "parts", parts, (_part, i) => i, (part, [from, to, look, text = ""]) => {
+    mark(part, "rect", "bar", { x: x(from), y, width: Math.max(0, x(to) - x(from) - 2), height: 34, rx: 6, class: look });
+    mark(part, "text", "name", { x: x((from + to) / 2), y: y + 21, "text-anchor": "middle" }, widthOf(text) + 4 < x(to) - x(from) ? text : "");
+  });
+  const state = down ? words.down.toLowerCase() : say(narrow ? words.percent : words.load, { n: load > own ? `${own}% + ${load - own}% = ${load}` : own });
+  mark(g, "text", "load", { x: x(0), y: y - 9, class: load > 100 ? "fl-big fl-wrong" : "fl-big" }, `${say(words.region, { n })}: ${state}`);
+  mark(g, "text", "capacity", { x: x(100) + 4, y: y + 50, "text-anchor": "end", class: "fl-node-title" }, n === 2 ? `${say(words.carries, { n: 100 })} ↑` : "");
+}
 
 function drawDesign(g, design, i, ctx) {
   const { x, words, say, number, time, view: { step } } = ctx;
   const [start, end] = x.range;
-  const [top, bottom] = isSingle(ctx) ? [SCENE_PX, 2 * LANE_PX - 8] : [i * LANE_PX + 22, (i + 1) * LANE_PX - 14];
+  const [top, bottom] = isSingle(ctx) ? [CHART_TOP, 2 * LANE_PX - 8] : [i * LANE_PX + 22, (i + 1) * LANE_PX - 14];
   const y = scale(0, MOST, bottom, top);
   const curve = (shares) => shares.slice(0, Math.round(x.domain[1] / step) + 1).map((share, n) => [x(n * step), y(share)]);
   const area = { x: start, y: y(100), width: end - start, height: bottom - y(100) };
   mark(g, "text", "name", { y: top - 6, class: "fl-big" }, isSingle(ctx) ? "" : design.name);
   axisY(g, "y", y, { x: start, values: [0, 50, 100], format: (n) => say(words.percent, { n }) });
   const answer = mark(g, "g", "answer", { class: "fl-answer" });
-  const label = (key, text, at, level, look) => mark(answer, "text", key, { x: clamp(at, start, end - widthOf(text, 600, 15)), y: level, class: look, "data-spot": `${key}-${i}` }, text);
+  const label = (key, text, at, level, look) => mark(answer, "text", key, { x: clamp(at, start, end - widthOf(text, 600, 15) - 8), y: level, class: look, "data-spot": `${key}-${i}` }, text);
   mark(answer, "rect", "missed", { ...area, class: "fl-regions-missed" });
   mark(answer, "path", "served", { d: `${line([[start, bottom], ...curve(design.served), [end, bottom]])}z`, class: "fl-regions-answered" });
   mark(answer, "path", "capacity", { d: ctx.simple ? "" : line(curve(design.capacity)), class: "fl-regions-capacity" });
   label("lost", isSingle(ctx) ? `✗ ${words.missed}` : say(words.lost, { n: number(design.missed, 1) }), start + 6, y(100) - 8, "fl-strong fl-wrong");
-  label("answered", `✓ ${words.answered}`, end, bottom - 8, "fl-strong");
-  label("servers", design.scaled && !ctx.narrow && ctx.simple ? `← ${words.servers}` : "", x(design.scaled) + 4, y(100) + 16, null);
+  label("answered", isSingle(ctx) ? "" : `✓ ${words.answered}`, end, bottom - 8, "fl-strong");
+  label("servers", design.scaled && !isSingle(ctx) && !ctx.narrow && ctx.simple ? `← ${words.servers}` : "", x(design.scaled) + 4, y(100) + 16, null);
   const share = design.served[Math.round(time / step)];
   const current = say(words.now, { share: number(share), n: number(time, 1) });
   label("current", ctx.simple ? "" : current, end, top - 6, null);
-  // The readout goes last, so that the veil over the future doesn't hide it.
-  const readout = marks(ctx.svg, "now", isSingle(ctx) && ctx.revealed ? [current] : [], () => "now", (point, text) => {
-    mark(point, "circle", "dot", { cx: x(time), cy: y(share), r: 6, fill: "var(--fl-text)" });
-    mark(point, "text", "share", { x: clamp(x(time) - 16, start + 4, end - widthOf(text, 600, 15)), y: y(clamp(share, 30, 88)) + 24, class: "fl-big fl-halo" }, text);
-  });
-  if (readout.nextSibling) ctx.svg.append(readout);
+  label("share", isSingle(ctx) && (ctx.step?.final || time >= x.domain[1]) ? say(words.served, { n: number(share), time: number(time, 1) }) : "", x(time) - 220, bottom - 14, "fl-big");
   if (!ctx.simple) drawCapacity(g, ctx, design.name, y);
   cover(ctx, { ...area, parent: g });
 }
@@ -87,17 +86,17 @@ export const picture = {
   height: 2 * LANE_PX,
   left: (_width, { narrow, simple }) => (narrow || simple ? 48 : 110),
   timeline,
-  cursor: (_view, ctx) => [isSingle(ctx) ? SCENE_PX + 34 : 46, 2 * LANE_PX - 6],
+  cursor: (_view, ctx) => [isSingle(ctx) ? CHART_TOP + 27 : 46, 2 * LANE_PX - 6],
 
   prepare(view, ctx) {
     view.guide = view.guides[ctx.asked()];
     view.featured = FEATURED[ctx.asked()];
-    view.time_end_s = ctx.spec.time.end_s / (isSingle(ctx) ? 2 : 1);
+    view.time_end_s = (ctx.simple && { later: 5, short: 20 }[ctx.asked()]) || ctx.spec.time.end_s;
   },
 
   tick(view, ctx) {
     const designs = ctx.simple && ctx.asked() === "help" ? view.cures : view.designs;
-    marks(ctx.svg, "scene", isSingle(ctx) ? [scene] : [], () => "scene", (svg) => scene.tick(view, { ...ctx, svg }));
+    marks(ctx.svg, "regions", isSingle(ctx) ? [1, 2] : [], String, (g, n) => drawRegion(g, n, view, ctx));
     marks(ctx.svg, "designs", designs.slice(isSingle(ctx) ? 1 : 0), (_design, i) => `${i} ${ctx.simple}`, (g, design, i) => drawDesign(g, design, i, ctx));
   },
 };

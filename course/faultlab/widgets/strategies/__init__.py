@@ -56,8 +56,8 @@ def duration(minutes: float) -> str:
 
 
 def money(usd: float) -> str:
-    """Dollars, with three digits that mean something."""
-    return _("${n}", n=written(float(f"{usd:.3g}")))
+    """Whole dollars, so that the amounts in the picture add up."""
+    return _("${n}", n=written(round(usd)))
 
 
 class StrategiesPanel(Panel):
@@ -99,9 +99,11 @@ class StrategiesPanel(Panel):
         ways: list[Json] = [row(one) | {"usd": costs[way], "total": money(totals[way]), "best": way == best["answer"]}
                 for way, one in found.items()]  # fmt: skip
         for one in ways:
-            running, downtime, data = map(money, one["usd"])
-            one["sum"] = _("{running} to run · {downtime} in downtime · {data} in lost data",
-                           running=running, downtime=downtime, data=data)  # fmt: skip
+            one["bill"] = money(one["usd"][0])
+            lost = money(round(sum(one["usd"])) - round(one["usd"][0]))
+            one["sum"] = _(
+                "{bill} to run + {usd} for outages ({span} each)", bill=one["bill"], span=one["back_text"], usd=lost
+            )
         bills = _("You pay for the second region every month, whether or not anything fails.")
         losses = _("Now add the cost of one outage, spread over the months between outages.")
         backup, pilot, warm, active = (step(told(one), spot=one["way"]) for one in ways)
@@ -152,10 +154,7 @@ def presets() -> list[Json]:
         name="times",
     )
     data = question(
-        _(
-            "The database grows from 500 GB to 10 TB. How many of the four strategies now take longer to recover from "
-            "a region outage?"
-        ),
+        _("The database grows from 500 GB to 10 TB. How many strategies now take longer to recover?"),
         [("none", "0"), ("one", "1"), ("some", _("2 or 3")), ("all", "4")],
         name="data",
     )
@@ -170,14 +169,13 @@ def presets() -> list[Json]:
         preset("small", _("Small service"),
                _("At this revenue, idle servers cost more than outages do.")),
         preset("shop", _("Large online store"),
-               _("With backups alone, lost data is the biggest cost."),
+               _("At this revenue, a replica costs less than the data it saves."),
                cheapest_of(_("$100,000")), usd_hour=100_000),
         preset("hour", _("Slow decision"),
                _("A warm standby saves a fixed number of minutes, which matters less the longer the decision takes."),
                times, usd_hour=100_000, decide_min=60),
         preset("data", _("Large database"),
-               _("Only the backup-and-restore strategy has to load data. The others already have a replica in the "
-                 "second region."), data,
+               _("The other three already have a replica in the second region."), data,
                usd_hour=100_000, data_gb=10_000),
         preset("addresses", _("Long DNS TTL"),
                _("A long TTL slows down every strategy."), addresses,
@@ -188,10 +186,10 @@ def presets() -> list[Json]:
 def words() -> Json:
     return {
         "phases": [_(name) for name in PHASES.values()],
-        "work": _("Data loss"),
+        "region": _("Second region"),
         "back": _("Time to 90% success rate"),
-        "month": _("Monthly cost, including outages"),
-        "costs": [_("Running cost"), _("Downtime"), _("Data loss")],
+        "month": _("Monthly cost"),
+        "costs": [_("Running cost"), _("Outage losses")],
     }
 
 
@@ -226,6 +224,7 @@ def row(one: Outage) -> Json:
     begin, end, longest = max(phases, key=lambda phase: phase[1] - phase[0])
     return {
         "way": way, "name": _(NAMES[way]), "has": has[way], "phases": phases,
+        "running": {WARM: one.preparation.running, ACTIVE: 1}.get(way, 0),
         "longest": f"{longest}: {duration(end - begin)}",
         "back": back_min, "back_text": duration(back_min), "loss": one.loss_min, "loss_text": duration(one.loss_min),
     }  # fmt: skip
@@ -239,19 +238,15 @@ def told(way: Json) -> str:
 
 
 def cheapest(totals: Mapping[str, float]) -> dict[str, str]:
-    first, second, *_others = sorted(totals, key=totals.__getitem__)
-    because = _("{first} is the cheapest at {usd} a month, including outages. {second} comes next at {more}.",
-                first=_(NAMES[first]),
-                usd=money(totals[first]), second=_(NAMES[second]), more=money(totals[second]))  # fmt: skip
+    first = min(totals, key=totals.__getitem__)
+    because = _("{first} is the cheapest at {usd} a month.", first=_(NAMES[first]), usd=money(totals[first]))
     return outcome(first, because)
 
 
 def how_much_longer(back_min: Mapping[str, float]) -> dict[str, str]:
     pilot, warm = back_min[PILOT], back_min[WARM]
     kind = "less" if pilot < 1.5 * warm else "twice" if pilot <= 2.5 * warm else "more"
-    because = _("Downtime is {pilot} with a pilot light and {warm} with a warm standby, because both wait for the "
-                "same decision.", pilot=duration(pilot),
-                warm=duration(warm))  # fmt: skip
+    because = _("Pilot light takes {pilot}, and warm standby {warm}.", pilot=duration(pilot), warm=duration(warm))
     return outcome(kind, because)
 
 
@@ -271,10 +266,7 @@ def who_waits_for_data(found: Mapping[str, Outage], params: Mapping[str, Any]) -
 
 def when_back(back_min: float) -> dict[str, str]:
     kind = "once" if back_min <= 1 else "soon" if back_min <= 10 else "later" if back_min <= 40 else "late"
-    because = _(
-        "Recovery takes {back}, because half of the clients have the failed region's address cached.",
-        back=duration(back_min),
-    )
+    because = _("Recovery takes {back}, because clients cache the old address.", back=duration(back_min))
     return outcome(kind, because)
 
 
