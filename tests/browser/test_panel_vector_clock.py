@@ -126,7 +126,7 @@ def test_two_events_are_chosen_and_each_pair_is_asked_before_it_is_told(stage):
 
 def test_each_marked_event_shows_its_causal_past(stage):
     panel = opened(stage, "vector_clock_panel", "reveal=True")
-    assert [panel.locator(f".fl-clocks-past.fl-hue-{hue}").count() for hue in (1, 2)] == [6, 7]
+    assert [panel.locator(f".fl-clocks-past.fl-hue-{hue}").count() for hue in (1, 2)] == [7, 7]
     for place, relation in (("A1", "Before"), ("B9", "After"), ("A9", "Concurrent")):
         assert cell(panel, place).locator("title").text_content().startswith(relation)
 

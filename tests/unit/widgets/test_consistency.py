@@ -142,7 +142,7 @@ def test_the_order_that_explains_a_history_is_told_and_numbered():
 
 def test_the_operation_that_fits_nowhere_is_named_and_marked():
     found = view_of("stale")["models"]["linearizable"]
-    assert "can explain the result of B x→∅" in found["reason"] and found["operations"] == [1]
+    assert "explains what B reads" in found["reason"] and found["operations"] == [1]
 
 
 def test_an_answer_without_its_question_is_explained_by_the_causal_past():
@@ -275,4 +275,4 @@ def test_the_largest_history_has_its_verdicts():
 
 def test_the_key_step_is_the_read_that_violates_the_guarantee():
     steps = history_panel(part="sessions").view["guide"]
-    assert [step["text"] for step in steps if step["key"]] == ["Ann reads x and finds nothing."]
+    assert [step["text"] for step in steps if step["key"]] == ["Ann can't see the comment."]

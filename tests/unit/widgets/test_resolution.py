@@ -150,4 +150,4 @@ def test_every_word_of_the_picture_is_in_its_words():
 def test_the_steps_say_which_value_survives():
     for skew, value in ((0, 15), (-5, 13)):
         last = resolution_panel(skew=skew).view["runs"][0]["guide"][-1]
-        assert last["key"] and last["text"].endswith(f"higher timestamp, {value}.")
+        assert last["key"] and last["text"].endswith(f"keeps {value}, whose timestamp is higher.")

@@ -45,7 +45,7 @@ TITLES = {
 }
 DEVICE_TITLES = {PHONE: N_("Phone"), TABLET: N_("Tablet"), SERVER: N_("Server")}
 _MERGE_RULES = {
-    LWW: N_("LWW keeps the cart with the higher timestamp and discards the other."),
+    LWW: N_("The cart with the higher timestamp wins."),
     UNION: N_("A union keeps every item from both carts, with the larger quantity."),
     COUNTER: N_("Counters add up the changes made on both devices."),
     EVERY: N_("The change log keeps the edits from both devices."),
@@ -396,7 +396,7 @@ class CartPanel(StepsPanel):
                 choice("merge", _("Merge strategy"), LWW, kinds, menu=True),
                 slider("skew", _("Tablet clock skew"), 0, -SKEW_MAX_S, SKEW_MAX_S, 1, _("s")),
             ],
-            "reading": _("Arrows are syncs with the server, and a dashed line means the device is offline."),
+            "reading": _("Each device edits its own copy of the cart and syncs with the server when it can."),
             "featured": "merge",
             "presets": self._presets(),
             "words": self._words(),
@@ -438,7 +438,7 @@ class CartPanel(StepsPanel):
         )
         both = _(
             "The cart has 1 carton of milk. Offline, the phone and the tablet each add another. "
-            "How many does the selected merge strategy keep?"
+            "How many are there after the server merges the two carts?"
         )
         removed = _(
             "The cart has 2 cartons of milk. Offline, the tablet removes the milk and the phone adds 1 carton. "
@@ -450,7 +450,7 @@ class CartPanel(StepsPanel):
         )
         return [
             preset("both_add", _("Concurrent additions"),
-                   _("The customer wanted 3 cartons, but LWW and a union each drop one addition."),
+                   _("A merge that picks one cart loses the edit made to the other."),
                    self._how_many(both, "both", "2", "3"), **own),
             preset("removed", _("Concurrent add and remove"),
                    _(
@@ -468,9 +468,7 @@ class CartPanel(StepsPanel):
                    self._how_many(sets, "sets", "3", "5", "6"),
                    steps=both_set(), **({"merge": COUNTER} | own)),
             preset("asks", _("Change log"),
-                   _(
-                    "Only the customer knows which quantity is right. Choose one on either device and watch the "
-                    "other update."),
+                   _("Only the customer knows which quantity is right. Click one to choose it."),
                    asked, steps=both_set(), **({"merge": EVERY} | own)),
             preset("later", _("Slow tablet clock"),
                    _("The slow clock gives the later edit a lower timestamp."),
@@ -490,6 +488,8 @@ class CartPanel(StepsPanel):
             "asks": _("How much {item}?"),
             "settle": _("{at}: set the quantity of {item} to {n}"),
             "unsent": _("Not synced: {listed}"),
+            "stamp": _("timestamp {clock} s"),
+            "discarded": _("✗ Discarded"),
             "all_sent": _("All changes synced"),
         }
 
@@ -504,12 +504,13 @@ class CartPanel(StepsPanel):
             done = steps[: one["at"]]
             earlier = played(merge, done, params["skew"], self.learner)
             one["devices"] = [screen(earlier, meant(merge, done), name) for name in DEVICES]
+            one["merged"] = screen(earlier, meant(merge, done), SERVER)
         return {
             "guide": guide,
             "strategy": _(TITLES[merge]),
             "devices": [screen(run, yardstick, name) for name in DEVICES],
             "server": contents(run.last[SERVER]["items"]),
-            "server_title": _(DEVICE_TITLES[SERVER]),
+            "merged": screen(run, yardstick, SERVER),
             "steps": [{**step, "label": label_of(step)} for step in run.done],
             "quantity_max": QUANTITY_MAX,
             "answers": answers(run, merge),
@@ -530,8 +531,10 @@ def screen(run: Run, yardstick: Run, name: str) -> dict[str, Any]:
         who = {to: [_(DEVICE_TITLES[by]) for other, by in settings if other == to] for to in quantities}
         asked = [{"to": to, "who": ", ".join(who[to])} for to in quantities]
         questions.append({"item": item, "title": _(ITEM_TITLES.get(item, item)), "quantities": asked})
-    unsent = [label_of(run.done[i]) for i in frame["unsent"]]
-    shown = {"name": name, "title": _(DEVICE_TITLES[name]), "online": frame["online"]}
+    unsent = [label_of(run.done[i]) for i in frame.get("unsent", [])]
+    shown = {"name": name, "title": _(DEVICE_TITLES[name]), "online": frame.get("online", True)}
+    if isinstance(cart := getattr(run.carts[name], "cart", None), LastWriterCart) and cart.stamp[1]:
+        shown["stamp"] = cart.stamp
     if any(gone_wrong(run, yardstick, name).values()):
         shown["wrong"] = _("✗ Should be {items}", items=meant_contents(yardstick, name))
     return {**shown, "rows": rows, "questions": questions, "unsent": unsent}
@@ -578,6 +581,8 @@ def _carts_text(frame: Mapping[str, Any]) -> str:
 
 def answers(run: Run, merge: str = OWN) -> dict[str, Any]:
     shown = _carts_text(run.last)
+    if all(run.online.values()):
+        shown = _("Merged cart: {items}.", items=contents(run.last[PHONE]["items"]))
     if merge in _MERGE_RULES:
         shown = f"{_(_MERGE_RULES[merge])} {shown}"
     milk = str(run.shown(PHONE, "milk"))

@@ -1,10 +1,8 @@
-// The picture of the cart: what the phone and the tablet did, from left to right, and below that their two screens.
+// The cart on the phone and the tablet, and what the server makes of the two. Under Explore, the devices can be edited.
 
-import { drawShape } from "../kit/_cluster/view.js";
-import { arrowHead, clipped, makePressable, mark, marks, round, setAttributes, SHAPES, shapes, widthOf } from "../kit/drawing.js";
+import { arrowHead, clipped, makePressable, mark, marks, setAttributes, widthOf } from "../kit/drawing.js";
 
 const SCREEN = { width: 290, height: 178, pad: 12, head: 34, row: 26 };
-const LABELS = { row: 16, most: 6, titles: 76 };
 
 // ---- what can be done next; which item on which device, the browser alone knows
 
@@ -34,97 +32,34 @@ function actions(view, ctx) {
   ];
 }
 
-// ---- what was done, and what was sent
-
-// Labels that would overlap go on several levels. The timeline is as tall as they need.
-function timelineOf({ steps }, right, narrow) {
-  const widest = Math.max(40, ...steps.map(({ label }) => widthOf(label, 600)));
-  const first = Math.max(widest / 2 + 2, LABELS.titles);
-  const apart = Math.min(120, (right - first - widest / 2 - 6) / Math.max(1, steps.length - 1));
-  const x = (i) => round(first + i * apart);
-  const levels = Math.min(narrow ? Infinity : LABELS.most, Math.ceil((widest + 6) / apart));
-  const room = levels * LABELS.row + 12;
-  const lines = { phone: room, server: room + 52, tablet: room + 104 };
-  return { x, levels, lines, bottom: lines.tablet + room + 8 };
-}
-
-function drawLines(view, ctx, right, count) {
-  const group = mark(ctx.svg, "g", "lines");
-  const steps = view.steps.slice(0, count);
-  const { x, levels, lines } = timelineOf(view, right, ctx.narrow);
-  mark(group, "path", "server", { d: `M0 ${lines.server}H${right}`, class: "fl-cart-line" });
-  for (const name of ["phone", "tablet"]) {
-    const { on, off } = stretches(steps, name, x, lines[name], right);
-    mark(group, "path", `${name}-on`, { d: on, class: "fl-cart-line" });
-    mark(group, "path", `${name}-off`, { d: off, class: "fl-cart-line fl-cart-alone" });
-  }
-  const places = steps.map(({ at }, i) => ({ y: lines[at], way: at === "phone" ? -1 : 1, out: (i % levels) * LABELS.row }));
-  mark(group, "path", "leaders", { d: places.map(({ y, way, out }, i) => (out ? `M${x(i)} ${y}v${way * (out + 12)}` : "")).join(""), class: "fl-tick" });
-  marks(group, "steps", steps, (_step, i) => i, (g, step, i) => {
-    const { y, way, out } = places[i];
-    const shape = { offline: "cross", online: "diamond" }[step.do];
-    // The sender gets the server's state in return: one arrow with two heads.
-    marks(g, "sent", step.messages.filter(([, to]) => to !== step.at), ([from, to]) => `${from} ${to}`, (one, [from, to]) => {
-      const down = Math.sign(lines[to] - lines[from]);
-      const head = arrowHead(ctx, "plain");
-      mark(one, "line", "arrow", { x1: x(i), x2: x(i), y1: lines[from] + down * 7, y2: lines[to] - down * 2, class: "fl-cart-arrow", "marker-end": head, "marker-start": from === step.at ? head : null });
-    });
-    mark(g, "path", "mark", { d: SHAPES[shape ?? "dot"](x(i), y, 4.5), class: shape ? "fl-cart-switch" : "fl-cart-dot" });
-    mark(g, "text", "label", { x: x(i), y: y + way * (out + 16) + 4, "text-anchor": "middle", class: `fl-halo ${shape ? "fl-soft" : "fl-strong"}` }, step.label);
-  });
-  marks(group, "titles", view.devices, ({ name }) => name, (g, { name, title }) =>
-    mark(g, "text", "title", { y: lines[name] + (name === "phone" ? 16 : -7), class: "fl-strong" }, title));
-  drawShape(mark(group, "g", "node", { transform: `translate(28 ${lines.server})` }), { text: view.server_title, hue: 1 }, 27);
-  const holds = ctx.simple || !ctx.revealed ? view.strategy : view.server;
-  mark(group, "text", "holds", { x: right / 2 + 24, y: lines.server - 7, "text-anchor": "middle", class: "fl-strong fl-halo" }, holds);
-}
-
-// A device's line is dashed as long as it is offline.
-function stretches(steps, name, x, y, right) {
-  const found = { on: "", off: "" };
-  let now = "on";
-  let from = 0;
-  const until = (to) => { found[now] += `M${from} ${y}H${to}`; from = to; };
-  steps.forEach((step, i) => {
-    if (step.at !== name || !(step.do === "offline" || step.do === "online")) return;
-    until(x(i));
-    now = step.do === "online" ? "on" : "off";
-  });
-  until(right);
-  return found;
-}
-
 // ---- what is there now
 
 function drawScreen(g, device, { view, ctx, left, top, width }) {
   const { words } = ctx;
   const { pad } = SCREEN;
   const inner = width - 2 * pad;
-  setAttributes(g, { transform: `translate(${left} ${top})`, "data-spot": ctx.step?.key && "latest" });
+  setAttributes(g, { transform: `translate(${left} ${top})` });
   mark(g, "rect", "case", { x: 1, y: 1, width: width - 2, height: SCREEN.height - 2, rx: 14, class: `fl-cart-case ${device.online ? "" : "fl-cart-alone"}` });
   mark(g, "text", "name", { x: pad, y: 23, class: "fl-big" }, device.title);
-  const answer = mark(g, "g", "answer", { class: view.guide.length < 2 && "fl-answer" });
   const now = chosen(view, ctx);
-  marks(answer, "rows", device.rows, ({ item }) => item, (one, row, i) => {
+  marks(g, "rows", device.rows, ({ item }) => item, (one, row, i) => {
     const y = SCREEN.head + i * SCREEN.row;
     const asked = device.questions.some(({ item }) => item === row.item);
-    const is = !ctx.simple && now.device === device && now.row === row;
+    const is = now.device === device && now.row === row;
     mark(one, "rect", "room", { x: pad - 5, y, width: inner + 10, height: SCREEN.row - 2, rx: 6 });
     mark(one, "text", "item", { x: pad + 2, y: y + 16, class: row.quantity ? "fl-strong" : "fl-soft" }, row.title);
     mark(one, "text", "quantity", { x: width - pad - 4, y: y + 17, "text-anchor": "end", class: row.quantity ? "fl-big" : "fl-soft" }, `${row.quantity}${asked ? " ?" : ""}`);
-    const units = Array.from({ length: Math.min(row.quantity, ctx.narrow ? 0 : view.quantity_max) }, (_, k) => [90 + k * 17, y + 12]);
-    mark(one, "path", "units", { d: shapes("dot", units, 6.5), class: `fl-node-shape fl-hue-${i + 1}` });
     one.flClass = `fl-boxed fl-cart-row ${is ? "fl-cart-now" : ""}`;
     makePressable(one, "fl-press", `${device.title}: ${row.title} ${row.quantity}`, () => { ctx.chosen = { at: device.name, item: row.item }; ctx.redraw(); }, { pressed: is });
   });
   const below = SCREEN.head + device.rows.length * SCREEN.row + 14;
-  drawQuestion(answer, device, { view, ctx, y: below });
+  drawQuestion(g, device, { view, ctx, y: below });
   const { unsent, wrong } = device;
   const settled = device.online ? words.all_sent : words.offline;
   const status = unsent.length ? ctx.say(words.unsent, { listed: unsent.join(", ") }) : wrong || settled;
   const count = device.questions.length ? 1 : 3;
   const text = count === 1 && status === words.all_sent ? "" : status;
-  clipped(answer, "status", text, { x: pad, y: below + (count > 1 ? 6 : 43), width: inner, count, className: status === wrong ? "fl-strong fl-wrong" : "fl-soft" });
+  clipped(g, "status", text, { x: pad, y: below + (count > 1 ? 6 : 43), width: inner, count, className: status === wrong ? "fl-strong fl-wrong" : "fl-soft" });
 }
 
 // A device that has heard of two settings asks; its answers are pressed on its screen.
@@ -141,25 +76,63 @@ function drawQuestion(parent, device, { view, ctx, y }) {
     mark(g, "text", "answer", { x: x + width / 2, y: y + 21, "text-anchor": "middle" }, text);
     g.flClass = "fl-boxed fl-cart-row";
     makePressable(g, "fl-press", say(words.settle, { at: device.title, item: asked.title, n }), () => {
-      ctx.add({ do: n ? "set" : "remove", at: device.name, item: asked.item, quantity: n || 1 });
+      ctx.add({ do: n ? "set" : "remove", at: device.name === "tablet" ? "tablet" : "phone", item: asked.item, quantity: n || 1 });
     }, { disabled: view.full });
     x += width + 5;
   });
 }
 
-export const picture = {
-  height: (width, view, ctx) => timelineOf(view, width, ctx.narrow).bottom + SCREEN.height + 6,
-  actions,
+// ---- the two copies and their merge
 
-  draw(view, ctx) {
-    const width = Math.min(SCREEN.width, ctx.width / 2 - 12);
-    const top = ctx.height - SCREEN.height - 6;
-    // Until the prediction, the picture stops short of the last step.
-    const step = ctx.revealed ? ctx.step : view.guide.at(-2);
-    drawLines(view, ctx, ctx.width, step?.at);
-    marks(ctx.svg, "screens", step?.devices ?? view.devices, ({ name }) => name, (g, device, i) =>
-      drawScreen(g, device, { view, ctx, left: ctx.width / 2 + (i ? 6 : -6 - width), top, width }));
-  },
+const deviceHeight = (ctx) => (ctx.simple ? 128 : SCREEN.height);
+
+function drawCopy(g, cart, { view, ctx, x, y, width, hue, note }) {
+  setAttributes(g, { transform: `translate(${x - width / 2} ${y})` });
+  mark(g, "rect", "case", { width, height: 128, rx: 16, class: `fl-cart-copy fl-cart-copy-${hue}` });
+  mark(g, "text", "name", { x: 12, y: 24, class: "fl-big" }, cart.title);
+  const corner = width < 240 ? { x: 12, y: 41, "text-anchor": "start" } : { x: width - 12, y: 24, "text-anchor": "end" };
+  mark(g, "text", "stamp", { ...corner, class: "fl-strong" }, cart.stamp ? ctx.say(ctx.words.stamp, { clock: cart.stamp[0] }) : "");
+  const rows = cart.rows.filter(({ quantity }) => quantity && !(ctx.simple && cart.questions.length));
+  const units = rows.flatMap(({ title, quantity }) => (quantity === 1 || quantity * rows.length * 68 < width ? Array(quantity).fill(title) : `${title} ×${quantity}`));
+  let left = 12;
+  marks(g, "units", units, (_title, i) => i, (unit, title) => {
+    const wide = widthOf(title, 600) + (ctx.narrow ? 6 : 22);
+    mark(unit, "path", "carton", { d: `M${left} 96v-38l7 -10h${wide - 14}l7 10v38z`, class: "fl-cart-item" });
+    mark(unit, "text", "title", { x: left + wide / 2, y: 80, "text-anchor": "middle", class: "fl-strong" }, title);
+    left += wide + 5;
+  });
+  drawQuestion(g, ctx.simple ? cart : { questions: [] }, { view, ctx, y: 60 });
+  clipped(g, "note", note, { x: 12, y: 118, width: width - 16, count: 1, className: `fl-strong ${hue === "failed" ? "fl-wrong" : ""}` });
+}
+
+// In the last step, the devices still show the carts that they sent, so that the merge can be compared with its inputs.
+function drawMerge(view, ctx) {
+  const before = view.guide.at(-2);
+  const step = (ctx.revealed ? ctx.step : before) ?? view;
+  const merged = before && step.at === view.steps.length && view.steps.at(-1).do === "online";
+  const devices = (merged ? before : step).devices ?? view.devices;
+  const server = step.merged ?? view.merged;
+  const [middle, y] = [ctx.width / 2, deviceHeight(ctx)];
+  const width = Math.min(SCREEN.width, middle - 4);
+  const g = mark(ctx.svg, "g", "carts", { class: !before && "fl-answer" });
+  marks(g, "devices", devices, ({ name }) => `${name} ${ctx.simple}`, (one, cart, i) => {
+    const x = middle + (i ? 1 : -1) * Math.min(160, middle - width / 2);
+    const { online } = merged ? step.devices[i] : cart;
+    const lost = online && cart.unsent.length && String(cart.stamp) !== String(server.stamp);
+    if (ctx.simple) drawCopy(mark(one, "g", "cart"), cart, { view, ctx, x, y: 2, width, hue: lost ? "failed" : 1, note: cart.unsent.join(", ") });
+    else drawScreen(mark(one, "g", "cart"), cart, { view, ctx, left: x - width / 2, top: 0, width });
+    const state = online ? ctx.words.online : ctx.words.offline;
+    mark(one, "path", "link", { d: `M${x} ${y + 6}v16m0 28v${ctx.narrow ? 20 : 40}`, class: `fl-cart-line ${online ? "" : "fl-cart-alone"}`, "marker-end": arrowHead(ctx, "plain") });
+    mark(one, "text", "state", { x, y: y + 41, "text-anchor": "middle", class: `fl-big ${lost || !online ? "fl-wrong" : "fl-good"}` }, lost ? ctx.words.discarded : state);
+  });
+  mark(g, "text", "strategy", { x: middle, y: y + 86, "text-anchor": "middle", class: "fl-big" }, view.strategy);
+  drawCopy(mark(g, "g", "server"), server, { view, ctx, x: middle, y: y + 96, width: Math.min(ctx.width, 400), hue: server.wrong ? "failed" : 1, note: server.wrong ?? "" });
+}
+
+export const picture = {
+  height: (_width, _view, ctx) => deviceHeight(ctx) + 228,
+  actions,
+  draw: drawMerge,
 
   restart(ctx) {
     ctx.chosen = null;

@@ -304,7 +304,7 @@ class CartMergePanel(StepsPanel):
         options = [("one", _("Only one")), ("two", _("Two of them")), ("all", _("All three"))]
         return question(
             _("During a partition, US-East adds items C and D, and EU-West adds E. How many of the three strategies "
-              "(LWW, union, OR-Set) keep every item?"),
+              "below keep every item?"),
             options, name="keep",
         )  # fmt: skip
 
@@ -339,8 +339,7 @@ class CartMergePanel(StepsPanel):
         )  # fmt: skip
         return [
             preset("additions", _("Additions only"),
-                   _("LWW discards one region's entire cart. As long as items are only added, a union works as well "
-                     "as an OR-Set.")),
+                   _("As long as items are only added, a union works as well as an OR-Set.")),
             preset("comes_back", _("Deleted item"),
                    _("A union doesn't record deletions, so B returns from US-East's cart."),
                    union, steps=comes_back()),
@@ -367,10 +366,11 @@ class CartMergePanel(StepsPanel):
             "again": _("Resend messages"),
             "no_link": _("partitioned"),
             "before": _("Initial cart"),
-            "at_first": _("Starting cart"),
-            "no_change": _("no changes"),
             "several": plural_forms("{n} variant", "{n} variants"),
             "merge": _("merge"),
+            LWW: _("Keeps only the cart with the later timestamp"),
+            UNION: _("Keeps everything in either cart"),
+            OR_SET: _("Keeps each addition until it's removed"),
             "once_more": _("resend"),
             "version": _("Version {n}: {what}"),
             "choose": _("Reconnect the regions to merge their carts, or click a version to see its metadata."),
@@ -404,9 +404,9 @@ def _steps(run: Run, results: Sequence[Mapping[str, Any]]) -> list[_guide.Step]:
     text = _("During the partition, each region changes its own cart: {changes}.", changes=changes)
     steps = [_guide.step(text, cards=0)] if changes else []
     for i, one in enumerate(results, 1):
-        text = " ".join([f"{one['title']}.", *(line["text"] for line in one["lines"])])
+        text = f"{one['title']}. {one['lines'][-1]['text']}"
         kind = one["lines"][0]["kind"]
-        steps.append(_guide.step(text, spot=one["merge"], key=kind in (LOST, BACK), cards=i))
+        steps.append(_guide.step(text, key=kind in (LOST, BACK), cards=i))
     return steps
 
 
@@ -609,7 +609,7 @@ def answers(run: Run) -> dict[str, Any]:
     lost = {"": "none", "D": "us", "E": "eu"}.get("".join(gone[LWW]), "other")
     left = {(True, True): "both", (True, False): "B", (False, True): "C", (False, False): "none"}
     return {
-        "keep": outcome(keep, shown),
+        "keep": outcome(keep, verdict(run, LWW)["lines"][-1]["text"]),
         "union": outcome(carts[UNION] if carts[UNION] in ("ACD", "ABCD", "AC") else "other", shown),
         "lost": outcome(lost, shown),
         "or_set": outcome(left["B" in carts[OR_SET], "C" in carts[OR_SET]], shown),

@@ -3,9 +3,8 @@
 
 import { inLines, makePressable, mark, marks, paragraph, round, SHAPES, widthOf } from "../kit/drawing.js";
 
-const WAYS = { us: 52, stem: 92, eu: 132, from: 112, bend: 36, step: 200 };
-const CARDS = { meant: 202, height: 56, gap: 6, pad: 10, slot: 24, line: 16 };
-const NUMBERS = ["①", "②", "③"];
+const WAYS = { us: 56, stem: 92, eu: 128, from: 112, bend: 36, step: 200 };
+const CARDS = { meant: 208, height: 56, gap: 6, pad: 10, line: 16 };
 const SIGNS = { lost: "✕", back: "↩", kept: "?", gone: "?", good: "✓" };
 
 // ---- what can be done next
@@ -31,10 +30,9 @@ function actions(view, ctx) {
 
 // ---- the versions
 
-const rootTitle = (view, ctx) => (view.picture.cut ? ctx.words.before : ctx.words.at_first);
-const titleOf = (one, view, ctx) => (one === view.picture.root ? rootTitle(view, ctx) : { heal: ctx.words.merge, again: ctx.words.once_more }[one.do] ?? one.title);
+const titleOf = (one, view, ctx) => (one === view.picture.root ? ctx.words.before : { heal: ctx.words.merge, again: ctx.words.once_more }[one.do] ?? one.title);
 
-const rootWidth = (root, ctx) => Math.max(44, Math.ceil(widthOf(contents(root, ctx, 0), 600)) + 20);
+const rootWidth = (root, ctx) => Math.max(44, Math.ceil(widthOf(contents(root, ctx), 600)) + 20);
 
 // Where each version stands: before the cut, on the way of its side, and after the merge.
 function placesOf({ root, apart, after, cut }, ctx) {
@@ -54,12 +52,8 @@ function placesOf({ root, apart, after, cut }, ctx) {
   return { start, from, end, join, step, versions };
 }
 
-// The items of a version: one cart, or the different ones with the numbers of the merges, if there is room for them.
-function contents(one, ctx, room) {
-  if (one.carts.length === 1) return one.carts[0].items;
-  const text = one.carts.map(({ merges, items }) => `${merges.map((k) => NUMBERS[k]).join("")} ${items}`).join("  ");
-  return widthOf(text) <= room ? text : ctx.say(ctx.words.several, { n: one.carts.length });
-}
+// The items of a version, or a count if the three merges disagree.
+const contents = ({ carts }, ctx) => (carts.length === 1 ? carts[0].items : ctx.say(ctx.words.several, { n: carts.length }));
 
 function drawWays(view, ctx, { start, from, end, join, versions }) {
   const { root, apart, after, cut, healed } = view.picture;
@@ -75,16 +69,15 @@ function drawWays(view, ctx, { start, from, end, join, versions }) {
   const zigzag = Array.from({ length: cut ? Math.ceil((end - from) / 9) : 0 }, (_, i) => `${from + i * 9},${WAYS.stem + (i % 2 ? 4 : -4)}`);
   mark(group, "polyline", "barrier", { points: zigzag.join(" "), class: "fl-cm-barrier" });
   mark(group, "text", "no-link", { x: round((from + end) / 2), y: WAYS.stem + 4, "text-anchor": "middle", class: "fl-strong fl-wrong fl-halo fl-cm-partition" }, cut ? ctx.words.no_link : "");
-  mark(group, "path", "ghost", { d: cut && !healed ? SHAPES.diamond(join, WAYS.stem, 9) : "", class: "fl-cm-node fl-cm-ghost" });
   // The name of a side carries its cart at the end of the cut.
   marks(group, "sides", cut ? view.regions : [], ({ name }) => name, (g, { name, title, clock }) => {
     const own = apart.filter(({ at }) => at === name);
-    const y = name === "us" ? 14 : WAYS.eu + 45;
-    const x = ctx.narrow ? 0 : from;
-    const room = ctx.width - x - widthOf(title, 600) - 16;
-    mark(g, "text", "name", { x, y, class: "fl-strong" }, title);
-    mark(g, "text", "cart", { x: round(x + widthOf(title, 600) + 10), y }, [contents(own.at(-1) ?? root, ctx, room), ...(clock ? [clock] : [])].join(" · "));
-    mark(g, "text", "still", { x: round((from + end) / 2), y: WAYS[name] - 10, "text-anchor": "middle", class: "fl-soft" }, own.length ? "" : ctx.words.no_change);
+    const y = name === "us" ? 0 : WAYS.eu + 29;
+    const { carts } = own.at(-1) ?? root;
+    const items = carts.length === 1 ? carts[0].items.match(/[A-F]/g) ?? [] : [];
+    const size = ctx.narrow ? 20 : 26;
+    mark(g, "text", "name", { x: ctx.narrow ? 0 : from, y: y + 16, class: ctx.narrow ? "fl-strong" : "fl-big" }, [title, clock].filter(Boolean).join(", "));
+    marks(g, "cart", items, String, (slot, item, k) => drawSlot(slot, item, "present", (ctx.narrow ? ctx.width : end) + (k - items.length) * (size + 3), y, size));
   });
 }
 
@@ -93,18 +86,16 @@ function drawVersion(g, { one, x, y }, i, { view, ctx, places, now }) {
   const press = mark(g, "g", "press");
   const what = titleOf(one, view, ctx);
   if (one === view.picture.root) {
-    const text = contents(one, ctx, 0);
+    const text = contents(one, ctx);
     const wide = rootWidth(one, ctx);
     mark(press, "rect", "node", { x: x - wide, y: y - 13, width: wide, height: 26, rx: 13, class: "fl-cm-node" });
     mark(press, "text", "cart", { x: x - wide / 2, y: y + 4.5, "text-anchor": "middle", class: "fl-strong" }, text);
     marks(g, "title", inLines(what, x).reverse(), (_line, k) => k, (t, line, k) =>
       mark(t, "text", "line", { x: Math.max(x, widthOf(line)), y: y - 20 - 14 * k, "text-anchor": "end", class: "fl-soft" }, line));
   } else {
-    const sign = { add: `M${round(x - 3)} ${y}h6M${round(x)} ${y - 3}v6`, remove: `M${round(x - 3)} ${y}h6` }[one.do] ?? "";
     const [shape, size] = { add: ["dot", 7], remove: ["box", 6.5], heal: ["diamond", 10] }[one.do] ?? ["diamond", 7];
     mark(press, "rect", "room", { x: round(x - 12), y: y - 13, width: 24, height: 26, class: "fl-cm-room" });
     mark(press, "path", "node", { d: SHAPES[shape](x, y, size), class: `fl-cm-node ${one.do === "heal" ? "fl-cm-join" : ""}` });
-    mark(press, "path", "sign", { d: sign, class: "fl-cm-sign" });
     // Left of the merge the two ways come in, so its word stands to the right, where the next one begins.
     const room = places.step - (one.do === "heal" && view.picture.after.length > 1 ? 24 : 0);
     const word = (key, text, place) => mark(g, "text", key, { "text-anchor": "middle", ...place }, widthOf(text, 600) < room ? text : "");
@@ -112,8 +103,11 @@ function drawVersion(g, { one, x, y }, i, { view, ctx, places, now }) {
     const apart = ctx.narrow && !one.label && (one.do === "heal" || i === places.versions.length - 1);
     const left = Math.min(x - 6, ctx.width - widthOf(what, 600));
     mark(g, "text", "apart", { x: round(left), y: y + (one.do === "heal" ? -33 : 42), class: "fl-strong" }, apart ? what : "");
-    word("label", apart ? "" : one.label || what, { x: round(one.do === "heal" ? x - 6 : x), y: y - 18, "text-anchor": one.do === "heal" ? "start" : "middle", class: "fl-strong" });
-    word("time", one.times.join(", "), { x: round(x), y: y + 27, class: "fl-soft" });
+    const timed = [one.label || what, ...one.times].join(", ");
+    const label = widthOf(timed, 600) < room ? timed : one.label || what;
+    const below = y === WAYS.eu;
+    word("label", apart ? "" : label, { x: round(one.do === "heal" ? x - 6 : x), y: y + (below ? 23 : -15), "text-anchor": one.do === "heal" ? "start" : "middle", class: "fl-strong" });
+    word("time", label === timed ? "" : one.times.at(-1) ?? "", { x: round(x), y: y + (below ? -13 : 22), class: "fl-soft" });
   }
   press.flClass = `fl-cm-version ${now === one ? "fl-cm-chosen" : ""}`;
   const look = (next) => { ctx.chosen = next?.one.n ?? null; ctx.redraw(); };
@@ -140,36 +134,38 @@ const versionsOf = ({ root, apart, after }) => [root, ...apart, ...after];
 // Without a merge, some version is always selected.
 const selected = (view, ctx) => versionsOf(view.picture).find(({ n }) => n === ctx.chosen) ?? (view.results ? null : versionsOf(view.picture).at(-1));
 
-// One row for each merge, as tall as its text. On a phone, the opening view leaves the reasons to the guided steps.
+// One row for each merge, as tall as its text. The opening view leaves the reasons to the guided steps.
 function cardsOf(width, view, ctx) {
   const now = selected(view, ctx);
-  const said = now ? ctx.say(ctx.words.version, { n: now.n, what: titleOf(now, view, ctx) }) + (view.results ? "" : `. ${ctx.words.choose}`) : view.meant;
-  const [left, first] = ctx.narrow ? [176, 34] : [240, 24];
-  let bottom = CARDS.meant + 17 * inLines(said, width, 600).length - 8;
+  const meant = ctx.simple ? "" : view.meant;
+  const said = now ? ctx.say(ctx.words.version, { n: now.n, what: titleOf(now, view, ctx) }) + (view.results ? "" : `. ${ctx.words.choose}`) : meant;
+  const spacious = ctx.simple && width > 700;
+  const [left, first] = spacious ? [540, 33] : [176, 42];
+  let bottom = CARDS.meant + (said ? 17 * inLines(said, width, 600).length : 0) - 8;
   const cards = (now?.cards ?? view.results).map((one) => {
-    const lines = linesOf(one.lines.filter(({ kind }) => kind !== "why" || now || !ctx.simple || !ctx.narrow), width - left);
-    const card = { one, lines, left, first, width, y: bottom, height: Math.max(CARDS.height, first + lines.length * CARDS.line - 10) };
+    const lines = linesOf(one.lines.filter(({ kind }) => kind !== "why" || now || !ctx.simple), width - left);
+    const card = { one, lines, left, first, spacious, y: bottom, height: Math.max(CARDS.height, first + lines.length * CARDS.line - 10) };
     bottom += card.height + CARDS.gap;
     return card;
   });
   return { said, cards, bottom };
 }
 
-function drawCard(g, { one, lines, left, first, width, y, height }, i, shown) {
-  const bad = shown && one.lines.some(({ kind }) => kind === "lost" || kind === "back");
-  mark(g, "rect", "case", { x: 1, y, width: width - 2, height, rx: 10, "data-spot": bad && one.merge, class: `fl-cm-card ${bad ? "fl-cm-wrong" : ""}` });
-  mark(g, "text", "title", { x: CARDS.pad, y: y + 17, class: "fl-strong" }, `${NUMBERS[i]} ${one.title}`);
-  marks(g, "slots", shown ? one.slots : [], ({ item }) => item, (slot, { item, state }, k) => drawSlot(slot, item, state, CARDS.pad + k * (CARDS.slot + 3), y + 25));
-  marks(g, "lines", shown ? lines : [{ line: "?", look: "fl-soft" }], (_line, k) => k, (t, { line, look }, k) => mark(t, "text", "line", { x: left, y: y + first + k * CARDS.line, class: look }, line));
+function drawCard(g, { one, lines, left, first, spacious, y, height }, shown, ctx) {
+  const [x, top, size] = spacious ? [310, 11, 34] : [CARDS.pad, 26, 24];
+  mark(g, "rect", "case", { x: 1, y, width: ctx.width - 2, height, rx: 12, class: "fl-cm-card" });
+  mark(g, "text", "title", { x: CARDS.pad, y: y + (spacious ? 24 : 18), class: "fl-big" }, one.title);
+  mark(g, "text", "rule", { x: CARDS.pad, y: y + 43 }, spacious || !shown ? ctx.words[one.merge] : "");
+  marks(g, "slots", shown ? one.slots : [], ({ item }) => item, (slot, { item, state }, k) => drawSlot(slot, item, state, x + k * (size + 3), y + top, size));
+  marks(g, "lines", shown ? lines : [], (_line, k) => k, (t, { line, look }, k) =>
+    mark(t, "text", "line", { x: left, y: y + first + k * CARDS.line, class: spacious && left + widthOf(line, 600, 15) < ctx.width ? `${look} fl-big` : look }, line));
 }
 
 // A place for each item, the same in all three, so that they can be compared: there, not there, lost, back again, or in question.
-function drawSlot(g, item, state, x, y) {
-  const size = CARDS.slot;
+function drawSlot(g, item, state, x, y, size) {
   const there = state === "present" || state === "back" || state === "kept";
   mark(g, "rect", "box", { x, y, width: size, height: size, rx: 5, class: `fl-cm-slot fl-cm-${state}` });
-  mark(g, "path", "gone", { d: state === "lost" ? `M${x + 3} ${y + size - 3}l${size - 6} ${6 - size}` : "", class: "fl-cm-struck" });
-  mark(g, "text", "letter", { x: x + size / 2, y: y + 16.5, "text-anchor": "middle", class: there ? "fl-strong" : "fl-strong fl-wrong fl-halo" }, state === "absent" ? "" : item);
+  mark(g, "text", "letter", { x: x + size / 2, y: y + size / 2 + 5.5, "text-anchor": "middle", class: there ? "fl-big" : "fl-big fl-wrong" }, state === "absent" ? "" : item);
 }
 
 export const picture = {
@@ -185,7 +181,7 @@ export const picture = {
     const { said, cards } = cardsOf(ctx.width, view, ctx);
     paragraph(answer, "said", said, { x: 0, y: CARDS.meant, width: ctx.width, className: "fl-strong" });
     const count = ctx.revealed ? ctx.step?.cards ?? cards.length : 0;
-    marks(ctx.svg, "cards", cards, ({ one }) => one.merge, (g, card, i) => drawCard(g, card, i, i < count));
+    marks(ctx.svg, "cards", cards, ({ one }) => one.merge, (g, card, i) => drawCard(g, card, i < count, ctx));
   },
 
   restart(ctx) {

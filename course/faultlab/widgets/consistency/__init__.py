@@ -61,18 +61,10 @@ PROMISES = {
     "writes follow reads": N_("Your writes follow what you've read"),
 }
 _VIOLATIONS = {
-    "read your writes": N_(
-        "This violates read-your-writes, because a user's read missed their own write: {operations}."
-    ),
-    "monotonic reads": N_(
-        "This violates monotonic reads, because a user saw a write and then stopped seeing it: {operations}."
-    ),
-    "monotonic writes": N_(
-        "This violates monotonic writes, because a user's second write is visible without the first: {operations}."
-    ),
-    "writes follow reads": N_(
-        "This violates writes follow reads, because a write is visible without one it depends on: {operations}."
-    ),
+    "read your writes": N_("This violates read-your-writes: a user's read missed their own write."),
+    "monotonic reads": N_("This violates monotonic reads: a user saw a write and then stopped seeing it."),
+    "monotonic writes": N_("This violates monotonic writes: a user's second write is visible without the first."),
+    "writes follow reads": N_("This violates writes follow reads: a write is visible without one it depends on."),
 }
 # The chapter doesn't define all of these models, so each question says how its two differ.
 _QUESTIONS = {
@@ -214,10 +206,8 @@ def reason(editor: Editor, verdict: Verdict) -> str:
             rest=editor.texts(rest),
         )
     if verdict.model == "linearizable" and verdict.status == VIOLATED:
-        return _(
-            "No order that respects real time can explain the result of {operation}.",
-            operation=editor.texts(verdict.operations[:1]),
-        )
+        client = editor.history[verdict.operations[0]].client
+        return _("No order that respects real time explains what {client} reads.", client=client)
     if verdict.status == VIOLATED:
         return _(
             "No single order preserves each client's sequence and explains every read. The best attempt fails at "
@@ -246,7 +236,7 @@ class HistoryPanel(Panel):
             "parts": {"sessions": self._sessions()},
             "words": self._words(),
             "views": {"run": _("History")},
-            "reading": _("Each bar is one operation, from request to response, and ∅ means no value."),
+            "reading": _("Each box is one request, and time runs from left to right."),
         }
 
     def _sessions(self) -> dict[str, Any]:
@@ -262,6 +252,7 @@ class HistoryPanel(Panel):
                 "people": {name: _(text) for name, text in PEOPLE.items()},
                 "own": _("{name}'s operation"),
                 "key": _("Data item"),
+                "stale": _("✗ reads a lagging replica"),
                 "signs": self._words()["signs"][3:],
             },
             plain=True,
@@ -347,7 +338,9 @@ class HistoryPanel(Panel):
             "write": _("Write"),
             "read": _("Read"),
             "blamed": _("✗ violation"),
-            "missed": _("Finds nothing"),
+            "stale": _("✗ misses the write"),
+            "order": _("satisfied by the numbered order"),
+            "missed": _("empty"),
             "key": _("Register"),
             "value": _("Value"),
             "remove": _("Remove"),
@@ -357,7 +350,6 @@ class HistoryPanel(Panel):
             "end": _("End of the selected operation"),
             "map": _("Consistency models, with arrows from stronger to weaker"),
             "sessions": _("Session guarantees"),
-            "time": _("Time →"),
             "signs": [
                 _("x=1 writes 1 to register x, x→1 is a read that returns 1, and x→∅ is a read that finds no value."),
                 _(
@@ -374,7 +366,8 @@ class HistoryPanel(Panel):
     def compute(self, params: Mapping[str, Any]) -> dict[str, Any]:
         editor = Editor(params["operations"], self.sessions)
         order = sorted(range(len(editor.history)), key=lambda i: editor.history[i].called_s)
-        listed = [params["operations"][i] for i in order]
+        operations = _with_story(params["operations"]) if self.sessions else params["operations"]
+        listed = [operations[i] for i in order]
         reads = [i for i, item in enumerate(listed, 1) if item["kind"] == READ]
         guide = _captions([_sentence(item, self.sessions) for item in listed], [1, *reads])
         blamed = [order.index(i) for one in editor.verdicts.values() if not one.ok for i in one.operations]
@@ -382,10 +375,7 @@ class HistoryPanel(Panel):
         return {
             "order": order,
             "guide": [one | {"key": one is key} for one in guide],
-            "operations": [
-                {**item, "text": label(operation)}
-                for item, operation in zip(params["operations"], editor.history, strict=True)
-            ],
+            "operations": [{**item, "text": label(one)} for item, one in zip(operations, editor.history, strict=True)],
             "clients": list(CLIENTS),
             "moments": MOMENTS,
             "values": VALUES,
@@ -410,11 +400,24 @@ class HistoryPanel(Panel):
         }
 
 
+def _with_story(operations: list[dict[str, Any]]) -> list[dict[str, Any]]:
+    """Describe a scenario's operations in the words of its question. An edited history has no story."""
+    name = next((one["name"] for one in complaints() if one["params"]["operations"] == operations), None)
+    if name is None:
+        return operations
+    stories = {"answer": {"x": _("question"), "y": _("reply")}, "album": {"x": _("restriction"), "y": _("photo")}}
+    nouns = stories.get(name, {"x": _("comment")})
+    verbs = {(WRITE, 1): _("adds"), (READ, 1): _("sees"), (READ, 0): _("can't see")}
+    return [one | {"verb": verbs[one["kind"], one["value"]], "noun": nouns[one["key"]]} for one in operations]
+
+
 def _sentence(item: Mapping[str, Any], people: bool) -> str:
     text = N_("{who} reads {key} and gets {value}.") if item["value"] else N_("{who} reads {key} and finds nothing.")
     if item["kind"] == WRITE:
         text = N_("{who} writes {key} = {value}.")
     client = item["client"]
+    if "noun" in item:
+        return _("{who} {verb} the {noun}.", who=_(PEOPLE[client]), verb=item["verb"], noun=item["noun"])
     return _(text, who=_(PEOPLE[client]) if people else client, key=item["key"], value=item["value"])
 
 
@@ -429,8 +432,7 @@ def complaints() -> list[dict[str, Any]]:
         preset(
             "comment",
             _("Missing comment"),
-            _("Ann's read went to a replica that didn't have her comment yet. To her, the comment seems to have "
-              "been lost."),
+            _("Ann's read went to a replica that didn't have her comment yet."),
             asked(_("Ann posts a comment and reloads the page, but her comment isn't there. Which guarantee was "
                     "violated, if any?")),
             operations=written("A x=1 0-3", "A x>0 5-8", "B x>1 6-9"),
@@ -450,7 +452,7 @@ def complaints() -> list[dict[str, Any]]:
             _("Reply without the question"),
             _("Bob read the question before replying, so every replica should apply the question first."),
             asked(
-                _("Ann posts a question (x). Bob reads it and replies (y). Cleo sees the reply but not the "
+                _("Ann posts a question. Bob reads it and replies. Cleo sees the reply but not the "
                   "question. Which guarantee was violated, if any?")
             ),
             operations=written("A x=1 0-2", "B x>1 3-5", "B y=1 6-8", "C y>1 9-11", "C x>0 12-14"),
@@ -469,7 +471,7 @@ def complaints() -> list[dict[str, Any]]:
             _("Bob's replica applied Ann's writes out of order, so the photo appeared before the album became "
               "private."),
             asked(
-                _("Ann makes her album private (x), then adds a photo (y). Bob, a stranger, can see the photo. "
+                _("Ann makes her album private, then adds a photo. Bob, a stranger, can see the photo. "
                   "Which guarantee was violated, if any?")
             ),
             operations=written("A x=1 0-2", "A y=1 4-6", "B y>1 8-10", "B x>0 11-13"),
@@ -484,7 +486,7 @@ def broken_promise(editor: Editor) -> dict[str, Any]:
         return outcome(
             "none", _("All four guarantees hold. None of them says how soon one user must see another user's write.")
         )
-    told = " ".join(_(_VIOLATIONS[name], operations=editor.texts(editor.verdicts[name].operations)) for name in broken)
+    told = " ".join(_(_VIOLATIONS[name]) for name in broken)
     return outcome(broken[0] if len(broken) == 1 else "", told)
 
 

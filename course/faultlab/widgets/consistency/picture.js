@@ -2,10 +2,10 @@
 // people, and below stand the four promises to one of them.
 
 import { drawShape } from "../kit/_cluster/view.js";
-import { arrowHead, cover, draggable, fitting, grip, html, inLines, isNarrow, line, makePressable, mark, marks, paragraph, round, scale, setAttributes } from "../kit/drawing.js";
+import { arrowHead, cover, draggable, fitting, grip, html, inLines, isNarrow, line, makePressable, mark, marks, paragraph, round, scale, setAttributes, widthOf } from "../kit/drawing.js";
 
 const HISTORY = { top: 16, lane: 42, bar: 24, left: 48, bottom: 186 };
-const openingLanes = (ctx) => (ctx.narrow ? { top: 34, lane: 76, bar: 36 } : { top: 36, lane: 92, bar: 44 });
+const openingLanes = (ctx) => (ctx.narrow ? { top: 22, lane: 76, bar: 44 } : { top: 24, lane: 92, bar: 56 });
 const REASON_Y = 204;
 const MAP = { top: 234, row: 42, box: 28, frame: 19, guarantee: 36, height: 464 };
 // Where a model stands on the map: the middle of its box as a share of the width, and its row. Stronger is higher.
@@ -82,31 +82,35 @@ function roomOf(own, ctx) {
 function drawHistory(view, ctx) {
   const { words, say } = ctx;
   const { top, lane, bar } = ctx.simple ? openingLanes(ctx) : HISTORY;
-  const x = scale(0, view.moments, HISTORY.left, ctx.width - 8);
+  const x = ctx.simple ? scale(-0.8, Math.max(...view.operations.map(({ to }) => to)) + (ctx.narrow && ctx.spec.plain ? 1.3 : 0.7), HISTORY.left, ctx.width) : scale(0, view.moments, HISTORY.left, ctx.width - 8);
   const clients = clientsOf(view, ctx);
   const yOf = (client) => top + clients.indexOf(client) * lane;
   marks(ctx.svg, "clients", clients, (name) => name, (g, name) => {
     setAttributes(g, { transform: `translate(20 ${yOf(name) + bar / 2})` });
     mark(g, "line", "life", { x1: 24, x2: ctx.width - 22, class: "fl-history-life" });
-    drawShape(g, { shape: "client" }, bar * 0.65);
+    drawShape(g, { shape: "client", hue: 1 }, bar * 0.55);
     mark(g, "text", "name", { y: bar * 0.4 + 14, "text-anchor": "middle", class: "fl-strong" }, nameOf(ctx, name));
   });
-  mark(ctx.svg, "text", "time", { x: ctx.width - 2, y: 10, "text-anchor": "end", class: "fl-soft" }, words.time);
   const told = isJudged(ctx) ? view.models[lookedAt(view, ctx)] : { operations: [], order: [] };
   const shown = view.order.slice(0, ctx.step?.at);
+  const order = ctx.simple && isJudged(ctx) ? modelsOf(view, ctx).map((name) => view.models[name].order).find((one) => one.length) ?? [] : told.order;
+  const culprit = view.order.findLast((i) => told.operations.includes(i) && view.operations[i].kind === "read");
+  const linked = (order.length ? order : told.operations).map((i) => view.operations[i]);
+  const path = linked.map(({ from, to, client }) => [x((from + to) / 2), yOf(client) + bar / 2]).map(([px, py], i) => (i ? `H${px}V${py}` : `M${px} ${py}`));
+  mark(ctx.svg, "path", "link", { d: ctx.simple ? path.join("") : "", class: `fl-history-link fl-hue-${order.length ? "ok" : "failed"}` });
   marks(ctx.svg, "bars", view.operations, (_operation, i) => `${i} ${ctx.simple}`, (g, operation, i) => {
     const width = round(x(operation.to) - x(operation.from));
-    const blamed = told.operations.includes(i);
-    const place = told.order.indexOf(i);
+    const blamed = ctx.simple ? i === culprit : told.operations.includes(i);
+    const place = order.indexOf(i);
     g.flClass = `fl-history-bar fl-history-${operation.kind}${i === chosenOf(ctx) && !ctx.simple ? " fl-history-chosen" : ""}${blamed ? " fl-history-blamed" : ""}`;
     setAttributes(g, { transform: `translate(${round(x(operation.from))} ${yOf(operation.client)})`, class: g.flClass, display: !shown.includes(i) && "none", "data-spot": i === shown.at(-1) && !isJudged(ctx) && "latest" });
+    if (ctx.simple) return drawRequest(g, operation, ctx, { left: x(operation.from), width, bar, blamed, place });
     mark(g, "rect", "bar", { width, height: bar, rx: 6, class: "fl-history-body" });
     const middle = { x: round(width / 2), "text-anchor": "middle" };
-    mark(g, "text", "word", { ...middle, y: bar / 2 + 5, class: ctx.simple && !ctx.narrow ? "fl-big" : "fl-strong" }, operation.text);
+    mark(g, "text", "word", { ...middle, y: bar / 2 + 5, class: "fl-strong" }, operation.text);
     let note = place >= 0 ? `#${place + 1}` : "";
-    if (blamed) note = ctx.simple && !ctx.narrow ? words.blamed : "⚠";
+    if (blamed) note = "⚠";
     mark(g, "text", "place", { ...middle, y: bar + 14, class: blamed ? "fl-wrong" : "fl-soft" }, note);
-    if (ctx.simple) return mark(g, "text", "kind", { ...middle, y: -6 }, operation.value || ctx.narrow ? words[operation.kind] : words.missed);
     listen(g, i, ctx);
     const [low, high] = roomOf(operation, ctx);
     const length = operation.to - operation.from;
@@ -121,6 +125,23 @@ function drawHistory(view, ctx) {
   draggable(grip(mark(ctx.svg, "g", "grip", { display: ctx.simple && "none" }), "end", x(own.to), yOf(own.client) + HISTORY.bar / 2, 30), {
     label: words.end, text: say(words.span, own), value: own.to, min: own.from + 1, max: roomOf(own, ctx)[1], step: 1, at: x.invert, set: (to) => change(ctx, chosenOf(ctx), { to }),
   });
+}
+
+// The opening view spells an operation out, and its box grows to fit the words.
+function drawRequest(g, { kind, key, value, verb, noun }, ctx, { left, width, bar, blamed, place }) {
+  const { words } = ctx;
+  const lines = [verb ?? `${words[kind]} ${key}`, noun ?? String(value || words.missed)];
+  const wide = Math.max(width, widthOf(lines[0]) + 6, widthOf(lines[1], 600) + 6);
+  const middle = { x: width / 2, "text-anchor": "middle", class: ctx.narrow ? "fl-strong" : "fl-big" };
+  mark(g, "rect", "bar", { x: (width - wide) / 2, width: wide, height: bar, rx: 12, class: `fl-node-shape fl-hue-${blamed ? "failed" : 1}` });
+  mark(g, "text", "verb", { ...middle, y: bar / 2 - 5, class: null }, lines[0]);
+  mark(g, "text", "noun", { ...middle, y: bar / 2 + 13 }, lines[1]);
+  const replica = mark(g, "g", "replica", { transform: `translate(28 ${bar / 2})`, display: !(noun && ctx.revealed && width > widthOf(noun, 600, 15) + 100) && "none" });
+  drawShape(replica, { shape: "database", text: value ? "✓" : "✗", hue: blamed ? "failed" : value }, 15);
+  const note = value ? words.blamed : words.stale;
+  const x = Math.min(width / 2, ctx.width - left - widthOf(note, 600, 15) / 2);
+  mark(g, "text", "note", { ...middle, x, y: bar + 19, class: "fl-big fl-wrong fl-halo" }, blamed ? note : "");
+  drawShape(mark(g, "g", "place", { transform: `translate(${width} -6)`, display: place < 0 && "none" }), { text: String(place + 1), hue: "ok", lead: true }, 11);
 }
 
 function listen(g, index, ctx) {
@@ -209,7 +230,7 @@ function drawMap(parent, view, ctx) {
 
 // ---- the models in question, and whether each one holds
 
-const verdictsTop = (view, ctx) => (ctx.simple ? 14 + clientsOf(view, ctx).length * openingLanes(ctx).lane : REASON_Y + 44);
+const verdictsTop = (view, ctx) => (ctx.simple ? 22 + clientsOf(view, ctx).length * openingLanes(ctx).lane : REASON_Y + 44);
 const columnsOf = (ctx) => (ctx.simple && !ctx.narrow ? 2 : 1);
 
 function drawVerdicts(names, view, ctx) {
@@ -219,10 +240,11 @@ function drawVerdicts(names, view, ctx) {
   marks(ctx.svg, "verdicts", names, (name) => name, (g, name, i) => {
     const status = isJudged(ctx) ? view.models[name].status : "unknown";
     const result = isJudged(ctx) ? words.status[status] : "";
+    const detail = result && status === "ok" && view.models[name].order.length ? words.order : result;
     setAttributes(g, { transform: `translate(${(i % columns) * width} ${verdictsTop(view, ctx) + Math.floor(i / columns) * VERDICT_PX})` });
     mark(g, "rect", "box", { x: 3, width: width - 6, height: VERDICT_PX - 6, rx: 8, class: "fl-history-box" });
-    mark(g, "text", "name", { x: 12, y: 17, class: "fl-strong" }, `${SIGN[status]} ${words.names[name]}`);
-    mark(g, "text", "text", { x: 12, y: 33 }, fitting(words.promises?.[name] ?? result, width - 16));
+    mark(g, "text", "name", { x: 12, y: 17, class: "fl-node-title" }, `${result && SIGN[status]} ${words.names[name]}`);
+    mark(g, "text", "text", { x: 12, y: 33 }, fitting(words.promises?.[name] ?? detail, width - 16));
     makePressable(g, `fl-press fl-told fl-history-is-${status}`, `${words.names[name]}: ${result}`, () => look(ctx, { model: name }), { pressed: name === ctx.model, disabled: !ctx.revealed });
   });
 }

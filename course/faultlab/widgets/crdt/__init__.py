@@ -478,7 +478,7 @@ class CrdtPanel(StepsPanel):
                    _("A PN-Counter takes the maximum for each replica, so A's likes count only once."),
                    what_b),
             preset("summed", _("Merging by addition"),
-                   _("Every duplicate adds A's likes again. Switch the data type to G-Counter to get the right total."),
+                   _("A safe merge ignores duplicates. Switch the data type to G-Counter to see one."),
                    what_b, kind="SummedCounter"),
             preset("add_wins", _("Concurrent add and remove"),
                    _(
@@ -537,6 +537,7 @@ class CrdtPanel(StepsPanel):
             "sync": _("Sync all"),
             "synced": _("sync all"),
             "copy": _("duplicate: {value}"),
+            "expected": _("Should be {n}"),
             "stores": _("stored as {detail}"),
             "different": _("Divergence"),
             "states": _("States"),
@@ -571,6 +572,7 @@ class CrdtPanel(StepsPanel):
             "frames": run.frames,
             "messages": [vars(message) for message in run.messages],
             "shown": shown(run),
+            "expected": Run("PNCounter", TYPES["PNCounter"], 0).play(steps).values if kind == "SummedCounter" else [],
             "lattice": lattice_of(run),
             "sizes": sizes,
             "guide": _steps(run),
@@ -587,6 +589,8 @@ def _steps(run: Run) -> list[Step]:
     texts = [in_words(run.kind, step) for step in run.done]
     pauses = [i for i, step in enumerate(run.done) if step["do"] == SEND][:1]
     for i, step in enumerate(run.done):
+        if step["do"] == DUPLICATE and not step["note"]:
+            texts[i] = _("The network duplicates the message.")
         if step["merges"]:
             pauses += [i, i + 1]
         if step["merges"] and step["do"] == DELIVER:
@@ -648,15 +652,13 @@ def answers(run: Run, sizes: Mapping[str, Sequence[int]]) -> dict[str, Any]:
     values = run.values
     shown = _("The final values are {values}.", values=_values_text(run))
     if any(merge["again"] for merge in run.merges):
-        duplicates = _("The merge isn't idempotent, so a duplicate message is counted again.")
+        duplicates = _("The duplicate is counted again, so this merge isn't idempotent.")
     else:
         duplicates = _("The merge is idempotent, so a duplicate message has no effect.")
     inside = {_shows(run.states[run.at[name]].value, "x") for name in NAMES}
     found = {
         "agree": outcome("same" if len(set(values)) == 1 else "differ", shown),
-        "b": outcome(
-            values[1] if values[1] in ("8", "11") else "other", f"{duplicates} {shown}" if run.merges else shown
-        ),
+        "b": outcome(values[1] if values[1] in ("8", "11") else "other", duplicates if run.merges else shown),
         "a": outcome(values[0] if set(values) == {values[0]} and values[0] in ("x", "y") else "other", shown),
         "x": outcome("differ" if len(inside) > 1 else "yes" if inside == {True} else "no", shown),
     }

@@ -2,9 +2,9 @@
 // the lattice of the states that were reached, and how many differ and what that costs.
 
 import { drawShape } from "../kit/_cluster/view.js";
-import { arrowHead, band, clipped, fitting, line, mark, marks, paragraph, round, scale, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
+import { arrowHead, clipped, fitting, line, mark, marks, paragraph, round, scale, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
 
-const ROWS = { first: 50, pitch: 96, height: 36 };
+const ROWS = { first: 62, span: 176, height: 48 };
 const STRIPS = { pitch: 180, height: 110 };
 const HEIGHT = 372;
 const LATTICE = { top: 42, bottom: HEIGHT - 54, pitch: 64, text: 24, ghost: 24, badge: 17 };
@@ -68,28 +68,34 @@ function actions(view, ctx) {
 
 // ---- the rows: what each replica shows, from step to step
 
-const rowY = (i, ctx) => ROWS.first + (ctx.narrow ? NARROW.rule : 0) + i * ROWS.pitch;
+// The opening view leaves out the last replica if it takes no part.
+const namesOf = ({ view, simple }) => view.names.filter((name, i) => i < 2 || !simple || view.steps.some((step) => step.do === "sync" || [step.at, step.from, step.to].includes(name)));
+const rowY = (i, ctx) => ROWS.first + (ctx.narrow ? NARROW.rule : 0) + Math.min(1, i / (namesOf(ctx).length - 1)) * ROWS.span;
+const shownUntil = (ctx) => (ctx.step && !ctx.step.final ? ctx.time : ctx.x.domain[1]);
 
 function drawRow(g, name, i, { view, ctx }) {
   const { x } = ctx;
   const y = rowY(i, ctx);
   drawShape(mark(g, "g", "node", { transform: `translate(20 ${y + ROWS.height / 2})` }), { shape: "database", text: name, hue: 1 }, 18);
-  mark(g, "rect", "lane", { x: x.range[0], y, width: x.range[1] - x.range[0], height: ROWS.height, class: "fl-band" });
-  const values = view.frames.map((frame) => view.lattice.nodes[frame.at[i]].value);
-  const end = ctx.step && !ctx.step.final ? ctx.time : x.domain[1];
+  const firstMerge = view.steps.findIndex(({ merges, idle }) => merges.length || idle);
+  const values = view.frames.map((frame, n) => (ctx.revealed || n <= firstMerge ? view.lattice.nodes[frame.at[i]].value : "?"));
+  const end = shownUntil(ctx);
+  const wrong = ctx.step?.final && view.expected[i] && view.expected[i] !== values.at(-1);
   const starts = values.map((_value, n) => n).filter((n) => n <= end && values[n] !== values[n - 1]);
-  const parts = starts.map((n, k) => [x(n), x(starts[k + 1] ?? end), values[n]]);
-  band(mark(g, "g", "shown", { class: "fl-answer" }), "parts", parts, { y, height: ROWS.height, known: view.shown });
-  const now = Math.floor(ctx.step?.at);
-  const merged = view.steps[now - 1]?.merges.some(({ to }) => to === name);
-  mark(g, "rect", "merged", { x: x(now || 0), y, width: x(0.8) - x(0), height: ROWS.height, fill: "none", "data-spot": merged && !ctx.step.final && "latest" });
+  marks(g, "parts", starts, (n) => n, (part, n, k) => {
+    const width = x(starts[k + 1] ?? end) - x(n);
+    const hue = wrong && n === starts.at(-1) ? "failed" : Number(values[n] !== "?");
+    mark(part, "rect", "box", { x: x(n), y, width, height: ROWS.height, rx: 10, class: `fl-node-shape fl-crdt-part fl-hue-${hue}` });
+    mark(part, "text", "word", { x: x(n) + width / 2, y: y + ROWS.height / 2 + 5, "text-anchor": "middle", class: "fl-strong" }, widthOf(values[n], 600, 15) < width ? values[n] : "");
+  });
+  mark(g, "text", "expected", { x: x.range[1] - 4, y: y + ROWS.height + 20, "text-anchor": "end", class: wrong ? "fl-big fl-wrong" : null }, wrong ? ctx.say(ctx.words.expected, { n: view.expected[i] }) : "");
 }
 
 // At the cursor: what the replica shows, and what its state carries.
 function showRow(g, name, i, { view, ctx }) {
   const node = view.lattice.nodes[view.frames[stepAt(view, ctx)].at[i]];
-  const width = ctx.width / view.names.length;
-  setAttributes(g, { transform: `translate(${round(i * width)} ${rowY(2, ctx) + ROWS.height + 32})`, "data-abridged": true });
+  const width = ctx.width / namesOf(ctx).length;
+  setAttributes(g, { transform: `translate(${round(i * width)} ${rowY(2, ctx) + ROWS.height + 36})`, "data-abridged": true });
   mark(g, "text", "name", { class: "fl-big" }, `${name} =`);
   mark(g, "text", "value", { x: 36, class: "fl-big fl-crdt-value" }, fitting(node.value, width - 54, 700));
   clipped(g, "detail", node.detail === node.value ? "" : ctx.say(ctx.words.stores, node), { x: 0, y: 18, width: width - 10, count: 3, className: "fl-soft" });
@@ -102,7 +108,7 @@ function drawSteps(view, ctx) {
   const { x } = ctx;
   const group = mark(ctx.svg, "g", "happened");
   const free = {};  // where the labels end, by row and level (a phone has two); a step that finds no room gets no label
-  marks(group, "steps", view.steps, (_step, i) => i, (g, step, i) => {
+  marks(group, "steps", view.steps.slice(0, shownUntil(ctx)), (_step, i) => i, (g, step, i) => {
     const at = round(x(i + 1));
     const all = step.do === "sync";
     const row = view.names.indexOf(all ? view.names[0] : step.at);
@@ -118,30 +124,29 @@ function drawSteps(view, ctx) {
   });
 }
 
-// A message starts at the edge of the sender's band, a copy on the way of its original; one that nobody has delivered is still under way.
+// A message starts at the edge of the sender's band; one that nobody has delivered is still under way.
 function drawMessages(view, ctx) {
   const { x } = ctx;
-  const ways = new Map();
-  marks(mark(ctx.svg, "g", "messages"), "all", view.messages, (m) => m.number, (g, m) => {
+  marks(mark(ctx.svg, "g", "messages"), "all", view.messages.filter(({ sent }) => sent <= shownUntil(ctx)), (m) => m.number, (g, m) => {
     const [from, to] = [m.source, m.to].map((name) => view.names.indexOf(name));
     const down = to > from;
     const edge = (i, near) => rowY(i, ctx) + (near === down ? ROWS.height : 0);
-    const original = ways.get(m.copy_of);
-    const start = [x(m.sent), original ? original(x(m.sent)) : edge(from, true) + (down ? 14 : -14)];
+    const original = view.messages[m.copy_of - 1];
+    const start = [x(m.sent), edge(from, true)];
     const [target, lost] = [edge(to, false), m.fate === "drop"];
-    const end = [x(m.end ?? x.domain[1]), !m.end ? start[1] : lost ? (start[1] + target) / 2 : target];
-    ways.set(m.number, scale(start[0], end[0], start[1], end[1]));
-    const stub = original ? [] : [[start[0], edge(from, true)]];
+    const end = [x(m.end ?? x.domain[1]), m.end && !lost ? target : (start[1] + target) / 2];
+    const labelY = start[1] + (down ? 1 : -1) * (namesOf(ctx).length > 2 ? 13 : 40);
+    const labelX = namesOf(ctx).length > 2 ? start[0] : scale(start[1], end[1], start[0], end[0])(labelY);
     mark(g, "path", "way", {
-      d: line([...stub, start, end]), class: `fl-crdt-way${original ? " fl-crdt-copy" : ""}${m.end ? "" : " fl-crdt-waits"}`, "marker-end": m.end && !lost ? arrowHead(ctx, "plain") : null,
+      d: line([start, [labelX, labelY], end]), class: `fl-crdt-way${original ? " fl-crdt-copy" : ""}${m.end ? "" : " fl-crdt-waits"}`, "marker-end": m.end && !lost ? arrowHead(ctx, "plain") : null,
     });
     mark(g, "path", "lost", { d: lost ? SHAPES.cross(round(end[0]), round(end[1]), 5) : "", class: "fl-shape-failed" });
     let text = String(m.number);
-    if (ctx.simple) text = ctx.revealed ? view.lattice.nodes[m.state].value : "✉";
+    if (ctx.simple) text = ctx.revealed || isPlain(view, ctx) ? view.lattice.nodes[m.state].value : "✉";
     if (ctx.simple && original && !ctx.narrow) text = ctx.say(ctx.words.copy, { value: text });
-    const width = widthOf(text) + 10;
-    mark(g, "rect", "letter", { x: round(start[0] - width / 2), y: round(start[1] - 9), width, height: 18, rx: 9, class: "fl-crdt-letter" });
-    mark(g, "text", "number", { x: round(start[0]), y: round(start[1] + 4.5), "text-anchor": "middle" }, text);
+    const width = widthOf(text, 600, 13) + 14;
+    mark(g, "rect", "letter", { x: round(labelX - width / 2), y: labelY - 10, width, height: 20, rx: 10, class: "fl-crdt-letter" });
+    mark(g, "text", "number", { x: round(labelX), y: labelY + 4.5, "text-anchor": "middle", class: "fl-node-title" }, text);
   });
 }
 
@@ -183,19 +188,22 @@ const cost = {
   tick: (view, ctx) => marks(ctx.svg, "strips", stripsOf(view, ctx), (_strip, i) => i, (g, strip, i) => drawStrip(g, strip, i, { view, ctx })),
 };
 
+// A state that is only its value has nothing to add below the rows.
+const isPlain = (view, ctx) => ctx.simple && view.expected.length > 0;
+
 const run = {
-  height: (_width, _view, ctx) => rowY(2, ctx) + ROWS.height + 88,
-  cursor: (_view, ctx) => [rowY(0, ctx) - 24, rowY(2, ctx) + ROWS.height + 2],
+  height: (_width, view, ctx) => rowY(2, ctx) + ROWS.height + (isPlain(view, ctx) ? 34 : 88),
+  cursor: (_view, ctx) => (ctx.simple ? [0, 0] : [rowY(0, ctx) - 24, rowY(2, ctx) + ROWS.height + 2]),
 
   tick(view, ctx) {
-    paragraph(ctx.svg, "rule", view.rule, { x: 0, y: 14, width: ctx.width, className: "fl-soft" });
-    marks(ctx.svg, "rows", view.names, (name) => name, (g, name, i) => drawRow(g, name, i, { view, ctx }));
+    paragraph(ctx.svg, "rule", view.rule, { x: 0, y: 14, width: ctx.width * (ctx.narrow ? 1 : 0.8), className: "fl-strong" });
+    marks(ctx.svg, "rows", namesOf(ctx), (name) => name, (g, name, i) => drawRow(g, name, i, { view, ctx }));
     drawMessages(view, ctx);
     drawSteps(view, ctx);
     const now = mark(ctx.svg, "g", "now", { class: "fl-answer" });
     const sizes = ctx.simple ? ctx.question().options.filter(({ value }) => value in view.sizes) : [];
     marks(now, "sizes", sizes, ({ value }) => value, (g, option, i) => drawSize(g, option, i, { view, ctx }));
-    marks(now, "rows", sizes.length ? [] : view.names, (name) => name, (g, name, i) => showRow(g, name, i, { view, ctx }));
+    marks(now, "rows", sizes.length || isPlain(view, ctx) ? [] : namesOf(ctx), (name) => name, (g, name, i) => showRow(g, name, i, { view, ctx }));
   },
 };
 

@@ -23,7 +23,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from functools import lru_cache, partial
 from typing import Any
 
-from faultlab.i18n import N_, _, ngettext
+from faultlab.i18n import N_, _
 from faultlab.i18n import percent as percent  # an earlier release defined it here
 from faultlab.models.pbs import Wars, consistent_at, k_staleness, trials
 from faultlab.models.quorum_store import NO_STAMP, QuorumStore, preference_list
@@ -41,7 +41,6 @@ from faultlab.widgets.kit.panel import (
     preset,
     question,
     slider,
-    text_number,
     toggle,
 )
 from faultlab.widgets.kit.steps import Step, StepsPanel, _captions
@@ -310,7 +309,7 @@ class QuorumPanel(StepsPanel):
                        [("strict", _("Strict")), ("sloppy", _("Sloppy"))]),
                 toggle("repair", _("Read repair"), True),
             ],
-            "reading": _("A write waits for W of the replicas, and a read waits for R."),
+            "reading": _("Each request waits only for the replicas that respond first."),
             "views": {"chart": _("Fresh reads")},
             "featured": "r",
             "presets": self._presets(),
@@ -322,8 +321,8 @@ class QuorumPanel(StepsPanel):
         options = [("none", _("None at all")), ("some", _("Up to a third")), ("many", _("More than a third"))]
         return question(
             _(
-                "A client reads a key right after each write is acknowledged. With the selected W and R, how many "
-                "of these reads are stale?"
+                "A write goes to every replica, and each message takes 1–200 ms. A client reads as soon as the write "
+                "is acknowledged. How many such reads are stale?"
             ),
             options,
             name="old",
@@ -391,9 +390,10 @@ class QuorumPanel(StepsPanel):
             "is_down": _("down"),
             "hint": _("hint for"),
             "empty": _("empty"),
-            "write_set": _("Write, W = {w}"),
-            "read_set": _("Read, R = {r}"),
+            "write_set": _("Write waits for {w}"),
+            "read_set": _("Read waits for {r}"),
             "both": _("overlap"),
+            "slow": _("still in flight"),
             "fresh": _("Fresh reads (no failures)"),
             "after": _("Time since acknowledgment (ms)"),
             "measured": _("Measured"),
@@ -442,17 +442,20 @@ def _sample_steps(replicas: Sequence[str], pairs: Sequence[tuple[bool, list[str]
     """One of the measured reads, stale if any was, and then all of them."""
     sample = [pair[0] for pair in pairs]
     stale, wrote, asked = pairs[sample.index(any(sample))]
-    nodes = [{"name": name, "place": i, "value": None, "text": "", "sent": True} for i, name in enumerate(replicas, 1)]
+    unconfirmed = {"value": None, "text": _("no ack"), "sent": True}
+    nodes = [{"name": name, "place": i, **unconfirmed} for i, name in enumerate(replicas, 1)]
     nodes = [one | {"value": 1, "text": _("new"), "in_write": True} if one["name"] in wrote else one for one in nodes]
     calls: list[Step] = [{"do": WRITE, "answered": True, "text": _("✓ acknowledged")}]
     text = _("The write goes to all replicas, and is acknowledged once it's on {names}.", names=", ".join(wrote))
     first = _guide.step(text, nodes=nodes, calls=calls)
-    seen = {"in_read": True, "text": _("still old")} if stale else {"in_read": True}
+    seen = {"in_read": True, "stale": True, "text": _("still old")} if stale else {"in_read": True}
     nodes = [one | seen if one["name"] in asked else one for one in nodes]
     calls = [*calls, {"do": READ, "answered": not stale, "text": _("✗ stale value") if stale else _("✓ new value")}]
     text = _("The read hears first from {names} and returns the newest value there.", names=", ".join(asked))
+    if stale:
+        text = _("The read reaches {names} before the write does, so it returns the old value.", names=", ".join(asked))
     tally = _("Stale reads: {n} of {all}", n=sum(sample), all=len(sample))
-    return [first, _guide.step(text, spot="latest", key=True, nodes=nodes, calls=calls, sample=sample, tally=tally)]
+    return [first, _guide.step(text, key=True, nodes=nodes, calls=calls, sample=sample, tally=tally)]
 
 
 CALLS = {
@@ -476,17 +479,9 @@ def answers(
     nodes: Sequence[Mapping[str, Any]], calls: Sequence[Mapping[str, Any]], chart: Mapping[str, Any]
 ) -> dict[str, Any]:
     share = chart["old"] / chart["reads"]
-    old = ngettext(
-        "{n} read out of {reads} was stale {t} ms after the acknowledgment.",
-        "{n} reads out of {reads} were stale {t} ms after the acknowledgment.",
-        chart["old"],
-        reads=chart["reads"],
-        t=text_number(chart["t_ms"]),
-    )
+    old = _("The write and the read can wait for different replicas, so the read can miss the write.")
     if chart["bound"] == 1:
-        old += " " + _("Because R + W > N, every read reaches a replica that has the write.")
-    else:
-        old += " " + _("Because R + W ≤ N, a read can miss the replicas that have the write.")
+        old = _("Every read reaches a replica that has the write.")
     said = ". ".join(call_text(call) for call in calls) + "."
     reads = [call for call in calls if call["do"] == READ]
     seen = "no" if not reads or not reads[-1]["answered"] else "nothing" if reads[-1]["value"] is None else "1"

@@ -3,7 +3,7 @@
 import { drawShape } from "../kit/_cluster/view.js";
 import { arrowHead, axisX, axisY, line, makePressable, mark, marks, paragraph, round, scale, setAttributes, SHAPES } from "../kit/drawing.js";
 
-const ROWS = { write: 30, nodes: 138, read: 276, foot: 334 };
+const ROWS = { write: 30, nodes: 140, read: 278, foot: 336 };
 const CHART = { left: 44, right: 14, top: 30, bottom: 266, keys: 322 };
 
 // ---- what can be done next, at the node that is selected (the browser alone knows which)
@@ -24,23 +24,26 @@ function actions(view, ctx) {
 
 function drawNode(g, node, x, ctx) {
   const { words, say, revealed, simple } = ctx;
-  const radius = ctx.narrow ? 20 : 28;
+  const radius = ctx.narrow ? 22 : 34;
   const both = revealed && node.in_write && node.in_read;
   const press = mark(g, "g", "press", { transform: `translate(${x} ${ROWS.nodes})`, "data-spot": node.in_read && "latest" });
-  drawShape(press, { shape: "database", text: node.name, down: revealed && node.down, hue: revealed && node.value !== null ? 1 : 0 }, radius);
+  drawShape(press, { shape: "database", text: node.name, down: revealed && node.down, hue: node.stale ? "failed" : Number(!revealed || node.value !== null) }, radius);
   let held = node.text ?? (node.value === null ? words.empty : `= ${node.value}`);
   if (node.hints?.length) held = `${ctx.narrow ? "✉" : words.hint} ${node.hints.join(", ")}`;
   const role = node.place ? say(words.replica, { n: node.place }) : words.other;
   const place = { x, y: ROWS.nodes + radius + 20, "text-anchor": "middle" };
-  mark(g, "text", "held", { ...place, class: ctx.narrow ? "fl-strong" : "fl-big" }, revealed ? held : "");
-  mark(g, "text", "role", { ...place, y: place.y + 16, class: "fl-soft" }, ctx.narrow || both ? "" : role);
+  mark(g, "text", "held", { ...place, class: `${ctx.narrow ? "fl-strong" : "fl-big"} ${node.stale ? "fl-wrong" : ""}` }, revealed ? held : "");
+  mark(g, "text", "role", { ...place, y: place.y + 16, class: "fl-soft" }, ctx.narrow || both || (simple && node.place) ? "" : role);
   mark(g, "text", "both", { ...place, y: place.y + 16, class: "fl-good" }, both ? words.both : "");
   const client = ctx.width / 2 + (x - ctx.width / 2) / 10;
   const write = line([[client, ROWS.write + 26], [x, ROWS.nodes - radius - 8]]);
   const arrow = { class: "fl-quorum-arrow fl-answer", "marker-end": arrowHead(ctx, "plain") };
-  mark(g, "path", "slow", { d: node.sent ? write : "", pathLength: 30, class: "fl-quorum-slow" });
+  mark(g, "path", "slow", { d: node.sent || (node.place && !revealed) ? write : "", class: "fl-quorum-slow" });
+  const letter = mark(g, "g", "letter", { transform: `translate(${(client + x) / 2} ${(ROWS.write + ROWS.nodes - radius + 18) / 2})`, display: !node.stale && "none" });
+  mark(letter, "path", "envelope", { d: "M-12 -8h24v16h-24zl12 9l12 -9", class: "fl-node-shape fl-hue-1" });
+  mark(letter, "text", "late", { x: x < client ? -20 : 20, y: -6, "text-anchor": x < client ? "end" : "start", class: "fl-big fl-wrong" }, node.stale && !ctx.narrow && ctx.view.r === 1 ? words.slow : "");
   mark(g, "path", "write", { ...arrow, d: node.in_write ? write : "" });
-  mark(g, "path", "read", { ...arrow, d: node.in_read ? line([[x, place.y + 22], [client, ROWS.read - 28]]) : "" });
+  mark(g, "path", "read", { ...arrow, d: node.in_read ? line([[x, place.y + (node.stale ? 10 : 22)], [client, ROWS.read - 32]]) : "" });
   if (simple) return;
   makePressable(press, "fl-press fl-quorum-pick", say(words.node, { name: node.name, what: node.down ? `${role}, ${words.is_down}` : role }), () => {
     ctx.chosen = node.name;
@@ -52,7 +55,7 @@ function drawQuorums(view, ctx) {
   const { words, width, revealed } = ctx;
   const scene = ctx.step?.nodes ? ctx.step : view;
   const nodes = scene.nodes.filter((node, i) => node.place || !ctx.simple || (revealed && view.guide.some((step) => step.nodes[i]?.hints?.length)));
-  const pitch = Math.min(170, width / nodes.length);
+  const pitch = Math.min(230, width / nodes.length);
   marks(ctx.svg, "nodes", nodes, ({ name }) => `${name} ${ctx.simple}`, (g, node, i) => drawNode(g, node, round(width / 2 + (i - (nodes.length - 1) / 2) * pitch), ctx));
   marks(ctx.svg, "clients", ["write", "read"], (kind) => kind, (g, kind) => {
     const call = revealed ? scene.calls.findLast((one) => one.do === kind) : null;
@@ -60,14 +63,14 @@ function drawQuorums(view, ctx) {
     setAttributes(g, { transform: `translate(${width / 2} ${ROWS[kind]})` });
     drawShape(g, { shape: "client", hue: call && (good ? "ok" : "failed") }, 32);
     mark(g, "text", "title", { x: -30, "text-anchor": "end", class: "fl-big" }, ctx.say(words[`${kind}_set`], view));
-    paragraph(g, "result", call?.text, { x: 30, y: ctx.narrow ? -14 : 0, width: width / 2 - 30, className: `fl-strong fl-halo ${good ? "fl-good" : "fl-wrong"}` });
+    paragraph(g, "result", call?.text, { x: 30, y: ctx.narrow && call?.step ? -14 : 0, width: width / 2 - 30, className: `fl-strong ${scene.calls[0]?.step || ctx.narrow ? "" : "fl-big"} ${good ? "fl-good" : "fl-wrong"}` });
   });
-  const sample = scene.sample ?? [];
-  const verdict = ctx.simple ? scene.tally : words[view.linearizable];
-  mark(ctx.svg, "text", "verdict", { x: width / 2, y: ROWS.foot, "text-anchor": "middle", class: "fl-strong fl-answer" }, verdict ?? "");
+  const sample = ctx.step?.final ? [...scene.sample ?? []].sort((a, b) => b - a) : [];
+  const verdict = ctx.simple ? ctx.step?.final && scene.tally : words[view.linearizable];
+  mark(ctx.svg, "text", "verdict", { x: width / 2, y: ROWS.foot, "text-anchor": "middle", class: "fl-node-title fl-answer" }, verdict || "");
   const gap = Math.min(15, width / 41);
   marks(ctx.svg, "sample", sample, (_stale, i) => i, (g, stale, i) => mark(g, "path", "read", {
-    d: SHAPES[stale ? "cross" : "dot"](width / 2 + (i % 40 - 19.5) * gap, ROWS.foot + 15 + Math.floor(i / 40) * gap, gap * 0.3), class: stale ? "fl-shape-failed" : "fl-shape-ok",
+    d: SHAPES[stale ? "cross" : "dot"](width / 2 + (Math.floor(i / 2) - 19.5) * gap, ROWS.foot + 15 + (i % 2) * gap, gap * 0.3), class: stale ? "fl-shape-failed" : "fl-shape-ok",
   }));
 }
 

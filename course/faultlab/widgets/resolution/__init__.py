@@ -218,26 +218,26 @@ class ResolutionPanel(Panel):
                            options, name="siblings")  # fmt: skip
         concurrent = _(
             "Replica A increments a counter. Before that write reaches B, B increments it too. Their clocks agree. "
-            "Which increment does LWW lose?"
+            "Which increment is lost if the higher timestamp wins?"
         )
         behind = _(
             "Replica A increments a counter. B increments it 4 s later, before A's write arrives. B's clock is 5 s "
-            "slow. Which increment does LWW lose?"
+            "slow. Which increment is lost if the higher timestamp wins?"
         )
         heard = _(
             "Replica A increments a counter. B receives that write, then increments the new value. Their clocks "
-            "agree. Which increment does LWW lose?"
+            "agree. Which increment is lost if the higher timestamp wins?"
         )
         heard_behind = _(
             "Replica A increments a counter. B increments it 4 s later, after receiving A's write. B's clock is 5 s "
-            "slow. Which increment does LWW lose?"
+            "slow. Which increment is lost if the higher timestamp wins?"
         )
         return [
             preset("concurrent", _("Concurrent writes"),
                    _("LWW loses a concurrent write even with perfect clocks."),
                    self._what_is_left(concurrent)),
             preset("behind", _("Slow clock on B"),
-                   _("B wrote last, but its slow clock gave the write a lower timestamp."),
+                   _("B wrote last, but its clock was slow. With a correct clock, A's write would be lost instead."),
                    self._what_is_left(behind), skew=-5),
             preset("heard", _("Sequential writes"),
                    _("B had already received A's write, so there's no conflict and all three strategies agree."),
@@ -259,7 +259,9 @@ class ResolutionPanel(Panel):
             "handle": _("Time when A's write reaches B"),
             "concurrent": _("The writes are concurrent: B wrote before receiving A's write."),
             "before": _("A's write happened before B's: B wrote after receiving it."),
-            "lost": _("+{n} is lost (timestamp {clock} s)"),
+            "lost": _("+{n} is lost: timestamp {clock} s"),
+            "real": _("actual time: {at} s"),
+            "expected": _("Should be {n}"),
             "replication": _("replication"),
         }
 
@@ -271,7 +273,7 @@ class ResolutionPanel(Panel):
         stamps = {A: case.clock_s(A, A_WRITES_S), B: case.clock_s(B, B_WRITES_S)}
         ends = [verdict(method, rows, case) | {"guide": _steps(method, rows, case)} for method, rows in runs.items()]
         return {
-            "heard_s": case.heard_s, "by": dict(case.by), "end_s": END_S,
+            "heard_s": case.heard_s, "total": case.all, "by": dict(case.by), "end_s": END_S,
             "writes_s": {A: A_WRITES_S, B: B_WRITES_S}, "a_hears_s": A_HEARS_S, "stamps_s": stamps,
             "settles": None if case.settle == NOBODY else [SETTLE_S, SETTLED_S],
             "range_s": [HEARD_MIN_S, HEARD_MAX_S],
@@ -297,14 +299,8 @@ _LWW_TEXT = {
         "B's write (timestamp {b} s) replaces A's ({a} s) but already includes A's increment, so the counter ends "
         "at {value}."
     ),
-    (A,): N_(
-        "LWW keeps B's write (timestamp {b} s) and discards A's ({a} s), so the counter ends at {value} instead "
-        "of {all}."
-    ),
-    (B,): N_(
-        "LWW keeps A's write (timestamp {a} s) and discards B's ({b} s), so the counter ends at {value} instead "
-        "of {all}."
-    ),
+    (A,): N_("B's timestamp ({b} s) beats A's ({a} s), so the counter ends at {value} instead of {all}."),
+    (B,): N_("A's timestamp ({a} s) beats B's ({b} s), so the counter ends at {value} instead of {all}."),
 }
 
 
@@ -322,7 +318,9 @@ def verdict(method: str, rows: Sequence[Mapping[str, Any]], case: Case) -> dict[
 
 def answers(runs: Mapping[str, Sequence[Mapping[str, Any]]], case: Case) -> dict[str, Any]:
     gone = {method: lost(rows[-1]) for method, rows in runs.items()}
-    stamp_a, stamp_b = (text_number(s, 1) for s in (case.clock_s(A, A_WRITES_S), case.clock_s(B, B_WRITES_S)))
+    stamp_a, stamp_b = (
+        text_number(s, 1 if s % 1 else 0) for s in (case.clock_s(A, A_WRITES_S), case.clock_s(B, B_WRITES_S))
+    )
     value = runs[LWW][-1]["values"][A]
     lww = _(_LWW_TEXT[tuple(gone[LWW])], a=stamp_a, b=stamp_b, value=value, all=case.all)
     return {
@@ -364,10 +362,12 @@ def _steps(method: str, rows: Sequence[Row], case: Case) -> list[_guide.Step]:
         name = B if what in (WRITE_B, B_HEARS) else A
         result = N_("It now holds {value}.")
         if method == LWW and (row["idle"] or what in (A_HEARS, B_HEARS)):
-            result = N_("It keeps the value with the higher timestamp, {value}.")
-        event = _(HAPPENS[what], at=text_number(row["at_s"], 1), a=case.by[A], b=case.by[B])
+            result = N_("It keeps {value}, whose timestamp is higher.")
+        # The opening view has no time axis, so the caption drops the log's time prefix.
+        event = _(HAPPENS[what], at="", a=case.by[A], b=case.by[B]).partition(": ")[2]
+        event = event[0].upper() + event[1:]
         steps.append(_guide.step(f"{event} {_(result, value=row['values'][name])}", row["at_s"] + 0.95))
-    return [*steps[:-1], steps[-1] | {"at": END_S, "key": True, "spot": "lost"}]
+    return [*steps[:-1], steps[-1] | {"at": END_S, "key": True}]
 
 
 def log(runs: Mapping[str, Sequence[Mapping[str, Any]]], case: Case) -> list[str]:

@@ -1,10 +1,10 @@
 // What replicas A and B hold over time, and the writes between them. The opening view shows only the strategy in question.
 
 import { drawShape } from "../kit/_cluster/view.js";
-import { arrowHead, band, clamp, draggable, line, mark, marks, paragraph, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
+import { arrowHead, clamp, draggable, line, mark, marks, paragraph, scale, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
 
 // The middle of each replica's band, half of its height, and the height of one strategy.
-const LARGE = { A: 84, B: 240, half: 24, pitch: 310 };
+const LARGE = { A: 88, B: 246, half: 28, pitch: 330 };
 const SMALL = { A: 48, B: 102, half: 11, pitch: 136 };
 
 const askedRun = (view, ctx) => view.runs.find(({ method }) => method === ctx.question().name);
@@ -18,15 +18,20 @@ function drawReplica(g, name, run, { view, ctx, size }) {
   const changes = run.rows.filter((row, i) => row.at_s <= now && row.values[name] !== run.rows[i - 1]?.values[name]);
   let parts = changes.map((row, i) => [x(row.at_s), x(changes[i + 1]?.at_s ?? now), row.values[name].replaceAll(" ", "")]);
   const at = x(view.writes_s[name]);
-  if (!ctx.revealed) parts = [[x(0), x(view.writes_s.A), parts[0][2]], [x(view.writes_s.A), x(view.end_s), "?"]];
-  const known = [...new Set(run.rows.flatMap(({ values }) => [values.A, values.B]))].slice(1).map((value) => value.replaceAll(" ", ""));
-  band(g, "values", parts, { y: -size.half, height: 2 * size.half, known });
+  if (!ctx.revealed) parts = [[x(0), Math.min(at, x(view.heard_s)), parts[0][2]], [Math.min(at, x(view.heard_s)), x(view.end_s), "?"]];
   const lost = ctx.revealed && run.lost.includes(name) && now > view.end_s - 1;
+  marks(g, "values", parts, (_part, i) => i, (part, [from, to, value]) => {
+    const hue = lost && from === at ? "failed" : Number(value !== "?");
+    mark(part, "rect", "box", { x: from, y: -size.half, width: to - from, height: 2 * size.half, rx: 10, class: `fl-node-shape fl-resolution-value fl-hue-${hue}` });
+    mark(part, "text", "word", { x: (from + to) / 2, y: 5, "text-anchor": "middle", class: "fl-strong" }, widthOf(value, 600) < to - from ? value : "");
+  });
   const text = ctx.say(lost ? words.lost : words.writes, { n: view.by[name], clock: ctx.number(view.stamps_s[name], 1) });
   const half = widthOf(text, 600) / 2 + 6;
   const write = mark(g, "g", "write", { display: now < view.writes_s[name] && "none" });
   mark(write, "path", "sign", { d: SHAPES[lost ? "cross" : "dot"](at, side * size.half, 5), class: lost ? "fl-node-cross" : "fl-resolution-write" });
-  mark(write, "text", "stamp", { x: clamp(at, half, ctx.width - half), y: side * (size.half * 1.4 + 10) + 5, "data-spot": lost && "lost", "text-anchor": "middle", class: lost ? "fl-strong fl-wrong" : "fl-strong" }, text);
+  mark(write, "text", "stamp", { x: clamp(at, half, ctx.width - half), y: side * (size.half * 1.3 + 11) + 5, "text-anchor": "middle", class: lost ? "fl-strong fl-wrong" : "fl-strong" }, text);
+  const skewed = ctx.simple && view.stamps_s[name] !== view.writes_s[name];
+  mark(write, "text", "real", { x: at, y: size.half + 44, "text-anchor": "middle" }, skewed ? ctx.say(words.real, { at: view.writes_s[name] }) : "");
 }
 
 function drawRun(g, run, i, { view, ctx, size }) {
@@ -36,15 +41,20 @@ function drawRun(g, run, i, { view, ctx, size }) {
   const [a, b] = [size.A + size.half, size.B - size.half];
   const arrows = [[view.writes_s.A, a, view.heard_s, b], [view.writes_s.B, b, view.a_hears_s, a]];
   if (view.settles && run.method === "siblings") arrows.push([view.settles[0], a, view.settles[1], b]);
-  marks(g, "arrows", arrows, (_arrow, k) => k, (arrow, [from, y1, to, y2]) =>
-    mark(arrow, "path", "line", { d: line([[ctx.x(from), y1], [ctx.x(to), y2]]), class: "fl-resolution-arrow", "marker-end": arrowHead(ctx, "plain") }));
-  mark(g, "text", "label", { x: ctx.x((view.writes_s.A + view.heard_s) / 2), y: (a + b) / 2 + 18, "text-anchor": "end", class: "fl-soft fl-halo" }, ctx.simple ? ctx.words.replication : "");
+  const now = ctx.step ? ctx.time : view.end_s;
+  marks(g, "arrows", arrows.filter(([from]) => from < now), (_arrow, k) => k, (arrow, [from, y1, to, y2]) => {
+    const tip = Math.min(now, to);
+    mark(arrow, "path", "line", { d: line([[ctx.x(from), y1], [ctx.x(tip), scale(from, to, y1, y2)(tip)]]), class: "fl-resolution-arrow", "marker-end": arrowHead(ctx, "plain") });
+  });
+  mark(g, "text", "label", { x: ctx.x((view.writes_s.A + view.heard_s) / 2), y: (a + b) / 2 + 22, "text-anchor": "end", class: "fl-soft" }, ctx.simple && now > view.writes_s.B ? ctx.words.replication : "");
+  const expected = ctx.step?.final && run.lost.length ? ctx.say(ctx.words.expected, { n: view.total }) : "";
+  mark(g, "text", "expected", { x: ctx.x(view.end_s) - 4, y: ctx.narrow ? 32 : b - 10, "text-anchor": "end", class: "fl-big fl-wrong" }, expected);
 }
 
 export const picture = {
   height: (_width, _view, ctx) => (ctx.simple ? LARGE.pitch : 3 * SMALL.pitch + (ctx.narrow ? 36 : 18)),
   left: 50,
-  cursor: (_view, ctx) => (ctx.simple ? [LARGE.A - LARGE.half - 1, LARGE.B + LARGE.half + 1] : [20, 3 * SMALL.pitch]),
+  cursor: (_view, ctx) => (ctx.simple ? [0, 0] : [20, 3 * SMALL.pitch]),
   prepare(view, ctx) { view.guide = askedRun(view, ctx).guide; },
 
   tick(view, ctx) {

@@ -286,7 +286,7 @@ class VectorClockPanel(Panel):
             slider("n", _("Processes"), 3, PROCESSES_MIN, len(NAMES), 1),
             choice("clocks", _("Clock type"), VECTOR, shown, menu=True, local=True),
             hidden_list("events", drawn(FIGURE_EVENTS)),
-            hidden_list("pair", _pair("A6", "C6")),
+            hidden_list("pair", _pair("A8", "C6")),
         ]
         if self.clock is not None:
             name = getattr(self.clock, "__name__", "?")
@@ -350,7 +350,7 @@ class VectorClockPanel(Panel):
             (CONCURRENT, _("They're concurrent")),
         ]
         return question(
-            _("Two events in the diagram are marked 1 and 2. Did one happen before the other, or are they concurrent?"),
+            _("Processes learn about each other only through messages. How are events 1 and 2 related?"),
             options,
             name="relation",
         )
@@ -400,7 +400,8 @@ class VectorClockPanel(Panel):
             "concurrent": _("Concurrent with event 2"),
             "process": _("Process {name}"),
             "ahead": _("knows more about {names}"),
-            "knows": _("Known to event {n} ({name})"),
+            "knows": _("Known to event {n}"),
+            "no_path": _("No path links 1 and 2"),
             "stopped": _("no result"),
         }
 
@@ -413,6 +414,9 @@ class VectorClockPanel(Panel):
         labels = labels_by(self.clock, picture) if mine else None
         says, broke = compared_by(self.clock, labels, pair) if labels else (None, None)
         chain = picture.chain(*pair) or picture.chain(*pair[::-1])
+        found = answers(picture, pair)
+        if params["clocks"] == LAMPORT and not chain:
+            found["relation"]["because"] += " " + lamport_says(picture, pair)
         return {
             "names": list(picture.names),
             "places": PLACES,
@@ -422,7 +426,7 @@ class VectorClockPanel(Panel):
             "labelled": bool(picture.given),
             "mine": mine_line(says, broke, labels, picture, pair),
             "guide": _steps(picture, pair, params["clocks"]),
-            "answers": answers(picture, pair),
+            "answers": found,
             "numbers": numbers(picture),
             "summary": summary(picture, pair),
             "log": [log_line(picture, place) for place in picture.places],
@@ -562,13 +566,12 @@ def reason(picture: Picture, pair: tuple[Place, Place]) -> str:
     one, two = pair
     relation = picture.relation(one, two)
     if relation == CONCURRENT:
-        text = _(
+        return _(
             "The events are concurrent: {row_one} has a higher entry for {mine}, and {row_two} for {theirs}.",
             **_values(picture, one, two),
             mine=", ".join(picture.greater(one, two)),
             theirs=", ".join(picture.greater(two, one)),
         )
-        return f"{text} {lamport_says(picture, pair)}"
     first, last = (one, two) if relation == BEFORE else (two, one)
     chain = " → ".join(picture.name(place) for place in picture.chain(first, last))
     text = N_("A path leads from {one} to {two}: {chain}. No entry in {row_one} exceeds its counterpart in {row_two}.")

@@ -224,7 +224,8 @@ function rowText(row, sign = "", room = Infinity) {
 function textsOf(event, view, ctx, room) {
   const { clocks } = ctx.params;
   const later = event.at > ctx.step?.until || (ctx.simple && !ctx.revealed && clocks === "vector");
-  if (later && !event.given) return ["", ""];
+  const aside = ctx.step?.pasts?.length && !view.mine && !view.pair.some((place) => stands(place, event));
+  if ((later || aside) && !event.given) return ["", ""];
   const vector = event.given || clocks === "vector" || clocks === "both" || view.mine;
   const sign = view.mine && event.wrong && !event.given ? "✗ " : "";
   const lamport = !event.given && (clocks === "lamport" || clocks === "both");
@@ -314,13 +315,15 @@ function drawHint(view, ctx) {
 // The two vectors, entry by entry. The higher entry of each pair is filled.
 function drawComparison(view, ctx) {
   const pair = view.pair.map((place) => eventAt(view.events, place));
-  const titles = pair.map(({ name }, i) => ctx.say(ctx.words.knows, { n: i + 1, name }));
+  const titles = [1, 2].map((n) => ctx.say(ctx.words.knows, { n }));
   const pitch = ctx.narrow ? 28 : 44;
-  const left = (ctx.width + widthOf(titles[0], 600) - view.names.length * pitch) / 2 + (ctx.narrow ? 4 : -70);
+  const left = (ctx.width + widthOf(titles[0], 600) - view.names.length * pitch) / 2 + (ctx.narrow ? 4 : -ctx.width / 5);
   const pasts = pastsOf(view, ctx);
+  const callout = { x: ctx.width - 8, y: ctx.narrow ? 14 : ctx.height - footOf(view) + 56, "text-anchor": "end", class: "fl-big fl-wrong" };
+  mark(ctx.svg, "text", "callout", callout, ctx.simple && pasts.length > 1 && !view.chain.length && (!ctx.narrow || view.names.length < 4) ? ctx.words.no_path : "");
   marks(ctx.svg, "comparison", pasts, (i) => i, (g, i, row) => {
     setAttributes(g, { transform: `translate(${round(left)} ${ctx.height - footOf(view) + 22 + row * 31})`, "data-spot": pasts.length === 1 && `past-${i}` });
-    mark(g, "text", "title", { x: -6, y: 18, "text-anchor": "end", class: "fl-strong" }, titles[i]);
+    mark(g, "text", "title", { x: -6, y: 18, "text-anchor": "end", class: "fl-node-title" }, titles[i]);
     const ahead = view.names.filter((_name, k) => pasts.length > 1 && pair[i].row[k] > pair[1 - i].row[k]);
     mark(g, "text", "ahead", { x: view.names.length * pitch + 8, y: 18 }, ahead.length && !ctx.narrow ? ctx.say(ctx.words.ahead, { names: ahead.join(", ") }) : "");
     marks(g, "entries", pair[i].row, (_count, k) => k, (cell, count, k) => {
