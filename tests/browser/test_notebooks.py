@@ -67,7 +67,7 @@ def the_puzzles_of_the_laboratory_are_solved_by_hand(notebook, language: str) ->
     panel.locator('select[data-action="delay-by"]').select_option("0.2")
     act_and_wait(panel, panel.locator('[data-do="delay"]').click)
     panel.locator('[data-view="findings"]').click()
-    violation = {"en": "both workers hold the lock", "ru": "блокировкой владеют оба воркера"}[language]
+    violation = {"en": "A and B both hold the lock", "ru": "A и B владеют блокировкой одновременно"}[language]
     panel.get_by_text(violation).filter(visible=True).first.wait_for()
     notebook.screenshot(f"laboratory-{language}-delayed", panel)
 

@@ -94,7 +94,7 @@ def test_cut_crashed_and_paused_look_alike_to_a_and_b(cells: dict[str, Any]) -> 
     assert all(state[name]["suspects"] == ["C"] for state in at_2_s for name in NAMES)
     assert [state["C"].get("suspects") for state in at_2_s] == [["A", "B"], None, []]
     answer = predict_suspects()["answers"](runs[0])["main"]
-    assert answer["answer"] == "both" and "[C] on A" in answer["because"]
+    assert answer["answer"] == "both" and "C suspects A and B" in answer["because"]
     assert all(run.state(len(run) - 1)[name]["suspects"] == [] for run in runs for name in "ABC")
 
 

@@ -21,6 +21,7 @@ post-incident analysis", 2018 (43 s without a link, and a day with two histories
 
 from __future__ import annotations
 
+from faultlab.sim.messages import msg
 from faultlab.sim.node import Context, Node
 from faultlab.sim.plain import Plain
 from faultlab.sim.properties import Property, Snapshot, always, sometimes
@@ -156,7 +157,7 @@ def takes_writes(state: Snapshot) -> list[str]:
 def safety() -> list[Property]:
     """What must hold at every moment, and what must be possible."""
     return [
-        always("one primary", lambda s: len(takes_writes(s)) <= 1),
+        always("one primary", lambda s: len(takes_writes(s)) <= 1 or msg("east and west both accept writes")),
         always("clients find a primary", lambda s: s[ROUTER].get("target") != WEST or WEST in takes_writes(s)),
         sometimes("the standby takes over", lambda s: s[ROUTER].get("target") == WEST and WEST in takes_writes(s)),
     ]

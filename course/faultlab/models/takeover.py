@@ -25,6 +25,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 
 from faultlab.models.replication import FIRST, PRIMARY, SERVERS, Position, Server
+from faultlab.sim.messages import msg
 from faultlab.sim.node import Context, Node
 from faultlab.sim.plain import Plain
 from faultlab.sim.properties import NodeView, Property, Snapshot, always, sometimes
@@ -128,12 +129,18 @@ def safety() -> list[Property]:
         epochs = [s[name].get("epoch") for name in SERVERS if s[name].get("role") == PRIMARY]
         return len(epochs) == len(set(epochs))
 
+    def nothing_lost(s: Snapshot) -> bool | str:
+        missing, leader = lost(s), newest_primary(s.nodes)
+        if not missing or leader is None:
+            return True
+        return msg("{node} is the newest primary but lacks {value}", node=leader.name, value=str(missing[0]))
+
     def taken_over(s: Snapshot) -> bool:
         return any(s[name].get("role") == PRIMARY and s[name].get("epoch") > 1 for name in SERVERS)
 
     return [
         always("one primary for each epoch", one_for_each_epoch),
-        always("no acknowledged change is lost", lambda s: not lost(s)),
+        always("no acknowledged change is lost", nothing_lost),
         sometimes("another server takes over", taken_over),
     ]
 

@@ -15,6 +15,7 @@ from faultlab.i18n import _, ngettext
 from faultlab.sim.plain import Plain
 from faultlab.sim.trace import Trace
 from faultlab.widgets.kit.panel import Json, outcome, question
+from faultlab.widgets.kit.player._story import listed
 
 # Without the loss the same run has 50.
 STUCK_MAX, HALF_MAX = 2, 40
@@ -29,7 +30,8 @@ def predict_pongs() -> dict[str, Json]:
         ("all but one", _("About 49 pongs")),
     ]
     text = _(
-        "A normally gets 50 pongs per second. If only its second ping is lost, how many will it get in one second?"
+        "A sends the next ping whenever it gets a pong, 50 times per second. If only its second ping is lost, how many "
+        "pongs will it get in one second?"
     )
     return {"question": question(text, options), "answers": _pongs, "hide_after_s": BEFORE_THE_LOSS_S}
 
@@ -40,6 +42,10 @@ def _pongs(trace: Trace) -> Json:
     because = ngettext(
         "A received {n} pong by the end of the run.", "A received {n} pongs by the end of the run.", pongs
     )
+    if answer == "stuck":
+        because += " " + _("It has no timeout, so it never resends the lost ping.")
+        callout = _("A and B wait for each other forever")
+        return {"main": {**outcome(answer, because), "callout": callout, "good": False}}
     return {"main": outcome(answer, because)}
 
 
@@ -50,22 +56,20 @@ def predict_suspects() -> dict[str, Json]:
         ("one", _("Either A or B")),
         ("both", _("Both A and B")),
     ]
-    text = _("From 1 s to 3 s, a network partition separates C from A and B. Which nodes does C suspect at 2 s?")
+    text = _(
+        "A node suspects any peer it hasn't heard from for 0.35 s. At 1 s, a network partition separates C from A "
+        "and B. Which nodes does C suspect at 2 s?"
+    )
     return {"question": question(text, options), "answers": _suspicion, "hide_after_s": 1.0}
 
 
 def _suspicion(trace: Trace) -> Json:
-    suspects = {name: _kept(trace, IN_THE_CUT_S, name, "suspects") or [] for name in "ABC"}
-    answer = ("nobody", "one", "both")[min(len(suspects["C"]), 2)]
-    shown = {name: f"[{', '.join(_listed(names))}]" for name, names in suspects.items()}
-    because = _(
-        "At 2 s, the list of suspects is {a} on A, {b} on B, and {c} on C.", a=shown["A"], b=shown["B"], c=shown["C"]
-    )
-    return {"main": outcome(answer, because)}
-
-
-def _listed(names: Plain) -> list[str]:
-    return sorted(map(str, names)) if isinstance(names, set | frozenset) else list(map(str, names))
+    suspects = sorted(map(str, _kept(trace, IN_THE_CUT_S, "C", "suspects") or []))
+    if not suspects:
+        return {"main": outcome("nobody", _("At 2 s, C doesn't suspect anyone."))}
+    because = _("At 2 s, C suspects {names}. A timeout can't tell a partition from a crash.", names=listed(suspects))
+    callout = "" if trace.of("crash") else _("C is wrong: no node has crashed")
+    return {"main": {**outcome("both" if len(suspects) > 1 else "one", because), "callout": callout, "good": False}}
 
 
 def _kept(trace: Trace, at_s: float, node: str, field: str) -> Plain:

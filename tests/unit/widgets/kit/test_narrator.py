@@ -9,6 +9,7 @@ from enum import Enum
 
 import pytest
 
+from faultlab.models.fencing import CONTROLLER, HastyController, around, safety
 from faultlab.sim import Node, always, drop, explore, simulate
 from faultlab.widgets import trace_panel
 from faultlab.widgets.kit.player._narrator import narrate
@@ -40,8 +41,8 @@ NODES = {"A": Echo, "B": Echo}
 def test_a_counterexample_has_one_caption_for_each_step_of_the_model_checker():
     story = narrate(explore(NODES, [always("few", lambda s: s["A"].count < 1 or "A counted")]).trace())
     assert [step["text"] for step in story["guide"]] == [
-        "Step 1 of 2. B receives “ball” from A. It sets count = 1. It sends “ball” to A.",
-        "Step 2 of 2. A receives “ball” from B. It sets count = 1. It sends “ball” to B.",
+        "B receives “ball” from A. Its state is now “count: 1.” It sends “ball” to A.",
+        "A receives “ball” from B. Its state is now “count: 1.” It sends “ball” to B.",
     ]
     assert story["conclusion"] == "The property “few” is violated: A counted."
 
@@ -49,11 +50,21 @@ def test_a_counterexample_has_one_caption_for_each_step_of_the_model_checker():
 def test_a_dropped_message_is_the_key_step():
     story = narrate(simulate(NODES, 1, faults=[drop("A", "B", 2)]))
     assert [step["text"] for step in story["guide"] if step["key"]] == ["The message “ball” from A to B is lost."]
-    assert story["conclusion"] == "A ends with count = 1. B ends with count = 1."
+    assert story["conclusion"] == "Messages delivered: 2. Lost: 1."
+    assert [arrow["text"] for arrow in story["history"]["arrows"]] == ["ball", "ball", "ball: lost"]
+    assert story["history"]["rows"][-1]["states"] == {"A": ["count: 1"], "B": ["count: 1"]}
+
+
+def test_the_history_leaves_out_idle_nodes_and_marks_the_delayed_messages():
+    trace = explore({**around(), CONTROLLER: HastyController}, safety(), timers=4).trace("one primary")
+    history = narrate(trace)["history"]
+    assert history["columns"] == ("east", "controller", "west")
+    assert [arrow["text"] for arrow in history["arrows"] if arrow["hue"] == "failed"] == ["ping: delayed"] * 3
+    assert (history["callout"], history["good"]) == ("east and west both accept writes", False)
 
 
 def test_a_long_run_has_a_short_story():
-    assert len(json.dumps(narrate(simulate(NODES, 20)))) < 2000
+    assert len(json.dumps(narrate(simulate(NODES, 20)))) < 4000
 
 
 @pytest.mark.parametrize(
@@ -80,4 +91,4 @@ def test_any_value_is_shown_in_words(value, shown):
 
     view = trace_panel(simulate({"A": Holder, "B": Holder}, 1), fields=["x"]).view
     look = view["cluster"]["looks"][0][2]
-    assert (look["title"], look["note"]) == (shown, f"x = {shown}")
+    assert (look["title"], look["note"]) == (shown, f"x: {shown}")

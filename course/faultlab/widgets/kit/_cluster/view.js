@@ -65,7 +65,7 @@ function pressable(g, { label, act }) {
   makePressable(g, "fl-press", label, act);
 }
 
-function zigzag([from, to]) {
+export function zigzag([from, to]) {
   const length = distance(from, to);
   const count = Math.round(length / 9);
   return line(Array.from({ length: count + 1 }, (_, i) => {
@@ -86,7 +86,7 @@ function route(message, nodes, links, radius) {
   return { ...message, start, end, head: between(start, end, clamp(message.share, 0, 1)), angle: Math.atan2(b.y - a.y, b.x - a.x) * 180 / Math.PI };
 }
 
-function drawMessage(g, { start, head, angle, share, lost, faint, hue }) {
+export function drawMessage(g, { start, head, angle, share, lost, faint, hue }) {
   setAttributes(g, { class: `fl-flight ${hueClass(hue)}`, "data-lost": Boolean(lost && share >= 1), opacity: faint ? 0.3 : null });
   mark(g, "path", "trail", { d: line([[start.x, start.y], [head.x, head.y]]), pathLength: 1, class: "fl-flight-trail" });
   let d = "M9 0L-1 -6.2A7 7 0 1 0 -1 6.2z";

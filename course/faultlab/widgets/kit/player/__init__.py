@@ -59,7 +59,7 @@ FAULTS_MAX = 200
 NAMES_MAX = 127
 SIMPLE = frozenset({int, str, bool, type(None)})
 NUMBER_OF = {kind: i for i, kind in enumerate(KINDS)}
-_READING = N_("Play the run to follow the messages.")
+_READING = N_("Each arrow is a message. Play the run to follow them.")
 
 Answers = Callable[[Trace], Mapping[str, Mapping[str, str]]]
 

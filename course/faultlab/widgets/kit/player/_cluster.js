@@ -1,7 +1,8 @@
 // The player's opening view: a trace as a cluster. Python's `view.cluster` (see _story.py) says how nodes and messages look.
 
 import { clusterView } from "../_cluster/view.js";
-import { clamp, fill } from "../drawing.js";
+import { clamp, fill, marks } from "../drawing.js";
+import { drawHistory, HISTORY_PX } from "./_history.js";
 import { addAtCursor, nowOf } from "./faults.js";
 import { below, cutsAt, inFlight, K, statusAt } from "./trace.js";
 
@@ -110,4 +111,16 @@ function sceneOf(view, { player, step, simple }) {
   return { nodes, messages, clock, timer, links: linksAt(player), table: table && { ...table, rows }, hint: canEdit(player) ? words.click_hint : "" };
 }
 
-export const makeCluster = () => clusterView(sceneOf);
+// A story that has a history opens with it, and shows the cluster under Explore.
+export function makeCluster() {
+  const cluster = clusterView(sceneOf);
+  const showsHistory = (view, ctx) => Boolean(view.history && ctx.simple);
+  return {
+    ...cluster,
+    height: (width, view, ctx) => (showsHistory(view, ctx) ? HISTORY_PX : cluster.height(width, view, ctx)),
+    tick: (view, ctx) => marks(ctx.svg, "stage", [showsHistory(view, ctx)], String, (g, history) => {
+      if (history) drawHistory(g, view, ctx, sceneOf(view, ctx).nodes);
+      else cluster.tick(view, Object.create(ctx, { svg: { value: g } }));
+    }),
+  };
+}

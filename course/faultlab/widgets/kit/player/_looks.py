@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from itertools import islice
+from textwrap import shorten
 from typing import Any
 
 from faultlab.i18n import N_, _
@@ -14,7 +15,16 @@ from faultlab.widgets.kit.player.values import word_among
 
 ROLE_FIELDS = ("role", "state", "status")
 DATABASE_ROLES = (N_("primary"), N_("standby"), N_("replica"))
-ROLES = (*DATABASE_ROLES, N_("leader"), N_("follower"), N_("candidate"))
+OTHER_ROLES = (N_("leader"), N_("follower"), N_("candidate"), N_("lock server"), N_("worker"), N_("controller"))
+ROLES = (*DATABASE_ROLES, *OTHER_ROLES)
+# How the fields of the course's protocols read when they're set, and when they're empty.
+PHRASES = {
+    "holds": (N_("has the lock"), N_("no lock")),
+    "holder": (N_("given to {value}"), N_("lock is free")),
+    "suspects": (N_("suspects {value}"), N_("trusts all")),
+    "voted_for": (N_("voted for {value}"), N_("hasn't voted")),
+    "log": (N_("stores {value}"), N_("no data")),
+}
 ITEMS_MAX, VALUE_CHARS_MAX, NOTE_CHARS_MAX, NAME_CHARS_MAX = 5, 40, 22, 4
 FIELDS_MAX, CHANGES_MAX = 3, 200
 
@@ -37,8 +47,14 @@ def in_words(value: Plain) -> str:
     return _(text) if text in ROLES else text[:VALUE_CHARS_MAX] + "…" * (len(text) > VALUE_CHARS_MAX)
 
 
-def assignments(state: Mapping[str, Plain], fields: Sequence[str]) -> str:
-    return "; ".join(f"{field} = {in_words(state[field])}" for field in fields if field in state)
+def phrases(state: Mapping[str, Plain], fields: Sequence[str]) -> list[str]:
+    def phrase(field: str) -> str:
+        value = in_words(state[field])
+        if field in PHRASES:
+            return _(PHRASES[field][not state[field]], value=value)
+        return value if field in ROLE_FIELDS else f"{field}: {value}"
+
+    return [phrase(field) for field in fields if field in state]
 
 
 def changing_fields(trace: Trace) -> dict[str, list[str]]:
@@ -53,14 +69,15 @@ def changing_fields(trace: Trace) -> dict[str, list[str]]:
 
 def _look(node: str, state: Mapping[str, Plain], fields: Sequence[str]) -> dict[str, Any]:
     role = next((word_among(state[field], ROLES) for field in ROLE_FIELDS if field in state), None)
-    title = [node] if len(node) > NAME_CHARS_MAX else []
+    title = [in_words(node)] if len(node) > NAME_CHARS_MAX else []
     title += [] if role is None else [in_words(role)]
-    return {"title": ": ".join(title), "note": assignments(state, fields), "lead": role in ("leader", "primary")}
+    note = shorten("; ".join(phrases(state, fields)), NOTE_CHARS_MAX, placeholder="…")
+    return {"title": ": ".join(title), "note": note, "lead": role in ("leader", "primary")}
 
 
 def cluster(trace: Trace, fields: Mapping[str, Sequence[str]]) -> dict[str, Any]:
     nodes = {name: {"text": name, "hue": 1} for name in trace.nodes}
-    nodes |= {name: {"text": name[:2].title()} for name in nodes if len(name) > NAME_CHARS_MAX}
+    nodes |= {name: {"text": "⚙" if name == "controller" else ""} for name in nodes if len(name) > NAME_CHARS_MAX}
     states: dict[str, dict[str, Plain]] = {name: {} for name in trace.nodes}
     looks: list[Any] = []
     for event, (_at_s, kind, node, _other, _number, detail) in enumerate(trace.rows):
@@ -72,8 +89,4 @@ def cluster(trace: Trace, fields: Mapping[str, Sequence[str]]) -> dict[str, Any]
             looks.append([since, trace.nodes.index(node), _look(node, states[node], fields[node])])
             if word_among(states[node].get("role"), ROLES) in DATABASE_ROLES:
                 nodes[node]["shape"] = "database"
-    if all(len(look["note"]) <= NOTE_CHARS_MAX for _event, _who, look in looks):
-        return {"nodes": nodes, "looks": looks}
-    for _event, _who, look in looks:
-        look["row"] = look.pop("note")
-    return {"nodes": nodes, "looks": looks, "table": {"title": _("State"), "names": [n for n in nodes if fields[n]]}}
+    return {"nodes": nodes, "looks": looks}
