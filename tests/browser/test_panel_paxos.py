@@ -62,10 +62,9 @@ def test_the_cursor_tells_of_promises_acceptances_and_quorums_without_python(pax
     panel = paxos('preset="adopted", reveal=True')
     seq = panel.get_attribute("data-seq")
     seek(panel, 0.015)
-    assert "No value has been chosen yet" in texts(panel)
     assert rows(panel)[2] == "a1: promised 1.p1, accepted –"
     seek(panel, 0.03)
-    assert "Chosen: x (ballot 1.p1)." in texts(panel) and "a1: promised 1.p1, accepted x 1.p1" in rows(panel)
+    assert "a1: promised 1.p1, accepted x 1.p1" in rows(panel)
     seek(panel, 0.125)
     assert (drawn(panel, "fl-px-quorum"), drawn(panel, "fl-px-won")) == (2, 2)
     assert texts(panel).count("reports x") == 2, "a1 and a2 are in both quorums"
@@ -74,10 +73,10 @@ def test_the_cursor_tells_of_promises_acceptances_and_quorums_without_python(pax
 
 def test_the_cluster_shows_the_result_only_after_the_prediction(stage):
     panel = opened(stage, "paxos_panel", 'preset="adopted"')
-    assert panel.locator(".fl-entry").count() == 2 and "learned" not in texts(panel)
+    assert "x is chosen" in texts(panel) and "learned" not in texts(panel)
     panel.locator('[data-option="x"]').click()
     seek(panel, 0.15)
-    assert panel.locator(".fl-entry").count() == 5 and "learned: x won" in texts(panel)
+    assert texts(panel).count("x is chosen") == 2 and "learned: x won" in texts(panel)
 
 
 def test_a_violation_shows_at_its_event_and_not_before(paxos):
@@ -85,24 +84,24 @@ def test_a_violation_shows_at_its_event_and_not_before(paxos):
     assert "reports no value" in texts(panel)
     show_view(panel, "findings")
     panel.locator('[data-finding="Agreement"]').click()
-    show_view(panel, "run")
-    assert "⚠ Chosen: x (ballot 1.p1); y (ballot 1.p2). Violated: “Agreement”" in texts(panel)
+    show_view(panel, "cluster")
+    assert "x ≠ y" in texts(panel)
     panel.locator('[data-action="back"]').click()
-    assert "Agreement" not in texts(panel)
+    assert "≠" not in texts(panel)
 
 
 def test_a_fault_by_hand_and_a_rule_left_out_break_agreement_together(paxos):
     panel = paxos('preset="adopted", reveal=True, rule="disk"')
-    assert "⚠" not in texts(panel)
+    assert "✓ y" not in texts(panel)
     for moment, fault in ((0.05, "crash"), (0.06, "restart")):
         for node in ("a1", "a2"):
             seek(panel, moment)
             panel.locator('[data-action="target"]').select_option(label=f"node {node}")
             act_and_wait(panel, lambda fault=fault: panel.locator(f'[data-do="{fault}"]').click())
     seek(panel, 0.16)
-    assert "⚠ Chosen: x (ballot 1.p1); y (ballot 1.p2)." in texts(panel)
+    assert "✓ x" in texts(panel) and "✓ y" in texts(panel)
     act_and_wait(panel, lambda: panel.locator('[data-control="rule"] select').select_option("none"))
-    assert "⚠" not in texts(panel)
+    assert "✓ y" not in texts(panel)
     shared = shared_scenario(panel)
     assert shared["panel"] == "paxos" and len(shared["params"]["faults"]) == 6
 
@@ -118,7 +117,7 @@ def test_a_row_that_goes_to_another_role_keeps_nothing_of_the_old_one(paxos):
 def test_the_learners_class_runs_in_the_picture_even_if_it_raises(paxos):
     panel = paxos('acceptor=Mine, preset="alone", reveal=True', RAISING)
     seek(panel, 0.04)
-    assert "No value has been chosen yet" in texts(panel) and "crashed" in texts(panel)
+    assert "✓ x" not in texts(panel) and "crashed" in texts(panel)
     act_and_wait(panel, lambda: panel.locator('[data-control="rule"] select').select_option("disk"))
     seek(panel, 0.04)
-    assert "Chosen: x (ballot 1.p1)" in texts(panel), "a class of the model stands in for the broken one"
+    assert "✓ x" in texts(panel), "a class of the model stands in for the broken one"

@@ -187,4 +187,10 @@ def test_a_control_that_is_not_there_is_named():
 
 def test_the_key_step_marks_the_fastest_range(whole):
     key, best = whole.view["guide"][-1], min(whole.view["graphs"]["levels"], key=lambda curve: curve["median"])
-    assert f"{best['name']}, the median time without a leader was {best['median']} ms" in key["text"]
+    assert f"{best['name']}, a new leader typically takes {best['median']} ms" in key["text"]
+
+
+def test_short_timeouts_need_more_elections(whole):
+    starts, longest = whole.view["starts"], whole.view["graphs"]["levels"][4]
+    assert len(starts[0]) > len(starts[4])
+    assert 10 <= longest["ms"][(longest["runs"] - 1) // 2] - starts[4][-1] <= 20, "the vote takes one round trip"

@@ -137,6 +137,6 @@ def test_every_word_of_the_picture_is_in_its_words():
 
 
 def test_the_steps_follow_a_write_to_its_quorum():
-    local, _read, quorum = pacelc_panel().view["guide"]
+    local, quorum = pacelc_panel().view["guide"]
     assert local["hops"] == [] and quorum["hops"] == [["eu", "us"], ["eu", "asia"]]
-    assert "waits for eu, us, and asia. The median is 186 ms." in quorum["text"]
+    assert "waits for Europe, United States, and Asia: 186 ms." in quorum["text"]

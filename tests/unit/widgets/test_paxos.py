@@ -338,3 +338,8 @@ def test_a_crash_by_hand_ends_the_ballot_of_its_proposer():
 )
 def test_the_captions_tell_what_the_nodes_did(preset, index, words):
     assert words in paxos_panel(preset=preset).view["guide"][index]["text"]
+
+
+def test_each_ballot_of_a_duel_is_outbid_by_the_next():
+    ballots = paxos_panel().view["cluster"]["ballots"][:2]
+    assert {name: fates[-1][1] for name, _hue, fates in ballots} == {"#1": "✗ outbid by #2", "#2": "✗ outbid by #3"}

@@ -175,16 +175,13 @@ def presets() -> list[Json]:
         preset("deep", _("Three offline ATMs"),
                _("The overdraft can't exceed the stand-in limit × the number of offline ATMs.")),
         preset("had", _("Zero limit"),
-               _("A zero limit prevents overdrafts but turns away customers who have the money. Raise the limit to "
-                 "see what serving them costs."),
+               _("A zero limit prevents overdrafts but turns away customers who have the money."),
                had, limit="0", machines=2, opening=6_000),
         preset("longer", _("Longer partition"),
-               _("Each ATM reaches its limit after two withdrawals, so a longer partition adds no risk. Remove the "
-                 "limit to see the overdraft grow."), longer,
+               _("Each ATM soon reaches its limit, so a longer partition adds no risk."), longer,
                opening=5_000),
         preset("lost", _("Lost approval"),
-               _("The bank's balance is too low until the ATM reconnects and reports that it dispensed nothing. The "
-                 "bank then reverses the debit."), lost,
+               _("When the ATM reports that it dispensed nothing, the bank reverses the debit."), lost,
                limit="0", opening=14_000, dead_from_s=13.2, dead_s=30),
     ]  # fmt: skip
 
@@ -228,7 +225,7 @@ def _guide(found: Day, start_s: float, end_s: float) -> list[Step]:
         return [balances(_("Every ATM stays online."), UNTIL_S)]
     steps = [
         balances(_("A partition cuts off all but one ATM."), start_s),
-        balances(_("The offline ATMs decide on their own."), end_s - 0.01, spot="node-bank", key=True),
+        balances(_("Offline ATMs decide alone."), end_s - 0.01, spot="node-bank", key=True),
     ]
     if end_s < UNTIL_S:
         reports = found.books[-1][0] > end_s
@@ -303,9 +300,9 @@ def words() -> Json:
         "balance": _("balance: {n}"),
         "online": _("online"),
         "alone": _("paid offline"),
+        "approves": _("approves"),
         "report": _("report"),
-        "requests": _("Withdrawals"),
-        "really": _("really {n}"),
+        "opening": _("Opening balance"),
         "totals": {"paid": _("Approved by bank"), "alone": _("Paid offline"), "denied": _("Wrongly declined")},
         "home": _("Online ATM"),
         "machine": _("ATM {n}"),

@@ -10,7 +10,6 @@ const WIDE = { account: { top: 196, bottom: 300 } };
 const NARROW = { now: 254, account: { top: 316, bottom: 420 } };
 const LIMITS = { top: 44, row: 36 };
 const layoutOf = (ctx) => (ctx.narrow ? NARROW : WIDE);
-const HUES = { paid: "ok", alone: 3, denied: "failed" };
 const LOOKS = {
   paid: ["dot", 5, "fl-cash_machine-paid"], alone: ["diamond", 6.5, "fl-cash_machine-alone"],
   refused: ["cross", 4, "fl-cash_machine-refused"], denied: ["cross", 4, "fl-cash_machine-refused"],
@@ -136,32 +135,56 @@ function drawLimits(view, ctx) {
   });
 }
 
+const nowOf = (view, ctx) => (ctx.revealed ? ctx.time : view.dead[0]);
+const isOffline = (view, ctx) => nowOf(view, ctx) >= view.dead[0] && nowOf(view, ctx) < view.dead[1];
+const cashOf = (view, ctx, wanted, names = view.machines) =>
+  view.amount * view.customers.filter(([name, , told, kind]) => ctx.revealed && told !== null && told <= ctx.time && kind === wanted && names.includes(name)).length;
+
 function sceneOf(view, ctx) {
   const { words } = ctx;
-  const time = ctx.revealed ? ctx.time : view.dead[0];
-  const offline = time >= view.dead[0] && time < view.dead[1];
-  const [left, known] = [view.balance, view.books].map((values) => at(values, ctx.revealed ? time : 0));
-  const served = view.customers.filter(([, , told]) => ctx.revealed && told !== null && told <= time);
+  const known = at(view.books, ctx.revealed ? ctx.time : 0);
   const bank = { name: "bank", shape: "database", text: words.bank, title: ctx.say(words.balance, { n: signed(ctx, known) }), hue: known < 0 ? "failed" : 1, lead: true, place: [0.5, 0.22] };
-  if (left !== known) bank.note = ctx.say(words.really, { n: signed(ctx, left) });
   const machines = view.machines.map((name, i) => {
-    const cash = served.filter(([machine, , , kind]) => machine === name && kind === "alone").length * view.amount;
-    if (!i) return { name, text: "ATM", title: words.online, place: [0.1, 0.22] };
-    return { name, text: ctx.narrow ? "ATM" : `ATM ${name}`, title: ctx.number(cash), note: words.alone, hue: cash && 3, place: [(i - 0.5) / (view.machines.length - 1), 0.76] };
+    const cash = cashOf(view, ctx, "alone", [name]);
+    if (!i) return { name, text: "ATM", title: words.online, hue: 1, place: [0.11, 0.22] };
+    return { name, text: ctx.narrow ? "ATM" : `ATM ${name}`, title: ctx.number(cash), note: words.alone, hue: cash && "failed", place: [(i - 0.5) / (view.machines.length - 1), 0.76] };
   });
-  const rows = Object.entries(HUES).map(([kind, hue]) => {
-    const count = served.filter((one) => one[3] === kind).length;
-    return { name: words.totals[kind], entries: count ? [{ text: ctx.number(count * view.amount), hue }] : [] };
+  const links = machines.slice(0, isOffline(view, ctx) ? 1 : undefined).map(({ name }) => ({ from: name, to: "bank" }));
+  const messages = ctx.step?.reports ? machines.slice(1).map(({ name }) => ({ from: name, to: "bank", share: ctx.time - view.dead[1], text: words.report, hue: "failed" })) : [];
+  if (ctx.revealed) messages.push({ from: "bank", to: view.machines[0], share: 1, text: ctx.narrow ? "" : words.approves, hue: 1 });
+  return { nodes: [bank, ...machines], links, messages: messages.filter(({ share }) => share > 0) };
+}
+
+const cluster = clusterView(sceneOf, { height: 330, narrowHeight: 240 });
+
+// The ATMs, and a waterfall chart from the opening balance to the actual one.
+function drawBank(view, ctx) {
+  const { svg, words, narrow, params: { opening } } = ctx;
+  const [left, top, pitch, width] = narrow ? [8, 270, 43, ctx.width] : [ctx.width - 310, 50, 70, ctx.width - 340];
+  cluster.tick(view, { ...ctx, width });
+  const zigzag = Array.from({ length: isOffline(view, ctx) ? width / 9 - 6 : 0 }, (_, i) => [30 + 9 * i, (narrow ? 116 : 160) + 8 * (i % 2)]);
+  mark(svg, "path", "wall", { d: line(zigzag), class: "fl-barrier" });
+  mark(svg, "text", "cut", { x: width - 30, y: narrow ? 104 : 148, "text-anchor": "end", class: "fl-node-title fl-wrong" }, zigzag.length ? ctx.spec.labels.partition : "");
+  const [paid, alone, denied] = ["paid", "alone", "denied"].map((kind) => cashOf(view, ctx, kind));
+  const rest = opening - paid - alone;
+  const x = scale(ctx.revealed ? Math.min(0, view.balance.at(-1)[1]) : 0, Math.max(1, opening, denied), left, ctx.width - 14);
+  const offline = denied && !alone ? [words.totals.denied, 0, denied] : [words.totals.alone, opening - paid, -alone];
+  const rows = [[words.opening, 0, opening], [words.totals.paid, opening, -paid], offline, [words.left, 0, rest]];
+  marks(svg, "sums", rows, (_row, i) => i, (g, [text, from, change], i) => {
+    const [y, bad] = [top + i * pitch, i === 2 || (i === 3 && rest < 0)];
+    const look = `${narrow ? "fl-node-title" : "fl-big"} ${bad && change ? "fl-wrong" : ""}`;
+    const known = ctx.revealed || i === 0;
+    mark(g, "text", "name", { x: left, y, class: look }, i === 3 && bad ? words.overdraft : text);
+    mark(g, "text", "sum", { x: x.range[1], y, "text-anchor": "end", class: look }, known ? signed(ctx, change || 0) : "?");
+    mark(g, "path", "zero", { d: known ? `M${x(0)} ${y + 5}v${pitch * 0.36 + 4}` : "", class: "fl-cash_machine-zero" });
+    mark(g, "rect", "bar", { x: x(Math.min(from, from + change)), y: y + 7, width: known ? Math.abs(x(change) - x(0)) : 0, height: pitch * 0.36, rx: 6, fill: `var(--fl-${bad ? "failed" : "accent"})` });
   });
-  const links = machines.map(({ name }, i) => ({ from: name, to: "bank", cut: offline && i > 0 }));
-  const messages = ctx.step?.reports ? machines.slice(1).map(({ name }) => ({ from: name, to: "bank", share: time - view.dead[1], text: words.report, hue: 3 })) : [];
-  return { nodes: [bank, ...machines], links, table: { title: words.requests, rows }, messages: messages.filter(({ share }) => share > 0) };
 }
 
 export const picture = {
   left: (_width, ctx) => (ctx.narrow ? 92 : 190),
   views: {
-    cluster: clusterView(sceneOf, { height: 330, narrowHeight: 280 }),
+    cluster: { ...cluster, height: (_width, _view, ctx) => (ctx.narrow ? 426 : 334), tick: drawBank },
     run: {
       height: (_width, _view, ctx) => layoutOf(ctx).account.bottom + 10,
       tick: drawNow,

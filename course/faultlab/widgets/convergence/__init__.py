@@ -172,10 +172,7 @@ class ConvergencePanel(Panel):
             ("never", _("They don't converge")),
         ]
         return question(
-            _(
-                "Three replicas form a ring, and each gossips to the next once a second. How soon after "
-                "the last write do they converge?"
-            ),
+            _("Once a second, A gossips to B, B to C, and C to A. How soon after the last write do they agree?"),
             options,
             name="when",
         )
@@ -183,10 +180,7 @@ class ConvergencePanel(Panel):
     def _presets(self) -> list[Json]:
         held = [("yes", _("Yes")), ("no", _("No"))]
         agree = question(
-            _(
-                "A and C accept different writes. Both writes reach every replica, and each replica "
-                "keeps the one that arrived last. Do the replicas converge?"
-            ),
+            _("Two writes reach every replica, and each keeps the one that arrived last. Do they converge?"),
             held,
             name="agree",
         )
@@ -205,30 +199,21 @@ class ConvergencePanel(Panel):
                           [("same", _("It stays roughly the same")), ("half", _("It drops to about 1/2")),
                            ("third", _("It drops to 1/3 or less"))], name="faster")  # fmt: skip
         lossy = question(
-            _(
-                "Each replica gossips to a random peer once a second, but the network drops half of the "
-                "messages. Do the replicas converge?"
-            ),
+            _("Replicas gossip to a random peer every second, but half the messages are lost. Do they converge?"),
             held,
             name="agree",
         )
         return [
             preset("source", _("Single writer"),
-                   _(
-                    "While writes are spreading, the replicas differ, and some may never see a given value. Once "
-                    "the writes stop, they converge.")),
+                   _("Replicas differ while writes spread, and converge once the writes stop.")),
             preset("last", _("Last to arrive wins"),
-                   _("The writes arrive in different orders, so delivering them isn't enough. The merge rule must "
-                     "give the same result on every replica."),
+                   _("Writes arrive in different orders, so the merge rule must not depend on order."),
                    agree, replicas=4, rule=LAST, writes=two_at_once()),
             preset("cut", _("Network partition"),
-                   _("Gossip can't cross the partition, so the two sides diverge. After it heals, one round of "
-                     "gossip brings them back in sync."),
+                   _("The two sides diverge until gossip can cross again."),
                    heal, replicas=4, topology=ALL, cut_from=3, cut_to=12, writes=across_the_cut()),
             preset("primary", _("Primary sets the order"),
-                   _(
-                    "Replicas with the same writes can differ until they learn A's ordering. That's eventual "
-                    "consistency, but not strong eventual consistency."),
+                   _("Replicas differ until they learn A's order, so this isn't strong eventual consistency."),
                    promise, replicas=4, rule=PRIMARY, topology=ALL, gossip=2.5, writes=beside_the_primary()),
             preset("strong", _("Grow-only set"),
                    _("A set doesn't depend on the order of its writes, so the same writes always produce the same "
@@ -238,8 +223,7 @@ class ConvergencePanel(Panel):
                    _("More frequent gossip speeds up convergence at the cost of more messages."),
                    faster, replicas=6, rule=SET, gossip=3, writes=one_alone()),
             preset("loss", _("50% message loss"),
-                   _("Each message carries the sender's full state, so a later message makes up for a lost one. "
-                     "Message loss only delays convergence."),
+                   _("Each message carries the full state, so a later one makes up for a lost one."),
                    lossy, replicas=4, rule=COUNTER, topology=RANDOM, loss=50, writes=two_at_once()),
         ]  # fmt: skip
 
@@ -253,8 +237,9 @@ class ConvergencePanel(Panel):
             "nothing": _("empty"),
             "cut": _("Partition"),
             "no_cut": _("Drag the handle to add a partition"),
+            "gossip": _("gossip"),
             "wrote": _("write {value}"),
-            "converged": _("Converged at {s} s"),
+            "converged": _("Converged in {s} s"),
             "not_converged": _("Not converged after {s} s"),
             "states": _("Distinct states"),
             "unequal": _("Same writes, different values: {s} s"),
@@ -332,16 +317,18 @@ def _guide(seen: Seen) -> list[Step]:
         held = {name: [look.shown for look in looks if look.at_s <= at_s][-1] for name, looks in run.looks.items()}
         return ", ".join(f"{name} = {_said(shown)}" for name, shown in held.items())
 
-    steps = [step(_("When the writes stop, {values}.", values=values(run.last_write_s())), run.last_write_s())]
+    after_s = run.last_write_s() + STEP_S
+    steps = [step(_("Just after the last write, {values}.", values=values(after_s)), after_s)]
     if gossip := min(tells(run), key=lambda one: one["at_s"], default=None):
         text = _("{node} passes what it knows to {other} by gossip.", node=gossip["from"], other=gossip["to"])
-        steps.append(step(text, gossip["at_s"]))
+        steps.append(step(text, gossip["at_s"] + STEP_S))
     if cut := cut_of(run.setup):
         steps.append(step(_("When the partition ends, {values}.", values=values(cut["to_s"])), cut["to_s"]))
     if seen.pair:
         steps.append(step(pair_text(seen.pair), seen.pair.at_s, spot="pair", key=bool(seen.unequal)))
-    text = delivered_text(seen) + " " + _("In the end, {values}.", values=values(END_S))
-    return [*steps, step(text, END_S, spot="pair" if seen.unequal else "converged", key=not seen.unequal)]
+    text = _("In the end, {values}.", values=values(END_S))
+    end_s = min(END_S, max(seen.converged_s or END_S, *(one["at"] for one in steps)) + 2)
+    return [*steps, step(text, end_s, spot="pair" if seen.unequal else "", key=not seen.unequal)]
 
 
 def spans(run: Run) -> list[list[float]]:
@@ -401,15 +388,8 @@ def pair_text(pair: Pair) -> str:
     values = {"at": text_number(pair.at_s, 1), "a": a, "b": b, "updates": _values(pair.received),
               "one": _said(pair.shown[0]), "other": _said(pair.shown[1])}  # fmt: skip
     if pair.shown[0] != pair.shown[1]:
-        return _(
-            "At {at} s, {a} and {b} have received the same writes ({updates}), but {a} holds {one} and {b} "
-            "holds {other}.",
-            **values,
-        )
-    return _(
-        "At {at} s, {a} and {b} have received the same writes ({updates}) in different orders, and both hold {one}.",
-        **values,
-    )
+        return _("At {at} s, after the same writes ({updates}), {a} holds {one} and {b} holds {other}.", **values)
+    return _("At {at} s, {a} and {b} both hold {one}, from the same writes ({updates}) in different orders.", **values)
 
 
 def _values(updates: Iterable[Update]) -> str:

@@ -2,11 +2,11 @@
 // the distinct states, and shows when two replicas had received the same writes but held different values.
 
 import { drawShape } from "../kit/_cluster/view.js";
-import { arrowHead, axisY, band, clamp, draggable, fitting, grip, hatch, line, mark, marks, paragraph, round, scale, setAttributes, widthOf } from "../kit/drawing.js";
+import { arrowHead, axisX, axisY, clamp, draggable, fitting, grip, hatch, line, mark, marks, paragraph, round, scale, setAttributes, widthOf } from "../kit/drawing.js";
 
 const HEIGHT = 340;
 const CUT = { top: 22, height: 16 };
-const ROWS = { top: 62, bottom: 282, height: 26 };
+const ROWS = { top: 58, bottom: 264, height: 34 };
 const CURVE = { top: 30, bottom: 180 };
 const UNEQUAL = { top: 240, height: 20 };
 
@@ -51,6 +51,7 @@ function drawWrite(g, item, view, ctx) {
   mark(g, "rect", "target", { x: -9, y: -20, width: 18, height: 22, class: "fl-target" });
   mark(g, "path", "sign", { d: "M-5 -7h10l-5 8z" });
   mark(g, "text", "value", { x: 0, y: -9, "text-anchor": "middle", class: "fl-strong fl-halo" }, crowded ? String(item.value) : text);
+  if (ctx.simple) return setAttributes(g, { class: g.flClass });
   draggable(g, {
     label: ctx.say(ctx.words.moment, { value: item.value, at: item.at }), value: item.s, min: 0, max: view.end_s, step: view.step_s,
     text: `${ctx.number(item.s, 2)} ${ctx.spec.labels.seconds}`, at: (px) => ctx.x.invert(px),
@@ -95,28 +96,32 @@ function drawCut(view, ctx) {
 
 // ---- the rows
 
-function drawRows(view, ctx) {
+function drawRows(view, ctx, until = view.end_s) {
   const { x } = ctx;
   drawCut(view, ctx);
   const group = mark(ctx.svg, "g", "rows");
   marks(group, "lanes", view.names, (name) => name, (g, name, i) => {
-    drawShape(mark(g, "g", "node", { transform: `translate(18 ${rowY(view, i) + ROWS.height / 2})` }), { shape: "database", text: name }, 16);
-    mark(g, "rect", "lane", { x: x(0), y: rowY(view, i), width: x(view.end_s) - x(0), height: ROWS.height, class: "fl-band" });
+    drawShape(mark(g, "g", "node", { transform: `translate(18 ${rowY(view, i) + ROWS.height / 2})` }), { shape: "database", text: name, hue: 1 }, 17);
+    mark(g, "rect", "lane", { x: x(0), y: rowY(view, i), width: x.range[1] - x(0), height: ROWS.height, rx: 8, class: "fl-convergence-cut" });
   });
-  const answer = mark(group, "g", "answer", { class: "fl-answer" });
-  marks(answer, "shown", view.names, (name) => name, (g, name, i) => {
-    const parts = view.bands[name].map(({ from_s, to_s, shown }) => [x(from_s), x(to_s), shown || ctx.words.nothing]);
-    band(g, "parts", parts, { y: rowY(view, i), height: ROWS.height, known: view.states });
+  const answer = mark(group, "g", "answer", { class: ctx.simple ? null : "fl-answer" });
+  const parts = view.names.flatMap((name) => view.bands[name].map((part) => ({ ...part, y: rowOf(view, name) })));
+  marks(answer, "shown", parts.filter((part) => part.shown && part.from_s < until), (_part, i) => i, (g, { from_s, to_s, shown, y }) => {
+    const width = Math.max(1, x(Math.min(to_s, until)) - x(from_s) - 2);
+    const final = view.converged_s === null ? 5 : 2;
+    mark(g, "rect", "box", { x: x(from_s), y, width, height: ROWS.height, rx: 8, class: `fl-band-${to_s === view.end_s && ctx.revealed ? final : 0}` });
+    mark(g, "text", "word", { x: x(from_s) + width / 2, y: y + 22, "text-anchor": "middle", class: "fl-big" }, widthOf(shown, 600, 15) < width ? shown : "");
   });
   // From the edge of the one band to the edge of the other.
-  marks(answer, "tells", view.tells, (_one, i) => i, (g, one) => {
+  marks(answer, "tells", view.tells.filter((one) => one.at_s <= until), (_one, i) => i, (g, one) => {
     const [a, b] = [rowOf(view, one.from), rowOf(view, one.to)];
     const [y1, y2] = b > a ? [a + ROWS.height, b] : [a, b + ROWS.height];
     mark(g, "line", "line", { x1: round(x(one.sent_s)), y1, x2: round(x(one.at_s)), y2, class: "fl-convergence-tells", "marker-end": arrowHead(ctx, "plain") });
+    mark(g, "text", "word", { x: x(one.at_s) + 6, y: y1 + Math.sign(b - a) * 36, class: "fl-node-title fl-soft" }, one === view.tells[0] && view.names.length === 3 ? ctx.words.gossip : "");
   });
-  drawPair(answer, view, ctx);
-  drawVerdict(answer, view, ctx);
-  marks(group, "writes", view.writes, (item) => item.index, (g, item) => drawWrite(g, item, view, ctx));
+  drawPair(answer, { ...view, pair: view.pair?.at_s <= until && view.pair }, ctx);
+  marks(answer, "verdict", ctx.revealed && until >= (view.converged_s ?? view.end_s) ? [view] : [], () => "verdict", (g) => drawVerdict(g, view, ctx));
+  marks(group, "writes", view.writes, (item) => `${item.index} ${ctx.simple}`, (g, item) => drawWrite(g, item, view, ctx));
 }
 
 // Two replicas that have received the same: = in the same state, ≠ in different ones.
@@ -132,12 +137,24 @@ function drawPair(parent, { pair, ...view }, ctx) {
   });
 }
 
-function drawVerdict(g, { converged_s: at, end_s: end }, ctx) {
-  const x = round(ctx.x(at ?? end));
+// A bracket from the last write, or the end of a later partition, to convergence.
+function drawVerdict(g, { converged_s: at, end_s: end, last_write_s: wrote, cut }, ctx) {
+  const from = Math.max(wrote, cut?.to_s <= at ? cut.to_s : 0);
   const [sign, words, className] = at === null ? ["✗", ctx.words.not_converged, "fl-wrong"] : ["✓", ctx.words.converged, "fl-good"];
-  const text = `${sign} ${ctx.say(words, { s: ctx.number(at ?? end, 1) })}`;
-  mark(g, "path", "moment", { d: at === null ? "" : `M${x} ${ROWS.top - 8}V${HEIGHT - 26}`, class: "fl-convergence-good" });
-  mark(g, "text", "verdict", { x: Math.min(x, ctx.x(end) - widthOf(text, 600)), y: HEIGHT - 10, "data-spot": "converged", class: `fl-strong ${className}` }, text);
+  const text = `${sign} ${ctx.say(words, { s: ctx.number(at === null ? end : at - from, 1) })}`;
+  const width = widthOf(text, 600, 15);
+  mark(g, "path", "moment", { d: at === null ? "" : `M${ctx.x(from)} ${HEIGHT - 38}v10H${ctx.x(at)}v-10`, class: "fl-convergence-good" });
+  mark(g, "text", "verdict", { x: clamp(ctx.x((from + (at ?? end)) / 2) - width / 2, 8, ctx.width - width - 8), y: HEIGHT - 10, class: `fl-big ${className}` }, text);
+}
+
+// The same rows up to the cursor, without the idle time after convergence.
+function drawCloseUp(view, ctx) {
+  const settled = ctx.revealed ? view.converged_s ?? Infinity : view.last_write_s + 3;
+  const end = Math.min(view.end_s, Math.ceil(Math.max(settled, view.cut?.to_s ?? 0) + 0.7));
+  const x = scale(0, end, 44, ctx.width - 20);
+  const setup = ctx.asked() === "when" ? view.last_write_s : 0;
+  axisX(mark(ctx.svg, "g", "axis", { display: ctx.simple ? null : "none" }), "x", x, { y: HEIGHT, format: (s) => `${ctx.number(s, s % 1 && 1)} ${ctx.spec.labels.seconds}` });
+  if (ctx.simple) drawRows(view, { ...ctx, x }, Math.min(end, ctx.revealed ? ctx.time : setup));
 }
 
 // Under Explore: each replica's value at the cursor, which a short band has no room for.
@@ -160,13 +177,23 @@ function drawStates(view, ctx) {
   paragraph(svg, "unequal", ctx.say(words.unequal, { s: ctx.number(view.unequal_s, 1) }), { x: 0, y: UNEQUAL.top - 24, width: ctx.width, className: "fl-halo" });
 }
 
-export const picture = {
-  left: 44,
-  actions,
-  views: {
-    run: { height: HEIGHT, cursor: () => [ROWS.top - 1, HEIGHT], draw: drawRows, tick: drawValues },
-    states: { height: HEIGHT, draw: drawStates },
-  },
-
-  restart(ctx) { ctx.chosen = null; },
-};
+export function picture() {
+  let context;
+  const run = {
+    height: (_width, _view, ctx) => HEIGHT + (ctx.simple ? 24 : 0),
+    // The close-up has its own time axis.
+    get cursor() { return !context?.simple && (() => [ROWS.top - 1, HEIGHT]); },
+    draw: (view, ctx) => ctx.simple || drawRows(view, ctx),
+    tick(view, ctx) {
+      drawValues(view, ctx);
+      drawCloseUp(view, ctx);
+    },
+  };
+  return {
+    left: 44,
+    actions,
+    views: { run, states: { height: HEIGHT, draw: drawStates } },
+    build(panel) { context = panel.ctx; },
+    restart(ctx) { ctx.chosen = null; },
+  };
+}

@@ -21,12 +21,14 @@ from __future__ import annotations
 import math
 import time
 from collections.abc import Iterator, Mapping, Sequence
-from statistics import median
+from functools import lru_cache, partial
+from statistics import median, median_low
 from types import MappingProxyType
 from typing import Any, NamedTuple
 
+from faultlab import sim
 from faultlab.i18n import _, ngettext, number, plural_forms
-from faultlab.models.raft_elections import LATENCY, LEVELS_S, SPREADS_S, _election_steps
+from faultlab.models.raft_elections import LATENCY, LEVELS_S, SPREADS_S, LastHeartbeat, Survivor, _election_steps
 from faultlab.sim.latency import Uniform
 from faultlab.widgets.kit import panel as shell
 from faultlab.widgets.kit._guide import Step, step
@@ -87,6 +89,22 @@ def _next_run(range_s: Range, broadcast_ms: int, seed: int) -> Iterator[None]:
         yield
 
 
+@lru_cache(maxsize=KEPT_MAX)
+def _starts_ms(range_s: Range, broadcast_ms: int, seed: int, runs: int) -> list[float]:
+    """Replay the median run to find when each of its elections started. Empty if it elected no one."""
+    known = _TIMES[range_s, broadcast_ms, seed][:runs]
+    if median(known) == math.inf:
+        return []
+    run: Any = f"{seed}/{known.index(median_low(known))}/0"
+    crash_s = sim.stream(run, "crash").uniform(0, range_s[0] / 2)
+    nodes: dict[str, Any] = {name: partial(Survivor, i, range_s, []) for i, name in enumerate("BCDE", 1)}
+    network = sim.Network(Uniform(broadcast_ms / 3000, broadcast_ms / 1500))
+    trace = sim.simulate({"A": LastHeartbeat} | nodes, crash_s + median_low(known) + 1e-6, seed=run, network=network)
+    won = max(one.detail[1] for one in trace.of("send") if one.detail[0] == "append_entries")
+    starts = {one.detail[1]: one.at_s for one in reversed(trace.of("send")) if one.detail[0] == "request_vote"}
+    return sorted(round(1000 * (at_s - crash_s), 1) for term, at_s in starts.items() if term <= won)
+
+
 def wanted(range_s: Range, broadcast_ms: int, seed: int, runs: int) -> int:
     """How many runs this curve gets, as far as one knows by now."""
     known = _TIMES.get((range_s, broadcast_ms, seed), ())[:HOPELESS_RUNS]
@@ -134,7 +152,7 @@ class ElectionsPanel(Panel):
         return {
             "title": _("Time to elect a new leader"),
             "question": self._shortest(),
-            "reading": _("Each row is a range of election timeouts, and each dot is one simulated leader crash."),
+            "reading": _("A bar shows a typical run, from the crash to the new leader. ✗ is a failed election."),
             "featured": "broadcast_ms",
             "controls": [
                 choice("shown", _("Comparison"), "levels", shown, menu=True),
@@ -160,17 +178,14 @@ class ElectionsPanel(Panel):
     def _presets(self) -> list[dict[str, Json]]:
         return [
             preset("short", _("Short timeouts"),
-                   _("Shorter timeouts help only until they approach the round-trip time. Then candidates interrupt "
-                     "each other."),
+                   _("Long timeouts waste time waiting. Very short ones make candidates interrupt each other."),
                    self._shortest()),
             preset("far", _("High network latency"),
-                   _("Timeouts that work with a {ms} ms round trip now expire before the votes arrive. Slow "
-                     "networks need longer timeouts.",
+                   _("Timeouts that suit a {ms} ms round trip now expire before the votes arrive.",
                      ms=BROADCAST_MS),
                    self._slow(), broadcast_ms=SLOW_BROADCAST_MS),
             preset("figure", _("Identical timeouts"),
-                   _("Without randomness, the nodes time out together and split the vote again and again, as in the "
-                     "Raft paper."),
+                   _("Without randomness, the nodes time out together and split the vote again and again."),
                    self._without_randomness(), shown="spreads"),
             preset("five", _("5 ms of randomness"), _("A little randomness is enough to elect a leader, but repeated "
                                                      "split votes still cause a long tail."),
@@ -187,10 +202,7 @@ class ElectionsPanel(Panel):
 
     @classmethod
     def _without_randomness(cls) -> dict[str, Json]:
-        text = _(
-            "The leader crashes, and all the other nodes have the same election timeout. How long does it "
-            "typically take to elect a new leader?"
-        )
+        text = _("All nodes have the same election timeout. How long does it take to replace a crashed leader?")
         return question(text, cls._when(), name="same")
 
     @staticmethod
@@ -200,20 +212,13 @@ class ElectionsPanel(Panel):
             ("long", _("0.5 to 10 s")),
             ("none", _("More than 10 s")),
         ]
-        text = _(
-            "The leader crashes, and election timeouts vary randomly from 150 to 155 ms. What's the median time to "
-            "elect a new leader?"
-        )
+        text = _("Election timeouts are 150–155 ms. How long does it typically take to replace a crashed leader?")
         return question(text, options, name="five")
 
     @staticmethod
     def _shortest() -> dict[str, Json]:
         options = [(str(place), range_text(range_s)) for place, range_s in enumerate(LEVELS_S)]
-        text = _(
-            "The leader crashes on a network with a {ms} ms round trip. Which range of election timeouts gives the "
-            "lowest median time without a leader?",
-            ms=BROADCAST_MS,
-        )
+        text = _("A round trip takes {ms} ms. Which timeouts replace a crashed leader fastest?", ms=BROADCAST_MS)
         return question(text, options, name="level")
 
     @classmethod
@@ -237,6 +242,7 @@ class ElectionsPanel(Panel):
         own = own_range(params)
         return {
             "graphs": {name: [curve(r, times[r], r == own) for r in rs] for name, rs in graphs.items()},
+            "starts": [_starts_ms(r, broadcast_ms, seed, needed[r]) for r in graphs[params["shown"]] if done == total],
             "published": [[range_text(p.range_s), p.at_ms, p.share] for p in PUBLISHED],
             "runs": [done, total],
             "conclusion": _("The simulation is still running."),
@@ -285,11 +291,7 @@ class ElectionsPanel(Panel):
         if all(r in times for r in LEVELS_S):
             medians = [median(times[r]) for r in LEVELS_S]
             best = medians.index(min(medians))
-            told = _(
-                "Timeouts of {range} give the lowest median time without a leader, {ms} ms.",
-                range=range_text(LEVELS_S[best]),
-                ms=number(1000 * medians[best]),
-            )
+            told = _("{range} is fastest: {ms} ms.", range=range_text(LEVELS_S[best]), ms=number(1000 * medians[best]))
             found["level"] = outcome(str(best), told)
         if short:
             found["slow"] = outcome(_by_when(short), line(LEVELS_S[1], short))
@@ -353,13 +355,8 @@ def line(range_s: Range, times_s: Sequence[float]) -> str:
             led=led,
             limit=round(UNTIL_S),
         )
-    half, longest = (number(1000 * s) for s in (median(times_s), max(times_s)))
-    return _(
-        "With timeouts of {range}, the median time without a leader was {half} ms, and the worst was {longest} ms.",
-        range=range_text(range_s),
-        half=half,
-        longest=longest,
-    )
+    ms = number(1000 * median(times_s))
+    return _("With {range}, a new leader typically takes {ms} ms.", range=range_text(range_s), ms=ms)
 
 
 def in_words(times: Mapping[Range, Sequence[float]], own: Range, done: int, total: int) -> str:
@@ -370,18 +367,14 @@ def in_words(times: Mapping[Range, Sequence[float]], own: Range, done: int, tota
     )
     told += [line(SPREADS_S[0], times[SPREADS_S[0]]), line(SPREADS_S[2], times[SPREADS_S[2]])]
     told += [_("Your range is {range}.", range=range_text(own)), line(own, times[own])]
-    told.append(
-        _(
-            "Exact times depend on the network. The Raft paper's cluster had a round-trip time of about {ms} ms.",
-            ms=BROADCAST_MS,
-        )
-    )
+    told.append(_("Times depend on the network. The Raft paper's round trip was about {ms} ms.", ms=BROADCAST_MS))
     return " ".join(told)
 
 
 def elections_words() -> dict[str, Json]:
     return {
-        "x": _("Time without a leader (ms)"),
+        "x": _("Time without a leader (ms, log scale)"),
+        "parts": [_("timeout"), _("failed elections"), _("elected")],
         "y": _("Election timeout"),
         "own": _("your range"),
         "median": _("median {ms} ms"),

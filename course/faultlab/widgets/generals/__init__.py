@@ -257,10 +257,7 @@ class GeneralsPanel(Panel):
             preset(
                 "seven",
                 _("7 generals, 2 traitors"),
-                _(
-                    "Seven generals tolerate two traitors: in the vote on what a loyal lieutenant said, the truth "
-                    "wins 3 to 2."
-                ),
+                _("In the vote on what a loyal lieutenant said, the truth wins 3 to 2."),
                 question=self._is_there_a_lie(7, 2),
                 n=7,
                 m="2",
@@ -284,7 +281,7 @@ class GeneralsPanel(Panel):
             ("differ", _("They disagree")),
         ]
         return question(
-            _("The lieutenants relay commander C's order to each other, but traitors lie. What do the loyal ones do?"),
+            _("Lieutenants relay C's order and obey the majority, or retreat on a tie. What do the loyal ones do?"),
             options,
             name="decide",
         )
@@ -292,12 +289,7 @@ class GeneralsPanel(Panel):
     @staticmethod
     def _is_there_a_lie(count: int, m: int) -> dict[str, Any]:
         options = [("yes", _("Yes")), ("no", _("No"))]
-        text = _(
-            "At most {m} of {n} generals are traitors. Can they get loyal lieutenants to disagree or disobey a "
-            "loyal commander?",
-            n=count,
-            m=m,
-        )
+        text = _("Up to {m} of {n} generals lie. Can they make loyal lieutenants disagree or disobey?", n=count, m=m)
         return question(text, options, name="any")
 
     def _words(self) -> dict[str, Any]:
@@ -315,6 +307,8 @@ class GeneralsPanel(Panel):
             "from": _("from {name}"),
             "decisions": {ATTACK: _("attacks"), RETREAT: _("retreats")},
             "lie": _("lie: {order}"),
+            "relay": _("relays: {order}"),
+            "score": _("votes: {won} to {lost}"),
             "votes": _("What the loyal ones heard"),
             "hint": _("Click a general to switch his loyalty."),
             "hears": _("Recipient"),

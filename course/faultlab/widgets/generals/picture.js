@@ -5,7 +5,9 @@ import { clusterView } from "../kit/_cluster/view.js";
 import { clamp, html, inLines, line, makePressable, mark, marks, paragraph, round, same, setAttributes, widthOf } from "../kit/drawing.js";
 
 const TREE = { left: 1, top: 24, height: 398, leaf: 24, inner: 46, between: 4 };
-const HUES = { attack: 1, retreat: 3 };
+const HUES = { attack: 1, retreat: "failed" };
+// With four generals in a diamond, no arrows to L1 cross.
+const DIAMOND = { C: [0.5, 0.2], L1: [0.5, 0.75], L2: [0.13, 0.45], L3: [0.87, 0.45] };
 const ROW = 26;
 const TABLE = { left: 70, top: 128, cell: 80, row: 40 };
 const GLYPH = { attack: "▲", retreat: "▽" };
@@ -96,10 +98,15 @@ function generalOf(name, view, ctx, decided) {
   const traitor = view.traitors.includes(name);
   const label = ctx.say(words[traitor ? "make_loyal" : "make_traitor"], { name });
   const press = (ctx.revealed || !ctx.simple) && { label, act: () => toggleTraitor(name, view, ctx) };
-  const node = { name, text: name, lead: name === "C", note: name === "C" ? words.commander : words.lieutenant, press };
-  if (traitor) return { ...node, title: words.traitor, hue: "failed" };
+  const node = { name, text: name, lead: name === "C", note: name === "C" ? words.commander : words.lieutenant, press, place: view.n === 4 && DIAMOND[name] };
+  if (traitor) return { ...node, title: words.traitor, note: name === "C" ? node.note : "", hue: "failed" };
   const order = name === "C" ? view.order : decided && view.decisions[name];
-  return { ...node, title: name === "C" ? "" : words.decisions[order], hue: HUES[order] };
+  if (name === "C" || !order) return { ...node, hue: HUES[order] };
+  const tree = view.trees?.[name];
+  const votes = tree ? [tree.heard, ...tree.children.map(({ value }) => value)] : [];
+  const won = votes.filter((vote) => vote === order).length;
+  const note = tree ? ctx.say(words.score, { won, lost: votes.length - won }) : node.note;
+  return { ...node, title: words.decisions[order], note, hue: view.ic1 && view.ic2 ? "ok" : HUES[order] };
 }
 
 // The votes that a lieutenant has by this step. Many votes only fit as totals.
@@ -121,13 +128,14 @@ function campOf(view, ctx) {
   const byLink = new Map(said.sort((a, b) => a.lie - b.lie || b.path.length - a.path.length).map((m) => [`${m.path.at(-1)} ${m.to}`, m]));
   const messages = [...byLink.values()].map(({ path, to, says, lie }) => {
     const order = inWords(says, ctx);
-    return { from: path.at(-1), to, share: 1, text: lie ? ctx.say(words.lie, { order }) : order, hue: lie ? "failed" : HUES[says[0]] };
+    const truth = path.length > 1 && !ctx.narrow ? ctx.say(words.relay, { order }) : order;
+    return { from: path.at(-1), to, share: 1, text: lie ? ctx.say(words.lie, { order }) : truth, hue: lie ? "failed" : HUES[says[0]] };
   });
   const rows = names.filter((name) => !view.traitors.includes(name)).map((name) => votesOf(name, view, ctx, revealed ? step : 1));
   const nodes = view.names.map((name) => generalOf(name, view, ctx, revealed && step === last));
   const verdicts = ["ic1", "ic2"].filter((name) => !view[name]).map((name) => `✗ ${words[name]}`);
   const table = rows.length ? { title: words.votes, rows, legend: revealed && step === last ? verdicts.join(" ") : "" } : null;
-  return { nodes, messages, table, hint: revealed ? words.hint : "" };
+  return { nodes, messages, table, hint: revealed && !ctx.simple ? words.hint : "" };
 }
 
 // ---- what one lieutenant hears

@@ -145,10 +145,7 @@ class PacelcPanel(Panel):
             ("more", _("By 100–200 ms")),
             ("most", _("By more than 200 ms")),
         ]
-        text = _(
-            "Each region coordinates its own requests. If you raise W from 1 to 3, how much does median write "
-            "latency increase in Europe (eu)?"
-        )
+        text = _("A write in Europe waits for W replicas, counting its own. How much slower is W = 3 than W = 1?")
         return question(text, options, name="w3")
 
     @staticmethod
@@ -183,34 +180,27 @@ class PacelcPanel(Panel):
         home = _("All clients are in Europe (eu), with W = 1 and R = 1. What percentage of reads are stale?")
         return [
             preset("at_once", _("Local replica (PA/EL)"),
-                   _(
-                    "Waiting for more replicas makes reads fresher, but requests slower.")),
+                   _("Waiting for more replicas makes reads fresher, but requests slower.")),
             preset("one_more", "W = 2, R = 1",
-                   _("Waiting for a second replica adds latency and reduces stale reads, but doesn't eliminate "
-                     "them."),
+                   _("Waiting for a second replica reduces stale reads, but doesn't eliminate them."),
                    self._how_stale(_(quorums, w=2, r=1)), w=2),
             preset("overlap", "W = 3, R = 2",
-                   _(
-                    "Because W + R > N, every read reaches a replica with the latest write. The cost is that both "
-                    "reads and writes wait for another region."),
+                   _("Every read overlaps the latest write, but both wait for another region."),
                    self._how_stale(_(quorums, w=3, r=2)), w=3, r=2),
             preset("leader", _("Single primary (PC/EC)"),
                    _("No region is close to all the others, so some clients always see high latency."), leader,
                    route=ALL, leader="eu", w=3),
             preset("timeline", _("Read replicas (PC/EL)"),
-                   _("Clients in Asia can't reach the primary, so their writes fail. The local replica still serves "
-                     "reads, but its data is stale."), timeline, route=WRITES, cut="asia"),
+                   _("Writes in Asia can't reach the primary, and local reads return stale data."),
+                   timeline, route=WRITES, cut="asia"),
             preset("two_leaders", _("Two primaries (PA/EC)"),
-                   _(
-                    "Both sides stay available, but neither sees the other's writes."),
+                   _("Both sides stay available, but neither sees the other's writes."),
                    two, route=ALL, on_cut=ANSWER, cut="us"),
             preset("farthest", "W = 4, R = 1",
-                   _("With W = 4, every write waits for the farthest replica, and one unreachable region blocks "
-                     "writes everywhere."), writes,
+                   _("With W = 4, one unreachable region blocks writes everywhere."), writes,
                    w=4, cut="asia"),
             preset("home", _("Clients in one region"),
-                   _("All clients use the same replica, so every read sees the latest write without waiting for "
-                     "another region."),
+                   _("All clients use the same replica, so every read sees the latest write."),
                    self._how_stale(home), clients="eu"),
         ]  # fmt: skip
 
@@ -288,36 +278,39 @@ def point(design: Design, told: Mapping[str, Any]) -> Json:
 
 
 def _guide(design: Design, conditions: Conditions) -> list[Step]:
-    """A write and a read, and then the alternative design that a question compares with."""
+    """A write and a read, or else a write in the alternative design that a question compares with."""
     steps = [_request(design, conditions, WRITE), _request(design, conditions, READ)]
     if conditions.cut and design.on_cut == REFUSE:
         steps.reverse()
     elif conditions.clients == REGIONS and not conditions.cut:
         if (design.route, design.w, design.r) == (OWN, 1, 1):
-            steps.append(_request(replace(design, w=3), conditions, WRITE))
+            steps[1] = _request(replace(design, w=3), conditions, WRITE)
         elif design.route == ALL and (best := best_leader(design, conditions)[0]) != design.leader:
-            steps.append(_request(replace(design, leader=best), conditions, WRITE))
-    return [*steps[:-1], steps[-1] | {"key": True, "spot": "node-client"}]
+            steps[1] = _request(replace(design, leader=best), conditions, WRITE)
+    return [*steps[:-1], steps[-1] | {"key": True, "spot": "bar-1"}]
 
 
 def _request(design: Design, conditions: Conditions, kind: str) -> Step:
     region = conditions.cut if conditions.cut in conditions.clients else conditions.clients[0]
     told, name, what = figures(design, conditions), name_of(design), {WRITE: _("write"), READ: _("read")}
-    medians = {row["kind"]: in_ms(row["p50"]) for row in told["rows"] if row["region"] == region}
-    results = [[what[one], _("{ms} ms", ms=ms) if ms else _("rejected"), not ms] for one, ms in medians.items()]
-    results.append([_("stale reads"), percent(told["stale"]), told["stale"] > 0])
-    facts = {"design": name, "request": what[kind], "region": region, "ms": medians[kind]}
-    text, hops = _("With {design}, a {request} in {region} can't reach the replicas it needs.", **facts), []
+    if design.route == OWN:
+        name = f"W = {design.w}" if kind == WRITE else f"R = {design.r}"
+    ms = next(row["p50"] for row in told["rows"] if (row["region"], row["kind"]) == (region, kind))
+    places = PacelcPanel._words()["regions"]
+    facts = {"design": name, "request": what[kind], "ms": in_ms(ms)}
+    text, hops = _("With {design}, the {request} can't reach the replicas it needs.", **facts), []
     if way := way_of(region, kind, design, conditions):
         quorum = nearest(way.place, [copy[0] for copy in way.copies])[: way.needed]
         hops = [[a, b] for a, b in [(region, way.place), *((way.place, one) for one in quorum)] if a != b]
-        facts["names"] = listed(quorum)
-        text = _("With {design}, a {request} in {region} waits for {names}. The median is {ms} ms.", **facts)
+        facts["names"] = listed([places[one] for one in quorum])
+        text = _("With {design}, the {request} waits for {names}: {ms} ms.", **facts)
         if not hops:
-            text = _("With {design}, a {request} in {region} stays in its region. The median is {ms} ms.", **facts)
+            text = _("With {design}, the {request} needs only the local replica: {ms} ms.", **facts)
     leaders = [leader_of(one, design, conditions.cut) for one in REGIONS if design.route != OWN]
     label = what[kind] if way else f"✗ {what[kind]}"
-    return step(text, region=region, hops=hops, leaders=leaders, design=name, results=results, result=label)
+    bar = {"label": f"{name}: {what[kind]}", "ms": ms, "latency": _("{ms} ms", **facts) if ms else _("rejected")}
+    bar["stale"] = f"{_('stale reads')}: {percent(told['stale'])}" if kind == READ or design.route == OWN else ""
+    return step(text, region=region, hops=hops, leaders=leaders, result=label) | bar
 
 
 # -------- predictions
@@ -345,9 +338,8 @@ def _three_copies(design: Design, plain: Conditions) -> dict[str, str]:
     one, three = (figures(replace(design, route=OWN, w=w), eu)[WRITE]["p50"] for w in (1, 3))
     more = three - one
     kind = "same" if more < 1 else "less" if more <= 100 else "more" if more <= 200 else "most"
-    because = _("The median rises from {one} ms to {three} ms because each write now waits for a round trip to the "
-                "third-nearest replica.",
-                one=text_number(one), three=text_number(three))  # fmt: skip
+    because = _("The median rises from {one} to {three} ms: {far} ms to Asia, {far} ms back, and random delays.",
+                one=text_number(one), far=round(ONE_WAY_MS["eu", "asia"]), three=text_number(three))  # fmt: skip
     return outcome(kind, because)
 
 

@@ -16,7 +16,7 @@ const NARROW = {
   boxes: { left: 0, top: 66, row: 144, label: 28, source: 76 },
 };
 const layoutOf = (ctx) => (ctx.narrow ? NARROW : WIDE);
-const PLACES = { us: [0.13, 0.6], eu: [0.42, 0.24], asia: [0.87, 0.34], oce: [0.66, 0.79] };
+const PLACES = { us: [0.16, 0.72], eu: [0.36, 0.22], asia: [0.9, 0.22], oce: [0.72, 0.79] };
 
 // What the browser alone keeps: the designs tried, for each set of conditions under which they can be compared.
 function triedOf(view, ctx) {
@@ -28,24 +28,41 @@ function triedOf(view, ctx) {
 }
 
 function sceneOf(view, ctx) {
-  const { words, revealed } = ctx;
-  const { region, hops, leaders, design, results, result } = ctx.step ?? view.guide[0];
+  const { words } = ctx;
+  const { region, hops, leaders, result } = ctx.step ?? view.guide[0];
   const distance = (a, b) => view.links.find((link) => link.includes(a) && link.includes(b))[2];
   const nodes = Object.entries(PLACES).map(([name, place]) => {
     const lead = leaders.includes(name);
     const involved = lead || !ctx.step || [region, ...hops.flat()].includes(name);
-    return { name, place, lead, shape: "database", hue: involved ? 1 : 0, text: name, title: words.regions[name], note: lead ? words.leads : "" };
+    return { name, place, lead, shape: "database", hue: involved ? 1 : 0, text: view.leader || !ctx.simple ? name : "", title: words.regions[name], note: lead ? words.leads : "" };
   });
   nodes.push({ name: "client", shape: "client", near: region, title: ctx.step ? result : "" });
   // Outside a step, the arrows only give the distances. With a primary, any of them can matter.
   const open = view.links.filter((link) => !link.includes(view.cut) && (view.leader || !ctx.simple || link.includes(region)));
   const arrows = ctx.step ? hops : open;
-  let unit = ctx.narrow ? `{ms} ${words.ms}` : words.one_way;
+  let unit = ctx.narrow ? `2 × {ms} ${words.ms}` : words.one_way;
   if (arrows.length > 3) unit = `{from}–{to} {ms} ${words.ms}`;
   const messages = arrows.map(([from, to]) => ({ from, to, share: 1, text: ctx.say(unit, { from, to, ms: distance(from, to) }), hue: ctx.step ? 1 : 0 }));
-  const links = view.links.map(([from, to]) => ({ from, to, cut: [from, to].includes(view.cut) }));
-  const rows = results.map(([name, text, bad]) => ({ name, entries: revealed ? [{ text, hue: bad ? "failed" : 1 }] : [] }));
-  return { nodes, links, messages: [...messages, { from: "client", to: region, share: 1 }], table: { title: design, rows } };
+  const links = view.links.filter(() => view.cut).map(([from, to]) => ({ from, to, cut: [from, to].includes(view.cut) }));
+  return { nodes, links, messages: [...messages, { from: "client", to: region, share: 1, hue: 1 }] };
+}
+
+const map = clusterView(sceneOf, { height: 340, narrowHeight: 270 });
+
+// The map, and a bar for the latency of each request that the steps have followed so far.
+function drawRegions(view, ctx) {
+  const [left, top, pitch] = ctx.narrow ? [8, 290, 76] : [ctx.width - 270, 90, 110];
+  const reached = ctx.step ? view.guide.findIndex(({ label }) => label === ctx.step.label) : Infinity;
+  map.tick(view, { ...ctx, width: ctx.narrow ? ctx.width : left - 24 });
+  marks(ctx.svg, "bars", view.guide.slice(0, ctx.revealed || !view.leader ? 2 : 1), (_one, i) => i, (g, { label, ms, latency, stale }, i) => {
+    const known = ctx.revealed && i <= reached;
+    const width = known && ms ? Math.max(4, 170 * ms / Math.max(...view.guide.map((one) => one.ms))) : 0;
+    setAttributes(g, { transform: `translate(${left} ${top + i * pitch})`, "data-spot": `bar-${i}` });
+    mark(g, "text", "label", { class: ctx.narrow ? "fl-node-title" : "fl-big" }, label);
+    mark(g, "rect", "bar", { y: 8, width, height: 24, rx: 6, class: "fl-pacelc-read" });
+    mark(g, "text", "ms", { x: width && width + 8, y: 25, class: known && !ms ? "fl-big fl-wrong" : "fl-big" }, known ? latency : "?");
+    mark(g, "text", "stale", { y: 48 }, known ? stale : "");
+  });
 }
 
 // ---- every design a point
@@ -180,7 +197,7 @@ function drawBoxes(view, ctx) {
 export const picture = {
   prepare: triedOf,
   views: {
-    cluster: clusterView(sceneOf, { height: 340, narrowHeight: 280 }),
+    cluster: { ...map, height: (_width, _view, ctx) => (ctx.narrow ? 424 : 344), tick: drawRegions },
     run: {
       height: (_width, _view, ctx) => layoutOf(ctx).strips.down + STRIP.top + STRIP.height + 20,
       draw(view, ctx) {

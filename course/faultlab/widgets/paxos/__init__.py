@@ -18,7 +18,7 @@ Left out: Multi-Paxos, learners apart from the proposers, changing the set of ac
 from __future__ import annotations
 
 import inspect
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import partial
 from typing import Any
@@ -119,7 +119,7 @@ class PaxosPanel(PlayerPanel):
             # For readers who know the two rules, and nothing of waiting and losing yet.
             "parts": {"rules": part(RULES, ["rule"], ["cluster", "run", "messages", "words"])},
             "views": {"cluster": _("Nodes"), "run": _("Ballots"), "findings": _("Invariants")},
-            "reading": _("A value is chosen once a majority accepts it. 1.p2 means ballot 1 of proposer p2."),
+            "reading": _("A value is chosen once a majority of the acceptors accept it."),
             "words": words(),
         }
 
@@ -210,10 +210,7 @@ def main_question(text: str = "") -> Json:
         ("two", _("Two different values")),
     ]
     return question(
-        text
-        or _(
-            "Each proposer tries to get its client's value chosen, and the first client wants x. Which value is chosen?"
-        ),
+        text or _("The first client wants x. Which value is chosen?"),
         options,
     )
 
@@ -277,10 +274,7 @@ def _working() -> Iterator[dict[str, Json]]:
         _("Single proposer"),
         _("A ballot takes two round trips. The value is chosen before the proposer finds out."),
         question(
-            _(
-                "One proposer runs a ballot with three acceptors, and nothing fails. How many messages do these nodes "
-                "exchange?"
-            ),
+            _("One proposer runs a ballot with three acceptors. How many messages do they exchange?"),
             [("6", "6"), ("12", "12"), ("18", "18")],
             "messages",
         ),
@@ -291,10 +285,7 @@ def _working() -> Iterator[dict[str, Json]]:
         _("Lost promise"),
         _("The promises from a2 and a3 form a quorum, so the ballot can proceed without the one from a1."),
         question(
-            _(
-                "A proposer sends prepare to three acceptors, but the promise from a1 is lost. What does the proposer "
-                "do?"
-            ),
+            _("p1 sends prepare to three acceptors, but the promise from a1 is lost. What does p1 do?"),
             [
                 ("goes on", _("Moves on to phase 2")),
                 ("again", _("Starts another ballot")),
@@ -310,10 +301,7 @@ def _working() -> Iterator[dict[str, Json]]:
         _("Proposer crash"),
         _("Quorums overlap, so the promises tell p2 about x, and p2 must propose x instead of y."),
         question(
-            _(
-                "Two of three acceptors accept x, and then its proposer crashes. A second client asks p2 to propose "
-                "y. Which value does that client get back?"
-            ),
+            _("A majority accepts x, and p1 crashes. A client asks p2 for y. Which value does it get back?"),
             [("x", "x"), ("y", "y"), ("nothing", _("No response"))],
             "told",
         ),
@@ -324,10 +312,7 @@ def _working() -> Iterator[dict[str, Json]]:
         _("Acceptor restart"),
         _("After the restart, a1 reads its promise from disk and continues as if it had never crashed."),
         question(
-            _(
-                "Acceptor a1 sends a promise, crashes, and restarts before the accept message arrives. Does it accept "
-                "the value?"
-            ),
+            _("a1 sends a promise, then restarts before the accept message arrives. Does it accept the value?"),
             [("yes", _("Yes")), ("no", _("No"))],
             "restarted",
         ),
@@ -341,12 +326,14 @@ def _duels() -> Iterator[dict[str, Json]]:
     yield preset(
         "duel",
         _("Competing proposers"),
-        _("Each proposer's prepare makes the acceptors reject the other's accept. This is a livelock."),
+        _("Each proposer outbids the other before its accept arrives. This is a livelock."),
         main_question(
             _(
-                "Proposers p1 and p2 want x and y, respectively. Each retries with a higher ballot after a "
-                "{ms} ms timeout. Which value is chosen?",
+                "p1 wants x, and p2 starts {apart} ms later with y. Messages take {latency} ms, and each proposer "
+                "retries with a higher ballot after {ms} ms. Which value is chosen?",
                 ms=IMPATIENT_MS,
+                latency=LATENCY_MS,
+                apart=DUEL_APART_MS,
             )
         ),
         backoff_ms=0,
@@ -357,10 +344,7 @@ def _duels() -> Iterator[dict[str, Json]]:
         _("Randomized retries"),
         _("With random backoff, one proposer soon gets enough time to finish both phases uninterrupted."),
         question(
-            _(
-                "Two proposers compete, and each waits a random time before retrying. How many ballots start before a "
-                "value is chosen?"
-            ),
+            _("Two proposers retry after random delays. How many ballots start before a value is chosen?"),
             [("few", _("5 or fewer")), ("some", _("From 6 to 20")), ("more", _("Over 20, or never"))],
             "count",
         ),
@@ -375,12 +359,7 @@ def _broken() -> Iterator[dict[str, Json]]:
         "yours",
         _("Try to break it"),
         _("Crashes and lost messages can't break agreement. Add some, then disable a rule under Explore."),
-        main_question(
-            _(
-                "Three proposers start 25 ms apart with the values x, y, and z, in that order. Nothing "
-                "fails. Which value is chosen?"
-            )
-        ),
+        main_question(_("Proposers start 25 ms apart with x, then y, then z. Which value is chosen?")),
         proposers="3",
         apart_ms=25,
     )
@@ -389,12 +368,7 @@ def _broken() -> Iterator[dict[str, Json]]:
         "stubborn",
         _("Bug: reported value ignored"),
         _("Acceptors can't reject a higher ballot, so it's up to the proposer to adopt the value they report."),
-        main_question(
-            _(
-                "A quorum has accepted x. Proposer p2 learns this from the promises but proposes y anyway. "
-                "Which value ends up chosen?"
-            )
-        ),
+        main_question(_("p2 learns that a majority accepted x, but proposes y anyway. Which value is chosen?")),
         faults=lost_x,
         rule="adoption",
     )
@@ -402,12 +376,7 @@ def _broken() -> Iterator[dict[str, Json]]:
         "hasty",
         _("Bug: broken promise"),
         _("The acceptors accept x after promising p2 to reject lower ballots, so p2 never learns about x."),
-        main_question(
-            _(
-                "Proposer p1 wants x, and p2 wants y. Acceptors accept lower ballots despite their "
-                "promises. Which value is chosen?"
-            )
-        ),
+        main_question(_("p1 wants x, p2 wants y, and acceptors ignore their promises. Which value is chosen?")),
         apart_ms=DUEL_APART_MS,
         until_ms=SHORT_MS,
         rule="comparison",
@@ -416,12 +385,7 @@ def _broken() -> Iterator[dict[str, Json]]:
         "forgetful",
         _("Bug: no persistence"),
         _("Only a2 is in both quorums, and it forgot x when it restarted, so p2 never learns about x."),
-        main_question(
-            _(
-                "a1 and a2 accept x, but a2 restarts and loses its state. Then p2, which wants y, gets promises from "
-                "a2 and a3. Which value is chosen?"
-            )
-        ),
+        main_question(_("a1 and a2 accept x, but a2 forgets it. Then p2 offers y to a2 and a3. What is chosen?")),
         faults=[*lost_x, crash("a2", 60 * ms), restart("a2", 70 * ms), drop("p2", "a1", 1)],
         rule="disk",
     )
@@ -429,12 +393,7 @@ def _broken() -> Iterator[dict[str, Json]]:
         "minority",
         _("Bug: quorum too small"),
         _("Quorums smaller than a majority don't have to overlap, so each proposer concludes that its value won."),
-        main_question(
-            _(
-                "A bug lets one of three acceptors count as a quorum. A partition separates p1, which wants "
-                "x, from p2, which wants y. Which value is chosen?"
-            )
-        ),
+        main_question(_("One acceptor counts as a quorum, and a partition separates p1 from p2. What is chosen?")),
         faults=partition("p1 a1 | p2 a2 a3", 0.0),
         apart_ms=0,
         until_ms=SHORT_MS,
@@ -447,32 +406,25 @@ def _broken() -> Iterator[dict[str, Json]]:
 
 def main_answer(trace: Trace, opened: Sequence[BallotView]) -> dict[str, str]:
     replies = [event.detail[1] for event in trace.of("reply")]
-    winners = {shown(b.value): name_of(b.ballot) for b in reversed(opened) if b.is_chosen}
+    winners = {shown(b.value): _numbered(opened)[b.ballot] for b in reversed(opened) if b.is_chosen}
     values = set(winners) | set(map(shown, replies))
     if len(winners) > 1:
         listed = ", ".join(_("{value} in ballot {ballot}", value=v, ballot=b) for v, b in sorted(winners.items()))
         return outcome("two", _("Quorums accepted different values: {values}. That violates agreement.", values=listed))
     if len(values) > 1:
-        because = _(
-            "Different values ({values}) were chosen or reported as chosen. That violates agreement.",
-            values=", ".join(sorted(values)),
-        )
+        because = _("Agreement is violated: {values} each count as chosen.", values=", ".join(sorted(values)))
         return outcome("two", because)
     if not winners:
-        return outcome("none", _none_chosen(opened))
+        return outcome("none", _("No ballot gets a majority to accept its value."))
     ((value, ballot),) = winners.items()
-    because = _(
-        "A quorum accepted {value} in ballot {ballot}, and no other value was chosen.", value=value, ballot=ballot
-    )
+    because = _("Only {value} is chosen, in ballot {ballot}.", value=value, ballot=ballot)
     return outcome("first" if value == VALUES[0] else "other", because)
 
 
-def _none_chosen(opened: Sequence[BallotView]) -> str:
-    return ngettext(
-        "After {n} ballot, no value had been accepted by a quorum.",
-        "After {n} ballots, no value had been accepted by a quorum.",
-        len(opened),
-    )
+def _numbered(opened: Sequence[BallotView]) -> dict[Ballot, str]:
+    """Names ballots by rank, which is easier to compare than a (round, proposer) pair."""
+    ranked = enumerate(sorted({one.ballot for one in opened}), 1)
+    return defaultdict(lambda: "?", {ballot: _("#{rank}", rank=rank) for rank, ballot in ranked})
 
 
 def messages_answer(trace: Trace) -> dict[str, str]:
@@ -511,7 +463,7 @@ def told_answer(trace: Trace) -> dict[str, str]:
 
 
 def restarted_answer(opened: Sequence[BallotView]) -> dict[str, str]:
-    found = [name_of(b.ballot) for b in opened if "a1" in b.accepted_by]
+    found = [_numbered(opened)[b.ballot] for b in opened if "a1" in b.accepted_by]
     if found:
         return outcome("yes", _("Acceptor a1 accepted the value in ballot {ballots}.", ballots=", ".join(found)))
     return outcome("no", _("Acceptor a1 didn't accept a value in any ballot."))
@@ -520,7 +472,7 @@ def restarted_answer(opened: Sequence[BallotView]) -> dict[str, str]:
 def count_answer(trace: Trace, opened: Sequence[BallotView]) -> dict[str, str]:
     ends = [b.chosen_at for b in opened if b.is_chosen]
     if not ends:
-        return outcome("more", _none_chosen(opened))
+        return outcome("more", _("No ballot gets a majority to accept its value."))
     count = sum(b.at["prepare"][b.proposer] < min(ends) for b in opened)
     size = "few" if count <= 5 else "some" if count <= 20 else "more"
     ms = text_number(trace.rows[min(ends)][0] * 1000)
@@ -688,12 +640,9 @@ def words() -> dict[str, Json]:
         "refusal": _("rejection"),
         "quorum": _("quorum"),
         "won": _("chosen"),
-        "nothing_chosen": _("No value has been chosen yet."),
-        "chosen_in": _("Chosen: {values}."),
-        "value_in": _("{value} (ballot {ballot})"),
-        "hold": _("All invariants hold."),
-        "quoted": _("“{name}”"),
-        "violated": _("Violated: {names}"),
+        "ballots": _("Ballots"),
+        "nothing_chosen": _("Nothing is chosen"),
+        "conflict": _("✗ Conflicting choices: {values}"),
         "chosen": _("{value} is chosen"),
         "tells": _("reports {value}"),
         "tells_nothing": _("reports no value"),

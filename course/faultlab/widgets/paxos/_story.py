@@ -7,11 +7,12 @@ from collections.abc import Iterator, Sequence
 from typing import Any
 
 from faultlab.i18n import _
-from faultlab.models.paxos import NO_BALLOT, BallotView, ballot_spoken_of
+from faultlab.models.paxos import NO_BALLOT, Ballot, BallotView, ballot_spoken_of
 from faultlab.sim.trace import Trace
 from faultlab.widgets.kit.player._story import Moment, faults, guide, listed
-from faultlab.widgets.paxos import VALUES, acceptors_of, name_of, shown
+from faultlab.widgets.paxos import VALUES, _numbered, acceptors_of, shown
 
+Names = dict[Ballot, str]
 # A value has the hue of the proposer that wants it.
 HUES = {name: hue for hue, value in enumerate(VALUES, 1) for name in (value, f"p{hue}")}
 
@@ -27,37 +28,41 @@ def paxos_story(trace: Trace, ballots: Sequence[BallotView]) -> dict[str, Any]:
     # A duel repeats itself, so only its first ballots and those that choose a new value get steps.
     winners = list({shown(one.value): one for one in reversed(ballots) if one.is_chosen}.values())
     first = ballots[: 2 if winners else 3]
-    moments = list(faults(trace))
+    moments, names = list(faults(trace)), _numbered(ballots)
     for fault in moments:
         voted = any(one.at.get("accepted", {}).get(fault.node, fault.last) < fault.last for one in ballots)
         if voted and trace.changes.get(fault.last, {}).get("accepted_ballot") == NO_BALLOT:
             fault.text += " " + _("It has forgotten what it accepted.")
-            fault.spot, fault.key = f"row-{fault.node}", True
+            fault.spot, fault.key = f"node-{fault.node}", True
     for ballot in [one for one in ballots if one in first or one in winners]:
         for kind, ends in batches[ballot.ballot].items():
             if kind in ("prepare", "promise", "accept") or (kind == "accepted" and _senders(trace, ends)):
-                text, spot, key = _caption(trace, ballot, kind, ends)
+                text, spot, key = _caption(trace, ballot, kind, ends, names)
                 numbers = [trace.rows[event][4] for event in ends]
                 moments.append(Moment(kind, text, sent[min(numbers)], ends[-1], spot=spot, key=key, messages=numbers))
-    labels = {str(number): _label(trace.rows[event][5]) for number, event in sent.items()}
-    return {"cluster": _cluster(trace, ballots) | {"messages": labels}, "guide": guide(trace, moments)}
+    labels = {str(number): _label(trace.rows[event][5], names) for number, event in sent.items()}
+    history = [[names[one.ballot], HUES.get(one.proposer), sorted(_fates(trace, one, names))] for one in ballots]
+    return {
+        "cluster": _cluster(trace, ballots) | {"messages": labels, "ballots": history},
+        "guide": guide(trace, moments),
+    }
 
 
 def _senders(trace: Trace, ends: list[int]) -> set[str]:
     return {trace.rows[event][3] for event in ends if trace.rows[event][1] == "deliver"}
 
 
-def _caption(trace: Trace, ballot: BallotView, kind: str, ends: list[int]) -> tuple[str, str, bool]:
+def _caption(trace: Trace, ballot: BallotView, kind: str, ends: list[int], names: Names) -> tuple[str, str, bool]:
     """What a batch of messages led to, where to look, and whether to pause there."""
     node, value, total = ballot.proposer, shown(ballot.value), len(acceptors_of(trace))
     senders = _senders(trace, ends)
-    facts = {"node": node, "ballot": name_of(ballot.ballot), "value": value, "count": len(senders), "total": total}
+    facts = {"node": node, "ballot": names[ballot.ballot], "value": value, "count": len(senders), "total": total}
     before = trace.state(ends[0] - 1)
     promised = max(_promise(before[name]) for name in acceptors_of(trace))
     if kind == "prepare":
         text = _("{node} starts ballot {ballot} and asks for promises to reject lower ballots.", **facts)
         if NO_BALLOT < promised < ballot.ballot:
-            text += " " + _("It outranks ballot {ballot}.", ballot=name_of(promised))
+            text += " " + _("It outranks ballot {ballot}.", ballot=names[promised])
         return text, "", False
     if kind == "accepted":
         return _("{node} hears from {count} of {total} acceptors that they accepted {value}.", **facts), "", False
@@ -72,7 +77,7 @@ def _caption(trace: Trace, ballot: BallotView, kind: str, ends: list[int]) -> tu
         text = _("{count} of {total} acceptors accept {value}, despite a promise to a higher ballot.", **facts)
     if ballot.is_chosen:
         text += " " + _("That's a majority, so {value} is chosen.", value=value)
-    return text, " ".join(f"node-{name}" for name in ballot.accepted_by or refused or ()), True
+    return text, f"ballot-{names[ballot.ballot]}", True
 
 
 def _proposal(ballot: BallotView) -> str:
@@ -92,39 +97,50 @@ def _promise(state: Any) -> tuple[int, str]:
     return ballot_spoken_of(("prepare", state.get("promised"))) or NO_BALLOT
 
 
-def _label(body: Any) -> tuple[str, int | str]:
-    kind, ballot, value = body[0], body[1], shown(body[-1])
+def _label(body: Any, names: Names) -> tuple[str, int | str]:
+    kind, ballot, value = body[0], ballot_spoken_of(body) or NO_BALLOT, shown(body[-1])
     if kind in ("accept", "accepted"):
-        return f"{kind} {value}", HUES.get(value, 0)
+        return f"{kind} {names[ballot]}: {value}", HUES.get(value, 0)
     if kind == "promise" and body[-1] is not None:
         return _("promise: I accepted {value}", value=value), HUES.get(value, 0)
-    return f"{kind} {name_of(ballot)}", "failed" if kind == "nack" else HUES.get(ballot[1], 0)
+    return f"{kind} {names[ballot]}", "failed" if kind == "nack" else HUES.get(ballot[1], 0)
 
 
 def _looks(trace: Trace, ballots: Sequence[BallotView], name: str) -> Iterator[tuple[int, dict[str, Any]]]:
-    refusals = {one.at.get("refused in 2", {}).get(name): shown(one.value) for one in ballots}
+    names = _numbered(ballots)
+    state: dict[str, Any] = {}
     look: dict[str, Any] = {}
     for event in (event for event, row in enumerate(trace.rows) if row[2] == name):
         changed = trace.changes.get(event, {})
-        if "promised" in changed:
-            ballot = _promise(changed)
-            look = {"note": _("promised {ballot}", ballot=name_of(ballot)), "hue": HUES.get(ballot[1])}
+        state |= changed
+        if changed.keys() & {"promised", "accepted_value"}:
+            ballot, value = _promise(state), state.get("accepted_value")
+            look = {"note": _("promised {ballot}", ballot=names[ballot]), "hue": HUES.get(ballot[1])}
+            if value is not None:
+                look |= {"title": _("accepted {value}", value=shown(value)), "hue": HUES.get(shown(value))}
             yield event, look if ballot != NO_BALLOT else {}
-        elif event in refusals:
-            yield event, look | {"title": _("✗ rejects {value}", value=refusals[event])}
+        elif any(one.at.get("refused in 2", {}).get(name) == event for one in ballots):
+            yield event, look | {"title": _("✗ rejects")}
         elif "chosen" in changed:
             learned = {"title": _("learned: {value} won", value=shown(changed["chosen"])), "note": _("proposer")}
             yield event, learned if changed["chosen"] is not None else {}
 
 
-def _log(trace: Trace, ballots: Sequence[BallotView], name: str) -> Iterator[tuple[int, int, list[Any]]]:
-    votes = {one.at.get("accepted", {}).get(name): one for one in ballots}
-    for event, row in enumerate(trace.rows):
-        if one := votes.get(event):
-            entry = {"text": shown(one.value), "note": name_of(one.ballot), "hue": HUES.get(shown(one.value))}
-            yield event, len(ballots), [entry | {"committed": one.chosen_at if one.is_chosen else None}]
-        elif row[2] == name and trace.changes.get(event, {}).get("accepted_ballot") == NO_BALLOT:
-            yield event, 0, []
+def _fates(trace: Trace, ballot: BallotView, names: Names) -> Iterator[tuple[int, str, str]]:
+    """What the list of ballots says about this one: from which event, the text, and its class."""
+    facts = {"node": ballot.proposer, "value": shown(ballot.value)}
+    yield min((ballot.at.get("promise") or ballot.at["prepare"]).values()), _("{node} asks for promises", **facts), ""
+    for event in ballot.at.get("accept", {}).values():
+        yield event, _("{node} proposes {value}", **facts), ""
+    for name, event in (ballot.at.get("refused in 1", {}) | ballot.at.get("refused in 2", {})).items():
+        if not ballot.is_chosen:
+            yield event, _("✗ outbid by {ballot}", ballot=names[_promise(trace.state(event)[name])]), "fl-wrong"
+    if ballot.is_chosen:
+        promised = _promise(trace.state(ballot.chosen_at - 1)[trace.rows[ballot.chosen_at][2]])
+        if promised > ballot.ballot:
+            yield ballot.chosen_at, _("{value} is chosen, breaking a promise", **facts), "fl-wrong"
+        else:
+            yield ballot.chosen_at, _("{value} is chosen", **facts), "fl-good"
 
 
 def _cluster(trace: Trace, ballots: Sequence[BallotView]) -> dict[str, Any]:
@@ -138,11 +154,5 @@ def _cluster(trace: Trace, ballots: Sequence[BallotView]) -> dict[str, Any]:
         # Five labels don't fit side by side on a phone.
         level = 0.66 if len(acceptors) > 3 and i % 2 == 0 else 0.78
         nodes[name] = {"title": _("acceptor"), "place": [(i + 0.5) / len(acceptors), level]}
-    indexed = list(enumerate(trace.nodes))
-    return {
-        "nodes": nodes,
-        "links": [[one, other] for one in proposers for other in acceptors],
-        "looks": [[event, who, look] for who, name in indexed for event, look in _looks(trace, ballots, name)],
-        "logs": [[event, who, *change] for who, name in indexed for event, *change in _log(trace, ballots, name)],
-        "table": {"title": _("Accepted values"), "legend": _("Solid: chosen by a majority."), "names": acceptors},
-    }
+    looks = [[at, who, look] for who, name in enumerate(trace.nodes) for at, look in _looks(trace, ballots, name)]
+    return {"nodes": nodes, "links": [[one, other] for one in proposers for other in acceptors], "looks": looks}

@@ -1,7 +1,5 @@
 // Ballots at the cursor, and what is said of them. Python tells in `view.flow` by which event each thing happened.
 
-import { fill } from "../kit/drawing.js";
-
 // Four hues, in turn: the class of a ballot's place.
 export const HUES = [0, 1, 2, 3];
 export const hueOf = (place) => `fl-px-hue fl-px-hue-${place % HUES.length}`;
@@ -36,19 +34,6 @@ export function ballotsAt(flow, index) {
 }
 
 // ------------------------------------------------------------------------------------------------ in words
-
-// What is chosen, and which invariants have fallen: { text, wrong }.
-export function stateWords(player, found) {
-  const { words } = player.ctx;
-  const won = found.filter((one) => one.chosen);
-  const values = [...new Set(won.map((one) => one.ballot.value))].map((value) =>
-    fill(words.value_in, { value, ballot: won.filter((one) => one.ballot.value === value).map((one) => one.name).slice(0, 4).join(", ") }));
-  const fallen = player.trace.findings.filter((f) => f.status === "violated" && f.event <= player.index).map((f) => fill(words.quoted, { name: f.name }));
-  const wrong = values.length > 1 || fallen.length > 0;
-  const chosen = values.length ? fill(words.chosen_in, { values: values.join("; ") }) : words.nothing_chosen;
-  const kept = fallen.length ? fill(words.violated, { names: fallen.join(", ") }) : words.hold;
-  return { wrong, text: `${wrong ? "⚠ " : values.length ? "✓ " : ""}${chosen} ${kept}` };
-}
 
 // ["(1, 'p1')"] -> "1.p1"; what is not a ballot stands for itself.
 export function ballotName(text) {

@@ -1,21 +1,17 @@
 // The timeline: who proposes what in which ballot, what the acceptors promise and accept, and where the quorums overlap.
 
-import { arrowHead, clipped, fill, fitting, line, mark, marks, round, setAttributes, SHAPES, shapes, widthOf } from "../kit/drawing.js";
+import { arrowHead, fill, fitting, line, mark, marks, round, setAttributes, SHAPES, shapes, widthOf } from "../kit/drawing.js";
 import { makeRows } from "../kit/player/rows.js";
 import { statusAt } from "../kit/player/trace.js";
-import { ballotName, ballotsAt, bareValue, happened, HUES, hueOf, stateWords } from "./ballots.js";
+import { ballotName, ballotsAt, bareValue, happened, HUES, hueOf } from "./ballots.js";
 
 const BOX_PX = 9;
 const TELLS_PX = 18;  // nearer than that the two marks stand side by side
 const BALLOTS_LEGIBLE = 30;
 
 export const makeRun = () => makeRows({
-  head: (ctx) => (ctx.narrow ? 92 : 60),
-  above(g, player, width) {
-    const { text, wrong } = stateWords(player, ballotsAt(player.view.flow, player.index));
-    clipped(g, "state", text, { x: 0, y: 12, width, count: player.ctx.narrow ? 3 : 1, className: `fl-strong ${wrong ? "fl-wrong" : ""}` });
-    drawSigns(g, player, width);
-  },
+  head: (ctx) => (ctx.narrow ? 44 : 38),
+  above: drawSigns,
   side(player, who) {
     const { words, narrow } = player.ctx;
     if (narrow) return { title: "", lines: [] };  // the lanes need the room
@@ -55,7 +51,7 @@ const SIGNS = {
 };
 
 function drawSigns(g, { ctx }, width) {
-  let [x, y] = [7, ctx.narrow ? 60 : 34];
+  let [x, y] = [7, 12];
   for (const [name, shape] of Object.entries(SIGNS)) {
     if (x + 12 + widthOf(ctx.words[name]) > width) [x, y] = [7, y + 18];
     mark(g, "path", `sign ${name}`, { d: shape(x, y), class: `fl-px-${name}` });

@@ -106,7 +106,7 @@ class TwoGeneralsPanel(Panel):
             preset(
                 "two",
                 _("One acknowledgment"),
-                _("B sees the same thing whether or not his acknowledgment arrives, so he attacks in both cases."),
+                _("B sees the same thing either way, so he attacks in both cases."),
             ),
             preset(
                 "three",
@@ -118,10 +118,7 @@ class TwoGeneralsPanel(Panel):
             preset(
                 "seven",
                 _("Seven messages"),
-                _(
-                    "Whoever sends the last message can't know that it arrived. Whatever rules you choose, some "
-                    "requirement is violated."
-                ),
+                _("Whatever the rules, the sender of the last message can't know that it arrived."),
                 question=self._are_there_rules(),
                 last=7,
                 lost=_lost(7),
@@ -129,15 +126,9 @@ class TwoGeneralsPanel(Panel):
             preset(
                 "many",
                 _("Many messengers"),
-                _(
-                    "More messengers make it less likely that one general attacks alone, but the probability never "
-                    "reaches zero."
-                ),
+                _("More messengers make a lone attack less likely, but never impossible."),
                 question=self._who_attacks(
-                    _(
-                        "A sends six messengers with the same order and attacks without waiting for a reply. "
-                        "At least one gets through. Who attacks?"
-                    )
+                    _("A sends six messengers and attacks. At least one reaches B. Who attacks?")
                 ),
                 last=1,
                 messengers=6,
@@ -149,10 +140,7 @@ class TwoGeneralsPanel(Panel):
     @staticmethod
     def _who_attacks(text: str = "") -> dict[str, Any]:
         options = [("both", _("Both generals")), ("A", _("Only A")), ("B", _("Only B")), ("none", _("Neither general"))]
-        text = text or _(
-            "Each general attacks unless he's still waiting for a message. The crossed-out message is "
-            "lost. Who attacks?"
-        )
+        text = text or _("A general attacks unless he's still waiting for a message. Who attacks here?")
         return question(text, options, name="who")
 
     @staticmethod
@@ -173,6 +161,8 @@ class TwoGeneralsPanel(Panel):
             "deliver": _("Deliver lost message {n}"),
             "how": _("An attack rule sets when a general attacks, based on the last message he got."),
             "attacks": _("attacks"),
+            "waits": _("still waits"),
+            "cases": [_("If it's lost"), _("If it arrives")],
             "stays": _("doesn't attack"),
             "rule": _("Attack rule for {name}"),
             "nothing": _("No message"),
@@ -233,10 +223,13 @@ class TwoGeneralsPanel(Panel):
 def _guide(last: int, lost: int, loss: int, risk: str, attackers: list[str]) -> list[Step]:
     steps = [] if lost == 1 else [step(_("B gets the order, but A doesn't know that yet."), sent=1)]
     final = lost or last
-    text = _("{name} can't tell whether message {n} arrived.", name=A if final % 2 else B, n=final)
+    sender = A if final % 2 else B
+    text = _("{name} can't tell whether message {n} arrived.", name=sender, n=final)
     steps.append(step(f"{_loss(lost)} {text}", spot=f"message-{final}", key=True, sent=final))
     text = _("If {loss}% of messengers are captured, the risk of a lone attack is {risk}.", loss=loss, risk=risk)
-    return [*steps, step(f"{_who(attackers)} {text}")]
+    if lost:
+        text = _("Had the message arrived, {name} would have seen the same thing.", name=sender) if lost == last else ""
+    return [*steps, step(f"{_who(attackers)} {text}", blind=sender if lost == last else None)]
 
 
 def _lost(number_: int) -> list[dict[str, int]]:

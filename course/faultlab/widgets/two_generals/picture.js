@@ -3,7 +3,7 @@
 import { drawShape } from "../kit/_cluster/view.js";
 import { arrowHead, html, makePressable, mark, marks, paragraph, round, setAttributes, SHAPES } from "../kit/drawing.js";
 
-const VALLEY = { top: 78, bottom: 306, height: 350 };
+const VALLEY = { top: 78, height: 380, narrowHeight: 430 };
 const ENDS = { top: 22, height: 322, row: 25, pitch: 58, columns: [0.1, 0.33, 0.56, 0.75, 0.86] };
 const NAMES = ["A", "B"];
 
@@ -34,23 +34,40 @@ function actions(view, ctx) {
 
 // ---- the messages
 
+// The last steps set the run beside the one in which the lost message arrives.
 function drawValley(view, ctx) {
-  const { svg, words, step } = ctx;
-  const hills = [-1, 1].map((side) => ctx.width / 2 + side * Math.min(230, ctx.width / 2 - 62));
+  const compared = ctx.step?.blind && (!ctx.narrow || view.last <= 2);
+  const cases = compared ? [view.now, view.rows[view.lost]] : [view.now];
+  const [columns, rows] = ctx.narrow ? [1, cases.length] : [cases.length, 1];
+  const [width, height] = [ctx.width / columns, (ctx.height - 26) / rows];
+  marks(ctx.svg, "cases", cases, (_one, i) => i, (g, one, i) => {
+    setAttributes(g, { transform: `translate(${(i % columns) * width} ${(i % rows) * height})`, "text-anchor": "middle" });
+    mark(g, "rect", "card", { x: 4, width: width - 8, height: height - 6, rx: 14, class: "fl-two-card" });
+    mark(g, "text", "title", { x: width / 2, y: 56, class: "fl-big fl-soft" }, compared ? ctx.words.cases[i] : "");
+    drawCase(g, { ...view, ...one }, ctx, width, height - 52);
+  });
+  mark(ctx.svg, "text", "same", { x: ctx.width / 2, y: ctx.height - 8, "text-anchor": "middle", class: "fl-big fl-wrong" }, compared ? ctx.say(ctx.words.same, { name: ctx.step.blind }) : "");
+}
+
+function drawCase(parent, view, ctx, width, bottom) {
+  const { words, step } = ctx;
+  const hills = [-1, 1].map((side) => width / 2 + side * Math.min(230, width * 0.31));
   const decided = ctx.revealed && !step?.sent;
-  const alone = view.now.attackers.length === 1;
-  marks(svg, "generals", NAMES, (name) => name, (g, name, i) => {
-    const attacks = decided && view.now.attackers.includes(name);
+  const alone = view.attackers.length === 1;
+  marks(parent, "generals", NAMES, (name) => name, (g, name, i) => {
+    const attacks = decided && view.attackers.includes(name);
     const [hue, className] = alone ? ["failed", "fl-wrong"] : ["ok", "fl-good"];
-    setAttributes(g, { transform: `translate(${round(hills[i])} 0)`, "text-anchor": "middle" });
-    drawShape(mark(g, "g", "person", { transform: "translate(0 52)" }), { shape: "client", hue: attacks && hue }, 36);
-    mark(g, "text", "name", { y: 16, class: "fl-big" }, ctx.say(words.general, { name }));
-    mark(g, "path", "line", { d: `M0 ${VALLEY.top}V${VALLEY.bottom}`, class: "fl-two-life" });
-    mark(g, "text", "decision", { y: VALLEY.bottom + 20, class: `fl-big ${attacks ? className : "fl-soft"}` }, decided ? words[attacks ? "attacks" : "stays"] : "?");
-    mark(g, "text", "alone", { y: VALLEY.bottom + 38, class: "fl-big fl-wrong" }, attacks && alone ? words.alone : "");
+    const idle = view.natural ? words.waits : words.stays;
+    const decision = attacks ? words.attacks : idle;
+    setAttributes(g, { transform: `translate(${round(hills[i])} 0)` });
+    drawShape(mark(g, "g", "person", { transform: "translate(0 56)" }), { shape: "client", hue: attacks ? hue : 1 }, 34);
+    mark(g, "text", "name", { y: 23, class: "fl-big" }, ctx.say(words.general, { name }));
+    mark(g, "path", "line", { d: `M0 ${VALLEY.top}V${bottom}`, class: "fl-two-life" });
+    mark(g, "text", "decision", { y: bottom + 18, class: `fl-big ${attacks ? className : "fl-soft"}` }, decided ? decision : "?");
+    mark(g, "text", "alone", { y: bottom + 36, class: "fl-big fl-wrong" }, attacks && alone ? words.alone : "");
   });
   const numbers = Array.from({ length: step?.sent ?? view.last }, (_unused, i) => i + 1);
-  marks(svg, "messages", numbers, (n) => n, (g, n) => drawMessage(g, n, { view, ctx, hills, pitch: (VALLEY.bottom - VALLEY.top) / view.last }));
+  marks(parent, "messages", numbers, (n) => n, (g, n) => drawMessage(g, n, { view, ctx, hills, pitch: (bottom - VALLEY.top) / view.last }));
 }
 
 function drawMessage(g, n, { view, ctx, hills, pitch }) {
@@ -112,7 +129,7 @@ function drawEnds(view, ctx) {
 export const picture = {
   actions,
   views: {
-    run: { height: VALLEY.height, draw: drawValley },
+    run: { height: (_width, _view, ctx) => (ctx.narrow ? VALLEY.narrowHeight : VALLEY.height), draw: drawValley },
     ends: { height: (_width, view) => belowTop(view) + 78, draw: drawEnds },
   },
 
