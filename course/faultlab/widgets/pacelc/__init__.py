@@ -309,9 +309,7 @@ def _request(design: Design, conditions: Conditions, kind: str) -> Step:
     leaders = [leader_of(one, design, conditions.cut) for one in REGIONS if design.route != OWN]
     label = what[kind] if way else f"✗ {what[kind]}"
     bar = {"label": f"{name}: {what[kind]}", "ms": ms, "latency": _("{ms} ms", **facts) if ms else _("rejected")}
-    bar["stale"] = (
-        _("stale reads: {share}", share=percent(told["stale"])) if kind == READ or design.route == OWN else ""
-    )
+    bar["stale"] = _("stale reads: {share}", share=percent(told["stale"]))
     return step(text, region=region, hops=hops, leaders=leaders, result=label) | bar
 
 
