@@ -35,20 +35,15 @@ def test_the_logs_and_the_promises_follow_the_cursor(stage):
     assert middle["terms"] == ["1 2", "1 2", "1 2", "1", "1 3"]
     assert middle["sure"] == [2, 2, 2, 1, 1]
     assert seek(panel, 3.2)["terms"][1:] == ["1 3"] * 4
-    show_view(panel, "run")
-    seek(panel, 2.05)
-    assert panel.locator("text.fl-good").count() == 1 and panel.locator("text.fl-wrong").count() == 0
-    seek(panel, 3.2)
-    assert panel.locator("text.fl-wrong").text_content().startswith("⚠ ")
-    show_view(panel, "promises")
-    broken = panel.locator(".fl-raft-promise[data-broken=true]")
-    names = {one.get_attribute("data-promise") for one in broken.all()}
+    show_view(panel, "findings")
+    broken = panel.locator(".fl-pl-finding:has(.fl-pl-violated)")
+    names = {one.get_attribute("data-finding") for one in broken.all()}
     assert names == {"Leader Completeness", "State Machine Safety", "Durability"}
-    assert "index 2" in panel.locator(".fl-raft-broken").inner_text()
-    panel.locator('[data-promise="Leader Completeness"]').click()
+    completeness = panel.locator('[data-finding="Leader Completeness"]')
+    completeness.click()
     assert evaluate(panel, SHOWN)["pos"] == pytest.approx(2.92)
-    violation = panel.locator(".fl-raft-broken").inner_text()
-    assert violation.startswith("Leader Completeness violated at 2.920 s: ")
+    violation = completeness.inner_text()
+    assert "every new leader has all committed entries" in violation and "index 2" in violation
     assert "but E, the leader in term 5" in violation
     assert not stage.complaints
 

@@ -7,8 +7,7 @@
 
 1. The situations are those of `models/raft_stages.py`: their faults are shown as if added by hand, so every one of them
    can be taken away, and others added. A write can be asked of any node at the cursor.
-2. The promises of Figure 3 (`models/raft_properties.py`) are judged on the whole run, and each is shown as it stands at
-   the cursor: from the event at which it is broken on, with the reason.
+2. The promises of Figure 3 (`models/raft_properties.py`) are judged on the whole run.
 3. The cluster view and its captions come from the trace (`_story.py`), so they also describe a class of yours.
 4. One rule can be left out (`FLAWS`), so that one sees what it is for: the same schedule then breaks a promise.
 
@@ -691,8 +690,8 @@ class RaftPanel(PlayerPanel):
             "question": next(one["question"] for one in shown if one["name"] == self.first),
             "controls": self._controls(),
             "presets": shown,
-            "views": {"promises": _("Safety")},
-            "tabs": ["cluster", "run", "messages", "promises", "fields", "schedule", "words"],
+            "views": {"findings": _("Safety")},
+            "tabs": ["cluster", "run", "messages", "findings", "fields", "schedule", "words"],
             "reading": _("Each circle is a server. If its timer runs out, it starts an election for a new term."),
             "words": raft_words(),
             "parts": {"elections": self._elections()},
@@ -916,10 +915,6 @@ def raft_words() -> dict[str, Json]:
         "voted": _("voted for {name}"),
         "crashed": _("crashed"),
         "paused": _("paused"),
-        "safety": _("Safety properties at the current time"),
-        "from": _("(violated at {t} s)"),
-        "broken": _("{promise} violated at {t} s: {why}"),
-        "all_kept": _("No safety violations so far."),
         "ask": _("Write x = {value}"),
         "asks_max": ASKS_MAX,
         "asked": _("{t} s: write x = {value} to {node}"),
@@ -932,7 +927,6 @@ def election_words() -> dict[str, Json]:
     """The same for those who have not heard of logs yet."""
     words = raft_words()
     return words | {
-        "all_kept": _("So far, no term has had two leaders."),
         "row": _("{node}: {role}, term {term}"),
         "roles": words["roles"] | {PRE_CANDIDATE: _("polling")},
         "told": words["told"] | {"has": _("an acknowledgment")},

@@ -5,7 +5,6 @@ import { addAtCursor } from "../kit/player/faults.js";
 import { playerPicture } from "../kit/player/player.js";
 import { textWidth } from "../kit/player/space.js";
 import { chosenNode, hueOf, rebuildLogs } from "./nodes.js";
-import { makePromises } from "./promises.js";
 import { makeRun } from "./run.js";
 
 const VALUE_FIRST = 100;  // as in Python: what is written by hand counts on from here
@@ -54,17 +53,13 @@ const planned = (ctx) => ctx.params.asks.map(({ at_s, node }, i) => ({
 export function picture() {
   const player = playerPicture({
     first: { run: makeRun() },
-    more: { promises: makePromises() },
     after: writes,
     planned,
     receive(view, spec) {
       // How far the run may be played before the prediction depends on the scenario.
       spec.player.hide_after_s = view.hide_after_s;
       view.trace.look = messageLook(view.trace, spec.words);
-      for (const f of view.trace.findings) {
-        f.id ??= f.name;
-        [f.name, f.means] = spec.words.promises[f.id] ?? [f.id];
-      }
+      for (const finding of view.trace.findings) [finding.title, finding.means] = spec.words.promises[finding.name] ?? [finding.name];
       return view;
     },
     prepare(view, { player }) {
@@ -73,6 +68,5 @@ export function picture() {
       };
     },
   });
-  delete player.views.findings;  // the promises say more
   return { ...player, left: 110, right: (_width, ctx) => (ctx.narrow ? 8 : 16) };
 }

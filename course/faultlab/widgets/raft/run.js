@@ -1,23 +1,15 @@
 // The timeline: who leads when, what is written, and which nodes it reaches.
 
-import { clipped, fill, mark, marks, round, setAttributes, widthOf } from "../kit/drawing.js";
-import { makeRows, showEvents } from "../kit/player/rows.js";
+import { fill, mark, marks, round, setAttributes, widthOf } from "../kit/drawing.js";
+import { makeRows } from "../kit/player/rows.js";
 import { rolesOf } from "../kit/player/trace.js";
 import { hueOf, nodeNow, roleWord } from "./nodes.js";
-import { brokenNow } from "./promises.js";
 
 const ROW_PX = 120;
 const WRITTEN = { high: 20, margin: 8 };
 
 export const makeRun = () => makeRows({
-  head: (ctx) => (ctx.narrow ? 116 : 56),
-  above(g, player, width) {
-    const { words, narrow } = player.ctx;
-    const broken = brokenNow(player);
-    const text = `${broken ? "⚠" : "✓"} ${broken?.text ?? words.all_kept}`;
-    clipped(g, "promises", text, { x: 0, y: 12, width, count: narrow ? 3 : 1, className: `fl-strong ${broken ? "fl-wrong" : "fl-good"}` });
-    showEvents(g, player, { y: narrow ? 61 : 29, width });
-  },
+  head: 8,
   side(player, who) {
     const node = nodeNow(player, who);
     const voted = node.voted && node.voted !== player.trace.nodes[who] ? player.ctx.say(player.ctx.words.voted, { name: node.voted }) : "";

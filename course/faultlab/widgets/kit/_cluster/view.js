@@ -6,7 +6,7 @@
 //              `shape` is "server" (the default), "database", or "client". `text` goes inside it, and `title` and `note` beside it.
 //              `timer` is the share of time left. Nodes form a ring, unless they have a `place`, [x, y] from 0 to 1, or stand `near` another.
 //   links      [{ from, to, cut, press }], where `press` is { label, act }
-//   messages   [{ from, to, share, text, hue, lost, faint }], where `share` is how far it has traveled. At 1, it's a plain arrow.
+//   messages   [{ from, to, share, text, hue, lost }], where `share` is how far it has traveled. At 1, it's a plain arrow.
 //   table      optional: { title, legend, rows: [{ name, entries: [{ text, note, hue, open, gone }], text }] }. An `open` entry is dashed.
 //   barrier    optional: what to call a cut link, if not a partition
 //   clock, hint, timer   optional: a line above, a line below, and what the rings around the nodes measure
@@ -86,8 +86,8 @@ function route(message, nodes, links, radius) {
   return { ...message, start, end, head: between(start, end, clamp(message.share, 0, 1)), angle: Math.atan2(b.y - a.y, b.x - a.x) * 180 / Math.PI };
 }
 
-export function drawMessage(g, { start, head, angle, share, lost, faint, hue }) {
-  setAttributes(g, { class: `fl-flight ${hueClass(hue)}`, "data-lost": Boolean(lost && share >= 1), opacity: faint ? 0.3 : null });
+export function drawMessage(g, { start, head, angle, share, lost, hue }) {
+  setAttributes(g, { class: `fl-flight ${hueClass(hue)}`, "data-lost": Boolean(lost && share >= 1) });
   mark(g, "path", "trail", { d: line([[start.x, start.y], [head.x, head.y]]), pathLength: 1, class: "fl-flight-trail" });
   let d = "M9 0L-1 -6.2A7 7 0 1 0 -1 6.2z";
   if (share >= 1) d = lost ? SHAPES.cross(0, 0, 4.5) : "M-10 -5.5L2 0L-10 5.5z";

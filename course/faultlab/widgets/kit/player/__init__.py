@@ -219,7 +219,6 @@ def player_words() -> dict[str, str]:
         "partition": _("partition"),
         "before_all": _("Before the first event"),
         "event_of": _("event {i} of {n}"),
-        "next": _("Next:"),
         "step_unit": _("step"),
         "time_unit": _("s"),
         "mode": _("Time axis"),

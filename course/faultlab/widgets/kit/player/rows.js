@@ -1,5 +1,5 @@
 // A run with a row for each node and time to the right: who is down, who is cut off, which messages passed, and in the lanes what
-// the topic is about. Left of a lane stands what the node is at the cursor, right of it what it holds then.
+// the topic is about. Left of a lane stands what the node is at the cursor.
 //
 //   makeRows({
 //     above(g, player, width)                 what is drawn above the rows, at the cursor: `head` px high, or `head(ctx)`
@@ -7,8 +7,6 @@
 //     side(player, who)                       { title, lines }: beside the node's sign
 //     told(player, who)                       the row as a sentence, for whoever does not see it
 //     lane(g, player, who, place)             drawn once for a trace: { x, top, middle, bottom }
-//     now(g, player, who, place)              drawn at each step: also { left, width, level }, the room right of the lane and its center line
-//     shelf(ctx)                              optional: in a narrow panel, that room moves to a table below the rows: { head, row } in px
 //     messages(player)                        those that are drawn between the rows
 //     over(svg, player, places)               what lies over all rows, such as handles
 //     order(trace)                            optional: the places of the nodes from top to bottom
@@ -17,41 +15,38 @@
 //     namesCuts                               optional: false where the topic itself writes who is cut off from whom
 //   })
 
-import { clipped, fitting, hatch, line, mark, marks, round, setAttributes, SHAPES, widthOf } from "../drawing.js";
+import { fitting, hatch, line, mark, marks, round, setAttributes, SHAPES, widthOf } from "../drawing.js";
 import { nodeSign } from "./space.js";
 import { groupsOf, roleAt, statusAt } from "./trace.js";
 
-const ROWS = { height: 422, above: 66, row: 72, gap: 14 };
+const ROWS = { height: 422, above: 66, row: 72 };
 const STRIP_PX = 22;
 
 export function makeRows({
-  head = ROWS.above, above = () => {}, across = () => {}, side, told, lane = () => {}, now = () => {}, messages = () => [], over = () => {},
-  order = (trace) => trace.nodes.map((_, i) => i), namesCuts = true, row: highest = ROWS.row, narrowRow = 64, shelf = () => null,
+  head = ROWS.above, above = () => {}, across = () => {}, side, told, lane = () => {}, messages = () => [], over = () => {},
+  order = (trace) => trace.nodes.map((_, i) => i), namesCuts = true, row: highest = ROWS.row, narrowRow = 64,
 }) {
   let drawn = "";
   function layoutOf(ctx) {
     const count = ctx.player.trace?.nodes.length ?? 1;
     const top = typeof head === "function" ? head(ctx) : head;
-    const table = ctx.narrow ? shelf(ctx) : null;
     const high = ctx.narrow ? narrowRow : Math.min(highest, (ROWS.height - top) / count);
     const end = ctx.narrow ? top + high * count : ROWS.height;
-    return { high, table, end, first: end - high * count, height: end + (table ? table.head + table.row * count : 0) };
+    return { high, end, first: end - high * count };
   }
   const places = (ctx) => {
-    const { high, table, first, end } = layoutOf(ctx);
+    const { high, first } = layoutOf(ctx);
     const { x } = ctx;
-    const left = table ? 32 : x.range[1] + ROWS.gap;
     const found = [];
     order(ctx.player.trace).forEach((who, row) => {
       const top = first + row * high;
       const middle = top + high / 2;
-      const level = table ? end + table.head + (row + 0.5) * table.row : middle;
-      found[who] = { x, top, middle, bottom: top + high, high, left, width: ctx.width - left, level };
+      found[who] = { x, top, middle, bottom: top + high, high };
     });
     return found;
   };
   return {
-    height: (_width, _view, ctx) => layoutOf(ctx).height,
+    height: (_width, _view, ctx) => layoutOf(ctx).end,
     cursor: (_view, ctx) => [Math.min(...places(ctx).map((place) => place.top)), layoutOf(ctx).end],
     draw(_view, ctx) {
       const { player, svg } = ctx;
@@ -85,21 +80,18 @@ export function makeRows({
         showSide(g, player, who, at[who], side(player, who));
         setAttributes(g, { class: `fl-rows-node fl-rows-${statusAt(player.trace, who, player.index)}` });
         g.onclick = () => player.selectNode(who);
-        now(mark(g, "g", "topic"), player, who, at[who]);
-        // An image would hide the buttons inside it from screen readers.
-        if (!player.runner?.playing) setAttributes(g, { role: g.querySelector(".fl-press") ? "group" : "img", "aria-label": told(player, who) });
+        if (!player.runner?.playing) setAttributes(g, { role: "img", "aria-label": told(player, who) });
         mark(mark(mark(mark(svg, "g", "rows"), "g", "grounds"), "g", String(who)), "rect", "ground", { class: `fl-rows-ground${player.target === String(who) ? " fl-rows-chosen" : ""}` });
       });
     },
   };
 }
 
-function showSide(g, player, who, { x, middle, level }, { title, lines }) {
+function showSide(g, player, who, { x, middle }, { title, lines }) {
   const { trace, ctx, index, state, roleField } = player;
   const room = x.range[0] - 36;
   nodeSign(g, ctx, { x: 13, y: middle, r: 11, status: statusAt(trace, who, index), role: roleAt(trace, state, who, roleField) });
   mark(g, "text", "name", { x: 13, y: round(middle + 4), "text-anchor": "middle", class: "fl-strong fl-halo" }, trace.nodes[who].slice(0, 2));
-  mark(g, "text", "shelf", { x: 13, y: round(level + 4), "text-anchor": "middle", class: "fl-strong" }, level === middle ? "" : trace.nodes[who].slice(0, 2));
   const texts = [title, ...lines];
   marks(g, "lines", texts, (_, i) => i, (line_, text, i) => mark(line_, "text", "text", {
     x: 32, y: round(middle + 4 + (i - (texts.length - 1) / 2) * 15), class: i ? "fl-soft" : "fl-strong",
@@ -167,14 +159,4 @@ function drawMessages(run, player, at, ctx, shown) {
   mark(run, "path", "messages", { d: d.lines, class: "fl-rows-message" });
   mark(run, "path", "ends", { d: d.ends, class: "fl-rows-end" });
   mark(run, "path", "lost", { d: d.lost, class: "fl-pl-cross" });
-}
-
-// The last event and the next one, as far as they may be known. Each takes a line of 16 px, or two in a narrow panel.
-export function showEvents(g, player, { y, width }) {
-  const { ctx, index } = player;
-  const told = (i) => `${player.clock(Math.max(0, i))}  ${player.sentence(i, "told")}`;
-  const next = index < player.lastIndex() ? `${ctx.spec.player.words.next} ${told(index + 1)}` : "";
-  const count = ctx.narrow ? 2 : 1;
-  clipped(g, "last", told(index), { x: 0, y, width, count, className: "fl-strong" });
-  clipped(g, "next", next, { x: 0, y: y + 16 * count, width, count, className: "fl-soft" });
 }

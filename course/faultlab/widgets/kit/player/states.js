@@ -134,7 +134,7 @@ function makeFindingsList(player) {
     list.replaceChildren(...player.trace.findings.map((f) => {
       const sign = html("span", { class: `fl-pl-sign fl-pl-${f.status}`, "aria-hidden": "true" }, FINDING_SIGNS[f.status]);
       const go = button(sign, () => player.seek(f.event), { class: "fl-pl-finding", "data-finding": f.name });
-      go.append(html("span", {}, html("strong", {}, f.title ?? f.name), ` – ${wordsOf(f, player.words)}`));
+      go.append(html("span", {}, html("strong", {}, f.title ?? f.name), f.means ? ` (${f.means})` : "", ` – ${wordsOf(f, player.words)}`));
       go.disabled = f.event < 0;
       return html("li", {}, go);
     }));
