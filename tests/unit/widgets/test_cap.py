@@ -442,7 +442,7 @@ def test_the_steps_end_with_the_write_that_is_lost():
 
 
 def test_an_isolated_writer_can_confirm_only_its_own_copy():
-    assert cap_panel(preset="begun").view["callout"] == "Confirmed copies: 1 of 3 needed"
+    assert cap_panel(preset="begun").view["callout"] == "Needs 3 confirmations, has 1"
 
 
 @pytest.mark.parametrize(

@@ -40,3 +40,9 @@ def test_the_last_stack_callouts_say_which_system_recovers():
 def test_the_calls_that_reach_the_service_are_counted(threshold, expected):
     view = widgets.breaker_panel(threshold=threshold, recovery_s=5).view
     assert expected in view["answers"]["reach"].values()
+
+
+@pytest.mark.parametrize(("name", "expected"), [("stack", "After the fault"), ("timeouts", "gets an error")])
+def test_the_key_step_is_the_one_that_decides_the_outcome(name, expected):
+    [key] = [step for step in getattr(widgets, f"{name}_panel")().view["guide"] if step["key"]]
+    assert expected in key["text"]

@@ -322,7 +322,7 @@ def _presets() -> list[dict[str, Any]]:
     )  # fmt: skip
     return [
         preset("source", _("Partial jitter"),
-               _("With little jitter, retries come in bursts with idle gaps. Full jitter fills the gaps."),
+               _("Full jitter fills the gaps between bursts of retries and roughly halves the average delay."),
                _who_is_sooner()),
         preset("in-step", _("No jitter"),
                _("Without jitter, clients that fail together retry together, so they collide again after every delay."),
@@ -403,7 +403,7 @@ def _guide(a: backoff.Contention, b: backoff.Contention, end_s: float) -> list[S
     gaps = [_longest_gap(result, end_s) for result in (a, b)]
     a_ms, b_ms = (number(1000 * (to_s - from_s)) for from_s, to_s in gaps)
     waits = _("After each conflict, a client waits. Jitter picks a random delay from the shaded range.")
-    idle = _("While clients wait to retry, the server sits idle: here for {a} ms in group A and {b} ms in group B.")
+    idle = _("Until 75% of clients finish, the server's longest idle gap is {a} ms in group A and {b} ms in group B.")
     done = _("After {t} s, the number of finished clients is {a} in group A and {b} in group B.")
     if max(a.finish_s, b.finish_s) <= end_s:
         done = _("The clients keep retrying until every write has gone through.")

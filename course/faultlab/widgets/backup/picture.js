@@ -25,18 +25,16 @@ function pressable(g, i, label, act, pressed) {
   makePressable(g, "fl-press", label, act, { pressed, tabindex: i ? -1 : 0, keys: { ArrowLeft: go(-1), ArrowRight: go(1) } });
 }
 
-function drawCopy(g, copy, i, { row, x, tallest, base, ctx }) {
+function drawCopy(g, copy, i, { row, x, base, ctx }) {
   const { words, say } = ctx;
-  const tall = ctx.narrow ? 28 : 36;
+  const height = ctx.narrow ? 28 : 36;
   const hours = copy.gb / ctx.params.speed;
-  const wide = Math.max(ctx.narrow ? 8 : 18, x(Math.min(hours, DAY_H - 1)) - x(0));
+  const wide = Math.max(3, x(Math.min(hours, DAY_H - 1)) - x(0));
   const left = round(x(copy.at));
-  const height = Math.max(14, round((tall * copy.gb) / tallest));
   const gb = ctx.number(copy.gb, copy.gb < 10 ? 1 : 0);
-  mark(g, "rect", "target", { x: left - 8, y: base - tall - 14, width: wide + 16, height: tall + 16, class: "fl-target" });
-  mark(g, "rect", "bar", { x: left, y: base - height, width: wide, height, rx: 4, class: `fl-backup-bar fl-backup-${ctx.revealed && row.chain.includes(copy.at) ? "lit" : copy.state}` });
+  mark(g, "rect", "target", { x: left - 11, y: base - height - 14, width: wide + 22, height: height + 16, class: "fl-target" });
+  mark(g, "rect", "bar", { x: left, y: base - height, width: wide, height, rx: 2, class: `fl-backup-bar fl-backup-${ctx.revealed && row.chain.includes(copy.at) ? "lit" : copy.state}` });
   const damaged = copy.state === "damaged";
-  const above = damaged ? Math.max(height, 20) : height;
   const unfinished = ctx.revealed && copy.state === "unfinished";
   let label = ctx.narrow && (!ctx.simple || ctx.params.damage.length) ? "" : say(words.gb, { n: gb });
   if (damaged || unfinished) label = words.short[copy.state];
@@ -44,9 +42,9 @@ function drawCopy(g, copy, i, { row, x, tallest, base, ctx }) {
   const half = widthOf(label) / 2;
   const limit = copy.at > ctx.view.at_h ? ctx.width : x(ctx.view.at_h) - 4;
   const center = unfinished ? Math.min(limit + 8 + half, ctx.width - half) : clamp(left + wide / 2, half, limit - half);
-  mark(g, "text", "gb", { x: center, y: base - above - 5, "text-anchor": "middle", class: damaged || unfinished ? "fl-halo fl-wrong" : "fl-halo" }, label);
+  mark(g, "text", "gb", { x: center, y: base - height - 5, "text-anchor": "middle", class: damaged || unfinished ? "fl-halo fl-wrong" : "fl-halo" }, label);
   mark(g, "text", "hours", { x: left + wide + 6, y: base - 10, class: "fl-node-title fl-wrong" }, unfinished && !ctx.narrow && left + wide + 130 < ctx.width ? say(words.takes, { n: ctx.number(hours, 1) }) : "");
-  mark(g, "path", "cross", { d: damaged ? SHAPES.cross(left + wide / 2, base - Math.max(10, height / 2), 7) : "", class: "fl-backup-cross" });
+  mark(g, "path", "cross", { d: damaged ? SHAPES.cross(left + wide / 2, base - height / 2, 7) : "", class: "fl-backup-cross" });
   const name = say(words.copy, { title: words.titles[row.kind], day: words.days[copy.at / DAY_H], gb });
   mark(g, "title", "title", {}, `${name}: ${words[copy.state]}`);
   pressable(g, i, `${name}: ${words[copy.state]}`, () => flip(ctx, row.kind, copy.at), damaged);
@@ -78,7 +76,7 @@ function drawStrip(g, row, { x, y, at, ctx }) {
   mark(g, "text", "replay", { x: restored + 4, y: y + 13 }, restored + widthOf(words.replayed) + 8 < (left < restored ? reached : Math.min(left, reached)) ? words.replayed : "");
 }
 
-function drawRow(g, whole, i, { x, tallest, at, ctx }) {
+function drawRow(g, whole, i, { x, at, ctx }) {
   const { words, say, step, narrow } = ctx;
   const pending = step && !step.final && i > step.row;
   const row = pending ? { ...whole, chain: [], found: [], planned: false } : whole;
@@ -94,7 +92,7 @@ function drawRow(g, whole, i, { x, tallest, at, ctx }) {
   mark(g, "line", "base", { x1: 0, x2: ctx.width, y1: base, y2: base, class: "fl-tick" });
   drawLinks(mark(g, "g", "arcs", { class: "fl-answer" }), row, { x, base });
   const copies = row.copies.filter((copy) => !ctx.simple || (copy.state !== "later" && (ctx.revealed || copy.at + DAY_H / 2 < at)));
-  marks(g, "copies", copies, (copy) => copy.at, (one, copy, n) => drawCopy(one, copy, n, { row, x, tallest, base, ctx }));
+  marks(g, "copies", copies, (copy) => copy.at, (one, copy, n) => drawCopy(one, copy, n, { row, x, base, ctx }));
   marks(g, "strip", row.planned && ctx.revealed && !aboutSpeed ? [row] : [], () => "strip", (strip) => drawStrip(strip, row, { x, y: top + ROWS.strip, at, ctx }));
 }
 
@@ -132,10 +130,9 @@ export const picture = {
     const days = ctx.words.days.slice(0, early ? 6 : 7);
     const x = scale(0, early ? 5.5 * DAY_H : WEEK_H, 16, ctx.width);
     const bottom = logTop(ctx);
-    const tallest = Math.max(...view.rows.flatMap((row) => row.copies.map((copy) => copy.gb)));
     axisX(ctx.svg, "days", x, { y: bottom + 20, values: days.map((_day, i) => i * DAY_H), format: (h) => days[h / DAY_H] });
     mark(ctx.svg, "g", "under");  // the line of the moment: names and numbers stand above it
-    marks(ctx.svg, "rows", view.rows, (row) => row.kind, (g, row, i) => drawRow(g, row, i, { x, tallest, at: view.at_h, ctx }));
+    marks(ctx.svg, "rows", view.rows, (row) => row.kind, (g, row, i) => drawRow(g, row, i, { x, at: view.at_h, ctx }));
     drawLog(view, { x, ctx });
     drawMoment(ctx, x);
   },

@@ -380,7 +380,7 @@ class BreakerPanel(Panel):
             "outage": _("Outage"),
             "outage_start": _("Outage start"),
             "outage_end": _("Outage end"),
-            "in_window": _("Failures in the last {seconds} s: {n} of {threshold}"),
+            "in_window": _("Failure count: {n} of {threshold}"),
             "in_a_row": _("Consecutive failures: {n} of {threshold}"),
             "share": _("Failure rate: {share}% ({n} of {calls})"),
             "nothing": _("All calls go to the service"),
@@ -544,6 +544,8 @@ def _guide(lanes: Sequence[Mapping[str, Any]], other: str) -> list[Step]:
     if len(steps) > 2 and steps[0]["at"] == steps[1]["at"] and other != "mine":
         text = _("At {t} s, both breakers have counted too many failures, so they open.")
         steps[:2] = [steps[0] | {"text": text.format(t=text_number(steps[0]["at"], 1))}]
+        if recovery := next((one for one in steps if one["spot"] == model.CLOSED), None):
+            steps[0]["key"], recovery["key"] = False, True
     if other != "mine" and len(steps) < 5:
         text = _("The breaker starts out closed: it lets calls through and counts the failures.")
         steps.insert(0, step(text, 0.9 * min(steps[0]["at"], 20), spot=model.CLOSED))

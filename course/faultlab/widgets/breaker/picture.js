@@ -6,7 +6,7 @@ import { arrowHead, clamp, cover, draggableStretch, hideWordsFrom, mark, marks, 
 const Y = { wire: 26, names: 62, states: 136, service: 216 };
 const SWITCH_PX = 26;
 const TRAVEL_S = 4;  // from the client to the breaker, exaggerated so that the eye can follow a call
-const STATES = { CLOSED: { column: -1, hue: "ok", angle: 0 }, OPEN: { column: 0, hue: "failed", angle: -26 }, HALF_OPEN: { column: 1, hue: 0, angle: -9 } };
+const STATES = { CLOSED: { column: -1, hue: "ok", angle: 0 }, OPEN: { column: 0, hue: "failed", angle: -26 }, HALF_OPEN: { column: 1, hue: 0, angle: 0 } };
 const MARK_OF = { s: ["ok", "dot"], f: ["failed", "cross"], c: ["client", "triangle"], r: ["rejected", "box"] };
 
 const centered = (g, key, text, x, y, look) => mark(g, "text", key, { x: round(x), y, "text-anchor": "middle", class: look }, text);
@@ -49,11 +49,9 @@ function standing(view, ctx, lane, time) {
   }
   if (state === "HALF_OPEN") return words.probing;
   if (rule.kind === "row") return ctx.say(words.in_a_row, { n: counted.split("s").at(-1).length, threshold: rule.threshold });
-  if (rule.kind === "rate") {
-    const calls = counted.length;
-    return ctx.say(words.share, { n: failures, calls, share: calls ? Math.round((failures / calls) * 100) : 0 });
-  }
-  return ctx.say(words.in_window, { n: failures, threshold: rule.threshold, seconds: rule.window_s });
+  const calls = counted.length;
+  if (rule.kind === "rate") return ctx.say(words.share, { n: failures, calls, share: calls ? Math.round((failures / calls) * 100) : 0 });
+  return ctx.say(words.in_window, { n: failures, threshold: rule.threshold });
 }
 
 function drawCalls(g, letters, size, placeOf) {
@@ -78,6 +76,7 @@ function showCircuit(view, ctx, lane, time) {
   const size = clamp(reach / TRAVEL_S / ctx.params.rate / 3, 2, 6);
   const places = view.calls.map((at) => (time - at) / TRAVEL_S * reach - SWITCH_PX);
   const coming = places.filter((x) => x > 20 - reach && x < -SWITCH_PX);
+  if (segmentAt(lane, time)[2] === "HALF_OPEN") coming.push(2 * SWITCH_PX);
   mark(g, "path", "coming", { d: shapes("dot", coming.map((x) => [x, Y.wire]), size), class: "fl-breaker-call" });
   drawCalls(g, lane.outcomes, size, (i) => {
     if (time < view.calls[i] + view.latency_s - 1e-9 || places[i] > reach - 3 * SWITCH_PX) return null;
@@ -207,7 +206,7 @@ const viewOf = (laneOf) => ({
   draw: drawOutage,
 
   tick(view, ctx) {
-    const time = ctx.revealed ? ctx.time : 0;
+    const time = ctx.revealed ? ctx.time : Math.min(TRAVEL_S, view.outage[0], ...view.lanes.map((lane) => (lane.ribbon[0]?.[1] ?? 0) / 2));
     showCircuit(view, ctx, laneOf(view, ctx), time);
     showMachine(view, ctx, laneOf(view, ctx), time);
     marks(ctx.svg, "lanes", lanesOf(view, ctx), (lane) => lane.name, (g, lane, i) => showLane(g, view, ctx, lane, laneTop(ctx, i)));

@@ -301,10 +301,10 @@ STORIES: dict[str, Story] = {
         N_("CP: interrupted write"),
         N_("A can't report a failure either, because the other nodes may already have x = 2."),
         N_(
-            "A write needs a majority of nodes. A has just sent x = 2 to the others when a partition isolates it. "
-            "How does A respond to the client while the partition lasts?"
+            "Writes need a majority. Node A has just sent x = 2 to the others when a partition isolates it. How "
+            "does it respond to the client while the partition lasts?"
         ),
-        {ANSWERED: N_("It reports success"), REFUSED: N_("It returns an error"), OPEN: N_("It doesn't respond")},
+        {ANSWERED: N_("It reports success"), REFUSED: N_("It says the write failed"), OPEN: N_("It doesn't respond")},
         {"latency_ms": SLOW_MS},
     ),
     "naive": Story(
@@ -368,9 +368,9 @@ COASTS: dict[str, Story] = {
         BACK_S - 0.1,
         _what_became_of_both,
         N_("Writes on both coasts"),
-        N_("Neither write saw the other, so the tie goes to the node whose name sorts last: E."),
+        N_("Accepting writes on both sides cost an acknowledged write."),
         N_(
-            "During a partition, node B on the West Coast acknowledges x = 2, and node E on the East Coast "
+            "Each node stores one value of x. During a partition, node B acknowledges x = 2, and node E "
             "acknowledges x = 3. What happens to the two writes when the link comes back?"
         ),
         {"both": N_("Both writes are kept"), "one": N_("One write is lost"), "apart": N_("Each coast keeps its own")},

@@ -67,7 +67,7 @@ def _callout(account: Account, moments: list[Moment]) -> str:
     blocked = {number for one in moments if one.kind == "blocked" for number in one.messages}
     heard = total - len({sent.node for sent in account.trace.of("send") if sent.number in blocked})
     needed = total // 2 + 1
-    return _("Confirmed copies: {n} of {needed} needed", n=heard, needed=needed) if heard < needed else ""
+    return _("Needs {needed} confirmations, has {n}", n=heard, needed=needed) if heard < needed else ""
 
 
 def _request(account: Account, index: int, starts: list[int]) -> Iterator[Moment]:

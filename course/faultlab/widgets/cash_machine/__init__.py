@@ -139,7 +139,7 @@ def name_of(machine: str) -> str:
 
 
 def how_deep() -> Json:
-    sums = [grouped(n) for n in (2_000, 3_000, 6_000)]
+    sums = [grouped(n) for n in (2_000, 2_001, 6_000)]
     return question(
         _("Customers keep withdrawing from an account that holds {opening}. Three of four ATMs go offline, each "
           "with a stand-in limit of {limit}. How large is the overdraft?", opening=grouped(10_000), limit=sums[0]),

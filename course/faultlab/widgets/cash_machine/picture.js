@@ -151,7 +151,7 @@ function sceneOf(view, ctx) {
   });
   const links = machines.slice(0, isOffline(view, ctx) ? 1 : undefined).map(({ name }) => ({ from: name, to: "bank" }));
   const messages = ctx.step?.reports ? machines.slice(1).map(({ name }) => ({ from: name, to: "bank", share: ctx.time - view.dead[1], text: words.report, hue: "failed" })) : [];
-  if (ctx.revealed) messages.push({ from: "bank", to: view.machines[0], share: 1, text: ctx.narrow ? "" : words.approves, hue: 1 });
+  if (ctx.revealed && known > 0 && !ctx.step?.reports) messages.push({ from: "bank", to: view.machines[0], share: 1, text: ctx.narrow ? "" : words.approves, hue: 1 });
   return { nodes: [bank, ...machines], links, messages: messages.filter(({ share }) => share > 0) };
 }
 

@@ -166,9 +166,9 @@ class ConvergencePanel(Panel):
     @staticmethod
     def _when() -> Json:
         options = [
-            ("soon", _("Within 1 s")),
-            ("later", _("After 1–4 s")),
-            ("late", _("After more than 4 s")),
+            ("soon", _("Within 3 s")),
+            ("later", _("After 3–6 s")),
+            ("late", _("After more than 6 s")),
             ("never", _("They don't converge")),
         ]
         return question(
@@ -406,7 +406,7 @@ def _said(shown: str) -> str:
 @_accepts_run
 def answers(seen: Seen, others: Mapping[str, Any], quicker: Mapping[str, Any]) -> Json:
     took, at_s = seen.took_s, seen.converged_s
-    when = "never" if took is None else "soon" if took <= 1 else "later" if took <= 4 else "late"
+    when = "never" if took is None else "soon" if took <= 3 else "later" if took <= 6 else "late"
     end = seen.run.setup.cut_s[1]
     heal = "never" if at_s is None else "before" if at_s < end else "soon" if at_s <= end + 2 else "late"
     converged = healed = converged_text(seen)

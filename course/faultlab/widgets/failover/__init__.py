@@ -479,7 +479,7 @@ def _words() -> dict[str, Any]:
         "plan": _("Estimate: {n} min"),
         "clients": _("Client migration"),
         "path": _("Critical path"),
-        "useful": _("Total: {before} → {after} min"),
+        "useful": _("Would cut {before} min to {after}"),
         "useless": _("no time saved"),
         "moved_share": "{share}%",
     }

@@ -19,10 +19,10 @@ function layout(view, { narrow, simple, asked }) {
   const owners = narrow || simple ? 0 : OWNERS;
   const stepsHeight = charts.length ? 216 : 316;
   const high = stepsHeight / view.rows.length;
-  // A step that nothing waits for goes right under its prerequisite, where no arrows cross it.
+  // A step that nothing waits for goes next to its prerequisite, where no arrows cross it.
   const anchor = (row) => (view.rows.some(({ waits }) => waits.some(([from]) => view.rows[from] === row)) ? row : view.rows[row.before] ?? row);
   const byStart = view.rows.toSorted((a, b) => a.begin - b.begin || b.end - a.end);
-  const order = owners ? view.rows : byStart.toSorted((a, b) => byStart.indexOf(anchor(a)) - byStart.indexOf(anchor(b)));
+  const order = owners ? view.rows : byStart.toSorted((a, b) => byStart.indexOf(anchor(a)) - byStart.indexOf(anchor(b)) || a.critical - b.critical);
   const chartsTop = TOP + stepsHeight;
   return {
     charts, owners, high, chartsTop, left: owners + NAMES, bottom: chartsTop + charts.length * CHART_HEIGHT,
@@ -44,7 +44,7 @@ function drawStep(g, ctx, { x, yOf, bar, owners }, row, n) {
   const verdicts = judged && !critical ? [`${length} · ✗ ${ctx.words.useless}`, `✗ ${length}`] : [];
   const text = [...verdicts, length, ctx.number(row.end - row.begin, 1)].find((one) => widthOf(one, 600) + 2 < to - from);
   const [before, after] = [0, ctx.view.saved_min[row.step]].map((saved) => ctx.number(ctx.view.whole_min - saved, 1));
-  const gain = ctx.narrow ? `${before} → ${after}` : `✓ ${ctx.say(ctx.words.useful, { before, after })}`;
+  const gain = ctx.narrow ? `✓ −${inMinutes(ctx, ctx.view.saved_min[row.step])}` : `✓ ${ctx.say(ctx.words.useful, { before, after })}`;
   mark(g, "text", "gain", { x: from - 8, y: y + 5, "text-anchor": "end", class: "fl-big fl-good" }, saves && ctx.step.final ? gain : "");
   mark(body, "text", "minutes", { x: round((from + to) / 2), y: y + 4, "text-anchor": "middle", class: "fl-strong" }, text ?? "");
   const named = critical && ctx.simple && ctx.asked() === "shorter" && to + widthOf(ctx.words.path, 600, 15) + 20 < x.range[1];

@@ -130,10 +130,10 @@ class ObjectivesPanel(Panel):
                 ("minute", _("Every minute"))]  # fmt: skip
         most = [(value, _("{n} h", n=value)) for value in ("22", "24", "26")]
         return {
-            "title": _("RPO and RTO: targets vs. actual recovery"),
+            "title": _("Data loss and downtime"),
             "chance": False,
-            "question": question(_("A backup starts every 24 hours and takes 2 hours to complete. What's the "
-                                   "worst-case data loss?"), most,
+            "question": question(_("A backup takes a snapshot every 24 hours and needs 2 hours to save it. What's "
+                                   "the worst-case data loss?"), most,
                                  name="most"),
             "controls": [
                 slider("at", _("Incident"), 50, FIRST_H, LAST_H, STEP_H, drawn=True),

@@ -174,7 +174,7 @@ class PlacesPanel(Panel):
         }
         used = [step(actions[card["kind"]], spot=f"card-{card['i']}") for card in cards if card["fate"] == USED]
         return {
-            "guide": [step(struck, key=True, pending=True), *used],
+            "guide": [step(struck, key=not used, pending=True), *(one | {"key": one is used[0]} for one in used)],
             "lost": list(disaster.lost),
             "happened": _(HAPPENS[disaster.name]),
             "data": {"name": _("Payments DB"), "size": _("{n} GB", n=written(TRANSACTIONS.size_gb))},
@@ -372,8 +372,8 @@ def questions() -> dict[str, dict[str, Any]]:
     return {
         "region": question(
             _(
-                "The primary region goes down. The second has no hot backup, but can load a 500 GB warm one at 15 "
-                "GB/min. How long is the downtime?"
+                "The primary region goes down. The second region has no hot backup, but can load a 500 GB warm one "
+                "at 15 GB/min. How long is the downtime?"
             ),
             downtimes,
             "downtime",
@@ -416,7 +416,6 @@ def _words() -> dict[str, Any]:
         "press": _("{copy}, {place}"),
         "loss": _("Data loss: {t} (RPO {most})"),
         "downtime": _("Downtime: {t} (RTO {most})"),
-        "plain": {"loss": _("Data loss: {span}"), "downtime": _("Downtime: {span}")},
         "price": _("Total cost: {usd}/month"),
     }
 

@@ -38,7 +38,7 @@ function drawCard(g, card, room, ctx) {
   const { x, y, width, name } = room;
   const off = card.fate === "off";
   const known = revealed && !(step?.pending && card.fate === "used");
-  const fate = known || off ? card.fate : "spare";
+  const fate = known || off || card.why === "place" ? card.fate : "spare";
   const press = mark(g, "g", "press", { "data-spot": !step?.final && `card-${card.i}` });
   press.flClass = "fl-boxed";
   const title = words.titles[card.kind];
@@ -69,7 +69,7 @@ function drawCost(g, view, ctx, top) {
   for (const key of ["loss", "downtime"]) {
     const { good, text, most } = view[key];
     const className = `${ctx.narrow ? "fl-strong" : "fl-big"} ${good ? "fl-good" : "fl-wrong"}`;
-    y = paragraph(g, key, `${good ? "✓" : "✗"} ${say((ctx.simple ? words.plain : words)[key], { span: text, t: text, most })}`, { x: 0, y, width, className }) + (ctx.narrow ? 0 : 6);
+    y = paragraph(g, key, `${good ? "✓" : "✗"} ${say(words[key], { t: text, most })}`, { x: 0, y, width, className }) + (ctx.narrow ? 0 : 6);
   }
   const whole = view.steps.reduce((sum, [, hours]) => sum + hours, 0);
   let x = 0;

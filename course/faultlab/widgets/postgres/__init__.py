@@ -189,8 +189,8 @@ def ask_lost(run: Failover) -> dict[str, Any]:
         _("Synchronous replication stalls for {s} s, and then the primary is killed. How many acknowledged payments "
           "are lost?", s=stuck_s)
         if run.synchronous
-        else _("Replication stalls for {s} s, and then the primary is killed. How many acknowledged payments are "
-               "lost?", s=stuck_s)
+        else _("Asynchronous replication stalls for {s} s, and then the primary is killed. How many acknowledged "
+               "payments are lost?", s=stuck_s)
     )  # fmt: skip
     few, some = LOSSES[1][1], LOSSES[2][1]
     options = [

@@ -37,7 +37,7 @@ class RegionsPanel(Panel):
 
     def describe(self) -> Json:
         return {
-            "title": _("Region outage: active-passive vs. active-active"),
+            "title": _("Surviving a region outage"),
             "chance": False,
             "question": later_question(
                 _("Two active regions each run at 60% of capacity and shed any excess load. One goes down. What's "
@@ -199,7 +199,7 @@ def _cured(params: Mapping[str, Any], cure: str) -> Outage:
 
 def _guides(passive: Outage, active: Outage, faster: Outage) -> Json:
     """The steps for each question."""
-    down = step(_("One of the two active regions goes down, so half of all requests fail."), 0)
+    down = step(_("One of the two active regions goes down, so half of all requests fail."), active.back_min)
     load = round(100 * active.reached(LATER_MIN) / active.capacity(LATER_MIN))
     moved = _("As cached DNS records expire, clients move to the other region. Its load reaches {n}%.", n=load)
     later = [down, step(moved, LATER_MIN, key=True)]

@@ -54,7 +54,7 @@ function drawDesign(g, design, i, ctx) {
   mark(answer, "rect", "missed", { ...area, class: "fl-regions-missed" });
   mark(answer, "path", "served", { d: `${line([[start, bottom], ...curve(design.served), [end, bottom]])}z`, class: "fl-regions-answered" });
   mark(answer, "path", "capacity", { d: ctx.simple ? "" : line(curve(design.capacity)), class: "fl-regions-capacity" });
-  label("lost", isSingle(ctx) ? `✗ ${words.missed}` : say(words.lost, { n: number(design.missed, 1) }), start + 6, y(100) - 8, "fl-strong fl-wrong");
+  label("lost", isSingle(ctx) ? `↓ ${words.missed}` : say(words.lost, { n: number(design.missed, 1) }), start + 6, y(100) - 8, "fl-strong fl-wrong");
   label("answered", isSingle(ctx) ? "" : `✓ ${words.answered}`, end, bottom - 8, "fl-strong");
   label("servers", design.scaled && !isSingle(ctx) && !ctx.narrow && ctx.simple ? `← ${words.servers}` : "", x(design.scaled) + 4, y(100) + 16, null);
   const share = design.served[Math.round(time / step)];

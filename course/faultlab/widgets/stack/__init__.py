@@ -572,7 +572,7 @@ def _guide(lanes: Sequence[Mapping[str, Any]], from_s: float, to_s: float) -> li
             text = caption.format(a=round(a), b=round(b), most=round(WORKERS / SERVICE_S))
             callouts = [[_("{n} req/s", n=round(rate)), ""] for rate in (a, b)]
             spot = "fault" if since == start else ""
-            steps.append(step(text, until, key=since == start, spot=spot, callouts=callouts))
+            steps.append(step(text, until, key=until == DURATION_S, spot=spot, callouts=callouts))
     if end < DURATION_S:
         for callout, lane in zip(steps[-1]["callouts"], lanes, strict=True):
             verdict, look = _("recovers"), "fl-good"

@@ -101,9 +101,8 @@ class StrategiesPanel(Panel):
         for one in ways:
             one["bill"] = money(one["usd"][0])
             lost = money(round(sum(one["usd"])) - round(one["usd"][0]))
-            one["sum"] = _(
-                "{bill} to run + {usd} for outages ({span} each)", bill=one["bill"], span=one["back_text"], usd=lost
-            )
+            text = _("{bill} + {usd} for outages ({span} down, {loss} of data lost)")
+            one["sum"] = text.format(bill=one["bill"], usd=lost, span=one["back_text"], loss=one["loss_text"])
         bills = _("You pay for the second region every month, whether or not anything fails.")
         losses = _("Now add the cost of one outage, spread over the months between outages.")
         backup, pilot, warm, active = (step(told(one), spot=one["way"]) for one in ways)

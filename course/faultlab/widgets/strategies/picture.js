@@ -8,7 +8,7 @@ const BAR = 26;
 const SERVERS = 10;
 const TOTAL_PX = 104;
 const FEATURED = { cheapest: "usd_hour", times: "decide_min", data: "data_gb", addresses: "ttl_min" };
-const rowHeight = (ctx) => (ctx.narrow ? 100 : 82);
+const rowHeight = (ctx) => (ctx.narrow ? 108 : 82);
 
 function costOf({ usd: [running, downtime, data], total, best, bill, sum }, { words, step, revealed }) {
   const end = running + downtime + data;
@@ -31,7 +31,7 @@ function drawBars(view, ctx, isCost) {
     const { parts, total, best, note } = bars[i];
     const row = mark(g, "g", "row", { transform: `translate(0 ${TOP + i * rowHeight(ctx)})`, "data-spot": way });
     mark(row, "text", "name", { y: 14, class: "fl-big" }, name);
-    mark(row, "text", "has", ctx.narrow ? { x: i ? 170 : 26, y: 34 } : { y: 64 }, has);
+    mark(row, "text", "has", ctx.narrow ? { x: i ? 170 : 26, y: 34 } : { x: 0, y: 64 }, has);
     const icons = [{ shape: "database", hue: 1, lead: i > 0 }, ...Array.from({ length: i ? SERVERS : 0 }, (_, n) => (n < running * SERVERS - 0.5 ? { hue: 1, lead: true } : {}))];
     const size = ctx.narrow ? 5 : 7.5;
     marks(row, "icons", icons, (_icon, n) => n, (one, icon, n) =>

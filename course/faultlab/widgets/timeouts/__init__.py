@@ -480,9 +480,9 @@ def _chain_guide(chain: Sequence[Level], tree: CallTree) -> list[Step]:
     steps = [step(text, until=0.6 * (first.end_s if first else tree.took_s))]
     if first:
         text = _("At {t} s, “{name}” is the first to time out.", t=seconds(first.end_s), name=first.level)
-        steps.append(step(text, until=first.end_s, spot=f"limit-{first.depth}", key=True))
+        steps.append(step(text, until=first.end_s, spot=f"limit-{first.depth}"))
     text = _("At {t} s, “{name}” gets a response.") if tree.answered else _("At {t} s, “{name}” gets an error.")
-    steps.append(step(text.format(t=seconds(tree.took_s), name=chain[0].name), until=tree.took_s))
+    steps.append(step(text.format(t=seconds(tree.took_s), name=chain[0].name), until=tree.took_s, key=True))
     end_s = max(span.end_s for span in tree.spans)
     text = _("Every layer has stopped by then.")
     if end_s > tree.took_s:
