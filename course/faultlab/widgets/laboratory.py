@@ -30,7 +30,7 @@ def predict_pongs() -> dict[str, Json]:
         ("all but one", _("About 49 pongs")),
     ]
     text = _(
-        "A sends the next ping whenever it gets a pong, 50 times per second. If only its second ping is lost, how many "
+        "A sends the next ping on each pong. A round trip averages 20 ms. If only its second ping is lost, how many "
         "pongs will it get in one second?"
     )
     return {"question": question(text, options), "answers": _pongs, "hide_after_s": BEFORE_THE_LOSS_S}
@@ -68,7 +68,7 @@ def _suspicion(trace: Trace) -> Json:
     if not suspects:
         return {"main": outcome("nobody", _("At 2 s, C doesn't suspect anyone."))}
     because = _("At 2 s, C suspects {names}. A timeout can't tell a partition from a crash.", names=listed(suspects))
-    callout = "" if trace.of("crash") else _("C is wrong: no node has crashed")
+    callout = "" if trace.of("crash") else _("False alarm: A, B, and C are all running")
     return {"main": {**outcome("both" if len(suspects) > 1 else "one", because), "callout": callout, "good": False}}
 
 

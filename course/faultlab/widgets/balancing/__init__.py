@@ -197,7 +197,7 @@ class BalancingPanel(Panel):
     def describe(self) -> Json:
         rule = OWN if self.balancer else "connections"
         return {
-            "title": _("Load-balancing algorithms compared"),
+            "title": _("Load balancing across workers"),
             "question": who_gets_most(),
             "controls": [
                 choice("rule", _("Algorithm"), rule, self.rules().items(), menu=True),
@@ -211,7 +211,7 @@ class BalancingPanel(Panel):
                 slider("failure_s", _("Error penalty"), 0, 0, 10, 1, _("s")),
             ],
             "presets": presets(),
-            "reading": _("The load balancer hands each request (a dot) to one of the workers."),
+            "reading": _("The load balancer hands each request to one of the workers."),
             "views": {"workers": _("Workers"), "run": _("Over time")},
             "featured": "load",
             "time": {"end_s": UNTIL_S},
@@ -327,7 +327,7 @@ def words() -> Json:
         "percents": [f"p{percent}" for percent in PERCENTS],
         "errors": _("Error rate"),
         "balancer": _("Load balancer"),
-        "in_flight": _("Requests in flight now"),
+        "in_flight": _("Requests at each worker now"),
         "open": _("In flight: {n}"),
         "got": [_("Requests"), _("during fault")],
         "start": _("Fault start"),

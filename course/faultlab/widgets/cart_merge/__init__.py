@@ -368,9 +368,9 @@ class CartMergePanel(StepsPanel):
             "before": _("Initial cart"),
             "several": plural_forms("{n} variant", "{n} variants"),
             "merge": _("merge"),
-            LWW: _("Keeps only the cart with the later timestamp"),
-            UNION: _("Keeps everything in either cart"),
-            OR_SET: _("Keeps each addition until it's removed"),
+            LWW: _("Compares the carts' timestamps"),
+            UNION: _("Treats each cart as a set of items"),
+            OR_SET: _("Tags each addition with a unique ID"),
             "once_more": _("resend"),
             "version": _("Version {n}: {what}"),
             "choose": _("Reconnect the regions to merge their carts, or click a version to see its metadata."),
@@ -569,7 +569,7 @@ def lost_because(step: Mapping[str, Any]) -> str:
         return _("LWW discards a write whose timestamp is lower than the cart's.")
     winner = step["winner"]
     newer, older = (seconds(step["stamps_s"][at]) for at in sorted(REGIONS, key=lambda at: at != winner))
-    return _("The {at} cart wins on timestamp ({newer} vs. {older}) and replaces the other.",
+    return _("The {at} cart wins on timestamp ({newer} vs. {older}), so LWW discards the other.",
              at=TITLES[winner], newer=newer, older=older)  # fmt: skip
 
 

@@ -269,7 +269,7 @@ class HistoryPanel(Panel):
             ),
             preset(
                 "stale",
-                _("Stale read"),
+                _("One write, two reads"),
                 _("Sequential consistency ignores real time, so it allows stale reads."),
                 question=_which("linearizable", "sequential"),
                 operations=written("A x=1 0-3", "B x>0 5-7", "B x>1 9-11"),

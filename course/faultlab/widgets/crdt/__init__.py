@@ -418,7 +418,7 @@ class CrdtPanel(StepsPanel):
     def describe(self) -> dict[str, Any]:
         kinds = [(kind, _(title)) for kind, title in TITLES.items()]
         return {
-            "title": _("Merging state across three replicas"),
+            "title": _("Merging state across replicas"),
             "chance": False,
             "question": self._do_they_agree(_("What do the three replicas show after these steps?")),
             "controls": [

@@ -152,7 +152,7 @@ class ElectionsPanel(Panel):
         return {
             "title": _("Time to elect a new leader"),
             "question": self._shortest(),
-            "reading": _("A bar shows a typical run, from the crash to the new leader. ✗ is a failed election."),
+            "reading": _("Each bar is a typical run. Timers start together before the crash, so votes can split (✗)."),
             "featured": "broadcast_ms",
             "controls": [
                 choice("shown", _("Comparison"), "levels", shown, menu=True),

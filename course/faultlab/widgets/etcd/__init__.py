@@ -218,7 +218,7 @@ def _questions(limit_s: float) -> dict[str, dict[str, Any]]:
     return {
         "gap": question(
             _(
-                "By default, an etcd follower starts an election after 1–2 s without hearing from the leader. We kill "
+                "By default, etcd sends heartbeats every 100 ms, and a follower times out after missing 10–20. We kill "
                 "the leader of three nodes. How long are writes unavailable?"
             ),
             [

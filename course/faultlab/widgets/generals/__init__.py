@@ -205,7 +205,7 @@ class GeneralsPanel(Panel):
             "question": self._what_do_they_do(),
             "controls": self._controls(),
             "views": {"run": _("Generals"), "heard": _("Messages"), "lies": _("All strategies")},
-            "reading": _("The arrows show the commander's orders and what one lieutenant hears from the others."),
+            "reading": _("Each arrow is an order, sent by the commander or passed on by a lieutenant."),
             "presets": self._presets(),
             "words": self._words(),
         }

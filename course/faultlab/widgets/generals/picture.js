@@ -124,7 +124,7 @@ function campOf(view, ctx) {
   const { step, last, names, lieutenant } = looking(view, ctx);
   // After the first round, the arrows follow one lieutenant. If a sender told him several things, the arrow shows a lie,
   // or else the first.
-  const said = view.said.filter((m) => (m.says.length || m.lie) && ((m.path.length === 1 && (step === 1 || view.n <= 4)) || (m.to === lieutenant && m.path.length <= step)));
+  const said = view.said.filter((m) => (m.says.length || m.lie) && ((m.path.length === 1 && (step === 1 || view.n <= 4)) || (m.to === lieutenant && m.path.length <= (revealed || m.lie ? step : 1))));
   const byLink = new Map(said.sort((a, b) => a.lie - b.lie || b.path.length - a.path.length).map((m) => [`${m.path.at(-1)} ${m.to}`, m]));
   const messages = [...byLink.values()].map(({ path, to, says, lie }) => {
     const order = inWords(says, ctx);

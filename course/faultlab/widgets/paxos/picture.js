@@ -45,14 +45,14 @@ function drawBallots(view, ctx) {
   const rows = view.cluster.ballots.map(([name, hue, fates], place) => ({ name, hue, place, fate: fates.findLast(([event]) => event <= index) }));
   const latest = rows.filter(({ fate }) => fate).slice(narrow ? -3 : -4);
   mark(ctx.svg, "text", "title", { x: left, y: top - 14, class: "fl-big" }, narrow ? "" : words.ballots);
+  const values = [...new Set(ballotsAt(view.flow, index).filter((one) => one.chosen).map((one) => one.ballot.value))];
   marks(ctx.svg, "ballots", latest, ({ place }) => place, (g, { name, hue, place, fate: [, text, look] }, i) => {
     setAttributes(g, { transform: `translate(${left + 18} ${top + (i + (narrow ? 0 : 0.5)) * pitch})`, "data-spot": `ballot-${name}` });
     const chip = mark(g, "g", "chip", { class: `fl-entry fl-hue-${hue}` });
     mark(chip, "rect", "box", { x: -18, y: -pitch * 0.33, width: 36, height: pitch * 0.66, rx: 7 });
     mark(chip, "text", "name", { y: 4.5, "text-anchor": "middle", class: "fl-node-title" }, name);
-    mark(g, "text", "fate", { x: 28, y: 5, class: `${small ? "fl-strong" : "fl-big"} ${look}` }, ctx.simple ? text : `${view.flow.ballots[place].name}: ${text}`);
+    mark(g, "text", "fate", { x: 28, y: 5, class: `${small ? "fl-strong" : "fl-big"} ${values.length > 1 && look === "fl-good" ? "fl-wrong" : look}` }, ctx.simple ? text : `${view.flow.ballots[place].name}: ${text}`);
   });
-  const values = [...new Set(ballotsAt(view.flow, index).filter((one) => one.chosen).map((one) => one.ballot.value))];
   let verdict = ctx.step?.final && !values.length ? words.nothing_chosen : "";
   if (values.length > 1) verdict = fill(words.conflict, { values: values.join(" ≠ ") });
   mark(ctx.svg, "text", "verdict", { x: left, y: top + latest.length * pitch + (narrow ? 6 : 32), class: "fl-big fl-wrong" }, verdict);

@@ -352,7 +352,7 @@ class QuorumPanel(StepsPanel):
                            node=THREE), held, name="third")  # fmt: skip
         return [
             preset("one_one", _("Consistency level ONE"),
-                   _("The write keeps replicating after it's acknowledged, so most reads are fresh.")),
+                   _("Unless R + W > N, a read can miss every replica that has the write.")),
             preset("overlap", _("Consistency level QUORUM"),
                    _("The two quorums always share a replica."),
                    self._how_old(), w=2, r=2),

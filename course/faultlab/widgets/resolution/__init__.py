@@ -183,7 +183,7 @@ class ResolutionPanel(Panel):
     def describe(self) -> dict[str, Any]:
         settles = [(NOBODY, _("Leave unresolved")), (SUM, _("Combine both")), (LARGER, _("Keep the larger"))]
         return {
-            "title": _("Three ways to resolve a write conflict"),
+            "title": _("Resolving a write conflict"),
             "chance": False,
             "question": self._what_is_left(
                 _("Replicas A and B each increment the same counter. Which increment is lost under last writer wins?")

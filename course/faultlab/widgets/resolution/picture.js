@@ -25,7 +25,7 @@ function drawReplica(g, name, run, { view, ctx, size }) {
     mark(part, "rect", "box", { x: from, y: -size.half, width: to - from, height: 2 * size.half, rx: 10, class: `fl-node-shape fl-resolution-value fl-hue-${hue}` });
     mark(part, "text", "word", { x: (from + to) / 2, y: 5, "text-anchor": "middle", class: "fl-strong" }, widthOf(value, 600) < to - from ? value : "");
   });
-  const text = ctx.say(lost ? words.lost : words.writes, { n: view.by[name], clock: ctx.number(view.stamps_s[name], 1) });
+  const text = ctx.say(lost ? words.lost : words.writes, { n: view.by[name], clock: ctx.revealed || name === "A" ? ctx.number(view.stamps_s[name], 1) : "?" });
   const half = widthOf(text, 600) / 2 + 6;
   const write = mark(g, "g", "write", { display: now < view.writes_s[name] && "none" });
   mark(write, "path", "sign", { d: SHAPES[lost ? "cross" : "dot"](at, side * size.half, 5), class: lost ? "fl-node-cross" : "fl-resolution-write" });

@@ -401,7 +401,7 @@ class VectorClockPanel(Panel):
             "process": _("Process {name}"),
             "ahead": _("knows more about {names}"),
             "knows": _("Known to event {n}"),
-            "no_path": _("No path links 1 and 2"),
+            "no_path": _("Neither leads to the other"),
             "stopped": _("no result"),
         }
 

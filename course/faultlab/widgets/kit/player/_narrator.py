@@ -201,7 +201,7 @@ class Narrator:
             kinds = Counter(row[1] for row in self.rows)
             totals = _("Messages delivered: {n}. Lost: {lost}.", n=kinds["deliver"], lost=kinds["lose"])
             held = [said(one.name) for one in self.trace.findings if (one.kind, one.status) == ("always", "ok")]
-            return totals, _("“{name}” held throughout", name=held[0]) if held else ""
+            return totals, _("“{name}” wasn't violated in this run", name=held[0]) if held else ""
         finding = min(violated, key=lambda one: (one.event < 0, one.event))
         text, because = (
             _("The property “{name}” is violated", name=said(finding.name)),
