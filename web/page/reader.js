@@ -52,7 +52,7 @@ async function sized() {
 // ---- panels
 
 // What a reader has done to a panel: it is the same when the panel gets its controls.
-const DONE = ["params", "preset", "asked", "prediction", "revealed", "revealedFor", "answered", "time"];
+const DONE = ["params", "preset", "asked", "prediction", "revealed", "revealedFor", "time"];
 
 class PagePanel {
   constructor(host, cell, index) {
@@ -84,7 +84,7 @@ class PagePanel {
     this.close = mountPanel(model, host, (await this.module).picture);
     const panel = host.querySelector(".fl-panel").faultlab;
     for (const name of DONE) panel[name] = before[name];
-    panel.redraw();
+    panel.explore(!before.simple);
   }
 }
 

@@ -6,7 +6,7 @@ import pytest
 
 from faultlab.models.raft import Raft
 from faultlab.models.raft_stages import asking, figure_8, rivals, search_from
-from faultlab.sim import simulate
+from faultlab.sim import crash, partition, simulate
 from faultlab.sim.faults import random_faults
 from faultlab.widgets import raft_panel, trace_panel
 from faultlab.widgets.raft import FLAWS, STORIES
@@ -17,14 +17,16 @@ def key_moments(panel):
     return [step["text"] for step in panel.view["guide"] if step["key"]]
 
 
-def test_figure_8_pauses_at_the_majority_and_at_the_overwrite():
-    majority, overwrite = key_moments(raft_panel(preset="figure_8"))
-    assert majority.endswith("It's now on 3 of 5 nodes, a majority.")
+def test_figure_8_pauses_at_the_surprising_election_and_at_the_overwrite():
+    election, overwrite = key_moments(raft_panel(preset="figure_8"))
+    assert election.endswith("Its log ends in term 3, so it counts as more up to date than B's.")
     assert overwrite.endswith("E overwrites Bob's entry on B and C.")
 
 
 def test_the_figure_8_counterexample_is_told_in_words():
-    commit, violation = key_moments(trace_panel(search_from(figure_8, FLAWS["5.4.2"], "ABCDE", timers=1).trace()))
+    commit, _election, violation = key_moments(
+        trace_panel(search_from(figure_8, FLAWS["5.4.2"], "ABCDE", timers=1).trace())
+    )
     assert commit.endswith("It reaches 3 of 5 nodes, and A commits it.")
     assert "Leader Completeness" in violation and "Bob's committed write" in violation and "'write'" not in violation
 
@@ -37,6 +39,20 @@ def test_a_forgotten_vote_is_the_key_moment():
     panel = trace_panel(search_from(rivals, VoteInMemory, crashes=1).trace())
     assert key_moments(panel)[0] == "C votes a second time in term 1, now for B."
     assert panel.view["takeaway"].endswith("It forgot its first vote when it crashed.")
+
+
+def test_entries_committed_before_the_partition_are_not_counted_again():
+    assert "C, D, E committed 4 entries" in raft_panel(preset="minority").view["answers"]["minority"]["because"]
+
+
+def test_a_takeover_by_b_is_not_reported_as_one_by_c():
+    panel = raft_panel(part="elections", faults=[partition("A | C", 2), crash("A", 2.5)])
+    assert panel.view["answers"]["one_cable"]["answer"] == "other"
+
+
+def test_pre_vote_ends_with_the_refusal():
+    view = raft_panel(part="elections", pre_vote=True).view
+    assert view["cluster"]["messages"][str(view["guide"][-1]["messages"][-1])][0] == "vote: no"
 
 
 @pytest.mark.parametrize("name", STORIES)

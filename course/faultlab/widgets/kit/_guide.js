@@ -53,7 +53,7 @@ export class Guide {
     const last = this.steps.at(-1);
     const text = panel.outcome().because ?? panel.view.conclusion ?? panel.view.summary ?? "";
     // A report replays the learner's own design without a question, and the takeaway may not hold for it.
-    const takeaway = panel.spec.recorded && !panel.question() ? "" : panel.view.takeaway || panel.preset?.watch;
+    const takeaway = panel.view.takeaway || (panel.spec.recorded && !panel.question() ? "" : panel.preset?.watch);
     const at = last?.at ?? panel.timeline?.last ?? panel.restingTime();
     if (last && !text) this.steps.push({ ...this.steps.pop(), key: false, final: true, takeaway });
     else this.steps.push({ ...last, key: false, final: true, text, takeaway, at });
@@ -128,7 +128,7 @@ export class Guide {
 
   update() {
     const { labels, spec, view, ctx, timeline } = this.panel;
-    const { text = spec.reading ?? view.reading ?? "", takeaway, key, final } = this.step ?? {};
+    const { text = view.reading ?? spec.reading ?? "", takeaway, key, final } = this.step ?? {};
     const lesson = takeaway ? ` ${takeaway}` : "";
     if (this.caption.textContent !== text + lesson) this.caption.replaceChildren(text, html("strong", {}, lesson));
     setAttributes(this.caption, { "data-key": Boolean(key && ctx.revealed) && labels.key_moment });
@@ -143,7 +143,7 @@ export class Guide {
     this.updateNumbers();
   }
 
-  // A long run shows only the numbers around the current step.
+  // A long run shows only the numbers around the current step, and the last one.
   updateNumbers() {
     const { steps, numbers, index } = this;
     const count = steps.length < 2 ? 0 : Math.min(steps.length, this.panel.ctx.narrow ? 5 : 11);
@@ -152,8 +152,9 @@ export class Guide {
     while (numbers.childElementCount > count) numbers.lastChild.remove();
     while (numbers.childElementCount < count) numbers.append(button("", ({ target }) => choose(Number(target.dataset.step)), { class: null }));
     [...numbers.children].forEach((node, i) => {
-      setText(node, steps[first + i].final ? this.panel.labels.result : String(first + i + 1));
-      setAttributes(node, { "data-step": first + i, "aria-current": first + i === index && "step", "data-done": first + i < index });
+      const at = i === count - 1 ? steps.length - 1 : first + i;
+      setText(node, steps[at].final ? this.panel.labels.result : String(at + 1));
+      setAttributes(node, { "data-step": at, "aria-current": at === index && "step", "data-done": at < index });
     });
   }
 

@@ -75,6 +75,7 @@ def shell_labels() -> dict[str, str]:
         "predicted": _("You predicted: {option}"),
         "correct": _("Correct: {option}"),
         "shown": _("Result: {option}"),
+        "originally": _("Originally: {option}"),
         "now": _("With these settings: {option}"),
         "presets": _("Scenario"),
         "custom": _("Custom settings"),

@@ -39,10 +39,10 @@ function makeQuestion(panel) {
   node.hidden = !asked.length;
   let current = null;
 
-  // The pressed button disappears, so the result takes the focus.
+  // The pressed button disappears, so Pause or the result takes the focus.
   function commit(prediction) {
     panel.predict(prediction);
-    finding.focus({ preventScroll: true });
+    (panel.guide.playing && !panel.guide.button.hidden ? panel.guide.button : finding).focus({ preventScroll: true });
   }
 
   function rebuild(question) {
@@ -112,5 +112,7 @@ function showFinding(node, panel) {
   const parts = verdict === "right" ? [pill("right", "✓ ", labels.predicted, prediction), html("strong", {}, labels.right)]
     : verdict === "wrong" ? [pill("wrong", "✗ ", labels.predicted, prediction), pill("right", "", labels.correct, answer)]
     : labelOf(answer) ? [pill("plain", "", untouched ? labels.shown : labels.now, answer)] : [];
+  // A learner who adds a fault before the last step still gets the verdict on the original run.
+  if (!untouched && panel.simple && prediction !== null && labelOf(panel.firstAnswer)) parts.unshift(pill("plain", "", labels.originally, panel.firstAnswer));
   node.replaceChildren(...parts.flatMap((part) => [part, " "]), html("span", { class: "fl-because" }, because));
 }

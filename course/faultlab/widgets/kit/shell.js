@@ -319,6 +319,7 @@ class FaultlabPanel {
     this.prediction = prediction;
     this.revealed = true;
     this.revealedFor = this.scenarioKey();
+    this.firstAnswer = this.outcome().answer;
     this.redraw();
     this.picture.revealed?.(this.ctx);
     this.settle();

@@ -224,7 +224,8 @@ def _where_it_commits(trace: Trace) -> dict[str, str]:
     until_s = cuts[1][0] if len(cuts) > 1 else trace.end_s
     cut_off = {b for a, b in pairs if a == "A"}
     before, after = _at(trace, from_s), trace.state(trace.index_at(until_s) - 1)
-    more = {name: after[name].get("commit_index", 0) - before[name].get("commit_index", 0) for name in trace.nodes}
+    committed = max(state.get("commit_index", 0) for state in before.values())
+    more = {name: max(0, after[name].get("commit_index", 0) - committed) for name in trace.nodes}
     few = max((more[n] for n in trace.nodes if n not in cut_off), default=0)
     many = max((more[n] for n in cut_off), default=0)
     sides = (", ".join(n for n in trace.nodes if n not in cut_off), ", ".join(n for n in trace.nodes if n in cut_off))
@@ -316,7 +317,7 @@ def _who_leads_beside_the_cable(trace: Trace) -> dict[str, str]:
         )
         return outcome("reelected", told)
     told = _("After the link failed, the elected leaders were: {names}.", names=names)
-    return outcome("once" if len(winners) == 1 else "turns", told)
+    return outcome({"C": "once", "AC": "turns"}.get("".join(sorted(winners)), "other"), told)
 
 
 def _how_long_nobody_leads(trace: Trace) -> dict[str, str]:
@@ -403,7 +404,7 @@ STORIES: dict[str, Story] = {
         2.05,
         _does_a_majority_last,
         N_("Earlier-term entry (Figure 8)"),
-        N_("A quorum isn't enough to commit an entry from an earlier term. Disable “Own-term commits” to see why."),
+        N_("E won because its log ends in a later term than Bob's entry. A quorum alone can't protect an old entry."),
         N_(
             "Bob's entry from term 2 is on three of the five nodes when A, the leader in term 4, crashes. Is the "
             "entry sure to survive?"

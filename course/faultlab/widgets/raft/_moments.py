@@ -79,19 +79,18 @@ def _moment(kind: str, text: str, messages: list[Message], last: int, node: str,
 
 def elections(run: Run) -> Iterator[Moment]:
     campaigns = {(node, term) for _event, node, role, term in run.roles if role == CANDIDATE}
+    rows = run.trace.rows
     roles: dict[str, str] = {}
     for event, node, role, term in run.roles:
         cause = run.cause(event)
         if role == CANDIDATE:
             yield from _election(run, event, node, term, run.wins.get((node, term)))
         elif role == PRE_CANDIDATE and (node, term + 1) not in campaigns:
-            polls = [
-                one for one in run.by_term["request_pre_vote", term + 1] if one.sender == node and one.sent > event
-            ]
+            retry = next((i for i in range(event + 1, len(rows)) if rows[i][1:3] == ("timer", node)), len(rows))
+            exchange = run.by_term["request_pre_vote", term + 1] + run.by_term["pre_vote", term]
+            polls = [one for one in exchange if node in (one.sender, one.receiver) and event < one.sent < retry]
             text = _("{node} times out and polls the others first. It finds no majority, so its term stays the same.")
-            yield _moment(
-                "poll", text.format(node=node), polls[: len(run.trace.nodes) - 1], event, node, linger_s=LINGER_S
-            )
+            yield _moment("poll", text.format(node=node), polls, max([event, *(one.delivered for one in polls)]), node)
         elif cause:
             values = {"node": node, "term": term, "other": cause.sender}
             if roles.get(node) == LEADER:
@@ -122,10 +121,12 @@ def _election(run: Run, event: int, node: str, term: int, won: int | None) -> It
         yield _moment("lost", f"{text} {reason}".strip(), requests + replies, last, node, spot=f"node-{node}")
         return
     text = _("{node} is elected leader for term {term} with {votes} of {size} votes.", **values)
+    is_surprising = bool(reason)
+    spot = f"row-{node}" if is_surprising else ""
     stale = [name for name, state in run.trace.state(won).items() if name != node and state.get("role") == LEADER]
     if stale and not reason:
         reason = _("{node} hasn't heard, and still acts as a leader.", node=stale[0])
-    yield _moment("won", f"{text} {reason}".strip(), requests + replies, won, node)
+    yield _moment("won", f"{text} {reason}".strip(), requests + replies, won, node, key=is_surprising, spot=spot)
     # The second round of heartbeats, when the followers' timers have visibly run down.
     beats = [one for one in run.by_term["append_entries", term] if one.sender == node][size - 1 : 2 * (size - 1)]
     if term == 1 and beats and all(one.delivered >= 0 and not one.body[4] for one in beats):
@@ -141,7 +142,7 @@ def _log_comparison(run: Run, candidate: str, votes: list[Message]) -> str:
         if behind and vote.body[2]:
             run.bug = _(
                 "The bug: a node voted for a candidate with an outdated log. "
-                "The last entry's term counts before length."
+                "It should compare the last entries' terms first, then the lengths."
             )
             return _("{voter} votes for it, although {voter} has the more up-to-date log.", voter=vote.sender)
         if behind:
@@ -235,7 +236,7 @@ def _write(run: Run, events: list[int], leader: str, index: int, term: int, clie
                 "The bug: {node} committed an entry from an earlier term just because a majority had it.", **values
             )
         text = _("{node} replicates {client}'s entry from the earlier term {term}.", **values)
-        return _moment("old entry", f"{text} {result}", messages, last, client, spot=spot, key=True)
+        return _moment("old entry", f"{text} {result}", messages, last, client, spot=spot, key=committed)
     text = _("{client} sends {node} a write.", **values)
     calls = [{"event": first, "client": client, "node": leader, "text": _("write")}]
     if committed:

@@ -16,7 +16,8 @@ from faultlab.widgets.raft import in_contract_form, role_word
 from faultlab.widgets.raft._moments import Run, client_name, elections, replication
 from faultlab.wording import said
 
-STEPS_MAX = 8
+STEPS_MAX = 9
+LABELED_ENTRIES_MAX = 4
 # A log entry as a violation's message quotes it: (2, ('bob.1', ('write', 'x', 2))).
 ENTRY = re.compile(r"\(\d+, \('(\w+)\.\d+', \([^()]*\)\)\)")
 
@@ -27,7 +28,8 @@ def raft_story(trace: Trace, logs: bool = True) -> dict[str, Any] | None:
         return None
     try:
         run = Run(in_contract_form(trace))
-        moments = [*faults(trace), *elections(run), *(replication(run) if logs else ())]
+        writes = [one if logs else replace(one, spot="") for one in replication(run)]
+        moments = [*faults(trace), *elections(run), *writes]
         cluster = _cluster(run, logs)
     except (KeyError, TypeError, AttributeError, IndexError, ValueError):
         return None
@@ -36,7 +38,7 @@ def raft_story(trace: Trace, logs: bool = True) -> dict[str, Any] | None:
     for violation in violations(trace):
         moments = [replace(one, key=one.key and one.kind != "deposed") for one in moments]
         moments.append(_in_plain_words(run, violation))
-    reading = _("Each circle is a Raft server. Click Play to follow the run step by step.")
+    reading = _("Each circle is a server. If its timer runs out, it starts an election for a new term.")
     return {
         "cluster": cluster,
         "guide": guide(trace, moments),
@@ -79,7 +81,7 @@ def _without_repeats(moments: list[Moment]) -> list[Moment]:
             kept.append(replace(last, kind="repeat", text=_("The elections keep coming.") + " " + last.text))
         else:
             kept += wins
-    return sorted(kept, key=lambda one: (one.last, one.kind != "deposed"))
+    return sorted(kept, key=lambda one: (one.last, one.kind != "deposed", one.kind == "lost"))
 
 
 def _combined(trace: Trace, moments: list[Moment]) -> list[Moment]:
@@ -139,12 +141,14 @@ def _cluster(run: Run, logs: bool) -> dict[str, Any]:
     cluster |= {"timers": [ELECTION], "timer_label": _("election timer")}
     if logs and run.log_changes:
         cluster["table"] = {"title": _("Logs"), "legend": _("Solid: committed. Dashed: not committed.")}
-        cluster["table"]["dropped"] = _("erased")
+        # Long logs fit only if each entry is just its index.
+        compact = max(kept + len(added) for _event, _who, kept, added in run.log_changes) > LABELED_ENTRIES_MAX
+        cluster["table"]["dropped"] = "" if compact else _("erased")
         for event, who, kept, added in run.log_changes:
             entries = [
                 {
-                    "text": client_name(client),
-                    "note": _("term {n}", n=term),
+                    "text": str(index) if compact else client_name(client),
+                    "note": "" if compact else _("term {n}", n=term),
                     "hue": term,
                     "committed": run.commits.get((index, term)),
                 }
@@ -152,15 +156,11 @@ def _cluster(run: Run, logs: bool) -> dict[str, Any]:
             ]
             cluster["logs"].append([event, who, kept, entries])
     else:
-        cluster["table"] = {"title": _("Elections started"), "legend": _("Solid: won. Dashed: not won.")}
-        cluster["logs"] = [
-            [
-                event,
-                run.trace.nodes.index(node),
-                len(run.roles),
-                [{"text": _("term {n}", n=term), "hue": term, "committed": run.wins.get((node, term))}],
-            ]
-            for event, node, role, term in run.roles
-            if role == CANDIDATE
-        ]
+        cluster["table"] = {"title": _("Latest elections"), "legend": _("Solid: won. Dashed: not won so far.")}
+        campaigns: dict[str, list[dict[str, Any]]] = {node: [] for node in run.trace.nodes}
+        for event, node, role, term in run.roles:
+            if role == CANDIDATE:
+                entry = {"text": _("term {n}", n=term), "hue": term, "committed": run.wins.get((node, term))}
+                campaigns[node] = [*campaigns[node][-2:], entry]
+                cluster["logs"].append([event, run.trace.nodes.index(node), 0, campaigns[node]])
     return cluster

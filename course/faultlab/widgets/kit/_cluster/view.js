@@ -121,7 +121,7 @@ function drawTable(g, { title, legend = "", rows }, ctx, width, pitch) {
   const all = rows.flatMap(({ entries = [] }) => entries);
   const stacked = pitch >= 44;
   const textsOf = ({ text, note }) => (stacked ? [text, note] : [[text, note].filter(Boolean).join(" · ")]).filter(Boolean);
-  const cell = Math.min(width - left, Math.max(26, ...all.flatMap(textsOf).map((text) => widthOf(text, 600))) + 16);
+  const cell = Math.min(width - left, Math.max(12, ...all.flatMap(textsOf).map((text) => widthOf(text, 600))) + 16);
   const longest = Math.max(...rows.map(({ entries = [] }) => entries.length));
   const room = Math.floor((width - left) / cell);
   const highlighted = Number(ctx.step?.spot?.match(/entry-\S+-(\d+)/)?.[1] ?? Infinity);

@@ -212,7 +212,7 @@ class TracePlayer {
   // For those who listen: one sentence for a step, nothing while it plays.
   say() {
     clearTimeout(this.speaking);
-    if (this.runner.playing) return;
+    if (this.runner.playing || this.panel.simple) return;
     this.speaking = setTimeout(() => { this.spoken.textContent = `${this.clock()}: ${this.sentence()}`; }, SAY_AFTER_MS);
   }
 
