@@ -16,7 +16,7 @@ from faultlab.widgets.raft import in_contract_form, role_word
 from faultlab.widgets.raft._moments import Run, client_name, elections, replication
 from faultlab.wording import said
 
-STEPS_MAX = 9
+STEPS_MAX = 8
 LABELED_ENTRIES_MAX = 4
 # A log entry as a violation's message quotes it: (2, ('bob.1', ('write', 'x', 2))).
 ENTRY = re.compile(r"\(\d+, \('(\w+)\.\d+', \([^()]*\)\)\)")
@@ -34,7 +34,8 @@ def raft_story(trace: Trace, logs: bool = True) -> dict[str, Any] | None:
     except (KeyError, TypeError, AttributeError, IndexError, ValueError):
         return None
     moments.sort(key=lambda one: one.last)
-    moments = _shortened(_combined(trace, _without_repeats(moments)))
+    # The introductory panel gets one more step, to explain heartbeats.
+    moments = _shortened(_combined(trace, _without_repeats(moments)), STEPS_MAX if logs else STEPS_MAX + 1)
     for violation in violations(trace):
         moments = [replace(one, key=one.key and one.kind != "deposed") for one in moments]
         moments.append(_in_plain_words(run, violation))
@@ -100,15 +101,15 @@ def _combined(trace: Trace, moments: list[Moment]) -> list[Moment]:
     return result
 
 
-def _shortened(moments: list[Moment]) -> list[Moment]:
+def _shortened(moments: list[Moment], limit: int) -> list[Moment]:
     """Fit a long run into a few steps: drop the routine, then tell each fault together with what follows it."""
     routine = ["timeout", "heartbeat", "futile timeout", "caught up", "lost"]
     if any(one.kind == "old entry" for one in moments):
         routine.append("deposed")
     for kind in routine:
-        if len(moments) > STEPS_MAX:
+        if len(moments) > limit:
             moments = [one for one in moments if one.kind != kind]
-    if len(moments) <= STEPS_MAX:
+    if len(moments) <= limit:
         return moments
     merged: list[Moment] = []
     for one in moments:
