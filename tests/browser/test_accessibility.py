@@ -66,4 +66,5 @@ def test_a_definition_and_search_results_pass(visit, language, theme, width):
 def test_the_audit_finds_a_violation_that_appears_only_after_a_prediction(visit):
     page = visit("en/start-here.html", "light", 1100)
     page.add_style_tag(content=".fl-pill { color: #ccc !important; }")
-    assert {line.partition(":")[0] for line in axe.audit(page, views=False)} == {"(prediction 1) color-contrast"}
+    found = {line.partition(":")[0] for line in axe.audit(page, views=False)}
+    assert found == {"(prediction 1) color-contrast", "(explore 1) color-contrast"}

@@ -215,6 +215,7 @@ def test_on_a_phone_a_finger_drags_marks_and_time_and_still_scrolls_the_page(bro
         page = phone.new_page()
         page.goto(f"{address}/?width=360")
         panel = explore(page.locator(".fl-narrow"))
+        panel.locator('[data-view="run"]').click()
         mark = panel.locator(".fl-drag").last
         before = mark.bounding_box()
         y = before["y"] + before["height"] / 2

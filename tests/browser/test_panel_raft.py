@@ -121,7 +121,7 @@ class Raises(Raft):
     assert control(panel, "flaw").count() == 0
     panel = opened(stage, "raft_panel", "Raises, reveal=True", before=more)
     assert "RuntimeError in on_message: no" in panel.locator(".fl-status").inner_text()
-    assert seek(panel, 0.5)["terms"] == []
+    assert seek(panel, 0.5)["sure"] == [0] * 5, "no election is won"
     assert panel.locator(".fl-node[data-down]").count() >= 2
     assert not stage.complaints
 

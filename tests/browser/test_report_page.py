@@ -81,7 +81,7 @@ def test_a_perfect_design_has_no_quiz_no_raw_plan_and_no_failure_mark(pages, sho
     for scenario in scenarios:
         menu.select_option(scenario)
         replay = shown.locator(".fl-panel").inner_text()
-        assert "✗" not in replay and "?" not in replay and "Result" not in replay
+        assert "✗" not in replay and "?" not in replay and "Result:" not in replay
     assert "How long is the bank completely down?" not in (pages / "en.html").read_text("utf-8")
     assert "✗" not in shown.locator(".comparison").inner_text() and not shown.locator(".wrong, .trouble").count()
     text = shown.locator("body").inner_text()

@@ -56,6 +56,11 @@ def duration(minutes: float) -> str:
 
 
 def money(usd: float) -> str:
+    """Dollars, with three digits that mean something."""
+    return _dollars(float(f"{usd:.3g}"))
+
+
+def _dollars(usd: float) -> str:
     """Whole dollars, so that the amounts in the picture add up."""
     return _("${n}", n=written(round(usd)))
 
@@ -96,11 +101,12 @@ class StrategiesPanel(Panel):
                  for way, one in found.items()}  # fmt: skip
         totals = {way: sum(parts) for way, parts in costs.items()}
         best = cheapest(totals)
-        ways: list[Json] = [row(one) | {"usd": costs[way], "total": money(totals[way]), "best": way == best["answer"]}
+        ways: list[Json] = [row(one) | {"usd": costs[way], "total": _dollars(totals[way]),
+                "best": way == best["answer"]}
                 for way, one in found.items()]  # fmt: skip
         for one in ways:
-            one["bill"] = money(one["usd"][0])
-            lost = money(round(sum(one["usd"])) - round(one["usd"][0]))
+            one["bill"] = _dollars(one["usd"][0])
+            lost = _dollars(round(sum(one["usd"])) - round(one["usd"][0]))
             text = _("{bill} + {usd} for outages ({span} down, {loss} of data lost)")
             one["sum"] = text.format(bill=one["bill"], usd=lost, span=one["back_text"], loss=one["loss_text"])
         bills = _("You pay for the second region every month, whether or not anything fails.")
@@ -238,7 +244,7 @@ def told(way: Json) -> str:
 
 def cheapest(totals: Mapping[str, float]) -> dict[str, str]:
     first = min(totals, key=totals.__getitem__)
-    because = _("{first} is the cheapest at {usd} a month.", first=_(NAMES[first]), usd=money(totals[first]))
+    because = _("{first} is the cheapest at {usd} a month.", first=_(NAMES[first]), usd=_dollars(totals[first]))
     return outcome(first, because)
 
 
