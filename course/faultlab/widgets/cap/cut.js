@@ -1,4 +1,4 @@
-// The cut through the line of nodes, which can be dragged in the run.
+// The partition, which the learner can drag in the timeline.
 
 import { draggable, fill, mark, marks, round, setAttributes, widthOf } from "../kit/drawing.js";
 

@@ -1,5 +1,5 @@
-// CAP in the trace player: a row for each node with what it holds and what its client heard, and the cut between the rows.
-// With `spec.plain` the nodes stand on two coasts, and nothing is said of majorities and tags.
+// CAP in the trace player: a row for each node with what it holds and what its client heard, and the partition between the rows.
+// With `spec.plain` the nodes are on two coasts, and majorities and tags are left out.
 
 import { fill, html, mark, marks } from "../kit/drawing.js";
 import { makeCluster } from "../kit/player/_cluster.js";

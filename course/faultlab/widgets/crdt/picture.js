@@ -124,7 +124,7 @@ function drawSteps(view, ctx) {
   });
 }
 
-// A message starts at the edge of the sender's band; one that nobody has delivered is still under way.
+// A message starts at the edge of the sender's band, and stays in flight until it's delivered.
 function drawMessages(view, ctx) {
   const { x } = ctx;
   marks(mark(ctx.svg, "g", "messages"), "all", view.messages.filter(({ sent }) => sent <= shownUntil(ctx)), (m) => m.number, (g, m) => {

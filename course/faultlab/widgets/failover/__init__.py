@@ -285,7 +285,7 @@ class FailoverPanel(Panel):
             preset(
                 "clients",
                 _("Long DNS TTL"),
-                _("Clients keep the old address until it expires, so lower the TTL before an outage."),
+                _("Clients cache the DNS record until it expires, so lower the TTL before an outage."),
                 question(
                     _("The DNS record (TTL: 60 minutes) changes 8 minutes into an outage. How many clients are on "
                       "the new address by the 20-minute RTO?"),

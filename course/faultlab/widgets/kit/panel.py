@@ -246,7 +246,7 @@ class Panel(anywidget.AnyWidget):
         """The data of the picture for these values.
 
         Anything that the topic's `draw` reads, and `answers`, `columns`, `numbers`, `summary`, `log`, `guide` (see
-        `_guide.py`); with a time bar also `events` (where a step goes) and `rest_s` (where the cursor stands at first).
+        `_guide.py`); with a time bar also `events` (where a step goes) and `rest_s` (where the cursor starts).
         """
         raise NotImplementedError
 

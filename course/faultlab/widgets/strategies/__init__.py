@@ -271,7 +271,7 @@ def who_waits_for_data(found: Mapping[str, Outage], params: Mapping[str, Any]) -
 
 def when_back(back_min: float) -> dict[str, str]:
     kind = "once" if back_min <= 1 else "soon" if back_min <= 10 else "later" if back_min <= 40 else "late"
-    because = _("Recovery takes {back}, because clients cache the old address.", back=duration(back_min))
+    because = _("Recovery takes {back}, because clients cache the DNS record.", back=duration(back_min))
     return outcome(kind, because)
 
 

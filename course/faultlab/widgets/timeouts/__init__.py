@@ -404,7 +404,7 @@ class TimeoutsPanel(Panel):
         values = {"name": self.level_names[-1], "work": seconds(tree.work_s), "wasted": seconds(tree.wasted_s)}
         if tree.wasted_s > 1e-9:
             return _(
-                "“{name}” did {wasted} s of work that nobody was waiting for.",
+                "“{name}” did {wasted} s of work that no caller was waiting for.",
                 **values,
             )
         return _("The “{name}” layer worked for {work} s, and none of that work was wasted.", **values)

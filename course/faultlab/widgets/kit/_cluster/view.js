@@ -4,7 +4,7 @@
 //
 //   nodes      [{ name, shape, text, title, note, hue, lead, down, timer, place, above, near, press }]
 //              `shape` is "server" (the default), "database", or "client". `text` goes inside it, and `title` and `note` beside it.
-//              `timer` is the share of time left. Nodes form a ring, unless they have a `place`, [x, y] from 0 to 1, or stand `near` another.
+//              `timer` is the fraction of time left. Nodes form a ring, unless they have a `place`, [x, y] from 0 to 1, or stand `near` another.
 //   links      [{ from, to, cut, press }], where `press` is { label, act }
 //   messages   [{ from, to, share, text, hue, lost }], where `share` is how far it has traveled. At 1, it's a plain arrow.
 //   table      optional: { title, legend, rows: [{ name, entries: [{ text, note, hue, open, gone }], text }] }. An `open` entry is dashed.

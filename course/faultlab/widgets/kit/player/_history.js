@@ -59,7 +59,7 @@ export function drawHistory(svg, { history }, ctx, nodes) {
   const columns = history.columns.map((name) => nodes.find((node) => node.name === name) ?? { name, title: name, shape: "client" })
     .map((node) => (node.shape === "database" && node.text ? { ...node, title: "" } : node));
   const pills = pillsOf(ctx, rows, columns, place, lane);
-  // When every node talks at once, arrows that skip a column stay readable only with three nodes and no loss.
+  // When every node sends at the same time, arrows that skip a column stay readable only with three nodes and no loss.
   const isBusy = (time) => history.arrows.filter(({ sent }) => sent === time).length > columns.length;
   const routes = history.arrows.filter(({ sent, brief }) => sent >= rows[0].at && sent <= rows.at(-1).at && (!brief || (sent === current.at && ctx.step && !callout)))
     .filter(({ from, to, sent, lost }) => Math.abs(place(from, 0).x - place(to, 0).x) < 1.5 * lane || !isBusy(sent) || (columns.length === 3 && !lost))
