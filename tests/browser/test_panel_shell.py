@@ -33,7 +33,7 @@ def test_the_feedback_tells_the_prediction_from_the_result(stage, choice):
 @pytest.mark.parametrize("commit", ["Enter", "Space"])
 def test_arrow_keys_move_through_the_options_and_only_enter_or_space_predicts(notebook_page, commit):
     panel = opened(notebook_page, "regions_panel")
-    question = panel.get_by_role("group", name=panel.locator("legend.fl-question-text").inner_text())
+    question = panel.get_by_role("group", name=panel.locator(".fl-question .fl-question-text").inner_text())
     *options, _skip = question.get_by_role("button").all()
     options[0].focus()
     moves = {"ArrowLeft": -1, "ArrowRight": 0, "End": -1, "ArrowUp": -2, "Home": 0, "ArrowDown": 1}

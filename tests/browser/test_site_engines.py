@@ -85,7 +85,7 @@ def search_and_predict(visitor, site):
     visitor.find(".search input").send_keys("bulkhead")
     visitor.find(".search li a[href*='3.2-resilience.html']").click()
 
-    visitor.find(".fl-question .fl-option").click()
+    visitor.find("button.fl-option").click()
     visitor.find("[data-action=explore]").click()
     predicted = visitor.find(".fl-finding").text
     # No recording has this setting, so the answer is Python's.

@@ -1,4 +1,4 @@
-// Guided playback: the caption under the picture, the numbered steps, and the Play button. `_guide.py` describes a step.
+// Guided playback: the caption under the picture, the progress bar, and the Play button. `_guide.py` describes a step.
 // After the panel's own steps comes a final one, with the result and the scenario's takeaway. A view without a question or a scenario
 // can supply `reading`, `conclusion`, and `takeaway` itself. An empty conclusion makes its last step the final one.
 
@@ -9,7 +9,7 @@ const SKIP_MS = 1200;
 const FRAME_MAX_MS = 250;
 const TRAVEL_MS = 2200;
 const READING_MS_PER_CHAR = 22;
-const SPOT_MARGIN_PX = 5;
+const SPOT_MARGIN_PX = 6;
 
 // Neighbors share one outline.
 function joined(boxes) {
@@ -29,7 +29,8 @@ export class Guide {
     this.button = button("", () => (this.playing ? this.stop() : this.play()), { class: "fl-guide-play", "data-action": "guide" });
     this.numbers = html("div", { class: "fl-guide-steps", role: "group", "aria-label": panel.labels.guide });
     this.featured = html("div", { class: "fl-featured" });
-    this.node = html("div", { class: "fl-guide" }, this.caption, html("div", { class: "fl-guide-bar" }, this.button, this.numbers, this.featured));
+    this.answer = html("div", { class: "fl-guide-answer" });
+    this.node = html("div", { class: "fl-guide" }, this.caption, this.answer, html("div", { class: "fl-guide-bar" }, this.button, this.numbers, this.featured));
   }
 
   get step() { return this.steps[this.index] ?? null; }
@@ -55,8 +56,8 @@ export class Guide {
     // A report replays the learner's own design without a question, and the takeaway may not hold for it.
     const takeaway = panel.view.takeaway || (panel.spec.recorded && !panel.question() ? "" : panel.preset?.watch);
     const at = last?.at ?? panel.timeline?.last ?? panel.restingTime();
-    if (last && !text) this.steps.push({ ...this.steps.pop(), key: false, final: true, takeaway });
-    else this.steps.push({ ...last, key: false, final: true, text, takeaway, at });
+    if (!text || !last?.text) this.steps.pop();
+    this.steps.push({ ...last, key: false, final: true, text: text || last?.text || "", takeaway, at });
   }
 
   // Jumps to a step, or to the last one.
@@ -132,6 +133,7 @@ export class Guide {
     const lesson = takeaway ? ` ${takeaway}` : "";
     if (this.caption.textContent !== text + lesson) this.caption.replaceChildren(text, html("strong", {}, lesson));
     setAttributes(this.caption, { "data-key": Boolean(key && ctx.revealed) && labels.key_moment });
+    setAttributes(this.numbers, { "data-position": this.step && this.steps.length > 1 && `${this.index + 1}/${this.steps.length}` });
     setAttributes(this.node, { "data-final": Boolean(final) });
     if (ctx.simple) this.panel.head.update();
     let action = this.index < 0 ? "play" : "resume";
@@ -143,10 +145,10 @@ export class Guide {
     this.updateNumbers();
   }
 
-  // A long run shows only the numbers around the current step, and the last one.
+  // A long run shows only the steps around the current one, and the last one.
   updateNumbers() {
     const { steps, numbers, index } = this;
-    const count = steps.length < 2 ? 0 : Math.min(steps.length, this.panel.ctx.narrow ? 5 : 11);
+    const count = steps.length < 2 ? 0 : Math.min(steps.length, this.panel.ctx.narrow ? 6 : 12);
     const first = clamp(index - Math.floor(count / 2), 0, steps.length - count);
     const choose = (wanted) => (wanted === this.index + 1 && this.arrived ? this.play(true) : this.show(wanted));
     while (numbers.childElementCount > count) numbers.lastChild.remove();
@@ -154,7 +156,7 @@ export class Guide {
     [...numbers.children].forEach((node, i) => {
       const at = i === count - 1 ? steps.length - 1 : first + i;
       setText(node, steps[at].final ? this.panel.labels.result : String(at + 1));
-      setAttributes(node, { "data-step": at, "aria-current": at === index && "step", "data-done": at < index });
+      setAttributes(node, { "data-step": at, "aria-current": at === index && "step", "data-done": at < index, title: node.textContent });
     });
   }
 

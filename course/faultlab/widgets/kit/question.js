@@ -28,12 +28,12 @@ export function makeHead(panel) {
 // all of them share its place.
 function makeQuestion(panel) {
   const { labels, spec } = panel;
-  const text = html("legend", { class: "fl-question-text" });
-  const options = html("div", { class: "fl-options" });
+  const text = html("p", { class: "fl-question-text", id: panel.id("question") });
+  const options = html("div", { class: "fl-options", role: "group", "aria-labelledby": text.id });
   options.addEventListener("keydown", moveFocus);
   const show = button(labels.show, () => commit(null), { class: "fl-link", "data-action": "show" });
   const finding = html("p", { class: "fl-finding", role: "status", "aria-live": "polite", tabindex: -1 });
-  const field = html("fieldset", { class: "fl-question" }, text, options, finding);
+  const field = html("div", { class: "fl-question" }, text);
   const asked = [...new Set([spec.question, ...spec.presets.map((p) => p.question)])].filter(Boolean);
   const node = html("div", { class: "fl-ask" }, field, ...asked.flatMap((question) => copies(question, labels)));
   node.hidden = !asked.length;
@@ -47,7 +47,8 @@ function makeQuestion(panel) {
 
   function rebuild(question) {
     current = question;
-    text.textContent = question.text;
+    const [, setup = "", asking] = question.text.match(/^(.*\. )?(.*)$/s);
+    text.replaceChildren(setup, html("strong", {}, asking));
     const choices = question.options.map(({ value, label }) =>
       button(html("span", {}, sentence(label)), () => commit(value), { class: "fl-option", "data-option": value }));
     options.replaceChildren(...choices, show);
@@ -56,6 +57,9 @@ function makeQuestion(panel) {
   function update() {
     const question = panel.question();
     field.hidden = !question;
+    // In the opening view, the options follow the picture, so that it stays in place when they disappear.
+    const host = panel.simple && question ? panel.guide.answer : field;
+    if (options.parentNode !== host) host.append(options, finding);
     if (!question) return;
     if (question !== current) rebuild(question);
     options.hidden = panel.revealed;
@@ -99,7 +103,7 @@ function showFinding(node, panel) {
   const untouched = panel.revealedFor === panel.scenarioKey();
   const verdict = !untouched || prediction === null || answer === undefined ? "" : prediction === answer ? "right" : "wrong";
   // The verdict waits for the last step, so that it doesn't give the story away.
-  const pending = panel.simple && !panel.guide.step?.final;
+  const pending = panel.simple && !panel.guide.finished;
   const shown = `${pending} ${verdict} ${untouched} ${prediction} ${answer} ${because}`;
   if (node.flShown === shown) return;
   node.flShown = shown;

@@ -15,6 +15,7 @@
 // Besides, a picture may have
 //   actions(view, ctx)         buttons in the rail (controls.js)
 //   left, right                where the time axis begins and ends: px from the edges of the drawing, or functions of (width, ctx)
+//   openAxis                   true to show the time axis before the prediction, where its length gives nothing away
 //   timeline(panel)            another kind of time (time.js)
 //   signs(host, ctx)           fills the sheet behind “?”: signs and keys
 //   receive(view)              the view as it came -> as `draw` wants it; null if it builds on something that this browser does
@@ -28,7 +29,7 @@
 // ctx: svg, width, height, params, view, spec, words, revealed, time, reduced, x (the scale of the time axis),
 //   narrow            true below 600 px of room, as on a phone (330 px). The panel then has the class `fl-narrow`.
 //   simple            true until the learner clicks Explore. The panel then has the class `fl-simple`.
-//   step              the current step of guided playback, or null. The last one has `final` set.
+//   step              the current step of guided playback, or null. The last one has `final` set. `arrived` is true once its time is reached.
 //   grow(bottom)      in a narrow panel, make the drawing at least this tall: for text that wraps. Call it from `draw`.
 //   set(name, value)  change a control     seek(t)  move the time cursor     id(name)  an id unique to this panel
 //   add(step)         one more step in the list that the learner builds      redraw()  after a change that Python need not know
@@ -116,6 +117,7 @@ class FaultlabPanel {
       get narrow() { return isNarrow(panel.width); },
       get simple() { return panel.simple; },
       get step() { return panel.simple ? panel.guide.step : null; },
+      get arrived() { return panel.guide.arrived; },
       get reduced() { return motion.matches; },
       get x() { return panel.timeBar.scaleFor(this.width); },
       set: (name, value, options) => panel.set(name, value, options),

@@ -1,6 +1,6 @@
 """The colours of every panel.
 
-1. The hues are those of Okabe and Ito (2008), which stay apart for every common kind of colour blindness.
+1. The hues are based on those of Okabe and Ito (2008), which stay apart for every common kind of colour blindness.
 2. A hue is never used raw as a thin mark: `mark_colour` darkens it on a light ground and lightens it on a dark one
    until its contrast with the ground is at least 3 (WCAG 2.2, 1.4.11). Filled areas may use the raw hue, because
    their outline carries the contrast.
@@ -28,6 +28,9 @@ OKABE_ITO = {
     "yellow": "#F0E442",
 }
 
+# Tints of the original vermillion look brown, and a shade of its purple looks gray, so both are more saturated here.
+_HUES = OKABE_ITO | {"vermillion": "#F0522A", "purple": "#D45BAE"}
+
 # What a meaning is drawn in. Refused calls never left the caller: they are neutral, in the colour of secondary text.
 ROLES = {
     "accent": "blue",
@@ -49,6 +52,7 @@ DARK = {"ground": "#212121", "text": "#F0F0F0", "text_2": "#BDBDBD", "line": "#6
 
 CONTRAST_MARK_MIN = 3.0
 CONTRAST_TEXT_MIN = 4.5
+_TINT_MARGIN = 1.08  # pictures have a slightly tinted background
 
 
 def rgb(colour: str) -> tuple[int, int, int]:
@@ -87,14 +91,14 @@ def readable(colour: str, ground: str, contrast_min: float) -> str:
 
 def mark_colour(name: str, dark: bool = False) -> str:
     """A hue of Okabe and Ito (or a role) as a line or mark that can be seen on the light or the dark ground."""
-    hue = OKABE_ITO[(ROLES_DARK if dark else ROLES).get(name, name)]
-    return readable(hue, (DARK if dark else LIGHT)["ground"], CONTRAST_MARK_MIN)
+    hue = _HUES[(ROLES_DARK if dark else ROLES).get(name, name)]
+    return readable(hue, (DARK if dark else LIGHT)["ground"], CONTRAST_MARK_MIN * _TINT_MARGIN)
 
 
 def text_colour(name: str, dark: bool = False) -> str:
     """The same hue for words: contrast of at least 4.5."""
-    hue = OKABE_ITO[(ROLES_DARK if dark else ROLES).get(name, name)]
-    return readable(hue, (DARK if dark else LIGHT)["ground"], CONTRAST_TEXT_MIN)
+    hue = _HUES[(ROLES_DARK if dark else ROLES).get(name, name)]
+    return readable(hue, (DARK if dark else LIGHT)["ground"], CONTRAST_TEXT_MIN * (1.4 if dark else _TINT_MARGIN))
 
 
 def css_variables(scope: str = ".fl-panel") -> str:
@@ -103,6 +107,6 @@ def css_variables(scope: str = ".fl-panel") -> str:
     for selector, dark in ((scope, False), (f'[data-jp-theme-light="false"] {scope}', True)):
         lines = [f"  --fl-{name}: {mark_colour(name, dark)};" for name in (*OKABE_ITO, *ROLES)]
         lines += [f"  --fl-{name}-text: {text_colour(name, dark)};" for name in (*OKABE_ITO, *ROLES)]
-        lines += [f"  --fl-fill-{name}: {hue};" for name, hue in OKABE_ITO.items()]
+        lines += [f"  --fl-fill-{name}: {hue};" for name, hue in _HUES.items()]
         blocks.append(selector + " {\n" + "\n".join(lines) + "\n}")
     return "\n".join(blocks) + "\n"

@@ -74,7 +74,6 @@ export function makeTimeBar(panel, timeline) {
   const transport = html("div", { class: "fl-transport" }, back, play, forward, html("div", {}, clock, select));
   const node = html("div", { class: "fl-time", role: "group", "aria-label": labels.time }, transport, html("div", { class: "fl-scale" }, range, axis));
   node.hidden = !timeline;
-  node.classList.toggle("fl-time-open", timeline?.last !== undefined);
   let speeds = "";
   let at = null;
   let x = null;
@@ -122,6 +121,7 @@ export function makeTimeBar(panel, timeline) {
     setAttributes(range, { min: timeline.start, max: Math.max(timeline.end, timeline.start + 1e-6) });
     const [left, right] = margins();
     setAttributes(node, { style: `--fl-left: ${left}px; --fl-right: ${right}px` });
+    node.classList.toggle("fl-time-open", timeline.last !== undefined || Boolean(picture.openAxis && panel.simple));
     node.classList.toggle("fl-time-unused", panel.views.now.view?.cursor === false);
     drawAxis(width);
     update();

@@ -79,13 +79,19 @@ export function placeBarriers(links, radius) {
   return barriers;
 }
 
+// The area shared by two boxes, each given by its center and size.
+export function overlap(a, b) {
+  const along = (at, size) => Math.max(0, Math.min(a[size], b[size], (a[size] + b[size]) / 2 - Math.abs(a[at] - b[at])));
+  return along("x", "width") * along("y", "height");
+}
+
 // Claims room for a label near one of `points`, clear of the boxes in `taken`. Returns its box, or null if there's no room.
 export function placeLabel(taken, points, width, area) {
   const shifts = [[0, 0], [0, -18], [0, 18], [width / 2 + 8, 0], [-width / 2 - 8, 0], [0, -34], [0, 34], [-30, -34], [30, -34]];
   for (const [dx, dy] of shifts) {
     for (const { x, y } of points) {
       const box = { x: x + dx, y: y + dy, width, height: 20 };
-      const overlaps = (other) => Math.abs(other.x - box.x) * 2 < other.width + width && Math.abs(other.y - box.y) * 2 < other.height + box.height;
+      const overlaps = (other) => overlap(box, other) > 0;
       if (box.x < width / 2 || box.x > area.width - width / 2 || box.y < 10 || box.y > area.height - 10 || taken.some(overlaps)) continue;
       taken.push(box);
       return box;

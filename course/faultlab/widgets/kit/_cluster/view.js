@@ -8,13 +8,15 @@
 //   links      [{ from, to, cut, press }], where `press` is { label, act }
 //   messages   [{ from, to, share, text, hue, lost }], where `share` is how far it has traveled. At 1, it's a plain arrow.
 //   table      optional: { title, legend, rows: [{ name, entries: [{ text, note, hue, open, gone }], text }] }. An `open` entry is dashed.
+//   says       optional: { node, text, tone }, a callout that points at a node. By default, it's the `says` of the current step.
 //   barrier    optional: what to call a cut link, if not a partition
 //   clock, hint, timer   optional: a line above, a line below, and what the rings around the nodes measure
 //
 // A `hue` is a number, "ok", or "failed". A step can highlight `node-NAME`, `row-NAME`, or `entry-NAME-INDEX` (from 1).
 
+import { callout, calloutBox } from "../_callout.js";
 import { clamp, clipped, fitting, line, makePressable, mark, marks, round, setAttributes, SHAPES, widthOf } from "../drawing.js";
-import { between, distance, placeBarriers, placeLabel, placeNodes } from "./layout.js";
+import { between, distance, overlap, placeBarriers, placeLabel, placeNodes } from "./layout.js";
 
 const HUES = 5;
 const HINT_PX = 18;
@@ -115,6 +117,24 @@ function drawLabels(ctx, routes, barriers, barrier, taken, area) {
   });
 }
 
+// The bubble takes the side of its node where it covers the least.
+function placeCallout(ctx, { text, tone }, node, routes, taken, area) {
+  const reach = area.radius + 9;
+  const labels = 16 * [node.title, node.note].filter(Boolean).length + 3;
+  const tips = [["right", reach, 0], ["left", -reach, 0], ["below", 0, reach + (node.above ? 0 : labels)], ["above", 0, -reach - (node.above ? labels : 0)]];
+  const arrows = routes.flatMap(({ start, end }) => [0.1, 0.3, 0.5, 0.7, 0.9].map((share) => ({ ...between(start, end, share), width: 8, height: 8 })));
+  const stage = { ...area, x: area.width / 2, y: area.height / 2 };
+  const choices = [220, 150, 104].flatMap((width) => tips.map(([side, dx, dy]) => {
+    const at = { x: node.x + dx, y: node.y + dy, side, width, tone };
+    const box = calloutBox(ctx, text, at);
+    const covered = [...taken, ...arrows].reduce((sum, other) => sum + overlap(box, other) * (arrows.includes(other) ? 1 : 20), 0);
+    return { at, box, cost: Math.round(covered + 20 * (box.width * box.height - overlap(box, stage))) };
+  }));
+  const [best] = choices.sort((a, b) => a.cost - b.cost);
+  taken.push(best.box);
+  return best.at;
+}
+
 // Long logs show their last entries or the highlighted one, in the same columns for every node.
 function drawTable(g, { title, legend = "", rows }, ctx, width, pitch) {
   const left = Math.max(...rows.map(({ name }) => widthOf(name, 600, 13))) + 14;
@@ -152,14 +172,14 @@ export function clusterView(sceneOf, { height = 372, narrowHeight = 300 } = {}) 
     height: (_width, view, ctx) => HINT_PX + (ctx.narrow ? narrowHeight + tableHeight(sceneOf(view, ctx).table, rowHeight(ctx)) : height),
     tick(view, ctx) {
       const { svg, narrow } = ctx;
-      const { table, clock = "", hint = "", timer = "", ...scene } = sceneOf(view, ctx);
+      const { table, clock = "", hint = "", timer = "", says = ctx.arrived && ctx.step?.says, ...scene } = sceneOf(view, ctx);
       const tableWidth = table && !narrow ? Math.min(300, Math.round(ctx.width * 0.33)) : 0;
       const area = { width: ctx.width - (tableWidth && tableWidth + 16), height: narrow ? narrowHeight : height, radius: narrow || scene.nodes.length > 8 ? 20 : 28 };
       const nodes = placeNodes(scene.nodes, area);
       const links = (scene.links ?? []).map((link) => ({ ...link, a: nodes.get(link.from), b: nodes.get(link.to) }));
       const barriers = placeBarriers(links, area.radius);
       const routes = (scene.messages ?? []).filter(({ from, to }) => from !== to && nodes.has(from) && nodes.has(to)).map((one) => route(one, nodes, links, area.radius));
-      const taken = [{ x: 0, y: 10, width: 2 * area.width, height: 20 }];
+      const taken = [{ x: 0, y: 10, width: clock ? 170 : 0, height: 20 }, { x: area.width, y: 10, width: timer ? 2 * widthOf(timer) + 40 : 0, height: 20 }];
       marks(svg, "links", links, ({ from, to, press }) => `${from} ${to} ${Boolean(press)}`, (g, { a, b, cut, press }) => {
         const d = line([[a.x, a.y], [b.x, b.y]]);
         mark(g, "path", "target", { d, class: "fl-wire-target" });
@@ -170,7 +190,9 @@ export function clusterView(sceneOf, { height = 372, narrowHeight = 300 } = {}) 
       // Without a timeline to move them, new arrows are animated by the style sheet.
       setAttributes(marks(svg, "messages", routes, ({ from, to }, i) => `${i} ${from} ${to}`, drawMessage), { "data-untimed": !ctx.x });
       marks(svg, "nodes", [...nodes.values()], ({ name, press }) => `${name} ${Boolean(press)}`, (g, node) => drawNode(g, node, area, taken));
+      const bubble = nodes.has(says?.node) && placeCallout(ctx, says, nodes.get(says.node), routes, taken, area);
       drawLabels(ctx, routes, barriers, scene.barrier ?? ctx.spec.labels.partition, taken, area);
+      callout(ctx, svg, "says", bubble && says.text, bubble);
       marks(svg, "table", table ? [table] : [], () => "table", (g) => {
         const pitch = narrow ? rowHeight(ctx) : Math.min(rowHeight(ctx), (height - 2 * TABLE_MARGINS_PX) / table.rows.length);
         setAttributes(g, { transform: moveTo(narrow ? { x: 0, y: narrowHeight } : { x: ctx.width - tableWidth, y: (height - tableHeight(table, pitch)) / 2 }) });
