@@ -30,7 +30,7 @@ addEventListener("hashchange", unfold);
 function explain({ target }) {
   target.closest(".code")?.nextElementSibling?.querySelector(".fl-explanation")?.setAttribute("open", "");
 }
-addEventListener("faultlab-reveal", explain);
+addEventListener("faultlab-result", explain);
 addEventListener("click", (event) => { if (event.target.matches(".guess > summary")) explain(event); });
 
 let folded = [];

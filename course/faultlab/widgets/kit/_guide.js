@@ -3,7 +3,7 @@
 // can supply `reading`, `conclusion`, and `takeaway` itself. An empty conclusion makes its last step the final one.
 
 import { button } from "./controls.js";
-import { clamp, html, marks, mark, placeIn, setAttributes, setText } from "./drawing.js";
+import { clamp, html, marks, mark, placeIn, setAttributes, setText, unbroken } from "./drawing.js";
 
 const SKIP_MS = 1200;
 const FRAME_MAX_MS = 250;
@@ -131,7 +131,7 @@ export class Guide {
     const { labels, spec, view, ctx, timeline } = this.panel;
     const { text = view.reading ?? spec.reading ?? "", takeaway, key, final } = this.step ?? {};
     const lesson = takeaway ? ` ${takeaway}` : "";
-    if (this.caption.textContent !== text + lesson) this.caption.replaceChildren(text, html("strong", {}, lesson));
+    if (this.caption.textContent !== text + lesson) this.caption.replaceChildren(...unbroken(text), html("strong", {}, ...unbroken(lesson)));
     setAttributes(this.caption, { "data-key": Boolean(key && ctx.revealed) && labels.key_moment });
     setAttributes(this.numbers, { "data-position": this.step && this.steps.length > 1 && `${this.index + 1}/${this.steps.length}` });
     setAttributes(this.node, { "data-final": Boolean(final) });
@@ -143,6 +143,7 @@ export class Guide {
     this.button.dataset.state = action;
     this.button.hidden = this.steps.length < (timeline ? 1 : 2);
     this.updateNumbers();
+    this.panel.announceResult();
   }
 
   // A long run shows only the steps around the current one, and the last one.

@@ -34,6 +34,9 @@ export function setText(node, text) {
   if (node.flText !== text) node.textContent = node.flText = text;
 }
 
+// The parts of a sentence, with each equation and each number with a short unit kept on one line.
+export const unbroken = (text) => text.split(/(\w+ [=<>≠] \w+|\d[\d.,–]* \p{L}{1,3}(?!\p{L}))/u).map((part, i) => (i % 2 ? html("span", { style: "white-space: nowrap" }, part) : part));
+
 // Equal values of a control; a list is a value too.
 export const same = (a, b) => a === b || (typeof a === "object" && JSON.stringify(a) === JSON.stringify(b));
 

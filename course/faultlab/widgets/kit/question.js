@@ -1,6 +1,6 @@
 // The head of a panel: its title, its scenarios, Explore, the question, and the verdict on the prediction.
 
-import { html } from "./drawing.js";
+import { html, unbroken } from "./drawing.js";
 import { button } from "./controls.js";
 
 // An answer is written like a sentence; a single letter is a name.
@@ -48,7 +48,7 @@ function makeQuestion(panel) {
   function rebuild(question) {
     current = question;
     const [, setup = "", asking] = question.text.match(/^(.*\. )?(.*)$/s);
-    text.replaceChildren(setup, html("strong", {}, asking));
+    text.replaceChildren(...unbroken(setup), html("strong", {}, ...unbroken(asking)));
     const choices = question.options.map(({ value, label }) =>
       button(html("span", {}, sentence(label)), () => commit(value), { class: "fl-option", "data-option": value }));
     options.replaceChildren(...choices, show);

@@ -326,6 +326,15 @@ class FaultlabPanel {
     this.picture.revealed?.(this.ctx);
     this.settle();
     this.root.dispatchEvent(new CustomEvent("faultlab-reveal", { bubbles: true }));
+    this.resultPending = true;
+    queueMicrotask(() => this.announceResult());
+  }
+
+  // The page unfolds the chapter's explanation on this event, so it waits until playback has reached the result.
+  announceResult() {
+    if (!this.resultPending || !this.revealed || (this.simple && !this.guide.finished)) return;
+    this.resultPending = false;
+    this.root.dispatchEvent(new CustomEvent("faultlab-result", { bubbles: true }));
   }
 
   seek(time) {

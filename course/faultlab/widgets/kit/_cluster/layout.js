@@ -10,11 +10,12 @@ export function placeNodes(nodes, { width, height, radius }) {
   const angles = ring.map((_node, i) => 2 * Math.PI * (i - (ring.length % 2 ? 0 : 0.5)) / ring.length);
   const levels = angles.map((angle) => -Math.cos(angle));
   const [top, bottom] = [Math.min(...levels), Math.max(...levels)];
-  const margin = radius + 46;
+  const margin = radius + (ring.every((node) => node.inner) ? 28 : 46);
   const placed = new Map();
   for (const node of nodes.filter((one) => !one.near)) {
     const i = ring.indexOf(node);
-    const level = ring.length > 2 ? (levels[i] - top) / (bottom - top) : 0.5;
+    // With five nodes, the two at the sides sit lower, to leave room for a barrier under the first.
+    const level = ring.length > 2 ? ((levels[i] - top) / (bottom - top)) ** (ring.length === 5 ? 0.72 : 1) : 0.5;
     const x = node.place ? node.place[0] * width : width / 2 + Math.sin(angles[i]) * Math.min(width / 2 - 52, Math.max(width * 0.33, 130), 210);
     const y = node.place ? node.place[1] * height : margin + level * (height - 2 * margin);
     placed.set(node.name, { above: y < height / 2 - 1, ...node, x, y });

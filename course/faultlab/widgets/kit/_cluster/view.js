@@ -2,12 +2,13 @@
 //
 // `clusterView(sceneOf)` makes a view for a picture. On every frame, `sceneOf(view, ctx)` describes the current moment:
 //
-//   nodes      [{ name, shape, text, title, note, hue, lead, down, timer, place, above, near, press }]
-//              `shape` is "server" (the default), "database", or "client". `text` goes inside it, and `title` and `note` beside it.
+//   nodes      [{ name, shape, text, inner, title, note, hue, lead, down, timer, place, above, near, press }]
+//              `shape` is "server" (the default), "database", or "client". `text` and the smaller `inner` go inside it, and `title` and `note` beside it.
 //              `timer` is the fraction of time left. Nodes form a ring, unless they have a `place`, [x, y] from 0 to 1, or stand `near` another.
 //   links      [{ from, to, cut, press }], where `press` is { label, act }
 //   messages   [{ from, to, share, text, hue, lost }], where `share` is how far it has traveled. At 1, it's a plain arrow.
-//   table      optional: { title, legend, rows: [{ name, entries: [{ text, note, hue, open, gone }], text }] }. An `open` entry is dashed.
+//   table      optional: { title, legend, slots, rows: [{ name, entries: [{ text, note, hue, open, gone }], text, tone }] }.
+//              An `open` entry is dashed, and `slots` is how many empty places to draw in each row.
 //   says       optional: { node, text, tone }, a callout that points at a node. By default, it's the `says` of the current step.
 //   barrier    optional: what to call a cut link, if not a partition
 //   clock, hint, timer   optional: a line above, a line below, and what the rings around the nodes measure
@@ -15,13 +16,13 @@
 // A `hue` is a number, "ok", or "failed". A step can highlight `node-NAME`, `row-NAME`, or `entry-NAME-INDEX` (from 1).
 
 import { callout, calloutBox } from "../_callout.js";
-import { clamp, clipped, fitting, line, makePressable, mark, marks, round, setAttributes, SHAPES, widthOf } from "../drawing.js";
+import { clamp, line, makePressable, mark, marks, round, setAttributes, SHAPES, widthOf } from "../drawing.js";
 import { between, distance, overlap, placeBarriers, placeLabel, placeNodes } from "./layout.js";
+import { drawTable, tableHeight } from "./table.js";
 
 const HUES = 5;
 const HINT_PX = 18;
-const TABLE_MARGINS_PX = 44;
-const rowHeight = (ctx) => (ctx.narrow ? 27 : 50);
+const rowHeight = (ctx) => (ctx.narrow ? 27 : 54);
 export const hueClass = (hue) => `fl-hue-${Number.isInteger(hue) && hue > 0 ? (hue - 1) % HUES + 1 : hue || 0}`;
 const centered = (parent, key, text, x, y, className) => mark(parent, "text", key, { x: round(x), y: round(y), "text-anchor": "middle", class: className }, text);
 const moveTo = ({ x, y }) => `translate(${round(x)} ${round(y)})`;
@@ -33,20 +34,21 @@ const OUTLINES = {
 };
 
 // Draws a node's shape around the origin of `g`. Any picture can use it.
-export function drawShape(g, { shape = "server", text = "", hue, lead, down }, radius) {
+export function drawShape(g, { shape = "server", text = "", inner = "", hue, lead, down }, radius) {
   const body = mark(g, "g", "body", { class: `fl-node ${hueClass(down ? 0 : hue)}`, "data-lead": Boolean(lead && !down), "data-down": Boolean(down) });
   mark(body, "path", "outline", { d: OUTLINES[shape](radius), class: "fl-node-shape" });
   const size = clamp(12 * (2 * radius - 8) / widthOf(text, 600), 12, Math.max(12, radius * 0.7));
-  const label = centered(body, "text", text, 0, size * 0.36 + (shape === "database" ? radius * 0.25 : 0), "fl-strong");
+  const label = centered(body, "text", text, 0, size * 0.36 + (shape === "database" ? radius * 0.25 : 0) - (inner ? 7 : 0), "fl-strong");
+  marks(body, "inner", inner ? [inner] : [], String, (one) => centered(one, "text", inner, 0, 14, "fl-node-inner"));
   setAttributes(label, { style: `font-size: ${Math.floor(size)}px` });
   mark(body, "path", "cross", { d: down ? SHAPES.cross(radius * 0.72, -radius * 0.72, radius * 0.24) : "", class: "fl-node-cross" });
 }
 
 function drawNode(g, node, area, taken) {
   const { radius } = area;
-  setAttributes(g, { transform: moveTo(node), "data-spot": `node-${node.name}` });
+  setAttributes(g, { transform: moveTo(node), "data-spot": `node-${node.name}`, "data-timed": node.timer !== undefined });
   drawShape(g, node, radius);
-  const ring = { r: radius + 6, pathLength: 1, display: node.timer === undefined ? "none" : null };
+  const ring = { r: radius + 3.5, pathLength: 1, display: node.timer === undefined ? "none" : null };
   mark(g, "circle", "track", { ...ring, class: "fl-timer-track" });
   mark(g, "circle", "timer", { ...ring, class: `fl-timer ${hueClass(node.hue)}`, "stroke-dasharray": `${clamp(node.timer ?? 0, 0, 1).toFixed(3)} 1`, transform: "rotate(-90)" });
   const lines = [node.title, node.note].filter(Boolean);
@@ -56,7 +58,7 @@ function drawNode(g, node, area, taken) {
     const width = widthOf(text, i ? 400 : 600, i ? 12 : 13);
     const x = clamp(node.x, width / 2, area.width - width / 2);
     const y = node.above ? -reach - 5 - (lines.length - 1 - i) * 16 : reach + 14 + i * 16;
-    centered(row, "text", text, x - node.x, y, i ? "fl-soft fl-halo" : "fl-node-title fl-halo");
+    centered(row, "text", text, x - node.x, y, text !== node.title ? "fl-soft fl-halo" : "fl-node-title fl-halo");
     taken.push({ x, y: node.y + y - 4, width: width + 6, height: 16 });
   });
   if (node.press) pressable(g, node.press);
@@ -135,38 +137,7 @@ function placeCallout(ctx, { text, tone }, node, routes, taken, area) {
   return best.at;
 }
 
-// Long logs show their last entries or the highlighted one, in the same columns for every node.
-function drawTable(g, { title, legend = "", rows }, ctx, width, pitch) {
-  const left = Math.max(...rows.map(({ name }) => widthOf(name, 600, 13))) + 14;
-  const all = rows.flatMap(({ entries = [] }) => entries);
-  const stacked = pitch >= 44;
-  const textsOf = ({ text, note }) => (stacked ? [text, note] : [[text, note].filter(Boolean).join(" · ")]).filter(Boolean);
-  const cell = Math.min(width - left, Math.max(12, ...all.flatMap(textsOf).map((text) => widthOf(text, 600))) + 16);
-  const longest = Math.max(...rows.map(({ entries = [] }) => entries.length));
-  const room = Math.floor((width - left) / cell);
-  const highlighted = Number(ctx.step?.spot?.match(/entry-\S+-(\d+)/)?.[1] ?? Infinity);
-  const first = Math.max(0, Math.min(longest - room, highlighted - Math.min(2, room)));
-  mark(g, "text", "title", { y: 14, class: "fl-node-title" }, first ? `${title} (${first + 1}–${first + room})` : title);
-  marks(g, "rows", rows, (_row, i) => i, (row, { name, entries = [], text = "" }, i) => {
-    setAttributes(row, { transform: moveTo({ x: 0, y: 22 + (i + 0.5) * pitch }), class: "fl-log-row", "data-spot": `row-${name}` });
-    mark(row, "text", "name", { y: 5, class: "fl-node-title" }, name);
-    const inset = stacked ? 5 : 3;
-    marks(row, "entries", entries.slice(first, first + room), (entry, k) => `${first + k} ${entry.text} ${entry.hue}`, (box, entry, k) => {
-      const texts = textsOf(entry);
-      setAttributes(box, { class: `fl-entry ${hueClass(entry.hue)}`, "data-open": Boolean(entry.open), "data-gone": Boolean(entry.gone), "data-spot": `entry-${name}-${first + k + 1}`, "data-abridged": true });
-      mark(box, "rect", "box", { x: left + k * cell, y: inset - pitch / 2, width: cell - 5, height: pitch - 2 * inset, rx: 6 });
-      marks(box, "texts", texts, (_text, n) => n, (one, words, n) =>
-        centered(one, "text", fitting(words, cell - 8, 600), left + (k + 0.5) * cell - 2.5, 4.5 + 15 * (n - (texts.length - 1) / 2), n ? null : "fl-strong"));
-    });
-    const x = left + Math.max(0, entries.length - first) * cell + 6;
-    const count = stacked && widthOf(text) > width - x - 4 ? 2 : 1;
-    clipped(row, "text", text || (entries.length > first ? "" : "–"), { x, y: 12 - 8 * count, width: width - x - 4, count });
-  });
-  clipped(g, "legend", all.length ? legend : "", { x: 0, y: 39 + rows.length * pitch, width, count: ctx.narrow ? 1 : 3, className: "fl-soft" });
-}
-
 export function clusterView(sceneOf, { height = 372, narrowHeight = 300 } = {}) {
-  const tableHeight = (table, pitch) => (table ? table.rows.length * pitch + TABLE_MARGINS_PX : 0);
   return {
     cursor: false,
     height: (_width, view, ctx) => HINT_PX + (ctx.narrow ? narrowHeight + tableHeight(sceneOf(view, ctx).table, rowHeight(ctx)) : height),
@@ -175,6 +146,7 @@ export function clusterView(sceneOf, { height = 372, narrowHeight = 300 } = {}) 
       const { table, clock = "", hint = "", timer = "", says = ctx.arrived && ctx.step?.says, ...scene } = sceneOf(view, ctx);
       const tableWidth = table && !narrow ? Math.min(300, Math.round(ctx.width * 0.33)) : 0;
       const area = { width: ctx.width - (tableWidth && tableWidth + 16), height: narrow ? narrowHeight : height, radius: narrow || scene.nodes.length > 8 ? 20 : 28 };
+      if (scene.nodes.some((node) => node.inner)) area.radius += 5;
       const nodes = placeNodes(scene.nodes, area);
       const links = (scene.links ?? []).map((link) => ({ ...link, a: nodes.get(link.from), b: nodes.get(link.to) }));
       const barriers = placeBarriers(links, area.radius);
@@ -194,13 +166,13 @@ export function clusterView(sceneOf, { height = 372, narrowHeight = 300 } = {}) 
       drawLabels(ctx, routes, barriers, scene.barrier ?? ctx.spec.labels.partition, taken, area);
       callout(ctx, svg, "says", bubble && says.text, bubble);
       marks(svg, "table", table ? [table] : [], () => "table", (g) => {
-        const pitch = narrow ? rowHeight(ctx) : Math.min(rowHeight(ctx), (height - 2 * TABLE_MARGINS_PX) / table.rows.length);
+        const pitch = narrow ? rowHeight(ctx) : Math.min(rowHeight(ctx), (height - 64) / table.rows.length);
         setAttributes(g, { transform: moveTo(narrow ? { x: 0, y: narrowHeight } : { x: ctx.width - tableWidth, y: (height - tableHeight(table, pitch)) / 2 }) });
-        drawTable(g, table, ctx, (tableWidth || ctx.width) - 6, pitch);
+        drawTable(g, table, hueClass, ctx, tableWidth || ctx.width, pitch);
       });
       mark(svg, "text", "clock", { y: 14, class: "fl-soft" }, clock);
       marks(svg, "key", timer && scene.nodes.some((node) => node.timer !== undefined) ? [timer] : [], () => "timer", (g) => {
-        mark(g, "path", "ring", { d: `M${round(area.width - widthOf(timer) - 12)} 4a6 6 0 1 1 -6 6`, class: "fl-timer" });
+        mark(g, "path", "ring", { d: SHAPES.dot(area.width - widthOf(timer) - 13, 10, 6), class: "fl-timer fl-hue-1" });
         mark(g, "text", "name", { x: area.width, y: 14, "text-anchor": "end", class: "fl-soft" }, timer);
       });
       mark(svg, "text", "hint", { y: ctx.height - 2, class: "fl-soft" }, hint);

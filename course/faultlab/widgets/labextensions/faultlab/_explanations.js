@@ -3,7 +3,7 @@
 export function openExplanations({ content: notebook }) {
   const open = (explanation) => explanation?.setAttribute("open", "");
 
-  notebook.node.addEventListener("faultlab-reveal", ({ target }) => {
+  notebook.node.addEventListener("faultlab-result", ({ target }) => {
     const index = notebook.widgets.findIndex((cell) => cell.node.contains(target));
     // The next cell may be off screen and detached, so ask its renderer instead of the document.
     open(notebook.widgets[index + 1]?.renderer?.node.querySelector(".fl-explanation"));

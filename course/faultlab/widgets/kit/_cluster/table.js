@@ -1,0 +1,55 @@
+// The card beside a cluster that shows what each node stores. view.js describes its data.
+
+import { clipped, fitting, mark, marks, round, setAttributes, widthOf } from "../drawing.js";
+
+export const tableHeight = (table, pitch) => (table ? table.rows.length * pitch + (table.legend ? 64 : 44) : 0);
+
+// A pair of texts explains solid and dashed entries.
+function drawLegend(g, legend, y, width) {
+  const pair = Array.isArray(legend) ? legend : [];
+  clipped(g, "legend", pair.length ? "" : legend, { x: 0, y, width, count: 1, className: "fl-soft" });
+  marks(g, "samples", pair, String, (one, text, i) => {
+    const x = i * (widthOf(pair[0]) + 28);
+    mark(mark(one, "g", "sample", { class: "fl-entry fl-hue-0", "data-open": i > 0 }), "rect", "box", { x, y: y - 10, width: 11, height: 11, rx: 3 });
+    mark(one, "text", "name", { x: x + 17, y, class: "fl-soft" }, text);
+  });
+}
+
+// Long logs show their last entries or the highlighted one, in the same columns for every node.
+export function drawTable(card, table, hueClass, ctx, cardWidth, pitch) {
+  const { title, legend = "", rows, slots = 0 } = table;
+  const width = cardWidth - 28;
+  mark(card, "rect", "card", { width: cardWidth, height: tableHeight(table, pitch), rx: 12, class: "fl-card" });
+  const g = mark(card, "g", "content", { transform: "translate(14 10)" });
+  const left = Math.max(...rows.map(({ name }) => widthOf(name, 600, 13))) + 12;
+  const all = rows.flatMap(({ entries = [] }) => entries);
+  const stacked = pitch >= 44;
+  const textsOf = ({ text, note }) => (stacked ? [text, note] : [[text, note].filter(Boolean).join(" · ")]).filter(Boolean);
+  const needed = Math.max(12, ...all.flatMap(textsOf).map((text) => widthOf(text, 600))) + 16;
+  const cell = Math.min(width - left, Math.max(needed, slots && Math.floor((width - left) / slots)));
+  const longest = Math.max(...rows.map(({ entries = [] }) => entries.length));
+  const room = Math.floor((width - left) / cell);
+  const highlighted = Number(ctx.step?.spot?.match(/entry-\S+-(\d+)/)?.[1] ?? Infinity);
+  const first = Math.max(0, Math.min(longest - room, highlighted - Math.min(2, room)));
+  const height = Math.min(pitch - (stacked ? 12 : 6), cell);
+  const gap = cell > needed + 7 ? 12 : 5;
+  const slot = (k) => ({ x: left + k * cell, y: -height / 2, width: cell - gap, height, rx: 7 });
+  mark(g, "text", "title", { y: 14, class: "fl-node-title" }, first ? `${title} (${first + 1}–${first + room})` : title);
+  marks(g, "rows", rows, (_row, i) => i, (row, { name, entries = [], text = "", tone }, i) => {
+    setAttributes(row, { transform: `translate(0 ${round(24 + (i + 0.5) * pitch)})`, class: "fl-log-row", "data-spot": `row-${name}` });
+    mark(row, "text", "name", { y: 5, class: "fl-node-title" }, name);
+    marks(row, "slots", [...Array(Math.min(slots, room)).keys()], String, (one, k) => mark(one, "rect", "slot", { ...slot(k), class: "fl-log-slot" }));
+    marks(row, "entries", entries.slice(first, first + room), (entry, k) => `${first + k} ${entry.text} ${entry.hue}`, (box, entry, k) => {
+      const texts = textsOf(entry);
+      const x = round(left + (k + 0.5) * cell - gap / 2);
+      setAttributes(box, { class: `fl-entry ${hueClass(entry.hue)}`, "data-open": Boolean(entry.open), "data-gone": Boolean(entry.gone), "data-spot": `entry-${name}-${first + k + 1}`, "data-abridged": true });
+      mark(box, "rect", "box", slot(k));
+      marks(box, "texts", texts, (_text, n) => n, (one, words, n) =>
+        mark(one, "text", "text", { x, y: 4.5 + 15 * (n - (texts.length - 1) / 2), "text-anchor": "middle", class: n ? null : "fl-strong" }, fitting(words, cell - 8, 600)));
+    });
+    const x = left + Math.max(0, entries.length - first) * cell + 4;
+    const count = stacked && widthOf(text, tone ? 600 : 400) > width - x ? 2 : 1;
+    clipped(row, "text", text, { x, y: 12 - 8 * count, width: width - x, count, className: { ok: "fl-strong fl-good", failed: "fl-strong fl-wrong" }[tone] });
+  });
+  drawLegend(g, legend, 41 + rows.length * pitch, width);
+}
