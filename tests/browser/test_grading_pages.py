@@ -228,6 +228,7 @@ def test_a_chapter_is_opened_from_the_home_screen_and_runs_cell_by_cell(page, no
     option = notebook.panel("stack").locator(".fl-option").first
     assert page.locator(".fl-explanation[open]").count() == 0
     option.click()
+    notebook.panel("stack").locator("[data-step]").last.click()
     page.locator(".fl-explanation[open]").wait_for()
     chapter.code.nth(3).locator(".fx-footer button").click()
     chapter.code.nth(2).locator(".jp-OutputArea-output").wait_for()

@@ -49,7 +49,7 @@ def test_a_panel_opens_on_the_situation_in_the_question_and_explore_has_the_rest
     assert actions == ["preset", "explore", "full-screen", "show", "guide"]
     assert panel.locator(".fl-scenarios option:checked").text_content() == "Isolated leader"
     assert caption(panel).startswith("Bob sends A a write.")
-    assert panel.locator(".fl-node[data-lead] text").all_text_contents() == ["A", "B"]
+    assert panel.locator(".fl-node[data-lead] > text").all_text_contents() == ["A", "B"]
     assert panel.locator(".fl-barrier").get_attribute("d").count("M") == 1
     panel.get_by_role("button", name="Explore").click()
     assert panel.get_by_role("tab").all_inner_texts()[:2] == ["Cluster", "Timeline"]
@@ -72,7 +72,7 @@ def test_a_prediction_plays_up_to_the_key_moment_and_marks_it(raft):
     panel.get_by_role("button", name="It's overwritten").click()
     assert watch(panel)[0]["step"] == "6"
     assert "B overwrites Bob's entry on A" in caption(panel)
-    spot, erased = panel.locator(".fl-spot").last.bounding_box(), panel.locator("[data-gone]").bounding_box()
+    spot, erased = panel.locator(".fl-spot").last.bounding_box(), panel.locator(".fl-log-row text.fl-wrong").first.bounding_box()
     assert spot["y"] < erased["y"] < spot["y"] + spot["height"]
     assert panel.locator(".fl-finding").inner_text() == "You predicted: It's overwritten"
     panel.get_by_role("button", name="Continue").click()
@@ -95,8 +95,8 @@ def test_crashing_the_leader_at_the_end_plays_the_election_that_follows(raft):
     panel = raft('preset="stale_leader", reveal=True')
     act_and_wait(panel, press(panel, "crash B").click)
     watch(panel)
-    assert panel.locator(".fl-node[data-down] text").all_text_contents() == ["B"]
-    assert panel.locator(".fl-node[data-lead] text").all_text_contents() == ["A"]
+    assert panel.locator(".fl-node[data-down] > text").all_text_contents() == ["B"]
+    assert panel.locator(".fl-node[data-lead] > text").all_text_contents() == ["A"]
 
 
 def test_cutting_a_second_link_keeps_the_first_one_cut(raft):

@@ -131,6 +131,8 @@ def test_a_prediction_opens_only_its_own_explanation_and_is_remembered(page, sit
     option.wait_for()
     expect(opened).to_have_count(0)
     option.click()
+    expect(opened).to_have_count(0)
+    page.get_by_role("button", name="Result").first.click()
     expect(opened).to_contain_text("System B never recovers")
     page.reload()
     expect(opened).to_contain_text("System B never recovers")

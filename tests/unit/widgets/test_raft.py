@@ -118,19 +118,18 @@ def test_the_changes_of_the_logs_add_up_to_the_logs_of_the_trace(name):
 def test_every_turn_of_the_model_is_a_row_of_its_table(name, pre_vote):
     panel = raft_panel(preset=name, pre_vote=pre_vote)
     table = raft.PRE_VOTE_TRANSITIONS if pre_vote else raft.TRANSITIONS
-    seen = {(old, what): new for _event, _who, old, what, new in panel.view["raft"]["turns"]}
+    seen = {(old, what): new for _event, _who, old, what, new in turns(panel.trace, table)}
     assert None not in {what for _old, what in seen}
     assert seen.items() <= table.items()
-    assert {(old, event): new for old, event, new in panel.view["raft"]["transitions"]} == table
 
 
 def test_all_rows_of_the_table_are_taken_in_one_scenario_or_another():
     seen = set()
     for name in STORIES:
         for seed in (1, 2, 3):
-            shown = raft_panel(preset=name, timeouts="random", seed=seed).view["raft"]["turns"]
+            shown = turns(raft_panel(preset=name, timeouts="random", seed=seed).trace, raft.TRANSITIONS)
             seen |= {(old, what) for _event, _who, old, what, _new in shown}
-    seen |= {(old, what) for _e, _w, old, what, _n in raft_panel().view["raft"]["turns"]}
+    seen |= {(old, what) for _e, _w, old, what, _n in turns(raft_panel().trace, raft.TRANSITIONS)}
     assert seen == set(raft.TRANSITIONS)
 
 
@@ -141,7 +140,7 @@ def test_a_turn_that_is_not_in_the_table_has_no_name():
             if ctx.name == "B":
                 self.role = "leader"
 
-    found = raft_panel(Usurper, preset="free", timeouts="staged").view["raft"]["turns"]
+    found = turns(raft_panel(Usurper, preset="free", timeouts="staged").trace, raft.TRANSITIONS)
     assert [1, "follower", None, "leader"] in [turn[1:] for turn in found]
 
 

@@ -37,7 +37,10 @@ def test_a_forgotten_vote_is_the_key_moment():
             ctx.disk.update(term=self.term, log=self.log)
 
     panel = trace_panel(search_from(rivals, VoteInMemory, crashes=1).trace())
-    assert key_moments(panel)[0] == "C votes a second time in term 1, now for B."
+    assert key_moments(panel)[0] == "C crashes. C restarts. It doesn't recover its vote from disk."
+    rows = {place: row for _event, place, row in panel.view["cluster"]["table"]["changes"]}
+    assert [row["text"] for row in rows.values()] == ["A wins", "B wins"]
+    assert [row["entries"][-1] for row in rows.values()] == [{"text": "C", "hue": 1}, {"text": "C", "hue": "failed"}]
     assert panel.view["takeaway"].endswith("It forgot its first vote when it crashed.")
 
 
@@ -50,14 +53,20 @@ def test_a_takeover_by_b_is_not_reported_as_one_by_c():
     assert panel.view["answers"]["one_cable"]["answer"] == "other"
 
 
+def test_the_last_picture_says_that_bob_got_no_reply_only_if_he_did_not():
+    ending = raft_panel(preset="stale_leader").view["guide"][-1]
+    assert ending["says"] == {"node": "Bob", "text": "Never got an OK", "tone": "failed"}
+    assert raft_panel(preset="stale_leader", faults=[]).view["guide"][-1]["says"]["text"] == "Leads term 1"
+
+
 def test_pre_vote_ends_with_the_refusal():
     view = raft_panel(part="elections", pre_vote=True).view
-    assert view["cluster"]["messages"][str(view["guide"][-1]["messages"][-1])][0] == "vote: no"
+    assert view["cluster"]["messages"][str(view["guide"][-2]["messages"][-1])][0] == "vote: no"
 
 
 @pytest.mark.parametrize("name", STORIES)
 def test_every_scenario_takes_a_few_steps(name):
-    assert 3 <= len(raft_panel(preset=name).view["guide"]) <= 10
+    assert 3 <= len(raft_panel(preset=name).view["guide"]) <= 12
 
 
 @pytest.mark.parametrize("seed", range(12))

@@ -149,7 +149,7 @@ export class Guide {
   // A long run shows only the steps around the current one, and the last one.
   updateNumbers() {
     const { steps, numbers, index } = this;
-    const count = steps.length < 2 ? 0 : Math.min(steps.length, this.panel.ctx.narrow ? 6 : 12);
+    const count = steps.length < 2 ? 0 : Math.min(steps.length, 12);
     const first = clamp(index - Math.floor(count / 2), 0, steps.length - count);
     const choose = (wanted) => (wanted === this.index + 1 && this.arrived ? this.play(true) : this.show(wanted));
     while (numbers.childElementCount > count) numbers.lastChild.remove();
@@ -166,9 +166,10 @@ export class Guide {
     const names = (this.arrived && this.panel.ctx.step?.spot?.split(" ")) || [];
     const targets = names.filter(Boolean).flatMap((name) => [...svg.querySelectorAll(`[data-spot~="${CSS.escape(name)}"]`)]);
     const boxes = joined(targets.map((node) => node.getBoundingClientRect()).filter((box) => box.width + box.height > 0));
+    const margin = this.panel.ctx.narrow ? SPOT_MARGIN_PX / 2 : SPOT_MARGIN_PX;
     const draw = (name) => marks(svg, name, boxes, (_box, i) => `${this.index} ${i}`, (g, box) => {
-      const [x, y] = placeIn(svg, { clientX: box.left - SPOT_MARGIN_PX, clientY: box.top - SPOT_MARGIN_PX });
-      const [right, bottom] = placeIn(svg, { clientX: box.right + SPOT_MARGIN_PX, clientY: box.bottom + SPOT_MARGIN_PX });
+      const [x, y] = placeIn(svg, { clientX: box.left - margin, clientY: box.top - margin });
+      const [right, bottom] = placeIn(svg, { clientX: box.right + margin, clientY: box.bottom + margin });
       mark(g, "rect", "spot", { x, y, width: right - x, height: bottom - y, rx: 10, class: name });
     });
     draw("fl-spot");

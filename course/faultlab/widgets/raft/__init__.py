@@ -351,7 +351,7 @@ STORIES: dict[str, Story] = {
         2.0,
         _who_leads_beside_the_cable,
         N_("Single link failure"),
-        N_("C can't hear A, so it keeps starting elections that force A to step down. Turn on pre-vote and compare."),
+        N_("C can't hear A, so it keeps starting elections that force A to step down."),
         N_(
             "A is the leader, and a client is writing to it. The link between A and C fails, but B can still reach "
             "both. Who is the leader afterward?"
@@ -806,14 +806,8 @@ class RaftPanel(PlayerPanel):
             return {}  # a class that does not keep the fields: the notice says so
 
     def extra(self, trace: Trace, params: Mapping[str, Json]) -> Mapping[str, Json]:
-        table = raft.PRE_VOTE_TRANSITIONS if params.get("pre_vote") else raft.TRANSITIONS
         staged = STORIES[params["story"]]
-        told = {
-            "logs": log_changes(trace),
-            "turns": turns(trace, table),
-            "terms": terms(trace),
-            "transitions": [[old, event, new] for (old, event), new in table.items()],
-        }
+        told = {"logs": log_changes(trace), "terms": terms(trace)}
         view = {"raft": told, "hide_after_s": staged.hide_after_s, "notice": self._notice}
         view["featured"] = {"one_cable": "pre_vote", "high_term": "pre_vote", "figure_8": "flaw"}.get(params["story"])
         try:

@@ -29,6 +29,15 @@ class Message:
     delivered: int = -1
 
 
+@dataclass
+class Said(Moment):
+    says: Any = None
+
+
+def callout(node: str, text: str, tone: str = "plain") -> dict[str, str]:
+    return {"node": node, "text": text, "tone": tone}
+
+
 class Run:
     """An index of a trace's messages, role changes, and commits."""
 
@@ -68,13 +77,13 @@ class Run:
 
 
 def client_name(client: str) -> str:
-    names = {"ann": _("Ann"), "bob": _("Bob"), "cid": _("Cid"), "dan": _("Dan")}
+    names = {"ann": _("Ann"), "bob": _("Bob"), "cid": _("Cid"), "dan": _("Dan"), "cat": _("Kate"), "probe": _("Client")}
     return names.get(client, client.capitalize())
 
 
 def _moment(kind: str, text: str, messages: list[Message], last: int, node: str, **more: Any) -> Moment:
     first = min([last, *(one.sent for one in messages)])
-    return Moment(kind, text, first, last, node, messages=sorted(one.number for one in messages), **more)
+    return Said(kind, text, first, last, node, messages=sorted(one.number for one in messages), **more)
 
 
 def elections(run: Run) -> Iterator[Moment]:
@@ -95,10 +104,11 @@ def elections(run: Run) -> Iterator[Moment]:
             values = {"node": node, "term": term, "other": cause.sender}
             if roles.get(node) == LEADER:
                 text = _("{node} learns of the newer term {term} from {other}, so it steps down.", **values)
-                yield _moment("deposed", text, [cause], event, node, spot=f"node-{node}", key=True)
+                says = callout(node, _("Sees term {term}, steps down", term=term))
+                yield _moment("deposed", text, [cause], event, node, says=says, key=True)
             elif roles.get(node) == "restarted" and cause.body[0] == "append_entries":
                 text = _("{node} hears from {other}, the leader in term {term}, and follows it.", **values)
-                yield _moment("caught up", text, [cause], event, node, spot=f"node-{node}")
+                yield _moment("caught up", text, [cause], event, node)
         roles[node] = "restarted" if node in roles and role == FOLLOWER and not cause else role
     yield from _double_votes(run)
 
@@ -114,46 +124,44 @@ def _election(run: Run, event: int, node: str, term: int, won: int | None) -> It
     voters = sorted({one.sender for one in replies if one.body[2] and rows[one.delivered][0] <= rows[last][0]})
     values = {"node": node, "term": term, "votes": len(voters) + 1, "size": size}
     text = _("{node}'s timer runs out with no word from a leader, so it asks for votes in term {term}.", **values)
-    yield _moment("timeout" if won else "futile timeout", text, requests, asked, node, linger_s=LINGER_S)
-    reason = _log_comparison(run, node, [one for one in replies if bool(one.body[2]) == bool(won) and one.sent <= last])
+    says = callout(node, _("Timer ran out"))
+    yield _moment("timeout" if won else "futile timeout", text, requests, asked, node, linger_s=LINGER_S, says=says)
+    reason, remark = _log_comparison(run, node, [one for one in replies if bool(one.body[2]) == bool(won) and one.sent <= last])
+    says = remark or callout(node, _("{votes} of {size} votes", **values), "ok" if won else "failed")
     if not won:
         text = _("{node} gets {votes} of {size} votes in term {term}, short of a majority.", **values)
-        yield _moment("lost", f"{text} {reason}".strip(), requests + replies, last, node, spot=f"node-{node}")
+        yield _moment("lost", f"{text} {reason}".strip(), requests + replies, last, node, says=says)
         return
     text = _("{node} is elected leader for term {term} with {votes} of {size} votes.", **values)
-    is_surprising = bool(reason)
-    spot = f"row-{node}" if is_surprising else ""
     stale = [name for name, state in run.trace.state(won).items() if name != node and state.get("role") == LEADER]
     if stale and not reason:
         reason = _("{node} hasn't heard, and still acts as a leader.", node=stale[0])
-    yield _moment("won", f"{text} {reason}".strip(), requests + replies, won, node, key=is_surprising, spot=spot)
+    yield _moment("won", f"{text} {reason}".strip(), requests + replies, won, node, key=bool(remark), says=says)
     # The second round of heartbeats, when the followers' timers have visibly run down.
     beats = [one for one in run.by_term["append_entries", term] if one.sender == node][size - 1 : 2 * (size - 1)]
     if term == 1 and beats and all(one.delivered >= 0 and not one.body[4] for one in beats):
         text = _("{node} keeps sending heartbeats. Each one resets a follower's election timer.", node=node)
-        yield _moment("heartbeat", text, beats, max(one.delivered for one in beats), node)
+        says = callout(beats[0].receiver, _("Timer reset"))
+        yield _moment("heartbeat", text, beats, max(one.delivered for one in beats), node, says=says)
 
 
-def _log_comparison(run: Run, candidate: str, votes: list[Message]) -> str:
-    """Explains a vote by a node that has an entry that the candidate lacks."""
+def _log_comparison(run: Run, candidate: str, votes: list[Message]) -> tuple[str, dict[str, str] | None]:
+    """Explains a vote by a node that has an entry that the candidate lacks, in a sentence and a callout."""
     for vote in votes:
         ours, theirs = run.terms_in_log(candidate, vote.sent), run.terms_in_log(vote.sender, vote.sent)
         behind = (ours[-1:], len(ours)) < (theirs[-1:], len(theirs))
+        values = {"voter": vote.sender, "node": candidate, "term": max(ours, default=0), "other": max(theirs, default=0)}
         if behind and vote.body[2]:
-            run.bug = _(
-                "The bug: a node voted for a candidate with an outdated log. "
-                "It should compare the last entries' terms first, then the lengths."
-            )
-            return _("{voter} votes for it, although {voter} has the more up-to-date log.", voter=vote.sender)
+            run.bug = _("The bug: a vote for an outdated log. Compare the last entries' terms first, then the lengths.")
+            text = _("{voter} votes for it, although {voter} has the more up-to-date log.", **values)
+            return text, callout(vote.sender, _("Votes for an older log"), "failed")
         if behind:
-            return _("{voter} says no, because {node} is missing a recent write.", voter=vote.sender, node=candidate)
+            text = _("{voter} says no, because {node} is missing a recent write.", **values)
+            return text, callout(vote.sender, _("{node}'s log is behind mine", **values))
         if vote.body[2] and ours[: len(theirs)] != theirs:
-            return _(
-                "Its log ends in term {term}, so it counts as more up to date than {voter}'s.",
-                term=ours[-1],
-                voter=vote.sender,
-            )
-    return ""
+            text = _("Its log ends in term {term}, so it counts as more up to date than {voter}'s.", **values)
+            return text, callout(candidate, _("Last entry: term {term} > term {other}", **values))
+    return "", None
 
 
 def _double_votes(run: Run) -> Iterator[Moment]:
@@ -165,12 +173,17 @@ def _double_votes(run: Run) -> Iterator[Moment]:
             run.bug = _("The bug: {node} voted twice in one term.", node=node)
             if any(row[1:3] == ("crash", node) for row in run.trace.rows[first.sent : vote.sent]):
                 run.bug += " " + _("It forgot its first vote when it crashed.")
+                restart = max(event for event in range(vote.sent) if run.trace.rows[event][1:3] == ("start", node))
+                says = callout(node, _("Forgets its vote for {node}", node=first.receiver), "failed")
+                yield _moment("fault", _("It doesn't recover its vote from disk."), [], restart, node, says=says, key=True)
             text = _("{node} votes for {other} in term {term}.", node=node, other=first.receiver, term=term)
-            yield _moment("vote", text, [first], first.sent, node, linger_s=LINGER_S)
+            says = callout(node, _("Votes for {node}", node=first.receiver))
+            yield _moment("vote", text, [first], first.sent, node, linger_s=LINGER_S, says=says)
             text = _(
                 "{node} votes a second time in term {term}, now for {other}.", node=node, other=vote.receiver, term=term
             )
-            yield _moment("revote", text, [vote], vote.sent, node, linger_s=LINGER_S, spot=f"node-{node}", key=True)
+            says = callout(node, _("Already voted for {node}", node=first.receiver), "failed")
+            yield _moment("revote", text, [vote], vote.sent, node, linger_s=LINGER_S, says=says)
 
 
 def replication(run: Run) -> Iterator[Moment]:
@@ -200,8 +213,9 @@ def replication(run: Run) -> Iterator[Moment]:
             names = sorted({rows[event][2] for event in events})
             values = {"node": leader, "client": client_name(client) or "no-op", "names": listed(names)}
             text = _("The leader's log wins: {node} overwrites {client}'s entry on {names}.", **values)
-            spot = " ".join(f"row-{name}" for name in names)
-            yield _moment("overwrite", text, causes, events[-1], client, spot=spot, key=leader not in overwriters)
+            spot = " ".join(f"entry-{name}-{index}" for name in names)
+            says = callout(names[0], _("{client}'s entry is erased", **values), "failed")
+            yield _moment("overwrite", text, causes, events[-1], client, spot=spot, says=says, key=leader not in overwriters)
             overwriters.add(leader)
         elif is_news and (is_old or rows[events[0]][1] == "request"):
             yield _write(run, events, leader, index, term, client_name(client))
@@ -231,14 +245,16 @@ def _write(run: Run, events: list[int], leader: str, index: int, term: int, clie
     else:
         result = _("It reaches only {copies} of {size} nodes, too few to commit.", **values)
     if term != leader_term:
+        says = callout(leader, _("On {copies} of {size} nodes", **values))
         if committed and run.terms_in_log(leader, last)[-1] != leader_term:
             run.bug = _(
                 "The bug: {node} committed an entry from an earlier term just because a majority had it.", **values
             )
         text = _("{node} replicates {client}'s entry from the earlier term {term}.", **values)
-        return _moment("old entry", f"{text} {result}", messages, last, client, spot=spot, key=committed)
+        return _moment("old entry", f"{text} {result}", messages, last, client, spot=spot, says=says, key=committed)
     text = _("{client} sends {node} a write.", **values)
-    calls = [{"event": first, "client": client, "node": leader, "text": _("write")}]
+    calls = [{"event": first, "client": client, "node": leader}]
     if committed:
-        calls.append(calls[0] | {"event": commit, "text": "✓ OK", "reply": True, "hue": "ok"})
-    return _moment("write", f"{text} {result}", messages, last, client, spot=spot, calls=calls, linger_s=LINGER_S)
+        calls.append(calls[0] | {"event": commit, "reply": True, "hue": "ok"})
+    says = callout(client, _("Saved"), "ok") if committed else callout(client, _("Waiting…"))
+    return _moment("write", f"{text} {result}", messages, last, client, spot=spot, says=says, calls=calls, linger_s=LINGER_S)

@@ -8,16 +8,16 @@ from itertools import groupby
 from typing import Any
 
 from faultlab.i18n import _
-from faultlab.models.raft import CANDIDATE, ELECTION, LEADER
+from faultlab.models.raft import LEADER
 from faultlab.models.raft_properties import LEADER_COMPLETENESS
 from faultlab.sim.trace import Trace
 from faultlab.widgets.kit.player._story import Moment, faults, guide, violations
-from faultlab.widgets.raft import in_contract_form, role_word
-from faultlab.widgets.raft._moments import Run, client_name, elections, replication
+from faultlab.widgets.raft import in_contract_form
+from faultlab.widgets.raft._cluster import cluster_of
+from faultlab.widgets.raft._moments import Run, Said, callout, client_name, elections, replication
 from faultlab.wording import said
 
 STEPS_MAX = 8
-LABELED_ENTRIES_MAX = 4
 # A log entry as a violation's message quotes it: (2, ('bob.1', ('write', 'x', 2))).
 ENTRY = re.compile(r"\(\d+, \('(\w+)\.\d+', \([^()]*\)\)\)")
 
@@ -30,7 +30,7 @@ def raft_story(trace: Trace, logs: bool = True) -> dict[str, Any] | None:
         run = Run(in_contract_form(trace))
         writes = [one if logs else replace(one, spot="") for one in replication(run)]
         moments = [*faults(trace), *elections(run), *writes]
-        cluster = _cluster(run, logs)
+        cluster = cluster_of(run, logs)
     except (KeyError, TypeError, AttributeError, IndexError, ValueError):
         return None
     moments.sort(key=lambda one: one.last)
@@ -39,14 +39,49 @@ def raft_story(trace: Trace, logs: bool = True) -> dict[str, Any] | None:
     for violation in violations(trace):
         moments = [replace(one, key=one.key and one.kind != "deposed") for one in moments]
         moments.append(_in_plain_words(run, violation))
+    conclusion = ""
+    if moments and moments[-1].kind != "violation":
+        conclusion, ending = _ending(run, moments)
+        moments.append(ending)
     reading = _("Each circle is a server. If its timer runs out, it starts an election for a new term.")
+    if run.bug:
+        reading = _("These Raft servers have a bug. Play the run to see which rule they break.")
     return {
         "cluster": cluster,
-        "guide": guide(trace, moments),
+        "guide": [s | {"says": getattr(m, "says", None)} for s, m in zip(guide(trace, moments), sorted(moments, key=lambda m: m.last))],
         "reading": reading,
-        "conclusion": "",
+        "conclusion": conclusion,
         "takeaway": run.bug,
     }
+
+
+def _ending(run: Run, moments: list[Moment]) -> tuple[str, Moment]:
+    """The last picture, without messages, and its caption for a panel that has no question."""
+    last = max(moments, key=lambda one: one.last)
+    ending = Said("result", "", last.last, last.last, linger_s=last.linger_s)
+    states = run.trace.state(last.last)
+    leaders = [(state["term"], name) for name, state in states.items() if state.get("role") == LEADER]
+    if not leaders:
+        return _("The cluster has no leader."), ending
+    term, leader = max(leaders)
+    text = _("{node} is the leader in term {term}.", node=leader, term=term)
+    wins = sum(node == leader and event <= last.last for (node, _term), event in run.wins.items())
+    ending.says = callout(leader, _("Elections won: {n}", n=wins) if wins > 1 else _("Leads term {term}", term=term))
+    kept = {*enumerate(run.terms_in_log(leader, last.last), 1), *run.commits}
+    for node in run.trace.nodes:
+        stranded = [entry[0] for entry in enumerate(run.terms_in_log(node, last.last), 1) if entry not in kept]
+        if stranded and not ending.spot:
+            text += " " + _("The last entries on {node} were never committed, so it's safe to discard them.", node=node)
+            ending.spot = " ".join(f"entry-{node}-{index}" for index in stranded)
+            ending.says = callout(node, _("Uncommitted entries: {n}", n=len(stranded)))
+    erased = {one.node for one in moments if one.kind == "overwrite"}
+    for _at_s, kind, node, client, _number, _detail in run.trace.rows:
+        if kind == "request" and client in erased and not any(row[1] == "reply" and row[3] == client for row in run.trace.rows):
+            call = {"event": last.last, "client": client_name(client), "node": node, "hue": "failed", "silent": True}
+            ending.calls = [call]
+            ending.says = callout(client_name(client), _("Never got an OK"), "failed")
+            break
+    return text, ending
 
 
 def _in_plain_words(run: Run, violation: Moment) -> Moment:
@@ -58,9 +93,13 @@ def _in_plain_words(run: Run, violation: Moment) -> Moment:
             "{node} now leads without {client}'s committed write, and is free to erase it. "
             "This violates Leader Completeness."
         )
-        return replace(violation, text=text.format(node=node, client=client_name(entry[1])), spot=f"row-{node}")
+        client = client_name(entry[1])
+        says = callout(node, _("{client}'s write is missing", client=client), "failed")
+        return Said(**vars(violation) | dict(text=text.format(node=node, client=client), spot=f"row-{node}", says=says))
     text = ENTRY.sub(lambda found: _("“{name}”", name=client_name(found[1])), violation.text)
-    return replace(violation, text=text, spot=" ".join(f"node-{name}" for name in leaders))
+    rivals = [name for name in leaders if states[name]["term"] == states.get(node, {}).get("term")]
+    says = callout(node, _("A second leader in one term") if len(rivals) > 1 else "", "failed")
+    return Said(**vars(violation) | dict(text=text, spot="", says=says))
 
 
 def _without_repeats(moments: list[Moment]) -> list[Moment]:
@@ -114,54 +153,8 @@ def _shortened(moments: list[Moment], limit: int) -> list[Moment]:
     merged: list[Moment] = []
     for one in moments:
         is_setup = len(merged) == 1 and merged[0].kind == "won" and one.kind == "write"
-        if is_setup or (merged and merged[-1].kind == "fault"):
+        if is_setup or (merged and merged[-1].kind == "fault" and not (one.key and one.kind == "won")):
             merged[-1] = replace(one, text=f"{merged[-1].text} {one.text}")
         else:
             merged.append(one)
     return merged
-
-
-def _label(message: Any) -> str:
-    kind = message[0]
-    if kind == "append_entries":
-        return _("log entries") if message[4] else _("heartbeat")
-    if kind == "appended":
-        return _("ack") if message[2] else _("rejected: term {term}", term=message[1])
-    if kind in ("vote", "pre_vote"):
-        return _("vote: yes") if message[2] else _("vote: no")
-    return _("vote for me?") if kind == "request_vote" else _("would you vote for me?")
-
-
-def _cluster(run: Run, logs: bool) -> dict[str, Any]:
-    looks = []
-    for event, node, role, term in run.roles:
-        look = {"title": role_word(role), "note": _("term {n}", n=term), "hue": term, "lead": role == LEADER}
-        looks.append([event, run.trace.nodes.index(node), look])
-    messages = {str(one.number): [_label(one.body), one.body[1]] for one in run.messages}
-    cluster: dict[str, Any] = {"looks": looks, "messages": messages, "logs": []}
-    cluster |= {"timers": [ELECTION], "timer_label": _("election timer")}
-    if logs and run.log_changes:
-        cluster["table"] = {"title": _("Logs"), "legend": _("Solid: committed. Dashed: not committed.")}
-        # Long logs fit only if each entry is just its index.
-        compact = max(kept + len(added) for _event, _who, kept, added in run.log_changes) > LABELED_ENTRIES_MAX
-        cluster["table"]["dropped"] = "" if compact else _("erased")
-        for event, who, kept, added in run.log_changes:
-            entries = [
-                {
-                    "text": str(index) if compact else client_name(client),
-                    "note": "" if compact else _("term {n}", n=term),
-                    "hue": term,
-                    "committed": run.commits.get((index, term)),
-                }
-                for index, (term, client, _command) in enumerate(added, kept + 1)
-            ]
-            cluster["logs"].append([event, who, kept, entries])
-    else:
-        cluster["table"] = {"title": _("Latest elections"), "legend": _("Solid: won. Dashed: not won so far.")}
-        campaigns: dict[str, list[dict[str, Any]]] = {node: [] for node in run.trace.nodes}
-        for event, node, role, term in run.roles:
-            if role == CANDIDATE:
-                entry = {"text": _("term {n}", n=term), "hue": term, "committed": run.wins.get((node, term))}
-                campaigns[node] = [*campaigns[node][-2:], entry]
-                cluster["logs"].append([event, run.trace.nodes.index(node), 0, campaigns[node]])
-    return cluster

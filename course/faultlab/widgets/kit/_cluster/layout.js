@@ -16,17 +16,18 @@ export function placeNodes(nodes, { width, height, radius }) {
     const i = ring.indexOf(node);
     // With five nodes, the two at the sides sit lower, to leave room for a barrier under the first.
     const level = ring.length > 2 ? ((levels[i] - top) / (bottom - top)) ** (ring.length === 5 ? 0.72 : 1) : 0.5;
-    const x = node.place ? node.place[0] * width : width / 2 + Math.sin(angles[i]) * Math.min(width / 2 - 52, Math.max(width * 0.33, 130), 210);
+    const x = node.place ? node.place[0] * width : width / 2 + Math.sin(angles[i]) * Math.min(width / 2 - (ring.length === 5 ? 26 : 52), Math.max(width * (ring.length === 5 ? 0.39 : 0.33), 140), 215);
     const y = node.place ? node.place[1] * height : margin + level * (height - 2 * margin);
-    placed.set(node.name, { above: y < height / 2 - 1, ...node, x, y });
+    const lean = ring.length === 5 && [1, 4].includes(i) ? Math.sign(x - width / 2) * 14 : 0;
+    placed.set(node.name, { lean, above: y < height / 2 - 1, ...node, x, y });
   }
   for (const node of nodes.filter((one) => placed.has(one.near))) {
     const { x, y, above } = placed.get(node.near);
     const beside = x + (x > width / 2 + 1 ? 3.7 : -3.7) * radius;
     const inside = Math.max(20, Math.min(width - 20, beside));
     const crowded = Math.abs(inside - x) < 68;
-    const shift = above ? 66 : -66;
-    placed.set(node.name, { ...node, x: inside, y: crowded ? y + shift : y - 14, above: crowded ? !above : above });
+    const shift = (above ? 3.3 : -3.3) * radius;
+    placed.set(node.name, { ...node, x: inside, y: crowded ? y + shift : y, above: crowded ? !above : above });
   }
   return placed;
 }

@@ -31,14 +31,14 @@ export function drawTable(card, table, hueClass, ctx, cardWidth, pitch) {
   const room = Math.floor((width - left) / cell);
   const highlighted = Number(ctx.step?.spot?.match(/entry-\S+-(\d+)/)?.[1] ?? Infinity);
   const first = Math.max(0, Math.min(longest - room, highlighted - Math.min(2, room)));
-  const height = Math.min(pitch - (stacked ? 12 : 6), cell);
+  const height = Math.min(pitch - (stacked ? 12 : 6), cell - 3);
   const gap = cell > needed + 7 ? 12 : 5;
   const slot = (k) => ({ x: left + k * cell, y: -height / 2, width: cell - gap, height, rx: 7 });
   mark(g, "text", "title", { y: 14, class: "fl-node-title" }, first ? `${title} (${first + 1}–${first + room})` : title);
   marks(g, "rows", rows, (_row, i) => i, (row, { name, entries = [], text = "", tone }, i) => {
     setAttributes(row, { transform: `translate(0 ${round(24 + (i + 0.5) * pitch)})`, class: "fl-log-row", "data-spot": `row-${name}` });
     mark(row, "text", "name", { y: 5, class: "fl-node-title" }, name);
-    marks(row, "slots", [...Array(Math.min(slots, room)).keys()], String, (one, k) => mark(one, "rect", "slot", { ...slot(k), class: "fl-log-slot" }));
+    marks(row, "slots", [...Array(text ? 0 : Math.min(slots, room)).keys()], String, (one, k) => mark(one, "rect", "slot", { ...slot(k), class: "fl-log-slot" }));
     marks(row, "entries", entries.slice(first, first + room), (entry, k) => `${first + k} ${entry.text} ${entry.hue}`, (box, entry, k) => {
       const texts = textsOf(entry);
       const x = round(left + (k + 0.5) * cell - gap / 2);

@@ -2,7 +2,7 @@
 //
 // `clusterView(sceneOf)` makes a view for a picture. On every frame, `sceneOf(view, ctx)` describes the current moment:
 //
-//   nodes      [{ name, shape, text, inner, title, note, hue, lead, down, timer, place, above, near, press }]
+//   nodes      [{ name, shape, text, inner, title, note, hue, lead, crown, down, timer, place, above, near, press }]
 //              `shape` is "server" (the default), "database", or "client". `text` and the smaller `inner` go inside it, and `title` and `note` beside it.
 //              `timer` is the fraction of time left. Nodes form a ring, unless they have a `place`, [x, y] from 0 to 1, or stand `near` another.
 //   links      [{ from, to, cut, press }], where `press` is { label, act }
@@ -27,6 +27,7 @@ export const hueClass = (hue) => `fl-hue-${Number.isInteger(hue) && hue > 0 ? (h
 const centered = (parent, key, text, x, y, className) => mark(parent, "text", key, { x: round(x), y: round(y), "text-anchor": "middle", class: className }, text);
 const moveTo = ({ x, y }) => `translate(${round(x)} ${round(y)})`;
 
+const CROWN = "M-9 0l-2 -12l6 5l5 -8l5 8l6 -5l-2 12z";
 const OUTLINES = {
   server: (r) => SHAPES.dot(0, 0, r),
   database: (r) => `M${-r} ${-0.7 * r}a${r} ${0.3 * r} 0 0 1 ${2 * r} 0v${1.4 * r}a${r} ${0.3 * r} 0 0 1 ${-2 * r} 0zm${2 * r} 0a${r} ${0.3 * r} 0 0 1 ${-2 * r} 0`,
@@ -37,9 +38,9 @@ const OUTLINES = {
 export function drawShape(g, { shape = "server", text = "", inner = "", hue, lead, down }, radius) {
   const body = mark(g, "g", "body", { class: `fl-node ${hueClass(down ? 0 : hue)}`, "data-lead": Boolean(lead && !down), "data-down": Boolean(down) });
   mark(body, "path", "outline", { d: OUTLINES[shape](radius), class: "fl-node-shape" });
-  const size = clamp(12 * (2 * radius - 8) / widthOf(text, 600), 12, Math.max(12, radius * 0.7));
-  const label = centered(body, "text", text, 0, size * 0.36 + (shape === "database" ? radius * 0.25 : 0) - (inner ? 7 : 0), "fl-strong");
-  marks(body, "inner", inner ? [inner] : [], String, (one) => centered(one, "text", inner, 0, 14, "fl-node-inner"));
+  const size = clamp(12 * (2 * radius - 8) / widthOf(text, 600), 12, Math.max(12, radius * (inner ? 0.6 : 0.7)));
+  const label = centered(body, "text", text, 0, size * 0.36 + (shape === "database" ? radius * 0.25 : 0) - (inner ? 8 : 0), "fl-strong");
+  marks(body, "inner", inner ? [inner] : [], String, (one) => centered(one, "text", inner, 0, radius * 0.47));
   setAttributes(label, { style: `font-size: ${Math.floor(size)}px` });
   mark(body, "path", "cross", { d: down ? SHAPES.cross(radius * 0.72, -radius * 0.72, radius * 0.24) : "", class: "fl-node-cross" });
 }
@@ -51,12 +52,13 @@ function drawNode(g, node, area, taken) {
   const ring = { r: radius + 3.5, pathLength: 1, display: node.timer === undefined ? "none" : null };
   mark(g, "circle", "track", { ...ring, class: "fl-timer-track" });
   mark(g, "circle", "timer", { ...ring, class: `fl-timer ${hueClass(node.hue)}`, "stroke-dasharray": `${clamp(node.timer ?? 0, 0, 1).toFixed(3)} 1`, transform: "rotate(-90)" });
+  mark(g, "path", "crown", { d: node.crown && !node.down ? CROWN : "", transform: `rotate(-40) translate(0 ${1 - radius})`, class: "fl-crown" });
   const lines = [node.title, node.note].filter(Boolean);
   const reach = node.shape === "client" ? radius * 0.7 : radius + 8;
   taken.push({ ...node, width: 2 * reach, height: 2 * reach });
   marks(g, "lines", lines, (_text, i) => i, (row, text, i) => {
     const width = widthOf(text, i ? 400 : 600, i ? 12 : 13);
-    const x = clamp(node.x, width / 2, area.width - width / 2);
+    const x = clamp(node.x + (node.lean ?? 0), width / 2, area.width - width / 2);
     const y = node.above ? -reach - 5 - (lines.length - 1 - i) * 16 : reach + 14 + i * 16;
     centered(row, "text", text, x - node.x, y, text !== node.title ? "fl-soft fl-halo" : "fl-node-title fl-halo");
     taken.push({ x, y: node.y + y - 4, width: width + 6, height: 16 });
@@ -71,10 +73,10 @@ function pressable(g, { label, act }) {
 
 export function zigzag([from, to]) {
   const length = distance(from, to);
-  const count = Math.round(length / 9);
+  const count = Math.round(length / 7);
   return line(Array.from({ length: count + 1 }, (_, i) => {
     const { x, y } = between(from, to, i / count);
-    const swing = (i % 2 ? 4 : -4) / length;
+    const swing = (i % 2 ? 3 : -3) / length;
     return [x - (to.y - from.y) * swing, y + (to.x - from.x) * swing];
   }));
 }
@@ -101,14 +103,13 @@ export function drawMessage(g, { start, head, angle, share, lost, hue }) {
 // Messages that say the same thing share a label.
 function drawLabels(ctx, routes, barriers, barrier, taken, area) {
   const wanted = new Map();
-  for (const { text, hue, start, end, share } of routes.filter((one) => one.text)) {
+  for (const { text, hue, start, end, share } of routes.filter((one) => one.text).sort((a, b) => distance(b.start, b.end) - distance(a.start, a.end))) {
     const key = `${hue} ${text}`;
     if (!wanted.has(key)) wanted.set(key, { text, hue, points: [] });
     wanted.get(key).points.push(between(start, end, 0.5), between(start, end, 0.3));
     taken.push({ ...end, width: 24, height: 24 });
     if (share < 1) taken.push({ ...between(start, end, 0.45), width: 14, height: 14 });
   }
-  for (const ends of barriers) for (const share of [0, 0.25, 0.5, 0.75, 1]) taken.push({ ...between(...ends, share), width: 14, height: 14 });
   const labels = [...wanted.values()];
   if (barriers.length) labels.unshift({ text: barrier, hue: "failed", points: barriers.flat() });
   for (const label of labels) label.box = placeLabel(taken, label.points, widthOf(label.text, 600) + 14, area);
@@ -121,16 +122,16 @@ function drawLabels(ctx, routes, barriers, barrier, taken, area) {
 
 // The bubble takes the side of its node where it covers the least.
 function placeCallout(ctx, { text, tone }, node, routes, taken, area) {
-  const reach = area.radius + 9;
+  const reach = node.shape === "client" ? area.radius * 0.7 + 3 : area.radius + 9;
   const labels = 16 * [node.title, node.note].filter(Boolean).length + 3;
   const tips = [["right", reach, 0], ["left", -reach, 0], ["below", 0, reach + (node.above ? 0 : labels)], ["above", 0, -reach - (node.above ? labels : 0)]];
-  const arrows = routes.flatMap(({ start, end }) => [0.1, 0.3, 0.5, 0.7, 0.9].map((share) => ({ ...between(start, end, share), width: 8, height: 8 })));
+  const arrows = routes.flatMap(({ start, end }) => [0, 0.15, 0.3, 0.5, 0.7, 0.85, 1].map((share) => ({ ...between(start, end, share), width: 8, height: 8 })));
   const stage = { ...area, x: area.width / 2, y: area.height / 2 };
-  const choices = [220, 150, 104].flatMap((width) => tips.map(([side, dx, dy]) => {
+  const choices = [220, 160, 120, 90].flatMap((width) => tips.map(([side, dx, dy]) => {
     const at = { x: node.x + dx, y: node.y + dy, side, width, tone };
     const box = calloutBox(ctx, text, at);
-    const covered = [...taken, ...arrows].reduce((sum, other) => sum + overlap(box, other) * (arrows.includes(other) ? 1 : 20), 0);
-    return { at, box, cost: Math.round(covered + 20 * (box.width * box.height - overlap(box, stage))) };
+    const covered = [...taken, ...arrows].reduce((sum, other) => sum + overlap(box, other) * (arrows.includes(other) ? 12 : 20), 0);
+    return { at, box, cost: Math.round(covered + 40 * box.lines.length + 20 * (box.width * box.height - overlap(box, stage))) };
   }));
   const [best] = choices.sort((a, b) => a.cost - b.cost);
   taken.push(best.box);
@@ -144,14 +145,14 @@ export function clusterView(sceneOf, { height = 372, narrowHeight = 300 } = {}) 
     tick(view, ctx) {
       const { svg, narrow } = ctx;
       const { table, clock = "", hint = "", timer = "", says = ctx.arrived && ctx.step?.says, ...scene } = sceneOf(view, ctx);
-      const tableWidth = table && !narrow ? Math.min(300, Math.round(ctx.width * 0.33)) : 0;
-      const area = { width: ctx.width - (tableWidth && tableWidth + 16), height: narrow ? narrowHeight : height, radius: narrow || scene.nodes.length > 8 ? 20 : 28 };
-      if (scene.nodes.some((node) => node.inner)) area.radius += 5;
+      const tableWidth = table && !narrow ? clamp(Math.round(ctx.width * 0.33), 226, 300) : 0;
+      const area = { width: ctx.width - (tableWidth && tableWidth + 16), height: narrow ? narrowHeight - (table ? 6 : 0) : height, radius: narrow || scene.nodes.length > 8 ? 20 : 28 };
+      if (scene.nodes.some((node) => node.inner)) area.radius += narrow ? 7 : 5;
       const nodes = placeNodes(scene.nodes, area);
       const links = (scene.links ?? []).map((link) => ({ ...link, a: nodes.get(link.from), b: nodes.get(link.to) }));
       const barriers = placeBarriers(links, area.radius);
       const routes = (scene.messages ?? []).filter(({ from, to }) => from !== to && nodes.has(from) && nodes.has(to)).map((one) => route(one, nodes, links, area.radius));
-      const taken = [{ x: 0, y: 10, width: clock ? 170 : 0, height: 20 }, { x: area.width, y: 10, width: timer ? 2 * widthOf(timer) + 40 : 0, height: 20 }];
+      const taken = [{ x: 0, y: 10, width: clock ? 170 : 0, height: 20 }, { x: area.width, y: 10, width: timer && narrow ? 2 * widthOf(timer) + 40 : 0, height: 20 }];
       marks(svg, "links", links, ({ from, to, press }) => `${from} ${to} ${Boolean(press)}`, (g, { a, b, cut, press }) => {
         const d = line([[a.x, a.y], [b.x, b.y]]);
         mark(g, "path", "target", { d, class: "fl-wire-target" });
@@ -162,6 +163,7 @@ export function clusterView(sceneOf, { height = 372, narrowHeight = 300 } = {}) 
       // Without a timeline to move them, new arrows are animated by the style sheet.
       setAttributes(marks(svg, "messages", routes, ({ from, to }, i) => `${i} ${from} ${to}`, drawMessage), { "data-untimed": !ctx.x });
       marks(svg, "nodes", [...nodes.values()], ({ name, press }) => `${name} ${Boolean(press)}`, (g, node) => drawNode(g, node, area, taken));
+      for (const ends of barriers) for (let share = 0; share <= 1; share += 0.125) taken.push({ ...between(...ends, share), width: 14, height: 14 });
       const bubble = nodes.has(says?.node) && placeCallout(ctx, says, nodes.get(says.node), routes, taken, area);
       drawLabels(ctx, routes, barriers, scene.barrier ?? ctx.spec.labels.partition, taken, area);
       callout(ctx, svg, "says", bubble && says.text, bubble);
@@ -172,6 +174,7 @@ export function clusterView(sceneOf, { height = 372, narrowHeight = 300 } = {}) 
       });
       mark(svg, "text", "clock", { y: 14, class: "fl-soft" }, clock);
       marks(svg, "key", timer && scene.nodes.some((node) => node.timer !== undefined) ? [timer] : [], () => "timer", (g) => {
+        setAttributes(g, { transform: narrow ? null : moveTo({ x: ctx.width - area.width, y: ctx.height - 16 }) });
         mark(g, "path", "ring", { d: SHAPES.dot(area.width - widthOf(timer) - 13, 10, 6), class: "fl-timer fl-hue-1" });
         mark(g, "text", "name", { x: area.width, y: 14, "text-anchor": "end", class: "fl-soft" }, timer);
       });

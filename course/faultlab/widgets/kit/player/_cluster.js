@@ -44,7 +44,7 @@ function nodeAt(player, name, who, history) {
   const node = { name, text: name, ...player.view.cluster.nodes?.[name], ...valueAt(history.look, index) };
   node.press = faultButton(player, words[`f_${kind}`], { node: name }, { kind, node: name });
   // A name that doesn't fit inside the shape is in the title, and has to stay there.
-  if (status !== "up") return { ...node, down: status === "crashed", [node.text === name ? "title" : "note"]: words[`sign_${status}`] };
+  if (status !== "up") return { ...node, down: status === "crashed", note: node.inner ? "" : node.note, [node.text === name ? "title" : "note"]: words[`sign_${status}`] };
   const [set, due] = valueAt(history.timer, index) ?? [];
   if (!trace.untimed && due >= nowOf(player)) node.timer = (due - nowOf(player)) / (due - set);
   return node;
@@ -83,14 +83,22 @@ function messagesAt(player) {
     const over = own && guide.arrived && message.end >= 0 && message.end <= index;
     const share = over ? 1 : shareOf(player, message);
     const [text, hue] = player.view.cluster.messages?.[message.number] ?? [trace.texts[message.name], 1];
-    if (share > 0) shown.set(own ? [from, to].sort().join("\n") : message, { from, to, share, text, hue, lost: message.lost });
+    if (share > 0) shown.set(own ? [from, to].sort().join("\n") : message, { from, to, share, text: message.lost && trace.nodes.length > 3 ? "" : text, hue, lost: message.lost });
   }
-  const all = [...shown.values()];
-  // A cross says enough, unless nothing got through.
-  return all.every(({ lost }) => lost) ? all : all.map((one) => (one.lost ? { ...one, text: "" } : one));
+  // Once a step is over, the messages that got through tell its story.
+  const delivered = [...shown.values()].filter(({ lost, share }) => !lost && share >= 1);
+  return own && guide.arrived && delivered.length && player.view.cluster.tidy ? delivered : [...shown.values()];
 }
 
-function sceneOf(view, { player, step, simple }) {
+// The latest rows of a table that lists its `changes` as [event, row number, row].
+function rowsAt(changes, index, narrow) {
+  const rows = [];
+  for (const [, place, row] of changes.filter(([event]) => event <= index)) rows[place] = row;
+  const size = narrow ? 3 : clamp(rows.length, 2, 6);
+  return Array.from({ length: size }, (_row, i) => rows.slice(-size)[i] ?? { name: "" });
+}
+
+function sceneOf(view, { player, step, narrow }) {
   const { trace, index, words } = player;
   const { table, timer_label: timer } = view.cluster;
   const histories = (view.histories ??= historiesOf(view));
@@ -98,17 +106,17 @@ function sceneOf(view, { player, step, simple }) {
   const rows = nodes.map(({ name, row }, who) => {
     const { entries, dropped } = valueAt(histories[who].log, index);
     const shown = entries.map((entry) => ({ ...entry, open: index < (entry.committed ?? Infinity) }));
-    if (dropped && table?.dropped) shown.push({ text: dropped.text, note: table.dropped, hue: "failed", open: true, gone: true });
+    if (dropped && table?.dropped) return { name, text: fill(table.dropped, { name: dropped.text }), tone: "failed", entries: shown };
     return { name, text: row, entries: shown };
   }).filter(({ name }) => table?.names?.includes(name) ?? true);
   const messages = messagesAt(player);
   const call = step?.calls?.findLast(({ event }) => event <= index);
   if (call) {
     nodes.push({ name: call.client, title: call.client, note: call.text, shape: "client", near: call.node, hue: call.hue });
-    messages.push({ from: call.reply ? call.node : call.client, to: call.reply ? call.client : call.node, share: 1, hue: call.hue });
+    if (!call.silent) messages.push({ from: call.reply ? call.node : call.client, to: call.reply ? call.client : call.node, share: 1, hue: call.hue });
   }
-  const clock = trace.untimed || !simple ? "" : `${player.clock()}${player.panel.guide.skipping ? " ▸▸" : ""}`;
-  return { nodes, messages, clock, timer, links: linksAt(player), table: table && { ...table, rows }, hint: canEdit(player) ? words.click_hint : "" };
+  const clock = !trace.untimed && player.panel.guide.skipping ? `${player.clock()} ▸▸` : "";
+  return { nodes, messages, clock, timer, links: linksAt(player), table: table && { ...table, rows: table.changes ? rowsAt(table.changes, index, narrow) : rows }, hint: canEdit(player) ? words.click_hint : "" };
 }
 
 // A story that has a history opens with it, and shows the cluster under Explore.
